@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
@@ -15,6 +16,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
+
+// lastAcks limits the wait for the broker to read the acks of a session that ends.
+const lastAcks = 3 * time.Second
 
 // session is one connection of a subscription. It never sends NACK for a message that was delivered, because that
 // makes a dead letter. What is not acknowledged returns to the queue when the session ends.
@@ -27,6 +31,7 @@ type session struct {
 	// stopping ends when the connection breaks, the feed stops, or the next session needs other settings.
 	stopping context.Context
 	stop     context.CancelFunc
+	hasAcked atomic.Bool
 
 	// Only receive uses these.
 	side     *stomp.Conn  // for browsing
@@ -117,6 +122,9 @@ func (n *session) receive(f stomp.Frame, from stream) {
 			Redelivered: f.Header["redelivered"] == "true", Stopping: n.stopping,
 		},
 		Done: func(acked bool) {
+			if acked {
+				n.hasAcked.Store(true)
+			}
 			if acked && n.gathersAcks && !from.grouped {
 				n.conn.SendSoon(ack)
 			} else if acked {
@@ -165,7 +173,12 @@ func (n *session) wait() error {
 	}
 
 	broken := context.Cause(n.conn.Ended())
-	n.conn.Close()
+	if broken != nil || !n.hasAcked.Load() {
+		n.conn.Close()
+	} else if err := n.conn.CloseWithin(lastAcks); err != nil {
+		n.broker.config.Logger.Warn("the broker has not confirmed the last acks, so their messages may come again",
+			"queue", n.name, "err", err)
+	}
 	if n.side != nil {
 		n.side.Close()
 	}

@@ -39,6 +39,7 @@ type session struct {
 	stop     context.CancelFunc
 	pending  sync.WaitGroup // messages in the feed
 	accepted atomic.Uint32
+	hasAcked atomic.Bool
 	retiring atomic.Bool // it takes no more messages
 
 	unpin, recheck sync.Once // each ends the session after a while
@@ -100,10 +101,21 @@ func (n *session) run() error {
 	n.stop()
 	if err == nil {
 		n.pending.Wait()
-		detach(n.receiver)
+		n.closeLink()
 	}
 
 	return readable(err)
+}
+
+// closeLink waits for the broker's answer, which shows that it has read all earlier acks.
+func (n *session) closeLink() {
+	ctx, cancel := context.WithTimeout(context.Background(), goodbye)
+	defer cancel()
+
+	if err := n.receiver.Close(ctx); err != nil && n.hasAcked.Load() {
+		n.broker.config.Logger.Warn("the broker has not confirmed the last acks, so their messages may come again",
+			"queue", n.name, "err", err)
+	}
 }
 
 // receive takes one message at a time until it meets one that is no suspect. At a later suspect, the session retires.
@@ -188,6 +200,9 @@ func (n *session) push(received *amqp.Message, m *amqpraw.Message, suspect bool)
 	n.pending.Add(1)
 	n.feed.Push(pump.Item{Message: msg, Delivery: d, Done: func(acked bool) {
 		defer n.pending.Done()
+		if acked {
+			n.hasAcked.Store(true)
+		}
 		if !acked || n.receiver.AcceptMessage(n.conn.ended, received) != nil {
 			return
 		}

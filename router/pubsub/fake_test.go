@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"go.uber.org/goleak"
 
+	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/pubsub"
@@ -21,6 +22,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // ones are tested in examples/brokers.
 type server struct {
 	ackDeadline time.Duration // zero: none
+	ackLatency  time.Duration // Close drops an ack that is on its way
 
 	mu        sync.Mutex
 	topics    map[string][]*message.Message
@@ -115,7 +117,7 @@ func (s *subscriber) deliver(ctx context.Context, msg *message.Message, out chan
 	}
 	select {
 	case <-msg.Acked():
-		acked = true
+		acked = s.server.ackLatency == 0 || backoff.Sleep(ctx, s.server.ackLatency) == nil
 	case <-msg.Nacked():
 	case <-ctx.Done():
 	}

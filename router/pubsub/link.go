@@ -20,6 +20,7 @@ type link struct {
 	ctx        context.Context // outlives the feed's, so that the acks of running handlers count
 	cancel     context.CancelFunc
 	unsettled  sync.WaitGroup
+	acks       pendingAcks
 	logger     *slog.Logger
 }
 
@@ -92,15 +93,18 @@ func (b *Broker) own(s message.Subscriber, l *link) bool {
 // release gives a message back when the subscription ends. An earlier nack would only bring it here again.
 func (l *link) release(msg *message.Message) { context.AfterFunc(l.ctx, func() { msg.Nack() }) }
 
-// close waits for the messages in the feed, and ends the subscription. Close comes before the end of the context, at
-// which watermill-sql would roll back the acks of its batch.
+// close waits for the messages in the feed and their acks, and ends the subscription. Close comes before the end of the
+// context, at which watermill-sql would roll back the acks of its batch.
 func (l *link) close() {
 	defer l.cancel()
 	if l.subscriber == nil {
 		return
 	}
 
-	l.drainWhile(l.unsettled.Wait)
+	l.drainWhile(func() {
+		l.unsettled.Wait()
+		l.acks.wait()
+	})
 
 	closed := make(chan struct{})
 	go func() {

@@ -203,9 +203,7 @@ func (r *reader) push(l *link, inner *message.Message) {
 			inner.Ack()
 		default:
 			inner.Ack()
-			if r.feed.Stopping.Err() != nil { // Watermill ends the context when the ack is through
-				l.unsettled.Go(func() { await(held.Done(), time.Second) })
-			}
+			l.acks.add(held.Done())
 		}
 		<-r.taken
 	}})

@@ -80,6 +80,27 @@ func TestAckWaitsForTheHandler(t *testing.T) {
 	})
 }
 
+func TestAnAckJustBeforeTheStopGetsThrough(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newServer()
+		s.ackLatency = 100 * time.Millisecond
+		b := open(t, s, s.newSubscriber, pubsub.Config{})
+		sub, err := b.Subscriber(broker.SubscriberConfig{})
+		testkit.Must(t, err)
+		messages, err := sub.Subscribe(t.Context(), "orders")
+		testkit.Must(t, err)
+		results(t.Context(), b, "1")
+
+		next(t, messages).Ack()
+		synctest.Wait()
+		testkit.Must(t, sub.Close())
+
+		if s.position(group) != 1 {
+			t.Error("the Pub/Sub has no ack")
+		}
+	})
+}
+
 // A handler that fails after the ack deadline sends a retry and acks. If its message ran again each time, the
 // partition would never move on.
 func TestHandlerThatOutlastsTheAckDeadlineGetsOn(t *testing.T) {

@@ -2,9 +2,11 @@ package testkit
 
 import (
 	"context"
+	"io"
 	"net"
 	"net/url"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -24,6 +26,23 @@ func SlowLink(t testing.TB, address string, bytesPerSecond int) string {
 	slow, _ := relay(t, address, carry, func(client, server net.Conn) { carry(server, client) })
 
 	return slow
+}
+
+// StallingLink returns a URL that leads to the server. After stall, the server gets nothing more from its clients.
+func StallingLink(t testing.TB, address string) (through string, stall func()) {
+	t.Helper()
+	var stalled atomic.Bool
+	up := func(client, server net.Conn) {
+		buffer := make([]byte, 4096)
+		for n, err := client.Read(buffer); err == nil; n, err = client.Read(buffer) {
+			if !stalled.Load() {
+				_, _ = server.Write(buffer[:n]) // the other direction sees a broken connection
+			}
+		}
+	}
+	through, _ = relay(t, address, up, func(client, server net.Conn) { _, _ = io.Copy(client, server) })
+
+	return through, func() { stalled.Store(true) }
 }
 
 // relay returns a URL that leads to the server at address, until cut or the end of the test. A connection ends when

@@ -323,11 +323,16 @@ func (c *Conn) Subscription(h Header, receive func(Frame)) (subscribe Frame, for
 
 // Close waits up to a second until the broker has read all that was sent. Unacknowledged messages return to their
 // queues. A receiver must not call it.
-func (c *Conn) Close() {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+func (c *Conn) Close() { _ = c.CloseWithin(time.Second) }
+
+// CloseWithin is Close with another limit. After an error, the broker may not have read the last frames.
+func (c *Conn) CloseWithin(limit time.Duration) error {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 
-	c.Ask(ctx, Frame{Command: "DISCONNECT", Header: Header{}})
+	err := c.Ask(ctx, Frame{Command: "DISCONNECT", Header: Header{}})[0]
 	c.Fail(net.ErrClosed)
 	c.loops.Wait()
+
+	return err
 }
