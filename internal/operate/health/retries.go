@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -38,24 +39,36 @@ type retryReading struct {
 	tables  []tableQueue
 }
 
-// scanRetries reads all of table sekali_queued.
+// fromRetries continues a SELECT of all retries, and ends inside its condition. Its argument is outboxrow.RetryName.
+func fromRetries(tables []tableQueue) string {
+	var topics []string // with them, the index finds the front rows
+	for _, t := range tables {
+		topics = append(topics, "'"+url.QueryEscape(t.Queue)+"'")
+	}
+
+	rows := "SELECT topic, metadata, created_at, send_at FROM sekali_outbox_later WHERE name = ?"
+	if len(topics) > 0 {
+		rows += " UNION ALL SELECT topic, metadata, created_at, due_at FROM " + queued.Table +
+			" WHERE behind = 0 AND topic IN (" + strings.Join(topics, ", ") + ")"
+	}
+
+	return " FROM (" + rows + ") AS retries WHERE instr(metadata, '" + wire.HeaderAttempt + "=') > 0"
+}
+
+// scanRetries reads an index of table sekali_queued, and its front rows.
 func scanRetries(ctx context.Context, d system.Database) (retryReading, error) {
 	hasTable, err := queued.Beside(ctx, d.Link.Outbox)
 	if err != nil {
 		return retryReading{}, err
 	}
 
-	rows := "SELECT topic, metadata, created_at, send_at FROM sekali_outbox_later WHERE name = ?"
-	if hasTable {
-		rows += " UNION ALL SELECT topic, metadata, created_at, due_at FROM " + queued.Table + " WHERE behind = 0"
-	}
-	retries := " FROM (" + rows + ") AS retries WHERE instr(metadata, '" + wire.HeaderAttempt + "=') > 0"
 	counts, found := make(map[string]int64), make(map[string]queues.Retries)
 	var tables []tableQueue
 	err = d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) {
-		if hasTable && d.Inbox != nil {
+		if hasTable {
 			tables = readTableQueues(q, d)
 		}
+		retries := fromRetries(tables)
 
 		q.Each(func(scan func(...any)) {
 			var topic string
@@ -91,7 +104,9 @@ func (h *Health) readRetries(ctx context.Context, d system.Database, memory *Mem
 	if err != nil {
 		return err
 	}
-	h.tableQueues = append(h.tableQueues, found.tables...)
+	if d.Inbox != nil {
+		h.tableQueues = append(h.tableQueues, found.tables...)
+	}
 
 	for i := range h.Queues {
 		q := &h.Queues[i]

@@ -43,7 +43,8 @@ func TestRowsAreCountedByTheirPlaceInTheLane(t *testing.T) {
 
 		fill(queued.NewQueue(db, "kafka", "orders"), "aa")
 		testkit.Must(t, db.Read(t.Context(), func(q *sqldb.Tx) {
-			if all := queued.Summarize(q); len(all) != 3 || all[0].Ready != 1 || all[0].Behind != 4 {
+			all := queued.Summarize(q)
+			if len(all) != 3 || all[0].Ready != 1 || all[0].Behind != 4 || all[2].Rows != 2 || all[2].Behind != 1 {
 				t.Errorf("the summary is %+v", all)
 			}
 			if most := orders.MostBlocked(q, 1, true); len(most) != 1 || most[0].Behind != 3 {
