@@ -79,7 +79,7 @@ func (h Holder) finish(q *sqldb.Tx, pages []Page) {
 		h.advance(q, p.LaneID())
 	}
 
-	// Whoever puts a row behind a front row raises its version. So these lanes are empty, unless a row is left.
+	// Each new row behind a front row raises its version. So these lanes are empty, unless a row is left.
 	ids := frontIDs(alone)
 	if len(ids) == 0 || q.Affected(deleteHeld+" AND version = 0", ids, h.Name) == int64(len(ids)) {
 		return

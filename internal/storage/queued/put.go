@@ -159,24 +159,33 @@ func (u Queue) insert(q *sqldb.Tx, rows []Row, place string, placeArgs ...any) {
 		values += ", ?, ?"
 	}
 
-	var lists []string
-	var args []any
-	size := 0
-	for i, r := range rows {
-		lists = append(lists, "("+values+")")
-		args = append(args, u.broker, u.topic, r.LaneID(), url.QueryEscape(r.Lane))
-		args = append(args, placeArgs...)
-		args = append(args, r.content()...)
-		if u.HasVersion3() {
-			args = append(args, r.version3()...)
-		}
-		size += SizeOf(r)
+	for len(rows) > 0 {
+		n := max(1, fitting(rows, insertBytes))
 
-		if i == len(rows)-1 || size+SizeOf(rows[i+1]) > insertBytes {
-			q.Exec("INSERT INTO "+Table+" ("+columns+") VALUES "+strings.Join(lists, ", "), args...)
-			lists = nil
-			args = nil
-			size = 0
+		var args []any
+		for _, r := range rows[:n] {
+			args = append(args, u.broker, u.topic, r.LaneID(), url.QueryEscape(r.Lane))
+			args = append(args, placeArgs...)
+			args = append(args, r.content()...)
+			if u.HasVersion3() {
+				args = append(args, r.version3()...)
+			}
+		}
+
+		lists := slices.Repeat([]string{"(" + values + ")"}, n)
+		q.Exec("INSERT INTO "+Table+" ("+columns+") VALUES "+strings.Join(lists, ", "), args...)
+		rows = rows[n:]
+	}
+}
+
+// fitting counts the leading rows that together have at most so many bytes.
+func fitting(rows []Row, bytes int) int {
+	for i, r := range rows {
+		bytes -= SizeOf(r)
+		if bytes < 0 {
+			return i
 		}
 	}
+
+	return len(rows)
 }

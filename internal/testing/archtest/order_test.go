@@ -33,7 +33,8 @@ var messagePath = [][]string{
 	// Whole messages, and the rows that store them.
 	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
 	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
-	in("internal/storage", "offsets", "queued"),
+	{"internal/storage/offsets"},
+	{"internal/storage/queued"},
 	in("internal/storage", "format/numbering", "recovery"),
 
 	// One delivery, from its arrival to its ack.
