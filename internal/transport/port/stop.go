@@ -8,7 +8,7 @@ import (
 
 // Stop tells a relay how to end. It is the cause with which the relay's context is cancelled, because Relay is a method
 // of a public interface, which users wrap. To all other code, it is context.Canceled.
-type Stop struct {
+type Stop struct { //nolint:errname // it is a cause, and no failure
 	// Deadline ends the sending of the last messages. If it is zero, the relay chooses one.
 	Deadline time.Time
 	// CountOnly forbids sending, because the service's queues may not exist. The relay still warns of what is left.
