@@ -53,11 +53,16 @@ type bankPlan struct {
 func newBankPlan(seed uint64) bankPlan {
 	r := seeded(seed, "bank")
 
-	return bankPlan{
+	p := bankPlan{
 		setback: setbackOf(seed).name, replicas: pick(r, 1, 1, 2), concurrency: pick(r, 1, 4, 32), batches: r.chance(0.2),
 		accounts: pick(r, 1, 3, 3, 20), partitions: pick(r, 1, 3), prefetch: pick(r, 32, 2048), offsets: r.chance(0.5),
 		handover: pick(r, noHandover, noHandover, byRebalance, byDeploy, byKill),
 	}
+	if p.handover == byRebalance {
+		p.replicas = 2
+	}
+
+	return p
 }
 
 // bank runs one setback under a producer that never stops.
@@ -109,6 +114,9 @@ func (b *bank) run() {
 		return
 	}
 
+	if b.plan.replicas > 1 { // each process then remembers a table without lanes
+		b.shuffleOwners()
+	}
 	b.tracef("scenario", "BEGIN: %s", s.name)
 	s.cause(b)
 	b.tracef("scenario", "END: %s", s.name)
@@ -149,7 +157,7 @@ func (b *bank) handOver() time.Duration {
 		b.tracef("scenario", "HANDOVER: %s", b.plan.handover)
 		switch in := b.service.anyInstance(r); {
 		case in == nil, b.plan.handover == byRebalance:
-			b.log.rebalance()
+			b.shuffleOwners()
 		case b.plan.handover == byDeploy:
 			in.terminate()
 		default:
@@ -158,6 +166,14 @@ func (b *bank) handOver() time.Duration {
 	})
 
 	return 30 * time.Second // a restart, the leases of a killed process, and the messages that come meanwhile
+}
+
+// shuffleOwners rebalances several times, because a partition may return to its owner.
+func (b *bank) shuffleOwners() {
+	for range 4 {
+		b.log.rebalance()
+		b.sleep(b.rand("shuffle").upTo(time.Second))
+	}
 }
 
 // awaitDraining waits until the oldest unfinished transfer has committed.
