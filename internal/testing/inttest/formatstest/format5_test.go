@@ -104,7 +104,7 @@ func checkLaneEffects(t *testing.T, s *format5.Service) {
 	wantApplied(t, s, "poison", 1, 3, 2)
 	wantApplied(t, s, "redriven", 1)
 	wantApplied(t, s, "uncollected", 1)
-	want(t, "effects of dead", s.Column(t, "SELECT version FROM applied WHERE name = 'dead' ORDER BY 1"), []string{"1", "2"})
+	wantApplied(t, s, "dead", 1, 2)
 }
 
 // wantApplied also fails if two events of the name ran side by side, because they then have the same turn.

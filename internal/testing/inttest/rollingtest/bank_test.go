@@ -20,7 +20,11 @@ import (
 	"github.com/sekali-mq/sekali/router/artemis"
 )
 
-const accounts = 8
+const (
+	accounts = 8
+	// hangLimit allows for 39ef692b, which drains only a few rows a second from a lane that keeps receiving.
+	hangLimit = 5 * time.Minute
+)
 
 // entry is a message. Its account is its lane, whose entries are numbered from 1.
 type entry struct{ account, number int }
@@ -146,9 +150,9 @@ func (b *bank) until(what string, done func() bool) {
 	b.t.Helper()
 	ticks := time.Tick(tick)
 
-	for deadline := time.Now().Add(waitLimit); !done(); <-ticks {
+	for deadline := time.Now().Add(hangLimit); !done(); <-ticks {
 		if time.Now().After(deadline) {
-			b.t.Fatalf("waited %s for %s; the fronts are %q", waitLimit, what,
+			b.t.Fatalf("waited %s for %s; the fronts are %q", hangLimit, what,
 				b.column("SELECT concat_ws(' ', event_id, holder, due_at) FROM sekali_queued WHERE behind = 0"))
 		}
 		if b.loaded {

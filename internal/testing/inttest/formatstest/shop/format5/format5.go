@@ -115,7 +115,7 @@ func (s *Service) RedriveKeys(keys ...string) {
 	shop.Must(s.t, err)
 	defer b.Close()
 
-	c := dlq.RedriveConfig{Note: shop.Note}
+	c := dlq.RedriveConfig{Filter: dlq.Filter{VirtualHost: b.Name()}, Note: shop.Note}
 	for _, key := range keys {
 		for l, err := range s.Letters.Each(s.t.Context(), dlq.Filter{Key: key}, dlq.OldestFirst) {
 			shop.Must(s.t, err)
