@@ -37,7 +37,7 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 
 # The packages that take longest start first, so that none of them runs alone at the end.
 LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/consoletest \
-	internal/testing/inttest/combinationstest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
+	internal/testing/inttest/contracttest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
 	middleware/inbox/pginbox middleware/calls internal/testing/inttest/rabbittest internal/testing/inttest/crash router/activemq
 
 # What the tests cover, as in: make test PACKAGES=./dlq/...
@@ -77,7 +77,7 @@ test-race: MODE := $(RACE)
 # The packages of each part of test-long. The part "features" has all others that the tag long changes.
 WITH_LONG_TESTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'go:build.* long|testkit\.Size' .)))
 SIMULATION := ./internal/testing/sim
-STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,brokerstest shoptest combinationstest wholetest) ./internal/testing/sdktest
+STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,contracttest shoptest wholetest) ./internal/testing/sdktest
 RELEASES := $(addprefix ./internal/testing/inttest/,rollingtest formatstest installtest keystest contenttest release)
 RECOVERY := ./internal/testing/inttest/drilltest ./dlq/replay ./internal/testing/inttest/phasetest
 REPOSITORIES := $(addprefix ./internal/testing/inttest/,jointest contentiontest corpustest shortcutstest)

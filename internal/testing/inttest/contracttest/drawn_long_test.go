@@ -1,6 +1,6 @@
 //go:build long
 
-package combinationstest
+package contracttest
 
 import "testing"
 

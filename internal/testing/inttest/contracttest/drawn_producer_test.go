@@ -1,4 +1,4 @@
-package combinationstest
+package contracttest
 
 import (
 	"bytes"
@@ -22,7 +22,7 @@ import gzip, json, sys
 text = json.dumps(json.load(sys.stdin.buffer), sort_keys=True, indent=2)
 sys.stdout.buffer.write(gzip.compress(text.encode("utf-8-sig")))`
 
-func (s *service) original(order string) amqp.Publishing {
+func (s *drawnService) original(order string) amqp.Publishing {
 	p := amqp.Publishing{
 		ContentType: "application/json",
 		Headers:     amqp.Table{"order": order},
@@ -41,17 +41,17 @@ func (s *service) original(order string) amqp.Publishing {
 	return p
 }
 
-func (s *service) copyOf(order string) amqp.Publishing { return s.reshape(s.original(order)) }
+func (s *drawnService) copyOf(order string) amqp.Publishing { return s.reshape(s.original(order)) }
 
 // changed is a copy with another total, which is the same float64.
-func (s *service) changed(order string) amqp.Publishing {
+func (s *drawnService) changed(order string) amqp.Publishing {
 	p := s.original(order)
 	p.Body = bytes.Replace(p.Body, []byte("992"), []byte("993"), 1)
 	return s.reshape(p)
 }
 
 // reshape gives a message the drawn form, and keeps its meaning.
-func (s *service) reshape(p amqp.Publishing) amqp.Publishing {
+func (s *drawnService) reshape(p amqp.Publishing) amqp.Publishing {
 	var err error
 	switch {
 	case s.has("copy=bom"):
@@ -84,7 +84,7 @@ func (s *service) reshape(p amqp.Publishing) amqp.Publishing {
 func digest(body []byte) string { return fmt.Sprintf("%x", sha256.Sum256(body)) }
 
 // send publishes orders without any code of ours, each with a new message ID.
-func (s *service) send(all ...amqp.Publishing) {
+func (s *drawnService) send(all ...amqp.Publishing) {
 	ch, topic := s.channel(), s.topic("orders")
 	for _, p := range all {
 		p.MessageId, p.Headers["digest"] = watermill.NewUUID(), digest(p.Body)
@@ -98,7 +98,7 @@ func (s *service) send(all ...amqp.Publishing) {
 }
 
 // throughWatermill returns what watermill-amqp sends: its ID is a header, and it names no content encoding.
-func (s *service) throughWatermill(p amqp.Publishing) amqp.Publishing {
+func (s *drawnService) throughWatermill(p amqp.Publishing) amqp.Publishing {
 	msg := message.NewMessage(p.MessageId, p.Body)
 	for name, value := range p.Headers {
 		msg.Metadata.Set(name, value.(string))

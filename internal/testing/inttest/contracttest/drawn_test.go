@@ -1,4 +1,4 @@
-package combinationstest
+package contracttest
 
 import (
 	"flag"
@@ -72,7 +72,7 @@ var orders = []string{raced, flaky, broken, late}
 
 // play sends each order twice, and one of them a third time with another value.
 func play(w *world) {
-	services := []*service{w.start("shop", w.combination)}
+	services := []*drawnService{w.start("shop", w.combination)}
 	if w.has("neighbour=same-routing") || w.has("neighbour=owner") {
 		services = append(services, w.start("mail", w.neighbour()))
 	}

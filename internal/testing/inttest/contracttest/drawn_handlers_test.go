@@ -1,4 +1,4 @@
-package combinationstest
+package contracttest
 
 import (
 	"context"
@@ -29,12 +29,12 @@ type arrival struct {
 	body                 []byte
 }
 
-func (s *service) onMessage(msg *message.Message) ([]*message.Message, error) {
+func (s *drawnService) onMessage(msg *message.Message) ([]*message.Message, error) {
 	m := msg.Metadata
 	return s.book(msg.Context(), arrival{m, m["amqp-exchange"], m["amqp-routing-key"], msg.Payload})
 }
 
-func (s *service) onMessages(_ context.Context, msgs []*message.Message) error {
+func (s *drawnService) onMessages(_ context.Context, msgs []*message.Message) error {
 	for _, msg := range msgs {
 		if _, err := s.onMessage(msg); err != nil {
 			return err
@@ -43,7 +43,7 @@ func (s *service) onMessages(_ context.Context, msgs []*message.Message) error {
 	return nil
 }
 
-func (s *service) onDelivery(ctx context.Context, d amqp.Delivery) error {
+func (s *drawnService) onDelivery(ctx context.Context, d amqp.Delivery) error {
 	headers := map[string]string{}
 	for name, value := range d.Headers {
 		headers[name] = fmt.Sprint(value)
@@ -52,7 +52,7 @@ func (s *service) onDelivery(ctx context.Context, d amqp.Delivery) error {
 	return err
 }
 
-func (s *service) onDeliveries(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
+func (s *drawnService) onDeliveries(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
 	for i, d := range ds {
 		if err := s.onDelivery(each[i], d); err != nil {
 			return err
@@ -62,7 +62,7 @@ func (s *service) onDeliveries(_ context.Context, ds []amqp.Delivery, each []con
 }
 
 // book handles an order. It fails last, so that there are writes, events and timers to roll back.
-func (s *service) book(ctx context.Context, a arrival) ([]*message.Message, error) {
+func (s *drawnService) book(ctx context.Context, a arrival) ([]*message.Message, error) {
 	order := a.headers["order"]
 	s.checkTurn(order)
 	if topic := s.topic("orders"); a.exchange != s.topics.Exchange(topic) || a.routingKey != s.topics.RoutingKey(topic) {
@@ -85,7 +85,7 @@ func (s *service) book(ctx context.Context, a arrival) ([]*message.Message, erro
 	return returned, s.failure(ctx, order)
 }
 
-func (s *service) failure(ctx context.Context, order string) error {
+func (s *drawnService) failure(ctx context.Context, order string) error {
 	switch {
 	case order == broken && s.has("redrive=yes") && !s.repaired.Load():
 		return inbox.Permanent(errBroken)
@@ -104,7 +104,7 @@ func event(ctx context.Context, id, effect string) *message.Message {
 	return msg
 }
 
-func (s *service) ship(ctx context.Context, order string, headers map[string]string) ([]*message.Message, error) {
+func (s *drawnService) ship(ctx context.Context, order string, headers map[string]string) ([]*message.Message, error) {
 	id := "ship-" + order
 	if s.has("event-id=key") {
 		id = order // inherited if the order has an event_id, and chosen if not
@@ -130,7 +130,7 @@ func (s *service) ship(ctx context.Context, order string, headers map[string]str
 	return nil, out.Publish(s.topic("events"), shipment)
 }
 
-func (s *service) outboxTx(ctx context.Context) (*outbox.Tx, error) {
+func (s *drawnService) outboxTx(ctx context.Context) (*outbox.Tx, error) {
 	switch {
 	case !s.has("publish=in"):
 		return s.out.Tx(ctx)
@@ -143,21 +143,21 @@ func (s *service) outboxTx(ctx context.Context) (*outbox.Tx, error) {
 }
 
 // timerName is the same in both services only if each owns its timers.
-func (s *service) timerName(order string) string {
+func (s *drawnService) timerName(order string) string {
 	if s.has("neighbour=owner") {
 		return order
 	}
 	return s.name + "-" + order
 }
 
-func (s *service) setTimer(ctx context.Context, order string) error {
+func (s *drawnService) setTimer(ctx context.Context, order string) error {
 	if s.has("timer=none") {
 		return nil
 	}
 	return s.schedule(ctx, s.timerName(order), event(ctx, "remind-"+order, "reminded "+order))
 }
 
-func (s *service) schedule(ctx context.Context, name string, msg *message.Message) error {
+func (s *drawnService) schedule(ctx context.Context, name string, msg *message.Message) error {
 	out, err := s.outboxTx(ctx)
 	if err != nil {
 		return err
@@ -174,7 +174,7 @@ func (s *service) schedule(ctx context.Context, name string, msg *message.Messag
 }
 
 // onEvent is the next consumer. It enforces the default key, so a wrong event_id loses or doubles its effect.
-func (s *service) onEvent(msg *message.Message) error {
+func (s *drawnService) onEvent(msg *message.Message) error {
 	if err := s.write(msg.Context(), s.name+": "+string(msg.Payload)); err != nil {
 		return err
 	}
@@ -185,7 +185,7 @@ func (s *service) onEvent(msg *message.Message) error {
 }
 
 // cancelTimers notes each timer that has not fired.
-func (s *service) cancelTimers() {
+func (s *drawnService) cancelTimers() {
 	if !s.has("timer=cancelled") {
 		return
 	}

@@ -1,4 +1,4 @@
-package combinationstest
+package contracttest
 
 import (
 	"cmp"
@@ -75,7 +75,7 @@ func (d *database) effects(t *testing.T) map[string]int {
 }
 
 // dataSource returns the URL or DSN with the service's settings.
-func (s *service) dataSource() string {
+func (s *drawnService) dataSource() string {
 	var parameter string
 	source := s.db.source
 	if s.has("pooler=pgbouncer") {
@@ -103,7 +103,7 @@ func (s *service) dataSource() string {
 	return source + "?" + parameter
 }
 
-func (s *service) openStore() (*inbox.Inbox, error) {
+func (s *drawnService) openStore() (*inbox.Inbox, error) {
 	config := inbox.Config{Service: s.name, Hooks: s.hooks(s.name), Logger: s.log}
 	level, pgxLevel := sql.LevelDefault, pgx.TxIsoLevel("")
 	if s.has("settings=serializable") {
@@ -130,7 +130,7 @@ func (s *service) openStore() (*inbox.Inbox, error) {
 }
 
 // write adds a row in the handler's transaction.
-func (s *service) write(ctx context.Context, effect string) error {
+func (s *drawnService) write(ctx context.Context, effect string) error {
 	insert := "INSERT INTO effects VALUES ($1)"
 	if s.has("store=mariadb") {
 		insert = "INSERT INTO effects VALUES (?)"

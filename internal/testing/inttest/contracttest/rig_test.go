@@ -1,6 +1,6 @@
 //go:build long
 
-package brokerstest
+package contracttest
 
 import (
 	"context"
@@ -62,7 +62,7 @@ func newRig(t *testing.T, s *server, cli, service string, delay time.Duration) *
 }
 
 func (r *rig) keepLogs() {
-	dir, err := os.MkdirTemp("", "brokerstest")
+	dir, err := os.MkdirTemp("", "contracttest")
 	testkit.Must(r.t, err)
 	for i, in := range r.instances {
 		testkit.Must(r.t, os.WriteFile(filepath.Join(dir, strconv.Itoa(i)+".log"), []byte(in.log.String()), 0o600))

@@ -1,6 +1,6 @@
 //go:build long
 
-package brokerstest
+package contracttest
 
 import (
 	"slices"

@@ -1,6 +1,6 @@
 //go:build long
 
-package brokerstest
+package contracttest
 
 import (
 	"context"
@@ -30,7 +30,7 @@ import (
 )
 
 // settingsVariable makes the test binary an instance of the service.
-const settingsVariable = "BROKERSTEST_SETTINGS"
+const settingsVariable = "CONTRACTTEST_SETTINGS"
 
 // settings of an instance.
 type settings struct {

@@ -1,4 +1,4 @@
-package combinationstest
+package contracttest
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 // turns put all orders into one group. Two of them are sent early, and one waits for a retry of another.
 var turns = map[string]int64{raced: 1, late: 2, flaky: 3, broken: 4}
 
-func (s *service) ordering() middleware.Ordering {
+func (s *drawnService) ordering() middleware.Ordering {
 	if s.has("ordered=no") {
 		return nil
 	}
@@ -24,7 +24,7 @@ func (s *service) ordering() middleware.Ordering {
 	return store.By(order.Config{FromZero: s.has("first-number=0")})
 }
 
-func (s *service) number(headers amqp.Table, name string) {
+func (s *drawnService) number(headers amqp.Table, name string) {
 	if s.has("ordered=yes") {
 		n := turns[name]
 		if s.has("first-number=0") {
@@ -36,7 +36,7 @@ func (s *service) number(headers amqp.Table, name string) {
 }
 
 // checkTurn notes a handler run that neither repeats nor follows the one before it.
-func (s *service) checkTurn(name string) {
+func (s *drawnService) checkTurn(name string) {
 	n := turns[name]
 	if before := s.reached.Swap(n); s.has("ordered=yes") && n != before && n != before+1 {
 		s.note(fmt.Sprintf("%s: number %d ran after %d", s.name, n, before))

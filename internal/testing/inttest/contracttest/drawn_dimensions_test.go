@@ -1,4 +1,4 @@
-package combinationstest
+package contracttest
 
 import (
 	"fmt"

@@ -1,4 +1,4 @@
-package combinationstest
+package contracttest
 
 import (
 	"context"
@@ -19,8 +19,8 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// service consumes orders as its combination says, and its own events with a second consumer.
-type service struct {
+// drawnService consumes orders as its combination says, and its own events with a second consumer.
+type drawnService struct {
 	*world
 	combination
 	name     string
@@ -39,8 +39,8 @@ type service struct {
 }
 
 // open connects a service to the database and the broker.
-func (w *world) open(name string, c combination) *service {
-	s := &service{world: w, combination: c, name: name}
+func (w *world) open(name string, c combination) *drawnService {
+	s := &drawnService{world: w, combination: c, name: name}
 	s.topology = &rabbit.Topology{QueueType: c["queue"], RetrySteps: []time.Duration{soon}}
 	s.topics = map[string]rabbit.Topics{
 		"queues":   rabbit.Queues(),
@@ -69,7 +69,7 @@ func (w *world) open(name string, c combination) *service {
 }
 
 // start runs a service. When it returns, the queues exist and are bound.
-func (w *world) start(name string, c combination) *service {
+func (w *world) start(name string, c combination) *drawnService {
 	s := w.open(name, c)
 	subscriber := s.subscriber(s.topics, s.topology)
 	check(w.t, subscriber.SubscribeInitialize(s.topic("orders")))
@@ -94,17 +94,17 @@ func (w *world) start(name string, c combination) *service {
 	return s
 }
 
-func (s *service) topic(what string) string { return s.prefix + "." + s.name + "." + what }
+func (s *drawnService) topic(what string) string { return s.prefix + "." + s.name + "." + what }
 
-func (s *service) queue() string { return s.topics.Queue(s.topic("orders")) }
+func (s *drawnService) queue() string { return s.topics.Queue(s.topic("orders")) }
 
-func (s *service) channel() *amqp.Channel {
+func (s *drawnService) channel() *amqp.Channel {
 	ch, err := s.plain.Channel()
 	check(s.t, err)
 	return ch
 }
 
-func (s *service) subscriber(topics rabbit.Topics, topology *rabbit.Topology) *rabbit.Subscriber {
+func (s *drawnService) subscriber(topics rabbit.Topics, topology *rabbit.Topology) *rabbit.Subscriber {
 	sub, err := rabbit.NewSubscriber(s.conn, rabbit.SubscriberConfig{Topics: topics, Topology: topology, Concurrency: poolSize})
 	check(s.t, err)
 	s.t.Cleanup(func() { sub.Close() })
@@ -112,7 +112,7 @@ func (s *service) subscriber(topics rabbit.Topics, topology *rabbit.Topology) *r
 }
 
 // claims returns the key rule and the mode of the consumer of orders.
-func (s *service) claims() (c middleware.Config) {
+func (s *drawnService) claims() (c middleware.Config) {
 	if s.has("mode=observe") {
 		c.Mode = inbox.Observe
 	}
@@ -124,7 +124,7 @@ func (s *service) claims() (c middleware.Config) {
 	return c
 }
 
-func (s *service) stack(c middleware.Config, order middleware.Ordering) *middleware.Stack {
+func (s *drawnService) stack(c middleware.Config, order middleware.Ordering) *middleware.Stack {
 	delayer, err := rabbit.NewDelayer(s.publisher, s.topology.RetrySteps)
 	check(s.t, err)
 
@@ -136,7 +136,7 @@ func (s *service) stack(c middleware.Config, order middleware.Ordering) *middlew
 	return stack
 }
 
-func (s *service) runRouter() {
+func (s *drawnService) runRouter() {
 	svc, err := router.New(s.broker, s.box, router.Config{
 		Topics: s.topics, Topology: s.topology, Outbox: s.out, Concurrency: poolSize, Logger: s.log,
 		Stack: middleware.StackConfig{Config: s.claims(), Order: s.ordering()},
@@ -155,7 +155,7 @@ func (s *service) runRouter() {
 	}
 }
 
-func (s *service) addTo(mill *message.Router, sub message.Subscriber) {
+func (s *drawnService) addTo(mill *message.Router, sub message.Subscriber) {
 	stack := s.stack(s.claims(), s.ordering())
 	check(s.t, stack.StartOrder(s.ctx, s.queue()))
 	if s.has("batch=yes") {
@@ -165,7 +165,7 @@ func (s *service) addTo(mill *message.Router, sub message.Subscriber) {
 	mill.AddHandler("orders", s.topic("orders"), sub, s.topic("events"), s.out, s.onMessage).AddMiddleware(stack.Middleware)
 }
 
-func (s *service) runLoop() {
+func (s *drawnService) runLoop() {
 	claims, ch := s.claims(), s.channel()
 	config := rabbit.HandleConfig{Queue: s.queue(), Letters: s.publisher, Key: claims.Key, Mode: claims.Mode, Logger: s.log}
 	config.Order = s.ordering()
@@ -195,7 +195,7 @@ type decorated struct{ middleware.Confirmed }
 
 func (d decorated) Unwrap() middleware.Confirmed { return d.Confirmed }
 
-func (s *service) wrap(p *rabbit.Publisher) middleware.Confirmed {
+func (s *drawnService) wrap(p *rabbit.Publisher) middleware.Confirmed {
 	switch {
 	case s.has("wrapper=trust"):
 		return middleware.Trust(p)
@@ -205,7 +205,7 @@ func (s *service) wrap(p *rabbit.Publisher) middleware.Confirmed {
 	return p
 }
 
-func (s *service) relay(ctx context.Context) error { return s.out.Relay(ctx, s.wrap(s.publisher)) }
+func (s *drawnService) relay(ctx context.Context) error { return s.out.Relay(ctx, s.wrap(s.publisher)) }
 
 // expectRefusedNeighbour starts a relay that would misroute the rows of the running service.
 func (w *world) expectRefusedNeighbour() {
@@ -215,7 +215,7 @@ func (w *world) expectRefusedNeighbour() {
 }
 
 // redrive collects dead letters up to that of the broken order, repairs the handler, and sends that letter again.
-func (s *service) redrive() {
+func (s *drawnService) redrive() {
 	letters, err := dlq.Open(s.ctx, s.pool, dlq.Config{Inboxes: map[string]*inbox.Inbox{s.name: s.box}, Logger: s.log})
 	check(s.t, err)
 	sub := s.subscriber(rabbit.Queues(), nil)
