@@ -77,7 +77,8 @@ test-race: MODE := $(RACE)
 # The packages of each part of test-long. The part "features" has all others that the tag long changes.
 WITH_LONG_TESTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'go:build.* long|testkit\.Size' .)))
 SIMULATION := ./internal/testing/sim
-STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,contracttest shoptest wholetest) ./internal/testing/sdktest
+CONTRACT := ./internal/testing/inttest/contracttest
+STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,shoptest wholetest) ./internal/testing/sdktest
 RELEASES := $(addprefix ./internal/testing/inttest/,rollingtest formatstest installtest keystest contenttest release)
 RECOVERY := ./internal/testing/inttest/drilltest ./dlq/replay ./internal/testing/inttest/phasetest
 REPOSITORIES := $(addprefix ./internal/testing/inttest/,jointest contentiontest corpustest shortcutstest)
@@ -86,24 +87,26 @@ DELIVERY := ./middleware/order ./router ./middleware/outbox ./router/rabbit ./to
 	./router/activemq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox)
 MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/consoletest
 
-LONG_PARTS := $(addprefix test-,storms releases recovery repositories delivery features million)
+LONG_PARTS := $(addprefix test-,contract storms releases recovery repositories delivery features million)
 
 .PHONY: test-long $(LONG_PARTS)
 test-long: test-versions test-sim $(LONG_PARTS) test-mysql test-cluster ## Run all of the following parts
-test-storms: ## Kill whole systems on each real server
+test-contract: ## Check each guarantee on each broker and entry point
+test-storms: ## Kill whole systems of several services
 test-releases: ## Upgrade from each release, roll back, and install a tagged copy
 test-recovery: ## Restore databases and brokers, and recover
 test-repositories: ## Compare repositories on joining pools with plain pools
 test-delivery: cc ## Run the message path at large sizes with the race detector
 test-features: ## Run the other packages at large sizes
 test-million: ## Work on a million dead letters, and on a million sent messages
+test-contract: PACKAGES := $(CONTRACT)
 test-storms: PACKAGES := $(STORMS)
 test-releases: PACKAGES := $(RELEASES)
 test-recovery: PACKAGES := $(RECOVERY)
 test-repositories: PACKAGES := $(REPOSITORIES)
 test-delivery: PACKAGES := $(DELIVERY)
 test-features: PACKAGES = $(WITH_LONG_TESTS)
-test-features: EXCEPT := $(SIMULATION) $(STORMS) $(RELEASES) $(RECOVERY) $(REPOSITORIES) $(DELIVERY)
+test-features: EXCEPT := $(SIMULATION) $(CONTRACT) $(STORMS) $(RELEASES) $(RECOVERY) $(REPOSITORIES) $(DELIVERY)
 test-million: PACKAGES := $(MILLION)
 $(LONG_PARTS): TAGS := long
 $(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,1) -skip AMillion

@@ -1,8 +1,7 @@
-//go:build long
-
 package contracttest
 
 import (
+	"fmt"
 	"log/slog"
 	"sync"
 	"testing"
@@ -12,11 +11,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/sekali-mq/sekali/examples/brokers/kafka"
-	"github.com/sekali-mq/sekali/examples/brokers/nats"
 	"github.com/sekali-mq/sekali/examples/brokers/postgres"
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/internal/testing/testkit/jms"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/activemq"
 	"github.com/sekali-mq/sekali/router/artemis"
@@ -24,15 +21,19 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// server is a private broker.
+// server is a broker. A storm has a private one, which it can kill.
 type server struct {
 	name, address string
 	pubSub        bool
-	oneAtATime    bool                                                 // its subscriber delivers the next message after the ack
-	connect       func(address, service string) (broker.Broker, error) // nil for a recipe
+	oneAtATime    bool // its subscriber delivers the next message after the ack
+	connect       func(address, service string) (broker.Broker, error)
 
 	// lanes is whether the transport keeps the order of a JMSXGroupID or record key, with retries in sekali_queued.
 	lanes bool
+	// laneHeader carries the group of a job to a transport with lanes.
+	laneHeader string
+	// stalls is whether a running message can hold up a message of another key, however high the concurrency is.
+	stalls bool
 	// exclusive is whether Artemis gives all jobs to one instance. Otherwise it can reorder groups at a kill.
 	exclusive bool
 	// flags name the broker to the CLI. Without them, the service sends what the CLI has recorded.
@@ -49,117 +50,44 @@ type server struct {
 
 func (s *server) open(t *testing.T, service string) broker.Broker {
 	t.Helper()
-	connect := s.connect
-	if connect == nil {
-		connect = recipes[s.name]
-	}
-	b, err := connect(s.address, service)
+	b, err := s.connect(s.address, service)
 	testkit.Must(t, err)
 
 	return b
 }
 
-// recipes open the brokers that have no URL.
-var recipes = map[string]func(address, service string) (broker.Broker, error){
-	"kafka-recipe": kafka.Open, "nats": nats.Open, "watermill-sql": postgres.Open,
-}
-
-// kind is a broker that the tests run on.
-type kind struct {
-	name  string
-	start func(t *testing.T) *server
-}
-
-var (
-	activeMQQueues = kind{"activemq-queues", func(t *testing.T) *server { return startActiveMQ(t, "activemq", false) }}
-
-	// pubSubs give each service every event of a topic.
-	pubSubs = []kind{
-		{"activemq-topics", func(t *testing.T) *server { return startActiveMQ(t, "activemq", true) }},
-		{"artemis-topics", func(t *testing.T) *server { return startArtemis(t, true) }},
-		{"nats", startNATS},
-		{"watermill-sql", startPostgres},
-		{"kafka", startKafka},
-		{"kafka-recipe", startKafkaFake},
-		{"rabbitmq", startRabbitMQ},
-	}
-)
-
-// eachBroker runs a test on each broker, in parallel.
-func eachBroker(t *testing.T, kinds []kind, test func(t *testing.T, s *server, cli string)) {
-	cli := buildCLI(t)
-	t.Parallel()
-	for _, row := range kinds {
-		t.Run(row.name, func(t *testing.T) {
-			testkit.Heavy(t)
-			s := row.start(t)
-			s.name = row.name
-			test(t, s, cli)
-		})
-	}
-}
-
-// startActiveMQ has a Java producer, whose messages have a JMSMessageID and no UUID.
-func startActiveMQ(t *testing.T, name string, pubSub bool) *server {
-	private := testkit.Start(t, name)
-	prefix := "queue://"
-	if pubSub {
-		prefix = "topic://VirtualTopic."
-	}
-
+func activeMQServer(url string, pubSub bool) *server {
 	return &server{
-		address: private.URL(), pubSub: pubSub, flags: []string{"--broker", private.URL()}, down: private.Kill, up: private.Start,
+		address: url, pubSub: pubSub, flags: []string{"--broker", url},
 		connect: func(url, service string) (broker.Broker, error) {
 			return activemq.New(url, activemq.Config{Service: service, PubSub: pubSub, Logger: slog.New(slog.DiscardHandler)})
 		},
-		foreign: javaProducer(private.OpenWireURL(), prefix),
 	}
 }
 
-// startArtemis has a Java producer, which speaks Core.
-func startArtemis(t *testing.T, pubSub bool) *server {
-	private := testkit.Start(t, "artemis")
-	prefix := "queue://"
-	if pubSub {
-		prefix = "topic://"
-	}
-
+func artemisServer(url string, pubSub bool) *server {
 	return &server{
-		address: private.URL(), pubSub: pubSub, lanes: true, flags: []string{"--broker", private.URL()},
-		down: private.Kill, up: private.Start, foreign: javaProducer(private.URL(), prefix),
+		address: url, pubSub: pubSub, lanes: true, laneHeader: "JMSXGroupID", flags: []string{"--broker", url},
 		connect: func(url, service string) (broker.Broker, error) {
 			return artemis.New(url, artemis.Config{Service: service, PubSub: pubSub, Logger: slog.New(slog.DiscardHandler)})
 		},
 	}
 }
 
-// javaProducer sends text messages. The prefix makes a JMS destination of a topic.
-func javaProducer(url, prefix string) func(*testing.T, string, []*message.Message) {
-	return func(t *testing.T, topic string, msgs []*message.Message) {
-		all := make([]jms.Message, len(msgs))
-		for i, msg := range msgs {
-			all[i] = jms.Message{Kind: jms.Text, Body: string(msg.Payload), Properties: map[string]any{}}
-			for name, value := range msg.Metadata {
-				all[i].Properties[name] = value
-			}
-		}
-		jms.New(t, url).SendAll(prefix+topic, all)
-	}
-}
-
-func startNATS(t *testing.T) *server {
-	n, err := servers.StartNATS(t.TempDir())
-	testkit.Must(t, err)
-	t.Cleanup(n.Stop)
-
-	return &server{address: n.Address(), down: n.Stop, up: func() { testkit.Must(t, n.Start()) }}
+func (s *server) createExclusiveQueue(t *testing.T, name string) {
+	s.exclusive = true
+	testkit.ManageArtemis(t, s.address, "broker", "createQueue",
+		fmt.Sprintf(`{"name":%q,"address":%[1]q,"routing-type":"ANYCAST","exclusive":true}`, name))
 }
 
 // startPostgres starts a server that has only the topics.
 func startPostgres(t *testing.T) *server {
 	private := testkit.Start(t, "postgres")
 
-	return &server{address: private.NewDatabase(), oneAtATime: true, down: private.Kill, up: private.Start}
+	return &server{
+		address: private.NewDatabase(), connect: postgres.Open, oneAtATime: true, stalls: true,
+		down: private.Kill, up: private.Start,
+	}
 }
 
 func startKafkaFake(t *testing.T) *server {
@@ -174,23 +102,26 @@ func startKafkaFake(t *testing.T) *server {
 		return nil, nil, false
 	})
 
-	return &server{address: k.Address(), oneAtATime: true, generation: func(queue string) int {
+	return &server{address: k.Address(), connect: kafka.Open, oneAtATime: true, stalls: true, generation: func(queue string) int {
 		n, _ := generations.LoadOrStore(pubsub.PrivateName(queue), 0)
 		return n.(int)
 	}}
 }
 
-func startRabbitMQ(t *testing.T) *server {
-	private := testkit.Start(t, "rabbitmq")
-
+func rabbitMQServer(url string, pubSub bool) *server {
 	return &server{
-		address: private.URL(), pubSub: true, flags: []string{"--amqp", private.URL()}, down: private.Kill, up: private.Start,
+		address: url, pubSub: pubSub, flags: []string{"--amqp", url},
 		connect: func(url, service string) (broker.Broker, error) {
 			conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: slog.New(slog.DiscardHandler)})
 			if err != nil {
 				return nil, err
 			}
-			return rabbit.NewBroker(conn, rabbit.PublisherConfig{Topics: rabbit.PubSub(service)})
+
+			topics := rabbit.Queues()
+			if pubSub {
+				topics = rabbit.PubSub(service)
+			}
+			return rabbit.NewBroker(conn, rabbit.PublisherConfig{Topics: topics})
 		},
 	}
 }

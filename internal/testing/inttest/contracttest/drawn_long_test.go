@@ -4,5 +4,5 @@ package contracttest
 
 import "testing"
 
-// TestAllPairs runs the part of the covering array that TestCombinations leaves out.
-func TestAllPairs(t *testing.T) { runSeeds(t, coveringSeeds(t)[quickDraws:]) }
+// TestAllPairs runs every possible pair of values at least once.
+func TestAllPairs(t *testing.T) { runSeeds(t, coveringSeeds(t)) }

@@ -9,18 +9,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// quickDraws is the part of the covering array that runs without the build tag "long".
-const quickDraws = 20
-
 var (
 	firstSeed = flag.Uint64("seed", 0, "run the combination of this seed instead of the usual ones")
 	draws     = flag.Uint64("draws", 1, "with -seed, the number of consecutive seeds to run")
 )
 
+// TestCombinations runs the pinned choices, or the seeds of the flags.
 func TestCombinations(t *testing.T) {
 	testkit.FullOnly(t)
 	if *firstSeed == 0 {
-		seeds := coveringSeeds(t)[:quickDraws]
+		var seeds []uint64
 		for _, choices := range pinned {
 			if seed := seedWith(t, choices); !slices.Contains(seeds, seed) {
 				seeds = append(seeds, seed)

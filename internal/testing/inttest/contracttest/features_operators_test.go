@@ -5,7 +5,6 @@ package contracttest
 import (
 	"fmt"
 	"net/url"
-	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -13,23 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
-
-// row is the line of a queue in sekali status.
-type row struct{ state, waiting, retrying, dead, text string }
-
-func (s *shop) status(topic string) (row, int) {
-	s.t.Helper()
-	queue := s.queue(topic)
-	out, status := s.sekali("status")
-	// The name of the broker may follow that of the queue, and a long name has a line of its own.
-	line := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(queue) + `(?: \(.*\))?\s+(\S+) +(\S+) +(\S+) +(\S+)`)
-	if f := line.FindStringSubmatch(out); f != nil {
-		return row{f[1], f[2], f[3], f[4], out}, status
-	}
-	s.t.Fatalf("sekali status has no line for %s:\n%s", queue, out)
-
-	return row{}, 0
-}
 
 // dead is how status shows n collected letters. Without the broker, it cannot know whether there are more.
 func (s *shop) dead(n int) string {

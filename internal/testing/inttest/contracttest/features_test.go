@@ -26,8 +26,8 @@ type shop struct {
 }
 
 func TestAllOfServiceWorks(t *testing.T) {
-	eachBroker(t, pubSubs, func(t *testing.T, server *server, cli string) {
-		s := &shop{rig: newRig(t, server, cli, "shop", retryDelay), audit: newRig(t, server, cli, "audit", retryDelay)}
+	eachBroker(t, pubSubs, func(t *testing.T, server *server) {
+		s := &shop{rig: newRig(t, server, "shop", retryDelay), audit: newRig(t, server, "audit", retryDelay)}
 		s.instance = s.start()
 
 		for _, feature := range []struct {

@@ -1,5 +1,3 @@
-//go:build long
-
 package contracttest
 
 import (
@@ -19,7 +17,8 @@ const maxAttempts = 3
 // tables has no unique key, so that a doubled effect shows. A row in fixed is the deployment that cures broken jobs.
 const tables = `CREATE TABLE effects (
 		seq BIGSERIAL, at TIMESTAMPTZ DEFAULT clock_timestamp(),
-		handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT);
+		handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT, balance INT);
+	CREATE TABLE accounts (name TEXT PRIMARY KEY, balance INT);
 	CREATE TABLE fixed ()`
 
 // job is the body of all messages.
@@ -35,6 +34,15 @@ type job struct {
 	Postponed bool `json:"postponed,omitempty"`
 	// Slow lets a trap hold this job alone.
 	Slow bool `json:"slow,omitempty"`
+
+	// Amount is paid into the account of the Group. A negative one is a withdrawal, which is refused without funds.
+	Amount int `json:"amount,omitempty"`
+	// To is the account that gets a withdrawal.
+	To string `json:"to,omitempty"`
+	// Refusal is how a withdrawal without funds ends.
+	Refusal refusal `json:"refusal,omitempty"`
+	// Lingers leaves time between the read of the account and its write, so that jobs that run side by side overlap.
+	Lingers bool `json:"lingers,omitempty"`
 }
 
 func (j job) broken() bool { return j.Fails >= maxAttempts }
@@ -54,6 +62,7 @@ var (
 
 // handlersOf adds the handlers of a service.
 var handlersOf = map[string]func(p *program){
+	"bank":  (*program).bank,
 	"storm": (*program).pipelines,
 	"shop": func(p *program) {
 		p.pipelines()
@@ -82,7 +91,11 @@ func (p *program) record(topics ...service.Topic[job]) {
 // work writes and publishes before it fails, so that a missing rollback shows.
 func (p *program) work(topic, next service.Topic[job]) func(context.Context, job) error {
 	return func(ctx context.Context, j job) error {
-		if err := errors.Join(p.write(ctx, topic, j), next.Publish(ctx, p.app, j)); err != nil {
+		balance, err := p.book(ctx, j)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(p.writeBalance(ctx, topic, j, balance), p.emit(ctx, next, j)); err != nil {
 			return err
 		}
 		p.reach(beforeCommit)
@@ -97,7 +110,7 @@ func (p *program) work(topic, next service.Topic[job]) func(context.Context, job
 func (p *program) failure(ctx context.Context, j job) error {
 	if j.broken() {
 		var fixed bool
-		if err := p.app.DB().QueryRowContext(ctx, "SELECT EXISTS (SELECT FROM fixed)").Scan(&fixed); err != nil || fixed {
+		if err := p.db.QueryRowContext(ctx, "SELECT EXISTS (SELECT FROM fixed)").Scan(&fixed); err != nil || fixed {
 			return err
 		}
 	}
@@ -138,14 +151,18 @@ func charge(_ context.Context, j job) (job, error) {
 }
 
 func (p *program) write(ctx context.Context, topic service.Topic[job], j job) error {
+	return p.writeBalance(ctx, topic, j, 0)
+}
+
+func (p *program) writeBalance(ctx context.Context, topic service.Topic[job], j job, balance int) error {
 	handler := topic.Name
 	if topic.Type != "" {
 		handler = topic.Type
 	}
 
-	_, err := p.app.DB().ExecContext(ctx,
-		"INSERT INTO effects (handler, id, grp, number, attempt, tenant) VALUES ($1, $2, $3, $4, $5, $6)",
-		handler, j.ID, j.Group, j.Number, inbox.Attempt(ctx), service.Header(ctx, "Tenant"))
+	_, err := p.db.ExecContext(ctx,
+		"INSERT INTO effects (handler, id, grp, number, attempt, tenant, balance) VALUES ($1, $2, $3, $4, $5, $6, $7)",
+		handler, j.ID, j.Group, j.Number, inbox.Attempt(ctx), service.Header(ctx, "Tenant"), balance)
 
 	return err
 }

@@ -1,5 +1,3 @@
-//go:build long
-
 package contracttest
 
 import (
@@ -9,7 +7,7 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"strings"
+	"regexp"
 	"syscall"
 	"testing"
 
@@ -25,8 +23,8 @@ type instance struct {
 	ended    chan struct{}
 }
 
-// launch starts a process, and does not wait until it is ready.
-func launch(t *testing.T, program string, s settings) *instance {
+// spawn starts a process, and does not wait for it.
+func spawn(t *testing.T, program string, s settings) *instance {
 	text, err := json.Marshal(s)
 	testkit.Must(t, err)
 
@@ -38,10 +36,13 @@ func launch(t *testing.T, program string, s settings) *instance {
 	testkit.Must(t, in.cmd.Start())
 	go func() { in.cmd.Wait(); close(in.ended) }()
 
-	in.until("the instance listens", func() bool { return strings.Contains(in.out.String(), "\n") })
-	in.url = strings.Fields(in.out.String())[1]
-
 	return in
+}
+
+func (in *instance) awaitListener() {
+	listening := regexp.MustCompile(`listening (\S+)\n`)
+	in.until("the instance listens", func() bool { return listening.MatchString(in.out.String()) })
+	in.url = listening.FindStringSubmatch(in.out.String())[1]
 }
 
 func (in *instance) alive() bool {
@@ -84,7 +85,11 @@ func (in *instance) stop(meanwhile func()) {
 	in.t.Helper()
 	testkit.Must(in.t, in.cmd.Process.Signal(syscall.SIGTERM))
 	meanwhile()
+	in.awaitEnd()
+}
 
+func (in *instance) awaitEnd() {
+	in.t.Helper()
 	testkit.Until(in.t, "the instance has stopped", func() bool { return !in.alive() })
 	if !in.cmd.ProcessState.Success() {
 		in.t.Errorf("the shutdown ended with %s", in.cmd.ProcessState)

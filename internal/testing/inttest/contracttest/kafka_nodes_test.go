@@ -59,7 +59,7 @@ func startKafkaCluster(t *testing.T) (*server, []*kafkaNode) {
 	serviceURL := "kafka+ssl://sekali:" + password + "@" + strings.Join(hosts["TLS_PORT"], ",") +
 		kafkaQuery + "&sasl=scram-sha-512&ca=" + ca
 
-	return kafkaServer(t, serviceURL, "kafka://"+strings.Join(hosts["PORT"], ",")), nodes
+	return kafkaServer(t, serviceURL, "kafka://"+strings.Join(hosts["PORT"], ","), stormSite), nodes
 }
 
 // startNodes returns when all nodes serve. It launches them first, because a node waits for a majority.

@@ -1,5 +1,3 @@
-//go:build long
-
 package contracttest
 
 import (
@@ -20,21 +18,14 @@ import (
 // A killed instance keeps its partitions until its session ends.
 const kafkaQuery = "?start=oldest&session_timeout=4s"
 
-func startKafka(t *testing.T) *server {
-	private := testkit.Start(t, "kafka")
-	s := kafkaServer(t, private.URL()+kafkaQuery, private.URL())
-	s.down, s.up = private.Kill, private.Start
-
-	return s
-}
-
-// kafkaServer has enough partitions of jobs for all instances. The service creates the other topics.
-func kafkaServer(t *testing.T, serviceURL, adminURL string) *server {
+// kafkaServer creates the topic of jobs. The service creates the other topics.
+func kafkaServer(t *testing.T, serviceURL, adminURL string, at site) *server {
 	admin := kafkakit.Client(t, adminURL)
-	kafkakit.CreateTopic(t, admin, jobs.Name, 6)
+	kafkakit.CreateTopic(t, admin, at.topic, at.partitions)
 
 	return &server{
-		address: serviceURL, lanes: true, flags: []string{"--broker", serviceURL}, admin: admin,
+		address: serviceURL, lanes: true, laneHeader: kafka.MetadataKey,
+		flags: []string{"--broker", serviceURL}, admin: admin,
 		connect: func(url, service string) (broker.Broker, error) {
 			return kafka.New(url, kafka.Config{Service: service, Logger: slog.New(slog.DiscardHandler)})
 		},

@@ -1,5 +1,3 @@
-//go:build long
-
 package contracttest
 
 import (
@@ -15,6 +13,8 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
+	"slices"
+	"strings"
 	"sync"
 	"syscall"
 	"testing"
@@ -24,7 +24,8 @@ import (
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -36,10 +37,20 @@ const settingsVariable = "CONTRACTTEST_SETTINGS"
 type settings struct {
 	Service  string        `json:"service"` // chooses the handlers
 	Database string        `json:"database"`
-	Broker   string        `json:"broker"` // a key of recipes, or any other name for a URL
+	Path     string        `json:"path"`   // the name of a path, or any other name for package service with a URL
+	Prefix   string        `json:"prefix"` // of the bank's topics
 	Address  string        `json:"address"`
 	PubSub   bool          `json:"pub_sub"`
 	Delay    time.Duration `json:"delay"` // of a retry
+
+	Concurrency int `json:"concurrency"`
+	MaxAttempts int `json:"max_attempts"`
+	// Locks makes the repository lock an account. Otherwise it relies on the order of the messages.
+	Locks bool `json:"locks"`
+	// Numbered turns on the ordering of jobs by their numbers.
+	Numbered bool `json:"numbered"`
+	// Task makes the instance start, publish this job as done, and stop.
+	Task *job `json:"task"`
 
 	// WithoutClaims gives each delivery a new key, so that no claim stops a copy.
 	WithoutClaims bool `json:"without_claims"`
@@ -48,7 +59,7 @@ type settings struct {
 func TestMain(m *testing.M) {
 	text := os.Getenv(settingsVariable)
 	if text == "" {
-		os.Exit(m.Run())
+		os.Exit(runWithBuilds(m))
 	}
 
 	var s settings
@@ -62,7 +73,12 @@ func TestMain(m *testing.M) {
 
 // program is the service. It reports to the test on standard output, and takes its orders over HTTP.
 type program struct {
-	app *service.App
+	settings
+	application
+
+	pool    *sql.DB
+	app     *service.App // nil on the paths without package service
+	closers []io.Closer
 
 	mu     sync.Mutex
 	trap   point
@@ -95,51 +111,53 @@ func serve(s settings) error {
 	db.SetMaxOpenConns(16)
 	db.SetMaxIdleConns(16)
 
-	p := &program{}
-	database, c := pginbox.Database(db, pginbox.Config{}), p.config(s)
-	if open := recipes[s.Broker]; open != nil {
-		b, err := open(s.Address, s.Service)
-		if err != nil {
-			return err
-		}
-		defer b.Close()
-		p.app, err = service.OpenOn(ctx, database, b, c)
-		if err != nil {
-			return err
-		}
-	} else {
-		c.PubSub = s.PubSub
-		if p.app, err = service.Open(ctx, database, s.Address, c); err != nil {
-			return err
-		}
+	p := &program{settings: s, pool: db}
+	defer p.close()
+	if p.application, err = entryOf(s.Path)(ctx, p); err != nil {
+		return err
 	}
-	defer p.app.Close()
-	handlersOf[s.Service](p)
+	if s.Task != nil {
+		return p.during(ctx, func() error {
+			return p.inTx(ctx, func(ctx context.Context) error { return p.emit(ctx, done, *s.Task) })
+		})
+	}
 
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
 	}
-	http.Handle("/sekali/", p.app.Handler(func(*http.Request) (string, error) { return "ada", nil }))
+	http.Handle("/sekali/", p.web)
 	http.HandleFunc("POST /trap", p.setTrap)
 	http.HandleFunc("POST /publish", p.publish)
 	go http.Serve(l, nil)
 	fmt.Printf("listening http://%s\n", l.Addr())
 
-	return p.app.Run(ctx)
+	return p.run(ctx)
 }
 
-func (p *program) config(s settings) service.Config {
-	c := service.Config{Name: s.Service, Migrate: true, Keep: 30 * service.Day, Propagate: []string{"Tenant"}}
-	c.Router.Concurrency, c.Router.Stack.MaxAttempts, c.Router.Stack.Delays = 8, maxAttempts, []time.Duration{s.Delay}
-	if s.WithoutClaims {
-		c.Router.Stack.Key = inbox.KeyFunc("random", func(inbox.Message) (string, error) { return rand.Text(), nil })
+func (p *program) close() {
+	for _, c := range slices.Backward(p.closers) {
+		c.Close()
 	}
-	if s.Broker == "rabbitmq" {
-		c.Router.Topology = &rabbit.Topology{RetrySteps: c.Router.Stack.Delays}
+}
+
+// routerConfig has the settings that all entry points share.
+func (p *program) routerConfig() router.Config {
+	var c router.Config
+	c.Stack.MaxAttempts = p.MaxAttempts
+	c.Stack.Delays = []time.Duration{p.Delay}
+	if p.WithoutClaims {
+		c.Stack.Key = inbox.KeyFunc("random", func(inbox.Message) (string, error) { return rand.Text(), nil })
+	}
+	if strings.HasPrefix(p.Address, "amqp:") {
+		c.Topology = &rabbit.Topology{RetrySteps: c.Stack.Delays}
 	}
 
-	c.Hooks = inbox.Hooks{
+	return c
+}
+
+func (p *program) hooks() inbox.Hooks {
+	return inbox.Hooks{
 		Done: func(_ context.Context, e inbox.Event) {
 			fmt.Println("outcome", e.Outcome, e.Claim.Consumer)
 			if e.Outcome == inbox.Processed {
@@ -154,7 +172,10 @@ func (p *program) config(s settings) service.Config {
 		Delayed:    func(context.Context, inbox.Event) { fmt.Println("delayed"); p.reach(afterRetry) },
 		DeadLetter: func(context.Context, inbox.Event) { fmt.Println("dead letter"); p.reach(afterDeadLetter) },
 	}
-	c.Outbox.Hooks.Publish = func([]string, []*message.Message) func([]error) {
+}
+
+func (p *program) outboxConfig() (c outbox.Config) {
+	c.Hooks.Publish = func([]string, []*message.Message) func([]error) {
 		return func(errs []error) {
 			if errors.Join(errs...) == nil {
 				p.reach(afterRelay)

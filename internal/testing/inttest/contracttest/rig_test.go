@@ -1,5 +1,3 @@
-//go:build long
-
 package contracttest
 
 import (
@@ -9,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
@@ -28,22 +28,20 @@ type rig struct {
 	t        *testing.T
 	server   *server
 	settings settings
+	database string // its URL, without a proxy
 	db       *sql.DB
-	cli      string // the path of the CLI
 	program  string // the path of the test binary that the instances run
 
 	instances []*instance // those that have ended, too
 }
 
-func newRig(t *testing.T, s *server, cli, service string, delay time.Duration) *rig {
-	self, err := os.Executable()
-	testkit.Must(t, err)
-
-	r := &rig{t: t, server: s, cli: cli, program: self, settings: settings{
-		Service: service, Database: testkit.NewPostgresDatabase(t), Delay: delay,
-		Broker: s.name, Address: s.address, PubSub: s.pubSub,
-	}}
-	r.db = testkit.PoolOf(t, 2, "postgres", r.settings.Database)
+func newRig(t *testing.T, s *server, service string, delay time.Duration) *rig {
+	r := &rig{t: t, server: s, database: testkit.NewPostgresDatabase(t), program: programPath(t)}
+	r.settings = settings{
+		Service: service, Database: r.database, Delay: delay, Concurrency: 8, MaxAttempts: maxAttempts,
+		Path: s.name, Address: s.address, PubSub: s.pubSub,
+	}
+	r.db = testkit.PoolOf(t, 2, "postgres", r.database)
 	testkit.Exec(t, r.db, tables)
 
 	t.Cleanup(func() {
@@ -70,16 +68,6 @@ func (r *rig) keepLogs() {
 	r.t.Logf("the logs of %s are in %s", r.settings.Service, dir)
 }
 
-func buildCLI(t *testing.T) string {
-	testkit.Postgres(t)
-	path := filepath.Join(t.TempDir(), "sekali")
-	if out, err := exec.Command("go", "build", "-C", "../../../..", "-o", path, "./cmd/sekali").CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-
-	return path
-}
-
 // start starts an instance, and waits until it is ready.
 func (r *rig) start() *instance {
 	r.t.Helper()
@@ -90,7 +78,14 @@ func (r *rig) start() *instance {
 }
 
 func (r *rig) launch() *instance {
-	in := launch(r.t, r.program, r.settings)
+	in := r.spawn()
+	in.awaitListener()
+
+	return in
+}
+
+func (r *rig) spawn() *instance {
+	in := spawn(r.t, r.program, r.settings)
 	r.instances = append(r.instances, in)
 
 	return in
@@ -147,13 +142,13 @@ func (r *rig) queue(topic string) string {
 	b := r.server.open(r.t, r.settings.Service)
 	defer b.Close()
 
-	return b.Queue(topic)
+	return b.Queue(r.settings.Prefix + topic)
 }
 
 // command returns the CLI with the database, and with the broker if it can connect to that.
 func (r *rig) command(args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(r.t.Context(), r.cli, slices.Concat(args, r.server.flags)...)
-	cmd.Env = []string{"SEKALI_INBOX=" + r.settings.Database, "SEKALI_WHO=ada"}
+	cmd := exec.CommandContext(r.t.Context(), cliPath(r.t), slices.Concat(args, r.server.flags)...)
+	cmd.Env = []string{"SEKALI_INBOX=" + r.database, "SEKALI_WHO=ada"}
 
 	return cmd
 }
@@ -181,6 +176,23 @@ func (r *rig) must(status int, args ...string) string {
 	return out
 }
 
+// row is the line of a queue in sekali status.
+type row struct{ state, waiting, retrying, dead, text string }
+
+func (r *rig) status(topic string) (row, int) {
+	r.t.Helper()
+	queue := r.queue(topic)
+	out, status := r.sekali("status")
+	// The name of the broker may follow that of the queue, and a long name has a line of its own.
+	line := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(queue) + `(?: \(.*\))?\s+(\S+) +(\S+) +(\S+) +(\S+)`)
+	if f := line.FindStringSubmatch(out); f != nil {
+		return row{f[1], f[2], f[3], f[4], out}, status
+	}
+	r.t.Fatalf("sekali status has no line for %s:\n%s", queue, out)
+
+	return row{}, 0
+}
+
 // outgoing is a message of a producer without Sekali.
 type outgoing struct {
 	job
@@ -188,13 +200,18 @@ type outgoing struct {
 	topic   string
 	eventID string // without one, the key is the UUID or the broker's message ID
 
-	firstTime  time.Time
-	laneHeader string // if set, the group travels in this header, without numbers
+	undecodable bool
+	firstTime   time.Time
+	laneHeader  string // if set, the group travels in this header, without numbers
 }
 
 func (o outgoing) message(t *testing.T) *message.Message {
 	body, err := json.Marshal(o.job)
 	testkit.Must(t, err)
+
+	if o.undecodable {
+		body = body[1:]
+	}
 
 	msg := message.NewMessage(watermill.NewUUID(), body)
 	if o.eventID != "" {
@@ -216,6 +233,14 @@ func (o outgoing) message(t *testing.T) *message.Message {
 // send returns when the broker has all messages. It sends none twice.
 func (r *rig) send(all ...outgoing) {
 	r.t.Helper()
+	b := r.server.open(r.t, "producer")
+	defer b.Close()
+
+	r.sendThrough(b, all)
+}
+
+func (r *rig) sendThrough(b broker.Broker, all []outgoing) {
+	r.t.Helper()
 	ctx, cancel := context.WithTimeout(r.t.Context(), time.Minute)
 	defer cancel()
 
@@ -224,9 +249,8 @@ func (r *rig) send(all ...outgoing) {
 		byTopic[o.topic] = append(byTopic[o.topic], o.message(r.t))
 	}
 
-	b := r.server.open(r.t, "producer")
-	defer b.Close()
 	for topic, msgs := range byTopic {
+		topic = r.settings.Prefix + topic
 		if r.server.foreign != nil {
 			r.server.foreign(r.t, topic, msgs)
 			continue

@@ -5,7 +5,6 @@ package contracttest
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -57,10 +56,7 @@ func buildMutant(t *testing.T, file, right, wrong string) string {
 	testkit.Must(t, os.WriteFile(overlay, replacements, 0o600))
 	testkit.Must(t, os.WriteFile(mutant, []byte(strings.Replace(string(source), right, wrong, 1)), 0o600))
 
-	build := exec.Command("go", "test", "-c", "-vet=off", "-tags", "long", "-overlay", overlay, "-o", program)
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
+	testkit.Must(t, compile(program, "test", "-c", "-vet=off", "-overlay", overlay))
 
 	return program
 }

@@ -26,9 +26,7 @@ var jmsBrokers = []kind{
 
 func startExclusiveArtemis(t *testing.T) *server {
 	s := startArtemis(t, false)
-	s.exclusive = true
-	testkit.ManageArtemis(t, s.address, "broker", "createQueue",
-		fmt.Sprintf(`{"name":%q,"address":%[1]q,"routing-type":"ANYCAST","exclusive":true}`, jobs.Name))
+	s.createExclusiveQueue(t, jobs.Name)
 
 	return s
 }
@@ -37,8 +35,8 @@ func startExclusiveArtemis(t *testing.T) *server {
 // only order is the JMSXGroupID.
 type jmsStorm struct{ *storm }
 
-func newJMSStorm(t *testing.T, server *server, cli string) jmsStorm {
-	s := jmsStorm{newStorm(t, server, cli, 3)}
+func newJMSStorm(t *testing.T, server *server) jmsStorm {
+	s := jmsStorm{newStorm(t, server, 3)}
 	s.verify = s.checkJobs
 
 	return s
@@ -46,8 +44,8 @@ func newJMSStorm(t *testing.T, server *server, cli string) jmsStorm {
 
 func TestJMSStormLosesAndDoublesNothing(t *testing.T) {
 	kinds := append([]kind{{"artemis-exclusive", startExclusiveArtemis}}, jmsBrokers...)
-	eachBroker(t, kinds, func(t *testing.T, server *server, cli string) {
-		s := newJMSStorm(t, server, cli)
+	eachBroker(t, kinds, func(t *testing.T, server *server) {
+		s := newJMSStorm(t, server)
 		s.run()
 		s.checkJobs()
 	})
@@ -55,8 +53,8 @@ func TestJMSStormLosesAndDoublesNothing(t *testing.T) {
 
 // The control: the storm's faults are enough to double effects.
 func TestJMSStormDoublesEffectsWithoutClaims(t *testing.T) {
-	eachBroker(t, jmsBrokers, func(t *testing.T, server *server, cli string) {
-		s := newJMSStorm(t, server, cli)
+	eachBroker(t, jmsBrokers, func(t *testing.T, server *server) {
+		s := newJMSStorm(t, server)
 		s.settings.WithoutClaims = true
 		s.run()
 

@@ -23,7 +23,7 @@ type kafkaStorm struct {
 }
 
 func newKafkaStorm(t *testing.T, server *server) kafkaStorm {
-	s := kafkaStorm{storm: newStorm(t, server, "", 3)}
+	s := kafkaStorm{storm: newStorm(t, server, 3)}
 	s.group, s.verify = portable.PrivateName(s.queue(jobs.Name)), s.checkRecords
 
 	return s

@@ -5,8 +5,6 @@ package contracttest
 import (
 	"slices"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // drain lets all copies arrive that could still double an effect. A shutdown returns what instances hold to the broker. A
@@ -31,20 +29,9 @@ func (s *storm) drain() {
 
 // checkEffects fails the test unless each job has one effect in each of its handlers.
 func (s *storm) checkEffects() (lost, doubled int) {
-	for handler, sent := range map[string][]job{
+	return s.checkOnce(map[string][]job{
 		jobs.Name: s.jobs, done.Name: s.jobs, changes.Name: s.changes, changed.Name: s.changes,
-	} {
-		effects := s.effects(handler)
-		for _, j := range sent {
-			n := effects[j.ID]
-			if n != 1 && lost+doubled < 10 {
-				s.t.Errorf("%+v has %d effects in %s", j, n, handler)
-			}
-			lost, doubled = lost+max(0, 1-n), doubled+max(0, n-1)
-		}
-	}
-
-	return lost, doubled
+	})
 }
 
 func (s *storm) check() {
@@ -103,21 +90,4 @@ func (s *storm) killed() (n int) {
 	}
 
 	return n
-}
-
-// effects counts the effects of a handler by the ID of the job.
-func (r *rig) effects(handler string) map[string]int {
-	rows, err := r.db.Query("SELECT id FROM effects WHERE handler = $1", handler)
-	testkit.Must(r.t, err)
-	defer rows.Close()
-
-	counts := map[string]int{}
-	for rows.Next() {
-		var id string
-		testkit.Must(r.t, rows.Scan(&id))
-		counts[id]++
-	}
-	testkit.Must(r.t, rows.Err())
-
-	return counts
 }

@@ -40,8 +40,8 @@ type storm struct {
 // points are where the kills strike, in turn.
 var points = []point{beforeCommit, afterCommit, afterRetry, afterDeadLetter, afterRelay}
 
-func newStorm(t *testing.T, server *server, cli string, size int) *storm {
-	s := &storm{rig: newRig(t, server, cli, "storm", 300*time.Millisecond), size: size, began: time.Now()}
+func newStorm(t *testing.T, server *server, size int) *storm {
+	s := &storm{rig: newRig(t, server, "storm", 300*time.Millisecond), size: size, began: time.Now()}
 	s.verify = s.check
 
 	return s
@@ -54,8 +54,8 @@ func (s *storm) startAll() {
 }
 
 func TestStormLosesAndDoublesNothing(t *testing.T) {
-	eachBroker(t, append([]kind{activeMQQueues}, pubSubs...), func(t *testing.T, server *server, cli string) {
-		s := newStorm(t, server, cli, 2)
+	eachBroker(t, append([]kind{activeMQQueues}, pubSubs...), func(t *testing.T, server *server) {
+		s := newStorm(t, server, 2)
 		s.startAll()
 
 		for round := range kills {
