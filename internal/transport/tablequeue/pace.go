@@ -11,35 +11,48 @@ import (
 )
 
 const (
-	// storeRows limits the arrivals that share a transaction, and the credit of a lane.
+	// storeRows limits the arrivals that share a transaction, and how far a pace looks into its lane.
 	storeRows = 2 * pageRows
 	// refillShare is the credit for each row that a lane has finished.
-	refillShare = 7.0 / 8
+	refillShare = 15.0 / 16
+	// A lane that has used all its credit for overloadAfter gets only overloadShare. It cannot keep up in the table, and
+	// runs faster once it has left it.
+	overloadAfter = 10 * time.Second
+	overloadShare = 1.0 / 4
 	// pacedLanes limits the lanes whose pace a queue remembers.
 	pacedLanes = 1024
 )
 
-// pace makes a running lane shorter with each page, however busy its key is. If each arrival were stored, the lane would
+// pace makes a running lane shrink, however busy its key is. If each arrival were stored, the lane would
 // never leave the table. So an arrival needs credit, and without credit it waits unacknowledged for the page to end.
 //
 // The pace is read from the table, because the lane's rows may run in another process.
 type pace struct {
-	front  int64   // the front row of the page that was last seen running
-	next   []int64 // the rows that were then behind it
-	credit float64
-	slow   bool // the page has outlasted one wait, so no further arrival waits for it
+	front   int64   // the front row of the page that was last seen running
+	next    []int64 // the rows that were then behind it
+	credit  float64
+	spareAt time.Time // when a page last ended with credit left
+	slow    bool      // the page has outlasted one wait, so no further arrival waits for it
 }
 
-// observe notes a new page. It allows fewer arrivals than have finished, and fewer than the lane has left.
+// observe notes a new page. It allows fewer arrivals than have finished, and near the lane's end fewer than are left.
 func (p *pace) observe(head queued.Head) {
 	finished := slices.Index(p.next, head.Front) + 1
 	if finished == 0 {
 		finished = storeRows // at least, or the lane has only begun to run
 	}
 
-	*p = pace{
-		front: head.Front, next: head.Next,
-		credit: min(p.credit+refillShare*float64(finished), float64(len(head.Next))),
+	if p.front == 0 || p.credit >= 1 {
+		p.spareAt = time.Now()
+	}
+	share := refillShare
+	if time.Since(p.spareAt) > overloadAfter {
+		share = overloadShare
+	}
+
+	*p = pace{front: head.Front, next: head.Next, credit: p.credit + share*float64(finished), spareAt: p.spareAt}
+	if left := len(head.Next); left < storeRows {
+		p.credit = min(p.credit, float64(left))
 	}
 }
 
