@@ -47,12 +47,20 @@ func ExampleOutbox_Relay() {
 		log.Fatal(err)
 	}
 	mill.AddHandler("shipping", "orders.paid", subscriber, "shipments", out, ship).AddMiddleware(stack.Middleware)
+
+	// The relay stops after the handlers, so that it sends their last events.
+	relaying, stopRelay := context.WithCancel(context.WithoutCancel(ctx))
+	relayed := make(chan struct{})
 	go func() {
-		if err := out.Relay(ctx, publisher); err != nil {
+		defer close(relayed)
+		if err := out.Relay(relaying, publisher); err != nil {
 			log.Fatal(err) // another relay of this outbox sends to another broker
 		}
 	}()
-	if err := mill.Run(ctx); err != nil {
+	err = mill.Run(ctx)
+	stopRelay()
+	<-relayed
+	if err != nil {
 		log.Fatal(err)
 	}
 }
