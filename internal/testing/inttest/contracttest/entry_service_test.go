@@ -66,7 +66,9 @@ func (p *program) serviceConfig() service.Config {
 func (p *program) asService(app *service.App) application {
 	p.app = app
 	p.closers = append(p.closers, app)
-	handlersOf[p.Service](p)
+	if p.Task == nil { // the shutdown of handlers would give the relay time
+		handlersOf[p.Service](p)
+	}
 
 	return application{
 		db: app.DB(), inTx: app.InTx, run: app.Run,

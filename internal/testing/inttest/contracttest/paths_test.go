@@ -96,7 +96,7 @@ var byBrokerKey = []string{"retries", "redrive", "busy-redrive", "shared-redrive
 var (
 	noLanes = gap{
 		promise: "lane", scenarios: byBrokerKey, cell: "with numbers",
-		reason: "The transport has no key that ties messages to one instance, and a retry returns behind later messages. " +
+		reason: "This transport gives Sekali no key that ties messages to one instance, and a retry returns behind later messages. " +
 			"Number the messages, and use [message ordering](../guides/ordering.md).",
 	}
 	retriesLeaveGroups = gap{
