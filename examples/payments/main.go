@@ -76,13 +76,14 @@ func run(ctx context.Context, database, broker string) error {
 	}
 
 	ctx, stop := context.WithCancel(ctx)
+	relaying, stopRelay := context.WithCancel(context.WithoutCancel(ctx)) // outlasts the last handler
 	relay := make(chan error, 1)
 	go func() {
 		defer stop()
-		relay <- out.Relay(ctx, publisher) // sends the messages of the outbox
+		relay <- out.Relay(relaying, publisher) // sends the messages of the outbox
 	}()
 	err = consume(ctx, ch, box, publisher, (&bookkeeper{joined, out}).book)
-	stop()
+	stopRelay()
 	return errors.Join(err, <-relay) // close the database only after this
 }
 

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"testing"
 	"time"
 
@@ -56,8 +57,24 @@ func TestEachPaymentIsBookedOnce(t *testing.T) {
 		}
 		msg.Ack()
 	}
+
+	// A last payment commits during the shutdown, and its event still leaves.
+	lock, err := db.BeginTx(t.Context(), nil)
+	check(t, err)
+	_, err = lock.Exec("LOCK payments IN SHARE MODE")
+	check(t, err)
+	check(t, pub.Publish("payments", message.NewMessage("payment-3", []byte("payment-3"))))
+	testkit.Until(t, "the handler waits for the lock", func() bool {
+		return testkit.Count(t, db, "SELECT count(*) FROM pg_locks WHERE relation = 'payments'::regclass AND NOT granted") > 0
+	})
 	stop()
-	check(t, <-ended)
+	_, err = lock.Exec("SELECT pg_sleep(0.3)") // a relay that stops too early ends meanwhile
+	check(t, errors.Join(err, lock.Commit(), <-ended))
+
+	all = testkit.Count(t, db, "SELECT count(*) FROM payments")
+	if unsent := testkit.Count(t, db, "SELECT count(*) FROM sekali_outbox"); all != 4 || unsent > 0 {
+		t.Errorf("after the shutdown, %d of 4 payments are booked, and %d events are unsent", all, unsent)
+	}
 }
 
 func check(t *testing.T, err error) {
