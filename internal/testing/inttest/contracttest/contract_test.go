@@ -93,8 +93,13 @@ var promises = []promise{
 // TestQuickScenarios runs two scenarios on one bank, because its database and queues cost more than they do.
 func TestQuickScenarios(t *testing.T) {
 	t.Parallel()
+	current := fullTier
+	if testing.Short() {
+		current = shortTier
+	}
+
 	for _, p := range paths {
-		if p.longOnly {
+		if p.tier != current {
 			continue
 		}
 

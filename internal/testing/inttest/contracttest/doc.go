@@ -1,6 +1,6 @@
 // Package contracttest holds what Sekali promises on every path, which is an entry point on a broker. Each promise is a few
 // scenarios. They run one program as processes on PostgreSQL, and compare its books with a model. The program is this
-// package's test binary. Two scenarios run without a tag. The tag long has all, as PATH/PROMISE/SCENARIO:
+// package's test binary. Two scenarios run in CI. The tag long has all, as PATH/PROMISE/SCENARIO:
 //
 //	go test -tags long ./contracttest -run 'Contract/^kafka$/lane'
 //

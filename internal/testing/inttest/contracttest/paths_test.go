@@ -20,10 +20,18 @@ type path struct {
 
 	server func(t *testing.T, at site) *server
 	enter  entry
-	// longOnly leaves out the quick scenarios: the path needs a server of its own, or another path has its transport.
-	longOnly bool
-	gaps     []gap
+	tier   tier
+	gaps   []gap
 }
+
+// tier is the run that has a path's quick scenarios. CI has the first two runs, so it pays for each path once.
+type tier int
+
+const (
+	shortTier tier = iota // with -short
+	fullTier              // without -short, when Kafka and Artemis run
+	longTier              // only with all scenarios: the path needs a server of its own, or another path has its transport
+)
 
 // site is where a scenario runs on a broker that other tests may share.
 type site struct {
@@ -61,27 +69,27 @@ var paths = []path{
 		server: onActiveMQ(testkit.ActiveMQURL), enter: serviceAtURL, gaps: []gap{retriesLeaveGroups},
 	},
 	{
-		name: "activemq6", broker: "ActiveMQ 6", entry: "`service.Open`", longOnly: true,
+		name: "activemq6", broker: "ActiveMQ 6", entry: "`service.Open`", tier: longTier,
 		server: onActiveMQ(testkit.ActiveMQ6URL), enter: serviceAtURL, gaps: []gap{retriesLeaveGroups},
 	},
 	{
-		name: "artemis", broker: "Artemis", entry: "`service.Open`",
+		name: "artemis", broker: "Artemis", entry: "`service.Open`", tier: fullTier,
 		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue, unknownOwner},
 	},
 	{
-		name: "kafka", broker: "Kafka", entry: "`service.Open`",
+		name: "kafka", broker: "Kafka", entry: "`service.Open`", tier: fullTier,
 		server: onKafka, enter: serviceAtURL,
 	},
 	{
-		name: "kafka-recipe", broker: "watermill-kafka", entry: "`service.OpenOn`", longOnly: true,
+		name: "kafka-recipe", broker: "watermill-kafka", entry: "`service.OpenOn`", tier: longTier,
 		server: onKafkaFake, enter: serviceOn(kafka.Open), gaps: []gap{noLanes, noDepths},
 	},
 	{
-		name: "nats", broker: "NATS JetStream", entry: "`service.OpenOn`", longOnly: true,
+		name: "nats", broker: "NATS JetStream", entry: "`service.OpenOn`", tier: longTier,
 		server: anywhere(startNATS), enter: serviceOn(nats.Open), gaps: []gap{lateRedelivery, noLanes, noDepths},
 	},
 	{
-		name: "watermill-sql", broker: "watermill-sql", entry: "`service.OpenOn`", longOnly: true,
+		name: "watermill-sql", broker: "watermill-sql", entry: "`service.OpenOn`", tier: longTier,
 		server: anywhere(startPostgres), enter: serviceOn(postgres.Open), gaps: []gap{noLanes, noDepths},
 	},
 	{
