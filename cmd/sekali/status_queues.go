@@ -269,17 +269,19 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 		table.Notef("WAITING includes messages that are stored in the database. The oldest has waited for %s.",
 			q.Stored.Age.Round(time.Second))
 	}
+	backsOff := r.Count > 0
 	if r.Behind > 0 {
 		table.Notef("Waiting behind earlier messages of their groups: %s.", plural(r.Behind, "message"))
 		for _, g := range r.Groups {
 			state := "which runs now"
 			if !g.Due.IsZero() {
 				state = "due at " + report.Time(g.Due)
+				backsOff = backsOff || g.Due.After(time.Now())
 			}
 			table.Notef("Group %q: %s behind %q, %s.", g.Group, plural(g.Behind, "message"), g.Key, state)
 		}
 	}
-	if r.Behind > 0 && r.Count > 0 {
+	if r.Behind > 0 && backsOff {
 		table.Notef("To end the backoff after a fix: %s", advice.InboxRetryNow.With(q.Consumer).Why())
 	}
 
