@@ -25,6 +25,7 @@ func TestOperatorsAreToldWhatARedriveCannotKeepOfALane(t *testing.T) {
 	testkit.Must(t, err)
 	c := inbox.Consumer{Name: "bank", Service: "shop", Queue: "/artemis/bank", KeyRule: "header:event_id"}
 	testkit.Must(t, s.box.Register(t.Context(), c))
+	s.box.Ended(t.Context(), c.Name) // this process is no instance
 
 	for _, metadata := range []message.Metadata{{"event_id": "1", wire.JMSGroup: "ada"}, {"event_id": "2"}} {
 		msg := message.NewMessage(metadata["event_id"], nil)
@@ -46,7 +47,7 @@ func TestOperatorsAreToldWhatARedriveCannotKeepOfALane(t *testing.T) {
 
 	for i, process := range []string{"first", "second"} {
 		s.exec("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) " +
-			"VALUES ('bank', '" + process + "', '', now(), now())")
+			"VALUES ('bank', '" + process + "', '', now(), now() + interval '1 hour')")
 		says(i == 1, "instances, so a letter", "dlq", "redrive", "1", "--dry-run")
 		says(false, "instances, so a letter", "dlq", "redrive", "2", "--dry-run")
 	}

@@ -29,7 +29,7 @@ var lost = courier.Fault{Booked: true}
 func TestCallTakesEffectOnce(t *testing.T) {
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {
-		box := r.process(calls.Config{})
+		box := r.process(calls.Config{Timeout: time.Minute})
 		if out, err := r.deliver(box, "1"); err != nil || out != inbox.Processed {
 			r.Fatal(out, err)
 		}
