@@ -89,10 +89,13 @@ func sell(ctx context.Context, orders int) (r report, err error) {
 	if err != nil {
 		return r, err
 	}
-	var running sync.WaitGroup
+	var relay, running sync.WaitGroup
+	relaying, stopRelay := context.WithCancel(context.WithoutCancel(ctx)) // outlasts the last handler
+	defer relay.Wait()
+	defer stopRelay()
 	defer running.Wait()
 	defer cancel()
-	running.Go(func() { _ = s.outbox.Relay(ctx, middleware.Trust(s.publisher)) })
+	relay.Go(func() { _ = s.outbox.Relay(relaying, middleware.Trust(s.publisher)) })
 	running.Go(func() { _ = first.Run(ctx) })
 	if err := s.send(orders); err != nil {
 		return r, err
