@@ -99,13 +99,13 @@ func (u Queue) markBlocking(q *sqldb.Tx, pages []Page) {
 	}
 }
 
-// fill sets Page.Blocks and Page.Next. A retry gets no further rows, because it may well fail again.
+// fill sets Page.Blocks and Page.Next. A probe gets no further rows, because most probes fail.
 func (u Queue) fill(q *sqldb.Tx, pages []Page, d Demand) {
 	u.markBlocking(q, pages)
 
 	room := d.NextBytes
 	for i, p := range pages {
-		if p.Blocks && !p.isRetry() && room > 0 {
+		if p.Blocks && p.Due.IsZero() && room > 0 {
 			pages[i].Next = u.readNext(q, p.Row, d.NextRows)
 			room -= SizeOf(pages[i].Next...)
 		}

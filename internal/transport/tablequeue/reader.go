@@ -20,8 +20,10 @@ const (
 	lastWrite = 2 * time.Second
 	// A reader holds as many pages ahead as it has finished within aheadTime, but at most aheadPages. So quick handlers
 	// share the reader's transactions, and slow handlers keep no work from other instances.
-	aheadTime  = 100 * time.Millisecond
-	aheadPages = 128
+	aheadTime  = pageTime / 2
+	aheadPages = 256
+	// deleteWithin is how long finished rows wait for others.
+	deleteWithin = 100 * time.Millisecond
 	// nextBytes limits the rows that a reader holds behind front rows.
 	nextBytes = 16 << 20
 )
@@ -148,7 +150,7 @@ func (r *reader) note(run *pageRun) {
 		return
 	}
 	r.lately = append(r.lately, time.Now())
-	r.exchangeWithin(aheadTime)
+	r.exchangeWithin(deleteWithin)
 	r.refill()
 }
 

@@ -114,7 +114,7 @@ func noPagePassesARetry(b *table) {
 	b.takes("x", lost, "") // deletes nothing
 	b.takes("y", again, "")
 	b.makeDue("a-1")
-	b.takes("y", b.takes("y", nil, "a-1"), "a-1 a-2")
+	b.takes("y", nil, "a-1 a-1 a-2")
 }
 
 func lateArrivalGetsToTheFront(b *table) {
@@ -188,5 +188,5 @@ func olderRedrivePasses(b *table) {
 	b.add(redriven("a", 1), redriven("a", 3))
 	b.takes("x", b.takes("x", nil, "a-1"), "")
 	b.makeDue("a-2")
-	b.takes("x", b.takes("x", nil, "a-2"), "a-3")
+	b.takes("x", nil, "a-2 a-3")
 }

@@ -181,7 +181,7 @@ func TestASkippedRowIsDeletedBeforeTheNextRuns(t *testing.T) {
 	}, func(s *stock) {
 		running = s
 		s.send(6, 1)
-		if _, done := s.after(10 * time.Second); !slices.Equal(done, []int{0, 1, 2, 4, 5}) || left[3] != 5 || left[4] != 2 {
+		if _, done := s.after(10 * time.Second); !slices.Equal(done, []int{0, 1, 2, 4, 5}) || left[3] != 6 || left[4] != 2 {
 			s.t.Errorf("%v are done, and each saw so many rows: %v", done, left)
 		}
 	})
