@@ -69,7 +69,7 @@ func (u *queue) rowsOf(first *message.Message, followers []*message.Message) []q
 
 func (u *queue) rowOf(msg *message.Message) queued.Row {
 	d, _ := broker.DeliveryOf(msg.Context())
-	row := queued.Row{Message: msg.Copy(), Lane: d.Lane, Key: keyOf(u.consumer.Key, msg)}
+	row := queued.Row{Message: msg.Copy(), Lane: d.Lane, Key: keyOf(u.consumer.Load().Key, msg)}
 	row.Message.Metadata[wire.HeaderQueue] = d.Queue
 	row.Message.Metadata[wire.HeaderRoutingKey] = d.Route
 

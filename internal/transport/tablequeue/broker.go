@@ -69,7 +69,7 @@ type Consumer struct {
 // Prepare describes the consumer of a queue. Call it before Subscribe.
 func (b *Broker) Prepare(ctx context.Context, name string, c Consumer) error {
 	u := b.queue(name)
-	u.consumer = c
+	u.consumer.Store(&c)
 	if link := offsets.LinkOf(b.Broker); link != nil {
 		link.Describe(name, offsets.Consumer{
 			FormerNames: c.FormerNames, Recovering: c.Recovering, CheckCommits: c.CheckCommits,
@@ -90,7 +90,7 @@ type queue struct {
 	queued.Queue
 
 	name     string
-	consumer Consumer
+	consumer atomic.Pointer[Consumer] // a redrive may read it before Prepare
 	lanes    laneCache
 	paces    paces
 	live     atomic.Int64  // the transport's messages that run, or wait for their run
@@ -113,6 +113,7 @@ func (b *Broker) queue(name string) *queue {
 			Queue: queued.NewQueue(b.db, b.Name(), name), name: name,
 			wake: make(chan struct{}, 1), probe: make(chan struct{}, 1),
 		}
+		u.consumer.Store(new(Consumer))
 		b.queues[name] = u
 	}
 

@@ -18,7 +18,7 @@ const cachedLanes = 256
 
 // laneOf returns the lane that a retry of the message would block, or "".
 func (u *queue) laneOf(msg *message.Message) string {
-	if u.consumer.Numbered {
+	if u.consumer.Load().Numbered {
 		return ""
 	}
 	d, _ := broker.DeliveryOf(msg.Context())

@@ -81,7 +81,7 @@ func (s *sender) send(ctx context.Context, rows ...queued.Row) error {
 func (s *sender) laneOf(ctx context.Context, msg *message.Message) string {
 	name := s.broker.Capabilities().LaneMetadata
 	dead := msg.Metadata[wire.HeaderReason] != ""
-	if name == "" || dead || s.queue.consumer.Numbered {
+	if name == "" || dead || s.queue.consumer.Load().Numbered {
 		return ""
 	}
 
@@ -91,7 +91,7 @@ func (s *sender) laneOf(ctx context.Context, msg *message.Message) string {
 		key = cmp.Or(key, msg.Metadata[wire.RecordKey], msg.Metadata[wire.HeaderGroup])
 	}
 
-	switch recovering := s.queue.consumer.Recovering; {
+	switch recovering := s.queue.consumer.Load().Recovering; {
 	case key == "":
 		return ""
 	case msg.Metadata[wire.HeaderRedrive] != "":
@@ -155,4 +155,4 @@ func (d Delayer) Delay(ctx context.Context, msg *message.Message, wait time.Dura
 }
 
 // KeepsLanes implements settle.LaneKeeper.
-func (d Delayer) KeepsLanes() bool { return !d.Broker.queue(d.Queue).consumer.Numbered }
+func (d Delayer) KeepsLanes() bool { return !d.Broker.queue(d.Queue).consumer.Load().Numbered }

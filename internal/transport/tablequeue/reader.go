@@ -219,7 +219,7 @@ func (r *reader) demand(ctx context.Context) queued.Demand {
 	if owner := r.owner(); owner != nil {
 		d.Share = owner.Share()
 	}
-	if recovering := r.queue.consumer.Recovering; recovering != nil {
+	if recovering := r.queue.consumer.Load().Recovering; recovering != nil {
 		d.ReplayedOnly = recovering(ctx)
 	}
 	if !d.ReplayedOnly {
