@@ -2,6 +2,7 @@ package queued
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -63,9 +64,9 @@ type Head struct {
 	Next []int64
 }
 
-// Head reads at most limit IDs for Head.Next. For an empty lane, it takes one round trip.
+// Head reads at most limit IDs for Head.Next. Without a known front row, an empty lane takes one round trip.
 func (u Queue) Head(ctx context.Context, lane LaneID, knownFront int64, limit int) (h Head, err error) {
-	if u.db.Confirms(ctx, "("+u.front(lane)+") IS NULL") {
+	if knownFront == 0 && u.db.Confirms(ctx, "("+u.front(lane)+") IS NULL") {
 		return h, nil
 	}
 
@@ -106,10 +107,49 @@ func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) int64 {
 func (u Queue) advance(q *sqldb.Tx, lane LaneID) {
 	next := "SELECT id" + u.behind(lane.literal()) + " LIMIT 1"
 	for id := int64(0); q.One([]any{&id}, next) && u.lockFront(q, lane) == 0; {
-		if q.Affected("UPDATE "+Table+" SET behind = 0, due_at = now() WHERE id = ? AND behind = 1", id) == 1 {
+		if u.promote(q, id) {
 			return
 		}
 	}
+}
+
+// advanceAll is advance for several lanes. In the usual case, it takes two statements.
+func (u Queue) advanceAll(q *sqldb.Tx, lanes []LaneID) {
+	selects := make([]string, len(lanes))
+	for i, lane := range lanes {
+		next := "SELECT id" + u.behind(lane.literal()) + " LIMIT 1"
+		selects[i] = fmt.Sprintf("SELECT %d, coalesce((%s), 0), (%s) IS NOT NULL", i, next, u.front(lane))
+	}
+
+	var promoted []int64
+	var contested []LaneID
+	q.Each(func(scan func(...any)) {
+		var index int
+		var next int64
+		var hasFront bool
+		scan(&index, &next, &hasFront)
+
+		switch {
+		case next == 0:
+		case hasFront: // another transaction may be deleting that row
+			contested = append(contested, lanes[index])
+		default:
+			promoted = append(promoted, next)
+		}
+	}, strings.Join(selects, " UNION ALL "))
+
+	if !u.promote(q, promoted...) {
+		contested = lanes
+	}
+	for _, lane := range contested {
+		u.advance(q, lane)
+	}
+}
+
+// promote moves rows to the front, and reports whether all of them were still behind.
+func (u Queue) promote(q *sqldb.Tx, ids ...int64) bool {
+	update := "UPDATE " + u.table(byID) + " SET behind = 0, due_at = now() WHERE id IN ? AND behind = 1"
+	return len(ids) == 0 || q.Affected(update, ids) == int64(len(ids))
 }
 
 // Repair advances the lanes of all queues whose front rows were deleted without Finish, as by an erase.

@@ -2,6 +2,7 @@ package queued
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -9,6 +10,12 @@ import (
 
 // Lease is how long the rows of a killed process wait for another holder.
 const Lease = 10 * time.Second
+
+// The limits of one statement. From 1,000 values on, MariaDB turns a list into a join.
+const (
+	deleteRows   = 500
+	advanceLanes = 64
+)
 
 // Holder is one subscription to a queue.
 type Holder struct {
@@ -64,32 +71,31 @@ func (h Holder) Exchange(ctx context.Context, finished []Page, d Demand) (taken 
 
 // finish leaves a page that another holder has taken: after a failover, that can be a new row with the same ID.
 func (h Holder) finish(q *sqldb.Tx, pages []Page) {
-	deleteHeld := q.DeleteByID(Table) + "id IN ? AND holder = ?"
-
-	var alone []Page
-	for _, p := range pages {
-		if !p.Blocks {
-			alone = append(alone, p)
-			continue
-		}
-
-		if q.Affected(deleteHeld, []int64{p.ID}, h.Name) == 1 && len(p.Next) > 0 {
-			q.Exec(q.DeleteByID(Table)+"id IN ?", idsOf(p.Next))
-		}
-		h.advance(q, p.LaneID())
-	}
-
 	// Each new row behind a front row raises its version. So these lanes are empty, unless a row is left.
-	ids := frontIDs(alone)
-	if len(ids) == 0 || q.Affected(deleteHeld+" AND version = 0", ids, h.Name) == int64(len(ids)) {
+	alone := frontIDs(slices.DeleteFunc(slices.Clone(pages), func(p Page) bool { return p.Blocks }))
+	deleteUnchanged := q.DeleteByID(Table) + "id IN ? AND holder = ? AND version = 0"
+	if len(alone) > 0 && q.Affected(deleteUnchanged, alone, h.Name) == int64(len(alone)) {
+		pages = slices.DeleteFunc(slices.Clone(pages), func(p Page) bool { return !p.Blocks })
+	}
+	if len(pages) == 0 {
 		return
 	}
 
-	q.Exec(deleteHeld, ids, h.Name)
-	for _, p := range alone {
-		if p.Lane != "" {
-			h.advance(q, p.LaneID())
+	held := column[int64](q, "SELECT id FROM "+h.table(byID)+" WHERE id IN ? AND holder = ? FOR UPDATE", frontIDs(pages), h.Name)
+	ids := slices.Clone(held)
+	var fronts []Row
+	for _, p := range pages {
+		fronts = append(fronts, p.Row)
+		if slices.Contains(held, p.ID) {
+			ids = append(ids, idsOf(p.Next)...)
 		}
+	}
+
+	for some := range slices.Chunk(ids, deleteRows) {
+		q.Exec(q.DeleteByID(Table)+"id IN ?", some)
+	}
+	for some := range slices.Chunk(lanesOf(fronts), advanceLanes) {
+		h.advanceAll(q, some)
 	}
 }
 

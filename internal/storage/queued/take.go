@@ -11,8 +11,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// largeRow is the size above which a payload is read only with a front row. That bounds the memory of a page.
-const largeRow = 128 << 10
+const (
+	// largeRow is the size above which a payload is read only with a front row.
+	largeRow = 128 << 10
+	// The pages of a holder share heldRows rows behind their front rows, but each may have leastRows.
+	heldRows  = 2048
+	leastRows = 16
+)
 
 // Demand says which pages to take.
 type Demand struct {
@@ -103,10 +108,11 @@ func (u Queue) markBlocking(q *sqldb.Tx, pages []Page) {
 func (u Queue) fill(q *sqldb.Tx, pages []Page, d Demand) {
 	u.markBlocking(q, pages)
 
+	share := max(leastRows, heldRows/max(1, len(pages)+len(d.Held)))
 	room := d.NextBytes
 	for i, p := range pages {
 		if p.Blocks && p.Due.IsZero() && room > 0 {
-			pages[i].Next = u.readNext(q, p.Row, d.NextRows)
+			pages[i].Next = u.readNext(q, p.Row, min(share, d.NextRows), room)
 			room -= SizeOf(pages[i].Next...)
 		}
 	}
@@ -114,7 +120,7 @@ func (u Queue) fill(q *sqldb.Tx, pages []Page, d Demand) {
 
 // readNext returns the rows that follow a front row. It returns none if the lane has a second front row: a process has
 // then died after it stored a retry, which the rows must not pass.
-func (u Queue) readNext(q *sqldb.Tx, front Row, limit int) (rows []Row) {
+func (u Queue) readNext(q *sqldb.Tx, front Row, limit, bytes int) (rows []Row) {
 	lane := front.LaneID()
 	small := fmt.Sprintf("length(payload) <= %d", largeRow)
 	usable := small + " AND (" + u.front(lane) + " OFFSET 1) IS NULL"
@@ -127,10 +133,11 @@ func (u Queue) readNext(q *sqldb.Tx, front Row, limit int) (rows []Row) {
 		var ok bool
 		scan(&r.ID, &eventID, &uuid, &metadata, &payload, &ok)
 
-		ended = ended || !ok
+		ended = ended || !ok || bytes <= 0
 		if !ended {
 			r.Message, _ = outboxrow.Message(eventID, uuid, metadata, payload)
 			rows = append(rows, r)
+			bytes -= SizeOf(r)
 		}
 	}, "SELECT id, event_id, uuid, metadata, CASE WHEN "+small+" THEN payload END, "+usable+
 		u.behind(lane.literal())+" LIMIT ?", limit)

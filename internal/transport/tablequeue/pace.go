@@ -37,9 +37,9 @@ type pace struct {
 
 // observe notes a new page. It allows fewer arrivals than have finished, and near the lane's end fewer than are left.
 func (p *pace) observe(head queued.Head) {
-	finished := slices.Index(p.next, head.Front) + 1
-	if finished == 0 {
-		finished = storeRows // at least, or the lane has only begun to run
+	finished := max(pageRows, len(p.next)) // at least, or the lane has only begun to run
+	if len(head.Next) > 0 && slices.Contains(p.next, head.Next[0]) {
+		finished = slices.Index(p.next, head.Next[0])
 	}
 
 	if p.front == 0 || p.credit >= 1 {

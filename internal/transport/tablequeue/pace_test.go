@@ -49,3 +49,20 @@ func TestARunningLaneEndsAtAnyRateOfArrivals(t *testing.T) {
 		}
 	})
 }
+
+func TestARetryInFrontEarnsNoCredit(t *testing.T) {
+	head := queued.Head{Front: 1}
+	for id := range int64(storeRows) {
+		head.Next = append(head.Next, 2+id)
+	}
+
+	var p pace
+	p.observe(head)
+	p.spend(storeRows)
+	head.Front = 10 * storeRows
+	p.observe(head)
+
+	if p.credit != 0 {
+		t.Errorf("no row has left the lane, and yet %.0f arrivals may be stored", p.credit)
+	}
+}

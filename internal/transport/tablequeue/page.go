@@ -12,7 +12,7 @@ import (
 
 const (
 	// pageRows limits the rows of a page behind its front row.
-	pageRows = 64
+	pageRows = 256
 	// pageTime is how long after its lease a page may begin further rows. Then other lanes get their turn.
 	pageTime = time.Second
 )
