@@ -22,6 +22,7 @@ import (
 // New returns a router on RabbitMQ. It checks the configuration, and its errors name the fields. It does not connect
 // yet.
 func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
+	declared := c.Concurrency != 0
 	c, err := c.withDefaults(b)
 	if c.Topics.Queue == nil {
 		c.Topics = rabbit.Queues()
@@ -33,7 +34,7 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 		return nil, fmt.Errorf("new router: %w", err)
 	}
 
-	r := &Router{config: c, inbox: b}
+	r := &Router{config: c, inbox: b, concurrencyDeclared: declared}
 	r.rabbit, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{
 		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
 		Window: 1000, // for the outbox
@@ -51,6 +52,7 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 // NewOn is New for any broker. Close the broker after Run has returned. Unless it is a broker.Delayer, retries wait in
 // Config.Outbox.
 func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
+	declared := c.Concurrency != 0
 	c, err := c.withDefaults(b)
 	if c.Topology != nil || c.AllowUnroutable || !reflect.ValueOf(c.Topics).IsZero() || !reflect.ValueOf(c.Connection).IsZero() {
 		err = errors.Join(err, errors.New("Topics, Topology, AllowUnroutable and Connection apply only to an AMQP URL: "+
@@ -63,7 +65,7 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 		err = errors.Join(err, errors.New("this broker has no queues for retries: pass the result of sqlqueue.Open"))
 	}
 
-	r := &Router{config: c, inbox: b}
+	r := &Router{config: c, inbox: b, concurrencyDeclared: declared}
 	if err == nil {
 		err = r.init(on)
 	}

@@ -160,6 +160,7 @@ func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
 	c.Concurrency, c.Stack.Consumer, c.Stack.Queue, c.Stack.Delayer, c.Stack.DeadLetterTopic = 1, "", "", nil, nil
 
 	a.newRouter = func() (*router.Router, error) {
+		var undeclared []string
 		for i, r := range a.routes {
 			r.config.Selector, a.routes[i].config.Selector = "", "" // no other application shares a queue here
 			if r.callConfig.Logger = production.Logger; refused == nil {
@@ -167,7 +168,11 @@ func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
 			}
 
 			// A handler that would lose updates in production is reported here, too.
-			concurrency := cmp.Or(r.config.Concurrency, production.Concurrency, startup.DefaultConcurrency)
+			declared := cmp.Or(r.config.Concurrency, production.Concurrency)
+			if declared == 0 && r.single != nil {
+				undeclared = append(undeclared, a.broker.Queue(r.topic))
+			}
+			concurrency := cmp.Or(declared, startup.DefaultConcurrency)
 			a.inbox.SetConcurrency(a.broker.Queue(r.topic), concurrency, production.OrderBy != nil)
 			a.routes[i].config.Concurrency = 0
 			if r.call != nil { // the router refuses a call that a shutdown would interrupt
@@ -180,6 +185,8 @@ func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
 				return nil, err
 			}
 		}
+
+		startup.WarnOfDefaultConcurrency(c.Logger, a.inbox, undeclared)
 
 		return router.NewOn(a.broker, a.inbox, *c)
 	}

@@ -66,6 +66,10 @@ func TestAnOrdinaryServiceLogsNoWarning(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			db, broker, config := newStore(t), testkit.NewVirtualHost(t), quiet(t)
+			config.Concurrency = 4 // the smallest default of a pgxpool
+			if name == "sqlite" {
+				config.Concurrency = 0 // it needs no declaration
+			}
 			if name == "postgres" {
 				config.Router.Topology = nil                 // with retry queues
 				config.Router.StartTimeout = 5 * time.Minute // a busy broker declares their dozens of quorum queues slowly

@@ -100,6 +100,20 @@ func (r *Rules) Declarations() (serializable, readCommitted string) {
 	return "Isolation: " + prefix + "Serializable in " + store + ".Config", "Isolation: " + prefix + "ReadCommitted"
 }
 
+// MissingIsolation returns the code that makes the store SERIALIZABLE. It returns "" if a level is declared, if
+// repositories get SERIALIZABLE anyway, or if r is nil.
+func (r *Rules) MissingIsolation() string {
+	if r == nil || r.Isolation.Declared != sql.LevelDefault {
+		return ""
+	}
+	if r.Words.Dialect == sqldb.SQLite || r.Isolation.Pool == sql.LevelSerializable {
+		return ""
+	}
+
+	serializable, _ := r.Declarations()
+	return serializable
+}
+
 // checkLevel refuses a level that a repository names and cannot get. Raising the run for it would be unsafe: its
 // snapshot would date from the claim, and so be older than the locks that other repositories take.
 func (j *Join) checkLevel(named Level) error {

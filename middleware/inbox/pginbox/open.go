@@ -71,6 +71,9 @@ func openInbox(ctx context.Context, db *sql.DB, c Config, eager bool) (*inbox.In
 	if err == nil && !claims.pq {
 		err = postgres.CheckPooler(ctx, db)
 	}
+	if err == nil && !c.AllowPoolHooks {
+		postgres.WarnOfPoolHook(ctx, db, c.Logger)
+	}
 	c.NoShortcuts = c.NoShortcuts || c.AllowReadOnly || !claims.bare // a wrapper may rely on seeing BeginTx
 	if err == nil && !c.NoShortcuts {
 		c.NoShortcuts, err = postgres.BehindPgpool(ctx, db)

@@ -65,6 +65,9 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	if err == nil && pool.Config().MaxConns > 1 {
 		err = postgres.CheckPooler(ctx, db)
 	}
+	if err == nil && !c.AllowPoolHooks {
+		postgres.WarnOfPoolHook(ctx, db, c.Logger)
+	}
 	c.NoShortcuts = c.NoShortcuts || c.AllowReadOnly
 	if err == nil && !c.NoShortcuts {
 		c.NoShortcuts, err = postgres.BehindPgpool(ctx, db)

@@ -165,7 +165,7 @@ func TestSafeRepositoriesGetNoWarning(t *testing.T) {
 			in.post(r, o)
 			w.settle()
 		}
-		if in.log.Count("level=WARN") > 0 {
+		if in.log.Count("level=WARN") != 1 || in.log.Count("neither Concurrency nor Isolation") != 1 {
 			t.Errorf("log:\n%s", in.log)
 		}
 	}, libPQ, pgxNative, mariaDB)

@@ -1,0 +1,60 @@
+package sqldb
+
+import (
+	"database/sql"
+	"database/sql/driver"
+	"reflect"
+	"runtime"
+	"strings"
+)
+
+// PgxPoolHook names a hook that pgx calls with the caller's context each time that db takes a connection, or returns "".
+// It reads unexported fields, and finds nothing if they are missing.
+func PgxPoolHook(db *sql.DB) string {
+	connector := pgxConnector(field(reflect.ValueOf(db), "connector"), maxLayers)
+	config := field(field(connector, "pool"), "config")
+
+	switch {
+	case isUserHook(field(config, "PrepareConn")):
+		return "PrepareConn"
+	case isUserHook(field(config, "BeforeAcquire")):
+		return "BeforeAcquire"
+	case isUserHook(field(connector, "ResetSession")):
+		return "OptionResetSession"
+	}
+
+	return ""
+}
+
+// pgxConnector returns the connector of pgx's adapter, also from inside wrappers, or the zero Value.
+func pgxConnector(v reflect.Value, depth int) reflect.Value {
+	v = behind(v)
+	if v.Kind() != reflect.Struct || depth == 0 {
+		return reflect.Value{}
+	}
+	if v.Type().PkgPath() == "github.com/jackc/pgx/v5/stdlib" {
+		return v
+	}
+
+	for f, inner := range v.Fields() {
+		if !f.Type.Implements(reflect.TypeFor[driver.Connector]()) {
+			continue
+		}
+		if found := pgxConnector(inner, depth-1); found.IsValid() {
+			return found
+		}
+	}
+
+	return reflect.Value{}
+}
+
+// isUserHook reports whether v is a func other than the empty default of pgx's adapter. The default is known by its
+// file, because inlining changes the name of a closure.
+func isUserHook(v reflect.Value) bool {
+	if v.Kind() != reflect.Func || v.IsNil() {
+		return false
+	}
+
+	file, _ := runtime.FuncForPC(v.Pointer()).FileLine(v.Pointer())
+	return !strings.HasSuffix(file, "/stdlib/sql.go")
+}
