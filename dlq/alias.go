@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -42,7 +43,7 @@ func (l *Letters) readPairs(
 		var needBody []*Letter
 		err := l.eachLoaded(ctx, p, letters, func(stored *Letter) error {
 			m := &bodyProbe{view: view{&death{Letter: *stored}}}
-			found, _ := inbox.ReadKey(ruleOf(stored.ID), m) // without a key, there is no alias
+			found, _ := letter.ReadKey(ruleOf(stored.ID), m) // without a key, there is no alias
 			if m.asked && p != withBody {
 				needBody = append(needBody, stored)
 			} else if pair := keyalias.KeysOf(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {

@@ -5,7 +5,10 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"slices"
+	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -13,31 +16,67 @@ import (
 // With KeepSent, a handler derives the IDs of its events from its message's key. So a message that runs again after a
 // restore must do so under the key that it had, or its events take effect twice. This file chooses such keys for AsNew.
 
-// judgeFor judges letters for a redrive. For AsNew, it marks those that keep their key because it is still unused: a
-// resend or a replay would run them again under it.
-func (l *Letters) judgeFor(ctx context.Context, c RedriveConfig, page []*Letter) ([]Judgement, error) {
+// beginnings has the time at which a run began, by the clock of each inbox.
+type beginnings map[string]time.Time
+
+func (l *Letters) beginnings(ctx context.Context, age time.Duration) (beginnings, error) {
+	all := make(beginnings)
+	for name, box := range l.config.Inboxes {
+		now, err := box.Clock(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("inbox %q: %w", name, err)
+		}
+		all[name] = now.Add(-age)
+	}
+
+	return all, nil
+}
+
+// judgeFor judges letters for a redrive. began is nil for a plan.
+func (l *Letters) judgeFor(ctx context.Context, c RedriveConfig, page []*Letter, began beginnings) ([]Judgement, error) {
 	judged, err := l.judge(ctx, page)
 	if err == nil && c.AcceptUnknown {
 		err = l.findLateKeys(ctx, page, judged)
 	}
-	if err != nil || !c.AsNew || len(page) == 0 {
-		return judged, err
+	if err == nil && c.AsNew && len(page) > 0 {
+		err = l.read(ctx, func(q *tx) {
+			for i, one := range page {
+				j := &judged[i]
+				j.keepsKey = c.keepsKey(one, j, began[j.Inbox])
+				j.hasRival = j.keepsKey && j.Verdict != Processed && one.State == Waiting && q.hasRival(one)
+			}
+		})
+	}
+	if err != nil {
+		return nil, err
+	}
+	c.holdCopies(page, judged)
+
+	return judged, nil
+}
+
+// keepsKey reports whether AsNew gives a letter no new key. An unused key stays, because a resend or a replay would run
+// the message again under it. A processed letter is repeated only if the operator can have meant that.
+func (c RedriveConfig) keepsKey(l *Letter, j *Judgement, began time.Time) bool {
+	if l.Key == "" || l.Consumer == "" || j.Inbox == "" || l.State == Sending && l.sentKey != "" {
+		return false
+	}
+	if j.Verdict != Processed {
+		return j.keyIsUnused(l)
 	}
 
-	return judged, l.read(ctx, func(q *tx) {
-		for i, letter := range page {
-			j := &judged[i]
-			if letter.Key == "" || letter.Consumer == "" || j.Inbox == "" || letter.State == Sending && letter.sentKey != "" {
-				continue
-			}
+	interrupted := l.State == Sending // a run ended after it had sent the letter, and that delivery has made the claim
+	sinceBegin := !began.IsZero() && j.processedAt.After(began)
+	notChosen := len(c.Filter.Verdicts) > 0 && !slices.Contains(c.Filter.Verdicts, Processed)
 
-			// A redrive run ended after it had sent the letter, and that delivery has made the claim.
-			interrupted := letter.State == Sending && j.Verdict == Processed
-			unused := j.Verdict == New || j.Verdict == Unknown && !j.makesCalls || interrupted
-			j.keepsKey = unused && (wire.HasRedriveSuffix(letter.Key) || !j.makesCalls)
-			j.hasRival = j.keepsKey && letter.State == Waiting && q.hasRival(letter)
-		}
-	})
+	return interrupted || sinceBegin || notChosen
+}
+
+// keyIsUnused reports whether neither a claim nor an uncertain call is known to hold the letter's key. If the call's
+// ledger knows more than the letter, the letter comes back as uncertain.
+func (j *Judgement) keyIsUnused(l *Letter) bool {
+	uncertain := j.makesCalls && errortext.Failure(l.Error).Uncertain() && l.State != Sending && !wire.HasRedriveSuffix(l.Key)
+	return (j.Verdict == New || j.Verdict == Unknown) && !uncertain
 }
 
 // hasRival reports whether an earlier letter with another message is going to claim the key of a letter. If both were

@@ -20,6 +20,8 @@ func (r *rig) asNew(l *dlq.Letter) string {
 	return r.givenKey(r.pub.take()[0])
 }
 
+const forgetIdentities = "DELETE FROM sekali_letter_identities"
+
 func TestAsNewGivesTheSameKeyOnlyAfterARestore(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
@@ -28,14 +30,14 @@ func TestAsNewGivesTheSameKeyOnlyAfterARestore(t *testing.T) {
 		r.process("k", "first")
 		l := r.store(r.died("k", "x"))
 		first := r.asNew(l)
-		testkit.Exec(r, r.db, forgetHistory, "UPDATE sekali_dead_letters SET state = 'waiting', sent_key = '', redrives = 0")
+		testkit.Exec(r, r.db, forgetHistory, forgetIdentities, "UPDATE sekali_dead_letters SET state = 'waiting', sent_key = '', redrives = 0")
 		if again := r.asNew(l); again != first {
 			r.Errorf("the letter of the backup gets %q, and had %q", again, first)
 		}
 
 		sentAt := func(at string) map[string]any { return map[string]any{wire.HeaderFirstTime: at} }
 		kept := r.asNew(r.store(r.died("k", "y", sentAt("2026-01-01T00:00:00.000Z"))))
-		testkit.Exec(r, r.db, forgetHistory, "DELETE FROM sekali_dead_letters")
+		testkit.Exec(r, r.db, forgetHistory, forgetIdentities, "DELETE FROM sekali_dead_letters")
 		l = r.store(r.died("k", "y", sentAt("2026-01-01T00:00:00.000Z")))
 		if again := r.asNew(l); again != kept {
 			r.Errorf("the letter of a replayed message gets %q, and had %q", again, kept)
@@ -51,9 +53,10 @@ func TestAsNewGivesTheSameKeyOnlyAfterARestore(t *testing.T) {
 			}
 			seen[key] = true
 		}
-		differs("a second redrive", l)
+		r.process(kept, "y")
+		differs("a deliberate repeat", l)
 		differs("another body", r.store(r.died("k", "z", sentAt("2026-01-01T00:00:00.000Z"))))
-		testkit.Exec(r, r.db, "UPDATE sekali_dead_letters SET state = 'resolved'") // or the next two are their copies
+		testkit.Exec(r, r.db, forgetIdentities, "DELETE FROM sekali_dead_letters") // or the next two are their copies
 		differs("a later message", r.store(r.died("k", "y", sentAt("2026-01-02T00:00:00.000Z"))))
 		differs("a later message without a time", r.store(r.died("k", "x")))
 	})
@@ -94,7 +97,7 @@ func TestAnEditDoesNotChangeTheNewKey(t *testing.T) {
 	eachDriver(t, func(r *rig) {
 		r.process("k", "first")
 		first := r.asNew(r.store(r.died("k", "wrong", keptByProducer())))
-		testkit.Exec(r, r.db, "DELETE FROM sekali_dead_letter_events", "DELETE FROM sekali_dead_letters")
+		testkit.Exec(r, r.db, "DELETE FROM sekali_dead_letter_events", forgetIdentities, "DELETE FROM sekali_dead_letters")
 
 		l := r.store(r.died("k", "wrong", keptByProducer()))
 		for _, body := range []string{"still wrong", "right"} {

@@ -25,9 +25,7 @@ func (l *Letters) contents(ctx context.Context, letters []*Letter) (map[int64][]
 	contents := make(map[int64][]byte, len(letters))
 
 	return contents, l.eachLoaded(ctx, withBody, letters, func(one *Letter) error {
-		custom := !bytes.Equal(one.Fingerprint, one.bodyPrint)
-		contents[one.ID] = identity.ContentPrint(view{&death{Letter: *one}}, custom)
-
+		contents[one.ID] = one.prints().Content
 		return nil
 	})
 }

@@ -78,17 +78,26 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 		}
 	}
 	m := d.Message
-	d.bodyPrint, d.Size = inbox.Fingerprint(m.Body), int64(len(m.Body))
+	d.Size = int64(len(m.Body))
 	d.Attempts = int(max(0, min(number(m.header(wire.HeaderAttempt)), maxCount)))
 	d.FirstFailure, d.ClaimedAt = textTime(m.header(wire.HeaderFirstFailure)), textTime(m.header(wire.HeaderClaimedAt))
 	d.redriven = redrivenID(m.header(wire.HeaderRedrive))
-	d.Fingerprint, d.FingerprintGuessed = d.bodyPrint, true
-	if f, err := hex.DecodeString(m.header(wire.HeaderFingerprint)); err == nil && len(f) > 0 && len(f) <= maxName {
-		d.Fingerprint, d.FingerprintGuessed = f, false
-	}
+	d.readPrints()
 	var err error
 	d.envelope, err = m.encode()
 	return d, err
+}
+
+// readPrints takes the fingerprint that the consumer has written into the message, or else guesses it from the body.
+func (d *death) readPrints() {
+	d.bodyPrint = inbox.Fingerprint(d.Message.Body)
+	written, err := hex.DecodeString(d.Message.header(wire.HeaderFingerprint))
+
+	d.Fingerprint = written
+	d.FingerprintGuessed = err != nil || len(written) == 0 || len(written) > maxName
+	if d.FingerprintGuessed {
+		d.Fingerprint = d.bodyPrint
+	}
 }
 
 func number(text string) int64 {

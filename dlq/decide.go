@@ -22,6 +22,7 @@ type step struct {
 	do      int
 	given   string // a key to give to the letter; "" keeps its own
 	asNew   bool   // given still lacks its newSuffix
+	repeats bool   // sending it can double an effect
 	verdict Verdict
 	why     string
 
@@ -30,7 +31,7 @@ type step struct {
 
 // decide says what to do with a letter.
 func (c RedriveConfig) decide(l *Letter, j Judgement) step {
-	s := step{verdict: j.Verdict, why: j.Why, judgedAt: j.at}
+	s := step{verdict: j.Verdict, why: j.Why, judgedAt: j.at, repeats: j.EarlierKey != ""}
 	if l.State == Sending {
 		s.given = l.sentKey // it may be in the queue under this key already
 	}
@@ -44,15 +45,19 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	case l.State == Waiting && l.CopyOf != 0 && l.Key == "" && len(c.Filter.IDs) == 0:
 		s.why = fmt.Sprintf("it has no key and may be a second delivery of letter %d: redrive it by its id", l.CopyOf)
 		return s
+	case j.FirstLetter != 0 && j.Verdict != Processed:
+		return s
 	case j.hasRival:
 		s.why = "an earlier letter has its key, which has no claim yet: redrive it as new when that letter is processed, or not as new"
 		return s
-	case c.AsNew && s.given == "" && !j.keepsKey && !j.hasTwin:
+	case c.AsNew && s.given == "" && !j.keepsKey && j.FirstLetter == 0:
 		if j.Inbox == "" || l.Consumer == "" {
 			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
 			return s
 		}
-		s.given, s.asNew = wire.RedrivePrefix(wire.TrimRedriveSuffix(cmp.Or(l.Key, l.ownKey()))), true
+		s.asNew = j.openKey == "" // otherwise one claim decides between this letter and a copy that is under way
+		s.given = cmp.Or(j.openKey, wire.RedrivePrefix(wire.TrimRedriveSuffix(cmp.Or(l.Key, l.ownKey()))))
+		s.repeats = l.Key != "" && j.Verdict != Conflict || j.family != nil && j.family.arrival.republished
 	case j.Verdict == Processed && (j.Compared || c.TrustKey):
 		s.do = resolve
 		return s

@@ -10,7 +10,8 @@ import (
 
 // Erase deletes the letters with this key and those that its message caused, in every state, with their history and
 // their originals. The key can be in its original or its stored form. Claims stay, so a message that was
-// processed does not run again. A message in a queue is not changed: if it dies, it is collected again.
+// processed does not run again, and so do the hashes by which copies of an edited or rekeyed letter are recognised.
+// A message in a queue is not changed: if it dies, it is collected again.
 // Package dlq/erase covers outboxes and calls, too.
 func (l *Letters) Erase(ctx context.Context, key string, n Note) (deleted int64, err error) {
 	defer explainf(&err, "erase letters")
@@ -92,8 +93,11 @@ func (q *tx) liveRuns() map[string]bool {
 	return live
 }
 
-// delete removes letters with everything that belongs to them.
+// delete removes letters with everything that belongs to them, except their identities.
 func (l *Letters) delete(q *tx, ids []int64) {
+	if l.identities {
+		l.recordBeforeDelete(q, ids)
+	}
 	if l.links {
 		q.Exec("DELETE FROM sekali_letter_links WHERE letter_id IN ?", ids)
 	}

@@ -44,14 +44,21 @@ type Judgement struct {
 	Why string `json:"verdict_why"`
 	// Inbox that was asked, by its name in Config.Inboxes. Empty if there is none.
 	Inbox string `json:"inbox,omitempty"`
+	// FirstLetter is the ID of another letter of the same event that was edited or sent as new. That letter may have been
+	// deleted since. No redrive sends this copy: it is resolved once the verdict is Processed.
+	FirstLetter int64 `json:"first_letter,omitempty"`
+	// EarlierKey is set if an edit has changed the letter's key, while a copy could still take effect under this key.
+	EarlierKey string `json:"earlier_key,omitempty"`
 
-	at         time.Time // by the clock of the inbox's database
-	makesCalls bool      // its consumer does, so only a new key repeats a call
-	keepsKey   bool      // in spite of AsNew, see judgeFor
-	hasRival   bool      // an earlier letter is going to claim its unused key
-	hasTwin    bool      // it is a copy of a letter that was sent as new, see judgeByTwins
-	lateKey    string    // in stored form, see findLateKeys
+	processedAt time.Time // of the claim
+	at          time.Time // by the clock of the inbox's database
+	makesCalls  bool      // its consumer does, so only a new key repeats a call
+	keepsKey    bool      // in spite of AsNew, see judgeFor
+	hasRival    bool      // an earlier letter is going to claim its unused key
+	openKey     string    // see findOpenKey
+	lateKey     string    // in stored form, see findLateKeys
 
+	family  *family     // nil if its event has one version
 	keyless *registered // the consumer, if the letter has no key
 }
 
@@ -76,6 +83,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		return nil, err
 	}
 	lookups := make(map[string]*lookup)
+	byConsumer := make(map[*registered]map[*Letter]*Judgement)
 	aliases, claims := make(map[int64]aliasJudge), make([]inbox.Record, len(letters))
 	for i, letter := range letters {
 		j := &judged[i]
@@ -101,6 +109,10 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		if c.keyError == nil {
 			aliases[letter.ID] = aliasJudge{letter, c, j, &claims[i]}
 		}
+		if byConsumer[c] == nil {
+			byConsumer[c] = make(map[*Letter]*Judgement)
+		}
+		byConsumer[c][letter] = j
 		up := lookups[c.name]
 		up.claims, up.of = append(up.claims, inbox.Claim{Consumer: c.Name, Key: key}), append(up.of, i)
 	}
@@ -133,6 +145,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		for n, record := range records {
 			j, letter := &judged[up.of[n]], letters[up.of[n]]
 			claims[up.of[n]] = record
+			j.processedAt = record.ProcessedAt
 			j.Verdict, j.Compared, j.Why = letter.verdict(record, contents[letter.ID], now)
 		}
 	}
@@ -140,7 +153,13 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		return nil, err
 	}
 
-	return judged, l.judgeByTwins(ctx, letters, judged, lookups)
+	for c, own := range byConsumer {
+		if err := l.judgeCopies(ctx, c, own); err != nil {
+			return nil, err
+		}
+	}
+
+	return judged, nil
 }
 
 // claim returns the key of the letter's claim, in stored form, and a time before which this

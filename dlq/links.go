@@ -15,18 +15,11 @@ var linksTable = sqldb.TableSpec{Name: "sekali_letter_links", Inserted: "link, l
 
 // hasLinks reports whether the index of causes exists, and this user was granted it.
 func (l *Letters) hasLinks(ctx context.Context) (bool, error) {
-	if !l.db.Catalog.Table(linksTable.Name) || !l.db.Catalog.Column("sekali_dead_letters", "linked") {
+	if !l.db.Catalog.Column("sekali_dead_letters", "linked") {
 		return false, nil
 	}
 
-	err := l.read(ctx, func(q *tx) { q.selectIDs("SELECT letter_id FROM sekali_letter_links WHERE 1 = 0") })
-	if sqldb.IsDenied(err) {
-		l.config.Logger.WarnContext(ctx, "explain and erase read all dead letters: "+
-			"grant the privileges of sekali_dead_letters on sekali_letter_links, too", "err", err)
-		return false, nil
-	}
-
-	return err == nil, err
+	return l.mayRead(ctx, linksTable.Name, "explain and erase read all dead letters")
 }
 
 // insertLinked adds a letter with its links, and returns its id.

@@ -40,8 +40,8 @@ type RedriveConfig struct {
 	// AsNew sends letters under a new key, even if theirs has a claim: their consumer processes
 	// them again. After a restore of the database, a letter gets the same new key again. One that
 	// has failed under its new key keeps that. A letter keeps its own key while that has no claim,
-	// unless its consumer makes calls, and it stays if an earlier letter has that key. A copy of a
-	// conflict that was sent as new is not sent. Defaults to false.
+	// unless its call is uncertain, and it stays if an earlier letter has that key. A copy of a
+	// letter that was edited or sent as new is not sent. See Plan.Repeats. Defaults to false.
 	AsNew bool
 	// AcceptUnknown also sends letters with the verdict Unknown. A letter without a key gets
 	// the key of its consumer's present rule, or else a new one, so that copies are recognised. Defaults to false.
@@ -274,6 +274,10 @@ type Plan struct {
 	Queues map[string]int64 `json:"queues"`
 	// Why letters stay, with their number. The reasons are without keys, numbers and times.
 	Why map[string]int64 `json:"why"`
+	// Repeats are the IDs of the letters that would be sent although their event can then take effect a second time. With
+	// AsNew, they are processed, split or published again after a restore, or their call is uncertain.
+	// Others have a Judgement.EarlierKey.
+	Repeats []int64 `json:"repeats,omitempty"`
 }
 
 // Plan returns what Redrive would do now. It changes nothing, neither here nor on the
@@ -299,7 +303,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		if f.Limit > 0 {
 			page = page[:min(len(page), f.Limit-int(p.Looked))]
 		}
-		judged, err := l.judgeFor(ctx, c, page)
+		judged, err := l.judgeFor(ctx, c, page, nil)
 		if err != nil {
 			return p, err
 		}
@@ -308,6 +312,9 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 			p.add(s)
 			switch s.do {
 			case send:
+				if s.repeats {
+					p.Repeats = append(p.Repeats, letter.ID)
+				}
 				p.Sent++
 				p.Queues[letter.Queue]++
 			case stay, park:

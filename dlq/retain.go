@@ -5,8 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -136,7 +138,19 @@ func (l *Letters) Needs(c inbox.Consumer) func(ctx context.Context, cs []inbox.C
 		if err != nil {
 			return nil, err
 		}
+
+		// A resend must find the claim of its first key to become a letter, which then needs the claim of the new key.
+		var arrived map[string]bool
+		withFirst := slices.Clone(keys)
+		for _, key := range keys {
+			if wire.HasRedriveMark(key) {
+				withFirst = append(withFirst, wire.TrimRedriveSuffix(key))
+			}
+		}
 		err = l.read(ctx, func(q *tx) {
+			if l.identities {
+				arrived = q.outlivedKeys(c, keys)
+			}
 			q.Each(func(scan func(...any)) {
 				var key, sent string
 				scan(&key, &sent)
@@ -144,12 +158,13 @@ func (l *Letters) Needs(c inbox.Consumer) func(ctx context.Context, cs []inbox.C
 				if sent != "" {
 					needed[inbox.StoredKey(sent)] = true
 				}
-			}, "SELECT message_key, sent_key FROM sekali_dead_letters WHERE consumer_name IN ? AND state IN ? AND (sent_key <> '' OR message_key IN ?)", names(c), open, keys)
+			}, "SELECT message_key, sent_key FROM sekali_dead_letters WHERE consumer_name IN ? AND state IN ? AND (sent_key <> '' OR message_key IN ?)", names(c), open, withFirst)
 		})
 
 		stay := make([]bool, len(cs))
 		for i, key := range keys {
-			stay[i] = needed[key]
+			first := wire.TrimRedriveSuffix(key)
+			stay[i] = needed[key] || needed[first] || key == first && arrived[key]
 		}
 		return stay, err
 	}
@@ -203,7 +218,7 @@ func (l *Letters) deleteOld(ctx context.Context, keep time.Duration, a *action) 
 		}
 		deleted += int64(len(ids))
 		if len(ids) < pageSize {
-			return deleted, nil
+			return deleted, l.expireIdentities(ctx)
 		}
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -37,9 +39,11 @@ type runner struct {
 	bound  int64 // the newest letter when the run began. It does not look at later ones, so that it ends
 
 	age    time.Duration // of the run, when this process began to work on it
-	begun  time.Time     // for the rate
-	sent   int64         // since then
+	begun  time.Time     // when that was
+	pace   *rate.Limiter // nil without a rate
 	looked time.Time     // when it looked for letters that came back
+
+	atInboxes beginnings // of the run; only for AsNew
 
 	step  int     // letters that a ramp sends before the next proof
 	trial []int64 // those of this step that were sent
@@ -67,6 +71,17 @@ func (r *runner) work(ctx context.Context) error {
 	r.l = &limited
 
 	r.begun = time.Now()
+	if r.config.Rate > 0 {
+		r.pace = rate.NewLimiter(rate.Limit(r.config.Rate), r.batchSize())
+		r.pace.ReserveN(r.begun, r.pace.Burst()) // the wait follows each batch
+	}
+	if r.config.AsNew {
+		began, err := r.l.beginnings(ctx, r.age)
+		if err != nil {
+			return err
+		}
+		r.atInboxes = began
+	}
 	if r.config.Progress != nil {
 		r.config.Progress(r.run)
 	}
@@ -125,7 +140,7 @@ func (r *runner) resend(ctx context.Context) error {
 	r.run.Unconfirmed = 0
 	for more, after := true, int64(0); more; {
 		page, left, err := r.l.readBatch(ctx, withoutMessage, " WHERE state = ? AND run_id = ? AND id > ? ORDER BY id",
-			[]any{Sending, r.run.ID, after}, r.config.Batch, neighbours)
+			[]any{Sending, r.run.ID, after}, r.batchSize(), neighbours)
 		if err != nil {
 			return err
 		}
@@ -174,12 +189,32 @@ func (r *runner) next(ctx context.Context, size int) (page []*Letter, last int64
 	return page, last, more, err
 }
 
-// size of the next batch. With a rate, it is what a quarter of a second allows.
-func (r *runner) size() int {
-	n := r.config.Batch
+// batchSize is, with a rate, what a quarter of a second allows.
+func (r *runner) batchSize() int {
 	if r.config.Rate > 0 {
-		n = min(n, max(1, r.config.Rate/4))
+		return min(r.config.Batch, max(1, r.config.Rate/4))
 	}
+
+	return r.config.Batch
+}
+
+// keepRate waits after so many letters were sent. However long the run has stood still, it gains only one batch.
+func (r *runner) keepRate(ctx context.Context, sent int) error {
+	if r.pace == nil {
+		return nil
+	}
+
+	var wait time.Duration
+	for range sent { // the letters of one lane can exceed the burst
+		wait = r.pace.Reserve().Delay()
+	}
+
+	return backoff.Sleep(ctx, wait)
+}
+
+// size of the next batch.
+func (r *runner) size() int {
+	n := r.batchSize()
 	if r.config.Ramp {
 		n = min(n, r.step-len(r.trial))
 	}
@@ -206,7 +241,7 @@ func (r *runner) batch(ctx context.Context, page []*Letter, last int64) error {
 	if len(page) == 0 {
 		return context.Cause(ctx)
 	}
-	judged, err := r.l.judgeFor(ctx, r.config, page)
+	judged, err := r.l.judgeFor(ctx, r.config, page, r.atInboxes)
 	if err != nil {
 		return err
 	}
@@ -223,11 +258,8 @@ func (r *runner) batch(ctx context.Context, page []*Letter, last int64) error {
 	if r.config.Progress != nil {
 		r.config.Progress(r.run)
 	}
-	if r.config.Rate > 0 {
-		due := r.begun.Add(time.Duration(r.sent) * time.Second / time.Duration(r.config.Rate))
-		if err := backoff.Sleep(ctx, max(0, time.Until(due))); err != nil {
-			return err
-		}
+	if err := r.keepRate(ctx, len(items)); err != nil {
+		return err
 	}
 	if err := context.Cause(ctx); err != nil || r.config.KeepGoing || r.config.Ramp || time.Since(r.looked) < cameBackEvery {
 		return err
@@ -306,6 +338,7 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 				if s.given != "" && s.given == l.ownKey() {
 					l, s.given = q.keyForSending(l, judged[i])
 				}
+				r.l.recordSending(q, judged[i], s.given)
 				e.What, e.State, e.Text = "sending", Sending, redriverow.SendingNote(string(s.verdict), s.given)
 				items = append(items, &item{Letter: l, step: s})
 			}

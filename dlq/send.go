@@ -154,10 +154,10 @@ func (r *runner) publish(ctx context.Context, items []*item) error {
 func (r *runner) store(ctx context.Context, done []*item) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
-	counts, sent := r.run.Counts, int64(0)
+	counts := r.run.Counts
 	var lost error
 	err := r.l.write(ctx, func(q *tx) error {
-		r.run.Counts, sent = counts.clone(), 0
+		r.run.Counts = counts.clone()
 		lost = r.keep(q) // what the broker said is stored all the same
 		locked := q.lock(letters(done))
 		var confirmed []int64
@@ -168,7 +168,6 @@ func (r *runner) store(ctx context.Context, done []*item) error {
 			e := Event{Letter: it.ID, What: "sent", State: Sent, Run: r.run.ID}
 			switch {
 			case it.err == nil:
-				sent++
 				r.run.Sent++
 				if here {
 					confirmed = append(confirmed, it.ID)
@@ -203,7 +202,6 @@ func (r *runner) store(ctx context.Context, done []*item) error {
 		r.run.Counts = counts
 		return fmt.Errorf("store the results of %d letters, which stay in sending: %w", len(done), err)
 	}
-	r.sent += sent
 	return lost
 }
 
@@ -222,7 +220,7 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 		delete(headers, name)
 	}
 	// A letter that is sent as new is not older than any restore. If an earlier run has given the key, it may be.
-	if headers[wire.HeaderFirstTime] != nil && it.given != it.sentKey && wire.HasRedriveMark(it.given) {
+	if headers[wire.HeaderFirstTime] != nil && it.asNew {
 		headers[wire.HeaderFirstTime] = wire.FormatFirstTime(time.Now())
 	}
 	ported := !it.amqp && (m.header(copyid.Header) != "" || it.VirtualHost != "") // see letter.Ported

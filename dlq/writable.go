@@ -35,6 +35,9 @@ func (l *Letters) checkWritable(ctx context.Context) error {
 	if l.links {
 		tables = append([]sqldb.TableSpec{linksTable}, tables...)
 	}
+	if l.identities {
+		tables = append([]sqldb.TableSpec{identitiesTable}, tables...)
+	}
 
 	report, err := l.db.Writable(ctx, tables...)
 	if err != nil {

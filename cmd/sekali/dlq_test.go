@@ -168,6 +168,28 @@ func TestARedriveAsNewSaysWhyALetterStays(t *testing.T) {
 	d.call(asNew...).wants(exitDone, "1 sent")
 }
 
+func TestARedriveAsNewAsksAboutProcessedLetters(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.fix()
+	d.publish("orders.stock", "order-1", "lamp")
+	d.processed("order-1")
+	d.publish("orders.stock.dlq", "order-1", "lamp")
+	d.until("it is in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 1 })
+	d.collect("orders.stock.dlq", 1)
+
+	const named = "1 letter can take effect a second time (1)"
+	asNew := []string{"dlq", "redrive", "--queue", "orders.stock", "--as-new", "--why", "one conflict"}
+	d.call(append(asNew, "--dry-run")...).wants(exitDone, named, "--verdict conflict")
+	d.call(append(asNew, "--verdict", "conflict")...).wants(exitDone, "No letters")
+
+	d.asks = true
+	d.answers = "n\n"
+	d.call(asNew...).wants(exitFailed, named+". Continue?", "nothing was done")
+	d.asks = false
+	d.call(asNew...).wants(exitDone, named, "1 sent")
+}
+
 func TestParkReopenAndDiscardLetters(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()

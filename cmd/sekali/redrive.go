@@ -57,6 +57,9 @@ Nothing can be forced. Each exception has a name:
   --accept-unknown  send letters although nothing is proven: you have looked
   --trust-key       resolve letters whose claims have no content to compare
 
+--as-new also sends letters that are processed, unless you add --verdict conflict.
+It names the letters that can take effect a second time, and asks at a terminal.
+
 Interrupt it at any time: it never loses or doubles a letter, and says how to
 continue. It pauses if 20 letters in a row came back (not with --keep-going).
 Letters that came back 3 times are parked.
@@ -73,7 +76,7 @@ func (a *app) dlqRedrive() *cobra.Command {
 		Example: `  sekali dlq redrive --queue orders.stock --dry-run
   sekali dlq redrive --queue orders.stock --ramp --why "fixed in 1.4"
   sekali dlq redrive --queue orders.stock --error "connection refused" --why "it is back"
-  sekali dlq redrive 4711 --as-new --why "the customer wants it twice"
+  sekali dlq redrive 4711 --verdict conflict --as-new --why "two orders with one key"
   sekali dlq redrive --resume RUN`,
 	}
 	f.registerForChange(c, dlq.Waiting, dlq.Sending)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -174,11 +175,15 @@ func (a *app) ifNothingPlanned(
 func (a *app) approve(ctx context.Context, plans []planned, all bool) error {
 	var sum dlq.Counts
 	var tables []letters.Choice
+	var repeats []string
 	for _, p := range plans {
 		if err := p.Refusal(); err != nil {
 			return err
 		}
 		sum.Sent, sum.Resolved, sum.Parked = sum.Sent+p.Plan.Sent, sum.Resolved+p.Plan.Resolved, sum.Parked+p.Plan.Parked
+		if p.Repeats != "" {
+			repeats = append(repeats, p.Repeats)
+		}
 		tables = append(tables, letters.Choice{System: p.system, Found: p.Plan.Sent})
 	}
 	for _, p := range plans {
@@ -193,7 +198,12 @@ func (a *app) approve(ctx context.Context, plans []planned, all bool) error {
 	}
 
 	what := "This sends " + plural(sum.Sent, "letter") + shares(tables) + " and resolves " + plural(sum.Resolved, "letter")
-	err := a.sure(ctx, sum.Sent+sum.Resolved+sum.Parked, all, what)
+	var err error
+	if len(repeats) > 0 && a.canAsk() {
+		err = a.confirm(ctx, what+": "+strings.Join(repeats, "; "))
+	} else {
+		err = a.sure(ctx, sum.Sent+sum.Resolved+sum.Parked, all, what)
+	}
 	if err != nil && plans[0].config.Ramp {
 		return failf("no letter was sent, but some may have been collected: %w", err)
 	}

@@ -37,13 +37,13 @@ func totals(c dlq.Counts, sent string, after advice.Text) []total {
 	next := map[dlq.Verdict]advice.Text{
 		dlq.Processed: advice.Prose("Next: their content was not compared: if one key always means one content, " +
 			"--trust-key --why ..."),
-		dlq.Conflict: advice.Textf("Next: %s; ask the producer; then --as-new --why ... or discard",
+		dlq.Conflict: advice.Textf("Next: %s; ask the producer; then --verdict conflict --as-new --why ... or discard",
 			advice.DLQList.Flag("--verdict", "conflict")),
 		dlq.Split: advice.Textf("Next: %s; clean up, then %s; then redrive",
 			advice.DLQList.Flag("--verdict", "split"), advice.InboxForget),
 		dlq.Unknown: advice.Textf("Next: %s; look, then --accept-unknown --why ...",
 			advice.DLQList.Flag("--verdict", "unknown")),
-		dlq.New: advice.Prose("Next: run it again"),
+		dlq.New: advice.Prose("Next: run it again; --dry-run says why letters stay"),
 	}
 	for _, v := range dlq.Verdicts() {
 		all = append(all, total{c.Stayed[v], "stayed: " + string(v), next[v]})

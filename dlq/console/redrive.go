@@ -95,6 +95,9 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 	if err := cmp.Or(err, checked.Refusal()); err != nil {
 		return c, err
 	}
+	if checked.Repeats != "" && r.PostFormValue("anyway") == "" {
+		return c, fmt.Errorf("nothing was sent: %s. Load the letter again, or go back and confirm the second effect", checked.Repeats)
+	}
 	if r.PostForm.Has("pick") && checked.Plan.Looked < int64(len(f.IDs)) {
 		return c, fmt.Errorf("nothing was sent: only %d of the %s can be redriven here. Select waiting letters of this "+
 			"virtual host, and reopen parked ones first", checked.Plan.Looked, plural(len(f.IDs), "selected letter"))

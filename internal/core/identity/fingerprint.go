@@ -95,6 +95,12 @@ func (p Prints) Value() []byte {
 	return p.Fingerprint
 }
 
+// Body returns the hash of the body's value, and whether a func of the user makes the fingerprint.
+func (p Prints) Body() (value []byte, custom bool) {
+	f := parse(p.Content)
+	return f.value, f.method == methodCustom
+}
+
 // Comparison is the result of Compare.
 type Comparison int
 

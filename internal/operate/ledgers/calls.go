@@ -275,47 +275,5 @@ func Undecided(ctx context.Context, s *system.System, f dlq.Filter) (warnings []
 	return warnings, nil
 }
 
-// CallAgain warns of chosen letters that a redrive as new takes from a call whose key has no claim. That key stays
-// unclaimed, so it does not stop a later copy of the message.
-func CallAgain(ctx context.Context, s *system.System, f dlq.Filter) (warnings []advice.Text, err error) {
-	unclaimed := slices.DeleteFunc([]dlq.Verdict{dlq.New, dlq.Unknown}, func(v dlq.Verdict) bool {
-		return len(f.Verdicts) > 0 && !slices.Contains(f.Verdicts, v)
-	})
-	if len(unclaimed) == 0 {
-		return nil, nil
-	}
-	if f.Verdicts, f.Limit = unclaimed, 1; len(f.States) == 0 {
-		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
-	}
-
-	for _, d := range s.Databases {
-		in := s.Letters.Inbox(d.Name)
-		if in == nil {
-			continue
-		}
-		consumers, err := in.Consumers(ctx)
-		if err != nil {
-			return nil, d.Explained(err)
-		}
-
-		for _, c := range consumers {
-			if !MakesCalls(c) || cmp.Or(f.Consumer, c.Name) != c.Name {
-				continue
-			}
-			own := f
-			own.Consumer = c.Name
-			for _, err := range s.Letters.Each(ctx, own, dlq.OldestFirst) {
-				if err != nil {
-					return nil, err
-				}
-				warnings = append(warnings, advice.Textf("%s calls another service: a letter sent as new makes a new call, "+
-					"and a copy that its producer sends later can make one more. To retry a failed call, leave out --as-new", c.Name))
-			}
-		}
-	}
-
-	return warnings, nil
-}
-
 // MakesCalls reports whether the registry marks a consumer as one that calls another service.
 func MakesCalls(c inbox.Consumer) bool { return registryrow.ParseKeyRule(c.KeyRule).MakesCalls }

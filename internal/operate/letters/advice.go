@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // Judged is a letter with its verdict.
@@ -21,6 +22,30 @@ type Judged struct {
 // was sent, is done or was given up.
 func (j Judged) Proves() bool {
 	return j.State != dlq.Resolved && j.State != dlq.Discarded && (j.State != dlq.Sent || j.Verdict == dlq.Processed)
+}
+
+// WaitsFor returns the ID of the unprocessed letter of which this letter is a copy, or 0.
+func (j Judged) WaitsFor() int64 {
+	if j.Verdict == dlq.Processed {
+		return 0
+	}
+
+	return j.FirstLetter
+}
+
+// KeyHeader returns NAME=VALUE of the header that gives an edited letter its earlier key, or "". A key that is stored as a
+// hash cannot be given.
+func (j Judged) KeyHeader() string {
+	if j.EarlierKey == "" || wire.StoredKey(j.EarlierKey) != j.EarlierKey {
+		return ""
+	}
+
+	return wire.HeaderKey + "=" + wire.GivenKey(j.Consumer, j.EarlierKey)
+}
+
+// republished reports whether a handler published the message when it ran again after a restore.
+func republished(l *dlq.Letter) bool {
+	return l.Message != nil && l.Message.Headers[wire.HeaderRepeated] != nil
 }
 
 // List returns letters with their verdicts, the newest first.
@@ -75,6 +100,15 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		return advice.Textf("to let it wait again: %s", advice.DLQReopen.ID(id).Why())
 	case dlq.Waiting, dlq.Sending:
 	}
+	if waits := (Judged{l, j}).WaitsFor(); waits != 0 {
+		first := s.Ref("", waits)
+		return advice.Textf("letter %s has the same event, and decides for both: see %s; if you gave that letter up: %s",
+			first, advice.DLQShow.ID(first), advice.DLQDiscard.ID(id).Why())
+	}
+	if keep := (Judged{l, j}).KeyHeader(); keep != "" {
+		return advice.Textf("to keep the earlier key: %s; if no copy with that key can succeed: %s",
+			advice.DLQEdit.ID(id).Flag("--set-header", keep).Why(), advice.DLQRedrive.ID(id).Flags("--accept-unknown").Why())
+	}
 	switch j.Verdict {
 	case dlq.New:
 		doomed, _ := groups.Doomed(ctx, s, dlq.Filter{IDs: []int64{l.ID}})
@@ -98,10 +132,14 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		return advice.Textf("if one key always means one content: %s",
 			advice.DLQRedrive.ID(id).Flags("--trust-key").Why())
 	case dlq.Conflict:
+		if republished(l) {
+			return advice.Textf("its producer has published it again after a restore, so it is probably the event that "+
+				"was processed. Compare the two; if it is: %s", advice.DLQDiscard.ID(id).Why())
+		}
 		return advice.Textf("this letter has the second content. The first one is not stored here: see what %s "+
 			"wrote for this key, and ask the producer which content is right. To process this one, too: %s; to give "+
 			"it up: %s",
-			cmp.Or(l.Consumer, "its consumer"), advice.DLQRedrive.ID(id).Flags("--as-new").Why(),
+			cmp.Or(l.Consumer, "its consumer"), advice.DLQRedrive.ID(id).Flag("--verdict", "conflict").Flags("--as-new").Why(),
 			advice.DLQDiscard.ID(id).Why())
 	case dlq.Split:
 		forget := advice.InboxForget.With(l.Consumer).Key(l.Key).Why()
@@ -115,7 +153,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 
 // Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.
 func Offer(j Judged) (offer, exception string) {
-	if j.State != dlq.Waiting && j.State != dlq.Sending || j.Queue == "" {
+	if j.State != dlq.Waiting && j.State != dlq.Sending || j.Queue == "" || j.WaitsFor() != 0 {
 		return "", ""
 	}
 

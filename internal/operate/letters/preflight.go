@@ -30,6 +30,8 @@ type Preflight struct {
 	Uncollected int64
 	// FailAgain counts those of Plan.Sent that an ordered consumer would refuse. A warning says why.
 	FailAgain int64
+	// Repeats names the letters of Plan.Repeats in a sentence, for a question. It is empty if there are none.
+	Repeats string
 }
 
 // Target is a queue that letters are sent to.
@@ -97,15 +99,19 @@ func preflight(
 		return p, err
 	}
 
-	checkCalls := ledgers.Undecided
-	if c.AsNew {
-		checkCalls = ledgers.CallAgain
+	p.warnRepeats(s, c)
+	if c.AsNew && len(plan.Repeats) > 0 {
+		if err := p.checkNotMade(ctx, s, c.Filter); err != nil {
+			return p, err
+		}
 	}
-	ofCalls, err := checkCalls(ctx, s, c.Filter)
-	if err != nil {
-		return p, err
+	if !c.AsNew {
+		undecided, err := ledgers.Undecided(ctx, s, c.Filter)
+		if err != nil {
+			return p, err
+		}
+		p.Warnings = append(p.Warnings, undecided...)
 	}
-	p.Warnings = append(p.Warnings, ofCalls...)
 
 	if plan.Looked < int64(c.Filter.Limit) { // the limit is not why letters stay
 		c.Filter.Limit = 0

@@ -18,7 +18,7 @@ var tables = map[string][]string{
 	"calls":  {"sekali_calls"},
 	"dlq": {
 		"sekali_dead_letters", "sekali_dead_letter_events", "sekali_runs", "sekali_run_leases",
-		"sekali_letter_actions", "sekali_letter_originals", "sekali_letter_links",
+		"sekali_letter_actions", "sekali_letter_originals", "sekali_letter_links", "sekali_letter_identities",
 	},
 }
 

@@ -73,12 +73,14 @@ func TestAClosedTwinWithoutAClaimProvesNothing(t *testing.T) {
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
 		r.process("k", "lamp")
-		r.asNew(r.store(r.died("k", "desk")))
+		given := r.asNew(r.store(r.died("k", "desk")))
 		testkit.Exec(r, r.db, "UPDATE sekali_dead_letters SET state = 'resolved'")
 
 		resent := r.store(r.died("k", "desk"))
 		r.verdict(resent.ID, dlq.Conflict, "other content")
-		r.asNew(resent)
+		if again := r.asNew(resent); again != given {
+			r.Errorf("the copy gets %q, so its events get other IDs than under %q", again, given)
+		}
 	})
 }
 

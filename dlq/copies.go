@@ -1,0 +1,217 @@
+package dlq
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// After an edit or under a new key, a letter makes a claim that its producer's resends do not match, so each resend
+// becomes a letter. The rule of this file: a letter is processed if any version of its event has a claim. The state of
+// another letter proves nothing, because a restore can take the claim and leave that letter resolved.
+
+// judgeCopies corrects the judgements on a consumer's letters, which so far rest on their own claims.
+func (l *Letters) judgeCopies(ctx context.Context, c *registered, judged map[*Letter]*Judgement) error {
+	letters, err := l.mayHaveVersions(ctx, c, judged)
+	if err != nil {
+		return err
+	}
+	families, err := l.families(ctx, c, letters)
+	if err != nil {
+		return err
+	}
+	records, err := claimsOf(ctx, c, families)
+	if err != nil {
+		return fmt.Errorf("inbox %q: %w", c.name, err)
+	}
+
+	for _, f := range families {
+		judged[f.letter].byFamily(f, records)
+	}
+
+	return nil
+}
+
+// mayHaveVersions chooses the letters whose event may have another version, or may get one by AsNew. That spares
+// reading the bodies of plain failures.
+func (l *Letters) mayHaveVersions(ctx context.Context, c *registered, judged map[*Letter]*Judgement) ([]*Letter, error) {
+	var letters []*Letter
+	var keys []string
+	for one, j := range judged {
+		if one.Key != "" && j.Verdict != Processed {
+			letters = append(letters, one)
+			keys = append(keys, one.Key)
+		}
+	}
+	if len(letters) == 0 {
+		return nil, nil
+	}
+
+	var edited []int64
+	var recorded map[string]bool
+	err := l.read(ctx, func(q *tx) {
+		edited = q.edited(letters)
+		if l.identities {
+			recorded = q.arrivedKeys(c.Consumer, keys, "")
+		}
+	})
+
+	return slices.DeleteFunc(letters, func(one *Letter) bool {
+		return judged[one].keyIsUnused(one) && !recorded[one.Key] && !slices.Contains(edited, one.ID)
+	}), err
+}
+
+// claimsOf looks up all keys of the families.
+func claimsOf(ctx context.Context, c *registered, families []*family) (map[string]inbox.Record, error) {
+	byKey := make(map[string]inbox.Record)
+	var claims []inbox.Claim
+	for _, f := range families {
+		for _, key := range f.keys() {
+			if _, listed := byKey[key]; !listed && key != "" {
+				byKey[key] = inbox.Record{}
+				claims = append(claims, inbox.Claim{Consumer: c.Name, Key: key})
+			}
+		}
+	}
+
+	records, err := c.inbox.Lookup(ctx, claims...)
+	for i, record := range records {
+		byKey[claims[i].Key] = record
+	}
+
+	return byKey, err
+}
+
+// byFamily applies the rule. records has the claims of f.keys.
+func (j *Judgement) byFamily(f *family, records map[string]inbox.Record) {
+	j.family = f
+	keys := f.keys()
+	if f.hasNewKey() { // it may be a deliberate repeat, which an earlier claim must not resolve
+		keys = keys[:1]
+	}
+
+	for _, key := range keys {
+		if f.isProvenBy(key, records[key]) {
+			j.processedAs(key, records[key])
+			return
+		}
+	}
+	if !f.hasNewKey() {
+		j.findOpenKey(records)
+	}
+}
+
+// hasNewKey reports whether the letter's claim has a key that AsNew gave.
+func (f *family) hasNewKey() bool {
+	own, _ := f.letter.claim()
+	return wire.HasRedriveSuffix(own) || wire.HasRedriveSuffix(f.letter.sentKey) && own == inbox.StoredKey(f.letter.sentKey)
+}
+
+func (f *family) isProvenBy(key string, r inbox.Record) bool {
+	claimed := claimedAs(key, r)
+	own, _ := f.letter.claim()
+	judgedAlready := key == own && claimed.same(version{hashKey(own), f.arrival.edit}) // which also took the key's aliases into account
+	givenToEvent := key != own && wire.HasRedriveSuffix(key)                           // no other event gets such a key
+
+	return r.Found && !r.Split() && !judgedAlready && (givenToEvent || f.has(claimed))
+}
+
+// processedAs takes the claim of another version as proof.
+func (j *Judgement) processedAs(key string, r inbox.Record) {
+	j.Verdict = Processed
+	j.Compared = true
+	j.processedAt = r.ProcessedAt
+	j.Why = "processed at " + stamp(r.ProcessedAt)
+
+	f := j.family
+	made := slices.IndexFunc(f.sendings, func(s *sending) bool {
+		return s.claim == key && (key != f.arrival.key || s.sent().same(claimedAs(key, r)))
+	})
+	switch {
+	case made < 0:
+		j.Why += ", as its producer had sent it: the edit has had no effect"
+	case f.sendings[made].isOf(f.letter):
+		j.Why += ", when it was " + f.sendings[made].how()
+	default:
+		j.FirstLetter = f.sendings[made].letter
+		j.Why += fmt.Sprintf(": it is a copy of letter %d, which was %s", j.FirstLetter, f.sendings[made].how())
+	}
+}
+
+func (s sending) how() string {
+	if wire.HasRedriveSuffix(cmp.Or(s.given, s.claim)) {
+		return "sent as new"
+	}
+
+	return "edited and sent"
+}
+
+// findOpenKey looks for another key under which the event can still take effect.
+func (j *Judgement) findOpenKey(records map[string]inbox.Record) {
+	f := j.family
+	own, _ := f.letter.claim()
+	wasSent := slices.ContainsFunc(f.sendings, func(s *sending) bool { return s.isOf(f.letter) })
+
+	if f.arrival.key != own && !records[f.arrival.key].Found { // by a resend
+		j.openKey = f.arrival.key
+	}
+	for _, s := range f.sendings {
+		if r := records[s.claim]; s.claim == own || r.Found && !r.Split() {
+			continue
+		}
+		// A discarded letter can be reopened. Two letters that were both sent must not wait for each other.
+		if s.state != "" && s.state != Resolved && !wasSent {
+			j.waitFor(s.letter, s.how())
+			return
+		}
+		j.openKey = cmp.Or(s.given, s.claim)
+	}
+
+	accepted := slices.ContainsFunc(f.sendings, func(s *sending) bool { return s.claim == own })
+	if j.Verdict == Unknown && j.openKey != "" && own != f.arrival.key && !accepted {
+		j.EarlierKey = j.openKey
+		j.Why = "an edit has changed its key, and the earlier key has no claim: a copy with that key could take effect, too"
+	}
+}
+
+func (j *Judgement) waitFor(letter int64, how string) {
+	j.FirstLetter = letter
+	j.Why = fmt.Sprintf("it is a copy of letter %d, which was %s and is not processed: "+
+		"wait for that letter, or redrive it, after a reopen if it is parked or discarded", letter, how)
+}
+
+// holdCopies keeps a redrive from sending two letters of one event under different keys. The rule covers only what was
+// sent before the letters were judged.
+func (c RedriveConfig) holdCopies(page []*Letter, judged []Judgement) {
+	type chosen struct {
+		*family
+
+		key string // empty for a new one
+	}
+
+	var earlier []chosen
+	for i, one := range page {
+		j := &judged[i]
+		s := c.decide(one, *j)
+		if j.family == nil || s.do != send {
+			continue
+		}
+
+		this := chosen{family: j.family}
+		if !s.asNew {
+			this.key = cmp.Or(s.given, one.Key)
+		}
+		first := slices.IndexFunc(earlier, func(e chosen) bool {
+			return (this.key == "" || e.key != this.key) && slices.ContainsFunc(e.versions, this.has)
+		})
+		if first >= 0 && !this.hasNewKey() {
+			j.waitFor(earlier[first].letter.ID, "chosen first")
+			continue
+		}
+		earlier = append(earlier, this)
+	}
+}

@@ -1,0 +1,164 @@
+package dlq
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// hashDigits is the length of the stored hashes of keys, and of buckets.
+const hashDigits = 32
+
+// version is the key and content of a message, as hashes. An edit makes another version of the same event.
+type version struct {
+	keyHash string
+	prints  identity.Prints
+}
+
+// hashKey takes a key in stored form. The keys that AsNew makes from it have the same hash.
+func hashKey(key string) string { return digest(wire.TrimRedriveSuffix(key))[:hashDigits] }
+
+// claimedAs returns the version that has made a claim.
+func claimedAs(key string, r inbox.Record) version {
+	return version{hashKey(key), identity.Prints{Fingerprint: r.Fingerprint, Content: r.Content}}
+}
+
+// same reports whether the inbox would take the two for duplicates.
+func (v version) same(other version) bool {
+	return v.keyHash == other.keyHash && identity.Compare(v.prints, other.prints) == identity.Same
+}
+
+// buckets returns the index values under which a same version can be stored. v itself is stored under the first. They
+// include the body, because a producer may give one key to all its messages. But under a custom fingerprint, copies
+// can have different bodies.
+func (v version) buckets() []string {
+	body, custom := v.prints.Body()
+	byBody := digest(v.keyHash, string(body))[:hashDigits]
+	if custom {
+		return []string{v.keyHash, byBody}
+	}
+
+	return []string{byBody, v.keyHash}
+}
+
+// prints needs a letter with its body.
+func (l *Letter) prints() identity.Prints {
+	custom := !bytes.Equal(l.Fingerprint, l.bodyPrint)
+	return identity.Prints{Fingerprint: l.Fingerprint, Content: identity.ContentPrint(view{&death{Letter: *l}}, custom)}
+}
+
+// arrival is how a letter came into the table, and what its content is now.
+type arrival struct {
+	key          string // in stored form, without the suffix of AsNew
+	prints, edit identity.Prints
+	republished  bool // by a handler that ran again after a restore, so it can differ from the processed event
+}
+
+func (a arrival) version() version { return version{hashKey(a.key), a.prints} }
+
+// arrival needs a letter with its body. c is its present consumer, or nil.
+func (q *tx) arrival(l *Letter, c *registered) arrival {
+	a := l.unchanged()
+	first := &death{Letter: *l}
+	var envelope, body []byte
+	if !q.One([]any{&first.Key, &first.Queue, &envelope, &body},
+		"SELECT message_key, queue, envelope, body FROM sekali_letter_originals WHERE letter_id = ? ORDER BY id LIMIT 1", l.ID) {
+		return a
+	}
+
+	first.Message = readable(envelope, body)
+	first.readPrints()
+	if c != nil && (first.Key == "" || first.Queue != l.Queue) { // a copy gets its key by the present rule
+		first.Key, _ = c.keyOf(first)
+	}
+
+	a.key = wire.TrimRedriveSuffix(cmp.Or(first.Key, l.Key))
+	a.prints = first.prints()
+
+	return a
+}
+
+// readable returns a stored message, without headers if they are damaged.
+func readable(envelope, body []byte) *Message {
+	m, err := decodeMessage(envelope)
+	if err != nil {
+		m = &Message{}
+	}
+	m.Body = body
+
+	return m
+}
+
+// unchanged returns the arrival of a letter that was never edited.
+func (l *Letter) unchanged() arrival {
+	prints := l.prints()
+	return arrival{
+		key: wire.TrimRedriveSuffix(l.Key), prints: prints, edit: prints,
+		republished: l.Message.header(wire.HeaderRepeated) != "",
+	}
+}
+
+// edited returns the IDs of the letters that have an original.
+func (q *tx) edited(letters []*Letter) []int64 {
+	return q.selectIDs("SELECT DISTINCT letter_id FROM sekali_letter_originals WHERE letter_id IN ?", ids(letters))
+}
+
+// arrivals returns the arrivals of a consumer's letters by their IDs. A letter that was deleted meanwhile has none.
+func (l *Letters) arrivals(ctx context.Context, letters []*Letter, c *registered) (map[int64]arrival, error) {
+	if len(letters) == 0 {
+		return nil, nil
+	}
+
+	var edited []int64
+	if err := l.read(ctx, func(q *tx) { edited = q.edited(letters) }); err != nil {
+		return nil, err
+	}
+
+	found := make(map[int64]arrival, len(letters))
+	err := l.eachLoaded(ctx, withBody, letters, func(one *Letter) error {
+		if slices.Contains(edited, one.ID) {
+			return l.read(ctx, func(q *tx) { found[one.ID] = q.arrival(one, c) })
+		}
+		found[one.ID] = one.unchanged()
+
+		return nil
+	})
+
+	return found, err
+}
+
+// sending says that a letter was sent with another key or content than it arrived with.
+type sending struct {
+	letter    int64
+	collected time.Time // tells the letter from a later one with its ID
+	state     State     // of the letter now; empty if it was deleted
+
+	arrived version
+	given   string // the key that the redrive gave it, if any
+	claim   string // the key under which it was sent, in stored form
+	prints  identity.Prints
+}
+
+func (s sending) sent() version { return version{hashKey(s.claim), s.prints} }
+
+func (s sending) isOf(l *Letter) bool { return s.letter == l.ID && s.collected.Equal(l.CollectedAt) }
+
+// sending describes the letter as it is sent under a given key, or else under its own. changed is false if a copy of the
+// arrival would be a duplicate of it.
+func (a arrival) sending(l *Letter, given string) (s sending, changed bool) {
+	s = sending{
+		letter: l.ID, collected: l.CollectedAt, state: l.State,
+		arrived: a.version(), given: given, prints: a.edit, claim: l.Key,
+	}
+	if given != "" {
+		s.claim = inbox.StoredKey(given)
+	}
+
+	return s, s.claim != a.key || !s.arrived.same(s.sent())
+}

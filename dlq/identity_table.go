@@ -1,0 +1,206 @@
+package dlq
+
+import (
+	"context"
+	"database/sql"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// identitiesTable has a row for each sending.
+var identitiesTable = sqldb.TableSpec{
+	Name: "sekali_letter_identities", Defaulted: "id",
+	Inserted: "letter_id, collected_at, consumer_name, arrived_key, arrived_bucket, arrived_fingerprint, arrived_content, " +
+		"given_key, sent_key, sent_bucket, sent_fingerprint, sent_content, sent_at",
+}
+
+// identitiesWithLetters continues a SELECT. The columns of l are NULL if the letter was deleted.
+const identitiesWithLetters = " FROM sekali_letter_identities i " +
+	"LEFT JOIN sekali_dead_letters l ON l.id = i.letter_id AND l.collected_at = i.collected_at"
+
+// hasIdentities reports whether the table exists, and this user was granted it.
+func (l *Letters) hasIdentities(ctx context.Context) (bool, error) {
+	return l.mayRead(ctx, identitiesTable.Name, "copies of purged, erased or rekeyed dead letters are not recognised")
+}
+
+// recordSending must commit before the letter is published. A deliberate repeat needs no row.
+func (l *Letters) recordSending(q *tx, j Judgement, given string) {
+	if !l.identities || j.family == nil || j.Verdict == Processed {
+		return
+	}
+	if s, changed := j.family.arrival.sending(j.family.letter, given); changed {
+		q.record(j.family.letter.Consumer, s)
+	}
+}
+
+func (q *tx) record(consumer string, s sending) {
+	q.Exec("INSERT INTO sekali_letter_identities ("+identitiesTable.Inserted+") VALUES ("+strings.Repeat("?, ", 12)+"now())",
+		s.letter, s.collected, consumer,
+		s.arrived.keyHash, s.arrived.buckets()[0], notNil(s.arrived.prints.Fingerprint), s.arrived.prints.Content,
+		s.given, s.claim, s.sent().buckets()[0], notNil(s.prints.Fingerprint), s.prints.Content)
+}
+
+// sendings returns a consumer's rows that have a version in one of the buckets.
+func (q *tx) sendings(c inbox.Consumer, buckets []string) (all []sending) {
+	for some := range slices.Chunk(buckets, pageSize) {
+		q.Each(func(scan func(...any)) {
+			var s sending
+			var state sql.NullString
+			scan(&s.letter, sqldb.Micros{Into: &s.collected}, &state, &s.arrived.keyHash, &s.arrived.prints.Fingerprint,
+				&s.arrived.prints.Content, &s.given, &s.claim, &s.prints.Fingerprint, &s.prints.Content)
+			s.state = State(state.String)
+			all = append(all, s)
+		}, "SELECT letter_id, "+q.Time("i.collected_at")+", l.state, arrived_key, arrived_fingerprint, arrived_content, "+
+			"given_key, i.sent_key, sent_fingerprint, sent_content"+identitiesWithLetters+
+			" WHERE (arrived_bucket IN ? OR sent_bucket IN ?) AND i.consumer_name IN ? ORDER BY i.id", some, some, names(c))
+	}
+
+	return all
+}
+
+// arrivedKeys returns the keys with which a recorded letter has arrived. and is a further condition.
+func (q *tx) arrivedKeys(c inbox.Consumer, keys []string, and string, args ...any) map[string]bool {
+	hashes := make([]string, len(keys))
+	for i, key := range keys {
+		hashes[i] = hashKey(key)
+	}
+
+	recorded := make(map[string]bool)
+	q.Each(func(scan func(...any)) {
+		var hash string
+		scan(&hash)
+		recorded[hash] = true
+	}, "SELECT DISTINCT arrived_key"+identitiesWithLetters+" WHERE arrived_key IN ? AND i.consumer_name IN ?"+and,
+		append([]any{hashes, names(c)}, args...)...)
+
+	found := make(map[string]bool)
+	for i, key := range keys {
+		found[key] = recorded[hashes[i]]
+	}
+
+	return found
+}
+
+// outlivedKeys returns the keys of old claims with which a letter has arrived whose own claim is younger, or yet to come.
+func (q *tx) outlivedKeys(c inbox.Consumer, old []string) map[string]bool {
+	return q.arrivedKeys(c, old, " AND (i.sent_at >= ? OR l.state IN ?) AND i.sent_key NOT IN ?", c.Horizon, open, old)
+}
+
+// expireIdentities deletes the rows whose claims were purged, or would have been, unless their letters are open.
+func (l *Letters) expireIdentities(ctx context.Context) error {
+	if !l.identities {
+		return nil
+	}
+
+	consumers, err := l.consumers(ctx)
+	for _, c := range consumers {
+		for after := int64(-1); after != 0 && err == nil; {
+			after, err = l.expirePage(ctx, c, after)
+		}
+	}
+
+	return err
+}
+
+// expirePage returns the last row that it has looked at, or 0.
+func (l *Letters) expirePage(ctx context.Context, c registered, after int64) (last int64, err error) {
+	var rows []int64
+	var claims []inbox.Claim
+	err = l.read(ctx, func(q *tx) {
+		q.Each(func(scan func(...any)) {
+			claim := inbox.Claim{Consumer: c.Name}
+			scan(&last, &claim.Key)
+			rows = append(rows, last)
+			claims = append(claims, claim)
+		}, "SELECT i.id, i.sent_key"+identitiesWithLetters+" WHERE i.id > ? AND i.consumer_name IN ? AND i.sent_at < ? "+
+			"AND (l.id IS NULL OR l.state IN ?) ORDER BY i.id LIMIT ?", after, names(c.Consumer), c.Horizon, finished, pageSize)
+	})
+	if err != nil {
+		return 0, err
+	}
+
+	records, err := c.inbox.Lookup(ctx, claims...)
+	var expired []int64
+	for i, record := range records {
+		if !record.Found {
+			expired = append(expired, rows[i])
+		}
+	}
+	if err != nil || len(expired) == 0 {
+		return last, err
+	}
+
+	return last, l.write(ctx, func(q *tx) error {
+		q.Exec(q.DeleteByID(identitiesTable.Name)+"id IN ?", expired)
+		return nil
+	})
+}
+
+// Older releases record no sendings, and no release does before the migration. Then the letter itself shows its last one.
+
+// isEdited is a condition on sekali_dead_letters.
+const isEdited = "EXISTS (SELECT 1 FROM sekali_letter_originals o WHERE o.letter_id = sekali_dead_letters.id)"
+
+// rangeKeys limits the key ranges of one statement, whose conditions SQLite nests.
+const rangeKeys = 100
+
+// unrecorded begins a WHERE clause for the letters that may have been sent in another version, and have no row.
+func (l *Letters) unrecorded() string {
+	where := " WHERE message_key <> '' AND (sent_key <> '' OR instr(message_key, '" + wire.RedriveMark + "') > 0 " +
+		"OR run_id <> '' AND " + isEdited + ")"
+	if l.identities {
+		where += " AND NOT EXISTS (SELECT 1 FROM sekali_letter_identities i WHERE i.letter_id = sekali_dead_letters.id)"
+	}
+
+	return where
+}
+
+// unrecordedSendings returns the sendings without a row of which some letters may be copies.
+func (l *Letters) unrecordedSendings(ctx context.Context, c *registered, copies []*family) (all []sending, err error) {
+	for some := range slices.Chunk(copies, rangeKeys) {
+		var keys, fingerprints, ranges []any
+		for _, f := range some {
+			prefix := wire.RedrivePrefix(f.arrival.key)
+			keys = append(keys, f.arrival.key)
+			ranges = append(ranges, prefix, prefix+"~")
+			fingerprints = append(fingerprints, f.arrival.prints.Fingerprint, f.arrival.edit.Fingerprint)
+		}
+
+		where := l.unrecorded() + " AND consumer_name IN ? AND (fingerprint IN ? OR " + isEdited + ") AND (message_key IN ?" +
+			strings.Repeat(" OR message_key >= ? AND message_key < ?", len(some)) + ")"
+		letters, err := l.page(ctx, withoutMessage, where, append([]any{names(c.Consumer), fingerprints, keys}, ranges...))
+		if err != nil {
+			return nil, err
+		}
+		arrivals, err := l.arrivals(ctx, letters, c)
+		if err != nil {
+			return nil, err
+		}
+
+		for _, one := range letters {
+			if a, exists := arrivals[one.ID]; exists {
+				s, _ := a.sending(one, one.sentKey)
+				all = append(all, s)
+			}
+		}
+	}
+
+	return all, nil
+}
+
+// recordBeforeDelete gives rows to the unrecorded letters among ids.
+func (l *Letters) recordBeforeDelete(q *tx, ids []int64) {
+	for _, one := range q.letters(withoutMessage, l.unrecorded()+" AND id IN ?", ids) {
+		var envelope, body []byte
+		q.One([]any{&envelope, &body}, "SELECT envelope, body FROM sekali_dead_letters WHERE id = ?", one.ID)
+		one.Message = readable(envelope, body)
+
+		if s, changed := q.arrival(one, nil).sending(one, one.sentKey); changed {
+			q.record(one.Consumer, s)
+		}
+	}
+}

@@ -1,0 +1,23 @@
+-- A row says that a letter was sent with another key or content than it arrived with. It outlasts the letter, and expires with
+-- the claim of sent_key. letter_id and collected_at name the letter. arrived_key is a hash, and so are the two buckets, by which
+-- copies find the row. sent_key is in stored form; given_key is its original, if a redrive gave it.
+CREATE TABLE IF NOT EXISTS sekali_letter_identities (
+    id                  INTEGER PRIMARY KEY,
+    letter_id           INTEGER NOT NULL,
+    collected_at        INTEGER NOT NULL,
+    consumer_name       TEXT NOT NULL,
+    arrived_key         TEXT NOT NULL,
+    arrived_bucket      TEXT NOT NULL,
+    arrived_fingerprint BLOB NOT NULL,
+    arrived_content     BLOB NOT NULL,
+    given_key           TEXT NOT NULL,
+    sent_key            TEXT NOT NULL,
+    sent_bucket         TEXT NOT NULL,
+    sent_fingerprint    BLOB NOT NULL,
+    sent_content        BLOB NOT NULL,
+    sent_at             INTEGER NOT NULL
+);
+CREATE INDEX IF NOT EXISTS sekali_letter_identities_letter ON sekali_letter_identities (letter_id);
+CREATE INDEX IF NOT EXISTS sekali_letter_identities_key ON sekali_letter_identities (arrived_key);
+CREATE INDEX IF NOT EXISTS sekali_letter_identities_arrived ON sekali_letter_identities (arrived_bucket);
+CREATE INDEX IF NOT EXISTS sekali_letter_identities_sent ON sekali_letter_identities (sent_bucket);

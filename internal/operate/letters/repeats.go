@@ -1,0 +1,90 @@
+package letters
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/middleware/calls"
+)
+
+// namedRepeats limits the IDs in a sentence. A dry run's JSON has all.
+const namedRepeats = 20
+
+// warnRepeats sets Repeats.
+func (p *Preflight) warnRepeats(s *system.System, c dlq.RedriveConfig) {
+	all := p.Plan.Repeats
+	if len(all) == 0 {
+		return
+	}
+
+	var refs []string
+	for _, id := range all[:min(len(all), namedRepeats)] {
+		refs = append(refs, s.Ref("", id))
+	}
+	if len(all) > namedRepeats {
+		refs = append(refs, fmt.Sprintf("and %d more", len(all)-namedRepeats))
+	}
+	p.Repeats = fmt.Sprintf("%s can take effect a second time (%s)", advice.Plural(len(all), "letter"), strings.Join(refs, ", "))
+
+	warning := advice.Textf("%s: see %s", p.Repeats, advice.DLQShow.ID(refs[0]))
+	if c.AsNew && len(c.Filter.Verdicts) == 0 {
+		warning = advice.Textf("%s: --as-new also repeats processed letters and uncertain calls. "+
+			"To send only conflicts, add --verdict conflict", p.Repeats)
+	}
+	p.Warnings = append(p.Warnings, warning)
+}
+
+// checkNotMade refuses a letter that died as an uncertain call, which has since been resolved as not made. AsNew goes by
+// the letter, and would give it a new key.
+func (p *Preflight) checkNotMade(ctx context.Context, s *system.System, f dlq.Filter) error {
+	f.States = []dlq.State{dlq.Waiting}
+	for l, err := range s.Letters.Each(ctx, f, dlq.OldestFirst) {
+		if err != nil {
+			return err
+		}
+		if !errortext.Failure(l.Error).Uncertain() || !slices.Contains(p.Plan.Repeats, l.ID) {
+			continue
+		}
+
+		notMade, err := isNotMade(ctx, s, l)
+		if err != nil {
+			return err
+		}
+		if notMade {
+			id := s.Ref("", l.ID)
+			p.Faults = append(p.Faults, advice.Textf(
+				"the call of letter %s was not made, and under a new key a resend would make it twice: %s",
+				id, advice.DLQRedrive.ID(id).Why()))
+
+			return nil
+		}
+	}
+
+	return nil
+}
+
+func isNotMade(ctx context.Context, s *system.System, l *dlq.Letter) (bool, error) {
+	for _, d := range s.Databases {
+		if d.Calls == nil {
+			continue
+		}
+
+		open, err := d.Calls.List(ctx, calls.Filter{Key: l.Key, State: "open"})
+		if err != nil {
+			return false, d.Unreachable(system.PartCalls, err)
+		}
+		for _, call := range open {
+			if call.Consumer == l.Consumer && call.First.IsZero() {
+				return true, nil
+			}
+		}
+	}
+
+	return false, nil
+}
