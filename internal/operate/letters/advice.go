@@ -3,6 +3,8 @@ package letters
 import (
 	"cmp"
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -10,6 +12,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Judged is a letter with its verdict.
@@ -115,7 +119,16 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		if len(doomed) > 0 {
 			return advice.Textf("a redrive would fail again, because %s", doomed[0].Why)
 		}
-		if errortext.Failure(l.Error).Uncertain() {
+		var rival calls.Call // without a claim, only the ledger can have reported a conflict
+		if strings.Contains(l.Error, inbox.ErrConflict.Error()) {
+			rival, _ = callOf(ctx, s, l)
+		}
+		if rival.State == "made" {
+			return advice.Textf("a call with its key and other content was made, and waits for its own message, see %s. "+
+				"Send that message first: undo its letter's edit or discard, or ask its producer; then %s",
+				advice.CallsShow.ID(fmt.Sprint(rival.ID)), advice.DLQRedrive.ID(id).Why())
+		}
+		if errortext.Failure(l.Error).Uncertain() || rival.State == "uncertain" {
 			return advice.Textf("decide whether its call took effect, see %s; then %s",
 				advice.CallsList, advice.DLQRedrive.ID(id).Why())
 		}

@@ -52,11 +52,11 @@ func (p *Preflight) checkNotMade(ctx context.Context, s *system.System, f dlq.Fi
 			continue
 		}
 
-		notMade, err := isNotMade(ctx, s, l)
+		call, err := callOf(ctx, s, l)
 		if err != nil {
 			return err
 		}
-		if notMade {
+		if call.State == "open" && call.First.IsZero() {
 			id := s.Ref("", l.ID)
 			p.Faults = append(p.Faults, advice.Textf(
 				"the call of letter %s was not made, and under a new key a resend would make it twice: %s",
@@ -69,22 +69,23 @@ func (p *Preflight) checkNotMade(ctx context.Context, s *system.System, f dlq.Fi
 	return nil
 }
 
-func isNotMade(ctx context.Context, s *system.System, l *dlq.Letter) (bool, error) {
+// callOf returns the ledger's row for the key of a letter, or the zero Call.
+func callOf(ctx context.Context, s *system.System, l *dlq.Letter) (calls.Call, error) {
 	for _, d := range s.Databases {
-		if d.Calls == nil {
+		if d.Calls == nil || l.Key == "" {
 			continue
 		}
 
-		open, err := d.Calls.List(ctx, calls.Filter{Key: l.Key, State: "open"})
+		all, err := d.Calls.List(ctx, calls.Filter{Key: l.Key})
 		if err != nil {
-			return false, d.Unreachable(system.PartCalls, err)
+			return calls.Call{}, d.Unreachable(system.PartCalls, err)
 		}
-		for _, call := range open {
-			if call.Consumer == l.Consumer && call.First.IsZero() {
-				return true, nil
+		for _, call := range all {
+			if call.Consumer == l.Consumer {
+				return call, nil
 			}
 		}
 	}
 
-	return false, nil
+	return calls.Call{}, nil
 }
