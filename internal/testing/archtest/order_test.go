@@ -72,7 +72,7 @@ var entryPoints = [][]string{
 var stores = in("middleware/inbox", "mysqlinbox", "pginbox", "pgxinbox", "redisinbox", "sqliteinbox")
 
 // rigs serve the project's own tests. They may import every package, and no package in order may import them.
-var rigs = append(in("internal/testing", "apicheck", "archtest", "inttest/...", "sdktest/...", "sim", "testkit/..."),
+var rigs = append(in("internal/testing", "apicheck", "archtest", "histories", "inttest/...", "sdktest/...", "sim", "testkit/..."),
 	"middleware/inbox/internal/sqltest")
 
 // fences forbid imports that the order allows.
