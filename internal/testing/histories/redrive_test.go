@@ -63,7 +63,7 @@ func (h *history) redriveQueueAsNew() {
 
 // redrive makes the checks of the CLI and the web console, and then sends.
 func (h *history) redrive(c dlq.RedriveConfig, p prompt) {
-	if h.restoreKeys(c.Filter) {
+	if p == unasked && h.restoreKeys(c.Filter) { // otherwise the question must warn of the earlier key
 		return
 	}
 	ctx := h.ctx()
