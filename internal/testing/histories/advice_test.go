@@ -52,7 +52,7 @@ func (h *history) parse(line string) command {
 	flags := flag.NewFlagSet(c.name, flag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	switch c.name {
-	case "dlq show", "dlq discard":
+	case "dlq show", "dlq discard", "calls show":
 	case "dlq reopen":
 		flags.Func("state", "", appendTo(&c.config.Filter.States))
 	case "dlq redrive":
@@ -95,6 +95,8 @@ func (h *history) run(c command, shown []int64) {
 	switch c.name {
 	case "calls list":
 		h.resolveCalls()
+	case "calls show":
+		h.sendMessageOf(c.id)
 	case "dlq show":
 		h.follow(c.id, shown)
 	case "dlq discard":

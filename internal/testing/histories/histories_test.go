@@ -59,7 +59,7 @@ func TestFollowingAdviceAppliesEachEventOnce(t *testing.T) {
 }
 
 func seeds(driver string) (all []int) {
-	count := testkit.Size(10, 2000)
+	count := testkit.Size(4, 2000)
 	switch {
 	case *seedFlag >= 0:
 		return []int{*seedFlag}

@@ -279,3 +279,14 @@ func (h *history) resolveCalls() {
 		}
 	}
 }
+
+// sendMessageOf queues the message of a call that was made, as undoing an edit or a resend by its producer does.
+func (h *history) sendMessageOf(id int64) {
+	found, err := h.ledger.List(h.ctx(), calls.Filter{ID: id})
+	h.must(err)
+	for _, c := range h.charges {
+		if c.callKey == found[0].CallKey {
+			h.enqueue("message of a call", c.request)
+		}
+	}
+}

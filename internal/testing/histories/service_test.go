@@ -176,7 +176,10 @@ func (h *history) book(m *message.Message) error {
 }
 
 // charge is a line in the provider's books.
-type charge struct{ event, callKey string }
+type charge struct {
+	event, callKey string
+	request        *message.Message
+}
 
 // charge is the handler that calls a provider.
 func (h *history) charge(m *message.Message) error {
@@ -187,7 +190,7 @@ func (h *history) charge(m *message.Message) error {
 	e := h.eventOf(m)
 	key := calls.Key(m.Context())
 	if e.fault != lostRequest {
-		h.charges = append(h.charges, charge{event: e.name, callKey: key})
+		h.charges = append(h.charges, charge{event: e.name, callKey: key, request: m.Copy()})
 		h.stepf("effect", "%s", e.name)
 	}
 	if e.fault == healthy {
