@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -51,7 +52,13 @@ func (b *Inbox) doAround(ctx context.Context, c Claim, fn func(ctx context.Conte
 	return b.around(ctx, b, c, func(ctx context.Context) error {
 		r.called = time.Now()
 		defer func() { r.took = time.Since(r.called) }()
-		return fn(ctx)
+
+		mark := join.RefusalMark()
+		err := fn(ctx)
+		if join.RefusedSince(mark) && acknowledges(err) {
+			return Permanent(join.ErrIgnoredRefusal) // each retry would repeat a request that has succeeded
+		}
+		return err
 	})
 }
 

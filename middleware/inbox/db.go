@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
@@ -127,9 +126,7 @@ func (b *Inbox) runIn(innermost *txn.Tx) *run {
 	return nil
 }
 
-var errIgnoredRefusal = fmt.Errorf("the handler ignored that a statement was refused: %w", ErrNoTransaction)
-
-// callStrictly calls fn, and aborts the run if a strict pool refused one of its statements. Such a statement has no
+// callStrictly calls fn, and aborts the run if one of its writes lacked the transaction. Such a write has no
 // context that leads here, so it is known by its goroutine.
 func (r *run) callStrictly(fn func(ctx context.Context) error) (err error) {
 	if r.request {
@@ -139,7 +136,7 @@ func (r *run) callStrictly(fn func(ctx context.Context) error) (err error) {
 	mark := join.RefusalMark()
 	err = fn(r)
 	if join.RefusedSince(mark) && acknowledges(err) {
-		_ = r.tx.Abort(errIgnoredRefusal)
+		_ = r.tx.Abort(join.ErrIgnoredRefusal)
 	}
 	return err
 }

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -18,21 +19,39 @@ import (
 //
 // It needs a SQL store. The writes of other goroutines wait until it has returned, unless they have the context of fn.
 func Savepoint(ctx context.Context, fn func(ctx context.Context) error) error {
+	const op = "inbox.Savepoint"
 	r := runOf(ctx)
 	if r == nil {
-		return driver.ConfigErrorf("inbox.Savepoint", "%w", errNoTx)
+		return join.RefuseWrite(nil, op, driver.ConfigErrorf(op, "%w", errNoTx))
 	}
 
-	return r.savepoint(ctx, txn.Part{Fatal: func(returned, failure error) error {
+	err := r.savepoint(ctx, txn.Part{Fatal: func(returned, failure error) error {
 		if _, later := RetryDelay(returned); later || r.isTemporary(returned) {
 			return returned
 		}
 		return r.fatalFailure(returned, failure)
 	}}, fn)
+	if err != nil && !r.tx.Open() {
+		return join.RefuseWrite(r.inbox.config.Logger, op, err)
+	}
+	return err
 }
 
 // nest is InTxAt inside of a run. As the Rollback of a repository, it undoes any error that has not harmed the run.
 func (r *run) nest(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
+	if err := r.checkNested(ctx); err != nil {
+		return join.RefuseWrite(r.inbox.config.Logger, "InTx", err)
+	}
+	if ctx.Err() != nil {
+		return &Error{Op: "InTx", Class: driver.Cancelled, Err: context.Cause(ctx)}
+	}
+
+	part := txn.Part{Fatal: r.fatalFailure, Waits: true, Isolation: level}
+	return r.savepoint(endsWithRun{r, context.WithoutCancel(ctx)}, part, fn)
+}
+
+// checkNested refuses a context that cannot write in the transaction of this run.
+func (r *run) checkNested(ctx context.Context) error {
 	switch scope := txn.ScopeOf(ctx); {
 	case !r.tx.Open():
 		return driver.ConfigErrorf("InTx", "the context is from a handler that has returned: wait for this goroutine, "+
@@ -43,12 +62,8 @@ func (r *run) nest(ctx context.Context, level sql.IsolationLevel, fn func(ctx co
 	case scope.Tx != &r.tx:
 		return driver.ConfigErrorf("InTx", "the context is already inside a transaction of this inbox, and in one of "+
 			"another inbox within that: pass the context of the outer transaction")
-	case ctx.Err() != nil:
-		return &Error{Op: "InTx", Class: driver.Cancelled, Err: context.Cause(ctx)}
 	}
-
-	part := txn.Part{Fatal: r.fatalFailure, Waits: true, Isolation: level}
-	return r.savepoint(endsWithRun{r, context.WithoutCancel(ctx)}, part, fn)
+	return nil
 }
 
 // endsWithRun is the context of a nested InTx. As in any InTx, the end of the caller's context interrupts no statement.

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -22,6 +23,8 @@ import (
 // Publish writes messages in the innermost transaction of their context: that of a handler, or of InTx. They are sent
 // after the commit. In a handler for rabbit.Handle, make them with message.NewMessageWithContext. The
 // handler of a call has no transaction unless it begins one: its messages are written with the answer.
+//
+// A context without a transaction is refused. On a handler's goroutine, that fails the run even if the error is ignored.
 //
 // With pgxinbox, a handler's rows travel with COMMIT, or go before its next statement. If the database refuses one, the
 // run fails then.
@@ -40,15 +43,23 @@ func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 	}
 	ctx := msgs[0].Context()
 	if slices.ContainsFunc(msgs[1:], func(msg *message.Message) bool { return elsewhere(msg.Context(), ctx) }) {
-		return driver.ConfigErrorf("publish", "the messages to %q have the contexts of different transactions: "+
+		err := driver.ConfigErrorf("publish", "the messages to %q have the contexts of different transactions: "+
 			"call Publish once for each", topic)
+		if first := txn.ScopeOf(ctx); first.Later == nil && !first.Tx.Open() {
+			return o.refuseWrite(err)
+		}
+		return err
 	}
 
 	if later := txn.ScopeOf(ctx).Later; later != nil {
 		msgs = snapshot(msgs)
-		return later(func(inside context.Context) error {
+		err := later(func(inside context.Context) error {
 			return o.publish(inbound.WithMetadata(inside, inbound.From(ctx).Metadata, nil), topic, msgs)
 		})
+		if err != nil {
+			return o.refuseWrite(err)
+		}
+		return nil
 	}
 	return o.publish(ctx, topic, msgs)
 }
@@ -56,9 +67,13 @@ func (o *Outbox) Publish(topic string, msgs ...*message.Message) error {
 func (o *Outbox) publish(ctx context.Context, topic string, msgs []*message.Message) error {
 	tx, err := o.Tx(ctx)
 	if err != nil {
-		return err
+		return o.refuseWrite(err)
 	}
 	return tx.Publish(topic, msgs...)
+}
+
+func (o *Outbox) refuseWrite(err error) error {
+	return join.RefuseWrite(o.config.Logger, "Outbox.Publish", err)
 }
 
 // elsewhere reports whether ctx has a transaction or a call that is not the one of first.
@@ -135,13 +150,13 @@ func (o *Outbox) InPgx(tx pgx.Tx) *Tx {
 
 // Publish writes messages in the transaction. They are sent after the commit.
 func (t *Tx) Publish(topic string, msgs ...*message.Message) error {
-	return t.write(nil, topic, msgs)
+	return t.noteIfEnded("outbox.Tx.Publish", t.write(nil, topic, msgs))
 }
 
 // PublishAt writes messages that are sent at a later time. Until then, Cancel with the same name
 // removes them. The name is a text of at most 255 bytes.
 func (t *Tx) PublishAt(at time.Time, name, topic string, msgs ...*message.Message) error {
-	return t.write(&timer{at, name}, topic, msgs)
+	return t.noteIfEnded("outbox.Tx.PublishAt", t.write(&timer{at, name}, topic, msgs))
 }
 
 // Cancel removes the messages of a name that are not sent yet. Wait for the result: if removed is 0,
@@ -165,7 +180,21 @@ func (t *Tx) Cancel(name string) (removed int64, err error) {
 
 	t, release := t.bound()
 	defer release()
-	return t.cancel(name)
+	removed, err = t.cancel(name)
+	return removed, t.noteIfEnded("outbox.Tx.Cancel", err)
+}
+
+// noteIfEnded returns err, which counts as a refused write if the transaction has ended.
+func (t *Tx) noteIfEnded(op string, err error) error {
+	if err == nil {
+		return nil
+	}
+
+	ended := t.tx != nil && !t.tx.Open() || errors.Is(err, sql.ErrTxDone) || errors.Is(err, pgx.ErrTxClosed)
+	if ended {
+		return join.RefuseWrite(t.outbox.config.Logger, op, err)
+	}
+	return err
 }
 
 // Close implements message.Publisher. It does nothing.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -94,10 +95,11 @@ var (
 type guardedRun struct {
 	handle func(ctx context.Context) error
 
-	mu     sync.Mutex
-	began  bool
-	ended  bool
-	result error
+	mu      sync.Mutex
+	began   bool
+	ended   bool
+	result  error
+	refused bool // a write of the handler lacked its transaction
 }
 
 func (g *guardedRun) next(ctx context.Context) error {
@@ -105,11 +107,13 @@ func (g *guardedRun) next(ctx context.Context) error {
 		return err
 	}
 
+	mark := join.RefusalMark()
 	err := g.handle(ctx)
 
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.result = err
+	g.refused = join.RefusedSince(mark)
 
 	return err
 }
@@ -136,6 +140,9 @@ func (g *guardedRun) end(err error) (began bool, _ error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.ended = true
+	if g.refused {
+		join.NoteRefusal() // a middleware may have called the handler on another goroutine
+	}
 
 	switch {
 	case err != nil:

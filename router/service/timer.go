@@ -14,13 +14,13 @@ func (t Topic[T]) PublishAt(ctx context.Context, app *App, at time.Time, name st
 		return fmt.Errorf("publish: the time for %q is zero: pass a time, or use Publish", t.Name)
 	}
 
-	msg, err := t.publishable(ctx, v)
+	msg, err := t.publishable(ctx, app, "Topic.PublishAt", v)
 	if err != nil {
 		return err
 	}
 	tx, err := app.outbox.Tx(ctx)
 	if err != nil {
-		return err
+		return app.refuseWrite("Topic.PublishAt", err)
 	}
 
 	return tx.PublishAt(at, name, t.Name, msg)
@@ -30,11 +30,11 @@ func (t Topic[T]) PublishAt(ctx context.Context, app *App, at time.Time, name st
 // on its way already, so its handler must check that it still applies.
 func (a *App) Cancel(ctx context.Context, name string) (removed int64, err error) {
 	if err := checkScope(ctx, "cancel", name); err != nil {
-		return 0, err
+		return 0, a.refuseWrite("App.Cancel", err)
 	}
 	tx, err := a.outbox.Tx(ctx)
 	if err != nil {
-		return 0, err
+		return 0, a.refuseWrite("App.Cancel", err)
 	}
 
 	return tx.Cancel(name)

@@ -26,7 +26,7 @@ func (t Topic[T]) PublishTombstone(ctx context.Context, app *App, v T) error {
 	}
 
 	t.Codec, t.EventID, t.TypeFrom = noValue[T]{}, nil, ""
-	msg, err := t.publishable(ctx, v)
+	msg, err := t.publishable(ctx, app, "Topic.PublishTombstone", v)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -56,8 +57,10 @@ type Topic[T any] struct {
 
 // Publish writes v to the outbox, in the transaction of a handler or of [App.InTx]. It is sent after the commit.
 // With pgxinbox, it costs a handler no round trip if no statement follows, see outbox.Outbox.Publish.
+//
+// Any other context is refused. On a handler's goroutine, that fails the run even if the error is ignored.
 func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
-	msg, err := t.publishable(ctx, v)
+	msg, err := t.publishable(ctx, app, "Topic.Publish", v)
 	if err != nil {
 		return err
 	}
@@ -65,13 +68,13 @@ func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
 	return app.outbox.Publish(t.Name, msg)
 }
 
-// publishable is Message for a topic and a context that can publish.
-func (t Topic[T]) publishable(ctx context.Context, v T) (*message.Message, error) {
+// publishable is Message for a topic and a context that can publish. method names the caller in the log.
+func (t Topic[T]) publishable(ctx context.Context, app *App, method string, v T) (*message.Message, error) {
 	if t.Name == "" {
 		return nil, errors.New("publish: the topic has no Name: set it")
 	}
 	if err := checkScope(ctx, "publish", t.Name); err != nil {
-		return nil, err
+		return nil, app.refuseWrite(method, err)
 	}
 
 	return t.Message(ctx, v)
@@ -84,6 +87,14 @@ func checkScope(ctx context.Context, op, name string) error {
 	}
 
 	return nil
+}
+
+func (a *App) refuseWrite(method string, err error) error {
+	if a == nil { // as in a unit test that calls a handler directly
+		return join.RefuseWrite(nil, method, err)
+	}
+
+	return join.RefuseWrite(a.config.Logger, method, err)
 }
 
 // Message encodes v as Publish does. Use it in calls.Config.Find, or for the outbox in a transaction of your own.

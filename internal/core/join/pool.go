@@ -2,6 +2,7 @@ package join
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 
@@ -24,6 +25,8 @@ type Pool struct {
 	warned sync.Once
 }
 
+var errEndedContext = errors.New("the context is from a handler that has returned: finish all writes inside the handler")
+
 // Find returns the Join of the innermost transaction on this database, or nil.
 func (p *Pool) Find(s txn.Scope) *Join {
 	if s.OnPool {
@@ -31,8 +34,13 @@ func (p *Pool) Find(s txn.Scope) *Join {
 	}
 
 	join := p.joinIn(s.Tx)
-	if join != nil {
-		join.tx.MarkUsed()
+	if join == nil {
+		return nil
+	}
+
+	join.tx.MarkUsed()
+	if !join.tx.Open() { // its session returns the error
+		_ = RefuseWrite(p.Logger, "statement", errEndedContext)
 	}
 	return join
 }

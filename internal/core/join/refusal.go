@@ -1,16 +1,21 @@
 package join
 
 import (
+	"cmp"
+	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // remembered bounds memory: a refusal is kept until at least this many other goroutines had one.
 const remembered = 1 << 14
 
-// refusals has the number of each goroutine's last statement that a strict pool refused.
+// refusals has the number of each goroutine's last write that was refused for lack of a transaction.
 var refusals struct {
 	count atomic.Uint64
 
@@ -18,7 +23,31 @@ var refusals struct {
 	recent, older map[string]uint64
 }
 
-// NoteRefusal records that a strict pool refused a statement of the caller.
+// ErrIgnoredRefusal fails a run whose handler reports success after a refusal.
+var ErrIgnoredRefusal = fmt.Errorf("the handler ignored that a statement or a publish was refused: %w", driver.ErrNoTransaction)
+
+// refusalWarning is a key of refusalWarnings.
+type refusalWarning struct {
+	log *slog.Logger
+	op  string
+}
+
+var refusalWarnings sync.Map
+
+// RefuseWrite returns err, the reason why op cannot write in the caller's context. The run on this goroutine then fails
+// even if its handler ignores err. There may be no such run, so log gets one warning for each op, which must be a
+// constant. log defaults to slog.Default().
+func RefuseWrite(log *slog.Logger, op string, err error) error {
+	NoteRefusal()
+
+	log = cmp.Or(log, slog.Default())
+	if _, warned := refusalWarnings.LoadOrStore(refusalWarning{log, op}, true); !warned {
+		secret.Logger(log).Warn("a write without its transaction was refused", "op", op, "err", err)
+	}
+	return err
+}
+
+// NoteRefusal is RefuseWrite without the warning.
 func NoteRefusal() {
 	id := txn.GoroutineID()
 	refusals.mu.Lock()

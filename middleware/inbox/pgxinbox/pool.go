@@ -67,10 +67,10 @@ func (p *Pool) route(ctx context.Context) querier {
 		return member{session: s, pool: &p.shared}
 	}
 
-	if err == nil {
-		err = p.shared.AdmitOutside(ctx)
-	}
 	if err != nil {
+		return refusal{join.RefuseWrite(p.shared.Logger, "pgxinbox.DB", err)}
+	}
+	if err := p.shared.AdmitOutside(ctx); err != nil {
 		return refusal{err}
 	}
 	return p.watch(ctx, p.pool)

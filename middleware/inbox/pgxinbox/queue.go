@@ -34,8 +34,7 @@ import (
 func Queue(ctx context.Context, sql string, args ...any) error {
 	tx, err := Tx(ctx)
 	if err != nil {
-		join.NoteRefusal() // a handler that ignores err must not commit without the write
-		return err
+		return join.RefuseWrite(nil, "pgxinbox.Queue", err)
 	}
 
 	h, ok := tx.(*handle)
@@ -52,6 +51,9 @@ func Queue(ctx context.Context, sql string, args ...any) error {
 	queued, err := h.queue(ctx, txn.Pending{SQL: sql, Args: args})
 	if err == nil && !queued {
 		_, err = h.Exec(ctx, sql, args...)
+	}
+	if errors.Is(err, errLate) {
+		return join.RefuseWrite(nil, "pgxinbox.Queue", err)
 	}
 	return h.session.abort(err)
 }

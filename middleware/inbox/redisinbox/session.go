@@ -10,6 +10,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -44,7 +45,7 @@ func (q *Queue) Do(words ...string) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
-		return errClosed
+		return join.RefuseWrite(nil, "redisinbox.Queue", errClosed)
 	}
 	q.words = append(q.words, len(words))
 	for _, word := range words {
