@@ -2,6 +2,7 @@ package middleware
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -15,7 +16,7 @@ import (
 //   - Use ctx for the transaction. The context of each message is in the same transaction, and has also
 //     its claim (inbox.Current) and what its subscriber put into it.
 //   - If it returns an error, nothing is written, and smaller batches find the messages that fail.
-//     Return inbox.Failures to name them.
+//     Return inbox.Failures to name them. A Nack fails its message, too.
 //
 // It is called with a single message, too: after a failure, for instance.
 type BatchHandler func(ctx context.Context, msgs []*message.Message) error
@@ -49,7 +50,8 @@ func (s *Stack) batch(fn BatchHandler) message.HandlerFunc {
 		for i, d := range ds {
 			msgs[i] = d.forHandler(each[i])
 		}
-		return fn(ctx, msgs)
+		err := fn(ctx, slices.Clone(msgs)) // it may sort or filter them in place
+		return withNacks(err, msgs)
 	})
 	if by := s.config.BatchBy; by != nil {
 		batcher.Partition = func(d *delivery) string { return by(d.msg) }

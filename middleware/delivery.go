@@ -227,6 +227,9 @@ func (d *delivery) handle(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if nacked(msg) {
+		return errNacked
+	}
 	if len(produced) > 0 {
 		if err := d.publish(ctx, produced); err != nil {
 			return err

@@ -131,9 +131,9 @@ var errNoInbox = errors.New("inbox is nil: open one first, for instance with pgi
 // into nil (PoisonQueue): between it and the handler, that would commit the claim of a
 // failed message.
 //
-// The handler gets a copy of the message. Its Ack and Nack have no effect, because only
-// a commit may acknowledge. Metadata that the handler sets is copied back after the
-// commit.
+// The handler gets a copy of the message. Its Ack does not reach the broker, because only
+// a commit may acknowledge. Its Nack fails the run, as an error does. Metadata that the
+// handler sets is copied back after the commit.
 func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	h := &handler{fn: fn, inbox: i.inbox, prepare: func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
 		on, _ := broker.DeliveryOf(ctx)

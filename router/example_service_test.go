@@ -26,7 +26,7 @@ func ExampleNew() {
 	var ctx context.Context
 	var handle message.NoPublishHandlerFunc
 	_ = func() error {
-		svc, err := router.New(brokerURL, box, router.Config{Topology: &rabbit.Topology{}})
+		svc, err := router.New(brokerURL, box, router.Config{Concurrency: 1, Topology: &rabbit.Topology{}})
 		if err != nil {
 			return err
 		}
