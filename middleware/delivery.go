@@ -57,10 +57,13 @@ type handler struct {
 
 // arrive prepares a message for its claim. While a service moves to a Broker, another subscriber may get the copies
 // that its new instances made. Its own copies keep their UUID.
-func (h *handler) arrive(msg *message.Message) {
+func (h *handler) arrive(msg *message.Message, rule inbox.Key) {
 	h.guard.Arrive(msg)
 	if len(msg.Payload) == 0 && msg.Metadata[wire.RecordTombstone] != "" {
 		msg.Payload = nil // the table of dead letters does not tell nil from empty
+		if letter.IsEmptyEvent(rule, &delivery{msg: msg}) {
+			delete(msg.Metadata, wire.RecordTombstone)
+		}
 	}
 	if queueOf(msg.Context()) == "" && copyid.Restore(msg) {
 		delete(msg.Metadata, copyid.Header)

@@ -148,7 +148,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	}}
 	h.gate, h.guard = i.settler.Gate(), watermillcheck.New(secret.Logger(nil))
 	return func(msg *message.Message) ([]*message.Message, error) {
-		h.arrive(msg)
+		h.arrive(msg, i.config.Key)
 		consumer, err := i.config.consumer(msg.Context())
 		if err != nil {
 			return nil, err

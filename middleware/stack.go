@@ -151,7 +151,7 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()
 		}
-		h.arrive(msg)
+		h.arrive(msg, s.config.Key)
 		ctx, cancel := letter.UntilStopping(msg.Context())
 		defer cancel()
 		consumer, _ := s.config.consumer(ctx) // delivery.Register returns the error

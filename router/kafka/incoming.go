@@ -57,6 +57,9 @@ func messageOf(r *kgo.Record) *message.Message {
 	if tombstone {
 		msg.Metadata[MetadataTombstone] = "true"
 	}
+	if tombstone && !fromWatermill {
+		msg.Metadata[wire.RecordNull] = "true"
+	}
 
 	return msg
 }

@@ -101,6 +101,10 @@ func (t Topic[T]) warnOnce(ctx context.Context, app *App, text, why string) {
 
 // read fails permanently, because a retry would get the same body.
 func (t Topic[T]) read(msg *message.Message) (v T, warning string, err error) {
+	if t.isEmpty() && letter.MayBeEmptyEvent(viewOf(msg)) {
+		return v, "", nil
+	}
+
 	codec, h := t.codec(), headers(msg.Metadata)
 
 	value, unwrapped, notText := identity.AMQPValue(h[rabbit.MetadataType], msg.Payload)

@@ -187,6 +187,7 @@ func add[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func
 	}
 
 	h := &handler{kind: topic.declaredType(), optional: topic.Type == "", fingerprint: o.Fingerprint, run: run}
+	h.empty = topic.isEmpty()
 	h.envelope, _ = topic.codec().(typeReader)
 	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)
 
@@ -239,7 +240,7 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 	if o.Order != nil {
 		r.config.Order = a.order.By(*o.Order)
 	}
-	if r.queue.typed() {
+	if r.queue.typed() || h.empty {
 		r.config.Key = keyByType{Key: cmp.Or(h.key, a.config.Router.Stack.Key, inbox.DefaultKey), queue: r.queue}
 	}
 	if h.fingerprint != nil || h.typeFrom != nil {

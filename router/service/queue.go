@@ -37,6 +37,7 @@ type queue struct {
 type handler struct {
 	kind     string     // the declared type, or ""
 	optional bool       // only Topic.Metadata declares it, so a message need not have it
+	empty    bool       // its value has no data, as struct{}
 	typeFrom inbox.Key  // nil for the default
 	envelope typeReader // nil unless the codec has the type
 
@@ -126,7 +127,7 @@ func (q *queue) typeOf(m inbox.Message) (string, error) {
 
 // handlerFor returns inbox.Skip for a type that is ignored, and a permanent error for any other without a handler.
 func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
-	if letter.IsTombstone(m) {
+	if letter.IsTombstone(m) && !letter.IsEmptyEvent(keyByType{queue: q}, m) {
 		if q.tombstones == nil {
 			return nil, inbox.Skip
 		}

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"reflect"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Tombstone reports whether a handler with Options.Tombstones runs for a tombstone, and returns its record key.
@@ -34,6 +36,28 @@ func (t Topic[T]) PublishTombstone(ctx context.Context, app *App, v T) error {
 	msg.Metadata.Set(wire.HeaderSendTombstone, "true")
 
 	return app.outbox.Publish(t.Name, msg)
+}
+
+// isEmpty reports whether the topic declares an empty body.
+func (Topic[T]) isEmpty() bool { return reflect.TypeFor[T]().Size() == 0 }
+
+var _ letter.TypedRule = keyByType{}
+
+// EmptyEvent implements letter.TypedRule.
+func (k keyByType) EmptyEvent(m inbox.Message) (kind string, declared bool) {
+	kind, _ = k.queue.typeOf(m)
+	if kind == "" {
+		return "", false
+	}
+
+	switch h, _ := k.queue.handlerOf(kind); h {
+	case nil:
+		return kind, false
+	case k.queue.tombstones:
+		return "", false
+	default:
+		return kind, h.empty
+	}
 }
 
 // noValue is the Codec of a tombstone.

@@ -38,6 +38,16 @@ func isTypeHeader(name, _ string) bool {
 	return false
 }
 
+// TypeOf returns the first of the usual headers for a message's type, or "".
+func TypeOf(m Headers) string {
+	for _, h := range typeHeaders {
+		if text := headerText(m, h.name); text != "" {
+			return text
+		}
+	}
+	return ""
+}
+
 // AppendTypes appends the types of a message, as a content print has them.
 func AppendTypes(out []byte, m Headers) []byte {
 	var listed []string

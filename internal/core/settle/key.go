@@ -2,6 +2,7 @@ package settle
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -18,8 +19,11 @@ const maxKeyWarnings = 1000
 // key returns the key of the message. A key that an operator gave it for this
 // consumer comes before the rule.
 func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
-	if !s.config.Tombstones && letter.IsTombstone(m) {
-		return inbox.Reading{}, inbox.Skip
+	if letter.IsTombstone(m) {
+		s.warnEmptyEvent(ctx, consumer, m)
+		if !s.config.Tombstones {
+			return inbox.Reading{}, inbox.Skip
+		}
 	}
 
 	v, ok := m.Header(wire.HeaderKey)
@@ -44,17 +48,47 @@ func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Re
 // readKey applies the rule of a consumer, and logs each of its warnings once.
 func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
 	found, err := letter.ReadKey(s.rule(consumer), m)
-	if found.Warning == "" || s.keyWarnings.Load() >= maxKeyWarnings {
-		return found, err
-	}
-
-	if _, logged := s.keyWarned.LoadOrStore([2]string{consumer, found.Warning}, true); !logged {
-		s.keyWarnings.Add(1)
+	if found.Warning != "" && s.firstWarning(consumer, found.Warning) {
 		logger := secret.Logger(s.config.Logger) // Idempotent has none
 		logger.WarnContext(ctx, "a source of the key rule was passed over, so copies may not be recognised",
 			"consumer", consumer, "why", found.Warning)
 	}
 	return found, err
+}
+
+// firstWarning reports whether a warning about this subject is still to be logged.
+func (s *Settler) firstWarning(consumer, subject string) bool {
+	if s.keyWarnings.Load() >= maxKeyWarnings {
+		return false
+	}
+
+	_, logged := s.keyWarned.LoadOrStore([2]string{consumer, subject}, true)
+	if !logged {
+		s.keyWarnings.Add(1)
+	}
+	return !logged
+}
+
+// warnEmptyEvent warns once for each type of tombstone that may be an event, and does not reach that type's handler.
+func (s *Settler) warnEmptyEvent(ctx context.Context, consumer string, m Message) {
+	if !letter.MayBeEmptyEvent(m) {
+		return
+	}
+
+	var kind string
+	if typed, ok := s.config.Key.(letter.TypedRule); ok {
+		kind, _ = typed.EmptyEvent(m)
+	}
+	if kind == "" && !s.config.Tombstones {
+		kind = identity.TypeOf(m)
+	}
+
+	kind = fmt.Sprintf("%.200s", kind)
+	if kind != "" && s.firstWarning(consumer, "type "+kind) {
+		secret.Logger(s.config.Logger).WarnContext(ctx, "a record with a type and a null value counts as a tombstone: if it "+
+			"is an event without data, handle a service.Topic[struct{}] with this Type, or set Tombstones on a Watermill router",
+			"consumer", consumer, "type", kind)
+	}
 }
 
 // countTombstone counts a skipped message if it is a tombstone, and logs the count at 1, 10, 100 and so on.

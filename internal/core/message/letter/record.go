@@ -1,7 +1,6 @@
 package letter
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 
@@ -10,23 +9,16 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// IsTombstone reports whether a message is a Kafka record that deletes its record key.
-func IsTombstone(m inbox.Message) bool {
-	return headerText(m, wire.RecordTombstone) != "" && len(m.Body()) == 0
-}
-
-// ReadKey is inbox.ReadKey for the idempotency key of a consumer. No rule applies to a tombstone: it has no body, and
-// may have the headers of the record that it deletes. Its time keeps the offsets of a re-created topic apart.
+// ReadKey is inbox.ReadKey for the idempotency key of a consumer, which may get Kafka records with a null value.
 func ReadKey(rule inbox.Key, m inbox.Message) (inbox.Reading, error) {
-	if IsTombstone(m) {
-		position := headerText(m, wire.RecordPartition) + "/" + headerText(m, wire.RecordOffset) + "/" +
-			headerText(m, wire.RecordTime)
-		id := cmp.Or(headerText(m, "event_id"), position)
-
-		return inbox.Reading{Key: inbox.FrameKey("tombstone", headerText(m, wire.RecordKey), id)}, nil
+	if IsTombstone(m) && !IsEmptyEvent(rule, m) {
+		return tombstoneKey(rule, m), nil
 	}
 
 	found, err := inbox.ReadKey(rule, m)
+	if err == nil && MayBeEmptyEvent(m) {
+		found.Alias = plainTombstoneKey(m)
+	}
 	if errors.Is(err, inbox.ErrNoKey) && headerText(m, wire.RecordOffset) != "" &&
 		registryrow.ParseKeyRule(rule.String()).Rule == inbox.DefaultKey.String() {
 		err = fmt.Errorf(`%w, as with the rule "json:/id" in Options.Key`, err) // errorkind keeps a quoted rule

@@ -12,6 +12,9 @@ const (
 	RecordOffset    = prefixRecord + "offset"
 	RecordTime      = prefixRecord + "time"
 	RecordTombstone = prefixRecord + "tombstone"
+	// RecordNull marks a tombstone whose producer may have meant an event without data. A consumer that takes it for
+	// such an event removes RecordTombstone.
+	RecordNull = prefixRecord + "null"
 )
 
 // JMSGroup is the metadata with the message group of a JMS broker.

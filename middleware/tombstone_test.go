@@ -1,0 +1,55 @@
+package middleware_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func TestARecordWithANullValueStillMatchesItsReleasedKey(t *testing.T) {
+	for name, marker := range map[string]string{"tombstone": "sekali_record_tombstone", "event": "sekali_record_null"} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			idempotent, err := middleware.NewIdempotent(w.box, middleware.Config{Consumer: consumer, Tombstones: true})
+			testkit.Must(t, err)
+			handle := idempotent.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+				return nil, effect(msg.Context(), msg.Metadata["ce_id"])
+			})
+
+			current := func(id, offset string) {
+				msg := message.NewMessage("", nil)
+				msg.Metadata = message.Metadata{
+					marker: "true", "ce_source": "/shop", "ce_id": id, "sekali_record_key": "k",
+					"sekali_record_partition": "0", "sekali_record_offset": offset, "sekali_record_time": "noon",
+				}
+				_, err := handle(msg)
+				testkit.Must(t, err)
+			}
+			released := func(id, offset string) {
+				claim := inbox.Claim{Consumer: consumer, Key: "tombstone|k|0/" + offset + "/noon", Fingerprint: inbox.Fingerprint(nil)}
+				_, err := w.box.Do(t.Context(), claim, func(ctx context.Context) error { return effect(ctx, id) })
+				testkit.Must(t, err)
+			}
+
+			current("rollback", "1")
+			released("rollback", "1")
+			current("rollback", "2")
+			released("rollback", "2")
+
+			released("upgrade", "3")
+			current("upgrade", "3")
+			current("upgrade", "4")
+
+			for _, id := range []string{"rollback", "upgrade"} {
+				if n := w.effects(id); n != 1 {
+					t.Errorf("%s: %d effects, want 1", id, n)
+				}
+			}
+		})
+	}
+}
