@@ -186,6 +186,9 @@ func (b *Inbox) Rename(ctx context.Context, from, to string, n Note) (moved int6
 				return err
 			}
 		}
+		if err := b.keepOrigin(ctx, from); err != nil {
+			return err
+		}
 
 		moved, err = b.store.Rename(ctx, from, func(row Consumer, now time.Time) (Consumer, []Action, error) {
 			if !n.Stopped {

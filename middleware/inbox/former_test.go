@@ -3,6 +3,7 @@ package inbox_test
 import (
 	"bytes"
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -13,6 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -162,4 +165,45 @@ func TestAcceptingAKeyRuleNamesRunningInstances(t *testing.T) {
 	r.heartbeat("stock", 0)
 	r.want(r.change("stock", inbox.Change{KeyRule: new("call message-id")}), "")
 	r.warned("old/1")
+}
+
+// originAfterStart registers a consumer, and returns what its handlers derive their IDs from.
+func (r *registryRig) originAfterStart(name, queue string) (origin string) {
+	r.t.Helper()
+	ctx := r.t.Context()
+	r.want(r.Register(ctx, inbox.Consumer{Name: name, Queue: queue}), "")
+	_, err := r.Do(ctx, inbox.Claim{Consumer: name, Key: rand.Text()}, func(ctx context.Context) error {
+		origin = txn.ScopeOf(ctx).Tx.Origin
+		inbox.NoWrites(ctx)
+		return nil
+	})
+	r.want(err, "")
+	r.Ended(ctx, name)
+
+	return origin
+}
+
+func TestTheFirstStartAfterTheMigrationStoresTheOriginOfARenamedConsumer(t *testing.T) {
+	t.Parallel()
+	r := newRegistryRig(t)
+	testkit.Exec(t, r.db, "ALTER TABLE sekali_consumers DROP origin")
+	want := r.originAfterStart("a", "q")
+	r.warned()
+	start := func() {
+		t.Helper()
+		if got := r.originAfterStart("b", "q"); got != want {
+			t.Errorf("the origin is %q, want %q", got, want)
+		}
+	}
+
+	r.want(r.rename("a", "b"), "")
+	r.warned("sekali migrate --apply")
+	start()
+	r.warned("sekali migrate --apply")
+
+	testkit.Exec(t, r.db, "ALTER TABLE sekali_consumers ADD origin TEXT")
+	start()
+	testkit.Exec(t, r.db, "DELETE FROM sekali_actions")
+	start()
+	r.warned()
 }

@@ -2,31 +2,95 @@ package inbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 )
 
-// origin returns an identity of the consumer that a rename, a move and a restore all keep: its service, its first name,
-// and how many consumers had given up that name before. Event IDs and call keys are derived from it, so it is stored data.
-func (b *Inbox) origin(ctx context.Context, row Consumer) (string, error) {
+// A consumer's origin is an identity that a rename, a move and a restore all keep: its service, its first name, and how
+// many consumers had given up that name before. Event IDs and call keys are derived from it, so it is stored data.
+// The registry stores it once a rename involves the name. Older releases derive the same value from the audit log.
+
+func formatOrigin(service, firstName string, earlierOwners int) string {
+	return fmt.Sprintf("%x %x %d", service, firstName, earlierOwners)
+}
+
+var errNoOriginColumn = errors.New("table sekali_consumers has no column origin: call Migrate, or run sekali migrate --apply")
+
+// origin returns the origin of a consumer. It stores one that the name does not give, or that a rename is about to hide.
+func (b *Inbox) origin(ctx context.Context, row Consumer, renaming bool) (origin string, err error) {
 	rows, err := b.store.Consumers(ctx)
 	if err != nil {
 		return "", err
 	}
 
+	var stored map[string]string
+	var migrated bool
+	store, canStore := b.store.(identity.OriginStore)
+	if canStore {
+		if stored, migrated, err = store.Origins(ctx); err != nil {
+			return "", err
+		}
+	}
+	if origin, found := stored[row.Name]; found {
+		return origin, nil
+	}
+
+	origin, err = b.deriveOrigin(ctx, row, rows, slices.Collect(maps.Values(stored)))
+	needsRecord := renaming || origin != formatOrigin(row.Service, row.Name, 0)
+	if err != nil || !needsRecord || !canStore {
+		return origin, err
+	}
+
+	const lack = "after a rename, the consumer's event IDs and call keys change if sekali_actions is trimmed"
+	switch {
+	case !migrated:
+		b.warnAtStart(ctx, lack, row.Name, errNoOriginColumn)
+	case renaming:
+		return origin, store.SetOrigin(ctx, row.Name, origin)
+	default:
+		limited, cancel := context.WithTimeout(ctx, recordTimeout)
+		defer cancel()
+		if err := store.SetOrigin(limited, row.Name, origin); err != nil {
+			b.warnAtStart(ctx, lack, row.Name, err)
+		}
+	}
+
+	return origin, nil
+}
+
+// deriveOrigin follows the renames in the audit log. The log may have lost an earlier owner of the name, so it also
+// passes the origins that other consumers have taken.
+func (b *Inbox) deriveOrigin(ctx context.Context, row Consumer, all []Consumer, taken []string) (_ string, err error) {
 	var actions []Action
-	if len(row.FormerNames) > 0 || slices.ContainsFunc(rows, func(c Consumer) bool { return len(c.FormerNames) > 0 }) {
+	if len(row.FormerNames) > 0 || slices.ContainsFunc(all, func(c Consumer) bool { return len(c.FormerNames) > 0 }) {
 		if actions, err = b.actionsOf(ctx, math.MaxInt32); err != nil {
 			return "", err
 		}
 	}
 
 	name, earlier := firstName(row.Name, actions)
+	for slices.Contains(taken, formatOrigin(row.Service, name, earlier)) {
+		earlier++
+	}
 
-	return fmt.Sprintf("%x %x %d", row.Service, name, earlier), nil
+	return formatOrigin(row.Service, name, earlier), nil
+}
+
+// keepOrigin stores the origin of a consumer before its rename. It leaves an unknown name to the rename's own error.
+func (b *Inbox) keepOrigin(ctx context.Context, consumer string) error {
+	row, found, err := b.store.Consumer(ctx, consumer)
+	if err != nil || !found {
+		return err
+	}
+	_, err = b.origin(ctx, row, true)
+
+	return err
 }
 
 // firstName follows renames back. actions are newest first.

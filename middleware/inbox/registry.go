@@ -94,7 +94,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	if err := b.checkHost(ctx, op, row, q.VirtualHost); err != nil {
 		return err
 	}
-	origin, err := b.origin(ctx, row)
+	origin, err := b.origin(ctx, row, false)
 	if err != nil {
 		return b.registerError(op, err)
 	}

@@ -35,6 +35,7 @@ func TestKeepSentDerivesIDs(t *testing.T) {
 			for name, test := range map[string]func(*rig){
 				"second run":   secondRunKeepsItsIDs,
 				"renames":      renamesKeepTheIDs,
+				"trimmed log":  renamesNeedNoAuditLog,
 				"second event": secondDefaultEventIsRefused,
 				"UUID":         uuidIsNoDeclaration,
 				"not derived":  withoutAClaimIDsAreNew,
@@ -89,25 +90,33 @@ func secondRunKeepsItsIDs(r *rig) {
 	}
 }
 
+// Older releases store no origin, and leave only the audit log.
 func renamesKeepTheIDs(r *rig) {
-	want := r.idsOf("a", "k", "A")
+	checkRenames(r, "a", "b", "c", "UPDATE sekali_consumers SET origin = NULL")
+}
+
+func renamesNeedNoAuditLog(r *rig) { checkRenames(r, "x", "y", "z", "DELETE FROM sekali_actions") }
+
+func checkRenames(r *rig, a, b, c, afterRename string) {
+	want := r.idsOf(a, "k", "A")
 	rename := func(from, to string) {
 		r.box.Ended(r.Context(), from)
 		_, err := r.box.Rename(r.Context(), from, to, inbox.Note{Who: "ada", Why: "test", Stopped: true})
 		testkit.Must(r, err)
 		_, err = r.box.Change(r.Context(), to, inbox.Change{Queue: &to}, note)
 		testkit.Must(r, err)
+		testkit.Exec(r, r.db, afterRename)
 	}
 
-	for _, names := range [][2]string{{"a", "b"}, {"b", "a"}, {"a", "c"}} {
+	for _, names := range [][2]string{{a, b}, {b, a}, {a, c}} {
 		rename(names[0], names[1])
 		if got := r.idsOf(names[1], "k", "A"); !maps.Equal(got, want) {
 			r.Errorf("renamed from %s to %s: %q, want %q", names[0], names[1], got, want)
 		}
 	}
 
-	testkit.Must(r, r.box.Register(r.Context(), inbox.Consumer{Name: "a", Queue: "new"}))
-	_, err := r.box.Do(r.Context(), inbox.Claim{Consumer: "a", Key: "k"}, func(ctx context.Context) error {
+	testkit.Must(r, r.box.Register(r.Context(), inbox.Consumer{Name: a, Queue: "new " + a}))
+	_, err := r.box.Do(r.Context(), inbox.Claim{Consumer: a, Key: "k"}, func(ctx context.Context) error {
 		msg := event(ctx, "", "A")
 		msg.Metadata.Set("amqp-type", "A")
 		return r.outbox.Publish("events", msg)

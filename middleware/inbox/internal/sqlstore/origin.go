@@ -1,0 +1,45 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+var _ identity.OriginStore = (*Admin)(nil)
+
+// Origins implements identity.OriginStore.
+func (a *Admin) Origins(ctx context.Context) (all map[string]string, migrated bool, err error) {
+	all = make(map[string]string)
+	statement := "SELECT " + a.d.Text("name") + ", " + a.d.Text("origin") + " FROM " + a.t.Consumers + " WHERE origin IS NOT NULL"
+
+	err = a.run(ctx, "read the registry", readOnly, sqldb.ServiceTimeout, func(ctx context.Context, tx *sql.Tx) error {
+		presence, err := a.d.Find(ctx, tx, a.t.Schema, ConsumerTable, "origin")
+		if err != nil || presence == sqldb.Missing {
+			return err
+		}
+		migrated = true
+
+		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
+			var name, origin string
+			err := rows.Scan(&name, &origin)
+			all[name] = origin
+			return err
+		})
+	})
+
+	return all, migrated, err
+}
+
+// SetOrigin implements identity.OriginStore.
+func (a *Admin) SetOrigin(ctx context.Context, consumer, origin string) error {
+	return a.write(ctx, "record the consumer's origin", func(ctx context.Context, tx *sql.Tx) error {
+		_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
+			return "UPDATE " + a.t.Consumers + " SET origin = " + b.Text(origin) +
+				" WHERE name = " + b.Text(consumer) + " AND origin IS NULL"
+		})
+		return err
+	})
+}
