@@ -5,14 +5,19 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/url"
 	"slices"
+	"strings"
 
+	amqp "github.com/rabbitmq/amqp091-go"
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -29,6 +34,8 @@ error of the service shows how to write QUEUE.
 It refuses to leave messages behind: timers and other unsent ones to the old topic in
 the given outboxes, and those in the old queue and its retry queues unless the old
 version still runs. So give the producers' databases, and the URL of the old broker.
+After a move to another virtual host, it counts in the old one with the login of the
+given URL. It only warns if that is denied, or if there is no URL.
 Retries that wait in the database move to the new queue. A new queue of the same Kafka
 topic gets the positions of the old one.
 
@@ -52,11 +59,15 @@ changes claims, and moves no messages on the broker.`,
 			return failf("%s has this queue already: nothing to do", before.Name)
 		}
 
-		s, err := a.systemWithBroker(ctx)
+		b, move, err := a.oldBroker(ctx, o, before, queue)
 		if err != nil {
 			return err
 		}
-		if err := a.checkLeftovers(queues.FindLeftovers(ctx, s, o.name, before, queue), leave); err != nil {
+		s, err := a.systemWithBroker(ctx, b)
+		if err != nil {
+			return err
+		}
+		if err := a.checkLeftovers(queues.FindLeftovers(ctx, s, o.name, before, move), leave); err != nil {
 			return err
 		}
 		if err := a.ask(ctx, fmt.Sprintf("%s will take messages from queue %q instead of %q", before.Name, queue, before.Queue)); err != nil {
@@ -84,21 +95,68 @@ changes claims, and moves no messages on the broker.`,
 	return c
 }
 
-// systemWithBroker needs neither a table of dead letters nor a broker, and leaves out a broker that does not answer.
-func (a *app) systemWithBroker(ctx context.Context) (*system.System, error) {
+// oldBroker connects to the broker of a consumer's present queue. On RabbitMQ, it takes the given login to that queue's
+// virtual host. The broker is nil if none is named, or if it cannot be asked.
+func (a *app) oldBroker(ctx context.Context, o openInbox, c inbox.Consumer, next string) (*broker, queues.Move, error) {
+	b, err := a.namedBroker()
+	move := queues.Move{Queue: next, NoAccess: b == nil}
+	if b == nil {
+		return nil, move, err
+	}
+	topologies, err := o.box.Topologies(ctx)
+	if err != nil {
+		return nil, move, o.source.Explain(err)
+	}
+
+	host, queue := wire.SplitQueueName(c.Queue)
+	onRabbitMQ := b.rabbit != nil && c.Queue != "" && topologies[c.Name].Broker == ""
+	if onRabbitMQ {
+		move.VirtualHost = b.name()
+	}
+	if onRabbitMQ && host != move.VirtualHost {
+		given, _ := a.brokerURL()
+		if err := a.rabbitMQ(b, inVirtualHost(given, host)); err != nil {
+			return nil, move, err
+		}
+	}
+
+	err = b.probe(ctx)
+	if err == nil && onRabbitMQ { // the user may lack the permission for this queue
+		limited, cancel := context.WithTimeout(ctx, b.timeout)
+		defer cancel()
+		_, err = b.port.Count(limited, queue)
+	}
+	if err == nil {
+		return b, move, nil
+	}
+
+	a.stderr.Linef("sekali: warning: %s", b.explain(err))
+	if refusal, ok := errors.AsType[*amqp.Error](err); ok {
+		move.NoAccess = refusal.Code == amqp.AccessRefused || refusal.Code == amqp.NotAllowed
+	}
+
+	return nil, move, nil
+}
+
+// inVirtualHost replaces the virtual host of each node in a URL of RabbitMQ.
+func inVirtualHost(list, host string) string {
+	nodes := hostlist.Split(list)
+	for i, node := range nodes {
+		if u, err := url.Parse(node); err == nil {
+			u.Path = "/" + host
+			u.RawPath = "/" + url.PathEscape(host)
+			nodes[i] = u.String()
+		}
+	}
+
+	return strings.Join(nodes, ",")
+}
+
+// systemWithBroker needs no table of dead letters. b may be nil.
+func (a *app) systemWithBroker(ctx context.Context, b *broker) (*system.System, error) {
 	l, err := a.letters(ctx)
 	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
 		return nil, err
-	}
-	b, err := a.namedBroker()
-	if err != nil {
-		return nil, err
-	}
-	if b != nil {
-		if err := b.connect(ctx); err != nil {
-			a.stderr.Linef("sekali: warning: %s", err)
-			b = nil
-		}
 	}
 
 	s := a.lettersSystem(l, b)

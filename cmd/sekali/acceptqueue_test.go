@@ -1,6 +1,8 @@
 package main
 
 import (
+	"net"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -146,4 +148,50 @@ func TestDeadLettersFollowTheirConsumerToAnotherVirtualHost(t *testing.T) {
 	edit(d.registered(d.queue)).wants(exitDone, "1 letter edited", "redrive --queue orders.stock ")
 	d.call("dlq", "redrive", "--queue", d.queue, "--accept-unknown", "--why", "moved", "--amqp", d.url).wants(exitDone, "1 sent")
 	d.processed("order-1")
+}
+
+func TestAMoveToAnotherVirtualHostCountsInTheOldOne(t *testing.T) {
+	t.Parallel()
+	d := newDesk(t, places[0])
+	d.stop()
+	old := d.registered(d.queue)
+	newURL := testkit.NewVirtualHost(t)
+	blind := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + d.dsn, "SEKALI_WHO=ada"}}
+	accept := func(host string, more ...string) result {
+		t.Helper()
+		r := blind.call(append([]string{"inbox", "accept-queue", d.queue, wire.QueueName(host, d.queue), "--why", "x", "--yes"}, more...)...)
+		_, err := d.box.Change(t.Context(), d.queue, inbox.Change{Queue: &old}, inbox.Note{Who: "ada", Why: "back"})
+		testkit.Must(t, err)
+		return r
+	}
+	host := path.Base(newURL)
+
+	if r := accept(host, "--broker", newURL).wants(exitDone); strings.Contains(r.both, "warning") {
+		t.Error(r.both)
+	}
+	d.publish(d.queue, "left", "x")
+	d.until("it waits", func() bool { return d.depth(d.queue) == 1 })
+	accept(host, "--broker", newURL).wants(exitFailed, "has 1 message")
+
+	accept(host).wants(exitDone, "was not counted")
+	accept(host, "--broker", testkit.NewUser(t, newURL, ".*", ".*", ".*")).wants(exitDone, "was not counted")
+	accept("kafka").wants(exitFailed, "was not counted")
+
+	silent, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	testkit.Must(t, err)
+	defer silent.Close()
+	go func() {
+		for conn, err := silent.Accept(); err == nil; conn, err = silent.Accept() {
+			conn.Close()
+		}
+	}()
+	accept(host, "--broker", "amqp://ada:secret@"+silent.Addr().String()+"/"+host).wants(exitFailed, "was not counted")
+}
+
+func TestEachNodeOfAURLGetsTheOldVirtualHost(t *testing.T) {
+	t.Parallel()
+	const want = "amqp://ada:p%40ss@a/%2F?heartbeat=5,amqp://ada:p%40ss@b/%2F?heartbeat=5"
+	if got := inVirtualHost("amqp://ada:p%40ss@a,b/new?heartbeat=5", "/"); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
 }

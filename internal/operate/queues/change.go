@@ -23,16 +23,33 @@ type Leftovers struct {
 	Warnings []advice.Text
 }
 
-// FindLeftovers looks for them in the broker and in all outboxes. c is a consumer of that inbox, and queue is its new one.
-func FindLeftovers(
-	ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string,
-) (left Leftovers) {
+// Move is a change of a consumer's queue.
+type Move struct {
+	// Queue is the new one, as in the registry.
+	Queue string
+	// VirtualHost is the one in the operator's URL of RabbitMQ, or "".
+	VirtualHost string
+	// NoAccess says that no URL was given, or that RabbitMQ denies its user the old virtual host.
+	NoAccess bool
+}
+
+// staysOnRabbitMQ reports whether only the virtual host changes. The registry writes a virtual host like the name of
+// another broker, so that needs evidence: the URL has the new host, or the queue keeps its name.
+func (m Move) staysOnRabbitMQ(old dlq.Status) bool {
+	host, queue := wire.SplitQueueName(m.Queue)
+	otherProduct := slices.Contains([]string{"activemq", "artemis", "kafka"}, wire.Product(host))
+
+	return old.BrokerName == "" && (host == m.VirtualHost || !otherProduct && queue == bare(old.Queue))
+}
+
+// FindLeftovers looks for them in the broker and in all outboxes. c is a consumer of that inbox.
+func FindLeftovers(ctx context.Context, s *system.System, database string, c inbox.Consumer, move Move) (left Leftovers) {
 	if c.Queue == "" {
 		return left
 	}
 
 	old := statusOf(ctx, s, database, c.Name, &left)
-	left.addBroker(c.Queue, queue, old)
+	left.addBroker(c.Queue, move, old)
 	for _, u := range s.Unknown {
 		if u.Kind == system.PartOutbox || u.Kind == system.PartInbox {
 			left.unchecked(u)
@@ -42,7 +59,7 @@ func FindLeftovers(
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
 	own, others := readers(ctx, s, database, c, &left)
-	next := topicsOf(queue, c.Service)
+	next := topicsOf(move.Queue, c.Service)
 	for _, d := range s.Databases {
 		if d.Outbox == nil {
 			continue
@@ -92,8 +109,8 @@ func statusOf(ctx context.Context, s *system.System, database, consumer string, 
 	return dlq.Status{}
 }
 
-// addUncounted takes the old queue for stranded if no instance stays on its broker or virtual host.
-func (l *Leftovers) addUncounted(queue, next string, old dlq.Status) {
+// addUncounted takes the old queue for stranded if no instance stays on its broker, or if a count should have worked.
+func (l *Leftovers) addUncounted(queue string, move Move, old dlq.Status) {
 	where := "it and its retry queues (" + bare(queue) + ".retry.*) are"
 	if old.BrokerName != "" { // its retries wait in the outbox
 		where = "it is"
@@ -103,18 +120,23 @@ func (l *Leftovers) addUncounted(queue, next string, old dlq.Status) {
 		queue, cmp.Or(old.Uncounted, "to count it, give the old broker's URL as --broker"), where)
 
 	from, _ := wire.SplitQueueName(queue)
-	if to, _ := wire.SplitQueueName(next); from == to || old.State == dlq.Runs {
+	to, _ := wire.SplitQueueName(move.Queue)
+	if from == to || old.State == dlq.Runs || move.NoAccess && move.staysOnRabbitMQ(old) {
 		l.Warnings = append(l.Warnings, text)
 		return
 	}
 	l.Stranded = append(l.Stranded, text)
 }
 
-func (l *Leftovers) addBroker(queue, next string, old dlq.Status) {
+func (l *Leftovers) addBroker(queue string, move Move, old dlq.Status) {
 	d := old.Broker
 	if d == nil {
-		l.addUncounted(queue, next, old)
+		l.addUncounted(queue, move, old)
 		return
+	}
+	if from, _ := wire.SplitQueueName(queue); d.Missing && move.VirtualHost != "" && move.VirtualHost != from {
+		l.Warnings = append(l.Warnings, advice.Textf("this RabbitMQ does not have the old queue %q: if another one "+
+			"has, check there that it is empty", queue))
 	}
 	if d.Waiting+d.Retrying == 0 {
 		return
