@@ -83,7 +83,8 @@ type Config struct {
 	FindBy func(ctx context.Context, request *message.Message) (*message.Message, error)
 	// StableReference declares that FindBy's reference is the same when the handler that publishes the message runs again.
 	// An order number from that handler's input is stable, and so is service.NewID; a random ID, a sequence or the time
-	// is not. Defaults to false: after a restore, a call whose message was published again is uncertain.
+	// is not. Defaults to false: after a restore, a call is uncertain if its message was published again, or is new
+	// and has the reference of an earlier request.
 	StableReference bool
 }
 

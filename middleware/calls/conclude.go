@@ -3,6 +3,7 @@ package calls
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"time"
@@ -31,7 +32,11 @@ func (r *run) find(ctx context.Context, began time.Time) (found *message.Message
 		request := message.NewMessage(received.UUID, bytes.Clone(received.Body))
 		maps.Copy(request.Metadata, received.Metadata)
 		request.SetContext(inbound.WithMetadata(limited, received.Metadata, request.Metadata))
-		return r.config.FindBy(request.Context(), request)
+		found, err = r.config.FindBy(request.Context(), request)
+		if err != nil || found == nil {
+			return nil, err
+		}
+		return found, r.checkFound(ctx, r.claim, r.row)
 	}
 
 	found, err = r.config.Find(limited, r.row.providerKey())
@@ -48,19 +53,28 @@ func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 	switch {
 	case r.config.MayRepeat && (err != nil || found == nil && !r.findable(r.row)):
 		return r.repeatUnfound(ctx, err)
+	case errors.Is(err, errReusedReference):
+		const advice = "%w: %w. Otherwise ask the other service for the content of the message, then run: sekali calls resolve %d"
+		return r.leaveUncertain(ctx, fmt.Errorf(advice, ErrUncertain, err, r.row.id))
 	case err != nil:
 		r.result.Failed = true
 		return inbox.Failed, r.failure(driver.Plain, fmt.Errorf("find out whether the call took effect: %w", err))
 	case found != nil:
 		return r.write(ctx, r.box, r.claim, r.row, r.publish(found))
 	case !r.findable(r.row):
-		r.open = false
-		r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, true) })
-		return inbox.Conflict, r.failure(driver.Permanent, r.withCause(uncertain(r.row)))
+		return r.leaveUncertain(ctx, uncertain(r.row))
 	}
 
 	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.notMade(ctx, r.row, false) })
 	return r.advance(ctx)
+}
+
+// leaveUncertain ends a search that has decided nothing.
+func (r *run) leaveUncertain(ctx context.Context, reason error) (inbox.Outcome, error) {
+	r.open = false
+	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, true) })
+
+	return inbox.Conflict, r.failure(driver.Permanent, r.withCause(reason))
 }
 
 // conclude ends a call whose message gets no more attempts: as answered, not made, or uncertain. With

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -123,6 +124,31 @@ func (m *caller) canSearch(r row) bool {
 	unstable := m.config.FindBy != nil && !m.config.StableReference && r.repeated && r.journal.Forgotten
 
 	return m.config.searches() && !unstable
+}
+
+// errReusedReference means that a search has found a request which may belong to another message.
+var errReusedReference = errors.New("FindBy has found a request, but a restored sequence may have given its reference " +
+	"to another message, too; if no sequence gives the reference, set StableReference and redrive")
+
+// checkFound returns errReusedReference unless a result of FindBy proves the call. A message from after the restore has
+// made no request yet. So the result is the request of a cause that was sent again, or of lost work with the same ID.
+func (m *caller) checkFound(ctx context.Context, c inbox.Claim, r row) error {
+	in := arrivalOf(ctx)
+	isNew := r.journal.Forgotten && in.firstTime.After(time.UnixMicro(r.journal.Restore))
+	if !isNew || m.config.StableReference {
+		return nil
+	}
+
+	store, err := m.ledger.restores.link.Store(ctx)
+	if err != nil {
+		return err
+	}
+	declared, err := store.Marked(ctx, recovery.Stable)
+	if err != nil || slices.Contains(declared, c.Consumer) {
+		return err
+	}
+
+	return errReusedReference
 }
 
 // doubt rewrites the row of a call that may have gone on in the time that a restore has lost.

@@ -36,6 +36,8 @@ const (
 
 // acquirer is a provider in memory. A restore does not touch it.
 type acquirer struct {
+	stable bool // its callers declare StableReference
+
 	remembers, refusalsToo bool
 	search                 string // "key", "reference" or ""
 	mayRepeat              bool
@@ -104,6 +106,7 @@ func (b *acquirer) config() calls.Config {
 			return receipt(known && f == charged)
 		}
 	case "reference":
+		c.StableReference = b.stable
 		c.FindBy = func(_ context.Context, request *message.Message) (*message.Message, error) {
 			return receipt(b.charges[string(request.Payload)] > 0)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -201,7 +202,7 @@ func TestDoubtsAfterARestore(t *testing.T) {
 		r.write(func(q *sqldb.Tx) { r.store.BeginRestore(q, time.Now().Add(-2*time.Hour)) })
 		r.ends(false, 2)
 	})
-	story("so is a later message, unless it was sent as new", acquirer{search: "reference"}, func(empty int) {
+	story("so is a later message, unless it was sent as new", acquirer{search: "reference", stable: true}, func(empty int) {
 		r.ends(false, 1)
 		r.restore(empty)
 		r.headers = firstTime(time.Hour) // its cause was sent again
@@ -211,6 +212,25 @@ func TestDoubtsAfterARestore(t *testing.T) {
 		r.headers = firstTime(time.Hour)
 		r.headers[wire.HeaderKey] = wire.GivenKey(consumer, "1"+wire.RedriveMark+"1-1")
 		r.ends(false, 2)
+	})
+	story("a later message does not take the charge of a reference that may be reused", acquirer{search: "reference"}, func(empty int) {
+		r.ends(false, 1)
+		r.restore(empty)
+		r.headers = firstTime(time.Hour)
+		r.ends(true, 1)
+		r.ends(true, 1) // a redrive proves no more
+
+		restore, err := r.store.Restore(r.Context())
+		testkit.Must(r, err)
+		testkit.Must(r, r.store.SetMark(r.Context(), restore.ID, recovery.Stable, consumer))
+		r.ends(false, 1)
+		testkit.Must(r, r.store.ClearMark(r.Context(), restore.ID, recovery.Stable, consumer))
+	})
+	story("a later message with an unused reference finds its own charge", acquirer{search: "reference"}, func(empty int) {
+		r.restore(empty)
+		r.headers = firstTime(time.Hour)
+		r.acquirer.next = []fate{unheard}
+		r.ends(false, 1)
 	})
 	story("the row promises older releases nothing", acquirer{remembers: true, search: "key"}, func(int) {
 		r.acquirer.next = []fate{vanished}
