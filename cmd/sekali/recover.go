@@ -19,13 +19,15 @@ databases of all services with --inbox, and the broker's URL if it has one.
 
 After a restore from a backup, name the inbox, or all that were restored. Run it
 before their services start. Its steps:
-  check     refuses what cannot be recovered; --dry-run ends here
+  check     refuses what cannot be recovered, and prints the SQL with which you
+            advance your ID sequences; --dry-run ends here
   hold      records the restore: no handler runs, and no timer fires
   drain     waits until ordered consumers have what the service had sent
   counters  advances its counters past their numbers
   start     waits until you have started the service
   moves     stops while it lacks messages of a queue that it has moved from
   replay    sends it what it lacks, while newer messages are deferred
+  retries   waits while its retry queues may have events of the lost period
   compare   sends the repeated events that can double nothing; runs again later
   resume    lets all messages and timers run
   catch-up  waits for the deferred messages

@@ -30,6 +30,7 @@ const (
 	stepStart     = "start"
 	stepMoves     = "moves"
 	stepReplay    = "replay"
+	stepRetries   = "retries"
 	stepCompare   = "compare"
 	stepResume    = "resume"
 	stepCatchUp   = "catch-up"
@@ -45,7 +46,8 @@ const (
 
 // skippable are the steps that wait, and those that ask.
 var skippable = []string{
-	stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepCompare, stepCatchUp, stepCalls, stepLost, stepUnread, stepOvertaken,
+	stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepRetries, stepCompare, stepCatchUp, stepCalls,
+	stepLost, stepUnread, stepOvertaken,
 }
 
 func waits(step string) bool {
@@ -198,7 +200,8 @@ func (r *recoverer) steps() []step {
 
 	return []step{
 		{stepCheck, r.check}, {stepHold, r.hold}, {stepDrain, r.drain}, {stepCounters, r.advance}, {stepStart, r.start},
-		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepCompare, r.compareReplayed}, {stepResume, r.resume},
+		{stepMoves, r.moves}, {stepReplay, r.replay}, {stepRetries, r.awaitRetries},
+		{stepCompare, r.compareReplayed}, {stepResume, r.resume},
 		{stepCatchUp, r.catchUp}, {stepCalls, r.searchAgain}, {stepCompare, r.compareRest}, {stepConflicts, r.conflicts},
 		{stepGaps, r.gaps}, {stepCopies, r.copies}, {stepLost, r.listLost}, {stepUnread, r.unread},
 		{stepOvertaken, r.listOvertaken}, {stepVerify, r.verify},

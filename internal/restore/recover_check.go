@@ -103,6 +103,9 @@ func (r *recoverer) check(ctx context.Context) error {
 		}
 	}
 	r.sites = sites
+	for _, d := range r.in(recovery.Hold) {
+		r.adviseSequences(ctx, d, d.store.DB)
+	}
 
 	for _, d := range sites {
 		if d.restore.ID == 0 {
@@ -216,7 +219,7 @@ func (d *restored) byHand(ctx context.Context, why string) error {
 	}
 
 	return advice.Errorf("%s %s, so its repeated work would get new event IDs and call keys, and take effect twice. "+
-		"To recover by hand, before its service starts: for each consumer %s then %s and, if you accept those "+
+		"To recover by hand, before its service starts: advance its ID sequences, for each consumer %s then %s and, if you accept those "+
 		"doubled effects, %s",
 		d.Name, why, advice.InboxHorizon.With("CONSUMER", "now").Why(), advice.OrderAdvance.With(d.Name).Why(),
 		advice.Replay.With("CONSUMER").Flag("--since", "TIME").Flags("--force").Why())

@@ -63,14 +63,15 @@ func (r *recoverer) compareReplayed(ctx context.Context) error {
 		return nil
 	}
 	end := time.Now().Add(min(drainBeforeResume, cmp.Or(r.Wait, DefaultRecoverWait)/2))
-	s, err := r.sift(ctx, func(w *witness) bool {
-		return time.Now().Before(end) && !r.rereads(w.Compared) // it reads nothing from Kafka while it is held
+	_, err := r.sift(ctx, func(w *witness) bool {
+		worth := time.Now().Before(end) || r.isDeferring(w) // a lost event that stays in its queue would run
+		return worth && !r.rereads(w.Compared)              // it reads nothing from Kafka while it is held
 	})
 	if err != nil {
 		return err
 	}
 
-	return r.withholdOriginals(ctx, s.witnesses)
+	return r.withholdOriginals(ctx)
 }
 
 // compareRest sends what timers and deferred messages have caused, before groups are judged by their gaps.

@@ -1,6 +1,7 @@
 package restore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -13,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // listLost compares for the last time, and reports all that is withheld or lost.
@@ -59,6 +61,7 @@ func (r *recoverer) listLost(ctx context.Context) error {
 			r.reportOrphans(w)
 		}
 		r.reportUndrained(w)
+		r.reportWaitingOrphans(ctx, w)
 	}
 
 	return nil
@@ -75,6 +78,29 @@ func (r *recoverer) reportUndrained(w *witness) {
 	r.stoppedConsumers = append(r.stoppedConsumers, w.Consumer+" in "+w.Database)
 	r.reportf(Warning, "%s has yet to drain its queue: %s. Events of requests that %s has lost may wait there.",
 		w.Consumer, w.state.stopped, namesOf(w.sources))
+}
+
+// reportWaitingOrphans reports the lost events that a redrive or a release would run beside their repeats.
+func (r *recoverer) reportWaitingOrphans(ctx context.Context, w *witness) {
+	if !w.getsRepeats() || slices.Contains(r.Skip, r.step) {
+		return
+	}
+
+	claimed := func(key string) bool { return w.orphans[key] != "" }
+	if waiting := slices.DeleteFunc(slices.Sorted(maps.Keys(w.orphans)), claimed); len(waiting) > 0 {
+		r.reportf(Warning, "%s has %s of the lost period as dead letters, held messages or retries. If one was repeated "+
+			"under another ID, discard one version, or both take effect: %s",
+			w.Consumer, advice.Plural(len(waiting), "event"), listed(waiting))
+	}
+
+	if depth := w.state.depth; depth != nil && depth.Dead > 0 {
+		queue := cmp.Or(cmp.Or(w.topology.DeadLetterQueues...), depth.DeadLetterQueue) // others may be shared
+		if n, err := port.Count(ctx, r.TimedBroker(), queue); err != nil || n.Waiting > 0 {
+			r.first = "collect the dead letters"
+			r.reportf(Left, "The dead letter queue %q of %s may have events of the lost period. Redrive none until "+
+				"they are collected and compared: %s", queue, w.Consumer, advice.CollectAll.With(queue))
+		}
+	}
 }
 
 // putLettersFirst keeps orphans from counting as lost while their sources have letters from before the restore. If

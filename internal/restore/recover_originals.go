@@ -57,7 +57,7 @@ func (r *recoverer) lostEvents(ctx context.Context) (func(message.Metadata) bool
 }
 
 // withholdOriginals sets aside the deferred originals that no restored database has published again.
-func (r *recoverer) withholdOriginals(ctx context.Context, all []*witness) error {
+func (r *recoverer) withholdOriginals(ctx context.Context) error {
 	isOriginal, err := r.originals(ctx)
 	if err != nil {
 		return err
@@ -76,12 +76,6 @@ func (r *recoverer) withholdOriginals(ctx context.Context, all []*witness) error
 			if err != nil {
 				return err
 			}
-		}
-	}
-
-	for _, w := range all {
-		if slices.Contains(r.Restored, w.Database) && w.state.depth != nil && w.state.depth.Retrying > 0 {
-			r.unseen = append(r.unseen, "lost events in the retry queues of "+w.Consumer)
 		}
 	}
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -238,7 +237,6 @@ func (r *recoverer) advance(ctx context.Context) error {
 			r.reportf(Warning, "Left out: %s", u.Advice())
 		}
 		r.reportf(Result, "%s: %s advanced.", d.Name, advice.Plural(d.raised, "counter"))
-		r.nameSequences(ctx, d)
 	}
 
 	for _, d := range held {
@@ -254,17 +252,6 @@ func (r *recoverer) advance(ctx context.Context) error {
 	}
 
 	return nil
-}
-
-// nameSequences comes before the service starts. Only an operator can tell which IDs the lost period has used.
-func (r *recoverer) nameSequences(ctx context.Context, d *restored) {
-	names, err := d.store.Sequences(ctx)
-	if err != nil {
-		r.reportf(Warning, "The ID sequences of %s were set back, and cannot be listed: %s", d.Name, d.Explained(err))
-	} else if len(names) > 0 {
-		r.reportf(Warning, "The ID sequences of %s were set back: %s. If lost requests or jobs gave such IDs to others, "+
-			"advance them before you start the service.", d.Name, strings.Join(names, ", "))
-	}
 }
 
 func (r *recoverer) resume(ctx context.Context) error {
@@ -291,6 +278,10 @@ func (r *recoverer) abandon(ctx context.Context) (err error) {
 	if len(held) == 0 {
 		r.reportf(Result, "No recovery of %s is under way.", namesOf(r.sites))
 		return nil
+	}
+
+	for _, d := range r.in(recovery.Hold) {
+		r.adviseSequences(ctx, d, d.store.DB)
 	}
 
 	const effect = "work without the rest of the recovery: lost messages stay lost, cancelled timers may fire, and numbers may repeat"

@@ -60,6 +60,9 @@ func (r *recoverer) checkUnheld(ctx context.Context) error {
 	if doubled != "" {
 		r.reportf(Warning, "%s.", doubled)
 	}
+	for _, d := range r.sites {
+		r.adviseSequences(ctx, d, d.Link.Outbox)
+	}
 
 	return r.confirm("Let " + namesOf(r.sites) + " handle the records since the backup again")
 }

@@ -2,6 +2,7 @@ package settle
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
@@ -28,6 +29,9 @@ func (d *Delivery) postpone() (step func() (postponed, acknowledge bool)) {
 	}
 	facts, early := wire.Early(d.message)
 	if !early {
+		return nil
+	}
+	if errors.Is(d.checkPhase(d.ctx, d.message), errNotAdmitted) { // a recovery must see it, and Defer keeps its time
 		return nil
 	}
 

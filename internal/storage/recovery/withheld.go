@@ -30,12 +30,13 @@ type DeferredView struct {
 	table string
 }
 
-// DeferredViews returns the deferred rows of the outbox, and the live messages in table sekali_queued.
+// DeferredViews returns the deferred messages and the retries in the outbox, and the live messages in table sekali_queued.
 func (s *Store) DeferredViews(ctx context.Context) ([]DeferredView, error) {
-	views := []DeferredView{{s.viewOf("sekali_outbox_later", isDeferred), "sekali_outbox_later"}}
+	const live = "NOT " + IsReplayed + " AND NOT " + isEvent + " AND instr(metadata, '" + wire.HeaderReason + "=') = 0"
+
+	views := []DeferredView{{s.viewOf("sekali_outbox_later", isDeferred+" OR "+live), "sekali_outbox_later"}}
 	exists, err := queued.Beside(ctx, s.DB)
 	if exists {
-		live := "NOT " + IsReplayed + " AND NOT " + isEvent + " AND instr(metadata, '" + wire.HeaderReason + "=') = 0"
 		views = append(views, DeferredView{s.viewOf(queued.Table, live), queued.Table})
 	}
 

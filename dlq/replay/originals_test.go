@@ -1,0 +1,121 @@
+package replay_test
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// loseARetry lets stock publish an event to itself, which waits for its retry when the database is restored. It returns
+// the count of that event's effects.
+func (r *rig) loseARetry(eventID func(string) string) *atomic.Int64 {
+	r.t.Helper()
+	var effects atomic.Int64
+	var fixed atomic.Bool
+	first := r.stock.handle
+	r.stock.handle = func(app *service.App) {
+		first(app)
+		service.Handle(app, reserved, func(context.Context, string) error {
+			if !fixed.Load() {
+				return errors.New("the warehouse is closed")
+			}
+			effects.Add(1)
+			return nil
+		}, service.Options{})
+	}
+	r.reservesWith(eventID)
+
+	r.start().process(1)
+	r.stock.await("SELECT count(retry_at) FROM sekali_receipts", 1)
+	r.loseAll(1)
+	testkit.Exec(r.t, r.stock.db, "DELETE FROM sekali_receipts")
+	fixed.Store(true)
+
+	return &effects
+}
+
+func randomID(string) string { return rand.Text() }
+
+// rabbitRig also returns a func that moves the one message of a queue to another.
+func rabbitRig(t *testing.T) (r *rig, move func(from, to string)) {
+	t.Helper()
+	url := testkit.NewVirtualHost(t)
+	r = newRig(t, "sqlite", func(t *testing.T) connect { return rabbitAt(t, url) })
+
+	return r, func(from, to string) {
+		conn, err := amqp.Dial(url)
+		testkit.Must(t, err)
+		defer conn.Close()
+		ch, err := conn.Channel()
+		testkit.Must(t, err)
+		testkit.Must(t, ch.Confirm(false))
+
+		d, found, err := ch.Get(from, true)
+		if err != nil || !found {
+			t.Fatalf("%s has no message: %v", from, err)
+		}
+		confirm, err := ch.PublishWithDeferredConfirm("", to, true, false,
+			amqp.Publishing{Headers: d.Headers, Body: d.Body, MessageId: d.MessageId, ContentType: d.ContentType})
+		testkit.Must(t, err)
+		confirm.Wait()
+	}
+}
+
+func TestALostEventInARetryQueueDoesNotRunBesideItsRepeat(t *testing.T) {
+	testkit.FullOnly(t)
+	r, move := rabbitRig(t)
+	effects := r.loseARetry(randomID)
+	queue := r.config.Broker.Queue(reserved.Name)
+
+	r.recoveryEnds(replay.Recovery{Wait: 15 * time.Second}, false, queue+".retry.1h", "--skip retries")
+	r.stock.stop()
+	move(queue+".retry.1h", queue)
+	r.recoveryEnds(replay.Recovery{}, false, "withholds 1 event of the lost period")
+	if n := effects.Load(); n != 1 {
+		t.Errorf("%d effects", n)
+	}
+}
+
+func TestARetryThatWasRepeatedUnderItsIDHoldsNoService(t *testing.T) {
+	testkit.FullOnly(t)
+	r, _ := rabbitRig(t)
+	r.loseARetry(nil)
+	r.recoveryEnds(replay.Recovery{Wait: time.Minute}, true, "Recovered")
+
+	counter, _ := r.config.Broker.(broker.Counter)
+	if n, err := counter.Count(t.Context(), r.config.Broker.Queue(reserved.Name)+".retry.1h"); n.Waiting != 1 {
+		t.Errorf("the retry queue has %d messages: %v", n.Waiting, err)
+	}
+}
+
+func TestALostEventInADeadLetterQueueIsNamed(t *testing.T) {
+	testkit.FullOnly(t)
+	r, move := rabbitRig(t)
+	r.loseARetry(randomID)
+	queue := r.config.Broker.Queue(reserved.Name)
+	move(queue+".retry.1h", queue+".dlq")
+
+	r.recoveryEnds(replay.Recovery{}, false, "1 event of the lost period as dead letters", "discard one version")
+}
+
+// A backup has such a retry if it is newer than the backup of the event's producer.
+func TestALostEventAmongTheRetriesOfABackupIsWithheld(t *testing.T) {
+	testkit.FullOnly(t)
+	r := newRig(t, "sqlite", uncounted)
+	r.loseARetry(randomID)
+
+	r.recoveryEnds(replay.Recovery{}, false, "withholds 1 event of the lost period")
+	if n := testkit.Count(t, r.stock.db, "SELECT count(*) FROM sekali_outbox_later"); n != 0 {
+		t.Errorf("%d retries are left", n)
+	}
+}
