@@ -34,7 +34,7 @@
 // # Restore drills
 //
 // The files drill_*_test.go are a second scenario, with handlers as people write them. It restores one or two of three
-// databases under traffic, and runs the recovery once. No other fault is injected, and the operator decides nothing.
+// databases under traffic, and runs the recovery. No other fault is injected.
 //
 //	shop -+- placed ----> billing -+- invoiced -> ledger - booked -> billing
 //	      |                        +- reserve --> billing
@@ -43,7 +43,8 @@
 //	      `- confirmed -> billing needs the effect of placed, reserve or booked, and cancels the timer
 //
 // The seed chooses the traits in drill_plan_test.go: random IDs, sequences, the clock in events, messages that always
-// fail, a writer without KeepSent, and a release after the backup. When all has settled, timers included, the services'
+// fail, a writer without KeepSent, a release after the backup, rollbacks that use up numbers, and charges that wait for
+// a late retry. When all has settled after the first run of recover, timers included, the services'
 // own tables and the provider say which orders are wrong:
 //   - Nothing is charged or applied twice, and no request got a 500.
 //   - After exit status 0, no order that the shop has is wrong, or waits for a decision.
@@ -52,6 +53,9 @@
 //     operator repeats the command if its summary asks for that.
 //   - With repeatable handlers that declare StableReference, the status is 0. The exception is the loss of requests
 //     when the shop has consumers, or billing is restored with it.
+//
+// Then new orders arrive, and the operator follows the printed steps until the exit status is 0. In the end, each billed
+// order is paid once, with its own charge. That also holds in the seeds whose operator does not advance the sequences.
 //
 // The test prints how many seeds had each ending. A run of 300 or more seeds fails if an ending never occurred.
 //
@@ -90,7 +94,7 @@
 //   - The other stores and the real transports do not run.
 //   - All clocks agree. The goroutines of a killed process unwind, and package variables survive.
 //   - Under faults, only billing is restored, and its handlers publish the same events when they run again.
-//   - A drill ends before the operator's decisions. An order that is listed for one reason can hide a second mistake.
+//   - A drill's operator repairs no table, so a listed order is only checked for its payment and for double effects.
 //   - The operator is careful: it resolves a call only after Call.Until.
 //
 // # Running and repeating seeds

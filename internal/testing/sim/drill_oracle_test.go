@@ -183,3 +183,25 @@ func (d *drill) checkKept(id string, now entries, listed bool, lists []list) boo
 
 	return true
 }
+
+// checkPayments judges the books after the operator's last step, when no list excuses a mistake.
+func (d *drill) checkPayments() {
+	now := d.readBooks()
+	for _, id := range d.orders {
+		e := now[id]
+		d.checkOnce(id, e)
+
+		switch charged := d.provider.charged(id, 0); {
+		case !charged && (e.has("paid") || e.has("shipped")):
+			d.failf("paid without its own charge: %s", id)
+		case e.has("placed") && !d.fails("invoiced", id) && !e.has("paid"):
+			d.failf("never paid: %s, charged %t", id, charged)
+		}
+	}
+
+	for _, id := range d.newOrders {
+		if wrong := d.mistakes(id, now[id]); len(wrong) > 0 && !d.keepsSequences {
+			d.failf("new order %s is %s", id, strings.Join(wrong, ", "))
+		}
+	}
+}

@@ -38,6 +38,12 @@ type traits struct {
 	failing              string  // the entry that billing can never write for some orders
 	release              release // between the backup and the loss
 
+	rolledBack     int  // runs of the lost period that have used up a number, as they do on PostgreSQL and MySQL
+	keepsSequences bool // the operator overlooks the SQL that advances them
+	// throttled lets the charges of the lost period wait for a late retry. Their event ID is the payment ID.
+	throttled bool
+	longStep  bool // billing has a retry queue for that delay; otherwise the retry passes shorter ones
+
 	confirmAfter string // the entry of billing that a customer waits for, and that the confirmation needs
 	timer        timerBase
 	unkeptWriter bool // a job without KeepSent places some orders
@@ -49,8 +55,9 @@ type traits struct {
 }
 
 const (
-	lossAfter  = 6 * time.Second // of traffic
-	timerDelay = 3 * time.Second // a customer confirms sooner, unless a service is down
+	lossAfter  = 6 * time.Second  // of traffic
+	lateRetry  = 40 * time.Second // longer than a recovery
+	timerDelay = 3 * time.Second  // a customer confirms sooner, unless a service is down
 )
 
 func newTraits(seed uint64) traits {
@@ -83,7 +90,27 @@ func newTraits(seed uint64) traits {
 			t.release = release{topic.Name, pick(r, "Type", "EventID")}
 		}
 	}
+
+	// Chance alone would rarely combine what these two cases need.
+	switch seed % 10 {
+	case 2:
+		t.paymentID = sequenceID
+		t.rolledBack = pick(r, 2, 4)
+	case 4:
+		t.paymentID = pick(r, randomID, randomID, sequenceID)
+		t.throttled = true
+		t.brokerDelays = true
+		t.longStep = t.failing == "" && r.chance(0.5)
+	}
+	if t.rolledBack > 0 || t.throttled {
+		t.stableReference = false
+		if !t.restores("billing") {
+			t.restored = []string{"billing"}
+		}
+	}
+
 	t.declaredByOperator = t.stableReference && t.restores("billing") && r.chance(0.2)
+	t.keepsSequences = !t.restores("shop") && r.chance(0.5)
 
 	return t
 }

@@ -16,7 +16,7 @@ import (
 // firstOrder is complete in every backup.
 const firstOrder = "o00"
 
-// drill restores databases under traffic, and runs "sekali recover" once. Its operator decides nothing.
+// drill restores databases under traffic, and runs "sekali recover". Its operator then follows the printed steps.
 type drill struct {
 	*world
 	traits
@@ -25,14 +25,21 @@ type drill struct {
 	provider              *provider
 	job                   atomic.Pointer[instance]
 	released              atomic.Bool
+	losing                atomic.Bool // between the backup of billing and its restore
 
 	orders    []string
+	newOrders []string     // the orders from after the recovery
 	customers atomic.Int64 // that are not done
 	events    eventIndex
 	atLoss    books // just before the restore
 
 	report     recoverReport
 	recoverErr error
+
+	// These are the operator's decisions so far.
+	skip     []string
+	releases bool        // ordered groups may give up numbers
+	resent   [][2]string // entries, by kind and order
 }
 
 func newDrill(w *world, files map[string]*storage) *drill {
@@ -47,6 +54,9 @@ func newDrill(w *world, files map[string]*storage) *drill {
 		s.config = service.Config{Name: name, Keep: 14 * service.Day, KeepSent: 7 * service.Day}
 		s.config.Router.Concurrency, s.config.Router.Stack.MaxAttempts = d.concurrency, d.attempts
 		s.config.Router.Stack.Delays = []time.Duration{time.Second, 3 * time.Second}
+		if d.longStep && name == "billing" {
+			s.config.Router.Stack.Delays = append(s.config.Router.Stack.Delays, lateRetry)
+		}
 		w.deploy(s)
 		return s
 	}
@@ -79,7 +89,20 @@ func (d *drill) run() ending {
 		d.runRecover(nil)
 	}
 
-	return d.judge()
+	end := d.judge()
+
+	if d.recoverErr != nil {
+		d.placeNewOrders(2)
+		d.followSteps()
+	}
+	d.placeNewOrders(3)
+	if d.keepsSequences && !d.failed() { // sekali status shows the calls with reused references
+		d.resolveByContent(d.billing.anyInstance(r), "billing")
+		d.settle(0)
+	}
+	d.checkPayments()
+
+	return end
 }
 
 // loseData takes the backups, deploys the release, and restores the backups. It returns how to start each service.
@@ -91,6 +114,10 @@ func (d *drill) loseData() map[*deployment]func() {
 			d.sleep(r.upTo(time.Until(lossAt) * 2 / 3))
 			backups[s] = s.db.backup()
 			d.tracef("scenario", "BACKUP of %s", s.config.Name)
+			if s == d.billing {
+				d.losing.Store(true)
+				d.useUpNumbers()
+			}
 		}
 	}
 	if d.release != (release{}) {
@@ -113,15 +140,27 @@ func (d *drill) loseData() map[*deployment]func() {
 		restores.Go(func() { s.db.restartFrom(backup) })
 	}
 	restores.Wait()
+	d.losing.Store(false)
 
 	return resume
+}
+
+// useUpNumbers stands for runs that roll back, because SQLite would take their numbers back.
+func (d *drill) useUpNumbers() {
+	db := d.billing.db
+	db.writeLock <- struct{}{}
+	defer func() { <-db.writeLock }()
+
+	for range d.rolledBack {
+		db.direct("INSERT INTO numbers VALUES (NULL)")
+	}
 }
 
 // runRecover follows docs/operations/recovery.md.
 func (d *drill) runRecover(resume map[*deployment]func()) {
 	start := func(context.Context) error {
-		if d.restores("shop") && d.restores("billing") { // lost requests have used billing's sequence
-			d.billing.db.direct("INSERT INTO numbers VALUES (1000)")
+		if resume != nil && !d.keepsSequences {
+			d.advanceSequences()
 		}
 		for s, start := range resume {
 			if s != d.shop || d.shopConsumes {
@@ -134,7 +173,7 @@ func (d *drill) runRecover(resume map[*deployment]func()) {
 	d.report.world = d.world
 	d.recoverErr = d.cli(func(ctx context.Context, c replay.Config, all []replay.Service) error {
 		c.Logger = slog.New(&d.report)
-		recovery := replay.Recovery{Restored: d.restored, Start: start, Wait: settleLimit}
+		recovery := replay.Recovery{Restored: d.restored, Start: start, Wait: settleLimit, Skip: d.skip, Release: d.releases}
 		if d.declaredByOperator {
 			recovery.StableReferences = []string{"billing.charge"}
 		}

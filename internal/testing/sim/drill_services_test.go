@@ -10,7 +10,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -148,7 +150,13 @@ func (d *drill) setUpBilling(in *instance) {
 	client := providerClient{d.provider, in.process}
 	config := client.config()
 	config.StableReference = d.stableReference && !d.declaredByOperator
-	service.HandleCall(in.app, charge, paid, client.call, config, service.Options{})
+	call := func(ctx context.Context, e event) (receipt, error) {
+		if d.throttled && d.losing.Load() {
+			return receipt{}, inbox.RetryAfter(calls.NotMade(errInjected), lateRetry)
+		}
+		return client.call(ctx, e)
+	}
+	service.HandleCall(in.app, charge, paid, call, config, service.Options{})
 }
 
 func (b biller) invoice(ctx context.Context, e event) error {
@@ -165,11 +173,15 @@ func (b biller) invoice(ctx context.Context, e event) error {
 	if b.drill.ordered {
 		toLedger.Group = posted.Group
 	}
+	toProvider := charge
+	if b.drill.throttled {
+		toProvider.EventID = event.reference
+	}
 
 	return errors.Join(invoiceErr, paymentErr,
 		b.write(ctx, "invoiced", e.ID, invoice), b.write(ctx, "payment", e.ID, payment),
 		b.publish(ctx, toLedger, b.stamped(event{ID: e.ID, Account: e.Account, Ref: invoice})),
-		b.publish(ctx, charge, event{ID: e.ID, Ref: payment}), b.publish(ctx, reserve, event{ID: e.ID}),
+		b.publish(ctx, toProvider, event{ID: e.ID, Ref: payment}), b.publish(ctx, reserve, event{ID: e.ID}),
 		b.setTimer(ctx, e))
 }
 
