@@ -16,6 +16,9 @@ import (
 
 // judgeCopies corrects the judgements on a consumer's letters, which so far rest on their own claims.
 func (l *Letters) judgeCopies(ctx context.Context, c *registered, judged map[*Letter]*Judgement) error {
+	if err := l.findLookalikes(ctx, c, judged); err != nil {
+		return err
+	}
 	letters, err := l.mayHaveVersions(ctx, c, judged)
 	if err != nil {
 		return err
@@ -155,6 +158,7 @@ func (j *Judgement) findOpenKey(records map[string]inbox.Record) {
 	f := j.family
 	own, _ := f.letter.claim()
 	wasSent := slices.ContainsFunc(f.sendings, func(s *sending) bool { return s.isOf(f.letter) })
+	corrects := j.Verdict == Conflict && !f.arrival.version().same(version{hashKey(own), f.arrival.edit})
 
 	if f.arrival.key != own && !records[f.arrival.key].Found { // by a resend
 		j.openKey = f.arrival.key
@@ -163,8 +167,9 @@ func (j *Judgement) findOpenKey(records map[string]inbox.Record) {
 		if r := records[s.claim]; s.claim == own || r.Found && !r.Split() {
 			continue
 		}
-		// A discarded letter can be reopened. Two letters that were both sent must not wait for each other.
-		if s.state != "" && s.state != Resolved && !wasSent {
+		// A discarded letter can be reopened. Two letters that were both sent must not wait for each other, and a
+		// corrected conflict need not wait: it gets the same key.
+		if s.state != "" && s.state != Resolved && !wasSent && !corrects {
 			j.waitFor(s.letter, s.how())
 			return
 		}

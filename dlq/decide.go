@@ -31,7 +31,9 @@ type step struct {
 
 // decide says what to do with a letter.
 func (c RedriveConfig) decide(l *Letter, j Judgement) step {
-	s := step{verdict: j.Verdict, why: j.Why, judgedAt: j.at, repeats: j.EarlierKey != ""}
+	isCopy := j.FirstLetter != 0 && l.Key != ""
+	mayBeCopy := j.FirstLetter != 0 && l.Key == ""
+	s := step{verdict: j.Verdict, why: j.Why, judgedAt: j.at, repeats: mayBeCopy || j.EarlierKey != ""}
 	if l.State == Sending {
 		s.given = l.sentKey // it may be in the queue under this key already
 	}
@@ -45,19 +47,20 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	case l.State == Waiting && l.CopyOf != 0 && l.Key == "" && len(c.Filter.IDs) == 0:
 		s.why = fmt.Sprintf("it has no key and may be a second delivery of letter %d: redrive it by its id", l.CopyOf)
 		return s
-	case j.FirstLetter != 0 && j.Verdict != Processed:
+	case isCopy && j.Verdict != Processed:
 		return s
 	case j.hasRival:
 		s.why = "an earlier letter has its key, which has no claim yet: redrive it as new when that letter is processed, or not as new"
 		return s
-	case c.AsNew && s.given == "" && !j.keepsKey && j.FirstLetter == 0:
+	case c.AsNew && s.given == "" && !j.keepsKey && !isCopy:
 		if j.Inbox == "" || l.Consumer == "" {
 			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
 			return s
 		}
 		s.asNew = j.openKey == "" // otherwise one claim decides between this letter and a copy that is under way
 		s.given = cmp.Or(j.openKey, wire.RedrivePrefix(wire.TrimRedriveSuffix(cmp.Or(l.Key, l.ownKey()))))
-		s.repeats = l.Key != "" && j.Verdict != Conflict || j.family != nil && j.family.arrival.republished
+		otherEvent := j.Verdict == Conflict && (j.family == nil || !j.family.arrival.republished)
+		s.repeats = mayBeCopy || l.Key != "" && !otherEvent
 	case j.Verdict == Processed && (j.Compared || c.TrustKey):
 		s.do = resolve
 		return s

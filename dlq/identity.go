@@ -38,13 +38,16 @@ func (v version) same(other version) bool {
 // include the body, because a producer may give one key to all its messages. But under a custom fingerprint, copies
 // can have different bodies.
 func (v version) buckets() []string {
-	body, custom := v.prints.Body()
-	byBody := digest(v.keyHash, string(body))[:hashDigits]
-	if custom {
-		return []string{v.keyHash, byBody}
+	if _, custom := v.prints.Body(); custom {
+		return []string{v.keyHash, v.bodyBucket()}
 	}
 
-	return []string{byBody, v.keyHash}
+	return []string{v.bodyBucket(), v.keyHash}
+}
+
+func (v version) bodyBucket() string {
+	body, _ := v.prints.Body()
+	return digest(v.keyHash, string(body))[:hashDigits]
 }
 
 // prints needs a letter with its body.
@@ -57,6 +60,7 @@ func (l *Letter) prints() identity.Prints {
 type arrival struct {
 	key          string // in stored form, without the suffix of AsNew
 	prints, edit identity.Prints
+	keyless      bool // it arrived without a key, and an edit has supplied one
 	republished  bool // by a handler that ran again after a restore, so it can differ from the processed event
 }
 
@@ -79,6 +83,7 @@ func (q *tx) arrival(l *Letter, c *registered) arrival {
 	}
 
 	a.key = wire.TrimRedriveSuffix(cmp.Or(first.Key, l.Key))
+	a.keyless = first.Key == ""
 	a.prints = first.prints()
 
 	return a

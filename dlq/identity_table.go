@@ -32,8 +32,17 @@ func (l *Letters) recordSending(q *tx, j Judgement, given string) {
 	if !l.identities || j.family == nil || j.Verdict == Processed {
 		return
 	}
-	if s, changed := j.family.arrival.sending(j.family.letter, given); changed {
-		q.record(j.family.letter.Consumer, s)
+	q.recordIfChanged(j.family.letter, j.family.arrival, given)
+}
+
+func (q *tx) recordIfChanged(l *Letter, a arrival, given string) {
+	s, changed := a.sending(l, given)
+	if changed {
+		q.record(l.Consumer, s)
+	}
+	if a.keyless { // see findLookalikes
+		s.arrived.keyHash = hashKey("")
+		q.record(l.Consumer, s)
 	}
 }
 
@@ -44,7 +53,8 @@ func (q *tx) record(consumer string, s sending) {
 		s.given, s.claim, s.sent().buckets()[0], notNil(s.prints.Fingerprint), s.prints.Content)
 }
 
-// sendings returns a consumer's rows that have a version in one of the buckets.
+// sendings returns a consumer's rows that have a version in one of the buckets. Without a key, equal contents can be
+// different events, so those rows are left out.
 func (q *tx) sendings(c inbox.Consumer, buckets []string) (all []sending) {
 	for some := range slices.Chunk(buckets, pageSize) {
 		q.Each(func(scan func(...any)) {
@@ -56,7 +66,8 @@ func (q *tx) sendings(c inbox.Consumer, buckets []string) (all []sending) {
 			all = append(all, s)
 		}, "SELECT letter_id, "+q.Time("i.collected_at")+", l.state, arrived_key, arrived_fingerprint, arrived_content, "+
 			"given_key, i.sent_key, sent_fingerprint, sent_content"+identitiesWithLetters+
-			" WHERE (arrived_bucket IN ? OR sent_bucket IN ?) AND i.consumer_name IN ? ORDER BY i.id", some, some, names(c))
+			" WHERE (arrived_bucket IN ? OR sent_bucket IN ?) AND i.consumer_name IN ? AND arrived_key <> ? ORDER BY i.id",
+			some, some, names(c), hashKey(""))
 	}
 
 	return all
@@ -198,9 +209,6 @@ func (l *Letters) recordBeforeDelete(q *tx, ids []int64) {
 		var envelope, body []byte
 		q.One([]any{&envelope, &body}, "SELECT envelope, body FROM sekali_dead_letters WHERE id = ?", one.ID)
 		one.Message = readable(envelope, body)
-
-		if s, changed := q.arrival(one, nil).sending(one, one.sentKey); changed {
-			q.record(one.Consumer, s)
-		}
+		q.recordIfChanged(one, q.arrival(one, nil), one.sentKey)
 	}
 }

@@ -157,6 +157,44 @@ func TestAnEditedKeyIsNamedUntilTheLetterIsProcessed(t *testing.T) {
 	r.wantCopy(r.died("typo", "x"), first)
 }
 
+func TestTheResendOfALetterThatGotItsKeyByAnEditIsNamed(t *testing.T) {
+	t.Parallel()
+	each(t, func(r *rig) {
+		accept := dlq.RedriveConfig{Filter: dlq.Filter{All: true}, AcceptUnknown: true, Note: note, Rate: -1}
+		first := r.change(r.store(r.died("", "x")), dlq.Edit{Headers: map[string]string{"event_id": "1"}})
+		r.redrive(accept)
+		r.process("1", "x")
+
+		r.store(r.died("", "other"))
+		resent := r.store(r.died("", "x"))
+		r.verdict(resent.ID, dlq.Unknown, fmt.Sprintf("copy of letter %d", first.ID))
+		if got := r.repeats(accept); !slices.Equal(got, []int64{resent.ID}) {
+			r.Errorf("the plan names %v", got)
+		}
+
+		r.change(resent, dlq.Edit{Headers: map[string]string{"event_id": "2"}}) // it is another event
+		r.redrive(accept)
+		r.verdict(resent.ID, dlq.Unknown, "no claim")
+	})
+}
+
+func TestACorrectedConflictTakesTheKeyOfItsFailedCopy(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	r.process("k", "other")
+	corrected := r.change(r.store(r.died("k", "wrong")), dlq.Edit{Body: []byte("right")})
+	resent := r.store(r.died("k", "wrong"))
+	r.redrive(dlq.RedriveConfig{Filter: byID(resent), AsNew: true, Note: note, Rate: -1})
+	sent := r.pub.take()[0]
+	r.store(r.again(sent, r.givenKey(sent)))
+
+	if key := r.asNew(corrected); key != r.givenKey(sent) {
+		t.Errorf("the two letters have the keys %q and %q", key, r.givenKey(sent))
+	}
+	r.process(r.givenKey(sent), "right")
+	r.sendsNothingAsNew(resent, dlq.Resolved)
+}
+
 func TestAsNewNamesWhatItRepeats(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})

@@ -45,7 +45,8 @@ type Judgement struct {
 	// Inbox that was asked, by its name in Config.Inboxes. Empty if there is none.
 	Inbox string `json:"inbox,omitempty"`
 	// FirstLetter is the ID of another letter of the same event that was edited or sent as new. That letter may have been
-	// deleted since. No redrive sends this copy: it is resolved once the verdict is Processed.
+	// deleted since. No redrive sends this copy: it is resolved once the verdict is Processed. But a letter without a
+	// key may be another event with the same content, and can be sent.
 	FirstLetter int64 `json:"first_letter,omitempty"`
 	// EarlierKey is set if an edit has changed the letter's key, while a copy could still take effect under this key.
 	EarlierKey string `json:"earlier_key,omitempty"`
@@ -97,6 +98,10 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 			lookups[c.name] = &lookup{inbox: c.inbox}
 		}
 		j.makesCalls = registryrow.ParseKeyRule(c.KeyRule).MakesCalls
+		if byConsumer[c] == nil {
+			byConsumer[c] = make(map[*Letter]*Judgement)
+		}
+		byConsumer[c][letter] = j
 		key, _ := letter.claim()
 		switch {
 		case letter.Consumer == "":
@@ -109,10 +114,6 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		if c.keyError == nil {
 			aliases[letter.ID] = aliasJudge{letter, c, j, &claims[i]}
 		}
-		if byConsumer[c] == nil {
-			byConsumer[c] = make(map[*Letter]*Judgement)
-		}
-		byConsumer[c][letter] = j
 		up := lookups[c.name]
 		up.claims, up.of = append(up.claims, inbox.Claim{Consumer: c.Name, Key: key}), append(up.of, i)
 	}

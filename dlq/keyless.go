@@ -1,6 +1,9 @@
 package dlq
 
-import "context"
+import (
+	"context"
+	"fmt"
+)
 
 // explainNoKey completes the judgement on a letter without a key.
 func (j *Judgement) explainNoKey(l *Letter, c *registered) {
@@ -12,6 +15,42 @@ func (j *Judgement) explainNoKey(l *Letter, c *registered) {
 
 // consumerFindsKey reports whether a letter has no key, and only its consumer can apply the key rule.
 func (j *Judgement) consumerFindsKey() bool { return j.keyless != nil && j.keyless.keyError != nil }
+
+// findLookalikes sets FirstLetter for letters without a key that have the original body of a letter which got its key by
+// an edit. That proves nothing, so the operator decides.
+func (l *Letters) findLookalikes(ctx context.Context, c *registered, judged map[*Letter]*Judgement) error {
+	var keyless []*Letter
+	for one, j := range judged {
+		if j.keyless != nil {
+			keyless = append(keyless, one)
+		}
+	}
+	if len(keyless) == 0 || !l.identities {
+		return nil
+	}
+
+	recorded := false
+	err := l.read(ctx, func(q *tx) { recorded = q.arrivedKeys(c.Consumer, []string{""}, "")[""] })
+	if err != nil || !recorded {
+		return err
+	}
+	arrivals, err := l.arrivals(ctx, keyless, c)
+	if err != nil {
+		return err
+	}
+
+	return l.read(ctx, func(q *tx) {
+		for _, one := range keyless {
+			j := judged[one]
+			v := arrivals[one.ID].version()
+			if q.One([]any{&j.FirstLetter}, "SELECT letter_id FROM sekali_letter_identities WHERE consumer_name IN ? AND "+
+				"(arrived_bucket = ? OR arrived_bucket = ? AND arrived_fingerprint = ?) AND letter_id <> ? LIMIT 1",
+				names(c.Consumer), v.bodyBucket(), v.keyHash, notNil(v.prints.Fingerprint), one.ID) {
+				j.Why = fmt.Sprintf("no key, and it may be a copy of letter %d, which had this body and was edited and sent", j.FirstLetter)
+			}
+		}
+	})
+}
 
 // findLateKeys applies the present key rules to letters that died without a key. After a rule was corrected, a
 // letter's own key would hide that it is a copy of another letter, or of a processed message.

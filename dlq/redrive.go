@@ -276,7 +276,7 @@ type Plan struct {
 	Why map[string]int64 `json:"why"`
 	// Repeats are the IDs of the letters that would be sent although their event can then take effect a second time. With
 	// AsNew, they are processed, split or published again after a restore, or their call is uncertain.
-	// Others have a Judgement.EarlierKey.
+	// Others have a Judgement.EarlierKey, or a FirstLetter and no key.
 	Repeats []int64 `json:"repeats,omitempty"`
 }
 

@@ -181,7 +181,7 @@ func TestARedriveAsNewAsksAboutProcessedLetters(t *testing.T) {
 	const named = "1 letter can take effect a second time (1)"
 	asNew := []string{"dlq", "redrive", "--queue", "orders.stock", "--as-new", "--why", "one conflict"}
 	d.call(append(asNew, "--dry-run")...).wants(exitDone, named, "--verdict conflict")
-	d.call(append(asNew, "--verdict", "conflict")...).wants(exitDone, "No letters")
+	d.call(append(asNew, "1", "--verdict", "conflict")...).wants(exitDone, "No letters", "sekali dlq show 1")
 
 	d.asks = true
 	d.answers = "n\n"

@@ -30,7 +30,7 @@ func (j Judged) Proves() bool {
 
 // WaitsFor returns the ID of the unprocessed letter of which this letter is a copy, or 0.
 func (j Judged) WaitsFor() int64 {
-	if j.Verdict == dlq.Processed {
+	if j.Verdict == dlq.Processed || j.Key == "" {
 		return 0
 	}
 
@@ -106,8 +106,12 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 	}
 	if waits := (Judged{l, j}).WaitsFor(); waits != 0 {
 		first := s.Ref("", waits)
-		return advice.Textf("letter %s has the same event, and decides for both: see %s; if you gave that letter up: %s",
+		return advice.Textf("letter %s has the same event, and decides for both: see %s; if the event is not wanted: %s",
 			first, advice.DLQShow.ID(first), advice.DLQDiscard.ID(id).Why())
+	}
+	if j.FirstLetter != 0 && l.Key == "" {
+		return advice.Textf("if it is a resend of letter %s: %s; if it is another event, give it a key of its own with an edit",
+			s.Ref("", j.FirstLetter), advice.DLQDiscard.ID(id).Why())
 	}
 	if keep := (Judged{l, j}).KeyHeader(); keep != "" {
 		return advice.Textf("to keep the earlier key: %s; if no copy with that key can succeed: %s",
@@ -129,7 +133,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 				advice.CallsShow.ID(fmt.Sprint(rival.ID)), advice.DLQRedrive.ID(id).Why())
 		}
 		if errortext.Failure(l.Error).Uncertain() || rival.State == "uncertain" {
-			return advice.Textf("decide whether its call took effect, see %s; then %s",
+			return advice.Textf("decide whether its call took effect, see %s; if it then still waits: %s",
 				advice.CallsList, advice.DLQRedrive.ID(id).Why())
 		}
 		if l.Reason == dlq.DeliveryLimit {

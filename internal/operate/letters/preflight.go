@@ -99,6 +99,10 @@ func preflight(
 		return p, err
 	}
 
+	if f := c.Filter; len(f.Verdicts) > 0 && len(f.IDs) == 1 && plan.Looked == 0 {
+		id := s.Ref("", f.IDs[0])
+		p.Warnings = append(p.Warnings, advice.Textf("letter %s does not wait with that verdict: see %s", id, advice.DLQShow.ID(id)))
+	}
 	p.warnRepeats(s, c)
 	if c.AsNew && len(plan.Repeats) > 0 {
 		if err := p.checkNotMade(ctx, s, c.Filter); err != nil {
