@@ -13,6 +13,7 @@ import (
 // After an edit or under a new key, a letter makes a claim that its producer's resends do not match, so each resend
 // becomes a letter. The rule of this file: a letter is processed if any version of its event has a claim. The state of
 // another letter proves nothing, because a restore can take the claim and leave that letter resolved.
+// Until then, all letters of the event go under the key of its latest sending, so that one claim decides between them.
 
 // judgeCopies corrects the judgements on a consumer's letters, which so far rest on their own claims.
 func (l *Letters) judgeCopies(ctx context.Context, c *registered, judged map[*Letter]*Judgement) error {
@@ -59,7 +60,7 @@ func (l *Letters) mayHaveVersions(ctx context.Context, c *registered, judged map
 	err := l.read(ctx, func(q *tx) {
 		edited = q.edited(letters)
 		if l.identities {
-			recorded = q.arrivedKeys(c.Consumer, keys, "")
+			recorded = q.recordedKeys(c.Consumer, keys)
 		}
 	})
 
@@ -92,33 +93,36 @@ func claimsOf(ctx context.Context, c *registered, families []*family) (map[strin
 // byFamily applies the rule. records has the claims of f.keys.
 func (j *Judgement) byFamily(f *family, records map[string]inbox.Record) {
 	j.family = f
-	keys := f.keys()
-	if f.hasNewKey() { // it may be a deliberate repeat, which an earlier claim must not resolve
-		keys = keys[:1]
-	}
-
-	for _, key := range keys {
-		if f.isProvenBy(key, records[key]) {
-			j.processedAs(key, records[key])
+	repeat := false
+	for _, key := range f.keys() {
+		switch r := records[key]; {
+		case !f.isProvenBy(key, r):
+		case f.repeats(key, r):
+			repeat = true
+		default:
+			j.processedAs(key, r)
 			return
 		}
 	}
-	if !f.hasNewKey() {
+	if !repeat {
 		j.findOpenKey(records)
 	}
 }
 
-// hasNewKey reports whether the letter's claim has a key that AsNew gave.
-func (f *family) hasNewKey() bool {
-	own, _ := f.letter.claim()
-	return wire.HasRedriveSuffix(own) || wire.HasRedriveSuffix(f.letter.sentKey) && own == inbox.StoredKey(f.letter.sentKey)
+// repeats reports whether AsNew gave the letter its key although a claim existed. That claim must not resolve it.
+func (f *family) repeats(key string, r inbox.Record) bool {
+	l := f.letter
+	own, _ := l.claim()
+	given := wire.HasRedriveSuffix(own) || wire.HasRedriveSuffix(l.sentKey) && own == inbox.StoredKey(l.sentKey)
+
+	return given && key != own && !r.ProcessedAt.After(l.sentAt)
 }
 
 func (f *family) isProvenBy(key string, r inbox.Record) bool {
 	claimed := claimedAs(key, r)
 	own, _ := f.letter.claim()
-	judgedAlready := key == own && claimed.same(version{hashKey(own), f.arrival.edit}) // which also took the key's aliases into account
-	givenToEvent := key != own && wire.HasRedriveSuffix(key)                           // no other event gets such a key
+	judgedAlready := key == own && claimed.same(version{hashKey(own), f.arrival.present}) // which also took the key's aliases into account
+	givenToEvent := key != own && wire.HasRedriveSuffix(key)                              // no other event gets such a key
 
 	return r.Found && !r.Split() && !judgedAlready && (givenToEvent || f.has(claimed))
 }
@@ -131,9 +135,10 @@ func (j *Judgement) processedAs(key string, r inbox.Record) {
 	j.Why = "processed at " + stamp(r.ProcessedAt)
 
 	f := j.family
-	made := slices.IndexFunc(f.sendings, func(s *sending) bool {
-		return s.claim == key && (key != f.arrival.key || s.sent().same(claimedAs(key, r)))
-	})
+	made := slices.IndexFunc(f.sendings, func(s *sending) bool { return s.claim == key && s.sent().same(claimedAs(key, r)) })
+	if made < 0 && key != f.arrival.key {
+		made = slices.IndexFunc(f.sendings, func(s *sending) bool { return s.claim == key })
+	}
 	switch {
 	case made < 0:
 		j.Why += ", as its producer had sent it: the edit has had no effect"
@@ -146,7 +151,7 @@ func (j *Judgement) processedAs(key string, r inbox.Record) {
 }
 
 func (s sending) how() string {
-	if wire.HasRedriveSuffix(cmp.Or(s.given, s.claim)) {
+	if wire.HasRedriveSuffix(s.key()) {
 		return "sent as new"
 	}
 
@@ -157,30 +162,49 @@ func (s sending) how() string {
 func (j *Judgement) findOpenKey(records map[string]inbox.Record) {
 	f := j.family
 	own, _ := f.letter.claim()
-	wasSent := slices.ContainsFunc(f.sendings, func(s *sending) bool { return s.isOf(f.letter) })
-	corrects := j.Verdict == Conflict && !f.arrival.version().same(version{hashKey(own), f.arrival.edit})
+	rekeyed := f.arrival.edited && j.Verdict == Unknown && f.letter.State != Sending // such an edit drops the proof of New
 
-	if f.arrival.key != own && !records[f.arrival.key].Found { // by a resend
-		j.openKey = f.arrival.key
+	var open string
+	switch latest := f.latestOpen(records); {
+	case latest == nil:
+		if (rekeyed || j.Verdict == Conflict) && f.arrival.key != own && !records[f.arrival.key].Found { // by a resend
+			open = f.arrival.key
+		}
+	case latest.claim == own:
+	case f.waitsFor(latest):
+		j.waitFor(latest.letter, latest.how())
+	default:
+		open = latest.key()
 	}
+
+	if open == "" || !rekeyed {
+		j.openKey = open
+		return
+	}
+	j.EarlierKey = open
+	j.Why = "its event had another key before, which has no claim: a copy with that key could take effect, too"
+}
+
+// latestOpen returns the latest sending whose key has no complete claim, or nil.
+func (f *family) latestOpen(records map[string]inbox.Record) (latest *sending) {
 	for _, s := range f.sendings {
-		if r := records[s.claim]; s.claim == own || r.Found && !r.Split() {
-			continue
+		r := records[s.claim]
+		if (!r.Found || r.Split()) && (latest == nil || s.row >= latest.row) {
+			latest = s
 		}
-		// A discarded letter can be reopened. Two letters that were both sent must not wait for each other, and a
-		// corrected conflict need not wait: it gets the same key.
-		if s.state != "" && s.state != Resolved && !wasSent && !corrects {
-			j.waitFor(s.letter, s.how())
-			return
-		}
-		j.openKey = cmp.Or(s.given, s.claim)
 	}
 
-	accepted := slices.ContainsFunc(f.sendings, func(s *sending) bool { return s.claim == own })
-	if j.Verdict == Unknown && j.openKey != "" && own != f.arrival.key && !accepted {
-		j.EarlierKey = j.openKey
-		j.Why = "an edit has changed its key, and the earlier key has no claim: a copy with that key could take effect, too"
-	}
+	return latest
+}
+
+// waitsFor reports whether the letter leaves its event to the letter of a sending, which may have a correction. A
+// discarded letter can be reopened.
+func (f *family) waitsFor(s *sending) bool {
+	wasSent := slices.ContainsFunc(f.sendings, func(own *sending) bool { return own.isOf(f.letter) })
+	isOpen := s.state != "" && s.state != Resolved
+	onlyHashed := inbox.StoredKey(s.key()) != s.claim // so no other letter can get the key
+
+	return isOpen && !wasSent && !f.arrival.edited || onlyHashed && !s.isOf(f.letter)
 }
 
 func (j *Judgement) waitFor(letter int64, how string) {
@@ -213,7 +237,7 @@ func (c RedriveConfig) holdCopies(page []*Letter, judged []Judgement) {
 		first := slices.IndexFunc(earlier, func(e chosen) bool {
 			return (this.key == "" || e.key != this.key) && slices.ContainsFunc(e.versions, this.has)
 		})
-		if first >= 0 && !this.hasNewKey() {
+		if first >= 0 {
 			j.waitFor(earlier[first].letter.ID, "chosen first")
 			continue
 		}

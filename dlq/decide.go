@@ -57,8 +57,8 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
 			return s
 		}
-		s.asNew = j.openKey == "" // otherwise one claim decides between this letter and a copy that is under way
-		s.given = cmp.Or(j.openKey, wire.RedrivePrefix(wire.TrimRedriveSuffix(cmp.Or(l.Key, l.ownKey()))))
+		s.asNew = true
+		s.given = wire.RedrivePrefix(wire.TrimRedriveSuffix(cmp.Or(l.Key, l.ownKey())))
 		otherEvent := j.Verdict == Conflict && (j.family == nil || !j.family.arrival.republished)
 		s.repeats = mayBeCopy || l.Key != "" && !otherEvent
 	case j.Verdict == Processed && (j.Compared || c.TrustKey):
@@ -71,6 +71,10 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 		}
 	default:
 		return s
+	}
+	if j.openKey != "" {
+		s.given = j.openKey
+		s.asNew = false
 	}
 	if c.Ramp && (j.Inbox == "" || l.Key == "" && s.given == "" || j.consumerFindsKey() && !s.asNew) {
 		s.why = "no inbox can prove its result: redrive it without a ramp"

@@ -15,7 +15,7 @@ type family struct {
 
 func newFamily(l *Letter, a arrival) *family {
 	key, _ := l.claim()
-	return &family{letter: l, arrival: a, versions: []version{a.version(), {hashKey(key), a.edit}}}
+	return &family{letter: l, arrival: a, versions: []version{a.version(), {hashKey(key), a.present}}}
 }
 
 func (f *family) has(v version) bool { return slices.ContainsFunc(f.versions, v.same) }

@@ -58,10 +58,12 @@ func (l *Letter) prints() identity.Prints {
 
 // arrival is how a letter came into the table, and what its content is now.
 type arrival struct {
-	key          string // in stored form, without the suffix of AsNew
-	prints, edit identity.Prints
-	keyless      bool // it arrived without a key, and an edit has supplied one
-	republished  bool // by a handler that ran again after a restore, so it can differ from the processed event
+	key         string          // in stored form, without the suffix of AsNew
+	prints      identity.Prints // of the original
+	present     identity.Prints
+	edited      bool
+	keyless     bool // it arrived without a key, and an edit has supplied one
+	republished bool // by a handler that ran again after a restore, so it can differ from the processed event
 }
 
 func (a arrival) version() version { return version{hashKey(a.key), a.prints} }
@@ -83,6 +85,7 @@ func (q *tx) arrival(l *Letter, c *registered) arrival {
 	}
 
 	a.key = wire.TrimRedriveSuffix(cmp.Or(first.Key, l.Key))
+	a.edited = true
 	a.keyless = first.Key == ""
 	a.prints = first.prints()
 
@@ -104,7 +107,7 @@ func readable(envelope, body []byte) *Message {
 func (l *Letter) unchanged() arrival {
 	prints := l.prints()
 	return arrival{
-		key: wire.TrimRedriveSuffix(l.Key), prints: prints, edit: prints,
+		key: wire.TrimRedriveSuffix(l.Key), prints: prints, present: prints,
 		republished: l.Message.header(wire.HeaderRepeated) != "",
 	}
 }
@@ -140,6 +143,7 @@ func (l *Letters) arrivals(ctx context.Context, letters []*Letter, c *registered
 
 // sending says that a letter was sent with another key or content than it arrived with.
 type sending struct {
+	row       int64 // rises with each sending; 0 if it is not recorded
 	letter    int64
 	collected time.Time // tells the letter from a later one with its ID
 	state     State     // of the letter now; empty if it was deleted
@@ -152,6 +156,8 @@ type sending struct {
 
 func (s sending) sent() version { return version{hashKey(s.claim), s.prints} }
 
+func (s sending) key() string { return cmp.Or(s.given, s.claim) }
+
 func (s sending) isOf(l *Letter) bool { return s.letter == l.ID && s.collected.Equal(l.CollectedAt) }
 
 // sending describes the letter as it is sent under a given key, or else under its own. changed is false if a copy of the
@@ -159,7 +165,7 @@ func (s sending) isOf(l *Letter) bool { return s.letter == l.ID && s.collected.E
 func (a arrival) sending(l *Letter, given string) (s sending, changed bool) {
 	s = sending{
 		letter: l.ID, collected: l.CollectedAt, state: l.State,
-		arrived: a.version(), given: given, prints: a.edit, claim: l.Key,
+		arrived: a.version(), given: given, prints: a.present, claim: l.Key,
 	}
 	if given != "" {
 		s.claim = inbox.StoredKey(given)

@@ -32,12 +32,13 @@ func (l *Letters) recordSending(q *tx, j Judgement, given string) {
 	if !l.identities || j.family == nil || j.Verdict == Processed {
 		return
 	}
-	q.recordIfChanged(j.family.letter, j.family.arrival, given)
+	q.recordIfChanged(j.family.letter, j.family.arrival, given, len(j.family.sendings) > 0)
 }
 
-func (q *tx) recordIfChanged(l *Letter, a arrival, given string) {
+// recordIfChanged also records an unchanged letter if it follows other sendings, because the latest key counts.
+func (q *tx) recordIfChanged(l *Letter, a arrival, given string, follows bool) {
 	s, changed := a.sending(l, given)
-	if changed {
+	if changed || follows {
 		q.record(l.Consumer, s)
 	}
 	if a.keyless { // see findLookalikes
@@ -60,11 +61,11 @@ func (q *tx) sendings(c inbox.Consumer, buckets []string) (all []sending) {
 		q.Each(func(scan func(...any)) {
 			var s sending
 			var state sql.NullString
-			scan(&s.letter, sqldb.Micros{Into: &s.collected}, &state, &s.arrived.keyHash, &s.arrived.prints.Fingerprint,
+			scan(&s.row, &s.letter, sqldb.Micros{Into: &s.collected}, &state, &s.arrived.keyHash, &s.arrived.prints.Fingerprint,
 				&s.arrived.prints.Content, &s.given, &s.claim, &s.prints.Fingerprint, &s.prints.Content)
 			s.state = State(state.String)
 			all = append(all, s)
-		}, "SELECT letter_id, "+q.Time("i.collected_at")+", l.state, arrived_key, arrived_fingerprint, arrived_content, "+
+		}, "SELECT i.id, letter_id, "+q.Time("i.collected_at")+", l.state, arrived_key, arrived_fingerprint, arrived_content, "+
 			"given_key, i.sent_key, sent_fingerprint, sent_content"+identitiesWithLetters+
 			" WHERE (arrived_bucket IN ? OR sent_bucket IN ?) AND i.consumer_name IN ? AND arrived_key <> ? ORDER BY i.id",
 			some, some, names(c), hashKey(""))
@@ -92,6 +93,18 @@ func (q *tx) arrivedKeys(c inbox.Consumer, keys []string, and string, args ...an
 	for i, key := range keys {
 		found[key] = recorded[hashes[i]]
 	}
+
+	return found
+}
+
+// recordedKeys returns the keys with which a recorded letter has arrived or was sent.
+func (q *tx) recordedKeys(c inbox.Consumer, keys []string) map[string]bool {
+	found := q.arrivedKeys(c, keys, "")
+	q.Each(func(scan func(...any)) {
+		var key string
+		scan(&key)
+		found[key] = true
+	}, "SELECT DISTINCT sent_key FROM sekali_letter_identities WHERE sent_key IN ? AND consumer_name IN ?", keys, names(c))
 
 	return found
 }
@@ -178,7 +191,7 @@ func (l *Letters) unrecordedSendings(ctx context.Context, c *registered, copies 
 			prefix := wire.RedrivePrefix(f.arrival.key)
 			keys = append(keys, f.arrival.key)
 			ranges = append(ranges, prefix, prefix+"~")
-			fingerprints = append(fingerprints, f.arrival.prints.Fingerprint, f.arrival.edit.Fingerprint)
+			fingerprints = append(fingerprints, f.arrival.prints.Fingerprint, f.arrival.present.Fingerprint)
 		}
 
 		where := l.unrecorded() + " AND consumer_name IN ? AND (fingerprint IN ? OR " + isEdited + ") AND (message_key IN ?" +
@@ -209,6 +222,6 @@ func (l *Letters) recordBeforeDelete(q *tx, ids []int64) {
 		var envelope, body []byte
 		q.One([]any{&envelope, &body}, "SELECT envelope, body FROM sekali_dead_letters WHERE id = ?", one.ID)
 		one.Message = readable(envelope, body)
-		q.recordIfChanged(one, q.arrival(one, nil), one.sentKey)
+		q.recordIfChanged(one, q.arrival(one, nil), one.sentKey, false)
 	}
 }

@@ -195,6 +195,32 @@ func TestACorrectedConflictTakesTheKeyOfItsFailedCopy(t *testing.T) {
 	r.sendsNothingAsNew(resent, dlq.Resolved)
 }
 
+func TestACorrectedCopyGoesUnderTheLatestKeyOfItsEvent(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	first := r.change(r.store(r.died("typo", "wrong")), dlq.Edit{Headers: map[string]string{"event_id": "right"}})
+	r.redrive(dlq.RedriveConfig{Filter: byID(first), AcceptUnknown: true, Note: note, Rate: -1})
+
+	r.change(r.store(r.died("typo", "wrong")), dlq.Edit{Body: []byte("corrected")})
+	r.redrive(all())
+	if key := r.pub.take()[1].Metadata[wire.HeaderKey]; key != wire.GivenKey(queue, "right") {
+		t.Errorf("it was sent under %q, so both letters can take effect", key)
+	}
+}
+
+func TestAnEarlierClaimDoesNotResolveADeliberateRepeat(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	r.process("k", "x")
+	l := r.store(r.died("k", "x"))
+	r.redrive(allAsNew())
+	sent := r.pub.take()[0]
+	r.store(r.again(sent, r.givenKey(sent)))
+
+	r.change(l, dlq.Edit{Body: []byte("corrected")})
+	r.verdict(l.ID, dlq.New, "no claim")
+}
+
 func TestAsNewNamesWhatItRepeats(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})

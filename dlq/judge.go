@@ -56,7 +56,7 @@ type Judgement struct {
 	makesCalls  bool      // its consumer does, so only a new key repeats a call
 	keepsKey    bool      // in spite of AsNew, see judgeFor
 	hasRival    bool      // an earlier letter is going to claim its unused key
-	openKey     string    // see findOpenKey
+	openKey     string    // under which a redrive sends it, because a copy can still take effect there
 	lateKey     string    // in stored form, see findLateKeys
 
 	family  *family     // nil if its event has one version

@@ -12,7 +12,7 @@ var (
 	// ErrNoKey means that no source of the key rule returned a key.
 	ErrNoKey = errors.New("message has no idempotency key: send an event_id header or a message id, or choose a business key")
 	// ErrConflict means that the key was processed before with other content.
-	ErrConflict = errors.New("key was processed before with other content: the producer used one key for two messages")
+	ErrConflict = errors.New(errortext.Conflict)
 	// ErrSplit means that the claim was committed without all of its writes, because a
 	// handler ended the transaction itself.
 	ErrSplit = errors.New(errortext.Split)

@@ -11,7 +11,7 @@ CREATE TABLE IF NOT EXISTS sekali_letter_identities (
     arrived_fingerprint BLOB NOT NULL,
     arrived_content     BLOB NOT NULL,
     given_key           BLOB NOT NULL,
-    sent_key            BLOB NOT NULL,
+    sent_key            VARBINARY(200) NOT NULL,
     sent_bucket         VARBINARY(32) NOT NULL,
     sent_fingerprint    BLOB NOT NULL,
     sent_content        BLOB NOT NULL,
@@ -21,3 +21,4 @@ CREATE INDEX sekali_letter_identities_letter ON sekali_letter_identities (letter
 CREATE INDEX sekali_letter_identities_key ON sekali_letter_identities (arrived_key);
 CREATE INDEX sekali_letter_identities_arrived ON sekali_letter_identities (arrived_bucket);
 CREATE INDEX sekali_letter_identities_sent ON sekali_letter_identities (sent_bucket);
+CREATE INDEX sekali_letter_identities_claim ON sekali_letter_identities (sent_key);

@@ -11,7 +11,7 @@ CREATE TABLE IF NOT EXISTS sekali_letter_identities (
     arrived_fingerprint BYTEA NOT NULL,
     arrived_content     BYTEA NOT NULL,
     given_key           TEXT COLLATE "C" NOT NULL,
-    sent_key            TEXT COLLATE "C" NOT NULL,
+    sent_key            VARCHAR(200) COLLATE "C" NOT NULL,
     sent_bucket         VARCHAR(32) COLLATE "C" NOT NULL,
     sent_fingerprint    BYTEA NOT NULL,
     sent_content        BYTEA NOT NULL,
@@ -21,3 +21,4 @@ CREATE INDEX IF NOT EXISTS sekali_letter_identities_letter ON sekali_letter_iden
 CREATE INDEX IF NOT EXISTS sekali_letter_identities_key ON sekali_letter_identities (arrived_key);
 CREATE INDEX IF NOT EXISTS sekali_letter_identities_arrived ON sekali_letter_identities (arrived_bucket);
 CREATE INDEX IF NOT EXISTS sekali_letter_identities_sent ON sekali_letter_identities (sent_bucket);
+CREATE INDEX IF NOT EXISTS sekali_letter_identities_claim ON sekali_letter_identities (sent_key);

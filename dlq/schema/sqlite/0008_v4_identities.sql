@@ -21,3 +21,4 @@ CREATE INDEX IF NOT EXISTS sekali_letter_identities_letter ON sekali_letter_iden
 CREATE INDEX IF NOT EXISTS sekali_letter_identities_key ON sekali_letter_identities (arrived_key);
 CREATE INDEX IF NOT EXISTS sekali_letter_identities_arrived ON sekali_letter_identities (arrived_bucket);
 CREATE INDEX IF NOT EXISTS sekali_letter_identities_sent ON sekali_letter_identities (sent_bucket);
+CREATE INDEX IF NOT EXISTS sekali_letter_identities_claim ON sekali_letter_identities (sent_key);

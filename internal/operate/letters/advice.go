@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -13,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Judged is a letter with its verdict.
@@ -124,7 +122,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 			return advice.Textf("a redrive would fail again, because %s", doomed[0].Why)
 		}
 		var rival calls.Call // without a claim, only the ledger can have reported a conflict
-		if strings.Contains(l.Error, inbox.ErrConflict.Error()) {
+		if errortext.Failure(l.Error).Conflict() {
 			rival, _ = callOf(ctx, s, l)
 		}
 		if rival.State == "made" {

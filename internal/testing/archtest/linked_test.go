@@ -67,10 +67,10 @@ var linked = map[string][]string{
 	"middleware/broker/brokertest": watermill,
 	"middleware/broker/sqlqueue":   and(watermill, "github.com/cenkalti/backoff/v5"),
 	"middleware/calls":             and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
-	"middleware/order":             and(watermill, "github.com/cenkalti/backoff/v5"),
+	"middleware/order":             and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
 	"middleware/sekalitest":        and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 
-	"dlq":         and(watermill, "github.com/cenkalti/backoff/v5"),
+	"dlq":         and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
 	"dlq/console": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
 	"router":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 }

@@ -13,6 +13,7 @@ import (
 const (
 	Uncertain = "it is not known whether the call took effect"
 	InFlight  = "an earlier request for this message can still take effect"
+	Conflict  = "key was processed before with other content: the producer used one key for two messages"
 	Split     = "claim was committed without its writes: a handler ended the claim's transaction; " +
 		"find out what it wrote before you redrive"
 )
@@ -24,6 +25,9 @@ type Failure string
 
 // Uncertain reports whether the error was calls.ErrUncertain.
 func (f Failure) Uncertain() bool { return strings.Contains(string(f), Uncertain) }
+
+// Conflict reports whether the error was inbox.ErrConflict.
+func (f Failure) Conflict() bool { return strings.Contains(string(f), Conflict) }
 
 // Split reports whether the error was inbox.ErrSplit.
 func (f Failure) Split() bool { return strings.Contains(string(f), Split) }
