@@ -166,16 +166,17 @@ func (l *Letters) expirePage(ctx context.Context, c registered, after int64) (la
 
 // Older releases record no sendings, and no release does before the migration. Then the letter itself shows its last one.
 
-// isEdited is a condition on sekali_dead_letters.
-const isEdited = "EXISTS (SELECT 1 FROM sekali_letter_originals o WHERE o.letter_id = sekali_dead_letters.id)"
+// editWasSent is a condition on sekali_dead_letters: the letter was edited, and sent after its last edit.
+const editWasSent = "(SELECT max(CASE WHEN e.what = 'sending' THEN e.id END) > max(CASE WHEN e.what = 'edited' THEN e.id END) " +
+	"FROM sekali_dead_letter_events e WHERE e.letter_id = sekali_dead_letters.id)"
 
 // rangeKeys limits the key ranges of one statement, whose conditions SQLite nests.
 const rangeKeys = 100
 
 // unrecorded begins a WHERE clause for the letters that may have been sent in another version, and have no row.
 func (l *Letters) unrecorded() string {
-	where := " WHERE message_key <> '' AND (sent_key <> '' OR instr(message_key, '" + wire.RedriveMark + "') > 0 " +
-		"OR run_id <> '' AND " + isEdited + ")"
+	where := " WHERE message_key <> '' AND (sent_key <> '' OR run_id <> '' AND " +
+		"(instr(message_key, '" + wire.RedriveMark + "') > 0 OR " + editWasSent + "))"
 	if l.identities {
 		where += " AND NOT EXISTS (SELECT 1 FROM sekali_letter_identities i WHERE i.letter_id = sekali_dead_letters.id)"
 	}
@@ -194,7 +195,7 @@ func (l *Letters) unrecordedSendings(ctx context.Context, c *registered, copies 
 			fingerprints = append(fingerprints, f.arrival.prints.Fingerprint, f.arrival.present.Fingerprint)
 		}
 
-		where := l.unrecorded() + " AND consumer_name IN ? AND (fingerprint IN ? OR " + isEdited + ") AND (message_key IN ?" +
+		where := l.unrecorded() + " AND consumer_name IN ? AND (fingerprint IN ? OR " + editWasSent + ") AND (message_key IN ?" +
 			strings.Repeat(" OR message_key >= ? AND message_key < ?", len(some)) + ")"
 		letters, err := l.page(ctx, withoutMessage, where, append([]any{names(c.Consumer), fingerprints, keys}, ranges...))
 		if err != nil {

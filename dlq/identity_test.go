@@ -208,6 +208,23 @@ func TestACorrectedCopyGoesUnderTheLatestKeyOfItsEvent(t *testing.T) {
 	}
 }
 
+func TestAnEditThatWasNeverSentLeavesNoIdentity(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	first := r.store(r.died("k", "x"))
+	r.redrive(all())
+	r.store(r.again(r.pub.take()[0], "k"))
+	r.change(first, dlq.Edit{Headers: map[string]string{"event_id": "other"}})
+	_, err := r.letters.Erase(t.Context(), "k", note)
+	r.must(err)
+
+	r.store(r.died("k", "x"))
+	r.redrive(all())
+	if key := r.pub.take()[0].Metadata[wire.HeaderKey]; key != "" {
+		t.Errorf("it was sent under %q, so a resend takes effect again", key)
+	}
+}
+
 func TestAnEarlierClaimDoesNotResolveADeliberateRepeat(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})
