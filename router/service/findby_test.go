@@ -27,7 +27,9 @@ func TestAnswerOfFindByIsACopyOfTheLostOne(t *testing.T) {
 	service.HandleCall(app, payments, receipts, func(_ context.Context, p Payment) (Receipt, error) {
 		charges.Add(1)
 		return Receipt{p.Order, "ch_1"}, nil
-	}, calls.Config{FindBy: find, FindAfter: time.Millisecond, Timeout: 500 * time.Millisecond}, service.Options{})
+	}, calls.Config{
+		FindBy: find, StableReference: true, FindAfter: time.Millisecond, Timeout: 500 * time.Millisecond,
+	}, service.Options{})
 	service.Handle(app, receipts, func(context.Context, Receipt) error { handled.Add(1); return nil }, service.Options{})
 	stop := start(t, app)
 
