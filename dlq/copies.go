@@ -93,10 +93,14 @@ func claimsOf(ctx context.Context, c *registered, families []*family) (map[strin
 // byFamily applies the rule. records has the claims of f.keys.
 func (j *Judgement) byFamily(f *family, records map[string]inbox.Record) {
 	j.family = f
+	own, _ := f.letter.claim()
+	// A claim of the letter itself is newer than the verdict, or the alias of another event.
+	ownClaim := records[own].Found && claimedAs(own, records[own]).same(version{hashKey(own), f.arrival.present})
+
 	repeat := false
 	for _, key := range f.keys() {
 		switch r := records[key]; {
-		case !f.isProvenBy(key, r):
+		case key == own && ownClaim, !f.isProvenBy(key, r):
 		case f.repeats(key, r):
 			repeat = true
 		default:
@@ -104,7 +108,9 @@ func (j *Judgement) byFamily(f *family, records map[string]inbox.Record) {
 			return
 		}
 	}
-	if !repeat {
+
+	justProcessed := ownClaim && (j.Verdict == New || j.Verdict == Unknown)
+	if !repeat && !justProcessed {
 		j.findOpenKey(records)
 	}
 }
@@ -119,12 +125,10 @@ func (f *family) repeats(key string, r inbox.Record) bool {
 }
 
 func (f *family) isProvenBy(key string, r inbox.Record) bool {
-	claimed := claimedAs(key, r)
 	own, _ := f.letter.claim()
-	judgedAlready := key == own && claimed.same(version{hashKey(own), f.arrival.present}) // which also took the key's aliases into account
-	givenToEvent := key != own && wire.HasRedriveSuffix(key)                              // no other event gets such a key
+	givenToEvent := key != own && wire.HasRedriveSuffix(key) // no other event gets such a key
 
-	return r.Found && !r.Split() && !judgedAlready && (givenToEvent || f.has(claimed))
+	return r.Found && !r.Split() && (givenToEvent || f.has(claimedAs(key, r)))
 }
 
 // processedAs takes the claim of another version as proof.
