@@ -45,7 +45,7 @@ func (index sendingIndex) add(all []sending) {
 // grow adds the sendings that share a version with the family, and their other versions. It returns the buckets in
 // which it has looked.
 func (f *family) grow(index sendingIndex) (buckets []string) {
-	for i := 0; i < len(f.versions); i++ { //nolint:modernize // the loop appends
+	for i := 0; i < len(f.versions); i++ { // the loop appends
 		for _, bucket := range f.versions[i].buckets() {
 			buckets = append(buckets, bucket)
 			for _, s := range index[bucket] {
