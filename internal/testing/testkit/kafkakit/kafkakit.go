@@ -54,6 +54,35 @@ func CreateTopic(t testing.TB, client *kgo.Client, name string, partitions int32
 		_ = deleteTopic(ctx, client, name) // the test may have deleted the topic, or killed the broker
 	})
 	testkit.Until(t, "the broker to know topic "+name, func() bool { return exists(t, client, name) })
+	testkit.Until(t, "the leaders to serve topic "+name, func() bool { return served(t, client, name, partitions) })
+}
+
+// served reports whether each partition has its log. The metadata names a leader earlier. If that leader refuses the first
+// batch of Java's producer and takes the second, the first stays out of sequence until it expires.
+func served(t testing.TB, client *kgo.Client, name string, partitions int32) bool {
+	topic := kmsg.ListOffsetsRequestTopic{Topic: name}
+	for number := range partitions {
+		partition := kmsg.NewListOffsetsRequestTopicPartition()
+		partition.Partition = number
+		partition.Timestamp = -1 // the end
+		topic.Partitions = append(topic.Partitions, partition)
+	}
+	request := kmsg.NewPtrListOffsetsRequest()
+	request.Topics = append(request.Topics, topic)
+
+	response, err := request.RequestWith(t.Context(), client)
+	if err != nil {
+		return false
+	}
+	for _, topic := range response.Topics {
+		for _, partition := range topic.Partitions {
+			if partition.ErrorCode != 0 {
+				return false
+			}
+		}
+	}
+
+	return true
 }
 
 // DeleteTopic returns when a topic is gone.
