@@ -72,9 +72,7 @@ func (q *tx) originals(ids []int64) map[int64]Letter {
 		var l Letter
 		var envelope []byte
 		scan(&l.ID, &l.Key, &l.Queue, &envelope)
-		if l.Message, _ = decodeMessage(envelope); l.Message == nil { // its key still finds it
-			l.Message = &Message{}
-		}
+		l.Message = readable(envelope, nil) // its key finds it even without headers
 		found[l.ID] = l
 	}, "SELECT letter_id, message_key, queue, envelope FROM sekali_letter_originals WHERE letter_id IN ? ORDER BY id DESC", ids)
 

@@ -115,10 +115,5 @@ func (q *tx) unedited(l *Letter) (_ *Message, bodyPrint []byte) {
 		envelope, bodyPrint = q.envelope(l.ID, nil), l.bodyPrint
 	}
 
-	m, err := decodeMessage(envelope)
-	if err != nil { // sending it reports that
-		return &Message{}, bodyPrint
-	}
-
-	return m, bodyPrint
+	return readable(envelope, nil), bodyPrint // sending the letter reports damaged headers
 }

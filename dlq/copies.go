@@ -13,7 +13,7 @@ import (
 // After an edit or under a new key, a letter makes a claim that its producer's resends do not match, so each resend
 // becomes a letter. The rule of this file: a letter is processed if any version of its event has a claim. The state of
 // another letter proves nothing, because a restore can take the claim and leave that letter resolved.
-// Until then, all letters of the event go under the key of its latest sending, so that one claim decides between them.
+// Until then, all letters of the event go under the key of the event's latest sending, and compete for a single claim.
 
 // judgeCopies corrects the judgements on a consumer's letters, which so far rest on their own claims.
 func (l *Letters) judgeCopies(ctx context.Context, c *registered, judged map[*Letter]*Judgement) error {
