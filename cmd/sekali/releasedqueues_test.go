@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // These commands read only tables, so they need no Kafka.
@@ -15,8 +14,9 @@ func TestReleasedOutputForStoredLanesAndPositions(t *testing.T) {
 	shop := newShop(t, places[0])
 	s := transcriptOf(shop.caller)
 	s.run("migrate outbox dlq queues --apply")
-	c := inbox.Consumer{Name: "bank.shop", Service: "shop", Queue: "/kafka/bank.shop", KeyRule: "header:event_id"}
-	testkit.Must(t, shop.box.Register(t.Context(), c))
+	// Register would start a heartbeat, and the consumer must stay absent.
+	shop.exec(`INSERT INTO sekali_consumers (name, service, queue, key_rule, mode)
+		VALUES ('bank.shop', 'shop', '/kafka/bank.shop', 'header:event_id', 'enforce')`)
 	s.run("offsets list # none", "inbox retry-now bank.shop --why x # none")
 
 	shop.exec(`INSERT INTO sekali_queued
