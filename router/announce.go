@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
@@ -41,7 +41,7 @@ func (r *Router) announce() {
 		started(queues)
 		return
 	}
-	r.config.Logger.Info("the service runs", "service", r.inbox.Service(), "queues", queues, "isolation", txn.IsolationOf(r.inbox))
+	r.config.Logger.Info("the service runs", "service", r.inbox.Service(), "queues", queues, "isolation", inboxlink.Of(r.inbox).Isolation)
 }
 
 // concurrentByDefault returns the queues whose transactions overlap although the user has not asked for that.

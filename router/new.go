@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -80,7 +81,7 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
-	r.history, r.leftovers = history.Of(r.inbox), history.LeftoversOf(tablequeue.Transport(on))
+	r.history, r.leftovers = inboxlink.Of(r.inbox).History, history.LeftoversOf(tablequeue.Transport(on))
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -50,7 +51,7 @@ func (r *Router) Run(ctx context.Context) error {
 	})
 	r.others.end = closeRouter
 	if !r.plan.SimulatedCrashes {
-		r.ledger = crashes.Open(r.inbox, r.config.Logger)
+		r.ledger = crashes.Open(inboxlink.Of(r.inbox).Crashes, r.config.Logger)
 	}
 	err := r.start(ctx)
 	if err != nil { // Watermill's Close would wait for handlers that it has not started

@@ -19,6 +19,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -153,22 +154,22 @@ func (s *situation) did(ago time.Duration, c history.Counts) {
 	if c.Failed > 0 {
 		past.Errors = []history.Failure{{Text: "no such item", Cause: "handler", Count: c.Failed, First: at, Last: at}}
 	}
-	s.must(history.Of(s.box).Write(s.t.Context(), map[string]history.Consumer{s.queue: past}))
+	s.must(inboxlink.Of(s.box).History.Write(s.t.Context(), map[string]history.Consumer{s.queue: past}))
 }
 
 // instance makes this process a running one with these stalls.
 func (s *situation) instance(stalls ...history.Stall) {
 	s.mute()
 	s.deploy("$Q", "$Q.dlq")
-	history.Of(s.box).Watch(s, func() []history.Stall { return stalls })
+	inboxlink.Of(s.box).History.Watch(s, func() []history.Stall { return stalls })
 	s.t.Cleanup(func() {
-		history.Of(s.box).Unwatch(s)
+		inboxlink.Of(s.box).History.Unwatch(s)
 		s.box.Ended(context.Background(), s.queue)
 	})
 
 	s.until("its heartbeat is written", func() bool {
 		processes, _ := s.box.Processes(s.t.Context())
-		r, _ := history.Read(s.t.Context(), s.box, history.Hour)
+		r, _ := history.Read(s.t.Context(), inboxlink.Of(s.box).History, history.Hour)
 		return len(processes) == 1 && len(r.Instances) == 1 && len(r.Instances[0].Stalls) == len(stalls)
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -76,7 +77,7 @@ func BenchmarkHealth(b *testing.B) {
 	}
 	toDB, toBroker := newProxy(b, dsn), newProxy(b, broker)
 	direct, counted := open(dsn, broker), open(toDB.url, toBroker.url)
-	testkit.Must(b, history.Of(direct.Databases[0].Inbox).Write(ctx, past))
+	testkit.Must(b, inboxlink.Of(direct.Databases[0].Inbox).History.Write(ctx, past))
 
 	// The console compares sent messages in the background, every 30 s. sekali status waits for that.
 	for _, name := range []string{"console", "status"} {

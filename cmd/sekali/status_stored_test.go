@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/service"
@@ -41,7 +42,7 @@ func TestOperatorsSeeTheRecordsThatAreStoredBehindARetry(t *testing.T) {
 	})
 
 	sampled := testkit.Poll(2*time.Minute, func() bool {
-		report, _ := history.Read(t.Context(), s.app.Inbox(), history.Hour)
+		report, _ := history.Read(t.Context(), inboxlink.Of(s.app.Inbox()).History, history.Hour)
 		backlog := report.Backlogs[s.consumer()]
 		return backlog.Waiting == 0 && len(backlog.Points) > 0 && backlog.Points[len(backlog.Points)-1].Waiting >= 39
 	})

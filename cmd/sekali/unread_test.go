@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -33,7 +34,7 @@ func (r *branch) sendUnread(topics ...string) {
 		}))
 	}
 
-	recorder := history.Of(r.app.Inbox())
+	recorder := inboxlink.Of(r.app.Inbox()).History
 	r.until("a queue is recorded", func() bool {
 		all, _, _ := recorder.Unread(r.t.Context())
 		return len(all) > 0

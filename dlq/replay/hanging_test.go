@@ -3,6 +3,7 @@ package replay_test
 import (
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -16,7 +17,7 @@ func TestTheMessageOfAHangingHandlerIsNotMissing(t *testing.T) {
 	r.process(1)
 
 	// The inbox reports this stall by itself after twice its Deadline.
-	recorder, stall := history.Of(r.stock.Inbox()), history.Stall{Part: history.Handlers, Consumer: r.consumer()}
+	recorder, stall := inboxlink.Of(r.stock.Inbox()).History, history.Stall{Part: history.Handlers, Consumer: r.consumer()}
 	recorder.Watch(t, func() []history.Stall { return []history.Stall{stall} })
 	defer recorder.Unwatch(t)
 	testkit.Until(t, "the stall is recorded", func() bool {

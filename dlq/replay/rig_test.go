@@ -14,7 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/replay"
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -178,7 +178,7 @@ func (n *node) start() {
 	b := n.connect(n.name)
 	app, err := service.OpenOn(n.t.Context(), db, b, n.config)
 	testkit.Must(n.t, err)
-	txn.CommitsOf(app.Inbox()).On.Store(false) // rig.lose also stands for a broker's loss
+	inboxlink.Of(app.Inbox()).Commits.On.Store(false) // rig.lose also stands for a broker's loss
 	if n.App = app; n.handle != nil {
 		n.handle(app)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -136,7 +137,7 @@ func (q *queueState) noteHanging(ctx context.Context) error {
 // report returns the history of the site's inbox, if it keeps one. Its consumers share a read for a second.
 func (at *site) report(ctx context.Context) (history.Report, error) {
 	if time.Since(at.historyRead) > time.Second {
-		report, err := history.Read(ctx, at.Inbox, history.Hour)
+		report, err := history.Read(ctx, inboxlink.Of(at.Inbox).History, history.Hour)
 		if err != nil && !errors.Is(err, history.ErrNoTable) {
 			return report, err
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
@@ -139,7 +140,8 @@ func (w *witness) findOrphans(ctx context.Context) (err error) {
 	known, err := w.knownKeys(ctx, since)
 	if err == nil {
 		maps.DeleteFunc(w.orphans, func(key, _ string) bool { return known(key) })
-		err = identity.EachClaim(ctx, w.site.Inbox, w.Consumer, since, until, func(key string) bool { return !known(key) },
+		store := inboxlink.Of(w.site.Inbox).Store
+		err = identity.EachClaim(ctx, store, w.Consumer, since, until, func(key string) bool { return !known(key) },
 			func(r inbox.Record) { w.orphans[r.Claim.Key] = string(printsOf(r).Value()) })
 	}
 	if errors.Is(err, errTooManyKept) || errors.Is(err, errors.ErrUnsupported) { // Redis lists no claims

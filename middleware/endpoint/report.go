@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -13,7 +14,7 @@ import (
 
 // tally returns the endpoint's counters. The middleware counts failures in place of the inbox, because a request can
 // have several transactions, or none.
-func (m *middleware) tally() *history.Tally { return history.Of(m.inbox).Tally(m.Name) }
+func (m *middleware) tally() *history.Tally { return inboxlink.Of(m.inbox).History.Tally(m.Name) }
 
 // serveAndCount serves the request, and adds at most one failure to the history. A panic goes on.
 func (x *exchange) serveAndCount() {

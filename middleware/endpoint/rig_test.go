@@ -18,6 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -217,8 +218,8 @@ func (r *rig) has(effects, claims int) {
 // failed requires exactly one failure with this text in the history, or none for "".
 func (r *rig) failed(text string) {
 	r.t.Helper()
-	history.Of(r.box).Flush(r.t.Context())
-	report, err := history.Read(r.t.Context(), r.box, history.Hour)
+	inboxlink.Of(r.box).History.Flush(r.t.Context())
+	report, err := history.Read(r.t.Context(), inboxlink.Of(r.box).History, history.Hour)
 	testkit.Must(r.t, err)
 
 	var sum history.Counts

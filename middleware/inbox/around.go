@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
@@ -19,8 +20,9 @@ type Around func(ctx context.Context, b *Inbox, c Claim, fn func(ctx context.Con
 // do is called only if the consumer is not paused. What it has begun, it can commit even if an operator
 // pauses the consumer meanwhile.
 func (b *Inbox) Around(do Around) *Inbox {
-	n := newInbox(b.store, b.config, b.linkedHistory)
-	n.around, n.slots, n.linkedCommits = do, b.slots, b.linkedCommits
+	n := newInbox(inboxlink.Of(b), b.config)
+	n.around = do
+	n.slots = b.slots
 	return n
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -307,7 +308,7 @@ func (r *run) sampleCommit() {
 		record = &r.batch[i].record
 	}
 	if record.New {
-		txn.CommitsOf(r.inbox).Add(record)
+		inboxlink.Of(r.inbox).Commits.Add(record)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/service"
@@ -17,7 +18,7 @@ func TestOperatorsSeeAnUnreadableMessageUntilItIsTakenOut(t *testing.T) {
 	service.Handle(s.App, service.Topic[[]byte]{Name: s.name}, func(context.Context, []byte) error { return nil }, service.Options{})
 	s.start()
 	stalls := func() (all []history.Stall) {
-		r, err := history.Read(t.Context(), s.Inbox(), history.Hour)
+		r, err := history.Read(t.Context(), inboxlink.Of(s.Inbox()).History, history.Hour)
 		testkit.Must(t, err)
 		for _, in := range r.Instances {
 			all = append(all, in.Stalls...)

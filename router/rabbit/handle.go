@@ -17,6 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
@@ -211,7 +212,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	}
 	c.Letters.wire.conn.publish.upkeep.add(l.needs())
 	b.Stopped(c.Consumer, nil) // a loop before this one may have ended while it was paused
-	recorder := history.Of(b)
+	recorder := inboxlink.Of(b).History
 	recorder.Watch(l, func() []history.Stall {
 		return history.Stalled(history.Broker, c.Consumer, c.Letters.wire.conn.Ready())
 	})

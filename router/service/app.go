@@ -13,7 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -93,7 +93,7 @@ func open(ctx context.Context, db inbox.Database, c Config, databaseQueues bool,
 		err = connect(a)
 	}
 	if err == nil {
-		a.losses = a.link.WatchLosses(a.config.Name, txn.CommitsOf(a.inbox))
+		a.losses = a.link.WatchLosses(a.config.Name, inboxlink.Of(a.inbox).Commits)
 		err = a.openConsole()
 	}
 	if err != nil {

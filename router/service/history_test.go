@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
@@ -20,7 +21,7 @@ import (
 
 func readHistory(t *testing.T, app *service.App) history.Report {
 	t.Helper()
-	r, err := history.Read(t.Context(), app.Inbox(), history.Hour)
+	r, err := history.Read(t.Context(), inboxlink.Of(app.Inbox()).History, history.Hour)
 	testkit.Must(t, err)
 	return r
 }

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 )
@@ -202,7 +202,7 @@ func (a *App) noteWait(ctx context.Context, l *lifetime, cause error) {
 func (a *App) started(ctx context.Context, l *lifetime, queues string) {
 	a.config.Logger.InfoContext(ctx, "the service runs", "service", a.config.Name, "queues", cmp.Or(queues, "none"),
 		"endpoints", cmp.Or(strings.Join(slices.Compact(slices.Sorted(slices.Values(a.endpoints))), ", "), "none"),
-		"isolation", txn.IsolationOf(a.inbox))
+		"isolation", inboxlink.Of(a.inbox).Isolation)
 	l.started.Store(true)
 	l.waiting.Store(nil)
 	l.markUp()

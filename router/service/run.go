@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
@@ -103,7 +104,7 @@ func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
 
 // watchRelay shows operators a service without handlers, and its stalls, until stop is called.
 func (a *App) watchRelay() (stop func()) {
-	recorder := history.Of(a.inbox)
+	recorder := inboxlink.Of(a.inbox).History
 	recorder.Watch(a, func() []history.Stall {
 		return append(history.Stalled(history.Broker, "", a.broker.Ready()), history.Stalled(history.Relay, "", a.outbox.Ready())...)
 	})

@@ -19,22 +19,11 @@ func PrintsOf(c driver.Claim) Prints {
 	return Prints{Fingerprint: c.Fingerprint, Content: c.Content}
 }
 
-// Claims is embedded in an inbox.Inbox, which it gives no exported name.
-type Claims struct{ store driver.Admin }
-
-// ClaimsIn returns the value to embed.
-func ClaimsIn(store driver.Admin) Claims { return Claims{store} }
-
-func (c Claims) claimStore() driver.Admin { return c.store }
-
-type claimed interface{ claimStore() driver.Admin }
-
 // EachClaim visits the claims that a consumer of an inbox made from since to before until, if their keys are wanted. Links
 // are left out. No index has the time, so it reads all keys of the consumer, in short steps, as a purge does.
-func EachClaim(ctx context.Context, box claimed, consumer string, since, until time.Time,
+func EachClaim(ctx context.Context, store driver.Admin, consumer string, since, until time.Time,
 	wanted func(key string) bool, visit func(driver.Record),
 ) error {
-	store := box.claimStore()
 	for w := (driver.PurgeWindow{Consumer: consumer, Cutoff: since, First: true, Limit: claimStep}); ; w.First = false {
 		page, err := store.PurgeWindow(ctx, w)
 		if err != nil || len(page) == 0 {

@@ -82,7 +82,7 @@ func (s *markTable) state() (marks []crashes.Mark, transactions int) {
 func counting(t *testing.T, marks string) (*Settler, *markTable) {
 	s, table := newSettler(delays(), nil, nil), &markTable{marks: marksOf(marks)}
 	s.config.Key, _ = inbox.ParseKey("message-id")
-	s.runs, s.ledger = new(runLock), crashes.Open(crashes.LinkTo(table), s.config.Logger)
+	s.runs, s.ledger = new(runLock), crashes.Open(table, s.config.Logger)
 	t.Cleanup(func() { s.ledger.Close(context.Background()) })
 
 	s.once = func(ctx context.Context, _ *inbox.Claim, _ Message, handle Handler) (inbox.Outcome, error) {

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -88,7 +89,7 @@ type Settler struct {
 // New returns a Settler.
 func New(c Config) *Settler {
 	s := &Settler{
-		config: c, hooks: c.Inbox.Hooks(), history: history.Of(c.Inbox), gate: recovery.NewGate(c.Recovery),
+		config: c, hooks: c.Inbox.Hooks(), history: inboxlink.Of(c.Inbox).History, gate: recovery.NewGate(c.Recovery),
 		stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker), runs: &processRuns,
 	}
 	s.once = s.Once

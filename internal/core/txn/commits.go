@@ -89,17 +89,3 @@ func (c *Commits) Check(check func(sample []Commit) (intact []Commit, err error)
 
 	return nil
 }
-
-// CommitsLink is embedded in an inbox, which it gives no exported name.
-type CommitsLink struct{ commits *Commits }
-
-// NewCommits returns the value to embed.
-func NewCommits(store driver.Store) CommitsLink { return CommitsLink{&Commits{Store: store}} }
-
-func (l CommitsLink) sampledCommits() *Commits { return l.commits }
-
-// Committer is an *inbox.Inbox.
-type Committer interface{ sampledCommits() *Commits }
-
-// CommitsOf returns the sample of an inbox.
-func CommitsOf(inbox Committer) *Commits { return inbox.sampledCommits() }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
@@ -33,14 +34,14 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		return err
 	}
 
-	hour, err := history.Read(ctx, d.Inbox, history.Hour)
+	hour, err := history.Read(ctx, inboxlink.Of(d.Inbox).History, history.Hour)
 	known := err == nil
 	if errors.Is(err, history.ErrNoTable) {
 		h.caveatf(d.Name, "the rates, errors and stalls in inbox %s: %s", d.Name, err)
 		err = nil
 	}
 	day := sync.OnceValue(func() (r history.Report) {
-		r, err = history.Read(ctx, d.Inbox, history.Day)
+		r, err = history.Read(ctx, inboxlink.Of(d.Inbox).History, history.Day)
 		return r
 	})
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
@@ -35,7 +35,7 @@ func (h *Health) readLosses(ctx context.Context, d system.Database, consumers []
 
 // unrecoveredLoss returns when the loss was noticed, or the zero time.
 func unrecoveredLoss(ctx context.Context, d system.Database) (time.Time, error) {
-	actions, ok := txn.CommitsOf(d.Inbox).Store.(driver.HistoryStore)
+	actions, ok := inboxlink.Of(d.Inbox).Store.(driver.HistoryStore)
 	if !ok {
 		return time.Time{}, nil
 	}

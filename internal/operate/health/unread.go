@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -48,7 +49,7 @@ func (h *Health) readUnread(ctx context.Context, d system.Database, b dlq.Broker
 	if d.Inbox == nil || d.Outbox == nil {
 		return nil
 	}
-	all, now, err := history.Of(d.Inbox).Unread(ctx)
+	all, now, err := inboxlink.Of(d.Inbox).History.Unread(ctx)
 	if errors.Is(err, history.ErrNoTable) { // readConsumers has the caveat
 		return nil
 	}

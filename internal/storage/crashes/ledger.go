@@ -69,13 +69,13 @@ func newRound() *round {
 }
 
 // Open returns a Ledger that must be closed, or nil if the inbox's store keeps no marks. It sends no statement.
-func Open(box Linked, log *slog.Logger) *Ledger {
-	if box.crashStore() == nil {
+func Open(store Store, log *slog.Logger) *Ledger {
+	if store == nil {
 		return nil
 	}
 
 	l := &Ledger{
-		store: box.crashStore(), log: log, owner: process + rand.Text(),
+		store: store, log: log, owner: process + rand.Text(),
 		wake: make(chan struct{}, 1), next: newRound(),
 	}
 	l.lifetime, l.end = context.WithCancel(context.Background())

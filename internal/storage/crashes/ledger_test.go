@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -17,7 +18,7 @@ import (
 func TestOnlyDeathsLeaveMarks(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		db, box := testinbox.New(t, database)
-		ctx, l := t.Context(), crashes.Open(box, slog.Default())
+		ctx, l := t.Context(), crashes.Open(inboxlink.Of(box).Crashes, slog.Default())
 		want := func(after string, rows int) {
 			t.Helper()
 			l.Flush(ctx)
@@ -59,7 +60,7 @@ func TestOnlyDeathsLeaveMarks(t *testing.T) {
 		want("Close", 1)
 
 		testkit.Exec(t, db, "DROP TABLE sekali_crashes")
-		l = crashes.Open(box, slog.Default())
+		l = crashes.Open(inboxlink.Of(box).Crashes, slog.Default())
 		defer l.Close(ctx)
 		if l.Watch(ctx, "shop"); l.Wary() || l.MarkFirst(ctx, "0") != nil {
 			t.Error("there are suspects without the table")
@@ -74,7 +75,7 @@ func (denying) ChangeMarks(context.Context, crashes.Change) error { return crash
 func TestAMissingPrivilegeIsLoggedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log testkit.Log
-		l := crashes.Open(crashes.LinkTo(denying{}), slog.New(slog.NewTextHandler(&log, nil)))
+		l := crashes.Open(denying{}, slog.New(slog.NewTextHandler(&log, nil)))
 		l.Watch(t.Context(), "shop")
 		time.Sleep(5 * time.Minute)
 		l.Close(t.Context())

@@ -69,14 +69,3 @@ var (
 	ErrNoTable = errors.New("the table sekali_crashes is missing")
 	ErrDenied  = errors.New("GRANT SELECT, INSERT, UPDATE, DELETE on sekali_crashes")
 )
-
-// Link is embedded in an inbox.Inbox, which it gives no exported name.
-type Link struct{ store Store }
-
-// LinkTo returns the Link of a store, which may be nil.
-func LinkTo(store Store) Link { return Link{store} }
-
-func (l Link) crashStore() Store { return l.store }
-
-// Linked is an *inbox.Inbox.
-type Linked interface{ crashStore() Store }

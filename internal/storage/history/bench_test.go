@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/stall"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -48,7 +49,7 @@ func fill(b *testing.B, box *inbox.Inbox, consumers ...string) {
 	for _, name := range consumers {
 		all[name] = c
 	}
-	testkit.Must(b, history.Of(box).Write(b.Context(), all))
+	testkit.Must(b, inboxlink.Of(box).History.Write(b.Context(), all))
 }
 
 // BenchmarkCost compares the history with the cheapest message: a claim with an empty handler, and no broker.
@@ -58,7 +59,7 @@ func BenchmarkCost(b *testing.B) {
 			_, box := testinbox.New(b, name)
 			register(b, box, "stock")
 			fill(b, box, "stock")
-			recorder, meter, now := history.Of(box), new(stall.Meter), time.Now()
+			recorder, meter, now := inboxlink.Of(box).History, new(stall.Meter), time.Now()
 
 			nothing := func(ctx context.Context) error { inbox.NoWrites(ctx); return nil }
 			message := processorTime(b, 500, func(i int) {
@@ -95,7 +96,7 @@ func BenchmarkRead(b *testing.B) {
 
 			b.ResetTimer()
 			used := processorTime(b, b.N, func(int) {
-				r, err := history.Read(b.Context(), box, history.Day)
+				r, err := history.Read(b.Context(), inboxlink.Of(box).History, history.Day)
 				if err != nil || len(r.Consumers) != len(names) {
 					b.Fatal(len(r.Consumers), err)
 				}

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -38,7 +39,7 @@ func TestOutcomesAreCountedAndFlushedAtShutdown(t *testing.T) {
 		box.Ended(ctx, "stock", "idle")
 
 		for _, span := range []history.Span{history.Hour, history.Day} {
-			r, err := history.Read(ctx, box, span)
+			r, err := history.Read(ctx, inboxlink.Of(box).History, span)
 			testkit.Must(t, err)
 			c := r.Consumers["stock"]
 			if want := (history.Counts{Processed: 4, Duplicate: 1, Failed: 2, FirstFailed: 1}); total(c) != want {
@@ -82,14 +83,14 @@ func TestCountsWaitForTheMigration(t *testing.T) {
 		handle(t.Context(), box, "order-1", nil)
 		box.Ended(t.Context())
 
-		_, err := history.Read(t.Context(), box, history.Hour)
+		_, err := history.Read(t.Context(), inboxlink.Of(box).History, history.Hour)
 		if !errors.Is(err, history.ErrNoTable) {
 			t.Fatalf("got %v", err)
 		}
 		testkit.Says(t, err.Error(), "sekali migrate --apply")
 
 		testkit.Exec(t, db, "ALTER TABLE later RENAME TO sekali_instances")
-		r, err := history.Read(t.Context(), box, history.Hour)
+		r, err := history.Read(t.Context(), inboxlink.Of(box).History, history.Hour)
 		if err != nil || len(r.Instances) == 0 && len(r.Unrecorded["stock"]) != 1 { // its timer may have written by now
 			t.Errorf("a process that has written no history must be named: %+v, %v", r, err)
 		}
@@ -107,7 +108,7 @@ func TestInstancesAddToOneRow(t *testing.T) {
 			group.Go(func() {
 				for range writes {
 					one := history.Consumer{Buckets: []history.Bucket{{Start: time.Now(), Counts: history.Counts{Dead: 1}}}}
-					if err := history.Of(box).Write(t.Context(), map[string]history.Consumer{"a": one, "b": one, "c": one}); err != nil {
+					if err := inboxlink.Of(box).History.Write(t.Context(), map[string]history.Consumer{"a": one, "b": one, "c": one}); err != nil {
 						t.Error(err)
 					}
 				}
@@ -159,7 +160,7 @@ func TestHangingHandlersAreLoggedOnceAndNamed(t *testing.T) {
 		}
 
 		stalls := func() []history.Stall {
-			r, err := history.Read(t.Context(), box, history.Hour)
+			r, err := history.Read(t.Context(), inboxlink.Of(box).History, history.Hour)
 			testkit.Must(t, err)
 			return r.Instances[0].Stalls
 		}

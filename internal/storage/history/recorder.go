@@ -40,19 +40,8 @@ type Recorder struct {
 	warned  bool
 }
 
-// Link is embedded in an inbox.Inbox, which it gives no exported name.
-type Link struct{ recorder *Recorder }
-
-func (l Link) historyLink() Link { return l }
-
-// Linked is an *inbox.Inbox.
-type Linked interface{ historyLink() Link }
-
-// Of returns the recorder of an inbox.
-func Of(box Linked) *Recorder { return box.historyLink().recorder }
-
-// New returns the value to embed. Without a store, stalls are only logged.
-func New(store Store, service, process string, log *slog.Logger) Link {
+// New returns the recorder of an inbox. Without a store, stalls are only logged.
+func New(store Store, service, process string, log *slog.Logger) *Recorder {
 	r := &Recorder{
 		store: store, log: log, instance: InstanceRow{ID: rand.Text(), Service: service, Process: process},
 		writing: make(chan struct{}, 1), sampled: make(map[string]Sample), samples: make(map[string]Sample),
@@ -62,7 +51,7 @@ func New(store Store, service, process string, log *slog.Logger) Link {
 	r.timer.Stop()
 	r.asleep.Store(true)
 
-	return Link{r}
+	return r
 }
 
 // Tally returns that of a consumer.

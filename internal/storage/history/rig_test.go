@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -39,8 +40,8 @@ func handle(ctx context.Context, box *inbox.Inbox, key string, err error) {
 // read flushes, and reads.
 func read(t testing.TB, box *inbox.Inbox, span history.Span) history.Report {
 	t.Helper()
-	history.Of(box).Flush(t.Context())
-	r, err := history.Read(t.Context(), box, span)
+	inboxlink.Of(box).History.Flush(t.Context())
+	r, err := history.Read(t.Context(), inboxlink.Of(box).History, span)
 	testkit.Must(t, err)
 	return r
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -35,10 +36,10 @@ func TestAServiceWithoutThePrivilegeRunsAndIsSeen(t *testing.T) {
 	handle(t.Context(), box, "order-1", nil)
 	box.Ended(t.Context())
 	box.Ended(t.Context())
-	if _, err := history.Read(t.Context(), box, history.Hour); !errors.Is(err, history.ErrNoTable) {
+	if _, err := history.Read(t.Context(), inboxlink.Of(box).History, history.Hour); !errors.Is(err, history.ErrNoTable) {
 		t.Errorf("got %v", err)
 	}
-	r, err := history.Read(t.Context(), operator, history.Hour)
+	r, err := history.Read(t.Context(), inboxlink.Of(operator).History, history.Hour)
 	if err != nil || len(r.Unrecorded["stock"]) != 1 || strings.Count(log.String(), "GRANT") != 1 {
 		t.Errorf("got %+v, %v, and the log:\n%s", r, err, log)
 	}

@@ -67,8 +67,8 @@ var ErrDenied = fmt.Errorf("%w for this user", ErrNoTable)
 var errNoStore = fmt.Errorf("%w: only the SQL stores keep one, so use the metrics", ErrNoTable)
 
 // Read returns the history of all consumers of an *inbox.Inbox. It only sends SELECTs.
-func Read(ctx context.Context, box Linked, span Span) (Report, error) {
-	store := Of(box).store
+func Read(ctx context.Context, recorder *Recorder, span Span) (Report, error) {
+	store := recorder.store
 	if store == nil {
 		return Report{}, errNoStore
 	}

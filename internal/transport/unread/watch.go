@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
@@ -41,7 +42,7 @@ func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *
 		return func() {}
 	}
 
-	w := newWatcher(from.outboxLink().linkedSends, to.brokerLink().probe, history.Of(box))
+	w := newWatcher(from.outboxLink().linkedSends, to.brokerLink().probe, inboxlink.Of(box).History)
 	w.service, w.broker = box.Service(), b.Name()
 	ctx = context.WithoutCancel(ctx)
 	running, cancel := context.WithCancel(ctx)

@@ -4,13 +4,13 @@ import (
 	"log/slog"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 )
 
 // WarnOfDefaultConcurrency logs one warning for the queues without a declared concurrency, unless the inbox has a
 // declared or safe isolation level. The text of statements cannot prove that their handlers may overlap.
-func WarnOfDefaultConcurrency(log *slog.Logger, inbox txn.Linked, queues []string) {
-	serializable := txn.MissingIsolation(inbox)
+func WarnOfDefaultConcurrency(log *slog.Logger, inbox inboxlink.Inbox, queues []string) {
+	serializable := inboxlink.Of(inbox).MissingIsolation
 	if len(queues) == 0 || serializable == "" {
 		return
 	}

@@ -13,7 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -49,7 +49,7 @@ func TestAFailingEndpointAndABacklogHaveTheirPages(t *testing.T) {
 		r.Header.Set("Idempotency-Key", fmt.Sprint("order-", i))
 		api.ServeHTTP(httptest.NewRecorder(), r)
 	}
-	history.Of(s.app.Load().Inbox()).Flush(t.Context())
+	inboxlink.Of(s.app.Load().Inbox()).History.Flush(t.Context())
 
 	s.open("")
 	s.hurry("the endpoint is failing", shows("20 of 20 requests failed")+` && document.querySelector("td .failing")`)

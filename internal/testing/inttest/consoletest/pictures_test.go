@@ -19,6 +19,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/visit"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -192,7 +193,7 @@ func (f *fleet) record(app *service.App, consumer string, since time.Duration, c
 	for ago := since; ago > 0; ago -= history.Every {
 		c.Buckets = append(c.Buckets, history.Bucket{Start: time.Now().Add(-ago), Counts: counts(ago.Minutes())})
 	}
-	recorder := history.Of(app.Inbox())
+	recorder := inboxlink.Of(app.Inbox()).History
 	f.must(recorder.Write(f.Context(), map[string]history.Consumer{consumer: c}))
 
 	testkit.Run(f, func(ctx context.Context) error {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -50,7 +51,7 @@ func TestNothingDeclaredWarnsAtTheFirstMessage(t *testing.T) {
 		in.expect("a concurrent message", "Concurrency: 1 in service.Config")
 
 		testkit.Until(t, "the notices for operators", func() bool {
-			report, err := history.Read(t.Context(), in.Inbox(), history.Hour)
+			report, err := history.Read(t.Context(), inboxlink.Of(in.Inbox()).History, history.Hour)
 			testkit.Must(t, err)
 			return len(report.Instances) == 1 && len(report.Instances[0].Notices) == len(rightInOneLoop)
 		})

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/formatstest/shop"
@@ -194,7 +195,7 @@ func (h atItsTime) ReadHistory(context.Context) (history.Stored, error) {
 	return history.Stored{Now: h.now, Rows: h.rows}, nil
 }
 
-func historyAt(t *testing.T, s *shop.Shop, now time.Time) history.Link {
+func historyAt(t *testing.T, s *shop.Shop, now time.Time) *history.Recorder {
 	stored := atItsTime{now: now}
 	for _, consumer := range s.Column(t, "SELECT consumer FROM sekali_history") {
 		row := history.Row{Consumer: consumer}
@@ -211,7 +212,7 @@ func TestHistoryOfFormat4IsReadable(t *testing.T) {
 	eachRecording(t, kept4, func(t *testing.T, r recording) {
 		r.backdated = false // the buckets have their times in binary
 		s := shop.Open(t, r.loadTables(t))
-		today, err := history.Read(t.Context(), s.Inbox, history.Day)
+		today, err := history.Read(t.Context(), inboxlink.Of(s.Inbox).History, history.Day)
 		shop.Must(t, err)
 		if len(today.Instances) != 1 || today.Instances[0].Service != "shop" {
 			t.Fatalf("got the instances %+v; want one of the shop", today.Instances)

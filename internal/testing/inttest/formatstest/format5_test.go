@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -165,7 +166,7 @@ func TestHistoryOfFormat5IsReadable(t *testing.T) {
 			q.One([]any{sqldb.Micros{Into: &written}}, "SELECT "+q.Time("max(seen)")+" FROM sekali_instances")
 			q.Exec("UPDATE sekali_instances SET ended = false, seen = ?", time.Hour) // only running ones show notices
 		})
-		today, err := history.Read(t.Context(), s.Inbox, history.Day)
+		today, err := history.Read(t.Context(), inboxlink.Of(s.Inbox).History, history.Day)
 		shop.Must(t, err)
 		notice := history.Notice{Consumer: "payments.shop", Text: "updates can be lost"}
 		if !slices.ContainsFunc(today.Instances, func(i history.Instance) bool { return slices.Contains(i.Notices, notice) }) {
@@ -180,7 +181,7 @@ func TestHistoryOfFormat5IsReadable(t *testing.T) {
 			t.Errorf("got the backlog %+v; want 500 messages, a limit of a minute, and a peak", backlog)
 		}
 
-		unread, _, err := history.Of(then).Unread(t.Context())
+		unread, _, err := then.Unread(t.Context())
 		shop.Must(t, err)
 		if len(unread) != 1 || unread[0].Queue != "mails" || unread[0].Waiting != 9 {
 			t.Errorf("got the unread queues %+v; want 9 mails", unread)

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -163,7 +163,7 @@ func TestSamplingCostsACommitNoRoundTrip(t *testing.T) {
 		app, _ := r.start(0)
 		const commits = 50
 		trips := func(prefix string, on bool) int64 {
-			txn.CommitsOf(app.Inbox()).On.Store(on)
+			inboxlink.Of(app.Inbox()).Commits.On.Store(on)
 			synctest.Wait()
 			before := r.proxy.RoundTrips()
 			for i := range commits {

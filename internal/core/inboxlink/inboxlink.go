@@ -1,0 +1,39 @@
+// Package inboxlink shows Sekali's own packages the parts of an inbox, without adding public names to it. Released
+// functions, such as router.New, take an *inbox.Inbox and have no room for further arguments.
+package inboxlink
+
+import (
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/crashes"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Parts are set when the inbox is opened, and never change.
+type Parts struct {
+	Store driver.Store
+	// History records the counts, errors and stalls of this process, and reads them for all processes.
+	History *history.Recorder
+	// Commits is a sample of committed claims, with which a service notices lost commits.
+	Commits *txn.Commits
+	// Crashes stores the marks of running messages. It is nil if the store cannot count crashes.
+	Crashes crashes.Store
+	// Isolation names the isolation level that repositories get, for the log.
+	Isolation string
+	// MissingIsolation is the code that makes the store SERIALIZABLE, or "" if the store needs no declaration.
+	MissingIsolation string
+}
+
+// Link is embedded in an inbox.Inbox.
+type Link struct{ parts *Parts }
+
+// To returns the value to embed.
+func To(parts *Parts) Link { return Link{parts} }
+
+func (l Link) inboxParts() *Parts { return l.parts }
+
+// Inbox is an *inbox.Inbox.
+type Inbox interface{ inboxParts() *Parts }
+
+// Of returns the parts of an inbox.
+func Of(box Inbox) *Parts { return box.inboxParts() }
