@@ -36,9 +36,9 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 	$(foreach package,sqlite/lib libc/... memory,-gcflags="modernc.org/$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
-LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/consoletest \
-	internal/testing/inttest/contracttest router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
-	middleware/inbox/pginbox middleware/calls internal/testing/inttest/rabbittest internal/testing/inttest/crash router/activemq
+LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/operators/console \
+	internal/testing/inttest/contract router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
+	middleware/inbox/pginbox middleware/calls internal/testing/inttest/brokers internal/testing/inttest/contract/crashes router/activemq
 
 # What the tests cover, as in: make test PACKAGES=./dlq/...
 PACKAGES ?= $(LONGEST:%=./%) $(MODULES:%=./%/...)
@@ -77,15 +77,15 @@ test-race: MODE := $(RACE)
 # The packages of each part of test-long. The part "features" has all others that the tag long changes.
 WITH_LONG_TESTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'go:build.* long|testkit\.Size' .)))
 SIMULATION := ./internal/testing/sim
-CONTRACT := ./internal/testing/inttest/contracttest
-STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,shoptest wholetest) ./internal/testing/sdktest
-RELEASES := $(addprefix ./internal/testing/inttest/,rollingtest formatstest installtest keystest contenttest release)
-RECOVERY := ./internal/testing/inttest/drilltest ./dlq/replay ./internal/testing/inttest/phasetest
-REPOSITORIES := $(addprefix ./internal/testing/inttest/,jointest contentiontest corpustest shortcutstest)
+CONTRACT := ./internal/testing/inttest/contract
+STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,contract/shop contract/wiring) ./internal/testing/sdktest
+RELEASES := $(addprefix ./internal/testing/inttest/,upgrade/rolling upgrade/formats upgrade/install upgrade/keys rig/release)
+RECOVERY := ./internal/testing/inttest/recovery/drill ./dlq/replay ./internal/testing/inttest/recovery/phases
+REPOSITORIES := $(addprefix ./internal/testing/inttest/,databases/joining databases/transactions contract/corpus)
 # Only these run with the race detector. It makes the others too slow for their own deadlines.
 DELIVERY := ./middleware/order ./router ./middleware/outbox ./router/rabbit ./tools/stress/pipeline ./tools/stress/orders \
 	./router/activemq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox)
-MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/consoletest
+MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/operators/console
 
 LONG_PARTS := $(addprefix test-,contract storms releases recovery repositories delivery features million)
 
@@ -133,7 +133,7 @@ ON_VERSIONS = programs=$$(scripts/conda $(VERSIONS)) && $(IN_MEMORY) $(TEMP_IN_M
 # The packages whose behaviour depends on the version of a server.
 ON_SERVERS := ./cmd/sekali/... ./router/service ./router ./dlq/... ./router/rabbit \
 	$(addprefix ./middleware/,outbox inbox/mysqlinbox inbox/pginbox inbox/pgxinbox inbox/internal/... inbox calls order) \
-	$(addprefix ./internal/,testing/inttest/rabbittest core/join storage/... transport/amqpdial)
+	$(addprefix ./internal/,testing/inttest/brokers core/join storage/... transport/amqpdial)
 
 # docs/reference/versions.md lists these versions.
 .PHONY: test-versions test-oldest test-newest
@@ -152,12 +152,12 @@ test-mysql: VERSIONS := mysql-server=8.4.2
 test-mysql: SERVERS := mariadb
 test-mysql: ## Compare the joining pool with a plain pool on MySQL, which it installs with micromamba
 	@$(ON_VERSIONS) bash -c 'go test -count 1 ./internal/core/join -run /mariadb && \
-		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./jointest -run Drawn/mariadb $(TESTFLAGS)'
+		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./databases/joining -run Drawn/mariadb $(TESTFLAGS)'
 
 .PHONY: test-cluster
 test-cluster: ## Measure failovers of RabbitMQ, PostgreSQL and Galera clusters, which it installs and starts one at a time
 	SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local scripts/services run -- \
-		go -C internal/testing/inttest test -tags cluster -count 1 -v -timeout 2h ./clustertest $(TESTFLAGS)
+		go -C internal/testing/inttest test -tags cluster -count 1 -v -timeout 2h ./recovery/failover $(TESTFLAGS)
 
 .PHONY: lint
 lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows
@@ -219,7 +219,7 @@ screenshot: chromium ## Take the README's picture of the web console, docs/image
 	@[ -d /usr/share/doc/fonts-inter ] || scripts/install fonts-inter || \
 		{ [ $$? = 69 ] && echo "without the font Inter (package fonts-inter), the picture has your system's font"; }
 	SEKALI_SERVICES=required SEKALI_SCREENSHOTS="$(CURDIR)/docs/images" scripts/services run postgres rabbitmq -- \
-		go -C internal/testing/inttest test -tags long -count 1 -v ./consoletest -run PictureForTheREADME
+		go -C internal/testing/inttest test -tags long -count 1 -v ./operators/console -run PictureForTheREADME
 
 # The web console is tested in a browser.
 .PHONY: chromium

@@ -11,7 +11,7 @@ import (
 // fromDump returns the URL of a database that a release wrote and a statement then changed.
 func fromDump(t *testing.T, release, change string) string {
 	t.Helper()
-	dump, err := os.ReadFile("../../internal/testing/inttest/formatstest/testdata/" + release + "/postgres.sql")
+	dump, err := os.ReadFile("../../internal/testing/inttest/upgrade/formats/testdata/" + release + "/postgres.sql")
 	if err != nil {
 		t.Fatal(err)
 	}

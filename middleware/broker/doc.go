@@ -41,5 +41,5 @@
 // The interfaces of this package never gain methods. Its structs may gain fields whose zero value changes nothing.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md
-// [This transport]: https://github.com/sekali-mq/sekali/tree/main/internal/testing/inttest/installtest/testdata/transport
+// [This transport]: https://github.com/sekali-mq/sekali/tree/main/internal/testing/inttest/upgrade/install/testdata/transport
 package broker

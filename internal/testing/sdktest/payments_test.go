@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testing/inttest/release"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

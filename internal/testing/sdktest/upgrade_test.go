@@ -5,7 +5,7 @@ package sdktest
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testing/inttest/release"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 

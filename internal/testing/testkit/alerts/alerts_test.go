@@ -42,7 +42,7 @@ func TestReleasedAlertsStay(t *testing.T) {
 func TestTheRulesUseOnlyMetricsThatExist(t *testing.T) {
 	rules, err := os.ReadFile(RulesFile())
 	testkit.Must(t, err)
-	released, err := os.ReadFile("../../inttest/observetest/testdata/released/prometheus.txt")
+	released, err := os.ReadFile("../../inttest/operators/telemetry/testdata/released/prometheus.txt")
 	testkit.Must(t, err)
 
 	metric := regexp.MustCompile(`(?m)(?:^|[\s(])(sekali_\w+)`)

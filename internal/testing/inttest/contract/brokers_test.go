@@ -1,0 +1,127 @@
+package contract
+
+import (
+	"fmt"
+	"log/slog"
+	"sync"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/sekali-mq/sekali/examples/brokers/kafka"
+	"github.com/sekali-mq/sekali/examples/brokers/postgres"
+	"github.com/sekali-mq/sekali/examples/brokers/servers"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/activemq"
+	"github.com/sekali-mq/sekali/router/artemis"
+	"github.com/sekali-mq/sekali/router/pubsub"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// server is a broker. A storm has a private one, which it can kill.
+type server struct {
+	name, address string
+	pubSub        bool
+	oneAtATime    bool // its subscriber delivers the next message after the ack
+	connect       func(address, service string) (broker.Broker, error)
+
+	// lanes is whether the transport keeps the order of a JMSXGroupID or record key, with retries in sekali_queued.
+	lanes bool
+	// laneHeader carries the group of a job to a transport with lanes.
+	laneHeader string
+	// stalls is whether a running message can hold up a message of another key, however high the concurrency is.
+	stalls bool
+	// exclusive is whether Artemis gives all jobs to one instance. Otherwise it can reorder groups at a kill.
+	exclusive bool
+	// flags name the broker to the CLI. Without them, the service sends what the CLI has recorded.
+	flags []string
+	// foreign sends as a producer that knows nothing of Watermill. Nil if there is none.
+	foreign func(t *testing.T, topic string, msgs []*message.Message)
+	// down and up stop and start the server. They are nil on the Kafka fake, which has generation instead.
+	down, up func()
+	// generation counts the rebalances of the consumer group of a queue.
+	generation func(queue string) int
+	// admin is a client of a real Kafka, with all rights.
+	admin *kgo.Client
+}
+
+func (s *server) open(t *testing.T, service string) broker.Broker {
+	t.Helper()
+	b, err := s.connect(s.address, service)
+	testkit.Must(t, err)
+
+	return b
+}
+
+func activeMQServer(url string, pubSub bool) *server {
+	return &server{
+		address: url, pubSub: pubSub, flags: []string{"--broker", url},
+		connect: func(url, service string) (broker.Broker, error) {
+			return activemq.New(url, activemq.Config{Service: service, PubSub: pubSub, Logger: slog.New(slog.DiscardHandler)})
+		},
+	}
+}
+
+func artemisServer(url string, pubSub bool) *server {
+	return &server{
+		address: url, pubSub: pubSub, lanes: true, laneHeader: "JMSXGroupID", flags: []string{"--broker", url},
+		connect: func(url, service string) (broker.Broker, error) {
+			return artemis.New(url, artemis.Config{Service: service, PubSub: pubSub, Logger: slog.New(slog.DiscardHandler)})
+		},
+	}
+}
+
+func (s *server) createExclusiveQueue(t *testing.T, name string) {
+	s.exclusive = true
+	testkit.ManageArtemis(t, s.address, "broker", "createQueue",
+		fmt.Sprintf(`{"name":%q,"address":%[1]q,"routing-type":"ANYCAST","exclusive":true}`, name))
+}
+
+// startPostgres starts a server that has only the topics.
+func startPostgres(t *testing.T) *server {
+	private := testkit.Start(t, "postgres")
+
+	return &server{
+		address: private.NewDatabase(), connect: postgres.Open, oneAtATime: true, stalls: true,
+		down: private.Kill, up: private.Start,
+	}
+}
+
+func startKafkaFake(t *testing.T) *server {
+	k, err := servers.StartKafka()
+	testkit.Must(t, err)
+	t.Cleanup(k.Stop)
+
+	var generations sync.Map // by group
+	k.Cluster.ControlKey(int16(kmsg.SyncGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		request := r.(*kmsg.SyncGroupRequest)
+		generations.Store(request.Group, int(request.Generation))
+		return nil, nil, false
+	})
+
+	return &server{address: k.Address(), connect: kafka.Open, oneAtATime: true, stalls: true, generation: func(queue string) int {
+		n, _ := generations.LoadOrStore(pubsub.PrivateName(queue), 0)
+		return n.(int)
+	}}
+}
+
+func rabbitMQServer(url string, pubSub bool) *server {
+	return &server{
+		address: url, pubSub: pubSub, flags: []string{"--amqp", url},
+		connect: func(url, service string) (broker.Broker, error) {
+			conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: slog.New(slog.DiscardHandler)})
+			if err != nil {
+				return nil, err
+			}
+
+			topics := rabbit.Queues()
+			if pubSub {
+				topics = rabbit.PubSub(service)
+			}
+			return rabbit.NewBroker(conn, rabbit.PublisherConfig{Topics: topics})
+		},
+	}
+}

@@ -1,0 +1,115 @@
+package contract
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+// promise is what every path keeps, unless it declares a gap.
+type promise struct {
+	name        string // of its subtests
+	title, text string // in the manual
+	scenarios   []scenario
+}
+
+// scenario checks a promise on a bank that has no instance yet.
+type scenario struct {
+	name string
+	play func(*bank)
+	// onePartition gives all jobs one order on Kafka.
+	onePartition bool
+}
+
+var promises = []promise{
+	{
+		name: "once", title: "once",
+		text: "Each message takes effect once, through duplicates, failures, crashes and deploys.",
+		scenarios: []scenario{
+			{name: "copies", play: copiesAndFailures},
+			{name: "kills", play: killsAndDeploys},
+		},
+	},
+	{
+		name: "loop", title: "the loop's order",
+		text: "With a concurrency of 1, one instance and no failure, messages take effect in the order of the queue or " +
+			"partition, also across a graceful restart.",
+		scenarios: []scenario{
+			{name: "backlog", play: loopWithBacklog, onePartition: true},
+			{name: "restart", play: loopWithRestart, onePartition: true},
+		},
+	},
+	{
+		name: "lane", title: "a lane's order",
+		text: "The messages of one key run one at a time and in order, through retries and deploys, so a repository may " +
+			"read a row and save it. Without numbers, later messages pass a dead letter. A redrive runs a key's letters in order.",
+		scenarios: []scenario{
+			{name: "retries", play: laneWithRetries},
+			{name: "redrive", play: laneWithRedrive},
+			{name: "busy-redrive", play: busyLaneWithRedrive},
+			{name: "shared-redrive", play: busyLaneWithRedriveOnTwo},
+			{name: "numbers", play: numberedLane},
+		},
+	},
+	{
+		name: "settled", title: "settled stays settled",
+		text: "After a graceful stop, no skipped message and no discarded letter runs again.",
+		scenarios: []scenario{
+			{name: "skip", play: skipStaysSettled, onePartition: true},
+			{name: "discard", play: discardStaysSettled, onePartition: true},
+		},
+	},
+	{
+		name: "progress", title: "progress",
+		text: "While messages keep coming, the backlog ends after a failure, a burst of bad messages, and an outage of the " +
+			"database or of something that the handler needs.",
+		scenarios: []scenario{
+			{name: "failure", play: progressAfterFailure},
+			{name: "bad-messages", play: progressAfterBadMessages},
+			{name: "handler-outage", play: progressAfterHandlerOutage},
+			{name: "database-outage", play: progressAfterDatabaseOutage},
+		},
+	},
+	{
+		name: "events", title: "events leave",
+		text: "Each committed event is sent, also when the last instance stops gracefully.",
+		scenarios: []scenario{
+			{name: "task", play: eventOfTask},
+			{name: "last-handler", play: eventOfLastHandler},
+			{name: "busy-relay", play: eventBehindBusyRelay},
+		},
+	},
+	{
+		name: "operators", title: "operators",
+		text: "`sekali status` counts the backlog and the retries, and a letter that the CLI redrives takes effect once.",
+		scenarios: []scenario{
+			{name: "backlog", play: statusSeesBacklog},
+			{name: "retry", play: statusSeesBlockedKey},
+			{name: "redrive", play: letterIsRedrivenOnce},
+		},
+	},
+}
+
+// TestQuickScenarios runs two scenarios on one bank, because its database and queues cost more than they do.
+func TestQuickScenarios(t *testing.T) {
+	t.Parallel()
+	current := fullTier
+	if testing.Short() {
+		current = shortTier
+	}
+
+	for _, p := range paths {
+		if p.tier != current {
+			continue
+		}
+
+		t.Run(p.name, func(t *testing.T) {
+			testkit.Heavy(t)
+			b := newBank(t, p, scenario{onePartition: true})
+			defaults := b.settings
+			loopWithBacklog(b) // first, because it wants all of the books in order
+			b.settings = defaults
+			copiesAndFailures(b)
+		})
+	}
+}

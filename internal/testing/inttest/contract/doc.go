@@ -1,0 +1,29 @@
+// Package contract holds what Sekali promises on every path, which is an entry point on a broker. Each promise is a few
+// scenarios. They run one program as processes on PostgreSQL, and compare its books with a model. The program is this
+// package's test binary. Two scenarios run in CI. The tag long has all, as PATH/PROMISE/SCENARIO:
+//
+//	go test -tags long ./contract -run 'Contract/^kafka$/lane'
+//
+// To add a path, add an entry to paths. If its broker or released behaviour rules a scenario out, declare a gap there.
+// docs/reference/guarantees.md is generated from paths and promises. The flag -gaps runs the scenarios of gaps, too, and
+// -against builds the program and the CLI against another checkout, such as a release in a git worktree.
+//
+// # Storms and features
+//
+// With the tag long, the same program runs on private brokers: through all features of package service, and through kills,
+// an outage of the broker and a redrive, also with Java producers and a Kafka cluster.
+//
+//	go test -tags long -v -timeout 1h ./contract -run 'Storm/nats'
+//
+// # Drawn combinations
+//
+// The files drawn_* find faults between features that each work alone, on RabbitMQ and every SQL store. A seed draws a service
+// from a table of dimensions, which runs in the test's process. With the tag long, every possible pair of values runs at
+// least once. To repeat a seed, or to try more:
+//
+//	go test ./contract -run Combinations -seed 17
+//	go test ./contract -run Combinations -seed 1000 -draws 200
+//
+// To add a feature, add a line to dimensions, read its value where the service is built, and extend model if the
+// feature changes the effects.
+package contract

@@ -1,0 +1,87 @@
+package contract
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"net/http"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// entry puts the program's handlers behind one of Sekali's entry points. It runs in the instance's process.
+type entry func(ctx context.Context, p *program) (application, error)
+
+// application is what the program needs of an entry point.
+type application struct {
+	db   *sql.DB // joins the transaction of its context
+	inTx func(ctx context.Context, fn func(context.Context) error) error
+	emit func(ctx context.Context, topic service.Topic[job], j job) error
+	web  http.Handler // answers at least /sekali/ready
+
+	// run handles messages until ctx ends, and then shuts down gracefully.
+	run func(ctx context.Context) error
+	// during is run for the time of a task.
+	during func(ctx context.Context, task func() error) error
+}
+
+func serviceAtURL(ctx context.Context, p *program) (application, error) {
+	c := p.serviceConfig()
+	c.PubSub = p.PubSub
+	app, err := service.Open(ctx, pginbox.Database(p.pool, pginbox.Config{}), p.Address, c)
+	if err != nil {
+		return application{}, err
+	}
+
+	return p.asService(app), nil
+}
+
+// serviceOn is for a transport that has no URL.
+func serviceOn(connect func(address, service string) (broker.Broker, error)) entry {
+	return func(ctx context.Context, p *program) (application, error) {
+		b, err := connect(p.Address, p.Service)
+		if err != nil {
+			return application{}, err
+		}
+		p.closers = append(p.closers, b)
+
+		app, err := service.OpenOn(ctx, pginbox.Database(p.pool, pginbox.Config{}), b, p.serviceConfig())
+		if err != nil {
+			return application{}, err
+		}
+
+		return p.asService(app), nil
+	}
+}
+
+func (p *program) serviceConfig() service.Config {
+	return service.Config{
+		Name: p.Service, Concurrency: p.Concurrency, Migrate: true, Keep: 30 * service.Day, Propagate: []string{"Tenant"},
+		Router: p.routerConfig(), Hooks: p.hooks(), Outbox: p.outboxConfig(),
+	}
+}
+
+func (p *program) asService(app *service.App) application {
+	p.app = app
+	p.closers = append(p.closers, app)
+	if p.Task == nil { // the shutdown of handlers would give the relay time
+		handlersOf[p.Service](p)
+	}
+
+	return application{
+		db: app.DB(), inTx: app.InTx, run: app.Run,
+		web: app.Handler(func(*http.Request) (string, error) { return "ada", nil }),
+		emit: func(ctx context.Context, topic service.Topic[job], j job) error {
+			topic.Name = p.Prefix + topic.Name
+			return topic.Publish(ctx, app, j)
+		},
+		during: func(ctx context.Context, task func() error) error {
+			if err := app.Start(ctx); err != nil {
+				return err
+			}
+			return errors.Join(task(), app.Stop(ctx))
+		},
+	}
+}

@@ -1,0 +1,168 @@
+package contract
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+const maxAttempts = 3
+
+// tables has no unique key, so that a doubled effect shows. A row in fixed is the deployment that cures broken jobs.
+const tables = `CREATE TABLE effects (
+		seq BIGSERIAL, at TIMESTAMPTZ DEFAULT clock_timestamp(),
+		handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT, balance INT);
+	CREATE TABLE accounts (name TEXT PRIMARY KEY, balance INT);
+	CREATE TABLE fixed ()`
+
+// job is the body of all messages.
+type job struct {
+	ID     string `json:"id"`
+	Group  string `json:"group,omitempty"`
+	Number int    `json:"number,omitempty"`
+	// Fails is the number of attempts that fail. From maxAttempts on, the job is broken until it is fixed.
+	Fails int `json:"fails,omitempty"`
+	// Permanent makes the first failure the last.
+	Permanent bool `json:"permanent,omitempty"`
+	// Postponed makes each attempt ask for a retry in an hour.
+	Postponed bool `json:"postponed,omitempty"`
+	// Slow lets a trap hold this job alone.
+	Slow bool `json:"slow,omitempty"`
+
+	// Amount is paid into the account of the Group. A negative one is a withdrawal, which is refused without funds.
+	Amount int `json:"amount,omitempty"`
+	// To is the account that gets a withdrawal.
+	To string `json:"to,omitempty"`
+	// Refusal is how a withdrawal without funds ends.
+	Refusal refusal `json:"refusal,omitempty"`
+	// Lingers leaves time between the read of the account and its write, so that jobs that run side by side overlap.
+	Lingers bool `json:"lingers,omitempty"`
+}
+
+func (j job) broken() bool { return j.Fails >= maxAttempts }
+
+var (
+	jobs    = service.Topic[job]{Name: "jobs"}
+	done    = service.Topic[job]{Name: "jobs.done"}
+	changes = service.Topic[job]{Name: "changes"}
+	changed = service.Topic[job]{Name: "changes.done", Group: func(j job) string { return j.Group }}
+	early   = service.Topic[job]{Name: "early"}
+	charges = service.Topic[job]{Name: "charges"}
+	charged = service.Topic[job]{Name: "charges.done"}
+	lines   = service.Topic[job]{Name: "lines"}
+	paid    = service.Topic[job]{Name: "orders", Type: "paid"}
+	voided  = service.Topic[job]{Name: "orders", Type: "voided"}
+)
+
+// handlersOf adds the handlers of a service.
+var handlersOf = map[string]func(p *program){
+	"bank":  (*program).bank,
+	"storm": (*program).pipelines,
+	"shop": func(p *program) {
+		p.pipelines()
+		p.record(paid, voided, charged)
+		service.HandleCall(p.app, charges, charged, charge, calls.Config{Timeout: 3 * time.Second}, service.Options{})
+		service.HandleBatch(p.app, lines, p.batch, service.Options{})
+	},
+	"audit": func(p *program) { p.record(jobs, early) },
+}
+
+func (p *program) pipelines() {
+	ordered := service.Options{Order: &order.Config{}}
+	service.Handle(p.app, jobs, p.work(jobs, done), service.Options{})
+	service.Handle(p.app, changes, p.work(changes, changed), ordered)
+	service.Handle(p.app, changed, func(ctx context.Context, j job) error { return p.write(ctx, changed, j) }, ordered)
+	p.record(done)
+}
+
+// record adds handlers that never fail.
+func (p *program) record(topics ...service.Topic[job]) {
+	for _, topic := range topics {
+		service.Handle(p.app, topic, func(ctx context.Context, j job) error { return p.write(ctx, topic, j) }, service.Options{})
+	}
+}
+
+// work writes and publishes before it fails, so that a missing rollback shows.
+func (p *program) work(topic, next service.Topic[job]) func(context.Context, job) error {
+	return func(ctx context.Context, j job) error {
+		balance, err := p.book(ctx, j)
+		if err != nil {
+			return err
+		}
+		if err := errors.Join(p.writeBalance(ctx, topic, j, balance), p.emit(ctx, next, j)); err != nil {
+			return err
+		}
+		p.reach(beforeCommit)
+		if j.Slow {
+			p.reach(inSlowJob)
+		}
+
+		return p.failure(ctx, j)
+	}
+}
+
+func (p *program) failure(ctx context.Context, j job) error {
+	if j.broken() {
+		var fixed bool
+		if err := p.db.QueryRowContext(ctx, "SELECT EXISTS (SELECT FROM fixed)").Scan(&fixed); err != nil || fixed {
+			return err
+		}
+	}
+
+	switch {
+	case j.Postponed:
+		return inbox.RetryAfter(errors.New("the warehouse opens later"), time.Hour)
+	case j.Permanent:
+		return inbox.Permanent(errors.New("the price is missing"))
+	case j.broken(), inbox.Attempt(ctx) <= j.Fails:
+		return errors.New("the warehouse is closed")
+	}
+
+	return nil
+}
+
+// batch writes the size of the batch as the number of each job.
+func (p *program) batch(ctx context.Context, all []job) error {
+	failures := inbox.Failures{}
+	for i, j := range all {
+		j.Number = len(all)
+		if err := p.write(ctx, lines, j); err != nil {
+			return err
+		}
+		failures[i] = p.failure(ctx, j)
+	}
+
+	return failures
+}
+
+func charge(_ context.Context, j job) (job, error) {
+	fmt.Println("called", j.ID)
+	if j.broken() {
+		return job{}, calls.NotMade(errors.New("the bank is closed"))
+	}
+
+	return job{ID: "receipt of " + j.ID}, nil
+}
+
+func (p *program) write(ctx context.Context, topic service.Topic[job], j job) error {
+	return p.writeBalance(ctx, topic, j, 0)
+}
+
+func (p *program) writeBalance(ctx context.Context, topic service.Topic[job], j job, balance int) error {
+	handler := topic.Name
+	if topic.Type != "" {
+		handler = topic.Type
+	}
+
+	_, err := p.db.ExecContext(ctx,
+		"INSERT INTO effects (handler, id, grp, number, attempt, tenant, balance) VALUES ($1, $2, $3, $4, $5, $6, $7)",
+		handler, j.ID, j.Group, j.Number, inbox.Attempt(ctx), service.Header(ctx, "Tenant"), balance)
+
+	return err
+}

@@ -1,0 +1,190 @@
+package contract
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/examples/brokers/kafka"
+	"github.com/sekali-mq/sekali/examples/brokers/nats"
+	"github.com/sekali-mq/sekali/examples/brokers/postgres"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
+	"github.com/sekali-mq/sekali/internal/transport/inprocess"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// path is an entry point on a broker.
+type path struct {
+	name          string // of its subtest
+	broker, entry string // in the manual
+
+	server func(t *testing.T, at site) *server
+	enter  entry
+	tier   tier
+	gaps   []gap
+}
+
+// tier is the run that has a path's quick scenarios. CI has the first two runs, so it pays for each path once.
+type tier int
+
+const (
+	shortTier tier = iota // with -short
+	fullTier              // without -short, when Kafka and Artemis run
+	longTier              // only with all scenarios: the path needs a server of its own, or another path has its transport
+)
+
+// site is where a scenario runs on a broker that other tests may share.
+type site struct {
+	topic      string // of the jobs
+	partitions int32
+}
+
+// gap is a limit that the broker or released behaviour puts on a promise. The manual prints it.
+type gap struct {
+	promise   string
+	scenarios []string // that the path fails; none if the gap is a condition that the path meets
+	cell      string
+	reason    string
+}
+
+var paths = []path{
+	{
+		name: "rabbitmq", broker: "RabbitMQ", entry: "`service.Open`",
+		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes},
+	},
+	{
+		name: "router", broker: "RabbitMQ", entry: "`router.New`",
+		server: onRabbitMQ, enter: fromParts(newRouter), gaps: []gap{noLanes},
+	},
+	{
+		name: "stack", broker: "RabbitMQ", entry: "`middleware.NewStack`",
+		server: onRabbitMQ, enter: fromParts(ownRouter), gaps: []gap{noLanes},
+	},
+	{
+		name: "handle", broker: "RabbitMQ", entry: "`rabbit.Handle`",
+		server: onRabbitMQ, enter: fromParts(ownLoop), gaps: []gap{noLanes},
+	},
+	{
+		name: "activemq5", broker: "ActiveMQ 5", entry: "`service.Open`",
+		server: onActiveMQ(testkit.ActiveMQURL), enter: serviceAtURL, gaps: []gap{retriesLeaveGroups},
+	},
+	{
+		name: "activemq6", broker: "ActiveMQ 6", entry: "`service.Open`", tier: longTier,
+		server: onActiveMQ(testkit.ActiveMQ6URL), enter: serviceAtURL, gaps: []gap{retriesLeaveGroups},
+	},
+	{
+		name: "artemis", broker: "Artemis", entry: "`service.Open`", tier: fullTier,
+		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue, unknownOwner},
+	},
+	{
+		name: "kafka", broker: "Kafka", entry: "`service.Open`", tier: fullTier,
+		server: onKafka, enter: serviceAtURL,
+	},
+	{
+		name: "kafka-recipe", broker: "watermill-kafka", entry: "`service.OpenOn`", tier: longTier,
+		server: onKafkaFake, enter: serviceOn(kafka.Open), gaps: []gap{noLanes, noDepths},
+	},
+	{
+		name: "nats", broker: "NATS JetStream", entry: "`service.OpenOn`", tier: longTier,
+		server: anywhere(startNATS), enter: serviceOn(nats.Open), gaps: []gap{lateRedelivery, noLanes, noDepths},
+	},
+	{
+		name: "watermill-sql", broker: "watermill-sql", entry: "`service.OpenOn`", tier: longTier,
+		server: anywhere(startPostgres), enter: serviceOn(postgres.Open), gaps: []gap{noLanes, noDepths},
+	},
+	{
+		name: "in-process", broker: "`service.InProcess`", entry: "`service.Open`",
+		server: inProcess, enter: serviceAtURL, gaps: []gap{noLanes, outboxIsQueue, outboxIsBacklog},
+	},
+}
+
+// byBrokerKey are the scenarios of a lane whose messages have no numbers.
+var byBrokerKey = []string{"retries", "redrive", "busy-redrive", "shared-redrive"}
+
+var (
+	noLanes = gap{
+		promise: "lane", scenarios: byBrokerKey, cell: "with numbers",
+		reason: "This transport gives Sekali no key that ties messages to one instance, and a retry returns behind later messages. " +
+			"Number the messages, and use [message ordering](../guides/ordering.md).",
+	}
+	retriesLeaveGroups = gap{
+		promise: "lane", scenarios: byBrokerKey, cell: "with numbers",
+		reason: "STOMP does not show a message's `JMSXGroupID`, so a [retry leaves its group](../guides/jms.md#message-groups). " +
+			"Use [message ordering](../guides/ordering.md).",
+	}
+	exclusiveQueue = gap{
+		promise: "lane", cell: "on an exclusive queue",
+		reason: "On a shared queue, Artemis itself can [reorder a group](../guides/artemis.md#message-groups) when an instance ends.",
+	}
+	unknownOwner = gap{
+		promise: "lane", scenarios: []string{"shared-redrive"}, cell: "redrives need care",
+		reason: "Artemis does not tell an instance which groups it has. With several instances, a redrive can therefore run " +
+			"beside a new message of its group. Redrive while the group is idle, or with one instance.",
+	}
+	lateRedelivery = gap{
+		promise: "loop", scenarios: []string{"restart"}, cell: "until a restart",
+		reason: "JetStream redelivers the messages that a stopped instance had prefetched only after `AckWait`, behind newer ones.",
+	}
+	noDepths = gap{
+		promise: "operators", scenarios: []string{"backlog"}, cell: "no backlog",
+		reason: "A Watermill Pub/Sub cannot count its messages, so `sekali status` shows `?`. It still counts retries.",
+	}
+	outboxIsQueue = gap{
+		promise: "events", scenarios: []string{"task", "last-handler", "busy-relay"}, cell: "at the next start",
+		reason: "The outbox is the only queue, so events stay there while no handler runs.",
+	}
+	outboxIsBacklog = gap{
+		promise: "operators", scenarios: []string{"backlog"}, cell: "no backlog",
+		reason: "Waiting messages are in the outbox, which `sekali status` counts as a whole.",
+	}
+)
+
+// entryOf returns the entry of a path. A storm's broker need not be one.
+func entryOf(name string) entry {
+	for _, p := range paths {
+		if p.name == name {
+			return p.enter
+		}
+	}
+
+	return serviceAtURL
+}
+
+func onRabbitMQ(t *testing.T, _ site) *server {
+	return rabbitMQServer(testkit.NewVirtualHost(t), false)
+}
+
+func onActiveMQ(url func(testing.TB) string) func(*testing.T, site) *server {
+	return func(t *testing.T, _ site) *server { return activeMQServer(url(t), false) }
+}
+
+func onArtemis(t *testing.T, at site) *server {
+	s := artemisServer(testkit.ArtemisURL(t), false)
+	s.createExclusiveQueue(t, at.topic)
+
+	return s
+}
+
+func onKafka(t *testing.T, at site) *server {
+	url := testkit.KafkaURL(t)
+	return kafkaServer(t, url+kafkaQuery, url, at)
+}
+
+func onKafkaFake(t *testing.T, at site) *server {
+	s := startKafkaFake(t)
+	kafkakit.CreateTopic(t, kafkakit.Client(t, s.address), at.topic, at.partitions)
+
+	return s
+}
+
+// anywhere is for a server of the test's own, on which the service creates its topics.
+func anywhere(start func(*testing.T) *server) func(*testing.T, site) *server {
+	return func(t *testing.T, _ site) *server { return start(t) }
+}
+
+func inProcess(*testing.T, site) *server {
+	return &server{
+		address: service.InProcess, oneAtATime: true, stalls: true,
+		connect: func(_, _ string) (broker.Broker, error) { return inprocess.New(), nil },
+	}
+}

@@ -1,0 +1,171 @@
+package poison
+
+import (
+	"context"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"io"
+	"log"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/order"
+	_ "github.com/sekali-mq/sekali/router/artemis"
+	_ "github.com/sekali-mq/sekali/router/kafka"
+	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+const (
+	scenarioVariable = "SEKALI_POISON_SCENARIO"
+	crashStatus      = 66
+)
+
+// scenario is the configuration of the service.
+type scenario struct {
+	Database, Broker, Recipe, Topic string
+
+	Handler    string // the kind; empty for an ordinary one
+	Messages   int
+	Poison     []int
+	Neighbors  int // slow messages on a second queue
+	RecordKeys int
+	Instances  int
+	Publish    bool
+}
+
+type event struct {
+	Group string `json:"group"`
+	N     int    `json:"n"`
+}
+
+// recipes open the brokers that have no URL.
+var recipes = map[string]func(address, service string) (broker.Broker, error){}
+
+func TestMain(m *testing.M) {
+	text := os.Getenv(scenarioVariable)
+	if text == "" {
+		os.Exit(m.Run())
+	}
+
+	var s scenario
+	check(json.Unmarshal([]byte(text), &s)) //nolint:musttag // this binary wrote it
+	ctx, stop := context.WithCancel(context.Background())
+	go func() { io.Copy(io.Discard, os.Stdin); stop() }()
+	s.serve(ctx)
+}
+
+func check(err error) {
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
+func (s scenario) open() (*service.App, error) {
+	db, err := sql.Open("pgx", s.Database)
+	check(err)
+	db.SetMaxOpenConns(6)
+	db.SetMaxIdleConns(6)
+
+	database := pginbox.Database(db, pginbox.Config{})
+	c := service.Config{Name: "stock", Migrate: true, Keep: service.Day}
+	if delays := []time.Duration{time.Second}; strings.HasPrefix(s.Broker, "amqp:") {
+		c.Router.Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: delays}
+	} else {
+		c.Router.Stack.Delays = delays
+	}
+	c.Router.Stack.InPlace = time.Millisecond // a call waits in a retry queue, as with a realistic Timeout
+	if s.Handler == "keyless" {
+		c.Router.Stack.Key, err = inbox.ParseKey("header:absent")
+		check(err)
+		c.Router.Stack.ProcessUnclaimed = true
+	}
+
+	if s.Recipe == "" {
+		return service.Open(context.Background(), database, s.Broker, c)
+	}
+	b, err := recipes[s.Recipe](s.Broker, c.Name)
+	check(err)
+	return service.OpenOn(context.Background(), database, b, c)
+}
+
+func (s scenario) serve(ctx context.Context) {
+	app, err := s.open()
+	check(err)
+	defer app.Close()
+
+	first, second := service.Topic[event]{Name: s.Topic}, service.Topic[event]{Name: s.Topic + "-second"}
+	if s.RecordKeys > 0 {
+		first.RecordKey = func(e event) string { return strconv.Itoa(e.N % s.RecordKeys) }
+	}
+	s.addHandlers(app, first, second)
+	if !s.Publish {
+		check(app.Run(ctx))
+		return
+	}
+
+	check(app.InTx(context.Background(), func(ctx context.Context) (err error) {
+		for n := range s.Neighbors {
+			err = errors.Join(err, second.Publish(ctx, app, event{N: -n}))
+		}
+		for n := s.Messages; n > 0; n-- { // an ordered consumer must hold them
+			err = errors.Join(err, first.Publish(ctx, app, event{"all", n}))
+		}
+		return err
+	}))
+}
+
+func (s scenario) addHandlers(app *service.App, first, second service.Topic[event]) {
+	crash := func(ctx context.Context, e event) {
+		if slices.Contains(s.Poison, e.N) {
+			d, _ := broker.DeliveryOf(ctx)
+			log.Printf("crash at %d, redelivered: %t", e.N, d.Redelivered)
+			os.Exit(crashStatus)
+		}
+	}
+	record := func(ctx context.Context, e event) error {
+		crash(ctx, e)
+		_, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ($1)", e.N)
+		return err
+	}
+
+	service.Handle(app, second, func(ctx context.Context, e event) error {
+		time.Sleep(300 * time.Millisecond) // so that it is running at a crash
+		return record(ctx, e)
+	}, service.Options{})
+
+	switch s.Handler {
+	case "batch":
+		service.HandleBatch(app, first, func(ctx context.Context, events []event) (err error) {
+			for _, e := range events {
+				err = errors.Join(err, record(ctx, e))
+			}
+			return err
+		}, service.Options{})
+	case "call":
+		service.HandleCall(app, first, second, func(ctx context.Context, e event) (event, error) {
+			crash(ctx, e)
+			return e, nil
+		}, calls.Config{MayRepeat: true, Timeout: 2 * time.Second}, service.Options{})
+	case "ordered":
+		service.Handle(app, first, record, service.Options{Order: &order.Config{Group: "json:/group", Number: "json:/n"}})
+	case "retry":
+		service.Handle(app, first, func(ctx context.Context, e event) error {
+			if inbox.Attempt(ctx) == 1 {
+				return errors.New("not yet")
+			}
+			return record(ctx, e)
+		}, service.Options{})
+	default:
+		service.Handle(app, first, record, service.Options{})
+	}
+}

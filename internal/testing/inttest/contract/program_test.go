@@ -1,0 +1,245 @@
+package contract
+
+import (
+	"context"
+	"crypto/rand"
+	"database/sql"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"os/signal"
+	"slices"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	_ "github.com/lib/pq"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// settingsVariable makes the test binary an instance of the service.
+const settingsVariable = "CONTRACTTEST_SETTINGS"
+
+// settings of an instance.
+type settings struct {
+	Service  string        `json:"service"` // chooses the handlers
+	Database string        `json:"database"`
+	Path     string        `json:"path"`   // the name of a path, or any other name for package service with a URL
+	Prefix   string        `json:"prefix"` // of the bank's topics
+	Address  string        `json:"address"`
+	PubSub   bool          `json:"pub_sub"`
+	Delay    time.Duration `json:"delay"` // of a retry
+
+	Concurrency int `json:"concurrency"`
+	MaxAttempts int `json:"max_attempts"`
+	// Locks makes the repository lock an account. Otherwise it relies on the order of the messages.
+	Locks bool `json:"locks"`
+	// Numbered turns on the ordering of jobs by their numbers.
+	Numbered bool `json:"numbered"`
+	// Task makes the instance start, publish this job as done, and stop.
+	Task *job `json:"task"`
+
+	// WithoutClaims gives each delivery a new key, so that no claim stops a copy.
+	WithoutClaims bool `json:"without_claims"`
+}
+
+func TestMain(m *testing.M) {
+	text := os.Getenv(settingsVariable)
+	if text == "" {
+		os.Exit(runWithBuilds(m))
+	}
+
+	var s settings
+	if err := json.Unmarshal([]byte(text), &s); err != nil {
+		log.Fatal(err)
+	}
+	if err := serve(s); err != nil {
+		log.Fatal(err)
+	}
+}
+
+// program is the service. It reports to the test on standard output, and takes its orders over HTTP.
+type program struct {
+	settings
+	application
+
+	pool    *sql.DB
+	app     *service.App // nil on the paths without package service
+	closers []io.Closer
+
+	mu     sync.Mutex
+	trap   point
+	opened chan struct{}
+}
+
+// point is a place in the path of a message at which the test can hold it.
+type point string
+
+const (
+	nowhere         point = ""
+	beforeCommit    point = "before the commit"
+	inSlowJob       point = "in a slow job"
+	afterCommit     point = "after the commit"
+	afterRetry      point = "after the retry is stored"
+	afterDeadLetter point = "after the dead letter is sent"
+	afterRelay      point = "after the relay has sent"
+)
+
+func serve(s settings) error {
+	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
+	defer stop()
+	go func() { io.Copy(io.Discard, os.Stdin); log.Fatal("the test has ended") }()
+
+	db, err := sql.Open("postgres", s.Database)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	db.SetMaxOpenConns(16)
+	db.SetMaxIdleConns(16)
+
+	p := &program{settings: s, pool: db}
+	defer p.close()
+	if p.application, err = entryOf(s.Path)(ctx, p); err != nil {
+		return err
+	}
+	if s.Task != nil {
+		return p.during(ctx, func() error {
+			return p.inTx(ctx, func(ctx context.Context) error { return p.emit(ctx, done, *s.Task) })
+		})
+	}
+
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return err
+	}
+	http.Handle("/sekali/", p.web)
+	http.HandleFunc("POST /trap", p.setTrap)
+	http.HandleFunc("POST /publish", p.publish)
+	go http.Serve(l, nil)
+	fmt.Printf("listening http://%s\n", l.Addr())
+
+	return p.run(ctx)
+}
+
+func (p *program) close() {
+	for _, c := range slices.Backward(p.closers) {
+		c.Close()
+	}
+}
+
+// routerConfig has the settings that all entry points share.
+func (p *program) routerConfig() router.Config {
+	var c router.Config
+	c.Stack.MaxAttempts = p.MaxAttempts
+	c.Stack.Delays = []time.Duration{p.Delay}
+	if p.WithoutClaims {
+		c.Stack.Key = inbox.KeyFunc("random", func(inbox.Message) (string, error) { return rand.Text(), nil })
+	}
+	if strings.HasPrefix(p.Address, "amqp:") {
+		c.Topology = &rabbit.Topology{RetrySteps: c.Stack.Delays}
+	}
+
+	return c
+}
+
+func (p *program) hooks() inbox.Hooks {
+	return inbox.Hooks{
+		Done: func(_ context.Context, e inbox.Event) {
+			fmt.Println("outcome", e.Outcome, e.Claim.Consumer)
+			if e.Outcome == inbox.Processed {
+				p.reach(afterCommit)
+			}
+		},
+		State: func(_ context.Context, e inbox.Event) {
+			if e.Err != nil {
+				fmt.Println("paused")
+			}
+		},
+		Delayed:    func(context.Context, inbox.Event) { fmt.Println("delayed"); p.reach(afterRetry) },
+		DeadLetter: func(context.Context, inbox.Event) { fmt.Println("dead letter"); p.reach(afterDeadLetter) },
+	}
+}
+
+func (p *program) outboxConfig() (c outbox.Config) {
+	c.Hooks.Publish = func([]string, []*message.Message) func([]error) {
+		return func(errs []error) {
+			if errors.Join(errs...) == nil {
+				p.reach(afterRelay)
+			}
+		}
+	}
+
+	return c
+}
+
+// reach waits while the trap is at this point.
+func (p *program) reach(at point) {
+	p.mu.Lock()
+	trap, opened := p.trap, p.opened
+	p.mu.Unlock()
+
+	if trap == at {
+		fmt.Println("trapped")
+		<-opened
+	}
+}
+
+func (p *program) setTrap(_ http.ResponseWriter, r *http.Request) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if p.opened != nil {
+		close(p.opened)
+	}
+	p.trap, p.opened = point(r.FormValue("point")), make(chan struct{})
+}
+
+// request asks an instance to publish through its outbox, or to cancel.
+type request struct {
+	Topic  string    `json:"topic"`
+	Type   string    `json:"type"`
+	Tenant string    `json:"tenant"`
+	At     time.Time `json:"at"`
+	Cancel string    `json:"cancel"`
+	Jobs   []job     `json:"jobs"`
+}
+
+func (p *program) publish(w http.ResponseWriter, r *http.Request) {
+	var req request
+	err := json.Unmarshal([]byte(r.FormValue("request")), &req)
+	if err == nil {
+		err = p.app.InTx(service.WithHeader(r.Context(), "Tenant", req.Tenant), func(ctx context.Context) (err error) {
+			if req.Cancel != "" {
+				_, err = p.app.Cancel(ctx, req.Cancel)
+			}
+
+			topic := service.Topic[job]{Name: req.Topic, Type: req.Type}
+			for _, j := range req.Jobs {
+				if req.At.IsZero() {
+					err = errors.Join(err, topic.Publish(ctx, p.app, j))
+				} else {
+					err = errors.Join(err, topic.PublishAt(ctx, p.app, req.At, j.ID, j))
+				}
+			}
+
+			return err
+		})
+	}
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	}
+}

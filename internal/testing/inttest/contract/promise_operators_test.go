@@ -1,0 +1,79 @@
+package contract
+
+import (
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+// awaitStatus waits until sekali status accounts for each job without an effect, as waiting or as one of so many retries.
+func (b *bank) awaitStatus(retries int) {
+	b.t.Helper()
+	cliPath(b.t)
+
+	var shown row
+	var waiting int
+	truthful := testkit.Poll(time.Minute, func() bool {
+		shown, _ = b.status(jobs.Name)
+		waiting = b.open(jobs.Name, b.want) - retries
+		uncounted := b.server.flags == nil && shown.waiting == "?" && waiting == 0
+
+		return (shown.waiting == strconv.Itoa(waiting) || uncounted) && shown.retrying == strconv.Itoa(retries)
+	})
+	if !truthful {
+		b.t.Fatalf("want %d waiting and %d retrying:\n%s", waiting, retries, shown.text)
+	}
+}
+
+func statusSeesBacklog(b *bank) {
+	b.settings.Locks = true
+	b.start()
+	b.submit(b.traffic(3, "abc")...)
+	b.finish(anyOrder)
+
+	b.submit(b.traffic(40, "abc")...)
+	b.awaitStatus(0)
+
+	b.start()
+	b.finish(anyOrder)
+	b.awaitStatus(0)
+}
+
+// statusSeesBlockedKey fails the first job of a key. With lanes, the others leave the broker and wait in the database.
+func statusSeesBlockedKey(b *bank) {
+	b.settings.Delay = time.Hour
+	b.start()
+
+	all := b.traffic(40, "a")
+	all[0].Fails = 1
+	b.submit(all...)
+	if b.server.lanes {
+		testkit.Until(b.t, "the lane is stored", func() bool { return b.count("sekali_queued") == len(all) })
+	} else {
+		b.awaitAll(jobs.Name, all[1:]...)
+	}
+
+	b.stopAll() // so the broker has all acknowledgements
+	b.awaitStatus(1)
+}
+
+func letterIsRedrivenOnce(b *bank) {
+	b.start()
+
+	deposit := b.job("a", 10)
+	deposit.Fails = maxAttempts
+	b.submit(deposit)
+	b.awaitLetters(1)
+	if shown, status := b.status(jobs.Name); status != 3 || strings.TrimSuffix(shown.dead, "+?") != "1" {
+		b.t.Errorf("sekali status exits with status %d for one dead letter:\n%s", status, shown.text)
+	}
+
+	b.fix()
+	b.redrive()
+	b.awaitAll(jobs.Name, deposit)
+	b.redrive()
+	b.resend(deposit)
+	b.finish(anyOrder)
+}

@@ -1,8 +1,0 @@
-//go:build long
-
-package contracttest
-
-import "testing"
-
-// TestAllPairs runs every possible pair of values at least once.
-func TestAllPairs(t *testing.T) { runSeeds(t, coveringSeeds(t)) }

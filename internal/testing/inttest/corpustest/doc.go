@@ -1,2 +1,0 @@
-// Package corpustest scores the test kit on model-written, model-labelled handlers, made without sight of the kit.
-package corpustest

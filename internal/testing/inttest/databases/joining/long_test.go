@@ -1,0 +1,5 @@
+//go:build long
+
+package joining
+
+const defaultPrograms = 1000

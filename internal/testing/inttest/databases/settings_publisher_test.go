@@ -1,0 +1,154 @@
+package databases
+
+import (
+	"context"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+)
+
+type (
+	embedding  struct{ middleware.Confirmed }
+	unwrapping struct{ middleware.Confirmed }
+)
+
+func (u unwrapping) Unwrap() middleware.Confirmed { return u.Confirmed }
+
+func TestWrappedPublishers(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	s := shop.Open(t, migrated(t, "sqlite"))
+	s.Connect("shop")
+
+	for name, pub := range map[string]middleware.Confirmed{
+		"plain": s.Publisher, "trusted": middleware.Trust(s.Publisher),
+		"unwrapping": unwrapping{middleware.Trust(s.Publisher)}, "embedding": embedding{s.Publisher},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var log strings.Builder
+			stack := newStack(t, s, pub, name, &log)
+			_, transparent := middleware.PublisherAs[middleware.TopicFinder](pub)
+			if transparent == (name == "embedding") || transparent && stack.Register(t.Context(), "missing") == nil {
+				t.Error("a missing dead letter queue was accepted")
+			}
+
+			die(t, stack, name)
+			if row, _, err := s.Inbox.Consumer(t.Context(), name); row.Queue != "/shop/orders" {
+				t.Errorf("registered for queue %q: %v", row.Queue, err)
+			}
+			if strings.Contains(log.String(), "Unwrap()") == transparent {
+				t.Errorf("only a hidden host needs a warning: %s", &log)
+			}
+
+			s.Collect()
+			redriveAsNew(t, s, pub, name, transparent)
+			if target := relayRetry(t, s, pub); strings.Contains(target, `"shop"`) != transparent {
+				t.Errorf("the relay sends to %s", target)
+			}
+		})
+	}
+
+	t.Run("relay of an older release", func(t *testing.T) {
+		_, err := s.DB.ExecContext(t.Context(), "INSERT INTO sekali_outbox_relay (id, holder, target, until) "+
+			"VALUES (1, 'old', 'another publisher', ?)", time.Now().Add(time.Second).UnixMilli())
+		must(t, err)
+		relayRetry(t, s, middleware.Trust(s.Publisher))
+	})
+
+	t.Run("registered by an older release", func(t *testing.T) {
+		var log strings.Builder
+		must(t, newStack(t, s, embedding{s.Publisher}, "old", &log).Register(t.Context(), shop.Orders))
+		must(t, newStack(t, s, middleware.Trust(s.Publisher), "old", &log).Register(t.Context(), shop.Orders))
+		if !strings.Contains(log.String(), "accept-queue") {
+			t.Errorf("no warning: %s", &log)
+		}
+	})
+}
+
+func newStack(t *testing.T, s *shop.Shop, pub middleware.Confirmed, name string, log *strings.Builder) *middleware.Stack {
+	t.Helper()
+	var c middleware.StackConfig
+	c.Consumer, c.Logger = name, slog.New(slog.NewTextHandler(log, nil))
+	stack, err := middleware.NewStack(s.Inbox, pub, c)
+	must(t, err)
+	return stack
+}
+
+func die(t *testing.T, stack *middleware.Stack, name string) {
+	t.Helper()
+	d := &letter.Delivery{
+		VirtualHost: "shop", Queue: shop.Orders, Headers: map[string]any{"event_id": name, "name": name}, Body: body,
+	}
+	_, err := stack.Middleware(func(*message.Message) ([]*message.Message, error) {
+		return nil, shop.Fail(name, nil)
+	})(message.NewMessageWithContext(letter.WithDelivery(t.Context(), d), name, body))
+	must(t, err)
+}
+
+func redriveAsNew(t *testing.T, s *shop.Shop, pub middleware.Confirmed, name string, transparent bool) {
+	t.Helper()
+	conflict := inbox.Claim{Consumer: name, Key: name, Fingerprint: inbox.Fingerprint([]byte("other"))}
+	_, err := s.Inbox.Do(t.Context(), conflict, func(context.Context) error { return nil })
+	must(t, err)
+	c := dlq.RedriveConfig{Filter: s.Named(name), AsNew: true, Note: shop.Note}
+
+	if transparent {
+		run, err := s.Letters.Redrive(t.Context(), unwrapping{otherHost{pub}}, c)
+		if must(t, err); run.Sent != 0 {
+			t.Fatal("the letter was sent to another virtual host")
+		}
+	}
+
+	_, err = s.Letters.Redrive(t.Context(), pub, c)
+	must(t, err)
+	wantHeaders(t, s, wire.HeaderKey, wire.HeaderRedrive)
+}
+
+type otherHost struct{ middleware.Confirmed }
+
+func (otherHost) VirtualHost() string { return "other" }
+
+func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target string) {
+	t.Helper()
+	out, err := outbox.Open(t.Context(), s.DB, outbox.Config{})
+	must(t, err)
+	retry := message.NewMessage("1", body)
+	retry.Metadata.Set(wire.HeaderQueue, shop.Orders)
+	_, err = out.Delay(t.Context(), retry, 0)
+	must(t, err)
+
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	targets := make(chan string, 1)
+	go func() {
+		defer stop()
+		testkit.Poll(time.Minute, func() bool { return out.Sent() > 0 || ctx.Err() != nil })
+		name, _ := out.Target(ctx) // empty after an error
+		targets <- name
+	}()
+	must(t, out.Relay(ctx, pub))
+	wantHeaders(t, s, wire.HeaderQueue)
+	return <-targets
+}
+
+func wantHeaders(t *testing.T, s *shop.Shop, names ...string) {
+	t.Helper()
+	got := s.Take(shop.Orders)
+	for _, name := range names {
+		if len(got) != 1 || got[0].Headers[name] == nil {
+			t.Errorf("want one message with header %s: %+v", name, got)
+		}
+	}
+}

@@ -1,2 +1,0 @@
-// Package endpointtest sends idempotent HTTP requests to a service whose database fails.
-package endpointtest

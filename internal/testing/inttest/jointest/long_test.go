@@ -1,5 +1,0 @@
-//go:build long
-
-package jointest
-
-const defaultPrograms = 1000

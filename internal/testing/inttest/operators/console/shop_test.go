@@ -1,0 +1,175 @@
+package console
+
+import (
+	"database/sql"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	_ "github.com/lib/pq"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+const queue = "orders.stock"
+
+var silent = slog.New(slog.DiscardHandler)
+
+// shop is a service whose handler fails until it is fixed, with its dead letters.
+type shop struct {
+	*testing.T
+
+	dsn     string
+	broker  string
+	db      *sql.DB
+	box     *inbox.Inbox
+	letters *dlq.Letters
+	ledger  *calls.Ledger
+	outbox  *outbox.Outbox
+	conn    *rabbit.Connection
+	pub     *rabbit.Publisher
+	sub     *rabbit.Subscriber
+	fixed   atomic.Bool
+	stuck   sync.RWMutex // while it is locked, handlers wait
+	handled atomic.Int64
+	ran     chan struct{} // has a signal after the handler ran
+}
+
+func newShop(t *testing.T) *shop {
+	t.Helper()
+	s := &shop{T: t, ran: make(chan struct{}, 1)}
+	var err error
+	s.dsn = testkit.NewPostgresDatabase(t)
+	s.db = testkit.Pool(t, "postgres", s.dsn)
+	s.must(pginbox.Migrate(t.Context(), s.db, pginbox.Config{}))
+	s.must(dlq.Migrate(t.Context(), s.db))
+	s.must(calls.Migrate(t.Context(), s.db))
+	s.must(outbox.Migrate(t.Context(), s.db))
+	s.box, err = pginbox.Open(t.Context(), s.db, pginbox.Config{Config: inbox.Config{Service: "shop", Logger: silent}})
+	s.must(err)
+	s.letters, err = dlq.Open(t.Context(), s.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": s.box}, Logger: silent})
+	s.must(err)
+	s.ledger, err = calls.Open(t.Context(), s.db)
+	s.must(err)
+	s.outbox, err = outbox.Open(t.Context(), s.db, outbox.Config{Logger: silent})
+	s.must(err)
+
+	broker := testkit.NewVirtualHost(t)
+	s.broker = broker
+	s.conn, err = rabbit.NewConnection(broker, rabbit.ConnectionConfig{Logger: silent})
+	s.must(err)
+	t.Cleanup(func() { s.conn.Close() })
+	s.pub, err = rabbit.NewPublisher(s.conn, rabbit.PublisherConfig{})
+	s.must(err)
+	s.sub, err = rabbit.NewSubscriber(s.conn, rabbit.SubscriberConfig{Concurrency: 8})
+	s.must(err)
+
+	svc, err := router.New(broker, s.box, router.Config{
+		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Concurrency: 4, CloseTimeout: 5 * time.Second, Logger: silent,
+	})
+	s.must(err)
+	s.must(svc.Handle(queue, func(msg *message.Message) error {
+		if text := msg.Metadata.Get("fails"); text != "" && !s.fixed.Load() {
+			return inbox.Permanent(errors.New(text))
+		}
+		s.stuck.RLock()
+		defer s.stuck.RUnlock()
+		s.handled.Add(1)
+		select {
+		case s.ran <- struct{}{}:
+		default:
+		}
+		return nil
+	}))
+	testkit.Run(t, svc.Run, svc.Watermill().Running())
+	return s
+}
+
+func (s *shop) must(err error) { s.Helper(); testkit.Must(s, err) }
+
+// die makes n dead letters with this error, and collects them. Each has the metadata.
+func (s *shop) die(n int, text, body string, metadata map[string]string) {
+	s.Helper()
+	before := s.count()
+	for i := range n {
+		if i%8 == 0 { // if all messages die, the consumer stops itself
+			s.must(s.pub.Publish(queue, message.NewMessage(fmt.Sprintf("good-%d-%d", before, i), nil)))
+		}
+		msg := message.NewMessage(fmt.Sprintf("order-%d", before+int64(i)+4711), []byte(strings.ReplaceAll(body, "#", fmt.Sprint(before+int64(i)+4711))))
+		msg.Metadata.Set("fails", text)
+		for name, value := range metadata {
+			msg.Metadata.Set(name, value)
+		}
+		s.must(s.pub.ToQueues().PublishEach(s.Context(), queue, msg)[0])
+	}
+	testkit.Until(s, "all are dead", func() bool {
+		d, err := s.conn.Depth(s.Context(), queue)
+		s.must(err)
+		return d.Dead == n
+	})
+	page := s.page("ada")
+	for s.count() < before+int64(n) {
+		if status, text := s.post(page.URL+"collect", url.Values{"queue": {wire.QueueName(s.conn.VirtualHost(), queue)}}.Encode()); status != http.StatusOK {
+			s.Fatal(status, text)
+		}
+	}
+}
+
+func (s *shop) count(states ...dlq.State) int64 {
+	s.Helper()
+	n, err := s.letters.Count(s.Context(), dlq.Filter{States: states})
+	s.must(err)
+	return n
+}
+
+// page serves the page for an operator, who may only look if the name is empty.
+func (s *shop) page(operator string) *httptest.Server {
+	s.Helper()
+	c := console.Config{Broker: s.conn, Publisher: s.pub.ToQueues(), DeadLetters: s.sub, Calls: []*calls.Ledger{s.ledger}, Outboxes: []console.Outbox{s.outbox}, Logger: silent}
+	if operator != "" {
+		c.Authorize = func(*http.Request) (string, error) { return operator, nil }
+	}
+	handler, err := console.New(s.letters, c)
+	s.must(err)
+	mux := http.NewServeMux()
+	mux.Handle("/ops/letters/", handler)
+	server := httptest.NewServer(mux)
+	s.Cleanup(func() {
+		server.CloseClientConnections()
+		server.Close()
+		handler.Close()
+	})
+	server.URL += "/ops/letters/"
+	return server
+}
+
+// trace gives a message an uncertain call to another service, and an event that is not sent yet.
+func (s *shop) trace(key, callKey, topic string) {
+	s.Helper()
+	_, err := s.db.Exec("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, first_at, until_at, searchable, ahead, state) VALUES ($1, $2, '', $3, 1, now(), now(), FALSE, 0, 'uncertain')", queue, key, callKey)
+	s.must(err)
+	tx, err := s.db.Begin()
+	s.must(err)
+	msg := message.NewMessage("", nil)
+	msg.Metadata.Set("correlation_id", key)
+	s.must(s.outbox.In(tx).Publish(topic, msg))
+	s.must(tx.Commit())
+}

@@ -1,0 +1,91 @@
+package telemetry
+
+import (
+	"context"
+	"database/sql"
+	"net/http"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/middleware/sekaliotel"
+	"github.com/sekali-mq/sekali/middleware/sekaliprom"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// Metrics of a service.
+func Example_metrics() {
+	run := func(ctx context.Context, db *sql.DB) error {
+		metrics := sekaliprom.New()
+		prometheus.MustRegister(metrics)
+		http.Handle("/metrics", promhttp.Handler())
+		box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: metrics.Hooks()}})
+
+		_ = box
+		return err
+	}
+	_ = run
+}
+
+// More metrics, for a service with an outbox and calls.
+func Example_tables() {
+	run := func(out *outbox.Outbox, ledger interface {
+		CountUncertain(ctx context.Context) (int64, error)
+	},
+	) {
+		prometheus.MustRegister(sekaliprom.Outbox(out), sekaliprom.Calls(ledger))
+	}
+	_ = run
+}
+
+// Queue depths, open dead letters and problems of a service.
+func Example_health() {
+	withPrometheus := func(app *service.App) {
+		prometheus.MustRegister(sekaliprom.Health(app))
+	}
+	withOpenTelemetry := func(app *service.App, telemetry *sekaliotel.Telemetry) error {
+		return telemetry.Health(app)
+	}
+	_, _ = withPrometheus, withOpenTelemetry
+}
+
+// Traces through a service.
+func Example_traces() {
+	run := func(ctx context.Context, db *sql.DB, url string) error {
+		telemetry, err := sekaliotel.New(sekaliotel.Config{})
+		if err != nil {
+			return err
+		}
+		box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: telemetry.Hooks()}})
+		if err != nil {
+			return err
+		}
+		out, err := outbox.Open(ctx, db, outbox.Config{Hooks: outbox.Hooks{Write: telemetry.Write, Publish: telemetry.Publish}})
+		if err != nil {
+			return err
+		}
+		svc, err := router.New(url, box, router.Config{Outbox: out})
+		if err != nil {
+			return err
+		}
+		svc.Watermill().AddMiddleware(telemetry.Middleware)
+		return svc.Run(ctx)
+	}
+	_ = run
+}
+
+// Readiness of a service.
+func Example_ready() {
+	run := func(svc *router.Router) {
+		http.HandleFunc("/readyz", func(w http.ResponseWriter, _ *http.Request) {
+			if err := svc.Ready(); err != nil {
+				http.Error(w, err.Error(), http.StatusServiceUnavailable)
+			}
+		})
+	}
+	_ = run
+}

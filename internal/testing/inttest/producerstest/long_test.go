@@ -1,6 +1,0 @@
-//go:build long
-
-package producerstest
-
-// Java needs 300 MB of packages, and Node takes packages from its own registry.
-func init() { long = true }

@@ -1,6 +1,0 @@
-//go:build long && !race
-
-package rabbittest
-
-// With the race detector there is no restart, because the suite's TestReconnect has a race.
-func init() { restart = true }

@@ -1,0 +1,22 @@
+// Package formats tests that the data of earlier releases opens whole, and that their work continues: format 1
+// (7a9ae20), format 2 (e3ebfa9), format 3 (dcf7982), format 4 (41204895) and format 5 (39ef692b).
+//
+// The program in testdata/writer, built at each release, left three files for each database in testdata/<release>:
+//
+//	<database>.sql          the tables
+//	<database>.queues.json  the retries, dead letters and other messages that were still in RabbitMQ
+//	<database>.view.json    what the release itself read from those tables
+//
+// Since format 3, the folder "service" has a second recording, of the program in shop/format3. Since format 4, the
+// folders "kept" and "recovering" have recordings of the program in shop/format4: in operation, and during a recovery.
+// Since format 5, the folder "lanes" has a recording of the program in shop/format5, after crashes. Its file of queues
+// has the records and commits of a Kafka fake.
+//
+// The tests need only these files. Never edit them: if a test fails, users have data that the change cannot read.
+// To extend the scenario, change the writer and record again. That needs the git history, pg_dump and sqlite3:
+//
+//	eval "$(scripts/services up && scripts/services env)"
+//	internal/testing/inttest/upgrade/formats/testdata/record 7a9ae20 e3ebfa9 dcf7982 41204895 39ef692b
+//
+// The name of the release is the writer's build tag, with which a file leaves out the releases that lack its API.
+package formats

@@ -1,0 +1,196 @@
+package formats
+
+import (
+	"database/sql"
+	"encoding/json"
+	"os"
+	"path"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/go-sql-driver/mysql"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format4"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/middleware/outbox"
+)
+
+const (
+	release1 = "7a9ae20"
+	release2 = "e3ebfa9"
+	release3 = "dcf7982"
+	release4 = "41204895"
+	release5 = "39ef692b"
+
+	// The recordings of the program in shop/format3.
+	service3 = release3 + "/service"
+	service4 = release4 + "/service"
+	// The recordings of the program in shop/format4.
+	kept4       = release4 + "/kept"
+	recovering4 = release4 + "/recovering"
+	// The recording of the program in shop/format5.
+	lanes5 = release5 + "/lanes"
+)
+
+var releases = []string{release1, release2, release3, release4, release5}
+
+// recording is what one release left on one database.
+type recording struct {
+	release, driver string
+	backdated       bool              // see backdate
+	topicIDs        *strings.Replacer // see loadKafka; nil without Kafka
+}
+
+func eachRecording(t *testing.T, release string, test func(t *testing.T, r recording)) {
+	for _, driver := range testkit.Sample(t, shop.Drivers...) {
+		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
+			t.Parallel()
+			backdated := slices.Contains([]string{"kept", "recovering", "lanes"}, path.Base(release))
+			test(t, recording{release: release, driver: driver, backdated: backdated})
+		})
+	}
+}
+
+func (r recording) file(t *testing.T, ending string) []byte {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", r.release, r.driver+ending))
+	shop.Must(t, err)
+	if r.topicIDs != nil {
+		text = []byte(r.topicIDs.Replace(string(text)))
+	}
+	if r.backdated {
+		return backdate(text)
+	}
+	return text
+}
+
+// times matches the dates of a recording, and SQLite's milliseconds since 1970.
+var times = regexp.MustCompile(`\b20(2[6-9]|[3-9]\d)-\d\d-\d\d|\b1[7-9]\d{11}\b`)
+
+// backdate moves all times back by four years, so that they have passed, whatever this clock shows. A replay and a
+// recovery compare many of them with the present.
+func backdate(text []byte) []byte {
+	const fourYears = (4*365 + 1) * 24 * time.Hour
+
+	return times.ReplaceAllFunc(text, func(found []byte) []byte {
+		if day, err := time.Parse(time.DateOnly, string(found)); err == nil {
+			return day.Add(-fourYears).AppendFormat(nil, time.DateOnly)
+		}
+		millis, _ := strconv.ParseInt(string(found), 10, 64)
+		return strconv.AppendInt(nil, millis-fourYears.Milliseconds(), 10)
+	})
+}
+
+// loadTables restores the dump to a new database.
+func (r recording) loadTables(t *testing.T) shop.Database {
+	t.Helper()
+	d := shop.NewDatabase(t, r.driver)
+	dsn := d.DSN
+	if r.driver == "mysql" {
+		config, err := mysql.ParseDSN(dsn)
+		shop.Must(t, err)
+		config.MultiStatements = true
+		dsn = config.FormatDSN()
+	}
+
+	db, err := sql.Open(r.driver, dsn)
+	shop.Must(t, err)
+	defer db.Close()
+	_, err = db.Exec(testkit.PortableDump(r.file(t, ".sql")))
+	shop.Must(t, err)
+	return d
+}
+
+// queues returns the recorded messages. The time for which a retry waits has passed, whatever this clock shows.
+func (r recording) queues(t *testing.T) (queues map[string][]amqp.Publishing) {
+	t.Helper()
+	shop.Must(t, json.Unmarshal(r.file(t, ".queues.json"), &queues))
+
+	const notBefore = "sekali-not-before"
+	for _, msgs := range queues {
+		for _, p := range msgs {
+			if at, ok := p.Headers[notBefore].(string); ok {
+				p.Headers[notBefore] = "2000" + at[len("2000"):]
+			}
+		}
+	}
+	return queues
+}
+
+// loadQueues restores the messages. The retries expire at once, and the broker moves them to their work queue.
+func (r recording) loadQueues(t *testing.T, s *shop.Shop) {
+	t.Helper()
+	queues := r.queues(t)
+	for _, queue := range []string{shop.Dead, shop.Orders, shop.Retries} {
+		for _, p := range queues[queue] {
+			if queue == shop.Retries {
+				p.Expiration = "1"
+			}
+			s.Publish(queue, p)
+		}
+	}
+	ready := len(queues[shop.Orders]) + len(queues[shop.Retries])
+	shop.Await(t, "the retries", func() bool { return s.Depth(shop.Orders) == ready })
+}
+
+// loadServiceQueues is loadQueues for a program on package service, whose queues are declared.
+func (r recording) loadServiceQueues(t *testing.T, s *shop.Shop) {
+	t.Helper()
+	for queue, msgs := range r.queues(t) {
+		for _, p := range msgs {
+			if strings.Contains(queue, ".retry.") {
+				p.Expiration = "1"
+			}
+			s.Publish(queue, p)
+		}
+	}
+}
+
+// beforeAndAfterMigrate runs a test on the tables as the release left them, and on migrated tables.
+func beforeAndAfterMigrate(t *testing.T, release string, test func(t *testing.T, r recording, d shop.Database)) {
+	for _, tables := range []string{"released", "migrated"} {
+		t.Run(tables, func(t *testing.T) {
+			t.Parallel()
+			eachRecording(t, release, func(t *testing.T, r recording) {
+				d := r.loadTables(t)
+				if tables == "migrated" {
+					migrate(t, d)
+					format4.Migrate(t, d)
+				}
+				test(t, r, d)
+			})
+		})
+	}
+}
+
+func migrate(t *testing.T, d shop.Database) {
+	t.Helper()
+	shop.Must(t, d.MigrateInbox(t.Context()))
+	migrateOthers(t, d.DB)
+}
+
+func migrateOthers(t *testing.T, db *sql.DB) {
+	t.Helper()
+	shop.Must(t, dlq.Migrate(t.Context(), db))
+	shop.Must(t, outbox.Migrate(t.Context(), db))
+	shop.Must(t, calls.Migrate(t.Context(), db))
+	shop.Must(t, order.Migrate(t.Context(), db))
+}
+
+func want[T any](t *testing.T, what string, got, want T) {
+	t.Helper()
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("%s:\n got %v\nwant %v", what, got, want)
+	}
+}

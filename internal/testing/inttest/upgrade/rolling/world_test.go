@@ -1,0 +1,194 @@
+//go:build long
+
+package rolling
+
+import (
+	"database/sql"
+	"fmt"
+	"net/http/httptest"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+)
+
+const (
+	waitLimit     = 2 * time.Minute
+	tick          = 50 * time.Millisecond
+	ordersPerTick = 3
+	// maxBacklog is the number of missing effects at which the producer waits, so the load fits the machine.
+	maxBacklog = 120
+)
+
+// world is one deployment, with its producer and its payment provider.
+type world struct {
+	*fleet
+
+	began    time.Time
+	db       *sql.DB
+	channel  *amqp.Channel
+	provider provider
+
+	from     release.Version
+	database database
+	ordered  bool     // the wiring has ordering, and calls with two requests
+	keeps    bool     // instances set KeepSent: all if sinceFormat4, or else the instances of the checkout that migrate
+	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
+	charges  []string // of each order
+
+	flags []string // of all instances
+	fixes int      // that the next instance has
+
+	loaded  bool // the producer sends orders
+	orders  []string
+	held    []string // orders whose change one build holds for the other
+	letters int      // orders that are meant to become dead letters
+	effects map[effect]signatures
+
+	responders []string // for each HTTP request, the build that got it first
+}
+
+// newWorld makes the test parallel.
+func newWorld(t *testing.T, from release.Version, wiring string, d database) *world {
+	testkit.Heavy(t)
+	dsn := d.create(t)
+	w := &world{
+		began: time.Now(), db: testinbox.Open(t, d.driver, dsn), from: from, database: d, ordered: wiring == "service",
+		steps: []string{"ordered", "shipped", "reminded", "charged"}, charges: []string{"price"},
+	}
+	w.fleet = &fleet{t: t, arguments: w.flagsOf, await: w.until}
+	if w.ordered {
+		w.steps, w.charges = append(w.steps, "changed"), append(w.charges, "deposit")
+		w.exec("CREATE TABLE changes (group_key TEXT, number INTEGER, place INTEGER)")
+	}
+	w.exec("CREATE TABLE requests (request_key TEXT)")
+	w.exec("CREATE TABLE effects (order_id TEXT, step TEXT, handled_by TEXT, written_by TEXT, relayed_by TEXT)")
+
+	broker := testkit.NewVirtualHost(t)
+	w.channel = testkit.Channel(t, broker)
+
+	w.provider.keys = map[string]map[string]bool{}
+	server := httptest.NewServer(&w.provider)
+	t.Cleanup(server.Close)
+
+	w.flags = []string{"-wiring", wiring, "-driver", d.driver, "-dsn", dsn, "-broker", broker, "-provider", server.URL}
+	return w
+}
+
+func (w *world) flagsOf(b build, flags []string) []string {
+	fixes := w.fixes
+	if b.name == "new" { // the second fix comes with the rollback, so only the old build can finish what waits for it
+		fixes = min(fixes, 1)
+	}
+	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(fixes)})
+	if w.keeps && (w.sinceFormat4() || b.name == "new" && slices.Contains(flags, "-migrate")) {
+		args = append(args, "-keep")
+	}
+	return args
+}
+
+// sinceFormat4 reports whether the old build has KeepSent and HTTP endpoints.
+func (w *world) sinceFormat4() bool { return w.from != release.Format2 && w.from != release.Format3 }
+
+// schemaOf returns the schema versions that a build gives a new database.
+func (w *world) schemaOf(b build) string {
+	dsn := w.database.create(w.t)
+	db := testinbox.Open(w.t, w.database.driver, dsn)
+	w.run(b, "-dsn", dsn, "-migrate", "-redrive")
+
+	return w.schema(db)
+}
+
+func (w *world) schema(db *sql.DB) (versions string) {
+	rows, err := db.Query("SELECT component, version FROM sekali_schema ORDER BY 1")
+	w.must(err)
+	defer rows.Close()
+
+	for rows.Next() {
+		var component, version string
+		w.must(rows.Scan(&component, &version))
+		versions += " " + component + "=" + version
+	}
+	w.must(rows.Err())
+	return versions
+}
+
+func (w *world) stage(name string) {
+	w.t.Helper()
+	w.t.Logf("%4.1f s, %d orders: %s", time.Since(w.began).Seconds(), len(w.orders), name)
+}
+
+// until keeps up the load until done reports true. It fails at the first doubled effect or unexpected exit.
+func (w *world) until(what string, done func() bool) {
+	w.t.Helper()
+	ticks, deadline := time.Tick(tick), time.Now().Add(waitLimit)
+
+	for !done() {
+		missing := w.missing(w.orders)
+		if time.Now().After(deadline) {
+			w.t.Fatalf("waited %s for %s; missing effects: %v", waitLimit, what, missing)
+		}
+		if w.loaded && len(missing) < maxBacklog {
+			for range ordersPerTick {
+				w.order("plain", 0)
+			}
+			w.publish(w.orders[len(w.orders)-1]) // this copy races with its original
+		}
+
+		<-ticks
+		w.checkInstances()
+		w.readEffects()
+	}
+}
+
+// order sends a new order, and returns its ID. The kind says how it fails in an instance that lacks the fix.
+func (w *world) order(kind string, fix int) string {
+	id := fmt.Sprintf("%s-%d-%d", kind, fix, len(w.orders))
+	w.orders = append(w.orders, id)
+	w.publish(id)
+	return id
+}
+
+func (w *world) publish(id string) {
+	msg := amqp.Publishing{Headers: amqp.Table{"event_id": id}, Body: []byte(id), DeliveryMode: amqp.Persistent}
+	w.must(w.channel.PublishWithContext(w.t.Context(), "", "orders", false, false, msg))
+}
+
+func (w *world) empty() bool {
+	n := w.count("SELECT COUNT(*) FROM sekali_outbox_later") + w.count("SELECT COUNT(*) FROM sekali_outbox")
+	queues := []string{"orders", "charges", "events"}
+	if w.ordered {
+		n, queues = n+w.count("SELECT COUNT(*) FROM sekali_order_held"), append(queues, "changes")
+	}
+
+	for _, queue := range queues {
+		for _, suffix := range []string{".retry.1s", "", ".dlq"} {
+			q, err := w.channel.QueueDeclarePassive(queue+suffix, true, false, false, false, nil)
+			w.must(err)
+			n += q.Messages
+		}
+	}
+	return n == 0
+}
+
+// exec repeats the statement if it fails, because it competes with the instances for locks.
+func (w *world) exec(statement string) {
+	w.until(statement, func() bool {
+		_, err := w.db.Exec(statement)
+		if err != nil {
+			w.t.Log(err)
+		}
+		return err == nil
+	})
+}
+
+func (w *world) count(query string) int {
+	w.t.Helper()
+	return testkit.Count(w.t, w.db, query)
+}

@@ -1,2 +1,0 @@
-// Package wholetest runs a program on package service, with a call, metrics and the web console, and kills it.
-package wholetest
