@@ -9,15 +9,15 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func (a *app) orderRelease() *cobra.Command {
 	var dryRun bool
-	sel := restore.GroupSelection{MinAge: restore.DefaultGapAge}
+	sel := gaps.Selection{MinAge: gaps.DefaultAge}
 	c := &cobra.Command{
 		Use:   "release CONSUMER --why TEXT",
 		Short: "Give up the missing numbers of all groups of a consumer",
@@ -56,12 +56,12 @@ It exits with status 0 if no group is left waiting, and otherwise with 3.`,
 		}
 		sel.Database, sel.Consumer = o.name, consumer.Name
 
-		done, err := restore.ReleaseGroups(ctx, s, sel, true, note)
+		done, err := gaps.Release(ctx, s, sel, true, note)
 		if n, _ := done.Total(); err == nil && !dryRun {
 			if err := a.final(ctx, n, false, "This moves "+plural(n, "group")+" of "+sel.Consumer); err != nil {
 				return err
 			}
-			done, err = restore.ReleaseGroups(ctx, s, sel, false, note)
+			done, err = gaps.Release(ctx, s, sel, false, note)
 		}
 		if err == nil || len(done.Consumers) > 0 {
 			a.printReleased(done, sel)
@@ -108,8 +108,8 @@ func (a *app) bulkSystem(ctx context.Context, dryRun bool) (s *system.System, no
 
 const brokerUnasked = "sekali: warning: the queues of %s were not looked at: name the broker with --broker"
 
-func (a *app) printReleased(done restore.Released, sel restore.GroupSelection) {
-	c := restore.ReleasedGroups{Database: sel.Database, Consumer: sel.Consumer}
+func (a *app) printReleased(done gaps.Released, sel gaps.Selection) {
+	c := gaps.ReleasedGroups{Database: sel.Database, Consumer: sel.Consumer}
 	if len(done.Consumers) > 0 {
 		if c = done.Consumers[0]; !c.Asked {
 			a.stderr.Linef(brokerUnasked, report.Printable(c.Consumer))
@@ -117,7 +117,7 @@ func (a *app) printReleased(done restore.Released, sel restore.GroupSelection) {
 	}
 
 	a.out.Object(struct {
-		restore.ReleasedGroups
+		gaps.ReleasedGroups
 		DryRun bool `json:"dry_run"`
 	}{c, done.DryRun}, func() {
 		released, resumed := "Released", "Resumed"

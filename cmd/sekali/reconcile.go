@@ -15,7 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -43,7 +43,7 @@ something is unreachable or no chosen consumer can be compared.`
 
 // selection is the flags that choose consumers and sent messages.
 type selection struct {
-	restore.Selection
+	reconcile.Selection
 
 	since, until string
 }
@@ -54,7 +54,7 @@ func (s *selection) register(c *cobra.Command) {
 	fs.StringArrayVar(&s.From, "from", nil, "take only what the inbox with this `name` has sent, to any broker; can be repeated")
 	fs.StringVar(&s.since, "since", "", "only messages sent since this `time`, such as \"2h ago\"")
 	fs.StringVar(&s.until, "until", "", "only messages sent before this `time`, such as \"2h ago\"")
-	s.Grace = restore.DefaultGrace
+	s.Grace = reconcile.DefaultGrace
 	fs.Var((*duration)(&s.Grace), "grace", "how long a running consumer may hold a message without a trace")
 }
 
@@ -185,7 +185,7 @@ func (a *app) onlyProduces(ctx context.Context, o *openInbox) bool {
 	return noOutbox == nil && noInbox != nil && system.UnlessAbsent(ctx, o.db, noInbox, sqldb.ErrNoTable, "inbox", "sekali_actions") == nil
 }
 
-func (a *app) reconcile(ctx context.Context, sel restore.Selection, limit int64) error {
+func (a *app) reconcile(ctx context.Context, sel reconcile.Selection, limit int64) error {
 	system, _, err := a.wholeSystem(ctx)
 	if err != nil {
 		return err
@@ -194,8 +194,8 @@ func (a *app) reconcile(ctx context.Context, sel restore.Selection, limit int64)
 	sel.Database, sel.From = a.firstNames(sel.Database)[0], a.firstNames(sel.From...)
 
 	var listed int64
-	var last restore.Missing
-	r, err := restore.Reconcile(ctx, system, sel, func(m restore.Missing) error {
+	var last reconcile.MissingMessage
+	r, err := reconcile.Run(ctx, system, sel, func(m reconcile.MissingMessage) error {
 		if limit == 0 || listed < limit {
 			a.out.Object(m, func() { a.printMissing(m, last) })
 			listed, last = listed+1, m
@@ -218,7 +218,7 @@ func (a *app) reconcile(ctx context.Context, sel restore.Selection, limit int64)
 }
 
 // printMissing prints no table, because that would cut the IDs.
-func (a *app) printMissing(m, before restore.Missing) {
+func (a *app) printMissing(m, before reconcile.MissingMessage) {
 	if m.Consumer != before.Consumer || m.Database != before.Database {
 		a.out.Linef("Missing at %s:", report.Printable(m.Consumer))
 	}
@@ -231,7 +231,7 @@ func (a *app) printMissing(m, before restore.Missing) {
 }
 
 // reconciled returns the exit status.
-func (a *app) reconciled(r restore.Reconciliation, sel restore.Selection) error {
+func (a *app) reconciled(r reconcile.Reconciliation, sel reconcile.Selection) error {
 	a.warnUnknown(r.Unknown)
 
 	var problems []advice.Text
@@ -263,7 +263,7 @@ func (a *app) reconciled(r restore.Reconciliation, sel restore.Selection) error 
 }
 
 // tallyText names the numbers that are not 0, and always the missing ones.
-func tallyText(c restore.Compared) string {
+func tallyText(c reconcile.Compared) string {
 	parts := []string{fmt.Sprintf("%d sent since %s", c.Sent, report.Time(c.Since))}
 	for _, part := range []struct {
 		n    int64
@@ -280,7 +280,7 @@ func tallyText(c restore.Compared) string {
 	return fmt.Sprintf("%s, %d missing", strings.Join(parts, ", "), c.Missing)
 }
 
-func (a *app) printCompared(c restore.Compared, summary string, fix bool) {
+func (a *app) printCompared(c reconcile.Compared, summary string, fix bool) {
 	name := report.Printable(c.Consumer) + " (" + report.Printable(c.Database) + ")"
 	if c.NotCompared != nil {
 		a.out.Linef("%s: not compared: %s", name, report.PrintableText(c.NotCompared))
@@ -298,7 +298,7 @@ func (a *app) printCompared(c restore.Compared, summary string, fix bool) {
 	}
 }
 
-func (a *app) printProducers(all []restore.Producer) {
+func (a *app) printProducers(all []reconcile.Producer) {
 	for _, p := range all {
 		a.out.Object(p, func() {
 			if name := report.Printable(p.Database); p.Oldest.IsZero() {

@@ -11,7 +11,8 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/input"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 )
 
 const recoverLong = `Takes services with KeepSent through a disaster, and says when to do what. Give the
@@ -64,7 +65,7 @@ It exits with status 3 if a wait has timed out, or it reports a problem. The los
 requests of a service without consumers are only a warning: read the last line.`
 
 func (a *app) recoverCommand() *cobra.Command {
-	config, at, backupAt := restore.RecoverConfig{Wait: restore.DefaultRecoverWait}, "", ""
+	config, at, backupAt := procedure.Config{Wait: procedure.DefaultWait}, "", ""
 	var ruleChanges []string
 	c := &cobra.Command{
 		Use:   "recover [INBOX...] --why TEXT",
@@ -121,7 +122,7 @@ func (a *app) recoverCommand() *cobra.Command {
 	return c
 }
 
-func declared(backupAt string, ruleChanges []string) (d restore.Declared, err error) {
+func declared(backupAt string, ruleChanges []string) (d reconcile.Declared, err error) {
 	if backupAt != "" {
 		if d.BackupAt, err = input.ParseTime(backupAt, time.Now(), nil); err != nil {
 			return d, usagef("--backup-at: %s", err)
@@ -158,7 +159,7 @@ func fixedTime(text string) (time.Time, error) {
 	return at, nil
 }
 
-func (a *app) guide(ctx context.Context, c restore.RecoverConfig) error {
+func (a *app) guide(ctx context.Context, c procedure.Config) error {
 	system, _, err := a.wholeSystem(ctx)
 	if err != nil {
 		return err
@@ -168,8 +169,8 @@ func (a *app) guide(ctx context.Context, c restore.RecoverConfig) error {
 	c.Confirm = func(question string) error { return a.confirm(ctx, question) }
 	c.Release = func(question string) bool { return a.confirm(ctx, question) == nil }
 
-	switch err := restore.Recover(ctx, system, c); {
-	case errors.Is(err, restore.ErrUnfinished):
+	switch err := procedure.Recover(ctx, system, c); {
+	case errors.Is(err, procedure.ErrUnfinished):
 		return leftf("%w", err)
 	case err == nil && c.DryRun:
 		a.out.Linef("This was a dry run: nothing was changed.")
@@ -179,12 +180,12 @@ func (a *app) guide(ctx context.Context, c restore.RecoverConfig) error {
 	}
 }
 
-func (a *app) printStep(s restore.RecoverStep) {
+func (a *app) printStep(s procedure.Line) {
 	brief := s.Text.For(advice.Person).Mask(a.secrets.Hide)
 	s.Text = s.Text.Mask(a.secrets.Hide)
 	a.out.Object(s, func() {
 		text := report.PrintableText(brief)
-		if s.Kind != restore.Result {
+		if s.Kind != procedure.Result {
 			text = advice.Textf("%s: %s", s.Kind, text)
 		}
 		a.out.Wrap(s.Name+strings.Repeat(" ", 10-len(s.Name)), text)

@@ -12,13 +12,16 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/trace"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -179,11 +182,11 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		"status .failing": queues.Failing{}, "status .last_error": history.Failure{}, "status .stalls[]": history.Stall{},
 		"status .setbacks[]": history.Setback{}, "status .tables[]": queues.Share{},
 		"status --watch": roundOut{}, "status --watch .caveats[]": health.Caveat{}, "explain .sent": trace.SentMessage{},
-		"reconcile": restore.Compared{}, "reconcile, missing": restore.Missing{}, "reconcile, producer": restore.Producer{},
-		"replay": restore.ReplayedTo{}, "recover": restore.RecoverStep{},
+		"reconcile": reconcile.Compared{}, "reconcile, missing": reconcile.MissingMessage{}, "reconcile, producer": reconcile.Producer{},
+		"replay": replay.ReplayedTo{}, "recover": procedure.Line{},
 		"order advance": groups.Advanced{}, "order advance .readers[]": groups.Reader{},
 		"order advance .unmapped[]": groups.Unmapped{},
-		"order release":             restore.ReleasedGroups{}, "order release .left[]": restore.LeftGroups{},
+		"order release":             gaps.ReleasedGroups{}, "order release .left[]": gaps.LeftGroups{},
 		"offsets": partitionOut{}, "status, endpoint": endpointOut{}, "status, notice": health.Notice{},
 		"status, restarts": health.Restarts{}, "status, unread topic": health.UnreadTopic{},
 		"status .notices[]": history.Notice{}, "status, blocked group": queued.Blocked{},

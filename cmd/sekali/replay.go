@@ -7,7 +7,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/restore/replay"
 )
 
 const replayLong = `Sends a consumer the kept messages that it has not accounted for: to its queue only, and
@@ -31,7 +32,7 @@ Interrupt it at any time. To resume it, run it again.`
 
 func (a *app) replayCommand() *cobra.Command {
 	var sel selection
-	var config restore.ReplayConfig
+	var config replay.Config
 	var rate int
 	c := &cobra.Command{
 		Use:   "replay [CONSUMER] --why TEXT",
@@ -68,7 +69,7 @@ func (a *app) replayCommand() *cobra.Command {
 	return c
 }
 
-func (a *app) replay(ctx context.Context, sel restore.Selection, config restore.ReplayConfig) error {
+func (a *app) replay(ctx context.Context, sel reconcile.Selection, config replay.Config) error {
 	system, b, err := a.wholeSystem(ctx)
 	if err != nil {
 		return err
@@ -79,7 +80,7 @@ func (a *app) replay(ctx context.Context, sel restore.Selection, config restore.
 	}
 
 	show, end := func(int64, int64) {}, func() {}
-	config.Confirm = func(plan restore.Replayed) error {
+	config.Confirm = func(plan replay.Replayed) error {
 		planned, _ := plan.Total()
 		if err := a.sure(ctx, planned, sel.Consumer == "" && sel.Database == "", "This replays "+plural(planned, "message")); err != nil {
 			return err
@@ -88,17 +89,17 @@ func (a *app) replay(ctx context.Context, sel restore.Selection, config restore.
 		return nil
 	}
 	var said string
-	config.Progress = func(p restore.ReplayProgress) {
+	config.Progress = func(p replay.Progress) {
 		if show(p.Sent, p.Total); p.Waiting != nil && p.Waiting.String() != said {
 			a.stderr.Linef("sekali: waiting: %s", p.Waiting)
 		}
 		said = p.Waiting.String()
 	}
 
-	r, err := restore.Replay(ctx, system, sel, config)
+	r, err := replay.Run(ctx, system, sel, config)
 	end()
 	planned, replayed := r.Total()
-	if _, exits := errors.AsType[*exitError](err); exits || errors.Is(err, restore.ErrRefused) {
+	if _, exits := errors.AsType[*exitError](err); exits || errors.Is(err, replay.ErrRefused) {
 		return err
 	}
 	a.printReplayed(r, config.DryRun)
@@ -115,7 +116,7 @@ func (a *app) replay(ctx context.Context, sel restore.Selection, config restore.
 	return a.replayed(r, config)
 }
 
-func (a *app) printReplayed(r restore.Replayed, dryRun bool) {
+func (a *app) printReplayed(r replay.Replayed, dryRun bool) {
 	for _, c := range r.Consumers {
 		summary := fmt.Sprintf("replayed %s, %d of them missing", plural(c.Replayed, "message"), min(c.Missing, c.Replayed))
 		switch {
@@ -139,7 +140,7 @@ func (a *app) printReplayed(r restore.Replayed, dryRun bool) {
 }
 
 // replayed returns the exit status of a replay that has ended by itself.
-func (a *app) replayed(r restore.Replayed, config restore.ReplayConfig) error {
+func (a *app) replayed(r replay.Replayed, config replay.Config) error {
 	compared := false
 	for _, c := range r.Consumers {
 		if compared = compared || c.NotCompared == nil; config.OnlyMissing && c.Unnamed > 0 {

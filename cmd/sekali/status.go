@@ -15,7 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -151,7 +151,7 @@ func (a *app) status(sys *system.System, h health.Health) {
 		a.out.Object(r, func() { a.out.Wrap("Recovery of ", report.PrintableText(r.Advice())) })
 	}
 	for _, c := range h.Missing {
-		a.out.Object(map[string]restore.Compared{"missing_at": c}, func() {
+		a.out.Object(map[string]reconcile.Compared{"missing_at": c}, func() {
 			a.out.Wrap("Missing at "+report.Printable(c.Consumer)+": ", advice.Textf("at least %s: %s",
 				plural(c.Missing, "sent message"), advice.Reconcile))
 		})

@@ -12,9 +12,9 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
 )
 
 // releaseGroup gives up the numbers before the held message that the operator saw.
@@ -52,8 +52,8 @@ const releasePatience = 3 * time.Second
 
 // releaseGroups releases the waiting groups of a consumer. If some stay, its error says why.
 func (h *Handler) releaseGroups(r *http.Request, note dlq.Note) (next string, err error) {
-	sel := restore.GroupSelection{
-		Database: r.PostFormValue("database"), Consumer: r.PostFormValue("consumer"), MinAge: restore.DefaultGapAge,
+	sel := gaps.Selection{
+		Database: r.PostFormValue("database"), Consumer: r.PostFormValue("consumer"), MinAge: gaps.DefaultAge,
 		Anyway: r.PostFormValue("anyway") != "", Stopped: r.PostFormValue("stopped") != "", Patience: releasePatience,
 	}
 	if sel.Consumer == "" {
@@ -64,7 +64,7 @@ func (h *Handler) releaseGroups(r *http.Request, note dlq.Note) (next string, er
 		return "", unchanged(err)
 	}
 
-	done, err := restore.ReleaseGroups(r.Context(), h.system, sel, false, note)
+	done, err := gaps.Release(r.Context(), h.system, sel, false, note)
 	moved, left := done.Total()
 	if err != nil || left == 0 {
 		return "./", err

@@ -13,7 +13,8 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -24,9 +25,9 @@ const (
 )
 
 type replayPage struct {
-	restore.Reconciliation
+	reconcile.Reconciliation
 
-	Missing    []restore.Missing
+	Missing    []reconcile.MissingMessage
 	Since      string // as it was typed
 	Began      string // the consumer of a replay that was just begun
 	Reconciled int
@@ -34,7 +35,7 @@ type replayPage struct {
 }
 
 // periodOf returns the selection with the beginning that a form names.
-func periodOf(r *http.Request) (sel restore.Selection, err error) {
+func periodOf(r *http.Request) (sel reconcile.Selection, err error) {
 	if text := strings.TrimSpace(r.FormValue("since")); text != "" {
 		if sel.Since, err = input.ParseTime(text, time.Now(), time.UTC); err != nil {
 			return sel, fmt.Errorf("read the beginning of the period: %w", err)
@@ -54,14 +55,14 @@ func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) 
 
 	p := replayPage{Since: r.FormValue("since"), Began: r.FormValue("began"), Reconciled: reconciled}
 	if err = h.checkPaired(); err == nil {
-		p.Reconciliation, err = restore.Reconcile(ctx, h.system, sel, func(m restore.Missing) error {
+		p.Reconciliation, err = reconcile.Run(ctx, h.system, sel, func(m reconcile.MissingMessage) error {
 			if len(p.Missing) < shownMissing {
 				p.Missing = append(p.Missing, m)
 			}
 			return nil
 		})
 	}
-	if errors.Is(err, restore.ErrNotKept) || errors.Is(err, errUnpaired) {
+	if errors.Is(err, reconcile.ErrNotKept) || errors.Is(err, errUnpaired) {
 		p.Unusable, err = secret.Mask(err.Error()), nil
 	}
 
@@ -94,15 +95,15 @@ func (h *Handler) replay(r *http.Request, note dlq.Note) (string, error) {
 	}
 
 	checked := make(chan error, 2)
-	c := restore.ReplayConfig{Note: note, Intact: r.PostFormValue("intact") != ""}
-	c.Confirm = func(restore.Replayed) error {
+	c := replay.Config{Note: note, Intact: r.PostFormValue("intact") != ""}
+	c.Confirm = func(replay.Replayed) error {
 		checked <- nil
 		return nil
 	}
 
 	err = h.start(func() {
-		_, err := restore.Replay(h.ctx, h.system, sel, c)
-		if checked <- err; err != nil && !errors.Is(err, restore.ErrRefused) {
+		_, err := replay.Run(h.ctx, h.system, sel, c)
+		if checked <- err; err != nil && !errors.Is(err, replay.ErrRefused) {
 			h.config.Logger.Warn("a replay of the web console has stopped: start it again", "consumer", sel.Consumer, "err", err)
 		}
 	})

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/procedure"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -42,7 +42,7 @@ func (r *rig) recoverLogged(recovery replay.Recovery) (string, error) {
 func (r *rig) stops(recovery replay.Recovery, words ...string) {
 	r.t.Helper()
 	said, err := r.recoverWith(recovery)
-	if !errors.Is(err, restore.ErrUnfinished) {
+	if !errors.Is(err, procedure.ErrUnfinished) {
 		r.t.Fatalf("the recovery does not stop: %s", said)
 	}
 	testkit.Says(r.t, said, words...)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/procedure"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -21,7 +21,7 @@ const countLetters = "SELECT count(*) FROM sekali_dead_letters"
 func (r *rig) recoverUpToLetters(recovery replay.Recovery) string {
 	r.t.Helper()
 	log, err := r.recoverLogged(recovery)
-	if !errors.Is(err, restore.ErrUnfinished) {
+	if !errors.Is(err, procedure.ErrUnfinished) {
 		testkit.Must(r.t, err)
 	}
 

@@ -8,7 +8,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/procedure"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -60,14 +61,14 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 
 	system, err := c.open(ctx, services)
 	if err == nil {
-		levels := map[restore.StepKind]slog.Level{restore.Warning: slog.LevelWarn, restore.Left: slog.LevelError}
-		err = restore.Recover(ctx, system, restore.RecoverConfig{
+		levels := map[procedure.Kind]slog.Level{procedure.Warning: slog.LevelWarn, procedure.Left: slog.LevelError}
+		err = procedure.Recover(ctx, system, procedure.Config{
 			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
-			Declared: restore.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,
+			Declared: reconcile.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,
 			Window: r.Window, StableReferences: r.StableReferences, MatchContent: r.MatchContent,
 			Start:   r.Start,
 			Release: func(string) bool { return r.Release },
-			Report: func(s restore.RecoverStep) {
+			Report: func(s procedure.Line) {
 				secret.Logger(c.Logger).Log(ctx, levels[s.Kind], "recover: "+s.Text.String(), "step", s.Name)
 			},
 		})

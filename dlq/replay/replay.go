@@ -31,7 +31,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	replayer "github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -44,7 +45,7 @@ import (
 
 // ErrRefused means that a replay has sent nothing, because it could double an effect. The error names the fix as a flag
 // of the CLI: Options and Config have a field for each.
-var ErrRefused = restore.ErrRefused
+var ErrRefused = replayer.ErrRefused
 
 // startTimeout limits the wait for a broker or a database at the start.
 const startTimeout = 30 * time.Second
@@ -155,7 +156,7 @@ func Reconcile(ctx context.Context, c Config, each func(Missing) error, services
 		return nil, fmt.Errorf("reconcile: %w", err)
 	}
 
-	r, err := restore.Reconcile(ctx, system, c.selection(), func(m restore.Missing) error {
+	r, err := reconcile.Run(ctx, system, c.selection(), func(m reconcile.MissingMessage) error {
 		if each == nil {
 			return nil
 		}
@@ -186,12 +187,12 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 		return nil, fmt.Errorf("replay: %w", err)
 	}
 
-	config := restore.ReplayConfig{Note: n, DryRun: o.DryRun, OnlyMissing: o.OnlyMissing, Rate: o.Rate, Intact: o.Intact, Force: o.Force}
+	config := replayer.Config{Note: n, DryRun: o.DryRun, OnlyMissing: o.OnlyMissing, Rate: o.Rate, Intact: o.Intact, Force: o.Force}
 	if c.Broker != nil {
 		config.Queues = c.Broker.ToQueues()
 	}
 	var said string
-	config.Progress = func(p restore.ReplayProgress) {
+	config.Progress = func(p replayer.Progress) {
 		waiting := p.Waiting.String()
 		if waiting != "" && waiting != said {
 			secret.Logger(c.Logger).WarnContext(ctx, "replay waits: "+waiting)
@@ -199,7 +200,7 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 		said = waiting
 	}
 
-	r, err := restore.Replay(ctx, system, c.selection(), config)
+	r, err := replayer.Run(ctx, system, c.selection(), config)
 	c.warnUnread(ctx, r.Producers)
 
 	var all []Result
@@ -213,7 +214,7 @@ func Replay(ctx context.Context, c Config, o Options, n dlq.Note, services ...Se
 	return all, err
 }
 
-func resultOf(c restore.Compared, replayed int64) Result {
+func resultOf(c reconcile.Compared, replayed int64) Result {
 	var notes []string
 	for _, remark := range c.Remarks() {
 		notes = append(notes, remark.String())
@@ -225,14 +226,14 @@ func resultOf(c restore.Compared, replayed int64) Result {
 	}
 }
 
-func (c Config) selection() restore.Selection {
-	return restore.Selection{
+func (c Config) selection() reconcile.Selection {
+	return reconcile.Selection{
 		Database: c.Service, Consumer: c.Consumer, Topics: c.Topics, From: c.From, Since: c.Since, Until: c.Until,
 		Grace: c.Grace, Peek: c.Peek,
 	}
 }
 
-func (c Config) warnUnread(ctx context.Context, producers []restore.Producer) {
+func (c Config) warnUnread(ctx context.Context, producers []reconcile.Producer) {
 	for _, p := range producers {
 		if len(p.Unread) > 0 {
 			secret.Logger(c.Logger).WarnContext(ctx, "no consumer of the given services reads these topics", "service", p.Database, "topics", p.Unread)

@@ -9,7 +9,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	replayer "github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -180,7 +181,7 @@ func TestAReplayedMessageThatFailsIsRetrying(t *testing.T) {
 	for _, n := range []*node{r.orders, r.stock} {
 		sys.AddDatabase(system.Stores{Name: n.name, Inbox: n.Inbox(), Outbox: n.Outbox()})
 	}
-	done, err := restore.Replay(t.Context(), sys, restore.Selection{Database: "stock"}, restore.ReplayConfig{Note: note})
+	done, err := replayer.Run(t.Context(), sys, reconcile.Selection{Database: "stock"}, replayer.Config{Note: note})
 	testkit.Must(t, err)
 	if done.Consumers[0].Stopped == "" {
 		t.Errorf("it does not say that the consumer is stopped: %+v", done)
@@ -193,8 +194,8 @@ func TestAReplayedMessageThatFailsIsRetrying(t *testing.T) {
 	r.stock.start()
 	r.stock.await("SELECT count(*) FROM sekali_receipts", 1)
 	r.awaitClaims(3)
-	newest, err := restore.Reconcile(t.Context(), sys, restore.Selection{Newest: 3}, nil)
-	if want := (restore.Tally{Sent: 3, Processed: 2, Retrying: 1}); err != nil || newest.Total() != want {
+	newest, err := reconcile.Run(t.Context(), sys, reconcile.Selection{Newest: 3}, nil)
+	if want := (reconcile.Tally{Sent: 3, Processed: 2, Retrying: 1}); err != nil || newest.Total() != want {
 		t.Errorf("the newest are %+v, want %+v: %v", newest.Total(), want, err)
 	}
 }

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -107,7 +107,7 @@ func (w world) reruns(t *testing.T) {
 	r.deliver(p.send(t, "reruns", "conflict", 1, "body", `{"at": "later"}`))
 	says(t, w.collect(r, 1), `(number 2 of group "conflict")`)
 	w.discard(r)
-	equal(t, counts(w.release(r, restore.GroupSelection{}, false)), "1 groups, 1 gaps, 1 numbers, 0 resumed, left []")
+	equal(t, counts(w.release(r, gaps.Selection{}, false)), "1 groups, 1 gaps, 1 numbers, 0 resumed, left []")
 	r.deliver(p.send(t, "reruns", "conflict", 2))
 	r.has("conflict", 12)
 	equal(t, len(r.dead), 0)
@@ -132,9 +132,9 @@ func (w world) notAdvanced(t *testing.T) {
 	equal(t, checked.Helps(), 0)
 	says(t, checked.Warnings, "4 letters would fail again, because the ordered group is stopped: first")
 	says(t, w.advance(t).Unmapped, `2 groups of hasty, such as "once": they are stopped`)
-	says(t, counts(w.release(r, restore.GroupSelection{}, false)), "0 resumed, left [2 groups")
+	says(t, counts(w.release(r, gaps.Selection{}, false)), "0 resumed, left [2 groups")
 
-	says(t, counts(w.release(r, restore.GroupSelection{Stopped: true}, false)), "2 resumed, left []")
+	says(t, counts(w.release(r, gaps.Selection{Stopped: true}, false)), "2 resumed, left []")
 	checked, err = letters.Check(t.Context(), w.system, redrive)
 	testkit.Must(t, err)
 	equal(t, checked.Helps(), 4)

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
-	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -77,7 +77,7 @@ func (w world) manyReleased(t *testing.T) {
 	}
 
 	began := time.Now()
-	done := w.release(&rig{t: t, name: "holes"}, restore.GroupSelection{}, false)
+	done := w.release(&rig{t: t, name: "holes"}, gaps.Selection{}, false)
 	t.Logf("%s in %s", counts(done), time.Since(began))
 	equal(t, done.Groups, groups)
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -28,12 +28,12 @@ func (w world) severalGaps(t *testing.T) {
 	r.deliver(event("a", 1), event("a", 3), event("a", 4), event("a", 7), event("a", 9), event("b", 5))
 	bystander.deliver(event("a", 2))
 
-	says(t, counts(w.release(r, restore.GroupSelection{MinAge: time.Minute}, false)), "0 groups, 0 gaps, 0 numbers, 0 resumed, left [2 groups")
+	says(t, counts(w.release(r, gaps.Selection{MinAge: time.Minute}, false)), "0 groups, 0 gaps, 0 numbers, 0 resumed, left [2 groups")
 	const want = "2 groups, 4 gaps, 8 numbers, 0 resumed, left []"
-	equal(t, counts(w.release(r, restore.GroupSelection{}, true)), want)
+	equal(t, counts(w.release(r, gaps.Selection{}, true)), want)
 	r.await("a", 1, 4)
 
-	equal(t, counts(w.release(r, restore.GroupSelection{}, false)), want)
+	equal(t, counts(w.release(r, gaps.Selection{}, false)), want)
 	r.await("a", 13479, 0)
 	r.await("b", 5, 0)
 	bystander.await("a", 13479, 1)
@@ -45,8 +45,8 @@ func (w world) severalGaps(t *testing.T) {
 	// Nothing takes this consumer's messages from its queue, where 2 waits for its second gap.
 	stalled := w.consumer(t, "stalled", order.Config{})
 	stalled.deliver(event("c", 2), event("c", 3), event("c", 5))
-	sel := restore.GroupSelection{Consumer: stalled.name, Patience: time.Millisecond, Anyway: true}
-	done, err := restore.ReleaseGroups(t.Context(), w.system, sel, false, note)
+	sel := gaps.Selection{Consumer: stalled.name, Patience: time.Millisecond, Anyway: true}
+	done, err := gaps.Release(t.Context(), w.system, sel, false, note)
 	testkit.Must(t, err)
 	says(t, counts(done.Consumers[0]), `1 gaps, 1 numbers, 0 resumed, left [1 group, such as "c" at number 4: the consumer has not reached`)
 
@@ -55,7 +55,7 @@ func (w world) severalGaps(t *testing.T) {
 		held, err := w.store.Held(t.Context(), order.Filter{Consumer: stalled.name})
 		return err == nil && len(held) == 2
 	})
-	done, err = restore.ReleaseGroups(t.Context(), w.system, sel, false, note)
+	done, err = gaps.Release(t.Context(), w.system, sel, false, note)
 	testkit.Must(t, err)
 	says(t, counts(done.Consumers[0]), `0 gaps, 0 numbers, 0 resumed, left [1 group, such as "c" at number 2: the gap is young`)
 }
@@ -79,7 +79,7 @@ func (w world) existing(t *testing.T) {
 	r.deliver(kept[1], p.publish(t, "careful", "lost", 1, 2)[1])
 	loadBackup()
 
-	got := counts(w.release(r, restore.GroupSelection{Anyway: true}, false))
+	got := counts(w.release(r, gaps.Selection{Anyway: true}, false))
 	for _, want := range []string{
 		"1 groups, 1 gaps", `"letter" at number 1: it is a dead letter`, `"aside" at number 1: the outbox of shop has set it aside`,
 		`"delayed" at number 1: it is in the outbox of shop`, `"kept" at number 1: it is kept by shop: replay first`,
@@ -102,14 +102,14 @@ func (w world) doubts(t *testing.T) {
 	w.advance(t)
 	r.deliver(p.publish(t, "doubtful", "rerun", 1, 2)...)
 
-	got := counts(w.release(r, restore.GroupSelection{}, false))
+	got := counts(w.release(r, gaps.Selection{}, false))
 	for _, want := range []string{
 		"0 groups", `"retried" at number 1: it has failed`, `"foreign" at number 1: it may be unsent or kept at its producer`,
 		`"rerun" at number 1: a held message has come again`,
 	} {
 		says(t, got, want)
 	}
-	says(t, counts(w.release(r, restore.GroupSelection{Anyway: true}, true)), "3 groups, 3 gaps, 3 numbers, 0 resumed, left []")
+	says(t, counts(w.release(r, gaps.Selection{Anyway: true}, true)), "3 groups, 3 gaps, 3 numbers, 0 resumed, left []")
 }
 
 func (w world) stopped(t *testing.T) {
@@ -120,7 +120,7 @@ func (w world) stopped(t *testing.T) {
 	r.deliver(event("zero", 1), event("zero", 0))
 	w.collect(r, 4)
 
-	got := counts(w.release(r, restore.GroupSelection{Stopped: true}, false))
+	got := counts(w.release(r, gaps.Selection{Stopped: true}, false))
 	for _, want := range []string{"1 resumed", "its messages are of two counters: resume it with sekali order start", "a 0 too late"} {
 		says(t, got, want)
 	}
@@ -134,7 +134,7 @@ func (w world) restoredConsumer(t *testing.T) {
 	sent := p.publish(t, "restored", "replayed", 1, 2, 3, 4, 5)
 	r.deliver(sent[0], sent[4], sent[3]) // the backup has the first, and the last two are live
 	p.drained(t)
-	says(t, counts(w.release(r, restore.GroupSelection{Anyway: true}, false)), "at number 2: it is kept by shop: replay first")
+	says(t, counts(w.release(r, gaps.Selection{Anyway: true}, false)), "at number 2: it is kept by shop: replay first")
 
 	for _, msg := range copies(sent[2], sent[3], sent[1], sent[2]) {
 		msg.Metadata.Set("sekali-replay", "1")
@@ -161,10 +161,10 @@ func (w world) filledLater(t *testing.T) {
 	reruns := p.publish(t, "story", "story", 1, 2, 3)
 	r.deliver(reruns[2])
 	p.drained(t)
-	says(t, counts(w.release(r, restore.GroupSelection{}, false)), "at number 4: it is kept by shop: replay first")
+	says(t, counts(w.release(r, gaps.Selection{}, false)), "at number 4: it is kept by shop: replay first")
 
 	r.deliver(reruns[1])
-	equal(t, counts(w.release(r, restore.GroupSelection{}, false)), "1 groups, 1 gaps, 2 numbers, 0 resumed, left []")
+	equal(t, counts(w.release(r, gaps.Selection{}, false)), "1 groups, 1 gaps, 2 numbers, 0 resumed, left []")
 	r.await("story", 123, 0)
 	equal(t, len(r.dead), 0)
 }

@@ -8,9 +8,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -132,12 +132,12 @@ func (w world) advance(t *testing.T, declared ...groups.Stream) groups.Advanced 
 }
 
 // release returns the report of one consumer. Meanwhile, it delivers what the sweep sends back.
-func (w world) release(r *rig, sel restore.GroupSelection, dryRun bool) (report restore.ReleasedGroups) {
+func (w world) release(r *rig, sel gaps.Selection, dryRun bool) (report gaps.ReleasedGroups) {
 	r.t.Helper()
 	sel.Consumer = r.name
 	ended := make(chan error, 1)
 	go func() {
-		done, err := restore.ReleaseGroups(r.t.Context(), w.system, sel, dryRun, note)
+		done, err := gaps.Release(r.t.Context(), w.system, sel, dryRun, note)
 		if len(done.Consumers) > 0 {
 			report = done.Consumers[0]
 		}
@@ -155,7 +155,7 @@ func (w world) release(r *rig, sel restore.GroupSelection, dryRun bool) (report 
 	}
 }
 
-func counts(r restore.ReleasedGroups) string {
+func counts(r gaps.ReleasedGroups) string {
 	return fmt.Sprintf("%d groups, %d gaps, %d numbers, %d resumed, left %v", r.Groups, r.Gaps, r.Numbers, r.Resumed, r.Left)
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -34,7 +34,7 @@ type Health struct {
 	Uncertain []ledgers.UncertainCalls
 	Order     []WaitingGroups
 	// Missing has the consumers that lack some of the latest sent messages, see Sample.
-	Missing []restore.Compared
+	Missing []reconcile.Compared
 	// ComparedAt is when Missing was found. It is before At in a large system, and zero if nothing was compared.
 	ComparedAt time.Time
 	Recovering []Recovering

@@ -9,7 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
@@ -45,7 +45,7 @@ func (h *Health) readRestore(ctx context.Context, d system.Database) error {
 
 // Caution says what to rule out before the service of a consumer that is down is started, or is empty.
 func (h Health) Caution(q queues.Queue) advice.Text {
-	lacks := func(c restore.Compared) bool { return c.Database == q.Inbox }
+	lacks := func(c reconcile.Compared) bool { return c.Database == q.Inbox }
 	switch {
 	case q.Consumer == "" || q.State != dlq.Absent && q.State != dlq.Silent:
 		return nil
@@ -66,7 +66,7 @@ func (h Health) Caution(q queues.Queue) advice.Text {
 type sample struct {
 	at      time.Time
 	took    time.Duration
-	missing []restore.Compared
+	missing []reconcile.Compared
 	unknown []system.Unknown
 	late    bool // its time ran out
 }
@@ -111,7 +111,7 @@ func compare(ctx context.Context, s *system.System, limit time.Duration) sample 
 	defer cancel()
 
 	result := sample{at: time.Now()}
-	found, err := restore.Reconcile(ctx, s, restore.Selection{Newest: Sample}, nil)
+	found, err := reconcile.Run(ctx, s, reconcile.Selection{Newest: Sample}, nil)
 	deadline, _ := ctx.Deadline() // a driver can notice it before ctx does
 	result.took, result.late = time.Since(result.at), !time.Now().Before(deadline)
 	if !result.late {

@@ -55,8 +55,10 @@ var messagePath = [][]string{
 var operatorsRules = [][]string{
 	in("internal/operate", ".", "input", "problem", "system"),
 	in("internal/operate", "collect", "ledgers", "queues"),
-	in("internal/operate", "claims", "groups"),
-	{"internal/operate/letters", "internal/restore"},
+	{"internal/operate/claims", "internal/operate/groups", "internal/restore/internal/times"},
+	{"internal/operate/letters", "internal/restore/reconcile"},
+	{"internal/operate/gaps", "internal/restore/replay"},
+	{"internal/restore/procedure"},
 	in("internal/operate", "health", "trace"),
 	{"internal/operate/visit"},
 }
@@ -86,7 +88,7 @@ var fences = []struct {
 		"it knows a transport only as a broker.Broker",
 	},
 	{
-		[]string{"router/service"}, []string{"internal/restore"},
+		[]string{"router/service"}, []string{"internal/restore/..."},
 		"a service obeys a recovery, and only its web console takes part in one",
 	},
 }
@@ -139,7 +141,7 @@ func TestImportsFollowTheOrder(t *testing.T) {
 func TestAnImportAgainstTheOrderIsRefused(t *testing.T) {
 	for from, to := range map[string]string{
 		"internal/storage/format/wire": "middleware/inbox",
-		"internal/core/settle":         "internal/restore",
+		"internal/core/settle":         "internal/restore/replay",
 		"router":                       "internal/operate/system",
 		"router/activemq":              "router/rabbit",
 		"dlq/console":                  "router/pubsub",

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/restore"
+	"github.com/sekali-mq/sekali/internal/restore/procedure"
 )
 
 // books has the entries of all services, by order.
@@ -93,7 +93,7 @@ var endings = []ending{
 
 // judge compares what recover has said with the books, after all has settled.
 func (d *drill) judge() ending {
-	if d.recoverErr != nil && !errors.Is(d.recoverErr, restore.ErrUnfinished) {
+	if d.recoverErr != nil && !errors.Is(d.recoverErr, procedure.ErrUnfinished) {
 		d.failf("recover fails: %v", d.recoverErr)
 	}
 

@@ -1,0 +1,2 @@
+// Package times compares and prints the times of a recovery.
+package times

@@ -1,0 +1,276 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore/internal/times"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const (
+	// countTries limits the search for a moment at which no producer is between publishing and keeping.
+	countTries = 40
+	// MaxSkew is the difference between clocks that is taken for the time of reading them.
+	MaxSkew = 2 * time.Second
+)
+
+// QueueState is what is known of the messages on their way to one consumer.
+type QueueState struct {
+	*Comparison
+
+	Depth  *dlq.Depth // nil if the broker has not counted
+	why    string     // it has not
+	outbox recovery.Queued
+	// stored has the event IDs in the consumer's table of private queues.
+	stored map[string]bool
+	// head has the event IDs of the messages that were peeked at.
+	head   map[string]bool
+	peeked int
+	// Stopped says why the consumer may not be taking messages, or is "".
+	Stopped string
+	// requeued is the last time at which old messages may have entered the queue again.
+	requeued time.Time
+
+	// The first pass sets these.
+	retrying                    int64
+	newest                      places // of those that are not accounted for; one more than the queue has
+	oldestRecent, newestHandled time.Time
+	// postponed have the receipt of a retry that is not due soon. In the second pass, they are the lost ones.
+	postponed map[place]bool
+
+	// limit is the last place of a missing message. Up to spare of these may be elsewhere.
+	limit    place
+	spare    int64
+	nameless bool
+	suspects int64
+	doubt    string
+}
+
+// ReadQueue fixes the end of the comparison, and then counts. So each message is counted, or has left the queue before
+// its claim is looked up.
+func (c *Comparison) ReadQueue(ctx context.Context) (q *QueueState, err error) {
+	q = &QueueState{Comparison: c, postponed: make(map[place]bool)}
+	c.Producers = slices.Clone(c.Producers)
+	for i, p := range c.Producers {
+		c.Producers[i] = new(*p)
+	}
+
+	if err := c.ReadClocks(ctx); err != nil {
+		return nil, err
+	}
+	if c.Site.Store != nil {
+		if q.outbox, err = c.Site.Store.Queued(ctx, c.Queue); err != nil {
+			return nil, err
+		}
+		if q.stored, err = c.Site.Store.QueuedEvents(ctx, c.Queue); err != nil {
+			return nil, err
+		}
+	}
+	if q.count(ctx); q.Unattended() && q.Depth.Waiting > 0 {
+		if err := q.recount(ctx); err != nil {
+			return nil, err
+		}
+		if err := q.peek(ctx); err != nil {
+			return nil, err
+		}
+	}
+
+	started, err := q.ReadState(ctx)
+	for _, t := range []time.Time{started, c.Site.Restore.Changed, c.Actions[audit.ActionResume], c.LastReplay()} {
+		q.requeued = times.Later(q.requeued, t)
+	}
+
+	return q, err
+}
+
+func (c *Comparison) LastReplay() time.Time {
+	return times.Later(c.Actions[audit.ActionReplay], c.Actions[audit.ActionReplayEnd])
+}
+
+// Clock returns the present time of the consumer's database.
+func (c *Comparison) Clock() time.Time { return c.Now.Add(time.Since(c.nowRead)) }
+
+func (c *Comparison) ReadClocks(ctx context.Context) (err error) {
+	if c.Now, err = c.Site.Inbox.Clock(ctx); err != nil {
+		return err
+	}
+
+	c.nowRead = time.Now()
+	for _, p := range c.Producers {
+		if err := p.Refresh(ctx); err != nil {
+			return err
+		}
+		if p.Behind = c.Clock().Sub(p.Now); p.Behind.Abs() < MaxSkew {
+			p.Behind = 0
+		}
+	}
+
+	return nil
+}
+
+// recount takes off the count what was published after the end of the comparison. A relay keeps a message a moment after
+// it has published it, so each try can only be too high, and the lowest is the best.
+func (q *QueueState) recount(ctx context.Context) error {
+	after, since, settled := make(cursor), 0, false
+	for _, p := range q.Producers {
+		after[p] = p.Last
+	}
+
+	for try := range countTries {
+		n, err := q.sentAfter(ctx, after)
+		if since += n; err != nil || settled && n == 0 {
+			return err
+		}
+
+		now, err := port.Count(ctx, q.Sys.TimedBroker(), q.Queue)
+		if err != nil || now.Consumers > 0 {
+			return context.Cause(ctx) // the count so far is safe
+		}
+		q.Depth.Waiting = max(0, min(q.Depth.Waiting, now.Waiting-since))
+
+		if settled = !slices.ContainsFunc(q.Producers, func(p *Source) bool { return p.sending(ctx) }); !settled {
+			if err := backoff.Sleep(ctx, time.Duration(try)*time.Millisecond); err != nil {
+				return err
+			}
+		}
+	}
+
+	return nil
+}
+
+// canPeek is false on Kafka, where no message returns to the head of a queue.
+func (q *QueueState) canPeek() bool { return wire.Product(q.Topology.Broker) != "kafka" }
+
+// peek reads the head of the queue. A crash returns messages there that are older than some which were acknowledged.
+func (q *QueueState) peek(ctx context.Context) error {
+	n := min(q.Selection.Peek, q.Depth.Waiting)
+	if n == 0 || q.Sys.Transport == nil || !q.canPeek() {
+		return nil
+	}
+
+	head, err := port.Peek(ctx, q.Sys.Transport, q.Queue, n)
+	if err != nil {
+		return system.Unknown{Kind: system.TheBroker, Err: fmt.Errorf("peek at %q: %w", q.Queue, err)}
+	}
+
+	q.head = make(map[string]bool, len(head))
+	for _, metadata := range head {
+		if id := metadata["event_id"]; id != "" {
+			q.head[id] = true
+			q.peeked++
+		}
+	}
+
+	return nil
+}
+
+// sentAfter counts the next messages for the consumer, and moves the cursor past them.
+func (q *QueueState) sentAfter(ctx context.Context, after cursor) (n int, err error) {
+	for _, p := range q.Producers {
+		page, err := p.Site.Store.SentPage(ctx, recovery.SentFilter{Topics: q.Topics, After: after[p]})
+		if err != nil {
+			return n, p.Site.Unreachable(system.PartDatabase, err)
+		}
+		for _, m := range page {
+			if after[p] = m.ID; q.reaches(m.Broker) {
+				n++
+			}
+		}
+	}
+
+	return n, nil
+}
+
+// sending reports whether its relay may have published a message that is not kept yet.
+func (p *Source) sending(ctx context.Context) bool {
+	box := p.Site.Monitor
+	if box == nil {
+		return true
+	}
+	if n, _, err := box.Waiting(ctx); err != nil || n == 0 {
+		return err != nil
+	}
+	relay, err := box.Target(ctx)
+
+	return err != nil || relay != ""
+}
+
+// count asks the broker. Without its answer, less can be decided.
+func (q *QueueState) count(ctx context.Context) {
+	b := q.Sys.TimedBroker()
+	if q.Depth, q.why = nil, "no broker has counted its queue"; b == nil || b.VirtualHost() != q.Broker {
+		if q.Topology.Broker == "" {
+			q.why += ": give the URL of its RabbitMQ"
+		}
+		return
+	}
+
+	d, err := b.Depth(ctx, q.Queue)
+	add := func(queue string, to *int) {
+		if err == nil {
+			n, failed := port.Count(ctx, b, queue)
+			*to, err = *to+n.Waiting, failed
+		}
+	}
+	for _, step := range q.Topology.RetrySteps {
+		if name := wire.RetryQueue(q.Queue, step); !d.RetriesUnknown && !slices.Contains(d.RetryQueues, name) {
+			add(name, &d.Retrying)
+		}
+	}
+	for _, name := range slices.Compact(slices.Sorted(slices.Values(append([]string{d.DeadLetterQueue}, q.Topology.DeadLetterQueues...)))) {
+		if _, counted := d.DeadIn[name]; !counted && name != d.DeadLetterQueue {
+			add(name, &d.Dead)
+		}
+		add(name+wire.Unstorable, &d.Dead)
+	}
+
+	switch {
+	case err == nil:
+		q.Depth = &d
+	case !errors.Is(err, errors.ErrUnsupported):
+		q.why, q.unreached = secret.Mask(err.Error()), err
+	}
+}
+
+// unseen is how many of the queue's messages are behind its head.
+func (q *QueueState) unseen() int { return q.Depth.Waiting - q.peeked }
+
+// Unattended reports that the broker has counted, and no message can be unacknowledged.
+func (q *QueueState) Unattended() bool { return q.Depth != nil && q.Depth.Consumers == 0 }
+
+// ReadState sets stopped. It returns since when a process of the consumer has been running.
+func (q *QueueState) ReadState(ctx context.Context) (since time.Time, err error) {
+	processes, err := q.Site.Inbox.Processes(ctx)
+	q.Stopped = "no process of it runs"
+	for _, p := range processes {
+		switch {
+		case p.Consumer != q.Consumer || !inbox.Running(p):
+		case p.Stopped != "":
+			q.Stopped = "it has stopped itself: " + p.Stopped
+			return since, nil
+		case since.IsZero() || p.Since.Before(since):
+			since, q.Stopped = p.Since, ""
+		}
+	}
+
+	switch {
+	case q.Registration.Paused():
+		q.Stopped = "it is paused"
+	case q.Unattended():
+		q.Stopped = "no process is connected to its queue"
+	}
+
+	return since, err
+}

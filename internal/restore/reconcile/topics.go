@@ -1,0 +1,81 @@
+package reconcile
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+)
+
+// KeptTopic is what a producer has sent to a topic of a broker.
+type KeptTopic struct {
+	recovery.SentTopic
+
+	Producer string
+}
+
+func (t KeptTopic) String() string {
+	if t.Broker == "" {
+		return fmt.Sprintf("%q from %s", t.Topic, t.Producer)
+	}
+
+	return fmt.Sprintf("%q from %s on %q", t.Topic, t.Producer, t.Broker)
+}
+
+// TopicsUntil returns those that had messages before a time.
+func (sc *Scope) TopicsUntil(ctx context.Context, until time.Time) (all []KeptTopic, err error) {
+	for _, p := range sc.producers {
+		topics, err := p.Site.Store.Topics(ctx, time.Time{})
+		if err != nil {
+			return nil, p.Site.Unreachable(system.PartDatabase, err)
+		}
+		for _, t := range topics {
+			if t.Newest.After(until) {
+				t.Newest = until
+			}
+			if t.Oldest.Before(until) {
+				all = append(all, KeptTopic{t, p.ProducerName})
+			}
+		}
+	}
+
+	return all, nil
+}
+
+func (c *Comparison) Reads(t recovery.SentTopic) bool {
+	return slices.Contains(c.Topics, t.Topic) && c.reaches(t.Broker)
+}
+
+// MovedFrom reports that a former queue of the consumer would have got a topic that its present one does not.
+func (c *Comparison) MovedFrom(t recovery.SentTopic) bool {
+	return !c.Reads(t) && slices.ContainsFunc(c.FormerQueues, func(former string) bool {
+		broker, queue := wire.SplitQueueName(former)
+		named := func(topic string) bool {
+			return topic == t.Topic || strings.Replace(c.Queue, topic, t.Topic, 1) == queue
+		}
+		leftAddress := slices.Contains(wire.ArtemisTopics(broker, queue), t.Topic) &&
+			!slices.Contains(wire.ArtemisTopics(c.Broker, c.Queue), t.Topic)
+
+		return (t.Broker == "" || t.Broker == broker) && (queue == t.Topic || leftAddress || slices.ContainsFunc(c.Topics, named))
+	})
+}
+
+// Publishes reports whether the database has a message for one of the topics, sent or not.
+func (p *Source) Publishes(ctx context.Context, topics []string) (bool, error) {
+	for _, rows := range p.Rows.Published() {
+		page, err := rows.SentPage(ctx, recovery.SentFilter{Topics: topics, Limit: 1})
+		if err != nil {
+			return false, p.Site.Unreachable(system.PartDatabase, err)
+		}
+		if len(page) > 0 {
+			return true, nil
+		}
+	}
+
+	return false, nil
+}

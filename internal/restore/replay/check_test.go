@@ -1,0 +1,20 @@
+package replay
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+)
+
+func TestAReplayAsksForAURLOnlyIfThatHelps(t *testing.T) {
+	t.Parallel()
+	for broker, want := range map[string]bool{"": true, "activemq:eu": true, "artemis": false, "kafka": false, "nats": true} {
+		r := Plan{Comparison: &reconcile.Comparison{Queue: "orders", Site: &reconcile.Site{Audit: new(recovery.Audit)}}}
+		r.Topology.Broker = broker
+		if got := r.Obstacle(); !strings.Contains(got, "KeepSent") || strings.Contains(got, "URL") != want {
+			t.Errorf("on broker %q: %s", broker, got)
+		}
+	}
+}

@@ -1,0 +1,2 @@
+// Package replay sends consumers the kept messages that they lack.
+package replay

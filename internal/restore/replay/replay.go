@@ -1,0 +1,194 @@
+package replay
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// ErrRefused begins the error of a replay that was checked, and has sent nothing.
+var ErrRefused = errors.New("nothing was replayed")
+
+// Config says how to replay.
+type Config struct {
+	// Note is required, except for a dry run.
+	Note inbox.Note
+	// DryRun checks and counts, and sends nothing.
+	DryRun bool
+	// OnlyMissing leaves out the messages that may still be queued, or wait for a retry.
+	OnlyMissing bool
+	// Rate limits the messages per second. 0 means no limit.
+	Rate float64
+	// Intact declares that the consumers' databases were not restored.
+	Intact bool
+	// Force accepts purged claims, and handlers that ran without derived IDs.
+	Force bool
+	// Queues reaches the consumers that have no subscription. It belongs to System.Broker, or to System.Host. It may be nil.
+	Queues broker.Publisher
+	// Confirm gets the plan after all checks, if there is something to send. Its error ends the replay. It may be nil.
+	Confirm func(plan Replayed) error
+	// Progress is called after each batch, and while the replay waits. It may be nil.
+	Progress func(Progress)
+
+	// These are for a recovery.
+	Assumed *recovery.Restore                 // in place of the recorded one, in a dry run
+	Only    func(*Plan, *reconcile.Kept) bool // chooses among the messages that are not accounted for
+}
+
+// Progress is the state of a running replay.
+type Progress struct {
+	Consumer    string
+	Sent, Total int64 // of all consumers
+	// Waiting says what the replay waits for, and what to do about it. It is empty while messages are sent.
+	Waiting advice.Text
+}
+
+// ReplayedTo is the result for one consumer.
+type ReplayedTo struct {
+	reconcile.Compared
+
+	// Planned is how many messages were to be sent, and Replayed how many were.
+	Planned  int64 `json:"planned"`
+	Replayed int64 `json:"replayed"`
+	// Stopped says why the consumer does not take them now.
+	Stopped string `json:"stopped,omitempty"`
+}
+
+// Replayed is the result of Replay. After an error, it has what was sent until then.
+type Replayed struct {
+	Consumers []ReplayedTo
+	Producers []reconcile.Producer
+	Unknown   []system.Unknown
+
+	Plans []*Plan // one for each of Consumers
+}
+
+// Total sums up all consumers.
+func (r Replayed) Total() (planned, replayed int64) {
+	for _, c := range r.Consumers {
+		planned, replayed = planned+c.Planned, replayed+c.Replayed
+	}
+
+	return planned, replayed
+}
+
+// Unread returns the first part that could not be read, or nil.
+func (r Replayed) Unread() error {
+	if len(r.Unknown) == 0 {
+		return nil
+	}
+
+	return r.Unknown[0]
+}
+
+// NeedsDeclaration reports whether a refusal asks the operator for a fact of reconcile.Declared.
+func (r Replayed) NeedsDeclaration() bool {
+	return slices.ContainsFunc(r.Plans, func(one *Plan) bool {
+		return one.risks[claimPurged].n+one.risks[ruleUndated].n+one.risks[stillQueued].n > 0
+	})
+}
+
+// Run sends the chosen consumers what they have not accounted for, in the order of sending. It has no state: to
+// resume it, call it again. A refusal wraps ErrRefused, and comes with the plan.
+func Run(ctx context.Context, s *system.System, sel reconcile.Selection, c Config) (Replayed, error) {
+	switch {
+	case !c.DryRun && (strings.TrimSpace(c.Note.Who) == "" || strings.TrimSpace(c.Note.Why) == ""):
+		return Replayed{}, fmt.Errorf("%w: say who replays, and why", ErrRefused)
+	case c.Rate < 0 || math.IsNaN(c.Rate):
+		return Replayed{}, fmt.Errorf("%w: the rate must not be negative", ErrRefused)
+	}
+
+	sc, err := reconcile.Open(ctx, s, sel)
+	if err != nil {
+		return Replayed{}, err
+	}
+	r, err := planAll(ctx, sc, c)
+	planned, _ := r.Total()
+	if err != nil || c.DryRun || planned == 0 {
+		return r, err
+	}
+	if c.Confirm != nil {
+		if err := c.Confirm(r); err != nil {
+			return r, err
+		}
+	}
+
+	err = sendAll(ctx, r.Plans, &Pace{Config: c, Total: planned, begun: time.Now()})
+	for i, one := range r.Plans {
+		r.Consumers[i].Replayed = one.Replayed
+	}
+
+	return r, err
+}
+
+// planAll compares and checks all consumers.
+func planAll(ctx context.Context, sc *reconcile.Scope, config Config) (r Replayed, err error) {
+	var refusals []advice.Text
+	for _, c := range sc.Comparisons {
+		if config.Assumed != nil {
+			c.Site.Restore = *config.Assumed
+		}
+		one := &Plan{Comparison: c, config: config}
+		if err := c.Compare(ctx, one.consider); err != nil {
+			if ctx.Err() != nil {
+				return r, context.Cause(ctx)
+			}
+			sc.Fail(c, err)
+		}
+
+		for _, why := range one.refusals() {
+			refusals = append(refusals, advice.Textf("consumer %q: %s", c.Consumer, why))
+		}
+		to := ReplayedTo{Compared: c.Compared, Planned: one.Planned}
+		if c.State != nil {
+			to.Stopped = c.State.Stopped
+		}
+		r.Consumers, r.Plans = append(r.Consumers, to), append(r.Plans, one)
+	}
+	r.Producers = sc.Producers(ctx)
+	r.Unknown = sc.AllUnknown()
+
+	for _, u := range sc.Unread {
+		if sc.Needs(u) {
+			refusals = append(refusals, advice.Textf("%s: wait for it, or name a consumer, and its producers with "+
+				"--from", u))
+		}
+	}
+	if len(refusals) > 0 {
+		return r, advice.Errorf("%w: %s", ErrRefused, advice.Join(refusals, "; "))
+	}
+
+	return r, nil
+}
+
+// Outstanding counts the replayed messages that are not over. It moves rest on, so the next call looks at fewer.
+// A held message is over only while it waits for an earlier number, so rest stays before it.
+func (r *Plan) Outstanding(ctx context.Context, over func(*Plan, *reconcile.Kept) bool) (n, retries int64, err error) {
+	holds := false
+	err = r.Walk(ctx, r.Rest.Clone(), r.NeedsBodies(), func(page []*reconcile.Kept) error {
+		for _, m := range page {
+			holds = holds || m.State == reconcile.Held
+			if m.State == reconcile.Held && m.InTurn || r.sends(m) && !over(r, m) {
+				if n++; m.State == reconcile.Retrying {
+					retries++
+				}
+			} else if n == 0 && !holds {
+				r.Rest[m.From] = m.ID
+			}
+		}
+		return nil
+	})
+
+	return n, retries, err
+}

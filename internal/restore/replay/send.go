@@ -1,0 +1,222 @@
+package replay
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/restore/internal/times"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+)
+
+const (
+	// BatchRows is the most that one transaction sends.
+	BatchRows = 250
+	// A replay waits while it is so many messages or bytes ahead of its consumer.
+	aheadRows, AheadBytes = 5000, 128 << 20
+	// silentWait is how long it waits before it says so.
+	silentWait = 3 * time.Second
+	// auditTimeout limits the last record of a replay that was interrupted.
+	auditTimeout = 5 * time.Second
+)
+
+// Pace keeps the rate over all consumers, and reports the progress.
+type Pace struct {
+	Config      Config
+	Sent, Total int64
+	begun       time.Time // moves, so that the time of a wait is not made up for
+}
+
+func (p *Pace) batchRows() int {
+	if p.Config.Rate == 0 {
+		return BatchRows
+	}
+
+	return int(min(BatchRows, max(1, p.Config.Rate/10)))
+}
+
+// await returns when the next batch is due.
+func (p *Pace) await(ctx context.Context) error {
+	if p.Config.Rate == 0 {
+		return context.Cause(ctx)
+	}
+
+	wait := time.Until(p.begun.Add(time.Duration(float64(p.Sent) / p.Config.Rate * float64(time.Second))))
+	if wait < 0 {
+		p.begun = p.begun.Add(-wait)
+	}
+
+	return cmp.Or(context.Cause(ctx), backoff.Sleep(ctx, wait))
+}
+
+func (p *Pace) Report(consumer string, waiting advice.Text) {
+	if p.Config.Progress != nil {
+		p.Config.Progress(Progress{consumer, p.Sent, max(p.Sent, p.Total), waiting})
+	}
+}
+
+// batch was sent, and may not have been handled yet. Its messages have lost their bodies.
+type batch struct {
+	msgs  []*reconcile.Kept
+	bytes int
+}
+
+// Begin records the replay before its first message.
+func (r *Plan) Begin(ctx context.Context) (err error) {
+	if !r.begun.IsZero() {
+		return nil
+	}
+	if r.begun, err = r.Site.Inbox.Clock(ctx); err != nil {
+		return r.Site.Explained(err)
+	}
+
+	return r.record(ctx, audit.ActionReplay, r.describe())
+}
+
+// End records the result, and returns the error that ended the replay.
+func (r *Plan) End(ctx context.Context, err error) error {
+	if r.begun.IsZero() {
+		return err
+	}
+
+	detail := fmt.Sprintf("%d of %d sent", r.Replayed, r.Planned)
+	if err != nil {
+		detail += ", then it was interrupted or failed"
+	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
+	defer cancel()
+
+	return errors.Join(cmp.Or(context.Cause(ctx), err), r.record(last, audit.ActionReplayEnd, detail))
+}
+
+func (r *Plan) record(ctx context.Context, action, detail string) error {
+	if err := r.Site.Audit.Record(ctx, r.config.Note.Who, r.config.Note.Why, action, r.Consumer, detail); err != nil {
+		return fmt.Errorf("write the list of changes: %w", r.Site.Explained(err))
+	}
+
+	return nil
+}
+
+func (r *Plan) describe() string {
+	text := fmt.Sprintf("%s of %q since %s", advice.Plural(r.Planned, "message"), r.Topics, times.Stamp(r.Since))
+	if len(r.Selection.From) > 0 {
+		text += " from " + strings.Join(r.Selection.From, ", ")
+	}
+	if r.config.Intact {
+		text += ", declared intact"
+	}
+	if r.config.Force {
+		text += ", forced"
+	}
+
+	return text
+}
+
+func (r *Plan) Publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) (b batch, err error) {
+	to := r.config.Queues
+	if r.Subscription != nil {
+		to = r.Site.Store.ToQueue(r.Subscription.Owner)
+	}
+
+	copies := make([]*message.Message, len(msgs))
+	for i, m := range msgs {
+		if copies[i] = m.Replayed(r.Queue); r.Subscription == nil {
+			r.prepareDirect(copies[i])
+		}
+		if m.FormerKey != "" && !r.config.Intact { // so its events and calls get the IDs that they had
+			copies[i].Metadata[wire.HeaderKey] = wire.GivenKey(r.Consumer, m.FormerKey)
+		}
+		if r.Selection.Restored && copies[i].Metadata[wire.HeaderFirstTime] == "" { // its writer lacks KeepSent
+			first := slices.MinFunc([]time.Time{m.LocalAt, r.Site.Restore.At}, time.Time.Compare)
+			copies[i].Metadata[wire.HeaderFirstTime] = wire.FormatFirstTime(first)
+		}
+		b.bytes += len(m.Message.Payload)
+		m.Message.Payload = nil
+	}
+	b.msgs = slices.Clone(msgs)
+
+	errs := to.PublishEach(ctx, r.Queue, copies...)
+	for _, err := range errs {
+		if err == nil {
+			r.Replayed++
+			pace.Sent++
+		}
+	}
+
+	return b, cmp.Or(errs...)
+}
+
+// prepareDirect does what the relay would. Other brokers than RabbitMQ may drop a UUID that they know.
+func (r *Plan) prepareDirect(msg *message.Message) {
+	if r.Topology.Broker == "" {
+		delete(msg.Metadata, copyid.Header)
+	} else {
+		copyid.Renew(msg)
+	}
+}
+
+// awaitRoom waits until the consumer has reached the oldest batch, if too much is ahead of it. It watches the fates
+// and no count, because every broker has those, and live traffic does not change them.
+func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batch, error) {
+	for since, pause := time.Now(), 10*time.Millisecond; ; pause = min(2*pause, time.Second) {
+		rows, bytes := 0, 0
+		for _, b := range ahead {
+			rows, bytes = rows+len(b.msgs), bytes+b.bytes
+		}
+		if rows < aheadRows && bytes < AheadBytes {
+			return ahead, nil
+		}
+
+		// The newest tell if the oldest were lost.
+		sample := slices.Clone(ahead[0].msgs)
+		for _, b := range ahead[1:] {
+			sample = append(sample, b.msgs[0])
+		}
+		if err := (&reconcile.Lookup{Comparison: r.Comparison}).Resolve(ctx, sample[:min(len(sample), reconcile.PageRows)]); err != nil {
+			return ahead, r.Site.Explained(err)
+		}
+		for i, b := range slices.Backward(ahead) {
+			if slices.ContainsFunc(b.msgs, r.Taken) {
+				return r.awaitRoom(ctx, slices.Clone(ahead[i+1:]), pace)
+			}
+		}
+
+		if time.Since(since) > silentWait {
+			pace.Report(r.Consumer, r.Lags(ctx, int64(rows), 0))
+		}
+		if err := backoff.Sleep(ctx, pause); err != nil {
+			return ahead, err
+		}
+	}
+}
+
+// Lags says that the consumer has yet to handle messages, of which some are retrying, and why.
+func (r *Plan) Lags(ctx context.Context, n, retrying int64) advice.Text {
+	now := &reconcile.QueueState{Comparison: r.Comparison}
+	if row, ok, err := r.Site.Inbox.Consumer(ctx, r.Consumer); ok && err == nil {
+		r.Registration.PausedSince = row.PausedSince
+	}
+
+	why := advice.Textf("it is still at work: if the number does not fall, see %s", advice.Status)
+	switch _, err := now.ReadState(ctx); {
+	case r.Registration.Paused():
+		why = advice.Textf("it is paused: %s", advice.Resume.With(r.Consumer).Why())
+	case err == nil && now.Stopped != "":
+		why = advice.Textf("%s: start it, or see its log", now.Stopped)
+	case retrying > 0:
+		why = advice.Textf("%d of them wait for a retry or a call: see its log", retrying)
+	}
+
+	return advice.Textf("%s has yet to handle %s, because %s", r.Consumer, advice.Plural(n, "message"), why)
+}
