@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -120,7 +121,7 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	log := secret.Logger(nil)
 	settler := settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Tombstones: c.Tombstones,
-		Recovery: recovery.OfConfigured(c.Outbox, log), Logger: log,
+		Recovery: outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler}, nil
 }

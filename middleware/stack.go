@@ -14,9 +14,9 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -128,7 +128,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
 		Tombstones:     c.Tombstones,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays, Probes: defaultDelays},
-		PublishTimeout: c.PublishTimeout, Recovery: recovery.OfConfigured(c.Outbox, c.Logger), Logger: c.Logger,
+		PublishTimeout: c.PublishTimeout, Recovery: outboxlink.OfConfigured(c.Outbox, c.Logger).Recovery, Logger: c.Logger,
 	})
 	s.linkedSettler = settle.LinkTo(s.settler)
 	if c.Delayer == nil && c.Delays == nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
@@ -95,11 +95,11 @@ func (r *Router) init(on broker.Broker) (err error) {
 	return err
 }
 
-// checkedOutbox passes the router's link, even a nil one, to the stack of each queue, so that no stack repeats the
-// warning of recovery.OfConfigured.
+// checkedOutbox passes the outbox's parts, even empty ones, to the stack of each queue, so that no stack repeats the
+// warning of outboxlink.OfConfigured.
 type checkedOutbox struct {
 	middleware.Outbox
-	recovery.Linked
+	outboxlink.Link
 }
 
 // subscriber returns a new subscriber. Run closes it.

@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -41,8 +41,9 @@ func (r *Router) Run(ctx context.Context) error {
 	defer end()
 	r.lifetime, r.plan, r.direct = lifetime, *startup.PlanOf(r), direct.Allowed(r)
 	if c := &r.config; c.Outbox != nil { // a wrapper may get its outbox after New
-		r.link = recovery.OfConfigured(c.Outbox, c.Logger)
-		c.Stack.Outbox = checkedOutbox{c.Outbox, recovery.LinkedTo(r.link)}
+		parts := outboxlink.OfConfigured(c.Outbox, c.Logger)
+		r.link = parts.Recovery
+		c.Stack.Outbox = checkedOutbox{c.Outbox, outboxlink.To(parts)}
 	}
 	closeRouter := sync.OnceValue(func() error {
 		r.closedAt = time.Now()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -231,7 +232,7 @@ func (a *app) waiting(ctx context.Context, o *openOutbox) error {
 	if err != nil {
 		return o.source.Explain(err)
 	}
-	setbacks, err := history.SetbacksOf(o.table)(ctx)
+	setbacks, err := outboxlink.Of(o.table).Setbacks(ctx)
 	if err != nil {
 		return o.source.Explain(err)
 	}

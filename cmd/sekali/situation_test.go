@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -210,7 +211,7 @@ func (s *situation) relayFails(why string) {
 	go func() { ended <- box.Relay(ctx, refusing{errors.New(why)}) }()
 	s.t.Cleanup(func() { cancel(); s.must(<-ended) })
 
-	s.until("the relay reports it", func() bool { all, _ := history.SetbacksOf(box)(ctx); return len(all) > 0 })
+	s.until("the relay reports it", func() bool { all, _ := outboxlink.Of(box).Setbacks(ctx); return len(all) > 0 })
 }
 
 // visit asks a console that is embedded as in a service. With a form, it posts.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	replayer "github.com/sekali-mq/sekali/internal/restore/replay"
@@ -111,7 +112,7 @@ func (r *rig) calling() {
 
 func (r *rig) restore(phase recovery.Phase) {
 	r.t.Helper()
-	store, err := recovery.Of(r.stock.Outbox()).Store(r.t.Context())
+	store, err := outboxlink.Of(r.stock.Outbox()).Recovery.Store(r.t.Context())
 	testkit.Must(r.t, err)
 	testkit.Must(r.t, store.DB.Write(r.t.Context(), func(q *sqldb.Tx) error {
 		if phase == recovery.Hold {

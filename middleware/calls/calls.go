@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
@@ -153,7 +154,7 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 			"set FindAfter to the longest lag of the search, or to time.Millisecond if it has none")
 	}
 
-	m := &caller{ledger: l, config: c, outbox: outbox, link: recovery.Of(outbox), answers: answers}
+	m := &caller{ledger: l, config: c, outbox: outbox, link: outboxlink.Of(outbox).Recovery, answers: answers}
 	if m.link.On() && c.FindBy != nil && !c.StableReference && !c.MayRepeat {
 		c.Logger.Warn("after a restore, FindBy cannot decide the calls whose messages are published again: " +
 			"make its reference the same in every run, as service.NewID is, and set StableReference")

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -133,7 +134,7 @@ func newRestoreRig(t testing.TB, database string) *restoreRig {
 	var err error
 	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{KeepSent: time.Hour, Service: "shop"})
 	testkit.Must(t, err)
-	r.store, err = recovery.Of(r.outbox).Store(t.Context())
+	r.store, err = outboxlink.Of(r.outbox).Recovery.Store(t.Context())
 	testkit.Must(t, err)
 	return r
 }

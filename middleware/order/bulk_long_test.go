@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -30,7 +30,7 @@ func TestManyGroups(t *testing.T) {
 
 func (w world) manyAdvanced(t *testing.T) {
 	const groupCount = 200_000
-	counter := numbering.Hash(numbering.Name("many", recovery.Of(w.from.out).Database))
+	counter := numbering.Hash(numbering.Name("many", outboxlink.Of(w.from.out).Recovery.Database))
 	w.consumer(t, "many", order.Config{})
 	for page := 0; page < groupCount; page += 2000 {
 		var rows []string

@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -61,7 +62,7 @@ func newWorld(t *testing.T, database string, keep time.Duration) world {
 func (p producer) backup(t *testing.T) (restore func()) {
 	p.drained(t)
 	tables := []string{"sekali_outbox_numbers"}
-	if recovery.Of(p.out).On() {
+	if outboxlink.Of(p.out).Recovery.On() {
 		tables = append(tables, "sekali_sent")
 	}
 	for _, table := range tables {

@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -40,7 +40,7 @@ func TestTheWatchForRestoresReportsADatabaseThatDoesNotAnswer(t *testing.T) {
 	t.Parallel()
 	r := newFaultyRig(t, outbox.Config{KeepSent: time.Hour})
 	r.pool.Fail(") IS TRUE", sqldb.ErrUnresponsive)
-	if _, err := recovery.Of(r.outbox).RestoreSince(t.Context(), time.Now()); !errors.Is(err, sqldb.ErrUnresponsive) {
+	if _, err := outboxlink.Of(r.outbox).Recovery.RestoreSince(t.Context(), time.Now()); !errors.Is(err, sqldb.ErrUnresponsive) {
 		t.Errorf("got %v, want a timeout", err)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -42,7 +43,7 @@ func newKeeping(t *testing.T, database string) *keeping {
 	k.outbox = k.writer(0)
 
 	var err error
-	k.store, err = recovery.Of(k.outbox).Store(t.Context())
+	k.store, err = outboxlink.Of(k.outbox).Recovery.Store(t.Context())
 	testkit.Must(t, err)
 
 	return k

@@ -17,11 +17,10 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/stall"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -87,18 +86,16 @@ type Hooks struct {
 
 // Outbox keeps messages until they are sent. It is safe for concurrent use.
 type Outbox struct {
-	recoveryLink
-	relayLink
-	unreadLink
+	linkedParts
 
 	db     *sqldb.DB
-	link   *recovery.Link // other packages get it from recoveryLink
+	link   *recovery.Link
 	config Config
 	woken  chan struct{} // has a place for one signal to the relay
 	sent   atomic.Int64
 	name   string // of the database, see Tx.checkDatabase
 	owner  owner
-	sends  unread.Sends
+	sends  outboxlink.Sends
 
 	progress stall.Meter            // of the relay
 	sender   atomic.Pointer[sender] // of the latest Relay; nil before the first
@@ -111,10 +108,8 @@ type Outbox struct {
 	warned   sync.Map    // see warnOnce
 }
 
-type (
-	recoveryLink = recovery.Linked
-	unreadLink   = unread.OutboxLink
-)
+// linkedParts is embedded under a name that is not exported.
+type linkedParts = outboxlink.Link
 
 // warnOnce logs a text the first time that it comes with a subject.
 func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any) {
@@ -151,8 +146,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
 	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1), maxPacket: math.MaxInt}
-	o.relayLink = history.LinkRelay(o.setbacks)
-	o.sends.Allowed, o.unreadLink = c.AllowUnread, unread.LinkOutbox(&o.sends)
+	o.sends.Allowed = c.AllowUnread
 	if err := o.checkWritable(ctx, op); err != nil {
 		return nil, err
 	}
@@ -179,6 +173,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	if err := o.openRecovery(ctx, db); err != nil {
 		return nil, err
 	}
+	o.linkedParts = outboxlink.To(&outboxlink.Parts{Recovery: o.link, Sends: &o.sends, Setbacks: o.setbacks})
 	return o, nil
 }
 
@@ -192,7 +187,7 @@ func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) error {
 	o.link = &recovery.Link{
 		Keep: c.KeepSent, Owner: c.Owner, Database: o.name, Pool: db, Outbox: o.db, MySQL: o.db.MySQL(), Logger: c.Logger,
 	}
-	if o.recoveryLink = recovery.LinkedTo(o.link); o.link.On() {
+	if o.link.On() {
 		return o.checkKeeps(ctx)
 	}
 	return nil

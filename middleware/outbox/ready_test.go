@@ -14,6 +14,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
@@ -61,7 +62,7 @@ func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
 		if err := out.Ready(); !errors.Is(err, rabbit.ErrUnknown) {
 			t.Errorf("Ready during the stall: %v", err)
 		}
-		why, err := history.SetbacksOf(out)(ctx)
+		why, err := outboxlink.Of(out).Setbacks(ctx)
 		if want := (history.Setback{Topic: "events", Text: rabbit.ErrUnknown.Error()}); err != nil || len(why) != 1 || why[0] != want {
 			t.Errorf("operators see %+v, %v", why, err)
 		}
@@ -72,7 +73,7 @@ func TestLostConfirmsStallTheRelayBrieflyAndVisibly(t *testing.T) {
 		}
 
 		<-time.After(2 * time.Second)
-		if why, err := history.SetbacksOf(out)(ctx); err != nil || len(why) > 0 {
+		if why, err := outboxlink.Of(out).Setbacks(ctx); err != nil || len(why) > 0 {
 			t.Errorf("afterwards, operators see %+v, %v", why, err)
 		}
 

@@ -18,8 +18,6 @@ const (
 	causeLasts = time.Minute
 )
 
-type relayLink = history.RelayLink
-
 // causes has the last error of each topic that waits. The topic "" stands for the database.
 type causes map[string]cause
 
@@ -63,7 +61,7 @@ func (o *Outbox) holders(ctx context.Context) (all []relaylease.Holder, err erro
 	return all, err
 }
 
-// setbacks is the reader that history.SetbacksOf returns.
+// setbacks implements outboxlink.Parts.Setbacks.
 func (o *Outbox) setbacks(ctx context.Context) (all []history.Setback, err error) {
 	holders, err := o.holders(ctx)
 	for _, h := range holders {

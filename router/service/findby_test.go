@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -51,7 +52,7 @@ func TestAnswerOfFindByIsACopyOfTheLostOne(t *testing.T) {
 }
 
 func restoredNow(t *testing.T, app *service.App) {
-	store, err := recovery.Of(app.Outbox()).Store(t.Context())
+	store, err := outboxlink.Of(app.Outbox()).Recovery.Store(t.Context())
 	testkit.Must(t, err)
 	testkit.Must(t, store.DB.Write(t.Context(), func(q *sqldb.Tx) error {
 		store.BeginRestore(q, time.Time{})

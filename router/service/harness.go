@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware"
@@ -27,7 +27,7 @@ func (a *App) onHarness(conn *harness.Connection) error {
 
 	routes := a.withoutRabbitMQ(func(err error) error { return err })
 	a.link.InTest = true
-	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox, recovery.LinkedTo(a.link)}
+	a.broker, a.config.Router.Outbox = b, unrelayed{a.config.Router.Outbox, outboxlink.To(outboxlink.Of(a.outbox))}
 
 	newRouter := a.newRouter
 	a.newRouter = func() (*router.Router, error) {
@@ -46,7 +46,7 @@ func (a *App) onHarness(conn *harness.Connection) error {
 // unrelayed is an outbox whose messages stay.
 type unrelayed struct {
 	middleware.Outbox
-	recovery.Linked
+	outboxlink.Link
 }
 
 // Relay implements middleware.Outbox.

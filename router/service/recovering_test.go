@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -23,7 +24,7 @@ func restoredShop(t *testing.T) (*service.App, func(recovery.Phase)) {
 
 	return app, func(p recovery.Phase) {
 		testkit.Exec(t, db.Pool, "UPDATE sekali_restores SET phase = '"+string(p)+"'")
-		_, err := recovery.Of(app.Outbox()).RestoreSince(t.Context(), time.Now())
+		_, err := outboxlink.Of(app.Outbox()).Recovery.RestoreSince(t.Context(), time.Now())
 		testkit.Must(t, err)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
@@ -49,7 +50,7 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	if a.outbox, err = outbox.Open(ctx, db.Pool, a.config.Outbox); err != nil {
 		return err
 	}
-	a.link = recovery.Of(a.outbox)
+	a.link = outboxlink.Of(a.outbox).Recovery
 
 	a.ledger, a.ledgerErr = calls.Open(ctx, db.Pool)
 	if a.ledgerErr != nil && !errors.Is(a.ledgerErr, calls.ErrNoTable) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -62,9 +63,11 @@ func NewDatabase(stores Stores) Database {
 	d.Routes, _ = box.(OutboxRoutes)
 	d.Admin, _ = box.(OutboxAdmin)
 	d.Eraser, _ = box.(OutboxEraser)
-	d.Setbacks = history.SetbacksOf(box)
 
-	if d.Link = recovery.Of(box); d.Pool == nil && d.Link != nil {
+	parts := outboxlink.Of(box)
+	d.Setbacks = parts.Setbacks
+	d.Link = parts.Recovery
+	if d.Pool == nil && d.Link != nil {
 		d.Pool = d.Link.Pool
 	}
 	if d.Order != nil {

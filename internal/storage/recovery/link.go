@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -63,34 +62,4 @@ func (l *Link) Store(ctx context.Context) (*Store, error) {
 	}
 
 	return s, err
-}
-
-// Linked is embedded in an outbox. It gives that no exported name, and a user's wrapper that embeds the outbox keeps it.
-type Linked struct{ link *Link }
-
-// LinkedTo returns the value to embed.
-func LinkedTo(l *Link) Linked { return Linked{l} }
-
-func (l Linked) recoveryLink() *Link { return l.link }
-
-type linked interface{ recoveryLink() *Link }
-
-// Of returns the link of an outbox, or nil for any other value.
-func Of(outbox any) *Link {
-	if o, ok := outbox.(linked); ok {
-		return o.recoveryLink()
-	}
-
-	return nil
-}
-
-// OfConfigured is Of for the Outbox in a user's configuration, which may be nil. It warns about an outbox that embeds
-// no Linked. That is no error, because users may implement an outbox themselves.
-func OfConfigured(outbox any, log *slog.Logger) *Link {
-	if _, ok := outbox.(linked); !ok && outbox != nil {
-		log.Warn("the Outbox is not an *outbox.Outbox, so even with KeepSent its consumers ignore sekali recover and "+
-			"leave no receipts: if it is a wrapper, embed *outbox.Outbox in it", "type", fmt.Sprintf("%T", outbox))
-	}
-
-	return Of(outbox)
 }

@@ -38,7 +38,7 @@ var messagePath = [][]string{
 	in("internal/storage", "format/numbering", "recovery"),
 
 	// One delivery, from its arrival to its ack.
-	{"internal/core/settle"},
+	in("internal/core", "outboxlink", "settle"),
 	{"middleware", "internal/transport/scheme"},
 	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "selector", "stomp"),
 	in("internal/transport", "amqpraw", "jmsmeta", "portable", "redial"),

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
@@ -34,15 +35,15 @@ type record interface {
 }
 
 // Watch checks the queues of an outbox's topics until stop is called, which belongs after the end of the relay. It does
-// nothing unless the outbox has an OutboxLink and the broker a BrokerLink.
+// nothing unless the outbox is Sekali's and the broker has a BrokerLink.
 func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *inbox.Inbox) (stop func()) {
-	from, notes := outbox.(linkedOutbox)
+	sends := outboxlink.Of(outbox).Sends
 	to, counts := tablequeue.Transport(b).(linkedBroker)
-	if !notes || !counts {
+	if sends == nil || !counts {
 		return func() {}
 	}
 
-	w := newWatcher(from.outboxLink().linkedSends, to.brokerLink().probe, inboxlink.Of(box).History)
+	w := newWatcher(sends, to.brokerLink().probe, inboxlink.Of(box).History)
 	w.service, w.broker = box.Service(), b.Name()
 	ctx = context.WithoutCancel(ctx)
 	running, cancel := context.WithCancel(ctx)
@@ -65,7 +66,7 @@ func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *
 }
 
 type watcher struct {
-	sends           *Sends
+	sends           *outboxlink.Sends
 	probe           Probe
 	record          record
 	service, broker string
@@ -76,7 +77,7 @@ type watcher struct {
 	loaded   int                   // reads of the record since the relay leads
 }
 
-func newWatcher(s *Sends, p Probe, r record) *watcher {
+func newWatcher(s *outboxlink.Sends, p Probe, r record) *watcher {
 	return &watcher{
 		sends: s, probe: p, record: r, pending: make(map[string]string), refused: make(map[string]time.Time),
 	}
@@ -133,9 +134,9 @@ func (w *watcher) allows(topic, queue string) bool {
 func (w *watcher) addSent() {
 	maps.DeleteFunc(w.refused, func(_ string, at time.Time) bool { return time.Since(at) > refusalLasts })
 
-	for topic := range w.sends.take() {
+	for topic := range w.sends.Take() {
 		pattern := w.probe.Pattern(topic)
-		if pattern != "" && !w.allows(topic, pattern) && w.refused[pattern].IsZero() && len(w.pending) < maxTopics {
+		if pattern != "" && !w.allows(topic, pattern) && w.refused[pattern].IsZero() && len(w.pending) < outboxlink.MaxTopics {
 			w.pending[pattern] = topic
 		}
 	}

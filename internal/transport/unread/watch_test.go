@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -45,7 +46,7 @@ func TestAQueueIsRecordedWhileNoOneReadsIt(t *testing.T) {
 	s := new(servers)
 	var w *watcher
 	start := func(allowed ...string) {
-		w = newWatcher(&Sends{Allowed: allowed}, s, s)
+		w = newWatcher(&outboxlink.Sends{Allowed: allowed}, s, s)
 		w.sends.Leads.Store(true)
 	}
 	check := func(when string, waiting, consumers, requests int, want string) {

@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -53,7 +54,7 @@ func TestIdleServiceIsQuietAndNoticesWork(t *testing.T) {
 }
 
 func recordRestore(t *testing.T, app *service.App, phase recovery.Phase) {
-	store, err := recovery.Of(app.Outbox()).Store(t.Context())
+	store, err := outboxlink.Of(app.Outbox()).Recovery.Store(t.Context())
 	testkit.Must(t, err)
 	testkit.Must(t, store.DB.Write(t.Context(), func(q *sqldb.Tx) error {
 		store.BeginRestore(q, time.Time{})

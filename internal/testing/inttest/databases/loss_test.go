@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -69,7 +70,7 @@ func TestInstancesWithKeepSentAreHeldByOneRestore(t *testing.T) {
 		if n := testkit.Count(r, r.db, "SELECT count(*) FROM sekali_restores WHERE phase = 'hold'"); n != 1 {
 			r.Errorf("%d restores, want 1", n)
 		}
-		store, err := recovery.Of(first.Outbox()).Store(r.Context())
+		store, err := outboxlink.Of(first.Outbox()).Recovery.Store(r.Context())
 		testkit.Must(r, err)
 		if marks, err := store.Marked(r.Context(), recovery.StartedEarly); len(marks) != 1 {
 			r.Errorf("a recovery would not know that the service was running: %v", err)
@@ -124,7 +125,7 @@ func TestOtherMissingClaimsAreNoLoss(t *testing.T) {
 		}
 		r.wantAlarms(0, "a forget, a rename and a purge")
 
-		store, err := recovery.Of(app.Outbox()).Store(ctx)
+		store, err := outboxlink.Of(app.Outbox()).Recovery.Store(ctx)
 		testkit.Must(r, err)
 		for _, phase := range []recovery.Phase{recovery.Done, recovery.Hold} {
 			r.once(app, "job", string(phase))

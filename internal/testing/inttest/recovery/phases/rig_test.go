@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -201,7 +202,7 @@ func (r *rig) publish(to service.Topic[string], values ...string) {
 }
 
 func (r *rig) store() *recovery.Store {
-	store, err := recovery.Of(r.Outbox()).Store(r.t.Context())
+	store, err := outboxlink.Of(r.Outbox()).Recovery.Store(r.t.Context())
 	testkit.Must(r.t, err)
 
 	return store
@@ -264,7 +265,7 @@ func (r *rig) enter(p recovery.Phase) {
 	r.t.Helper()
 	r.setPhase(p)
 	r.until("the service knows the phase", func() bool {
-		known, _ := recovery.Of(r.Outbox()).Known()
+		known, _ := outboxlink.Of(r.Outbox()).Recovery.Known()
 		return known.Phase == p
 	})
 }
