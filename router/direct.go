@@ -15,8 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-type linkedPermit = direct.Permit //nolint:unused // package direct calls its method
-
 // shortcut returns a subscriber that calls the stack itself, if that is allowed, and otherwise that of h. Watermill's
 // router then only starts and stops the subscription.
 func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) message.Subscriber {
@@ -27,7 +25,7 @@ func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) mess
 	case pump.Direct:
 		s.setHandler = sub.SetHandler
 	}
-	if s.setHandler == nil || !r.direct || h.publish != nil {
+	if s.setHandler == nil || !r.plan.Direct || h.publish != nil {
 		return h.sub
 	}
 	if h.batch != nil {

@@ -22,8 +22,7 @@ import (
 
 // Router is one service: its consumers, its connection to the broker, and a publisher.
 type Router struct {
-	linkedPermit //nolint:unused // see there
-	linkedPlan   //nolint:unused // package startup calls its method
+	linkedPlan //nolint:unused // package startup calls its method
 
 	config   Config
 	inbox    *inbox.Inbox
@@ -45,9 +44,8 @@ type Router struct {
 	link      *recovery.Link     // of the outbox, or nil
 	ledger    *crashes.Ledger    // nil unless crashes are counted
 
-	// Package service sets linkedPlan and linkedPermit after New, so Run reads them into these fields.
-	plan   startup.Plan
-	direct bool
+	// Package service sets linkedPlan after New, so Run reads it into this field.
+	plan startup.Plan
 
 	subscribers []message.Subscriber // all of them
 	sub         message.Subscriber   // of Handle

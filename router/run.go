@@ -19,7 +19,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -39,7 +38,8 @@ func (r *Router) Run(ctx context.Context) error {
 	}
 	lifetime, end := context.WithCancel(ctx)
 	defer end()
-	r.lifetime, r.plan, r.direct = lifetime, *startup.PlanOf(r), direct.Allowed(r)
+	r.lifetime = lifetime
+	r.plan = *startup.PlanOf(r)
 	if c := &r.config; c.Outbox != nil { // a wrapper may get its outbox after New
 		parts := outboxlink.OfConfigured(c.Outbox, c.Logger)
 		r.link = parts.Recovery

@@ -20,7 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
@@ -46,11 +45,11 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 			return err
 		}
 	}
-	direct.Allow(r) // users cannot reach it; their middleware runs inside the claim
 	subscribed := make(chan string, 1)
 	*startup.PlanOf(r) = startup.Plan{Patience: l.patience, Started: func(queues string) { subscribed <- queues }}
 	_, startup.PlanOf(r).SimulatedCrashes = a.broker.(harness.Broker)
 	startup.PlanOf(r).InProcess = a.local
+	startup.PlanOf(r).Direct = true
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)

@@ -1,5 +1,5 @@
 // Package direct lets a subscriber call the stack itself, without the goroutines and channels that Watermill's router
-// has for each message. Its types are embedded, and add no exported name.
+// has for each message. Handlers is embedded, and adds no exported name.
 package direct
 
 import (
@@ -7,20 +7,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 )
-
-// Permit is embedded in a router.Router.
-type Permit struct{ given bool }
-
-func (p *Permit) directPermit() *Permit { return p }
-
-type permitted interface{ directPermit() *Permit }
-
-// Allow declares that nothing is added to the Watermill router of r: no middleware, plugin or decorator. Call it
-// before Run.
-func Allow(r permitted) { r.directPermit().given = true }
-
-// Allowed reports whether Allow was called.
-func Allowed(r permitted) bool { return r.directPermit().given }
 
 // Handler takes the messages of a subscription in place of its channel, which is still closed at the end. It must ack
 // or nack each one, and must not panic. It may block, and may end its goroutine.

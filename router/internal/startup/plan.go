@@ -11,6 +11,9 @@ type Plan struct {
 	// Started is called when every handler has its subscription, with a text about the queues. Defaults to nil: the
 	// router logs that text.
 	Started func(queues string)
+	// Direct lets subscribers call the stack themselves. Nothing may then be added to Watermill's router: no
+	// middleware, plugin or decorator.
+	Direct bool
 	// SimulatedCrashes turns the counting of crashes off, for a test that injects faults into each statement.
 	SimulatedCrashes bool
 	// InProcess says that the relay passes messages to the handlers, so it can send none after they have stopped.
