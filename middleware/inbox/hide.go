@@ -2,17 +2,10 @@ package inbox
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync/atomic"
-
-	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // A run inserts its claim first. If the user's own deduplication looks into the same table, it finds that claim, and
@@ -87,25 +80,6 @@ func (r *run) beforeHandler() error {
 	return nil
 }
 
-// already asks Config.Already about each form of the key that an older table may have.
-func (r *run) already() (done bool, err error) {
-	claims := []Claim{r.claim}
-	if r.aliased != nil && r.aliased.record.New {
-		claims = append(claims, r.aliased.record.Claim)
-	}
-	if original := r.claim; r.hiding.given != r.claim.Key && wire.PlainText(r.hiding.given) {
-		original.Key = r.hiding.given
-		claims = append(claims, original)
-	}
-
-	for _, c := range claims {
-		if done, err = r.inbox.config.Already(r, c); done || err != nil {
-			break
-		}
-	}
-	return done, err
-}
-
 var errSawClaim = errors.New("the run is repeated, because its statements may have found its own claim")
 
 // afterHandler takes the result of the user's code. It puts hidden claims back, or repeats a run that should have hidden
@@ -173,113 +147,6 @@ func (r *run) alwaysHide(who string) {
 	s.learned.Store(true)
 	r.Warn(who + " may look for duplicates in table " + s.table.Name + ", so Sekali hides each new claim from it, which " +
 		"costs three statements: remove that check when Sekali knows all its rows, see docs/guides/adopting.md")
-}
-
-// newClaims returns the claims that the run has inserted.
-func (r *run) newClaims() (claims []Claim) {
-	if r.record.New {
-		claims = append(claims, r.claim)
-	}
-	if r.aliased != nil && r.aliased.record.New {
-		claims = append(claims, r.aliased.record.Claim)
-	}
-	for _, p := range r.batch {
-		if p.record.New {
-			claims = append(claims, p.record.Claim)
-		}
-	}
-	return claims
-}
-
-func (r *run) hideClaims() error {
-	if r.inbox.sharing.keeper == nil {
-		return nil
-	}
-
-	r.hiding.prefix = rand.Text()
-	for i, c := range r.newClaims() {
-		if err := r.changeClaim(c, "message_key = ?", sqldb.UTF8(r.hiddenKey(i))); err != nil {
-			return fmt.Errorf("hide the claim: %w", err)
-		}
-	}
-	return nil
-}
-
-func (r *run) hiddenKey(i int) string { return fmt.Sprint(r.hiding.prefix, "-", i) }
-
-// revealClaims returns result, unless it fails.
-func (r *run) revealClaims(result error) error {
-	for i, c := range r.newClaims() {
-		if err := r.revealClaim(c, Claim{Consumer: c.Consumer, Key: r.hiddenKey(i)}); err != nil {
-			return fmt.Errorf("put the hidden claim back: %w", err)
-		}
-	}
-	return result
-}
-
-// revealClaim gives a claim its key again. If the user has inserted a row with that key, that row becomes the claim.
-func (r *run) revealClaim(c, hidden Claim) error {
-	taken, err := r.hasRow(c)
-	if err != nil {
-		return err
-	}
-	if !taken {
-		return r.changeClaim(hidden, "message_key = ?", sqldb.UTF8(c.Key))
-	}
-
-	switch table := r.inbox.sharing.table; {
-	case len(c.Fingerprint) == 0:
-	case table.Content:
-		err = r.changeClaim(c, "fingerprint = ?, content_print = ?", c.Fingerprint, c.Content)
-	case table.Fingerprint:
-		err = r.changeClaim(c, "fingerprint = ?", c.Fingerprint)
-	}
-	if err == nil {
-		text, args := r.onClaim(hidden, "DELETE FROM our_table")
-		_, err = r.tx.Exec(r, text, args...)
-	}
-	return err
-}
-
-// checkBesideCall refuses the InTx with which the handler of a call writes the row of its own message. The claim comes
-// with the answer, which would then be dropped as a duplicate.
-func (r *run) checkBesideCall() error {
-	c, ok := Current(r.caller)
-	if !ok || txn.ScopeOf(r.caller).Call == nil {
-		return nil
-	}
-
-	taken, err := r.hasRow(c)
-	if taken {
-		return driver.ConfigErrorf("InTx", "the handler of a call inserts its own message into table %s, so its answer "+
-			"would be taken for a duplicate: remove that INSERT", r.inbox.sharing.table.Name)
-	}
-	return err
-}
-
-func (r *run) hasRow(c Claim) (bool, error) {
-	var n int
-	text, args := r.onClaim(c, "SELECT count(*) FROM our_table")
-	err := r.tx.QueryRow(r, text, args...).Scan(&n)
-	return n > 0, err
-}
-
-func (r *run) changeClaim(c Claim, set string, values ...any) error {
-	if r.inbox.sharing.table.MySQL() { // the time may change with each UPDATE
-		set += ", processed_at = processed_at"
-	}
-
-	text, args := r.onClaim(c, "UPDATE our_table SET "+set, values...)
-	_, err := r.tx.Exec(r, text, args...)
-	return err
-}
-
-// onClaim completes a statement for the row of a claim.
-func (r *run) onClaim(c Claim, text string, args ...any) (string, []any) {
-	table := r.inbox.sharing.table
-	text, args = table.Compose(text+" WHERE consumer_name = ? AND message_key = ?",
-		append(args, sqldb.UTF8(c.Consumer), sqldb.UTF8(c.Key))...)
-	return strings.Replace(text, "our_table", table.Quoted, 1), args
 }
 
 // noteOpaque records that the user's code of ctx has taken the *sql.Tx.

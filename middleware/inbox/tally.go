@@ -2,7 +2,9 @@ package inbox
 
 import (
 	"errors"
+	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -34,4 +36,33 @@ func (r *run) isFailure(out Outcome, err error) bool {
 
 	class := ClassOf(err)
 	return out == Failed && class != driver.Transient && class != driver.Cancelled && !errors.Is(err, ErrPaused)
+}
+
+var errLeft = errors.New("handler panicked or left its goroutine")
+
+// report counts the outcome, calls the hook, and logs what was skipped.
+func (r *run) report(out Outcome, err error) {
+	left := out == Failed && err == nil
+	if left {
+		err = errLeft
+	}
+	r.count(out, err)
+	if out == Duplicate {
+		r.inbox.config.Logger.DebugContext(r.caller, "skipped a message that was processed before", "consumer", r.claim.Consumer, "key", r.claim.Key)
+	}
+	if r.inbox.config.Hooks.Done == nil {
+		return
+	}
+	e := Event{Claim: r.claim, Outcome: out, WouldBe: out, Err: err, Attempt: Attempt(r.caller), Duration: time.Since(r.began), Handler: r.took, Age: r.record.Age}
+	if left {
+		e.Handler = time.Since(r.called)
+	}
+	if e.Wait = e.Duration; !r.called.IsZero() {
+		e.Wait = r.called.Sub(r.began)
+	}
+	e.Redelivered = inbound.From(r.caller).Redelivered
+	if out == Processed && r.wouldBe != Failed {
+		e.WouldBe = r.wouldBe
+	}
+	r.inbox.config.Hooks.Done(r.caller, e)
 }
