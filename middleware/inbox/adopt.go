@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -29,9 +28,6 @@ type sharing struct {
 	table  sqldb.ClaimsTable
 
 	looked atomic.Bool // at the names in the table
-
-	learned atomic.Bool // hides has an entry
-	hides   sync.Map    // by consumer: true if its runs always hide their claims, false if it was seen not to need that
 }
 
 func (s *sharing) init(store driver.Store) {

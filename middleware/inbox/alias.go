@@ -10,49 +10,68 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// errKeyTaken means that the key may be taken by the alias of another event. The run begins again after checkKey.
+// A key rule with several sources can read two keys from a message: its key, and the alias under which older releases
+// claimed it. Package keyalias describes the rows, and decides what they mean. This file inserts them.
+
+// errKeyTaken means that the key may be taken by the alias of another event. The attempt begins again after checkKey.
 var errKeyTaken = errors.New("the key may be the alias of another event")
 
-// beginPair begins the transaction of a message that ReadKey has read, and returns the record that decides.
-func (r *run) beginPair(p *keyalias.Keys) (_ driver.Session, record driver.Record, err error) {
-	first, second := r.claim, r.claim
-	if p.Alias != "" {
-		first.Key, second.Key = min(p.Key, p.Alias), max(p.Key, p.Alias) // one order, so copies cannot deadlock
-	}
-
-	session, record, err := r.inbox.store.Begin(r, p.Stamp(first), r.inbox.config.LockWait)
-	if err != nil {
-		return nil, record, err
-	}
-
-	record.Claim = first
-	if p.Alias != "" {
-		record, err = r.claimRest(&claimer{run: r, session: session, pair: p}, record, second)
-	} else if record.Found {
-		record, err = r.claimSpare(&claimer{run: r, session: session, pair: p}, record)
-	}
-	if err != nil {
-		_ = r.rollback(session) // nothing ran in it
-		return nil, record, err
-	}
-	return session, record, nil
+// aliasing is the state of an attempt whose key came from such a rule.
+type aliasing struct {
+	keys    *keyalias.Keys
+	checked *keyalias.KeyState // nil until checkKey has run
 }
 
-// claimer makes further claims in a transaction. It keeps the first error.
+func (a *attempt) transactWithAliases(keys *keyalias.Keys, fn handler) (Outcome, error) {
+	out, err := a.transact(aliasing{keys: keys}.claim, fn)
+	if !errors.Is(err, errKeyTaken) {
+		return out, err
+	}
+
+	checked, err := a.checkKey(keys)
+	if err != nil {
+		return a.failBeforeHandler(err)
+	}
+	return a.transact(aliasing{keys: keys, checked: checked}.claim, fn)
+}
+
+// claim is a claimFunc.
+func (s aliasing) claim(r *run) (finding, error) {
+	c := &claimer{aliasing: s, run: r}
+	if s.keys.Alias == "" {
+		return c.claimOneKey()
+	}
+	return c.claimBothKeys()
+}
+
+// claimer inserts the rows of one run. After its first error, it inserts nothing more.
 type claimer struct {
-	run     *run
-	session driver.Session
-	pair    *keyalias.Keys
-	err     error
+	aliasing
+	run *run
+	err error
+}
+
+// begin begins the transaction with the claim of one key.
+func (c *claimer) begin(key string) (record driver.Record) {
+	row := c.row(key)
+	record, c.err = c.run.beginWith(c.keys.Stamp(row))
+	record.Claim = row
+	return record
+}
+
+func (c *claimer) row(key string) Claim {
+	row := c.run.claim
+	row.Key = key
+	return row
 }
 
 func (c *claimer) insert(row Claim) (record driver.Record) {
-	session, ok := c.session.(driver.MultiSession)
+	session, ok := c.run.session.(driver.MultiSession)
 	switch {
 	case c.err != nil:
 	case !ok:
 		c.err = &Error{Op: "claim", Claim: c.run.claim, Class: driver.Permanent,
-			Err: fmt.Errorf("the message has an alias: implement driver.MultiSession in %T", c.session)}
+			Err: fmt.Errorf("the message has an alias: implement driver.MultiSession in %T", c.run.session)}
 	default:
 		record, c.err = session.Claim(c.run, row, c.run.inbox.config.LockWait)
 	}
@@ -60,8 +79,9 @@ func (c *claimer) insert(row Claim) (record driver.Record) {
 	return record
 }
 
-func (c *claimer) claim(row Claim) driver.Record {
-	record := c.insert(c.pair.Stamp(row))
+// add claims a further key of the message.
+func (c *claimer) add(row Claim) driver.Record {
+	record := c.insert(c.keys.Stamp(row))
 	record.Claim = row
 	return record
 }
@@ -75,87 +95,104 @@ func (c *claimer) link(from driver.Record, kind keyalias.LinkKind, to string) dr
 
 // spare claims the row that stands in for key.
 func (c *claimer) spare(key driver.Record) driver.Record {
-	spare := c.claim(keyalias.Spare(key.Claim))
-	if spare.New && c.run.checked == nil && c.err == nil {
+	spare := c.add(keyalias.Spare(key.Claim))
+	if spare.New && c.checked == nil && c.err == nil {
 		c.err = errKeyTaken
 	}
-	c.link(spare, keyalias.OwnLink, c.pair.Alias)
+	c.link(spare, keyalias.OwnLink, c.keys.Alias)
 	return spare
 }
 
-// claimSpare returns the record that decides for a message with one key, whose claim exists.
-func (r *run) claimSpare(c *claimer, key driver.Record) (driver.Record, error) {
-	differs := conflict(r.claim, key) != nil
-	switch {
-	case c.pair.Yields(key.Content, r.checked != nil && r.checked.Marked(), differs):
-		key = c.spare(key)
-	case r.checked == nil && c.pair.Yields(key.Content, true, differs):
-		return key, errKeyTaken // only its link can tell
+// claimOneKey claims a message without an alias. Its key may still be the alias of another event.
+func (c *claimer) claimOneKey() (finding, error) {
+	r := c.run
+	key := c.begin(c.keys.Key)
+	if c.err == nil && key.Found {
+		differs := conflict(r.claim, key) != nil
+		linkedAsAlias := c.checked != nil && c.checked.Marked()
+		switch {
+		case c.keys.Yields(key.Content, linkedAsAlias, differs):
+			key = c.spare(key)
+		case c.checked == nil && c.keys.Yields(key.Content, true, differs):
+			c.err = errKeyTaken // only its link can tell
+		}
 	}
-	return key, c.err
+	if c.err != nil {
+		return finding{}, c.err
+	}
+
+	r.setClaim(key)
+	return r.applyMode(compare(r.claim, key), key), nil
 }
 
-// claimRest claims the second key and the links.
-func (r *run) claimRest(c *claimer, first driver.Record, second Claim) (driver.Record, error) {
-	p := c.pair
-	key, old := first, c.claim(second)
-	if second.Key == p.Key {
-		key, old = old, key
+// claimBothKeys claims the key, the alias, and the links between them.
+func (c *claimer) claimBothKeys() (finding, error) {
+	r := c.run
+	state := &keyalias.KeyState{Message: identity.PrintsOf(r.claim)}
+	if c.keys.Key < c.keys.Alias { // in one order, so that copies cannot deadlock
+		state.Key = c.begin(c.keys.Key)
+		state.Alias = c.add(c.row(c.keys.Alias))
+	} else {
+		state.Alias = c.begin(c.keys.Alias)
+		state.Key = c.add(c.row(c.keys.Key))
 	}
-	if !key.New && !key.Found || !old.New && !old.Found {
-		return driver.Record{}, c.err // see errContradiction
-	}
-
-	state := &keyalias.KeyState{Key: key, Alias: old, KeyLink: c.link(key, keyalias.OwnLink, p.Alias), Message: identity.PrintsOf(r.claim)}
-	owner := p.Key
-	if p.Displaced(state) {
-		owner = keyalias.Spare(key.Claim).Key
-	}
-	if !p.Foreign(state) { // Forget would follow the link
-		state.AliasLink = c.link(old, keyalias.MarkLink, owner)
-	}
-	if p.Displaced(state) {
-		state.Spare = c.spare(key)
+	for _, record := range []driver.Record{state.Key, state.Alias} {
+		if !record.New && !record.Found {
+			return compare(r.claim, record), c.err // see errContradiction
+		}
 	}
 
-	record, ambiguous := p.Deciding(state)
-	r.aliased = &aliased{record: old, ambiguous: ambiguous}
-	return record, c.err
+	c.linkKeys(state)
+	if c.err != nil {
+		return finding{}, c.err
+	}
+
+	deciding, ambiguous := c.keys.Deciding(state)
+	r.setClaim(deciding)
+	r.claims = append(r.claims, claimRow{record: state.Alias, turn: r.turn, alias: true})
+
+	if ambiguous {
+		cause := fmt.Errorf("%w: %w", ErrConflict, keyalias.ErrAmbiguous)
+		return r.applyMode(conflicting(r.claim, cause), deciding), nil
+	}
+	return r.applyMode(compare(r.claim, deciding), deciding), nil
+}
+
+// linkKeys inserts the links, and the spare if another event has the key. It adds their records to state.
+func (c *claimer) linkKeys(state *keyalias.KeyState) {
+	state.KeyLink = c.link(state.Key, keyalias.OwnLink, c.keys.Alias)
+
+	owner := c.keys.Key
+	if c.keys.Displaced(state) {
+		owner = keyalias.Spare(state.Key.Claim).Key
+	}
+	if !c.keys.Foreign(state) { // Forget would follow the link
+		state.AliasLink = c.link(state.Alias, keyalias.MarkLink, owner)
+	}
+	if c.keys.Displaced(state) { // the alias's link can change the answer
+		state.Spare = c.spare(state.Key)
+	}
 }
 
 // checkKey reads the link of the key. If the message will take the spare, it renews the alias, see keyalias.Renewer.
 // Neither is possible inside the claim's transaction.
-func (r *run) checkKey(p *keyalias.Keys) (err error) {
-	ctx, cancel := context.WithTimeout(r.caller, r.inbox.config.Deadline)
+func (a *attempt) checkKey(keys *keyalias.Keys) (*keyalias.KeyState, error) {
+	ctx, cancel := context.WithTimeout(a.caller, a.inbox.config.Deadline)
 	defer cancel()
 
-	lookup := func(ctx context.Context, cs ...Claim) ([]Record, error) { return r.inbox.store.Lookup(ctx, cs) }
-	if r.checked, err = p.Lookup(ctx, lookup, r.claim); err != nil {
-		return err
+	lookup := func(ctx context.Context, cs ...Claim) ([]Record, error) { return a.inbox.store.Lookup(ctx, cs) }
+	state, err := keys.Lookup(ctx, lookup, a.claim)
+	if err != nil {
+		return nil, err
 	}
 
-	store, ok := r.inbox.store.(keyalias.Renewer)
-	if !ok || !p.Displaced(r.checked) || r.checked.Spare.Found {
-		return nil
+	store, ok := a.inbox.store.(keyalias.Renewer)
+	if !ok || !keys.Displaced(state) || state.Spare.Found {
+		return state, nil
 	}
-	rows := []Claim{r.claim}
-	if r.checked.Marked() {
-		rows = append(rows, keyalias.LinkOf(r.claim))
+	rows := []Claim{a.claim}
+	if state.Marked() {
+		rows = append(rows, keyalias.LinkOf(a.claim))
 	}
-	return store.Renew(ctx, rows)
-}
-
-// aliased is what a run knows about the alias of its message.
-type aliased struct {
-	record    driver.Record
-	ambiguous bool
-}
-
-// judge is compare for a claim that may be the alias of another event.
-func (r *run) judge() (Outcome, error) {
-	if r.aliased == nil || !r.aliased.ambiguous {
-		return r.compare()
-	}
-	err := fmt.Errorf("%w: %w", ErrConflict, keyalias.ErrAmbiguous)
-	return Conflict, &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: err}
+	return state, store.Renew(ctx, rows)
 }

@@ -2,13 +2,13 @@ package inbox
 
 import (
 	"context"
+	"database/sql"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Around does the work of Do in another way. b.Do inside of it is the usual one.
@@ -26,42 +26,68 @@ func (b *Inbox) Around(do Around) *Inbox {
 	return n
 }
 
-// outer returns the run around a Do, or nil if there is none.
-func (b *Inbox) outer(ctx context.Context, consumer string) *run {
-	r, _ := txn.ScopeOf(ctx).Around.(*run)
-	if r == nil || r.inbox != b || r.claim.Consumer != consumer {
-		return nil
+// doCall is Do on the inbox that Around returns. A message passes it twice: first from its transport, and then from
+// the Around func, to commit the call's answer with the claim.
+func doCall(a *attempt, fn handler) (Outcome, error) {
+	call, _ := txn.ScopeOf(a.caller).Around.(*attempt)
+	if call != nil && call.inbox == a.inbox && call.Consumer() == a.Consumer() {
+		return a.commitAnswer(call, fn)
 	}
-	return r
+	return a.startCall(fn)
 }
 
-func (b *Inbox) doAround(ctx context.Context, c Claim, fn func(ctx context.Context) error) (out Outcome, err error) {
-	r := &run{caller: ctx, inbox: b, began: time.Now(), claim: c}
-	r.claim.Key = StoredKey(c.Key)
-	defer func() { r.report(out, err) }()
-	if _, err := b.mode(ctx, c.Consumer); err != nil {
-		return r.notBegun(err)
+// Consumer implements txn.Around.
+func (a *attempt) Consumer() string { return a.claim.Consumer }
+
+// startCall passes the message to the Around func, which runs the handler outside any transaction.
+func (a *attempt) startCall(fn handler) (out Outcome, err error) {
+	b := a.inbox
+	given := a.claim
+	a.claim.Key = StoredKey(given.Key)
+	defer func() { a.report(a.claim, out, err) }()
+
+	if err := a.readMode(); err != nil {
+		return a.failBeforeHandler(err)
 	}
-	if isBlank(c.Key) {
-		return Failed, &Error{Op: "claim", Claim: c, Class: driver.Permanent, Err: ErrNoKey}
+	if isBlank(given.Key) {
+		return Failed, noKey(given)
 	}
-	ctx = txn.WithAround(ctx, r, b.registry.originOf(c.Consumer))
+
+	ctx := txn.WithAround(a.caller, a, a.plan.origin)
 	if b.config.Already != nil { // it needs the transaction of a claim
-		if out, err := b.Do(ctx, c, func(context.Context) error { return Skip }); out != Unclaimed {
+		if out, err := b.Do(ctx, given, func(context.Context) error { return Skip }); out != Unclaimed {
 			return out, err
 		}
 	}
-	return b.around(ctx, b, c, func(ctx context.Context) error {
-		r.called = time.Now()
-		defer func() { r.took = time.Since(r.called) }()
+	return b.around(ctx, b, given, func(ctx context.Context) error { return a.callOutside(ctx, fn) })
+}
 
-		mark := join.RefusalMark()
-		err := fn(ctx)
-		if join.RefusedSince(mark) && acknowledges(err) {
-			return Permanent(join.ErrIgnoredRefusal) // each retry would repeat a request that has succeeded
-		}
-		return err
-	})
+// callOutside calls the handler of a call, and measures its time.
+func (a *attempt) callOutside(ctx context.Context, fn handler) error {
+	a.measured.called = time.Now()
+	defer func() { a.measured.took = time.Since(a.measured.called) }()
+
+	mark := join.RefusalMark()
+	err := fn(ctx)
+	if join.RefusedSince(mark) && acknowledges(err) {
+		return Permanent(join.ErrIgnoredRefusal) // each retry would repeat a request that has succeeded
+	}
+	return err
+}
+
+// commitAnswer takes the five steps for a call that was admitted before, so it ignores a pause and mode Observe. The
+// attempt that started the call reports the outcome.
+func (a *attempt) commitAnswer(call *attempt, fn handler) (Outcome, error) {
+	defer func() {
+		call.claim = a.claim
+		call.measured.age = a.measured.age
+	}()
+
+	if err := a.refuseNesting(); err != nil {
+		return a.failBeforeHandler(err)
+	}
+	a.isolation = sql.LevelReadCommitted // the answer touches only Sekali's tables
+	return a.process(fn)
 }
 
 // callKey is the key rule of a consumer that makes calls.

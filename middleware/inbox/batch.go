@@ -30,13 +30,6 @@ func succeeded(err error) bool {
 	return ok && !slices.ContainsFunc(f.Unwrap(), func(err error) bool { return err != nil })
 }
 
-// part is one claim of a batch.
-type part struct {
-	index  int
-	turn   *turn
-	record driver.Record
-}
-
 // DoBatch is Do for many messages of one consumer. It calls fn once, in one transaction with all claims
 // that are new; claimed has their indexes in cs. done reports which messages are finished, and may be
 // acknowledged. If err is not nil, there are none.
@@ -58,90 +51,111 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 	defer func() { work.End(progress(slices.Contains(done, true), err)) }()
 
 	done = make([]bool, len(cs))
-	r := &run{caller: ctx, unclaimed: true, inbox: b, claim: Claim{Consumer: consumer}, began: time.Now()}
-	if err := r.enter(); err != nil {
-		_, err = r.notBegun(err)
+	a := b.newAttempt(ctx, Claim{Consumer: consumer})
+	if err := a.admit(); err != nil {
+		_, err = a.failBeforeHandler(err)
 		return done, err
 	}
-	if r.mode == Observe || b.config.Already != nil || b.config.Tenant != nil || b.around != nil {
+	oneByOne := a.mode == Observe || b.config.Already != nil || b.config.Tenant != nil || b.around != nil
+	if oneByOne {
 		return done, nil
 	}
-	defer func() {
-		for _, p := range r.batch {
-			b.copies.leave(p.record.Claim, p.turn)
-		}
-	}()
-	r.batch = make([]part, 0, len(cs))
-	for i, c := range cs {
-		if !isBlank(c.Key) {
-			r.join(i, Claim{Consumer: consumer, Key: StoredKey(c.Key), Fingerprint: c.Fingerprint, Content: c.Content})
-		}
-	}
-	if len(r.batch) == 0 {
+
+	rows := a.formBatch(cs)
+	defer rows.leave(&b.copies)
+	if len(rows) == 0 {
 		return done, nil
 	}
-	slices.SortFunc(r.batch, func(a, b part) int { return cmp.Compare(a.record.Claim.Key, b.record.Claim.Key) })
-	handle := func(ctx context.Context) error {
-		claimed := make([]int, 0, len(r.batch))
-		for _, p := range r.batch {
-			if p.record.New {
-				claimed = append(claimed, p.index)
-			}
-		}
+
+	out, err := a.transact(rows.claim, func(ctx context.Context) error {
+		claimed := rows.claimed()
 		if len(claimed) == 0 {
 			return Skip // and roll back
 		}
-		slices.Sort(claimed)
 		return fn(ctx, claimed)
-	}
-	out, err := r.transaction(handle)
-	for r.mustRepeat(err) {
-		parts := r.batch
-		r = r.again()
-		for _, p := range parts {
-			r.batch = append(r.batch, part{p.index, p.turn, driver.Record{Claim: p.record.Claim}})
-		}
-		out, err = r.transaction(handle)
-	}
-	for _, p := range r.batch {
-		if out == Processed && p.record.New {
-			done[p.index] = true
-			r.claim = p.record.Claim
-			r.report(out, nil)
+	})
+	for _, row := range rows {
+		if out == Processed && row.record.New {
+			done[row.index] = true
+			a.report(row.record.Claim, out, nil)
 		}
 	}
 	return done, err
 }
 
-// join adds a claim to the batch, unless another copy of the message runs in this process.
-func (r *run) join(index int, c Claim) {
-	t, err := r.inbox.copies.enter(r.caller, c, 0, 0)
-	if err == nil && t.split != nil { // Do marks it first
-		r.inbox.copies.leave(c, t)
-	} else if err == nil {
-		r.batch = append(r.batch, part{index, t, driver.Record{Claim: c}})
-	}
-}
+// A batch has the claims of one DoBatch, sorted by key, so that two batches cannot deadlock.
+type batch []claimRow
 
-// beginBatch begins the transaction and inserts the claims of the batch.
-func (r *run) beginBatch() (driver.Session, error) {
-	cs := make([]Claim, len(r.batch))
-	for i, p := range r.batch {
-		cs[i] = p.record.Claim
-	}
-	session, records, err := r.inbox.store.BeginBatch(r, cs, r.inbox.config.LockWait)
-	for _, record := range records {
-		i, ok := slices.BinarySearchFunc(r.batch, record.Claim.Key, func(p part, key string) int { return cmp.Compare(p.record.Claim.Key, key) })
-		if !ok {
-			_ = session.Rollback(r)
-			return nil, driver.ConfigErrorf("claim", "the table changed a key to %q: look for a trigger or a column that does that", record.Claim.Key)
+// formBatch is step 1 for a batch. It does not wait: a message is left out if another copy runs in this process.
+func (a *attempt) formBatch(cs []Claim) batch {
+	copies := &a.inbox.copies
+	rows := make(batch, 0, len(cs))
+	for i, given := range cs {
+		if isBlank(given.Key) {
+			continue
 		}
-		r.batch[i].record.New, r.batch[i].record.ProcessedAt = true, record.ProcessedAt
+
+		c := Claim{Consumer: a.claim.Consumer, Key: StoredKey(given.Key), Fingerprint: given.Fingerprint, Content: given.Content}
+		t, err := copies.enter(a.caller, c, 0, 0)
+		if err != nil {
+			continue
+		}
+		if t.split != nil { // Do marks it first
+			copies.leave(c, t)
+			continue
+		}
+		rows = append(rows, claimRow{record: driver.Record{Claim: c}, turn: t, index: i})
 	}
-	return session, err
+
+	slices.SortFunc(rows, func(x, y claimRow) int { return compareKey(x, y.record.Claim.Key) })
+	return rows
 }
 
-// Holds implements txn.Owner.
-func (r *run) Holds(key string) bool {
-	return key == r.claim.Key || slices.ContainsFunc(r.batch, func(p part) bool { return p.record.Claim.Key == key })
+func compareKey(row claimRow, key string) int { return cmp.Compare(row.record.Claim.Key, key) }
+
+func (rows batch) leave(c *copies) {
+	for _, row := range rows {
+		c.leave(row.record.Claim, row.turn)
+	}
+}
+
+// claim is a claimFunc.
+func (rows batch) claim(r *run) (finding, error) {
+	r.tx.Batch = true
+	r.claims = rows
+	cs := make([]Claim, len(rows))
+	for i := range rows {
+		rows[i].record.New = false // an earlier run was rolled back
+		cs[i] = rows[i].record.Claim
+	}
+
+	session, inserted, err := r.inbox.store.BeginBatch(r, cs, r.inbox.config.LockWait)
+	if err != nil {
+		return finding{}, err
+	}
+	r.session = session
+
+	for _, record := range inserted {
+		i, ok := slices.BinarySearchFunc(rows, record.Claim.Key, compareKey)
+		if !ok {
+			return finding{}, driver.ConfigErrorf("claim",
+				"the table changed a key to %q: look for a trigger or a column that does that", record.Claim.Key)
+		}
+		rows[i].record.New = true
+		rows[i].record.ProcessedAt = record.ProcessedAt
+	}
+	return finding{outcome: Processed}, nil
+}
+
+// claimed returns the indexes of the messages whose claims are new, in rising order.
+func (rows batch) claimed() []int {
+	indexes := make([]int, 0, len(rows))
+	for _, row := range rows {
+		if row.record.New {
+			indexes = append(indexes, row.index)
+		}
+	}
+
+	slices.Sort(indexes)
+	return indexes
 }

@@ -2,78 +2,84 @@ package inbox
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// finish commits, or rolls back if err is not nil.
-//
-// A duplicate commits, too, although it wrote nothing. The run that inserted the claim
-// may have lost its connection while COMMIT waited for a standby. On PostgreSQL with
-// synchronous replication, this commit waits for the standby as well. Only then is the
-// message acknowledged.
-func (r *run) finish(session driver.Session, out Outcome, err error) (Outcome, error) {
-	if err != nil {
-		if ended := r.rollback(session); ended != nil {
-			return Failed, ended
-		}
-		return out, err
-	}
-	r.open = false
-	err = session.Commit(r)
-	if err == nil {
-		r.committed = true
-		r.sampleCommit()
-		r.tx.Committed()
-		r.reportUnused(out)
-		return out, nil
-	}
-	if ended := r.split(err); ended != nil {
-		return Failed, ended
-	}
-	if out == Duplicate { // no handler failed: the consumer waits until the standby is back
-		return r.notBegun(err)
-	}
-	e := &Error{Op: "commit", Claim: r.claim, Class: r.inbox.Class(err), Claimed: true, ClaimedAt: r.ClaimedAt(), Err: err}
-	switch {
-	case errors.Is(err, driver.ErrUnknownCommit):
-		e.Class = driver.Unknown
-	case r.Err() != nil:
-		e.Class, e.Err = driver.Plain, r.tooLong(err)
-	case e.Class == driver.Cancelled:
-		e.Class = driver.Plain
-	}
-	return Failed, r.blameTables(e)
-}
-
-// sampleCommit remembers one new claim of a committed transaction, which can only be lost as a whole.
-func (r *run) sampleCommit() {
-	record := &r.record
-	for i := 0; i < len(r.batch) && !record.New; i++ {
-		record = &r.batch[i].record
-	}
-	if record.New {
-		inboxlink.Of(r.inbox).Commits.Add(record)
-	}
-}
-
-// cleanUp limits what is done after a failure. It must not depend on the run's own
-// context, which may have ended.
+// cleanUp limits each statement that follows a failure. The run's own context may have ended by then.
 const cleanUp = 5 * time.Second
 
-// rollback returns an error only if the handler ended the transaction itself.
-func (r *run) rollback(session driver.Session) error {
+// verifySnapshot returns a Transient error if a table was rewritten while the handler used it. Above READ COMMITTED
+// on PostgreSQL such a table looks empty, so neither a success nor an error of the handler can be trusted.
+func (r *run) verifySnapshot(result error) error {
+	stale := r.joined.CheckSnapshot(commits(result))
+	if stale == nil {
+		return nil
+	}
+	return r.errorAfterClaim("commit", driver.Transient, r.tx.Abort(stale))
+}
+
+// commit is step 5. It returns out only if the database has confirmed the commit.
+//
+// A duplicate commits, too, although it wrote nothing. The run that inserted the claim may have lost its connection
+// while COMMIT waited for a standby. On PostgreSQL with synchronous replication, this commit waits for the standby as
+// well. Only then is the message acknowledged.
+func (r *run) commit(out Outcome) (Outcome, error) {
+	if err := r.takeSession().Commit(r); err != nil {
+		return r.failCommit(out, err)
+	}
+
+	r.committed = true
+	r.sampleCommit()
+	r.tx.Committed()
+	r.reportUnused(out)
+	return out, nil
+}
+
+// sampleCommit remembers a new claim, so that a service notices if a failover loses it. One claim is enough, because
+// a transaction can only be lost as a whole.
+func (r *run) sampleCommit() {
+	for i := range r.claims {
+		if row := &r.claims[i]; row.record.New && !row.alias {
+			inboxlink.Of(r.inbox).Commits.Add(&row.record)
+			return
+		}
+	}
+}
+
+// abandon rolls back and returns its arguments, unless the rollback reveals a split claim.
+func (r *run) abandon(out Outcome, err error) (Outcome, error) {
+	if split := r.rollback(); split != nil {
+		return Failed, split
+	}
+	return out, err
+}
+
+// rollback ends the transaction if it is open. It returns an error only if the handler has ended the transaction
+// itself, see markSplit.
+func (r *run) rollback() error {
+	session := r.takeSession()
+	if session == nil {
+		return nil
+	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(r.caller), cleanUp)
 	defer cancel()
-	r.open = false
-	late := time.AfterFunc(2*cleanUp, func() {
-		r.inbox.config.Logger.ErrorContext(r.caller, "a transaction has not ended for 10 s: if an argument of a statement panicked, restart the process (see docs/design/limits.md)",
-			"consumer", r.claim.Consumer, "key", r.claim.Key)
+	hangs := time.AfterFunc(2*cleanUp, func() {
+		r.logError("a transaction has not ended for 10 s: " +
+			"if an argument of a statement panicked, restart the process (see docs/design/limits.md)")
 	})
 	err := session.Rollback(ctx)
-	late.Stop()
-	return r.split(err)
+	hangs.Stop()
+
+	return r.markSplit(err)
+}
+
+// takeSession hands the session over for its one Commit or Rollback.
+func (r *run) takeSession() driver.Session {
+	session := r.session
+	r.session = nil
+	return session
 }

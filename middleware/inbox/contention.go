@@ -1,9 +1,7 @@
 package inbox
 
 import (
-	"context"
 	"fmt"
-	"sync"
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
@@ -14,10 +12,9 @@ import (
 
 // traffic has what is known about the transactions that run side by side.
 type traffic struct {
-	consumers sync.Map // *flow by name; InTx has the empty name
-	watch     contention.Watch
-	rules     atomic.Pointer[join.Rules] // of the store; set before watch gets a run
-	strays    atomic.Int64               // how many writes outside of runs watch has got
+	watch  contention.Watch
+	rules  atomic.Pointer[join.Rules] // of the store; set before watch gets a run
+	strays atomic.Int64               // how many writes outside of runs watch has got
 }
 
 // flow is the traffic of one consumer.
@@ -29,13 +26,14 @@ type flow struct {
 	running  atomic.Int64
 }
 
-func (t *traffic) of(consumer string) *flow {
-	f, ok := t.consumers.Load(consumer)
-	if !ok {
-		f, _ = t.consumers.LoadOrStore(consumer, new(flow))
+// handlerStarts notices that handlers overlap, unless their concurrency was declared.
+func (f *flow) handlerStarts() {
+	if f.running.Add(1) > 1 && f.declared.Load() == 0 {
+		f.overlaps.Store(true)
 	}
-	return f.(*flow) //nolint:forcetypeassert // nothing else is stored
 }
+
+func (f *flow) handlerEnds() { f.running.Add(-1) }
 
 // SetConcurrency says how many messages of a consumer this process handles at once. inLanes says that messages about
 // the same rows still run one after the other. Packages service and router call it. Call it for a loop or a Watermill
@@ -44,7 +42,7 @@ func (t *traffic) of(consumer string) *flow {
 // With 1, the consumer's transactions never overlap. With more, a handler that can lose updates is reported at its first
 // message. Without a call, it is reported only after two messages have overlapped.
 func (b *Inbox) SetConcurrency(consumer string, n int, inLanes bool) {
-	f := b.traffic.of(consumer)
+	f := &b.learnedOf(consumer).flow
 	if int64(n) > f.declared.Load() {
 		f.declared.Store(int64(n))
 		f.overlaps.Store(n > 1 && !inLanes)
@@ -52,37 +50,34 @@ func (b *Inbox) SetConcurrency(consumer string, n int, inLanes bool) {
 	}
 }
 
-// transaction is transact, once the consumer's gate has room.
-func (r *run) transaction(fn func(ctx context.Context) error) (out Outcome, err error) {
-	f, result := r.inbox.traffic.of(r.claim.Consumer), contention.Neutral
-	if r.claim.Consumer != "" { // InTx is not repeated, and may run inside of a call's handler
-		key := r.claim.Key
-		if err := f.gate.Enter(r.caller, key); err != nil {
-			return r.notBegun(err)
-		}
-		defer func() { f.gate.Leave(key, result) }()
+// enterGate waits until the consumer may have one more transaction. The gate narrows after deadlocks and serialization
+// failures, and widens after commits. InTx has none: it is not repeated, and may run inside the handler of a call.
+func (r *run) enterGate() error {
+	if !r.plan.registered {
+		return nil
 	}
+	return r.plan.flow.gate.Enter(r.caller, r.claim.Key)
+}
 
-	out, err = r.transact(func(ctx context.Context) error {
-		defer f.running.Add(-1)
-		if f.running.Add(1) > 1 && f.declared.Load() == 0 {
-			f.overlaps.Store(true)
-		}
-		return fn(ctx)
-	})
+// leaveGate tells the gate how the run has ended. After a commit, it warns of statements that can lose updates.
+func (r *run) leaveGate(out Outcome, err error) {
+	f := &r.plan.flow
+	result := contention.Neutral
+	if r.plan.registered {
+		defer func() { f.gate.Leave(r.claim.Key, result) }()
+	}
 
 	switch {
 	case ClassOf(err) == driver.Transient && sqldb.IsConflict(err):
 		result = contention.Conflicted
 		r.warnIfRaised()
-	case err == nil && out != Duplicate && r.committed:
+	case r.committed && out != Duplicate:
 		result = contention.Committed
 		r.inbox.observe(r.caller, r.joined, contention.Setting{
 			Consumer: r.claim.Consumer, Handler: r.tx.Handler, Ordered: r.tx.Ordered, Isolated: r.joined.Isolated(),
-			Overlaps: r.request || f.overlaps.Load(),
+			Overlaps: r.plan.alwaysOverlaps || f.overlaps.Load(),
 		})
 	}
-	return out, err
 }
 
 // unlessConflict returns the deadlock or serialization failure of the transaction in place of an error that hides it.

@@ -9,24 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// describeTx fills in what our packages know of the transaction before it begins.
-func (r *run) describeTx() {
-	b, tx := r.inbox, &r.tx
-	tx.Owner, tx.Outer, tx.Caller = r, txn.From(r.caller), r.caller
-	tx.Service, tx.Observing, tx.Checked = b.config.Service, r.mode == Observe, &b.outboxes
-	if tx.Repeatable = r.claim.Consumer != ""; tx.Repeatable {
-		tx.Isolation = b.levels.of(r.claim.Consumer)
-		tx.Origin, tx.Batch = b.registry.originOf(r.claim.Consumer), len(r.batch) > 0
-	}
-	if r.outer != nil && tx.Isolation == sql.LevelDefault { // the answer of a call touches only our tables
-		tx.Isolation = sql.LevelReadCommitted
-	}
-	if r.request && r.claim.Key != "" {
-		tx.ClaimWait = r.claimWait()
-	}
-	r.scope.Tx = tx
-}
-
 func runOf(ctx context.Context) (r *run) {
 	if tx := txn.From(ctx); tx != nil {
 		r, _ = tx.Owner.(*run)
@@ -90,7 +72,7 @@ func SQLTx(ctx context.Context) (*sql.Tx, error) {
 		tx, err := h.SQLTx()
 		if err == nil {
 			txn.From(ctx).Bind(tx)
-			noteOpaque(ctx)
+			noteUnseen(ctx)
 		}
 		return tx, err
 	}

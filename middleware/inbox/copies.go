@@ -26,7 +26,7 @@ type turn struct {
 	// committed: a copy has found the claim, so those that wait will not run their handlers.
 	committed atomic.Bool
 
-	// split is a claim that may have been committed without its writes, see run.split.
+	// split is a claim that may have been committed without its writes, see split.go.
 	// The turn stays in the map until that is settled. Only the running copy uses it.
 	split *driver.Record
 }
@@ -76,11 +76,8 @@ func (c *copies) enter(ctx context.Context, claim Claim, wait, waitCommitted tim
 	}
 }
 
-// leave lets the next copy run. t is nil for a message without a key.
+// leave lets the next copy run.
 func (c *copies) leave(claim Claim, t *turn) {
-	if t == nil {
-		return
-	}
 	<-t.running
 	c.drop(copyID{claim.Consumer, claim.Key}, t)
 }

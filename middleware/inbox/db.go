@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -100,17 +99,17 @@ func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ct
 		return err
 	}
 
+	a := &attempt{inbox: b, plan: b.noConsumer, caller: ctx, isolation: level}
+	r := a.newRun()
 	var returned error
-	r := &run{caller: ctx, inbox: b, mode: Enforce, began: time.Now()}
-	r.tx.Isolation = level
-	_, err := r.transaction(func(ctx context.Context) error {
+	_, err := r.execute(claimNothing, func(ctx context.Context) error {
 		if r.joined == nil && level != sql.LevelDefault {
 			return driver.ConfigErrorf("InTxAt", "this store cannot change its isolation level: use InTx")
 		}
 		returned = fn(ctx)
 		return returned
 	})
-	if returned != nil && !succeeded(returned) && !r.overrules(returned) && !errors.Is(err, ErrSplit) {
+	if !commits(returned) && !r.overrules(returned) && !errors.Is(err, ErrSplit) {
 		return returned
 	}
 	return err
@@ -124,19 +123,4 @@ func (b *Inbox) runIn(innermost *txn.Tx) *run {
 		}
 	}
 	return nil
-}
-
-// callStrictly calls fn, and aborts the run if one of its writes lacked the transaction. Such a write has no
-// context that leads here, so it is known by its goroutine.
-func (r *run) callStrictly(fn func(ctx context.Context) error) (err error) {
-	if r.request {
-		defer txn.EnterRequest(&r.tx)()
-	}
-
-	mark := join.RefusalMark()
-	err = fn(r)
-	if join.RefusedSince(mark) && acknowledges(err) {
-		_ = r.tx.Abort(join.ErrIgnoredRefusal)
-	}
-	return err
 }

@@ -3,13 +3,8 @@ package inbox
 import (
 	"context"
 	"errors"
-	"fmt"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
-	"github.com/sekali-mq/sekali/internal/core/join"
-	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Do runs fn inside the claim c. It begins a transaction, inserts the claim, calls
@@ -31,185 +26,98 @@ import (
 // runs, only Config.Deadline ends its context: a handler that runs during a shutdown
 // can finish and commit.
 func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) error) (Outcome, error) {
-	return b.do(ctx, c, false, fn)
-}
-
-func (b *Inbox) do(ctx context.Context, c Claim, unclaimed bool, fn func(ctx context.Context) error) (out Outcome, err error) {
-	r := &run{caller: ctx, inbox: b, claim: c, unclaimed: unclaimed, began: time.Now()}
-	if r.request = b.registry.servesRequests(c.Consumer); !r.request { // a slow request holds up no queue
-		work := b.stalls.meter(c.Consumer).Start(c.Key, r.began)
-		defer func() { work.End(progress(out == Processed || out == Unclaimed && isBlank(c.Key), err)) }()
-	}
-
-	if b.around != nil {
-		if r.outer = b.outer(ctx, c.Consumer); r.outer == nil {
-			return b.doAround(ctx, c, fn)
-		}
-	}
-	defer func() {
-		if r.outer == nil {
-			r.report(out, err)
-		} else { // it reports
-			r.outer.claim, r.outer.record = r.claim, r.record
-		}
-	}()
-	if err := r.enter(); err != nil {
-		return r.notBegun(err)
-	}
-	defer b.copies.leave(r.claim, r.turn)
-	out, err = r.transaction(fn)
-	if errors.Is(err, errKeyTaken) {
-		if err := r.checkKey(keyalias.KeysOf(ctx, r.claim.Key)); err != nil {
-			return r.notBegun(err)
-		}
-		r = r.again()
-		out, err = r.transaction(fn)
-	}
-	if errors.Is(err, errContradiction) { // a purge may have deleted the row between insert and look
-		r = r.again()
-		out, err = r.transaction(fn)
-	}
-	for r.mustRepeat(err) {
-		r = r.again()
-		out, err = r.transaction(fn)
-	}
-	return out, err
-}
-
-// again returns a run for a second transaction. Goroutines of the driver may still read the first one as their context.
-func (r *run) again() *run {
-	return &run{
-		caller: r.caller, began: r.began, inbox: r.inbox, outer: r.outer,
-		claim: r.claim, mode: r.mode, turn: r.turn, checked: r.checked, unclaimed: r.unclaimed, request: r.request,
-		tx:     txn.Tx{Repeated: r.tx.Repeated || r.tx.Repeats()},
-		hiding: hiding{given: r.hiding.given, wanted: r.hiding.wanted, trial: r.hiding.trial},
-	}
+	a := b.newAttempt(ctx, c)
+	return a.plan.do(a, fn)
 }
 
 // DoUnclaimed runs fn in a transaction without a claim, for messages that have no
 // key. The effect happens once for each delivery, not once for each message. The
 // outcome is Unclaimed or Failed.
 func (b *Inbox) DoUnclaimed(ctx context.Context, consumer string, fn func(ctx context.Context) error) (Outcome, error) {
-	return b.do(ctx, Claim{Consumer: consumer}, true, fn)
+	a := b.newAttempt(ctx, Claim{Consumer: consumer})
+	a.keyless = true
+	return a.plan.do(a, fn)
 }
 
-// enter does everything that needs no connection: it checks the claim and the
-// consumer, and waits until no other copy of the message runs in this process.
-func (r *run) enter() (err error) {
-	for outer := runOf(r.caller); outer != nil; outer = runOf(outer.caller) {
-		if outer.inbox == r.inbox {
-			return driver.ConfigErrorf("claim", "the context is already inside claim %s: write through its transaction instead", outer.claim)
-		}
+// doMessage is Do for an ordinary message. Requests and calls add to it, see plan.
+func doMessage(a *attempt, fn handler) (out Outcome, err error) {
+	defer func() { a.report(a.claim, out, err) }()
+
+	if err := a.admit(); err != nil {
+		return a.failBeforeHandler(err)
 	}
-	if r.outer == nil {
-		if r.mode, err = r.inbox.mode(r.caller, r.claim.Consumer); err != nil {
-			return err
-		}
-	}
-	if isBlank(r.claim.Key) {
-		r.claim.Key = ""
-		if !r.unclaimed {
-			return &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: ErrNoKey}
-		}
-		return nil
-	}
-	r.hiding.given, r.claim.Key = r.claim.Key, StoredKey(r.claim.Key)
-	if r.turn, err = r.inbox.copies.enter(r.caller, r.claim, r.claimWait(), r.inbox.config.LockWait); err != nil {
-		return err
-	}
-	if r.turn.split != nil {
-		if _, err := r.inbox.store.Split(r.caller, *r.turn.split); err != nil {
-			r.inbox.copies.leave(r.claim, r.turn)
-			return fmt.Errorf("mark the claim of an earlier run as split: %w", err)
-		}
-		r.turn.split = nil
-	}
-	return nil
+	return a.process(fn)
 }
 
-// setHandle gives the transaction the handle of its session, and the handle's Join if it has one.
-func (r *run) setHandle(handle any) {
-	r.tx.Handle = handle
-	if h, ours := handle.(join.Native); ours {
-		r.joined = h.Join()
-		r.tx.Joined = r.joined
+// process takes step 1, and keeps other copies of the message waiting during the other four.
+func (a *attempt) process(fn handler) (Outcome, error) {
+	if a.keyless {
+		return a.transact(claimNothing, fn)
 	}
+
+	// Step 1: wait for copies in this process, in memory and without a connection.
+	if err := a.waitForCopies(); err != nil {
+		return a.failBeforeHandler(err)
+	}
+	defer a.inbox.copies.leave(a.claim, a.turn)
+
+	if keys := keyalias.KeysOf(a.caller, a.claim.Key); keys != nil {
+		return a.transactWithAliases(keys, fn)
+	}
+	return a.transact(claimKey, fn)
 }
 
-var errContradiction = errors.New("the claim inserted nothing, but there is no such row: look for a trigger, a rule or row security on the table")
+// transact executes one run, and another whenever the inbox itself has spoilt the last one. It retries no failure of
+// the handler or the database: the caller of Do decides that, by the class of the error.
+func (a *attempt) transact(claim claimFunc, fn handler) (Outcome, error) {
+	r := a.newRun()
+	out, err := r.execute(claim, fn)
+	if errors.Is(err, errContradiction) { // a purge may have deleted the claim between the INSERT and the SELECT
+		r = a.newRun()
+		out, err = r.execute(claim, fn)
+	}
 
-// transact runs fn in one transaction: begin and claim, handler, commit.
-func (r *run) transact(fn func(ctx context.Context) error) (out Outcome, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), r.inbox.config.Deadline)
-	defer cancel()
-	r.Context = ctx
-	r.describeTx()
-	defer r.tx.End()
-	unbind := context.AfterFunc(r.caller, cancel)
-	slot, err := r.takeSlot()
-	if err != nil {
-		unbind()
-		return r.notBegun(err)
+	for r.mustRepeat(err) {
+		r = a.newRun()
+		out, err = r.execute(claim, fn)
 	}
-	defer slot.Release()
-	var session driver.Session
-	var record driver.Record
-	if p := keyalias.KeysOf(r.caller, r.claim.Key); p != nil {
-		session, record, err = r.beginPair(p)
-	} else if r.batch == nil {
-		session, record, err = r.inbox.store.Begin(r, r.claim, r.inbox.config.LockWait)
-	} else {
-		session, err = r.beginBatch()
+	return out, err
+}
+
+// execute takes steps 2 to 5, in one transaction.
+func (r *run) execute(claim claimFunc, fn handler) (out Outcome, err error) {
+	// Step 2: pass the consumer's gate, begin, and insert the claim.
+	if err := r.enterGate(); err != nil {
+		return r.failBeforeHandler(err)
 	}
-	if err != nil {
-		unbind()
-		return r.notBegun(err)
-	}
-	r.record = record
-	r.setHandle(session.Handle())
-	r.open = true
-	defer func() {
-		if r.open { // fn, or a method of its error, panicked or called Goexit
-			if err := r.rollback(session); err != nil {
-				r.inbox.config.Logger.ErrorContext(r.caller, "handler panicked or left its goroutine", "consumer", r.claim.Consumer, "key", r.claim.Key, "err", err)
-			}
-		}
-	}()
-	if !unbind() { // until here, the end of the caller's context ends the run
-		_ = r.rollback(session) // nothing ran in it
-		return r.notBegun(context.Cause(r.caller))
-	}
-	if r.turn != nil && !record.New {
-		r.turn.committed.Store(r.record.Found)
-		out, err = r.judge()
-		if r.mode == Enforce || out == Failed {
-			return r.finish(session, out, err)
-		}
-		r.wouldBe = out
-		if out == Duplicate {
-			r.tx.Original = record.Fingerprint
-		}
-	}
-	out, err = Processed, r.beforeHandler()
-	if err == nil {
-		r.called = time.Now()
-		r.tx.TakeUsage() // that of Already
-		err = r.callHandler(session, fn)
-		r.took = time.Since(r.called)
-	}
-	if err = r.afterHandler(err); errors.Is(err, errAlready) {
-		out, err = Duplicate, nil
-	}
-	if stale := r.tx.Abort(r.joined.CheckSnapshot(err == nil || succeeded(err))); stale != nil {
-		return r.finish(session, Failed, &Error{
-			Op: "commit", Claim: r.claim, Class: driver.Transient, Claimed: true, ClaimedAt: r.ClaimedAt(), Err: stale,
-		})
-	}
+	defer func() { r.leaveGate(out, err) }()
+
+	defer r.release() // also rolls back after a panic
+	found, err := r.begin(claim)
 	switch {
-	case err != nil && !succeeded(err): // a batch can return Failures without an error
-		return r.failed(session, r.checkSkip(session, err))
-	case r.turn == nil && r.batch == nil:
-		out = Unclaimed
+	case err != nil:
+		return r.failBeforeHandler(err)
+	case found.refusal != nil:
+		return r.abandon(found.outcome, found.refusal)
+	case found.outcome == Duplicate:
+		return r.commit(Duplicate)
 	}
-	return r.finish(session, out, nil)
+
+	// Step 3: run the handler.
+	result := r.handle(fn)
+	if errors.Is(result, errAlready) {
+		found.outcome = Duplicate
+		result = nil
+	}
+
+	// Step 4: verify that the result can be trusted.
+	if err := r.verifySnapshot(result); err != nil {
+		return r.abandon(Failed, err)
+	}
+	if !commits(result) {
+		return r.failHandler(r.plan.verifyError(r, result))
+	}
+
+	// Step 5: commit. The store refuses if a statement has failed, or the handler has ended the transaction.
+	return r.commit(found.outcome)
 }

@@ -3,71 +3,109 @@ package inbox
 import (
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// failed rolls back after an error of the handler and finds its class. Only a broken
-// transaction makes it an error of this database: a handler may use other databases
-// and services, whose errors look the same.
-func (r *run) failed(session driver.Session, err error) (Outcome, error) {
+// This file gives each failure its driver.Class, by which the caller of Do retries, pauses or makes a dead letter.
+
+// failBeforeHandler classes an error of steps 1 and 2. The message is not at fault if the database refuses a claim, so
+// an error of the store never gets a class that counts an attempt or makes a dead letter. An *Error keeps its class.
+func (a *attempt) failBeforeHandler(err error) (Outcome, error) {
+	if a.caller.Err() != nil {
+		return Failed, &Error{Op: "claim", Claim: a.claim, Class: driver.Cancelled, Err: err}
+	}
+
+	e, classed := errors.AsType[*Error](err)
+	if !classed {
+		e = &Error{Op: "claim", Claim: a.claim, Class: classBeforeHandler(a.inbox.Class(err)), Err: err}
+	}
+	if errors.Is(err, driver.ErrBusy) { // another copy holds the claim
+		e.Class = driver.Transient
+		return Later, e
+	}
+	return Failed, e
+}
+
+func classBeforeHandler(class driver.Class) driver.Class {
+	switch class {
+	case driver.Permanent: // a constraint on the table of claims, or a missing partition
+		return driver.Config
+	case driver.Plain, driver.Cancelled, driver.Unknown:
+		return driver.Down
+	default:
+		return class
+	}
+}
+
+// failHandler rolls back after an error of the handler, and classes that error. Skip is no failure: it rolls back,
+// too, and the message is acknowledged without a claim.
+func (r *run) failHandler(err error) (Outcome, error) {
 	err = r.unlessConflict(err)
-	e := &Error{Op: "handle", Claim: r.claim, Class: r.inbox.Class(err), Claimed: true, ClaimedAt: r.ClaimedAt(), Err: err}
-	if (e.Class == driver.Transient || e.Class == driver.Down) && session.Check(r) == nil {
-		e.Class = driver.Plain
+	class := r.classInThisDatabase(err) // needs the open transaction
+	if split := r.rollback(); split != nil {
+		return Failed, split
 	}
-	if ended := r.rollback(session); ended != nil {
-		return Failed, ended
-	}
-	_, wants := RetryDelay(err)
+
+	_, asksForDelay := RetryDelay(err)
 	switch {
 	case errors.Is(err, Skip):
 		return Unclaimed, nil
 	case isPermanent(err):
-		e.Class = driver.Permanent
+		class = driver.Permanent
 	case r.caller.Err() != nil:
-		e.Class = driver.Cancelled
-	case wants:
-		e.Class = driver.Plain
+		class = driver.Cancelled
+	case asksForDelay:
+		class = driver.Plain
 	case r.Err() != nil:
-		e.Class, e.Err = driver.Plain, r.tooLong(err)
-	case e.Class != driver.Transient && e.Class != driver.Down && e.Class != driver.Permanent && e.Class != driver.Config:
-		e.Class = driver.Plain
+		class = driver.Plain
+		err = r.pastDeadline(err)
 	}
-	return Failed, r.blameTables(e)
+	return Failed, r.blameTables(r.errorAfterClaim("handle", class, err))
 }
 
-func (r *run) tooLong(err error) error {
-	return fmt.Errorf("handler took longer than the Deadline of %s: %w", r.inbox.config.Deadline, err)
+// classInThisDatabase returns the class of a handler's error. A deadlock or an outage counts as such only if it has
+// broken this transaction: a handler may use other databases and services, whose errors look the same.
+func (r *run) classInThisDatabase(err error) driver.Class {
+	switch class := r.inbox.Class(err); class {
+	case driver.Permanent, driver.Config:
+		return class
+	case driver.Transient, driver.Down:
+		if intact := r.session.Check(r) == nil; intact {
+			return driver.Plain
+		}
+		return class
+	default:
+		return driver.Plain
+	}
 }
 
-// ClaimedAt implements txn.Owner.
-func (r *run) ClaimedAt() time.Time {
-	if !r.record.New {
-		return time.Time{}
+// failCommit classes the error of a COMMIT that would have had the outcome out.
+func (r *run) failCommit(out Outcome, err error) (Outcome, error) {
+	if split := r.markSplit(err); split != nil {
+		return Failed, split
 	}
-	return r.record.ProcessedAt
-}
+	if out == Duplicate { // no handler has run, so the consumer waits until the database can commit
+		return r.failBeforeHandler(err)
+	}
 
-// notBegun classes an error that came before the handler was called. It is never an
-// attempt: the handler is not at fault if the database refuses a claim.
-func (r *run) notBegun(err error) (Outcome, error) {
-	e, known := errors.AsType[*Error](err)
-	if !known {
-		e = &Error{Op: "claim", Claim: r.claim, Class: r.inbox.Class(err), Err: err}
-	}
+	class := r.inbox.Class(err)
 	switch {
-	case r.caller.Err() != nil:
-		return Failed, &Error{Op: "claim", Claim: r.claim, Class: driver.Cancelled, Err: err}
-	case errors.Is(err, driver.ErrBusy):
-		e.Class = driver.Transient
-		return Later, e
-	case known:
-	case e.Class == driver.Permanent: // a constraint or a missing partition
-		e.Class = driver.Config
-	case e.Class == driver.Plain, e.Class == driver.Cancelled, e.Class == driver.Unknown:
-		e.Class = driver.Down
+	case errors.Is(err, driver.ErrUnknownCommit): // the claim of the next attempt shows whether it has committed
+		class = driver.Unknown
+	case r.Err() != nil:
+		class = driver.Plain
+		err = r.pastDeadline(err)
+	case class == driver.Cancelled: // the handler has cancelled a statement, which is no shutdown
+		class = driver.Plain
 	}
-	return Failed, e
+	return Failed, r.blameTables(r.errorAfterClaim("commit", class, err))
+}
+
+func (r *run) errorAfterClaim(op string, class driver.Class, err error) *Error {
+	return &Error{Op: op, Claim: r.claim, Class: class, Claimed: true, ClaimedAt: r.ClaimedAt(), Err: err}
+}
+
+func (r *run) pastDeadline(err error) error {
+	return fmt.Errorf("handler took longer than the Deadline of %s: %w", r.inbox.config.Deadline, err)
 }

@@ -117,7 +117,7 @@ func (b *Inbox) explain(h contention.Hazard, tables string) (cause, fix string) 
 	case h.Writer.Consumer == "":
 		writer = "code outside of handlers"
 	case h.Writer.Consumer != h.Reader.Consumer:
-	case b.registry.servesRequests(h.Reader.Consumer):
+	case b.planOf(h.Reader.Consumer).alwaysOverlaps:
 		writer = "a concurrent request"
 	default:
 		writer, fix = "a concurrent message", "set Concurrency: 1 in service.Config if nothing else writes there, or "+serializable

@@ -12,40 +12,37 @@ import (
 
 // newClaims returns the claims that the run has inserted.
 func (r *run) newClaims() (claims []Claim) {
-	if r.record.New {
-		claims = append(claims, r.claim)
-	}
-	if r.aliased != nil && r.aliased.record.New {
-		claims = append(claims, r.aliased.record.Claim)
-	}
-	for _, p := range r.batch {
-		if p.record.New {
-			claims = append(claims, p.record.Claim)
+	for _, row := range r.claims {
+		if row.record.New {
+			claims = append(claims, row.record.Claim)
 		}
+	}
+	if r.claimedNewMessage() {
+		claims[0] = r.claim // the user's code looks for the message's key, also if a spare stands in for it
 	}
 	return claims
 }
 
-func (r *run) hideClaims() error {
-	if r.inbox.sharing.keeper == nil {
+func (h *hider) hideClaims() error {
+	if h.inbox.sharing.keeper == nil {
 		return nil
 	}
 
-	r.hiding.prefix = rand.Text()
-	for i, c := range r.newClaims() {
-		if err := r.changeClaim(c, "message_key = ?", sqldb.UTF8(r.hiddenKey(i))); err != nil {
+	h.prefix = rand.Text()
+	for i, c := range h.newClaims() {
+		if err := h.changeClaim(c, "message_key = ?", sqldb.UTF8(h.hiddenKey(i))); err != nil {
 			return fmt.Errorf("hide the claim: %w", err)
 		}
 	}
 	return nil
 }
 
-func (r *run) hiddenKey(i int) string { return fmt.Sprint(r.hiding.prefix, "-", i) }
+func (h *hider) hiddenKey(i int) string { return fmt.Sprint(h.prefix, "-", i) }
 
 // revealClaims returns result, unless it fails.
-func (r *run) revealClaims(result error) error {
-	for i, c := range r.newClaims() {
-		if err := r.revealClaim(c, Claim{Consumer: c.Consumer, Key: r.hiddenKey(i)}); err != nil {
+func (h *hider) revealClaims(result error) error {
+	for i, c := range h.newClaims() {
+		if err := h.revealClaim(c, Claim{Consumer: c.Consumer, Key: h.hiddenKey(i)}); err != nil {
 			return fmt.Errorf("put the hidden claim back: %w", err)
 		}
 	}

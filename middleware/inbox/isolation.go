@@ -2,41 +2,30 @@ package inbox
 
 import (
 	"database/sql"
-	"errors"
 	"fmt"
-	"sync"
+	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// levels has the isolation levels that the repositories of consumers have needed since the start of the process.
-type levels struct {
-	mu     sync.RWMutex
-	raised map[string]sql.IsolationLevel
+// raisedLevel is the highest isolation level that the repositories of a consumer have needed since the process started.
+type raisedLevel struct{ level atomic.Int64 }
 
-	warned sync.Map // by consumer and text
-}
-
-func (l *levels) of(consumer string) sql.IsolationLevel {
-	l.mu.RLock()
-	defer l.mu.RUnlock()
-	return l.raised[consumer]
-}
+// get returns sql.LevelDefault if the level was never raised.
+func (l *raisedLevel) get() sql.IsolationLevel { return sql.IsolationLevel(l.level.Load()) }
 
 // raise reports whether the level is new.
-func (l *levels) raise(consumer string, level sql.IsolationLevel) bool {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.raised[consumer] >= level {
-		return false
+func (l *raisedLevel) raise(level sql.IsolationLevel) bool {
+	for {
+		was := l.get()
+		if was >= level {
+			return false
+		}
+		if l.level.CompareAndSwap(int64(was), int64(level)) {
+			return true
+		}
 	}
-
-	if l.raised == nil {
-		l.raised = map[string]sql.IsolationLevel{}
-	}
-	l.raised[consumer] = level
-	return true
 }
 
 // rulesOf returns nil unless store is one of our SQL stores.
@@ -54,7 +43,7 @@ func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 		return nil
 	}
 
-	if r.inbox.levels.raise(r.claim.Consumer, level) {
+	if r.plan.level.raise(level) {
 		r.inbox.config.Logger.InfoContext(r.caller, "this consumer now runs at "+level.String()+", because "+reason+
 			": to choose the level yourself, set Config.Isolation", "consumer", r.claim.Consumer)
 	}
@@ -69,18 +58,5 @@ func (r *run) warnIfRaised() {
 		_, readCommitted := rules.Declarations()
 		r.Warn("runs conflict and are repeated, because this consumer was raised to " + level.String() + " for the sake of " +
 			"its repositories: if they lock what they read and write back, set " + readCommitted + " in the store's Config")
-	}
-}
-
-// mustRepeat reports whether a run has failed because its level was too low, or the store wants it repeated.
-func (r *run) mustRepeat(err error) bool {
-	split := errors.Is(err, ErrSplit) || r.turn != nil && r.turn.split != nil
-	return (err != nil && r.raised.Load() || r.tx.Repeats()) && !split
-}
-
-// Warn implements txn.Owner.
-func (r *run) Warn(text string) {
-	if _, warned := r.inbox.levels.warned.LoadOrStore([2]string{r.claim.Consumer, text}, true); !warned {
-		r.inbox.config.Logger.WarnContext(r.caller, text, "consumer", r.claim.Consumer)
 	}
 }

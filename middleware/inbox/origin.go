@@ -106,14 +106,3 @@ func firstName(name string, actions []Action) (first string, earlierOwners int) 
 
 	return name, earlierOwners
 }
-
-// originOf returns the origin of a consumer that this process registered, or "".
-func (g *registry) originOf(consumer string) string {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	if e := g.m[consumer]; e != nil {
-		return e.origin
-	}
-
-	return ""
-}

@@ -1,7 +1,6 @@
 package inbox
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -9,9 +8,9 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// callHandler calls fn, and returns the error that decides the run. A panic propagates unless the database has caused
+// callRecovering calls fn, and returns the error that decides the run. A panic propagates unless the database has caused
 // it, as with sqlx's MustExec. The run then ends as if fn had returned the database's error.
-func (r *run) callHandler(session driver.Session, fn func(ctx context.Context) error) (err error) {
+func (r *run) callRecovering(fn handler) (err error) {
 	if !r.tx.Repeatable { // nothing repeats an InTx, so its caller gets the panic
 		return r.unlessAborted(r.callStrictly(fn))
 	}
@@ -21,7 +20,7 @@ func (r *run) callHandler(session driver.Session, fn func(ctx context.Context) e
 		if value == nil {
 			return
 		}
-		cause := r.causeOfPanic(session, value)
+		cause := r.causeOfPanic(value)
 		if cause == nil {
 			panic(value) // the stack still has the handler's frames
 		}
@@ -30,7 +29,7 @@ func (r *run) callHandler(session driver.Session, fn func(ctx context.Context) e
 
 	err = r.callStrictly(fn)
 	if value := recoveredByWatermill(err); value != nil {
-		if cause := r.causeOfPanic(session, value); cause != nil {
+		if cause := r.causeOfPanic(value); cause != nil {
 			return fmt.Errorf("%w (then the handler returned: %w)", cause, err)
 		}
 	}
@@ -38,7 +37,7 @@ func (r *run) callHandler(session driver.Session, fn func(ctx context.Context) e
 }
 
 // causeOfPanic returns the failure of the database that a handler has panicked with or after, or nil.
-func (r *run) causeOfPanic(session driver.Session, value any) error {
+func (r *run) causeOfPanic(value any) error {
 	if r.tx.Repeats() {
 		return r.tx.Aborted()
 	}
@@ -53,7 +52,7 @@ func (r *run) causeOfPanic(session driver.Session, value any) error {
 
 	// The errors of other databases and services look the same, but leave the transaction intact.
 	thrown, _ := value.(error)
-	if r.isConflictOrOutage(thrown) && session.Check(r) != nil {
+	if r.isConflictOrOutage(thrown) && r.session.Check(r) != nil {
 		return thrown
 	}
 	return nil

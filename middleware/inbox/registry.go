@@ -38,8 +38,8 @@ func (g *registry) since() time.Time {
 
 type entry struct {
 	row     Consumer // as it was registered
-	origin  string   // see Inbox.origin
-	derives bool     // see QueueInfo
+	plan    *plan
+	derives bool // see QueueInfo
 	mode    Mode
 	err     error // paused, or the row is gone
 	readAt  time.Time
@@ -99,7 +99,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 		return b.registerError(op, err)
 	}
 	b.recordTopology(ctx, c.Name, q)
-	b.registry.set(row, origin, q.Derives)
+	b.registry.set(row, b.newPlan(row, origin), q.Derives)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
 	b.recorder.Watch(b, b.stalled)
@@ -165,13 +165,13 @@ func suggest(verb, consumer, value string) string {
 	return shell.Command("sekali inbox "+verb, `--why "..."`, shell.Quote(consumer), shell.Quote(value))
 }
 
-func (g *registry) set(row Consumer, origin string, derives bool) {
+func (g *registry) set(row Consumer, p *plan, derives bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.m == nil {
 		g.m, g.first = make(map[string]*entry), time.Now()
 	}
-	e := &entry{row: row, origin: origin, derives: derives, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
+	e := &entry{row: row, plan: p, derives: derives, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
 	if was := g.m[row.Name]; was != nil {
 		e.handler, e.unused, e.stopped = was.handler, was.unused, was.stopped
 	}
@@ -194,16 +194,12 @@ func pausedError(row Consumer) error {
 	return &Error{Op: "claim", Claim: Claim{Consumer: row.Name}, Class: driver.Down, Err: fmt.Errorf("%w: %s, since %s: %s", ErrPaused, row.PausedBy, row.PausedSince.UTC().Format(time.RFC3339), row.PausedWhy)}
 }
 
-// mode returns the consumer's mode. The row that it comes from is never older than
+// mode returns a registered consumer's mode. The row that it comes from is never older than
 // twice rowAge. Runs do not wait for the database as long as the row is younger.
 func (b *Inbox) mode(ctx context.Context, consumer string) (Mode, error) {
 	for waited := false; ; waited = true {
 		b.registry.mu.Lock()
 		e := b.registry.m[consumer]
-		if e == nil {
-			b.registry.mu.Unlock()
-			return Enforce, driver.ConfigErrorf(fmt.Sprintf("consumer %q", consumer), "%w", ErrNotRegistered)
-		}
 		if e.ended { // another loop of this process still has messages
 			e.ended = false
 			b.reporter.timer.Reset(0)

@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -15,19 +16,36 @@ import (
 // requestWait is how long a request waits for a copy that is in flight.
 const requestWait = 250 * time.Millisecond
 
-func (g *registry) servesRequests(consumer string) bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	e := g.m[consumer]
-	return e != nil && e.row.KeyRule == identity.RequestRule
+// serveRequests completes the plan of such a consumer. A slow request holds up no queue, so it is not watched for stalls.
+func (p *plan) serveRequests(c Config) {
+	p.do = doRequest
+	p.verifyError = (*run).checkStatus
+	p.claimWait = min(requestWait, c.LockWait)
+	p.alwaysOverlaps = true
+	p.expectsConflicts = true
 }
 
-// claimWait limits the wait for a copy whose handler may be running.
-func (r *run) claimWait() time.Duration {
-	if r.request {
-		return min(requestWait, r.inbox.config.LockWait)
+// doRequest notes the goroutine of the handler, for refuseBesideRequest.
+func doRequest(a *attempt, fn handler) (Outcome, error) {
+	return doMessage(a, func(ctx context.Context) error {
+		leave := txn.EnterRequest(txn.From(ctx))
+		defer leave()
+
+		return fn(ctx)
+	})
+}
+
+// checkStatus replaces the error of a request by the failure of its transaction, if there is one. The error stands for
+// an HTTP status, which hides the cause.
+func (r *run) checkStatus(err error) error {
+	namesCause := r.tx.Aborted() != nil && !errors.Is(err, Skip)
+	if namesCause {
+		return err
 	}
-	return r.inbox.config.LockWait
+	if cause := r.hiddenFailure(); cause != nil {
+		return fmt.Errorf("the transaction of the request failed: %w", cause)
+	}
+	return err
 }
 
 var errBesideRequest = fmt.Errorf("InTx in the handler of an idempotent request would commit by itself, and again with each "+

@@ -1,41 +1,119 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"sync/atomic"
-	"time"
 
-	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// run is one Do, and the context of its handler.
+// A run is one transaction of an attempt. It is also the context that the handler gets, see Value.
 type run struct {
-	context.Context // of the transaction: ends at its deadline
+	// Context ends at Config.Deadline. The end of the caller's context ends it only until the claim is inserted.
+	context.Context
+	*attempt
 
-	caller    context.Context //nolint:containedctx // of Do, for its values
-	began     time.Time
-	called    time.Time     // the handler; zero if it was not
-	took      time.Duration // the handler
-	inbox     *Inbox
-	outer     *run // see Around; nil for most
-	claim     Claim
-	mode      Mode
-	turn      *turn  // nil without a key
-	batch     []part // of DoBatch, in the order of keys; nil for one message
-	record    driver.Record
-	aliased   *aliased           // nil for most
-	checked   *keyalias.KeyState // nil for most, see checkKey
-	hiding    hiding
-	wouldBe   Outcome // of Enforce, in mode Observe
-	unclaimed bool    // a blank key is allowed
-	request   bool    // of an HTTP client, see request.go
-	tx        txn.Tx
-	scope     txn.Scope  // has tx
-	joined    *join.Join // tx.Joined; nil unless the store is one of our SQL stores
-	open      bool       // the transaction is neither committed nor rolled back
+	cancel context.CancelFunc
+	slot   sqldb.Slot
+	// session is nil before the transaction has begun, and from its commit or rollback on.
+	session   driver.Session
 	committed bool
-	raised    atomic.Bool // see Raise
+
+	// claims are the rows that the run has tried to insert. For one message, the first row decides the outcome.
+	claims   []claimRow
+	oneClaim [1]claimRow // the memory of claims, for one message
+
+	// tx, scope and joined show the transaction to the outbox, the joining pools and the other packages.
+	tx     txn.Tx
+	scope  txn.Scope
+	joined *join.Join // nil unless the store is one of Sekali's SQL stores
+
+	raised atomic.Bool // see Raise
+}
+
+// begin takes a connection, begins the transaction and inserts the claims. After an error, no transaction is open.
+func (r *run) begin(claim claimFunc) (found finding, err error) {
+	r.Context, r.cancel = context.WithTimeout(context.Background(), r.inbox.config.Deadline)
+	r.describeTx()
+
+	// A shutdown ends the waits for a connection and for the claim, but no handler that has started.
+	detach := context.AfterFunc(r.caller, r.cancel)
+	r.slot, err = r.takeSlot()
+	if err == nil {
+		found, err = claim(r)
+	}
+	callerEnded := !detach()
+	if err == nil && callerEnded {
+		err = context.Cause(r.caller)
+	}
+
+	if err != nil {
+		_ = r.rollback() // no handler has run, so the claim cannot be split
+		return finding{}, err
+	}
+
+	r.tx.Handle = r.session.Handle()
+	if native, ok := r.tx.Handle.(join.Native); ok {
+		r.joined = native.Join()
+		r.tx.Joined = r.joined
+	}
+	return found, nil
+}
+
+// describeTx fills in what the store must know of the transaction before it begins.
+func (r *run) describeTx() {
+	tx := &r.tx
+	r.scope.Tx = tx
+
+	tx.Owner = r
+	tx.Outer = txn.From(r.caller)
+	tx.Caller = r.caller
+	tx.Service = r.inbox.config.Service
+	tx.Checked = &r.inbox.outboxes
+	tx.Origin = r.plan.origin
+	tx.Repeatable = r.plan.registered
+	tx.Observing = r.mode == Observe
+	tx.Isolation = cmp.Or(r.plan.level.get(), r.isolation)
+	if r.claim.Key != "" {
+		tx.ClaimWait = r.plan.claimWait
+	}
+}
+
+// release gives back what begin has taken. The transaction is still open only after a panic or a runtime.Goexit.
+func (r *run) release() {
+	defer r.cancel()
+	defer r.tx.End()
+	defer r.slot.Release()
+
+	if err := r.rollback(); err != nil {
+		r.logError(errLeft.Error(), "err", err)
+	}
+}
+
+// mustRepeat reports whether the run was rolled back so that it can run in another way: at a higher isolation level
+// (Raise), with hidden claims (hide.go), or without a shortcut of the store (txn.Tx.Repeat). Each of these changes
+// lasts, so the repeats end. A run that may have committed a part of its writes is never repeated.
+func (r *run) mustRepeat(err error) bool {
+	levelTooLow := err != nil && r.raised.Load()
+	if !levelTooLow && !r.tx.Repeats() {
+		return false
+	}
+	return !errors.Is(err, ErrSplit) && !r.hasUnmarkedSplit()
+}
+
+// Warn implements txn.Owner.
+func (r *run) Warn(text string) {
+	if _, warned := r.plan.warned.LoadOrStore(text, true); !warned {
+		r.inbox.config.Logger.WarnContext(r.caller, text, "consumer", r.claim.Consumer)
+	}
+}
+
+func (r *run) logError(text string, args ...any) {
+	log := r.inbox.config.Logger.With("consumer", r.claim.Consumer, "key", r.claim.Key)
+	log.ErrorContext(r.caller, text, args...)
 }

@@ -10,22 +10,24 @@ import (
 )
 
 // checkSkip replaces a Skip by the failure of the transaction, if there is one. The handler may have taken that
-// failure for "no such row", and an acknowledgement would lose the message. Other errors stay as they are,
-// unless they stand for an HTTP status, which hides the cause.
-func (r *run) checkSkip(session driver.Session, err error) error {
-	if !errors.Is(err, Skip) && (!r.request || r.tx.Aborted() != nil) {
+// failure for "no such row", and an acknowledgement would lose the message. Other errors stay as they are.
+func (r *run) checkSkip(err error) error {
+	if !errors.Is(err, Skip) {
 		return err
 	}
+	if cause := r.hiddenFailure(); cause != nil {
+		return fmt.Errorf("the handler returned Skip after its transaction failed "+
+			"(skip only on the error that you expect, such as sql.ErrNoRows): %w", cause)
+	}
+	return err
+}
 
-	cause := session.Check(r)
-	if cause == nil || r.rejectsData(cause) {
-		return err
+// hiddenFailure returns why the transaction has failed, unless the handler may have expected that.
+func (r *run) hiddenFailure() error {
+	if cause := r.session.Check(r); cause != nil && !r.rejectsData(cause) {
+		return cause
 	}
-	if r.request {
-		return fmt.Errorf("the transaction of the request failed: %w", cause)
-	}
-	return fmt.Errorf("the handler returned Skip after its transaction failed "+
-		"(skip only on the error that you expect, such as sql.ErrNoRows): %w", cause)
+	return nil
 }
 
 // rejectsData reports whether a constraint or a trigger may have failed the statement: a valid reason to skip.

@@ -4,59 +4,94 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"slices"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// split marks the claim if err says that the handler ended the transaction, or may
-// have done so. Without the mark, later copies would find the claim and be taken for
-// duplicates, although writes may be missing.
-func (r *run) split(err error) error {
-	ended := errors.Is(err, driver.ErrEnded)
-	if !ended {
-		if !errors.Is(err, driver.ErrNotKnown) {
-			return nil
+// A claim is split if it was committed without all writes of its handler, because the handler ended the transaction:
+// with Commit on the *sql.Tx, or with a statement that commits implicitly. Such a claim gets a mark. Without the mark,
+// later copies of the message would be taken for duplicates.
+
+// markSplit takes the error of Commit or Rollback, and marks the run's claims if they were committed early. It returns
+// a Permanent error with ErrSplit if the handler is known to have ended the transaction, and otherwise nil.
+func (r *run) markSplit(ending error) error {
+	var cause error
+	switch {
+	case errors.Is(ending, driver.ErrEnded):
+		_, err := r.markClaims()
+		cause = errors.Join(ErrSplit, ending, err)
+	case errors.Is(ending, driver.ErrNotKnown): // only the table can tell
+		if committed, err := r.markClaims(); committed {
+			cause = errors.Join(ErrSplit, err)
 		}
-		err = nil // the claim's row says more
 	}
-	// Each mark has its own time, so that a slow server gets all those of a batch. One that stands still is given up.
+
+	if cause == nil {
+		return nil
+	}
+	return &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: cause}
+}
+
+// markClaims marks each new claim of the run that is in the table. committed reports whether there was one.
+func (r *run) markClaims() (committed bool, firstErr error) {
+	// Each mark has its own timeout, so that a slow server gets all marks of a batch. The first timeout ends them all.
 	all, giveUp := context.WithCancel(context.WithoutCancel(r.caller))
 	defer giveUp()
-	mark := func(record *driver.Record, t *turn) (bool, error) {
+
+	for i := range r.claims {
+		row := &r.claims[i]
+		keyIsUnmarked := row.alias && firstErr != nil // a turn remembers one unmarked claim, and the key comes first
+		if !row.record.New || keyIsUnmarked {
+			continue
+		}
+
 		ctx, cancel := context.WithTimeout(all, cleanUp)
-		defer cancel()
-		marked, err := r.mark(ctx, record, t)
+		marked, err := r.mark(ctx, row)
 		if err != nil && ctx.Err() != nil {
 			giveUp()
 		}
-		return marked, err
+		cancel()
+
+		if marked && !row.alias {
+			committed = true
+		}
+		firstErr = cmp.Or(firstErr, err)
 	}
-	marked, merr := mark(&r.record, r.turn)
-	if r.aliased != nil && merr == nil {
-		_, merr = mark(&r.aliased.record, r.turn)
-	}
-	for i := range r.batch {
-		one, oneErr := mark(&r.batch[i].record, r.batch[i].turn)
-		marked, merr = marked || one, cmp.Or(merr, oneErr)
-	}
-	if !ended && !marked {
-		return nil
-	}
-	return &Error{Op: "claim", Claim: r.claim, Class: driver.Permanent, Err: errors.Join(ErrSplit, err, merr)}
+	return committed, firstErr
 }
 
-// mark marks a claim that this run made. marked reports whether it was committed.
-func (r *run) mark(ctx context.Context, record *driver.Record, t *turn) (marked bool, err error) {
-	if !record.New {
-		return false, nil
+// mark marks one claim. If that fails, the next copy of the message in this process tries again.
+func (r *run) mark(ctx context.Context, row *claimRow) (marked bool, err error) {
+	marked, err = r.inbox.store.Split(ctx, row.record)
+	if err == nil {
+		return marked, nil
 	}
-	marked, err = r.inbox.store.Split(ctx, *record)
-	if err != nil {
-		if r.inbox.Class(err) != driver.Config { // a table that has no column for the mark
-			t.split = record // the next copy marks it first
-		}
-		r.inbox.config.Logger.ErrorContext(ctx, "claim could not be marked as split: the next copy may be taken for a duplicate",
-			"consumer", record.Claim.Consumer, "key", record.Claim.Key, "err", err)
+
+	tableLacksColumn := r.inbox.Class(err) == driver.Config
+	if !tableLacksColumn {
+		row.turn.split = &row.record
 	}
+	r.inbox.config.Logger.ErrorContext(ctx, "claim could not be marked as split: the next copy may be taken for a duplicate",
+		"consumer", row.record.Claim.Consumer, "key", row.record.Claim.Key, "err", err)
 	return marked, err
+}
+
+// hasUnmarkedSplit reports whether a claim of the run may be split, and could not be marked.
+func (r *run) hasUnmarkedSplit() bool {
+	return slices.ContainsFunc(r.claims, func(row claimRow) bool { return row.turn.split != nil })
+}
+
+// markEarlierSplit marks the claim that an earlier copy of the message could not mark.
+func (a *attempt) markEarlierSplit() error {
+	if a.turn.split == nil {
+		return nil
+	}
+	if _, err := a.inbox.store.Split(a.caller, *a.turn.split); err != nil {
+		return fmt.Errorf("mark the claim of an earlier run as split: %w", err)
+	}
+
+	a.turn.split = nil
+	return nil
 }

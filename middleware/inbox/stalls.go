@@ -37,6 +37,21 @@ func (s *stalls) meter(consumer string) *stall.Meter {
 	return m
 }
 
+// watch returns a doFunc that calls do, and tells the consumer's meter whether it has made progress.
+func (s *stalls) watch(consumer string, do doFunc) doFunc {
+	meter := s.meter(consumer)
+
+	return func(a *attempt, fn handler) (out Outcome, err error) {
+		work := meter.Start(a.givenKey, a.began)
+		defer func() {
+			effect := out == Processed || out == Unclaimed && a.keyless
+			work.End(progress(effect, err))
+		}()
+
+		return do(a, fn)
+	}
+}
+
 func (s *stalls) all() map[string]*stall.Meter {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -25,13 +25,16 @@ type Scope struct {
 	Later Later
 	// Call is set together with Later.
 	Call Call
-	// Around is the run of an inbox.Around, whose transaction is yet to begin.
-	Around Owner
+	// Around is set in the func of inbox.Around.
+	Around Around
 	// Origin is set together with Around, see Tx.Origin.
 	Origin string
 
 	savepoint *savepoint // the innermost one, or nil
 }
+
+// Around is a message that an inbox has admitted, and whose transaction is yet to begin.
+type Around interface{ Consumer() string }
 
 // Later calls fn in the transaction that writes the answer of a call. It returns an error if the call's handler has
 // returned already.
@@ -63,9 +66,10 @@ func WithAllowPool(ctx context.Context) context.Context {
 }
 
 // WithAround sets Scope.Around and Scope.Origin.
-func WithAround(ctx context.Context, run Owner, origin string) context.Context {
+func WithAround(ctx context.Context, around Around, origin string) context.Context {
 	s := ScopeOf(ctx)
-	s.Around, s.Origin = run, origin
+	s.Around = around
+	s.Origin = origin
 	return context.WithValue(ctx, Key{}, &s)
 }
 

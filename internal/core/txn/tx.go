@@ -46,6 +46,8 @@ type Tx struct {
 	Original []byte
 	// Checked has the names of the outboxes that were found in this database. The runs of an inbox share it.
 	Checked *sync.Map
+	// Unseen is true once the user's code has taken the *sql.Tx, whose statements Sekali does not see.
+	Unseen atomic.Bool
 	// Published belongs to the outbox.
 	Published Published
 

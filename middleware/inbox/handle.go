@@ -1,0 +1,43 @@
+package inbox
+
+import (
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/join"
+)
+
+// handle is step 3. It returns what decides the run: the handler's result, an error that overrules this result, or
+// errAlready.
+func (r *run) handle(fn handler) error {
+	if r.inbox.config.Already != nil || r.mustHideClaims() {
+		return r.handleBesideOwnChecks(fn)
+	}
+
+	result := r.callHandler(fn)
+	return r.repeatIfMisled(r.tableUse(0), result)
+}
+
+// callHandler calls fn, and measures its time.
+func (r *run) callHandler(fn handler) error {
+	r.plan.flow.handlerStarts()
+	defer r.plan.flow.handlerEnds()
+
+	r.measured.called = time.Now()
+	err := r.callRecovering(fn)
+	r.measured.took = time.Since(r.measured.called)
+	return err
+}
+
+// callStrictly calls fn, and aborts the run if fn has ignored that a write was refused for lack of the transaction.
+// Such a write has no context that leads here, so it is known by its goroutine.
+func (r *run) callStrictly(fn handler) error {
+	mark := join.RefusalMark()
+	err := fn(r)
+	if join.RefusedSince(mark) && acknowledges(err) {
+		_ = r.tx.Abort(join.ErrIgnoredRefusal)
+	}
+	return err
+}
+
+// commits reports whether a handler's result asks for a commit.
+func commits(result error) bool { return result == nil || succeeded(result) }
