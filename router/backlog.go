@@ -28,9 +28,9 @@ func (r *Router) firstHeartbeat(ctx context.Context) {
 
 // watchQueues records the depths of the handlers' queues until ctx ends.
 func (r *Router) watchQueues(ctx context.Context) {
-	counter, _ := r.broker.(broker.Counter)
+	counter, _ := broker.As[broker.Counter](r.broker)
 	behind := make(map[string]*tablequeue.BehindCounter)
-	if table, ok := r.broker.(*tablequeue.Broker); ok {
+	if table := tablequeue.Of(r.broker); table != nil {
 		for _, h := range r.handlers {
 			queue := r.broker.Queue(h.topic)
 			behind[queue] = table.BehindCounter(queue)

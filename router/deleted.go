@@ -4,10 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -18,9 +19,11 @@ func (r *Router) reportDeleted(ctx context.Context, topic string) {
 	defer cancel()
 
 	queue := r.broker.Queue(topic)
-	counter, ok := r.broker.(broker.Counter)
-	direct := queue == strings.TrimPrefix(topic, "queue://") // producers send to the queue itself
-	if !ok || r.rabbit != nil || direct || r.broker.Ready() != nil || !r.hasRead(ctx, queue) {
+	counter, ok := broker.As[broker.Counter](r.broker)
+	if !ok || traits.NamesQueue(topic, queue) || r.broker.Ready() != nil {
+		return
+	}
+	if port.TraitsOf(r.broker).ExactQueues || !r.hasRead(ctx, queue) {
 		return
 	}
 

@@ -73,6 +73,9 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 	if err != nil {
 		return nil, fmt.Errorf("new router: %w", err)
 	}
+	if _, warned := broker.As[*tablequeue.Broker](on); !warned { // by sqlqueue.Open
+		port.WarnOfWrapper(on, c.Logger)
+	}
 
 	return r, nil
 }
@@ -81,7 +84,7 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
-	r.history, r.leftovers = inboxlink.Of(r.inbox).History, history.LeftoversOf(tablequeue.Transport(on))
+	r.history, r.leftovers = inboxlink.Of(r.inbox).History, history.LeftoversOf(on)
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))

@@ -29,6 +29,9 @@ func (r *Router) start(ctx context.Context) error {
 	if err := context.Cause(ctx); err != nil {
 		return fmt.Errorf("run: %w", err)
 	}
+	if err := port.CheckQueues(r.broker); err != nil {
+		return fmt.Errorf("run: %w", err)
+	}
 	if r.others.expected {
 		r.router.AddMiddleware(r.others.middleware) // the last one is the innermost
 	}
@@ -70,7 +73,7 @@ func (r *Router) prepareAll(ctx context.Context) error {
 
 // declare creates the queue of a topic, or looks for it, if the broker can.
 func (r *Router) declare(ctx context.Context, topic string) error {
-	d, ok := r.broker.(broker.Declarer)
+	d, ok := broker.As[broker.Declarer](r.broker)
 	if !ok {
 		return nil
 	}
@@ -176,17 +179,20 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 
 // delay chooses where retries wait, unless the user has: in the broker if it can delay, or else in the outbox.
 func (r *Router) delay(ctx context.Context, queue string, c *middleware.StackConfig) (err error) {
-	if table, ok := r.broker.(*tablequeue.Broker); ok {
+	d, delays := broker.As[broker.Delayer](r.broker)
+	if table := tablequeue.Of(r.broker); table != nil {
+		if !delays {
+			d = table
+		}
 		if _, outbox := c.Delayer.(middleware.Outbox); outbox || c.Delayer == nil { // the outbox knows no lanes
-			c.Delayer = tablequeue.Delayer{Broker: table, Queue: queue}
+			c.Delayer = tablequeue.Delayer{Broker: table, Via: d, Queue: queue}
 		}
 	}
 	if c.Delayer != nil {
 		return nil
 	}
 
-	d, ok := r.broker.(broker.Delayer)
-	if !ok {
+	if !delays {
 		c.Delayer, _ = r.config.Outbox.(middleware.Delayer)
 		return nil
 	}

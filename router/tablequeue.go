@@ -14,8 +14,8 @@ import (
 
 // prepareTable describes a registered consumer to a broker whose private queues are in the database.
 func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.StackConfig) error {
-	table, ok := r.broker.(*tablequeue.Broker)
-	if !ok {
+	table := tablequeue.Of(r.broker)
+	if table == nil {
 		return nil
 	}
 

@@ -38,6 +38,8 @@
 //   - [Capable] announces expiration and replies. Without it, the outbox sets aside events that expire, and a reply
 //     address must be a topic. It also announces selectors, and that the broker has no queues for retries.
 //
+// Sekali finds them with [As]. A decorator of a Broker must be a [Wrapper], or it hides them.
+//
 // The interfaces of this package never gain methods. Its structs may gain fields whose zero value changes nothing.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md

@@ -9,10 +9,12 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
-	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -27,8 +29,6 @@ var (
 // one for each subscription. Each reconnects by itself.
 type Broker struct {
 	location
-	leftovers
-	unreadLink
 
 	config         Config
 	closing        context.Context
@@ -36,6 +36,7 @@ type Broker struct {
 	topics, queues *link
 	node           atomic.Int64 // the one that answered last
 	faults         *redial.Faults
+	leftovers      history.Leftovers
 }
 
 // New checks the URL and the configuration. It does not connect yet.
@@ -49,7 +50,6 @@ func New(url string, c Config) (*Broker, error) {
 	b := &Broker{location: l, config: c, faults: &redial.Faults{Product: "ActiveMQ", Logger: c.Logger}}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.topics, b.queues = newLink(b, "publishing events"), newLink(b, "publishing to queues")
-	b.unreadLink = unread.LinkBroker(unreadProbe{b})
 
 	return b, nil
 }
@@ -66,6 +66,12 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 
 // ToTopics implements broker.Broker.
 func (b *Broker) ToTopics() broker.Publisher { return publisher{b, b.topics} }
+
+// As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
+func (b *Broker) As(target any) bool {
+	own := traits.Set{OpaqueMessages: true, Scheme: "stomp"}
+	return port.Provide(target, own, unreadProbe{b}, &b.leftovers)
+}
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {

@@ -14,8 +14,6 @@ import (
 // leftoverEvery is how often a session looks whether the messages that it passes over are still there.
 const leftoverEvery = 10 * time.Second
 
-type leftovers = history.Leftovers
-
 // watchLeftovers tells operators about the messages with these IDs, until they or the session are gone.
 func (n *session) watchLeftovers(ids []string) {
 	tell := func(count int64) {

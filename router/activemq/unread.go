@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-type unreadLink = unread.BrokerLink
+var _ unread.Probe = unreadProbe{}
 
 // unreadProbe implements unread.Probe.
 type unreadProbe struct{ broker *Broker }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -29,6 +30,7 @@ var (
 	_ broker.Declarer  = (*Broker)(nil)
 	_ broker.Counter   = (*Broker)(nil)
 	_ broker.Capable   = (*Broker)(nil)
+	_ unread.Probe     = unreadProbe{}
 )
 
 func init() {
@@ -44,19 +46,10 @@ func init() {
 	broker.Register(schemeTLS, open)
 }
 
-type (
-	leftovers  = history.Leftovers
-	risks      = port.LaneRisks
-	unreadLink = unread.BrokerLink
-)
-
 // Broker is a service's access to Artemis. It has one connection for events and counts, and one for each subscription.
 // Each reconnects by itself.
 type Broker struct {
 	settings
-	leftovers
-	risks
-	unreadLink
 
 	config   Config
 	nodes    []node
@@ -65,6 +58,9 @@ type Broker struct {
 	close    context.CancelFunc
 	faults   *redial.Faults
 	shared   *redial.Link[*connection]
+
+	leftovers history.Leftovers
+	risks     port.LaneRisks
 }
 
 // New checks the URL and the configuration. It does not connect yet.
@@ -78,13 +74,18 @@ func New(url string, c Config) (*Broker, error) {
 	b := &Broker{settings: s, config: c, nodes: nodes, faults: &redial.Faults{Product: "Artemis", Logger: c.Logger}}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "publishing events"}, b.dial)
-	b.unreadLink = unread.LinkBroker(unreadProbe{b})
 
 	return b, nil
 }
 
 // Name implements broker.Broker: "artemis", and after a colon the path of the URL, if it has one.
 func (b *Broker) Name() string { return b.name }
+
+// As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
+func (b *Broker) As(target any) bool {
+	own := traits.Set{Addresses: true, Scheme: scheme}
+	return port.Provide(target, own, unreadProbe{b}, &b.leftovers, &b.risks)
+}
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {

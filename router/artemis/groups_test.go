@@ -22,7 +22,7 @@ func TestOnlyASharedQueueHasTheWarningAboutGroups(t *testing.T) {
 		for _, age := range []string{"new", "existing"} {
 			b := connect(t, address, artemis.Config{})
 			subscribe(t, b, queue, broker.SubscriberConfig{})
-			if warning := port.TakeLaneRisk(b, b.Queue(queue)); (warning != "") != want {
+			if warning := port.LaneWarnerOf(b).TakeLaneRisk(b.Queue(queue)); (warning != "") != want {
 				t.Errorf("the %s queue with exclusive=%s has the warning %q", age, exclusive, warning)
 			}
 		}
@@ -46,14 +46,14 @@ func TestABrokenLookupDoesNotRepeatTheWarningAboutGroups(t *testing.T) {
 		}
 	}), artemis.Config{})
 	next := subscribe(t, b, queue, broker.SubscriberConfig{})
-	testkit.Says(t, port.TakeLaneRisk(b, b.Queue(queue)), "can reorder")
+	testkit.Says(t, port.LaneWarnerOf(b).TakeLaneRisk(b.Queue(queue)), "can reorder")
 
 	testkit.ManageArtemis(t, address, "broker", "destroyQueue", queue, true)
 	testkit.Until(t, "a third session begins", func() bool { return sessions.Load() >= 3 })
 	testkit.Must(t, publish(t, connect(t, address, artemis.Config{}), queue, event("1")))
 	next()
 
-	if warning := port.TakeLaneRisk(b, b.Queue(queue)); warning != "" {
+	if warning := port.LaneWarnerOf(b).TakeLaneRisk(b.Queue(queue)); warning != "" {
 		t.Errorf("the warning is repeated: %s", warning)
 	}
 }

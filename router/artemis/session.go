@@ -12,7 +12,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -84,7 +83,7 @@ func (n *session) noteGroupRisk(ctx context.Context, found lookup) {
 	}
 	if risk != n.risk {
 		n.risk = risk
-		port.SetLaneRisk(&n.broker.risks, n.name, risk)
+		n.broker.risks.Set(n.name, risk)
 	}
 }
 

@@ -9,7 +9,9 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -38,7 +40,6 @@ func init() {
 // subscription. Each reconnects by itself.
 type Broker struct {
 	settings
-	linked //nolint:unused // package offsets calls its method
 
 	config  Config
 	options []kgo.Opt
@@ -46,6 +47,7 @@ type Broker struct {
 	close   context.CancelFunc
 	faults  *redial.Faults
 	shared  *redial.Link[*connection]
+	keeper  offsets.Linked
 
 	seenEmpty sync.Map // the topics that Declare has found empty: a first start reads all their records
 
@@ -68,13 +70,19 @@ func New(url string, c Config) (*Broker, error) {
 		return nil, fmt.Errorf("new Kafka broker: %w", err)
 	}
 
-	offsets.LinkOf(b).Log = rereader{b}
+	b.keeper.Positions().Log = rereader{b}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "reaching the cluster"}, b.dial)
 	b.producer = make(chan *producer, 1)
 	b.producer <- &producer{}
 
 	return b, nil
+}
+
+// As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
+func (b *Broker) As(target any) bool {
+	own := traits.Set{Log: true, Scheme: scheme}
+	return port.Provide(target, own, &b.keeper)
 }
 
 // Capabilities implements broker.Capable.

@@ -41,7 +41,7 @@ func (b *Broker) count(ctx context.Context, queue string) (n broker.Count, err e
 	}
 
 	var rows []offsets.Position
-	if db, _ := offsets.LinkOf(b).Get(queue); db != nil {
+	if db, _ := b.keeper.Positions().Get(queue); db != nil {
 		if err := db.Read(ctx, func(q *sqldb.Tx) { rows = offsets.OfQueue(q, b.Name(), queue) }); err != nil {
 			return n, err
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -33,8 +34,6 @@ const (
 	lastWrite = 3 * time.Second
 )
 
-type linked = offsets.Linked //nolint:unused // Broker embeds it
-
 // Subscriber implements broker.Broker. Positions are in the database, so the Broker must be inside sqlqueue.Open.
 func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	source := func(starting context.Context, topic string, feed *pump.Feed) (func(), error) {
@@ -48,8 +47,8 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 			wake: make(chan struct{}, 1), fault: redial.Fault{Of: b.faults},
 			reading: make(map[int32]*partition), assigned: make(map[int32]assignment), stopFetching: func() {},
 		}
-		s.db, s.consumer = offsets.LinkOf(b).Get(queue)
-		offsets.LinkOf(b).SetOwner(queue, s)
+		s.db, s.consumer = b.keeper.Positions().Get(queue)
+		b.keeper.Positions().SetOwner(queue, s)
 
 		return s.run, s.begin(starting)
 	}
@@ -98,7 +97,8 @@ func (s *subscription) begin(ctx context.Context) error {
 	case s.broker.config.Service == "":
 		return errors.New("the consumer group has no name: set Service in kafka.Config")
 	case s.db == nil:
-		return errors.New("positions and retries need a database: wrap the broker with sqlqueue.Open")
+		return errors.New("positions and retries need a database: wrap the broker with sqlqueue.Open; " +
+			"if it is behind your own wrapper, " + port.AddUnwrap)
 	}
 	if err := errors.Join(checkTopic(s.topic), offsets.Check(ctx, s.db)); err != nil {
 		return err

@@ -35,7 +35,7 @@ type publisher struct {
 
 // PublishEach publishes one message at a time: an error of Publish does not say which of several messages were sent.
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) []error {
-	if p.private && p.broker.config.Queues == InDatabase {
+	if p.RefusesAll() {
 		err := broker.Refused.Errorf("publish to %q: the queue is in the database: use the result of sqlqueue.Open", name)
 		return slices.Repeat([]error{err}, len(msgs))
 	}
@@ -163,3 +163,6 @@ func (b *Broker) closePublisher() error {
 		return fmt.Errorf("close broker %q: the publisher has not closed within %s", b.config.Name, closeWait)
 	}
 }
+
+// RefusesAll implements port.Refuser.
+func (p publisher) RefusesAll() bool { return p.private && p.broker.config.Queues == InDatabase }

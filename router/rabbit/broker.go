@@ -8,14 +8,14 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/transport/unread"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Broker is RabbitMQ as a broker.Broker, with all optional abilities. router.New and service.Open make their own.
 type Broker struct {
 	*Connection
-	unreadLink
 
 	publisher *Publisher
 }
@@ -36,10 +36,7 @@ func NewBroker(conn *Connection, c PublisherConfig) (*Broker, error) {
 		return nil, err
 	}
 
-	b := &Broker{Connection: conn, publisher: publisher}
-	b.unreadLink = unread.LinkBroker(unreadProbe{b})
-
-	return b, nil
+	return &Broker{Connection: conn, publisher: publisher}, nil
 }
 
 // Name returns the virtual host.
@@ -77,6 +74,12 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 
 // ToTopics returns a *Publisher.
 func (b *Broker) ToTopics() broker.Publisher { return b.publisher.Shared() }
+
+// As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
+func (b *Broker) As(target any) bool {
+	own := traits.Set{VirtualHosts: true, WireForm: true, RetryQueues: true, ExactQueues: true, Scheme: "amqp"}
+	return port.Provide(target, own, unreadProbe{b})
+}
 
 // Capabilities implements broker.Capable.
 func (b *Broker) Capabilities() broker.Capabilities {

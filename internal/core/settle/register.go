@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -74,6 +75,8 @@ type Describer interface {
 	Describe(queue string) (broker string, deadLetterQueues []string)
 	// Selector returns the consumer's message selector, or "".
 	Selector() string
+	// Traits returns the traits of the transport.
+	Traits() traits.Set
 }
 
 // Describe returns what Register records of a queue.

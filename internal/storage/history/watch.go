@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const (
@@ -114,26 +116,28 @@ func (r *Recorder) state(skew time.Duration) (all []Stall, running bool) {
 	return all, len(r.watches) > 0
 }
 
-// Leftovers is embedded in a broker, which it gives no exported name. It knows the queues with messages that the broker
-// cannot deliver. They need an operator, but must not fail the readiness probe of every instance.
+// Leftovers knows the queues with messages that the broker cannot deliver. They need an operator, but must not fail
+// the readiness probe of every instance.
 type Leftovers struct {
 	queues  sync.Map // errors
 	deleted sync.Map // times, by queue
 }
 
-func (l *Leftovers) leftovers() *Leftovers { return l }
+// LeftoverKeeper is the optional interface of a transport that reports Leftovers.
+type LeftoverKeeper interface{ Leftovers() *Leftovers }
 
-type leftBehind interface{ leftovers() *Leftovers }
+// Leftovers implements LeftoverKeeper.
+func (l *Leftovers) Leftovers() *Leftovers { return l }
 
-// LeftoversOf returns the Leftovers that a broker embeds. For other brokers, it returns an empty one.
-func LeftoversOf(broker any) *Leftovers {
-	if b, ok := broker.(leftBehind); ok {
-		return b.leftovers()
+// LeftoversOf returns the Leftovers of a transport, also behind wrappers. For other brokers, it returns an empty one.
+func LeftoversOf(b broker.Broker) *Leftovers {
+	if keeper, ok := broker.As[LeftoverKeeper](b); ok {
+		return keeper.Leftovers()
 	}
 	return new(Leftovers)
 }
 
-// SetLeftover says why messages stay in a queue, or with nil that none does. As a method, it would be public API.
+// SetLeftover says why messages stay in a queue, or with nil that none does.
 func SetLeftover(l *Leftovers, queue string, why error) { l.queues.Store(queue, why) }
 
 // deletionShows is how long status reports a queue that was deleted, and is read again.

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Consumer is what the router knows about the consumer of a queue.
@@ -28,18 +29,19 @@ type Link struct {
 	owners    map[string]Owner    // by queue
 }
 
-// Linked is embedded by a transport that keeps positions. It adds no public method, and a wrapper that embeds the
-// transport keeps the link.
+// Keeper is the optional interface of a transport that keeps positions in the service's database.
+type Keeper interface{ Positions() *Link }
+
+// Linked is a Keeper. The zero value works.
 type Linked struct{ link Link }
 
-func (l *Linked) offsetsLink() *Link { return &l.link }
+// Positions implements Keeper.
+func (l *Linked) Positions() *Link { return &l.link }
 
-type linked interface{ offsetsLink() *Link }
-
-// LinkOf returns the link of a transport that embeds Linked, or nil.
-func LinkOf(transport any) *Link {
-	if l, ok := transport.(linked); ok {
-		return l.offsetsLink()
+// LinkOf returns the link of a Keeper, also behind wrappers, or nil.
+func LinkOf(transport broker.Broker) *Link {
+	if keeper, ok := broker.As[Keeper](transport); ok {
+		return keeper.Positions()
 	}
 
 	return nil

@@ -18,11 +18,37 @@ func DepthsOf(b broker.Broker) Depths {
 	if own, ok := b.(Depths); ok {
 		return own
 	}
-	if c, ok := b.(broker.Counter); ok && b.Name() != "" {
-		return counted{c, b}
+
+	counter, counts := broker.As[broker.Counter](b)
+	if !counts || b.Name() == "" {
+		return nil
+	}
+	if inner, ok := broker.As[Depths](b); ok && TraitsOf(b).RetryQueues {
+		return withRetries{counted{counter, b}, inner}
 	}
 
-	return nil
+	return counted{counter, b}
+}
+
+// withRetries counts through a wrapper, and adds the retry queues, which only the transport knows.
+type withRetries struct {
+	counted
+
+	transport Depths
+}
+
+func (w withRetries) Depth(ctx context.Context, queue string) (letter.Depth, error) {
+	d, err := w.transport.Depth(ctx, queue)
+	if err != nil {
+		return d, err
+	}
+
+	own, err := w.Count(ctx, queue)
+	d.Waiting = own.Waiting
+	d.Consumers = own.Consumers
+	d.Missing = own.Missing
+
+	return d, err
 }
 
 // Count counts one queue. Only a broker.Counter can leave out its retry and dead letter queues.

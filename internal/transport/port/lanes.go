@@ -6,23 +6,32 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// LaneRisks is embedded by a transport whose broker can reorder the lanes of some queues. The transport does not know
-// whether a consumer relies on that order.
+// LaneWarner is the optional interface of a transport whose broker can reorder the lanes of some queues. The transport
+// does not know whether a consumer relies on that order.
+type LaneWarner interface {
+	// TakeLaneRisk returns what can reorder the lanes of a queue, with the fix. It returns each text once, and otherwise "".
+	TakeLaneRisk(queue string) string
+}
+
+// LaneRisks is a LaneWarner. The zero value knows no risk.
 type LaneRisks struct{ byQueue sync.Map }
 
-func (r *LaneRisks) laneRisks() *LaneRisks { return r }
+// Set records the risk of a queue. An empty text means none.
+func (r *LaneRisks) Set(queue, text string) { r.byQueue.Store(queue, text) }
 
-// SetLaneRisk records what can reorder the lanes of a queue, with the fix. An empty text means nothing.
-func SetLaneRisk(r *LaneRisks, queue, text string) { r.byQueue.Store(queue, text) }
-
-// TakeLaneRisk returns each recorded text once, and otherwise "".
-func TakeLaneRisk(b broker.Broker, queue string) string {
-	transport, ok := b.(interface{ laneRisks() *LaneRisks })
-	if !ok {
-		return ""
-	}
-	value, _ := transport.laneRisks().byQueue.LoadAndDelete(queue)
+// TakeLaneRisk implements LaneWarner.
+func (r *LaneRisks) TakeLaneRisk(queue string) string {
+	value, _ := r.byQueue.LoadAndDelete(queue)
 	text, _ := value.(string)
 
 	return text
+}
+
+// LaneWarnerOf never returns nil.
+func LaneWarnerOf(b broker.Broker) LaneWarner {
+	if warner, ok := broker.As[LaneWarner](b); ok {
+		return warner
+	}
+
+	return new(LaneRisks)
 }

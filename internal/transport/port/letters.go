@@ -18,7 +18,7 @@ func DeadLetters(b broker.Broker, concurrency int) (message.Subscriber, error) {
 // Unstorable returns the publisher for letters that the database refuses. Few services ever need their queues, so
 // each is declared on first use.
 func Unstorable(b broker.Broker) middleware.Confirmed {
-	if d, ok := b.(broker.Declarer); ok {
+	if d, ok := broker.As[broker.Declarer](b); ok {
 		return declaring{d, b.ToQueues()}
 	}
 

@@ -20,7 +20,7 @@ type peeker interface {
 
 // Peek returns the metadata of up to n messages at the head of a queue. It settles none, so the broker takes them back.
 func Peek(ctx context.Context, b broker.Broker, queue string, n int) (head []message.Metadata, err error) {
-	if own, ok := b.(peeker); ok {
+	if own, ok := broker.As[peeker](b); ok && !TraitsOf(b).DatabaseQueues { // the transport cannot see the table
 		return own.Peek(ctx, queue, n)
 	}
 

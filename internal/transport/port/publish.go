@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -35,8 +36,8 @@ func SendsRetries(ctx context.Context, target middleware.Confirmed) bool {
 // Topics returns the target of a relay. With a registry, retries follow their consumer to a new queue.
 func Topics(b broker.Broker, registry *inbox.Inbox) middleware.Confirmed {
 	topics := b.ToTopics()
-	if isRabbitMQ(topics) {
-		return topics
+	if own := hosted(b, topics, broker.Broker.ToTopics); own != nil {
+		return own
 	}
 
 	target := relayed{topics: topics, queues: b.ToQueues(), can: CapabilitiesOf(b), broker: b.Name(), registry: registry}
@@ -47,23 +48,14 @@ func Topics(b broker.Broker, registry *inbox.Inbox) middleware.Confirmed {
 	return target
 }
 
-// CapabilitiesOf returns the zero value for a broker that declares none.
-func CapabilitiesOf(b broker.Broker) broker.Capabilities {
-	if c, ok := b.(broker.Capable); ok {
-		return c.Capabilities()
-	}
-
-	return broker.Capabilities{}
-}
-
 // Queues returns the publisher for retries, dead letters and redrives.
 func Queues(b broker.Broker) middleware.Confirmed { return SelectedQueues(b, "") }
 
 // SelectedQueues is Queues for the stack of one consumer, which records its selector.
 func SelectedQueues(b broker.Broker, selector string) middleware.Confirmed {
 	to := b.ToQueues()
-	if isRabbitMQ(to) {
-		return to
+	if own := hosted(b, to, broker.Broker.ToQueues); own != nil {
+		return own
 	}
 	if name := b.Name(); name != "" {
 		return namedQueues{queues{to, b, selector}}
@@ -91,6 +83,9 @@ func (q queues) Describe(queue string) (name string, deadLetterQueues []string) 
 	return q.name(), q.broker.DeadLetterQueues(queue)
 }
 
+// Traits implements settle.Describer.
+func (q queues) Traits() traits.Set { return TraitsOf(q.broker) }
+
 func (q queues) name() string { return cmp.Or(q.broker.Name(), Unnamed) }
 
 type namedQueues struct{ queues }
@@ -113,11 +108,34 @@ func BrokerOf(p middleware.Confirmed) string {
 	return ""
 }
 
-// isRabbitMQ reports whether a publisher needs no adapter: it names its host, and routes retries itself.
-func isRabbitMQ(p broker.Publisher) bool {
+// routesItself reports whether a publisher needs no adapter: it names its virtual host, and routes retries itself.
+func routesItself(p broker.Publisher) bool {
 	_, ok := p.(middleware.VirtualHoster)
 	return ok
 }
+
+// hosted returns a publisher of b that needs no adapter, or nil. get is ToTopics or ToQueues, and p its result for b.
+func hosted(b broker.Broker, p broker.Publisher, get func(broker.Broker) broker.Publisher) middleware.Confirmed {
+	_, wraps := b.(broker.Wrapper)
+	switch {
+	case routesItself(p):
+		return p
+	case wraps && TraitsOf(b).VirtualHosts:
+		return decorated{Publisher: p, inner: get(innermost(b))}
+	}
+
+	return nil
+}
+
+// decorated sends through the publisher of a broker's wrapper, and keeps the optional interfaces of the transport's.
+type decorated struct {
+	broker.Publisher
+
+	inner broker.Publisher
+}
+
+// Unwrap implements middleware.Wrapper.
+func (d decorated) Unwrap() middleware.Confirmed { return d.inner }
 
 // Named is the target of a relay on another broker than RabbitMQ.
 type Named struct {

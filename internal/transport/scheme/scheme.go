@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -91,4 +92,37 @@ func explainJava(url string) error {
 	return fmt.Errorf("%w than a Java client: for ActiveMQ Classic, use the port of its STOMP connector, "+
 		"as in stomp%s://user:xxxxx@%s; for Artemis, use artemis%[2]s://user:xxxxx@%[4]s, and %s",
 		ErrOtherURL, tls, strings.Join(classic, ","), strings.Join(artemis, ","), ImportArtemis)
+}
+
+// IsAMQP reports whether a URL is for package rabbit.
+func IsAMQP(url string) bool { return strings.HasPrefix(url, "amqp") }
+
+// IsSTOMP reports whether a URL is for package activemq.
+func IsSTOMP(url string) bool { return strings.HasPrefix(url, "stomp") }
+
+// products has the broker of each scheme for messages, and the name that its consumers store.
+var products = map[string]struct{ title, stored string }{
+	"amqp":    {"RabbitMQ", ""},
+	"amqps":   {"RabbitMQ", ""},
+	"stomp":   {"ActiveMQ", "activemq"},
+	"artemis": {"Artemis", "artemis"},
+	"kafka":   {"Kafka", "kafka"},
+}
+
+// Product names the broker of a URL for messages. It is empty for an unknown scheme.
+func Product(url string) string { return products[withoutTLS(url)].title }
+
+// Traits predicts the traits of a URL's transport before that is opened. An unknown scheme has none.
+func Traits(url string) traits.Set {
+	product, known := products[withoutTLS(url)]
+	if !known {
+		return traits.Set{}
+	}
+
+	return traits.Presume(product.stored)
+}
+
+func withoutTLS(url string) string {
+	base, _, _ := strings.Cut(Of(url), "+")
+	return base
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -28,6 +29,9 @@ type Broker struct {
 	end      context.CancelFunc
 	poller   poller
 
+	positions *offsets.Link // nil unless the transport has partitions
+	risks     port.LaneWarner
+
 	mu     sync.Mutex
 	queues map[string]*queue
 }
@@ -36,20 +40,28 @@ type Broker struct {
 func New(transport broker.Broker, db *sqldb.DB, logger *slog.Logger) *Broker {
 	b := &Broker{Broker: transport, db: db, logger: logger, queues: make(map[string]*queue)}
 	b.lifetime, b.end = context.WithCancel(context.Background())
-	if link := offsets.LinkOf(transport); link != nil {
-		link.SetDB(db)
+	b.risks = port.LaneWarnerOf(transport)
+	b.positions = offsets.LinkOf(transport)
+	if b.positions != nil {
+		b.positions.SetDB(db)
 	}
 
 	return b
 }
 
-// Transport returns the transport inside a Broker. It returns any other broker as it is.
-func Transport(b broker.Broker) broker.Broker {
-	if wrapper, ok := b.(*Broker); ok {
-		return wrapper.Broker
+// Unwrap implements broker.Wrapper.
+func (b *Broker) Unwrap() broker.Broker { return b.Broker }
+
+// Of returns the Broker that b is or wraps, or nil. Lanes lose their order unless the router finds it, so a wrapper
+// without Unwrap is also recognised by its publisher.
+func Of(b broker.Broker) *Broker {
+	if table, ok := broker.As[*Broker](b); ok {
+		return table
 	}
 
-	return b
+	own, _ := b.ToQueues().(publisher)
+
+	return own.broker
 }
 
 // Consumer is what the router knows about the consumer of a queue.
@@ -70,8 +82,8 @@ type Consumer struct {
 func (b *Broker) Prepare(ctx context.Context, name string, c Consumer) error {
 	u := b.queue(name)
 	u.consumer.Store(&c)
-	if link := offsets.LinkOf(b.Broker); link != nil {
-		link.Describe(name, offsets.Consumer{
+	if b.positions != nil {
+		b.positions.Describe(name, offsets.Consumer{
 			FormerNames: c.FormerNames, Recovering: c.Recovering, CheckCommits: c.CheckCommits,
 		})
 	}

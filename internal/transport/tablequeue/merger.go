@@ -7,7 +7,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -45,7 +44,7 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 func (m *merger) passLive(msg *message.Message) {
 	for m.lanes != nil && m.lanes.laneOf(msg) != "" {
 		d, _ := broker.DeliveryOf(msg.Context())
-		if risk := port.TakeLaneRisk(m.broker.Broker, d.Queue); risk != "" {
+		if risk := m.broker.risks.TakeLaneRisk(d.Queue); risk != "" {
 			m.broker.logger.Warn(risk, "queue", d.Queue)
 		}
 

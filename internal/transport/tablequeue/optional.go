@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -25,9 +26,20 @@ func (b *Broker) Capabilities() broker.Capabilities {
 	return can
 }
 
+// Traits implements traits.Declarer. The table replaces the transport's own way to send copies.
+func (b *Broker) Traits() traits.Set {
+	set := port.TraitsOf(b.Broker)
+	if set.VirtualHosts { // its consumers are stored under a name, which no AMQP URL serves
+		set = traits.Set{}
+	}
+	set.DatabaseQueues = true
+
+	return set
+}
+
 // Connect implements broker.Connector.
 func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
-	if c, ok := b.Broker.(broker.Connector); ok {
+	if c, ok := broker.As[broker.Connector](b.Broker); ok {
 		return c.Connect(ctx)
 	}
 
@@ -36,7 +48,7 @@ func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
 
 // Declare implements broker.Declarer. A queue without a topic exists only in the table.
 func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
-	if d, ok := b.Broker.(broker.Declarer); ok && topic != "" {
+	if d, ok := broker.As[broker.Declarer](b.Broker); ok && topic != "" {
 		return d.Declare(ctx, topic, queue)
 	}
 
@@ -46,7 +58,7 @@ func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
 // Count implements broker.Counter. It adds the rows that are due, and leaves out retries that wait and the rows
 // behind a lane's front: callers wait for this count to fall, and no consumer can take those rows. See BehindCounter.
 func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
-	c, ok := b.Broker.(broker.Counter)
+	c, ok := broker.As[broker.Counter](b.Broker)
 	if !ok {
 		return broker.Count{}, fmt.Errorf("count queue %q: %w", queue, errors.ErrUnsupported)
 	}

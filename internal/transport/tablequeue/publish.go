@@ -144,6 +144,7 @@ func (b *Broker) Delay(ctx context.Context, name string, msg *message.Message, d
 // Delayer is the middleware.Delayer of one queue.
 type Delayer struct {
 	Broker *Broker
+	Via    broker.Delayer // Broker, or a wrapper of it
 	Queue  string
 }
 
@@ -151,7 +152,7 @@ var _ settle.LaneKeeper = Delayer{}
 
 // Delay implements middleware.Delayer.
 func (d Delayer) Delay(ctx context.Context, msg *message.Message, wait time.Duration) (time.Duration, error) {
-	return wait, d.Broker.Delay(ctx, d.Queue, msg, wait)
+	return wait, d.Via.Delay(ctx, d.Queue, msg, wait)
 }
 
 // KeepsLanes implements settle.LaneKeeper.

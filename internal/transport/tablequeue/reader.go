@@ -231,7 +231,7 @@ func (r *reader) demand(ctx context.Context) queued.Demand {
 
 // owner is nil unless the transport has partitions.
 func (r *reader) owner() offsets.Owner {
-	if link := offsets.LinkOf(r.broker.Broker); link != nil {
+	if link := r.broker.positions; link != nil {
 		return link.Owner(r.queue.name)
 	}
 

@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// Probe asks a broker about the queues of a topic.
+// Probe is the optional interface of a transport that can ask its broker about the queues of a topic.
 type Probe interface {
 	// Pattern returns what matches the queues that get a topic, or "" if the broker cannot tell.
 	Pattern(topic string) string
@@ -16,12 +16,5 @@ type Probe interface {
 	Count(ctx context.Context, pattern string) (map[string]broker.Count, error)
 }
 
-// BrokerLink is embedded in a broker, which it gives no exported name.
-type BrokerLink struct{ probe Probe }
-
-// LinkBroker returns the value to embed.
-func LinkBroker(p Probe) BrokerLink { return BrokerLink{p} }
-
-func (l BrokerLink) brokerLink() BrokerLink { return l }
-
-type linkedBroker interface{ brokerLink() BrokerLink }
+// BrokerLink is unused. The released API reaches its name.
+type BrokerLink struct{}

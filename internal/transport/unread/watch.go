@@ -11,7 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -35,15 +34,15 @@ type record interface {
 }
 
 // Watch checks the queues of an outbox's topics until stop is called, which belongs after the end of the relay. It does
-// nothing unless the outbox is Sekali's and the broker has a BrokerLink.
+// nothing unless the outbox is Sekali's and the broker has a Probe.
 func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *inbox.Inbox) (stop func()) {
 	sends := outboxlink.Of(outbox).Sends
-	to, counts := tablequeue.Transport(b).(linkedBroker)
+	probe, counts := broker.As[Probe](b)
 	if sends == nil || !counts {
 		return func() {}
 	}
 
-	w := newWatcher(sends, to.brokerLink().probe, inboxlink.Of(box).History)
+	w := newWatcher(sends, probe, inboxlink.Of(box).History)
 	w.service, w.broker = box.Service(), b.Name()
 	ctx = context.WithoutCancel(ctx)
 	running, cancel := context.WithCancel(ctx)

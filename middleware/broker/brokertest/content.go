@@ -125,7 +125,7 @@ func (s *subscription) exchange(
 
 // refusesTopic reports whether Declare, or else Subscribe, fails with an error that is broker.Refused.
 func (h *harness) refusesTopic(topic string) bool {
-	if d, ok := h.broker.(broker.Declarer); ok {
+	if d, ok := broker.As[broker.Declarer](h.broker); ok {
 		return broker.ResultOf(d.Declare(h.Context(), topic, h.broker.Queue(topic))) == broker.Refused
 	}
 
@@ -153,7 +153,7 @@ func similarNamesStayApart(h *harness) {
 	}
 
 	dead := h.broker.DeadLetterQueues(h.queue)[0]
-	if d, ok := h.broker.(broker.Declarer); ok && !h.config.Isolated {
+	if d, ok := broker.As[broker.Declarer](h.broker); ok && !h.config.Isolated {
 		h.must("declare a queue without a topic", d.Declare(h.Context(), "", dead+wire.Unstorable))
 	}
 	for _, queue := range []string{dead, dead + wire.Unstorable} {

@@ -40,7 +40,7 @@ func killAfter(h *harness, d time.Duration) {
 	sub := h.subscribe(broker.SubscriberConfig{Concurrency: concurrency})
 	sub.drain("what the killed consumer had not acked", left...)
 
-	if c, ok := h.broker.(broker.Capable); ok && c.Capabilities().Redeliveries && !slices.Contains(sub.flagged, held) {
+	if c, ok := broker.As[broker.Capable](h.broker); ok && c.Capabilities().Redeliveries && !slices.Contains(sub.flagged, held) {
 		h.Fatalf("a message of the killed consumer lacks Delivery.Redelivered: " +
 			"set it, or remove Capabilities.Redeliveries")
 	}

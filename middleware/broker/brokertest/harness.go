@@ -48,7 +48,7 @@ func newHarness(t testing.TB, open func(service string) broker.Broker, c Config)
 func (h *harness) connect(service string) broker.Broker {
 	b := h.open(service)
 	h.Cleanup(func() { _ = b.Close() }) // some tests have closed it
-	if c, ok := b.(broker.Capable); ok && c.Capabilities().DatabaseQueues {
+	if c, ok := broker.As[broker.Capable](b); ok && c.Capabilities().DatabaseQueues {
 		h.Fatal("the transport has no queues for retries: return the result of sqlqueue.Open")
 	}
 

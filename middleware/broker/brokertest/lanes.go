@@ -52,7 +52,7 @@ func groupsKeepTheirOrder(h *harness) {
 }
 
 func groupWaitsBehindItsRetry(h *harness) {
-	delayer, ok := h.broker.(broker.Delayer)
+	delayer, ok := broker.As[broker.Delayer](h.broker)
 	if !ok {
 		h.Skip("the transport is no broker.Delayer")
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func delayedMessageWaits(h *harness) {
-	delayer, ok := h.broker.(broker.Delayer)
+	delayer, ok := broker.As[broker.Delayer](h.broker)
 	if !ok {
 		h.Skip("the transport is no broker.Delayer")
 	}
@@ -38,7 +38,7 @@ func delayedMessageWaits(h *harness) {
 }
 
 func countsAreTrue(h *harness) {
-	counter, ok := h.broker.(broker.Counter)
+	counter, ok := broker.As[broker.Counter](h.broker)
 	if !ok {
 		h.Skip("the transport is no broker.Counter")
 	}
@@ -71,7 +71,7 @@ func countsAreTrue(h *harness) {
 }
 
 func onlyEventsExpire(h *harness) {
-	if c, ok := h.broker.(broker.Capable); !ok || !c.Capabilities().Expiration {
+	if c, ok := broker.As[broker.Capable](h.broker); !ok || !c.Capabilities().Expiration {
 		h.Skip("the transport has no Capabilities.Expiration")
 	}
 	h.needsTwoConnections()
@@ -90,7 +90,7 @@ func onlyEventsExpire(h *harness) {
 }
 
 func selectorsShareAQueue(h *harness) {
-	if c, ok := h.broker.(broker.Capable); !ok || !c.Capabilities().Selectors {
+	if c, ok := broker.As[broker.Capable](h.broker); !ok || !c.Capabilities().Selectors {
 		h.Skip("the transport has no Capabilities.Selectors")
 	}
 	h.needsTwoConnections()

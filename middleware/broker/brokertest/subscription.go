@@ -32,7 +32,7 @@ func (h *harness) subscribe(c broker.SubscriberConfig) *subscription {
 
 func (h *harness) subscribeOn(b broker.Broker, name string, c broker.SubscriberConfig) *subscription {
 	h.Helper()
-	if d, ok := b.(broker.Declarer); ok && !c.Queues {
+	if d, ok := broker.As[broker.Declarer](b); ok && !c.Queues {
 		h.must("declare", d.Declare(h.Context(), name, b.Queue(name)))
 	}
 

@@ -26,6 +26,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -56,6 +57,8 @@ func Open(ctx context.Context, db *sql.DB, transport broker.Broker, c Config) (b
 		return nil, driver.ConfigErrorf(op, "a crash of the database could lose acknowledged messages, because %s: "+
 			"change that, or set AllowLossOnCrash", table.Loss)
 	}
+
+	port.WarnOfWrapper(transport, logger)
 
 	return tablequeue.New(transport, table, logger), nil
 }

@@ -15,6 +15,8 @@ type Topology struct {
 	Broker string `json:"broker,omitempty"`
 	// Selector is the JMS message selector of a consumer that shares its queue, and the broker's dead letter queues.
 	Selector string `json:"selector,omitempty"`
+	// Traits is an opaque text that describes the transport. If a store drops it, the tools go by the name in Broker.
+	Traits string `json:"-"`
 }
 
 // TopologyStore is a Store that keeps topologies. With other stores, the operators' tools know only default names.

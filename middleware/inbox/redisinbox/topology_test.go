@@ -17,7 +17,7 @@ func TestTopologiesKeepFormerDeadLetterQueues(t *testing.T) {
 		}
 	}
 
-	if all, err := box.Topologies(t.Context()); err != nil || fmt.Sprint(all) != "map[a:{[new old] [] nats }]" {
+	if all, err := box.Topologies(t.Context()); err != nil || fmt.Sprint(all) != "map[a:{[new old] [] nats  }]" {
 		t.Fatal(all, err)
 	}
 }

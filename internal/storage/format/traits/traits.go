@@ -1,0 +1,59 @@
+// Package traits describes how transports differ, so that no other code asks for a broker's name. A consumer records the
+// traits of its transport, because the operators' tools often have no connection to the broker.
+package traits
+
+import (
+	"encoding/json"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Set has the traits of one transport. The zero value describes a transport that only implements broker.Broker. The JSON
+// names are stored.
+type Set struct {
+	// VirtualHosts says that the broker's name is a virtual host, which an AMQP URL selects. Its publishers route retries
+	// themselves, and the operators' tools send its redrives without the service.
+	VirtualHosts bool `json:"virtual_hosts"`
+	// WireForm says that messages carry their AMQP properties, and that a copy keeps them with its UUID.
+	WireForm bool `json:"wire_form"`
+	// RetryQueues says that retries wait in one broker queue for each delay, where only the broker can count them.
+	RetryQueues bool `json:"retry_queues"`
+	// ExactQueues says that no queue is created on first use or deleted for inactivity, and that a queue delivers every
+	// message that it counts.
+	ExactQueues bool `json:"exact_queues"`
+	// DatabaseQueues says that retries, redrives and dead letters wait in the service's database.
+	DatabaseQueues bool `json:"database_queues"`
+	// Log says that consumers read topics from positions in their database. The broker has no queue to peek at or delete.
+	Log bool `json:"log"`
+	// OpaqueMessages says that a queue can hold kinds of JMS messages that the transport cannot read.
+	OpaqueMessages bool `json:"opaque_messages"`
+	// Addresses says that producers send to an address, whose queues are named ADDRESS::QUEUE.
+	Addresses bool `json:"addresses"`
+	// Scheme begins the URL with which the CLI reaches the broker, and serves only for advice. It is empty without such a URL.
+	Scheme string `json:"scheme"`
+}
+
+// Declarer is the optional interface of a transport with traits that broker.Capabilities lacks.
+type Declarer interface{ Traits() Set }
+
+// Traits implements Declarer.
+func (s Set) Traits() Set { return s }
+
+// Encode returns the stored form.
+func (s Set) Encode() string {
+	text, _ := json.Marshal(s) //nolint:errchkjson // it has only booleans and a string
+	return string(text)
+}
+
+// Decode reads the result of Encode. It presumes from the broker's name whatever the text lacks.
+func Decode(broker, text string) Set {
+	s := Presume(broker)
+	if json.Unmarshal([]byte(text), &s) != nil {
+		return Presume(broker)
+	}
+
+	return s
+}
+
+// Recorded returns the traits of a consumer's transport.
+func Recorded(t driver.Topology) Set { return Decode(t.Broker, t.Traits) }

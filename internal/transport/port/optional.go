@@ -1,0 +1,52 @@
+package port
+
+import (
+	"cmp"
+	"reflect"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// Provide implements the method As of a transport: it sets *target to the first part that fits. So the transport offers
+// internal interfaces without making their methods public.
+func Provide(target any, parts ...any) bool {
+	pointer := reflect.ValueOf(target)
+	if pointer.Kind() != reflect.Pointer || pointer.IsNil() {
+		return false
+	}
+
+	for _, part := range parts {
+		if value := reflect.ValueOf(part); value.Type().AssignableTo(pointer.Type().Elem()) {
+			pointer.Elem().Set(value)
+			return true
+		}
+	}
+
+	return false
+}
+
+// CapabilitiesOf returns the zero value for a broker that declares none.
+func CapabilitiesOf(b broker.Broker) broker.Capabilities {
+	if c, ok := broker.As[broker.Capable](b); ok {
+		return c.Capabilities()
+	}
+
+	return broker.Capabilities{}
+}
+
+// TraitsOf returns the traits of a transport, also behind wrappers.
+func TraitsOf(b broker.Broker) traits.Set {
+	var set traits.Set
+	switch declarer, declares := broker.As[traits.Declarer](b); {
+	case declares:
+		set = declarer.Traits()
+	case routesItself(b.ToQueues()): // it is stored without a name
+		set = traits.Presume("")
+	case hides[provider](b):
+		set = traits.Presume(cmp.Or(b.Name(), Unnamed))
+	}
+	set.DatabaseQueues = set.DatabaseQueues || CapabilitiesOf(b).DatabaseQueues
+
+	return set
+}

@@ -1,0 +1,37 @@
+package broker
+
+// Wrapper is a Broker around another one, such as one that adds tracing. With Unwrap, it keeps the optional interfaces of
+// the inner broker, and may override them. It must not change the names of the broker or its queues.
+type Wrapper interface {
+	// Unwrap returns the inner broker, or nil to hide it on purpose.
+	Unwrap() Broker
+}
+
+// provider is a Broker whose optional interfaces are implemented by other values.
+type provider interface{ As(target any) bool }
+
+// As returns the outermost T among b and the brokers that it wraps. Use it in place of a type assertion, which fails on a
+// Wrapper. As in errors.As, a broker can also have a method As(any) bool that sets a *T.
+func As[T any](b Broker) (T, bool) {
+	for b != nil {
+		if found, ok := b.(T); ok {
+			return found, true
+		}
+		if p, ok := b.(provider); ok {
+			var found T
+			if p.As(&found) {
+				return found, true
+			}
+		}
+
+		wrapper, ok := b.(Wrapper)
+		if !ok {
+			break
+		}
+		b = wrapper.Unwrap()
+	}
+
+	var none T
+
+	return none, false
+}
