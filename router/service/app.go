@@ -16,13 +16,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/assembly"
 )
 
 // App is one instance of a service.
@@ -43,9 +43,8 @@ type App struct {
 	console   *console.Handler
 	closers   []io.Closer
 
-	// mayDropLetters: a dead letter queue may exist only from its first subscription on, as on Google Cloud Pub/Sub.
-	mayDropLetters bool
-	local          bool // the broker is InProcess
+	// transport is as its opener returned it. Use broker and config.Router in place of its Broker and Router.
+	transport assembly.Transport
 
 	routes    []route
 	endpoints []string // consumers of Idempotent
@@ -53,26 +52,26 @@ type App struct {
 	refused   []error  // of handlers, for Run
 	misread   sync.Map // topics and types whose codec has warned
 
-	life      atomic.Pointer[lifetime] // nil before Run and Start
-	newRouter func() (*router.Router, error)
-	router    atomic.Pointer[router.Router] // nil before Run, and without handlers
-	relaying  atomic.Bool                   // without handlers
+	life        atomic.Pointer[lifetime]       // nil before Run and Start
+	builtRouter func() (*router.Router, error) // calls buildRouter once
+	router      atomic.Pointer[router.Router]  // nil before Run, and without handlers
+	relaying    atomic.Bool                    // without handlers
 }
 
 // Open opens the inbox, the outbox, the calls and the dead letters in db. broker is [InProcess], or the URL of RabbitMQ
 // (amqp), of ActiveMQ (stomp, see package activemq), or of a transport that the program imports, such as package
 // artemis or kafka. Open does not connect to it yet.
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
-	return open(ctx, db, c, hasDatabaseQueues(broker), func(a *App) error { return a.onURL(ctx, broker) })
+	return open(ctx, db, chooseByURL(broker), c)
 }
 
 // OpenOn is Open on any transport. Close the broker after the App. NoDeclare and RabbitMQ's settings in Config.Router
 // are refused: configure the broker itself.
 func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (*App, error) {
-	return open(ctx, db, c, port.CapabilitiesOf(b).DatabaseQueues, func(a *App) error { return a.onBroker(ctx, b) })
+	return open(ctx, db, chooseBroker(b), c)
 }
 
-func open(ctx context.Context, db inbox.Database, c Config, databaseQueues bool, connect func(*App) error) (*App, error) {
+func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App, error) {
 	a := &App{config: c.withDefaults(), pool: db.Pool}
 	a.once.first = make(chan struct{}, 1)
 	if db.OwnsPool {
@@ -85,12 +84,11 @@ func open(ctx context.Context, db inbox.Database, c Config, databaseQueues bool,
 	}
 	if err == nil {
 		if err = a.openTables(ctx, db); err != nil && !c.Migrate {
-			err = explainTables(ctx, db, a.config.Outbox.KeepSent > 0, databaseQueues, err)
+			err = explainTables(ctx, db, a.config.Outbox.KeepSent > 0, chosen.databaseQueues, err)
 		}
 	}
 	if err == nil {
-		a.config.Router.Outbox, a.config.Router.Calls = a.outbox, a.ledger
-		err = connect(a)
+		err = a.assemble(ctx, chosen.open)
 	}
 	if err == nil {
 		a.losses = a.link.WatchLosses(a.config.Name, inboxlink.Of(a.inbox).Commits)

@@ -1,23 +1,17 @@
 package service
 
 import (
-	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
-	"time"
 
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/activemq"
-	"github.com/sekali-mq/sekali/router/internal/startup"
+	"github.com/sekali-mq/sekali/router/internal/assembly"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -27,57 +21,82 @@ import (
 // servicetest. A Selector is ignored. Give it a database of its own.
 const InProcess = "in-process"
 
-// onURL chooses the transport.
-func (a *App) onURL(ctx context.Context, url string) error {
-	switch open, err := scheme.Opener(url); {
+// opener opens a transport without connecting to it. If it fails, nothing is left to close.
+type opener func(s assembly.Service) (assembly.Transport, error)
+
+// choice is the transport that a service will run on. Only this file knows which ones exist.
+type choice struct {
+	open opener
+	// databaseQueues predicts broker.Capabilities.DatabaseQueues, because the tables are opened before the transport.
+	databaseQueues bool
+}
+
+// chooseByURL chooses for [Open]. For a URL without a transport, the opener returns the error.
+func chooseByURL(url string) choice {
+	c := choice{databaseQueues: hasDatabaseQueues(url)}
+	registered, err := scheme.Opener(url)
+
+	switch {
 	case url == InProcess:
-		return a.inProcess()
+		c.open = openInProcess
 	case err != nil:
-		return err
-	case open != nil:
-		return a.onTransport(ctx, url, open)
+		c.open = func(assembly.Service) (assembly.Transport, error) { return assembly.Transport{}, err }
+	case registered != nil:
+		c.open = urlOpener(url, registered)
 	case strings.HasPrefix(url, "stomp"):
-		return a.onTransport(ctx, url, openActiveMQ)
-	}
-
-	return a.onRabbitMQ(url)
-}
-
-// onRabbitMQ gives the router a connection of its own, so that collectors and the console do not affect its readiness.
-func (a *App) onRabbitMQ(url string) error {
-	c := a.rabbitConfig()
-	conn, err := rabbit.NewConnection(url, c.Connection)
-	if err != nil {
-		return err
-	}
-	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
-	})
-	if err != nil {
-		return errors.Join(err, conn.Close())
-	}
-	a.broker, a.closers = b, append(a.closers, b)
-
-	r, err := router.New(url, a.inbox, c)
-	a.newRouter = func() (*router.Router, error) { return r, nil }
-
-	return err
-}
-
-func (a *App) rabbitConfig() router.Config {
-	c := a.config.Router
-	c.Connection.Logger = cmp.Or(c.Connection.Logger, c.Logger)
-	if a.config.Concurrency == 1 { // Router.Concurrency alone keeps its documented prefetch of 1
-		c.Prefetch = cmp.Or(c.Prefetch, rabbit.ReadAhead)
-	}
-	if !a.config.NoDeclare {
-		c.Topology = cmp.Or(c.Topology, &rabbit.Topology{})
+		c.open = urlOpener(url, newActiveMQ)
+	default:
+		c.open = rabbitOpener(url)
 	}
 
 	return c
 }
 
-func openActiveMQ(url string, c broker.URLConfig) (broker.Broker, error) {
+// chooseBroker chooses for [OpenOn].
+func chooseBroker(b broker.Broker) choice {
+	c := choice{open: brokerOpener(b), databaseQueues: port.CapabilitiesOf(b).DatabaseQueues}
+	if own, ok := b.(assembly.Opener); ok {
+		c.open = own.OpenTransport
+	}
+
+	return c
+}
+
+func rabbitOpener(url string) opener {
+	return func(s assembly.Service) (assembly.Transport, error) {
+		c := s.RouterOnRabbitMQ()
+		conn, err := rabbit.NewConnection(url, c.Connection)
+		if err != nil {
+			return assembly.Transport{}, err
+		}
+
+		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
+			Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
+		})
+		if err != nil {
+			return assembly.Transport{}, errors.Join(err, conn.Close())
+		}
+
+		return assembly.Transport{Broker: b, Owned: true, Router: c, RouterURL: url}, nil
+	}
+}
+
+// urlOpener is for a transport that takes all its settings from its URL and a broker.URLConfig.
+func urlOpener(url string, newBroker broker.Opener) opener {
+	return func(s assembly.Service) (assembly.Transport, error) {
+		b, err := newBroker(url, s.URLConfig)
+		if err != nil {
+			return assembly.Transport{}, err
+		}
+		if s.PubSub { // Config.withDefaults has translated it for RabbitMQ
+			s.Router.Topics = rabbit.Topics{}
+		}
+
+		return assembly.Transport{Broker: b, Owned: true, Router: s.Router}, nil
+	}
+}
+
+func newActiveMQ(url string, c broker.URLConfig) (broker.Broker, error) {
 	if c.NoDeclare {
 		return nil, errors.New("NoDeclare does not apply to ActiveMQ Classic: remove it, and configure the broker itself")
 	}
@@ -85,111 +104,35 @@ func openActiveMQ(url string, c broker.URLConfig) (broker.Broker, error) {
 	return activemq.New(url, activemq.Config{Service: c.Service, PubSub: c.PubSub, Logger: c.Logger})
 }
 
-func (a *App) onTransport(ctx context.Context, url string, open broker.Opener) error {
-	c := &a.config
-	b, err := open(url, broker.URLConfig{Service: c.Name, PubSub: c.PubSub, NoDeclare: c.NoDeclare, Logger: c.Logger})
-	if err != nil {
-		return err
-	}
-	a.closers = append(a.closers, b)
-
-	if c.PubSub {
-		c.Router.Topics = rabbit.Topics{}
-	}
-
-	return a.route(ctx, b)
-}
-
-func (a *App) onBroker(ctx context.Context, b broker.Broker) error {
-	if h, ok := b.(*harness.Connection); ok {
-		return a.onHarness(h)
-	}
-
-	if a.config.PubSub {
-		return errors.New("PubSub applies only to a URL: remove it, and configure the broker itself")
-	}
-	if a.config.NoDeclare {
-		return errors.New("NoDeclare applies only to a URL: remove it, and configure the broker itself")
-	}
-	_, declares := b.(broker.Declarer)
-	a.mayDropLetters = !declares
-
-	return a.route(ctx, b)
-}
-
-// route puts the router on another broker than RabbitMQ.
-func (a *App) route(ctx context.Context, b broker.Broker) (err error) {
-	if port.CapabilitiesOf(b).DatabaseQueues {
-		if b, err = a.openQueues(ctx, b); err != nil {
-			return err
+// brokerOpener is for a broker that the user has configured, and will close.
+func brokerOpener(b broker.Broker) opener {
+	return func(s assembly.Service) (assembly.Transport, error) {
+		const onlyURL = "%s applies only to a URL: remove it, and configure the broker itself"
+		if s.PubSub {
+			return assembly.Transport{}, fmt.Errorf(onlyURL, "PubSub")
 		}
+		if s.NoDeclare {
+			return assembly.Transport{}, fmt.Errorf(onlyURL, "NoDeclare")
+		}
+		_, declares := b.(broker.Declarer)
+
+		return assembly.Transport{Broker: b, Router: s.Router, CollectFirst: !declares}, nil
 	}
-
-	r, err := router.NewOn(b, a.inbox, a.config.Router)
-	a.broker, a.newRouter = b, func() (*router.Router, error) { return r, nil }
-
-	return err
 }
 
-func (a *App) inProcess() error {
-	routes := a.withoutRabbitMQ(func(err error) error {
-		a.config.Logger.Warn("this service runs in process, but must be corrected for production", "err", err)
+func openInProcess(s assembly.Service) (assembly.Transport, error) {
+	standIn := assembly.NewStandIn(s)
+	prepare := func(c *router.Config, routes []*assembly.Route) error {
+		if err := standIn.Check(routes); err != nil {
+			s.Logger.Warn("this service runs in process, but must be corrected for production", "err", err)
+		}
+		standIn.Adapt(c, routes)
+
 		return nil
-	})
-	a.local = true
-	a.broker = inprocess.NewRouted(routes, a.config.Logger)
-	a.closers = append(a.closers, a.broker)
-
-	return nil
-}
-
-// withoutRabbitMQ lets a test keep the Config of production. The router that runs on a.broker ignores names and
-// concurrency. judge gets what RabbitMQ would refuse, and returns the error of Run, if any.
-func (a *App) withoutRabbitMQ(judge func(error) error) inprocess.Routes {
-	production := a.rabbitConfig()
-	production.Logger = slog.New(slog.DiscardHandler)
-	unused, refused := router.New("amqps://in-process.invalid", a.inbox, production) // it never connects
-
-	var routes inprocess.Routes
-	if refused == nil {
-		routes = inprocess.Routes{Topics: inprocess.Topics(production.Topics), Undeclared: a.config.NoDeclare}
 	}
 
-	c := &a.config.Router
-	c.Topics, c.Topology, c.Connection, c.AllowUnroutable = rabbit.Topics{}, nil, rabbit.ConnectionConfig{}, false
-	c.Concurrency, c.Stack.Consumer, c.Stack.Queue, c.Stack.Delayer, c.Stack.DeadLetterTopic = 1, "", "", nil, nil
-
-	a.newRouter = func() (*router.Router, error) {
-		var undeclared []string
-		for i, r := range a.routes {
-			r.config.Selector, a.routes[i].config.Selector = "", "" // no other application shares a queue here
-			if r.callConfig.Logger = production.Logger; refused == nil {
-				refused = cmp.Or(routes.Check(r.topic), r.addTo(unused))
-			}
-
-			// A handler that would lose updates in production is reported here, too.
-			declared := cmp.Or(r.config.Concurrency, production.Concurrency)
-			if declared == 0 && r.single != nil {
-				undeclared = append(undeclared, a.broker.Queue(r.topic))
-			}
-			concurrency := cmp.Or(declared, startup.DefaultConcurrency)
-			a.inbox.SetConcurrency(a.broker.Queue(r.topic), concurrency, production.OrderBy != nil)
-			a.routes[i].config.Concurrency = 0
-			if r.call != nil { // the router refuses a call that a shutdown would interrupt
-				c.CloseTimeout = max(cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout),
-					cmp.Or(r.callConfig.Timeout, calls.DefaultTimeout)+time.Second)
-			}
-		}
-		if refused != nil {
-			if err := judge(fmt.Errorf("on RabbitMQ, this service would not start: %w", refused)); err != nil {
-				return nil, err
-			}
-		}
-
-		startup.WarnOfDefaultConcurrency(c.Logger, a.inbox, undeclared)
-
-		return router.NewOn(a.broker, a.inbox, *c)
-	}
-
-	return routes
+	return assembly.Transport{
+		Broker: inprocess.NewRouted(standIn.Bindings, s.Logger), Owned: true,
+		Router: standIn.Router(), Prepare: prepare, RelayDelivers: true,
+	}, nil
 }

@@ -22,14 +22,14 @@ func (a *App) checkOtherServices(ctx context.Context, known registry, added []ro
 	seen := map[string]bool{a.config.Name: true}
 	for _, r := range added {
 		for _, c := range known.consumers {
-			if seen[c.Service] || slices.Contains(a.config.Alongside, c.Service) || !a.mayReplace(known, c, r.topic) {
+			if seen[c.Service] || slices.Contains(a.config.Alongside, c.Service) || !a.mayReplace(known, c, r.Topic) {
 				continue
 			}
 
 			seen[c.Service] = true
 			errs = append(errs, a.refuseIfStrict(ctx, fmt.Errorf("service %[1]q has read topic %[2]q in this database, and "+
 				"service %[3]q would not recognise duplicates of its messages: if they are one service, set Name back to %[1]q; "+
-				"if they are two, add %[1]q to Alongside in service.Config", c.Service, r.topic, a.config.Name)))
+				"if they are two, add %[1]q to Alongside in service.Config", c.Service, r.Topic, a.config.Name)))
 		}
 	}
 
@@ -59,10 +59,10 @@ func (a *App) checkFormerQueues(ctx context.Context, known registry, added []rou
 			stranded = append(stranded, c.Name)
 		}
 		for _, r := range added {
-			if queue := a.broker.Queue(r.topic); (a.strict() || !sameKind(c)) && a.mayReplace(known, c, r.topic) {
+			if queue := a.broker.Queue(r.Topic); (a.strict() || !sameKind(c)) && a.mayReplace(known, c, r.Topic) {
 				errs = append(errs, fmt.Errorf("run: topic %q has the new queue %q, whose consumer would not recognise duplicates of the "+
 					"messages of %q: drain the old queue, pause its consumer, and run: %s (if both queues stay in use, add %[3]q to "+
-					"Alongside in service.Config instead)", r.topic, queue, c.Name,
+					"Alongside in service.Config instead)", r.Topic, queue, c.Name,
 					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(c.Name), shell.Quote(queue))))
 			}
 		}

@@ -10,11 +10,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/assembly"
 )
 
 // Options of one handler. The zero value works.
@@ -51,16 +50,9 @@ type Options struct {
 	Tombstones bool
 }
 
-// route is the consumer of one topic. It has one of the three funcs.
+// route is the consumer of one topic, with the queue that its func dispatches to.
 type route struct {
-	topic  string
-	config router.HandlerConfig
-	single message.NoPublishHandlerFunc
-	batch  middleware.BatchHandler
-	call   message.HandlerFunc
-
-	callConfig calls.Config
-	answers    string
+	assembly.Route
 
 	queue *queue
 }
@@ -73,13 +65,13 @@ type route struct {
 //
 // [App.Run] reports wrong arguments. Handle panics if Run was called already.
 func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) error, o Options) {
-	q := app.newQueue(topic.Name)
-	single := func(msg *message.Message) error {
-		_, err := q.handle(msg)
+	r := route{queue: app.newQueue(topic.Name)}
+	r.Single = func(msg *message.Message) error {
+		_, err := r.queue.handle(msg)
 		return err
 	}
 
-	add(app, topic, o, fn == nil, route{queue: q, single: single}, func(ctx context.Context, msgs []*message.Message) error {
+	add(app, topic, o, fn == nil, r, func(ctx context.Context, msgs []*message.Message) error {
 		v, err := topic.receive(app, msgs[0])
 		if err != nil {
 			return err
@@ -95,9 +87,10 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 //
 // After a shutdown, RabbitMQ can redeliver a few hundred acknowledged messages, which are skipped.
 func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, values []T) error, o Options) {
-	q := app.newQueue(topic.Name)
+	r := route{queue: app.newQueue(topic.Name)}
+	r.Batch = r.queue.handleBatch
 
-	add(app, topic, o, fn == nil, route{queue: q, batch: q.handleBatch}, func(ctx context.Context, msgs []*message.Message) error {
+	add(app, topic, o, fn == nil, r, func(ctx context.Context, msgs []*message.Message) error {
 		values, failures := make([]T, len(msgs)), inbox.Failures{}
 		for i, msg := range msgs {
 			var err error
@@ -122,8 +115,10 @@ func HandleCall[T, A any](
 	app *App, topic Topic[T], answers Topic[A], fn func(ctx context.Context, v T) (A, error), c calls.Config, o Options,
 ) {
 	c.Logger = cmp.Or(c.Logger, app.config.Logger)
-	r := route{queue: app.newQueue(topic.Name), callConfig: c, answers: answers.Name}
-	r.call = func(msg *message.Message) ([]*message.Message, error) {
+	r := route{queue: app.newQueue(topic.Name)}
+	r.CallConfig = c
+	r.Answers = answers.Name
+	r.Call = func(msg *message.Message) ([]*message.Message, error) {
 		began, err := r.queue.handle(msg)
 		if !began {
 			err = calls.NotMade(err)
@@ -186,32 +181,42 @@ func add[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func
 		panic(fmt.Sprintf("handle %q: Run was called already: add all handlers before", topic.Name))
 	}
 
-	h := &handler{kind: topic.declaredType(), optional: topic.Type == "", fingerprint: o.Fingerprint, run: run}
+	h, typeErr := topic.newHandler()
+	h.Run = run
+	h.fingerprint = o.Fingerprint
 	h.empty = topic.isEmpty()
-	h.envelope, _ = topic.codec().(typeReader)
 	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)
 
-	var keyErr, typeErr error
+	var keyErr error
 	h.key, keyErr = o.keyOf()
-	h.typeFrom, typeErr = topic.typeRule()
 
-	r.topic = topic.Name
+	r.Topic = topic.Name
 	if err := cmp.Or(a.checkRoute(r, o, isNil), keyErr, typeErr, a.addRoute(r, h, o)); err != nil {
 		a.refused = append(a.refused, fmt.Errorf("handle %q: %w", topic.Name, err))
 	}
 }
 
+// newHandler returns a handler that knows only which type of message it takes. It is not nil after an error.
+func (t Topic[T]) newHandler() (h *handler, err error) {
+	h = &handler{optional: t.Type == ""}
+	h.Type = t.declaredType()
+	h.envelope, _ = t.codec().(typeReader)
+	h.typeFrom, err = t.typeRule()
+
+	return h, err
+}
+
 func (a *App) checkRoute(r route, o Options, isNil bool) error {
 	switch {
-	case r.topic == "":
+	case r.Topic == "":
 		return errors.New("the topic has no Name: set it")
 	case isNil:
 		return errors.New("the handler is nil")
-	case r.call != nil && a.ledgerErr != nil:
+	case r.Call != nil && a.ledgerErr != nil:
 		return a.ledgerErr
-	case o.Tombstones && r.call != nil:
+	case o.Tombstones && r.Call != nil:
 		return errors.New("a call cannot take Tombstones: use Handle, and publish a request from there")
-	case o.Order != nil && r.single == nil:
+	case o.Order != nil && r.Single == nil:
 		return errors.New("batches and calls cannot have an Order: use Handle")
 	case o.Order != nil:
 		return a.orderErr
@@ -221,10 +226,10 @@ func (a *App) checkRoute(r route, o Options, isNil bool) error {
 }
 
 func (a *App) addRoute(added route, h *handler, o Options) error {
-	i := slices.IndexFunc(a.routes, func(r route) bool { return r.topic == added.topic })
+	i := slices.IndexFunc(a.routes, func(r route) bool { return r.Topic == added.Topic })
 	if i < 0 {
 		i, a.routes = len(a.routes), append(a.routes, added)
-	} else if r := a.routes[i]; (r.single == nil || added.single == nil) && (r.batch == nil || added.batch == nil) {
+	} else if r := a.routes[i]; (r.Single == nil || added.Single == nil) && (r.Batch == nil || added.Batch == nil) {
 		return errors.New("the topic already has a handler, and only those of Handle, or of HandleBatch, can share " +
 			"a queue: use another topic")
 	}
@@ -234,17 +239,18 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 		return err
 	}
 
-	r.config.Tombstones = r.queue.tombstones != nil
-	r.config.MaxDelay, r.config.Selector = o.MaxDelay, o.Selector
-	r.config.MaxAttempts, r.config.Concurrency, r.config.Key = o.MaxAttempts, o.Concurrency, h.key
+	r.Handlers = append(r.Handlers, &h.Handler)
+	r.Config.Tombstones = r.queue.tombstones != nil
+	r.Config.MaxDelay, r.Config.Selector = o.MaxDelay, o.Selector
+	r.Config.MaxAttempts, r.Config.Concurrency, r.Config.Key = o.MaxAttempts, o.Concurrency, h.key
 	if o.Order != nil {
-		r.config.Order = a.order.By(*o.Order)
+		r.Config.Order = a.order.By(*o.Order)
 	}
 	if r.queue.typed() || h.empty {
-		r.config.Key = keyByType{Key: cmp.Or(h.key, a.config.Router.Stack.Key, inbox.DefaultKey), queue: r.queue}
+		r.Config.Key = keyByType{Key: cmp.Or(h.key, a.config.Router.Stack.Key, inbox.DefaultKey), queue: r.queue}
 	}
 	if h.fingerprint != nil || h.typeFrom != nil {
-		r.config.Fingerprint = r.queue
+		r.Config.Fingerprint = r.queue
 	}
 
 	return nil

@@ -9,12 +9,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/assembly"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -56,7 +56,7 @@ func TestInProcessRoutesAsRabbitMQDoes(t *testing.T) {
 	}
 }
 
-func TestInProcessWarnsOfWhatRabbitMQRefusesAndTheHarnessRefusesIt(t *testing.T) {
+func TestInProcessWarnsOfWhatRabbitMQRefusesAndAStrictStandInRefusesIt(t *testing.T) {
 	t.Parallel()
 	orders := service.Topic[Order]{Name: "orders"}
 	topics := func(change func(*rabbit.Topics)) router.Config {
@@ -103,17 +103,22 @@ func TestInProcessWarnsOfWhatRabbitMQRefusesAndTheHarnessRefusesIt(t *testing.T)
 		testkit.Must(t, app.Run(ended))
 		log.Line(t, "level=WARN", "would not start", want)
 
-		tested, err := service.OpenOn(t.Context(), db, &harness.Connection{Broker: idleHarness{inprocess.New()}}, config)
+		tested, err := service.OpenOn(t.Context(), db, strictStandIn{inprocess.New()}, config)
 		testkit.Must(t, err)
 		addHandlers(tested)
 		mentions(t, errors.Join(tested.Run(ended), tested.Close()), want)
 	}
 }
 
-// idleHarness is the broker of a test harness that delivers nothing.
-type idleHarness struct{ broker.Broker }
+// strictStandIn refuses what RabbitMQ would refuse, as the broker of package servicetest does.
+type strictStandIn struct{ broker.Broker }
 
-func (idleHarness) Consumes(harness.Consumer) {}
+func (b strictStandIn) OpenTransport(s assembly.Service) (assembly.Transport, error) {
+	standIn := assembly.NewStandIn(s)
+	check := func(_ *router.Config, routes []*assembly.Route) error { return standIn.Check(routes) }
+
+	return assembly.Transport{Broker: b.Broker, Router: standIn.Router(), Prepare: check}, nil
+}
 
 func TestInProcessKeepsAnEventWithoutAHandlerAndWarnsOfABindingThatMissesItsTopic(t *testing.T) {
 	t.Parallel()

@@ -80,17 +80,17 @@ func parser[T any](topic Topic[T], o Options) func(msg *message.Message) error {
 	r := app.routes[0]
 
 	return func(msg *message.Message) error {
-		if _, err := inbox.ReadKey(r.config.Key, viewOf(msg)); err != nil {
+		if _, err := inbox.ReadKey(r.Config.Key, viewOf(msg)); err != nil {
 			return err
 		}
 
-		if r.config.Fingerprint != nil {
-			r.config.Fingerprint.Fingerprint(msg)
+		if r.Config.Fingerprint != nil {
+			r.Config.Fingerprint.Fingerprint(msg)
 		} else {
 			inbox.Fingerprint(msg.Payload)
 		}
-		identity.ContentPrint(viewOf(msg), r.config.Fingerprint != nil)
+		identity.ContentPrint(viewOf(msg), r.Config.Fingerprint != nil)
 
-		return r.single(&message.Message{UUID: msg.UUID, Metadata: msg.Metadata, Payload: bytes.Clone(msg.Payload)})
+		return r.Single(&message.Message{UUID: msg.UUID, Metadata: msg.Metadata, Payload: bytes.Clone(msg.Payload)})
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/internal/assembly"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -33,10 +34,11 @@ type queue struct {
 	ignoredTypes atomic.Int32
 }
 
-// handler is a user's func without its type parameters.
+// handler is a user's func, with what its queue needs to dispatch to it.
 type handler struct {
-	kind     string     // the declared type, or ""
-	optional bool       // only Topic.Metadata declares it, so a message need not have it
+	assembly.Handler
+
+	optional bool       // only Topic.Metadata declares the Type, so a message need not have it
 	empty    bool       // its value has no data, as struct{}
 	typeFrom inbox.Key  // nil for the default
 	envelope typeReader // nil unless the codec has the type
@@ -44,9 +46,6 @@ type handler struct {
 	key         inbox.Key // nil for the default
 	fingerprint *Fingerprint
 	middleware  chain
-
-	// run decodes and handles. Only a batch has several messages.
-	run func(ctx context.Context, msgs []*message.Message) error
 }
 
 // add refuses a handler that cannot share the queue with the others.
@@ -65,7 +64,7 @@ func (q *queue) add(h *handler, o Options) error {
 	first, shared := q.handlers[0], q.options
 	sameOrder := o.Order == shared.Order || o.Order != nil && shared.Order != nil && *o.Order == *shared.Order
 	switch {
-	case slices.ContainsFunc(q.handlers, func(other *handler) bool { return other.kind == h.kind }):
+	case slices.ContainsFunc(q.handlers, func(other *handler) bool { return other.Type == h.Type }):
 		return errors.New("the topic already has a handler: call both functions from one, or give each Topic its own Type")
 	case ruleText(h.typeFrom) != ruleText(first.typeFrom):
 		return errors.New("its handlers share a queue: give their Topics the same TypeFrom")
@@ -94,7 +93,7 @@ func ruleText(k inbox.Key) string {
 }
 
 // typed reports whether the type of a message matters.
-func (q *queue) typed() bool { return len(q.handlers) > 1 || q.handlers[0].kind != "" }
+func (q *queue) typed() bool { return len(q.handlers) > 1 || q.handlers[0].Type != "" }
 
 // typeOf returns "" for a message without a type.
 func (q *queue) typeOf(m inbox.Message) (string, error) {
@@ -151,7 +150,7 @@ const typePlaces = "the property type (RabbitMQ), JMSType (JMS) or the header " 
 // handlerOf is handlerFor for a type that was read already.
 func (q *queue) handlerOf(kind string) (*handler, error) {
 	for _, h := range q.handlers {
-		if !q.typed() || h.kind == kind || kind == "" && h.optional && len(q.handlers) == 1 {
+		if !q.typed() || h.Type == kind || kind == "" && h.optional && len(q.handlers) == 1 {
 			return h, nil
 		}
 	}
@@ -172,7 +171,7 @@ func (q *queue) handlerOf(kind string) (*handler, error) {
 
 func (q *queue) kinds() (all []string) {
 	for _, h := range q.handlers {
-		all = append(all, h.kind)
+		all = append(all, h.Type)
 	}
 
 	return all
@@ -205,10 +204,10 @@ func (q *queue) handle(msg *message.Message) (began bool, err error) {
 func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (began bool, err error) {
 	if tx := txn.From(ctx); tx != nil { // a call has none
 		tx.AllowIdle()
-		tx.Handler = h.kind
+		tx.Handler = h.Type
 	}
 
 	return h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
-		return h.run(ctx, msgs)
+		return h.Run(ctx, msgs)
 	})
 }

@@ -14,12 +14,10 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
@@ -36,25 +34,29 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := a.checkNewConsumers(ctx); err != nil {
 		return err
 	}
-	r, err := a.newRouter()
+	r, err := a.builtRouter()
 	if err != nil {
 		return err
 	}
 	for _, route := range a.routes {
-		if err := route.addTo(r); err != nil {
+		if err := route.AddTo(r); err != nil {
 			return err
 		}
 	}
+
 	subscribed := make(chan string, 1)
-	*startup.PlanOf(r) = startup.Plan{Patience: l.patience, Started: func(queues string) { subscribed <- queues }}
-	_, startup.PlanOf(r).SimulatedCrashes = a.broker.(harness.Broker)
-	startup.PlanOf(r).InProcess = a.local
-	startup.PlanOf(r).Direct = true
+	*startup.PlanOf(r) = startup.Plan{
+		Patience:         l.patience,
+		Started:          func(queues string) { subscribed <- queues },
+		Direct:           true, // users cannot reach Watermill's router; their middleware runs inside the claim
+		SimulatedCrashes: a.transport.NoCrashCount,
+		InProcess:        a.transport.RelayDelivers,
+	}
 	a.router.Store(r)
 
 	group, ctx := errgroup.WithContext(ctx)
 	collecting := sync.OnceValue(func() bool { return a.startCollectors(ctx, l, group) })
-	if a.mayDropLetters {
+	if a.transport.CollectFirst {
 		startup.PlanOf(r).Prepared = func() { collecting() }
 	}
 	group.Go(func() error { return r.Run(ctx) })
@@ -63,7 +65,9 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	case <-ctx.Done():
 	case queues := <-subscribed: // the queues exist now
 		group.Go(func() error { a.retain(ctx); return nil })
-		group.Go(func() error { a.serveRedrives(ctx); return nil })
+		if !a.transport.NoRedrives {
+			group.Go(func() error { a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...); return nil })
+		}
 		if collecting() {
 			a.started(ctx, l, queues)
 		}
@@ -117,22 +121,6 @@ func (a *App) watchRelay() (stop func()) {
 	}
 }
 
-func (r route) addTo(to *router.Router) (err error) {
-	switch {
-	case r.batch != nil:
-		err = to.HandleBatch(r.topic, r.batch)
-	case r.call != nil:
-		err = to.HandleCall(r.topic, r.answers, r.callConfig, r.call)
-	default:
-		err = to.Handle(r.topic, r.single)
-	}
-	if err != nil {
-		return err
-	}
-
-	return to.Configure(r.topic, r.config)
-}
-
 // deadLetterQueues returns those of the broker. The user's DeadLetterTopic replaces the first one.
 func (a *App) deadLetterQueues(queue string) []string {
 	queues := a.broker.DeadLetterQueues(queue)
@@ -145,7 +133,7 @@ func (a *App) deadLetterQueues(queue string) []string {
 
 func (a *App) allDeadLetterQueues() (queues []string) {
 	for _, r := range a.routes {
-		queues = append(queues, a.deadLetterQueues(a.broker.Queue(r.topic))...)
+		queues = append(queues, a.deadLetterQueues(a.broker.Queue(r.Topic))...)
 	}
 	slices.Sort(queues)
 
@@ -155,21 +143,12 @@ func (a *App) allDeadLetterQueues() (queues []string) {
 // selectorOf returns the Selector that tells this service's letters from others in a dead letter queue, or "".
 func (a *App) selectorOf(deadLetterQueue string) string {
 	for _, r := range a.routes {
-		if r.config.Selector != "" && slices.Contains(a.broker.DeadLetterQueues(a.broker.Queue(r.topic)), deadLetterQueue) {
-			return r.config.Selector
+		if r.Config.Selector != "" && slices.Contains(a.broker.DeadLetterQueues(a.broker.Queue(r.Topic)), deadLetterQueue) {
+			return r.Config.Selector
 		}
 	}
 
 	return ""
-}
-
-// serveRedrives sends what the CLI records for the queues of this service.
-func (a *App) serveRedrives(ctx context.Context) {
-	if _, inTest := a.broker.(harness.Broker); inTest { // the test decides what is delivered
-		return
-	}
-
-	a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...)
 }
 
 // startCollectors moves dead letters to their table until ctx ends. It reports whether all queues are being read.

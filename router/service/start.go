@@ -37,7 +37,7 @@ func (a *App) checkNewConsumers(ctx context.Context) error {
 
 	// The inbox itself refuses the name of another service's consumer, and the former name of a queue's consumer.
 	added := slices.DeleteFunc(slices.Clone(a.routes), func(r route) bool {
-		name := a.broker.Queue(r.topic)
+		name := a.broker.Queue(r.Topic)
 		return slices.ContainsFunc(known.consumers, func(c inbox.Consumer) bool {
 			return c.Name == name || slices.Contains(c.FormerNames, name) && a.hasRead(ctx, c, name)
 		})
@@ -88,7 +88,7 @@ func (a *App) readRegistry(ctx context.Context) (known registry, err error) {
 
 // handles reports whether a handler of this App has the consumer.
 func (a *App) handles(c inbox.Consumer) bool {
-	return slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.topic) == c.Name })
+	return slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.Topic) == c.Name })
 }
 
 // strict reports whether a start can be refused that may be meant. Programs for dcf7982 must keep starting, and they
@@ -132,7 +132,7 @@ func (a *App) checkMode(ctx context.Context, known registry, added []route) erro
 
 func (a *App) queuesOf(routes []route) (queues []string) {
 	for _, r := range routes {
-		queues = append(queues, a.broker.Queue(r.topic))
+		queues = append(queues, a.broker.Queue(r.Topic))
 	}
 
 	return queues

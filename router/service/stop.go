@@ -49,7 +49,7 @@ func (a *App) finish(l *lifetime) error {
 	stop := port.Stop{Deadline: a.closeDeadline(), IfPublished: true}
 	ctx := context.Background()
 	if len(a.routes) > 0 {
-		stop.CountOnly = a.local || !l.started.Load()
+		stop.CountOnly = a.transport.RelayDelivers || !l.started.Load()
 		ctx = port.WithService(ctx, a.inbox.Service())
 	}
 

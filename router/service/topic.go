@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
+	"github.com/sekali-mq/sekali/internal/core/message/encodetrace"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -124,9 +126,38 @@ func (t Topic[T]) Message(ctx context.Context, v T) (*message.Message, error) {
 	if t.ConsumerDeclares {
 		msg.Metadata.Set(wire.HeaderConsumerDeclares, t.Name)
 	}
-	t.showEncoded(msg, v)
+	if hook := encodetrace.From(ctx); hook != nil {
+		hook(t.traceEvent(msg, v))
+	}
 
 	return msg, nil
+}
+
+func (t Topic[T]) traceEvent(msg *message.Message, v T) encodetrace.Event {
+	e := encodetrace.Event{Topic: t.Name, Message: msg, Value: v}
+	if eventID := t.EventID; eventID != nil {
+		e.EventID = func() string { return eventID(v) }
+		e.EventIDAt = reflect.ValueOf(eventID).Pointer()
+	}
+
+	return e
+}
+
+// Decode is the inverse of [Topic.Message], for a [Middleware] or a test. ok is false for a Kafka record without a value,
+// and for a message that a handler of this Topic would not get because of its type.
+func (t Topic[T]) Decode(msg *message.Message) (v T, ok bool, err error) {
+	h, err := t.newHandler()
+	if err != nil {
+		return v, false, err
+	}
+
+	q := queue{topic: t.Name, handlers: []*handler{h}}
+	if found, _ := q.handlerFor(viewOf(msg)); found == nil {
+		return v, false, nil
+	}
+	v, err = t.decode(msg)
+
+	return v, err == nil, err
 }
 
 func (t Topic[T]) declaredType() string { return cmp.Or(t.Type, t.Metadata[rabbit.MetadataType]) }

@@ -17,7 +17,7 @@ var messagePath = [][]string{
 	in("internal/base", "jitter", "linger", "shell", "stall", "textfile"),
 	in("internal/base", "advice", "backoff"),
 	in("internal/storage/format", "callanswer", "errorkind", "errortext", "redriverow", "registryrow", "relaylease"),
-	in("internal/core/message", "copyid", "inbound"),
+	in("internal/core/message", "copyid", "encodetrace", "inbound"),
 
 	// The interfaces of stores and brokers, and storage.
 	{"middleware/inbox/driver", "middleware/broker"},
@@ -65,8 +65,8 @@ var operatorsRules = [][]string{
 
 var entryPoints = [][]string{
 	in("dlq", "console", "erase", "replay"),
-	{"internal/testing/harness"},
-	{"router/service", "router/service/protobuf", "internal/testing/faults"},
+	{"router/internal/assembly", "internal/testing/faults"},
+	{"router/service", "router/service/protobuf"},
 	{"middleware/sekalitest"},
 	{"router/service/servicetest"},
 }
@@ -90,6 +90,10 @@ var fences = []struct {
 	{
 		[]string{"router/service"}, []string{"internal/restore/..."},
 		"a service obeys a recovery, and only its web console takes part in one",
+	},
+	{
+		[]string{"router/service"}, []string{"internal/testing/..."},
+		"a service does not know that it is tested: let the test kit supply an assembly.Transport",
 	},
 }
 
@@ -146,7 +150,8 @@ func TestAnImportAgainstTheOrderIsRefused(t *testing.T) {
 		"router/activemq":              "router/rabbit",
 		"dlq/console":                  "router/pubsub",
 		"middleware/outbox":            "middleware/inbox/pginbox",
-		"router/service":               "internal/testing/testkit",
+		"router/service":               "internal/testing/faults",
+		"router/service/servicetest":   "internal/testing/testkit",
 	} {
 		if checkImport(from, to) == nil {
 			t.Errorf("%s may import %s", from, to)

@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
@@ -30,7 +29,7 @@ type AppConfig struct {
 	Migrate func(ctx context.Context) error
 	Seed    string
 	// Open returns a new instance that does not run yet.
-	Open func(ctx context.Context, b harness.Broker) (Service, error)
+	Open func(ctx context.Context, b Broker) (Service, error)
 	// Effects count what happens outside of the database.
 	Effects []*Counter
 	// KeepsSent reports that the service has KeepSent, so its handlers run again after a restore.

@@ -1,41 +1,53 @@
 package faults
 
 import (
+	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"runtime"
 	"strconv"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/testing/harness"
+	"github.com/sekali-mq/sekali/internal/core/message/encodetrace"
 )
 
 // issued is an ID that Topic.EventID gave to a value.
 type issued struct {
-	*harness.EventID
-
-	topic, id string
-	at        time.Time
+	event encodetrace.Event
+	value []byte // a snapshot, when it was encoded
+	id    string
+	at    time.Time
 }
 
-func issue(topic string, f *harness.EventID) *issued {
-	id, _ := f.Get()
-	return &issued{EventID: f, topic: topic, id: id, at: time.Now()}
+func issue(e encodetrace.Event) *issued {
+	return &issued{event: e, value: snapshotOfValue(e.Value), id: e.EventID(), at: time.Now()}
+}
+
+func snapshotOfValue(v any) []byte {
+	text, err := json.Marshal(v)
+	if err != nil {
+		return fmt.Append(nil, v)
+	}
+
+	return text
 }
 
 // check asks for the ID again. A value that is new in each run may have a new ID, but one value must keep its own.
 func (i *issued) check() error {
-	again, ok := i.Get()
-	if !ok || again == i.id {
+	if !bytes.Equal(snapshotOfValue(i.event.Value), i.value) { // it was changed through a pointer, a slice or a map
+		return nil
+	}
+	again := i.event.EventID()
+	if again == i.id {
 		return nil
 	}
 
-	pc := reflect.ValueOf(i.Func).Pointer()
+	pc := i.event.EventIDAt
 	file, line := runtime.FuncForPC(pc).FileLine(pc)
 	f := finding{
 		headline: fmt.Sprintf("%s: the EventID of %q gives one value two IDs: %q, then %q.",
-			short(file+":"+strconv.Itoa(line)), i.topic, i.id, again),
+			short(file+":"+strconv.Itoa(line)), i.event.Topic, i.id, again),
 		advice: "If the value is published again, consumers take it for a new event. Derive the ID from the value alone, " +
 			"without a time, a counter or a random number. Or remove EventID, if each Publish is a new event.",
 	}

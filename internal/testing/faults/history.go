@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 )
 
 // Input is what happens to a service from outside. It has one of the three.
@@ -86,7 +84,7 @@ func (a *App) receive(ctx context.Context, publish func(ctx context.Context, s S
 	}
 
 	r := newResult()
-	if err := publish(harness.With(ctx, &turn{result: r}), a.first.service); err != nil {
+	if err := publish(withTurn(ctx, &turn{result: r}), a.first.service); err != nil {
 		return nil, err
 	}
 	if err := a.checkIDs(r.ids); err != nil {

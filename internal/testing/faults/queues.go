@@ -8,9 +8,31 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/calls"
 )
+
+// Broker delivers only what its test tells it to. A service on it must not relay its outbox.
+type Broker interface {
+	broker.Broker
+
+	// Consumes announces the consumer of a topic, before it subscribes.
+	Consumes(c Subscription)
+}
+
+// Subscription describes the queue of one topic.
+type Subscription struct {
+	// Topic can be a pattern.
+	Topic string
+	// Route returns a published message as this consumer would get it, or nil.
+	Route func(topic string, msg *message.Message) *message.Message
+	// Handlers are named as in Observer.Reached.
+	Handlers []string
+	// Batch reports that they take batches.
+	Batch bool
+	// Calls is nil unless the handler makes calls. The Broker may change it.
+	Calls *calls.Config
+}
 
 // queues is the broker of one instance. It keeps nothing: a turn hands it each message, and gets back the retries and
 // dead letters. A topic is its queue.
@@ -20,9 +42,9 @@ type queues struct {
 	released  []post               // by the sweep of an ordered consumer
 }
 
-// consumer is the subscription to one topic.
+// consumer is a Subscription with its subscriber.
 type consumer struct {
-	harness.Consumer
+	Subscription
 
 	ctx  context.Context
 	out  chan *message.Message
@@ -36,7 +58,7 @@ type post struct {
 }
 
 var (
-	_ harness.Broker = (*queues)(nil)
+	_ Broker         = (*queues)(nil)
 	_ broker.Delayer = (*queues)(nil)
 )
 
@@ -50,8 +72,8 @@ func (q *queues) ToQueues() broker.Publisher             { return q }
 func (q *queues) Ready() error                           { return nil }
 func (q *queues) Close() error                           { return nil }
 
-// Consumes implements harness.Broker.
-func (q *queues) Consumes(c harness.Consumer) {
+// Consumes implements Broker.
+func (q *queues) Consumes(c Subscription) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
@@ -59,7 +81,7 @@ func (q *queues) Consumes(c harness.Consumer) {
 		configured := *c.Calls
 		*c.Calls, c.Calls = shortened(configured), &configured
 	}
-	q.consumers[c.Topic] = &consumer{Consumer: c}
+	q.consumers[c.Topic] = &consumer{Subscription: c}
 }
 
 // Delays implements broker.Delayer. A retry does not wait, whatever they are.
@@ -78,7 +100,7 @@ func (q *queues) PublishEach(ctx context.Context, queue string, msgs ...*message
 	defer q.mu.Unlock()
 
 	errs := make([]error, len(msgs))
-	t, inTurn := harness.From(ctx).(*turn)
+	t, inTurn := ObserverOf(ctx).(*turn)
 	for i, msg := range msgs {
 		p, consumed := post{queue, queue, msg.Copy()}, q.consumers[queue] != nil
 		switch {

@@ -11,16 +11,16 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/encodetrace"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	header "github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// turn is the way of one copy of a job through a service, with all its retries. It is a harness.Witness.
+// turn is the way of one copy of a job through a service, with all its retries. It is an Observer.
 type turn struct {
 	wire   *wire
 	result *result
@@ -37,10 +37,10 @@ type turn struct {
 	encoded  []*message.Message // in the latest run
 }
 
-// Observe implements harness.Witness.
+// Observe implements Observer.
 func (t *turn) Observe(ctx context.Context, run func(ctx context.Context) error) error {
 	t.locked(func() { t.called, t.encoded = true, nil })
-	err := t.wire.observe(harness.With(ctx, t), t.result, run, t.produced)
+	err := t.wire.observe(withTurn(ctx, t), t.result, run, t.produced)
 	if err == nil || errors.Is(err, inbox.Skip) {
 		return err
 	}
@@ -67,21 +67,21 @@ func (t *turn) locked(fn func()) {
 	fn()
 }
 
-// Reached implements harness.Witness.
+// Reached implements Observer.
 func (t *turn) Reached(handler string) {
 	t.result.mu.Lock()
 	defer t.result.mu.Unlock()
 	t.result.reached = append(t.result.reached, handler)
 }
 
-// Encoded implements harness.Witness.
-func (t *turn) Encoded(topic string, msg *message.Message, id *harness.EventID) {
-	t.locked(func() { t.encoded = append(t.encoded, msg.Copy()) })
-	if id == nil {
+// noteEncoded is an encodetrace.Hook.
+func (t *turn) noteEncoded(e encodetrace.Event) {
+	t.locked(func() { t.encoded = append(t.encoded, e.Message.Copy()) })
+	if e.EventID == nil {
 		return
 	}
 
-	first := issue(topic, id)
+	first := issue(e)
 	t.result.mu.Lock()
 	defer t.result.mu.Unlock()
 	t.result.ids = append(t.result.ids, first)
@@ -161,7 +161,7 @@ func (t *turn) deliver(posts []post, on *instance, redelivered bool) error {
 	for i, p := range posts {
 		c, msg := on.consumers[p.queue], p.msg.Copy()
 		msg.Payload = slices.Clone(msg.Payload)
-		msg.SetContext(harness.With(c.ctx, t))
+		msg.SetContext(withTurn(c.ctx, t))
 		broker.SetDelivery(msg, broker.Delivery{Queue: p.queue, Route: p.route, Redelivered: redelivered, Stopping: stopping})
 
 		in := inbound.From(msg.Context())

@@ -44,9 +44,9 @@ func decoded[T any](s *Service, topic service.Topic[T], events []faults.Event) (
 			continue
 		}
 
-		v, ok, err := s.conn.Decode(topic, e.Message.Copy())
-		if must(s.t, err); ok {
-			value, _ := v.(T)
+		value, ok, err := topic.Decode(e.Message.Copy())
+		must(s.t, err)
+		if ok {
 			msgs = append(msgs, Message[T]{Value: value, Headers: maps.Clone(e.Message.Metadata), Name: e.Name, At: e.At})
 		}
 	}

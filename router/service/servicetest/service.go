@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/faults"
-	"github.com/sekali-mq/sekali/internal/testing/harness"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
@@ -20,9 +19,8 @@ import (
 
 // Service is a service under test, with a database of its own. It is not safe for concurrent use.
 type Service struct {
-	t    testing.TB
-	app  *faults.App
-	conn *harness.Connection // of the first start
+	t   testing.TB
+	app *faults.App
 }
 
 // New starts a service that uses database/sql. It ends with t.
@@ -90,16 +88,12 @@ func start[DB, C any](
 	}
 
 	s := &Service{t: t}
-	open := func(ctx context.Context, b harness.Broker) (faults.Service, error) {
-		conn := &harness.Connection{Broker: b}
-		app, err := service.OpenOn(ctx, db, conn, c)
+	open := func(ctx context.Context, b faults.Broker) (faults.Service, error) {
+		app, err := service.OpenOn(ctx, db, transport{b}, c)
 		if err != nil {
 			return nil, err
 		}
-		c.Migrate = false  // the first setUp has created the tables that are optional
-		if s.conn == nil { // a restart must not race with Published
-			s.conn = conn
-		}
+		c.Migrate = false // the first setUp has created the tables that are optional
 
 		return instance{app, setUp(app, pool)}, nil
 	}

@@ -1,0 +1,110 @@
+package assembly
+
+import (
+	"cmp"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/transport/inprocess"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/startup"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// StandIn lets a service keep its configuration for RabbitMQ on a broker in this process. On that broker, a topic is its
+// own queue, and one message of a queue runs at a time.
+type StandIn struct {
+	// Bindings say which handlers would get a message on RabbitMQ.
+	Bindings inprocess.Routes
+
+	service    Service
+	production router.Config
+	dryRun     *router.Router // validates routes, and never connects; nil if configErr is set
+	configErr  error
+}
+
+// NewStandIn accepts any configuration. [StandIn.Check] reports its errors.
+func NewStandIn(service Service) *StandIn {
+	s := &StandIn{service: service, production: service.RouterOnRabbitMQ()}
+	s.production.Logger = slog.New(slog.DiscardHandler)
+
+	s.dryRun, s.configErr = router.New("amqps://in-process.invalid", service.Inbox, s.production)
+	if s.configErr == nil { // otherwise Topics may be incomplete
+		s.Bindings = inprocess.Routes{Topics: inprocess.Topics(s.production.Topics), Undeclared: service.NoDeclare}
+	}
+
+	return s
+}
+
+// Router returns the service's configuration without RabbitMQ's settings, names and concurrency.
+func (s *StandIn) Router() router.Config {
+	c := s.service.Router
+	c.Topics = rabbit.Topics{}
+	c.Topology = nil
+	c.Connection = rabbit.ConnectionConfig{}
+	c.AllowUnroutable = false
+	c.Concurrency = 1
+
+	c.Stack.Consumer = ""
+	c.Stack.Queue = ""
+	c.Stack.Delayer = nil
+	c.Stack.DeadLetterTopic = nil
+
+	return c
+}
+
+// Check returns the first reason why the service would not start on RabbitMQ. Call it once, before [StandIn.Adapt].
+func (s *StandIn) Check(routes []*Route) error {
+	err := s.configErr
+	for i := 0; err == nil && i < len(routes); i++ {
+		err = s.checkRoute(*routes[i])
+	}
+	if err != nil {
+		return fmt.Errorf("on RabbitMQ, this service would not start: %w", err)
+	}
+
+	return nil
+}
+
+func (s *StandIn) checkRoute(r Route) error {
+	if err := s.Bindings.Check(r.Topic); err != nil {
+		return err
+	}
+
+	r.Config.Selector = "" // a service for a JMS broker can run here, too
+	r.CallConfig.Logger = s.production.Logger
+
+	return r.AddTo(s.dryRun)
+}
+
+// Adapt removes the settings of routes that do not apply in this process, and gives calls time to finish.
+func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
+	s.declareConcurrency(routes)
+
+	for _, r := range routes {
+		r.Config.Concurrency = 0
+		r.Config.Selector = "" // no other application shares a queue here
+
+		if r.Call != nil { // the router refuses a call that a shutdown would interrupt
+			needed := cmp.Or(r.CallConfig.Timeout, calls.DefaultTimeout) + time.Second
+			c.CloseTimeout = max(cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout), needed)
+		}
+	}
+}
+
+// declareConcurrency tells the inbox the concurrency of production. A handler that would lose updates there is then
+// reported here, too.
+func (s *StandIn) declareConcurrency(routes []*Route) {
+	var undeclared []string
+	for _, r := range routes {
+		declared := cmp.Or(r.Config.Concurrency, s.production.Concurrency)
+		if declared == 0 && r.Single != nil {
+			undeclared = append(undeclared, r.Topic)
+		}
+		s.service.Inbox.SetConcurrency(r.Topic, cmp.Or(declared, startup.DefaultConcurrency), s.production.OrderBy != nil)
+	}
+
+	startup.WarnOfDefaultConcurrency(s.service.Router.Logger, s.service.Inbox, undeclared)
+}

@@ -1,0 +1,73 @@
+// Package assembly is the seam between a service and what it runs on. An opener gets a [Service] and returns a
+// [Transport]: a broker with settings. Package service builds its router from these, whichever opener it has chosen.
+package assembly
+
+import (
+	"cmp"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// Service is what an opener knows. The service's tables are open, and it has no handlers yet.
+type Service struct {
+	// URLConfig has the service's name and logger, PubSub and NoDeclare.
+	broker.URLConfig
+
+	// Concurrency is service.Config.Concurrency.
+	Concurrency int
+	// Router is service.Config.Router, with the service's outbox and ledger of calls.
+	Router router.Config
+	Inbox  *inbox.Inbox
+}
+
+// RouterOnRabbitMQ returns Router with the defaults that a service has on RabbitMQ.
+func (s Service) RouterOnRabbitMQ() router.Config {
+	c := s.Router
+	c.Connection.Logger = cmp.Or(c.Connection.Logger, c.Logger)
+	if s.Concurrency == 1 { // Router.Concurrency alone keeps its documented prefetch of 1
+		c.Prefetch = cmp.Or(c.Prefetch, rabbit.ReadAhead)
+	}
+	if !s.NoDeclare {
+		c.Topology = cmp.Or(c.Topology, &rabbit.Topology{})
+	}
+
+	return c
+}
+
+// Transport is a broker, and how a service runs on it. Only Broker and Router are required.
+type Transport struct {
+	// Broker gets queues in the service's database if its capabilities ask for them.
+	Broker broker.Broker
+	// Owned makes the service close Broker.
+	Owned bool
+
+	// Router replaces Service.Router.
+	Router router.Config
+	// RouterURL gives the router its own connection to RabbitMQ, so that the collectors and the web console, which use
+	// Broker, do not affect its readiness.
+	RouterURL string
+	// Prepare may change or refuse the configuration and the routes. It runs once, when a service with handlers starts.
+	// The router is built after it. Without Prepare, Open builds the router, and reports its configuration errors.
+	Prepare func(c *router.Config, routes []*Route) error
+
+	// CollectFirst starts the collectors before the handlers. It is for a broker on which a dead letter queue may exist
+	// only from its first subscription on, such as Google Cloud Pub/Sub.
+	CollectFirst bool
+	// RelayDelivers says that the relay passes messages to the handlers, so it can send none after they have stopped.
+	RelayDelivers bool
+	// NoRedrives leaves the redrives that the CLI hands over unsent.
+	NoRedrives bool
+	// NoCrashCount turns off the search for messages that crash the process.
+	NoCrashCount bool
+}
+
+// Opener is a broker that brings its own settings to service.OpenOn.
+type Opener interface {
+	broker.Broker
+
+	// OpenTransport must release what it has opened if it fails.
+	OpenTransport(s Service) (Transport, error)
+}

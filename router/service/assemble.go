@@ -1,0 +1,66 @@
+package service
+
+import (
+	"context"
+	"sync"
+
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/assembly"
+)
+
+// assemble puts a service whose tables are open on its transport. After an error, Close releases what it has opened.
+func (a *App) assemble(ctx context.Context, open opener) (err error) {
+	c := &a.config
+	c.Router.Outbox = a.outbox
+	c.Router.Calls = a.ledger
+
+	a.transport, err = open(assembly.Service{
+		URLConfig:   broker.URLConfig{Service: c.Name, PubSub: c.PubSub, NoDeclare: c.NoDeclare, Logger: c.Logger},
+		Concurrency: c.Concurrency,
+		Router:      c.Router,
+		Inbox:       a.inbox,
+	})
+	if err != nil {
+		return err
+	}
+	c.Router = a.transport.Router
+	a.broker = a.transport.Broker
+	if a.transport.Owned {
+		a.closers = append(a.closers, a.broker)
+	}
+
+	if port.CapabilitiesOf(a.broker).DatabaseQueues {
+		if a.broker, err = a.openQueues(ctx, a.broker); err != nil {
+			return err
+		}
+	}
+
+	a.builtRouter = sync.OnceValues(a.buildRouter)
+	if a.transport.Prepare != nil { // it needs the handlers, so the router is built at the start
+		return nil
+	}
+	_, err = a.builtRouter()
+
+	return err
+}
+
+// buildRouter returns a router without handlers, which has not connected yet.
+func (a *App) buildRouter() (*router.Router, error) {
+	if prepare := a.transport.Prepare; prepare != nil {
+		routes := make([]*assembly.Route, len(a.routes))
+		for i := range a.routes {
+			routes[i] = &a.routes[i].Route
+		}
+		if err := prepare(&a.config.Router, routes); err != nil {
+			return nil, err
+		}
+	}
+
+	if url := a.transport.RouterURL; url != "" {
+		return router.New(url, a.inbox, a.config.Router)
+	}
+
+	return router.NewOn(a.broker, a.inbox, a.config.Router)
+}

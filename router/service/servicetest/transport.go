@@ -1,0 +1,124 @@
+package servicetest
+
+import (
+	"context"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/testing/faults"
+	"github.com/sekali-mq/sekali/internal/transport/inprocess"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/assembly"
+)
+
+// maxAttempts keeps injected faults from using up a handler's MaxAttempts. The test has a limit of its own.
+const maxAttempts = 100
+
+// transport is service.InProcess with the test in the place of the relay.
+type transport struct{ faults.Broker }
+
+var _ assembly.Opener = transport{}
+
+// OpenTransport implements assembly.Opener. The test decides what is delivered, and injects faults into each statement.
+// So it turns off the relay, redrives, the count of crashes and the recovery's checks.
+func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error) {
+	standIn := assembly.NewStandIn(s)
+	config := standIn.Router()
+
+	parts := outboxlink.Of(config.Outbox)
+	parts.Recovery.InTest = true
+	config.Outbox = unrelayed{config.Outbox, outboxlink.To(parts)}
+
+	prepare := func(c *router.Config, routes []*assembly.Route) error {
+		if err := standIn.Check(routes); err != nil {
+			return err
+		}
+		standIn.Adapt(c, routes)
+
+		for _, r := range routes {
+			r.Config.MaxAttempts = maxAttempts
+			observe(r)
+			t.Consumes(subscriptionOf(r, standIn.Bindings))
+		}
+
+		return nil
+	}
+
+	return assembly.Transport{Broker: t.Broker, Router: config, Prepare: prepare, NoRedrives: true, NoCrashCount: true}, nil
+}
+
+// unrelayed is an outbox whose messages stay.
+type unrelayed struct {
+	middleware.Outbox
+	outboxlink.Link
+}
+
+// Relay implements middleware.Outbox.
+func (unrelayed) Relay(ctx context.Context, _ middleware.Confirmed) error {
+	<-ctx.Done()
+	return nil
+}
+
+func subscriptionOf(r *assembly.Route, bindings inprocess.Routes) faults.Subscription {
+	c := faults.Subscription{Topic: r.Topic, Batch: r.Batch != nil}
+	c.Route = func(topic string, msg *message.Message) *message.Message { return bindings.Route(r.Topic, topic, msg) }
+	for _, h := range r.Handlers {
+		c.Handlers = append(c.Handlers, handlerName(r, h))
+	}
+	if r.Call != nil {
+		c.Calls = &r.CallConfig
+	}
+
+	return c
+}
+
+// handlerName is the name in [Service.Unreached].
+func handlerName(r *assembly.Route, h *assembly.Handler) string {
+	if h.Type == "" {
+		return r.Topic
+	}
+
+	return r.Topic + " (" + h.Type + ")"
+}
+
+// observe wraps the funcs of a route, so that the test sees each run, and which handler it reaches.
+func observe(r *assembly.Route) {
+	for _, h := range r.Handlers {
+		run := h.Run
+		h.Run = func(ctx context.Context, msgs []*message.Message) error {
+			faults.ObserverOf(ctx).Reached(handlerName(r, h))
+			return run(ctx, msgs)
+		}
+	}
+
+	inner := *r
+	switch {
+	case inner.Batch != nil:
+		r.Batch = func(ctx context.Context, msgs []*message.Message) error {
+			run := func(ctx context.Context) error { return inner.Batch(ctx, msgs) }
+			return faults.ObserverOf(msgs[0].Context()).Observe(ctx, run)
+		}
+	case inner.Call != nil:
+		r.Call = func(msg *message.Message) (answers []*message.Message, err error) {
+			err = runObserved(msg, func(msg *message.Message) (err error) {
+				answers, err = inner.Call(msg)
+				return err
+			})
+			return answers, err
+		}
+	default:
+		r.Single = func(msg *message.Message) error { return runObserved(msg, inner.Single) }
+	}
+}
+
+func runObserved(msg *message.Message, handle message.NoPublishHandlerFunc) error {
+	ctx := msg.Context()
+	defer msg.SetContext(ctx)
+
+	return faults.ObserverOf(ctx).Observe(ctx, func(ctx context.Context) error {
+		msg.SetContext(ctx)
+		return handle(msg)
+	})
+}
