@@ -2,15 +2,14 @@ package inbound
 
 import (
 	"context"
-	"sync/atomic"
 	"time"
 )
 
 // Settlement is what a transport and the middleware tell each other about one message, besides its ack. The transport
-// sets all fields but Claimed before the delivery.
+// sets Due and BlocksAll before the delivery, and the middleware fills in the Passage.
 type Settlement struct {
-	// Claimed is true if a committed claim would skip another delivery.
-	Claimed atomic.Bool
+	Passage
+
 	// Due is the time of the next attempt if a retry runs early, as a probe. Otherwise it is zero.
 	Due time.Time
 	// BlocksAll reports that stored messages wait behind this message, while no new message waits for a run. It is nil
