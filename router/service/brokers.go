@@ -3,7 +3,6 @@ package service
 import (
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -33,7 +32,7 @@ type choice struct {
 
 // chooseByURL chooses for [Open]. For a URL without a transport, the opener returns the error.
 func chooseByURL(url string) choice {
-	c := choice{databaseQueues: hasDatabaseQueues(url)}
+	c := choice{databaseQueues: scheme.Traits(url).DatabaseQueues}
 	registered, err := scheme.Opener(url)
 
 	switch {
@@ -43,7 +42,7 @@ func chooseByURL(url string) choice {
 		c.open = func(assembly.Service) (assembly.Transport, error) { return assembly.Transport{}, err }
 	case registered != nil:
 		c.open = urlOpener(url, registered)
-	case strings.HasPrefix(url, "stomp"):
+	case scheme.IsSTOMP(url):
 		c.open = urlOpener(url, newActiveMQ)
 	default:
 		c.open = rabbitOpener(url)
@@ -55,7 +54,7 @@ func chooseByURL(url string) choice {
 // chooseBroker chooses for [OpenOn].
 func chooseBroker(b broker.Broker) choice {
 	c := choice{open: brokerOpener(b), databaseQueues: port.CapabilitiesOf(b).DatabaseQueues}
-	if own, ok := b.(assembly.Opener); ok {
+	if own, ok := broker.As[assembly.Opener](b); ok {
 		c.open = own.OpenTransport
 	}
 
@@ -114,7 +113,7 @@ func brokerOpener(b broker.Broker) opener {
 		if s.NoDeclare {
 			return assembly.Transport{}, fmt.Errorf(onlyURL, "NoDeclare")
 		}
-		_, declares := b.(broker.Declarer)
+		_, declares := broker.As[broker.Declarer](b)
 
 		return assembly.Transport{Broker: b, Router: s.Router, CollectFirst: !declares}, nil
 	}

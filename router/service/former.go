@@ -9,8 +9,10 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -43,8 +45,8 @@ func (a *App) checkFormerQueues(ctx context.Context, known registry, added []rou
 	own := slices.DeleteFunc(slices.Clone(known.consumers), func(c inbox.Consumer) bool {
 		return c.Service != a.config.Name || c.Queue == "" // an endpoint has no queue
 	})
-	_, onRabbitMQ := a.broker.(*rabbit.Broker)
-	sameKind := func(c inbox.Consumer) bool { return (known.topologies[c.Name].Broker == "") == onRabbitMQ }
+	current := port.TraitsOf(a.broker)
+	sameKind := func(c inbox.Consumer) bool { return known.traitsOf(c).VirtualHosts == current.VirtualHosts }
 	hasRunHere := slices.ContainsFunc(own, sameKind)
 
 	var errs []error
@@ -93,10 +95,10 @@ func (a *App) mayReplace(known registry, c inbox.Consumer, topic string) bool {
 	}
 
 	_, queue := wire.SplitQueueName(c.Queue)
-	former, address := known.topologies[c.Name].Broker, wire.Address(a.broker.Name(), topic)
+	former := known.traitsOf(c)
+	address := port.TraitsOf(a.broker).Address(topic)
 	named := func(name string) bool {
-		return a.wasQueueOf(c.Service, topic, name, former != "") ||
-			a.wasQueueOf(c.Service, address, wire.Address(former, name), former != "")
+		return a.wasQueueOf(c.Service, topic, name, former) || a.wasQueueOf(c.Service, address, former.Address(name), former)
 	}
 	recorded := func(s recovery.Subscription) bool {
 		return s.Consumer == c.Name && (s.Topic == topic || s.Topic == address)
@@ -105,17 +107,16 @@ func (a *App) mayReplace(known registry, c inbox.Consumer, topic string) bool {
 	return slices.ContainsFunc(known.subscriptions, recorded) || named(c.Name) || named(queue)
 }
 
-// wasQueueOf reports whether a transport gives this name to a service's queue of a topic. ported says that it is not RabbitMQ.
-func (a *App) wasQueueOf(service, topic, name string, ported bool) bool {
-	if !ported {
+// wasQueueOf reports whether a transport with the former traits gives this name to a service's queue of a topic.
+func (a *App) wasQueueOf(service, topic, name string, former traits.Set) bool {
+	if former.VirtualHosts {
 		_, rest, _ := strings.Cut(name, ".") // of TopicExchange: "<service>.<topic>@<exchange>"
 		exchange, ok := strings.CutPrefix(rest, topic+"@")
 
 		return name == topic || name == rabbit.PubSub(service).Queue(topic) || ok && !strings.Contains(exchange, "@")
 	}
 
-	isVirtual := strings.HasPrefix(name, "Consumer.") &&
-		strings.HasSuffix(name, ".VirtualTopic."+strings.TrimPrefix(topic, "VirtualTopic."))
+	isVirtual := traits.IsVirtualQueue(name, topic)
 	// Package pubsub appends the name of the service, which may have changed.
 	isOfService := func(queue string) bool { return queue != topic && strings.TrimSuffix(queue, path.Ext(queue)) == topic }
 

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -80,6 +81,7 @@ type oneQueue struct {
 }
 
 func (o oneQueue) Name() string        { return o.name }
+func (o oneQueue) Traits() traits.Set  { return traits.Presume(o.name) }
 func (o oneQueue) Queue(string) string { return o.queue }
 
 func TestAMoveWithinAnArtemisAddressDoesNotForgetTheClaims(t *testing.T) {

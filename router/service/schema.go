@@ -7,11 +7,9 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -20,12 +18,6 @@ var (
 	components  = []string{"inbox", "outbox", "dlq", "calls", "order", "endpoint"}
 	optionalFor = map[string]string{"calls": "HandleCall", "order": "Options.Order", "endpoint": "App.Idempotent"}
 )
-
-// hasDatabaseQueues predicts broker.Capabilities.DatabaseQueues, because the tables are opened before the transport.
-func hasDatabaseQueues(url string) bool {
-	base, _, _ := strings.Cut(scheme.Of(url), "+")
-	return wire.HasDatabaseQueues(base)
-}
 
 // explainTables adds to err everything that needs a migration, if the service cannot start without one.
 func explainTables(ctx context.Context, db inbox.Database, keepsSent, databaseQueues bool, err error) error {

@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // registry is what the database knows of the consumers of all its services.
@@ -20,6 +21,9 @@ type registry struct {
 	topologies    map[string]driver.Topology
 	subscriptions []recovery.Subscription // only KeepSent records them
 }
+
+// traitsOf returns the traits of the transport on which a consumer has last run.
+func (r registry) traitsOf(c inbox.Consumer) traits.Set { return traits.Recorded(r.topologies[c.Name]) }
 
 // checkNewConsumers refuses a start after which a new consumer would run duplicates. It runs before any is registered.
 func (a *App) checkNewConsumers(ctx context.Context) error {
@@ -94,8 +98,10 @@ func (a *App) handles(c inbox.Consumer) bool {
 // strict reports whether a start can be refused that may be meant. Programs for dcf7982 must keep starting, and they
 // have neither PubSub, KeepSent nor another broker than RabbitMQ.
 func (a *App) strict() bool {
-	_, onRabbitMQ := a.broker.(*rabbit.Broker)
-	return !onRabbitMQ || a.config.PubSub || a.config.Outbox.KeepSent > 0
+	declarer, declares := broker.As[traits.Declarer](a.broker) // a presumed trait must not turn a refusal off
+	virtualHosts := declares && declarer.Traits().VirtualHosts
+
+	return !virtualHosts || a.config.PubSub || a.config.Outbox.KeepSent > 0
 }
 
 // refuseIfStrict returns err, or logs it for a program that must keep starting.

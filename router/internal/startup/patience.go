@@ -90,7 +90,7 @@ func (p *Patience) try(ctx context.Context, s Step) (retry bool, err error) {
 }
 
 func (p *Patience) connect(ctx context.Context, b broker.Broker) (retry bool, err error) {
-	c, ok := b.(broker.Connector)
+	c, ok := broker.As[broker.Connector](b)
 	if !ok {
 		return false, nil
 	}
