@@ -36,7 +36,7 @@ func (o *others) outermost(h message.HandlerFunc) message.HandlerFunc {
 		}
 
 		passage := letter.PassageOf(ctx) // only RabbitMQ's subscriber checks acks
-		if passage != nil && passage.Chain != nil {
+		if passage != nil {
 			passage.Chain.Claims.Store(true)
 		}
 		if other {

@@ -147,11 +147,11 @@ func (s *subscription) hand(ses *session, it *item) (err error) {
 // answer returns the answer for an item. Its ack may wait only if a second delivery would be skipped.
 func (s *subscription) answer(it *item, ack bool) answer {
 	a := answer{tag: it.tag, ack: ack}
-	if ack && it.passage.Batched.Load() {
-		a.spare = int(s.pace.batchSpare.Load())
-	} else if ack && it.passage.Claimed.Load() {
+	if ack && it.passage.Claimed.Load() {
 		s.pace.commits.Add(1)
 		a.spare = int(s.pace.spare.Load())
+	} else if ack && it.passage.Batched.Load() {
+		a.spare = int(s.pace.batchSpare.Load())
 	}
 	return a
 }

@@ -42,7 +42,7 @@ func (g *Guard) Arrive(msg *message.Message) {
 	if g.around.has(stockInstantAck) { // the ack ends the context, and the message will not come again
 		msg.SetContext(context.WithoutCancel(ctx))
 	}
-	if p := letter.PassageOf(ctx); p != nil && p.Chain != nil {
+	if p := letter.PassageOf(ctx); p != nil {
 		p.Accounted.Store(true)
 		p.Chain.Claims.Store(true)
 		p.Chain.Deduplicates.Store(g.around.has(stockDeduplicator))

@@ -75,7 +75,9 @@ func (b *Batcher[M]) Settle(ctx context.Context, consumer string, m M) {
 		b.settler.Note(w.claim, m, recovery.Receipt{})
 		if p := letter.PassageOf(ctx); p != nil {
 			p.Batched.Store(true)
-			p.Claimed.Store(!b.settler.config.Inbox.Observes(consumer))
+		}
+		if s := inbound.From(ctx).Settlement; s != nil {
+			s.Claimed.Store(!b.settler.config.Inbox.Observes(consumer))
 		}
 		m.Settle(true)
 		return

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -259,6 +260,9 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		claimed := out != inbox.Unclaimed && !d.config.Inbox.Observes(d.claim.Consumer)
 		if p := letter.PassageOf(d.ctx); p != nil {
 			p.Claimed.Store(claimed)
+		}
+		if s := inbound.From(d.ctx).Settlement; s != nil {
+			s.Claimed.Store(claimed)
 		}
 		d.breaker.countSuccess(out != inbox.Duplicate)
 		return next

@@ -2,14 +2,16 @@ package inbound
 
 import (
 	"context"
+	"sync/atomic"
 	"time"
 )
 
 // Settlement is what a transport and the middleware tell each other about one message, besides its ack. The transport
-// sets Due and BlocksAll before the delivery, and the middleware fills in the Passage.
+// sets all fields but Claimed before the delivery.
 type Settlement struct {
-	Passage
-
+	// Claimed is true if a committed claim would skip another delivery. RabbitMQ reads letter.Passage.Claimed
+	// instead: that type is released, so it can neither lose the field nor move here.
+	Claimed atomic.Bool
 	// Due is the time of the next attempt if a retry runs early, as a probe. Otherwise it is zero.
 	Due time.Time
 	// BlocksAll reports that stored messages wait behind this message, while no new message waits for a run. It is nil
