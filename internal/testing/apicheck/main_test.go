@@ -110,6 +110,44 @@ func TestAdditionsAndPrivateChangesPass(t *testing.T) {
 	}
 }
 
+func TestOnlyAnInternalStructWithoutExportedNamesMayGo(t *testing.T) {
+	const module = "-- go.mod --\nmodule example.com/shop\ngo 1.26\n"
+	_, plugin, _ := strings.Cut(release, "func Extra() {}")
+	folder := t.TempDir()
+	err := runOn(t, module+`-- shop.go --
+package shop
+import "example.com/shop/internal/wire"
+type Inbox struct{ link; Token wire.Token; A wire.WithField; B wire.WithMethod }
+type link = wire.Link
+type Public struct{}
+-- internal/wire/wire.go --
+package wire
+type Link struct{ private int }
+type Token struct{}
+type WithField struct{ N int }
+type WithMethod struct{}
+func (*WithMethod) Do() {}`+plugin, "record", filepath.Join(folder, "v1.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	err = runOn(t, module+`-- shop.go --
+package shop
+import "example.com/shop/internal/wire"
+type Inbox struct{ Token wire.Other }
+-- internal/wire/wire.go --
+package wire
+type Other struct{}`+plugin, "check", folder)
+	if err == nil || strings.Contains(err.Error(), "Link") {
+		t.Fatalf("got %v, want breaks other than Link", err)
+	}
+	for _, want := range []string{"Inbox.Token: changed", "Public: removed", "WithField: removed", "WithMethod: removed"} {
+		if !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	}
+}
+
 func TestAMovedInternalPackageIsStillCompared(t *testing.T) {
 	folder, moved := recorded(t), strings.ReplaceAll(release, "internal/wire", "internal/format/wire")
 	check := func(source, moves string) error {
