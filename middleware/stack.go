@@ -223,6 +223,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 		name, all := d.Describe(queue) // topic replaces the first one
 		described.Broker, described.OtherDeadLetterQueues, described.Default = name, all[min(1, len(all)):], false
 		described.Selector = d.Selector()
+		described.Traits = d.Traits().Encode()
 	}
 	queue, err := s.registeredQueue(ctx, b, consumer, queue)
 	if err != nil {

@@ -21,6 +21,8 @@ type QueueInfo struct {
 	Broker string
 	// Selector is the JMS message selector with which the consumer reads a shared queue. Defaults to none.
 	Selector string
+	// Traits is an opaque text that describes the transport. The stack sets it. Defaults to none.
+	Traits string
 	// RetrySteps are the delays that have a retry queue. Defaults to none.
 	RetrySteps []time.Duration
 	// Derives says that this process has outbox.Config.KeepSent. Its name in Processes shows that. Defaults to false.
@@ -81,11 +83,11 @@ func updateTopology(ctx context.Context, store driver.TopologyStore, consumer st
 		}
 	}
 	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(q.RetrySteps, before.RetrySteps) &&
-		q.Broker == before.Broker && q.Selector == before.Selector {
+		q.Broker == before.Broker && q.Selector == before.Selector && q.Traits == before.Traits {
 		return nil
 	}
 
 	return store.SetTopology(ctx, consumer, driver.Topology{
-		DeadLetterQueues: queues, RetrySteps: q.RetrySteps, Broker: q.Broker, Selector: q.Selector,
+		DeadLetterQueues: queues, RetrySteps: q.RetrySteps, Broker: q.Broker, Selector: q.Selector, Traits: q.Traits,
 	})
 }
