@@ -5,18 +5,19 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // editTarget resolves Edit.Queue.
 type editTarget struct {
-	queue      string
-	consumers  []registered
-	onRabbitMQ map[string]bool // by the name of a queue in the registry
+	queue         string
+	consumers     []registered
+	inVirtualHost map[string]bool // by the name of a queue in the registry
 }
 
 func (l *Letters) editTarget(ctx context.Context, queue string, all []registered) (editTarget, error) {
-	t := editTarget{queue: queue, consumers: all, onRabbitMQ: make(map[string]bool)}
+	t := editTarget{queue: queue, consumers: all, inVirtualHost: make(map[string]bool)}
 	if queue == "" {
 		return t, nil
 	}
@@ -28,7 +29,7 @@ func (l *Letters) editTarget(ctx context.Context, queue string, all []registered
 		}
 		for _, c := range all {
 			if c.name == name {
-				t.onRabbitMQ[c.Queue] = topologies[c.Name].Broker == ""
+				t.inVirtualHost[c.Queue] = traits.Recorded(topologies[c.Name]).VirtualHosts
 			}
 		}
 	}
@@ -41,7 +42,7 @@ func (t editTarget) of(l *Letter) (host, queue string, err error) {
 	if t.queue == "" {
 		return l.VirtualHost, l.Queue, nil
 	}
-	if _, known := t.onRabbitMQ[wire.QueueName(l.VirtualHost, t.queue)]; known {
+	if _, known := t.inVirtualHost[wire.QueueName(l.VirtualHost, t.queue)]; known {
 		return l.VirtualHost, t.queue, nil
 	}
 
@@ -50,8 +51,8 @@ func (t editTarget) of(l *Letter) (host, queue string, err error) {
 		return l.VirtualHost, queue, t.checkSameHost(l)
 	}
 
-	switch onRabbitMQ, known := t.onRabbitMQ[wire.QueueName(host, queue)]; {
-	case host == l.VirtualHost, l.amqp && onRabbitMQ:
+	switch inVirtualHost, known := t.inVirtualHost[wire.QueueName(host, queue)]; {
+	case host == l.VirtualHost, l.amqp && inVirtualHost:
 		return host, queue, nil
 	case known:
 		return "", "", errOtherBroker(t.queue)
@@ -66,7 +67,7 @@ func (t editTarget) checkSameHost(l *Letter) error {
 		host, queue := wire.SplitQueueName(c.Queue)
 		switch {
 		case l.VirtualHost == "", queue != t.queue, c.Name != l.Consumer && !slices.Contains(c.FormerNames, l.Consumer):
-		case !l.amqp || !t.onRabbitMQ[c.Queue]:
+		case !l.amqp || !t.inVirtualHost[c.Queue]:
 			return errOtherBroker(c.Queue)
 		default:
 			return fmt.Errorf("it is of virtual host %q, and consumer %q reads %q in %q: to move it there, name the queue as %q",

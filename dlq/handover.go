@@ -33,7 +33,7 @@ const (
 // one stops or dies, another continues its runs. Package service calls it. On RabbitMQ it returns at once.
 func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
 	pub := port.Queues(b)
-	if port.BrokerOf(pub) == "" || len(queues) == 0 {
+	if port.TraitsOf(b).VirtualHosts || len(queues) == 0 {
 		return
 	}
 

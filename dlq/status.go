@@ -67,6 +67,8 @@ type Status struct {
 	Inbox string `json:"inbox,omitempty"`
 	// BrokerName is that of the queue's broker, unless it is RabbitMQ. A broker without a name has "(unnamed)".
 	BrokerName string `json:"broker_name,omitempty"`
+	// Traits is an opaque text that describes the transport to the operators' tools. It may be empty.
+	Traits string `json:"-"`
 	// Consumer of the queue.
 	Consumer string `json:"consumer,omitempty"`
 	// State of the consumer, Why it is in it, and Since when.
@@ -206,6 +208,7 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 		*s = Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}
 		if t.Broker == port.Unnamed || strings.HasPrefix(c.Queue, wire.QueueName(t.Broker, "")) { // or it has moved since
 			s.BrokerName = t.Broker
+			s.Traits = t.Traits
 		}
 
 		slots <- struct{}{}

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -109,11 +110,11 @@ func (a *app) oldBroker(ctx context.Context, o openInbox, c inbox.Consumer, next
 	}
 
 	host, queue := wire.SplitQueueName(c.Queue)
-	onRabbitMQ := b.rabbit != nil && c.Queue != "" && topologies[c.Name].Broker == ""
-	if onRabbitMQ {
+	inHost := b.traits().VirtualHosts && c.Queue != "" && traits.Recorded(topologies[c.Name]).VirtualHosts
+	if inHost {
 		move.VirtualHost = b.name()
 	}
-	if onRabbitMQ && host != move.VirtualHost {
+	if inHost && host != move.VirtualHost {
 		given, _ := a.brokerURL()
 		if err := a.rabbitMQ(b, inVirtualHost(given, host)); err != nil {
 			return nil, move, err
@@ -121,7 +122,7 @@ func (a *app) oldBroker(ctx context.Context, o openInbox, c inbox.Consumer, next
 	}
 
 	err = b.probe(ctx)
-	if err == nil && onRabbitMQ { // the user may lack the permission for this queue
+	if err == nil && inHost { // the user may lack the permission for this queue
 		limited, cancel := context.WithTimeout(ctx, b.timeout)
 		defer cancel()
 		_, err = b.port.Count(limited, queue)

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
@@ -26,7 +27,7 @@ type broker struct {
 		transport.Broker
 		transport.Counter
 	}
-	rabbit *rabbit.Connection // for RabbitMQ's own checks and messages; nil on other brokers
+	rabbit *rabbit.Connection // for RabbitMQ's own checks and messages; nil without VirtualHosts
 	// probe finds what is wrong with the server, because the port would try again and again.
 	probe func(context.Context) error
 
@@ -75,16 +76,16 @@ func (a *app) namedBroker() (*broker, error) {
 		return nil, usagef("--broker and --amqp: choose one")
 	case registered != nil:
 		open = func(b *broker, url string) error { return a.registeredBroker(b, url, registered) }
-	case isSTOMP(url):
+	case scheme.IsSTOMP(url):
 		open = a.activeMQ
 	case errors.Is(err, scheme.ErrOtherURL):
 		return nil, usagef("%s: %s", from, err)
-	case !strings.HasPrefix(url, "amqp") && !strings.Contains(strings.ToLower(from), "amqp"):
+	case !scheme.IsAMQP(url) && !strings.Contains(strings.ToLower(from), "amqp"):
 		return nil, usagef("%s: give an amqp:// URL of RabbitMQ, a stomp:// URL of ActiveMQ, "+
 			"or an artemis:// or kafka:// URL; for another broker give none, because its service sends the redrives", from)
 	}
 
-	b := &broker{from: from, timeout: a.flags.timeout}
+	b := &broker{product: scheme.Product(url), from: from, timeout: a.flags.timeout}
 	if err := open(b, url); err != nil {
 		return nil, err
 	}
@@ -104,6 +105,8 @@ func (b *broker) name() string {
 // sendsCopies reports whether this process can publish to a consumer's queue. If not, its service sends the redrives.
 func (b *broker) sendsCopies() bool { return b != nil && !port.CapabilitiesOf(b.port).DatabaseQueues }
 
+func (b *broker) traits() traits.Set { return port.TraitsOf(b.port) }
+
 func (b *broker) String() string { return b.product + " at " + b.address }
 
 func (b *broker) connect(ctx context.Context) error { return b.explain(b.probe(ctx)) }
@@ -119,7 +122,7 @@ func (b *broker) explain(err error) error {
 // asSource describes the broker for the rules of collecting.
 func (b *broker) asSource() collect.Source {
 	return collect.Source{
-		Address: b.address, RabbitMQ: b.rabbit != nil, Look: b.look, Workers: b.concurrency(), Timeout: b.timeout,
+		Address: b.address, Traits: b.traits(), Look: b.look, Workers: b.concurrency(), Timeout: b.timeout,
 	}
 }
 
@@ -149,16 +152,16 @@ func (b *broker) concurrency() int { return cmp.Or(b.workers, 8) }
 // lacksAMQP reports that no URL was given, and that RabbitMQ's may be the missing one.
 func (a *app) lacksAMQP(u queues.Unasked) bool {
 	url, _ := a.brokerURL()
-	return url == "" && (u.OnRabbitMQ() > 0 || len(u) == 0)
+	return url == "" && (u.InVirtualHosts() > 0 || len(u) == 0)
 }
 
 // warnUnasked says what a command lacks, because brokers were not asked. amqpFix follows it for RabbitMQ.
 func (a *app) warnUnasked(u queues.Unasked, lack string, amqpFix advice.Text) {
 	if url, _ := a.brokerURL(); a.lacksAMQP(u) {
 		a.stderr.Linef("sekali: %s%s", lack, amqpFix)
-	} else if n := u.OnRabbitMQ(); n > 0 && !strings.HasPrefix(url, "amqp") {
+	} else if n := u.InVirtualHosts(); n > 0 && !scheme.IsAMQP(url) {
 		a.stderr.Linef("sekali: %s for %s on RabbitMQ: run this again with --amqp in place of %s's URL",
-			lack, plural(n, "queue"), productOf(url))
+			lack, plural(n, "queue"), scheme.Product(url))
 	}
 	for _, b := range u.Others() {
 		a.stderr.Linef("sekali: %s for %s", lack, b.Advice())

@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"strings"
 	"sync/atomic"
 	"time"
 
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/activemq"
 )
-
-func isSTOMP(url string) bool { return strings.HasPrefix(url, "stomp") }
 
 func (a *app) activeMQ(b *broker, list string) error {
 	log := &muted{Handler: a.logger().Handler()}
@@ -24,7 +21,8 @@ func (a *app) activeMQ(b *broker, list string) error {
 	}
 	a.opened = append(a.opened, mq)
 
-	b.product, b.address, b.port = "ActiveMQ", hostsOf(list), mq
+	b.address = hostsOf(list)
+	b.port = mq
 	b.probe = func(ctx context.Context) error {
 		if _, err := mq.Count(ctx, "sekali"); transport.ResultOf(err) == transport.NotSent { // any answer will do
 			return err

@@ -22,7 +22,8 @@ func (a *app) rabbitMQ(b *broker, url string) error {
 	}
 	a.opened = append(a.opened, conn)
 
-	b.product, b.address, b.rabbit = "RabbitMQ", conn.Address(), conn
+	b.address = conn.Address()
+	b.rabbit = conn
 	b.probe = func(ctx context.Context) error {
 		dialer := amqpdial.Dialer{URLs: hostlist.Split(url), Timeout: b.timeout, Config: func() amqp.Config { return amqp.Config{} }}
 		first, err := dialer.Dial(ctx, nil)

@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
-	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	_ "github.com/sekali-mq/sekali/router/artemis" // registers artemis://
@@ -36,7 +35,8 @@ func (a *app) registeredBroker(b *broker, list string, open transport.Opener) er
 		return usagef("%s: the CLI cannot ask this broker: give no URL", b.from)
 	}
 
-	b.product, b.address, b.port = productOf(list), hostsOf(list), linked
+	b.address = hostsOf(list)
+	b.port = linked
 	b.probe = func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, b.timeout)
 		defer cancel()
@@ -59,15 +59,6 @@ func (a *app) withQueues(ctx context.Context, b *broker, db *sql.DB) (transport.
 	// The messages are as safe as in the outbox or the table of letters, which is in the same database.
 	return sqlqueue.Open(ctx, db, b.port, sqlqueue.Config{AllowLossOnCrash: true, Logger: a.logger()})
 }
-
-// productOf names the broker behind a URL that is not RabbitMQ's.
-func productOf(list string) string {
-	base, _, _ := strings.Cut(scheme.Of(list), "+")
-	return map[string]string{"stomp": "ActiveMQ", "artemis": "Artemis", "kafka": "Kafka"}[base]
-}
-
-// isJMS reports whether the broker has both queues and topics, so that a relay must be told which to use.
-func isJMS(list string) bool { return isSTOMP(list) || productOf(list) == "Artemis" }
 
 // hostsOf returns the nodes of a URL, without its login.
 func hostsOf(list string) string {

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -131,7 +132,7 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 func (k *checker) otherBrokers(queues map[string]driver.Topology) (n int) {
 	delete(queues, "")
 	for _, name := range sorted(queues) {
-		if t := queues[name]; t.Broker != "" {
+		if t := queues[name]; !traits.Recorded(t).VirtualHosts {
 			k.found(rabbit.NotChecked.String(), "queue", name, advice.Textf("it is on broker %q, and there are "+
 				"checks only for RabbitMQ", t.Broker))
 			delete(queues, name)
@@ -150,13 +151,13 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 	}
 	k.found("ok", "broker", b.address, advice.Prose("answers"))
 	elsewhere := "it is in another virtual host: give the URL of that one"
-	if b.rabbit == nil {
+	if !b.traits().VirtualHosts {
 		elsewhere = "there are checks only for RabbitMQ: if it is there, give that URL"
 	}
 	checked := rabbit.CheckConfig{Management: management}
 	for _, name := range sorted(queues) {
 		queue, here := strings.CutPrefix(name, wire.QueueName(b.name(), ""))
-		if !here || wire.QueueName(b.name(), queue) != name || b.rabbit == nil {
+		if !here || wire.QueueName(b.name(), queue) != name || !b.traits().VirtualHosts {
 			k.found(rabbit.NotChecked.String(), "queue", name, advice.Prose(elsewhere))
 			continue
 		}

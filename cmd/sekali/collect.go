@@ -194,7 +194,7 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 		aside := c.aside.Load()
 		failed, refused, stuck = failed+c.Failed.Load(), refused+aside, stuck+int64(left[i].Ready)
 		result := map[string]any{"queue": c.Queue, "collected": c.Done.Load() - aside, "copies": c.merged.Load(), "failed": c.Failed.Load(), "unstorable": aside, "left": left[i].Ready}
-		if !left[i].Known && b.rabbit == nil {
+		if !left[i].Known && !b.traits().ExactQueues {
 			result["left"] = nil
 		}
 		a.out.Object(result, func() {
@@ -222,7 +222,7 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 		return leftf("%s could not be stored: see the warnings above, and the queues that they were put into", plural(refused, "letter"))
 	case ctx.Err() != nil && all[0].UntilEmpty:
 		return leftf("interrupted: the rest is still in the queues; the same command continues")
-	case stuck > 0 && all[0].UntilEmpty && b.rabbit == nil:
+	case stuck > 0 && all[0].UntilEmpty && !b.traits().ExactQueues:
 		return leftf("%s did not come within %s (--timeout): %s", plural(stuck, "message"), b.timeout, queues.Undelivered)
 	}
 	return nil

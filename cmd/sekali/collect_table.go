@@ -27,8 +27,9 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 		return letterSource{b, port.Queues(b.port)}, nil
 	}
 
-	if b.product == "Kafka" && !strings.HasSuffix(queue, wire.Unstorable) {
-		return letterSource{}, failf("Kafka has no dead letter queues: a service stores its letters itself, see %s", advice.DLQList)
+	if b.traits().Log && !strings.HasSuffix(queue, wire.Unstorable) {
+		return letterSource{}, failf("%s has no dead letter queues: a service stores its letters itself, see %s",
+			b.product, advice.DLQList)
 	}
 
 	part, err := collect.Table(ctx, a.lettersSystem(l, b), queue, diedIn)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/visit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -84,7 +85,7 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 		if !b.sendsCopies() {
 			config.Publisher = port.Service{}
 		}
-	} else if queues, _ := sys.Letters.Queues(ctx, nil); len(sys.Unknown) > 0 || slices.ContainsFunc(queues, onOtherBroker) {
+	} else if all, _ := sys.Letters.Queues(ctx, nil); len(sys.Unknown) > 0 || slices.ContainsFunc(all, serviceSends) {
 		config.Publisher = port.Service{} // the console finds out which one
 	}
 	sys.Broker = config.Broker
@@ -123,7 +124,7 @@ func (a *app) consoleName() string {
 	}
 }
 
-func onOtherBroker(s dlq.Status) bool { return s.BrokerName != "" }
+func serviceSends(s dlq.Status) bool { return !queues.TraitsOf(s).VirtualHosts }
 
 // serve the console to those who log in, until ctx ends.
 func (a *app) serve(ctx context.Context, address string, l login, console func(visit.Visit) http.Handler) error {

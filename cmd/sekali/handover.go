@@ -40,10 +40,10 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 	return a.senderOn(ctx, name, b)
 }
 
-// senderOn returns the service on the broker of this name, unless that is b. "" stands for RabbitMQ.
+// senderOn returns the service on the broker of this name, unless that is b.
 func (a *app) senderOn(ctx context.Context, name string, b *broker) (sender, error) {
 	switch {
-	case name != "" && (name != b.name() || !b.sendsCopies()):
+	case letters.ServiceSends(name) && (name != b.name() || !b.sendsCopies()):
 		return sender{service: port.Service{Broker: name, Wait: a.flags.timeout}}, nil
 	case !b.sendsCopies():
 		return sender{}, errWhichBroker

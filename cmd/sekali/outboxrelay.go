@@ -14,7 +14,9 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -60,12 +62,15 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		if err != nil {
 			return err
 		}
-		if url, _ := a.brokerURL(); isJMS(url) && (exchange != "" || unroutable || !c.Flags().Changed("pubsub")) {
+		url, _ := a.brokerURL()
+		needsExchanges := exchange != "" || unroutable
+		switch on := scheme.Traits(url); {
+		case on.VirtualHosts, on.Scheme == "": // connecting explains an unknown scheme
+		case on.Log && needsExchanges:
+			return usagef("%s has only topics: give neither --topic-exchange nor --allow-unroutable", scheme.Product(url))
+		case !on.Log && (needsExchanges || !c.Flags().Changed("pubsub")):
 			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, "+
-				"and neither --topic-exchange nor --allow-unroutable", productOf(url))
-		}
-		if url, _ := a.brokerURL(); productOf(url) == "Kafka" && (exchange != "" || unroutable) {
-			return usagef("Kafka has only topics: give neither --topic-exchange nor --allow-unroutable")
+				"and neither --topic-exchange nor --allow-unroutable", scheme.Product(url))
 		}
 		a.virtualTopics = pubSub
 		b, err := a.broker(c.Context())
@@ -78,7 +83,7 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		}
 
 		var sent counter
-		if b.rabbit == nil {
+		if !b.traits().VirtualHosts {
 			to, err := a.withQueues(c.Context(), b, registry.db)
 			if err != nil {
 				return err
@@ -110,11 +115,12 @@ func (a *app) checkRelayBroker(ctx context.Context, o *openInbox, b *broker) err
 
 	other := ""
 	for _, c := range consumers {
+		inHost := traits.Recorded(topologies[c.Name]).VirtualHosts
 		switch name := topologies[c.Name].Broker; {
 		case c.Queue == "":
-		case name == "" && b.rabbit != nil, name == b.name():
+		case inHost && b.traits().VirtualHosts, name == b.name():
 			return nil
-		case name == "":
+		case inHost:
 			other = "not registered on it"
 		default:
 			other = fmt.Sprintf("on broker %q", name)

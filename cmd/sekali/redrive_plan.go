@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // planned is the redrive of one table, before it begins.
@@ -164,7 +165,7 @@ func (a *app) ifNothingPlanned(
 	}
 
 	err := l.known(ctx, f, found...)
-	if p := plans[0]; err == nil && p.Uncollected == 0 && p.via.service.Broker == "" { // a service collects by itself
+	if p := plans[0]; err == nil && p.Uncollected == 0 && p.via.service == (port.Service{}) { // a service collects by itself
 		err = a.left(ctx, l, f)
 	}
 

@@ -120,7 +120,7 @@ func (a *app) status(sys *system.System, h health.Health) {
 	if unasked := h.Unasked(); a.lacksAMQP(unasked) {
 		a.out.Linef("The broker was not asked: %s to see what is in the queues.",
 			advice.SetBroker("set SEKALI_AMQP_URL"))
-	} else if n := unasked.OnRabbitMQ(); n > 0 && len(h.Unknown) == 0 {
+	} else if n := unasked.InVirtualHosts(); n > 0 && len(h.Unknown) == 0 {
 		a.out.Linef("Not counted: %s in other virtual hosts. Name their broker with --amqp.", plural(n, "queue"))
 	}
 	if !h.Lacks(system.TheBroker, "") {

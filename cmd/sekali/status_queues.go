@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
@@ -337,7 +338,7 @@ func offerRetirement(table *report.Table, s queues.Queue) {
 
 	broker, name := wire.SplitQueueName(s.Queue)
 	unfinished := len(s.Instances) > 0 || s.Dead() > 0 || s.Retries.Count+s.Retries.Behind+s.Stored.Ready > 0
-	if !queues.OnKafka(s.Queue) || s.Retired() || unfinished || strings.HasPrefix(name, prefix) {
+	if !traits.Decode(broker, s.Traits).Log || s.Retired() || unfinished || strings.HasPrefix(name, prefix) {
 		return
 	}
 

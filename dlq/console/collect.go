@@ -38,7 +38,7 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
 	defer cancel()
 	c := drain.Config{Store: part.Letters.Collector(dlq.CollectorConfig{Unstorable: h.config.Publisher}), Workers: 4}
-	if all[0].BrokerName != "" {
+	if !queues.TraitsOf(all[0]).ExactQueues {
 		c.Patience = collectFor / 4
 	}
 

@@ -147,7 +147,7 @@ func (h *Handler) begin(r *http.Request, pub middleware.Confirmed,
 	if pub == nil {
 		return "", errors.New("this page cannot send: its service has not given it a publisher")
 	}
-	if service, ok := pub.(port.Service); ok && service.Broker == "" {
+	if service, ok := pub.(port.Service); ok && !letters.ServiceSends(service.Broker) {
 		return "", errors.New("this page cannot send to RabbitMQ: start it with --amqp URL")
 	}
 	type begun struct {

@@ -97,9 +97,9 @@ func (h *Handler) publisher(ctx context.Context, f dlq.Filter) (middleware.Confi
 	return h.publisherOn(broker), err
 }
 
-// publisherOn returns who sends to the broker of this name. "" stands for RabbitMQ.
+// publisherOn returns who sends to the broker of this name.
 func (h *Handler) publisherOn(broker string) middleware.Confirmed {
-	if broker == "" || h.config.Publisher == nil || broker == port.BrokerOf(h.config.Publisher) {
+	if !letters.ServiceSends(broker) || h.config.Publisher == nil || broker == port.BrokerOf(h.config.Publisher) {
 		return h.config.Publisher
 	}
 

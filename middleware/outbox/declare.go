@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -98,7 +99,7 @@ func isNamedAfter(consumer, topic, separator string) bool {
 		return ok && !strings.Contains(service, separator)
 	}
 
-	topic = strings.TrimPrefix(strings.TrimPrefix(topic, "queue://"), "topic://")
+	topic = traits.BareTopic(topic)
 	return queue == topic || strings.HasSuffix(queue, "."+topic)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -15,13 +16,13 @@ import (
 type Source struct {
 	// Address is for errors.
 	Address string
-	// RabbitMQ creates no queue on first use, and delivers all messages that it counts.
-	RabbitMQ bool
+	// Traits of its transport.
+	Traits traits.Set
 	// Look asks the broker about each Queue, and fills in the other fields.
 	Look func(context.Context, []Depth) error
 	// Workers is how many letters of a queue are stored at once.
 	Workers int
-	// Timeout limits the wait for a message that another broker than RabbitMQ counts.
+	// Timeout limits the wait for a message that a broker without ExactQueues counts.
 	Timeout time.Duration
 }
 
@@ -82,13 +83,13 @@ func (from Source) Check(ctx context.Context, queues []string) (plan Plan, err e
 	for i, queue := range queues {
 		source, aside, own := all[3*i], all[3*i+1], all[3*i+2]
 		switch {
-		case source.Missing && !from.RabbitMQ:
+		case source.Missing && !from.Traits.VirtualHosts:
 			return plan, system.Refusef("there is no queue %q at %s: check its name, see %s",
 				queue, from.Address, advice.Status)
 		case source.Missing:
 			return plan, system.Refusef("there is no queue %q at %s: check its name (rabbitmqctl list_queues), "+
 				"and the virtual host in the URL", queue, from.Address)
-		case !own.Missing && from.RabbitMQ: // others make up names, or create queues on first use
+		case !own.Missing && from.Traits.ExactQueues: // others make up names, or create queues on first use
 			return plan, system.Refusef("queue %q is a work queue, because it has a dead letter queue: "+
 				"did you mean %s?", queue, own.Queue)
 		}

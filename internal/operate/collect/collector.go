@@ -30,10 +30,10 @@ func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber
 		config.Empty = func(ctx context.Context) (bool, error) {
 			now := []Depth{{Queue: c.Queue}}
 			err := from.Look(ctx, now)
-			return now[0].Ready == 0 && (now[0].Known || from.RabbitMQ), err
+			return now[0].Ready == 0 && (now[0].Known || from.Traits.ExactQueues), err
 		}
 	}
-	if !from.RabbitMQ { // ActiveMQ counts what it never delivers, or nothing at all
+	if !from.Traits.ExactQueues { // ActiveMQ counts what it never delivers, or nothing at all
 		config.Patience = from.Timeout
 	}
 

@@ -13,8 +13,10 @@ import (
 
 // readStops gives the queues of a database their stopped partitions.
 func (h *Health) readStops(ctx context.Context, d system.Database) error {
-	onKafka := func(q queues.Queue) bool { return q.Inbox == d.Name && queues.OnKafka(q.Queue) }
-	if !slices.ContainsFunc(h.Queues, onKafka) {
+	readsLog := func(q queues.Queue) bool {
+		return q.Inbox == d.Name && queues.MayHavePositions(q.Queue, queues.TraitsOf(q.Status))
+	}
+	if !slices.ContainsFunc(h.Queues, readsLog) {
 		return nil
 	}
 

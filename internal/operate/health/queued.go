@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -61,7 +62,8 @@ func (h *Health) judgeStored() {
 	for i := range h.Queues {
 		q := &h.Queues[i]
 		d := &q.Delay
-		hasTable := queues.OnKafka(q.Queue) || strings.HasPrefix(q.BrokerName, "artemis")
+		broker, _ := wire.SplitQueueName(q.Queue) // after a move, only the queue names it
+		hasTable := traits.Decode(cmp.Or(q.BrokerName, broker), q.Traits).DatabaseQueues
 		q.Stored.Unread = hasTable && !q.Retries.Known && h.Lacks(system.PartOutbox, q.Inbox)
 
 		switch {

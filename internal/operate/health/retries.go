@@ -121,7 +121,7 @@ func (h *Health) readRetries(ctx context.Context, d system.Database, memory *Mem
 				h.addStored(q, t)
 			}
 		}
-		q.Retries.Known = q.Retries.Known || q.BrokerName != ""
+		q.Retries.Known = q.Retries.Known || !queues.TraitsOf(q.Status).RetryQueues
 	}
 
 	return nil

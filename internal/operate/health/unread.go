@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -96,8 +97,7 @@ func (h *Health) judgeUnread(database string, q history.UnreadQueue, now time.Ti
 
 func (h *Health) repairUnread(u history.UnreadQueue) advice.Text {
 	const usual = "start its consumer, or add the queue to outbox.Config.AllowUnread if the backlog is deliberate. "
-	multicast := strings.HasSuffix(u.Queue, "."+wire.Address(u.Broker, u.Queue)) // ADDRESS::SERVICE.ADDRESS
-	if multicast || strings.Contains(u.Queue, ".VirtualTopic.") {                // the other queues of the topic have their own copies
+	if traits.Presume(u.Broker).HasOwnCopies(u.Queue) { // no consumer has recorded traits for this queue
 		return advice.Prose(usual + "If its service is gone, delete the queue on the broker")
 	}
 

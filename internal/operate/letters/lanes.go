@@ -7,6 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -33,7 +34,8 @@ func warnSharedGroups(ctx context.Context, s *system.System, p *Preflight, f dlq
 		if t.Depth != nil {
 			instances = t.Depth.Consumers
 		}
-		if instances < 2 || t.Letters == 0 || !wire.HasDatabaseQueues(s.VirtualHost()) {
+		inTable := traits.Decode(s.VirtualHost(), t.status.Traits).DatabaseQueues
+		if instances < 2 || t.Letters == 0 || !inTable {
 			continue
 		}
 

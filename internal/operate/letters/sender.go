@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
@@ -28,6 +29,9 @@ func (e NotSentError) Unwrap() []error { return []error{ErrNotSent, e.Why} }
 
 func notSentf(format string, args ...any) error { return NotSentError{advice.Errorf(format, args...)} }
 
+// ServiceSends reports whether services send the redrives on a broker. Letters and runs store only its name.
+func ServiceSends(broker string) bool { return !traits.Presume(broker).VirtualHosts }
+
 // HandOver returns the broker whose service must send the letters that f chooses. It returns "" if this process needs a
 // connection of its own. own names the virtual host or broker that it can connect to, if any.
 func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (broker string, err error) {
@@ -42,7 +46,7 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 
 	if len(kinds) == 0 && own == "" { // there is nothing to send, and no URL to ask for
 		for _, q := range queues.Named(s, statuses) {
-			if q.BrokerName != "" && q.Matches(f) {
+			if !queues.TraitsOf(q.Status).VirtualHosts && q.Matches(f) {
 				return q.BrokerName, nil
 			}
 		}
@@ -58,9 +62,9 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 		at := slices.IndexFunc(statuses, func(q dlq.Status) bool { return q.Queue == name })
 
 		switch broker = k.Broker; {
-		case broker == "" && own == "" && at >= 0 && statuses[at].BrokerName == port.Unnamed:
+		case !ServiceSends(broker) && own == "" && at >= 0 && statuses[at].BrokerName == port.Unnamed:
 			broker = port.Unnamed
-		case broker == "", broker == own:
+		case !ServiceSends(broker), broker == own:
 			return "", nil
 		case at < 0:
 			unregistered = notSentf("only its service can send to queue %q of broker %q, and no given inbox has its "+

@@ -11,8 +11,10 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Leftovers are the messages that a consumer would not get after a change of its queue. Each text has its fix.
@@ -33,13 +35,13 @@ type Move struct {
 	NoAccess bool
 }
 
-// staysOnRabbitMQ reports whether only the virtual host changes. The registry writes a virtual host like the name of
+// changesOnlyHost reports whether only the virtual host changes. The registry writes a virtual host like the name of
 // another broker, so that needs evidence: the URL has the new host, or the queue keeps its name.
-func (m Move) staysOnRabbitMQ(old dlq.Status) bool {
+func (m Move) changesOnlyHost(old dlq.Status) bool {
 	host, queue := wire.SplitQueueName(m.Queue)
-	otherProduct := slices.Contains([]string{"activemq", "artemis", "kafka"}, wire.Product(host))
+	needsOwnURL := traits.Presume(host).Scheme != ""
 
-	return old.BrokerName == "" && (host == m.VirtualHost || !otherProduct && queue == bare(old.Queue))
+	return TraitsOf(old).VirtualHosts && (host == m.VirtualHost || !needsOwnURL && queue == bare(old.Queue))
 }
 
 // FindLeftovers looks for them in the broker and in all outboxes. c is a consumer of that inbox.
@@ -59,7 +61,7 @@ func FindLeftovers(ctx context.Context, s *system.System, database string, c inb
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
 	own, others := readers(ctx, s, database, c, &left)
-	next := topicsOf(move.Queue, c.Service)
+	next := topicsOf(move.Queue, c.Service, driver.Topology{Broker: old.BrokerName, Traits: old.Traits})
 	for _, d := range s.Databases {
 		if d.Outbox == nil {
 			continue
@@ -112,7 +114,7 @@ func statusOf(ctx context.Context, s *system.System, database, consumer string, 
 // addUncounted takes the old queue for stranded if no instance stays on its broker, or if a count should have worked.
 func (l *Leftovers) addUncounted(queue string, move Move, old dlq.Status) {
 	where := "it and its retry queues (" + bare(queue) + ".retry.*) are"
-	if old.BrokerName != "" { // its retries wait in the outbox
+	if !TraitsOf(old).RetryQueues {
 		where = "it is"
 	}
 	text := advice.Textf("the old queue %q was not counted (%s): check on its broker "+
@@ -121,7 +123,7 @@ func (l *Leftovers) addUncounted(queue string, move Move, old dlq.Status) {
 
 	from, _ := wire.SplitQueueName(queue)
 	to, _ := wire.SplitQueueName(move.Queue)
-	if from == to || old.State == dlq.Runs || move.NoAccess && move.staysOnRabbitMQ(old) {
+	if from == to || old.State == dlq.Runs || move.NoAccess && move.changesOnlyHost(old) {
 		l.Warnings = append(l.Warnings, text)
 		return
 	}
@@ -158,7 +160,7 @@ func (l *Leftovers) addBroker(queue string, move Move, old dlq.Status) {
 func readers(
 	ctx context.Context, s *system.System, database string, c inbox.Consumer, left *Leftovers,
 ) (own, others topics) {
-	own = topicsOf(c.Queue, c.Service)
+	own = topicsOf(c.Queue, c.Service, driver.Topology{}) // even if its inbox fails below
 	for _, d := range s.Databases {
 		if d.Inbox == nil {
 			continue
@@ -176,8 +178,12 @@ func readers(
 			left.unchecked(d.Unreachable(system.PartInbox, err))
 			continue
 		}
+		topologies, err := d.Inbox.Topologies(ctx)
+		if err != nil {
+			left.unchecked(d.Unreachable(system.PartInbox, err))
+		}
 		for _, other := range consumers {
-			add(other.Name, topicsOf(other.Queue, other.Service)...)
+			add(other.Name, topicsOf(other.Queue, other.Service, topologies[other.Name])...)
 		}
 
 		store, err := d.SentStore(ctx)
@@ -205,14 +211,17 @@ func (t topics) has(topic string) bool {
 
 // isOne reports whether all are spellings of the first topic.
 func (t topics) isOne() bool {
-	return !slices.ContainsFunc(t, func(topic string) bool { return strings.TrimPrefix(topic, "queue://") != t[0] })
+	return !slices.ContainsFunc(t, func(topic string) bool { return !traits.NamesQueue(topic, t[0]) })
 }
 
 // topicsOf returns the topics for which a transport gives a service a queue of this name. Only KeepSent records the
-// real one.
-func topicsOf(registered, service string) topics {
+// real one. t is the consumer's topology, if it has one.
+func topicsOf(registered, service string, t driver.Topology) topics {
 	broker, queue := wire.SplitQueueName(registered)
-	if found := wire.ArtemisTopics(broker, queue); found != nil {
+	if t.Broker != broker { // the consumer has not run there
+		t = driver.Topology{Broker: broker}
+	}
+	if found := traits.Recorded(t).AddressTopics(queue); found != nil {
 		return found
 	}
 
@@ -227,11 +236,8 @@ func topicsOf(registered, service string) topics {
 	if at := strings.LastIndex(rest, "@"); at > 0 { // TopicExchange
 		found = append(found, rest[:at])
 	}
-	if _, topic, ok := strings.Cut(queue, ".VirtualTopic."); ok {
-		found = append(found, topic, "VirtualTopic."+topic)
-	}
 
-	return found
+	return append(found, traits.VirtualTopics(queue)...)
 }
 
 // bare returns the name that a registered queue has on its broker.

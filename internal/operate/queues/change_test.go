@@ -3,6 +3,8 @@ package queues
 import (
 	"slices"
 	"testing"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 func TestTheTopicsOfAnArtemisQueueIncludeItsAddress(t *testing.T) {
@@ -14,7 +16,7 @@ func TestTheTopicsOfAnArtemisQueueIncludeItsAddress(t *testing.T) {
 		"/artemis/orders2::stock.orders2": nil,
 		"orders::stock.orders":            nil, // on RabbitMQ
 	} {
-		found := topicsOf(queue, "stock")
+		found := topicsOf(queue, "stock", driver.Topology{})
 		for _, topic := range []string{"orders", "queue://orders", "topic://orders"} {
 			if found.has(topic) != slices.Contains(want, topic) {
 				t.Errorf("%s has the topics %q, which is wrong about %s", queue, found, topic)

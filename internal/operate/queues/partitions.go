@@ -4,10 +4,10 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -23,10 +23,11 @@ type Partition struct {
 	Consumer inbox.Consumer
 }
 
-// OnKafka reports whether a registered queue is on Kafka.
-func OnKafka(registered string) bool {
+// MayHavePositions reports whether to look for the positions of a registered queue. Its name counts beside the recorded
+// traits: positions move before the consumer starts there, and an older instance records no change of the transport.
+func MayHavePositions(registered string, recorded traits.Set) bool {
 	broker, _ := wire.SplitQueueName(registered)
-	return broker == "kafka" || strings.HasPrefix(broker, "kafka:")
+	return recorded.Log || traits.Presume(broker).Log
 }
 
 // Partitions returns the positions of a database's consumers. It leaves out the queues that no consumer reads.
@@ -36,7 +37,12 @@ func Partitions(ctx context.Context, d system.Database) (all []Partition, err er
 	}
 
 	consumers, err := d.Inbox.Consumers(ctx)
-	if !slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { return OnKafka(c.Queue) }) {
+	if err != nil {
+		return nil, err
+	}
+	topologies, err := d.Inbox.Topologies(ctx)
+	readsLog := func(c inbox.Consumer) bool { return MayHavePositions(c.Queue, traits.Recorded(topologies[c.Name])) }
+	if !slices.ContainsFunc(consumers, readsLog) {
 		return nil, err // other services need no privilege on the table
 	}
 	if exists, err := offsets.Beside(ctx, d.Link.Outbox); !exists {

@@ -7,6 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -52,6 +53,9 @@ type Queue struct {
 	// Unheard says that a client is connected to the queue, but no process of the consumer sends heartbeats.
 	Unheard bool `json:"-"`
 }
+
+// TraitsOf returns the traits of a queue's transport.
+func TraitsOf(s dlq.Status) traits.Set { return traits.Decode(s.BrokerName, s.Traits) }
 
 // Delay is how long a new message would wait in a queue, or how long a stored message has waited if that is longer.
 type Delay struct {
@@ -125,12 +129,13 @@ func Label(queue, broker string) string {
 }
 
 // MayHaveMore reports that dead letters may be in a broker other than RabbitMQ, which has not counted them.
-func (q Queue) MayHaveMore() bool { return q.Broker == nil && q.BrokerName != "" }
+func (q Queue) MayHaveMore() bool { return q.Broker == nil && !TraitsOf(q.Status).VirtualHosts }
 
 // Blind reports that the consumer's dead letter queue was not found. Other brokers than RabbitMQ declare its name, and
 // may create it on first use.
 func (q Queue) Blind() bool {
-	return q.Consumer != "" && q.BrokerName == "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
+	notFound := q.Consumer != "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
+	return notFound && TraitsOf(q.Status).ExactQueues
 }
 
 // Problem returns a problem that concerns the queue, without a Text.

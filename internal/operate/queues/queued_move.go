@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -22,17 +23,14 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string) (moved int64
 		return 0, err
 	}
 
-	open := func(registered string) (queue queued.Queue, product string) {
-		broker, name := wire.SplitQueueName(registered)
-		product, _, _ = strings.Cut(broker, ":")
-
-		return queued.NewQueue(db, broker, name), product
-	}
-	source, sourceProduct := open(from)
-	target, targetProduct := open(to)
+	oldBroker, oldQueue := wire.SplitQueueName(from)
+	broker, queue := wire.SplitQueueName(to)
+	source := queued.NewQueue(db, oldBroker, oldQueue)
+	target := queued.NewQueue(db, broker, queue)
 
 	err = db.Write(ctx, func(q *sqldb.Tx) error {
-		if moved = source.MoveTo(q, target); sourceProduct != targetProduct {
+		moved = source.MoveTo(q, target)
+		if !traits.PresumeAlike(oldBroker, broker) {
 			target.MoveToOutbox(q)
 		}
 		return nil
@@ -44,15 +42,15 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string) (moved int64
 // copyPositions lets a new queue of the same Kafka topic go on where the old queue is. Old instances may still run, so
 // the old queue keeps its rows.
 func copyPositions(ctx context.Context, db *sqldb.DB, from, to string) error {
-	if !OnKafka(from) || !OnKafka(to) {
+	oldBroker, oldQueue := wire.SplitQueueName(from)
+	broker, queue := wire.SplitQueueName(to)
+	if !traits.Presume(oldBroker).Log || !traits.Presume(broker).Log { // see MayHavePositions
 		return nil
 	}
 	if exists, err := offsets.Beside(ctx, db); !exists {
 		return err
 	}
 
-	oldBroker, oldQueue := wire.SplitQueueName(from)
-	broker, queue := wire.SplitQueueName(to)
 	topic := strings.TrimSuffix(queue, path.Ext(queue)) // the service follows the last dot
 
 	return db.Write(ctx, func(q *sqldb.Tx) error {

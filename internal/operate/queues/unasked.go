@@ -1,6 +1,7 @@
 package queues
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ const Undelivered = "another collector holds them, or they cannot be read whole,
 // Uncollectable says which of a queue's uncollected letters a collector may leave behind, or is empty. ActiveMQ counts
 // them with the others.
 func Uncollectable(s dlq.Status) string {
-	if s.Uncollected() == 0 || s.BrokerName != "activemq" && !strings.HasPrefix(s.BrokerName, "activemq:") {
+	if s.Uncollected() == 0 || !TraitsOf(s).OpaqueMessages {
 		return ""
 	}
 
@@ -27,10 +28,10 @@ func Uncollectable(s dlq.Status) string {
 // Unasked are queues of which no broker has said what they hold.
 type Unasked []Queue
 
-// OnRabbitMQ counts those that are not known to be on another broker.
-func (u Unasked) OnRabbitMQ() (n int) {
+// InVirtualHosts counts the queues that an AMQP URL could reach.
+func (u Unasked) InVirtualHosts() (n int) {
 	for _, q := range u {
-		if q.BrokerName == "" {
+		if TraitsOf(q.Status).VirtualHosts {
 			n++
 		}
 	}
@@ -38,25 +39,29 @@ func (u Unasked) OnRabbitMQ() (n int) {
 	return n
 }
 
-// UnaskedBroker is another one than RabbitMQ.
+// UnaskedBroker is a broker without virtual hosts.
 type UnaskedBroker struct {
 	Name   string
 	Queues int
 	// Why it cannot count. Empty if it was not asked.
 	Why string
+
+	scheme string // of its URL, if the CLI can ask it
 }
 
 // Others returns the brokers of the rest.
 func (u Unasked) Others() (all []UnaskedBroker) {
 	for _, q := range u {
-		if q.BrokerName == "" {
+		if TraitsOf(q.Status).VirtualHosts {
 			continue
 		}
 
 		i := slices.IndexFunc(all, func(b UnaskedBroker) bool { return b.Name == q.BrokerName })
 		if i < 0 {
-			i, all = len(all), append(all, UnaskedBroker{Name: q.BrokerName, Why: q.Uncounted})
+			i = len(all)
+			all = append(all, UnaskedBroker{Name: q.BrokerName, Why: q.Uncounted})
 		}
+		all[i].scheme = cmp.Or(all[i].scheme, TraitsOf(q.Status).Scheme)
 		all[i].Queues++
 	}
 
@@ -67,8 +72,8 @@ func (u Unasked) Others() (all []UnaskedBroker) {
 func (b UnaskedBroker) Advice() advice.Text {
 	what := fmt.Sprintf("%s of broker %q", advice.Plural(b.Queues, "queue"), b.Name)
 	setURL := advice.SetBroker("set SEKALI_BROKER_URL")
-	product, path, named := strings.Cut(b.Name, ":")
-	switch scheme := map[string]string{"activemq": "stomp", "artemis": "artemis", "kafka": "kafka"}[product]; {
+	_, path, named := strings.Cut(b.Name, ":")
+	switch scheme := b.scheme; {
 	case b.Why != "":
 		return advice.Textf("%s: %s", what, advice.Read(b.Why))
 	case scheme != "" && named:

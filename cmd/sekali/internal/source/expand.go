@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/textfile"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/scheme"
 )
 
 var (
@@ -54,7 +55,7 @@ func Expand(text, dir string, lookup func(name string) (string, error)) (string,
 			key, file, _ := strings.Cut(parameter, "=")
 			return key + "=" + percentEncoded(absolute(dir, percentDecoded(file)))
 		})
-		if strings.HasPrefix(node, "amqp") { // the transport reads the file at each dial
+		if scheme.IsAMQP(node) { // the transport reads the file at each dial
 			continue
 		}
 
