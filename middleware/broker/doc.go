@@ -42,6 +42,11 @@
 //
 // The interfaces of this package never gain methods. Its structs may gain fields whose zero value changes nothing.
 //
+// # Operators
+//
+// The CLI needs no code of your transport. Each consumer records in its database where its retries wait, and how many
+// messages a Counter reports. The command status reads that, and a running service sends the CLI's redrives.
+//
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md
 // [This transport]: https://github.com/sekali-mq/sekali/tree/main/internal/testing/inttest/upgrade/install/testdata/transport
 package broker

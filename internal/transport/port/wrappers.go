@@ -26,7 +26,7 @@ func WarnOfWrapper(b broker.Broker, log *slog.Logger) {
 	loses := hides[provider](b) || hides[broker.Capable](b) || hides[broker.Connector](b) ||
 		hides[broker.Counter](b) || hides[broker.Declarer](b) || hides[broker.Delayer](b)
 	if loses {
-		log.Warn("a wrapper hides features of its broker, such as declaring, counting or delaying: "+AddUnwrap,
+		log.Warn("a wrapper hides features of its broker, such as counts, delays or the order of retries: "+AddUnwrap,
 			"wrapper", fmt.Sprintf("%T", innermost(b)))
 	}
 }
@@ -42,8 +42,10 @@ func CheckQueues(b broker.Broker) error {
 }
 
 func lacksQueues(b broker.Broker) bool {
-	if queues, ok := b.ToQueues().(Refuser); ok {
-		return queues.RefusesAll()
+	for layer := b; layer != nil; layer = unwrap(layer) {
+		if queues, ok := layer.ToQueues().(Refuser); ok {
+			return queues.RefusesAll()
+		}
 	}
 	if _, declared := broker.As[broker.Capable](b); declared {
 		return false
@@ -77,13 +79,19 @@ func hides[T any](b broker.Broker) bool {
 
 // innermost returns the last broker that Unwrap reaches.
 func innermost(b broker.Broker) broker.Broker {
-	for {
-		wrapper, ok := b.(broker.Wrapper)
-		if !ok || wrapper.Unwrap() == nil {
-			return b
-		}
-		b = wrapper.Unwrap()
+	for unwrap(b) != nil {
+		b = unwrap(b)
 	}
+
+	return b
+}
+
+func unwrap(b broker.Broker) broker.Broker {
+	if wrapper, ok := b.(broker.Wrapper); ok {
+		return wrapper.Unwrap()
+	}
+
+	return nil
 }
 
 // hiddenBrokers returns the brokers in the fields of a wrapper without Unwrap, the outermost first. That is a guess, so no

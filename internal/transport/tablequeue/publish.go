@@ -23,6 +23,9 @@ func (b *Broker) ToQueues() broker.Publisher { return publisher{b} }
 
 type publisher struct{ broker *Broker }
 
+// RefusesAll implements port.Refuser.
+func (publisher) RefusesAll() bool { return false }
+
 // PublishEach implements broker.Publisher.
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) (errs []error) {
 	s := sender{broker: p.broker, queue: p.broker.queue(name)}
