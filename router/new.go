@@ -84,7 +84,11 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 func (r *Router) init(on broker.Broker) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
-	r.history, r.leftovers = inboxlink.Of(r.inbox).History, history.LeftoversOf(on)
+	r.history = inboxlink.Of(r.inbox).History
+	r.leftovers = new(history.Leftovers)
+	if keeper, ok := broker.As[history.LeftoverKeeper](on); ok {
+		r.leftovers = keeper.Leftovers()
+	}
 
 	// Watermill's router waits a little longer than the subscriber, which returns messages.
 	r.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: c.CloseTimeout + time.Second}, newLogger(c.Logger))

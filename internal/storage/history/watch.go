@@ -8,8 +8,6 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const (
@@ -128,14 +126,6 @@ type LeftoverKeeper interface{ Leftovers() *Leftovers }
 
 // Leftovers implements LeftoverKeeper.
 func (l *Leftovers) Leftovers() *Leftovers { return l }
-
-// LeftoversOf returns the Leftovers of a transport, also behind wrappers. For other brokers, it returns an empty one.
-func LeftoversOf(b broker.Broker) *Leftovers {
-	if keeper, ok := broker.As[LeftoverKeeper](b); ok {
-		return keeper.Leftovers()
-	}
-	return new(Leftovers)
-}
 
 // SetLeftover says why messages stay in a queue, or with nil that none does.
 func SetLeftover(l *Leftovers, queue string, why error) { l.queues.Store(queue, why) }

@@ -15,6 +15,3 @@ type Probe interface {
 	// Count counts the existing queues that match a pattern or a name. A lasting refusal is errors.ErrUnsupported.
 	Count(ctx context.Context, pattern string) (map[string]broker.Count, error)
 }
-
-// BrokerLink is unused. The released API reaches its name.
-type BrokerLink struct{}
