@@ -128,6 +128,9 @@ func Label(queue, broker string) string {
 	return queue + " (" + broker + ")"
 }
 
+// ServiceCollects reports whether operators can leave the collecting of dead letters to the queue's service.
+func (q Queue) ServiceCollects() bool { return !TraitsOf(q.Status).VirtualHosts }
+
 // MayHaveMore reports that dead letters may be in a broker other than RabbitMQ, which has not counted them.
 func (q Queue) MayHaveMore() bool { return q.Broker == nil && !TraitsOf(q.Status).VirtualHosts }
 
