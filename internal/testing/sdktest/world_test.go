@@ -3,7 +3,6 @@
 package sdktest
 
 import (
-	"bytes"
 	"database/sql"
 	"errors"
 	"flag"
@@ -18,6 +17,7 @@ import (
 	_ "github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -58,16 +58,11 @@ func newWorld(t *testing.T, sdk string) *world {
 
 // start runs an instance, waits until the queue has a consumer, and returns what sends it SIGKILL.
 func (w *world) start(executable string, flags ...string) (kill func()) {
-	var log bytes.Buffer
-	cmd := exec.Command(executable, slices.Concat(w.flags, flags)...)
-	cmd.Stderr = &log
-	w.must(cmd.Start())
-
+	p := process.Start(w.t, exec.Command(executable, slices.Concat(w.flags, flags)...))
 	kill = sync.OnceFunc(func() {
-		cmd.Process.Kill()
-		cmd.Wait()
-		if cmd.ProcessState.Exited() || w.t.Failed() {
-			w.t.Errorf("%s; end of the log:\n%s", cmd.ProcessState, log.Bytes()[max(0, log.Len()-1500):])
+		p.Kill()
+		if p.Cmd.ProcessState.Exited() {
+			w.t.Errorf("an instance has ended by itself, with %s", p.Cmd.ProcessState)
 		}
 	})
 	w.t.Cleanup(kill)

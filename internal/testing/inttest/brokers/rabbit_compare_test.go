@@ -20,7 +20,7 @@ import (
 // take turns, so that other programs affect all of them. Each figure is the median of the
 // rounds. Consuming is consume and ack. Publishing is persistent and confirmed.
 //
-//	go test -run '^$' -bench AgainstOthers ./rabbittest
+//	go test -run '^$' -bench AgainstOthers ./brokers
 func BenchmarkAgainstOthers(b *testing.B) {
 	const rounds = 5
 	url := testkit.NewVirtualHost(b)

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"flag"
 	"fmt"
-	"log"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -18,17 +17,13 @@ const module = "github.com/sekali-mq/sekali"
 
 var against = flag.String("against", "", "build the service and the CLI against the Sekali in this absolute `folder`")
 
-// builds is the folder of the programs that all tests share.
-var builds string
+// builds has the folders of the programs that all tests share. The quick tests build none.
+var builds sync.Map
 
-func runWithBuilds(m *testing.M) int {
-	var err error
-	if builds, err = os.MkdirTemp("", "contract"); err != nil {
-		log.Fatal(err)
+func removeBuilds() {
+	for folder := range builds.Range {
+		os.RemoveAll(folder.(string))
 	}
-	defer os.RemoveAll(builds)
-
-	return m.Run()
 }
 
 var (
@@ -52,11 +47,21 @@ func programPath(t *testing.T) string {
 
 // builtOnce compiles a program when the first test asks for its path.
 func builtOnce(name string, buildAt func(output string) error) func(*testing.T) string {
-	build := sync.OnceValue(func() error { return buildAt(filepath.Join(builds, name)) })
+	build := sync.OnceValues(func() (string, error) {
+		folder, err := os.MkdirTemp("", "sekali-contract-")
+		if err != nil {
+			return "", err
+		}
+		builds.Store(folder, nil)
+
+		output := filepath.Join(folder, name)
+		return output, buildAt(output)
+	})
 
 	return func(t *testing.T) string {
-		testkit.Must(t, build())
-		return filepath.Join(builds, name)
+		output, err := build()
+		testkit.Must(t, err)
+		return output
 	}
 }
 

@@ -52,7 +52,7 @@ func (s *shop) console() {
 	}
 
 	s.send(outgoing{topic: jobs.Name, job: job{ID: "broken", Fails: maxAttempts}})
-	s.until("the letter is collected", func() bool { return s.count("sekali_dead_letters") == 1 })
+	s.Until(s.t, "the letter is collected", func() bool { return s.count("sekali_dead_letters") == 1 })
 	id := strconv.Itoa(testkit.Count(s.t, s.db, "SELECT id FROM sekali_dead_letters"))
 
 	if r, status := s.status(jobs.Name); status != 3 || r.dead != s.dead(1) {
@@ -67,7 +67,7 @@ func (s *shop) console() {
 	testkit.Exec(s.t, s.db, "INSERT INTO fixed DEFAULT VALUES")
 	s.post("/sekali/send", url.Values{"id": {id}, "why": {"fixed"}})
 	s.await(done.Name, "broken")
-	s.until("the letter is resolved", func() bool { return s.count("sekali_dead_letters WHERE state = 'resolved'") == 1 })
+	s.Until(s.t, "the letter is resolved", func() bool { return s.count("sekali_dead_letters WHERE state = 'resolved'") == 1 })
 	s.healthy()
 
 	s.publishJobs(jobs.Name, job{ID: "after broken"})
@@ -81,17 +81,17 @@ func (s *shop) console() {
 func (s *shop) firstTime() {
 	const waiting = "sekali_dead_letters WHERE state = 'waiting'"
 	s.send(outgoing{topic: charges.Name, job: job{ID: "old", Fails: maxAttempts}, eventID: "old", firstTime: time.Now()})
-	s.until("the letter is collected", func() bool { return s.count(waiting) == 1 })
+	s.Until(s.t, "the letter is collected", func() bool { return s.count(waiting) == 1 })
 
 	testkit.Must(s.t, recovery.Tables.Migrate(s.t.Context(), s.db))
 	testkit.Exec(s.t, s.db, "INSERT INTO sekali_restores (restored_at, phase, changed_at) VALUES (now(), 'done', now())")
-	s.until("the service looks for a restore again", func() bool {
+	s.Until(s.t, "the service looks for a restore again", func() bool {
 		return s.count("sekali_calls WHERE message_key = 'old' AND until_at < now() - interval '1 s'") == 1
 	})
 
 	id := testkit.Count(s.t, s.db, "SELECT max(id) FROM "+waiting)
 	s.post("/sekali/send", url.Values{"id": {strconv.Itoa(id)}, "why": {"the bank is open"}})
-	s.until("the call is uncertain", func() bool { return s.count("sekali_calls WHERE state = 'uncertain'") == 1 })
+	s.Until(s.t, "the call is uncertain", func() bool { return s.count("sekali_calls WHERE state = 'uncertain'") == 1 })
 	if n := s.reported("called old"); n != maxAttempts {
 		s.t.Errorf("%d requests, want %d", n, maxAttempts)
 	}
@@ -100,10 +100,10 @@ func (s *shop) firstTime() {
 func (s *shop) statusOfRetry() {
 	delayed := s.reported("delayed")
 	s.publishJobs(jobs.Name, job{ID: "postponed", Postponed: true})
-	s.until("the retry waits", func() bool { return s.reported("delayed") > delayed })
+	s.Until(s.t, "the retry waits", func() bool { return s.reported("delayed") > delayed })
 
 	var r row
-	s.until("status shows the retry", func() bool {
+	s.Until(s.t, "status shows the retry", func() bool {
 		r, _ = s.status(jobs.Name)
 		return r.retrying != "0" // on RabbitMQ, it passes from one retry queue to the next
 	})
@@ -126,7 +126,7 @@ func (s *shop) pause() {
 	paused := func() bool { return s.reported("paused") > 0 }
 	for !paused() {
 		id := send()
-		s.until("the probe is handled or held", func() bool { return paused() || s.effects(jobs.Name)[id] > 0 })
+		s.Until(s.t, "the probe is handled or held", func() bool { return paused() || s.effects(jobs.Name)[id] > 0 })
 	}
 
 	const backlog, held = 40, 10

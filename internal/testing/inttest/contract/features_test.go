@@ -62,7 +62,7 @@ func TestAllOfServiceWorks(t *testing.T) {
 				t.Errorf("%s has %d doubled effects", r.settings.Service, n)
 			}
 			for _, in := range r.instances {
-				for line := range strings.Lines(in.log.String()) {
+				for line := range strings.Lines(in.Log.String()) {
 					if strings.Contains(line, " ERROR ") && !expectedErrors.MatchString(line) {
 						t.Errorf("%s logs an error without a fault: %s", r.settings.Service, line)
 					}
@@ -139,7 +139,7 @@ func (s *shop) call() {
 	s.send(charge, charge)
 
 	s.await(charged.Name, "receipt of charge")
-	s.until("the copy is skipped", func() bool { return s.reported(duplicate) > 0 })
+	s.Until(s.t, "the copy is skipped", func() bool { return s.reported(duplicate) > 0 })
 	if n := s.reported("called charge"); n != 1 {
 		s.t.Errorf("the call was made %d times", n)
 	}
@@ -151,7 +151,7 @@ func (s *shop) gap() {
 	}
 	s.send(change(4), change(3), change(1))
 	s.await(changed.Name, "change 1")
-	s.until("two changes are held", func() bool { return s.count("sekali_order_held") == 2 })
+	s.Until(s.t, "two changes are held", func() bool { return s.count("sekali_order_held") == 2 })
 	s.expect(2, "effects WHERE grp = 'order'")
 
 	s.send(change(2))
@@ -168,7 +168,7 @@ func (s *shop) batches() {
 	all[7].Fails = 1
 	s.publishJobs(lines.Name, all...)
 
-	s.until("all lines have an effect", func() bool { return len(s.effects(lines.Name)) == len(all) })
+	s.Until(s.t, "all lines have an effect", func() bool { return len(s.effects(lines.Name)) == len(all) })
 	s.expect(1, "effects WHERE handler = 'lines' AND attempt > 1 OR id = 'line 7'")
 	largest := testkit.Count(s.t, s.db, "SELECT max(number) FROM effects WHERE handler = 'lines'")
 	s.t.Logf("the largest batch has %d messages", largest)
@@ -196,7 +196,7 @@ func (s *shop) propagate() {
 func (s *shop) shutdown() {
 	s.catch(beforeCommit, func() { s.publishJobs(jobs.Name, job{ID: "running"}) })
 	s.stop(func() {
-		s.until("the instance is stopping", func() bool { return !s.ready() })
+		s.Until(s.t, "the instance is stopping", func() bool { return !s.ready() })
 		s.release()
 	})
 	s.expect(1, "effects WHERE handler = 'jobs' AND id = 'running'")
@@ -204,7 +204,7 @@ func (s *shop) shutdown() {
 	s.send(outgoing{topic: jobs.Name, job: job{ID: "while stopped"}})
 	s.instance = s.start()
 	s.await(done.Name, "running", "while stopped")
-	if n := s.out.Count("outcome duplicate " + s.queue(jobs.Name) + "\n"); n > 0 {
+	if n := s.Out.Count("outcome duplicate " + s.queue(jobs.Name) + "\n"); n > 0 {
 		s.t.Errorf("%d messages came again: the shutdown has lost an ack, or the consumer its place", n)
 	}
 }

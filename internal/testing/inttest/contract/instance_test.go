@@ -5,95 +5,36 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
-	"os/exec"
 	"regexp"
 	"syscall"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // instance is one process of a service.
 type instance struct {
-	t        *testing.T
-	cmd      *exec.Cmd
-	out, log testkit.Log
-	url      string
-	ended    chan struct{}
-}
+	*process.Process
 
-// spawn starts a process, and does not wait for it.
-func spawn(t *testing.T, program string, s settings) *instance {
-	text, err := json.Marshal(s)
-	testkit.Must(t, err)
-
-	in := &instance{t: t, cmd: exec.Command(program), ended: make(chan struct{})}
-	in.cmd.Env = append(os.Environ(), settingsVariable+"="+string(text))
-	in.cmd.Stdout, in.cmd.Stderr = &in.out, &in.log
-	_, err = in.cmd.StdinPipe() // it is closed if the test dies
-	testkit.Must(t, err)
-	testkit.Must(t, in.cmd.Start())
-	go func() { in.cmd.Wait(); close(in.ended) }()
-
-	return in
+	t   *testing.T
+	url string
 }
 
 func (in *instance) awaitListener() {
 	listening := regexp.MustCompile(`listening (\S+)\n`)
-	in.until("the instance listens", func() bool { return listening.MatchString(in.out.String()) })
-	in.url = listening.FindStringSubmatch(in.out.String())[1]
+	in.Until(in.t, "the instance listens", func() bool { return listening.MatchString(in.Out.String()) })
+	in.url = listening.FindStringSubmatch(in.Out.String())[1]
 }
 
-func (in *instance) alive() bool {
-	select {
-	case <-in.ended:
-		return false
-	default:
-		return true
-	}
-}
-
-// until is testkit.Until while the process must not end.
-func (in *instance) until(what string, condition func() bool) {
-	in.t.Helper()
-	testkit.Until(in.t, what, func() bool {
-		if !in.alive() {
-			in.t.Fatalf("an instance has ended with %s before: %s", in.cmd.ProcessState, what)
-		}
-		return condition()
-	})
-}
-
-func (in *instance) ready() bool {
-	res, err := http.Get(in.url + "/sekali/ready")
-	if err != nil {
-		return false
-	}
-	res.Body.Close()
-
-	return res.StatusCode == http.StatusOK
-}
-
-func (in *instance) kill() {
-	in.cmd.Process.Kill()
-	<-in.ended
-}
+func (in *instance) ready() bool { return process.Ready(in.url) }
 
 // stop shuts the process down gracefully, and calls meanwhile after the signal.
 func (in *instance) stop(meanwhile func()) {
 	in.t.Helper()
-	testkit.Must(in.t, in.cmd.Process.Signal(syscall.SIGTERM))
+	testkit.Must(in.t, in.Signal(syscall.SIGTERM))
 	meanwhile()
-	in.awaitEnd()
-}
-
-func (in *instance) awaitEnd() {
-	in.t.Helper()
-	testkit.Until(in.t, "the instance has stopped", func() bool { return !in.alive() })
-	if !in.cmd.ProcessState.Success() {
-		in.t.Errorf("the shutdown ended with %s", in.cmd.ProcessState)
-	}
+	in.AwaitSuccess(in.t)
 }
 
 // trap holds all messages that reach a point, and releases those of the last trap.

@@ -8,21 +8,18 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log"
 	"net"
 	"net/http"
-	"os"
-	"os/signal"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
@@ -30,8 +27,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// settingsVariable makes the test binary an instance of the service.
-const settingsVariable = "CONTRACTTEST_SETTINGS"
+const asProgram process.Role[settings] = "program"
 
 // settings of an instance.
 type settings struct {
@@ -57,18 +53,9 @@ type settings struct {
 }
 
 func TestMain(m *testing.M) {
-	text := os.Getenv(settingsVariable)
-	if text == "" {
-		os.Exit(runWithBuilds(m))
-	}
-
-	var s settings
-	if err := json.Unmarshal([]byte(text), &s); err != nil {
-		log.Fatal(err)
-	}
-	if err := serve(s); err != nil {
-		log.Fatal(err)
-	}
+	asProgram.Serve(serve)
+	m.Run()
+	removeBuilds()
 }
 
 // program is the service. It reports to the test on standard output, and takes its orders over HTTP.
@@ -98,11 +85,7 @@ const (
 	afterRelay      point = "after the relay has sent"
 )
 
-func serve(s settings) error {
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-	defer stop()
-	go func() { io.Copy(io.Discard, os.Stdin); log.Fatal("the test has ended") }()
-
+func serve(ctx context.Context, s settings) error {
 	db, err := sql.Open("postgres", s.Database)
 	if err != nil {
 		return err

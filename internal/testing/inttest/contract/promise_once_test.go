@@ -46,7 +46,7 @@ func killsAndDeploys(b *bank) {
 		b.offer(all[:10]...)
 	}
 	for _, at := range []point{beforeCommit, afterCommit, afterRetry, afterRelay} {
-		b.catch(at, round).kill()
+		b.catch(at, round).Kill()
 		b.release()
 		b.start()
 	}

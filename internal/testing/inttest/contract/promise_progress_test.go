@@ -144,7 +144,7 @@ func progressAfterDatabaseOutage(b *bank) {
 	in := b.catch(beforeCommit, func() { b.submit(b.traffic(30, "abc")...) })
 	proxy.Down()
 	b.release()
-	in.until("the circuit breaker opens", func() bool { return b.reported("paused") > 0 })
+	in.Until(in.t, "the circuit breaker opens", func() bool { return b.reported("paused") > 0 })
 	b.submit(b.traffic(60, "abc")...)
 
 	proxy.Up()

@@ -68,7 +68,7 @@ func eventOfTask(b *bank) {
 		event := b.job("a", 0)
 		events = append(events, event)
 		b.settings.Task = &event
-		b.spawn().awaitEnd()
+		b.spawn().AwaitSuccess(b.t)
 		b.checkOutboxIsEmpty()
 	}
 
@@ -101,7 +101,7 @@ func eventBehindBusyRelay(b *bank) {
 
 	in.stop(func() {
 		// The end of the consumers gives no signal. Only an instance that abandons its relay ends meanwhile.
-		testkit.Poll(2*time.Second, func() bool { return !in.alive() })
+		testkit.Poll(2*time.Second, func() bool { return !in.Alive() })
 		b.release()
 	})
 	b.checkOutboxIsEmpty()

@@ -72,7 +72,7 @@ func TestREADMEProgramKeepsTheBooksOfALoop(t *testing.T) {
 			})
 			in := shop.spawn()
 			for n := 100; n <= messages; n += 100 {
-				in.until(fmt.Sprint(n, " sales"), func() bool { return shop.count("till") >= n })
+				in.Until(in.t, fmt.Sprint(n, " sales"), func() bool { return shop.count("till") >= n })
 			}
 			in.stop(func() {})
 

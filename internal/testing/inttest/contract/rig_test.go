@@ -4,13 +4,10 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,6 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -26,6 +24,7 @@ import (
 // rig is one service on a broker: its database, and its processes.
 type rig struct {
 	t        *testing.T
+	owner    *testing.T // its end kills the instances; t may be one of its subtests
 	server   *server
 	settings settings
 	database string // its URL, without a proxy
@@ -36,7 +35,7 @@ type rig struct {
 }
 
 func newRig(t *testing.T, s *server, service string, delay time.Duration) *rig {
-	r := &rig{t: t, server: s, database: testkit.NewPostgresDatabase(t), program: programPath(t)}
+	r := &rig{t: t, owner: t, server: s, database: testkit.NewPostgresDatabase(t), program: programPath(t)}
 	r.settings = settings{
 		Service: service, Database: r.database, Delay: delay, Concurrency: 8, MaxAttempts: maxAttempts,
 		Path: s.name, Address: s.address, PubSub: s.pubSub,
@@ -44,35 +43,14 @@ func newRig(t *testing.T, s *server, service string, delay time.Duration) *rig {
 	r.db = testkit.PoolOf(t, 2, "postgres", r.database)
 	testkit.Exec(t, r.db, tables)
 
-	t.Cleanup(func() {
-		for i, in := range r.instances {
-			in.kill()
-			if strings.Contains(in.log.String(), "DATA RACE") {
-				t.Errorf("process %d of %s has a data race:\n%s", i, service, in.log.String())
-			}
-		}
-		if t.Failed() {
-			r.keepLogs()
-		}
-	})
-
 	return r
-}
-
-func (r *rig) keepLogs() {
-	dir, err := os.MkdirTemp("", "contract-logs")
-	testkit.Must(r.t, err)
-	for i, in := range r.instances {
-		testkit.Must(r.t, os.WriteFile(filepath.Join(dir, strconv.Itoa(i)+".log"), []byte(in.log.String()), 0o600))
-	}
-	r.t.Logf("the logs of %s are in %s", r.settings.Service, dir)
 }
 
 // start starts an instance, and waits until it is ready.
 func (r *rig) start() *instance {
 	r.t.Helper()
 	in := r.launch()
-	in.until("the instance is ready", in.ready)
+	in.Until(in.t, "the instance is ready", in.ready)
 
 	return in
 }
@@ -85,20 +63,23 @@ func (r *rig) launch() *instance {
 }
 
 func (r *rig) spawn() *instance {
-	in := spawn(r.t, r.program, r.settings)
+	cmd := asProgram.Command(r.t, r.settings)
+	cmd.Path = r.program
+
+	in := &instance{Process: process.Start(r.owner, cmd), t: r.t}
 	r.instances = append(r.instances, in)
 
 	return in
 }
 
 func (r *rig) running() []*instance {
-	return slices.DeleteFunc(slices.Clone(r.instances), func(in *instance) bool { return !in.alive() })
+	return slices.DeleteFunc(slices.Clone(r.instances), func(in *instance) bool { return !in.Alive() })
 }
 
 // reported counts a line in the output of all processes.
 func (r *rig) reported(text string) (n int) {
 	for _, in := range r.instances {
-		n += in.out.Count(text)
+		n += in.Out.Count(text)
 	}
 
 	return n
@@ -109,14 +90,14 @@ func (r *rig) catch(at point, cause func()) (caught *instance) {
 	r.t.Helper()
 	before := map[*instance]int{}
 	for _, in := range r.running() {
-		before[in] = in.out.Count("trapped")
+		before[in] = in.Out.Count("trapped")
 		in.trap(at)
 	}
 	cause()
 
 	testkit.Until(r.t, "a message is held "+string(at), func() bool {
 		for in, n := range before {
-			if in.out.Count("trapped") > n {
+			if in.Out.Count("trapped") > n {
 				caught = in
 			}
 		}

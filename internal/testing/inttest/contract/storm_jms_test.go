@@ -144,7 +144,7 @@ func (s jmsStorm) checkJobs() {
 	keyed := s.count("processed_messages WHERE consumer_name = $1 AND message_key LIKE 'ID:%'", s.queue(jobs.Name))
 	warnings := 0 // the most of one instance
 	for _, in := range s.instances {
-		warnings = max(warnings, in.log.Count("make the queue exclusive"))
+		warnings = max(warnings, in.Log.Count("make the queue exclusive"))
 	}
 	s.assert(map[string]bool{
 		"each group is in order":            misordered == 0 || !s.server.exclusive,

@@ -122,13 +122,13 @@ func (s kafkaStorm) restart(victim *instance) {
 // freeze suspends an instance until other instances own its partitions, and have had another round. The instance then
 // goes on with its stale records and positions.
 func (s kafkaStorm) freeze(victim *instance) {
-	testkit.Must(s.t, victim.cmd.Process.Signal(syscall.SIGSTOP))
+	testkit.Must(s.t, victim.Signal(syscall.SIGSTOP))
 	s.releaseOthers(victim)
 	s.awaitMembers(s.size - 1)
 	s.sendRound(false)
 	testkit.Poll(6*time.Second, s.atEnd) // the victim's locks may hold records back
 
-	testkit.Must(s.t, victim.cmd.Process.Signal(syscall.SIGCONT))
+	testkit.Must(s.t, victim.Signal(syscall.SIGCONT))
 	victim.trap(nowhere)
 }
 

@@ -16,7 +16,7 @@ func (s *storm) drain() {
 	}
 	s.settle("the outbox is empty, and nothing is held", idle)
 	for _, in := range s.running() {
-		in.until("the instance is ready", in.ready)
+		in.Until(in.t, "the instance is ready", in.ready)
 		in.stop(func() {})
 	}
 
@@ -69,7 +69,7 @@ func (s *storm) check() {
 // assert checks the statements, and what must be true after every storm.
 func (s *storm) assert(statements map[string]bool) {
 	failed := slices.ContainsFunc(s.instances, func(in *instance) bool {
-		return !in.alive() && in.cmd.ProcessState.ExitCode() > 0
+		return !in.Alive() && in.Cmd.ProcessState.ExitCode() > 0
 	})
 	open := s.count("sekali_dead_letters WHERE state NOT IN ('sent', 'resolved')") + s.count("sekali_outbox_aside")
 	statements["no instance has ended by itself"] = !failed
@@ -84,7 +84,7 @@ func (s *storm) assert(statements map[string]bool) {
 
 func (s *storm) killed() (n int) {
 	for _, in := range s.instances {
-		if !in.alive() && in.cmd.ProcessState.ExitCode() < 0 {
+		if !in.Alive() && in.Cmd.ProcessState.ExitCode() < 0 {
 			n++
 		}
 	}

@@ -146,7 +146,7 @@ func (s *storm) step(what string) {
 // replace kills instances, and starts others.
 func (s *storm) replace(victims ...*instance) {
 	for _, in := range victims {
-		in.kill()
+		in.Kill()
 	}
 	s.release()
 
@@ -167,7 +167,7 @@ func (s *storm) disturb() {
 	}
 
 	for _, in := range s.running() { // Run gives up a start after 30 s, and a server's restart can take longer
-		in.until("the instance has started", func() bool { return in.log.Count("the service runs") > 0 })
+		in.Until(in.t, "the instance has started", func() bool { return in.Log.Count("the service runs") > 0 })
 	}
 
 	began := time.Now()
@@ -193,7 +193,7 @@ func (s *storm) rebalance() {
 	third := s.launch()
 	rebalanced()
 	s.release()
-	third.until("the third instance is ready", third.ready)
+	third.Until(third.t, "the third instance is ready", third.ready)
 	generation = s.server.generation(queue)
 	third.stop(rebalanced)
 }
@@ -205,8 +205,8 @@ func (s *storm) settle(what string, reached func() bool) {
 		if !testkit.Poll(90*time.Second, func() bool { return reached() || s.count("effects") > before }) {
 			s.t.Errorf("waited in vain until %s: %d of %d dead letters", what, s.count("sekali_dead_letters"), s.broken)
 			for _, in := range s.running() { // their logs get the stacks
-				testkit.Must(s.t, in.cmd.Process.Signal(syscall.SIGQUIT))
-				<-in.ended
+				testkit.Must(s.t, in.Signal(syscall.SIGQUIT))
+				<-in.Ended()
 			}
 			s.verify()
 			s.t.FailNow()

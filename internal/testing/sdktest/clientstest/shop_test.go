@@ -15,13 +15,13 @@ import (
 	"os"
 	"os/exec"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	_ "github.com/lib/pq"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -110,21 +110,6 @@ func placeOrder(db *sql.DB, takes time.Duration) http.HandlerFunc {
 	}
 }
 
-// start runs a process until kill is called, or the test ends.
-func start(t *testing.T, cmd *exec.Cmd) (kill func()) {
-	cmd.Stderr = t.Output()
-	_, err := cmd.StdinPipe()
-	testkit.Must(t, err)
-	testkit.Must(t, cmd.Start())
-
-	kill = sync.OnceFunc(func() {
-		cmd.Process.Kill()
-		cmd.Wait()
-	})
-	t.Cleanup(kill)
-	return kill
-}
-
 // instance keeps its address through restarts.
 type instance struct {
 	address string
@@ -144,7 +129,7 @@ func startInstance(t *testing.T, source string) instance {
 		kill()
 		cmd := exec.Command(os.Args[0])
 		cmd.Env, cmd.ExtraFiles = append(os.Environ(), databaseVariable+"="+source), []*os.File{socket}
-		kill = start(t, cmd)
+		kill = process.Start(t, cmd).Kill
 		in.openRequests(t) // waits until it serves
 	}
 	in.restart()
@@ -168,7 +153,7 @@ func startNginx(t *testing.T, first, second instance) (url, accessLog string) {
 	addresses := strings.NewReplacer("FIRST", first.address, "SECOND", second.address, "FRONT", front)
 	testkit.Must(t, os.WriteFile(dir+"/nginx.conf", []byte(addresses.Replace(string(template))), 0o600))
 
-	start(t, exec.Command("/usr/sbin/nginx", "-p", dir, "-c", "nginx.conf", "-e", "error.log"))
+	process.Start(t, exec.Command("/usr/sbin/nginx", "-p", dir, "-c", "nginx.conf", "-e", "error.log"))
 	testkit.Until(t, "nginx listens", func() bool {
 		_, err := os.Stat(dir + "/nginx.pid")
 		return err == nil

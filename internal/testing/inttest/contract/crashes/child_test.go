@@ -1,16 +1,13 @@
 package crashes
 
 import (
-	"bufio"
 	"context"
 	"database/sql"
-	"encoding/json"
 	"fmt"
-	"io"
 	"log/slog"
 	"os"
-	"os/exec"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -19,6 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	_ "github.com/lib/pq"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -27,18 +25,15 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// childVariable makes this test binary a consumer.
-const childVariable = "SEKALI_CRASH_CHILD"
+const (
+	asChild    process.Role[settings] = "child"
+	asPoisoned process.Role[scenario] = "poisoned"
+)
 
 func TestMain(m *testing.M) {
-	if text := os.Getenv(childVariable); text != "" {
-		if err := runChild(text); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		os.Exit(0)
-	}
-	os.Exit(m.Run())
+	asChild.Serve(runChild)
+	asPoisoned.Serve(servePoisoned)
+	m.Run()
 }
 
 // Points at which a child stops, says so, and waits to be killed.
@@ -57,21 +52,8 @@ type settings struct {
 	Point    string `json:"point"`
 }
 
-// runChild consumes until its standard input ends.
-func runChild(text string) error {
-	var s settings
-	if err := json.Unmarshal([]byte(text), &s); err != nil {
-		return err
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	go func() {
-		_, _ = io.Copy(io.Discard, os.Stdin)
-		cancel()
-		if s.Point != nowhere {
-			os.Exit(0) // the test has ended, and this process may wait at its point
-		}
-	}()
+// runChild consumes until ctx ends.
+func runChild(ctx context.Context, s settings) error {
 	reach := func(point string) {
 		if point == s.Point {
 			fmt.Println(point)
@@ -147,105 +129,50 @@ const ready = "ready"
 
 func topology() *rabbit.Topology { return &rabbit.Topology{RetrySteps: []time.Duration{}} }
 
-// process is a child as its test sees it.
-type process struct {
-	t     *testing.T
-	cmd   *exec.Cmd
-	stdin io.Closer
-	lines chan string // closed when the child has ended
-	log   *os.File
+// child is a consumer as its test sees it.
+type child struct {
+	*process.Process
+
+	t    *testing.T
+	read int // bytes of its output
 }
 
-func start(t *testing.T, s settings) *process {
+func start(t *testing.T, s settings) *child {
 	t.Helper()
-	self, err := os.Executable()
-	testkit.Must(t, err)
-	text, err := json.Marshal(s)
-	testkit.Must(t, err)
-	p := &process{t: t, cmd: exec.Command(self), lines: make(chan string, 16)}
-	p.cmd.Env = append(os.Environ(), childVariable+"="+string(text))
-	p.log, err = os.Create(t.TempDir() + "/log")
-	testkit.Must(t, err)
-	p.cmd.Stderr = p.log
-	p.stdin, err = p.cmd.StdinPipe()
-	testkit.Must(t, err)
-	out, err := p.cmd.StdoutPipe()
-	testkit.Must(t, err)
-	testkit.Must(t, p.cmd.Start())
-	go func() {
-		defer close(p.lines)
-		for scan := bufio.NewScanner(out); scan.Scan(); {
-			p.lines <- scan.Text()
-		}
-		_ = p.cmd.Wait() // the test reads its state
-	}()
-	t.Cleanup(func() {
-		_ = p.cmd.Process.Kill()
-		for range p.lines {
-		}
-		if t.Failed() {
-			text, _ := os.ReadFile(p.log.Name())
-			t.Logf("log of the child:\n%s", text)
-		}
-		_ = p.log.Close()
-	})
-	return p
+	return &child{Process: process.Start(t, asChild.Command(t, s)), t: t}
 }
 
-// says waits until the child has said all of these, in any order.
-func (p *process) says(want ...string) {
-	p.t.Helper()
-	limit := time.After(patience)
+// says checks that the child's next lines are these, in any order.
+func (c *child) says(want ...string) {
+	c.t.Helper()
 	for len(want) > 0 {
-		select {
-		case line, ok := <-p.lines:
-			if !ok {
-				p.t.Fatalf("the child ended (%s), it should say %q", p.cmd.ProcessState, want)
-			}
-			i := slices.Index(want, line)
-			if i < 0 {
-				p.t.Fatalf("the child says %q, want %q", line, want)
-			}
-			want = slices.Delete(want, i, i+1)
-		case <-limit:
-			p.t.Fatalf("the child does not say %q", want)
+		var line string
+		c.Until(c.t, fmt.Sprintf("the child says %q", want), func() (whole bool) {
+			line, _, whole = strings.Cut(c.Out.String()[c.read:], "\n")
+			return whole
+		})
+		c.read += len(line) + 1
+
+		i := slices.Index(want, line)
+		if i < 0 {
+			c.t.Fatalf("the child says %q, want %q", line, want)
 		}
+		want = slices.Delete(want, i, i+1)
 	}
 }
 
 // kill ends the child with SIGKILL, and checks that this was the cause of its end.
-func (p *process) kill() {
-	p.t.Helper()
-	testkit.Must(p.t, p.cmd.Process.Kill())
-	p.end()
-	ws, ok := p.cmd.ProcessState.Sys().(syscall.WaitStatus)
-	if !ok || !ws.Signaled() || ws.Signal() != syscall.SIGKILL {
-		p.t.Fatalf("the child ended with %s, not by SIGKILL", p.cmd.ProcessState)
+func (c *child) kill() {
+	c.t.Helper()
+	c.Kill()
+	if c.Cmd.ProcessState.Sys().(syscall.WaitStatus).Signal() != syscall.SIGKILL {
+		c.t.Fatalf("the child ended with %s, not by SIGKILL", c.Cmd.ProcessState)
 	}
 }
 
 // stop has the child drain and end.
-func (p *process) stop() {
-	p.t.Helper()
-	testkit.Must(p.t, p.stdin.Close())
-	p.end()
-	if !p.cmd.ProcessState.Success() {
-		p.t.Fatalf("the child ended with %s", p.cmd.ProcessState)
-	}
-}
-
-func (p *process) end() {
-	p.t.Helper()
-	limit := time.After(patience)
-	for {
-		select {
-		case line, ok := <-p.lines:
-			if !ok {
-				return
-			}
-			p.t.Logf("the child still said %q", line)
-		case <-limit:
-			p.t.Fatal("the child does not end")
-		}
-	}
+func (c *child) stop() {
+	c.t.Helper()
+	testkit.Must(c.t, c.Signal(syscall.SIGTERM))
+	c.AwaitSuccess(c.t)
 }

@@ -22,6 +22,7 @@ import (
 
 	"github.com/sekali-mq/sekali/examples/shop/fake"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -36,7 +37,7 @@ type rig struct {
 	env     []string
 	starts  int
 
-	processes [2]*exec.Cmd
+	processes [2]*process.Process
 	addresses [2]atomic.Pointer[string]
 
 	mu       sync.Mutex
@@ -86,8 +87,6 @@ func newRig(t *testing.T, program string, beforeAnswer func(r *rig, p fake.Payme
 	r.env = append(r.env, "DATABASE_URL="+proxied.String(), "PAYMENTS_URL="+provider.URL,
 		"SMTP_ADDRESS="+smtp.Addr().String(), "LISTEN=127.0.0.1:0")
 	t.Cleanup(func() {
-		r.kill(0)
-		r.kill(1)
 		if text := r.log.String(); t.Failed() {
 			t.Log(text[max(0, len(text)-20_000):])
 		}
@@ -105,38 +104,25 @@ func (r *rig) start(i int) {
 
 func (r *rig) try(i int) (ready bool) {
 	r.starts++
-	out := new(testkit.Log)
 	cmd := exec.Command(r.program)
 	cmd.Env = append([]string{"TRACE_FILE=" + filepath.Join(r.dir, fmt.Sprint(r.starts, ".spans"))}, r.env...)
-	cmd.Stdout, cmd.Stderr = out, r.log
-	testkit.Must(r.t, cmd.Start())
-	r.processes[i] = cmd
-
-	var ended atomic.Bool
-	go func() { cmd.Wait(); ended.Store(true) }()
+	cmd.Stderr = r.log
+	p := process.Start(r.t, cmd)
+	r.processes[i] = p
 
 	testkit.Until(r.t, "an instance is ready or has ended", func() bool {
-		_, rest, _ := strings.Cut(out.String(), "curl -i ")
+		_, rest, _ := strings.Cut(p.Out.String(), "curl -i ")
 		address, _, found := strings.Cut(rest, "/orders")
 		if !found {
-			return ended.Load()
+			return !p.Alive()
 		}
 
 		r.addresses[i].Store(&address)
-		if res, err := http.Get(address + "/sekali/ready"); err == nil {
-			res.Body.Close()
-			ready = res.StatusCode == http.StatusOK
-		}
-		return ready || ended.Load()
+		ready = process.Ready(address)
+		return ready || !p.Alive()
 	})
 
 	return ready
-}
-
-func (r *rig) kill(i int) {
-	if cmd := r.processes[i]; cmd != nil {
-		cmd.Process.Signal(os.Kill)
-	}
 }
 
 func (r *rig) count(from string) int { return testkit.Count(r.t, r.db, "SELECT count(*) FROM "+from) }

@@ -49,7 +49,7 @@ func storm(t *testing.T, program, broker string, orders, kills int) {
 			}
 		}
 		testkit.Until(t, "orders are in flight", func() bool { return r.count("orders") >= placed+2*round })
-		r.kill(round % 2)
+		r.processes[round%2].Kill()
 		r.start(round % 2)
 	}
 	clients.Wait()

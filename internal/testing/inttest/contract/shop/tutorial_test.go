@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -101,8 +102,7 @@ type reader struct {
 	mark   int         // where the output of the last sh block begins
 	query  string      // the last command, if it only reads
 
-	shop    *exec.Cmd
-	ended   chan struct{}
+	shop    *process.Process
 	crashes int
 }
 
@@ -115,7 +115,6 @@ func newReader(t *testing.T) *reader {
 	}
 
 	t.Cleanup(func() {
-		r.signal(syscall.SIGKILL)
 		if t.Failed() {
 			t.Logf("the terminals:\n%s", &r.screen)
 		}
@@ -172,11 +171,9 @@ func (r *reader) start(line string) {
 	r.stop()
 	from := len(r.screen.String())
 
-	cmd, ended := r.command(line), make(chan struct{})
+	cmd := r.command(line)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // as in a terminal, signals reach both go and the shop
-	testkit.Must(r.t, cmd.Start())
-	r.shop, r.ended = cmd, ended
-	go func() { cmd.Wait(); close(ended) }()
+	r.shop = process.Start(r.t, cmd)
 
 	var login []string
 	testkit.Poll(patience, func() bool {
@@ -189,23 +186,14 @@ func (r *reader) start(line string) {
 	r.browser.logIn(login[1], login[2], login[3])
 }
 
-func (r *reader) running() bool {
-	select {
-	case <-r.ended:
-		return false
-	default:
-		return r.shop != nil
-	}
-}
+func (r *reader) running() bool { return r.shop != nil && r.shop.Alive() }
 
-func (r *reader) signal(s syscall.Signal) {
+func (r *reader) stop() {
 	if r.running() {
-		syscall.Kill(-r.shop.Process.Pid, s)
+		r.shop.Signal(syscall.SIGINT)
 		testkit.Until(r.t, "the shop has ended", func() bool { return !r.running() })
 	}
 }
-
-func (r *reader) stop() { r.signal(syscall.SIGINT) }
 
 // sees waits for whole lines, in their order. It repeats a query, because the test types faster than a handler runs.
 func (r *reader) sees(lines string) {

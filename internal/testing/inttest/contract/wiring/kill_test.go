@@ -6,18 +6,18 @@ import (
 	"context"
 	"database/sql"
 	"io"
-	"log"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -25,10 +25,11 @@ import (
 
 const kills, ordersPerKill = 20, 20
 
+// asShop has no settings, because the program reads its environment.
+const asShop process.Role[struct{}] = "shop"
+
 func TestMain(m *testing.M) {
-	if os.Getenv("SEKALI_TEST_CHILD") != "" {
-		log.Fatal(run(context.Background()))
-	}
+	asShop.Serve(func(ctx context.Context, _ struct{}) error { return run(ctx) })
 	m.Run()
 }
 
@@ -80,7 +81,7 @@ func TestKillsLoseAndDoubleNothing(t *testing.T) {
 			until(t, "calls are made", func() bool { return requests.Load() > before })
 		}
 
-		instances[round%2].kill()
+		instances[round%2].Kill()
 		instances[round%2] = start(t, env)
 	}
 
@@ -126,7 +127,8 @@ func startProducer(t *testing.T, broker string) *service.App {
 }
 
 type instance struct {
-	process *exec.Cmd
+	*process.Process
+
 	address string
 }
 
@@ -134,19 +136,14 @@ func start(t *testing.T, env []string) instance {
 	free := httptest.NewServer(nil)
 	free.Close()
 
-	i := instance{exec.Command(os.Args[0]), free.Listener.Addr().String()}
-	i.process.Env = append([]string{"SEKALI_TEST_CHILD=1", "LISTEN=" + i.address}, env...)
-	i.process.Stderr = t.Output()
-	testkit.Must(t, i.process.Start())
-	t.Cleanup(i.kill)
+	address := free.Listener.Addr().String()
+	cmd := asShop.Command(t, struct{}{})
+	cmd.Env = slices.Concat(cmd.Env, env, []string{"LISTEN=" + address})
+
+	i := instance{process.Start(t, cmd), address}
 	until(t, "the instance is ready", func() bool { return i.serves("/sekali/ready", "ready") })
 
 	return i
-}
-
-func (i instance) kill() {
-	i.process.Process.Kill()
-	i.process.Wait()
 }
 
 func (i instance) serves(path, text string) bool {

@@ -132,7 +132,7 @@ func (s *shop) loseBroker() {
 		}
 	}
 
-	s.nodes["stock"].kill()
+	s.nodes["stock"].Kill()
 	s.pass(*backupAge / 5)
 	s.until("billing is idle", func() bool {
 		return s.count("billing", "effects WHERE what = 'picked'") == s.count("billing", "effects WHERE what = 'charged'")
@@ -146,7 +146,7 @@ func (s *shop) loseBroker() {
 	} else {
 		s.pause()
 		for _, name := range serviceNames {
-			s.nodes[name].kill()
+			s.nodes[name].Kill()
 			n := s.start(name)
 			n.until("being ready", n.ready)
 		}
@@ -178,8 +178,8 @@ func TestARecoveryThatIsKilledOrRepeatedChangesNothingMore(t *testing.T) {
 			s.start("stock")
 		}
 		p := s.sekali(command...)
-		p.until(step, func() bool { return strings.Contains("\n"+p.out.String(), "\n"+step+" ") || !p.alive() })
-		p.kill()
+		p.until(step, func() bool { return strings.Contains("\n"+p.Out.String(), "\n"+step+" ") || !p.Alive() })
+		p.Kill()
 	}
 	s.sekali(command...).exits(0)
 	s.finish()
@@ -196,17 +196,17 @@ func TestAReplayThatIsKilledOrRepeatedChangesNothingMore(t *testing.T) {
 	s := newShop(t, onRabbitMQ, postgres)
 	s.loseBroker()
 
-	replay := func(consumer string, flags ...string) *process {
+	replay := func(consumer string, flags ...string) *command {
 		return s.sekali(append([]string{"replay", consumer, "--intact", "--why", lostWhy, "--yes"}, flags...)...)
 	}
 	lost := s.unhandled()
 	slow := replay("orders_stock", "--rate", "10")
 	slow.until("the first effects", func() bool { return len(except(lost, s.unhandled())) > 20 })
-	if slow.kill(); slow.cmd.ProcessState.Exited() {
+	if slow.Kill(); slow.Cmd.ProcessState.Exited() {
 		t.Fatalf("the replay has ended by itself:\n%s", slow.both())
 	}
 
-	for _, p := range []*process{replay("orders_stock"), replay("orders_stock"), replay("stock_billing")} { // at once
+	for _, p := range []*command{replay("orders_stock"), replay("orders_stock"), replay("stock_billing")} { // at once
 		p.exits(0)
 	}
 	for _, consumer := range []string{"confirmed_stock", "timeouts_stock", "charges_billing", "charged_billing"} {

@@ -5,6 +5,7 @@ package drill
 import (
 	"encoding/json"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -12,6 +13,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -30,7 +32,7 @@ func cli(t *testing.T) string {
 
 	if cliFolder == "" {
 		testkit.Postgres(t)
-		folder, err := os.MkdirTemp("", "drilltest")
+		folder, err := os.MkdirTemp("", "sekali-drill-")
 		testkit.Must(t, err)
 		cliFolder = folder
 		runProgram(t, nil, "go", "build", "-C", "../../../../..", "-o", folder, "./cmd/sekali")
@@ -40,7 +42,7 @@ func cli(t *testing.T) string {
 }
 
 // sekali starts the CLI with the databases of all services, and with the broker if it can connect to that.
-func (s *shop) sekali(args ...string) *process {
+func (s *shop) sekali(args ...string) *command {
 	env := []string{"SEKALI_WHO=ada"}
 	for name, n := range s.nodes {
 		env = append(env, "SEKALI_INBOX_"+strings.ToUpper(name)+"="+n.Database.DSN)
@@ -49,7 +51,9 @@ func (s *shop) sekali(args ...string) *process {
 		env = append(env, "SEKALI_BROKER_URL="+s.server.url)
 	}
 
-	p := startProcess(s.t, env, cli(s.t), args...)
+	cmd := exec.Command(cli(s.t), args...)
+	cmd.Env = env
+	p := &command{process.Start(s.t, cmd), s.t}
 	s.t.Cleanup(func() {
 		if !slices.Contains(args, "--json") {
 			s.t.Logf("sekali %s\n%s", strings.Join(args, " "), p.both())
@@ -60,7 +64,7 @@ func (s *shop) sekali(args ...string) *process {
 }
 
 // operator is sekali for a command that must be on the page. The page calls a single restored service billing.
-func (s *shop) operator(args ...string) *process {
+func (s *shop) operator(args ...string) *command {
 	s.t.Helper()
 	if s.commands++; s.commands > mostCommands {
 		s.t.Fatalf("the operator needs more than %d commands", mostCommands)
@@ -100,7 +104,7 @@ func (s *shop) missing(args ...string) (all []string) {
 		}
 	}
 
-	for line := range strings.Lines(p.out.String()) {
+	for line := range strings.Lines(p.Out.String()) {
 		var m struct {
 			Database string `json:"database"`
 			EventID  string `json:"event_id"`

@@ -124,7 +124,7 @@ func TestAGapThatNoReplayFillsIsReleasedOnlyWithConsent(t *testing.T) {
 	command := []string{"recover", "stock", "--why", restoredWhy}
 	p := s.sekali(append(command, "--yes")...)
 	p.prints("Start the service")
-	p.kill()
+	p.Kill()
 	s.start("stock")
 
 	for _, run := range []struct {

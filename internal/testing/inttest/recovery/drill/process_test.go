@@ -3,66 +3,31 @@
 package drill
 
 import (
-	"encoding/json"
-	"net/http"
-	"os"
-	"os/exec"
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// process is an instance of a service, or a call of the CLI.
-type process struct {
-	t        *testing.T
-	cmd      *exec.Cmd
-	out, log testkit.Log
-	ended    chan struct{}
+// command is an instance of a service, or a call of the CLI.
+type command struct {
+	*process.Process
+
+	t *testing.T
 }
 
-func startProcess(t *testing.T, env []string, path string, args ...string) *process {
-	p := &process{t: t, cmd: exec.Command(path, args...), ended: make(chan struct{})}
-	p.cmd.Env, p.cmd.Stdout, p.cmd.Stderr = env, &p.out, &p.log
-	_, err := p.cmd.StdinPipe() // it is closed if the test dies
-	testkit.Must(t, err)
-	testkit.Must(t, p.cmd.Start())
-	go func() { p.cmd.Wait(); close(p.ended) }()
-	t.Cleanup(p.kill)
-
-	return p
-}
-
-func startService(t *testing.T, s settings) *process {
-	text, err := json.Marshal(s)
-	testkit.Must(t, err)
-	self, err := os.Executable()
-	testkit.Must(t, err)
-
-	p := startProcess(t, append(os.Environ(), settingsVariable+"="+string(text)), self)
+func startService(t *testing.T, s settings) *command {
+	p := &command{process.Start(t, asService.Command(t, s)), t}
 	p.prints("\n")
 
 	return p
 }
 
-func (p *process) alive() bool {
-	select {
-	case <-p.ended:
-		return false
-	default:
-		return true
-	}
-}
-
-func (p *process) kill() {
-	p.cmd.Process.Kill()
-	<-p.ended
-}
-
-func (p *process) both() string { return p.out.String() + p.log.String() }
+func (p *command) both() string { return p.Out.String() + p.Log.String() }
 
 // progress counts the different lines of the step "replay", whose duration depends on the machine.
-func (p *process) progress() int {
+func (p *command) progress() int {
 	seen := make(map[string]bool)
 	for line := range strings.Lines(p.both()) {
 		if strings.HasPrefix(line, "replay ") {
@@ -74,11 +39,11 @@ func (p *process) progress() int {
 }
 
 // until waits for a condition that must come true before the process has ended. Progress renews its patience.
-func (p *process) until(what string, condition func() bool) {
+func (p *command) until(what string, condition func() bool) {
 	p.t.Helper()
 	var met bool
 	decided := func() bool {
-		alive := p.alive()
+		alive := p.Alive()
 		met = condition()
 		return met || !alive
 	}
@@ -86,39 +51,31 @@ func (p *process) until(what string, condition func() bool) {
 		before = p.progress()
 	}
 	if !met {
-		p.t.Fatalf("%q, in state %v, did not get to: %s\n%s", p.cmd.Args[1:], p.cmd.ProcessState, what, p.both())
+		p.t.Fatalf("%q, in state %v, did not get to: %s\n%s", p.Cmd.Args[1:], p.Cmd.ProcessState, what, p.both())
 	}
 }
 
-func (p *process) prints(text string) {
+func (p *command) prints(text string) {
 	p.t.Helper()
 	p.until(text, func() bool { return strings.Contains(p.both(), text) })
 }
 
-func (p *process) wait() {
+func (p *command) wait() {
 	p.t.Helper()
-	p.until("its end", func() bool { return !p.alive() })
+	p.until("its end", func() bool { return !p.Alive() })
 }
 
 // exits waits for the end, and returns standard output.
-func (p *process) exits(status int) string {
+func (p *command) exits(status int) string {
 	p.t.Helper()
 	p.wait()
-	if got := p.cmd.ProcessState.ExitCode(); got != status {
-		p.t.Fatalf("sekali %q exits with status %d, want %d:\n%s", p.cmd.Args[1:], got, status, p.both())
+	if got := p.Cmd.ProcessState.ExitCode(); got != status {
+		p.t.Fatalf("sekali %q exits with status %d, want %d:\n%s", p.Cmd.Args[1:], got, status, p.both())
 	}
 
-	return p.out.String()
+	return p.Out.String()
 }
 
-func (p *process) url() string { return strings.TrimSpace(p.out.String()) }
+func (p *command) url() string { return strings.TrimSpace(p.Out.String()) }
 
-func (p *process) ready() bool {
-	res, err := http.Get(p.url() + "/sekali/ready")
-	if err != nil {
-		return false
-	}
-	res.Body.Close()
-
-	return res.StatusCode == http.StatusOK
-}
+func (p *command) ready() bool { return process.Ready(p.url()) }

@@ -4,10 +4,7 @@ package drill
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
-	"io"
-	"log"
 	"net"
 	"net/http"
 	"os"
@@ -16,12 +13,12 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/examples/brokers/nats"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// settingsVariable makes the test binary an instance of a service.
-const settingsVariable = "DRILLTEST_SETTINGS"
+const asService process.Role[settings] = "service"
 
 // retryDelay is that of all failures, except those of a warehouse that is closed.
 const retryDelay = time.Second
@@ -37,18 +34,9 @@ type settings struct {
 }
 
 func TestMain(m *testing.M) {
-	text := os.Getenv(settingsVariable)
-	if text == "" {
-		status := m.Run()
-		os.RemoveAll(cliFolder)
-		os.Exit(status)
-	}
-
-	var p program
-	if err := json.Unmarshal([]byte(text), &p.settings); err != nil {
-		log.Fatal(err)
-	}
-	log.Fatal(p.serve(context.Background()))
+	asService.Serve(serve)
+	m.Run()
+	os.RemoveAll(cliFolder)
 }
 
 // program is a service. It never stops gracefully.
@@ -58,9 +46,8 @@ type program struct {
 	app *service.App
 }
 
-func (p *program) serve(ctx context.Context) (err error) {
-	go func() { io.Copy(io.Discard, os.Stdin); log.Fatal("the test has ended") }()
-
+func serve(ctx context.Context, s settings) (err error) {
+	p := &program{settings: s}
 	if p.app, err = p.open(ctx); err != nil {
 		return err
 	}

@@ -11,10 +11,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -33,7 +30,7 @@ var serviceNames = []string{"billing", "stock", "orders"} // consumers first
 // node is a service.
 type node struct {
 	settings
-	*process
+	*command
 
 	db *sql.DB
 }
@@ -76,20 +73,7 @@ func newShop(t *testing.T, on func(*testing.T) server, driver string) *shop {
 func (s *shop) start(name string) *node {
 	n := s.nodes[name]
 	n.Broker = s.server.url
-	p := startService(s.t, n.settings)
-	n.process = p
-
-	s.t.Cleanup(func() {
-		if strings.Contains(p.log.String(), "DATA RACE") {
-			s.t.Errorf("%s has a data race", name)
-		}
-		if s.t.Failed() {
-			dir, err := os.MkdirTemp("", "drilltest")
-			testkit.Must(s.t, err)
-			testkit.Must(s.t, os.WriteFile(filepath.Join(dir, name+".log"), []byte(p.log.String()), 0o600))
-			s.t.Logf("the log of %s is in %s", name, dir)
-		}
-	})
+	n.command = startService(s.t, n.settings)
 
 	return n
 }
@@ -222,7 +206,7 @@ func (s *shop) backUp(name string) database {
 // restore kills a service, and gives it the backup. It returns the database that is lost.
 func (s *shop) restore(name string, backup database) (lost *sql.DB) {
 	n := s.nodes[name]
-	n.kill()
+	n.Kill()
 	lost, n.db, n.Database, n.Second = n.db, backup.pool(s.t), backup, true
 
 	return lost

@@ -20,7 +20,7 @@ import (
 const galeraProvider = "/usr/lib/galera/libgalera_smm.so"
 
 type galeraNode struct {
-	*process
+	*member
 	dir                     string
 	client, group, transfer string // addresses
 }
@@ -119,7 +119,7 @@ func (n *galeraNode) initialize(t *testing.T) {
 
 func (n *galeraNode) launch(t *testing.T, args ...string) {
 	host, port, _ := net.SplitHostPort(n.client)
-	n.process = spawn(t, "galera", n.command(t, append(args,
+	n.member = spawn(t, "galera", n.command(t, append(args,
 		"--bind-address="+host, "--port="+port, "--socket="+n.dir+".sock", "--pid-file="+n.dir+".pid",
 		"--binlog-format=ROW", "--innodb-autoinc-lock-mode=2", "--wsrep-on=ON", "--wsrep-sst-method=skip",
 		"--wsrep-provider="+galeraProvider, "--wsrep-node-name=n"+port, "--wsrep-node-address="+n.group,
@@ -133,7 +133,7 @@ func (n *galeraNode) await(t *testing.T, size int) {
 	defer db.Close()
 
 	eventually(t, "Galera", func() error {
-		if !n.running() {
+		if !n.Alive() {
 			t.Fatal("a node has exited")
 		}
 		return db.QueryRow(`SELECT 1 FROM information_schema.global_status

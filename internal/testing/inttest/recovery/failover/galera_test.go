@@ -25,7 +25,7 @@ func TestGaleraWriterKilled(t *testing.T) {
 			}
 
 			w := start(t, s)
-			w.apply(fault{Name: "one of three writers killed", Inject: nodes[victim].kill, Within: 15 * time.Second})
+			w.apply(fault{Name: "one of three writers killed", Inject: nodes[victim].Kill, Within: 15 * time.Second})
 			w.finish()
 
 			var excess int

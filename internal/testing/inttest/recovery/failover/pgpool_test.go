@@ -46,7 +46,7 @@ backend_port1 = %[4]s
 backend_weight1 = 1
 `, node.port, p.root, p.primary.port, p.standby.port), 0o644))
 
-	node.process = spawn(p.t, "pgpool", p.command("pgpool", "-n", "-f", file))
+	node.member = spawn(p.t, "pgpool", p.command("pgpool", "-n", "-f", file))
 	p.t.Cleanup(node.stop) // it removes its shared memory
 	p.await(node, "SELECT 1")
 	return postgresURL(node.port)

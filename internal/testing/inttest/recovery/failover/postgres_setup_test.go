@@ -21,7 +21,7 @@ import (
 )
 
 type postgresNode struct {
-	*process
+	*member
 	dir, port string
 }
 
@@ -78,7 +78,7 @@ func startPostgres(t *testing.T) *postgresPair {
 	p.run("initdb", "-D", p.primary.dir, "-U", "shop", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync")
 	p.launch(p.primary)
 	p.newStandby()
-	p.pooler.process = spawn(t, "pgbouncer", p.command("pgbouncer", p.configurePooler()))
+	p.pooler.member = spawn(t, "pgbouncer", p.command("pgbouncer", p.configurePooler()))
 	p.await(&p.pooler, "SELECT 1")
 
 	return p
@@ -97,7 +97,7 @@ func (p *postgresPair) run(program string, args ...string) {
 }
 
 func (p *postgresPair) launch(n *postgresNode) {
-	n.process = spawn(p.t, "postgres", p.command(filepath.Join(p.bin, "postgres"), "-D", n.dir, "-h", "127.0.0.1",
+	n.member = spawn(p.t, "postgres", p.command(filepath.Join(p.bin, "postgres"), "-D", n.dir, "-h", "127.0.0.1",
 		"-p", n.port, "-k", "", "-c", "shared_buffers=16MB", "-c", "dynamic_shared_memory_type=mmap"))
 	p.t.Cleanup(n.crash)
 	p.await(n, "SELECT 1")
@@ -124,7 +124,7 @@ func (p *postgresPair) await(n *postgresNode, query string) {
 
 func (p *postgresPair) set(setting string) {
 	testkit.Must(p.t, p.exec(p.primary, "ALTER SYSTEM SET "+setting))
-	p.primary.cmd.Process.Signal(syscall.SIGHUP)
+	p.primary.Cmd.Process.Signal(syscall.SIGHUP)
 }
 
 // newStandby replaces the node that is not the primary.
@@ -143,7 +143,7 @@ func (p *postgresPair) promote() {
 	p.run("pg_ctl", "-D", p.standby.dir, "promote")
 	p.primary, p.standby = p.standby, p.primary
 	p.configurePooler()
-	p.pooler.signal(syscall.SIGHUP)
+	p.pooler.Signal(syscall.SIGHUP)
 }
 
 func (p *postgresPair) configurePooler() (file string) {
@@ -173,18 +173,18 @@ func (n *postgresNode) signalAll(s syscall.Signal) {
 	for _, file := range stats {
 		text, _ := os.ReadFile(file)
 		_, rest, _ := strings.Cut(string(text), "(postgres) ")
-		if fields := strings.Fields(rest); len(fields) > 1 && fields[1] == strconv.Itoa(n.cmd.Process.Pid) {
+		if fields := strings.Fields(rest); len(fields) > 1 && fields[1] == strconv.Itoa(n.Cmd.Process.Pid) {
 			if pid, err := strconv.Atoi(filepath.Base(filepath.Dir(file))); err == nil {
 				syscall.Kill(pid, s)
 			}
 		}
 	}
-	n.signal(s)
+	n.Signal(s)
 }
 
 func (n *postgresNode) crash() {
-	if n.process != nil && n.running() {
+	if n.member != nil && n.Alive() {
 		n.signalAll(syscall.SIGKILL)
-		<-n.exited
+		<-n.Ended()
 	}
 }

@@ -10,18 +10,18 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// process is a server or an instance, with its process group.
-type process struct {
-	cmd    *exec.Cmd
-	log    string
-	exited chan struct{}
+// member is a server or an instance, with its process group.
+type member struct {
+	*process.Process
 }
 
-// spawn starts cmd, and kills it when the test ends. If the test fails, its log file stays.
-func spawn(t *testing.T, name string, cmd *exec.Cmd) *process {
+// spawn starts cmd, and kills it when the test ends. If the test fails, its log file stays. It writes to the file
+// directly: the children of a killed server would keep a pipe open.
+func spawn(t *testing.T, name string, cmd *exec.Cmd) *member {
 	t.Helper()
 	log, err := os.CreateTemp("", "sekali-cluster-"+name+"-*.log")
 	testkit.Must(t, err)
@@ -35,48 +35,28 @@ func spawn(t *testing.T, name string, cmd *exec.Cmd) *process {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
 	cmd.SysProcAttr.Setpgid, cmd.SysProcAttr.Pdeathsig = true, syscall.SIGKILL
-	testkit.Must(t, cmd.Start())
-
-	p := &process{cmd: cmd, log: log.Name(), exited: make(chan struct{})}
-	go func() {
-		cmd.Wait()
-		close(p.exited)
-	}()
 
 	t.Cleanup(func() {
-		p.kill()
 		if !t.Failed() {
-			os.Remove(p.log)
+			os.Remove(log.Name())
 			return
 		}
 
-		text, _ := os.ReadFile(p.log)
+		text, _ := os.ReadFile(log.Name())
 		lines := strings.Split(string(text), "\n")
-		t.Logf("the end of %s:\n%s", p.log, strings.Join(lines[max(0, len(lines)-8):], "\n"))
+		t.Logf("the end of %s:\n%s", log.Name(), strings.Join(lines[max(0, len(lines)-8):], "\n"))
 	})
 
-	return p
+	return &member{process.Start(t, cmd)}
 }
 
-func (p *process) running() bool {
-	select {
-	case <-p.exited:
-		return false
-	default:
-		return true
-	}
-}
+func (p *member) freeze() { p.Signal(syscall.SIGSTOP) }
+func (p *member) thaw()   { p.Signal(syscall.SIGCONT) }
 
-func (p *process) signal(s syscall.Signal) {
-	if p.running() {
-		syscall.Kill(-p.cmd.Process.Pid, s)
-	}
+func (p *member) stop() {
+	p.Signal(syscall.SIGTERM)
+	<-p.Ended()
 }
-
-func (p *process) freeze() { p.signal(syscall.SIGSTOP) }
-func (p *process) thaw()   { p.signal(syscall.SIGCONT) }
-func (p *process) kill()   { p.signal(syscall.SIGKILL); <-p.exited }
-func (p *process) stop()   { p.signal(syscall.SIGTERM); <-p.exited }
 
 // eventually waits until check returns nil.
 func eventually(t *testing.T, what string, check func() error) {

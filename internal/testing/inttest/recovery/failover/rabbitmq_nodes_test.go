@@ -41,7 +41,7 @@ $new -subj /CN=shop -keyout key.pem -out cert.pem -CA ca.pem -CAkey ca.key \
 	-addext subjectAltName=DNS:localhost -addext basicConstraints=CA:FALSE`
 
 type rabbitNode struct {
-	*process
+	*member
 	t                       *testing.T
 	name, program           string
 	amqp, amqps, management string // ports
@@ -119,13 +119,13 @@ func startRabbitMQ(t *testing.T, dir string) (nodes []*rabbitNode) {
 func (n *rabbitNode) launch() {
 	cmd := exec.Command(n.program)
 	cmd.Env = n.env
-	n.process = spawn(n.t, n.name, cmd)
+	n.member = spawn(n.t, n.name, cmd)
 }
 
 // joined waits until the node sees both others, and accepts clients.
 func (n *rabbitNode) joined() {
 	eventually(n.t, n.name, func() error {
-		if !n.running() {
+		if !n.Alive() {
 			n.t.Fatalf("%s has exited", n.name)
 		}
 

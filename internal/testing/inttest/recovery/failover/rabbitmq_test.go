@@ -104,7 +104,7 @@ func TestRabbitMQNodesLeave(t *testing.T) {
 		}})
 
 		n := w.leader()
-		w.apply(fault{Name: "leader killed", Within: target, Inject: n.kill, Heal: func() {
+		w.apply(fault{Name: "leader killed", Within: target, Inject: n.Kill, Heal: func() {
 			n.launch()
 			n.joined()
 		}})

@@ -5,12 +5,10 @@ package failover
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log"
 	"net/http"
-	"os"
 	"testing"
 	"time"
 
@@ -20,6 +18,7 @@ import (
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
@@ -58,23 +57,15 @@ var (
 	booked = service.Topic[order]{Name: "courier.booked"}
 )
 
-const instanceVariable = "SEKALI_CLUSTER_INSTANCE"
+const asInstance process.Role[instance] = "instance"
 
 func TestMain(m *testing.M) {
-	config := os.Getenv(instanceVariable)
-	if config == "" {
-		os.Exit(m.Run())
-	}
-
-	var in instance
-	if err := json.Unmarshal([]byte(config), &in); err != nil { //nolint:musttag // the fields have Go's names
-		log.Fatal(err)
-	}
-	log.Fatal("the service has ended: ", in.serve(context.Background()))
+	asInstance.Serve(serve)
+	m.Run()
 }
 
 // serve is a program on package service. It prints one line for each event, see world.observe.
-func (in instance) serve(ctx context.Context) error {
+func serve(ctx context.Context, in instance) error {
 	db, pool, err := in.open(ctx)
 	if err != nil {
 		return err

@@ -29,7 +29,7 @@ type shardedShop struct {
 	eastURL, westURL string
 	east, west       *sql.DB
 	channel          *amqp.Channel
-	instances        []*process
+	instances        []*member
 	orders           int // of each tenant
 }
 

@@ -6,12 +6,10 @@ import (
 	"bufio"
 	"context"
 	"database/sql"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"strconv"
 	"strings"
 	"sync"
@@ -35,8 +33,8 @@ type setup struct {
 type world struct {
 	setup
 	t         *testing.T
-	processes []*process // of Instances
-	pools     []*sql.DB  // of Databases
+	processes []*member // of Instances
+	pools     []*sql.DB // of Databases
 	node      atomic.Int64
 	confirmed atomic.Int64 // the last order that the broker has
 	stopLoad  func()
@@ -82,14 +80,12 @@ func start(t *testing.T, s setup) *world {
 }
 
 func (w *world) launch(i int, in instance) {
-	config, err := json.Marshal(in) //nolint:musttag // the same program reads it
-	testkit.Must(w.t, err)
 	lines, stdout, err := os.Pipe()
 	testkit.Must(w.t, err)
 	defer stdout.Close()
 
-	cmd := exec.Command(os.Args[0])
-	cmd.Env, cmd.Stdout = append(os.Environ(), instanceVariable+"="+string(config)), stdout
+	cmd := asInstance.Command(w.t, in)
+	cmd.Stdout = stdout
 	w.processes = append(w.processes, spawn(w.t, fmt.Sprint("instance", i), cmd))
 
 	go w.observe(i, lines)
@@ -137,7 +133,7 @@ func (w *world) await(from time.Time, signals ...string) {
 	w.t.Helper()
 	eventually(w.t, "the service", func() error {
 		for i, p := range w.processes {
-			if !p.running() {
+			if !p.Alive() {
 				w.t.Fatalf("instance %d has exited", i)
 			}
 		}

@@ -158,7 +158,7 @@ func (w *world) auditKeeping(besideNew, oldOnly []string) {
 	}
 
 	warned := slices.ContainsFunc(w.instances, func(in *instance) bool {
-		return strings.Contains(in.log.String(), "without keeping them")
+		return strings.Contains(in.Log.String(), "without keeping them")
 	})
 	if w.sinceFormat4() {
 		if warned {
@@ -194,7 +194,7 @@ func (w *world) auditRefusedCalls(old build) {
 	var logs strings.Builder
 	for _, in := range w.instances {
 		if in.build == old {
-			logs.Write(in.log.Bytes())
+			logs.Write(in.Log.Bytes())
 		}
 	}
 

@@ -3,15 +3,13 @@
 package rolling
 
 import (
-	"bufio"
-	"bytes"
 	"fmt"
-	"io"
 	"os/exec"
-	"sync"
-	"sync/atomic"
+	"slices"
+	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -19,22 +17,16 @@ type build struct{ name, executable string }
 
 // instance is a process of the service.
 type instance struct {
-	build         build
-	cmd           *exec.Cmd
-	stdin         io.WriteCloser
-	ready, exited atomic.Bool
-	mayExit       bool
-	log           bytes.Buffer // read it only after the exit
+	*process.Process
+
+	build     build
+	mayExit   bool
+	forgotten int // bytes of its output that fleet.reported ignores
 }
 
-// output is the set of lines that the instances have printed.
-type output struct{ lines sync.Map }
-
-func (o *output) forget() { o.lines.Clear() }
-
-func (o *output) has(line string) bool {
-	_, ok := o.lines.Load(line)
-	return ok
+// printed reports whether the output has a line at or after an offset.
+func (in *instance) printed(line string, offset int) bool {
+	return strings.Contains("\n"+in.Out.String()[offset:], "\n"+line+"\n")
 }
 
 // fleet has the processes of one deployment.
@@ -46,47 +38,32 @@ type fleet struct {
 	await func(what string, done func() bool)
 
 	instances []*instance
-	reports   output
 }
 
 func (f *fleet) must(err error) { f.t.Helper(); testkit.Must(f.t, err) }
 
-func (f *fleet) launch(b build, flags []string) *instance {
-	in := &instance{build: b, cmd: exec.CommandContext(f.t.Context(), b.executable, f.arguments(b, flags)...)}
+// reported reports whether an instance has printed a line since forgetReports.
+func (f *fleet) reported(line string) bool {
+	return slices.ContainsFunc(f.instances, func(in *instance) bool { return in.printed(line, in.forgotten) })
+}
 
-	log := &in.log
-	in.cmd.Stderr = log
-	stdout, err := in.cmd.StdoutPipe()
-	f.must(err)
-	in.stdin, err = in.cmd.StdinPipe()
-	f.must(err)
-	f.must(in.cmd.Start())
+func (f *fleet) forgetReports() {
+	for _, in := range f.instances {
+		in.forgotten = strings.LastIndex(in.Out.String(), "\n") + 1
+	}
+}
+
+func (f *fleet) launch(b build, flags []string) *instance {
+	cmd := exec.Command(b.executable, f.arguments(b, flags)...)
+	in := &instance{Process: process.Start(f.t, cmd), build: b}
 	f.instances = append(f.instances, in)
 
-	var reader sync.WaitGroup
-	reader.Go(func() {
-		for lines := bufio.NewScanner(stdout); lines.Scan(); {
-			f.reports.lines.Store(lines.Text(), true)
-			if lines.Text() == "ready" {
-				in.ready.Store(true)
-			}
-		}
-		in.cmd.Wait()
-		in.exited.Store(true)
-	})
-
-	f.t.Cleanup(func() {
-		reader.Wait() // the end of the test's context has killed it
-		if f.t.Failed() && log.Len() > 0 {
-			f.t.Logf("end of the log of %s %v:\n%s", b.name, flags, log.Bytes()[max(0, log.Len()-2000):])
-		}
-	})
 	return in
 }
 
 func (f *fleet) start(b build, flags ...string) *instance {
 	in := f.launch(b, flags)
-	f.await(b.name+" to start", in.ready.Load)
+	f.await(b.name+" to start", func() bool { return in.printed("ready", 0) })
 	return in
 }
 
@@ -94,7 +71,7 @@ func (f *fleet) start(b build, flags ...string) *instance {
 func (f *fleet) run(b build, flags ...string) { f.awaitExit(f.launch(b, flags), 0) }
 
 func (f *fleet) stop(in *instance) {
-	f.must(in.stdin.Close())
+	f.must(in.Stdin.Close())
 	f.awaitExit(in, 0)
 }
 
@@ -102,23 +79,23 @@ func (f *fleet) stop(in *instance) {
 func (f *fleet) crash(in *instance, point string) {
 	const signalled = -1
 
-	_, err := fmt.Fprintln(in.stdin, point)
+	_, err := fmt.Fprintln(in.Stdin, point)
 	f.must(err)
 	f.awaitExit(in, signalled)
 }
 
 func (f *fleet) awaitExit(in *instance, status int) {
 	in.mayExit = true
-	f.await(in.build.name+" to exit", in.exited.Load)
-	if got := in.cmd.ProcessState.ExitCode(); got != status {
+	f.await(in.build.name+" to exit", func() bool { return !in.Alive() })
+	if got := in.Cmd.ProcessState.ExitCode(); got != status {
 		f.t.Fatalf("%s exited with status %d, want %d", in.build.name, got, status)
 	}
 }
 
 func (f *fleet) checkInstances() {
 	for _, in := range f.instances {
-		if in.exited.Load() && !in.mayExit {
-			f.t.Fatalf("%s exited by itself: %s", in.build.name, in.cmd.ProcessState)
+		if !in.Alive() && !in.mayExit {
+			f.t.Fatalf("%s exited by itself: %s", in.build.name, in.Cmd.ProcessState)
 		}
 	}
 }

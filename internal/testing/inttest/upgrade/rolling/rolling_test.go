@@ -159,10 +159,10 @@ func (w *world) exchangeRequests(builds ...build) {
 			keys = append(keys, strconv.Itoa(key))
 		}
 
-		w.reports.forget()
+		w.forgetReports()
 		w.stop(w.start(b, "-requests", strings.Join(keys, " ")))
 		for key, first := range w.responders {
-			if !w.reports.has(fmt.Sprintf("response %d 200 %s", key, first)) {
+			if !w.reported(fmt.Sprintf("response %d 200 %s", key, first)) {
 				w.t.Fatalf("the %s build did not answer request %d with the response of the %s build", b.name, key, first)
 			}
 		}
@@ -181,7 +181,7 @@ func (w *world) leaveUnfinished() {
 	w.order("dead", fix)
 
 	w.until("unfinished work of each kind", func() bool {
-		return w.reports.has("failed "+retry) && w.reports.has("failed "+call) &&
+		return w.reported("failed "+retry) && w.reported("failed "+call) &&
 			w.happened(timer, "ordered") && w.count(countLetters) == w.letters
 	})
 	if !w.ordered {
@@ -203,12 +203,12 @@ func (w *world) takeOver(b build) {
 	w.exec("UPDATE sekali_outbox_later SET send_at = created_at WHERE name LIKE 'timer%'") // a day passes
 	w.finish(b, orders)
 
-	w.reports.forget()
+	w.forgetReports()
 	for _, id := range orders {
 		w.publish(id)
 	}
 	for _, id := range orders {
-		w.until("a copy of "+id+" to be skipped", func() bool { return w.reports.has("skipped " + id) })
+		w.until("a copy of "+id+" to be skipped", func() bool { return w.reported("skipped " + id) })
 	}
 }
 

@@ -1,6 +1,6 @@
 //go:build long
 
-package poison
+package crashes
 
 import (
 	"fmt"

@@ -1,17 +1,13 @@
-package poison
+package crashes
 
 import (
-	"context"
-	"encoding/json"
-	"os"
-	"os/exec"
-	"sync"
-	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	_ "github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -61,39 +57,20 @@ func (s scenario) run(t *testing.T, mostDeaths int) {
 	testkit.Exec(t, db, "CREATE TABLE effects (n INTEGER)")
 	count := func(query string) int { return testkit.Count(t, db, query) }
 
-	var log testkit.Log
 	producer := s
-	if producer.Publish = true; producer.process(t.Context(), &log) != 0 {
-		t.Fatal(log.String())
-	}
-
-	var deaths atomic.Int64
-	var instances sync.WaitGroup
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	for range max(1, s.Instances) {
-		instances.Go(func() {
-			defer stop()
-			for ctx.Err() == nil && s.process(ctx, &log) == crashStatus {
-				if int(deaths.Add(1)) > mostDeaths {
-					return
-				}
-			}
-		})
-	}
+	producer.Publish = true
+	producer.start(t).AwaitSuccess(t)
 
 	const effects, letters = "SELECT count(DISTINCT n) FROM effects", "SELECT count(*) FROM sekali_dead_letters"
 	innocent := s.Messages + s.Neighbors - len(s.Poison)
 	done := func() bool { return count(effects) == innocent && count(letters) >= len(s.Poison) }
-	testkit.Poll(4*time.Minute, func() bool { return ctx.Err() != nil || done() })
-	stop()
-	instances.Wait()
+	deaths := s.supervise(t, mostDeaths, done)
 
-	t.Logf("%d deaths, %d effects, %d dead letters", deaths.Load(), count(effects), count(letters))
+	t.Logf("%d deaths, %d effects, %d dead letters", deaths, count(effects), count(letters))
 	explained := count(letters + " WHERE error_text LIKE '%crashes the process%redrive%'")
-	if !done() || int(deaths.Load()) > mostDeaths || explained != count(letters) {
-		t.Fatalf("want at most %d deaths, %d effects, and a letter with its reason for each of %v:\n%s",
-			mostDeaths, innocent, s.Poison, log.String())
+	if !done() || deaths > mostDeaths || explained != count(letters) {
+		t.Fatalf("want at most %d deaths, %d effects, and a letter with its reason for each of %v",
+			mostDeaths, innocent, s.Poison)
 	}
 
 	// A crash makes the relay send copies, which only a key can identify.
@@ -103,17 +80,38 @@ func (s scenario) run(t *testing.T, mostDeaths int) {
 	}
 }
 
-// process runs the service until ctx ends, and returns its exit status.
-func (s scenario) process(ctx context.Context, log *testkit.Log) int {
-	text, err := json.Marshal(s) //nolint:musttag // only this binary reads it
-	check(err)
+func (s scenario) start(t *testing.T) *process.Process {
+	return process.Start(t, asPoisoned.Command(t, s))
+}
 
-	cmd := exec.CommandContext(ctx, os.Args[0])
-	cmd.Env, cmd.Stderr = append(os.Environ(), scenarioVariable+"="+string(text)), log
-	stdin, err := cmd.StdinPipe()
-	check(err)
-	cmd.Cancel, cmd.WaitDelay = stdin.Close, time.Minute
-	cmd.Run()
+// supervise runs the instances and restarts each that crashes, until done or more than mostDeaths. Then it stops them.
+func (s scenario) supervise(t *testing.T, mostDeaths int, done func() bool) (deaths int) {
+	instances := make([]*process.Process, max(1, s.Instances))
+	for i := range instances {
+		instances[i] = s.start(t)
+	}
 
-	return cmd.ProcessState.ExitCode()
+	testkit.Poll(10*time.Minute, func() bool {
+		for i, in := range instances {
+			if in.Alive() {
+				continue
+			}
+			if in.Cmd.ProcessState.ExitCode() != crashStatus {
+				t.Fatalf("an instance has ended with %s", in.Cmd.ProcessState)
+			}
+			deaths++
+			instances[i] = s.start(t)
+		}
+		return deaths > mostDeaths || done()
+	})
+
+	for _, in := range instances {
+		in.Signal(syscall.SIGTERM)
+		testkit.Until(t, "an instance has stopped", func() bool { return !in.Alive() })
+		if in.Cmd.ProcessState.ExitCode() == crashStatus {
+			deaths++
+		}
+	}
+
+	return deaths
 }

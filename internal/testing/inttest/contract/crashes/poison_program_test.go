@@ -1,17 +1,14 @@
-package poison
+package crashes
 
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
-	"io"
 	"log"
 	"os"
 	"slices"
 	"strconv"
 	"strings"
-	"testing"
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -25,10 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-const (
-	scenarioVariable = "SEKALI_POISON_SCENARIO"
-	crashStatus      = 66
-)
+const crashStatus = 66
 
 // scenario is the configuration of the service.
 type scenario struct {
@@ -50,19 +44,6 @@ type event struct {
 
 // recipes open the brokers that have no URL.
 var recipes = map[string]func(address, service string) (broker.Broker, error){}
-
-func TestMain(m *testing.M) {
-	text := os.Getenv(scenarioVariable)
-	if text == "" {
-		os.Exit(m.Run())
-	}
-
-	var s scenario
-	check(json.Unmarshal([]byte(text), &s)) //nolint:musttag // this binary wrote it
-	ctx, stop := context.WithCancel(context.Background())
-	go func() { io.Copy(io.Discard, os.Stdin); stop() }()
-	s.serve(ctx)
-}
 
 func check(err error) {
 	if err != nil {
@@ -98,7 +79,7 @@ func (s scenario) open() (*service.App, error) {
 	return service.OpenOn(context.Background(), database, b, c)
 }
 
-func (s scenario) serve(ctx context.Context) {
+func servePoisoned(ctx context.Context, s scenario) error {
 	app, err := s.open()
 	check(err)
 	defer app.Close()
@@ -109,11 +90,10 @@ func (s scenario) serve(ctx context.Context) {
 	}
 	s.addHandlers(app, first, second)
 	if !s.Publish {
-		check(app.Run(ctx))
-		return
+		return app.Run(ctx)
 	}
 
-	check(app.InTx(context.Background(), func(ctx context.Context) (err error) {
+	return app.InTx(context.Background(), func(ctx context.Context) (err error) {
 		for n := range s.Neighbors {
 			err = errors.Join(err, second.Publish(ctx, app, event{N: -n}))
 		}
@@ -121,7 +101,7 @@ func (s scenario) serve(ctx context.Context) {
 			err = errors.Join(err, first.Publish(ctx, app, event{"all", n}))
 		}
 		return err
-	}))
+	})
 }
 
 func (s scenario) addHandlers(app *service.App, first, second service.Topic[event]) {
