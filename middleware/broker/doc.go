@@ -48,5 +48,5 @@
 // messages a Counter reports. The command status reads that, and a running service sends the CLI's redrives.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md
-// [This transport]: https://github.com/sekali-mq/sekali/tree/main/internal/testing/inttest/upgrade/install/testdata/transport
+// [This transport]: https://github.com/sekali-mq/sekali/tree/main/internal/testing/inttest/contract/testdata/transport
 package broker

@@ -16,7 +16,7 @@ func TestATransportInAnotherModule(t *testing.T) {
 	root, err := filepath.Abs(checkout)
 	testkit.Must(t, err)
 	dir := t.TempDir()
-	testkit.Must(t, os.CopyFS(dir, os.DirFS("testdata/transport")))
+	testkit.Must(t, os.CopyFS(dir, os.DirFS("../../contract/testdata/transport")))
 
 	// The requirements of the checkout, so that nothing must be resolved.
 	module := strings.Replace(read(t, checkout, "go.mod"), "module "+owner+"sekali", "module example.com/transport", 1)
