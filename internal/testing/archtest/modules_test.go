@@ -54,6 +54,10 @@ func TestDependabotCoversEveryModule(t *testing.T) {
 	config := read(t, ".github/dependabot.yml")
 
 	for _, name := range files(t, "go.mod") {
+		if !strings.Contains(read(t, name), "\nrequire ") { // it has nothing to update
+			continue
+		}
+
 		folder := path.Dir("/" + name)
 		if !strings.Contains(config, `"`+folder+`"`) && !strings.Contains(config, `"`+path.Dir(folder)+`/*"`) {
 			t.Errorf(".github/dependabot.yml does not cover %s", folder)

@@ -3,6 +3,7 @@ module github.com/sekali-mq/sekali/internal/testing/inttest
 go 1.26.0
 
 require (
+	example.com/transport v0.0.0
 	github.com/Azure/go-amqp v1.7.0
 	github.com/Shopify/toxiproxy/v2 v2.5.0
 	github.com/ThreeDotsLabs/watermill v1.5.1
@@ -149,3 +150,5 @@ replace github.com/sekali-mq/sekali/middleware/sekaliprom => ../../../middleware
 replace github.com/sekali-mq/sekali/examples/shop => ../../../examples/shop
 
 replace github.com/sekali-mq/sekali/examples/brokers => ../../../examples/brokers
+
+replace example.com/transport => ./contract/testdata/transport

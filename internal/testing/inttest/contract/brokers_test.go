@@ -38,6 +38,8 @@ type server struct {
 	exclusive bool
 	// flags name the broker to the CLI. Without them, the service sends what the CLI has recorded.
 	flags []string
+	// unknownToCLI is whether only the service can count the backlog. While it is stopped, status may show "?".
+	unknownToCLI bool
 	// foreign sends as a producer that knows nothing of Watermill. Nil if there is none.
 	foreign func(t *testing.T, topic string, msgs []*message.Message)
 	// down and up stop and start the server. They are nil on the Kafka fake, which has generation instead.

@@ -14,7 +14,12 @@ var tryGaps = flag.Bool("gaps", false, "also run the scenarios that a path is de
 
 func TestContract(t *testing.T) {
 	t.Parallel()
-	for _, p := range paths {
+	all := paths
+	if *against == "" { // that program is built without the tag long
+		all = slices.Concat(paths, portPaths)
+	}
+
+	for _, p := range all {
 		for _, promise := range promises {
 			for _, s := range promise.scenarios {
 				t.Run(p.name+"/"+promise.name+"/"+s.name, func(t *testing.T) { p.play(t, promise, s) })
@@ -32,5 +37,9 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 	}
 
 	testkit.Heavy(t)
-	s.play(newBank(t, p, s))
+	b := newBank(t, p, s)
+	s.play(b)
+	if p.check != nil {
+		p.check(b)
+	}
 }

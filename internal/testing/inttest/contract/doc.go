@@ -8,6 +8,9 @@
 // docs/reference/guarantees.md is generated from paths and promises. The flag -gaps runs the scenarios of gaps, too, and
 // -against builds the program and the CLI against another checkout, such as a release in a git worktree.
 //
+// The path other-module runs the transport in testdata/transport, which cannot import internal packages. The paths
+// decorated-* put each of our transports behind a user's wrapper, and check that no message bypasses it.
+//
 // # Storms and features
 //
 // With the tag long, the same program runs on private brokers: through all features of package service, and through kills,

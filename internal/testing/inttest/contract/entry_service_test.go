@@ -45,15 +45,22 @@ func serviceOn(connect func(address, service string) (broker.Broker, error)) ent
 		if err != nil {
 			return application{}, err
 		}
-		p.closers = append(p.closers, b)
 
-		app, err := service.OpenOn(ctx, pginbox.Database(p.pool, pginbox.Config{}), b, p.serviceConfig())
-		if err != nil {
-			return application{}, err
-		}
-
-		return p.asService(app), nil
+		return p.openOn(ctx, b)
 	}
+}
+
+func (p *program) openOn(ctx context.Context, b broker.Broker) (application, error) {
+	p.closers = append(p.closers, b)
+
+	c := p.serviceConfig()
+	c.Router.Topology = nil // a broker has its own
+	app, err := service.OpenOn(ctx, pginbox.Database(p.pool, pginbox.Config{}), b, c)
+	if err != nil {
+		return application{}, err
+	}
+
+	return p.asService(app), nil
 }
 
 func (p *program) serviceConfig() service.Config {

@@ -1,6 +1,7 @@
 package contract
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/sekali-mq/sekali/examples/brokers/kafka"
@@ -22,6 +23,7 @@ type path struct {
 	enter  entry
 	tier   tier
 	gaps   []gap
+	check  func(*bank) // if set, it runs after each scenario
 }
 
 // tier is the run that has a path's quick scenarios. CI has the first two runs, so it pays for each path once.
@@ -98,6 +100,10 @@ var paths = []path{
 	},
 }
 
+// portPaths show that the public port is enough: a transport in another module, and each of ours behind a decorator.
+// They exist only with the tag long, and the manual does not list them.
+var portPaths []path
+
 // byBrokerKey are the scenarios of a lane whose messages have no numbers.
 var byBrokerKey = []string{"retries", "redrive", "busy-redrive", "shared-redrive"}
 
@@ -141,7 +147,7 @@ var (
 
 // entryOf returns the entry of a path. A storm's broker need not be one.
 func entryOf(name string) entry {
-	for _, p := range paths {
+	for _, p := range slices.Concat(paths, portPaths) {
 		if p.name == name {
 			return p.enter
 		}

@@ -18,7 +18,7 @@ func (b *bank) awaitStatus(retries int) {
 	truthful := testkit.Poll(time.Minute, func() bool {
 		shown, _ = b.status(jobs.Name)
 		waiting = b.open(jobs.Name, b.want) - retries
-		uncounted := b.server.flags == nil && shown.waiting == "?" && waiting == 0
+		uncounted := b.server.flags == nil && shown.waiting == "?" && (waiting == 0 || b.server.unknownToCLI)
 
 		return (shown.waiting == strconv.Itoa(waiting) || uncounted) && shown.retrying == strconv.Itoa(retries)
 	})

@@ -2,6 +2,7 @@ package transport
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -9,9 +10,9 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// Broker is the connection of one service.
+// Broker is the transport of one service. For brevity, each call has a connection of its own.
 type Broker struct {
-	server  *Server
+	address string
 	service string
 	closed  atomic.Bool
 }
@@ -19,11 +20,12 @@ type Broker struct {
 var (
 	_ broker.Broker   = (*Broker)(nil)
 	_ broker.Declarer = (*Broker)(nil)
+	_ broker.Capable  = (*Broker)(nil)
 	_ broker.Counter  = (*Broker)(nil)
 )
 
-// Connect returns a new connection.
-func (s *Server) Connect(service string) *Broker { return &Broker{server: s, service: service} }
+// New returns the transport for the Server at address.
+func New(address, service string) *Broker { return &Broker{address: address, service: service} }
 
 func (b *Broker) Name() string                           { return "memory:test" }
 func (b *Broker) Queue(topic string) string              { return b.service + ":" + topic }
@@ -31,48 +33,47 @@ func (b *Broker) DeadLetterQueues(queue string) []string { return []string{"dead
 func (b *Broker) Ready() error                           { return nil }
 func (b *Broker) Close() error                           { b.closed.Store(true); return nil }
 
-func (b *Broker) Declare(_ context.Context, topic, queue string) error {
-	b.server.create(queue, topic)
-	if topic != "" {
-		b.server.create(b.DeadLetterQueues(queue)[0], "")
+func (b *Broker) Capabilities() broker.Capabilities { return broker.Capabilities{Redeliveries: true} }
+
+func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
+	_, err := call(ctx, b.address, request{Operation: declare, Topic: topic, Queue: queue})
+	if err != nil || topic == "" {
+		return err
 	}
 
-	return nil
+	return b.Declare(ctx, "", b.DeadLetterQueues(queue)[0])
 }
 
-func (b *Broker) Count(_ context.Context, name string) (broker.Count, error) {
-	count := broker.Count{Missing: true}
-	b.server.with(name, func(q *queue) { count = broker.Count{Waiting: len(q.waiting), Consumers: q.consumers} })
-
-	return count, nil
+func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
+	return call(ctx, b.address, request{Operation: count, Queue: queue})
 }
 
-func (b *Broker) ToTopics() broker.Publisher { return publisher{b, b.server.bound} }
-
-func (b *Broker) ToQueues() broker.Publisher {
-	return publisher{b, func(queue string) []string { return []string{queue} }}
-}
+func (b *Broker) ToTopics() broker.Publisher { return publisher{b, toTopic} }
+func (b *Broker) ToQueues() broker.Publisher { return publisher{b, toQueue} }
 
 type publisher struct {
-	broker *Broker
-	route  func(topic string) (queues []string)
+	broker    *Broker
+	operation operation
 }
 
-func (p publisher) PublishEach(_ context.Context, topic string, msgs ...*message.Message) []error {
-	errs := make([]error, len(msgs))
-	for i, msg := range msgs {
-		if p.broker.closed.Load() {
-			errs[i] = broker.NotSent.Errorf("publish to %q: %w", topic, broker.ErrClosed)
-			continue
-		}
+func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) []error {
+	return slices.Repeat([]error{p.publishAll(ctx, name, msgs)}, len(msgs))
+}
 
-		errs[i] = broker.Refused.Errorf("%q leads to no queue", topic)
-		for _, queue := range p.route(topic) {
-			if p.broker.server.put(queue, stored{msg: msg.Copy(), topic: topic}) {
-				errs[i] = nil
-			}
-		}
+func (p publisher) publishAll(ctx context.Context, name string, msgs []*message.Message) error {
+	if p.broker.closed.Load() {
+		return broker.NotSent.Errorf("publish to %q: %w", name, broker.ErrClosed)
 	}
 
-	return errs
+	req := request{Operation: p.operation, Topic: name, Queue: name}
+	for _, msg := range msgs {
+		req.Records = append(req.Records, record{UUID: msg.UUID, Metadata: msg.Metadata, Payload: msg.Payload, Topic: name})
+	}
+
+	res, err := call(ctx, p.broker.address, req)
+	if res.Missing {
+		return broker.Refused.Errorf("publish to %q: %w", name, broker.ErrNoRoute)
+	}
+
+	return err
 }

@@ -3,6 +3,7 @@ package transport
 import (
 	"context"
 	"fmt"
+	"io"
 	"sync"
 	"time"
 
@@ -33,7 +34,12 @@ func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 	if !s.config.Queues {
 		name = s.broker.Queue(name)
 	}
-	if !s.broker.server.with(name, func(q *queue) { q.consumers++ }) {
+	subscription, res, err := open(ctx, s.broker.address, request{Operation: subscribe, Queue: name})
+	if err != nil {
+		return nil, err
+	}
+	if res.Missing {
+		subscription.Close()
 		return nil, fmt.Errorf("there is no queue %q", name)
 	}
 
@@ -50,45 +56,73 @@ func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 		}
 		workers.Wait()
 
-		s.broker.server.with(name, func(q *queue) { q.consumers-- })
+		leave(subscription)
 		close(out)
 	})
 
 	return out, nil
 }
 
+// work delivers one message at a time until stopping ends. It replaces a lost connection.
 func (s *subscriber) work(alive, stopping context.Context, queue string, out chan<- *message.Message) {
+	for stopping.Err() == nil {
+		c, _, err := open(stopping, s.broker.address, request{Operation: consume, Queue: queue})
+		if err == nil {
+			s.receive(alive, stopping, c, queue, out)
+			leave(c)
+		}
+
+		select {
+		case <-time.After(time.Second):
+		case <-stopping.Done():
+		}
+	}
+}
+
+func (s *subscriber) receive(alive, stopping context.Context, c *connection, queue string, out chan<- *message.Message) {
+	release := context.AfterFunc(stopping, func() { c.SetReadDeadline(time.Now()) })
+	defer release()
+
 	for {
-		m, ok := s.broker.server.take(stopping, queue)
-		if !ok {
+		var r record
+		if c.Decode(&r) != nil || stopping.Err() != nil {
 			return
 		}
 
+		msg := message.NewMessageWithContext(alive, r.UUID, r.Payload)
 		headers := map[string]any{}
-		for name, value := range m.msg.Metadata {
+		for name, value := range r.Metadata {
+			msg.Metadata.Set(name, value)
 			headers[name] = value
 		}
-		msg := m.msg.Copy()
-		msg.SetContext(alive)
 		broker.SetDelivery(msg, broker.Delivery{
-			Broker: s.broker.Name(), Queue: queue, Route: m.topic, Headers: headers,
-			Redelivered: m.redelivered, Stopping: stopping,
+			Broker: s.broker.Name(), Queue: queue, Route: r.Topic, Headers: headers,
+			Redelivered: r.Redelivered, Stopping: stopping,
 		})
 
 		select {
 		case out <- msg:
-			select {
-			case <-msg.Acked():
-				continue
-			case <-msg.Nacked():
-			case <-alive.Done():
-			}
 		case <-stopping.Done():
+			return
 		}
 
-		m.redelivered = true
-		s.broker.server.put(queue, m)
+		select { // if the answer is lost, the server delivers the record again
+		case <-msg.Acked():
+			c.Encode(true)
+		case <-msg.Nacked():
+			c.Encode(false)
+		case <-alive.Done():
+			return
+		}
 	}
+}
+
+// leave closes a connection after the server has read all acks, and has taken back an unsettled record.
+func leave(c *connection) {
+	c.CloseWrite()
+	c.SetReadDeadline(time.Now().Add(time.Minute))
+	io.Copy(io.Discard, c)
+	c.Close()
 }
 
 func (s *subscriber) Close() error {

@@ -25,9 +25,18 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
+// listen returns the address of a new server.
+func listen(t *testing.T) string {
+	server, err := transport.Listen()
+	must(t, err)
+	t.Cleanup(func() { server.Close() })
+
+	return server.Address()
+}
+
 func TestConformance(t *testing.T) {
-	server := transport.NewServer()
-	brokertest.Run(t, func(_ *testing.T, service string) broker.Broker { return server.Connect(service) }, brokertest.Config{})
+	server := listen(t)
+	brokertest.Run(t, func(_ *testing.T, service string) broker.Broker { return transport.New(server, service) }, brokertest.Config{})
 }
 
 var (
@@ -37,7 +46,7 @@ var (
 
 // The stock reserves orders, and the mail service hears of both.
 func TestService(t *testing.T) {
-	server := transport.NewServer()
+	server := listen(t)
 	var mailDeliveries atomic.Int64
 	stock := open(t, server, "stock", inbox.Hooks{})
 	mail := open(t, server, "mail", inbox.Hooks{Done: func(context.Context, inbox.Event) { mailDeliveries.Add(1) }})
@@ -94,7 +103,7 @@ func TestService(t *testing.T) {
 
 // A held message runs in the delivery of its predecessor, and must not get that one's headers.
 func TestOrder(t *testing.T) {
-	stock := open(t, transport.NewServer(), "stock", inbox.Hooks{})
+	stock := open(t, listen(t), "stock", inbox.Hooks{})
 	service.Handle(stock.App, service.Topic[string]{Name: "moves"}, stock.note, service.Options{
 		Order: &order.Config{}, Concurrency: 1,
 	})
@@ -116,13 +125,13 @@ type app struct {
 	broker broker.Broker
 }
 
-func open(t *testing.T, server *transport.Server, name string, hooks inbox.Hooks) *app {
+func open(t *testing.T, server, name string, hooks inbox.Hooks) *app {
 	db, err := sql.Open("sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "service.db")))
 	must(t, err)
 	_, err = db.Exec("CREATE TABLE notes (text TEXT)")
 	must(t, err)
 
-	a := &app{t: t, db: db, broker: server.Connect(name)}
+	a := &app{t: t, db: db, broker: transport.New(server, name)}
 	a.App, err = service.OpenOn(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), a.broker, service.Config{
 		Name: name, Migrate: true, Keep: service.Day, Hooks: hooks,
 		Router: router.Config{Stack: middleware.StackConfig{InPlace: time.Millisecond, Delays: []time.Duration{time.Millisecond}}},
