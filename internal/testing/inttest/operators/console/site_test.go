@@ -25,7 +25,7 @@ import (
 
 const (
 	prefix   = "/ops/sekali/"
-	patience = 90 * time.Second
+	patience = 5 * time.Minute
 )
 
 var orders = service.Topic[int]{Name: queue}

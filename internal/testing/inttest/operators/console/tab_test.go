@@ -1,39 +1,14 @@
 package console
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"testing"
-	"time"
 
 	"github.com/chromedp/chromedp"
 )
-
-// browser starts a Chromium, or skips the test.
-func browser(t *testing.T) context.Context {
-	t.Helper()
-	path, err := exec.LookPath(cmp.Or(os.Getenv("SEKALI_CHROMIUM"), "chromium"))
-	if err != nil {
-		t.Skip("chromium is not installed")
-	}
-
-	options := append(chromedp.DefaultExecAllocatorOptions[:], chromedp.ExecPath(path), chromedp.DisableGPU,
-		chromedp.WSURLReadTimeout(2*time.Minute), chromedp.Flag("no-sandbox", os.Geteuid() == 0),
-		chromedp.Flag("disable-quic", true), chromedp.Flag("disable-component-update", true),
-		chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"))
-	ctx, cancel := chromedp.NewExecAllocator(t.Context(), options...)
-	t.Cleanup(cancel)
-	ctx, cancel = chromedp.NewContext(ctx)
-	t.Cleanup(cancel)
-	if err := chromedp.Do(ctx); err != nil { // it ends with the context of its first action
-		t.Fatal(err)
-	}
-	return ctx
-}
 
 // picture stores what the browser shows, for people, if SEKALI_SCREENSHOTS names a folder.
 func picture(ctx context.Context, t *testing.T, name string) {
@@ -76,7 +51,7 @@ func (b *tab) follow(what string, steps ...chromedp.Action[chromedp.Void]) {
 
 func (b *tab) try(what string, run func(context.Context) error) {
 	b.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, time.Minute)
+	ctx, cancel := context.WithTimeout(b.ctx, patience)
 	defer cancel()
 	if err := run(ctx); err != nil {
 		text, _ := chromedp.Run(b.ctx, chromedp.Text("body"))

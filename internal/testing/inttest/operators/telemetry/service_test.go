@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -36,6 +37,8 @@ func traceAService(t *testing.T, broker string) {
 
 	var written atomic.Int64
 	c := service.Config{Name: "shop", Migrate: true, Logger: new(testkit.Log).Logger()}
+	c.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{200 * time.Millisecond}}
+	c.Router.Stack.Delays = c.Router.Topology.RetrySteps
 	c.Outbox.Hooks.Write = func(string, *message.Message) { written.Add(1) }
 	db := sqliteinbox.Database(testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite")), sqliteinbox.Config{})
 	app, err := service.Open(t.Context(), db, broker, otelservice.Instrument(telemetry, c))

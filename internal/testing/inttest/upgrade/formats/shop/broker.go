@@ -106,13 +106,7 @@ func (s *Shop) Depth(queue string) int {
 // Await waits for a state of a server that sends no signal.
 func Await(t testing.TB, what string, reached func() bool) {
 	t.Helper()
-	for tick, limit := time.Tick(10*time.Millisecond), time.After(timeout); !reached(); {
-		select {
-		case <-tick:
-		case <-limit:
-			t.Fatalf("timeout while waiting for %s", what)
-		}
-	}
+	testkit.Until(t, what, reached)
 }
 
 // alias returns a URL under which the test's own virtual host has another name. The name is part of stored hashes, so
