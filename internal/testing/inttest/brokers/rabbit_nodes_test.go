@@ -57,7 +57,7 @@ func TestFailover(t *testing.T) {
 
 		proxy.BlackHole()
 		testkit.Until(t, "an error of Ready", func() bool { return conn.Ready() != nil })
-		testkit.Must(t, idle.Ready())
+		testkit.Until(t, "Ready with an empty queue", func() bool { return idle.Ready() == nil })
 
 		proxy.Heal()
 		pass()

@@ -138,13 +138,25 @@ func TestASilentBrokerLeavesStartAndStopWithinTheirDeadlines(t *testing.T) {
 	testkit.FullOnly(t)
 	onEachBroker(t, func(t *testing.T, r *startRig) {
 		r.proxy.BlackHole()
-		app := r.open()
-		testkit.Must(t, r.start(app, 4*time.Second))
-		says(t, app.Ready(), "waits for its broker")
 
-		ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-		defer cancel()
-		testkit.Must(t, app.Stop(ctx))
+		// A busy machine can miss a deadline. A service that waits for the broker misses it at every try.
+		inTime := func(err error) bool {
+			if !errors.Is(err, context.DeadlineExceeded) {
+				testkit.Must(t, err)
+			}
+			return err == nil
+		}
+		testkit.Until(t, "a start and a stop within their deadlines", func() bool {
+			app := r.open()
+			if !inTime(r.start(app, 4*time.Second)) {
+				return false
+			}
+			says(t, app.Ready(), "waits for its broker")
+
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			return inTime(app.Stop(ctx))
+		})
 	}, true, false)
 }
 

@@ -72,7 +72,7 @@ func TestAWaitEndsBehindAWrapper(t *testing.T) {
 		testkit.Must(t, err)
 
 		err = conn.Within(20*time.Millisecond, func() error {
-			_, err := conn.ExecContext(t.Context(), "SELECT pg_sleep(2)")
+			_, err := conn.ExecContext(t.Context(), "SELECT pg_sleep(60)")
 			return err
 		})
 		if conn.Release(err); !errors.Is(err, sqldb.ErrUnresponsive) {

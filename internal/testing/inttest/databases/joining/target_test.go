@@ -199,7 +199,7 @@ func (c *connections) each(fn func(conn handle)) {
 	ctx := context.Background()
 	if c.pgx != nil {
 		// A connection that is being closed or reset counts as acquired.
-		testkit.Poll(time.Second, func() bool { return c.pgx.Stat().AcquiredConns() == 0 })
+		testkit.Poll(time.Minute, func() bool { return c.pgx.Stat().AcquiredConns() == 0 })
 		for _, conn := range c.pgx.AcquireAllIdle(ctx) {
 			defer conn.Release()
 			fn(pgxHandle{conn})

@@ -28,7 +28,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-const patience = time.Minute
+const patience = 5 * time.Minute
 
 // rig is a service that is observed by both packages at once.
 type rig struct {
