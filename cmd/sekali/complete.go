@@ -34,6 +34,11 @@ func (a *app) addCompletion(root *cobra.Command) {
 		"Completion only reads, and waits at most a second for a database."
 	c.Example = "  source <(sekali completion bash)"
 
+	// Only a shell's request needs the functions, and cobra keeps them until the process ends.
+	if !slices.Contains(a.args, cobra.ShellCompRequestCmd) && !slices.Contains(a.args, cobra.ShellCompNoDescRequestCmd) {
+		return
+	}
+
 	walk(root, func(c *cobra.Command) {
 		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
 			placeholder, _ := pflag.UnquoteUsage(f)

@@ -5,13 +5,13 @@ import "slices"
 // spare keeps a step from adding a column to a table that the user made. Other programs may rely on its columns, with
 // SELECT * or with an INSERT that names none.
 func (s Migrations) spare(step Step) Step {
-	m := addColumn.FindStringSubmatch(step.SQL)
-	if m == nil || s.Adoptable[m[1]] == nil {
+	table := step.adds.table
+	if s.Adoptable[table] == nil {
 		return step
 	}
 
 	due := step.Due
-	step.Due = func(c Catalog) bool { return due(c) && !s.adopted(c, m[1]) }
+	step.Due = func(c Catalog) bool { return due(c) && !s.adopted(c, table) }
 	return step
 }
 
@@ -23,8 +23,8 @@ func (s Migrations) adopted(c Catalog, table string) bool {
 	}
 
 	for _, step := range s.steps() {
-		if m := addColumn.FindStringSubmatch(step.SQL); m != nil && m[1] == table {
-			ours = append(ours, m[3])
+		if step.adds.table == table {
+			ours = append(ours, step.adds.name)
 		}
 	}
 	for o := range c.objects {

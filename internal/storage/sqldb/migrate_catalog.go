@@ -54,10 +54,10 @@ func (s Migrations) catalog(ctx context.Context, tx transaction, search bool) (C
 	}
 
 	for _, step := range s.steps() {
-		if m := insertZero.FindStringSubmatch(step.SQL); m != nil {
+		if step.seeds != "" {
 			var rows int
-			read(m[1], "count(*)", "id = 0", &rows)
-			c.rowZero[m[1]] = rows > 0
+			read(step.seeds, "count(*)", "id = 0", &rows)
+			c.rowZero[step.seeds] = rows > 0
 		}
 	}
 	read(recordTable, "coalesce(max(version), 0), coalesce(max(oldest_reader), 0)", "component = '"+s.Component+"'",

@@ -3,6 +3,7 @@ package sqldb
 import (
 	"context"
 	"database/sql"
+	"embed"
 	"io/fs"
 	"regexp"
 	"strconv"
@@ -35,7 +36,7 @@ type Migrations struct {
 	// Dialect of the files.
 	Dialect *Dialect
 	// Files run in the order of their names. The first statement creates the main table.
-	Files fs.FS
+	Files Files
 	// Upgrade converts tables of version 1, in order and before Files. While one of its steps is due,
 	// the tables cannot be opened.
 	Upgrade []Step
@@ -63,6 +64,8 @@ type Step struct {
 	Run func(ctx context.Context, conn *sql.Conn) error
 
 	version int
+	adds    object // the column that SQL adds, if any
+	seeds   string // the table into which SQL inserts row 0, if any
 }
 
 var (
@@ -76,16 +79,46 @@ var (
 type file struct {
 	name, text string
 	version    int
+	steps      []Step
 }
 
-func (s Migrations) files() (files []file) {
-	names, err := fs.Glob(s.Files, "*.sql")
+// Files are parsed migration files, in the order of their names. They are shared, and never change.
+type Files []file
+
+type embeddedFolder struct {
+	root embed.FS
+	path string
+}
+
+// parsedFolders has the Files of each embeddedFolder. Every Open needs them.
+var parsedFolders sync.Map
+
+// EmbeddedFiles is ParseFiles for a folder of root. It remembers the result.
+func EmbeddedFiles(root embed.FS, path string) Files {
+	key := embeddedFolder{root, path}
+	found, _ := parsedFolders.Load(key)
+	if files, known := found.(Files); known {
+		return files
+	}
+
+	folder, err := fs.Sub(root, path)
+	if err != nil {
+		panic(err) // the folder is embedded
+	}
+	files := ParseFiles(folder)
+	parsedFolders.Store(key, files)
+	return files
+}
+
+// ParseFiles reads the SQL files of a folder. It panics if it cannot read a file, or if StepOf refuses a statement.
+func ParseFiles(folder fs.FS) (files Files) {
+	names, err := fs.Glob(folder, "*.sql")
 	if err != nil {
 		panic(err) // the pattern is constant
 	}
 
 	for _, name := range names {
-		text, err := fs.ReadFile(s.Files, name)
+		text, err := fs.ReadFile(folder, name)
 		if err != nil {
 			panic(err) // the files are embedded
 		}
@@ -93,6 +126,11 @@ func (s Migrations) files() (files []file) {
 		f := file{name: name, text: strings.ReplaceAll(string(text), "\r\n", "\n"), version: BaseVersion}
 		if m := fileVersion.FindStringSubmatch(name); m != nil {
 			f.version, _ = strconv.Atoi(m[1])
+		}
+		for _, statement := range statements(f.text) {
+			step := StepOf(statement)
+			step.version = f.version
+			f.steps = append(f.steps, step)
 		}
 		files = append(files, f)
 	}
@@ -116,28 +154,11 @@ func statements(text string) (all []string) {
 	return all
 }
 
-// parsed has the []Step of each file's text. Every Open needs them.
-var parsed sync.Map
-
-func (f file) steps() []Step {
-	found, _ := parsed.Load(f.text)
-	steps, known := found.([]Step)
-	if !known {
-		for _, text := range statements(f.text) {
-			steps = append(steps, StepOf(text))
-		}
-		parsed.Store(f.text, steps)
-	}
-	return steps
-}
-
 // steps returns one step for each statement of the files.
 func (s Migrations) steps() (steps []Step) {
-	for _, f := range s.files() {
-		for _, step := range f.steps() {
-			step = s.spare(step)
-			step.version = f.version
-			steps = append(steps, step)
+	for _, f := range s.Files {
+		for _, step := range f.steps {
+			steps = append(steps, s.spare(step))
 		}
 	}
 	return steps
@@ -154,23 +175,24 @@ func StepOf(text string) Step {
 	}
 	if m := addColumn.FindStringSubmatch(text); m != nil {
 		name := "add column " + m[1] + "." + m[3]
-		return Step{Name: name, SQL: text, Due: func(c Catalog) bool { return !c.Column(m[1], m[3]) }}
+		due := func(c Catalog) bool { return !c.Column(m[1], m[3]) }
+		return Step{Name: name, SQL: text, Due: due, adds: object{m[1], "column", m[3]}}
 	}
 	if m := insertZero.FindStringSubmatch(text); m != nil {
-		return Step{Name: "insert row 0 of " + m[1], SQL: text, Due: func(c Catalog) bool { return !c.rowZero[m[1]] }}
+		due := func(c Catalog) bool { return !c.rowZero[m[1]] }
+		return Step{Name: "insert row 0 of " + m[1], SQL: text, Due: due, seeds: m[1]}
 	}
 	panic("migrate: the catalog cannot show whether this statement is due: " + text)
 }
 
 // Version that the files lead to.
 func (s Migrations) Version() int {
-	files := s.files()
-	return files[len(files)-1].version
+	return s.Files[len(s.Files)-1].version
 }
 
 // main returns the name that the main table has in the files.
 func (s Migrations) main() string {
-	return createTable.FindStringSubmatch(s.files()[0].steps()[0].SQL)[1]
+	return createTable.FindStringSubmatch(s.Files[0].steps[0].SQL)[1]
 }
 
 func (s Migrations) rename(text string) string {

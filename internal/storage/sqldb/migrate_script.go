@@ -10,7 +10,7 @@ import (
 // that cannot be repeated on every database become part of their CREATE TABLE.
 func (s Migrations) Text() string {
 	var text string
-	for _, f := range s.files() {
+	for _, f := range s.Files {
 		if f.version == BaseVersion {
 			text += "\n-- " + f.name + "\n" + f.text
 			continue

@@ -46,9 +46,9 @@ func withReleases(t *testing.T, test func(r releases)) {
 			second := &fstest.MapFile{Data: []byte("ALTER TABLE sekali_things ADD COLUMN size INTEGER;\n" +
 				index + " sekali_things_size ON sekali_things (size);\n")}
 
-			r := releases{T: t, db: db, old: sqldb.Migrations{Component: "things", Dialect: d, Files: fstest.MapFS{"1_a.sql": first}}}
+			r := releases{T: t, db: db, old: sqldb.Migrations{Component: "things", Dialect: d, Files: sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first})}}
 			r.later = r.old
-			r.later.Files = fstest.MapFS{"1_a.sql": first, "2_v3_b.sql": second}
+			r.later.Files = sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first, "2_v3_b.sql": second})
 			r.must(db.Ping())
 			test(r)
 		})

@@ -6,7 +6,6 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"maps"
 	"slices"
@@ -39,12 +38,7 @@ func NewTables(component string, schema embed.FS, upgrade Upgrade) Tables {
 func (t Tables) Migrations(d *Dialect, _ string) (Migrations, error) { return t.files(d), nil }
 
 func (t Tables) files(d *Dialect) Migrations {
-	files, err := fs.Sub(t.schema, "schema/"+d.Name)
-	if err != nil {
-		panic(err) // the folder is embedded
-	}
-
-	s := Migrations{Component: t.component, Dialect: d, Files: files}
+	s := Migrations{Component: t.component, Dialect: d, Files: EmbeddedFiles(t.schema, "schema/"+d.Name)}
 	if t.upgrade != nil {
 		s.Upgrade = t.upgrade(d)
 	}

@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"embed"
-	"io/fs"
 	"regexp"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -13,11 +12,8 @@ var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 
 // Migrations are a store's files, in its folder schema, for the names of t.
 func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
-	files, err := fs.Sub(schema, "schema")
-	if err != nil {
-		panic(err) // the folder is embedded
-	}
-	s := sqldb.Migrations{Component: "inbox", Dialect: d, Files: files, Upgrade: upgrade(d, files), Schema: t.Schema, Table: t.Name}
+	files := sqldb.EmbeddedFiles(schema, "schema")
+	s := sqldb.Migrations{Component: "inbox", Dialect: d, Files: files, Upgrade: upgrade(d, schema), Schema: t.Schema, Table: t.Name}
 	s.Adoptable = map[string][]string{DefaultTable: {"consumer_name", "message_key", "processed_at", "fingerprint"}}
 	if t.Name == DefaultTable && t.Schema == "" {
 		return s

@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"io/fs"
-	"regexp"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -29,8 +28,7 @@ func upgrade(d *sqldb.Dialect, files fs.FS) []sqldb.Step {
 		return sqldb.Step{Name: name, SQL: text, Due: func(c sqldb.Catalog) bool { return old(c) && c.Table(table) }}
 	}
 	add := func(column string) sqldb.Step {
-		definition := regexp.MustCompile(`(?m)^ +` + column + ` .*`).FindString(consumers)
-		step := sqldb.StepOf("ALTER TABLE sekali_consumers ADD COLUMN " + strings.Trim(definition, " ,\r"))
+		step := sqldb.StepOf("ALTER TABLE sekali_consumers ADD COLUMN " + columnDefinition(consumers, column))
 		step.Due = func(c sqldb.Catalog) bool { return old(c) && !c.Column(ConsumerTable, column) }
 		return step
 	}
@@ -69,8 +67,15 @@ func upgrade(d *sqldb.Dialect, files fs.FS) []sqldb.Step {
 	}
 }
 
+// columnDefinition returns the line of a CREATE TABLE statement that defines a column.
+func columnDefinition(create, column string) string {
+	_, rest, _ := strings.Cut(create, "\n    "+column+" ")
+	rest, _, _ = strings.Cut(rest, "\n")
+	return column + " " + strings.TrimRight(rest, " ,\r")
+}
+
 func embedded(files fs.FS, name string) string {
-	text, err := fs.ReadFile(files, name)
+	text, err := fs.ReadFile(files, "schema/"+name)
 	if err != nil {
 		panic(err) // the files are embedded
 	}
