@@ -133,7 +133,7 @@ ON_VERSIONS = programs=$$(scripts/conda $(VERSIONS)) && $(IN_MEMORY) $(TEMP_IN_M
 # The packages whose behaviour depends on the version of a server.
 ON_SERVERS := ./cmd/sekali/... ./router/service ./router ./dlq/... ./router/rabbit \
 	$(addprefix ./middleware/,outbox inbox/mysqlinbox inbox/pginbox inbox/pgxinbox inbox/internal/... inbox calls order) \
-	$(addprefix ./internal/,testing/inttest/brokers core/join storage/... transport/amqpdial)
+	$(addprefix ./internal/,testing/inttest/brokers core/join/... storage/... transport/amqpdial)
 
 # docs/reference/versions.md lists these versions.
 .PHONY: test-versions test-oldest test-newest
@@ -151,7 +151,7 @@ test-oldest test-newest: prometheus
 test-mysql: VERSIONS := mysql-server=8.4.2
 test-mysql: SERVERS := mariadb
 test-mysql: ## Compare the joining pool with a plain pool on MySQL, which it installs with micromamba
-	@$(ON_VERSIONS) bash -c 'go test -count 1 ./internal/core/join -run /mariadb && \
+	@$(ON_VERSIONS) bash -c 'go test -count 1 ./internal/core/join/... -run /mariadb && \
 		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./databases/joining -run Drawn/mariadb $(TESTFLAGS)'
 
 .PHONY: test-cluster

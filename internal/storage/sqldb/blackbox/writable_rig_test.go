@@ -1,4 +1,4 @@
-package sqldb_test
+package blackbox
 
 import (
 	"database/sql"

@@ -1,4 +1,4 @@
-package crashes_test
+package blackbox
 
 import (
 	"context"

@@ -1,6 +1,6 @@
 //go:build long
 
-package history_test
+package blackbox
 
 import (
 	"errors"
