@@ -35,8 +35,9 @@ type Dialect struct {
 	// lock does that where DDL ends every transaction, and unlock undoes it. Nil: begin is enough.
 	lock   func(ctx context.Context, conn *sql.Conn, wait time.Duration) error
 	unlock string
-	// catalog selects the fields of each object. The main table has the name "".
-	catalog func(schema, main string, search bool) (query string, args []any)
+	// catalog selects the fields of each object of the main table, which gets the name "", and of the tables
+	// whose names meet the condition others.
+	catalog func(schema, main, others string, search bool) (query string, args []any)
 	// afterRecordTable follows its CREATE TABLE.
 	afterRecordTable string
 }

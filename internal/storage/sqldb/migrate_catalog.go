@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// Catalog lists the tables of Sekali in one schema, under the names that they have in the files.
+// Catalog lists the tables of Sekali in one schema, under the names that they have in the files. DB.Catalog has the
+// tables of all components. Migrations read only their own, which is several times cheaper.
 type Catalog struct {
 	objects map[object]bool
 	rowZero map[string]bool // by table
@@ -68,7 +69,7 @@ func (s Migrations) catalog(ctx context.Context, tx transaction, search bool) (C
 
 func (s Migrations) objects(ctx context.Context, tx transaction, search bool) (map[object]bool, error) {
 	main := s.main()
-	query, args := s.Dialect.catalog(s.Schema, cmp.Or(s.Table, main), search)
+	query, args := s.Dialect.catalog(s.Schema, cmp.Or(s.Table, main), s.otherTables(), search)
 	rows, err := tx.QueryContext(ctx, query, args...)
 	if err != nil {
 		return nil, err
@@ -86,4 +87,21 @@ func (s Migrations) objects(ctx context.Context, tx transaction, search bool) (m
 		objects[o], objects[object{table: o.table}] = true, true
 	}
 	return objects, rows.Err()
+}
+
+// otherTables returns the condition on a name that selects the catalog's tables beside the main one.
+func (s Migrations) otherTables() string {
+	if s.allComponents {
+		return "LIKE 'sekali%'"
+	}
+
+	names := append([]string{recordTable}, s.Former...)
+	for _, f := range s.Files {
+		for _, step := range f.steps {
+			if step.creates != "" && step.creates != s.main() {
+				names = append(names, step.creates)
+			}
+		}
+	}
+	return "IN ('" + strings.Join(names, "', '") + "')"
 }

@@ -40,6 +40,8 @@ type Migrations struct {
 	// Upgrade converts tables of version 1, in order and before Files. While one of its steps is due,
 	// the tables cannot be opened.
 	Upgrade []Step
+	// Former lists the tables that only Upgrade knows.
+	Former []string
 	// Adoptable lists the tables that a user may have made, each with the columns of our CREATE TABLE.
 	Adoptable map[string][]string
 
@@ -49,6 +51,8 @@ type Migrations struct {
 	Table string
 	// Rename puts Schema and Table into a statement. Defaults to nil.
 	Rename func(text string) string
+
+	allComponents bool // the catalog also lists the tables of other components
 }
 
 // Step is one change. After a crash on MySQL it runs again, as long as it is due.
@@ -64,6 +68,7 @@ type Step struct {
 	Run func(ctx context.Context, conn *sql.Conn) error
 
 	version int
+	creates string // the table that SQL creates, if any
 	adds    object // the column that SQL adds, if any
 	seeds   string // the table into which SQL inserts row 0, if any
 }
@@ -168,7 +173,8 @@ func (s Migrations) steps() (steps []Step) {
 // statement has none of the forms that files may use.
 func StepOf(text string) Step {
 	if m := createTable.FindStringSubmatch(text); m != nil {
-		return Step{Name: "create table " + m[1], SQL: text, Due: func(c Catalog) bool { return !c.Table(m[1]) }}
+		due := func(c Catalog) bool { return !c.Table(m[1]) }
+		return Step{Name: "create table " + m[1], SQL: text, Due: due, creates: m[1]}
 	}
 	if m := createIndex.FindStringSubmatch(text); m != nil {
 		return Step{Name: "create index " + m[1], SQL: text, Due: func(c Catalog) bool { return !c.Index(m[2], m[1]) }}
@@ -192,7 +198,7 @@ func (s Migrations) Version() int {
 
 // main returns the name that the main table has in the files.
 func (s Migrations) main() string {
-	return createTable.FindStringSubmatch(s.Files[0].steps[0].SQL)[1]
+	return s.Files[0].steps[0].creates
 }
 
 func (s Migrations) rename(text string) string {

@@ -26,7 +26,7 @@ var MySQL = &Dialect{
 	begin:  func(time.Duration) string { return "START TRANSACTION" },
 	lock:   lockMySQL,
 	unlock: "SET SESSION lock_wait_timeout = @sekali_lock_wait, @sekali_released = RELEASE_LOCK(" + mysqlLock + ")",
-	catalog: func(schema, main string, _ bool) (string, []any) {
+	catalog: func(schema, main, others string, _ bool) (string, []any) {
 		// With a constant for the schema, MariaDB opens no table of another one.
 		in, args := "DATABASE()", []any{main, main, main}
 		if schema != "" {
@@ -35,7 +35,7 @@ var MySQL = &Dialect{
 		from := func(kind, view string) string {
 			return "SELECT CASE WHEN CAST(table_name AS BINARY) = ? OR @@lower_case_table_names <> 0 AND table_name = ? " +
 				"THEN '' ELSE table_name END, '" + kind + "', " + kind + "_name FROM information_schema." + view +
-				" WHERE (table_name LIKE 'sekali%' OR table_name = ?) AND table_schema = " + in
+				" WHERE (table_name " + others + " OR table_name = ?) AND table_schema = " + in
 		}
 		return from("column", "columns") + " UNION ALL " + from("index", "statistics"), slices.Concat(args, args)
 	},

@@ -25,10 +25,10 @@ var Postgres = &Dialect{
 		return "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = 0; SET LOCAL statement_timeout = 0; " +
 			fmt.Sprintf("SELECT pg_advisory_xact_lock(126879430437993); SET LOCAL lock_timeout = %d", wait.Milliseconds())
 	},
-	catalog: func(schema, main string, search bool) (string, []any) {
+	catalog: func(schema, main, others string, search bool) (string, []any) {
 		return `WITH t AS (
 				SELECT oid, CASE WHEN relname = $2::text::name THEN '' ELSE relname::text END AS name FROM pg_class
-				WHERE (relname = $2::text::name OR relname LIKE 'sekali%') AND relkind NOT IN ('i', 'I', 'S') AND relnamespace = coalesce(
+				WHERE (relname = $2::text::name OR relname ` + others + `) AND relkind NOT IN ('i', 'I', 'S') AND relnamespace = coalesce(
 					(SELECT relnamespace FROM pg_class WHERE $3::boolean AND oid = to_regclass(quote_ident($2::text))),
 					(SELECT oid FROM pg_namespace WHERE nspname = coalesce(nullif($1::text, '')::name, current_schema()))))
 			SELECT name, 'column', attname::text FROM t JOIN pg_attribute ON attrelid = t.oid WHERE attnum > 0 AND NOT attisdropped

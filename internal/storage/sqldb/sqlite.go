@@ -19,10 +19,10 @@ var SQLite = &Dialect{
 			EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'our_table') FROM pragma_journal_mode, pragma_synchronous`,
 
 	begin: func(time.Duration) string { return "BEGIN IMMEDIATE" },
-	catalog: func(_, main string, _ bool) (string, []any) {
+	catalog: func(_, main, others string, _ bool) (string, []any) {
 		return `WITH t AS (
 				SELECT name AS real, CASE WHEN name = ? COLLATE NOCASE THEN '' ELSE name END AS ours FROM sqlite_master
-				WHERE type IN ('table', 'view') AND (name = ? COLLATE NOCASE OR name LIKE 'sekali%'))
+				WHERE type IN ('table', 'view') AND (name = ? COLLATE NOCASE OR name ` + others + `))
 			SELECT ours, 'column', c.name FROM t, pragma_table_xinfo(t.real) c
 			UNION ALL SELECT ours, 'index', i.name FROM t, pragma_index_list(t.real) i`, []any{main, main}
 	},

@@ -65,7 +65,9 @@ func (t Tables) Open(ctx context.Context, pool *sql.DB, table string, log *slog.
 		return nil, err
 	}
 
-	db.Catalog, err = t.files(db.Dialect).Check(ctx, pool, t.component, log)
+	migrations := t.files(db.Dialect)
+	migrations.allComponents = true
+	db.Catalog, err = migrations.Check(ctx, pool, t.component, log)
 	if _, ok := errors.AsType[*VersionError](err); ok {
 		err = driver.ConfigErrorf("check the schema", "%w", err)
 	}

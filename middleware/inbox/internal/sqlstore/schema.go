@@ -14,6 +14,7 @@ var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
 	files := sqldb.EmbeddedFiles(schema, "schema")
 	s := sqldb.Migrations{Component: "inbox", Dialect: d, Files: files, Upgrade: upgrade(d, schema), Schema: t.Schema, Table: t.Name}
+	s.Former = []string{"sekali_keeping", "sekali_audit"}
 	s.Adoptable = map[string][]string{DefaultTable: {"consumer_name", "message_key", "processed_at", "fingerprint"}}
 	if t.Name == DefaultTable && t.Schema == "" {
 		return s
