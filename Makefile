@@ -30,10 +30,23 @@ help: ## List the targets
 # Runs so many more packages than processors at once, because tests wait, too.
 side_by_side = -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + $(1))
 
-# The race detector, as cheaply as possible. Only the standard library and SQLite are worth inlining (-l is without it). DWARF is for
-# debuggers, and the code has no unsafe pointers to check. It leaves out SQLite and its C library, which are C made into Go.
+# Compiling Sekali takes longer than running its quick tests, so they do without inlining (-l) and without DWARF, which is for
+# debuggers. The test kits keep inlining, because they read call stacks. As GOFLAGS, this also reaches the programs that tests build
+# and the linters, so all share what is compiled.
+SEKALI := github.com/sekali-mq/sekali
+QUICK_BUILD := $(shell go env GOFLAGS) '-gcflags=$(SEKALI)/...=-dwarf=false -l' \
+	$(foreach package,internal/testing/faults middleware/sekalitest,-gcflags=$(SEKALI)/$(package)=-dwarf=false)
+test-short test test-race lint: export GOFLAGS := $(QUICK_BUILD)
+
+# The race detector leaves out SQLite and its C library, which are C made into Go, and packages that only compute on text. In
+# internal/sync, it skips only a mutex's own atomic operations: the mutex still reports each Lock and Unlock.
+UNINSTRUMENTED := $(addprefix modernc.org/,sqlite/lib libc/... memory) internal/sync regexp/... unicode/... internal/strconv \
+	$(addprefix go/,ast doc/... parser scanner) text/tabwriter github.com/spf13/pflag
+
+# The race detector, as cheaply as possible. Only the standard library and SQLite are worth inlining, and the code has no unsafe
+# pointers to check.
 RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=false -d=checkptr=0" \
-	$(foreach package,sqlite/lib libc/... memory,-gcflags="modernc.org/$(package)=-dwarf=false -race=false")
+	$(foreach package,$(UNINSTRUMENTED),-gcflags="$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
 LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/operators/console \
