@@ -178,9 +178,15 @@ func docComments(p *doc.Package) []string {
 	return all
 }
 
+// parsedDocs is the result of packageDocs. The tests that use it do not run in parallel.
+var parsedDocs map[string]*doc.Package
+
 // packageDocs returns the documentation of the repository's packages, by folder.
 func packageDocs(t *testing.T) map[string]*doc.Package {
 	t.Helper()
+	if parsedDocs != nil {
+		return parsedDocs
+	}
 
 	positions, sources := token.NewFileSet(), map[string][]*ast.File{}
 	for _, name := range files(t, ".go") {
@@ -203,5 +209,6 @@ func packageDocs(t *testing.T) map[string]*doc.Package {
 		all[name] = p
 	}
 
+	parsedDocs = all
 	return all
 }

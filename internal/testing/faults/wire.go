@@ -143,7 +143,7 @@ func (w *wire) record(l *link, statement string, at site) (*request, fate) {
 		l.claimed = true
 	}
 	r := &request{statement: statement, site: at, claimed: l.claimed, late: l.claimed && at.goroutine && w.returned.Load()}
-	r.commits = strings.EqualFold(statement, commit) || at.file == "" && commitWord.MatchString(statement)
+	r.commits = strings.EqualFold(statement, commit) || at.file == "" && hasCommit(statement)
 	if r.commits || strings.EqualFold(statement, rollback) {
 		l.claimed = false
 	}
@@ -162,6 +162,11 @@ func (w *wire) record(l *link, statement string, at site) (*request, fate) {
 	}
 	w.cut, r.cut, r.err, l.dead = r, true, errCut, w.story.fate != refuse
 	return r, w.story.fate
+}
+
+// hasCommit reports whether a statement has the word COMMIT. The regular expression alone is slow on long statements.
+func hasCommit(statement string) bool {
+	return strings.Contains(strings.ToUpper(statement), "COMMIT") && commitWord.MatchString(statement)
 }
 
 // note keeps a request that is never cut.

@@ -13,19 +13,21 @@ func Until(t testing.TB, what string, condition func() bool) {
 	}
 }
 
-// Poll reports whether a condition came true within limit. A costly one is checked less often, so that it leaves the
-// processors to the work that it waits for.
+// Poll reports whether a condition came true within limit. It checks less often if the condition is costly or the wait
+// is long, and so leaves the processors to the work that it waits for.
 func Poll(limit time.Duration, condition func() bool) bool {
 	const shortest, longest = 10 * time.Millisecond, 500 * time.Millisecond
 
-	for end := time.Now().Add(limit); ; {
+	for start := time.Now(); ; {
 		began := time.Now()
 		if condition() {
 			return true
 		}
-		if began.After(end) {
+		if began.Sub(start) > limit {
 			return false
 		}
-		time.Sleep(min(shortest+5*time.Since(began), longest))
+		
+		cost := time.Since(began)
+		time.Sleep(max(cost, min(shortest+5*cost+time.Since(start)/20, longest)))
 	}
 }
