@@ -61,7 +61,7 @@ func Recover(ctx context.Context, c Config, r Recovery, n dlq.Note, services ...
 
 	system, err := c.open(ctx, services)
 	if err == nil {
-		levels := map[procedure.Kind]slog.Level{procedure.Warning: slog.LevelWarn, procedure.Left: slog.LevelError}
+		levels := map[procedure.Kind]slog.Level{procedure.Warning: slog.LevelWarn, procedure.Problem: slog.LevelError}
 		err = procedure.Recover(ctx, system, procedure.Config{
 			Restored: r.Restored, LostBroker: r.LostBroker, At: r.At, Note: n, DryRun: r.DryRun, Force: r.Force, Wait: r.Wait,
 			Declared: reconcile.Declared{BackupAt: r.BackupAt, KeyRuleChanges: r.KeyRuleChanges}, Skip: r.Skip,

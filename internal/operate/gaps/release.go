@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	// DefaultAge is for GroupSelection.MinAge under live traffic, where short gaps are normal.
+	// DefaultAge is for Selection.MinAge under live traffic, where short gaps are normal.
 	DefaultAge = time.Minute
 	// releasePatience is how long a release waits while no group moves. A sweep comes at least every 5 s.
 	releasePatience = 10 * time.Second
-	ReleasePoll     = 200 * time.Millisecond
+	releasePoll     = 200 * time.Millisecond
 )
 
 // Selection chooses waiting groups. The zero value chooses those of all consumers.
@@ -39,7 +39,7 @@ type Selection struct {
 	Patience time.Duration
 }
 
-// Released is the result of ReleaseGroups, for the consumers that have waiting or stopped groups.
+// Released is the result of Release, for the consumers that have waiting or stopped groups.
 type Released struct {
 	DryRun    bool
 	Consumers []ReleasedGroups
@@ -66,7 +66,7 @@ type LeftGroups struct {
 	Groups int64 `json:"groups"`
 	// Why also has the fix.
 	Why advice.Text `json:"why"`
-	// Doubt reports that GroupSelection.Anyway releases them.
+	// Doubt reports that Selection.Anyway releases them.
 	Doubt bool `json:"doubt,omitempty"`
 	// Group and Number are an example.
 	Group  string `json:"group"`
@@ -141,7 +141,7 @@ func Release(
 	return all, nil
 }
 
-// release is ReleaseGroups for one consumer.
+// release is Release for one consumer.
 type release struct {
 	*system.System
 	groups.Ordered
@@ -258,7 +258,7 @@ func (g *waitingGroup) through() bool { return len(g.gaps) == 0 }
 
 // watch waits a moment, and reads the positions again. It drops the gaps that have closed by themselves.
 func (r *release) watch(ctx context.Context, open []*waitingGroup) (progressed bool, err error) {
-	if err := backoff.Sleep(ctx, ReleasePoll); err != nil {
+	if err := backoff.Sleep(ctx, releasePoll); err != nil {
 		return false, err
 	}
 

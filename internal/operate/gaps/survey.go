@@ -7,7 +7,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -16,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -80,7 +78,7 @@ func (r *release) readPositions(ctx context.Context) error {
 		g.Position, g.discarded = p, make(map[int64]bool, len(letters[p.Group]))
 		slices.SortFunc(g.held, func(a, b heldNumber) int { return cmp.Compare(a.number, b.number) })
 		for _, l := range letters[p.Group] {
-			g.discarded[l.Number] = g.discarded[l.Number] || !Differ(l.Counter, g.counter())
+			g.discarded[l.Number] = g.discarded[l.Number] || !differ(l.Counter, g.counter())
 		}
 	}
 
@@ -97,8 +95,8 @@ func (r *release) readPositions(ctx context.Context) error {
 	})
 }
 
-// Differ reports whether two counters are known to be different.
-func Differ(a, b int64) bool { return a != 0 && b != 0 && a != b }
+// differ reports whether two counters are known to be different.
+func differ(a, b int64) bool { return a != 0 && b != 0 && a != b }
 
 func (r *release) holds() bool {
 	for _, g := range r.waiting {
@@ -114,7 +112,7 @@ func (r *release) holds() bool {
 func (r *release) missed(topic string, m inbox.Message) (*waitingGroup, int64) {
 	p, ok := r.Place(m)
 	g := r.waiting[p.Group]
-	if !ok || g == nil || !g.lacks(p.Number) || Differ(p.Counter, g.counter()) {
+	if !ok || g == nil || !g.lacks(p.Number) || differ(p.Counter, g.counter()) {
 		return nil, 0
 	}
 
@@ -138,7 +136,7 @@ func (r *release) readOutboxes(ctx context.Context) error {
 				text = advice.Textf("the outbox of %s has set it aside: retry or discard it, see %s",
 					d.Name, advice.OutboxList)
 			}
-			if g, n := r.missed(u.Topic, reconcile.SentView{Kept: &reconcile.Kept{Sent: recovery.Sent{Message: u.Message}}}); g != nil {
+			if g, n := r.missed(u.Topic, reconcile.ViewUnsent(u.Message)); g != nil {
 				g.block(obstacle{number: n, text: text})
 			}
 			return nil
@@ -225,13 +223,9 @@ func (r *release) readSent(ctx context.Context) error {
 }
 
 func (r *release) compare(ctx context.Context, c *reconcile.Comparison) error {
-	if err := c.ReadClocks(ctx); err != nil {
-		return err
-	}
-	c.Selection.Since = time.Unix(1, 0) // also before c.Since, where a replay begins
 	c.ByKey = true
 
-	return c.Walk(ctx, c.Start(), c.NeedsBodies(), func(page []*reconcile.Kept) error {
+	return c.WalkHistory(ctx, func(page []*reconcile.Kept) error {
 		for _, m := range page {
 			switch g, n := r.missed(m.Topic, c.View(m)); {
 			case g == nil || g.discarded[n]:
@@ -244,7 +238,7 @@ func (r *release) compare(ctx context.Context, c *reconcile.Comparison) error {
 					"see %s", advice.Replay.Flags("--since")), true})
 			default:
 				g.block(obstacle{number: n, text: advice.Textf("it is kept by %s: replay first, see %s",
-					m.From.ProducerName, advice.Reconcile)})
+					m.Producer().Name, advice.Reconcile)})
 			}
 		}
 		return nil

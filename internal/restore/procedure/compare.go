@@ -1,216 +1,165 @@
 package procedure
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"slices"
+	"maps"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
-// Repeated work may publish an event under another ID than the lost database did: after a release, with a generated ID,
-// or from another cause. So the relay withholds repeated events from the consumers of intact databases. Such an event
-// may leave if each consumer knows its key, or has no orphan that it could double.
+// The step compare keeps a repeated event from taking effect twice. Repeated work may publish an event under another ID
+// than in the lost period: after a release, with a generated ID, or from another cause. No claim would stop that event.
+// So the relay withholds the repeated events of the topics that the step counters has guarded, and this step decides each:
+//
+//  1. It waits until the receivers have drained their queues, so that their tables show all they have got.
+//  2. It finds each receiver's lost events (compare_lost.go).
+//  3. It sends, discards or keeps each withheld event (compare_withheld.go), by the rules in compare_decide.go.
+//
+// The step lost reports the events that stay withheld. After an error, the events that were not decided yet stay withheld,
+// too, and the next run compares them anew.
 
-// drainBeforeResume limits how long a held service waits for the queues of other services.
+// drainBeforeResume limits how long a service on hold waits for the queues of other services.
 const drainBeforeResume = 20 * time.Second
 
-const compareRisk = "events that are still queued are not compared, and may take effect twice"
+// comparer is the step compare. The step runs three times, because timers, deferred messages and released groups repeat
+// more work after the services have resumed.
+type comparer struct {
+	in           incident
+	startedEarly databases
+	failed       *failures
 
-// guard makes the relay of a database withhold its repeated events.
-func (r *recoverer) guard(ctx context.Context, d *restored) error {
-	if err := d.store.DateUnsent(ctx, d.restore, r.firstLostAt()); err != nil || len(d.topics) == 0 { // only handlers repeat work
-		return d.failed(err)
-	}
-	_, sc, err := r.consumers(ctx)
-	if err != nil {
-		return err
-	}
+	// The other fields are what one run remembers for the next. No other step sees them.
 
-	var topics []string
-	for _, c := range sc.Comparisons {
-		if c.NotCompared == nil && !slices.Contains(r.Restored, c.Database) {
-			topics = append(topics, c.Topics...)
-		}
-	}
-
-	return cmp.Or(sc.Err(), d.failed(d.store.SetMark(ctx, d.restore.ID, recovery.Guarded, topics...)))
+	// drained has the receivers that have taken all events of the lost period from their queues.
+	drained map[consumerID]bool
+	// arrived says that awaitArrival has run, and that no withheld event was sent since.
+	arrived bool
+	// lateTimers has, by database, when its last timer of the lost period fires again, if that is too late to wait for.
+	lateTimers map[string]time.Time
 }
 
-// unguard lets further events pass. Those that are withheld stay, because sending them cannot be undone.
-func (r *recoverer) unguard(ctx context.Context, d *restored) error {
-	guarded, err := d.store.Marked(ctx, recovery.Guarded)
-	n, countErr := recovery.CountWithheld(ctx, d.store.DB)
-	if err := errors.Join(err, countErr); err != nil {
-		return err
-	}
-	if n > 0 {
-		r.reportf(Warning, "%s withholds %s. Retry or discard them: %s",
-			d.Name, advice.Plural(n, "repeated event"), advice.OutboxList.In(d.Name))
-	}
-
-	return d.store.ClearMark(ctx, d.restore.ID, recovery.Guarded, guarded...)
+// compared is the result of the step compare.
+type compared struct {
+	receivers []examined
+	// undecided counts the events that stay withheld.
+	undecided map[databaseTopic]*undecided
+	// lateTimers is comparer.lateTimers.
+	lateTimers map[string]time.Time
 }
 
-// compareReplayed sends the events of the replay before the services resume, so that newer events stay behind them.
-func (r *recoverer) compareReplayed(ctx context.Context) error {
-	if len(r.consuming()) == 0 {
+func newComparer(in incident, startedEarly databases, failed *failures) *comparer {
+	return &comparer{
+		in:           in,
+		startedEarly: startedEarly,
+		failed:       failed,
+		drained:      make(map[consumerID]bool),
+		lateTimers:   make(map[string]time.Time),
+	}
+}
+
+// beforeResume decides the events of the replay while the services are on hold, so that newer events stay behind them.
+// It then withholds the lost events that restored consumers have deferred.
+func (c *comparer) beforeResume(ctx context.Context, s step) error {
+	restored := c.in.restored
+	if len(restored.replaying()) == 0 {
 		return nil
 	}
-	end := time.Now().Add(min(drainBeforeResume, cmp.Or(r.Wait, DefaultWait)/2))
-	_, err := r.sift(ctx, func(w *witness) bool {
-		worth := time.Now().Before(end) || r.isDeferring(w) // a lost event that stays in its queue would run
-		return worth && !r.rereads(w.Compared)              // it reads nothing from Kafka while it is held
+
+	end := time.Now().Add(min(drainBeforeResume, c.in.config.waitLimit()/2))
+	_, err := c.decideWithheld(ctx, s, func(r *receiver) bool {
+		if restored.rereads(r.Compared) { // it reads nothing from Kafka while it is on hold
+			return false
+		}
+		// A lost event that stays in the queue of a restored consumer would run after the step resume.
+		return time.Now().Before(end) || r.defersLostEvents(restored)
 	})
 	if err != nil {
 		return err
 	}
 
-	return r.withholdOriginals(ctx)
+	return withholdOriginals(ctx, c.in)
 }
 
-// compareRest sends what timers and deferred messages have caused, before groups are judged by their gaps.
-func (r *recoverer) compareRest(ctx context.Context) error {
-	for _, d := range r.sites {
-		if guarded, err := d.store.Marked(ctx, recovery.Guarded); err != nil {
-			return d.failed(err)
-		} else if len(guarded) > 0 {
-			_, err := r.compareAll(ctx)
-			return err
-		}
-	}
-
-	if err := r.awaitRepeatedWork(ctx); err != nil {
-		return err
-	}
-
-	return r.awaitArrival(ctx)
-}
-
-// compareAll waits for the repeated work, sends what may leave, and waits until that has arrived.
-func (r *recoverer) compareAll(ctx context.Context) (*sieve, error) {
-	if err := r.awaitRepeatedWork(ctx); err != nil {
-		return nil, err
-	}
-	s, err := r.sift(ctx, (*witness).isAwaited)
-	if err != nil {
-		return nil, err
-	}
-
-	return s, r.awaitArrival(ctx)
-}
-
-// isAwaited reports whether the last comparison waits for the witness's queue. It does not wait for a stopped consumer
-// whose producers repeat no work, because no event can reach that consumer twice.
-func (w *witness) isAwaited() bool { return len(topicsOf(w.sources)) > 0 || w.State.Stopped == "" }
-
-// awaitArrival waits until the running consumers have what the restored databases sent, so that their conflicts show.
-func (r *recoverer) awaitArrival(ctx context.Context) error {
-	const risk = "conflicts of the repeated events may go unreported"
-	if r.arrived || r.missing || len(r.withConsumers()) == 0 {
-		return nil
-	}
-	all, err := r.witnesses(ctx)
-	if err != nil {
-		return err
-	}
-	if err := r.awaitEvents(ctx, all, risk); err != nil {
-		return err
-	}
-	if err := r.reachOthers(ctx, risk); err != nil {
-		return err
-	}
-
-	r.arrived = true // a duplicate leaves no trace, so only its queue tells
-	return r.awaitDrained(ctx, all, make(drainedQueues), risk, func(w *witness) bool { return w.State.Stopped == "" })
-}
-
-// awaitEvents waits until the relays of the restored consumers have sent or withheld their events for the witnesses.
-func (r *recoverer) awaitEvents(ctx context.Context, all []*witness, risk string) error {
-	var topics []string
-	for _, w := range all {
-		topics = append(topics, w.Topics...)
-	}
-	for _, d := range r.withConsumers() {
-		if err := r.awaitRelay(ctx, d.Database, topics, risk); err != nil {
-			return err
-		}
-	}
-
-	return nil
-}
-
-// drainedQueues has the consumers whose queues have drained, by database and name.
-type drainedQueues map[[2]string]bool
-
-func (w *witness) id() [2]string { return [2]string{w.Database, w.Consumer} }
-
-// awaitDrained adds the witnesses that have handled all that was in their queues. It waits for those that are worth it.
-func (r *recoverer) awaitDrained(
-	ctx context.Context, all []*witness, drained drainedQueues, risk string, worth func(*witness) bool,
-) error {
-	began, quiet := time.Now(), time.Time{}
-	err := r.await(ctx, risk, func(ctx context.Context) (pending advice.Text, err error) {
-		for _, w := range all {
-			if drained[w.id()] || w.guessed {
-				continue
-			}
-
-			switch empty, err := w.hasDrained(ctx, began); {
-			case err != nil:
-				return nil, w.Site.Unreachable(system.PartDatabase, err)
-			case empty:
-				drained[w.id()], quiet = true, time.Now().Add(quietCounted)
-			case worth(w):
-				pending = advice.Textf("%s has yet to drain its queue: %s.", w.Consumer, cmp.Or(w.State.Stopped, "it is at work"))
-			}
-		}
-		return pending, nil
-	})
-	if err != nil {
-		return err
-	}
-
-	return backoff.Sleep(ctx, max(0, time.Until(quiet)))
-}
-
-// hasDrained reports that the queue is empty, or that the consumer has handled a message that was sent after a time.
-func (w *witness) hasDrained(ctx context.Context, since time.Time) (drained bool, err error) {
-	if w.State, err = w.ReadQueue(ctx); err != nil {
-		return false, err
-	}
-
-	switch q := w.State; {
-	case q.Stopped != "" && !q.Unattended():
-		return false, nil
-	case q.Depth != nil:
-		drained = q.Depth.Waiting == 0
-	default:
-		stats, err := w.Site.Inbox.Stats(ctx, w.Consumer)
+// afterResume decides what timers and deferred messages have published, before the step gaps looks for missing numbers.
+// If no topic is guarded any more, it only waits. missing is the result of the step catch-up.
+func (c *comparer) afterResume(ctx context.Context, s step, missing bool) error {
+	for _, d := range c.in.restored {
+		guarded, err := d.store.Marked(ctx, recovery.Guarded)
 		if err != nil {
-			return false, err
+			return d.failed(err)
 		}
-		drained = stats.Newest.Before(w.Now.Add(-quietCounted))
-	}
-	if drained {
-		return true, nil
+		if len(guarded) > 0 {
+			_, err := c.inFull(ctx, s, missing)
+			return err
+		}
 	}
 
-	recent := *w.Comparison
-	recent.Selection.Since = w.Clock().Add(-time.Since(since))
-	isNew := func(m *reconcile.Kept) bool {
-		return m.Claimed.After(recent.Selection.Since) && m.FirstTime().After(recent.Selection.Since)
+	if err := c.awaitRepeatedWork(ctx, s); err != nil {
+		return err
 	}
-	err = recent.Walk(ctx, recent.Start(), recent.NeedsBodies(), func(page []*reconcile.Kept) error {
-		drained = drained || slices.ContainsFunc(page, isNew)
-		return nil
-	})
 
-	return drained, err
+	return c.awaitArrival(ctx, s, missing)
+}
+
+// inFull waits for all repeated work, decides its events, and waits until the sent ones have arrived.
+func (c *comparer) inFull(ctx context.Context, s step, missing bool) (compared, error) {
+	if err := c.awaitRepeatedWork(ctx, s); err != nil {
+		return compared{}, err
+	}
+
+	// A stopped consumer is waited for only if an event could reach it twice.
+	result, err := c.decideWithheld(ctx, s, func(r *receiver) bool { return r.sourcesRepeatWork() || r.runs() })
+	if err != nil {
+		return compared{}, err
+	}
+
+	return result, c.awaitArrival(ctx, s, missing)
+}
+
+// decideWithheld does the three parts of the step. awaited chooses the receivers whose queues it waits for.
+func (c *comparer) decideWithheld(ctx context.Context, s step, awaited func(*receiver) bool) (compared, error) {
+	const risk = "events that are still queued are not compared, and may take effect twice"
+
+	for {
+		receivers, err := findReceivers(ctx, c.in)
+		if err != nil {
+			return compared{}, err
+		}
+		if err := awaitDrained(ctx, s, receivers, c.drained, awaited, risk); err != nil {
+			return compared{}, err
+		}
+		if err := awaitRestoredRelays(ctx, s, c.in.restored, receivers, risk); err != nil {
+			return compared{}, err
+		}
+
+		logs, err := readDecisionLogs(ctx, c.in.restored)
+		if err != nil {
+			return compared{}, err
+		}
+		all, err := c.examine(ctx, receivers, logs)
+		if err != nil {
+			return compared{}, err
+		}
+
+		round := newWithheldRound(c.in.config, all, logs)
+		for _, d := range c.in.restored.withConsumers() {
+			_, timersLeft := c.lateTimers[d.Name]
+			if err := round.decideDatabase(ctx, s, d, timersLeft); err != nil {
+				return compared{}, err
+			}
+		}
+
+		if round.sent > 0 {
+			c.arrived = false
+			s.printf(Result, "%s sent: none can take effect twice.", advice.Plural(round.sent, "repeated event"))
+		}
+		if round.discarded == 0 {
+			return compared{receivers: all, undecided: round.undecided, lateTimers: maps.Clone(c.lateTimers)}, nil
+		}
+
+		// Each discarded event accounts for a lost one, so another round may send more.
+		s.printf(Result, "%s discarded: the consumers have the same content.", advice.Plural(round.discarded, "repeated event"))
+	}
 }

@@ -9,33 +9,37 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
+// repeatedConflicts selects the dead letters of repeated events that have a known key, but other content.
 var repeatedConflicts = dlq.Filter{
 	States: []dlq.State{dlq.Waiting}, Verdicts: []dlq.Verdict{dlq.Conflict},
 	Headers: map[string]string{wire.HeaderRepeated: "1"},
 }
 
-// conflicts lets ordered groups pass the repeated events that have a known ID, but other content. A group lacks nothing
-// without such an event, because it has handled the first version. The dead letters stay, and verify reports them.
-func (r *recoverer) conflicts(ctx context.Context) error {
-	for _, d := range r.Databases {
-		consumers, err := groups.OrderedIn(ctx, r.System, d)
+// passConflicts is the step conflicts. A repeated event has a new number in its ordered group. If it has a known key but
+// other content, it becomes a dead letter, and its group waits at that number. The group has handled the first version,
+// and lacks nothing, so this step moves it on, in every given database and without asking.
+//
+// The dead letters stay, and the step verify reports them. After an error, the groups that have moved stay moved.
+func passConflicts(ctx context.Context, s step, in incident) error {
+	for _, d := range in.system.Databases {
+		consumers, err := groups.OrderedIn(ctx, in.system, d)
 		if err != nil {
 			return d.Unreachable(system.PartOrdering, err)
 		}
 
-		for _, o := range consumers {
-			passed, err := r.passConflicts(ctx, o)
+		for _, consumer := range consumers {
+			passed, err := passConflictsOf(ctx, consumer, in.config.Note)
 			if passed > 0 {
-				r.reportf(Result, "%s: %s came again with other content. The first version stands, and the groups go on.",
-					o.Row.Name, advice.Plural(passed, "event"))
+				s.printf(Result, "%s: %s came again with other content. The first version stands, and the groups go on.",
+					consumer.Row.Name, advice.Plural(passed, "event"))
 			}
 			if err != nil {
 				return d.Unreachable(system.PartOrdering, err)
@@ -46,68 +50,81 @@ func (r *recoverer) conflicts(ctx context.Context) error {
 	return nil
 }
 
-// passConflicts repeats, because the next held message of a group becomes a letter only in its turn.
-func (r *recoverer) passConflicts(ctx context.Context, o groups.Ordered) (passed int, err error) {
-	for moved := time.Now(); ; {
-		moves, unsettled, err := movesPastConflicts(ctx, o)
-		if err != nil || !unsettled {
+// passConflictsOf returns how many conflicts a consumer's groups have passed, also with an error. It polls, because the
+// next held message of a group becomes a letter only in its turn. If no group moves for gapAge, it returns without an
+// error, and leaves the groups to the step gaps.
+func passConflictsOf(ctx context.Context, consumer groups.Ordered, note inbox.Note) (passed int, err error) {
+	lastMove := time.Now()
+	for {
+		facts, err := readConflicts(ctx, consumer)
+		if err != nil {
 			return passed, err
 		}
-
-		made, err := o.DB.Groups.Move(ctx, o.Name, moves, r.Note)
-		if passed += len(made); err != nil {
-			return passed, err
-		}
-		if len(made) > 0 {
-			moved = time.Now()
-		} else if time.Since(moved) > gapAge { // the step gaps reports the group
+		moves, finished := decideConflicts(facts)
+		if finished {
 			return passed, nil
 		}
-		if err := backoff.Sleep(ctx, gaps.ReleasePoll); err != nil {
+
+		made, err := consumer.DB.Groups.Move(ctx, consumer.Name, moves, note)
+		passed += len(made)
+		if err != nil {
+			return passed, err
+		}
+
+		if len(made) > 0 {
+			lastMove = time.Now()
+		} else if time.Since(lastMove) > gapAge {
+			return passed, nil
+		}
+		if err := backoff.Sleep(ctx, pollEvery); err != nil {
 			return passed, err
 		}
 	}
 }
 
-// movesPastConflicts returns a move for each group that stands at the conflict of a repeated event. unsettled reports
-// that a group with such a conflict has more messages to handle.
-func movesPastConflicts(ctx context.Context, o groups.Ordered) (moves []numbering.Move, unsettled bool, err error) {
-	letters := make(map[string][]numbering.Place)
-	err = o.EachPlaced(ctx, repeatedConflicts, func(p numbering.Place) { letters[p.Group] = append(letters[p.Group], p) })
-	if err != nil || len(letters) == 0 {
-		return nil, false, err
-	}
-
-	held, err := o.DB.Order.Held(ctx, order.Filter{Consumer: o.Name})
-	if err != nil {
-		return nil, false, err
-	}
-	unsettled = slices.ContainsFunc(held, func(h order.Held) bool { return letters[h.Group] != nil })
-
-	positions, err := o.DB.Groups.Positions(ctx, o.Name, slices.Sorted(maps.Keys(letters)))
-	for _, at := range positions {
-		isNext := func(p numbering.Place) bool { return p.Number == at.Next && !gaps.Differ(p.Counter, at.Counter) }
-		if !at.Stopped && slices.ContainsFunc(letters[at.Group], isNext) {
-			moves = append(moves, numbering.Move{From: at, To: at.Next + 1})
-		}
-		unsettled = unsettled || at.Failed || at.Idle < 0
-	}
-
-	return moves, unsettled || len(moves) > 0, err
+// conflictFacts are about one ordered consumer.
+type conflictFacts struct {
+	// letters has the numbers of the repeatedConflicts, by group. positions are where these groups stand.
+	letters   map[string][]numbering.Place
+	positions []numbering.Position
+	// held are the held messages of all its groups.
+	held []order.Held
 }
 
-// explainConflicts says what to do with the letters of repeated events. database is empty for the shared table.
-func (r *recoverer) explainConflicts(ctx context.Context, letters *dlq.Letters, database string) error {
-	n, err := letters.Count(ctx, repeatedConflicts)
-	if n > 0 {
-		discard := advice.DLQDiscard.Flag("--verdict", "conflict").Flag("--header", wire.HeaderRepeated+"=1")
-		if database != "" {
-			discard = discard.In(database)
-		}
-		r.reportf(Warning, "Among them: %s with other content, such as a new time or generated ID. The first version has "+
-			"taken effect, but the restored rows have the new values. Unless a sequence has given their keys to other "+
-			"events, discard them: %s", advice.Plural(n, "repeated event"), discard.Why())
+func readConflicts(ctx context.Context, consumer groups.Ordered) (conflictFacts, error) {
+	f := conflictFacts{letters: make(map[string][]numbering.Place)}
+	err := consumer.EachPlaced(ctx, repeatedConflicts, func(p numbering.Place) {
+		f.letters[p.Group] = append(f.letters[p.Group], p)
+	})
+	if err != nil || len(f.letters) == 0 {
+		return f, err
 	}
 
-	return err
+	if f.held, err = consumer.DB.Order.Held(ctx, order.Filter{Consumer: consumer.Name}); err != nil {
+		return f, err
+	}
+	f.positions, err = consumer.DB.Groups.Positions(ctx, consumer.Name, slices.Sorted(maps.Keys(f.letters)))
+
+	return f, err
+}
+
+// decideConflicts returns a move for each group that waits at a conflict, and is not stopped. finished says that there is
+// no move, and that no group with a conflict has more messages to handle.
+func decideConflicts(f conflictFacts) (moves []numbering.Move, finished bool) {
+	busy := slices.ContainsFunc(f.held, func(h order.Held) bool { return f.letters[h.Group] != nil })
+
+	for _, at := range f.positions {
+		isNext := func(p numbering.Place) bool {
+			otherCounter := p.Counter != 0 && at.Counter != 0 && p.Counter != at.Counter // 0 is unknown
+			return p.Number == at.Next && !otherCounter
+		}
+		if !at.Stopped && slices.ContainsFunc(f.letters[at.Group], isNext) {
+			moves = append(moves, numbering.Move{From: at, To: at.Next + 1})
+		}
+
+		requeued := at.Idle < 0 // a held message is on its way back to the queue
+		busy = busy || at.Failed || requeued
+	}
+
+	return moves, len(moves) == 0 && !busy
 }

@@ -1,80 +1,95 @@
 package procedure
 
 import (
-	"cmp"
 	"context"
 	"hash/maphash"
-	"maps"
 	"slices"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
-// The queue of a restored consumer may still have events that a restored handler published in the lost period. If the
-// repeated work has published such an original under another ID, the consumer has handled that, and must not get both.
+// An original is an event that a restored handler published before the restore. The queue of a restored consumer may
+// still have one. If the repeated work has published it under another ID, the consumer has handled that repeat, and must
+// not get the original, too. If the repeat has the same ID, the original is a harmless duplicate.
 
-// originals returns the test for the events that a restored handler has published before the restore.
-func (r *recoverer) originals(ctx context.Context) (func(message.Metadata) bool, error) {
-	consumers, _, err := r.consumers(ctx)
+// headerTest chooses messages by their headers.
+type headerTest func(message.Metadata) bool
+
+// isOriginal reports whether one of the handlers has published an event before a restore.
+func isOriginal(header message.Metadata, handlers []string, restoredAt time.Time) bool {
+	first, dated := wire.ParseFirstTime(header[wire.HeaderFirstTime])
+	beforeRestore := dated && !first.After(restoredAt) && header[wire.HeaderRepeated] == ""
+
+	return beforeRestore && slices.Contains(handlers, header[wire.HeaderCauseConsumer])
+}
+
+// originalTest returns isOriginal for the restored consumers.
+func originalTest(ctx context.Context, in incident) (headerTest, error) {
+	consumers, err := in.restoredConsumers(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	var handlers []string
 	for _, c := range consumers {
 		handlers = append(handlers, c.Names...)
 	}
+	restoredAt := in.restored.lastRestore()
 
-	return func(header message.Metadata) bool {
-		first, dated := wire.ParseFirstTime(header[wire.HeaderFirstTime])
-		return dated && !first.After(r.lostAt()) && header[wire.HeaderRepeated] == "" &&
-			slices.Contains(handlers, header[wire.HeaderCauseConsumer])
-	}, nil
+	return func(header message.Metadata) bool { return isOriginal(header, handlers, restoredAt) }, nil
 }
 
-// lostEvents returns the test for the originals that no restored database has now.
-func (r *recoverer) lostEvents(ctx context.Context) (func(message.Metadata) bool, error) {
-	isOriginal, err := r.originals(ctx)
-	known, seed := make(map[uint64]bool), maphash.MakeSeed()
+// lostEventTest returns a test for the originals whose IDs no restored database has now.
+func lostEventTest(ctx context.Context, in incident) (headerTest, error) {
+	original, err := originalTest(ctx, in)
+	if err != nil {
+		return nil, err
+	}
+
+	known := make(map[uint64]bool)
+	seed := maphash.MakeSeed()
 	add := func(page []recovery.Sent) error {
 		for _, m := range page {
 			known[maphash.String(seed, m.Message.Metadata["event_id"])] = true
 		}
 		return nil
 	}
-	for _, producer := range r.sites {
+	for _, producer := range in.restored {
 		for _, rows := range producer.store.Published() {
-			err = cmp.Or(err, producer.eachPage(ctx, rows, &recovery.SentFilter{Topics: topicsOf(r.sites)}, add))
+			if err := producer.eachPage(ctx, rows, &recovery.SentFilter{Topics: in.restored.topics()}, add); err != nil {
+				return nil, err
+			}
 		}
 	}
 
 	return func(header message.Metadata) bool {
-		return isOriginal(header) && !known[maphash.String(seed, header["event_id"])]
-	}, err
+		return original(header) && !known[maphash.String(seed, header["event_id"])]
+	}, nil
 }
 
-// withholdOriginals sets aside the deferred originals that no restored database has published again.
-func (r *recoverer) withholdOriginals(ctx context.Context) error {
-	isOriginal, err := r.originals(ctx)
+// withholdOriginals sets aside the deferred originals that no restored database has published again under their IDs.
+func withholdOriginals(ctx context.Context, in incident) error {
+	original, err := originalTest(ctx, in)
 	if err != nil {
 		return err
 	}
 
-	for _, d := range r.consuming() {
+	for _, d := range in.restored.replaying() {
 		views, err := d.store.DeferredViews(ctx)
 		if err != nil {
 			return d.failed(err)
 		}
 		for _, view := range views {
-			_, unknown, err := r.sortByKnown(ctx, d, view.Store, isOriginal)
-			if err == nil {
-				err = d.failed(view.Withhold(ctx, unknown))
-			}
+			_, unknown, err := splitByKnownID(ctx, in.restored, d, view.Store, original)
 			if err != nil {
 				return err
+			}
+			if err := view.Withhold(ctx, unknown); err != nil {
+				return d.failed(err)
 			}
 		}
 	}
@@ -82,66 +97,61 @@ func (r *recoverer) withholdOriginals(ctx context.Context) error {
 	return nil
 }
 
-// releaseOriginals sends the originals that have been published again since, as by a timer, and reports the others. It
-// returns whether there are any.
-func (r *recoverer) releaseOriginals(ctx context.Context) (undecided bool, err error) {
-	for _, d := range r.withConsumers() {
-		known, unknown, err := r.sortByKnown(ctx, d, d.store.WithheldDeferred(), func(message.Metadata) bool { return true })
-		if err == nil {
-			err = d.failed(d.store.SendWithheld(ctx, known))
-		}
-		if err != nil {
-			return false, err
-		}
-
-		if len(unknown) > 0 {
-			undecided = true
-			r.reportf(Left, "%s withholds %s of the lost period, which its queues still had. Its consumers may have "+
-				"handled them under other IDs. %s", d.Name, advice.Plural(len(unknown), "event"), howToDecide(d.Name))
-		}
+// releaseOriginals sends a database's withheld originals that have been published again under their IDs since, as by a
+// timer. It returns how many stay withheld.
+func releaseOriginals(ctx context.Context, restored databases, d *database) (int, error) {
+	all := func(message.Metadata) bool { return true }
+	known, unknown, err := splitByKnownID(ctx, restored, d, d.store.WithheldDeferred(), all)
+	if err != nil {
+		return 0, err
 	}
 
-	return undecided, nil
+	return len(unknown), d.failed(d.store.SendWithheld(ctx, known))
 }
 
-// sortByKnown returns the rising ids of the chosen rows of a view, by whether a restored database has published their events.
-func (r *recoverer) sortByKnown(
-	ctx context.Context, d *restored, view *recovery.Store, chosen func(message.Metadata) bool,
+// splitByKnownID divides the chosen rows of a view of d by whether a restored database has an event with their event ID.
+// It returns the IDs of the rows, rising.
+func splitByKnownID(
+	ctx context.Context, restored databases, d *database, view *recovery.Store, chosen headerTest,
 ) (known, unknown []int64, err error) {
-	ids := make(map[string][]int64) // by event
+	rowsOf := make(map[string][]int64) // by event ID, until that is found
 	err = d.eachPage(ctx, view, new(recovery.SentFilter), func(page []recovery.Sent) error {
 		for _, m := range page {
-			if event := m.Message.Metadata["event_id"]; chosen(m.Message.Metadata) {
-				ids[event] = append(ids[event], m.ID)
+			if chosen(m.Message.Metadata) {
+				event := m.Message.Metadata["event_id"]
+				rowsOf[event] = append(rowsOf[event], m.ID)
 			}
 		}
 		return nil
 	})
+	if err != nil {
+		return nil, nil, err
+	}
 
-	strike := func(page []recovery.Sent) error {
+	markKnown := func(page []recovery.Sent) error {
 		for _, m := range page {
 			event := m.Message.Metadata["event_id"]
-			known = append(known, ids[event]...)
-			delete(ids, event)
+			known = append(known, rowsOf[event]...)
+			delete(rowsOf, event)
 		}
 		return nil
 	}
-	for _, producer := range r.sites {
+	for _, producer := range restored {
 		for _, rows := range producer.store.Published() {
-			if err == nil && len(ids) > 0 {
-				err = producer.eachPage(ctx, rows, &recovery.SentFilter{Topics: d.topics}, strike)
+			if len(rowsOf) == 0 {
+				break
+			}
+			if err := producer.eachPage(ctx, rows, &recovery.SentFilter{Topics: d.topics}, markKnown); err != nil {
+				return nil, nil, err
 			}
 		}
 	}
 
-	unknown = slices.Concat(slices.Collect(maps.Values(ids))...)
+	for _, rows := range rowsOf {
+		unknown = append(unknown, rows...)
+	}
 	slices.Sort(known)
 	slices.Sort(unknown)
 
-	return known, unknown, err
-}
-
-func howToDecide(database string) advice.Text {
-	return advice.Textf("See them with %s, send the new ones with %s, and delete the others with %s",
-		advice.OutboxList.In(database), advice.OutboxRetry.In(database).With("ID"), advice.OutboxDiscard.In(database).With("ID").Why())
+	return known, unknown, nil
 }

@@ -3,167 +3,74 @@ package procedure
 import (
 	"cmp"
 	"context"
-	"slices"
+	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 const replayRisk = "timers that they cancel may fire, and newer messages overtake them"
 
-// withConsumers are the restored databases that repeat work.
-func (r *recoverer) withConsumers() []*restored {
-	return slices.DeleteFunc(slices.Clone(r.sites), func(d *restored) bool { return len(d.topics) == 0 })
-}
-
-// topicsOf returns the topics that the consumers of some databases read.
-func topicsOf(all []*restored) (topics []string) {
-	for _, d := range all {
-		topics = append(topics, d.topics...)
-	}
-
-	return topics
-}
-
-// consuming are the databases that need a replay.
-func (r *recoverer) consuming() []*restored {
-	return slices.DeleteFunc(r.in(recovery.Replay), func(d *restored) bool { return len(d.topics) == 0 })
-}
-
-// start waits for the relays, which send the replay.
-func (r *recoverer) start(ctx context.Context) error {
-	all := r.consuming()
-	if len(all) == 0 {
-		return nil
-	}
-
-	if r.Start != nil {
-		if err := r.Start(ctx); err != nil {
-			return err
-		}
-	}
-
-	err := r.await(ctx, "the replay waits in the outbox", func(ctx context.Context) (advice.Text, error) {
-		var down []*restored
-		for _, d := range all {
-			relaying, err := d.store.Relaying(ctx)
-			if err != nil {
-				return nil, d.Unreachable(system.PartDatabase, err)
-			}
-			if !relaying {
-				down = append(down, d)
-			}
-		}
-		if len(down) == 0 {
-			return nil, nil
-		}
-		return advice.Textf("Start the service of %s now, in its latest version. It gets its replay first, and "+
-			"defers other messages.", namesOf(down)), nil
-	})
-	if err == nil {
-		r.reportf(Result, "The service of %s runs.", namesOf(all))
-	}
-
-	return err
-}
-
-// replay sends the restored consumers what they lack.
-func (r *recoverer) replay(ctx context.Context) error {
-	all := r.consuming()
-	if err := r.readFailures(ctx); err != nil || len(all) == 0 {
-		return err
-	}
-	if err := r.awaitProducers(ctx, topicsOf(all)); err != nil {
-		return err
-	}
-
-	for _, d := range all { // the service may have started a consumer that the backup does not know
-		if _, err := d.readLogs(ctx); err != nil {
-			return d.failed(err)
-		}
-	}
-
-	send := r.replayInOrder
-	if slices.Contains(r.Skip, r.step) {
-		send = r.replayAtOnce
-	}
-	n, err := send(ctx, all)
+// replayLacking is the step replay. It sends the restored consumers what they lack, and waits until they have handled it.
+// Kafka's records are read again (replay_kafka.go), and the producers' kept messages follow in the order of sending
+// (replay_order.go). It returns the messages whose handlers have failed, also in earlier runs of the command.
+//
+// After an error, what was sent stays sent, and the services stay on hold. The next run sends what is still not
+// accounted for. A second copy is harmless, because the first one's claim stops it.
+func replayLacking(ctx context.Context, s step, in incident) (*failures, error) {
+	failed, err := readFailures(ctx, in)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	r.reportf(Result, "%s replayed to %s.", advice.Plural(n, "message"), namesOf(all))
-	if r.Window > 0 {
-		r.reportf(Warning, "Messages that were sent within %s of each other may have swapped.", r.Window)
+	replaying := in.restored.replaying()
+	if len(replaying) == 0 {
+		return failed, nil
 	}
-	for _, d := range all {
-		if err := r.replayDeleted(ctx, d); err != nil {
-			return err
+
+	if err := awaitIntactProducers(ctx, s, in, replaying.topics()); err != nil {
+		return nil, err
+	}
+	for _, d := range replaying { // the service may have started a consumer that the backup does not know
+		if _, err := d.readPositions(ctx); err != nil {
+			return nil, d.failed(err)
 		}
 	}
 
-	return nil
-}
-
-// replayAtOnce waits for no handler. It leaves out the messages that have their own retries.
-func (r *recoverer) replayAtOnce(ctx context.Context, all []*restored) (total int64, err error) {
-	if total, err = r.reread(ctx, all, func(time.Time) error { return nil }); err != nil {
-		return 0, err
+	send := replayInOrder
+	if in.config.skips(stepReplay) {
+		send = replayAtOnce
 	}
-	for _, d := range all {
-		replayed, err := r.send(ctx, r.lostBy(d), func(one *replay.Plan, m *reconcile.Kept) bool {
-			return m.FailedAt.Before(d.restore.At) && !d.rereads(one.Consumer)
-		})
-		if err != nil {
-			return 0, err
-		}
-		_, n := replayed.Total()
-		total += n
-	}
-	r.reportf(Warning, "Skipped, so %s.", replayRisk)
-
-	return total, nil
-}
-
-// awaitRelay waits until the present rows of some topics have left an outbox. A relay keeps a message only after the
-// broker's confirm, so a replay cannot see every message that was delivered, or lost, until then.
-func (r *recoverer) awaitRelay(ctx context.Context, d system.Database, topics []string, risk string) error {
-	store, err := d.SentStore(ctx)
-	if store == nil || len(topics) == 0 {
-		return err
-	}
-
-	var bounds recovery.Bounds
-	n, err := store.Unsent(ctx, topics, time.Now().AddDate(1, 0, 0)) // most windows of a replay need no more than this
-	if n > 0 {
-		bounds, err = store.Bounds(ctx)
-	}
+	sent, err := send(ctx, s, in, failed)
 	if err != nil {
-		return d.Unreachable(system.PartDatabase, err)
+		return nil, err
 	}
-	if n == 0 {
-		return nil
+	s.printf(Result, "%s replayed to %s.", advice.Plural(sent, "message"), replaying.names())
+	if in.config.Window > 0 {
+		s.printf(Warning, "Messages that were sent within %s of each other may have swapped.", in.config.Window)
 	}
 
-	return r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
-		n, err := store.Unsent(ctx, topics, bounds.Now)
-		if n == 0 {
-			return nil, err
+	if in.config.Force { // without it, deleted records were refused
+		for _, d := range replaying {
+			if err := replayDeleted(ctx, s, in, d); err != nil {
+				return nil, err
+			}
 		}
-		return advice.Textf("The outbox of %s has %s to send: see %s", d.Name, advice.Plural(n, "message"), advice.Status), err
-	})
+	}
+
+	return failed, nil
 }
 
-// awaitProducers is awaitRelay for the intact databases. If no relay runs, the next one sends the rows again anyway.
-func (r *recoverer) awaitProducers(ctx context.Context, topics []string) error {
-	for _, d := range r.Databases {
-		store, _ := d.SentStore(ctx) // checkOthers has opened it
-		if store == nil || slices.Contains(r.Restored, d.Name) {
+// awaitIntactProducers is awaitRelay for the intact databases. If no relay runs, the next one sends the rows again anyway.
+func awaitIntactProducers(ctx context.Context, s step, in incident, topics []string) error {
+	for _, d := range in.system.Databases {
+		store, _ := d.SentStore(ctx) // the step check has opened it
+		if store == nil || in.config.isRestored(d.Name) {
 			continue
 		}
+
 		relaying, err := store.Relaying(ctx)
 		if err != nil {
 			return d.Unreachable(system.PartDatabase, err)
@@ -171,7 +78,7 @@ func (r *recoverer) awaitProducers(ctx context.Context, topics []string) error {
 		if !relaying {
 			continue
 		}
-		if err := r.awaitRelay(ctx, d, topics, "those that the lost database had handled stay lost"); err != nil {
+		if err := awaitRelay(ctx, s, d, topics, "those that the lost database had handled stay lost"); err != nil {
 			return err
 		}
 	}
@@ -179,31 +86,104 @@ func (r *recoverer) awaitProducers(ctx context.Context, topics []string) error {
 	return nil
 }
 
-func (r *recoverer) replayConfig() replay.Config {
-	said := time.Now()
-
-	return replay.Config{
-		Note: r.Note, Force: r.Force, Intact: r.LostBroker,
-		Progress: func(p replay.Progress) {
-			if time.Since(said) > sayEvery {
-				text := advice.Textf("%d of at least %s are sent.", p.Sent, advice.Plural(p.Total, "message"))
-				if p.Waiting != nil {
-					text = advice.Textf("%s %s", text, p.Waiting)
-				} else if !r.LostBroker && r.Window == 0 && p.Total-p.Sent > reconcile.PageRows {
-					text = advice.Textf("%s If their order does not matter, interrupt this, and go faster: %s",
-						text, r.command("--window", "1m"))
-				}
-				r.reportf(Waiting, "%s", text)
-				said = time.Now()
-			}
-		},
+// replayAtOnce is for --skip replay: it sends all messages without waiting for their handlers, and returns how many.
+// It leaves out the messages that have failed since the restore, because these have their own retries.
+func replayAtOnce(ctx context.Context, s step, in incident, failed *failures) (int64, error) {
+	replaying := in.restored.replaying()
+	total, err := reread(ctx, s, in, replaying, failed, func(time.Time) error { return nil })
+	if err != nil {
+		return 0, err
 	}
+
+	for _, d := range replaying {
+		config := replayConfig(s, in)
+		config.Only = func(plan *replay.Plan, m *reconcile.Kept) bool {
+			return m.FailedAt.Before(d.restore.At) && !d.rereads(plan.Consumer)
+		}
+		result, err := runReplay(ctx, in, in.config.lostBy(d), config)
+		if err != nil {
+			return 0, err
+		}
+		_, sent := result.Total()
+		total += sent
+	}
+	s.printf(Warning, "Skipped, so %s.", replayRisk)
+
+	return total, nil
 }
 
-func (r *recoverer) send(ctx context.Context, sel reconcile.Selection, only func(*replay.Plan, *reconcile.Kept) bool) (replay.Replayed, error) {
-	c := r.replayConfig()
-	c.Only = only
-	replayed, err := replay.Run(ctx, r.System, sel, c)
+// replayDeleted sends the consumers of Kafka the kept copies of the records that Kafka no longer had.
+func replayDeleted(ctx context.Context, s step, in incident, d *database) error {
+	for _, p := range d.kafkaConsumers {
+		waiting, err := d.store.QueuedEvents(ctx, p.Queue)
+		if err != nil {
+			return d.failed(err)
+		}
 
-	return replayed, cmp.Or(asUnfinished(replayed, err), replayed.Unread())
+		sel := in.config.lostBy(d)
+		sel.Consumer = p.Consumer.Name
+		config := replayConfig(s, in)
+		config.Only = func(_ *replay.Plan, m *reconcile.Kept) bool {
+			return m.LocalAt.Before(d.restore.At) && !waiting[m.EventID()]
+		}
+		result, err := runReplay(ctx, in, sel, config)
+		if err != nil {
+			return err
+		}
+
+		if _, sent := result.Total(); sent > 0 {
+			s.printf(Warning, "%s gets %s that Kafka no longer has, after newer records.",
+				sel.Consumer, advice.Plural(sent, "kept message"))
+		}
+	}
+
+	return nil
+}
+
+// replayConfig returns the settings of a replay that prints its progress every sayEvery.
+func replayConfig(s step, in incident) replay.Config {
+	said := time.Now()
+	progress := func(p replay.Progress) {
+		if time.Since(said) > sayEvery {
+			s.print(Waiting, describeProgress(in, p))
+			said = time.Now()
+		}
+	}
+
+	return replay.Config{Note: in.config.Note, Force: in.config.Force, Intact: in.config.LostBroker, Progress: progress}
+}
+
+func describeProgress(in incident, p replay.Progress) advice.Text {
+	text := advice.Textf("%d of at least %s are sent.", p.Sent, advice.Plural(p.Total, "message"))
+	windowWouldHelp := !in.config.LostBroker && in.config.Window == 0 && p.Total-p.Sent > reconcile.PageRows
+
+	switch {
+	case p.Waiting != nil:
+		return advice.Textf("%s %s", text, p.Waiting)
+	case windowWouldHelp:
+		return advice.Textf("%s If their order does not matter, interrupt this, and go faster: %s",
+			text, in.command("--window", "1m"))
+	}
+
+	return text
+}
+
+// runReplay is replay.Run, but any part of the system that could not be read is an error. A refusal that asks the
+// operator for a declaration wraps ErrUnfinished.
+func runReplay(ctx context.Context, in incident, sel reconcile.Selection, c replay.Config) (replay.Replayed, error) {
+	result, err := replay.Run(ctx, in.system, sel, c)
+	if err != nil && result.NeedsDeclaration() {
+		return result, fmt.Errorf("%w: %w", ErrUnfinished, err)
+	}
+
+	return result, cmp.Or(err, firstUnknown(result.Unknown))
+}
+
+// firstUnknown returns the first of the parts that could not be read as an error, or nil.
+func firstUnknown(all []system.Unknown) error {
+	if len(all) == 0 {
+		return nil
+	}
+
+	return all[0]
 }

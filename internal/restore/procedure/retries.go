@@ -1,7 +1,6 @@
 package procedure
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -10,45 +9,47 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-// A restore does not reach the broker's retry queues. A lost event that returns from there after the service has
-// resumed would run beside its repeat. One that returns earlier is deferred, and withholdOriginals finds it.
 
 // maxPeekedRetries limits how many messages of one retry queue are read.
 const maxPeekedRetries = 2000
 
-// retryQueue may have a lost event for a restored consumer.
+// retryQueue is a queue of the broker that may have a lost event for a restored consumer.
 type retryQueue struct {
 	name, consumer string
-	counted        bool
-	// clearAt is when all messages from before the replay have returned.
+	// counted says that the broker can count its messages.
+	counted bool
+	// clearAt is when all messages from before the replay have returned to the consumer, by the clock of this process.
 	clearAt time.Time
 }
 
-// getsRepeats reports whether restored handlers may publish events for the consumer again.
-func (w *witness) getsRepeats() bool { return !w.guessed && len(topicsOf(w.sources)) > 0 }
-
-// awaitRetries keeps the services on hold until no retry queue can have a lost event.
-func (r *recoverer) awaitRetries(ctx context.Context) error {
-	queues, err := r.suspectRetryQueues(ctx)
+// awaitRetries is the step retries. A restore does not reach the broker's retry queues, so a lost event may wait there.
+// If it returns while its consumer is on hold, the step compare withholds it. If it returned later, it would run beside
+// its repeat, which may have another ID. So this step waits until each such queue is empty, or its delay has passed.
+//
+// It writes to no database. An error of a database or a timeout stops the recovery, with the services on hold. An error
+// of the broker does not: a queue that cannot be counted or read is waited for.
+func awaitRetries(ctx context.Context, s step, in incident) error {
+	suspects, err := suspectRetryQueues(ctx, in)
 	if err != nil {
 		return err
 	}
 
 	const risk = "a lost event takes effect twice if it was repeated under another ID"
-	return r.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
+	return s.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
 		var pending []advice.Text
-		for _, q := range queues {
+		for _, q := range suspects {
 			if time.Now().After(q.clearAt) {
 				continue
 			}
 
 			sooner := "you give the URL of a broker that can count it"
 			if q.counted {
-				n, err := port.Count(ctx, r.TimedBroker(), q.name)
+				n, err := port.Count(ctx, in.system.TimedBroker(), q.name)
 				if err == nil && n.Waiting == 0 {
 					continue
 				}
@@ -61,73 +62,81 @@ func (r *recoverer) awaitRetries(ctx context.Context) error {
 	})
 }
 
-func (r *recoverer) suspectRetryQueues(ctx context.Context) (all []retryQueue, err error) {
-	if len(r.consuming()) == 0 {
+// suspectRetryQueues returns the retry queues that are not proven to be free of lost events.
+func suspectRetryQueues(ctx context.Context, in incident) ([]retryQueue, error) {
+	if len(in.restored.replaying()) == 0 {
 		return nil, nil
 	}
-	witnesses, err := r.witnesses(ctx)
+	receivers, err := findReceivers(ctx, in)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, w := range witnesses {
-		if !r.isDeferring(w) {
+	var suspects []retryQueue
+	for _, r := range receivers {
+		if !r.defersLostEvents(in.restored) {
 			continue
 		}
-		state, err := w.ReadQueue(ctx)
-		if err != nil {
+		if err := r.ReadQueue(ctx); err != nil {
 			return nil, err
 		}
+		depth := r.QueueStatus().Depth
+		counted := depth != nil && !depth.RetriesUnknown
+		brokerDelays := counted || delaysRetries(in.system.Transport, r.Topology)
 
-		counted := state.Depth != nil && !state.Depth.RetriesUnknown
-		for _, step := range w.brokerDelays(counted) {
+		replayBegan := r.Site.Restore.Changed
+		for _, delay := range delaysInBroker(r.Topology, r.Subscription, brokerDelays) {
+			left := replayBegan.Add(delay + quietCounted).Sub(r.Clock())
 			q := retryQueue{
-				name: wire.RetryQueue(w.Queue, step), consumer: w.Consumer, counted: counted,
-				clearAt: time.Now().Add(w.Site.Restore.Changed.Add(step + quietCounted).Sub(w.Clock())),
+				name: wire.RetryQueue(r.Queue, delay), consumer: r.Consumer, counted: counted, clearAt: time.Now().Add(left),
 			}
-			if !q.counted || r.mayHaveLostEvent(ctx, q.name) {
-				all = append(all, q)
+			if !counted || mayHaveLostEvent(ctx, in, q.name) {
+				suspects = append(suspects, q)
 			}
 		}
 	}
 
-	return all, nil
+	return suspects, nil
 }
 
-// isDeferring reports whether a consumer gets repeats, and is still on hold, so that its lost events can be withheld.
-func (r *recoverer) isDeferring(w *witness) bool {
-	return w.getsRepeats() && slices.ContainsFunc(r.consuming(), func(d *restored) bool { return d.Name == w.Database })
+// delaysRetries reports whether the given broker, which may be nil, is a consumer's broker, and delays retries itself.
+func delaysRetries(given broker.Broker, topology driver.Topology) bool {
+	_, delays := given.(broker.Delayer)
+
+	return delays && given.Name() == topology.Broker && !port.CapabilitiesOf(given).DatabaseQueues
 }
 
-// brokerDelays returns the delays for which the consumer's retries wait in the broker, and not in its database.
-func (w *witness) brokerDelays(counted bool) []time.Duration {
-	transport := w.Sys.Transport
-	_, delays := transport.(broker.Delayer)
-	ownTransport := delays && transport.Name() == w.Topology.Broker && !port.CapabilitiesOf(transport).DatabaseQueues
-	onRabbitMQ := w.Topology.Broker == "" && w.Subscription != nil && w.Subscription.Broker != ""
+// delaysInBroker returns the delay of each of a consumer's retry queues, or nil if its retries wait in its database.
+// brokerDelays says that the given broker has shown such queues. Otherwise the consumer's registration decides.
+func delaysInBroker(topology driver.Topology, sub *recovery.Subscription, brokerDelays bool) []time.Duration {
+	registered := topology.Broker == "" && sub != nil && sub.Broker != ""
 
 	switch {
-	case !counted && !onRabbitMQ && !ownTransport:
+	case !brokerDelays && !registered:
 		return nil
-	case len(w.Topology.DeadLetterQueues) == 0: // the defaults are not recorded
+	case len(topology.DeadLetterQueues) == 0: // a consumer with the default queues records none
 		return settle.DefaultDelays()
 	default:
-		return w.Topology.RetrySteps
+		return topology.RetrySteps
 	}
 }
 
-// mayHaveLostEvent is false only if it has read the whole queue, and found none. An error only costs a wait.
-func (r *recoverer) mayHaveLostEvent(ctx context.Context, queue string) bool {
-	n, err := port.Count(ctx, r.TimedBroker(), queue)
+// mayHaveLostEvent is false only if it has read the whole queue, and found no lost event. Any error here, also of a
+// database, only costs a wait. The messages stay in the queue, but the read counts as one delivery.
+func mayHaveLostEvent(ctx context.Context, in incident, queue string) bool {
+	n, err := port.Count(ctx, in.system.TimedBroker(), queue)
 	if err == nil && n.Waiting == 0 {
 		return false
 	}
-	if err != nil || n.Waiting > maxPeekedRetries || r.Transport == nil {
+	if err != nil || n.Waiting > maxPeekedRetries || in.system.Transport == nil {
 		return true
 	}
 
-	isLost, err := r.lostEvents(ctx)
-	head, peekErr := port.Peek(ctx, r.Transport, queue, n.Waiting)
+	isLost, err := lostEventTest(ctx, in)
+	headers, peekErr := port.Peek(ctx, in.system.Transport, queue, n.Waiting)
+	if err != nil || peekErr != nil || len(headers) < n.Waiting {
+		return true
+	}
 
-	return cmp.Or(err, peekErr) != nil || len(head) < n.Waiting || slices.ContainsFunc(head, isLost)
+	return slices.ContainsFunc(headers, isLost)
 }

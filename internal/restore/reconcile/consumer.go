@@ -18,44 +18,53 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Comparison is one consumer with the messages that were sent to it.
+// Comparison is one consumer with the messages that were sent to it. Its times are by the clock of the consumer's database.
+// Other packages set ByKey, and only read the other fields.
 type Comparison struct {
 	Compared
 
-	Sys          *system.System
-	Selection    Selection
-	Site         *Site
+	Selection Selection
+	// Site is the consumer's database.
+	Site *Site
+	// Registration and Topology are what the consumer has registered there.
 	Registration inbox.Consumer
-	Names        []string // present and former
 	Topology     driver.Topology
-	Subscription *recovery.Subscription // nil if it has declared none
-	Broker       string                 // "" if it has no name
-	Queue        string                 // as the broker knows it
-	Ordered      *numbering.Consumer    // nil if it is not
-	Rule         inbox.Key              // nil for a func
-	// selects reports whether the consumer's selector matches a message.
-	selects func(metadata map[string]string) bool
-	// ByKey accounts for a duplicate also if its group still waits for its number.
-	ByKey bool
-
-	Cutoff  time.Time // before which it may lack claims
+	// Names are its former names, followed by its present name.
+	Names []string
+	// Subscription is nil if the consumer has never run with KeepSent.
+	Subscription *recovery.Subscription
+	// Broker names its broker or virtual host, and may be empty. Queue is its queue as that broker knows it.
+	Broker, Queue string
+	// Ordered is nil for a consumer without ordering.
+	Ordered *numbering.Consumer
+	// Cutoff is the time before which claims may be missing, as after a purge, or zero.
+	Cutoff time.Time
+	// Actions has the time of the latest audit record of each kind.
 	Actions map[string]time.Time
-	// These are oldest first.
+	// FormerRules and FormerQueues are oldest first.
 	FormerRules  []FormerRule
 	FormerQueues []string
 
-	Producers []*Source
-	State     *QueueState
+	// ByKey accounts for a duplicate also if its group still waits for its number.
+	ByKey bool
+
+	system *system.System
+	rule   inbox.Key // nil for a func
+	// selects reports whether the consumer's selector matches a message.
+	selects func(metadata map[string]string) bool
+
+	producers []*producer
+	state     *queueState
 	unreached error     // the broker's
-	Now       time.Time // by its database's clock, as all times here
+	now       time.Time // by its database's clock, as all times here
 	nowRead   time.Time // when now was read, by the clock of this process
-	Seed      maphash.Seed
+	seed      maphash.Seed
 
 	// The first pass sets these.
 	begun     bool
-	seen      map[string]bool    // topics
-	elsewhere map[string]*Source // that sent a topic to another broker
-	Rest      cursor             // nil if all are accounted for
+	seen      map[string]bool      // topics
+	elsewhere map[string]*producer // that sent a topic to another broker
+	rest      cursor               // nil if all are accounted for
 }
 
 // subscribe finds the consumer's topics, broker and key rule. The rows of its latest name count.
@@ -83,7 +92,7 @@ func (c *Comparison) subscribe(all []recovery.Subscription) {
 
 	var err, selectorErr error
 	c.selects, selectorErr = selector.Parse(c.Topology.Selector)
-	c.Rule, err = inbox.ParseKey(c.Registration.KeyRule)
+	c.rule, err = inbox.ParseKey(c.Registration.KeyRule)
 	switch byFunc := errors.Is(err, inbox.ErrFuncKey); {
 	case byFunc && c.Subscription == nil:
 		c.NotCompared = advice.Prose("a func makes its keys, which it records only with KeepSent: set that in " +
@@ -124,6 +133,7 @@ func (c *Comparison) DerivedFor(m *Kept) bool {
 	return c.Subscription != nil && !c.Subscription.DerivesSince.IsZero() && !times.Later(m.FirstTime(), c.Registered).Before(c.Subscription.DerivesSince)
 }
 
+// WhyCutoff tells an operator why claims before Cutoff may be missing.
 func (c *Comparison) WhyCutoff() string {
 	if c.Cutoff.Equal(c.funcUntil()) {
 		return "a func made its keys, and the IDs of their events, until its key rule was changed at " + times.Stamp(c.Cutoff)

@@ -49,20 +49,20 @@ func (h *places) Push(p any)         { *h = append(*h, p.(place)) } //nolint:for
 func (h *places) Pop() any           { *h = (*h)[:len(*h)-1]; return nil }
 
 // observe takes note of a message in the first pass.
-func (q *QueueState) observe(m *Kept) {
+func (q *queueState) observe(m *Kept) {
 	switch {
 	case m.State != Processed && q.stored[m.EventID()]:
 	case m.State == Retrying:
-		if q.retrying++; m.Failed && m.Due.After(q.Now.Add(q.Selection.Grace)) && len(q.postponed) < maxRemembered {
+		if q.retrying++; m.Failed && m.Due.After(q.now.Add(q.Selection.Grace)) && len(q.postponed) < maxRemembered {
 			q.postponed[m.place()] = true
 		}
 	case m.State == Queued && q.head[m.EventID()]:
-	case m.State == Queued && q.Unattended():
+	case m.State == Queued && q.unattended():
 		if heap.Push(&q.newest, m.place()); len(q.newest) > q.unseen()+1 {
 			heap.Pop(&q.newest)
 		}
-	case m.State != Processed || m.Claimed.Before(m.LocalAt.Add(-MaxSkew)): // an earlier copy has made the claim
-	case m.Claimed.Before(q.Now.Add(-q.Selection.Grace)):
+	case m.State != Processed || m.claimed.Before(m.LocalAt.Add(-maxSkew)): // an earlier copy has made the claim
+	case m.claimed.Before(q.now.Add(-q.Selection.Grace)):
 		q.newestHandled = times.Later(q.newestHandled, m.LocalAt)
 	case q.oldestRecent.IsZero() || m.LocalAt.Before(q.oldestRecent):
 		q.oldestRecent = m.LocalAt
@@ -70,7 +70,7 @@ func (q *QueueState) observe(m *Kept) {
 }
 
 // decide sets the limit, after the first pass.
-func (q *QueueState) decide(ctx context.Context) error {
+func (q *queueState) decide(ctx context.Context) error {
 	if err := q.noteHanging(ctx); err != nil {
 		return err
 	}
@@ -81,24 +81,24 @@ func (q *QueueState) decide(ctx context.Context) error {
 	}
 
 	var d dlq.Depth
-	if q.Depth != nil {
-		d = *q.Depth
+	if q.depth != nil {
+		d = *q.depth
 	}
 	delayed := max(0, int64(d.Retrying)+q.outbox.Waiting()+q.outbox.Aside-q.retrying)
 	q.spare = int64(d.Dead)
 
 	switch {
-	case q.Subscription == nil && (q.Depth == nil || d.RetriesUnknown):
+	case q.Subscription == nil && (q.depth == nil || d.RetriesUnknown):
 		q.doubt = "they may wait for a retry, which cannot be counted: set KeepSent in the consumer's service"
-	case q.Unattended():
+	case q.unattended():
 		q.spare += delayed
 		q.doubt = "its queue has " + advice.Plural(d.Waiting, "message") + ": start the consumer, and compare again"
 		if len(q.newest) > q.unseen() {
 			q.limit = q.newest[0]
 			q.nameless = q.unseen() > 0 && q.LastReplay().UnixMicro() > q.limit.micros // copies of old ones are among them
 		}
-	case q.Stopped != "":
-		q.doubt = q.Stopped + ", and it may have prefetched them: compare again when the consumer runs"
+	case q.stopped != "":
+		q.doubt = q.stopped + ", and it may have prefetched them: compare again when the consumer runs"
 	case q.Site.Restore.Phase != recovery.Done:
 		q.doubt = "its database is being recovered, and it may have prefetched them: compare again after the recovery"
 	default:
@@ -118,8 +118,8 @@ func (q *QueueState) decide(ctx context.Context) error {
 }
 
 // noteHanging sets stopped if a handler hangs. It holds its message for any time, while later ones are processed.
-func (q *QueueState) noteHanging(ctx context.Context) error {
-	if q.Stopped != "" {
+func (q *queueState) noteHanging(ctx context.Context) error {
+	if q.stopped != "" {
 		return nil
 	}
 
@@ -127,7 +127,7 @@ func (q *QueueState) noteHanging(ctx context.Context) error {
 	for _, in := range report.Instances {
 		for _, stall := range in.Stalls {
 			if stall.Part == history.Handlers && stall.Consumer == q.Consumer {
-				q.Stopped = "a handler hangs in " + in.Process
+				q.stopped = "a handler hangs in " + in.Process
 			}
 		}
 	}
@@ -151,18 +151,18 @@ func (at *Site) report(ctx context.Context) (history.Report, error) {
 // retriesLost reports that no queue has the postponed messages. It counts again, because they may have failed since the
 // first count, and several times, because a long delay passes through the consumer between two retry queues. If the
 // queues have some messages, but too few, it only makes a note: a busy consumer may have prefetched the others.
-func (q *QueueState) retriesLost(ctx context.Context) (lost bool, err error) {
+func (q *queueState) retriesLost(ctx context.Context) (lost bool, err error) {
 	const counts, apart = 4, 300 * time.Millisecond
 
-	if len(q.postponed) == 0 || q.Stopped != "" && !q.Unattended() || q.requeued.After(q.Now.Add(-q.Selection.Grace)) {
+	if len(q.postponed) == 0 || q.stopped != "" && !q.unattended() || q.requeued.After(q.now.Add(-q.Selection.Grace)) {
 		return false, nil
 	}
 
 	var most int64
-	again := &QueueState{Comparison: q.Comparison}
+	again := &queueState{Comparison: q.Comparison}
 	for range counts {
 		again.count(ctx)
-		d := again.Depth
+		d := again.depth
 		if d == nil || d.RetriesUnknown {
 			return false, nil
 		}
@@ -185,8 +185,8 @@ func (q *QueueState) retriesLost(ctx context.Context) (lost bool, err error) {
 	return most == 0, nil
 }
 
-func (q *QueueState) decideRunning(ctx context.Context) error {
-	slack, idle := q.Selection.Grace/10, q.Now.Add(-q.Selection.Grace) // slack: a relay notes the time after it has published
+func (q *queueState) decideRunning(ctx context.Context) error {
+	slack, idle := q.Selection.Grace/10, q.now.Add(-q.Selection.Grace) // slack: a relay notes the time after it has published
 	limit := q.newestHandled.Add(-slack)
 	q.doubt = fmt.Sprintf("the consumer may not have reached them yet: compare again %s after it has caught up",
 		q.Selection.Grace)
@@ -194,9 +194,9 @@ func (q *QueueState) decideRunning(ctx context.Context) error {
 	switch {
 	case !q.oldestRecent.IsZero():
 		limit = q.oldestRecent.Add(-slack)
-	case q.Depth == nil:
+	case q.depth == nil:
 		q.doubt += "; " + q.why
-	case q.Depth.Waiting == 0 && idle.After(q.requeued):
+	case q.depth.Waiting == 0 && idle.After(q.requeued):
 		stats, err := q.Site.Inbox.Stats(ctx, q.Consumer) // it may be busy with messages that are not compared
 		if err != nil {
 			return err
@@ -205,7 +205,7 @@ func (q *QueueState) decideRunning(ctx context.Context) error {
 			limit = idle
 		}
 	}
-	if q.Depth != nil && q.Depth.Waiting == 0 {
+	if q.depth != nil && q.depth.Waiting == 0 {
 		q.doubt = fmt.Sprintf("the queue is empty, so they are prefetched or lost: compare again in %s", q.Selection.Grace)
 	}
 	if limit.After(idle) {
@@ -219,16 +219,16 @@ func (q *QueueState) decideRunning(ctx context.Context) error {
 	return nil
 }
 
-// Classify tells missing messages from queued ones, in the second pass.
-func (q *QueueState) Classify(m *Kept, counts bool) {
+// classify tells missing messages from queued ones, in the second pass.
+func (q *queueState) classify(m *Kept, counts bool) {
 	switch {
 	case m.State == Retrying && q.postponed[m.place()]:
 		m.State = Missing
 	case m.State == Queued && q.stored[m.EventID()]:
 	case m.State != Queued || q.head[m.EventID()] || m.place().compare(q.limit) > 0:
-	case m.Failed && q.Depth == nil:
+	case m.Failed && q.depth == nil:
 		q.doubt = "some have failed and may be uncollected dead letters, and " + q.why
-	case q.Rule == nil && !q.DerivedFor(m):
+	case q.rule == nil && !q.DerivedFor(m):
 		q.doubt = "the consumer's key func ran before KeepSent was set, so their claims cannot be found: " +
 			"check their effects in its database"
 	case q.spare == 0 && !q.nameless:
@@ -239,16 +239,16 @@ func (q *QueueState) Classify(m *Kept, counts bool) {
 }
 
 // unnamed is how many of the queued ones are missing at least.
-func (q *QueueState) unnamed() int64 { return max(0, q.suspects-q.spare) }
+func (q *queueState) unnamed() int64 { return max(0, q.suspects-q.spare) }
 
 // reason says why messages count as queued.
-func (q *QueueState) reason() advice.Text {
+func (q *queueState) reason() advice.Text {
 	switch {
 	case q.suspects == 0:
 		return advice.Prose(q.doubt)
-	case q.Depth != nil && q.Depth.Dead > 0:
+	case q.depth != nil && q.depth.Dead > 0:
 		return advice.Textf("it has %s: %s",
-			advice.Plural(q.Depth.Dead, "uncollected dead letter"), advice.CollectAll.With(q.Depth.DeadLetterQueue))
+			advice.Plural(q.depth.Dead, "uncollected dead letter"), advice.CollectAll.With(q.depth.DeadLetterQueue))
 	case q.spare == 0:
 		return advice.Prose("its queue may have replayed messages: compare again when they are processed")
 	}

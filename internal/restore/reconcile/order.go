@@ -11,7 +11,7 @@ import (
 )
 
 // ordering finds held messages and skipped numbers. Without the store for ordering, any consumer may hold some.
-func (l *Lookup) ordering(ctx context.Context, page []*Kept) error {
+func (l *lookup) ordering(ctx context.Context, page []*Kept) error {
 	if l.Ordered == nil && l.Site.Order != nil {
 		return nil
 	}
@@ -35,7 +35,7 @@ func (l *Lookup) ordering(ctx context.Context, page []*Kept) error {
 		}
 	}
 
-	return l.Claims(ctx, page)
+	return l.claims(ctx, page)
 }
 
 // numbered is a message, and where its group stands.
@@ -48,14 +48,14 @@ type numbered struct {
 func (n numbered) passed() bool { return n.place.Number < n.position.Next }
 
 // positions returns the messages that have a number of their group's counter.
-func (l *Lookup) positions(ctx context.Context, page []*Kept) (all []numbered, err error) {
+func (l *lookup) positions(ctx context.Context, page []*Kept) (all []numbered, err error) {
 	if l.Ordered == nil {
 		return nil, nil
 	}
 
 	var groups []string
 	for _, m := range page {
-		if place, ok := l.Ordered.Place(l.View(m)); ok && place.Number >= l.Ordered.First {
+		if place, ok := l.Ordered.Place(l.view(m)); ok && place.Number >= l.Ordered.First {
 			all, groups = append(all, numbered{message: m, place: place}), append(groups, place.Group)
 		}
 	}
@@ -77,7 +77,7 @@ func (l *Lookup) positions(ctx context.Context, page []*Kept) (all []numbered, e
 }
 
 // passedNumbers takes a message for skipped if its group is past its number. Its claim is looked up afterwards.
-func (l *Lookup) passedNumbers(ctx context.Context, page []*Kept) error {
+func (l *lookup) passedNumbers(ctx context.Context, page []*Kept) error {
 	all, err := l.positions(ctx, page)
 	for _, n := range all {
 		if n.passed() {
@@ -88,9 +88,9 @@ func (l *Lookup) passedNumbers(ctx context.Context, page []*Kept) error {
 	return err
 }
 
-// awaitedNumbers corrects the fates that were found by key. A duplicate can have a number of its own, as each event does
+// awaitedNumbers corrects the states that were found by key. A duplicate can have a number of its own, as each event does
 // that a restored producer repeats. It has no effect, but its group cannot go on without it.
-func (l *Lookup) awaitedNumbers(ctx context.Context, page []*Kept) error {
+func (l *lookup) awaitedNumbers(ctx context.Context, page []*Kept) error {
 	if l.ByKey || l.Ordered == nil {
 		return nil
 	}
@@ -122,14 +122,14 @@ func (l *Lookup) awaitedNumbers(ctx context.Context, page []*Kept) error {
 }
 
 // aheadOfGroups returns the messages that seem to have arrived, although their groups have yet to pass their numbers.
-func (l *Lookup) aheadOfGroups(ctx context.Context, page []*Kept) (ahead []numbered, err error) {
+func (l *lookup) aheadOfGroups(ctx context.Context, page []*Kept) (ahead []numbered, err error) {
 	all, err := l.positions(ctx, slices.DeleteFunc(slices.Clone(page), func(m *Kept) bool {
-		return m.State != Processed && m.State != Held && m.State != Skipped || m.Rekeyed // today's key would run it again
+		return m.State != Processed && m.State != Held && m.State != Skipped || m.rekeyed // today's key would run it again
 	}))
 
 	for _, n := range all {
 		m := n.message
-		m.InTurn = !n.position.Stopped && n.place.Number <= n.position.Next
+		m.inTurn = !n.position.Stopped && n.place.Number <= n.position.Next
 
 		begun := n.position.Next > l.Ordered.First || m.State == Held // otherwise it may have run before there was ordering
 		if begun && !n.passed() && !n.position.Stopped {
@@ -142,7 +142,7 @@ func (l *Lookup) aheadOfGroups(ctx context.Context, page []*Kept) (ahead []numbe
 
 // takeForQueued reads the positions again, because a message may have run since it was seen among the held ones. One with
 // other content than its claim may be a dead letter.
-func (l *Lookup) takeForQueued(ctx context.Context, absent []*Kept) error {
+func (l *lookup) takeForQueued(ctx context.Context, absent []*Kept) error {
 	ahead, err := l.aheadOfGroups(ctx, absent)
 	if err != nil || len(ahead) == 0 {
 		return err

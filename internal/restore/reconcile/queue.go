@@ -22,15 +22,15 @@ import (
 const (
 	// countTries limits the search for a moment at which no producer is between publishing and keeping.
 	countTries = 40
-	// MaxSkew is the difference between clocks that is taken for the time of reading them.
-	MaxSkew = 2 * time.Second
+	// maxSkew is the difference between clocks that is taken for the time of reading them.
+	maxSkew = 2 * time.Second
 )
 
-// QueueState is what is known of the messages on their way to one consumer.
-type QueueState struct {
+// queueState is what is known of the messages on their way to one consumer.
+type queueState struct {
 	*Comparison
 
-	Depth  *dlq.Depth // nil if the broker has not counted
+	depth  *dlq.Depth // nil if the broker has not counted
 	why    string     // it has not
 	outbox recovery.Queued
 	// stored has the event IDs in the consumer's table of private queues.
@@ -38,8 +38,8 @@ type QueueState struct {
 	// head has the event IDs of the messages that were peeked at.
 	head   map[string]bool
 	peeked int
-	// Stopped says why the consumer may not be taking messages, or is "".
-	Stopped string
+	// stopped says why the consumer may not be taking messages, or is "".
+	stopped string
 	// requeued is the last time at which old messages may have entered the queue again.
 	requeued time.Time
 
@@ -58,16 +58,16 @@ type QueueState struct {
 	doubt    string
 }
 
-// ReadQueue fixes the end of the comparison, and then counts. So each message is counted, or has left the queue before
+// readQueue fixes the end of the comparison, and then counts. So each message is counted, or has left the queue before
 // its claim is looked up.
-func (c *Comparison) ReadQueue(ctx context.Context) (q *QueueState, err error) {
-	q = &QueueState{Comparison: c, postponed: make(map[place]bool)}
-	c.Producers = slices.Clone(c.Producers)
-	for i, p := range c.Producers {
-		c.Producers[i] = new(*p)
+func (c *Comparison) readQueue(ctx context.Context) (q *queueState, err error) {
+	q = &queueState{Comparison: c, postponed: make(map[place]bool)}
+	c.producers = slices.Clone(c.producers)
+	for i, p := range c.producers {
+		c.producers[i] = new(*p)
 	}
 
-	if err := c.ReadClocks(ctx); err != nil {
+	if err := c.readClocks(ctx); err != nil {
 		return nil, err
 	}
 	if c.Site.Store != nil {
@@ -78,7 +78,7 @@ func (c *Comparison) ReadQueue(ctx context.Context) (q *QueueState, err error) {
 			return nil, err
 		}
 	}
-	if q.count(ctx); q.Unattended() && q.Depth.Waiting > 0 {
+	if q.count(ctx); q.unattended() && q.depth.Waiting > 0 {
 		if err := q.recount(ctx); err != nil {
 			return nil, err
 		}
@@ -87,7 +87,7 @@ func (c *Comparison) ReadQueue(ctx context.Context) (q *QueueState, err error) {
 		}
 	}
 
-	started, err := q.ReadState(ctx)
+	started, err := q.readState(ctx)
 	for _, t := range []time.Time{started, c.Site.Restore.Changed, c.Actions[audit.ActionResume], c.LastReplay()} {
 		q.requeued = times.Later(q.requeued, t)
 	}
@@ -95,25 +95,26 @@ func (c *Comparison) ReadQueue(ctx context.Context) (q *QueueState, err error) {
 	return q, err
 }
 
+// LastReplay returns when a replay to the consumer last began or ended, or zero.
 func (c *Comparison) LastReplay() time.Time {
 	return times.Later(c.Actions[audit.ActionReplay], c.Actions[audit.ActionReplayEnd])
 }
 
 // Clock returns the present time of the consumer's database.
-func (c *Comparison) Clock() time.Time { return c.Now.Add(time.Since(c.nowRead)) }
+func (c *Comparison) Clock() time.Time { return c.now.Add(time.Since(c.nowRead)) }
 
-func (c *Comparison) ReadClocks(ctx context.Context) (err error) {
-	if c.Now, err = c.Site.Inbox.Clock(ctx); err != nil {
+func (c *Comparison) readClocks(ctx context.Context) (err error) {
+	if c.now, err = c.Site.Inbox.Clock(ctx); err != nil {
 		return err
 	}
 
 	c.nowRead = time.Now()
-	for _, p := range c.Producers {
-		if err := p.Refresh(ctx); err != nil {
+	for _, p := range c.producers {
+		if err := p.refresh(ctx); err != nil {
 			return err
 		}
-		if p.Behind = c.Clock().Sub(p.Now); p.Behind.Abs() < MaxSkew {
-			p.Behind = 0
+		if p.behind = c.Clock().Sub(p.Now); p.behind.Abs() < maxSkew {
+			p.behind = 0
 		}
 	}
 
@@ -122,9 +123,9 @@ func (c *Comparison) ReadClocks(ctx context.Context) (err error) {
 
 // recount takes off the count what was published after the end of the comparison. A relay keeps a message a moment after
 // it has published it, so each try can only be too high, and the lowest is the best.
-func (q *QueueState) recount(ctx context.Context) error {
+func (q *queueState) recount(ctx context.Context) error {
 	after, since, settled := make(cursor), 0, false
-	for _, p := range q.Producers {
+	for _, p := range q.producers {
 		after[p] = p.Last
 	}
 
@@ -134,13 +135,13 @@ func (q *QueueState) recount(ctx context.Context) error {
 			return err
 		}
 
-		now, err := port.Count(ctx, q.Sys.TimedBroker(), q.Queue)
+		now, err := port.Count(ctx, q.system.TimedBroker(), q.Queue)
 		if err != nil || now.Consumers > 0 {
 			return context.Cause(ctx) // the count so far is safe
 		}
-		q.Depth.Waiting = max(0, min(q.Depth.Waiting, now.Waiting-since))
+		q.depth.Waiting = max(0, min(q.depth.Waiting, now.Waiting-since))
 
-		if settled = !slices.ContainsFunc(q.Producers, func(p *Source) bool { return p.sending(ctx) }); !settled {
+		if settled = !slices.ContainsFunc(q.producers, func(p *producer) bool { return p.sending(ctx) }); !settled {
 			if err := backoff.Sleep(ctx, time.Duration(try)*time.Millisecond); err != nil {
 				return err
 			}
@@ -151,16 +152,16 @@ func (q *QueueState) recount(ctx context.Context) error {
 }
 
 // canPeek is false on Kafka, where no message returns to the head of a queue.
-func (q *QueueState) canPeek() bool { return wire.Product(q.Topology.Broker) != "kafka" }
+func (q *queueState) canPeek() bool { return wire.Product(q.Topology.Broker) != "kafka" }
 
 // peek reads the head of the queue. A crash returns messages there that are older than some which were acknowledged.
-func (q *QueueState) peek(ctx context.Context) error {
-	n := min(q.Selection.Peek, q.Depth.Waiting)
-	if n == 0 || q.Sys.Transport == nil || !q.canPeek() {
+func (q *queueState) peek(ctx context.Context) error {
+	n := min(q.Selection.Peek, q.depth.Waiting)
+	if n == 0 || q.system.Transport == nil || !q.canPeek() {
 		return nil
 	}
 
-	head, err := port.Peek(ctx, q.Sys.Transport, q.Queue, n)
+	head, err := port.Peek(ctx, q.system.Transport, q.Queue, n)
 	if err != nil {
 		return system.Unknown{Kind: system.TheBroker, Err: fmt.Errorf("peek at %q: %w", q.Queue, err)}
 	}
@@ -177,11 +178,11 @@ func (q *QueueState) peek(ctx context.Context) error {
 }
 
 // sentAfter counts the next messages for the consumer, and moves the cursor past them.
-func (q *QueueState) sentAfter(ctx context.Context, after cursor) (n int, err error) {
-	for _, p := range q.Producers {
-		page, err := p.Site.Store.SentPage(ctx, recovery.SentFilter{Topics: q.Topics, After: after[p]})
+func (q *queueState) sentAfter(ctx context.Context, after cursor) (n int, err error) {
+	for _, p := range q.producers {
+		page, err := p.site.Store.SentPage(ctx, recovery.SentFilter{Topics: q.Topics, After: after[p]})
 		if err != nil {
-			return n, p.Site.Unreachable(system.PartDatabase, err)
+			return n, p.site.Unreachable(system.PartDatabase, err)
 		}
 		for _, m := range page {
 			if after[p] = m.ID; q.reaches(m.Broker) {
@@ -194,8 +195,8 @@ func (q *QueueState) sentAfter(ctx context.Context, after cursor) (n int, err er
 }
 
 // sending reports whether its relay may have published a message that is not kept yet.
-func (p *Source) sending(ctx context.Context) bool {
-	box := p.Site.Monitor
+func (p *producer) sending(ctx context.Context) bool {
+	box := p.site.Monitor
 	if box == nil {
 		return true
 	}
@@ -208,9 +209,9 @@ func (p *Source) sending(ctx context.Context) bool {
 }
 
 // count asks the broker. Without its answer, less can be decided.
-func (q *QueueState) count(ctx context.Context) {
-	b := q.Sys.TimedBroker()
-	if q.Depth, q.why = nil, "no broker has counted its queue"; b == nil || b.VirtualHost() != q.Broker {
+func (q *queueState) count(ctx context.Context) {
+	b := q.system.TimedBroker()
+	if q.depth, q.why = nil, "no broker has counted its queue"; b == nil || b.VirtualHost() != q.Broker {
 		if q.Topology.Broker == "" {
 			q.why += ": give the URL of its RabbitMQ"
 		}
@@ -238,38 +239,38 @@ func (q *QueueState) count(ctx context.Context) {
 
 	switch {
 	case err == nil:
-		q.Depth = &d
+		q.depth = &d
 	case !errors.Is(err, errors.ErrUnsupported):
 		q.why, q.unreached = secret.Mask(err.Error()), err
 	}
 }
 
 // unseen is how many of the queue's messages are behind its head.
-func (q *QueueState) unseen() int { return q.Depth.Waiting - q.peeked }
+func (q *queueState) unseen() int { return q.depth.Waiting - q.peeked }
 
-// Unattended reports that the broker has counted, and no message can be unacknowledged.
-func (q *QueueState) Unattended() bool { return q.Depth != nil && q.Depth.Consumers == 0 }
+// unattended reports that the broker has counted, and no message can be unacknowledged.
+func (q *queueState) unattended() bool { return q.depth != nil && q.depth.Consumers == 0 }
 
-// ReadState sets stopped. It returns since when a process of the consumer has been running.
-func (q *QueueState) ReadState(ctx context.Context) (since time.Time, err error) {
+// readState sets stopped. It returns since when a process of the consumer has been running.
+func (q *queueState) readState(ctx context.Context) (since time.Time, err error) {
 	processes, err := q.Site.Inbox.Processes(ctx)
-	q.Stopped = "no process of it runs"
+	q.stopped = "no process of it runs"
 	for _, p := range processes {
 		switch {
 		case p.Consumer != q.Consumer || !inbox.Running(p):
 		case p.Stopped != "":
-			q.Stopped = "it has stopped itself: " + p.Stopped
+			q.stopped = "it has stopped itself: " + p.Stopped
 			return since, nil
 		case since.IsZero() || p.Since.Before(since):
-			since, q.Stopped = p.Since, ""
+			since, q.stopped = p.Since, ""
 		}
 	}
 
 	switch {
 	case q.Registration.Paused():
-		q.Stopped = "it is paused"
-	case q.Unattended():
-		q.Stopped = "no process is connected to its queue"
+		q.stopped = "it is paused"
+	case q.unattended():
+		q.stopped = "no process is connected to its queue"
 	}
 
 	return since, err

@@ -35,7 +35,7 @@ func Run(ctx context.Context, s *system.System, sel Selection, each func(Missing
 	for _, c := range sc.Comparisons {
 		err := c.Compare(ctx, func(m *Kept) error {
 			if each != nil && m.State == Missing && !m.repeated {
-				stopped = each(MissingMessage{c.Database, c.Consumer, m.From.ProducerName, m.Topic, m.EventID(), m.Key, m.At})
+				stopped = each(MissingMessage{c.Database, c.Consumer, m.from.name, m.Topic, m.EventID(), m.Key, m.At})
 			}
 			return stopped
 		})
@@ -69,29 +69,29 @@ func (c *Comparison) Compare(ctx context.Context, visit func(*Kept) error) error
 		}
 	}
 
-	q, err := c.ReadQueue(ctx)
+	q, err := c.readQueue(ctx)
 	if err != nil {
 		return err
 	}
-	c.State = q
+	c.state = q
 	latest, err := c.survey(ctx, q)
 	if err != nil {
 		return err
 	}
 	c.noteTopics()
-	if c.Rest == nil {
+	if c.rest == nil {
 		return nil
 	}
 
 	if err := q.decide(ctx); err != nil {
 		return err
 	}
-	err = c.Walk(ctx, c.Rest, c.NeedsBodies(), func(page []*Kept) error {
+	err = c.walk(ctx, c.rest, c.needsBodies(), func(page []*Kept) error {
 		for _, m := range page {
 			if !m.State.Accounted() {
 				last, known := latest[c.hash(m)]
 				m.repeated = known && last != m.row()
-				q.Classify(m, !m.repeated)
+				q.classify(m, !m.repeated)
 				if err := visit(m); err != nil {
 					return err
 				}
@@ -109,10 +109,10 @@ func (c *Comparison) Compare(ctx context.Context, visit func(*Kept) error) error
 // if every message is accounted for.
 func (c *Comparison) allAccounted(ctx context.Context) (bool, error) {
 	trial := *c
-	if _, err := trial.survey(ctx, &QueueState{Comparison: &trial, postponed: make(map[place]bool)}); err != nil {
+	if _, err := trial.survey(ctx, &queueState{Comparison: &trial, postponed: make(map[place]bool)}); err != nil {
 		return false, err
 	}
-	if trial.Rest != nil || trial.Earlier > 0 { // the clocks are not compared yet, so earlier may be wrong
+	if trial.rest != nil || trial.Earlier > 0 { // the clocks are not compared yet, so earlier may be wrong
 		return false, nil
 	}
 
@@ -123,23 +123,23 @@ func (c *Comparison) allAccounted(ctx context.Context) (bool, error) {
 }
 
 // survey is the first pass. It counts the messages before c.rest, and returns the last copy of each of the others.
-func (c *Comparison) survey(ctx context.Context, q *QueueState) (latest map[uint64]row, err error) {
-	latest, at := make(map[uint64]row), c.Start()
-	err = c.Walk(ctx, at.Clone(), c.NeedsBodies(), func(page []*Kept) error {
+func (c *Comparison) survey(ctx context.Context, q *queueState) (latest map[uint64]row, err error) {
+	latest, at := make(map[uint64]row), c.start()
+	err = c.walk(ctx, at.clone(), c.needsBodies(), func(page []*Kept) error {
 		for _, m := range page {
 			c.seen[m.Topic] = true
 			if c.predates(m) {
-				at[m.From] = m.ID
+				at[m.from] = m.ID
 				continue
 			}
 
 			q.observe(m)
 			switch hash := c.hash(m); {
-			case m.State.Accounted() && c.Rest == nil:
-				at[m.From] = m.ID
+			case m.State.Accounted() && c.rest == nil:
+				at[m.from] = m.ID
 				c.count(m)
 			case !m.State.Accounted():
-				if c.Rest = at; len(latest) < maxRemembered || latest[hash] != (row{}) {
+				if c.rest = at; len(latest) < maxRemembered || latest[hash] != (row{}) {
 					latest[hash] = m.row()
 				}
 			}
@@ -157,7 +157,7 @@ func (c *Comparison) predates(m *Kept) bool {
 	case c.begun:
 	case !m.LocalAt.Before(c.Registered):
 		c.begun = true
-	case m.State == Processed && m.Claimed.Before(c.Registered.Add(DefaultGrace)):
+	case m.State == Processed && m.claimed.Before(c.Registered.Add(DefaultGrace)):
 		c.begun, c.Since = true, m.LocalAt
 	case !m.State.Accounted():
 		c.Earlier++
@@ -167,7 +167,7 @@ func (c *Comparison) predates(m *Kept) bool {
 }
 
 func (c *Comparison) hash(m *Kept) uint64 {
-	return maphash.Comparable(c.Seed, [2]string{m.Topic, m.EventID()})
+	return maphash.Comparable(c.seed, [2]string{m.Topic, m.EventID()})
 }
 
 func (c *Comparison) count(m *Kept) {
@@ -191,7 +191,7 @@ func (c *Comparison) count(m *Kept) {
 }
 
 // conclude explains the numbers.
-func (c *Comparison) conclude(q *QueueState) {
+func (c *Comparison) conclude(q *queueState) {
 	if c.Unnamed = q.unnamed(); c.Queued > 0 {
 		c.WhyQueued = q.reason()
 	}
@@ -199,12 +199,12 @@ func (c *Comparison) conclude(q *QueueState) {
 		c.Fix = c.ReplayCommand(c.Selection.Since).Why().Advice()
 	}
 	switch {
-	case c.Missing == 0 || !q.Unattended() || q.unseen() == 0 || !q.canPeek():
+	case c.Missing == 0 || !q.unattended() || q.unseen() == 0 || !q.canPeek():
 	case q.peeked == 0:
 		c.Notef("the count is exact, but after a crash the list may not be: check with %s",
 			advice.Reconcile.With(c.Consumer).Flag("--peek", "1000"))
 	default:
-		c.Notef("%d of %s were read: the list is exact unless more were prefetched", q.peeked, advice.Plural(q.Depth.Waiting, "queued message"))
+		c.Notef("%d of %s were read: the list is exact unless more were prefetched", q.peeked, advice.Plural(q.depth.Waiting, "queued message"))
 	}
 	if c.Purged > 0 {
 		c.Notef("%s may have been processed, because %s", advice.Plural(c.Purged, "message"), c.WhyCutoff())
@@ -217,7 +217,7 @@ func (c *Comparison) noteTopics() {
 		switch elsewhere := c.elsewhere[topic]; {
 		case elsewhere != nil:
 			c.Notef("%s has sent %q to another broker than %q, which is left out: if the consumer has moved, see %s",
-				elsewhere.ProducerName, topic, c.Broker, advice.Reconcile.With(c.Consumer).Flag("--from=", elsewhere.ProducerName))
+				elsewhere.name, topic, c.Broker, advice.Reconcile.With(c.Consumer).Flag("--from=", elsewhere.name))
 		case !c.seen[topic] && c.Selection.Newest == 0:
 			c.Notef("no given database has sent %q in this period: if it had messages, give its producer's database, "+
 				"and set KeepSent there; for a pattern, name the topics with --topic", topic)
@@ -225,12 +225,13 @@ func (c *Comparison) noteTopics() {
 	}
 
 	if c.Earlier > 0 {
-		oldest := slices.MinFunc(c.Producers, func(a, b *Source) int { return a.oldest().Compare(b.oldest()) })
+		oldest := slices.MinFunc(c.producers, func(a, b *producer) int { return a.oldest().Compare(b.oldest()) })
 		c.Notef("%s sent before its first registration, and left out: if it needs them, %s",
 			advice.Plural(c.Earlier, "message"), c.ReplayCommand(oldest.Oldest.Truncate(time.Second)).Why())
 	}
 }
 
+// Notef adds to Notes.
 func (c *Comparison) Notef(format string, args ...any) {
 	c.Notes = append(c.Notes, advice.Textf(format, args...))
 }

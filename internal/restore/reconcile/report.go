@@ -95,7 +95,7 @@ type Compared struct {
 	// Fix is the command that sends the missing messages.
 	Fix advice.Text `json:"fix,omitempty"`
 
-	// Earlier counts the messages that were left out because they are older than registered, its first registration.
+	// Earlier counts the messages that were left out because they are older than Registered, its first registration.
 	Earlier    int64     `json:"-"`
 	Registered time.Time `json:"-"`
 }
@@ -109,7 +109,7 @@ type Producer struct {
 	Unread []string `json:"unread_topics,omitempty"`
 }
 
-// Reconciliation is the result of Reconcile.
+// Reconciliation is the result of Run.
 type Reconciliation struct {
 	Consumers []Compared
 	Producers []Producer

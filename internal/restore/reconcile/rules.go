@@ -14,12 +14,12 @@ import (
 // FormerRule is a key rule that a consumer had. The claims of its time have its keys, and so do the IDs of their events.
 type FormerRule struct {
 	text string
-	Rule inbox.Key // nil for a func
+	rule inbox.Key // nil for a func
 	// accepted is when the next rule was recorded. After a restore, that is when the operator repeated the change.
 	accepted time.Time
 	// Until is the declared time of the first change, or else accepted.
 	Until    time.Time
-	Declared bool
+	declared bool
 }
 
 // readChanges finds the consumer's former key rules and queues in the audit log.
@@ -35,7 +35,7 @@ func (c *Comparison) readChanges(ctx context.Context) error {
 			c.FormerQueues = append(c.FormerQueues, before)
 		case audit.ActionKeyRule:
 			rule, _ := inbox.ParseKey(before)
-			c.FormerRules = append(c.FormerRules, FormerRule{text: before, Rule: rule, accepted: a.At, Until: a.At})
+			c.FormerRules = append(c.FormerRules, FormerRule{text: before, rule: rule, accepted: a.At, Until: a.At})
 		case audit.ActionKeyRuleTimes:
 			c.dateRules(audit.ParseKeyRuleTimes(a.Detail))
 		}
@@ -50,7 +50,7 @@ func (c *Comparison) dateRules(times []time.Time) {
 	times = slices.SortedFunc(slices.Values(times), time.Time.Compare)
 	for i := 1; i <= min(len(times), len(c.FormerRules)); i++ {
 		f := &c.FormerRules[len(c.FormerRules)-i]
-		if f.Until, f.Declared = times[len(times)-i], true; f.Until.After(f.accepted) {
+		if f.Until, f.declared = times[len(times)-i], true; f.Until.After(f.accepted) {
 			f.Until = f.accepted
 		}
 	}
@@ -64,7 +64,7 @@ func (c *Comparison) ruleAt(m *Kept) int {
 // funcUntil returns when the last former rule ended whose keys only its service could read, or zero.
 func (c *Comparison) funcUntil() (until time.Time) {
 	for _, f := range c.FormerRules {
-		if f.Rule == nil && f.text != c.Registration.KeyRule {
+		if f.rule == nil && f.text != c.Registration.KeyRule {
 			until = f.Until
 		}
 	}
@@ -76,7 +76,7 @@ func (c *Comparison) funcUntil() (until time.Time) {
 func (c *Comparison) RuleUndated(m *Kept) bool {
 	i := c.ruleAt(m)
 
-	return i >= 0 && !c.FormerRules[i].Declared && c.FormerRules[i].Rule != nil
+	return i >= 0 && !c.FormerRules[i].declared && c.FormerRules[i].rule != nil
 }
 
 // AskForDates is the fix for undated messages, of which the oldest was sent at a time.
@@ -92,23 +92,23 @@ func (c *Comparison) AskForDates(oldest time.Time) advice.Text {
 }
 
 // under returns copies of messages with the keys and claims that they have under a former rule.
-func (l *Lookup) under(ctx context.Context, f FormerRule, page []*Kept) ([]*Kept, error) {
+func (l *lookup) under(ctx context.Context, f FormerRule, page []*Kept) ([]*Kept, error) {
 	copies := make([]*Kept, len(page))
 	for i, m := range page {
-		copies[i] = &Kept{Sent: m.Sent, From: m.From, LocalAt: m.LocalAt}
-		copies[i].FormerKey = l.readKey(ctx, f.Rule, copies[i])
+		copies[i] = &Kept{Sent: m.Sent, from: m.from, LocalAt: m.LocalAt}
+		copies[i].FormerKey = l.readKey(ctx, f.rule, copies[i])
 	}
-	if f.Rule == nil {
-		if err := l.Receipts(ctx, copies); err != nil {
+	if f.rule == nil {
+		if err := l.receipts(ctx, copies); err != nil {
 			return nil, err
 		}
 	}
 
-	return copies, l.Claims(ctx, copies)
+	return copies, l.claims(ctx, copies)
 }
 
 // formerClaims finds the claims that were made under former rules, and the keys under which lost work is repeated.
-func (l *Lookup) formerClaims(ctx context.Context, page []*Kept) error {
+func (l *lookup) formerClaims(ctx context.Context, page []*Kept) error {
 	for i, f := range l.FormerRules {
 		page := slices.DeleteFunc(unaccounted(page), func(m *Kept) bool { return !m.FirstTime().Before(f.accepted) })
 		copies, err := l.under(ctx, f, page)
@@ -119,14 +119,14 @@ func (l *Lookup) formerClaims(ctx context.Context, page []*Kept) error {
 		for j, m := range page {
 			old := copies[j]
 			// A declared time may be too early. But a claim of another time is that of another message with the same key.
-			own := m.LocalAt.Before(f.Until) || !old.Claimed.Before(m.FirstTime().Add(-MaxSkew)) && old.Claimed.Before(f.accepted)
+			own := m.LocalAt.Before(f.Until) || !old.claimed.Before(m.FirstTime().Add(-maxSkew)) && old.claimed.Before(f.accepted)
 
 			switch {
 			case own && (old.State == Processed || old.State == Split):
-				m.State, m.Claimed, m.Key, m.Keys = old.State, old.Claimed, old.Key, old.Keys
-				m.Prints, m.Rekeyed = old.Prints, true
-			case f.Declared && l.ruleAt(m) == i && (old.FormerKey != "" || old.State == Skipped):
-				m.State, m.Key, m.Keys, m.FormerKey = old.State, old.Key, old.Keys, old.FormerKey
+				m.State, m.claimed, m.Key, m.keys = old.State, old.claimed, old.Key, old.keys
+				m.prints, m.rekeyed = old.prints, true
+			case f.declared && l.ruleAt(m) == i && (old.FormerKey != "" || old.State == Skipped):
+				m.State, m.Key, m.keys, m.FormerKey = old.State, old.Key, old.keys, old.FormerKey
 			}
 		}
 	}
@@ -135,16 +135,20 @@ func (l *Lookup) formerClaims(ctx context.Context, page []*Kept) error {
 }
 
 // ClaimedTwice returns the keys of the messages that got claims under a former rule and the present one since the change.
+// Only a declared time of the change can cause that.
 func (c *Comparison) ClaimedTwice(ctx context.Context, f FormerRule) (keys []string, err error) {
-	if err := c.ReadClocks(ctx); err != nil {
+	if !f.declared || f.rule == nil || c.NotCompared != nil {
+		return nil, nil
+	}
+	if err := c.readClocks(ctx); err != nil {
 		return nil, err
 	}
 
-	err = c.Walk(ctx, c.Start(), c.NeedsBodies(), func(page []*Kept) error {
-		page = slices.DeleteFunc(page, func(m *Kept) bool { return !m.LocalAt.Before(f.Until) || m.Claimed.Before(f.accepted) })
-		copies, err := (&Lookup{Comparison: c}).under(ctx, f, page)
+	err = c.walk(ctx, c.start(), c.needsBodies(), func(page []*Kept) error {
+		page = slices.DeleteFunc(page, func(m *Kept) bool { return !m.LocalAt.Before(f.Until) || m.claimed.Before(f.accepted) })
+		copies, err := (&lookup{Comparison: c}).under(ctx, f, page)
 		for i, old := range copies {
-			if old.Key != page[i].Key && old.Claimed.After(f.accepted) {
+			if old.Key != page[i].Key && old.claimed.After(f.accepted) {
 				keys = append(keys, shell.Word(page[i].Key))
 			}
 		}

@@ -20,11 +20,14 @@ import (
 
 // Scope is what a Selection means in a System.
 type Scope struct {
-	system      *system.System
-	sel         Selection
-	producers   []*Source
+	// Comparisons has one entry for each selected consumer.
 	Comparisons []*Comparison
-	Unread      []system.Unknown
+	// Unread lists the parts of the system that could not be read.
+	Unread []system.Unknown
+
+	system    *system.System
+	sel       Selection
+	producers []*producer
 }
 
 // Site is a database with what is read once for all its consumers.
@@ -53,6 +56,8 @@ func (sel Selection) check() error {
 	return nil
 }
 
+// Open reads the selected producers and consumers. A database that fails is listed in Unread, and is no error unless the
+// selection cannot do without it.
 func Open(ctx context.Context, s *system.System, sel Selection) (*Scope, error) {
 	if err := sel.check(); err != nil {
 		return nil, err
@@ -75,7 +80,7 @@ func Open(ctx context.Context, s *system.System, sel Selection) (*Scope, error) 
 		known = append(known, consumers...)
 	}
 	for _, c := range sc.Comparisons {
-		c.Producers = sc.producers
+		c.producers = sc.producers
 	}
 
 	switch n := len(sc.Comparisons); {
@@ -91,6 +96,7 @@ func Open(ctx context.Context, s *system.System, sel Selection) (*Scope, error) 
 	return sc, nil
 }
 
+// Err joins the errors of Unread. It is nil if all was read.
 func (sc *Scope) Err() (err error) {
 	for _, u := range sc.Unread {
 		err = errors.Join(err, u)
@@ -99,7 +105,7 @@ func (sc *Scope) Err() (err error) {
 	return err
 }
 
-// AllUnknown adds the broker, without which a comparison goes on.
+// AllUnknown returns Unread and an unreachable broker, without which a comparison goes on.
 func (sc *Scope) AllUnknown() []system.Unknown {
 	all := sc.Unread
 	for _, c := range sc.Comparisons {
@@ -146,8 +152,8 @@ func (sc *Scope) add(ctx context.Context, d system.Database) (names []string, er
 		return nil, err
 	}
 	if at.Store != nil && (len(sc.sel.From) == 0 || slices.Contains(sc.sel.From, d.Name)) {
-		p := &Source{ProducerName: d.Name, index: len(sc.producers), Site: at, Rows: at.Store}
-		if err := p.Refresh(ctx); err != nil {
+		p := &producer{name: d.Name, index: len(sc.producers), site: at, rows: at.Store}
+		if err := p.refresh(ctx); err != nil {
 			return nil, err
 		}
 		sc.producers = append(sc.producers, p)
@@ -189,9 +195,9 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 		}
 
 		c := &Comparison{
-			Compared: Compared{Database: at.Name, Consumer: row.Name}, Sys: sc.system, Selection: sc.sel, Site: at, Registration: row,
-			Topology: topologies[row.Name], Seed: maphash.MakeSeed(),
-			seen: make(map[string]bool), elsewhere: make(map[string]*Source),
+			Compared: Compared{Database: at.Name, Consumer: row.Name}, system: sc.system, Selection: sc.sel, Site: at, Registration: row,
+			Topology: topologies[row.Name], seed: maphash.MakeSeed(),
+			seen: make(map[string]bool), elsewhere: make(map[string]*producer),
 		}
 		if c.Names, err = identity.OwnedNames(ctx, at.Inbox, row); err != nil {
 			return nil, err
@@ -207,7 +213,7 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 		}
 
 		// A sample is never replayed, so only a key func makes it need DerivesSince, which takes three queries.
-		if c.subscribe(subscriptions); c.Subscription != nil && (sc.sel.Newest == 0 || c.Rule == nil) {
+		if c.subscribe(subscriptions); c.Subscription != nil && (sc.sel.Newest == 0 || c.rule == nil) {
 			if c.Subscription.DerivesSince, err = at.Store.DerivesSince(ctx, at.Inbox, row, *c.Subscription); err != nil {
 				return nil, err
 			}
@@ -243,11 +249,11 @@ func (at *Site) open(ctx context.Context) (all []recovery.Subscription, err erro
 // Producers says how far the kept messages reach, and which of them no one reads.
 func (sc *Scope) Producers(ctx context.Context) (all []Producer) {
 	for _, p := range sc.producers {
-		report := Producer{Database: p.ProducerName, Oldest: p.Oldest}
+		report := Producer{Database: p.name, Oldest: p.Oldest}
 		if sc.sel.Database == "" && sc.sel.Consumer == "" && sc.sel.Newest == 0 {
-			topics, err := p.Site.Store.Topics(ctx, sc.sel.Since)
+			topics, err := p.site.Store.Topics(ctx, sc.sel.Since)
 			if err != nil {
-				sc.Unread = system.AppendUnknown(sc.Unread, p.Site.Unreachable(system.PartDatabase, err))
+				sc.Unread = system.AppendUnknown(sc.Unread, p.site.Unreachable(system.PartDatabase, err))
 			}
 			for _, t := range topics {
 				if !slices.ContainsFunc(sc.Comparisons, func(c *Comparison) bool { return c.Reads(t) }) {

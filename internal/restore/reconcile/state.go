@@ -24,6 +24,7 @@ import (
 // State is what became of a sent message at a consumer. Tally explains the values.
 type State uint8
 
+// The states.
 const (
 	Queued State = iota // until something else is known
 	Missing
@@ -37,34 +38,35 @@ const (
 	Expired
 )
 
-func (f State) Accounted() bool { return f >= Processed }
+// Accounted reports whether the consumer has dealt with the message, or has it stored, so that it needs no replay.
+func (s State) Accounted() bool { return s >= Processed }
 
-// Lookup finds the fates of one pass.
-type Lookup struct {
+// lookup finds the states of one pass.
+type lookup struct {
 	*Comparison
 
 	// These are read when a message first lacks a claim.
-	Letters map[uint64]account   // by key, and by event ID
+	letters map[uint64]account   // by key, and by event ID
 	calls   map[string]time.Time // until when each open call can take effect, by key
 }
 
 // account is the little that is kept of a dead letter.
 type account struct {
 	claim   string
-	Changed int64
+	changed int64
 	kept    bool
 }
 
-// Resolve sets the fates of a page. A message can move from a dead letter to the held ones, and from both to a claim. So
+// resolve sets the states of a page. A message can move from a dead letter to the held ones, and from both to a claim. So
 // the claims are read again at the end.
-func (l *Lookup) Resolve(ctx context.Context, page []*Kept) error {
+func (l *lookup) resolve(ctx context.Context, page []*Kept) error {
 	for _, m := range page {
 		m.Due = m.LocalAt
-		l.readKey(ctx, l.Rule, m)
+		l.readKey(ctx, l.rule, m)
 	}
 
-	steps := []func(context.Context, []*Kept) error{l.Claims, l.Receipts, l.formerClaims, l.deadLetters, l.ordering, l.remainder}
-	if l.Rule == nil {
+	steps := []func(context.Context, []*Kept) error{l.claims, l.receipts, l.formerClaims, l.deadLetters, l.ordering, l.remainder}
+	if l.rule == nil {
 		steps[0], steps[1] = steps[1], steps[0]
 	}
 	for _, step := range steps {
@@ -84,8 +86,8 @@ func unaccounted(page []*Kept) []*Kept {
 	return slices.DeleteFunc(slices.Clone(page), func(m *Kept) bool { return m.State.Accounted() })
 }
 
-// NeedsBodies is true if the rule for keys may read them, or that for ordering.
-func (c *Comparison) NeedsBodies() bool {
+// needsBodies is true if the rule for keys may read them, or that for ordering.
+func (c *Comparison) needsBodies() bool {
 	reads := func(rule string) bool {
 		return strings.Contains(rule, "json:") || strings.Contains(rule, "cloudevents")
 	}
@@ -95,16 +97,16 @@ func (c *Comparison) NeedsBodies() bool {
 }
 
 // readKey also returns the key that it has read, in original form.
-func (l *Lookup) readKey(ctx context.Context, rule inbox.Key, m *Kept) string {
+func (l *lookup) readKey(ctx context.Context, rule inbox.Key, m *Kept) string {
 	if rule == nil || m.Key != "" {
 		return ""
 	}
 
-	found, err := letter.ReadKey(rule, l.View(m))
+	found, err := letter.ReadKey(rule, l.view(m))
 	switch {
 	case err == nil:
 		m.Key = inbox.StoredKey(found.Key)
-		m.Keys = keyalias.KeysOf(found.Context(ctx), m.Key)
+		m.keys = keyalias.KeysOf(found.Context(ctx), m.Key)
 		return found.Key
 	case errors.Is(err, inbox.Skip):
 		m.State = Skipped
@@ -113,8 +115,8 @@ func (l *Lookup) readKey(ctx context.Context, rule inbox.Key, m *Kept) string {
 	return ""
 }
 
-// Claims looks up the keys, and the other rows of those that have an alias, or may be one.
-func (l *Lookup) Claims(ctx context.Context, page []*Kept) error {
+// claims looks up the keys, and the other rows of those that have an alias, or may be one.
+func (l *lookup) claims(ctx context.Context, page []*Kept) error {
 	page = slices.DeleteFunc(slices.Clone(page), func(m *Kept) bool { return m.Key == "" })
 	rows := make([]inbox.Claim, len(page))
 	for i, m := range page {
@@ -132,7 +134,7 @@ func (l *Lookup) Claims(ctx context.Context, page []*Kept) error {
 		if r.Horizon.After(l.Registration.Horizon) { // a purge runs
 			l.Cutoff = times.Later(l.Cutoff, r.Horizon)
 		}
-		if p := m.Keys; p != nil && (p.Alias != "" || r.Found && p.Yields(r.Content, true, false)) {
+		if p := m.keys; p != nil && (p.Alias != "" || r.Found && p.Yields(r.Content, true, false)) {
 			paired, more = append(paired, m), append(more, p.Rows(l.Consumer)...)
 		} else {
 			m.setClaim(r)
@@ -147,8 +149,8 @@ func (l *Lookup) Claims(ctx context.Context, page []*Kept) error {
 		return own, nil
 	}
 	for _, m := range paired {
-		state, _ := m.Keys.Lookup(ctx, next, inbox.Claim{Consumer: l.Consumer})
-		if r, ambiguous := m.Keys.Deciding(state); !ambiguous {
+		state, _ := m.keys.Lookup(ctx, next, inbox.Claim{Consumer: l.Consumer})
+		if r, ambiguous := m.keys.Deciding(state); !ambiguous {
 			m.setClaim(r)
 		}
 	}
@@ -161,11 +163,11 @@ func (m *Kept) setClaim(r inbox.Record) {
 	case r.Split():
 		m.State = Split
 	case r.Found:
-		m.State, m.Claimed, m.Prints = Processed, r.ProcessedAt, PrintsOf(r)
+		m.State, m.claimed, m.prints = Processed, r.ProcessedAt, printsOf(r)
 	}
 }
 
-func (l *Lookup) Receipts(ctx context.Context, page []*Kept) error {
+func (l *lookup) receipts(ctx context.Context, page []*Kept) error {
 	if l.Site.Store == nil {
 		return nil
 	}
@@ -191,24 +193,24 @@ func (m *Kept) setReceipt(r recovery.Receipt) {
 }
 
 // deadLetters also finds the claims of letters that were sent back under another key.
-func (l *Lookup) deadLetters(ctx context.Context, page []*Kept) error {
-	if err := l.ReadLetters(ctx); err != nil {
+func (l *lookup) deadLetters(ctx context.Context, page []*Kept) error {
+	if err := l.readLetters(ctx); err != nil {
 		return err
 	}
 
 	var rekeyed []*Kept
 	var rows []inbox.Claim
 	for _, m := range page {
-		a, ok := l.Letters[l.LetterHash('i', inbox.StoredKey(m.EventID()))]
+		a, ok := l.letters[l.letterHash('i', inbox.StoredKey(m.EventID()))]
 		if !ok {
-			a, ok = l.Letters[l.LetterHash('k', m.Key)]
+			a, ok = l.letters[l.letterHash('k', m.Key)]
 		}
 		switch {
 		case !ok:
 		case a.kept:
 			m.State = Dead
 		default:
-			if m.Due = times.Later(m.Due, time.UnixMicro(a.Changed)); a.claim != "" {
+			if m.Due = times.Later(m.Due, time.UnixMicro(a.changed)); a.claim != "" {
 				rekeyed, rows = append(rekeyed, m), append(rows, inbox.Claim{Consumer: l.Consumer, Key: a.claim})
 			}
 		}
@@ -217,37 +219,37 @@ func (l *Lookup) deadLetters(ctx context.Context, page []*Kept) error {
 	records, err := l.Site.Inbox.Lookup(ctx, rows...)
 	for i, r := range records {
 		if rekeyed[i].setClaim(r); r.Found {
-			rekeyed[i].Key, rekeyed[i].Rekeyed = r.Claim.Key, true
+			rekeyed[i].Key, rekeyed[i].rekeyed = r.Claim.Key, true
 		}
 	}
 
 	return err
 }
 
-func (l *Lookup) LetterHash(kind byte, text string) uint64 {
-	return maphash.String(l.Seed, text) + uint64(kind)
+func (l *lookup) letterHash(kind byte, text string) uint64 {
+	return maphash.String(l.seed, text) + uint64(kind)
 }
 
-func (l *Lookup) ReadLetters(ctx context.Context) error {
-	if l.Letters != nil {
+func (l *lookup) readLetters(ctx context.Context) error {
+	if l.letters != nil {
 		return nil
 	}
-	system := l.Sys.Of(l.Site.Name)
+	system := l.system.Of(l.Site.Name)
 	if unread := system.Unread(); len(unread) > 0 {
 		unread[0].Err = errors.New("the consumer's dead letters may be there")
 		return unread[0]
 	}
 
-	l.Letters = make(map[uint64]account)
+	l.letters = make(map[uint64]account)
 	add := func(kind byte, text string, a letter.Account) {
-		hash, changed := l.LetterHash(kind, text), a.Changed.UnixMicro()
-		if old := l.Letters[hash]; text != "" && !old.kept && (a.Kept || changed >= old.Changed) {
-			l.Letters[hash] = account{a.Claim, changed, a.Kept}
+		hash, changed := l.letterHash(kind, text), a.Changed.UnixMicro()
+		if old := l.letters[hash]; text != "" && !old.kept && (a.Kept || changed >= old.changed) {
+			l.letters[hash] = account{a.Claim, changed, a.Kept}
 		}
 	}
 	for _, table := range system.Tables() {
 		err := table.Accounts(ctx, l.Registration, func(a letter.Account) {
-			if add('k', a.Key, a); a.EventID != a.Key || l.Rule == nil || len(l.FormerRules) > 0 {
+			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil || len(l.FormerRules) > 0 {
 				add('i', a.EventID, a)
 			}
 		})
@@ -260,7 +262,7 @@ func (l *Lookup) ReadLetters(ctx context.Context) error {
 }
 
 // remainder sorts the messages of which the consumer has nothing.
-func (l *Lookup) remainder(ctx context.Context, page []*Kept) error {
+func (l *lookup) remainder(ctx context.Context, page []*Kept) error {
 	if l.calls == nil && l.Site.Calls != nil && ledgers.MakesCalls(l.Registration) {
 		l.calls = make(map[string]time.Time)
 		for call, err := range ledgers.EachCall(ctx, l.Site.Calls, "open") {
@@ -278,11 +280,11 @@ func (l *Lookup) remainder(ctx context.Context, page []*Kept) error {
 		ms, err := strconv.ParseInt(m.Message.Metadata[wire.HeaderSendExpiration], 10, 64)
 
 		switch {
-		case err == nil && l.Now.Sub(m.LocalAt).Milliseconds() > ms:
+		case err == nil && l.now.Sub(m.LocalAt).Milliseconds() > ms:
 			m.State = Expired
 		case m.FirstTime().Before(l.Cutoff):
 			m.State = Purged
-		case m.Due.After(m.LocalAt) && m.Due.After(l.Now):
+		case m.Due.After(m.LocalAt) && m.Due.After(l.now):
 			m.State = Retrying
 		}
 	}
@@ -290,16 +292,16 @@ func (l *Lookup) remainder(ctx context.Context, page []*Kept) error {
 	return nil
 }
 
-// SentView shows a kept message to a key rule, as the consumer gets it.
-type SentView struct {
+// sentView shows a kept message to a key rule, as the consumer gets it.
+type sentView struct {
 	*Kept
 
 	amqp bool
 }
 
-func (c *Comparison) View(m *Kept) SentView { return SentView{m, c.Topology.Broker == ""} }
+func (c *Comparison) view(m *Kept) sentView { return sentView{m, c.Topology.Broker == ""} }
 
-func (v SentView) Header(name string) (any, bool) {
+func (v sentView) Header(name string) (any, bool) {
 	if wire.OfRecord(name) && !v.amqp {
 		received := maps.Clone(v.Message.Metadata)
 		wire.AsRecord(received)
@@ -314,11 +316,11 @@ func (v SentView) Header(name string) (any, bool) {
 	return v.Topic, true
 }
 
-func (v SentView) HeaderNames(want string, match identity.HeaderMatch) []string {
+func (v sentView) HeaderNames(want string, match identity.HeaderMatch) []string {
 	return identity.HeaderNames(v.Message.Metadata, want, match)
 }
 
-func (v SentView) MessageID() string {
+func (v sentView) MessageID() string {
 	if v.amqp {
 		return cmp.Or(v.Message.Metadata["amqp-message-id"], v.Message.UUID)
 	}
@@ -326,8 +328,8 @@ func (v SentView) MessageID() string {
 	return v.Message.UUID
 }
 
-func (v SentView) Body() []byte { return v.Message.Payload }
+func (v sentView) Body() []byte { return v.Message.Payload }
 
-func PrintsOf(r inbox.Record) identity.Prints {
+func printsOf(r inbox.Record) identity.Prints {
 	return identity.Prints{Fingerprint: r.Fingerprint, Content: r.Content}
 }

@@ -27,19 +27,19 @@ func (t KeptTopic) String() string {
 	return fmt.Sprintf("%q from %s on %q", t.Topic, t.Producer, t.Broker)
 }
 
-// TopicsUntil returns those that had messages before a time.
+// TopicsUntil returns the topics that had messages before a time.
 func (sc *Scope) TopicsUntil(ctx context.Context, until time.Time) (all []KeptTopic, err error) {
 	for _, p := range sc.producers {
-		topics, err := p.Site.Store.Topics(ctx, time.Time{})
+		topics, err := p.site.Store.Topics(ctx, time.Time{})
 		if err != nil {
-			return nil, p.Site.Unreachable(system.PartDatabase, err)
+			return nil, p.site.Unreachable(system.PartDatabase, err)
 		}
 		for _, t := range topics {
 			if t.Newest.After(until) {
 				t.Newest = until
 			}
 			if t.Oldest.Before(until) {
-				all = append(all, KeptTopic{t, p.ProducerName})
+				all = append(all, KeptTopic{t, p.name})
 			}
 		}
 	}
@@ -47,6 +47,7 @@ func (sc *Scope) TopicsUntil(ctx context.Context, until time.Time) (all []KeptTo
 	return all, nil
 }
 
+// Reads reports whether the consumer gets the messages of a topic.
 func (c *Comparison) Reads(t recovery.SentTopic) bool {
 	return slices.Contains(c.Topics, t.Topic) && c.reaches(t.Broker)
 }
@@ -65,12 +66,28 @@ func (c *Comparison) MovedFrom(t recovery.SentTopic) bool {
 	})
 }
 
-// Publishes reports whether the database has a message for one of the topics, sent or not.
-func (p *Source) Publishes(ctx context.Context, topics []string) (bool, error) {
-	for _, rows := range p.Rows.Published() {
+// Publishers names the given databases that have a message for one of the consumer's topics, sent or not.
+func (c *Comparison) Publishers(ctx context.Context) ([]string, error) {
+	var names []string
+	for _, p := range c.producers {
+		publishes, err := p.publishes(ctx, c.Topics)
+		if err != nil {
+			return nil, err
+		}
+		if publishes {
+			names = append(names, p.name)
+		}
+	}
+
+	return names, nil
+}
+
+// publishes reports whether the database has a message for one of the topics, sent or not.
+func (p *producer) publishes(ctx context.Context, topics []string) (bool, error) {
+	for _, rows := range p.rows.Published() {
 		page, err := rows.SentPage(ctx, recovery.SentFilter{Topics: topics, Limit: 1})
 		if err != nil {
-			return false, p.Site.Unreachable(system.PartDatabase, err)
+			return false, p.site.Unreachable(system.PartDatabase, err)
 		}
 		if len(page) > 0 {
 			return true, nil

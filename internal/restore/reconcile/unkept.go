@@ -14,28 +14,31 @@ import (
 
 // UnkeptPeriod spans the messages that a producer sent to a topic without keeping them, by the consumer's clock.
 type UnkeptPeriod struct {
-	From         *Source
+	from         *producer
 	topic        string
 	since, Until time.Time
 }
 
+// Producer returns the database that has sent the messages.
+func (u UnkeptPeriod) Producer() *Site { return u.from.site }
+
 func (u UnkeptPeriod) String() string {
 	return fmt.Sprintf("%s sent %q without KeepSent between %s and %s",
-		u.From.ProducerName, u.topic, times.Stamp(u.since), times.Stamp(times.RoundUp(u.Until)))
+		u.from.name, u.topic, times.Stamp(u.since), times.Stamp(times.RoundUp(u.Until)))
 }
 
 // unkept returns the consumer's periods that overlap the time from since to until. A zero until is no limit.
 func (c *Comparison) unkept(ctx context.Context, since, until time.Time) (all []UnkeptPeriod, err error) {
-	for _, p := range c.Producers {
+	for _, p := range c.producers {
 		for _, topic := range c.Topics {
-			recorded, err := p.Site.Store.Unkept(ctx, topic)
+			recorded, err := p.site.Store.Unkept(ctx, topic)
 			if err != nil {
-				return nil, p.Site.Unreachable(system.PartDatabase, err)
+				return nil, p.site.Unreachable(system.PartDatabase, err)
 			}
 
-			period := UnkeptPeriod{From: p, topic: topic}
+			period := UnkeptPeriod{from: p, topic: topic}
 			for _, u := range recorded {
-				first, last := u.Since.Add(p.Behind), u.Until.Add(p.Behind)
+				first, last := u.Since.Add(p.behind), u.Until.Add(p.behind)
 				if c.reaches(u.Broker) && last.After(since) && (until.IsZero() || first.Before(until)) {
 					period.since, period.Until = cmp.Or(period.since, first), times.Later(period.Until, last)
 				}
@@ -49,7 +52,7 @@ func (c *Comparison) unkept(ctx context.Context, since, until time.Time) (all []
 	return all, nil
 }
 
-// noteUnkept names the messages that the comparison could not see. unseen is the result of keepingNothing.
+// noteUnkept names the messages that the comparison could not see. unseen is the result of KeepingNothing.
 func (c *Comparison) noteUnkept(ctx context.Context, unseen []string) error {
 	for _, name := range unseen {
 		c.Notef("%s has no sent message on record: if it sends to this consumer, check that it sets KeepSent", name)
@@ -73,7 +76,7 @@ func (sc *Scope) KeepingNothing(ctx context.Context) (names []string) {
 			slices.ContainsFunc(sc.Unread, func(u system.Unknown) bool { return u.Name == d.Name }) {
 			continue
 		}
-		if !slices.ContainsFunc(sc.producers, func(p *Source) bool { return p.ProducerName == d.Name && p.keeps(ctx) }) {
+		if !slices.ContainsFunc(sc.producers, func(p *producer) bool { return p.name == d.Name && p.keeps(ctx) }) {
 			names = append(names, d.Name)
 		}
 	}
@@ -82,20 +85,20 @@ func (sc *Scope) KeepingNothing(ctx context.Context) (names []string) {
 }
 
 // keeps reports whether the producer shows a sign of KeepSent.
-func (p *Source) keeps(ctx context.Context) bool {
+func (p *producer) keeps(ctx context.Context) bool {
 	if p.Last > 0 {
 		return true
 	}
-	all, _ := p.Site.Store.Subscriptions(ctx) // unread ones are no sign
+	all, _ := p.site.Store.Subscriptions(ctx) // unread ones are no sign
 
 	return slices.ContainsFunc(all, func(sub recovery.Subscription) bool { return !sub.DerivesSince.IsZero() })
 }
 
 // LossTimes bound what a restore or a lost broker has taken. A zero time is unknown.
 type LossTimes struct {
-	// Intact is a time before the loss, and over a time after it.
+	// Intact is a time before the loss, and Over a time after it.
 	Intact, Over time.Time
-	// CaughtUp says that consumers had handled what was sent before intact, unless a kept message shows a backlog.
+	// CaughtUp says that consumers had handled what was sent before Intact, unless a kept message shows a backlog.
 	CaughtUp bool
 }
 
@@ -105,7 +108,7 @@ func (c *Comparison) UnkeptIn(ctx context.Context, l LossTimes) ([]UnkeptPeriod,
 	if c.NotCompared != nil {
 		return nil, nil
 	}
-	if err := c.ReadClocks(ctx); err != nil {
+	if err := c.readClocks(ctx); err != nil {
 		return nil, err
 	}
 	if all, err := c.unkept(ctx, c.Since, l.Over); len(all) == 0 {
@@ -113,11 +116,11 @@ func (c *Comparison) UnkeptIn(ctx context.Context, l LossTimes) ([]UnkeptPeriod,
 	}
 
 	passed, backlog := c.Since, false
-	err := c.Walk(ctx, c.Start(), c.NeedsBodies(), func(page []*Kept) error {
+	err := c.walk(ctx, c.start(), c.needsBodies(), func(page []*Kept) error {
 		for _, m := range page {
 			switch {
 			case backlog, m.LocalAt.Before(c.Since), m.LocalAt.After(l.Intact):
-			case m.State == Processed && !m.Claimed.After(l.Intact):
+			case m.State == Processed && !m.claimed.After(l.Intact):
 				passed = m.LocalAt
 			case m.State == Processed, !m.State.Accounted() && m.State != Retrying:
 				backlog = true

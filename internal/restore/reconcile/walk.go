@@ -16,53 +16,53 @@ import (
 // PageRows is how many messages are looked up at once.
 const PageRows = 1000
 
-// Source is a database that keeps sent messages.
-type Source struct {
+// producer is a database that keeps sent messages.
+type producer struct {
 	recovery.Bounds
 
-	ProducerName string
-	index        int
-	Site         *Site
-	Rows         *recovery.Store // that of the site, or a view
-	// Behind is how much earlier its clock is than that of the consumer.
-	Behind time.Duration
+	name  string
+	index int
+	site  *Site
+	rows  *recovery.Store // that of the site, or a view
+	// behind is how much earlier its clock is than that of the consumer.
+	behind time.Duration
 }
 
-func (p *Source) Refresh(ctx context.Context) (err error) {
-	if p.Bounds, err = p.Rows.Bounds(ctx); err != nil {
-		return p.Site.Unreachable(system.PartDatabase, err)
+func (p *producer) refresh(ctx context.Context) (err error) {
+	if p.Bounds, err = p.rows.Bounds(ctx); err != nil {
+		return p.site.Unreachable(system.PartDatabase, err)
 	}
 
 	return nil
 }
 
 // oldest is in the future if it keeps nothing.
-func (p *Source) oldest() time.Time { return cmp.Or(p.Oldest, p.Now.Add(time.Hour)) }
+func (p *producer) oldest() time.Time { return cmp.Or(p.Oldest, p.Now.Add(time.Hour)) }
 
 // Kept is a kept message, and what one consumer knows of it.
 type Kept struct {
 	recovery.Sent
 
-	From    *Source
+	from    *producer
 	LocalAt time.Time // At, by the consumer's clock
 	State   State
 
 	Key     string         // in stored form; "" if it is not known
-	Keys    *keyalias.Keys // if its rule has several sources
-	Claimed time.Time
-	Prints  identity.Prints // of that claim
-	Rekeyed bool            // key is not the one that its consumer would read today
+	keys    *keyalias.Keys // if its rule has several sources
+	claimed time.Time
+	prints  identity.Prints // of that claim
+	rekeyed bool            // key is not the one that its consumer would read today
 	// FormerKey is its key in original form, if it was sent under a former rule whose end is declared.
 	FormerKey string
-	// Due is when it last entered the queue, or will. failed says that this was after a failure.
+	// Due is when it last entered the queue, or will. Failed says that this was after a failure.
 	Due    time.Time
 	Failed bool
 	// FailedAt is when its consumer recorded that failure.
 	FailedAt time.Time
 	// repeated: the event was kept again later, and that copy stands for both.
 	repeated bool
-	// InTurn: it is ordered, and waits for no earlier number.
-	InTurn bool
+	// inTurn: it is ordered, and waits for no earlier number.
+	inTurn bool
 }
 
 // row identifies a kept message.
@@ -71,7 +71,12 @@ type row struct {
 	id       int64
 }
 
-func (m *Kept) row() row        { return row{m.From.index, m.ID} }
+func (m *Kept) row() row { return row{m.from.index, m.ID} }
+
+// Producer returns the database that keeps the message. It must come from Compare or a walk.
+func (m *Kept) Producer() *Site { return m.from.site }
+
+// EventID returns the ID that all copies of the event share.
 func (m *Kept) EventID() string { return m.Message.Metadata["event_id"] }
 
 // FirstTime returns a time before which no copy of the message was delivered.
@@ -84,14 +89,14 @@ func (m *Kept) FirstTime() time.Time {
 }
 
 // cursor has the last id that was read of each producer.
-type cursor map[*Source]int64
+type cursor map[*producer]int64
 
-func (c cursor) Clone() cursor { return maps.Clone(c) }
+func (c cursor) clone() cursor { return maps.Clone(c) }
 
-// Start is the beginning of the comparison.
-func (c *Comparison) Start() cursor {
+// start is the beginning of the comparison.
+func (c *Comparison) start() cursor {
 	at := make(cursor)
-	for _, p := range c.Producers {
+	for _, p := range c.producers {
 		if at[p] = 0; c.Selection.Newest > 0 {
 			at[p] = max(0, p.Last-int64(c.Selection.Newest))
 		}
@@ -102,20 +107,20 @@ func (c *Comparison) Start() cursor {
 
 // feed is the unread rest of one producer's page.
 type feed struct {
-	*Source
+	*producer
 
 	filter recovery.SentFilter
 	page   []recovery.Sent
 	ended  bool
 }
 
-func (f *feed) head() time.Time { return f.page[0].At.Add(f.Behind) }
+func (f *feed) head() time.Time { return f.page[0].At.Add(f.behind) }
 
 // fill reads the next page. It stops at the producer's Last, so that traffic does not keep a walk going.
 func (f *feed) fill(ctx context.Context) (err error) {
 	if f.filter.After < f.Last {
-		if f.page, err = f.Rows.SentPage(ctx, f.filter); err != nil {
-			return f.Site.Unreachable(system.PartDatabase, err)
+		if f.page, err = f.rows.SentPage(ctx, f.filter); err != nil {
+			return f.site.Unreachable(system.PartDatabase, err)
 		}
 	}
 	if len(f.page) > 0 {
@@ -129,19 +134,19 @@ func (f *feed) fill(ctx context.Context) (err error) {
 	return nil
 }
 
-// Walk merges the producers' messages after a cursor by their time, and visits them in pages, each with its fate. It
+// walk merges the producers' messages after a cursor by their time, and visits them in pages, each with its state. It
 // holds one page of each producer.
-func (c *Comparison) Walk(ctx context.Context, after cursor, bodies bool, visit func([]*Kept) error) error {
+func (c *Comparison) walk(ctx context.Context, after cursor, bodies bool, visit func([]*Kept) error) error {
 	var feeds []*feed
-	for _, p := range c.Producers {
+	for _, p := range c.producers {
 		f := recovery.SentFilter{Topics: c.Topics, Since: c.Selection.Since, Until: c.Selection.Until, After: after[p], Bodies: bodies}
 		if f.Since.IsZero() && !c.Cutoff.IsZero() && !c.Since.IsZero() {
-			f.Since = c.Since.Add(-p.Behind)
+			f.Since = c.Since.Add(-p.behind)
 		}
-		feeds = append(feeds, &feed{Source: p, filter: f})
+		feeds = append(feeds, &feed{producer: p, filter: f})
 	}
 
-	look := &Lookup{Comparison: c}
+	look := &lookup{Comparison: c}
 	for {
 		more := false
 		for _, f := range feeds {
@@ -157,7 +162,7 @@ func (c *Comparison) Walk(ctx context.Context, after cursor, bodies bool, visit 
 		}
 
 		page := c.merge(feeds)
-		if err := look.Resolve(ctx, page); err != nil {
+		if err := look.resolve(ctx, page); err != nil {
 			return err
 		}
 		if err := visit(page); err != nil {
@@ -177,9 +182,9 @@ func (c *Comparison) merge(feeds []*feed) (page []*Kept) {
 		}
 
 		if m := next.page[0]; !c.reaches(m.Broker) {
-			c.elsewhere[m.Topic] = next.Source
+			c.elsewhere[m.Topic] = next.producer
 		} else if c.selects(m.Message.Metadata) {
-			page = append(page, &Kept{Sent: m, From: next.Source, LocalAt: next.head()})
+			page = append(page, &Kept{Sent: m, from: next.producer, LocalAt: next.head()})
 		}
 		if next.page = next.page[1:]; len(next.page) == 0 {
 			break

@@ -13,22 +13,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Plan is the replay to one consumer.
-type Plan struct {
-	*reconcile.Comparison
-
-	config            Config
-	Planned, Replayed int64
-	risks             [riskKinds]risky
-	begun             time.Time // by the consumer's clock
-	oldest, newest    time.Time // of the planned messages
-}
-
 // risk is a way in which a replayed message could take effect twice.
 type risk uint8
 
 const (
-	Safe risk = iota
+	safe risk = iota
 	claimPurged
 	ruleUndated
 	stillQueued
@@ -43,8 +32,8 @@ type risky struct {
 	first, last time.Time // of sending
 }
 
-// RiskOf returns what no flag has accepted.
-func (r *Plan) RiskOf(m *reconcile.Kept) risk {
+// riskOf returns what no flag has accepted.
+func (r *Plan) riskOf(m *reconcile.Kept) risk {
 	restore := r.Site.Restore
 	history := m.LocalAt.Before(r.Registered) && (restore.ID == 0 || m.FirstTime().After(restore.At))
 
@@ -62,14 +51,15 @@ func (r *Plan) RiskOf(m *reconcile.Kept) risk {
 		return callForgotten
 	}
 
-	return Safe
+	return safe
 }
 
 // surelyQueued reports that the broker's count puts a message into the queue, and that no replay has.
 func (r *Plan) surelyQueued(m *reconcile.Kept) bool {
-	counted := r.State.Unattended() && r.State.Depth.Waiting > 0
+	queue := r.QueueStatus()
+	counted := queue.Unattended() && queue.Depth.Waiting > 0
 
-	return counted && m.State == reconcile.Queued && r.Comparison.LastReplay().Before(r.Site.Restore.At) && !r.config.Force
+	return counted && m.State == reconcile.Queued && r.LastReplay().Before(r.Site.Restore.At) && !r.config.Force
 }
 
 // leavesOut reports that a risky message was not asked for, so that it is no reason to refuse: it may lie before the
@@ -95,8 +85,8 @@ func (r *Plan) consider(m *reconcile.Kept) error {
 		return nil
 	}
 
-	switch why := r.RiskOf(m); {
-	case why == Safe:
+	switch why := r.riskOf(m); {
+	case why == safe:
 		if r.Planned++; r.Planned == 1 {
 			r.oldest = m.LocalAt
 		}
@@ -118,9 +108,9 @@ func (r *Plan) sends(m *reconcile.Kept) bool {
 	if m.State.Accounted() {
 		return false
 	}
-	r.State.Classify(m, false)
+	r.MarkMissing(m)
 
-	return r.wants(m) && r.RiskOf(m) == Safe
+	return r.wants(m) && r.riskOf(m) == safe
 }
 
 // Taken reports whether the consumer has dealt with a message since the replay began, if only by failing.
@@ -181,15 +171,15 @@ func (r *Plan) refusals() (all []advice.Text) {
 		add("its service makes calls, and after a restore it would repeat those of %s: give --intact if its database was not "+
 			"restored; %s", advice.Plural(k.n, "message"), fix)
 	}
-	if why := r.Obstacle(); why != "" && (r.Planned > 0 || len(all) > 0) {
+	if why := r.obstacle(); why != "" && (r.Planned > 0 || len(all) > 0) {
 		add("%s", why)
 	}
 
 	return all
 }
 
-// Obstacle says what keeps any message from being sent, or "".
-func (r *Plan) Obstacle() string {
+// obstacle says what keeps any message from being sent, or "".
+func (r *Plan) obstacle() string {
 	switch {
 	case r.Registration.Mode == inbox.Observe:
 		return "it is in mode observe, which runs duplicates: change it to mode enforce first"
@@ -198,13 +188,13 @@ func (r *Plan) Obstacle() string {
 	case r.Site.Audit == nil:
 		return "its inbox is in no SQL database, where the replay would be recorded: send the messages with a program of your own"
 	case r.Subscription != nil:
-	case r.config.Queues == nil || r.Sys.VirtualHost() != r.Broker:
+	case r.config.Queues == nil || r.system.VirtualHost() != r.Broker:
 		const unkept = "it does not have KeepSent, so the messages cannot go through its outbox: set that"
 		if wire.HasDatabaseQueues(r.Topology.Broker) {
 			return unkept // only its service can publish to its queue
 		}
 		return fmt.Sprintf("%s, or give the URL of its broker %q", unkept, r.Broker)
-	case r.State.Depth != nil && r.State.Depth.Missing:
+	case r.QueueStatus().Depth != nil && r.QueueStatus().Depth.Missing:
 		return fmt.Sprintf("its queue %q does not exist: start its service, or create the queue", r.Queue)
 	}
 

@@ -13,7 +13,7 @@ func TestAReplayAsksForAURLOnlyIfThatHelps(t *testing.T) {
 	for broker, want := range map[string]bool{"": true, "activemq:eu": true, "artemis": false, "kafka": false, "nats": true} {
 		r := Plan{Comparison: &reconcile.Comparison{Queue: "orders", Site: &reconcile.Site{Audit: new(recovery.Audit)}}}
 		r.Topology.Broker = broker
-		if got := r.Obstacle(); !strings.Contains(got, "KeepSent") || strings.Contains(got, "URL") != want {
+		if got := r.obstacle(); !strings.Contains(got, "KeepSent") || strings.Contains(got, "URL") != want {
 			t.Errorf("on broker %q: %s", broker, got)
 		}
 	}

@@ -18,20 +18,20 @@ const (
 	maxWindows = 5000
 )
 
-// Sender is a replay that has begun.
-type Sender struct {
+// sender is a replay that has begun.
+type sender struct {
 	*Plan
 
-	Next  func() ([]*reconcile.Kept, error, bool)
-	Page  []*reconcile.Kept // read, and not sent yet
+	next  func() ([]*reconcile.Kept, error, bool)
+	page  []*reconcile.Kept // read, and not sent yet
 	ahead []batch
 }
 
 var errEnough = errors.New("no more pages are wanted")
 
-// Pages looks the messages up once more, so none is sent that was handled since the plan. handled gets the messages that
+// pages looks the messages up once more, so none is sent that was handled since the plan. handled gets the messages that
 // are accounted for, and may be nil.
-func (r *Plan) Pages(ctx context.Context, handled func(*reconcile.Kept)) iter.Seq2[[]*reconcile.Kept, error] {
+func (r *Plan) pages(ctx context.Context, handled func(*reconcile.Kept)) iter.Seq2[[]*reconcile.Kept, error] {
 	needless := func(m *reconcile.Kept) bool {
 		if handled != nil && m.State.Accounted() {
 			handled(m)
@@ -40,10 +40,7 @@ func (r *Plan) Pages(ctx context.Context, handled func(*reconcile.Kept)) iter.Se
 	}
 
 	return func(yield func([]*reconcile.Kept, error) bool) {
-		if r.Rest == nil {
-			return
-		}
-		err := r.Walk(ctx, r.Rest, true, func(page []*reconcile.Kept) error {
+		err := r.WalkRest(ctx, func(page []*reconcile.Kept) error {
 			if page = slices.DeleteFunc(page, needless); len(page) > 0 && !yield(page, nil) {
 				return errEnough
 			}
@@ -55,20 +52,20 @@ func (r *Plan) Pages(ctx context.Context, handled func(*reconcile.Kept)) iter.Se
 	}
 }
 
-// Fill leaves the page empty only at the end.
-func (s *Sender) Fill() (err error) {
-	if len(s.Page) == 0 {
-		s.Page, err, _ = s.Next()
+// fill leaves the page empty only at the end.
+func (s *sender) fill() (err error) {
+	if len(s.page) == 0 {
+		s.page, err, _ = s.next()
 	}
 
 	return err
 }
 
 // sendBefore sends the messages that were first sent before a time. The zero time means all.
-func (s *Sender) sendBefore(ctx context.Context, end time.Time, pace *Pace) (err error) {
+func (s *sender) sendBefore(ctx context.Context, end time.Time, pace *Pace) (err error) {
 	for {
 		n := 0
-		for n < min(len(s.Page), pace.batchRows()) && (end.IsZero() || s.Page[n].LocalAt.Before(end)) {
+		for n < min(len(s.page), pace.batchRows()) && (end.IsZero() || s.page[n].LocalAt.Before(end)) {
 			n++
 		}
 		if n == 0 {
@@ -81,14 +78,14 @@ func (s *Sender) sendBefore(ctx context.Context, end time.Time, pace *Pace) (err
 		if err := pace.await(ctx); err != nil {
 			return err
 		}
-		b, err := s.Publish(ctx, s.Page[:n], pace)
+		b, err := s.publish(ctx, s.page[:n], pace)
 		if err != nil {
 			return err
 		}
 
-		s.ahead, s.Page = append(s.ahead, b), s.Page[n:]
-		pace.Report(s.Consumer, nil)
-		if err := s.Fill(); err != nil {
+		s.ahead, s.page = append(s.ahead, b), s.page[n:]
+		pace.report(s.Consumer, nil)
+		if err := s.fill(); err != nil {
 			return err
 		}
 	}
@@ -96,19 +93,19 @@ func (s *Sender) sendBefore(ctx context.Context, end time.Time, pace *Pace) (err
 
 // sendAll sends the planned messages of all replays, in the order of sending.
 func sendAll(ctx context.Context, replays []*Plan, pace *Pace) (err error) {
-	var all []*Sender
+	var all []*sender
 	var first, last time.Time
 	for _, r := range replays {
 		if r.Planned == 0 {
 			continue
 		}
-		if err := r.Begin(ctx); err != nil {
+		if err := r.begin(ctx); err != nil {
 			return fmt.Errorf("replay to %q: %w", r.Consumer, err)
 		}
 
-		next, stop := iter.Pull2(r.Pages(ctx, nil))
-		defer func() { stop(); err = r.End(ctx, err) }()
-		if all, last = append(all, &Sender{Plan: r, Next: next}), times.Later(last, r.newest); first.IsZero() || r.oldest.Before(first) {
+		next, stop := iter.Pull2(r.pages(ctx, nil))
+		defer func() { stop(); err = r.end(ctx, err) }()
+		if all, last = append(all, &sender{Plan: r, next: next}), times.Later(last, r.newest); first.IsZero() || r.oldest.Before(first) {
 			first = r.oldest
 		}
 	}
@@ -116,20 +113,20 @@ func sendAll(ctx context.Context, replays []*Plan, pace *Pace) (err error) {
 	return merge(ctx, all, max(minWindow, last.Sub(first)/maxWindows), pace)
 }
 
-func merge(ctx context.Context, all []*Sender, window time.Duration, pace *Pace) error {
+func merge(ctx context.Context, all []*sender, window time.Duration, pace *Pace) error {
 	for _, s := range all {
-		if err := s.Fill(); err != nil {
+		if err := s.fill(); err != nil {
 			return fmt.Errorf("replay to %q: %w", s.Consumer, err)
 		}
 	}
 
 	for {
-		active := slices.DeleteFunc(slices.Clone(all), func(s *Sender) bool { return len(s.Page) == 0 })
+		active := slices.DeleteFunc(slices.Clone(all), func(s *sender) bool { return len(s.page) == 0 })
 		if len(active) == 0 {
 			return nil
 		}
 
-		slices.SortFunc(active, func(a, b *Sender) int { return a.Page[0].LocalAt.Compare(b.Page[0].LocalAt) })
+		slices.SortFunc(active, func(a, b *sender) int { return a.page[0].LocalAt.Compare(b.page[0].LocalAt) })
 		end := windowEnd(active, window)
 		for _, s := range active {
 			if err := s.sendBefore(ctx, end, pace); err != nil {
@@ -140,10 +137,10 @@ func merge(ctx context.Context, all []*Sender, window time.Duration, pace *Pace)
 }
 
 // windowEnd returns the end of the next window, or zero for all that is left. active is sorted by the next message.
-func windowEnd(active []*Sender, window time.Duration) time.Time {
+func windowEnd(active []*sender, window time.Duration) time.Time {
 	if len(active) == 1 {
 		return time.Time{}
 	}
 
-	return times.Later(active[0].Page[0].LocalAt.Add(window), active[1].Page[0].LocalAt)
+	return times.Later(active[0].page[0].LocalAt.Add(window), active[1].page[0].LocalAt)
 }

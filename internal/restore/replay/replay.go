@@ -41,9 +41,10 @@ type Config struct {
 	// Progress is called after each batch, and while the replay waits. It may be nil.
 	Progress func(Progress)
 
-	// These are for a recovery.
-	Assumed *recovery.Restore                 // in place of the recorded one, in a dry run
-	Only    func(*Plan, *reconcile.Kept) bool // chooses among the messages that are not accounted for
+	// Assumed takes the place of the recorded restore, in the dry run of a recovery. It may be nil.
+	Assumed *recovery.Restore
+	// Only chooses among the messages that are not accounted for. It may be nil.
+	Only Filter
 }
 
 // Progress is the state of a running replay.
@@ -65,7 +66,7 @@ type ReplayedTo struct {
 	Stopped string `json:"stopped,omitempty"`
 }
 
-// Replayed is the result of Replay. After an error, it has what was sent until then.
+// Replayed is the result of Run. After an error, it has what was sent until then.
 type Replayed struct {
 	Consumers []ReplayedTo
 	Producers []reconcile.Producer
@@ -81,15 +82,6 @@ func (r Replayed) Total() (planned, replayed int64) {
 	}
 
 	return planned, replayed
-}
-
-// Unread returns the first part that could not be read, or nil.
-func (r Replayed) Unread() error {
-	if len(r.Unknown) == 0 {
-		return nil
-	}
-
-	return r.Unknown[0]
 }
 
 // NeedsDeclaration reports whether a refusal asks the operator for a fact of reconcile.Declared.
@@ -113,7 +105,7 @@ func Run(ctx context.Context, s *system.System, sel reconcile.Selection, c Confi
 	if err != nil {
 		return Replayed{}, err
 	}
-	r, err := planAll(ctx, sc, c)
+	r, err := planAll(ctx, s, sc, c)
 	planned, _ := r.Total()
 	if err != nil || c.DryRun || planned == 0 {
 		return r, err
@@ -124,22 +116,22 @@ func Run(ctx context.Context, s *system.System, sel reconcile.Selection, c Confi
 		}
 	}
 
-	err = sendAll(ctx, r.Plans, &Pace{Config: c, Total: planned, begun: time.Now()})
+	err = sendAll(ctx, r.Plans, &Pace{config: c, total: planned, begun: time.Now()})
 	for i, one := range r.Plans {
-		r.Consumers[i].Replayed = one.Replayed
+		r.Consumers[i].Replayed = one.replayed
 	}
 
 	return r, err
 }
 
 // planAll compares and checks all consumers.
-func planAll(ctx context.Context, sc *reconcile.Scope, config Config) (r Replayed, err error) {
+func planAll(ctx context.Context, s *system.System, sc *reconcile.Scope, config Config) (r Replayed, err error) {
 	var refusals []advice.Text
 	for _, c := range sc.Comparisons {
 		if config.Assumed != nil {
 			c.Site.Restore = *config.Assumed
 		}
-		one := &Plan{Comparison: c, config: config}
+		one := &Plan{Comparison: c, system: s, config: config}
 		if err := c.Compare(ctx, one.consider); err != nil {
 			if ctx.Err() != nil {
 				return r, context.Cause(ctx)
@@ -150,10 +142,7 @@ func planAll(ctx context.Context, sc *reconcile.Scope, config Config) (r Replaye
 		for _, why := range one.refusals() {
 			refusals = append(refusals, advice.Textf("consumer %q: %s", c.Consumer, why))
 		}
-		to := ReplayedTo{Compared: c.Compared, Planned: one.Planned}
-		if c.State != nil {
-			to.Stopped = c.State.Stopped
-		}
+		to := ReplayedTo{Compared: c.Compared, Planned: one.Planned, Stopped: c.QueueStatus().Stopped}
 		r.Consumers, r.Plans = append(r.Consumers, to), append(r.Plans, one)
 	}
 	r.Producers = sc.Producers(ctx)
@@ -170,25 +159,4 @@ func planAll(ctx context.Context, sc *reconcile.Scope, config Config) (r Replaye
 	}
 
 	return r, nil
-}
-
-// Outstanding counts the replayed messages that are not over. It moves rest on, so the next call looks at fewer.
-// A held message is over only while it waits for an earlier number, so rest stays before it.
-func (r *Plan) Outstanding(ctx context.Context, over func(*Plan, *reconcile.Kept) bool) (n, retries int64, err error) {
-	holds := false
-	err = r.Walk(ctx, r.Rest.Clone(), r.NeedsBodies(), func(page []*reconcile.Kept) error {
-		for _, m := range page {
-			holds = holds || m.State == reconcile.Held
-			if m.State == reconcile.Held && m.InTurn || r.sends(m) && !over(r, m) {
-				if n++; m.State == reconcile.Retrying {
-					retries++
-				}
-			} else if n == 0 && !holds {
-				r.Rest[m.From] = m.ID
-			}
-		}
-		return nil
-	})
-
-	return n, retries, err
 }

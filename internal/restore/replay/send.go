@@ -21,10 +21,10 @@ import (
 )
 
 const (
-	// BatchRows is the most that one transaction sends.
-	BatchRows = 250
+	// batchRows is the most that one transaction sends.
+	batchRows = 250
 	// A replay waits while it is so many messages or bytes ahead of its consumer.
-	aheadRows, AheadBytes = 5000, 128 << 20
+	aheadRows, aheadBytes = 5000, 128 << 20
 	// silentWait is how long it waits before it says so.
 	silentWait = 3 * time.Second
 	// auditTimeout limits the last record of a replay that was interrupted.
@@ -33,26 +33,26 @@ const (
 
 // Pace keeps the rate over all consumers, and reports the progress.
 type Pace struct {
-	Config      Config
-	Sent, Total int64
+	config      Config
+	sent, total int64
 	begun       time.Time // moves, so that the time of a wait is not made up for
 }
 
 func (p *Pace) batchRows() int {
-	if p.Config.Rate == 0 {
-		return BatchRows
+	if p.config.Rate == 0 {
+		return batchRows
 	}
 
-	return int(min(BatchRows, max(1, p.Config.Rate/10)))
+	return int(min(batchRows, max(1, p.config.Rate/10)))
 }
 
 // await returns when the next batch is due.
 func (p *Pace) await(ctx context.Context) error {
-	if p.Config.Rate == 0 {
+	if p.config.Rate == 0 {
 		return context.Cause(ctx)
 	}
 
-	wait := time.Until(p.begun.Add(time.Duration(float64(p.Sent) / p.Config.Rate * float64(time.Second))))
+	wait := time.Until(p.begun.Add(time.Duration(float64(p.sent) / p.config.Rate * float64(time.Second))))
 	if wait < 0 {
 		p.begun = p.begun.Add(-wait)
 	}
@@ -60,9 +60,9 @@ func (p *Pace) await(ctx context.Context) error {
 	return cmp.Or(context.Cause(ctx), backoff.Sleep(ctx, wait))
 }
 
-func (p *Pace) Report(consumer string, waiting advice.Text) {
-	if p.Config.Progress != nil {
-		p.Config.Progress(Progress{consumer, p.Sent, max(p.Sent, p.Total), waiting})
+func (p *Pace) report(consumer string, waiting advice.Text) {
+	if p.config.Progress != nil {
+		p.config.Progress(Progress{consumer, p.sent, max(p.sent, p.total), waiting})
 	}
 }
 
@@ -72,8 +72,8 @@ type batch struct {
 	bytes int
 }
 
-// Begin records the replay before its first message.
-func (r *Plan) Begin(ctx context.Context) (err error) {
+// begin records the replay before its first message.
+func (r *Plan) begin(ctx context.Context) (err error) {
 	if !r.begun.IsZero() {
 		return nil
 	}
@@ -84,13 +84,13 @@ func (r *Plan) Begin(ctx context.Context) (err error) {
 	return r.record(ctx, audit.ActionReplay, r.describe())
 }
 
-// End records the result, and returns the error that ended the replay.
-func (r *Plan) End(ctx context.Context, err error) error {
+// end records the result, and returns the error that ended the replay.
+func (r *Plan) end(ctx context.Context, err error) error {
 	if r.begun.IsZero() {
 		return err
 	}
 
-	detail := fmt.Sprintf("%d of %d sent", r.Replayed, r.Planned)
+	detail := fmt.Sprintf("%d of %d sent", r.replayed, r.Planned)
 	if err != nil {
 		detail += ", then it was interrupted or failed"
 	}
@@ -123,7 +123,7 @@ func (r *Plan) describe() string {
 	return text
 }
 
-func (r *Plan) Publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) (b batch, err error) {
+func (r *Plan) publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) (b batch, err error) {
 	to := r.config.Queues
 	if r.Subscription != nil {
 		to = r.Site.Store.ToQueue(r.Subscription.Owner)
@@ -149,8 +149,8 @@ func (r *Plan) Publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) 
 	errs := to.PublishEach(ctx, r.Queue, copies...)
 	for _, err := range errs {
 		if err == nil {
-			r.Replayed++
-			pace.Sent++
+			r.replayed++
+			pace.sent++
 		}
 	}
 
@@ -166,7 +166,7 @@ func (r *Plan) prepareDirect(msg *message.Message) {
 	}
 }
 
-// awaitRoom waits until the consumer has reached the oldest batch, if too much is ahead of it. It watches the fates
+// awaitRoom waits until the consumer has reached the oldest batch, if too much is ahead of it. It watches the states
 // and no count, because every broker has those, and live traffic does not change them.
 func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batch, error) {
 	for since, pause := time.Now(), 10*time.Millisecond; ; pause = min(2*pause, time.Second) {
@@ -174,7 +174,7 @@ func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batc
 		for _, b := range ahead {
 			rows, bytes = rows+len(b.msgs), bytes+b.bytes
 		}
-		if rows < aheadRows && bytes < AheadBytes {
+		if rows < aheadRows && bytes < aheadBytes {
 			return ahead, nil
 		}
 
@@ -183,7 +183,7 @@ func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batc
 		for _, b := range ahead[1:] {
 			sample = append(sample, b.msgs[0])
 		}
-		if err := (&reconcile.Lookup{Comparison: r.Comparison}).Resolve(ctx, sample[:min(len(sample), reconcile.PageRows)]); err != nil {
+		if err := r.Refresh(ctx, sample[:min(len(sample), reconcile.PageRows)]); err != nil {
 			return ahead, r.Site.Explained(err)
 		}
 		for i, b := range slices.Backward(ahead) {
@@ -193,7 +193,7 @@ func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batc
 		}
 
 		if time.Since(since) > silentWait {
-			pace.Report(r.Consumer, r.Lags(ctx, int64(rows), 0))
+			pace.report(r.Consumer, r.Lags(ctx, int64(rows), 0))
 		}
 		if err := backoff.Sleep(ctx, pause); err != nil {
 			return ahead, err
@@ -203,17 +203,12 @@ func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batc
 
 // Lags says that the consumer has yet to handle messages, of which some are retrying, and why.
 func (r *Plan) Lags(ctx context.Context, n, retrying int64) advice.Text {
-	now := &reconcile.QueueState{Comparison: r.Comparison}
-	if row, ok, err := r.Site.Inbox.Consumer(ctx, r.Consumer); ok && err == nil {
-		r.Registration.PausedSince = row.PausedSince
-	}
-
 	why := advice.Textf("it is still at work: if the number does not fall, see %s", advice.Status)
-	switch _, err := now.ReadState(ctx); {
+	switch stopped, err := r.WhyStopped(ctx); {
 	case r.Registration.Paused():
 		why = advice.Textf("it is paused: %s", advice.Resume.With(r.Consumer).Why())
-	case err == nil && now.Stopped != "":
-		why = advice.Textf("%s: start it, or see its log", now.Stopped)
+	case err == nil && stopped != "":
+		why = advice.Textf("%s: start it, or see its log", stopped)
 	case retrying > 0:
 		why = advice.Textf("%d of them wait for a retry or a call: see its log", retrying)
 	}

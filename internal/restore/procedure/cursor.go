@@ -1,0 +1,143 @@
+package procedure
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	table "github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Kafka still has the records that a restored consumer lacks, also from foreign producers. So it needs no kept messages.
+// The recovery reads its partitions from the backup's positions to their ends, because the lost database may have
+// handled records after the group's last commit.
+
+// cursor reads one partition for one consumer. Next is the offset after page, and Found has the partition's bounds.
+type cursor struct {
+	queues.Partition
+
+	db   *database
+	log  offsets.Log
+	page []offsets.Record
+	// loss says which records Kafka no longer has, or is empty.
+	loss string
+}
+
+// queueOf returns a Kafka consumer's queue in the table sekali_queued.
+func queueOf(d *database, p queues.Partition) table.Queue {
+	return table.NewQueue(d.Link.Outbox, p.Broker, p.Queue)
+}
+
+// logOf returns the reader of a partition's records. It fails if the operator has given another broker, or none.
+func logOf(sys *system.System, p queues.Partition) (offsets.Log, error) {
+	link := offsets.LinkOf(sys.Transport)
+	if link == nil || sys.Transport.Name() != p.Broker {
+		return nil, advice.Errorf("%s reads broker %q, which has its lost records: %s to the kafka:// URL of "+
+			"its service", p.Consumer.Name, p.Broker, advice.SetBroker("set SEKALI_BROKER_URL"))
+	}
+
+	return link.Log, nil
+}
+
+// openCursors returns a cursor for each partition of a database's consumers. It writes nothing.
+func openCursors(ctx context.Context, in incident, d *database) ([]*cursor, error) {
+	stored, err := d.readPositions(ctx)
+	if err != nil {
+		return nil, d.failed(err)
+	}
+
+	var all []*cursor
+	for _, first := range d.kafkaConsumers {
+		log, err := logOf(in.system, first)
+		if err != nil {
+			return nil, err
+		}
+		found, err := log.Partitions(ctx, first.Topic)
+		if err != nil {
+			return nil, fmt.Errorf("read topic %q: %w", first.Topic, err)
+		}
+		if len(found) == 0 && !first.Consumer.Paused() {
+			return nil, fmt.Errorf("there is no topic %q: check the broker's URL, or create the topic", first.Topic)
+		}
+
+		for _, id := range slices.Sorted(maps.Keys(found)) {
+			// A partition that the backup does not know begins at offset 0.
+			c := &cursor{Partition: first, db: d, log: log}
+			c.Position = offsets.Position{
+				Broker: first.Broker, Queue: first.Queue, Partition: id, Topic: first.Topic, TopicID: found[id].TopicID,
+			}
+			if i := slices.IndexFunc(stored, func(p queues.Partition) bool { return c.reads(p.Position) }); i >= 0 {
+				c.Partition = stored[i]
+			}
+
+			if err := c.begin(found[id], in.config.Force); err != nil {
+				return nil, err
+			}
+			all = append(all, c)
+		}
+	}
+
+	return all, nil
+}
+
+func (c *cursor) reads(p offsets.Position) bool {
+	return p.Broker == c.Broker && p.Queue == c.Queue && p.Partition == c.Position.Partition
+}
+
+// begin refuses a position that Kafka no longer has. With force, it goes on with the records that are left.
+func (c *cursor) begin(found offsets.Found, force bool) error {
+	if c.Consumer.Mode == inbox.Observe {
+		return advice.Errorf("%s is in mode observe, which runs duplicates: %s",
+			c.Consumer.Name, advice.InboxMode.With(c.Consumer.Name, "enforce").Why())
+	}
+
+	if c.Stopped == offsets.GroupAhead { // the restore has caused that
+		c.Stopped = ""
+	}
+	c.Position = c.Compare(found)
+	if c.Stopped != "" {
+		if !force {
+			return fmt.Errorf("%s: %s. Restore a newer backup, or accept the loss with --force", c.Consumer.Name, c.Problem())
+		}
+		c.loss = c.Acceptance()
+		c.Position, _ = c.Adopt()
+	}
+	c.Found = found
+
+	return nil
+}
+
+// fill leaves the page empty only at the end. It leaves out the records that the backup has finished.
+func (c *cursor) fill(ctx context.Context) error {
+	for len(c.page) == 0 && c.Next < c.Found.End {
+		page, next, err := c.log.Read(ctx, c.Position)
+		if err != nil {
+			return fmt.Errorf("read partition %d of topic %q at offset %d: %w", c.Position.Partition, c.Topic, c.Next, err)
+		}
+		c.page = slices.DeleteFunc(page, func(r offsets.Record) bool {
+			return r.Offset >= c.Found.End || c.Settled.Has(r.Offset, r.Key, r.Stamp)
+		})
+		c.Next = min(next, c.Found.End)
+	}
+
+	return nil
+}
+
+// markStoredRecords makes the records in the backup's sekali_queued part of the replay: retries, and the rows behind them.
+func markStoredRecords(ctx context.Context, d *database, restoredAt time.Time) error {
+	for _, p := range d.kafkaConsumers {
+		if err := recovery.MarkReread(ctx, d.Link.Outbox, queueOf(d, p), restoredAt); err != nil {
+			return d.failed(err)
+		}
+	}
+
+	return nil
+}

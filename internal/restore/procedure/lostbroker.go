@@ -1,0 +1,136 @@
+package procedure
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore/internal/times"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/restore/replay"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+)
+
+// These are the steps of --lost-broker. All databases are intact, so the claims stop every duplicate, and no work is
+// repeated. After an error, the operator simply runs the command again.
+
+// checkBroker is the step check. It writes nothing, asks the operator, and returns a plan for each consumer.
+func checkBroker(ctx context.Context, s step, in incident) ([]*replay.Plan, findings, error) {
+	if err := checkIntactDatabases(ctx, s, in); err != nil {
+		return nil, findings{}, err
+	}
+	result, err := tryReplay(ctx, s, in, reconcile.Selection{}, replay.Config{Intact: true})
+	if err != nil {
+		return nil, findings{}, err
+	}
+
+	var loss reconcile.LossTimes // the broker was intact when it confirmed the last of the missing messages
+	for _, c := range result.Consumers {
+		loss.Intact = times.Later(loss.Intact, c.LastMissing)
+	}
+	found, err := checkUnkept(ctx, s, in, reconcile.Selection{}, loss)
+	if err != nil {
+		return nil, findings{}, err
+	}
+
+	planned, _ := result.Total()
+	messages := advice.Plural(planned, "message")
+	s.printf(Result, "The consumers lack %s, of which some may be on their way.", messages)
+	s.printf(Warning, "Only messages that the given databases keep can be replayed. Those of other producers are lost, "+
+		"with their retries and uncollected dead letters: have them sent again, with the same IDs.")
+
+	return result.Plans, found, in.config.confirm("Replay " + messages + " to consumers whose databases were not restored")
+}
+
+// awaitQueues is the step start. It waits until the consumers have declared their queues again, because until then new
+// messages are lost, too. It does not wait for a consumer that is paused, or cannot be compared.
+func awaitQueues(ctx context.Context, s step, in incident, plans []*replay.Plan) error {
+	const risk = "what is sent until their queues exist needs another replay"
+	began := time.Now()
+
+	err := s.await(ctx, risk, func(ctx context.Context) (advice.Text, error) {
+		var down []string
+		for _, plan := range plans {
+			if plan.NotCompared != nil || plan.Registration.Paused() {
+				continue
+			}
+
+			up, err := readsItsQueue(ctx, in.system, plan.Comparison, began)
+			if err != nil {
+				return nil, err
+			}
+			if !up {
+				down = append(down, plan.Consumer)
+			}
+		}
+		if len(down) == 0 {
+			return nil, nil
+		}
+		return advice.Textf("Start the services of %s now, or restart them: they declare their queues.",
+			strings.Join(down, ", ")), nil
+	})
+	if err != nil {
+		return err
+	}
+	s.printf(Result, "The consumers run.")
+
+	return nil
+}
+
+// readsItsQueue asks the broker whether a consumer is connected. If that fails, a heartbeat since a time is enough.
+func readsItsQueue(ctx context.Context, sys *system.System, c *reconcile.Comparison, since time.Time) (bool, error) {
+	if b := sys.TimedBroker(); b != nil && b.VirtualHost() == c.Broker {
+		if n, err := port.Count(ctx, b, c.Queue); err == nil {
+			return !n.Missing && n.Consumers > 0, nil
+		}
+	}
+
+	why, err := whyNotRunning(ctx, c.Site.Database, c.Consumer, since)
+	if err != nil {
+		return false, err
+	}
+
+	return why == nil, nil
+}
+
+// refillQueues is the step replay. It compares all consumers anew, and sends them what they lack. It then waits until
+// each message is handled or has failed, except at paused consumers.
+func refillQueues(ctx context.Context, s step, in incident, plans []*replay.Plan) error {
+	var topics []string
+	for _, plan := range plans {
+		topics = append(topics, plan.Topics...)
+	}
+	for _, d := range in.system.Databases {
+		if err := awaitRelay(ctx, s, d, topics, "those that the lost broker had confirmed stay lost"); err != nil {
+			return err
+		}
+	}
+
+	result, err := runReplay(ctx, in, reconcile.Selection{}, replayConfig(s, in))
+	if err != nil {
+		return err
+	}
+
+	var running []*replay.Plan
+	for _, plan := range result.Plans {
+		if !plan.Registration.Paused() {
+			running = append(running, plan)
+		} else if plan.Replayed() > 0 {
+			s.printf(Warning, "%s is paused, and gets %s after: %s",
+				plan.Consumer, advice.Plural(plan.Replayed(), "message"), advice.Resume.With(plan.Consumer).Why())
+		}
+	}
+	if err := awaitHandled(ctx, s, running, (*replay.Plan).Taken, "they may not have arrived"); err != nil {
+		return err
+	}
+
+	_, sent := result.Total()
+	s.printf(Result, "%s replayed.", advice.Plural(sent, "message"))
+	if sent > 0 {
+		s.printf(Warning, "Consumers without ordering got them after newer ones, and timers did not wait for them.")
+	}
+
+	return nil
+}

@@ -1,0 +1,81 @@
+package procedure
+
+import (
+	"context"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/restore/replay"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
+)
+
+// follower reads the events that a restored database publishes during the replay. Restored consumers defer the copies
+// that come from the broker, like all live messages, so the replay must send them these events itself.
+type follower struct {
+	db *database
+	// began is the start of the replay. A chain of events that began later is live traffic.
+	began time.Time
+	// sent and withheld select the rows that are not read yet.
+	sent, withheld recovery.SentFilter
+}
+
+func newFollower(ctx context.Context, d *database) (*follower, error) {
+	bounds, err := d.store.Bounds(ctx)
+	if err != nil {
+		return nil, d.failed(err)
+	}
+
+	return &follower{
+		db:       d,
+		began:    bounds.Now,
+		sent:     recovery.SentFilter{Since: d.restore.Changed, Bodies: true},
+		withheld: recovery.SentFilter{Bodies: true},
+	}, nil
+}
+
+// isFollowUp reports whether a kept message was published in the phase replay, so that a follower reads it.
+func isFollowUp(restored databases, m *reconcile.Kept) bool {
+	d := restored.named(m.Producer().Name)
+
+	return d != nil && d.hasConsumers() && d.restore.Phase == recovery.Replay && !m.At.Before(d.restore.Changed)
+}
+
+// readFollowUps returns the new events of the restored databases that the restored consumers lack.
+func (r *orderedReplay) readFollowUps(ctx context.Context) ([]addressed, error) {
+	var all []addressed
+	for _, f := range r.followers {
+		if err := awaitRelay(ctx, r.step, f.db.Database, r.in.restored.topics(), replayRisk); err != nil {
+			return nil, err
+		}
+
+		visit := func(page []recovery.Sent) error {
+			for _, to := range r.tracker.targets {
+				lacked, err := lackedBy(ctx, to.Plan, page, r.tracker.failed)
+				if err != nil {
+					return err
+				}
+				for _, m := range lacked {
+					if !m.FirstTime().After(f.began) {
+						all = append(all, address(m, to))
+					}
+				}
+			}
+			return nil
+		}
+		if err := f.db.eachPage(ctx, f.db.store, &f.sent, visit); err != nil {
+			return nil, err
+		}
+		if err := f.db.eachPage(ctx, f.db.store.Withheld(), &f.withheld, visit); err != nil {
+			return nil, err
+		}
+	}
+
+	return all, nil
+}
+
+// lackedBy returns the rows that a consumer has not accounted for, except overtaken ones, which have their own retries.
+func lackedBy(ctx context.Context, plan *replay.Plan, rows []recovery.Sent, failed *failures) ([]*reconcile.Kept, error) {
+	own, err := plan.StatesOf(ctx, rows)
+
+	return filter(own, func(m *reconcile.Kept) bool { return !m.State.Accounted() && !failed.isOvertaken(plan, m) }), err
+}
