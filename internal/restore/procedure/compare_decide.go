@@ -23,6 +23,7 @@ type examined struct {
 
 // mayHaveUnderOtherID decides whether an intact receiver may have an event although it does not know the event's key.
 // With --skip compare, the operator accepts that its queue has not drained.
+// A receiver whose lost events cannot be listed counts as having none; the summary names it under "Not seen".
 func mayHaveUnderOtherID(r examined, c Config) bool {
 	mayBeQueued := !r.drained && !c.skips(stepCompare)
 

@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/restore/internal/times"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -101,7 +102,7 @@ func suspectRetryQueues(ctx context.Context, in incident) ([]retryQueue, error) 
 
 // delaysRetries reports whether the given broker, which may be nil, is a consumer's broker, and delays retries itself.
 func delaysRetries(given broker.Broker, topology driver.Topology) bool {
-	_, delays := given.(broker.Delayer)
+	_, delays := broker.As[broker.Delayer](given)
 
 	return delays && given.Name() == topology.Broker && !port.CapabilitiesOf(given).DatabaseQueues
 }
@@ -109,7 +110,8 @@ func delaysRetries(given broker.Broker, topology driver.Topology) bool {
 // delaysInBroker returns the delay of each of a consumer's retry queues, or nil if its retries wait in its database.
 // brokerDelays says that the given broker has shown such queues. Otherwise the consumer's registration decides.
 func delaysInBroker(topology driver.Topology, sub *recovery.Subscription, brokerDelays bool) []time.Duration {
-	registered := topology.Broker == "" && sub != nil && sub.Broker != ""
+	// An older row of a transport without a name has the same traits, but its subscription names no virtual host.
+	registered := traits.Recorded(topology).RetryQueues && sub != nil && sub.Broker != ""
 
 	switch {
 	case !brokerDelays && !registered:

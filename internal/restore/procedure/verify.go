@@ -154,7 +154,7 @@ func verifyPartitions(ctx context.Context, s step, in incident) error {
 }
 
 // verifyCalls reports the uncertain calls of all databases. For the calls of repeated work, it also prints samples of the
-// messages, from which the operator can tell whether --stable-reference applies.
+// messages, which show the operator whether --stable-reference applies.
 func verifyCalls(ctx context.Context, s step, in incident) (findings, error) {
 	for _, d := range in.system.Databases {
 		uncertain, err := ledgers.Uncertain(ctx, d)

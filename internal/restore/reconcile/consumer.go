@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/selector"
@@ -29,6 +30,8 @@ type Comparison struct {
 	// Registration and Topology are what the consumer has registered there.
 	Registration inbox.Consumer
 	Topology     driver.Topology
+	// Traits describe its transport.
+	Traits traits.Set
 	// Names are its former names, followed by its present name.
 	Names []string
 	// Subscription is nil if the consumer has never run with KeepSent.

@@ -151,8 +151,8 @@ func (q *queueState) recount(ctx context.Context) error {
 	return nil
 }
 
-// canPeek is false on Kafka, where no message returns to the head of a queue.
-func (q *queueState) canPeek() bool { return wire.Product(q.Topology.Broker) != "kafka" }
+// canPeek is false on a log such as Kafka, where no message returns to the head of a queue.
+func (q *queueState) canPeek() bool { return !q.Traits.Log }
 
 // peek reads the head of the queue. A crash returns messages there that are older than some which were acknowledged.
 func (q *queueState) peek(ctx context.Context) error {
@@ -212,7 +212,7 @@ func (p *producer) sending(ctx context.Context) bool {
 func (q *queueState) count(ctx context.Context) {
 	b := q.system.TimedBroker()
 	if q.depth, q.why = nil, "no broker has counted its queue"; b == nil || b.VirtualHost() != q.Broker {
-		if q.Topology.Broker == "" {
+		if q.Traits.VirtualHosts {
 			q.why += ": give the URL of its RabbitMQ"
 		}
 		return

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -196,7 +197,7 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 
 		c := &Comparison{
 			Compared: Compared{Database: at.Name, Consumer: row.Name}, system: sc.system, Selection: sc.sel, Site: at, Registration: row,
-			Topology: topologies[row.Name], seed: maphash.MakeSeed(),
+			Topology: topologies[row.Name], Traits: traits.Recorded(topologies[row.Name]), seed: maphash.MakeSeed(),
 			seen: make(map[string]bool), elsewhere: make(map[string]*producer),
 		}
 		if c.Names, err = identity.OwnedNames(ctx, at.Inbox, row); err != nil {

@@ -299,7 +299,7 @@ type sentView struct {
 	amqp bool
 }
 
-func (c *Comparison) view(m *Kept) sentView { return sentView{m, c.Topology.Broker == ""} }
+func (c *Comparison) view(m *Kept) sentView { return sentView{m, c.Traits.WireForm} }
 
 func (v sentView) Header(name string) (any, bool) {
 	if wire.OfRecord(name) && !v.amqp {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -59,8 +60,8 @@ func (c *Comparison) MovedFrom(t recovery.SentTopic) bool {
 		named := func(topic string) bool {
 			return topic == t.Topic || strings.Replace(c.Queue, topic, t.Topic, 1) == queue
 		}
-		leftAddress := slices.Contains(wire.ArtemisTopics(broker, queue), t.Topic) &&
-			!slices.Contains(wire.ArtemisTopics(c.Broker, c.Queue), t.Topic)
+		leftAddress := slices.Contains(traits.Presume(broker).AddressTopics(queue), t.Topic) &&
+			!slices.Contains(c.Traits.AddressTopics(c.Queue), t.Topic)
 
 		return (t.Broker == "" || t.Broker == broker) && (queue == t.Topic || leftAddress || slices.ContainsFunc(c.Topics, named))
 	})

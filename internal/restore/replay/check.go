@@ -8,7 +8,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -190,7 +189,7 @@ func (r *Plan) obstacle() string {
 	case r.Subscription != nil:
 	case r.config.Queues == nil || r.system.VirtualHost() != r.Broker:
 		const unkept = "it does not have KeepSent, so the messages cannot go through its outbox: set that"
-		if wire.HasDatabaseQueues(r.Topology.Broker) {
+		if r.Traits.DatabaseQueues {
 			return unkept // only its service can publish to its queue
 		}
 		return fmt.Sprintf("%s, or give the URL of its broker %q", unkept, r.Broker)

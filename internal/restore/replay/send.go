@@ -157,9 +157,9 @@ func (r *Plan) publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) 
 	return b, cmp.Or(errs...)
 }
 
-// prepareDirect does what the relay would. Other brokers than RabbitMQ may drop a UUID that they know.
+// prepareDirect does what the relay would. Without the trait WireForm, a broker may drop a UUID that it knows.
 func (r *Plan) prepareDirect(msg *message.Message) {
-	if r.Topology.Broker == "" {
+	if r.Traits.WireForm {
 		delete(msg.Metadata, copyid.Header)
 	} else {
 		copyid.Renew(msg)
