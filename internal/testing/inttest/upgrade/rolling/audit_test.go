@@ -194,7 +194,7 @@ func (w *world) auditRefusedCalls(old build) {
 	var logs strings.Builder
 	for _, in := range w.instances {
 		if in.build == old {
-			logs.Write(in.Log.Bytes())
+			logs.WriteString(in.Log.String())
 		}
 	}
 
