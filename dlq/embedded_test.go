@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -28,7 +27,7 @@ func TestLettersGoFromTheQueueToTheTableAndBackWithoutServers(t *testing.T) {
 			r := newRig(t, databases[3], dlq.Config{})
 			ps := gochannel.NewGoChannel(gochannel.Config{OutputChannelBuffer: 64}, watermill.NopLogger{})
 			defer ps.Close()
-			rt, err := message.NewRouter(message.RouterConfig{CloseTimeout: 3 * time.Second}, watermill.NopLogger{})
+			rt, err := message.NewRouter(message.RouterConfig{CloseTimeout: patience}, watermill.NopLogger{})
 			r.must(err)
 			var broken atomic.Bool
 			var effects atomic.Int64

@@ -30,7 +30,7 @@ import (
 )
 
 // patience limits how long a test waits.
-const patience = 2 * time.Minute
+const patience = testkit.Patience
 
 var boxConfig = inbox.Config{Service: "test", Logger: slog.New(slog.DiscardHandler)}
 

@@ -57,7 +57,7 @@ func newWorld(t testing.TB) *world {
 	}})
 	testkit.Must(t, err)
 	w.broker = gochannel.NewGoChannel(gochannel.Config{}, watermill.NopLogger{})
-	w.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: 10 * time.Second}, watermill.NewSlogLogger(slog.New(slog.NewTextHandler(w.log, nil))))
+	w.router, err = message.NewRouter(message.RouterConfig{CloseTimeout: time.Minute}, watermill.NewSlogLogger(slog.New(slog.NewTextHandler(w.log, nil))))
 	testkit.Must(t, err)
 	return w
 }

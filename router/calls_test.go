@@ -36,7 +36,7 @@ type shipping struct {
 
 func (r *rig) shipping(c courier.Config) *shipping {
 	r.Helper()
-	s := &shipping{rig: r, courier: courier.New(c), call: calls.Config{Timeout: 4 * time.Second, Remembers: c.Remembers}, answer: effect}
+	s := &shipping{rig: r, courier: courier.New(c), call: calls.Config{Timeout: patience, Remembers: c.Remembers}, answer: effect}
 	addr, err := s.courier.Start("")
 	r.must(err)
 	r.Cleanup(s.courier.Stop)
@@ -180,7 +180,6 @@ func TestWaitingCallsHoldNoTransaction(t *testing.T) {
 	t.Parallel()
 	const n, connections = 20, 4
 	s := newRig(t).shipping(courier.Config{})
-	s.call.Timeout = 45 * time.Second
 	var waiting atomic.Int64
 	answer := make(chan struct{})
 	s.beforeCall = func() { waiting.Add(1); <-answer }

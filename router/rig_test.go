@@ -27,7 +27,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // patience ends a test that hangs. It is far longer than anything takes on a busy machine.
-const patience = 2 * time.Minute
+const patience = testkit.Patience
 
 // queue that the services consume from. Each test has its own virtual host.
 const queue = "orders.stock"

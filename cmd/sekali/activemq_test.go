@@ -116,7 +116,7 @@ func TestCollectingEndsAtAMessageThatNeverComes(t *testing.T) {
 	take(t, address, dead)
 	r.put(dead, "free")
 
-	r.call("dlq", "collect", dead, "--until-empty", "--timeout", "3s").
+	r.callTimingOut("3s", "dlq", "collect", dead, "--until-empty").
 		wants(exitLeft, "Collected 1 letter", "1 letter left in it", "1 message did not come within 3s")
 	if n := r.count(dlq.Waiting); n != 1 {
 		t.Errorf("%d letters", n)

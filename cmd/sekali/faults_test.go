@@ -173,7 +173,7 @@ func TestAServerThatDoesNotAnswerIsOneSentenceAndNoWait(t *testing.T) {
 	}
 	collect(silent).sentence(exitFailed, "no answer in time")
 
-	timeout = "30s" // these servers answer, and a slow machine must not hide that
+	timeout = patience.String() // these servers answer, and a slow machine must not hide that
 	hasty := listen(t, func(net.Conn) {})
 	for _, dsn := range []string{"postgres://u:pass-word@" + hasty + "/shop?sslmode=disable", "u:pass-word@tcp(" + hasty + ")/shop"} {
 		stats(dsn).sentence(exitFailed, "the server closed the connection: check that this is the right port")

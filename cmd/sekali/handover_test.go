@@ -59,8 +59,8 @@ func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 		letters, other := r.app.Letters(), &memory{name: "kafka"}
 		serving.Go(func() { letters.Serve(ctx, other, "stock") })
 
-		redrive := []string{"dlq", "redrive", "--queue", "stock", "--why", "fixed", "--timeout", "2500ms", "--json"}
-		run := r.call(redrive...).wants(exitLeft, `no instance of the service on broker "nats"`, "It stays recorded").line()
+		redrive := []string{"dlq", "redrive", "--queue", "stock", "--why", "fixed", "--json"}
+		run := r.callTimingOut("2500ms", redrive...).wants(exitLeft, `no instance of the service on broker "nats"`, "It stays recorded").line()
 		if run["state"] != "running" || run["stale"] != true || run["sent"] != 0.0 {
 			t.Errorf("%v", run)
 		}

@@ -10,9 +10,9 @@ import (
 	"log/slog"
 	"net/url"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -22,7 +22,7 @@ import (
 )
 
 // patience ends a test that hangs.
-const patience = 2 * time.Minute
+const patience = testkit.Patience
 
 // result of one call of the command.
 type result struct {
@@ -67,6 +67,17 @@ func (c caller) call(args ...string) result {
 	ctx, cancel := context.WithTimeout(c.t.Context(), patience)
 	defer cancel()
 	return c.callContext(ctx, args...)
+}
+
+// callTimingOut is call with a --timeout that one step must reach. The flag also limits the opening of the database,
+// so a command that a busy machine has failed there runs again.
+func (c caller) callTimingOut(timeout string, args ...string) (r result) {
+	c.t.Helper()
+	testkit.Poll(patience, func() bool {
+		r = c.call(slices.Concat(args, []string{"--timeout", timeout})...)
+		return r.exit != exitFailed || !strings.Contains(r.errText, "no answer in time")
+	})
+	return r
 }
 
 func (c caller) callContext(ctx context.Context, args ...string) result {

@@ -77,7 +77,7 @@ func TestALostEventInARetryQueueDoesNotRunBesideItsRepeat(t *testing.T) {
 	effects := r.loseARetry(randomID)
 	queue := r.config.Broker.Queue(reserved.Name)
 
-	r.recoveryEnds(replay.Recovery{Wait: 15 * time.Second}, false, queue+".retry.1h", "--skip retries")
+	r.recoveryTimesOut("--skip retries", queue+".retry.1h")
 	r.stock.stop()
 	move(queue+".retry.1h", queue)
 	r.recoveryEnds(replay.Recovery{}, false, "withholds 1 event of the lost period")

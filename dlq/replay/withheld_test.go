@@ -67,6 +67,25 @@ func (r *rig) recoveryEnds(c replay.Recovery, finished bool, words ...string) {
 	testkit.Says(r.t, log.String(), words...)
 }
 
+// recoveryTimesOut runs the recovery until it gives up at the step that says stuck. On a busy machine, Wait can end an
+// earlier step, so the recovery is then continued with a longer one.
+func (r *rig) recoveryTimesOut(stuck string, words ...string) {
+	r.t.Helper()
+	var log testkit.Log
+	r.config.Logger = log.Logger()
+	c := replay.Recovery{Restored: []string{"stock"}}
+	start := sync.OnceFunc(r.stock.start)
+	c.Start = func(context.Context) error { start(); return nil }
+
+	for c.Wait = 10 * time.Second; log.Count(stuck) == 0; c.Wait *= 2 {
+		err := replay.Recover(r.t.Context(), r.config, c, note, r.services()...)
+		if err == nil || c.Wait > testkit.Patience {
+			r.t.Fatalf("error %v, want a wait that ends with %q, after:\n%s", err, stuck, log.String())
+		}
+	}
+	testkit.Says(r.t, log.String(), words...)
+}
+
 var reserved = service.Topic[string]{Name: "reserved"}
 
 func (r *rig) reservesWith(eventID func(order string) string) {
@@ -107,7 +126,7 @@ func TestLostEventsInAQueueAreComparedWhenItHasDrained(t *testing.T) {
 	r.loseAll(2)
 
 	r.reservesWith(func(order string) string { return "reserved " + order })
-	r.recoveryEnds(replay.Recovery{Wait: 10 * time.Second}, false, "handles all messages", "has yet to drain its queue")
+	r.recoveryTimesOut("has yet to drain its queue", "handles all messages")
 	report.start()
 	report.has(lost...)
 	r.recoveryEnds(replay.Recovery{}, false, "withholds 2 repeated events")

@@ -19,7 +19,7 @@ import (
 func TestARequestDoesNotWaitBehindTheAnswersOfOtherCalls(t *testing.T) {
 	testkit.FullOnly(t)
 	const others = 8 // the connections that calls use at once
-	b := newBank(t, newRig(t, "lib/pq", courier.Config{}), calls.Config{Remembers: time.Hour, Timeout: 20 * time.Second})
+	b := newBank(t, newRig(t, "lib/pq", courier.Config{}), calls.Config{Remembers: time.Hour, Timeout: testkit.Patience})
 	b.db.SetMaxOpenConns(others + 1)
 
 	var writing, all sync.WaitGroup

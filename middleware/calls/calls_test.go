@@ -53,7 +53,7 @@ func TestCopiesInTwoProcesses(t *testing.T) {
 	everywhere(t, courier.Config{Takes: 100 * time.Millisecond}, func(r *rig) {
 		var wg sync.WaitGroup
 		for range 2 {
-			box := r.process(calls.Config{Timeout: 10 * time.Second})
+			box := r.process(calls.Config{Timeout: testkit.Patience})
 			wg.Go(func() {
 				r.eventually("a settled copy", func() bool { _, err := r.deliver(box, "1"); return err == nil })
 			})
@@ -92,7 +92,7 @@ func TestLostAnswer(t *testing.T) {
 		everywhere(t, courier.Config{}, func(r *rig) {
 			r.courier.Next(lost)
 			box := r.process(calls.Config{})
-			r.eventually("an uncertain call", func() bool {
+			r.acrossTimeouts("an uncertain call", func() bool {
 				_, err := r.deliver(box, "1")
 				return errors.Is(err, calls.ErrUncertain)
 			})
@@ -114,7 +114,7 @@ func TestResolve(t *testing.T) {
 		box := r.process(calls.Config{})
 		uncertain := func(order string, f courier.Fault) calls.Call {
 			r.courier.Next(f)
-			r.eventually("an uncertain call", func() bool {
+			r.acrossTimeouts("an uncertain call", func() bool {
 				_, err := r.deliver(box, order)
 				return errors.Is(err, calls.ErrUncertain)
 			})
@@ -175,7 +175,7 @@ func TestNewPromise(t *testing.T) {
 		}
 	}
 	uncertain := func(box *inbox.Inbox, order string) {
-		r.eventually("an uncertain call", func() bool {
+		r.acrossTimeouts("an uncertain call", func() bool {
 			out, err := r.deliver(box, order)
 			if err == nil {
 				t.Fatalf("%s: %s", order, out)
@@ -202,10 +202,10 @@ func TestFindIsAddedLater(t *testing.T) {
 				r.Fatal("the answer was not lost")
 			}
 		}
-		r.eventually("an uncertain call", func() bool { _, err := r.deliver(before, "uncertain"); return errors.Is(err, calls.ErrUncertain) })
+		r.acrossTimeouts("an uncertain call", func() bool { _, err := r.deliver(before, "uncertain"); return errors.Is(err, calls.ErrUncertain) })
 		blind := r.process(calls.Config{Find: func(context.Context, string) (*message.Message, error) { return nil, nil }}) //nolint:nilnil // it finds nothing
 		for range 2 {
-			r.eventually("an uncertain call", func() bool {
+			r.acrossTimeouts("an uncertain call", func() bool {
 				out, err := r.deliver(blind, "not found")
 				if err == nil {
 					r.Fatal(out)
@@ -250,7 +250,7 @@ func TestClockOfTheDatabaseJumps(t *testing.T) {
 		}
 		r.courier.Forget()
 		r.exec("UPDATE sekali_calls SET ahead = ahead - 3600000000") // an hour has passed, but not for the database
-		r.eventually("an uncertain call", func() bool { _, err := r.deliver(box, "1"); return errors.Is(err, calls.ErrUncertain) })
+		r.acrossTimeouts("an uncertain call", func() bool { _, err := r.deliver(box, "1"); return errors.Is(err, calls.ErrUncertain) })
 		r.labels("1", 1, 0)
 	})
 }
@@ -356,7 +356,7 @@ func TestLostRow(t *testing.T) {
 	everywhere(t, courier.Config{}, func(r *rig) {
 		box := r.process(calls.Config{})
 		r.settle(box, "1", inbox.Processed)
-		ctx, cancel := context.WithTimeout(r.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(r.Context(), testkit.Patience)
 		defer cancel()
 		out, err := box.Do(ctx, inbox.Claim{Consumer: consumer, Key: "2"}, func(context.Context) error {
 			r.exec("DELETE FROM sekali_calls WHERE state = 'open'")
@@ -396,7 +396,7 @@ func TestPurgeKeepsOpenCalls(t *testing.T) {
 		r.courier.Next(lost)
 		_, _ = r.deliver(box, "1")
 		r.settle(box, "2", inbox.Processed)
-		r.eventually("an uncertain call", func() bool { _, err := r.deliver(box, "1"); return errors.Is(err, calls.ErrUncertain) })
+		r.acrossTimeouts("an uncertain call", func() bool { _, err := r.deliver(box, "1"); return errors.Is(err, calls.ErrUncertain) })
 		if n, err := r.ledger.Purge(r.Context(), time.Millisecond); err != nil || n != 1 {
 			r.Errorf("purged %d calls, want 1 (%v)", n, err)
 		}
@@ -414,7 +414,7 @@ func TestNotMade(t *testing.T) {
 	box := r.process(calls.Config{Remembers: time.Hour})
 	var keys []string
 	attempt := func(err error) {
-		r.eventually("an attempt", func() bool {
+		r.acrossTimeouts("an attempt", func() bool {
 			ran := false
 			_, _ = box.Do(r.Context(), inbox.Claim{Consumer: consumer, Key: "1"}, func(ctx context.Context) error {
 				ran, keys = true, append(keys, calls.Key(ctx))
@@ -437,7 +437,8 @@ func TestNotMade(t *testing.T) {
 func TestLateAnswer(t *testing.T) {
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {
-		box, other := r.process(calls.Config{}), r.process(calls.Config{})
+		box := r.process(calls.Config{Timeout: timeout})
+		other := r.process(calls.Config{})
 		out, err := box.Do(r.Context(), inbox.Claim{Consumer: consumer, Key: "1", Fingerprint: inbox.Fingerprint([]byte("1"))}, func(context.Context) error {
 			r.eventually("an uncertain call", func() bool { _, err := r.deliver(other, "1"); return errors.Is(err, calls.ErrUncertain) })
 			return nil
@@ -466,7 +467,7 @@ func TestAnswerIsKeptWhileTheDatabaseFails(t *testing.T) {
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {
 		log := &signal{logged: make(chan struct{})}
-		box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: timeout, Logger: slog.New(slog.NewTextHandler(log, nil))})
+		box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: testkit.Patience, Logger: slog.New(slog.NewTextHandler(log, nil))})
 		testkit.Must(r, err)
 		testkit.Must(r, box.Register(r.Context(), inbox.Consumer{Name: consumer, Queue: "courier.book", KeyRule: "message-id"}))
 		var wg sync.WaitGroup
@@ -523,7 +524,7 @@ func TestSlowAnswer(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, "pgx", courier.Config{Remembers: time.Hour, Takes: 3 * timeout})
-	box := r.process(calls.Config{Remembers: time.Hour})
+	box := r.process(calls.Config{Remembers: time.Hour, Timeout: timeout})
 	if _, err := r.deliver(box, "1"); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("%v, want the deadline", err)
 	}
@@ -566,7 +567,7 @@ func TestSecondRequestOfAHandler(t *testing.T) {
 	}
 	_, err = r.courier.Start(r.addr)
 	testkit.Must(t, err)
-	r.eventually("an uncertain call", func() bool {
+	r.acrossTimeouts("an uncertain call", func() bool {
 		_, err := box.Do(t.Context(), claim, func(context.Context) error { return errors.New("called again") })
 		return errors.Is(err, calls.ErrUncertain)
 	})
@@ -637,7 +638,7 @@ func TestAnswerThatIsRefused(t *testing.T) {
 	box := r.process(calls.Config{})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	defer time.AfterFunc(time.Second, cancel).Stop()
+	defer time.AfterFunc(testkit.Patience, cancel).Stop()
 	_, err := box.Do(ctx, inbox.Claim{Consumer: consumer, Key: "1"}, func(ctx context.Context) error {
 		twins := []*message.Message{message.NewMessage("a", nil), message.NewMessage("b", nil)}
 		for _, msg := range twins {

@@ -3,7 +3,6 @@ package calls_test
 import (
 	"context"
 	"testing"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -24,7 +23,7 @@ func TestPlainWatermill(t *testing.T) {
 	r.courier.Next(courier.Fault{Status: 503})
 	broker := gochannel.NewGoChannel(gochannel.Config{Persistent: true}, watermill.NopLogger{})
 	defer func() { testkit.Must(t, broker.Close()) }()
-	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: timeout})
+	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: testkit.Patience})
 	testkit.Must(t, err)
 	stack, err := middleware.NewStack(box, middleware.Trust(broker), middleware.StackConfig{Config: middleware.Config{ConsumerIsHandler: true, Outbox: r.outbox}})
 	testkit.Must(t, err)
@@ -65,7 +64,7 @@ func TestPlainAMQP(t *testing.T) {
 	connection, err := rabbit.NewConnection(broker, rabbit.ConnectionConfig{})
 	testkit.Must(t, err)
 	defer func() { testkit.Must(t, connection.Close()) }()
-	letters, err := rabbit.NewPublisher(connection, rabbit.PublisherConfig{Timeout: 5 * time.Second})
+	letters, err := rabbit.NewPublisher(connection, rabbit.PublisherConfig{Timeout: testkit.Patience})
 	testkit.Must(t, err)
 	defer func() { testkit.Must(t, letters.Close()) }()
 	conn, err := amqp.Dial(broker)
@@ -77,7 +76,7 @@ func TestPlainAMQP(t *testing.T) {
 		_, err := ch.QueueDeclare(queue, true, false, false, false, nil)
 		testkit.Must(t, err)
 	}
-	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: timeout})
+	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: testkit.Patience})
 	testkit.Must(t, err)
 	handle, err := rabbit.Handle(t.Context(), box, rabbit.HandleConfig{Queue: "courier.book", Letters: letters}, func(ctx context.Context, d amqp.Delivery) error {
 		label, err := r.client.Book(ctx, string(d.Body))

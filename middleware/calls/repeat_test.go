@@ -28,7 +28,7 @@ func (r *rig) mail(box *inbox.Inbox, text string, result error) (key string, err
 }
 
 func (r *rig) timeoutPasses() {
-	_, err := r.db.ExecContext(r.Context(), "UPDATE sekali_calls SET until_at = first_at")
+	_, err := r.db.ExecContext(r.Context(), "UPDATE sekali_calls SET until_at = first_at WHERE first_at IS NOT NULL")
 	testkit.Must(r, err)
 }
 

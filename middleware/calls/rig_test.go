@@ -26,7 +26,7 @@ const (
 	answers  = "courier.answered"
 )
 
-// timeout of the calls of a rig, so that a test can wait for it.
+// timeout is for a call that must time out. Other calls get testkit.Patience, and rig.timeoutPasses ends it.
 const timeout = time.Second
 
 // rig is a service that calls a courier.
@@ -70,7 +70,7 @@ func newRig(t testing.TB, database string, c courier.Config) *rig {
 func (r *rig) process(c calls.Config) *inbox.Inbox {
 	r.Helper()
 	if c.Timeout == 0 {
-		c.Timeout = timeout
+		c.Timeout = testkit.Patience
 	}
 	c.Logger = slog.New(slog.DiscardHandler)
 	box, err := r.ledger.Inbox(r.box, r.outbox, answers, c)
@@ -94,9 +94,21 @@ func (r *rig) deliver(box *inbox.Inbox, order string) (inbox.Outcome, error) {
 // settle delivers a message until it is settled, as a broker does, and checks the outcome.
 func (r *rig) settle(box *inbox.Inbox, order string, want inbox.Outcome) {
 	r.Helper()
-	r.eventually(order+" is "+want.String(), func() bool {
+	r.acrossTimeouts(order+" is "+want.String(), func() bool {
 		out, _ := r.deliver(box, order)
 		return out == want
+	})
+}
+
+// acrossTimeouts repeats an attempt until it is done. The calls' Timeout passes after each one that is not.
+func (r *rig) acrossTimeouts(what string, done func() bool) {
+	r.Helper()
+	r.eventually(what, func() bool {
+		if done() {
+			return true
+		}
+		r.timeoutPasses()
+		return false
 	})
 }
 

@@ -177,7 +177,7 @@ func TestWireWithoutContextAfterACrash(t *testing.T) {
 	})
 	b.exec("UPDATE sekali_calls SET (answer, key_until) = (SELECT answer, key_until FROM crashed)")
 
-	b.service = b.process(remembering)
+	b.service = b.process(calls.Config{Remembers: time.Hour, Timeout: timeout})
 	b.ends(client(referenceOnly).at(b), calls.ErrUncertain, 1)
 	if _, err := b.attempt(nil); err == nil || !strings.Contains(err.Error(), "may not have got this key") {
 		t.Errorf("the operator is not warned: %v", err)

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -34,6 +35,7 @@ var drivers = map[string]string{"pq": "postgres", "pgx": "postgres", "mariadb": 
 type database struct {
 	store, source string
 	pool          *sql.DB
+	lockWait      time.Duration // of the processes that start; 0 for the default
 }
 
 func newDatabase(t *testing.T, store string) *database {
@@ -97,6 +99,8 @@ func (d *database) start(t *testing.T) *rig {
 		defer r.mu.Unlock()
 		r.outcomes = append(r.outcomes, e.Outcome.String())
 	}}}
+	config.LockWait = d.lockWait
+	config.Deadline = 2 * d.lockWait
 	open := r.openSQL
 	if d.store == "pgx" {
 		open = r.openPgx

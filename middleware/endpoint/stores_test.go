@@ -80,6 +80,10 @@ func missingKey(t *testing.T, r *rig) {
 }
 
 func inFlight(t *testing.T, r *rig) {
+	patient := *r.database
+	patient.lockWait = time.Minute // a busy machine alone does not take that long
+	r = patient.start(t)
+
 	entered, release := make(chan struct{}), make(chan struct{})
 	h := r.serve(endpoint.Config{}, func(w http.ResponseWriter, req *http.Request) {
 		close(entered)
@@ -100,7 +104,7 @@ func inFlight(t *testing.T, r *rig) {
 		copies.Go(func() { wantProblem(t, send(handlers[i%len(handlers)], request("k", "{}")), 409) })
 	}
 	copies.Wait()
-	if took := time.Since(began); took > 9*time.Second {
+	if took := time.Since(began); took >= r.lockWait {
 		t.Errorf("the copies waited for %s, as long as LockWait", took)
 	}
 

@@ -225,7 +225,7 @@ func (*billing) newAccount(msg *message.Message) error {
 
 // upsert has its own timeout, and writes a row that may exist.
 func (*billing) upsert(msg *message.Message) error {
-	ctx, cancel := context.WithTimeout(msg.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(msg.Context(), time.Minute)
 	defer cancel()
 	for range 2 {
 		if err := write(ctx, "INSERT INTO rates VALUES ('ann', 1) ON CONFLICT (customer) DO UPDATE SET percent = rates.percent + 1"); err != nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // patience limits a wait that fails a test.
-const patience = time.Minute
+const patience = testkit.Patience
 
 func connect(t *testing.T, url string, c activemq.Config) *activemq.Broker {
 	t.Helper()

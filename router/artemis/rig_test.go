@@ -20,7 +20,7 @@ import (
 )
 
 // patience limits a wait that fails a test.
-const patience = time.Minute
+const patience = testkit.Patience
 
 func connect(t *testing.T, url string, c artemis.Config) *artemis.Broker {
 	t.Helper()

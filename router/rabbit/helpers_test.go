@@ -21,7 +21,7 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // patience limits how long a test waits. Nothing should take that long.
-const patience = 2 * time.Minute
+const patience = testkit.Patience
 
 // rig has a virtual host of its own, our connection to it, and a plain client.
 type rig struct {
@@ -87,11 +87,11 @@ func (r *rig) send(queue string, p amqp.Publishing) {
 	r.must(r.raw.PublishWithContext(context.Background(), "", queue, false, false, p))
 }
 
-// get takes one message with the plain client. It returns false if none comes within 5 s.
+// get takes one message with the plain client. It returns false if none comes.
 func (r *rig) get(queue string) (amqp.Delivery, bool) {
 	r.Helper()
 	var d amqp.Delivery
-	ok := testkit.Poll(5*time.Second, func() bool {
+	ok := testkit.Poll(patience, func() bool {
 		var ok bool
 		var err error
 		d, ok, err = r.raw.Get(queue, true)

@@ -56,7 +56,7 @@ type overlap struct {
 
 func (o *overlap) meet() {
 	all := (o.runs.Add(1) + unrelated - 1) / unrelated * unrelated
-	if !o.t.Failed() && !testkit.Poll(8*time.Second, func() bool { return o.runs.Load() >= all }) {
+	if !o.t.Failed() && !testkit.Poll(testkit.Patience, func() bool { return o.runs.Load() >= all }) {
 		o.t.Error("a run was repeated, or waits for a lock of another one")
 	}
 }

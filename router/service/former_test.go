@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -66,7 +65,7 @@ func TestAMoveToAnotherQueueDoesNotForgetTheClaims(t *testing.T) {
 			service.Handle(moved, topic, ignore, service.Options{})
 			start(t, old)()
 
-			limited, cancel := context.WithTimeout(t.Context(), 20*time.Second) // of a service that starts
+			limited, cancel := context.WithTimeout(t.Context(), testkit.Patience) // of a service that starts
 			defer cancel()
 			mentions(t, moved.Run(limited), "would not recognise duplicates", "sekali inbox rename")
 		})
@@ -150,7 +149,7 @@ func ownQueueNames() service.Config {
 }
 
 func refusalOf(t *testing.T, app *service.App) error {
-	limited, cancel := context.WithTimeout(t.Context(), 20*time.Second) // of a service that starts
+	limited, cancel := context.WithTimeout(t.Context(), testkit.Patience) // of a service that starts
 	defer cancel()
 
 	return app.Run(limited)

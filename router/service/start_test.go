@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -59,7 +58,7 @@ func TestTurningPubSubOnDoesNotForgetTheClaims(t *testing.T) {
 	old := release(false)
 	start(t, old)()
 
-	limited, cancel := context.WithTimeout(t.Context(), 20*time.Second) // of a service that starts
+	limited, cancel := context.WithTimeout(t.Context(), testkit.Patience) // of a service that starts
 	defer cancel()
 	mentions(t, release(true).Run(limited), `queue "placed_shop"`, "sekali inbox rename")
 

@@ -54,7 +54,7 @@ func TestARowStaysBoundedOverDays(t *testing.T) {
 }
 
 func TestUnsavedCountsAreBoundedAndKeepTheirTimes(t *testing.T) {
-	tally, start := Of(New(nil, "shop", "host/1", nil)).Tally("stock"), time.Now()
+	tally, start := New(nil, "shop", "host/1", nil).Tally("stock"), time.Now()
 	var unsaved Consumer
 	for i := range 1000 {
 		tally.Count(Counts{Processed: 1})

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -27,7 +26,7 @@ const (
 	handlerConsumer = "orders"
 	callConsumer    = "charges"
 	// patience ends a delivery that hangs.
-	patience = time.Minute
+	patience = testkit.Patience
 )
 
 var quiet = slog.New(slog.DiscardHandler)

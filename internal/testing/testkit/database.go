@@ -5,14 +5,13 @@ import (
 	"database/sql"
 	"net/url"
 	"testing"
-	"time"
 
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
 )
 
 // patience bounds what the helpers themselves ask of a server.
-const patience = 2 * time.Minute
+const patience = Patience
 
 // NewPostgresDatabase creates an empty database on the shared PostgreSQL server and returns its URL; the database is dropped at
 // the end of the test, also if a client is still connected. It skips the test when there is no server.

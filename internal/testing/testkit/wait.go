@@ -5,6 +5,9 @@ import (
 	"time"
 )
 
+// Patience is the deadline for a step that must succeed. It only ends a hang: a busy machine does not reach it.
+const Patience = 2 * time.Minute
+
 // Until waits for a condition that has no signal, such as a row in a table. It ends a test that hangs.
 func Until(t testing.TB, what string, condition func() bool) {
 	t.Helper()
@@ -26,7 +29,7 @@ func Poll(limit time.Duration, condition func() bool) bool {
 		if began.Sub(start) > limit {
 			return false
 		}
-		
+
 		cost := time.Since(began)
 		time.Sleep(max(cost, min(shortest+5*cost+time.Since(start)/20, longest)))
 	}

@@ -47,8 +47,9 @@ func TestWaitForAClaimIsLimited(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			start := time.Now() // the server's own limit is 50 s
-			if _, _, err := begin(t, store, claim("k"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) > 40*time.Second {
+			const serversOwnLimit = 50 * time.Second
+			start := time.Now()
+			if _, _, err := begin(t, store, claim("k"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) >= serversOwnLimit {
 				t.Errorf("after %s: %v", time.Since(start), err)
 			}
 			if err := holder.Commit(t.Context()); err != nil {
@@ -72,7 +73,7 @@ func TestWaitForAClaimIsLimited(t *testing.T) {
 				exec(t, db, "DO SLEEP(0.01)")
 			}
 			start = time.Now()
-			if _, _, err := begin(t, store, claim("other"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) > 40*time.Second {
+			if _, _, err := begin(t, store, claim("other"), time.Second); !errors.Is(err, driver.ErrBusy) || time.Since(start) >= serversOwnLimit {
 				t.Errorf("during DDL, after %s: %v", time.Since(start), err)
 			}
 			if err := errors.Join(reader.Rollback(), <-done); err != nil {

@@ -18,7 +18,7 @@ import (
 )
 
 // patience limits what the tests themselves ask the server.
-const patience = 2 * time.Minute
+const patience = testkit.Patience
 
 // variant is a way to use the store. It must make no difference.
 type variant struct {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -135,4 +134,4 @@ func openOn(t testing.TB, pool *pgxpool.Pool, c pgxinbox.Config) *inbox.Inbox {
 }
 
 // patience limits what the tests themselves ask.
-const patience = 2 * time.Minute
+const patience = testkit.Patience
