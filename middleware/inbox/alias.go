@@ -22,8 +22,8 @@ type aliasing struct {
 	checked *keyalias.KeyState // nil until checkKey has run
 }
 
-func (a *attempt) transactWithAliases(keys *keyalias.Keys, fn handler) (Outcome, error) {
-	out, err := a.transact(aliasing{keys: keys}.claim, fn)
+func (a *attempt) runWithAliases(keys *keyalias.Keys, fn handler) (Outcome, error) {
+	out, err := a.runAndRepeat(aliasing{keys: keys}.claim, fn)
 	if !errors.Is(err, errKeyTaken) {
 		return out, err
 	}
@@ -32,7 +32,7 @@ func (a *attempt) transactWithAliases(keys *keyalias.Keys, fn handler) (Outcome,
 	if err != nil {
 		return a.failBeforeHandler(err)
 	}
-	return a.transact(aliasing{keys: keys, checked: checked}.claim, fn)
+	return a.runAndRepeat(aliasing{keys: keys, checked: checked}.claim, fn)
 }
 
 // claim is a claimFunc.

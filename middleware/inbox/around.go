@@ -86,6 +86,7 @@ func (a *attempt) commitAnswer(call *attempt, fn handler) (Outcome, error) {
 	if err := a.refuseNesting(); err != nil {
 		return a.failBeforeHandler(err)
 	}
+	a.mode = Enforce
 	a.isolation = sql.LevelReadCommitted // the answer touches only Sekali's tables
 	return a.process(fn)
 }

@@ -12,6 +12,7 @@ import (
 )
 
 // An attempt is one call of Do, DoBatch or InTx. It has one run, or several in a row, of which only the last can commit.
+// The retry policy counts only the attempts that fail through their handler, see [Attempt].
 type attempt struct {
 	inbox  *Inbox
 	plan   *plan
@@ -48,7 +49,7 @@ func (a *attempt) newRun() *run {
 	r := &a.first
 	if earlier := a.latest; earlier != nil {
 		r = new(run)
-		r.tx.Repeated = earlier.tx.Repeated || earlier.tx.Repeats()
+		r.tx.Repeated = earlier.tx.Repeated || earlier.tx.Repeats() // the store then takes no shortcuts
 	}
 
 	r.attempt = a
@@ -83,27 +84,23 @@ func (a *attempt) readMode() (err error) {
 	return err
 }
 
-// waitForCopies returns nil when no other copy of the message runs in this process. The caller must then leave a.turn.
-// After the longest allowed wait, it returns driver.ErrBusy.
-func (a *attempt) waitForCopies() (err error) {
+// normalizeKey gives the claim its key in stored form, and refuses a blank key.
+func (a *attempt) normalizeKey() error {
 	if isBlank(a.givenKey) {
 		a.claim.Key = ""
 		return noKey(a.claim)
 	}
+
 	a.claim.Key = StoredKey(a.givenKey)
-
-	copies := &a.inbox.copies
-	lockWait := a.inbox.config.LockWait
-	a.turn, err = copies.enter(a.caller, a.claim, cmp.Or(a.plan.claimWait, lockWait), lockWait)
-	if err != nil {
-		return err
-	}
-
-	if err := a.markEarlierSplit(); err != nil {
-		copies.leave(a.claim, a.turn)
-		return err
-	}
 	return nil
+}
+
+// waitForCopies returns nil when no other copy of the message runs in this process. The caller must then leave a.turn.
+// After the longest allowed wait, it returns driver.ErrBusy.
+func (a *attempt) waitForCopies() (err error) {
+	lockWait := a.inbox.config.LockWait
+	a.turn, err = a.inbox.copies.enter(a.caller, a.claim, cmp.Or(a.plan.claimWait, lockWait), lockWait)
+	return err
 }
 
 func noKey(c Claim) error {

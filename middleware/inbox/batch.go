@@ -30,7 +30,7 @@ func succeeded(err error) bool {
 	return ok && !slices.ContainsFunc(f.Unwrap(), func(err error) bool { return err != nil })
 }
 
-// DoBatch is Do for many messages of one consumer. It calls fn once, in one transaction with all claims
+// DoBatch is Do for many messages of one consumer. It calls fn in one transaction with all claims
 // that are new; claimed has their indexes in cs. done reports which messages are finished, and may be
 // acknowledged. If err is not nil, there are none.
 //
@@ -67,7 +67,7 @@ func (b *Inbox) DoBatch(ctx context.Context, consumer string, cs []Claim, fn fun
 		return done, nil
 	}
 
-	out, err := a.transact(rows.claim, func(ctx context.Context) error {
+	out, err := a.runAndRepeat(rows.claim, func(ctx context.Context) error {
 		claimed := rows.claimed()
 		if len(claimed) == 0 {
 			return Skip // and roll back

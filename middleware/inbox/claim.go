@@ -13,7 +13,7 @@ type claimFunc func(r *run) (finding, error)
 
 // A finding is what the table of claims says about a message.
 type finding struct {
-	// outcome is Processed or Unclaimed if the handler must run, and then holds only if the run commits.
+	// outcome is what Do returns if nothing fails from here on. Processed and Unclaimed mean that the handler must run.
 	outcome Outcome
 	// refusal is the error for the outcomes Conflict and Failed, and otherwise nil.
 	refusal error

@@ -14,7 +14,7 @@ const cleanUp = 5 * time.Second
 // verifySnapshot returns a Transient error if a table was rewritten while the handler used it. Above READ COMMITTED
 // on PostgreSQL such a table looks empty, so neither a success nor an error of the handler can be trusted.
 func (r *run) verifySnapshot(result error) error {
-	stale := r.joined.CheckSnapshot(commits(result))
+	stale := r.joined.CheckSnapshot(isSuccess(result))
 	if stale == nil {
 		return nil
 	}
@@ -23,7 +23,7 @@ func (r *run) verifySnapshot(result error) error {
 
 // commit is step 5. It returns out only if the database has confirmed the commit.
 //
-// A duplicate commits, too, although it wrote nothing. The run that inserted the claim may have lost its connection
+// A duplicate commits, too, even if it wrote nothing. The run that inserted the claim may have lost its connection
 // while COMMIT waited for a standby. On PostgreSQL with synchronous replication, this commit waits for the standby as
 // well. Only then is the message acknowledged.
 func (r *run) commit(out Outcome) (Outcome, error) {
@@ -57,9 +57,9 @@ func (r *run) abandon(out Outcome, err error) (Outcome, error) {
 	return out, err
 }
 
-// rollback ends the transaction if it is open. It returns an error only if the handler has ended the transaction
-// itself, see markSplit.
-func (r *run) rollback() error {
+// rollback ends the transaction if it is open. If the handler has ended the transaction itself, rollback marks the
+// claim as split, and returns the error of markSplit. It has no error of its own: the store drops a broken connection.
+func (r *run) rollback() (split error) {
 	session := r.takeSession()
 	if session == nil {
 		return nil

@@ -12,7 +12,7 @@ import (
 // all business writes through it.
 //
 // The effect of one (consumer, key) is committed at most once, no matter how often
-// and where Do is called for it. fn may run more than once before a commit, and
+// and where Do is called for it, except in mode Observe. fn may run more than once before a commit, and
 // never after one. Do repeats it only to raise the isolation level for a repository, if a migration has outdated a
 // prepared statement, once for a consumer that begins to call [SQLTx], or if fn may have found its own claim in the table.
 // The caller may call it again after any error.
@@ -27,7 +27,7 @@ import (
 // can finish and commit.
 func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) error) (Outcome, error) {
 	a := b.newAttempt(ctx, c)
-	return a.plan.do(a, fn)
+	return a.plan.do(a, fn) // usually doMessage
 }
 
 // DoUnclaimed runs fn in a transaction without a claim, for messages that have no
@@ -52,7 +52,11 @@ func doMessage(a *attempt, fn handler) (out Outcome, err error) {
 // process takes step 1, and keeps other copies of the message waiting during the other four.
 func (a *attempt) process(fn handler) (Outcome, error) {
 	if a.keyless {
-		return a.transact(claimNothing, fn)
+		return a.runAndRepeat(claimNothing, fn)
+	}
+
+	if err := a.normalizeKey(); err != nil {
+		return a.failBeforeHandler(err)
 	}
 
 	// Step 1: wait for copies in this process, in memory and without a connection.
@@ -61,31 +65,34 @@ func (a *attempt) process(fn handler) (Outcome, error) {
 	}
 	defer a.inbox.copies.leave(a.claim, a.turn)
 
-	if keys := keyalias.KeysOf(a.caller, a.claim.Key); keys != nil {
-		return a.transactWithAliases(keys, fn)
+	if err := a.markEarlierSplit(); err != nil {
+		return a.failBeforeHandler(err)
 	}
-	return a.transact(claimKey, fn)
+	if keys := keyalias.KeysOf(a.caller, a.claim.Key); keys != nil {
+		return a.runWithAliases(keys, fn)
+	}
+	return a.runAndRepeat(claimKey, fn)
 }
 
-// transact executes one run, and another whenever the inbox itself has spoilt the last one. It retries no failure of
-// the handler or the database: the caller of Do decides that, by the class of the error.
-func (a *attempt) transact(claim claimFunc, fn handler) (Outcome, error) {
+// runAndRepeat makes one run, and another whenever the inbox itself has spoilt the last one. It retries no
+// failure of the handler or the database: the caller of Do decides that, by the class of the error.
+func (a *attempt) runAndRepeat(claim claimFunc, fn handler) (Outcome, error) {
 	r := a.newRun()
-	out, err := r.execute(claim, fn)
+	out, err := r.transact(claim, fn)
 	if errors.Is(err, errContradiction) { // a purge may have deleted the claim between the INSERT and the SELECT
 		r = a.newRun()
-		out, err = r.execute(claim, fn)
+		out, err = r.transact(claim, fn)
 	}
 
 	for r.mustRepeat(err) {
 		r = a.newRun()
-		out, err = r.execute(claim, fn)
+		out, err = r.transact(claim, fn)
 	}
 	return out, err
 }
 
-// execute takes steps 2 to 5, in one transaction.
-func (r *run) execute(claim claimFunc, fn handler) (out Outcome, err error) {
+// transact takes steps 2 to 5, in one transaction.
+func (r *run) transact(claim claimFunc, fn handler) (out Outcome, err error) {
 	// Step 2: pass the consumer's gate, begin, and insert the claim.
 	if err := r.enterGate(); err != nil {
 		return r.failBeforeHandler(err)
@@ -104,18 +111,18 @@ func (r *run) execute(claim claimFunc, fn handler) (out Outcome, err error) {
 	}
 
 	// Step 3: run the handler.
-	result := r.handle(fn)
-	if errors.Is(result, errAlready) {
+	handlerErr := r.handle(fn)
+	if errors.Is(handlerErr, errAlready) {
 		found.outcome = Duplicate
-		result = nil
+		handlerErr = nil
 	}
 
 	// Step 4: verify that the result can be trusted.
-	if err := r.verifySnapshot(result); err != nil {
+	if err := r.verifySnapshot(handlerErr); err != nil {
 		return r.abandon(Failed, err)
 	}
-	if !commits(result) {
-		return r.failHandler(r.plan.verifyError(r, result))
+	if !isSuccess(handlerErr) {
+		return r.rollBackHandler(r.plan.realCause(r, handlerErr))
 	}
 
 	// Step 5: commit. The store refuses if a statement has failed, or the handler has ended the transaction.

@@ -10,7 +10,8 @@ import (
 // This file gives each failure its driver.Class, by which the caller of Do retries, pauses or makes a dead letter.
 
 // failBeforeHandler classes an error of steps 1 and 2. The message is not at fault if the database refuses a claim, so
-// an error of the store never gets a class that counts an attempt or makes a dead letter. An *Error keeps its class.
+// the database's errors get a class that neither counts an attempt nor makes a dead letter. Only an *Error can blame the
+// message, as for a blank key. A shutdown and a busy claim come before any other class.
 func (a *attempt) failBeforeHandler(err error) (Outcome, error) {
 	if a.caller.Err() != nil {
 		return Failed, &Error{Op: "claim", Claim: a.claim, Class: driver.Cancelled, Err: err}
@@ -38,15 +39,17 @@ func classBeforeHandler(class driver.Class) driver.Class {
 	}
 }
 
-// failHandler rolls back after an error of the handler, and classes that error. Skip is no failure: it rolls back,
+// rollBackHandler rolls back after an error of the handler, and classes that error. Skip is no failure: it rolls back,
 // too, and the message is acknowledged without a claim.
-func (r *run) failHandler(err error) (Outcome, error) {
+func (r *run) rollBackHandler(err error) (Outcome, error) {
 	err = r.unlessConflict(err)
-	class := r.classInThisDatabase(err) // needs the open transaction
+	class := r.classOfHandlerError(err) // needs the open transaction
 	if split := r.rollback(); split != nil {
 		return Failed, split
 	}
 
+	// The handler's verdict on the message comes first. A shutdown or the deadline can cause any other error, such as
+	// a closed connection, so both come before the error's own class.
 	_, asksForDelay := RetryDelay(err)
 	switch {
 	case errors.Is(err, Skip):
@@ -57,16 +60,17 @@ func (r *run) failHandler(err error) (Outcome, error) {
 		class = driver.Cancelled
 	case asksForDelay:
 		class = driver.Plain
-	case r.Err() != nil:
+	case r.deadlinePassed():
 		class = driver.Plain
-		err = r.pastDeadline(err)
+		err = r.blameDeadline(err)
 	}
 	return Failed, r.blameTables(r.errorAfterClaim("handle", class, err))
 }
 
-// classInThisDatabase returns the class of a handler's error. A deadlock or an outage counts as such only if it has
-// broken this transaction: a handler may use other databases and services, whose errors look the same.
-func (r *run) classInThisDatabase(err error) driver.Class {
+// classOfHandlerError returns the class of a handler's error. A deadlock or an outage counts as such only if it has
+// broken this transaction: a handler may use other databases and services, whose errors look the same. Invalid data and
+// configuration errors keep their class, whichever database reports them.
+func (r *run) classOfHandlerError(err error) driver.Class {
 	switch class := r.inbox.Class(err); class {
 	case driver.Permanent, driver.Config:
 		return class
@@ -85,7 +89,7 @@ func (r *run) failCommit(out Outcome, err error) (Outcome, error) {
 	if split := r.markSplit(err); split != nil {
 		return Failed, split
 	}
-	if out == Duplicate { // no handler has run, so the consumer waits until the database can commit
+	if out == Duplicate { // no handler has run, so no effect is in doubt: the consumer waits until the database can commit
 		return r.failBeforeHandler(err)
 	}
 
@@ -93,9 +97,9 @@ func (r *run) failCommit(out Outcome, err error) (Outcome, error) {
 	switch {
 	case errors.Is(err, driver.ErrUnknownCommit): // the claim of the next attempt shows whether it has committed
 		class = driver.Unknown
-	case r.Err() != nil:
+	case r.deadlinePassed():
 		class = driver.Plain
-		err = r.pastDeadline(err)
+		err = r.blameDeadline(err)
 	case class == driver.Cancelled: // the handler has cancelled a statement, which is no shutdown
 		class = driver.Plain
 	}
@@ -106,6 +110,8 @@ func (r *run) errorAfterClaim(op string, class driver.Class, err error) *Error {
 	return &Error{Op: op, Claim: r.claim, Class: class, Claimed: true, ClaimedAt: r.ClaimedAt(), Err: err}
 }
 
-func (r *run) pastDeadline(err error) error {
+func (r *run) deadlinePassed() bool { return r.Err() != nil }
+
+func (r *run) blameDeadline(err error) error {
 	return fmt.Errorf("handler took longer than the Deadline of %s: %w", r.inbox.config.Deadline, err)
 }

@@ -6,11 +6,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
-// handle is step 3. It returns what decides the run: the handler's result, an error that overrules this result, or
-// errAlready.
+// handle is step 3. It returns errAlready, or the handler's result unless an error overrules it. In this order:
+//
+//  1. callStrictly aborts the run if the handler has ignored a refused write.
+//  2. callRecovering returns the cause of an abort, or the database's failure behind a panic.
+//  3. repeatIfMisled asks for another run if the handler may have found its own claim.
+//
+// Step 4 can overrule the result again, and so can a deadlock that the handler's error hides, see unlessConflict.
 func (r *run) handle(fn handler) error {
 	if r.inbox.config.Already != nil || r.mustHideClaims() {
-		return r.handleBesideOwnChecks(fn)
+		return r.handleWithUsersDeduplication(fn)
 	}
 
 	result := r.callHandler(fn)
@@ -39,5 +44,5 @@ func (r *run) callStrictly(fn handler) error {
 	return err
 }
 
-// commits reports whether a handler's result asks for a commit.
-func commits(result error) bool { return result == nil || succeeded(result) }
+// isSuccess reports whether a handler's result asks for a commit.
+func isSuccess(result error) bool { return result == nil || succeeded(result) }

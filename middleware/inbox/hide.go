@@ -94,8 +94,8 @@ type hider struct {
 	prefix string // of the keys under which the claims are hidden; "" while they are visible
 }
 
-// handleBesideOwnChecks is step 3 with Config.Already, with hidden claims, or with both.
-func (r *run) handleBesideOwnChecks(fn handler) error {
+// handleWithUsersDeduplication is step 3 with Config.Already, with hidden claims, or with both.
+func (r *run) handleWithUsersDeduplication(fn handler) error {
 	h := &hider{run: r}
 	if r.mustHideClaims() {
 		if err := h.hideClaims(); err != nil {
@@ -132,7 +132,7 @@ func (h *hider) finish(use tableUse, result error) error {
 	if h.hide != noHiding && (use.inserts || use.acts) {
 		h.alwaysHide("the handler")
 	}
-	if commits(result) || errors.Is(result, errAlready) {
+	if isSuccess(result) || errors.Is(result, errAlready) {
 		return h.revealClaims(result)
 	}
 	return result

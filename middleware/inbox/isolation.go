@@ -47,7 +47,9 @@ func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 		r.inbox.config.Logger.InfoContext(r.caller, "this consumer now runs at "+level.String()+", because "+reason+
 			": to choose the level yourself, set Config.Isolation", "consumer", r.claim.Consumer)
 	}
-	r.raised.Store(level > r.tx.Isolation)
+	if level > r.tx.Isolation {
+		r.raised.Store(true)
+	}
 	return &Error{Op: "join", Class: driver.Transient, Err: fmt.Errorf("the run is repeated at %s, because %s", level, reason)}
 }
 

@@ -5,12 +5,13 @@ package inbox
 type Outcome uint8
 
 const (
-	// Failed: nothing was committed, or it is not known whether anything was.
+	// Failed: nothing was committed, or it is not known whether anything was. With ErrSplit, the handler has
+	// committed a part of its writes itself.
 	Failed Outcome = iota
 	// Processed: the claim and the business writes were committed together.
 	Processed
 	// Duplicate: the claim was committed before with the same content. The handler was
-	// not called (in mode Observe it was).
+	// not called. In mode Observe it is called: the outcome is then Processed, and Event.WouldBe is Duplicate.
 	Duplicate
 	// Conflict: the key was claimed before with other content, or its claim is marked
 	// split, or its call is uncertain. A Conflict must never be acknowledged silently.

@@ -18,15 +18,15 @@ type plan struct {
 
 	// do is the body of Do: doMessage, doRequest or doCall.
 	do doFunc
-	// verifyError returns the handler's error, or else the failure of the transaction that this error hides.
-	verifyError func(r *run, err error) error
+	// realCause returns the handler's error, or else the failure of the transaction that this error hides.
+	realCause func(r *run, err error) error
 
 	// claimWait limits the wait for a copy whose handler may be running. Zero means Config.LockWait.
 	claimWait time.Duration
 	// alwaysOverlaps is true if handlers run side by side, whatever SetConcurrency was told.
 	alwaysOverlaps bool
-	// expectsConflicts is true if a reused key is the client's mistake, and so no failure of the consumer.
-	expectsConflicts bool
+	// expectsReusedKeys is true if a reused key is the client's mistake, and so no failure of the consumer.
+	expectsReusedKeys bool
 
 	*learned
 }
@@ -53,7 +53,7 @@ func (b *Inbox) learnedOf(consumer string) *learned {
 
 // newPlan decides what a registered consumer needs.
 func (b *Inbox) newPlan(row Consumer, origin string) *plan {
-	p := &plan{registered: true, origin: origin, verifyError: (*run).checkSkip, learned: b.learnedOf(row.Name)}
+	p := &plan{registered: true, origin: origin, realCause: (*run).checkSkip, learned: b.learnedOf(row.Name)}
 
 	switch {
 	case b.around != nil:
@@ -68,7 +68,7 @@ func (b *Inbox) newPlan(row Consumer, origin string) *plan {
 
 // planWithoutConsumer serves InTx. It also serves names that are not registered, until admit refuses them.
 func (b *Inbox) planWithoutConsumer() *plan {
-	return &plan{do: doMessage, verifyError: (*run).checkSkip, learned: b.learnedOf("")}
+	return &plan{do: doMessage, realCause: (*run).checkSkip, learned: b.learnedOf("")}
 }
 
 func (b *Inbox) planOf(consumer string) *plan {

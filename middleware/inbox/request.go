@@ -11,7 +11,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// A consumer with identity.RequestRule serves HTTP requests. Its client waits, and its handler returns no errors.
+// A consumer with identity.RequestRule serves HTTP requests. Its client waits. An HTTP handler returns no error,
+// so package endpoint makes one from a status that must roll back.
 
 // requestWait is how long a request waits for a copy that is in flight.
 const requestWait = 250 * time.Millisecond
@@ -19,10 +20,10 @@ const requestWait = 250 * time.Millisecond
 // serveRequests completes the plan of such a consumer. A slow request holds up no queue, so it is not watched for stalls.
 func (p *plan) serveRequests(c Config) {
 	p.do = doRequest
-	p.verifyError = (*run).checkStatus
+	p.realCause = (*run).checkStatus
 	p.claimWait = min(requestWait, c.LockWait)
 	p.alwaysOverlaps = true
-	p.expectsConflicts = true
+	p.expectsReusedKeys = true
 }
 
 // doRequest notes the goroutine of the handler, for refuseBesideRequest.

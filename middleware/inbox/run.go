@@ -16,6 +16,7 @@ import (
 type run struct {
 	// Context ends at Config.Deadline. The end of the caller's context ends it only until the claim is inserted.
 	context.Context
+	// The attempt's fields are shared with its later runs.
 	*attempt
 
 	cancel context.CancelFunc
@@ -84,7 +85,7 @@ func (r *run) describeTx() {
 	}
 }
 
-// release gives back what begin has taken. The transaction is still open only after a panic or a runtime.Goexit.
+// release frees what begin has taken. The transaction is still open only after a panic or a runtime.Goexit.
 func (r *run) release() {
 	defer r.cancel()
 	defer r.tx.End()
@@ -95,9 +96,14 @@ func (r *run) release() {
 	}
 }
 
-// mustRepeat reports whether the run was rolled back so that it can run in another way: at a higher isolation level
-// (Raise), with hidden claims (hide.go), or without a shortcut of the store (txn.Tx.Repeat). Each of these changes
-// lasts, so the repeats end. A run that may have committed a part of its writes is never repeated.
+// mustRepeat reports whether the run was rolled back so that it can run in another way. Each reason comes to an end:
+//
+//   - A repository needs a higher isolation level, see Raise. Levels only rise.
+//   - A shortcut of the store has failed, see txn.Tx.Repeat. The attempt's later runs take no shortcuts.
+//   - The handler may have found its own claim, see hide.go. The next run hides it. If that was a trial, a third run
+//     may show it again, and the consumer then gets no further trial.
+//
+// A run that may have committed a part of its writes is never repeated.
 func (r *run) mustRepeat(err error) bool {
 	levelTooLow := err != nil && r.raised.Load()
 	if !levelTooLow && !r.tx.Repeats() {

@@ -103,7 +103,7 @@ func (r *run) isTemporary(err error) bool {
 }
 
 // acknowledges reports whether a handler's result would acknowledge the message.
-func acknowledges(err error) bool { return commits(err) || errors.Is(err, Skip) }
+func acknowledges(err error) bool { return isSuccess(err) || errors.Is(err, Skip) }
 
 // overrules reports whether an abort counts instead of the handler's result. A handler that does not pass the cause
 // on may have mistaken it, for example a deadlock for a missing row.

@@ -29,7 +29,7 @@ func (a *attempt) count(c Claim, out Outcome, err error) {
 // isFailure is false for a wait, a rollback by the database, a pause, a shutdown, and a job that reuses a key.
 func (a *attempt) isFailure(out Outcome, err error) bool {
 	if out == Conflict {
-		return !a.plan.expectsConflicts
+		return !a.plan.expectsReusedKeys
 	}
 
 	class := ClassOf(err)
