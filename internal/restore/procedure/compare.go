@@ -18,19 +18,19 @@ import (
 //  3. It sends, discards or keeps each withheld event (compare_withheld.go), by the rules in compare_decide.go.
 //
 // The step lost reports the events that stay withheld. After an error, the events that were not decided yet stay withheld,
-// too, and the next run compares them anew.
+// too, and the next run of the command compares them anew.
 
-// drainBeforeResume limits how long a service on hold waits for the queues of other services.
+// drainBeforeResume limits how long a service on hold waits for the queues of intact services.
 const drainBeforeResume = 20 * time.Second
 
-// comparer is the step compare. The step runs three times, because timers, deferred messages and released groups repeat
+// comparer is the step compare. It makes three passes, because timers, deferred messages and released groups repeat
 // more work after the services have resumed.
 type comparer struct {
 	in           incident
 	startedEarly databases
 	failed       *failures
 
-	// The other fields are what one run remembers for the next. No other step sees them.
+	// The other fields are what one pass remembers for the next, in memory. No other step sees them.
 
 	// drained has the receivers that have taken all events of the lost period from their queues.
 	drained map[consumerID]bool
@@ -83,7 +83,8 @@ func (c *comparer) beforeResume(ctx context.Context, s step) error {
 }
 
 // afterResume decides what timers and deferred messages have published, before the step gaps looks for missing numbers.
-// If no topic is guarded any more, it only waits. missing is the result of the step catch-up.
+// If no topic is guarded any more, it decides nothing, and only sees the repeated work to its end.
+// missing is the result of the step catch-up.
 func (c *comparer) afterResume(ctx context.Context, s step, missing bool) error {
 	for _, d := range c.in.restored {
 		guarded, err := d.store.Marked(ctx, recovery.Guarded)
@@ -153,7 +154,7 @@ func (c *comparer) decideWithheld(ctx context.Context, s step, awaited func(*rec
 
 		if round.sent > 0 {
 			c.arrived = false
-			s.printf(Result, "%s sent: none can take effect twice.", advice.Plural(round.sent, "repeated event"))
+			s.printf(Result, "%s sent: %s.", advice.Plural(round.sent, "repeated event"), assurance(c.in.config))
 		}
 		if round.discarded == 0 {
 			return compared{receivers: all, undecided: round.undecided, lateTimers: maps.Clone(c.lateTimers)}, nil
@@ -162,4 +163,13 @@ func (c *comparer) decideWithheld(ctx context.Context, s step, awaited func(*rec
 		// Each discarded event accounts for a lost one, so another round may send more.
 		s.printf(Result, "%s discarded: the consumers have the same content.", advice.Plural(round.discarded, "repeated event"))
 	}
+}
+
+// assurance says what is known about the events that the step has sent.
+func assurance(c Config) string {
+	if c.skips(stepCompare) {
+		return "with --skip compare, some may take effect twice"
+	}
+
+	return "none can take effect twice"
 }

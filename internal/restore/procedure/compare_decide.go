@@ -22,12 +22,15 @@ type examined struct {
 }
 
 // mayHaveUnderOtherID decides whether an intact receiver may have an event although it does not know the event's key.
-// With --skip compare, the operator accepts that its queue has not drained.
-// A receiver whose lost events cannot be listed counts as having none; the summary names it under "Not seen".
+// Nothing proves the opposite while its queue has not drained, or if its claims cannot be listed. With --skip compare, the
+// operator accepts both.
 func mayHaveUnderOtherID(r examined, c Config) bool {
-	mayBeQueued := !r.drained && !c.skips(stepCompare)
+	if len(r.lost.Events) > 0 || r.reusedKey {
+		return true
+	}
 
-	return len(r.lost.Events) > 0 || r.reusedKey || mayBeQueued
+	unproven := !r.drained || r.lost.Unlisted != nil
+	return unproven && !c.skips(stepCompare)
 }
 
 // knowsKey reports whether a consumer has received an event with the same key, so that another copy doubles nothing.
@@ -87,7 +90,7 @@ func needsGuard(topic guardedTopic, intact []examined, c Config) bool {
 		return false
 	}
 
-	moreWorkComes := !topic.resumed || topic.timersLeft
+	moreWorkComes := !topic.resumed || topic.timersLeft || c.skips(stepCatchUp) // which also skips the wait for that work
 
 	return slices.ContainsFunc(intact, func(r examined) bool {
 		hasLostEvents := len(r.lost.Events) > 0 && !r.guessed

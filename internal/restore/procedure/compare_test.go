@@ -2,6 +2,7 @@ package procedure
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"testing"
 
@@ -22,6 +23,8 @@ func receiverOf(publishers ...string) *receiver {
 var oneLost = reconcile.Lost{Events: map[string]string{"order-7": "hash"}}
 
 func TestCompareTrustsAnUnknownKeyOnlyIfNothingIsLost(t *testing.T) {
+	unlisted := reconcile.Lost{Unlisted: errors.ErrUnsupported}
+
 	for name, tt := range map[string]struct {
 		r      examined
 		config Config
@@ -32,6 +35,8 @@ func TestCompareTrustsAnUnknownKeyOnlyIfNothingIsLost(t *testing.T) {
 		"queued, accepted":    {examined{}, skip(stepCompare), false},
 		"queued, not awaited": {examined{}, skip(stepCatchUp), true},
 		"lost event":          {examined{drained: true, lost: oneLost}, skip(stepCompare, stepLost), true},
+		"claims unlisted":     {examined{drained: true, lost: unlisted}, Config{}, true},
+		"unlisted, accepted":  {examined{drained: true, lost: unlisted}, skip(stepCompare), false},
 		"reused key":          {examined{drained: true, reusedKey: true}, Config{}, true},
 	} {
 		equal(t, name, mayHaveUnderOtherID(tt.r, tt.config), tt.want)
@@ -91,6 +96,7 @@ func TestCompareGuardsATopicWhileMoreWorkCouldDoubleAnEvent(t *testing.T) {
 		"source guessed":      {guardedTopic{resumed: true}, examined{receiver: receiverOf(), lost: oneLost}, Config{}, false},
 		"queued on hold":      {guardedTopic{}, queued, Config{}, true},
 		"queued, timers left": {guardedTopic{resumed: true, timersLeft: true}, queued, Config{}, true},
+		"work not awaited":    {guardedTopic{resumed: true}, queued, skip(stepCatchUp), true},
 		"queued, work done":   {guardedTopic{resumed: true}, queued, Config{}, false},
 	} {
 		tt.topic.name = cmp.Or(tt.topic.name, "reserved")

@@ -107,6 +107,7 @@ const repeatedWorkRisk = "the result of the repeated work is not checked"
 
 // awaitRepeatedWork waits until the restored services have done all that they may have done in the lost period. It waits
 // for timers only if they are due within half of --wait, and otherwise notes them in c.lateTimers.
+// It also writes: it forwards withheld events to restored consumers, and records the failed messages that it gives up on.
 func (c *comparer) awaitRepeatedWork(ctx context.Context, s step) error {
 	timersBy := time.Now().Add(c.in.config.waitLimit() / 2)
 

@@ -68,9 +68,9 @@ func newWithheldRound(config Config, receivers []examined, logs map[*database]de
 
 // decideDatabase decides a database's withheld events, and ends the guard of each topic that needs none any more.
 func (w *withheldRound) decideDatabase(ctx context.Context, s step, d *database, timersLeft bool) error {
-	unread := recovery.SentFilter{Bodies: true}
+	position := recovery.SentFilter{Bodies: true} // eachPage advances it, so no event is decided twice
 	decide := func(page []recovery.Sent) error { return w.decidePage(ctx, d, page) }
-	if err := d.eachPage(ctx, d.store.Withheld(), &unread, decide); err != nil {
+	if err := d.eachPage(ctx, d.store.Withheld(), &position, decide); err != nil {
 		return err
 	}
 
@@ -99,7 +99,7 @@ func (w *withheldRound) decideDatabase(ctx context.Context, s step, d *database,
 		return err
 	}
 
-	return d.eachPage(ctx, d.store.Withheld(), &unread, decide)
+	return d.eachPage(ctx, d.store.Withheld(), &position, decide)
 }
 
 // decidePage discards events one by one. At the end, it returns the safe events to the outbox, for the relay to send.

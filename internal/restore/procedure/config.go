@@ -47,7 +47,8 @@ type Config struct {
 	// MatchContent names the topics in which equal content means the same event. A withheld event is discarded if its
 	// consumers have a lost event with its content.
 	MatchContent []string
-	// Skip names the steps that neither wait nor ask.
+	// Skip names the steps that neither wait nor ask. A skipped step compare also sends the events that it could not
+	// prove safe, see mayHaveUnderOtherID.
 	Skip []string
 	// Confirm is asked before the first change, and its error ends the recovery. It may be nil.
 	Confirm func(question string) error

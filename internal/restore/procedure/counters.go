@@ -55,8 +55,7 @@ func raiseCounters(ctx context.Context, in incident, d *database) (groups.Advanc
 	return advanced, cmp.Or(err, firstUnknown(advanced.Unknown))
 }
 
-// guardTopics marks the topics in which the database's relay must withhold repeated events, for the step compare. If a
-// database is unreachable, it marks the topics of the others, and fails.
+// guardTopics marks the topics in which the database's relay must withhold repeated events, for the step compare.
 func guardTopics(ctx context.Context, in incident, d *database) error {
 	if !d.hasConsumers() {
 		return nil
@@ -68,7 +67,7 @@ func guardTopics(ctx context.Context, in incident, d *database) error {
 
 	err = d.store.SetMark(ctx, d.restore.ID, recovery.Guarded, topicsToGuard(in.config, scope.Comparisons)...)
 
-	return cmp.Or(scope.Err(), d.failed(err))
+	return d.failed(err)
 }
 
 // topicsToGuard returns the topics of the intact consumers, which may have the first version of a repeated event. It

@@ -38,6 +38,9 @@ func (in incident) command(flags ...string) advice.Command {
 	for _, topic := range c.MatchContent {
 		flags = append(flags, "--match-content", shell.Word(topic))
 	}
+	for _, consumer := range c.StableReferences {
+		flags = append(flags, "--stable-reference", shell.Word(consumer))
+	}
 	if c.Window > 0 {
 		flags = append(flags, "--window", c.Window.String())
 	}
@@ -48,9 +51,15 @@ func (in incident) command(flags ...string) advice.Command {
 	return c.commandAt(in.restored.firstRestore(), flags...)
 }
 
-// readSystem reads all producers and consumers anew. An unreachable database is no error here: see Scope.Err.
+// readSystem reads all producers and consumers anew. It fails if a database is unreachable, which would otherwise look
+// like a database without consumers.
 func (in incident) readSystem(ctx context.Context) (*reconcile.Scope, error) {
-	return reconcile.Open(ctx, in.system, reconcile.Selection{})
+	scope, err := reconcile.Open(ctx, in.system, reconcile.Selection{})
+	if err != nil {
+		return nil, err
+	}
+
+	return scope, scope.Err()
 }
 
 // restoredIn returns the consumers of the restored databases.
@@ -58,7 +67,7 @@ func (in incident) restoredIn(scope *reconcile.Scope) []*reconcile.Comparison {
 	return filter(scope.Comparisons, func(c *reconcile.Comparison) bool { return in.config.isRestored(c.Database) })
 }
 
-// restoredConsumers reads the consumers of the restored databases anew. It leaves out a database that is unreachable.
+// restoredConsumers reads the consumers of the restored databases anew.
 func (in incident) restoredConsumers(ctx context.Context) ([]*reconcile.Comparison, error) {
 	scope, err := in.readSystem(ctx)
 	if err != nil {

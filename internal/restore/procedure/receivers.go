@@ -61,7 +61,7 @@ func findReceivers(ctx context.Context, in incident) ([]*receiver, error) {
 		}
 	}
 
-	return all, scope.Err()
+	return all, nil
 }
 
 // newReceiver finds a consumer's sources among the databases that publish its topics.

@@ -69,7 +69,7 @@ func readFailures(ctx context.Context, in incident) (*failures, error) {
 		}
 	}
 
-	return f, scope.Err()
+	return f, nil
 }
 
 func (f *failures) isOvertaken(plan *replay.Plan, m *reconcile.Kept) bool {

@@ -54,6 +54,7 @@ func TestTheNextCommandRepeatsWhatTheOperatorHasAccepted(t *testing.T) {
 		"":                            skip(stepDrain),
 		"--skip compare --skip lost ": skip(stepLost, stepCompare),
 		"--backup-at 2026-03-02T11:00:00Z --force ": {Force: true, Declared: reconcile.Declared{BackupAt: minutes(-60)}},
+		"--stable-reference pay ":                   {StableReferences: []string{"pay"}},
 		"--match-content paid --window 1m0s ":       {MatchContent: []string{"paid"}, Window: time.Minute},
 	} {
 		got := incidentOf(c, restoredDB("stock", recovery.Hold)).command().String()

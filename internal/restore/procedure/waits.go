@@ -69,15 +69,17 @@ func hasArrived(_ *replay.Plan, m *reconcile.Kept) bool {
 	return m.State.Accounted() || m.State == reconcile.Retrying
 }
 
-// listUnhandled returns plans of the messages that consumers have not accounted for. It sends
-// nothing, so it ignores a replay's refusals, also the one for an unreachable database. only may be nil.
+// listUnhandled returns plans of the messages that consumers have not accounted for. It sends nothing, so it ignores
+// a replay's refusals. It fails if a database is unreachable, but does without the broker. only may be nil.
 func listUnhandled(ctx context.Context, in incident, sel reconcile.Selection, only replay.Filter) ([]*replay.Plan, error) {
 	result, err := replay.Run(ctx, in.system, sel, replay.Config{DryRun: true, Intact: true, Force: true, Only: only})
 	if err != nil && !errors.Is(err, replay.ErrRefused) {
 		return nil, err
 	}
 
-	return result.Plans, nil
+	unread := filter(result.Unknown, func(u system.Unknown) bool { return u.Kind != system.TheBroker })
+
+	return result.Plans, firstUnknown(unread)
 }
 
 // whyNotRunning says why a consumer takes no messages, or returns nil if it does. Only heartbeats since a time count.
