@@ -22,7 +22,7 @@ import (
 // the transaction is rolled back and the panic propagates. But a panic with or after a conflict, a deadlock, a lock
 // timeout or a lost connection of this transaction counts as if fn had returned that error.
 //
-// If ctx ends, Do stops to wait for a connection or for another copy. But once fn
+// If ctx ends, Do stops waiting for a connection or for another copy. But once fn
 // runs, only Config.Deadline ends its context: a handler that runs during a shutdown
 // can finish and commit.
 func (b *Inbox) Do(ctx context.Context, c Claim, fn func(ctx context.Context) error) (Outcome, error) {
