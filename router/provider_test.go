@@ -24,6 +24,7 @@ import (
 func (s *shipping) calling(concurrency int, c calls.Config, h message.NoPublishHandlerFunc) *router.Router {
 	s.Helper()
 	config := router.Config{Topology: quick(), Calls: s.ledger, CallConcurrency: concurrency, Logger: s.log.Logger()}
+	config.CloseTimeout = c.Timeout + time.Minute
 	svc, err := router.New(s.broker, s.box("shipping", 8, &events{}), config)
 	s.must(err)
 	s.must(svc.HandleCall(queue, "", c, func(msg *message.Message) ([]*message.Message, error) { return nil, h(msg) }))
