@@ -58,8 +58,15 @@ func backTo(n int64, buckets []history.Bucket) (sum history.Counts, start time.T
 // zero, and sum is that of the whole day.
 func (p past) origin(n int64) (sum history.Counts, start time.Time) {
 	sum, start, found := backTo(n, p.hour.Buckets)
-	if !found {
-		sum, start, _ = backTo(n, p.day().Buckets)
+	if found {
+		return sum, start
+	}
+
+	// The day is read after the hour. A recent failure that only the day has was written in between, and the start of
+	// its wide bucket would make it look old.
+	sum, start, _ = backTo(n, p.day().Buckets)
+	if p.now.Sub(start) < time.Hour-history.Hour.Step() {
+		start = time.Time{}
 	}
 
 	return sum, start

@@ -184,3 +184,16 @@ func TestRatesArePerMinute(t *testing.T) {
 		t.Errorf("the rate is %+v", got)
 	}
 }
+
+func TestAHeartbeatBetweenTwoReadsMakesNoRetryLookOld(t *testing.T) {
+	quarter := time.Unix(1_800_000_000, 0)
+	day := history.Consumer{Buckets: []history.Bucket{{Start: quarter, Counts: history.Counts{Failed: 1, FirstFailed: 1}}}}
+
+	for age, want := range map[time.Duration]bool{9 * time.Minute: false, 2 * time.Hour: true} {
+		q := queues.Queue{Retries: queues.Retries{Known: true, Count: 1}}
+		judge(&q, past{now: quarter.Add(age), day: func() history.Consumer { return day }}, history.Hour)
+		if failing := q.Failing != nil; failing != want {
+			t.Errorf("a failure that only the day has, in a bucket of %s ago: failing is %t", age, failing)
+		}
+	}
+}
