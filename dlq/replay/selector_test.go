@@ -5,6 +5,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/activemq"
@@ -32,4 +35,21 @@ func TestAReplayLeavesOutWhatTheSelectorDoes(t *testing.T) {
 	r.replays(replay.Options{Intact: true}, 1)
 	r.ranOnce(paid)
 	r.lists(nil, 0)
+
+	// A recovery also forwards rows that it has read itself: follow-ups and withheld events.
+	sys := system.New(nil, 0)
+	sys.AddDatabase(system.Stores{Name: "stock", Inbox: r.stock.Inbox(), Outbox: r.stock.Outbox()})
+	sys.AddDatabase(system.Stores{Name: "orders", Inbox: r.orders.Inbox(), Outbox: r.orders.Outbox()})
+	scope, err := reconcile.Open(t.Context(), sys, reconcile.Selection{Database: "stock"})
+	testkit.Must(t, err)
+	sent, err := sys.Databases[1].SentStore(t.Context())
+	testkit.Must(t, err)
+	rows, err := sent.SentPage(t.Context(), recovery.SentFilter{Bodies: true})
+	testkit.Must(t, err)
+
+	selected, err := scope.Comparisons[0].StatesOf(t.Context(), rows)
+	testkit.Must(t, err)
+	if len(rows) != 4 || len(selected) != 3 {
+		t.Errorf("the consumer gets %d of %d rows, want 3 of 4", len(selected), len(rows))
+	}
 }

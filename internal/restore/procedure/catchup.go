@@ -50,7 +50,7 @@ func catchUp(ctx context.Context, s step, in incident, readers []groups.Reader) 
 		}
 	}
 	if len(awaited) > 0 {
-		s.printf(Result, "The consumers have caught up.")
+		s.reachedf("The consumers have caught up.")
 	}
 
 	return false, nil

@@ -190,6 +190,9 @@ func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*rep
 				continue
 			}
 
+			if err := c.failed.record(ctx); err != nil {
+				return err
+			}
 			if err := plan.SendUnchecked(ctx, lacked); err != nil {
 				return err
 			}

@@ -13,36 +13,30 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
-// With --key-rule-changed and --stable-reference, the operator declares facts about a restored consumer. The step check
-// verifies the names, and the step hold records the facts.
+// With --key-rule-changed and --stable-reference, the operator declares facts about a restored consumer. They hold in
+// each restored database with that consumer. The step check verifies the names, and the step hold records the facts.
 
 func checkDeclarations(ctx context.Context, in incident) error {
-	for _, name := range slices.Sorted(maps.Keys(in.config.KeyRuleChanges)) {
-		if _, err := siteOfChangedConsumer(ctx, in, name); err != nil {
-			return err
-		}
+	if _, err := changedConsumers(ctx, in); err != nil {
+		return err
 	}
-	for _, name := range in.config.StableReferences {
-		if _, err := siteOfCaller(ctx, in, name); err != nil {
-			return err
-		}
-	}
+	_, err := stableCallers(ctx, in)
 
-	return nil
+	return err
 }
 
 // recordKeyRuleTimes writes the declared times to the audit log, where each later comparison reads them.
 func recordKeyRuleTimes(ctx context.Context, in incident) error {
-	note := in.config.Note
-	for _, name := range slices.Sorted(maps.Keys(in.config.KeyRuleChanges)) {
-		site, err := siteOfChangedConsumer(ctx, in, name)
-		if err != nil {
-			return err
-		}
+	consumers, err := changedConsumers(ctx, in)
+	if err != nil {
+		return err
+	}
 
-		detail := audit.KeyRuleTimes(in.config.KeyRuleChanges[name]).Detail()
-		if err := site.Audit.Record(ctx, note.Who, note.Why, audit.ActionKeyRuleTimes, name, detail); err != nil {
-			return site.Unreachable(system.PartDatabase, err)
+	note := in.config.Note
+	for _, c := range consumers {
+		detail := audit.KeyRuleTimes(in.config.KeyRuleChanges[c.Consumer]).Detail()
+		if err := c.Site.Audit.Record(ctx, note.Who, note.Why, audit.ActionKeyRuleTimes, c.Consumer, detail); err != nil {
+			return c.Site.Unreachable(system.PartDatabase, err)
 		}
 	}
 
@@ -51,18 +45,19 @@ func recordKeyRuleTimes(ctx context.Context, in incident) error {
 
 // recordStableReferences sets the mark that lets a consumer trust a search for a call, for this restore only.
 func recordStableReferences(ctx context.Context, in incident) error {
-	note := in.config.Note
-	for _, name := range in.config.StableReferences {
-		site, err := siteOfCaller(ctx, in, name)
-		if err != nil {
-			return err
-		}
+	callers, err := stableCallers(ctx, in)
+	if err != nil {
+		return err
+	}
 
+	note := in.config.Note
+	for _, c := range callers {
+		site := c.Site
 		detail := "restore of " + times.Stamp(site.Restore.At)
-		if err := site.Audit.Record(ctx, note.Who, note.Why, audit.ActionStableReference, name, detail); err != nil {
+		if err := site.Audit.Record(ctx, note.Who, note.Why, audit.ActionStableReference, c.Consumer, detail); err != nil {
 			return site.Unreachable(system.PartDatabase, err)
 		}
-		if err := site.Store.SetMark(ctx, site.Restore.ID, recovery.Stable, name); err != nil {
+		if err := site.Store.SetMark(ctx, site.Restore.ID, recovery.Stable, c.Consumer); err != nil {
 			return site.Unreachable(system.PartDatabase, err)
 		}
 	}
@@ -70,36 +65,58 @@ func recordStableReferences(ctx context.Context, in incident) error {
 	return nil
 }
 
-// siteOfChangedConsumer returns the database of a restored consumer that has a former key rule for each declared time.
-func siteOfChangedConsumer(ctx context.Context, in incident, name string) (*reconcile.Site, error) {
-	consumers, err := in.restoredConsumers(ctx)
+func changedConsumers(ctx context.Context, in incident) ([]*reconcile.Comparison, error) {
+	if len(in.config.KeyRuleChanges) == 0 {
+		return nil, nil
+	}
+	restored, err := in.restoredConsumers(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	changes := len(in.config.KeyRuleChanges[name])
-	for _, c := range consumers {
-		if c.Consumer == name && len(c.FormerRules) >= changes {
-			return c.Site, nil
-		}
-	}
-
-	return nil, advice.Errorf("no restored consumer %q has %s of its key rule: check the name, or repeat the change first: %s",
-		name, advice.Plural(changes, "change"), advice.InboxAcceptKeyRule.With("CONSUMER", "RULE").Why())
+	return decideChanged(in.config, restored)
 }
 
-// siteOfCaller returns the database of a restored consumer that makes calls.
-func siteOfCaller(ctx context.Context, in incident, name string) (*reconcile.Site, error) {
+// decideChanged returns the consumers of --key-rule-changed that have a former key rule for each declared time.
+func decideChanged(config Config, restored []*reconcile.Comparison) ([]*reconcile.Comparison, error) {
+	var all []*reconcile.Comparison
+	for _, name := range slices.Sorted(maps.Keys(config.KeyRuleChanges)) {
+		changes := len(config.KeyRuleChanges[name])
+		named := filter(restored, func(c *reconcile.Comparison) bool {
+			return c.Consumer == name && len(c.FormerRules) >= changes
+		})
+		if len(named) == 0 {
+			return nil, advice.Errorf("no restored consumer %q has %s of its key rule: check the name, or repeat the change first: %s",
+				name, advice.Plural(changes, "change"), advice.InboxAcceptKeyRule.With("CONSUMER", "RULE").Why())
+		}
+		all = append(all, named...)
+	}
+
+	return all, nil
+}
+
+func stableCallers(ctx context.Context, in incident) ([]*reconcile.Comparison, error) {
+	if len(in.config.StableReferences) == 0 {
+		return nil, nil
+	}
 	callers, err := restoredCallers(ctx, in)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, c := range callers {
-		if c.Consumer == name {
-			return c.Site, nil
+	return decideStable(in.config, callers)
+}
+
+// decideStable returns the callers of --stable-reference.
+func decideStable(config Config, callers []*reconcile.Comparison) ([]*reconcile.Comparison, error) {
+	var all []*reconcile.Comparison
+	for _, name := range config.StableReferences {
+		named := filter(callers, func(c *reconcile.Comparison) bool { return c.Consumer == name })
+		if len(named) == 0 {
+			return nil, advice.Errorf("no restored consumer %q makes calls: take its name from %s", name, advice.Status)
 		}
+		all = append(all, named...)
 	}
 
-	return nil, advice.Errorf("no restored consumer %q makes calls: take its name from %s", name, advice.Status)
+	return all, nil
 }

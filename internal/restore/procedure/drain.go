@@ -42,7 +42,7 @@ func drain(ctx context.Context, s step, in incident, readers []groups.Reader) (r
 	if err != nil {
 		return nil, err
 	}
-	s.printf(Result, "The ordered consumers of %s have its messages.", held.names())
+	s.reachedf("The ordered consumers of %s have its messages.", held.names())
 
 	return raised, nil
 }

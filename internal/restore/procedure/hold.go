@@ -91,7 +91,7 @@ func awaitHold(ctx context.Context, s step, d *database, running bool) error {
 		return err
 	}
 
-	s.printf(Result, "%s is held, after the restore of %s: no handler runs, and no timer fires.", d.Name, restoredAt)
+	s.reachedf("%s is held, after the restore of %s: no handler runs, and no timer fires.", d.Name, restoredAt)
 	if running {
 		s.printf(Warning, "Its service is running. If it started before the hold, it may have fired cancelled timers, "+
 			"repeated calls, handled messages before older ones, and reused numbers, which become dead letters.")

@@ -71,8 +71,8 @@ func checkKafkaOnly(ctx context.Context, s step, in incident) (findings, error) 
 	if err != nil {
 		return findings{}, err
 	}
-	if doubled != "" {
-		s.printf(Warning, "%s.", doubled)
+	for _, effects := range doubled {
+		s.printf(Warning, "%s.", effects)
 	}
 	for _, d := range in.restored {
 		adviseSequences(ctx, s, d, d.Link.Outbox)
@@ -81,22 +81,27 @@ func checkKafkaOnly(ctx context.Context, s step, in incident) (findings, error) 
 	return found, in.config.confirm("Let " + in.restored.names() + " handle the records since the backup again")
 }
 
-// checkDoubles returns the result of decideDoubles for the first database that makes calls or has published.
-func checkDoubles(ctx context.Context, in incident) (string, error) {
+// checkDoubles returns the text of decideDoubles for each database that makes calls or has published. Its error names
+// all such databases, because --force accepts them all.
+func checkDoubles(ctx context.Context, in incident) ([]string, error) {
+	var all []string
+	var refusals []error
 	for _, d := range in.restored {
 		consumers, err := d.Inbox.Consumers(ctx)
 		published, publishedErr := recovery.HasPublished(ctx, d.Link.Outbox)
 		if err := errors.Join(err, publishedErr); err != nil {
-			return "", d.failed(err)
+			return nil, d.failed(err)
 		}
 
 		makesCalls := slices.ContainsFunc(consumers, ledgers.MakesCalls)
-		if doubled, err := decideDoubles(in.config, d.Name, makesCalls, published); doubled != "" || err != nil {
-			return doubled, err
+		doubled, refusal := decideDoubles(in.config, d.Name, makesCalls, published)
+		refusals = append(refusals, refusal)
+		if doubled != "" {
+			all = append(all, doubled)
 		}
 	}
 
-	return "", nil
+	return all, errors.Join(refusals...)
 }
 
 // decideDoubles says which effects of a database would happen twice, or returns "". Without --force, it refuses them.
@@ -158,7 +163,7 @@ func verifyKafkaOnly(ctx context.Context, s step, in incident, earlier findings)
 	found := findings{unseen: []string{
 		"effects outside the database", "the last second before a failover, in partitions that have not stopped",
 	}}
-	if doubled != "" {
+	if len(doubled) > 0 {
 		found.unseen = append(found.unseen, "the events and calls that took effect twice")
 	}
 	s.report(summarise(in, reconcile.Reconciliation{}, merge(earlier, found), s.out.problems))

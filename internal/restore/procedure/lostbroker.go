@@ -74,7 +74,7 @@ func awaitQueues(ctx context.Context, s step, in incident, plans []*replay.Plan)
 	if err != nil {
 		return err
 	}
-	s.printf(Result, "The consumers run.")
+	s.reachedf("The consumers run.")
 
 	return nil
 }

@@ -37,7 +37,7 @@ func start(ctx context.Context, s step, in incident) error {
 	if err != nil {
 		return err
 	}
-	s.printf(Result, "The service of %s runs.", replaying.names())
+	s.reachedf("The service of %s runs.", replaying.names())
 
 	return nil
 }

@@ -68,11 +68,14 @@ type output struct {
 	report   func(Line) // may be nil
 	problems int
 	lastStep string
+	// waitSkipped says that --skip has ended a wait of the last step.
+	waitSkipped bool
 }
 
 // begin starts the next step.
 func (o *output) begin(name string, in incident) step {
 	o.lastStep = name
+	o.waitSkipped = false
 
 	// The step compare also waits for the consumers to catch up.
 	skipsWaits := in.config.skips(name) || name == stepCompare && in.config.skips(stepCatchUp)
@@ -100,6 +103,13 @@ func (s step) print(kind Kind, text advice.Text) {
 
 func (s step) printf(kind Kind, format string, args ...any) {
 	s.print(kind, advice.Textf(format, args...))
+}
+
+// reachedf prints the state that the step has waited for, unless --skip has ended one of its waits.
+func (s step) reachedf(format string, args ...any) {
+	if !s.out.waitSkipped {
+		s.printf(Result, format, args...)
+	}
 }
 
 // report prints the lines of a decision, and returns the rest of its findings, which are for the summary.
@@ -143,6 +153,7 @@ func (s step) await(ctx context.Context, risk string, poll func(context.Context)
 		case err != nil || pending == nil:
 			return err
 		case s.skipsWaits:
+			s.out.waitSkipped = true
 			s.printf(Warning, "Skipped, so %s. %s", risk, pending)
 			return nil
 		case began.After(deadline):

@@ -49,6 +49,20 @@ func TestAWaitEndsByItsResultASkipOrATimeout(t *testing.T) {
 	}
 }
 
+func TestAStepReportsNoStateWhoseWaitWasSkipped(t *testing.T) {
+	var said findings
+	out := &output{report: func(line Line) { said.lines = append(said.lines, line) }}
+
+	for _, pending := range []advice.Text{advice.Prose("busy"), nil} {
+		s := out.begin(stepDrain, incidentOf(skip(stepDrain)))
+		err := s.await(t.Context(), "it hurts", func(context.Context) (advice.Text, error) { return pending, nil })
+		equal(t, "the wait", err, nil)
+		s.reachedf("drained")
+	}
+
+	match(t, "one skipped wait, and one needless", printed(said, nil), "warning: Skipped, so it hurts. busy result: drained")
+}
+
 func TestTheNextCommandRepeatsWhatTheOperatorHasAccepted(t *testing.T) {
 	for flags, c := range map[string]Config{
 		"":                            skip(stepDrain),

@@ -162,11 +162,13 @@ func (c *Comparison) RefreshClaims(ctx context.Context, page []*Kept) error {
 	return errors.Join(look.claims(ctx, page), look.receipts(ctx, page))
 }
 
-// StatesOf returns copies of the rows for the consumer's topics and broker, with their states and without a Producer.
+// StatesOf returns copies of the rows that the consumer may receive, with their states and without a Producer.
 func (c *Comparison) StatesOf(ctx context.Context, rows []recovery.Sent) ([]*Kept, error) {
 	var own []*Kept
 	for _, m := range rows {
-		if slices.Contains(c.Topics, m.Topic) && c.reaches(m.Broker) {
+		// A consumer that cannot be compared may have a selector that is not understood.
+		selected := c.NotCompared != nil || c.selects(m.Message.Metadata)
+		if selected && slices.Contains(c.Topics, m.Topic) && c.reaches(m.Broker) {
 			m.Message = m.Message.Copy()
 			own = append(own, &Kept{Sent: m, LocalAt: m.At})
 		}
