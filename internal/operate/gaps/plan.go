@@ -89,7 +89,8 @@ func (r *release) plan(g *waitingGroup) {
 	next := g.Next
 	for i, h := range g.held {
 		if gap := (span{next, h.number}); gap.from < gap.to {
-			if g.then = r.obstacle(g, gap, g.held[i:]); g.then.text != nil {
+			g.then = r.obstacle(g, gap, g.held[i:])
+			if g.then.text != nil {
 				return
 			}
 			g.gaps = append(g.gaps, gap)
@@ -157,12 +158,14 @@ func (r *release) obstacle(g *waitingGroup, gap span, behind []heldNumber) obsta
 // reordered reports whether a new message lies between two copies of another. After a producer's restore, that is how
 // the rerun of a missing event looks.
 func reordered(held []heldNumber) bool {
-	first, newest := make(map[string]int, len(held)), 0
+	first := make(map[string]int, len(held))
+	newest := 0
 	for i, h := range held {
 		at, again := first[h.digest]
 		switch {
 		case !again:
-			first[h.digest], newest = i, i
+			first[h.digest] = i
+			newest = i
 		case at < newest:
 			return true
 		}
@@ -189,17 +192,21 @@ func (r *release) resumeAt(g *waitingGroup) (next int64, why obstacle) {
 		places = append(places, numbering.Place{Number: h.number, Counter: h.counter})
 	}
 
-	next, counter, taken := g.Next, int64(0), make(map[int64]bool)
+	next = g.Next
+	counter := int64(0)
+	taken := make(map[int64]bool)
 	for _, p := range places {
 		switch {
 		case p.Number < r.First:
 			return byHand(p.Number, "it got a 0 too late")
-		case p.Counter != 0 && counter != 0 && p.Counter != counter:
+		case numbering.Differ(p.Counter, counter):
 			return byHand(p.Number, "its messages are of two counters")
 		case taken[p.Number]:
 			return byHand(p.Number, "two of its messages have one number")
 		}
-		next, counter, taken[p.Number] = min(next, p.Number), cmp.Or(counter, p.Counter), true
+		next = min(next, p.Number)
+		counter = cmp.Or(counter, p.Counter)
+		taken[p.Number] = true
 	}
 
 	if counter != 0 && counter != g.Counter { // the new counter has its own beginning

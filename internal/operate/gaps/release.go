@@ -25,11 +25,11 @@ const (
 	releasePoll     = 200 * time.Millisecond
 )
 
-// Selection chooses waiting groups. The zero value chooses those of all consumers.
+// Selection chooses waiting groups. The zero value chooses the groups of all consumers.
 type Selection struct {
-	// Database and Consumer are names. An empty one chooses all.
+	// Database and Consumer are names. An empty name chooses all.
 	Database, Consumer string
-	// MinAge leaves groups that have waited, or stood still, for less.
+	// MinAge excludes groups that have waited, or stood still, for a shorter time.
 	MinAge time.Duration
 	// Stopped also resumes stopped groups, at the first of their dead letters. A redrive must follow.
 	Stopped bool
@@ -112,7 +112,8 @@ func Release(
 			continue
 		}
 		consumers, err := groups.OrderedIn(ctx, s, d)
-		if found = found || sel.Consumer == ""; err != nil {
+		found = found || sel.Consumer == ""
+		if err != nil {
 			return all, d.Explained(err)
 		}
 
@@ -123,7 +124,8 @@ func Release(
 
 			r := &release{System: s, Ordered: o, sel: sel, dryRun: dryRun, note: note, unknown: slices.Clone(s.Unknown)}
 			r.report = ReleasedGroups{Database: d.Name, Consumer: o.Row.Name}
-			found, err = true, r.run(ctx)
+			found = true
+			err = r.run(ctx)
 			if r.report.Groups+r.report.Resumed > 0 || len(r.report.Left) > 0 {
 				all.Consumers = append(all.Consumers, r.report)
 			}
@@ -167,16 +169,22 @@ func (r *release) run(ctx context.Context) error {
 		g := r.waiting[name]
 		if g.Stopped {
 			var next int64
-			if next, g.then = r.resumeAt(g); g.then.text == nil {
+			next, g.then = r.resumeAt(g)
+			if g.then.text == nil {
 				resumes = append(resumes, numbering.Move{From: g.Position, To: next})
 			}
-		} else if r.plan(g); len(g.gaps) > 0 {
+			continue
+		}
+
+		r.plan(g)
+		if len(g.gaps) > 0 {
 			open = append(open, g)
 		}
 	}
 
 	resumed, err := r.move(ctx, resumes)
-	if r.report.Resumed = int64(len(resumed)); err == nil {
+	r.report.Resumed = int64(len(resumed))
+	if err == nil {
 		err = r.pass(ctx, open)
 	}
 
@@ -232,8 +240,13 @@ func (r *release) pass(ctx context.Context, open []*waitingGroup) error {
 			if !g.released {
 				r.report.Groups++
 			}
-			r.report.Gaps, r.report.Numbers = r.report.Gaps+1, r.report.Numbers+m.To-m.From.Next
-			g.released, g.gaps, g.Next, g.Failed, moved = true, g.gaps[1:], m.To, false, time.Now()
+			r.report.Gaps = r.report.Gaps + 1
+			r.report.Numbers = r.report.Numbers + m.To - m.From.Next
+			g.released = true
+			g.gaps = g.gaps[1:]
+			g.Next = m.To
+			g.Failed = false
+			moved = time.Now()
 		}
 
 		open = slices.DeleteFunc(open, (*waitingGroup).through)
@@ -269,9 +282,12 @@ func (r *release) watch(ctx context.Context, open []*waitingGroup) (progressed b
 	positions, err := r.DB.Groups.Positions(ctx, r.Consumer.Name, names)
 	for i, p := range positions {
 		g := open[i]
-		progressed, g.Position = progressed || p.Next != g.Next, p
-		if g.gaps = slices.DeleteFunc(g.gaps, func(s span) bool { return s.to <= p.Next }); p.Stopped {
-			g.gaps, g.then = nil, obstacle{number: p.Next, text: isStopped}
+		progressed = progressed || p.Next != g.Next
+		g.Position = p
+		g.gaps = slices.DeleteFunc(g.gaps, func(s span) bool { return s.to <= p.Next })
+		if p.Stopped {
+			g.gaps = nil
+			g.then = obstacle{number: p.Next, text: isStopped}
 		}
 	}
 

@@ -75,10 +75,11 @@ func (r *release) readPositions(ctx context.Context) error {
 	}
 	for _, p := range positions {
 		g := r.waiting[p.Group]
-		g.Position, g.discarded = p, make(map[int64]bool, len(letters[p.Group]))
+		g.Position = p
+		g.discarded = make(map[int64]bool, len(letters[p.Group]))
 		slices.SortFunc(g.held, func(a, b heldNumber) int { return cmp.Compare(a.number, b.number) })
 		for _, l := range letters[p.Group] {
-			g.discarded[l.Number] = g.discarded[l.Number] || !differ(l.Counter, g.counter())
+			g.discarded[l.Number] = g.discarded[l.Number] || !numbering.Differ(l.Counter, g.counter())
 		}
 	}
 
@@ -95,9 +96,6 @@ func (r *release) readPositions(ctx context.Context) error {
 	})
 }
 
-// differ reports whether two counters are known to be different.
-func differ(a, b int64) bool { return a != 0 && b != 0 && a != b }
-
 func (r *release) holds() bool {
 	for _, g := range r.waiting {
 		if len(g.held) > 0 {
@@ -112,11 +110,12 @@ func (r *release) holds() bool {
 func (r *release) missed(topic string, m inbox.Message) (*waitingGroup, int64) {
 	p, ok := r.Place(m)
 	g := r.waiting[p.Group]
-	if !ok || g == nil || !g.lacks(p.Number) || differ(p.Counter, g.counter()) {
+	if !ok || g == nil || !g.lacks(p.Number) || numbering.Differ(p.Counter, g.counter()) {
 		return nil, 0
 	}
 
-	sameCounter, forAQueue := p.Counter != 0 && p.Counter == g.counter(), numbering.Headers(m)(wire.HeaderQueue) != ""
+	sameCounter := p.Counter != 0 && p.Counter == g.counter()
+	forAQueue := numbering.Headers(m)(wire.HeaderQueue) != ""
 	if !sameCounter && !forAQueue && len(r.Topics) > 0 && !slices.Contains(r.Topics, topic) {
 		return nil, 0
 	}
@@ -173,7 +172,8 @@ func (r *release) readLetters(ctx context.Context) error {
 	var letters []order.Missing
 	for _, table := range r.LetterTables {
 		found, err := r.DB.Order.Missing(ctx, table.Letters, r.Row.Name, dlq.Filter{States: append(open, dlq.Sent)})
-		if letters = append(letters, found...); err != nil {
+		letters = append(letters, found...)
+		if err != nil {
 			return err
 		}
 	}

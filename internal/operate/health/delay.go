@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
@@ -53,7 +54,7 @@ func judgeDelay(q *queues.Queue, p past) {
 // period that has any.
 func (p past) throughput(backlogSince time.Time) float64 {
 	for window := measuredAfter; window <= RecentWindow; window += time.Minute {
-		from := later(p.now.Add(-window).Truncate(history.Hour.Step()), backlogSince)
+		from := times.Later(p.now.Add(-window).Truncate(history.Hour.Step()), backlogSince)
 
 		var n int64
 		for _, b := range p.since(p.now.Sub(from)) {

@@ -7,10 +7,10 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -219,11 +219,9 @@ func estimate(r *queues.Retries, p past) {
 	if len(r.Errors) > 0 && !r.Since.IsZero() {
 		first := slices.MinFunc(r.Errors, func(x, y history.Failure) int { return x.First.Compare(y.First) }).First
 		if first.Sub(r.Since) < history.Day.Step() {
-			r.Since = later(r.Since, first)
+			r.Since = times.Later(r.Since, first)
 		}
 	}
 }
 
 func mostFrequent(x, y history.Failure) int { return cmp.Compare(y.Count, x.Count) }
-
-func later(a, b time.Time) time.Time { return slices.MaxFunc([]time.Time{a, b}, time.Time.Compare) }

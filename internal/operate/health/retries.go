@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -171,7 +172,7 @@ func addRetry(r *queues.Retries, metadata string, failed time.Time) {
 	}
 
 	f := &r.Errors[i]
-	if f.Count, f.Last = f.Count+1, later(f.Last, failed); first.Before(f.First) {
+	if f.Count, f.Last = f.Count+1, times.Later(f.Last, failed); first.Before(f.First) {
 		f.First = first
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -69,7 +70,7 @@ func (tr *traffic) failingAt(at time.Duration) *queues.Failing {
 			if start := when.Truncate(span.Step()); e.at <= at-inbox.ReportEvery && now.Sub(start) < time.Duration(span) {
 				sum := sums[start]
 				if sum.Add(e.Counts); e.Failed > 0 {
-					last = later(last, when)
+					last = times.Later(last, when)
 				}
 				sums[start] = sum
 			}

@@ -115,8 +115,7 @@ func decideConflicts(f conflictFacts) (moves []numbering.Move, finished bool) {
 
 	for _, at := range f.positions {
 		isNext := func(p numbering.Place) bool {
-			otherCounter := p.Counter != 0 && at.Counter != 0 && p.Counter != at.Counter // 0 is unknown
-			return p.Number == at.Next && !otherCounter
+			return p.Number == at.Next && !numbering.Differ(p.Counter, at.Counter)
 		}
 		if !at.Stopped && slices.ContainsFunc(f.letters[at.Group], isNext) {
 			moves = append(moves, numbering.Move{From: at, To: at.Next + 1})

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
+	"github.com/sekali-mq/sekali/internal/base/times"
 )
 
 // listOvertaken is the step overtaken. It reports the work that ran out of order: the work of a service that started

@@ -15,9 +15,9 @@ var ErrUnfinished = errors.New("the recovery needs an operator")
 // Recover takes restored databases, or a broker that has lost its messages, back to ordinary operation. Its state is in
 // the restored databases: to resume it, call it again.
 //
-// A restore is known by its time. If At is later than that of the latest recorded restore, it is a new one; otherwise that
-// one is continued. Without At, a database that has none gets one, and a recovery of the last hour is continued. An older
-// record may have come back with the backup, so then At is required.
+// A restore is known by its time. An At after the latest recorded restore begins a new recovery, and any other At
+// continues the recorded recovery. Without At, a database without a record begins a new recovery, and a recovery of the
+// last hour is continued. An older record may have come back with the backup, so then At is required.
 func Recover(ctx context.Context, s *system.System, c Config) error {
 	if err := c.Check(); err != nil {
 		return err

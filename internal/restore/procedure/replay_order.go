@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"

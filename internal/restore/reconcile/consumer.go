@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -75,7 +75,8 @@ func (c *Comparison) subscribe(all []recovery.Subscription) {
 	for _, name := range slices.Backward(c.Names) {
 		for _, sub := range all {
 			if sub.Consumer == name {
-				c.Topics, c.Subscription = append(c.Topics, sub.Topic), &sub
+				c.Topics = append(c.Topics, sub.Topic)
+				c.Subscription = &sub
 			}
 		}
 		if c.Subscription != nil {
@@ -88,7 +89,8 @@ func (c *Comparison) subscribe(all []recovery.Subscription) {
 
 	c.Broker, c.Queue = wire.SplitQueueName(c.Registration.Queue)
 	if c.Subscription != nil {
-		if c.Broker = c.Subscription.Broker; c.Broker == "" {
+		c.Broker = c.Subscription.Broker
+		if c.Broker == "" {
 			c.Queue = c.Registration.Queue
 		}
 	}
@@ -123,7 +125,8 @@ func (c *Comparison) setPeriod() {
 	c.Cutoff = times.Later(c.Cutoff, c.funcUntil())
 
 	c.Since = c.Selection.Since
-	if c.begun = !c.Since.IsZero() || !c.Cutoff.IsZero(); c.Since.IsZero() {
+	c.begun = !c.Since.IsZero() || !c.Cutoff.IsZero()
+	if c.Since.IsZero() {
 		c.Since = times.Later(c.Cutoff, c.Registered)
 	}
 	if backup := c.Selection.Declared.BackupAt; c.Selection.Restored && backup.Before(c.Cutoff) { // the cutoff may be newer than the backup

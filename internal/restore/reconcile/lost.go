@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -169,7 +169,7 @@ func (c *Comparison) knownKeys(
 	}, nil
 }
 
-// walkView visits all that one table or view of a producer has now.
+// walkView visits a producer's messages in rows, such as its withheld events, whatever the comparison's Since.
 func (c *Comparison) walkView(ctx context.Context, p producer, rows *recovery.Store, visit func([]*Kept) error) error {
 	p.rows = rows
 	if err := p.refresh(ctx); err != nil {

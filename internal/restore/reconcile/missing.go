@@ -11,8 +11,8 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -58,7 +58,8 @@ func (q *queueState) observe(m *Kept) {
 		}
 	case m.State == Queued && q.head[m.EventID()]:
 	case m.State == Queued && q.unattended():
-		if heap.Push(&q.newest, m.place()); len(q.newest) > q.unseen()+1 {
+		heap.Push(&q.newest, m.place())
+		if len(q.newest) > q.unseen()+1 {
 			heap.Pop(&q.newest)
 		}
 	case m.State != Processed || m.claimed.Before(m.LocalAt.Add(-maxSkew)): // an earlier copy has made the claim
@@ -142,7 +143,8 @@ func (at *Site) report(ctx context.Context) (history.Report, error) {
 		if err != nil && !errors.Is(err, history.ErrNoTable) {
 			return report, err
 		}
-		at.history, at.historyRead = report, time.Now()
+		at.history = report
+		at.historyRead = time.Now()
 	}
 
 	return at.history, nil

@@ -56,7 +56,8 @@ func (l *lookup) positions(ctx context.Context, page []*Kept) (all []numbered, e
 	var groups []string
 	for _, m := range page {
 		if place, ok := l.Ordered.Place(l.view(m)); ok && place.Number >= l.Ordered.First {
-			all, groups = append(all, numbered{message: m, place: place}), append(groups, place.Group)
+			all = append(all, numbered{message: m, place: place})
+			groups = append(groups, place.Group)
 		}
 	}
 	slices.Sort(groups)
@@ -72,7 +73,7 @@ func (l *lookup) positions(ctx context.Context, page []*Kept) (all []numbered, e
 	}
 
 	return slices.DeleteFunc(all, func(n numbered) bool {
-		return n.place.Counter != 0 && n.position.Counter != 0 && n.place.Counter != n.position.Counter
+		return numbering.Differ(n.place.Counter, n.position.Counter)
 	}), nil
 }
 
@@ -150,7 +151,8 @@ func (l *lookup) takeForQueued(ctx context.Context, absent []*Kept) error {
 
 	page := make([]*Kept, len(ahead))
 	for i, n := range ahead {
-		page[i], n.message.State = n.message, Queued
+		page[i] = n.message
+		n.message.State = Queued
 	}
 	if err := l.deadLetters(ctx, page); err != nil {
 		return err

@@ -9,8 +9,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -78,7 +78,8 @@ func (c *Comparison) readQueue(ctx context.Context) (q *queueState, err error) {
 			return nil, err
 		}
 	}
-	if q.count(ctx); q.unattended() && q.depth.Waiting > 0 {
+	q.count(ctx)
+	if q.unattended() && q.depth.Waiting > 0 {
 		if err := q.recount(ctx); err != nil {
 			return nil, err
 		}
@@ -113,7 +114,8 @@ func (c *Comparison) readClocks(ctx context.Context) (err error) {
 		if err := p.refresh(ctx); err != nil {
 			return err
 		}
-		if p.behind = c.Clock().Sub(p.Now); p.behind.Abs() < maxSkew {
+		p.behind = c.Clock().Sub(p.Now)
+		if p.behind.Abs() < maxSkew {
 			p.behind = 0
 		}
 	}
@@ -124,14 +126,17 @@ func (c *Comparison) readClocks(ctx context.Context) (err error) {
 // recount takes off the count what was published after the end of the comparison. A relay keeps a message a moment after
 // it has published it, so each try can only be too high, and the lowest is the best.
 func (q *queueState) recount(ctx context.Context) error {
-	after, since, settled := make(cursor), 0, false
+	after := make(cursor)
+	since := 0
+	settled := false
 	for _, p := range q.producers {
 		after[p] = p.Last
 	}
 
 	for try := range countTries {
 		n, err := q.sentAfter(ctx, after)
-		if since += n; err != nil || settled && n == 0 {
+		since += n
+		if err != nil || settled && n == 0 {
 			return err
 		}
 
@@ -141,7 +146,8 @@ func (q *queueState) recount(ctx context.Context) error {
 		}
 		q.depth.Waiting = max(0, min(q.depth.Waiting, now.Waiting-since))
 
-		if settled = !slices.ContainsFunc(q.producers, func(p *producer) bool { return p.sending(ctx) }); !settled {
+		settled = !slices.ContainsFunc(q.producers, func(p *producer) bool { return p.sending(ctx) })
+		if !settled {
 			if err := backoff.Sleep(ctx, time.Duration(try)*time.Millisecond); err != nil {
 				return err
 			}
@@ -185,7 +191,8 @@ func (q *queueState) sentAfter(ctx context.Context, after cursor) (n int, err er
 			return n, p.site.Unreachable(system.PartDatabase, err)
 		}
 		for _, m := range page {
-			if after[p] = m.ID; q.reaches(m.Broker) {
+			after[p] = m.ID
+			if q.reaches(m.Broker) {
 				n++
 			}
 		}
@@ -211,7 +218,9 @@ func (p *producer) sending(ctx context.Context) bool {
 // count asks the broker. Without its answer, less can be decided.
 func (q *queueState) count(ctx context.Context) {
 	b := q.system.TimedBroker()
-	if q.depth, q.why = nil, "no broker has counted its queue"; b == nil || b.VirtualHost() != q.Broker {
+	q.depth = nil
+	q.why = "no broker has counted its queue"
+	if b == nil || b.VirtualHost() != q.Broker {
 		if q.Traits.VirtualHosts {
 			q.why += ": give the URL of its RabbitMQ"
 		}
@@ -241,7 +250,8 @@ func (q *queueState) count(ctx context.Context) {
 	case err == nil:
 		q.depth = &d
 	case !errors.Is(err, errors.ErrUnsupported):
-		q.why, q.unreached = secret.Mask(err.Error()), err
+		q.why = secret.Mask(err.Error())
+		q.unreached = err
 	}
 }
 
@@ -262,7 +272,8 @@ func (q *queueState) readState(ctx context.Context) (since time.Time, err error)
 			q.stopped = "it has stopped itself: " + p.Stopped
 			return since, nil
 		case since.IsZero() || p.Since.Before(since):
-			since, q.stopped = p.Since, ""
+			since = p.Since
+			q.stopped = ""
 		}
 	}
 

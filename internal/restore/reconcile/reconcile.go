@@ -124,7 +124,8 @@ func (c *Comparison) allAccounted(ctx context.Context) (bool, error) {
 
 // survey is the first pass. It counts the messages before c.rest, and returns the last copy of each of the others.
 func (c *Comparison) survey(ctx context.Context, q *queueState) (latest map[uint64]row, err error) {
-	latest, at := make(map[uint64]row), c.start()
+	latest = make(map[uint64]row)
+	at := c.start()
 	err = c.walk(ctx, at.clone(), c.needsBodies(), func(page []*Kept) error {
 		for _, m := range page {
 			c.seen[m.Topic] = true
@@ -139,7 +140,8 @@ func (c *Comparison) survey(ctx context.Context, q *queueState) (latest map[uint
 				at[m.from] = m.ID
 				c.count(m)
 			case !m.State.Accounted():
-				if c.rest = at; len(latest) < maxRemembered || latest[hash] != (row{}) {
+				c.rest = at
+				if len(latest) < maxRemembered || latest[hash] != (row{}) {
 					latest[hash] = m.row()
 				}
 			}
@@ -158,7 +160,8 @@ func (c *Comparison) predates(m *Kept) bool {
 	case !m.LocalAt.Before(c.Registered):
 		c.begun = true
 	case m.State == Processed && m.claimed.Before(c.Registered.Add(DefaultGrace)):
-		c.begun, c.Since = true, m.LocalAt
+		c.begun = true
+		c.Since = m.LocalAt
 	case !m.State.Accounted():
 		c.Earlier++
 	}
@@ -184,7 +187,8 @@ func (c *Comparison) count(m *Kept) {
 	*counters[m.State]++
 
 	if m.State == Missing {
-		if c.LastMissing = m.At; c.FirstMissing.IsZero() {
+		c.LastMissing = m.At
+		if c.FirstMissing.IsZero() {
 			c.FirstMissing = m.At
 		}
 	}
@@ -192,7 +196,8 @@ func (c *Comparison) count(m *Kept) {
 
 // conclude explains the numbers.
 func (c *Comparison) conclude(q *queueState) {
-	if c.Unnamed = q.unnamed(); c.Queued > 0 {
+	c.Unnamed = q.unnamed()
+	if c.Queued > 0 {
 		c.WhyQueued = q.reason()
 	}
 	if c.Missing+c.Unnamed > 0 {

@@ -50,7 +50,9 @@ func (c *Comparison) dateRules(times []time.Time) {
 	times = slices.SortedFunc(slices.Values(times), time.Time.Compare)
 	for i := 1; i <= min(len(times), len(c.FormerRules)); i++ {
 		f := &c.FormerRules[len(c.FormerRules)-i]
-		if f.Until, f.declared = times[len(times)-i], true; f.Until.After(f.accepted) {
+		f.Until = times[len(times)-i]
+		f.declared = true
+		if f.Until.After(f.accepted) {
 			f.Until = f.accepted
 		}
 	}
@@ -123,10 +125,17 @@ func (l *lookup) formerClaims(ctx context.Context, page []*Kept) error {
 
 			switch {
 			case own && (old.State == Processed || old.State == Split):
-				m.State, m.claimed, m.Key, m.keys = old.State, old.claimed, old.Key, old.keys
-				m.prints, m.rekeyed = old.prints, true
+				m.State = old.State
+				m.claimed = old.claimed
+				m.Key = old.Key
+				m.keys = old.keys
+				m.prints = old.prints
+				m.rekeyed = true
 			case f.declared && l.ruleAt(m) == i && (old.FormerKey != "" || old.State == Skipped):
-				m.State, m.Key, m.keys, m.FormerKey = old.State, old.Key, old.keys, old.FormerKey
+				m.State = old.State
+				m.Key = old.Key
+				m.keys = old.keys
+				m.FormerKey = old.FormerKey
 			}
 		}
 	}

@@ -191,7 +191,8 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 		if row.KeyRule == identity.RequestRule {
 			continue
 		}
-		if names = append(names, row.Name); sc.sel.Consumer != "" && sc.sel.Consumer != row.Name {
+		names = append(names, row.Name)
+		if sc.sel.Consumer != "" && sc.sel.Consumer != row.Name {
 			continue
 		}
 
@@ -203,7 +204,8 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 		if c.Names, err = identity.OwnedNames(ctx, at.Inbox, row); err != nil {
 			return nil, err
 		}
-		c.Registration.FormerNames, c.Names = slices.Clone(c.Names), append(c.Names, row.Name)
+		c.Registration.FormerNames = slices.Clone(c.Names)
+		c.Names = append(c.Names, row.Name)
 		if at.Audit != nil {
 			if c.Actions, err = at.Audit.Latest(ctx, c.Names); err != nil {
 				return nil, err
@@ -214,7 +216,8 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 		}
 
 		// A sample is never replayed, so only a key func makes it need DerivesSince, which takes three queries.
-		if c.subscribe(subscriptions); c.Subscription != nil && (sc.sel.Newest == 0 || c.rule == nil) {
+		c.subscribe(subscriptions)
+		if c.Subscription != nil && (sc.sel.Newest == 0 || c.rule == nil) {
 			if c.Subscription.DerivesSince, err = at.Store.DerivesSince(ctx, at.Inbox, row, *c.Subscription); err != nil {
 				return nil, err
 			}

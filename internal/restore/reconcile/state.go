@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -135,7 +135,8 @@ func (l *lookup) claims(ctx context.Context, page []*Kept) error {
 			l.Cutoff = times.Later(l.Cutoff, r.Horizon)
 		}
 		if p := m.keys; p != nil && (p.Alias != "" || r.Found && p.Yields(r.Content, true, false)) {
-			paired, more = append(paired, m), append(more, p.Rows(l.Consumer)...)
+			paired = append(paired, m)
+			more = append(more, p.Rows(l.Consumer)...)
 		} else {
 			m.setClaim(r)
 		}
@@ -145,7 +146,8 @@ func (l *lookup) claims(ctx context.Context, page []*Kept) error {
 	}
 
 	next := func(_ context.Context, cs ...inbox.Claim) (own []inbox.Record, _ error) {
-		own, records = records[:len(cs)], records[len(cs):]
+		own = records[:len(cs)]
+		records = records[len(cs):]
 		return own, nil
 	}
 	for _, m := range paired {
@@ -163,7 +165,9 @@ func (m *Kept) setClaim(r inbox.Record) {
 	case r.Split():
 		m.State = Split
 	case r.Found:
-		m.State, m.claimed, m.prints = Processed, r.ProcessedAt, printsOf(r)
+		m.State = Processed
+		m.claimed = r.ProcessedAt
+		m.prints = printsOf(r)
 	}
 }
 
@@ -185,7 +189,9 @@ func (l *lookup) receipts(ctx context.Context, page []*Kept) error {
 }
 
 func (m *Kept) setReceipt(r recovery.Receipt) {
-	m.Key, m.Due, m.Failed = cmp.Or(m.Key, r.Key), times.Later(m.Due, r.RetryAt), !r.RetryAt.IsZero()
+	m.Key = cmp.Or(m.Key, r.Key)
+	m.Due = times.Later(m.Due, r.RetryAt)
+	m.Failed = !r.RetryAt.IsZero()
 	m.FailedAt = r.FailedAt
 	if r.Skipped {
 		m.State = Skipped
@@ -210,16 +216,20 @@ func (l *lookup) deadLetters(ctx context.Context, page []*Kept) error {
 		case a.kept:
 			m.State = Dead
 		default:
-			if m.Due = times.Later(m.Due, time.UnixMicro(a.changed)); a.claim != "" {
-				rekeyed, rows = append(rekeyed, m), append(rows, inbox.Claim{Consumer: l.Consumer, Key: a.claim})
+			m.Due = times.Later(m.Due, time.UnixMicro(a.changed))
+			if a.claim != "" {
+				rekeyed = append(rekeyed, m)
+				rows = append(rows, inbox.Claim{Consumer: l.Consumer, Key: a.claim})
 			}
 		}
 	}
 
 	records, err := l.Site.Inbox.Lookup(ctx, rows...)
 	for i, r := range records {
-		if rekeyed[i].setClaim(r); r.Found {
-			rekeyed[i].Key, rekeyed[i].rekeyed = r.Claim.Key, true
+		rekeyed[i].setClaim(r)
+		if r.Found {
+			rekeyed[i].Key = r.Claim.Key
+			rekeyed[i].rekeyed = true
 		}
 	}
 
@@ -242,14 +252,16 @@ func (l *lookup) readLetters(ctx context.Context) error {
 
 	l.letters = make(map[uint64]account)
 	add := func(kind byte, text string, a letter.Account) {
-		hash, changed := l.letterHash(kind, text), a.Changed.UnixMicro()
+		hash := l.letterHash(kind, text)
+		changed := a.Changed.UnixMicro()
 		if old := l.letters[hash]; text != "" && !old.kept && (a.Kept || changed >= old.changed) {
 			l.letters[hash] = account{a.Claim, changed, a.Kept}
 		}
 	}
 	for _, table := range system.Tables() {
 		err := table.Accounts(ctx, l.Registration, func(a letter.Account) {
-			if add('k', a.Key, a); a.EventID != a.Key || l.rule == nil || len(l.FormerRules) > 0 {
+			add('k', a.Key, a)
+			if a.EventID != a.Key || l.rule == nil || len(l.FormerRules) > 0 {
 				add('i', a.EventID, a)
 			}
 		})

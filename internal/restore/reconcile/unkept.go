@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
@@ -38,9 +38,11 @@ func (c *Comparison) unkept(ctx context.Context, since, until time.Time) (all []
 
 			period := UnkeptPeriod{from: p, topic: topic}
 			for _, u := range recorded {
-				first, last := u.Since.Add(p.behind), u.Until.Add(p.behind)
+				first := u.Since.Add(p.behind)
+				last := u.Until.Add(p.behind)
 				if c.reaches(u.Broker) && last.After(since) && (until.IsZero() || first.Before(until)) {
-					period.since, period.Until = cmp.Or(period.since, first), times.Later(period.Until, last)
+					period.since = cmp.Or(period.since, first)
+					period.Until = times.Later(period.Until, last)
 				}
 			}
 			if !period.Until.IsZero() {
@@ -115,7 +117,8 @@ func (c *Comparison) UnkeptIn(ctx context.Context, l LossTimes) ([]UnkeptPeriod,
 		return nil, err
 	}
 
-	passed, backlog := c.Since, false
+	passed := c.Since
+	backlog := false
 	err := c.walk(ctx, c.start(), c.needsBodies(), func(page []*Kept) error {
 		for _, m := range page {
 			switch {

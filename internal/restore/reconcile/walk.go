@@ -97,7 +97,8 @@ func (c cursor) clone() cursor { return maps.Clone(c) }
 func (c *Comparison) start() cursor {
 	at := make(cursor)
 	for _, p := range c.producers {
-		if at[p] = 0; c.Selection.Newest > 0 {
+		at[p] = 0
+		if c.Selection.Newest > 0 {
 			at[p] = max(0, p.Last-int64(c.Selection.Newest))
 		}
 	}
@@ -186,7 +187,8 @@ func (c *Comparison) merge(feeds []*feed) (page []*Kept) {
 		} else if c.selects(m.Message.Metadata) {
 			page = append(page, &Kept{Sent: m, from: next.producer, LocalAt: next.head()})
 		}
-		if next.page = next.page[1:]; len(next.page) == 0 {
+		next.page = next.page[1:]
+		if len(next.page) == 0 {
 			break
 		}
 	}

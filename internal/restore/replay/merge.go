@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 )
 
@@ -41,7 +41,8 @@ func (r *Plan) pages(ctx context.Context, handled func(*reconcile.Kept)) iter.Se
 
 	return func(yield func([]*reconcile.Kept, error) bool) {
 		err := r.WalkRest(ctx, func(page []*reconcile.Kept) error {
-			if page = slices.DeleteFunc(page, needless); len(page) > 0 && !yield(page, nil) {
+			page = slices.DeleteFunc(page, needless)
+			if len(page) > 0 && !yield(page, nil) {
 				return errEnough
 			}
 			return nil
@@ -83,7 +84,8 @@ func (s *sender) sendBefore(ctx context.Context, end time.Time, pace *Pace) (err
 			return err
 		}
 
-		s.ahead, s.page = append(s.ahead, b), s.page[n:]
+		s.ahead = append(s.ahead, b)
+		s.page = s.page[n:]
 		pace.report(s.Consumer, nil)
 		if err := s.fill(); err != nil {
 			return err
@@ -105,7 +107,9 @@ func sendAll(ctx context.Context, replays []*Plan, pace *Pace) (err error) {
 
 		next, stop := iter.Pull2(r.pages(ctx, nil))
 		defer func() { stop(); err = r.end(ctx, err) }()
-		if all, last = append(all, &sender{Plan: r, next: next}), times.Later(last, r.newest); first.IsZero() || r.oldest.Before(first) {
+		all = append(all, &sender{Plan: r, next: next})
+		last = times.Later(last, r.newest)
+		if first.IsZero() || r.oldest.Before(first) {
 			first = r.oldest
 		}
 	}

@@ -78,7 +78,8 @@ type Replayed struct {
 // Total sums up all consumers.
 func (r Replayed) Total() (planned, replayed int64) {
 	for _, c := range r.Consumers {
-		planned, replayed = planned+c.Planned, replayed+c.Replayed
+		planned = planned + c.Planned
+		replayed = replayed + c.Replayed
 	}
 
 	return planned, replayed
@@ -143,7 +144,8 @@ func planAll(ctx context.Context, s *system.System, sc *reconcile.Scope, config 
 			refusals = append(refusals, advice.Textf("consumer %q: %s", c.Consumer, why))
 		}
 		to := ReplayedTo{Compared: c.Compared, Planned: one.Planned, Stopped: c.QueueStatus().Stopped}
-		r.Consumers, r.Plans = append(r.Consumers, to), append(r.Plans, one)
+		r.Consumers = append(r.Consumers, to)
+		r.Plans = append(r.Plans, one)
 	}
 	r.Producers = sc.Producers(ctx)
 	r.Unknown = sc.AllUnknown()

@@ -13,8 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
-	"github.com/sekali-mq/sekali/internal/restore/internal/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -24,7 +24,8 @@ const (
 	// batchRows is the most that one transaction sends.
 	batchRows = 250
 	// A replay waits while it is so many messages or bytes ahead of its consumer.
-	aheadRows, aheadBytes = 5000, 128 << 20
+	aheadRows  = 5000
+	aheadBytes = 128 << 20
 	// silentWait is how long it waits before it says so.
 	silentWait = 3 * time.Second
 	// auditTimeout limits the last record of a replay that was interrupted.
@@ -131,14 +132,15 @@ func (r *Plan) publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) 
 
 	copies := make([]*message.Message, len(msgs))
 	for i, m := range msgs {
-		if copies[i] = m.Replayed(r.Queue); r.Subscription == nil {
+		copies[i] = m.Replayed(r.Queue)
+		if r.Subscription == nil {
 			r.prepareDirect(copies[i])
 		}
 		if m.FormerKey != "" && !r.config.Intact { // so its events and calls get the IDs that they had
 			copies[i].Metadata[wire.HeaderKey] = wire.GivenKey(r.Consumer, m.FormerKey)
 		}
 		if r.Selection.Restored && copies[i].Metadata[wire.HeaderFirstTime] == "" { // its writer lacks KeepSent
-			first := slices.MinFunc([]time.Time{m.LocalAt, r.Site.Restore.At}, time.Time.Compare)
+			first := times.Earlier(m.LocalAt, r.Site.Restore.At)
 			copies[i].Metadata[wire.HeaderFirstTime] = wire.FormatFirstTime(first)
 		}
 		b.bytes += len(m.Message.Payload)
@@ -170,9 +172,11 @@ func (r *Plan) prepareDirect(msg *message.Message) {
 // and no count, because every broker has those, and live traffic does not change them.
 func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batch, error) {
 	for since, pause := time.Now(), 10*time.Millisecond; ; pause = min(2*pause, time.Second) {
-		rows, bytes := 0, 0
+		rows := 0
+		bytes := 0
 		for _, b := range ahead {
-			rows, bytes = rows+len(b.msgs), bytes+b.bytes
+			rows = rows + len(b.msgs)
+			bytes = bytes + b.bytes
 		}
 		if rows < aheadRows && bytes < aheadBytes {
 			return ahead, nil

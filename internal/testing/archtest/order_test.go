@@ -14,7 +14,7 @@ var order = slices.Concat(messagePath, operatorsRules, entryPoints)
 var messagePath = [][]string{
 	// Utilities, and the encodings that need nothing else.
 	{"internal/secret", "internal/gauges"},
-	in("internal/base", "jitter", "linger", "shell", "stall", "textfile"),
+	in("internal/base", "jitter", "linger", "shell", "stall", "textfile", "times"),
 	in("internal/base", "advice", "backoff"),
 	in("internal/storage/format", "callanswer", "errorkind", "errortext", "redriverow", "registryrow", "relaylease"),
 	in("internal/core/message", "copyid", "encodetrace", "inbound"),
@@ -55,7 +55,7 @@ var messagePath = [][]string{
 var operatorsRules = [][]string{
 	in("internal/operate", ".", "input", "problem", "system"),
 	in("internal/operate", "collect", "ledgers", "queues"),
-	{"internal/operate/claims", "internal/operate/groups", "internal/restore/internal/times"},
+	{"internal/operate/claims", "internal/operate/groups"},
 	{"internal/operate/letters", "internal/restore/reconcile"},
 	{"internal/operate/gaps", "internal/restore/replay"},
 	{"internal/restore/procedure"},

@@ -43,6 +43,9 @@ func Hash(name string) int64 {
 	return int64(binary.BigEndian.Uint64(sum[:])>>1 | 1) //nolint:gosec // 63 bits
 }
 
+// Differ reports whether two hashes are known to belong to different counters. The hash 0 means an unknown counter.
+func Differ(a, b int64) bool { return a != 0 && b != 0 && a != b }
+
 // Parse reads a number from 0. The highest int64 is none, because it has no successor.
 func Parse(text string) (n int64, ok bool) {
 	n, err := strconv.ParseInt(strings.TrimSpace(text), 10, 64)

@@ -1,0 +1,2 @@
+// Package times compares and prints times for the operators' tools.
+package times

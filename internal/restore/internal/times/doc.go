@@ -1,2 +1,0 @@
-// Package times compares and prints the times of a recovery.
-package times
