@@ -43,7 +43,8 @@
 //   - [github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox]: SQLite
 //
 // The broker is an amqp:// URL for RabbitMQ, a stomp:// URL for ActiveMQ, or [InProcess] for a demo without one.
-// [OpenOn] takes any other broker, such as Kafka or NATS through [github.com/sekali-mq/sekali/router/pubsub].
+// Kafka and Artemis have URLs, too, once the program imports their packages.
+// [OpenOn] takes any other broker, such as NATS through [github.com/sekali-mq/sekali/router/pubsub].
 //
 // # Handling messages
 //
