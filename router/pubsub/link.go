@@ -5,29 +5,24 @@ import (
 	"fmt"
 	"log/slog"
 	"reflect"
-	"sync"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/transport/intake"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // link is one Watermill subscriber with its one subscription.
 type link struct {
+	*intake.Subscription
+
 	subscriber message.Subscriber
-	messages   <-chan *message.Message
-	ctx        context.Context // outlives the feed's, so that the acks of running handlers count
-	cancel     context.CancelFunc
-	unsettled  sync.WaitGroup
-	acks       pendingAcks
 	logger     *slog.Logger
 }
 
 // newLink returns when ctx ends, even if the Pub/Sub does not.
 func (r *reader) newLink(ctx context.Context) (*link, error) {
-	l := &link{logger: r.broker.config.Logger.With("topic", r.subscription.Topic)}
-	l.ctx, l.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	l := &link{Subscription: intake.NewSubscription(ctx), logger: r.broker.config.Logger.With("topic", r.subscription.Topic)}
 
 	result := make(chan error)
 	go func() {
@@ -49,14 +44,14 @@ func (r *reader) newLink(ctx context.Context) (*link, error) {
 	case err := <-result:
 		return l, err
 	case <-ctx.Done():
-		l.cancel()
+		l.Cancel()
 		return nil, fmt.Errorf("topic %q: the Pub/Sub has not answered: %w", r.subscription.Topic, context.Cause(ctx))
 	}
 }
 
 func (r *reader) subscribe(l *link) error {
 	topic := r.subscription.Topic
-	if err := r.broker.createTopic(l.ctx, topic); err != nil {
+	if err := r.broker.createTopic(l.Context, topic); err != nil {
 		return err
 	}
 
@@ -70,7 +65,7 @@ func (r *reader) subscribe(l *link) error {
 	}
 
 	l.subscriber = subscriber
-	if l.messages, err = subscriber.Subscribe(l.ctx, topic); err != nil {
+	if l.Messages, err = subscriber.Subscribe(l.Context, topic); err != nil {
 		return fmt.Errorf("topic %q: %w", topic, err)
 	}
 
@@ -85,26 +80,20 @@ func (b *Broker) own(s message.Subscriber, l *link) bool {
 	if _, inUse := b.subscribers.LoadOrStore(s, true); inUse {
 		return false
 	}
-	context.AfterFunc(l.ctx, func() { b.subscribers.Delete(s) })
+	context.AfterFunc(l.Context, func() { b.subscribers.Delete(s) })
 
 	return true
 }
 
-// release gives a message back when the subscription ends. An earlier nack would only bring it here again.
-func (l *link) release(msg *message.Message) { context.AfterFunc(l.ctx, func() { msg.Nack() }) }
-
 // close waits for the messages in the feed and their acks, and ends the subscription. Close comes before the end of the
 // context, at which watermill-sql would roll back the acks of its batch.
 func (l *link) close() {
-	defer l.cancel()
+	defer l.Cancel()
 	if l.subscriber == nil {
 		return
 	}
 
-	l.drainWhile(func() {
-		l.unsettled.Wait()
-		l.acks.wait()
-	})
+	l.Settle()
 
 	closed := make(chan struct{})
 	go func() {
@@ -113,39 +102,10 @@ func (l *link) close() {
 			l.logger.Warn("cannot close a subscriber, so its last messages may come again", "err", err)
 		}
 	}()
-	if !await(closed, closeWait) {
-		l.cancel()
-		if !await(closed, closeWait) {
+	if !intake.Await(closed, closeWait) {
+		l.Cancel()
+		if !intake.Await(closed, closeWait) {
 			l.logger.Warn("a subscriber does not close, so its last messages may come again")
 		}
-	}
-}
-
-// drainWhile takes what still comes: watermill-nats closes its channel while a send may be waiting on it.
-func (l *link) drainWhile(wait func()) {
-	done := make(chan struct{})
-	go func() { wait(); close(done) }()
-
-	for messages := l.messages; ; {
-		select {
-		case msg, open := <-messages:
-			if open {
-				l.release(msg)
-			} else {
-				messages = nil
-			}
-		case <-done:
-			return
-		}
-	}
-}
-
-// await reports whether done was closed in time.
-func await(done <-chan struct{}, limit time.Duration) bool {
-	select {
-	case <-done:
-		return true
-	case <-time.After(limit):
-		return false
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/transport/intake"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -56,8 +57,7 @@ type reader struct {
 	subscription Subscription
 	delivery     broker.Delivery
 	feed         *pump.Feed
-	taken        chan struct{} // has one entry for each message in the feed
-	late         lateAcks
+	intake       *intake.Reader
 }
 
 func (b *Broker) readers(name string, c broker.SubscriberConfig, feed *pump.Feed) (readers []*reader) {
@@ -69,10 +69,9 @@ func (b *Broker) readers(name string, c broker.SubscriberConfig, feed *pump.Feed
 
 	d := broker.Delivery{Broker: b.config.Name, Queue: name}
 	add := func(topic, group string) {
-		readers = append(readers, &reader{
-			broker: b, subscription: Subscription{topic, group, inner}, delivery: d, feed: feed,
-			taken: make(chan struct{}, concurrency),
-		})
+		r := &reader{broker: b, subscription: Subscription{topic, group, inner}, delivery: d, feed: feed}
+		r.intake = intake.NewReader(feed, concurrency, r.item, b.config.Logger)
+		readers = append(readers, r)
 	}
 	if !c.Queues {
 		d.Queue, d.Route = b.Queue(name), name
@@ -92,14 +91,14 @@ func (r *reader) run(l *link) {
 	stopping, waits := r.feed.Stopping, backoff.New(subscribeFirst, subscribeLimit)
 	for {
 		began := time.Now()
-		r.read(l)
+		r.intake.Read(stopping, l.Subscription)
 		if stopping.Err() != nil {
 			l.close()
 			return
 		}
 
 		r.report(errors.New("the subscription has ended"))
-		l.cancel() // its messages can no longer be acked
+		l.Cancel() // its messages can no longer be acked
 		l.close()
 
 		if time.Since(began) > subscribeLimit {
@@ -147,64 +146,6 @@ func (r *reader) connect(ctx context.Context, start bool) (*link, error) {
 	}
 }
 
-// read returns when the feed stops or the channel is closed.
-func (r *reader) read(l *link) {
-	for {
-		select {
-		case r.taken <- struct{}{}:
-		case <-r.feed.Stopping.Done():
-			return
-		}
-
-		select {
-		case msg, open := <-l.messages:
-			if open {
-				r.push(l, msg)
-				continue
-			}
-		case <-r.feed.Stopping.Done():
-		}
-		<-r.taken
-
-		return
-	}
-}
-
-// push hands a message to the feed, and acks it after the handler has.
-func (r *reader) push(l *link, inner *message.Message) {
-	msg, held := portable.Unpack(inner), inner.Context()
-	if r.late.take(msg) {
-		inner.Ack()
-		<-r.taken
-		return
-	}
-
-	stopping, stop := context.WithCancel(r.feed.Stopping)
-	unlinkMessage, unlinkLink := context.AfterFunc(held, stop), context.AfterFunc(l.ctx, stop)
-	d := r.delivery
-	d.Stopping = stopping
-
-	l.unsettled.Add(1)
-	r.feed.Push(pump.Item{Message: msg, Delivery: d, Done: func(acked bool) {
-		defer l.unsettled.Done()
-		unlinkMessage()
-		unlinkLink()
-		stop()
-
-		switch {
-		case !acked && r.feed.Stopping.Err() != nil:
-			l.release(inner)
-		case !acked:
-			inner.Nack()
-		case held.Err() != nil && l.ctx.Err() == nil:
-			r.late.add(msg)
-			r.broker.config.Logger.Warn("a message was settled after the Pub/Sub had taken it back, so it comes again: "+
-				"if this repeats, raise the Pub/Sub's ack deadline", "queue", d.Queue, "message_uuid", msg.UUID)
-			inner.Ack()
-		default:
-			inner.Ack()
-			l.acks.add(held.Done())
-		}
-		<-r.taken
-	}})
+func (r *reader) item(msg *message.Message) pump.Item {
+	return pump.Item{Message: portable.Unpack(msg), Delivery: r.delivery}
 }

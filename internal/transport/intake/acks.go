@@ -1,4 +1,4 @@
-package pubsub
+package intake
 
 import (
 	"sync"
@@ -37,6 +37,6 @@ func (p *pendingAcks) wait() {
 	defer p.mu.Unlock()
 
 	for _, ack := range p.acks {
-		await(ack.through, time.Until(ack.deadline))
+		Await(ack.through, time.Until(ack.deadline))
 	}
 }

@@ -1,4 +1,4 @@
-package pubsub
+package intake
 
 import (
 	"crypto/sha256"
