@@ -147,6 +147,9 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 	h := &handler{
 		fn: fn, prepare: s.prepare, inbox: s.inbox, gate: s.settler.Gate(), guard: watermillcheck.New(s.config.Logger),
 	}
+	if s.settler.TrustsHandlers() {
+		h.guard.StopProbing()
+	}
 	return func(msg *message.Message) ([]*message.Message, error) {
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/internal/direct"
@@ -18,7 +19,7 @@ import (
 // shortcut returns a subscriber that calls the stack itself, if that is allowed, and otherwise that of h. Watermill's
 // router then only starts and stops the subscription.
 func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) message.Subscriber {
-	s := directSubscriber{Subscriber: h.sub, handler: queue, log: r.config.Logger}
+	s := directSubscriber{Subscriber: h.sub, handler: queue, topic: port.TopicsOf(r.broker, h.topic)[0], log: r.config.Logger}
 	switch sub := h.sub.(type) { // a wrapper expects the messages in the channel
 	case *rabbit.Subscriber:
 		s.setHandler = func(topic string, h pump.Handler) { direct.Set(sub, topic, h) }
@@ -47,6 +48,7 @@ type directSubscriber struct {
 
 	setHandler func(topic string, h pump.Handler)
 	handler    string
+	topic      string // for message.SubscribeTopicFromCtx
 	fn         message.NoPublishHandlerFunc
 	log        *slog.Logger
 }
@@ -62,7 +64,7 @@ func (s directSubscriber) Subscribe(ctx context.Context, topic string) (<-chan *
 	}
 
 	named := message.NewMessageWithContext(ctx, "", nil)
-	mill.AddConsumerHandler(s.handler, topic, oneMessage{s, named}, func(*message.Message) error { return nil })
+	mill.AddConsumerHandler(s.handler, s.topic, oneMessage{s, named}, func(*message.Message) error { return nil })
 	if err := mill.Run(ctx); err != nil { // it ends with its subscription
 		return nil, err
 	}

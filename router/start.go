@@ -96,8 +96,10 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 	if err != nil {
 		return err
 	}
-	if err := r.declareTopic(ctx, h.topic, queue); err != nil {
-		return err
+	for _, topic := range port.TopicsOf(r.broker, h.topic) {
+		if err := r.declareTopic(ctx, topic, queue); err != nil {
+			return err
+		}
 	}
 	var added *message.Handler
 	h.sub = failFast{r.shortcut(h, queue, stack), r.others}
@@ -167,6 +169,9 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 		return nil, err
 	}
 	settle.CountCrashes(stack, r.ledger)
+	if r.plan.GuardedHandlers {
+		settle.TrustHandlers(stack)
+	}
 	if err := stack.Register(ctx, queue); err != nil {
 		return nil, err
 	}

@@ -281,7 +281,7 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 			if value == topic {
 				metadata.Set(name, value)
 			}
-		case wire.HeaderSendKey, wire.HeaderSendTombstone:
+		case wire.HeaderSendKey, wire.HeaderSendTombstone, wire.HeaderSendPublisher:
 			metadata.Set(name, value)
 		default:
 			if !wire.Ours(name) && !wire.Broker(name) && !wire.Derived(msg.Metadata, name) {

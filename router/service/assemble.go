@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"sync"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -21,6 +22,7 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		Concurrency: c.Concurrency,
 		Router:      c.Router,
 		Inbox:       a.inbox,
+		Lane:        c.Lane,
 	})
 	if err != nil {
 		return err
@@ -29,6 +31,10 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 	a.broker = a.transport.Broker
 	if a.transport.Owned {
 		a.closers = append(a.closers, a.broker)
+	}
+
+	if a.transport.Host == nil && (c.Handlers != nil || c.Lane != nil) {
+		return errors.New("Handlers and Lane apply only to service.Watermill: remove them")
 	}
 
 	if port.CapabilitiesOf(a.broker).DatabaseQueues {

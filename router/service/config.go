@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -47,6 +49,11 @@ type Config struct {
 	Alongside []string
 	// Middleware wraps every handler, batch and call. The first one is the outermost. Defaults to none.
 	Middleware []Middleware
+	// Handlers configures the handlers of [App.NewRouter], by their names. Defaults to the zero value for each.
+	Handlers map[string]HandlerConfig
+	// Lane names the messages of [App.NewRouter] that must stay in order, such as by Kafka's record key. They wait behind
+	// each other's retries. "" means no lane. Defaults to none: later messages overtake a delayed retry.
+	Lane func(msg *message.Message) string
 	// Propagate names headers, such as a tenant's, that follow from a message to all messages that its handler causes,
 	// see [Header] and [WithHeader]. They are no part of a key. Defaults to none.
 	Propagate []string

@@ -65,13 +65,7 @@ type route struct {
 //
 // [App.Run] reports wrong arguments. Handle panics if Run was called already.
 func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) error, o Options) {
-	r := route{queue: app.newQueue(topic.Name)}
-	r.Single = func(msg *message.Message) error {
-		_, err := r.queue.handle(msg)
-		return err
-	}
-
-	add(app, topic, o, fn == nil, r, func(ctx context.Context, msgs []*message.Message) error {
+	add(app, topic, o, fn == nil, app.singleRoute(topic.Name), func(ctx context.Context, msgs []*message.Message) error {
 		v, err := topic.receive(app, msgs[0])
 		if err != nil {
 			return err
@@ -114,18 +108,8 @@ func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, v
 func HandleCall[T, A any](
 	app *App, topic Topic[T], answers Topic[A], fn func(ctx context.Context, v T) (A, error), c calls.Config, o Options,
 ) {
-	c.Logger = cmp.Or(c.Logger, app.config.Logger)
-	r := route{queue: app.newQueue(topic.Name)}
-	r.CallConfig = c
+	r := app.callRoute(topic.Name, c)
 	r.Answers = answers.Name
-	r.Call = func(msg *message.Message) ([]*message.Message, error) {
-		began, err := r.queue.handle(msg)
-		if !began {
-			err = calls.NotMade(err)
-		}
-
-		return nil, err
-	}
 
 	add(app, topic, o, fn == nil, r, func(ctx context.Context, msgs []*message.Message) error {
 		v, err := topic.receive(app, msgs[0])
@@ -171,6 +155,32 @@ func FindBy[T, A any](
 	}
 }
 
+func (a *App) singleRoute(topic string) route {
+	r := route{queue: a.newQueue(topic)}
+	r.Single = func(msg *message.Message) error {
+		_, err := r.queue.handle(msg)
+		return err
+	}
+
+	return r
+}
+
+func (a *App) callRoute(topic string, c calls.Config) route {
+	c.Logger = cmp.Or(c.Logger, a.config.Logger)
+	r := route{queue: a.newQueue(topic)}
+	r.CallConfig = c
+	r.Call = func(msg *message.Message) ([]*message.Message, error) {
+		began, err := r.queue.handle(msg)
+		if !began {
+			err = calls.NotMade(err)
+		}
+
+		return nil, err
+	}
+
+	return r
+}
+
 func (a *App) newQueue(topic string) *queue {
 	return &queue{topic: topic, propagate: a.config.Propagate, fallback: a.config.Router.Stack.Fingerprint, logger: a.config.Logger}
 }
@@ -181,6 +191,10 @@ func add[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func
 		panic(fmt.Sprintf("handle %q: Run was called already: add all handlers before", topic.Name))
 	}
 
+	a.refused = append(a.refused, addHandler(a, topic, o, isNil, r, run))
+}
+
+func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func(context.Context, []*message.Message) error) error {
 	h, typeErr := topic.newHandler()
 	h.Run = run
 	h.fingerprint = o.Fingerprint
@@ -192,8 +206,10 @@ func add[T any](a *App, topic Topic[T], o Options, isNil bool, r route, run func
 
 	r.Topic = topic.Name
 	if err := cmp.Or(a.checkRoute(r, o, isNil), keyErr, typeErr, a.addRoute(r, h, o)); err != nil {
-		a.refused = append(a.refused, fmt.Errorf("handle %q: %w", topic.Name, err))
+		return fmt.Errorf("handle %q: %w", topic.Name, err)
 	}
+
+	return nil
 }
 
 // newHandler returns a handler that knows only which type of message it takes. It is not nil after an error.

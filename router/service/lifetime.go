@@ -205,6 +205,9 @@ func (a *App) started(ctx context.Context, l *lifetime, queues string) {
 		"isolation", inboxlink.Of(a.inbox).Isolation)
 	l.started.Store(true)
 	l.waiting.Store(nil)
+	if host := a.transport.Host; host != nil {
+		host.Running()
+	}
 	l.markUp()
 }
 

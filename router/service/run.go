@@ -26,6 +26,13 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := errors.Join(a.refused...); err != nil {
 		return err
 	}
+	host := a.transport.Host
+	if host != nil {
+		defer host.Stop()
+		if err := a.startHost(ctx, l); err != nil {
+			return fmt.Errorf("run: %w", err)
+		}
+	}
 	go a.losses.Run(ctx) // a shutdown does not wait for a check on a frozen server
 	if len(a.routes) == 0 {
 		return a.relayOnly(ctx, l)
@@ -49,6 +56,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		Patience:         l.patience,
 		Started:          func(queues string) { subscribed <- queues },
 		Direct:           true, // users cannot reach Watermill's router; their middleware runs inside the claim
+		GuardedHandlers:  host != nil && host.HasRouter(),
 		SimulatedCrashes: a.transport.NoCrashCount,
 		InProcess:        a.transport.RelayDelivers,
 	}

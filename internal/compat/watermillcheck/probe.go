@@ -58,6 +58,9 @@ func (p *probeContext) Value(key any) any {
 	return p.Context.Value(key)
 }
 
+// StopProbing leaves the middleware inside the claim unwatched. Call it before the first message.
+func (g *Guard) StopProbing() { g.probes.Store(maxProbes) }
+
 // probe runs the handler, and fails the run if middleware inside the claim has made its commit unsafe. Only the first
 // runs are probed, unless they found such middleware.
 func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {

@@ -44,6 +44,12 @@ type Linked interface{ settleLink() Link }
 // CountCrashes gives a stack its ledger, which may be nil. Call it before the first message.
 func CountCrashes(stack Linked, ledger *crashes.Ledger) { stack.settleLink().settler.ledger = ledger }
 
+// TrustHandlers tells a stack not to look for unsafe middleware inside its claims. Call it before Stack.Middleware.
+func TrustHandlers(stack Linked) { stack.settleLink().settler.trustsHandlers = true }
+
+// TrustsHandlers reports whether TrustHandlers was called.
+func (s *Settler) TrustsHandlers() bool { return s.trustsHandlers }
+
 // treatment is how a suspect runs.
 type treatment uint8
 

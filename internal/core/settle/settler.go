@@ -84,6 +84,8 @@ type Settler struct {
 
 	mu       sync.Mutex
 	breakers map[string]*breaker
+
+	trustsHandlers bool
 }
 
 // New returns a Settler.

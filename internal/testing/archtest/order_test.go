@@ -41,8 +41,8 @@ var messagePath = [][]string{
 	in("internal/core", "outboxlink", "settle"),
 	{"middleware", "internal/transport/scheme"},
 	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "selector", "stomp"),
-	in("internal/transport", "amqpraw", "jmsmeta", "portable", "redial"),
-	{"internal/transport/tablequeue"},
+	in("internal/transport", "amqpraw", "intake", "jmsmeta", "portable", "redial"),
+	in("internal/transport", "mill", "tablequeue"),
 	{"internal/transport/unread", "middleware/broker/sqlqueue"},
 
 	// Features, transports and the router.

@@ -50,3 +50,18 @@ func TraitsOf(b broker.Broker) traits.Set {
 
 	return set
 }
+
+// TopicNamer is the optional interface of a transport whose subscriptions are not named after their topics.
+type TopicNamer interface {
+	// TopicsOf returns at least one topic for an argument of Subscribe.
+	TopicsOf(subscription string) []string
+}
+
+// TopicsOf returns the topics that a subscription reads.
+func TopicsOf(b broker.Broker, subscription string) []string {
+	if namer, ok := broker.As[TopicNamer](b); ok {
+		return namer.TopicsOf(subscription)
+	}
+
+	return []string{subscription}
+}

@@ -29,6 +29,8 @@ type Item struct {
 	Delivery broker.Delivery
 	// Settlement may be nil.
 	Settlement *inbound.Settlement
+	// AddValues derives the context of each delivery. It may be nil.
+	AddValues func(ctx context.Context) context.Context
 	// Done is called once. Unless the message was acked, the broker must deliver it again.
 	Done func(acked bool)
 }
@@ -109,6 +111,9 @@ func (e *entry) copyIn(ctx context.Context) *message.Message {
 	msg := message.NewMessage(e.Message.UUID, e.Message.Payload)
 	if e.Message.Metadata != nil {
 		msg.Metadata = maps.Clone(e.Message.Metadata)
+	}
+	if e.AddValues != nil {
+		ctx = e.AddValues(ctx)
 	}
 	msg.SetContext(ctx)
 	broker.SetDelivery(msg, e.Delivery)

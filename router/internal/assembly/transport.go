@@ -5,6 +5,9 @@ package assembly
 import (
 	"cmp"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
@@ -21,6 +24,8 @@ type Service struct {
 	// Router is service.Config.Router, with the service's outbox and ledger of calls.
 	Router router.Config
 	Inbox  *inbox.Inbox
+	// Lane is service.Config.Lane.
+	Lane func(msg *message.Message) string
 }
 
 // RouterOnRabbitMQ returns Router with the defaults that a service has on RabbitMQ.
@@ -43,6 +48,9 @@ type Transport struct {
 	Broker broker.Broker
 	// Owned makes the service close Broker.
 	Owned bool
+	// Host lets the application add a Watermill router and its publishers. A route of such a router has the name of its
+	// consumer as its Topic.
+	Host *mill.Host
 
 	// Router replaces Service.Router.
 	Router router.Config

@@ -14,6 +14,8 @@ type Plan struct {
 	// Direct lets subscribers call the stack themselves. Nothing may then be added to Watermill's router: no
 	// middleware, plugin or decorator.
 	Direct bool
+	// GuardedHandlers says that each handler keeps its own middleware from repeating it, or hiding its error.
+	GuardedHandlers bool
 	// SimulatedCrashes turns the counting of crashes off, for a test that injects faults into each statement.
 	SimulatedCrashes bool
 	// InProcess says that the relay passes messages to the handlers, so it can send none after they have stopped.

@@ -1,0 +1,149 @@
+package mill
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"sync/atomic"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/join"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// Handle runs the application's middleware and handler inside a claim, and writes what they return to the outbox.
+// began reports whether the message reached the handler.
+func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool, err error) {
+	from := c.arrivalOf(ctx)
+	h := from.handler
+	ctx = layered{Context: ctx, names: h.names, rest: pubSubValues{from.values, c}}
+	isRetry := from.ran.Load() || inbox.Attempt(ctx) > 1 || msg.Metadata[wire.HeaderRedrive] != ""
+
+	a := &attempt{}
+	running, cancel := context.WithCancelCause(context.WithValue(ctx, attemptKey{}, a))
+	defer cancel(nil)
+	a.cancel = cancel
+
+	msg.SetContext(running)
+	produced, err := h.chain(msg)
+	began, err = a.end(err)
+
+	if began {
+		from.ran.Store(true)
+	} else if err == nil && isRetry {
+		err = errRetryDropped
+	}
+	if err != nil {
+		return began, err
+	}
+
+	return began, h.publish(ctx, produced)
+}
+
+var (
+	errRetryDropped = inbox.Permanent(errors.New("a middleware has dropped a retry without calling the handler: " +
+		"if it deduplicates, remove it and redrive; if it filters, return service.Skip"))
+	errCalledAgain = errors.New("a middleware called the handler twice in one transaction: remove it")
+	errNotAwaited  = errors.New("a middleware returned before the handler did: wait for the handler")
+)
+
+// attempt is one pass through the application's middleware, inside a claim. The middleware sees errors and returned
+// messages as it does without Sekali. But it can neither repeat the handler, nor turn its error into a commit.
+type attempt struct {
+	cancel  context.CancelCauseFunc
+	failure atomic.Pointer[error] // the first one
+
+	began, returned atomic.Bool
+	refused         atomic.Bool // a write of the handler lacked its transaction
+}
+
+// attemptKey is the context key under which an attempt passes through the middleware, which has no other argument.
+type attemptKey struct{}
+
+// guard is the innermost middleware.
+func guard(fn message.HandlerFunc) message.HandlerFunc {
+	return func(msg *message.Message) ([]*message.Message, error) {
+		a, ok := msg.Context().Value(attemptKey{}).(*attempt)
+		if !ok {
+			join.NoteRefusal() // fails the run, even if a middleware hides this error
+			return nil, driver.ConfigErrorf("handle", "a middleware has replaced the context with the transaction: "+
+				"derive the new context from msg.Context()")
+		}
+
+		return a.call(fn, msg)
+	}
+}
+
+func (a *attempt) call(fn message.HandlerFunc, msg *message.Message) ([]*message.Message, error) {
+	if a.began.Swap(true) {
+		a.fail(errCalledAgain)
+		return nil, *a.failure.Load()
+	}
+
+	defer func() {
+		if v := recover(); v != nil {
+			a.fail(fmt.Errorf("panic: %v\n%s", v, debug.Stack()))
+			panic(v)
+		}
+	}()
+
+	mark := join.RefusalMark()
+	produced, err := fn(msg)
+	if err != nil {
+		a.fail(err)
+	}
+	a.refused.Store(join.RefusedSince(mark))
+	a.returned.Store(true)
+
+	return produced, err
+}
+
+// fail also ends the message's context, so that Watermill's Retry does not wait inside the transaction.
+func (a *attempt) fail(err error) {
+	a.failure.CompareAndSwap(nil, &err)
+	a.cancel(err)
+}
+
+// end returns the result of the attempt, given the result of the outermost middleware. No handler begins afterwards.
+func (a *attempt) end(outer error) (began bool, err error) {
+	began = a.began.Swap(true)
+	if began && !a.returned.Load() {
+		a.fail(errNotAwaited)
+	}
+	if a.refused.Load() {
+		join.NoteRefusal() // a middleware may have called the handler on another goroutine
+	}
+
+	failure := a.failure.Load()
+	switch {
+	case failure == nil:
+		return began, outer
+	case errors.Is(outer, context.Canceled):
+		return began, *failure
+	default:
+		return began, cmp.Or(outer, *failure)
+	}
+}
+
+// publish passes returned messages through the application's publisher decorators to the outbox.
+func (h *Handler) publish(ctx context.Context, produced []*message.Message) error {
+	if len(produced) == 0 {
+		return nil
+	}
+	if !h.publishes() {
+		return message.ErrOutputInNoPublisherHandler
+	}
+
+	copies := make([]*message.Message, len(produced)) // the handler may return the same messages again
+	for i, msg := range produced {
+		copies[i] = msg.Copy()
+		copies[i].SetContext(layered{Context: ctx, names: h.names, rest: context.WithoutCancel(msg.Context())})
+	}
+
+	return h.publisher.Publish(message.PublishTopicFromCtx(h.names), copies...)
+}

@@ -1,0 +1,52 @@
+package mill
+
+import (
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/portable"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// Name is stored with consumers and dead letters.
+const Name = "watermill"
+
+// Broker is the broker.Broker of a Host. Its subscribers get the names of consumers in place of topics.
+type Broker struct {
+	host *Host
+	lane func(msg *message.Message) string
+}
+
+// NewBroker returns a broker that can subscribe once the host has started. lane may be nil.
+func NewBroker(host *Host, lane func(msg *message.Message) string) *Broker {
+	return &Broker{host: host, lane: lane}
+}
+
+// Name implements broker.Broker.
+func (*Broker) Name() string { return Name }
+
+// Queue implements broker.Broker.
+func (*Broker) Queue(consumer string) string { return consumer }
+
+// TopicsOf implements port.TopicNamer.
+func (b *Broker) TopicsOf(consumer string) []string { return b.host.Consumer(consumer).Topics() }
+
+// DeadLetterQueues implements broker.Broker.
+func (*Broker) DeadLetterQueues(queue string) []string { return []string{queue + portable.DeadLetters} }
+
+// ToTopics implements broker.Broker.
+func (b *Broker) ToTopics() broker.Publisher { return b.host.Publishers }
+
+// ToQueues implements broker.Broker.
+func (*Broker) ToQueues() broker.Publisher { return portable.NoQueues{Product: "Watermill"} }
+
+// Capabilities implements broker.Capable.
+func (*Broker) Capabilities() broker.Capabilities {
+	return broker.Capabilities{DatabaseQueues: true, LaneMetadata: wire.HeaderLane}
+}
+
+// Ready implements broker.Broker. A Pub/Sub does not tell whether it is connected.
+func (*Broker) Ready() error { return nil }
+
+// Close closes the publishers.
+func (b *Broker) Close() error { return b.host.Publishers.close() }

@@ -1,0 +1,96 @@
+package mill
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"sync/atomic"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// arrival says how a message came from its Pub/Sub.
+type arrival struct {
+	handler *Handler
+	values  valuer      // of the Pub/Sub and of the subscriber's decorators
+	ran     atomic.Bool // an earlier attempt has reached the handler
+}
+
+// arrivalKey is the context key under which an arrival passes through the claim.
+type arrivalKey struct{}
+
+func (a *arrival) addTo(ctx context.Context) context.Context {
+	return context.WithValue(ctx, arrivalKey{}, a)
+}
+
+// arrivalOf makes up an arrival for a message from the database, such as a retry.
+func (c *Consumer) arrivalOf(ctx context.Context) *arrival {
+	if live, ok := ctx.Value(arrivalKey{}).(*arrival); ok {
+		return live
+	}
+
+	stored := &arrival{handler: c.Handlers[0], values: context.Background()}
+	d, _ := broker.DeliveryOf(ctx)
+	for _, h := range c.Handlers {
+		if h.Topic == d.Route {
+			stored.handler = h
+			break
+		}
+	}
+
+	return stored
+}
+
+type valuer interface{ Value(key any) any }
+
+// layered is the context of a transaction with further values. names come before its own values, and rest after them.
+type layered struct {
+	context.Context
+
+	names, rest valuer
+}
+
+// Value implements context.Context.
+func (l layered) Value(key any) any {
+	if v := l.names.Value(key); v != nil {
+		return v
+	}
+	if v := l.Context.Value(key); v != nil {
+		return v
+	}
+
+	return l.rest.Value(key)
+}
+
+// transaction is what watermill-sql puts into a message's context.
+type transaction interface {
+	Commit() error
+	Rollback() error
+}
+
+// pubSubValues shows a handler the context values of its Pub/Sub. It hides a transaction, which commits with the ack,
+// and so also after a failed attempt.
+type pubSubValues struct {
+	values   valuer
+	consumer *Consumer
+}
+
+// Value implements valuer.
+func (p pubSubValues) Value(key any) any {
+	v := p.values.Value(key)
+	if v == nil {
+		return nil
+	}
+
+	warning := "a handler reads a context value of its subscriber, which delayed retries and redrives lack: " +
+		"if it needs the value, copy it to the metadata in a subscriber decorator"
+	if _, foreign := v.(transaction); foreign {
+		warning = "a handler asks for its subscriber's transaction, and gets none: write through app.DB()"
+		v = nil
+	}
+	if _, warned := p.consumer.warned.LoadOrStore(reflect.TypeOf(key), true); !warned {
+		p.consumer.logger.Warn(warning, "consumer", p.consumer.Name, "key", fmt.Sprintf("%T", key))
+	}
+
+	return v
+}

@@ -1,0 +1,139 @@
+package mill
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/intake"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// closeWait limits each wait for a Pub/Sub at the end.
+const closeWait = 3 * time.Second
+
+// Subscriber implements broker.Broker. The application's subscribers stay open until [Host.Stop], because several
+// handlers can share one.
+func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	source := func(starting context.Context, name string, feed *pump.Feed) (func(), error) {
+		if c.Queues {
+			return nil, errors.ErrUnsupported
+		}
+
+		handlers := b.host.Consumer(name).Handlers
+		for _, h := range handlers {
+			if err := h.subscribe(starting, b.host.values); err != nil {
+				return nil, fmt.Errorf("topic %q: %w", h.Topic, err)
+			}
+		}
+
+		return func() {
+			var reading sync.WaitGroup
+			for _, h := range handlers {
+				itemOf := func(msg *message.Message) pump.Item { return b.item(name, h, msg) }
+				reader := intake.NewReader(feed, max(1, c.Concurrency), itemOf, b.host.logger)
+				reading.Go(func() { h.read(feed.Stopping, reader) })
+			}
+			reading.Wait()
+		}, nil
+	}
+
+	return pump.New(context.Background(), c, b.host.logger, source), nil
+}
+
+// subscribe returns when starting ends, even if the Pub/Sub does not. The subscription gets the values of a context.
+func (h *Handler) subscribe(starting, values context.Context) error {
+	if h.subscription != nil { // by an earlier try, which failed at another handler
+		return nil
+	}
+
+	s := intake.NewSubscription(values)
+	result := make(chan error, 1)
+	go func() {
+		var err error
+		s.Messages, err = h.subscriber.Subscribe(s.Context, h.Topic)
+		result <- err
+	}()
+
+	var err error
+	select {
+	case err = <-result:
+	case <-starting.Done():
+		err = fmt.Errorf("the Pub/Sub has not answered: %w", context.Cause(starting))
+	}
+	if err != nil {
+		s.Cancel()
+		return err
+	}
+	h.subscription = s
+
+	return nil
+}
+
+func (b *Broker) item(consumer string, h *Handler, received *message.Message) pump.Item {
+	d := broker.Delivery{Broker: Name, Queue: consumer, Route: h.Topic}
+	if b.lane != nil {
+		d.Lane = pump.LaneOf(received, b.lane, b.host.logger)
+	}
+
+	msg := received
+	if d.Lane != received.Metadata[wire.HeaderLane] {
+		msg = received.Copy()
+		msg.Metadata.Set(wire.HeaderLane, d.Lane)
+	}
+	from := &arrival{handler: h, values: context.WithoutCancel(received.Context())}
+
+	return pump.Item{Message: msg, Delivery: d, AddValues: from.addTo}
+}
+
+// read returns when the service, the handler or its subscription has stopped, and all its messages are settled.
+func (h *Handler) read(stopping context.Context, reader *intake.Reader) {
+	reading, stop := context.WithCancel(stopping)
+	defer stop()
+	defer context.AfterFunc(h.wanted, stop)()
+
+	reader.Read(reading, h.subscription)
+	h.subscription.Settle()
+	go h.subscription.Drain(nil)
+
+	if stopping.Err() == nil { // the other handlers go on
+		h.subscription.Cancel()
+		h.end()
+	}
+}
+
+// closeSubscribers closes before it cancels: at the end of its context, watermill-sql rolls back the acks of its batch.
+func closeSubscribers(handlers []*Handler, logger *slog.Logger) {
+	var subscribed []*Handler
+	for _, h := range handlers {
+		if h.subscription != nil {
+			subscribed = append(subscribed, h)
+			go h.subscription.Drain(nil)
+		}
+	}
+
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		for _, h := range subscribed {
+			if err := h.subscriber.Close(); err != nil {
+				logger.Warn("cannot close a subscriber, so its last messages may come again", "handler", h.Name, "err", err)
+			}
+		}
+	}()
+
+	intake.Await(closed, closeWait)
+	for _, h := range subscribed {
+		h.subscription.Cancel()
+	}
+	if !intake.Await(closed, closeWait) {
+		logger.Warn("a subscriber does not close, so its last messages may come again")
+	}
+}

@@ -1,0 +1,116 @@
+package service_test
+
+import (
+	"context"
+	"database/sql"
+	"errors"
+	"log/slog"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// application is a Watermill application on GoChannel, whose handlers write to the table effects.
+type application struct {
+	*service.App
+
+	t      *testing.T
+	pool   *sql.DB
+	router *message.Router
+	pubSub *gochannel.GoChannel
+}
+
+// newApplication retries through the database, without a wait.
+func newApplication(t *testing.T, db inbox.Database, c service.Config) *application {
+	t.Helper()
+	c.Name = "shop"
+	if c.Logger == nil {
+		c.Logger = slog.New(slog.DiscardHandler)
+	}
+	c.Router.Stack.InPlace = time.Nanosecond
+	c.Router.Stack.Delays = []time.Duration{time.Millisecond}
+	testkit.Exec(t, db.Pool, "CREATE TABLE IF NOT EXISTS effects (handler text, body text)")
+
+	app := open(t, db, service.Watermill, c)
+	r, err := app.NewRouter(message.RouterConfig{}, nil)
+	testkit.Must(t, err)
+
+	return &application{App: app, t: t, pool: db.Pool, router: r, pubSub: gochannel.NewGoChannel(gochannel.Config{}, nil)}
+}
+
+func (a *application) write(msg *message.Message) error {
+	ctx := msg.Context()
+	_, err := a.DB().ExecContext(ctx, "INSERT INTO effects VALUES ($1, $2)", message.HandlerNameFromCtx(ctx), string(msg.Payload))
+
+	return err
+}
+
+// send publishes messages whose UUIDs are their bodies.
+func (a *application) send(topic string, ids ...string) {
+	for _, id := range ids {
+		testkit.Must(a.t, a.pubSub.Publish(topic, message.NewMessage(id, []byte(id))))
+	}
+}
+
+func (a *application) effects(handler string) int {
+	return count(a.t, a.pool, "effects WHERE handler = '"+handler+"'")
+}
+
+func TestEachWatermillHandlerOfATopicTakesEffectOnce(t *testing.T) {
+	t.Parallel()
+	a := newApplication(t, sqlite(t), service.Config{})
+	a.pubSub = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, nil)
+
+	var runs atomic.Int32
+	a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.write)
+	a.router.AddConsumerHandler("ship", "reserved", a.pubSub, a.write)
+	a.router.AddHandler("reserve", "orders", a.pubSub, "reserved", a.pubSub, func(msg *message.Message) ([]*message.Message, error) {
+		err := a.write(msg)
+		if runs.Add(1) == 1 {
+			err = errors.New("not yet")
+		}
+		return []*message.Message{message.NewMessage("r"+msg.UUID, msg.Payload)}, err
+	})
+	stop := start(t, a.App)
+
+	a.send("orders", "1", "2", "2", "3", "3")
+	until(t, "all orders are shipped", func() bool { return a.effects("ship") >= 3 && count(t, a.pool, "sekali_outbox") == 0 })
+	stop()
+
+	for _, handler := range []string{"invoice", "reserve", "ship"} {
+		if n := a.effects(handler); n != 3 {
+			t.Errorf("%s has %d effects, want 3", handler, n)
+		}
+	}
+}
+
+func TestTheCloseOfAWatermillRouterLetsItsHandlersCommit(t *testing.T) {
+	t.Parallel()
+	a := newApplication(t, sqlite(t), service.Config{})
+
+	began := make(chan struct{})
+	a.router.AddConsumerHandler("invoice", "orders", a.pubSub, func(msg *message.Message) error {
+		close(began)
+		testkit.Poll(testkit.Patience, func() bool { return a.Ready() != nil })
+		return a.write(msg)
+	})
+	ended := make(chan error, 1)
+	go func() { ended <- a.Run(context.Background()) }()
+
+	<-a.router.Running()
+	a.send("orders", "1")
+	<-began
+	testkit.Must(t, a.router.Close())
+
+	if n := a.effects("invoice"); n != 1 {
+		t.Errorf("%d effects after Close, want 1", n)
+	}
+	testkit.Must(t, <-ended)
+}
