@@ -155,7 +155,7 @@ func openWatermill(s assembly.Service) (assembly.Transport, error) {
 					"add a handler to the router of NewRouter", r.Topic)
 			}
 		}
-		return nil
+		return host.Check(s.Lane != nil)
 	}
 
 	return assembly.Transport{Broker: mill.NewBroker(host, s.Lane), Owned: true, Host: host, Router: s.Router, Prepare: prepare}, nil

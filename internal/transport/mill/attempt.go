@@ -1,10 +1,10 @@
 package mill
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"runtime/debug"
 	"sync/atomic"
 
@@ -13,18 +13,20 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Handle runs the application's middleware and handler inside a claim, and writes what they return to the outbox.
 // began reports whether the message reached the handler.
 func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool, err error) {
-	from := c.arrivalOf(ctx)
+	from, err := c.arrivalOf(ctx)
+	if err != nil {
+		return false, err
+	}
 	h := from.handler
 	ctx = layered{Context: ctx, names: h.names, rest: pubSubValues{from.values, c}}
 	isRetry := from.ran.Load() || inbox.Attempt(ctx) > 1 || msg.Metadata[wire.HeaderRedrive] != ""
 
-	a := &attempt{}
+	a := &attempt{handler: h, logger: c.logger}
 	running, cancel := context.WithCancelCause(context.WithValue(ctx, attemptKey{}, a))
 	defer cancel(nil)
 	a.cancel = cancel
@@ -32,22 +34,33 @@ func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool
 	msg.SetContext(running)
 	produced, err := h.chain(msg)
 	began, err = a.end(err)
+	if err == nil && isNacked(msg) {
+		err = errNacked
+	}
 
 	if began {
 		from.ran.Store(true)
-	} else if err == nil && isRetry {
-		err = errRetryDropped
+	} else if err == nil {
+		err = a.checkDrop(running, isRetry)
 	}
 	if err != nil {
 		return began, err
 	}
 
-	return began, h.publish(ctx, produced)
+	return began, a.publish(ctx, produced)
+}
+
+func isNacked(msg *message.Message) bool {
+	select {
+	case <-msg.Nacked():
+		return true
+	default:
+		return false
+	}
 }
 
 var (
-	errRetryDropped = inbox.Permanent(errors.New("a middleware has dropped a retry without calling the handler: " +
-		"if it deduplicates, remove it and redrive; if it filters, return service.Skip"))
+	errNacked      = errors.New("the handler or a middleware called Nack: return an error instead, so that the cause is recorded")
 	errCalledAgain = errors.New("a middleware called the handler twice in one transaction: remove it")
 	errNotAwaited  = errors.New("a middleware returned before the handler did: wait for the handler")
 )
@@ -55,11 +68,14 @@ var (
 // attempt is one pass through the application's middleware, inside a claim. The middleware sees errors and returned
 // messages as it does without Sekali. But it can neither repeat the handler, nor turn its error into a commit.
 type attempt struct {
+	handler *Handler
+	logger  *slog.Logger
 	cancel  context.CancelCauseFunc
 	failure atomic.Pointer[error] // the first one
 
 	began, returned atomic.Bool
 	refused         atomic.Bool // a write of the handler lacked its transaction
+	dropped         atomic.Bool // the middleware has returned nil without calling the handler
 }
 
 // attemptKey is the context key under which an attempt passes through the middleware, which has no other argument.
@@ -71,8 +87,8 @@ func guard(fn message.HandlerFunc) message.HandlerFunc {
 		a, ok := msg.Context().Value(attemptKey{}).(*attempt)
 		if !ok {
 			join.NoteRefusal() // fails the run, even if a middleware hides this error
-			return nil, driver.ConfigErrorf("handle", "a middleware has replaced the context with the transaction: "+
-				"derive the new context from msg.Context()")
+			return nil, inbox.Permanent(errors.New("a middleware has replaced the context with the transaction: " +
+				"derive the new context from msg.Context(), and copy a message with CopyWithContext"))
 		}
 
 		return a.call(fn, msg)
@@ -82,6 +98,9 @@ func guard(fn message.HandlerFunc) message.HandlerFunc {
 func (a *attempt) call(fn message.HandlerFunc, msg *message.Message) ([]*message.Message, error) {
 	if a.began.Swap(true) {
 		a.fail(errCalledAgain)
+		if a.dropped.Load() {
+			a.noteLateCall(msg.UUID)
+		}
 		return nil, *a.failure.Load()
 	}
 
@@ -121,17 +140,20 @@ func (a *attempt) end(outer error) (began bool, err error) {
 
 	failure := a.failure.Load()
 	switch {
-	case failure == nil:
+	case failure == nil || !began:
 		return began, outer
 	case errors.Is(outer, context.Canceled):
 		return began, *failure
+	case outer == nil:
+		return began, fmt.Errorf("%w (a middleware returned nil for this error: return it, or service.Skip)", *failure)
 	default:
-		return began, cmp.Or(outer, *failure)
+		return began, outer
 	}
 }
 
 // publish passes returned messages through the application's publisher decorators to the outbox.
-func (h *Handler) publish(ctx context.Context, produced []*message.Message) error {
+func (a *attempt) publish(ctx context.Context, produced []*message.Message) error {
+	h := a.handler
 	if len(produced) == 0 {
 		return nil
 	}
@@ -142,7 +164,7 @@ func (h *Handler) publish(ctx context.Context, produced []*message.Message) erro
 	copies := make([]*message.Message, len(produced)) // the handler may return the same messages again
 	for i, msg := range produced {
 		copies[i] = msg.Copy()
-		copies[i].SetContext(layered{Context: ctx, names: h.names, rest: context.WithoutCancel(msg.Context())})
+		copies[i].SetContext(a.contextOfReturned(ctx, msg.Context()))
 	}
 
 	return h.publisher.Publish(message.PublishTopicFromCtx(h.names), copies...)

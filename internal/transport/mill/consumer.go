@@ -43,6 +43,7 @@ type Handler struct {
 	publisher  message.Publisher   // outboxed inside the application's decorators
 	outboxed   *outboxed
 	names      context.Context // has the values of message.HandlerNameFromCtx and its siblings
+	drops      drops
 
 	probe  *message.Message
 	probes chan *message.Message

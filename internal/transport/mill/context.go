@@ -6,7 +6,10 @@ import (
 	"reflect"
 	"sync/atomic"
 
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // arrival says how a message came from its Pub/Sub.
@@ -24,9 +27,9 @@ func (a *arrival) addTo(ctx context.Context) context.Context {
 }
 
 // arrivalOf makes up an arrival for a message from the database, such as a retry.
-func (c *Consumer) arrivalOf(ctx context.Context) *arrival {
+func (c *Consumer) arrivalOf(ctx context.Context) (*arrival, error) {
 	if live, ok := ctx.Value(arrivalKey{}).(*arrival); ok {
-		return live
+		return live, nil
 	}
 
 	stored := &arrival{handler: c.Handlers[0], values: context.Background()}
@@ -34,11 +37,39 @@ func (c *Consumer) arrivalOf(ctx context.Context) *arrival {
 	for _, h := range c.Handlers {
 		if h.Topic == d.Route {
 			stored.handler = h
-			break
+			return stored, nil
 		}
 	}
+	if topics := c.Topics(); len(topics) > 1 {
+		return nil, inbox.Permanent(fmt.Errorf("the message is from topic %q, but its consumer has handlers for %q: "+
+			"add a handler for it, and redrive", d.Route, topics))
+	}
 
-	return stored
+	return stored, nil
+}
+
+// contextOfReturned returns the context in which a returned message is published. If the handler has derived the
+// message's own context from this attempt, its values replace the claim's, as a child span replaces its parent.
+func (a *attempt) contextOfReturned(claim, own context.Context) context.Context {
+	values := withoutClaim{context.WithoutCancel(own)}
+	if own.Value(attemptKey{}) == a {
+		return layered{Context: claim, names: values, rest: a.handler.names}
+	}
+
+	return layered{Context: claim, names: a.handler.names, rest: values}
+}
+
+// withoutClaim hides Sekali's transaction in a context, which may belong to another handler or to an ended savepoint.
+type withoutClaim struct{ values valuer }
+
+// Value implements valuer.
+func (w withoutClaim) Value(key any) any {
+	switch key.(type) {
+	case txn.Key, driver.HandleKey, attemptKey:
+		return nil
+	default:
+		return w.values.Value(key)
+	}
 }
 
 type valuer interface{ Value(key any) any }
@@ -77,7 +108,7 @@ type pubSubValues struct {
 
 // Value implements valuer.
 func (p pubSubValues) Value(key any) any {
-	v := p.values.Value(key)
+	v := withoutClaim{p.values}.Value(key)
 	if v == nil {
 		return nil
 	}

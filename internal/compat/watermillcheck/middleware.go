@@ -1,0 +1,104 @@
+package watermillcheck
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+)
+
+const (
+	stockMiddleware = "/message/router/middleware"
+
+	deduplicatingPublisher = "middleware.deduplicatingPublisherDecorator"
+	dropsRepeatedPublish   = "the Deduplicator's PublisherDecorator drops a message whose first publish failed " +
+		"or was rolled back: remove it"
+)
+
+// unsafeMiddleware is stock middleware that gives wrong results inside a claim.
+type unsafeMiddleware struct {
+	file, receiver string
+	reason         string
+	// onlyByHand says that it does no harm in AddMiddleware, where it cannot repeat the handler.
+	onlyByHand bool
+}
+
+var refusedMiddleware = []unsafeMiddleware{
+	{
+		file: "deduplicator.go", receiver: "(*Deduplicator)",
+		reason: "Watermill's Deduplicator drops the retry of a failed message: remove it, the claim deduplicates; " +
+			"for another key than the message's ID, set Key in Config.Handlers",
+	},
+	{
+		file:   "duplicator.go",
+		reason: "Watermill's Duplicator runs the handler twice in one transaction: remove it, and test duplicates with servicetest",
+	},
+	{
+		file: "ignore_errors.go", receiver: "IgnoreErrors",
+		reason: "Watermill's IgnoreErrors hides whether the handler's writes should commit: remove it, " +
+			"and return nil to commit or service.Skip to roll back",
+	},
+	{
+		file: "poison.go", receiver: "poisonQueue",
+		reason: "Watermill's PoisonQueue publishes a message that is also retried: remove it, " +
+			"the service keeps dead letters; in place of a filter, return service.Permanent(err)",
+	},
+	{
+		file: "retry.go", receiver: "Retry", onlyByHand: true,
+		reason: "Watermill's Retry around the handler's function repeats its writes in one transaction: remove it, the service retries",
+	},
+}
+
+func (m unsafeMiddleware) matches(s source) bool {
+	return strings.HasSuffix(s.file, stockMiddleware+"/"+m.file) ||
+		strings.HasSuffix(s.name, stockMiddleware+"."+m.receiver+".Middleware-fm")
+}
+
+// CheckMiddleware refuses the stock middleware and publisher decorators that give wrong results inside a claim.
+func (a Application) CheckMiddleware() error {
+	var errs []error
+	refuse := func(reason string, applies func(h Handler) bool) {
+		var names []string
+		for _, h := range a.Handlers {
+			if applies(h) {
+				names = append(names, h.Name)
+			}
+		}
+		if len(names) > 0 {
+			errs = append(errs, fmt.Errorf("handlers %q: %s", names, reason))
+		}
+	}
+
+	for _, m := range refusedMiddleware {
+		refuse(m.reason, func(h Handler) bool {
+			byHand := m.matches(sourceOf(reflect.ValueOf(h.Func)))
+			return byHand || !m.onlyByHand && slices.ContainsFunc(a.middlewareOf(h), m.matches)
+		})
+	}
+	refuse(dropsRepeatedPublish, func(h Handler) bool {
+		return slices.ContainsFunc(layersOf(h.Publisher), func(l layer) bool {
+			return !l.optional && stockType(l.value) == deduplicatingPublisher
+		})
+	})
+
+	return errors.Join(errs...)
+}
+
+// middlewareOf includes the outermost closure, which reveals stock middleware that a function of the application applies.
+func (a Application) middlewareOf(h Handler) []source {
+	all := []source{sourceOf(reflect.ValueOf(h.Chain))}
+
+	added := at(reflect.ValueOf(a.Router), "middlewares")
+	if added.Kind() != reflect.Slice {
+		return all
+	}
+	for i := range added.Len() {
+		m := added.Index(i)
+		if isTrue(at(m, "IsRouterLevel")) || text(at(m, "HandlerName")) == h.Name {
+			all = append(all, sourceOf(at(m, "Handler")))
+		}
+	}
+
+	return all
+}

@@ -1,0 +1,51 @@
+package mill
+
+import (
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+)
+
+// Check refuses the middleware, subscribers and publishers that would lose or double effects, and logs each warning once.
+// Call it after Start.
+func (h *Host) Check(hasLane bool) error {
+	app := h.application()
+	app.HasLane = hasLane
+
+	warnings, err := app.CheckPubSubs()
+	for _, w := range warnings {
+		h.logger.Warn(w.Text, "affects", strings.Join(w.Subjects, ", "))
+	}
+
+	return errors.Join(h.CheckMiddleware(), err)
+}
+
+// CheckMiddleware is the part of Check that also applies to a test with other Pub/Subs.
+func (h *Host) CheckMiddleware() error { return h.application().CheckMiddleware() }
+
+func (h *Host) application() watermillcheck.Application {
+	app := watermillcheck.Application{Router: h.router, Publishers: make(map[string]message.Publisher)}
+	for name, o := range h.Publishers.byName {
+		app.Publishers[name] = o.target
+	}
+
+	for _, consumer := range slices.Sorted(maps.Keys(h.consumers)) {
+		for _, handler := range h.consumers[consumer].Handlers {
+			checked := watermillcheck.Handler{
+				Name: handler.Name, Consumer: consumer, Topic: handler.Topic,
+				Func: handler.fn, Chain: handler.chain, Subscriber: handler.subscriber,
+			}
+			if handler.publishes() {
+				checked.Publisher = handler.publisher
+			}
+			app.Handlers = append(app.Handlers, checked)
+		}
+	}
+
+	return app
+}

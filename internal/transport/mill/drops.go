@@ -1,0 +1,58 @@
+package mill
+
+import (
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// lateWait is how long a handler's first dropped message waits for a call from another goroutine.
+const lateWait = 250 * time.Millisecond
+
+var errRetryDropped = inbox.Permanent(errors.New("a middleware has dropped a retry without calling the handler: " +
+	"if it deduplicates, remove it and redrive; if it filters, return service.Skip"))
+
+// drops records why a handler's middleware returns nil without having called it. A filter does so, but also a
+// middleware that leaves the call to a goroutine.
+type drops struct {
+	filters   atomic.Bool // no call has followed a drop within lateWait
+	callsLate atomic.Bool // a call has followed a drop; overrules filters
+}
+
+// checkDrop returns nil if a message may commit although it has not reached the handler.
+func (a *attempt) checkDrop(ctx context.Context, isRetry bool) error {
+	seen := &a.handler.drops
+	a.dropped.Store(true)
+
+	if !isRetry && !seen.filters.Load() && !seen.callsLate.Load() {
+		select {
+		case <-ctx.Done(): // a late call fails the attempt
+		case <-time.After(lateWait):
+		}
+	}
+	if a.failure.Load() != nil {
+		seen.callsLate.Store(true)
+	}
+
+	switch {
+	case seen.callsLate.Load():
+		return errNotAwaited
+	case isRetry:
+		return errRetryDropped
+	case !seen.filters.Swap(true):
+		a.logger.Warn("a middleware has dropped a message, which now counts as processed: "+
+			"if it deduplicates, remove it; if it filters, return service.Skip", "handler", a.handler.Name)
+	}
+
+	return nil
+}
+
+// noteLateCall keeps the handler's later drops from committing. This attempt may have committed already.
+func (a *attempt) noteLateCall(id string) {
+	a.handler.drops.callsLate.Store(true)
+	a.logger.Error("a middleware called the handler after it had returned nil, so this message may have no effect: "+
+		"wait for the handler", "handler", a.handler.Name, "message_id", id)
+}
