@@ -21,6 +21,7 @@ var refusals struct {
 
 	mu            sync.Mutex
 	recent, older map[string]uint64
+	watchers      map[string]func() // by goroutine
 }
 
 // ErrIgnoredRefusal fails a run whose handler reports success after a refusal.
@@ -57,6 +58,28 @@ func NoteRefusal() {
 		refusals.older, refusals.recent = refusals.recent, map[string]uint64{}
 	}
 	refusals.recent[id] = refusals.count.Add(1)
+	if watcher := refusals.watchers[id]; watcher != nil {
+		watcher()
+	}
+}
+
+// WatchRefusals calls fn during each refusal on this goroutine, until stop is called. A test kit needs it because the
+// refused context does not lead to the run. fn must not block, or call this package.
+func WatchRefusals(fn func()) (stop func()) {
+	id := txn.GoroutineID()
+	refusals.mu.Lock()
+	defer refusals.mu.Unlock()
+
+	if refusals.watchers == nil {
+		refusals.watchers = map[string]func(){}
+	}
+	refusals.watchers[id] = fn
+
+	return func() {
+		refusals.mu.Lock()
+		defer refusals.mu.Unlock()
+		delete(refusals.watchers, id)
+	}
 }
 
 // RefusalMark returns the present moment, for RefusedSince.

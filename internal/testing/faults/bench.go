@@ -40,6 +40,8 @@ type traits struct {
 	batch    bool
 	service  bool // it is a handler of package service, and may rightly do nothing
 	producer bool // it is a request or a job, which has no claim of the kit's
+
+	hosted bool // it is a handler of the application's Watermill router
 }
 
 // resolves reports whether one lost answer must not need an operator.

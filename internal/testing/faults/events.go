@@ -39,7 +39,9 @@ func (c *collector) PublishEach(_ context.Context, topic string, msgs ...*messag
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, msg := range msgs {
-		c.events = append(c.events, Event{Topic: topic, Message: msg.Copy()})
+		sent := msg.Copy()
+		delete(sent.Metadata, header.HeaderSendPublisher) // the test stands in for all publishers
+		c.events = append(c.events, Event{Topic: topic, Message: sent})
 	}
 
 	return make([]error, len(msgs))

@@ -153,7 +153,7 @@ func (a *App) step(t testing.TB, j job, others []job, mayWait bool) (caused []jo
 	ctx, c := t.Context(), a.consumerOf(j)
 	b := &bench{
 		Place: a.Place, t: t, subject: trial{a, j}, effects: a.config.Effects, vary: nature{},
-		traits: traits{calls: c.Calls, batch: len(j.posts) > 1, service: true, producer: j.producer != nil},
+		traits: traits{calls: c.Calls, batch: len(j.posts) > 1, service: true, producer: j.producer != nil, hosted: c.hosted()},
 	}
 
 	r, err := b.run(story{warm: true})

@@ -190,6 +190,12 @@ func (b *bench) undisturbed(r *result) *finding {
 			return b.outside(q, "", fmt.Sprintf("It failed already in an undisturbed run, probably because it waits for a lock that the message's transaction has: %v.", q.err))
 		}
 	}
+	if at := r.refused.Load(); at != nil && r.err != nil && b.hosted && b.calls == nil {
+		return &finding{
+			headline: at.withCaller() + " uses a context without the message's transaction: " + r.err.Error(),
+			advice:   "Pass msg.Context(), or the ctx of a CQRS handler, to each repository and bus, and to SetContext before Publish.",
+		}
+	}
 	if r.err != nil {
 		f := &finding{headline: "The handler fails in an undisturbed run: " + r.err.Error(), advice: "The test needs a handler that succeeds. Does the seed have everything that it needs?"}
 		if r.failed != nil {
@@ -347,9 +353,13 @@ func (b *bench) again(want, got []effect) *finding {
 		all = want
 	}
 	last := all[len(all)-1]
+	instead := "Publish a message instead, and make the call in service.HandleCall, which gives it a key."
+	if b.hosted {
+		instead = "Publish through app.Publisher. Make a call in a handler of its own, with a Call in Config.Handlers, which gives it a key."
+	}
 	f := &finding{headline: fmt.Sprintf("%s has %d effects outside of the database instead of %d.", last.withCaller(), len(got), len(want)), advice: "What a handler does outside of the database happens again with the next delivery. " + b.say(
 		"Send messages with an outbox. Give another service a key by which it recognises the repetition: claim, _ := inbox.Current(ctx), then claim.Key.",
-		"Publish a message instead, and make the call in service.HandleCall, which gives it a key.")}
+		instead)}
 	if b.calls != nil {
 		f.advice = "The call was repeated, and the other service could not know that. Send it calls.Key(ctx), or use calls.Transport, and set Config.Header to the header that the service reads. Return calls.NotMade only if the request has certainly not taken effect: after a timeout, that is not known. If there is a Find, it must find each request by its key: set FindAfter if its search lags."
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
@@ -24,6 +25,8 @@ type Broker interface {
 type Subscription struct {
 	// Topic can be a pattern.
 	Topic string
+	// Reads has the topics of a consumer of a Watermill router, whose Topic is its name. It is nil for other consumers.
+	Reads []string
 	// Route returns a published message as this consumer would get it, or nil.
 	Route func(topic string, msg *message.Message) *message.Message
 	// Handlers are named as in Observer.Reached.
@@ -33,6 +36,9 @@ type Subscription struct {
 	// Calls is nil unless the handler makes calls. The Broker may change it.
 	Calls *calls.Config
 }
+
+// hosted reports whether the handlers are on the application's Watermill router.
+func (s Subscription) hosted() bool { return s.Reads != nil }
 
 // queues is the broker of one instance. It keeps nothing: a turn hands it each message, and gets back the retries and
 // dead letters. A topic is its queue.
@@ -58,8 +64,9 @@ type post struct {
 }
 
 var (
-	_ Broker         = (*queues)(nil)
-	_ broker.Delayer = (*queues)(nil)
+	_ Broker          = (*queues)(nil)
+	_ broker.Delayer  = (*queues)(nil)
+	_ port.TopicNamer = (*queues)(nil)
 )
 
 func newQueues() *queues { return &queues{consumers: map[string]*consumer{}} }
@@ -82,6 +89,18 @@ func (q *queues) Consumes(c Subscription) {
 		*c.Calls, c.Calls = shortened(configured), &configured
 	}
 	q.consumers[c.Topic] = &consumer{Subscription: c}
+}
+
+// TopicsOf implements port.TopicNamer.
+func (q *queues) TopicsOf(subscription string) []string {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	if c := q.consumers[subscription]; c != nil && c.hosted() {
+		return c.Reads
+	}
+
+	return []string{subscription}
 }
 
 // Delays implements broker.Delayer. A retry does not wait, whatever they are.

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"runtime/pprof"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -38,6 +39,8 @@ type result struct {
 
 	uncertain bool // an operator has to ask the other service, which is right if it promises nothing
 	racing    bool // handlers of different messages run at once
+
+	refused atomic.Pointer[site] // the first statement or publish whose context lacked the transaction
 
 	mu      sync.Mutex
 	err     error    // the message became a dead letter
@@ -157,6 +160,13 @@ func (r *result) fails(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.err = err
+}
+
+// noteRefusal runs on the goroutine whose write is refused.
+func (r *result) noteRefusal() {
+	if at := here(); at.file != "" {
+		r.refused.CompareAndSwap(nil, &at)
+	}
 }
 
 // observe calls a handler, and notes how it behaves. produced returns its messages afterwards.

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	joining "github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/message/encodetrace"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
@@ -39,6 +40,7 @@ type turn struct {
 
 // Observe implements Observer.
 func (t *turn) Observe(ctx context.Context, run func(ctx context.Context) error) error {
+	defer joining.WatchRefusals(t.result.noteRefusal)()
 	t.locked(func() { t.called, t.encoded = true, nil })
 	err := t.wire.observe(withTurn(ctx, t), t.result, run, t.produced)
 	if err == nil || errors.Is(err, inbox.Skip) {

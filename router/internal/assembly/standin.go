@@ -79,6 +79,9 @@ func (s *StandIn) checkRoute(r Route) error {
 	return r.AddTo(s.dryRun)
 }
 
+// SetConcurrency replaces the concurrency of production, for a transport whose default differs from RabbitMQ's.
+func (s *StandIn) SetConcurrency(n int) { s.production.Concurrency = n }
+
 // Adapt removes the settings of routes that do not apply in this process, and gives calls time to finish.
 func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
 	s.declareConcurrency(routes)

@@ -12,6 +12,9 @@
 // schema is the SQL for your tables and rows, config is the [service.Config] of production, and setUp adds your
 // handlers. Besides [Send], an input can be an HTTP [Request], a [Job], or time that passes ([Elapse]).
 //
+// A Watermill application calls [service.App.NewRouter] and [service.App.Publisher] in setUp. The test takes the place of
+// its Pub/Subs, and gives each message to every consumer of its topic.
+//
 // # What it checks
 //
 // [Service.Deliver] follows the messages through every handler, batch and call that they reach, also by way of what

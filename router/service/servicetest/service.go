@@ -78,7 +78,10 @@ func start[DB, C any](
 			t.Cleanup(func() { _ = db.Pool.Close() })
 		}
 
-		app, err := service.Open(ctx, db, service.InProcess, c)
+		inProcess := c // which refuses the settings of a Watermill application
+		inProcess.Handlers = nil
+		inProcess.Lane = nil
+		app, err := service.Open(ctx, db, service.InProcess, inProcess)
 		if err != nil {
 			return err
 		}
@@ -160,7 +163,7 @@ func (s *Service) Deliver(t testing.TB, inputs ...Input) {
 }
 
 // Unreached returns the topics of the handlers that no message has reached yet, each followed by its Type in
-// parentheses if it has one. The test also logs them at its end.
+// parentheses if it has one. Handlers of a Watermill router appear by name. The test also logs them at its end.
 func (s *Service) Unreached() []string { return s.app.Unreached() }
 
 // DB returns a pool for looking at the tables between deliveries, or for changing them.

@@ -31,7 +31,13 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 	parts.Recovery.InTest = true
 	config.Outbox = unrelayed{config.Outbox, outboxlink.To(parts)}
 
+	s.Router.Outbox = traced{config.Outbox, outboxlink.To(parts)}
+	hosted := newApplication(s, t.Broker)
+
 	prepare := func(c *router.Config, routes []*assembly.Route) error {
+		if hosted.inUse() {
+			return hosted.prepare(standIn, c, routes)
+		}
 		if err := standIn.Check(routes); err != nil {
 			return err
 		}
@@ -39,14 +45,16 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 
 		for _, r := range routes {
 			r.Config.MaxAttempts = maxAttempts
-			observe(r)
+			observe(r, func(_ context.Context, h *assembly.Handler) string { return handlerName(r, h) })
 			t.Consumes(subscriptionOf(r, standIn.Bindings))
 		}
 
 		return nil
 	}
 
-	return assembly.Transport{Broker: t.Broker, Router: config, Prepare: prepare, NoRedrives: true, NoCrashCount: true}, nil
+	return assembly.Transport{
+		Broker: t.Broker, Host: hosted.production.Host, Router: config, Prepare: prepare, NoRedrives: true, NoCrashCount: true,
+	}, nil
 }
 
 // unrelayed is an outbox whose messages stay.
@@ -84,11 +92,11 @@ func handlerName(r *assembly.Route, h *assembly.Handler) string {
 }
 
 // observe wraps the funcs of a route, so that the test sees each run, and which handler it reaches.
-func observe(r *assembly.Route) {
+func observe(r *assembly.Route, nameOf func(context.Context, *assembly.Handler) string) {
 	for _, h := range r.Handlers {
 		run := h.Run
 		h.Run = func(ctx context.Context, msgs []*message.Message) error {
-			faults.ObserverOf(ctx).Reached(handlerName(r, h))
+			faults.ObserverOf(ctx).Reached(nameOf(ctx, h))
 			return run(ctx, msgs)
 		}
 	}

@@ -1,0 +1,36 @@
+package assembly
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/router"
+)
+
+// OpenWatermill opens the transport of a Watermill application. Package servicetest applies its defaults and refusals, too.
+func OpenWatermill(s Service) (Transport, error) {
+	if s.PubSub || s.NoDeclare {
+		return Transport{}, errors.New("PubSub and NoDeclare do not apply to service.Watermill: " +
+			"remove them, and configure your subscribers and publishers")
+	}
+	if s.Router.Stack.Consumer != "" || s.Router.Stack.Queue != "" {
+		return Transport{}, errors.New("with Router.Stack.Consumer or Queue, all handlers would share their claims: " +
+			"set each Consumer in Config.Handlers")
+	}
+	s.Router.Concurrency = cmp.Or(s.Router.Concurrency, 1) // otherwise a retry runs beside a sequential subscriber
+
+	host := mill.NewHost(s.Router.Outbox, s.Logger)
+	prepare := func(_ *router.Config, routes []*Route) error {
+		for _, r := range routes {
+			if host.Consumer(r.Topic) == nil {
+				return fmt.Errorf("handle %q: with service.Watermill, Handle, HandleBatch and HandleCall have no subscriber: "+
+					"add a handler to the router of NewRouter", r.Topic)
+			}
+		}
+		return nil
+	}
+
+	return Transport{Broker: mill.NewBroker(host, s.Lane), Owned: true, Host: host, Router: s.Router, Prepare: prepare}, nil
+}
