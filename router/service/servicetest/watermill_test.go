@@ -14,6 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/components/cqrs"
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -174,12 +175,18 @@ func TestAWatermillApplicationThatWouldNotStartFailsTheTest(t *testing.T) {
 
 	for want, c := range map[string]service.Config{
 		besideRouter:       {},
+		"PoisonQueue":      {},
 		"PubSub":           {PubSub: true},
 		"Topology":         forRabbitMQ,
 		"correct the name": {Handlers: map[string]service.HandlerConfig{"shop": {}}},
 	} {
 		add := func(app *service.App, r *message.Router) {
 			r.AddConsumerHandler("ship", "orders", offline{}, func(*message.Message) error { return nil })
+			if want == "PoisonQueue" {
+				poison, err := middleware.PoisonQueue(offline{}, "poison")
+				testkit.Must(t, err)
+				r.AddMiddleware(poison)
+			}
 			if want == besideRouter {
 				reserving(decrement)(app, nil)
 			}
