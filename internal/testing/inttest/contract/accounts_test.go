@@ -88,25 +88,25 @@ func (p *program) book(ctx context.Context, j job) (int, error) {
 		}
 	}
 	balance += j.Amount
-	_, err = p.db.ExecContext(ctx,
-		"INSERT INTO accounts VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET balance = $2", j.Group, balance)
+	_, err = p.db.ExecContext(ctx, p.Store.dialect().save, j.Group, balance)
 
 	return balance, err
 }
 
 func (p *program) load(ctx context.Context, account string) (balance int, err error) {
 	if p.Locks { // the row may not exist yet
-		if _, err := p.db.ExecContext(ctx, "SELECT pg_advisory_xact_lock(hashtext($1))", account); err != nil {
+		if _, err := p.db.ExecContext(ctx, p.Store.dialect().lock, account); err != nil {
 			return 0, err
 		}
 	}
-	err = p.db.QueryRowContext(ctx, "SELECT coalesce(max(balance), 0) FROM accounts WHERE name = $1", account).Scan(&balance)
+	query := p.Store.bind("SELECT coalesce(max(balance), 0) FROM accounts WHERE name = $1")
+	err = p.db.QueryRowContext(ctx, query, account).Scan(&balance)
 
 	return balance, err
 }
 
 func (p *program) linger(ctx context.Context) error {
-	_, err := p.db.ExecContext(ctx, "SELECT pg_sleep(0.03)")
+	_, err := p.db.ExecContext(ctx, p.Store.dialect().linger)
 	return err
 }
 

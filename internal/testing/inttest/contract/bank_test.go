@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -39,7 +38,7 @@ func newBank(t *testing.T, p path, s scenario) *bank {
 	server := p.server(t, at)
 	server.name = p.name
 
-	b := &bank{rig: newRig(t, server, "bank", 300*time.Millisecond), numbers: map[string]int{}}
+	b := &bank{rig: p.store.newRig(t, server, "bank", 300*time.Millisecond), numbers: map[string]int{}}
 	b.settings.Prefix = prefix
 	b.producer = server.open(t, "producer")
 	t.Cleanup(func() { b.producer.Close() })
@@ -105,13 +104,15 @@ func (b *bank) envelopes(all []job) []outgoing {
 }
 
 // open counts the jobs that have no effect in a handler yet.
-func (b *bank) open(handler string, all []job) int {
-	ids := make(pq.StringArray, len(all))
-	for i, j := range all {
-		ids[i] = j.ID
+func (b *bank) open(handler string, all []job) (n int) {
+	effects := b.effects(handler)
+	for _, j := range all {
+		if effects[j.ID] == 0 {
+			n++
+		}
 	}
 
-	return b.count("(SELECT unnest($2::text[]) EXCEPT SELECT id FROM effects WHERE handler = $1) open", handler, ids)
+	return n
 }
 
 // awaitAll waits for the effects of jobs in a handler. Only a standstill ends the test.
@@ -138,7 +139,7 @@ func (b *bank) awaitLetters(n int) {
 }
 
 // fix cures the broken jobs.
-func (b *bank) fix() { testkit.Exec(b.t, b.db, "INSERT INTO fixed DEFAULT VALUES") }
+func (b *bank) fix() { testkit.Exec(b.t, b.db, "INSERT INTO fixed VALUES (1)") }
 
 func (b *bank) redrive() {
 	b.t.Helper()

@@ -107,7 +107,7 @@ func (r *rig) effects(handler string) map[string]int {
 // rows runs a query that selects a name and a number.
 func (r *rig) rows(query string, args ...any) iter.Seq2[string, int] {
 	return func(yield func(string, int) bool) {
-		rows, err := r.db.Query(query, args...)
+		rows, err := r.db.Query(r.settings.Store.bind(query), args...)
 		testkit.Must(r.t, err)
 		defer rows.Close()
 

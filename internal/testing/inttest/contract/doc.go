@@ -9,7 +9,8 @@
 // -against builds the program and the CLI against another checkout, such as a release in a git worktree.
 //
 // The path other-module runs the transport in testdata/transport, which cannot import internal packages. The paths
-// decorated-* put each of our transports behind a user's wrapper, and check that no message bypasses it.
+// decorated-* put each of our transports behind a user's wrapper, and check that no message bypasses it. The paths
+// mill-* are a Watermill application on each stock Pub/Sub, and mill-mariadb has its books in MariaDB.
 //
 // # Storms and features
 //

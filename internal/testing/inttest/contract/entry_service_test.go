@@ -7,7 +7,6 @@ import (
 	"net/http"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -30,7 +29,7 @@ type application struct {
 func serviceAtURL(ctx context.Context, p *program) (application, error) {
 	c := p.serviceConfig()
 	c.PubSub = p.PubSub
-	app, err := service.Open(ctx, pginbox.Database(p.pool, pginbox.Config{}), p.Address, c)
+	app, err := service.Open(ctx, p.database(), p.Address, c)
 	if err != nil {
 		return application{}, err
 	}
@@ -55,7 +54,7 @@ func (p *program) openOn(ctx context.Context, b broker.Broker) (application, err
 
 	c := p.serviceConfig()
 	c.Router.Topology = nil // a broker has its own
-	app, err := service.OpenOn(ctx, pginbox.Database(p.pool, pginbox.Config{}), b, c)
+	app, err := service.OpenOn(ctx, p.database(), b, c)
 	if err != nil {
 		return application{}, err
 	}
@@ -71,11 +70,18 @@ func (p *program) serviceConfig() service.Config {
 }
 
 func (p *program) asService(app *service.App) application {
-	p.app = app
-	p.closers = append(p.closers, app)
+	a := p.adopt(app)
 	if p.Task == nil { // the shutdown of handlers would give the relay time
 		handlersOf[p.Service](p)
 	}
+
+	return a
+}
+
+// adopt makes app the program's service, without handlers.
+func (p *program) adopt(app *service.App) application {
+	p.app = app
+	p.closers = append(p.closers, app)
 
 	return application{
 		db: app.DB(), inTx: app.InTx, run: app.Run,

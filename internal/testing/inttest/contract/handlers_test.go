@@ -14,13 +14,6 @@ import (
 
 const maxAttempts = 3
 
-// tables has no unique key, so that a doubled effect shows. A row in fixed is the deployment that cures broken jobs.
-const tables = `CREATE TABLE effects (
-		seq BIGSERIAL, at TIMESTAMPTZ DEFAULT clock_timestamp(),
-		handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT, balance INT);
-	CREATE TABLE accounts (name TEXT PRIMARY KEY, balance INT);
-	CREATE TABLE fixed ()`
-
 // job is the body of all messages.
 type job struct {
 	ID     string `json:"id"`
@@ -110,7 +103,7 @@ func (p *program) work(topic, next service.Topic[job]) func(context.Context, job
 func (p *program) failure(ctx context.Context, j job) error {
 	if j.broken() {
 		var fixed bool
-		if err := p.db.QueryRowContext(ctx, "SELECT EXISTS (SELECT FROM fixed)").Scan(&fixed); err != nil || fixed {
+		if err := p.db.QueryRowContext(ctx, "SELECT EXISTS (SELECT 1 FROM fixed)").Scan(&fixed); err != nil || fixed {
 			return err
 		}
 	}
@@ -160,8 +153,8 @@ func (p *program) writeBalance(ctx context.Context, topic service.Topic[job], j 
 		handler = topic.Type
 	}
 
-	_, err := p.db.ExecContext(ctx,
-		"INSERT INTO effects (handler, id, grp, number, attempt, tenant, balance) VALUES ($1, $2, $3, $4, $5, $6, $7)",
+	_, err := p.db.ExecContext(ctx, p.Store.bind(
+		"INSERT INTO effects (handler, id, grp, number, attempt, tenant, balance) VALUES ($1, $2, $3, $4, $5, $6, $7)"),
 		handler, j.ID, j.Group, j.Number, inbox.Attempt(ctx), service.Header(ctx, "Tenant"), balance)
 
 	return err

@@ -22,6 +22,7 @@ type path struct {
 	server func(t *testing.T, at site) *server
 	enter  entry
 	tier   tier
+	store  store
 	gaps   []gap
 	check  func(*bank) // if set, it runs after each scenario
 }
@@ -95,6 +96,30 @@ var paths = []path{
 		server: anywhere(startPostgres), enter: serviceOn(postgres.Open), gaps: []gap{noLanes, noDepths},
 	},
 	{
+		name: "mill-amqp", broker: "watermill-amqp", entry: "`app.NewRouter`", tier: longTier,
+		server: onStock("amqp"), enter: watermillOn("amqp"), gaps: []gap{noLanes, admitsNoDepths},
+	},
+	{
+		name: "mill-mariadb", broker: "watermill-amqp, with MariaDB", entry: "`app.NewRouter`", tier: longTier, store: onMariaDB,
+		server: onStock("amqp"), enter: watermillOn("amqp"), gaps: []gap{noLanes, admitsNoDepths},
+	},
+	{
+		name: "mill-kafka", broker: "watermill-kafka", entry: "`app.NewRouter`", tier: longTier,
+		server: onStock("kafka"), enter: watermillOn("kafka"), gaps: []gap{needsLane, unknownReader, admitsNoDepths},
+	},
+	{
+		name: "mill-sql", broker: "watermill-sql", entry: "`app.NewRouter`", tier: longTier,
+		server: onStock("sql"), enter: watermillOn("sql"), gaps: []gap{needsLane, unknownReader, admitsNoDepths},
+	},
+	{
+		name: "mill-nats", broker: "watermill-nats (JetStream)", entry: "`app.NewRouter`", tier: longTier,
+		server: onStock("nats"), enter: watermillOn("nats"), gaps: []gap{lateRedelivery, noLanes, admitsNoDepths},
+	},
+	{
+		name: "mill-redis", broker: "watermill-redisstream", entry: "`app.NewRouter`", tier: longTier,
+		server: onStock("redis"), enter: watermillOn("redis"), gaps: []gap{lateClaim, noLanes, admitsNoDepths},
+	},
+	{
 		name: "in-process", broker: "`service.InProcess`", entry: "`service.Open`",
 		server: inProcess, enter: serviceAtURL, gaps: []gap{noLanes, outboxIsQueue, outboxIsBacklog},
 	},
@@ -134,6 +159,21 @@ var (
 	noDepths = gap{
 		promise: "operators", scenarios: []string{"backlog"}, cell: "no backlog",
 		reason: "A Watermill Pub/Sub cannot count its messages, so `sekali status` shows `?`. It still counts retries.",
+	}
+	// admitsNoDepths skips no scenario: they check that status says so.
+	admitsNoDepths = gap{promise: noDepths.promise, cell: noDepths.cell, reason: noDepths.reason}
+	needsLane      = gap{
+		promise: "lane", cell: "with `Config.Lane`",
+		reason: "A Watermill message has no key. `Config.Lane` returns it: the record key on Kafka, or any metadata on watermill-sql.",
+	}
+	unknownReader = gap{
+		promise: "lane", scenarios: []string{"shared-redrive"}, cell: "redrives need care",
+		reason: "A Watermill subscriber does not tell which instance reads a key. With several instances, a redrive can " +
+			"therefore run beside a new message of its lane. Redrive while the lane is idle, or with one instance.",
+	}
+	lateClaim = gap{
+		promise: "loop", scenarios: []string{"restart"}, cell: "until a restart",
+		reason: "Redis Streams keeps the messages that a stopped instance had prefetched until `MaxIdleTime`, so newer ones pass them.",
 	}
 	outboxIsQueue = gap{
 		promise: "events", scenarios: []string{"task", "last-handler", "busy-relay"}, cell: "at the next start",

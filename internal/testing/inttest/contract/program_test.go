@@ -33,6 +33,7 @@ const asProgram process.Role[settings] = "program"
 type settings struct {
 	Service  string        `json:"service"` // chooses the handlers
 	Database string        `json:"database"`
+	Store    store         `json:"store"`
 	Path     string        `json:"path"`   // the name of a path, or any other name for package service with a URL
 	Prefix   string        `json:"prefix"` // of the bank's topics
 	Address  string        `json:"address"`
@@ -86,7 +87,7 @@ const (
 )
 
 func serve(ctx context.Context, s settings) error {
-	db, err := sql.Open("postgres", s.Database)
+	db, err := sql.Open(s.Store.dialect().driver, s.Database)
 	if err != nil {
 		return err
 	}
@@ -117,6 +118,8 @@ func serve(ctx context.Context, s settings) error {
 
 	return p.run(ctx)
 }
+
+func (p *program) database() inbox.Database { return p.Store.dialect().database(p.pool) }
 
 func (p *program) close() {
 	for _, c := range slices.Backward(p.closers) {

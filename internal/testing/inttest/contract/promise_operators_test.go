@@ -18,6 +18,9 @@ func (b *bank) awaitStatus(retries int) {
 	truthful := testkit.Poll(time.Minute, func() bool {
 		shown, _ = b.status(jobs.Name)
 		waiting = b.open(jobs.Name, b.want) - retries
+		if b.server.uncountable {
+			return shown.admitsUncounted(b.count("sekali_queued")-retries) && shown.retrying == strconv.Itoa(retries)
+		}
 		uncounted := b.server.flags == nil && shown.waiting == "?" && (waiting == 0 || b.server.unknownToCLI)
 
 		return (shown.waiting == strconv.Itoa(waiting) || uncounted) && shown.retrying == strconv.Itoa(retries)
@@ -25,6 +28,16 @@ func (b *bank) awaitStatus(retries int) {
 	if !truthful {
 		b.t.Fatalf("want %d waiting and %d retrying:\n%s", waiting, retries, shown.text)
 	}
+}
+
+// admitsUncounted reports whether status counts the stored messages, and says that it cannot count the others.
+func (r row) admitsUncounted(stored int) bool {
+	want := "?"
+	if stored > 0 {
+		want = strconv.Itoa(stored) + "+?"
+	}
+
+	return r.waiting == want && strings.Contains(r.text, "Not counted:") && !strings.Contains(r.text, "Healthy")
 }
 
 func statusSeesBacklog(b *bank) {

@@ -1,7 +1,7 @@
 package contract
 
 import (
-	"net/url"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
@@ -134,11 +134,9 @@ func progressAfterHandlerOutage(b *bank) {
 }
 
 func progressAfterDatabaseOutage(b *bank) {
-	database, err := url.Parse(b.database)
-	testkit.Must(b.t, err)
-	proxy := faultproxy.New(b.t, database.Host)
-	database.Host = proxy.Addr()
-	b.settings.Database = database.String()
+	host := b.settings.Store.dialect().host.FindStringSubmatch(b.database)[1]
+	proxy := faultproxy.New(b.t, host)
+	b.settings.Database = strings.Replace(b.database, host, proxy.Addr(), 1)
 	promised := b.startForProgress()
 
 	in := b.catch(beforeCommit, func() { b.submit(b.traffic(30, "abc")...) })

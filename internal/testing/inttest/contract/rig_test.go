@@ -35,13 +35,18 @@ type rig struct {
 }
 
 func newRig(t *testing.T, s *server, service string, delay time.Duration) *rig {
-	r := &rig{t: t, owner: t, server: s, database: testkit.NewPostgresDatabase(t), program: programPath(t)}
+	return onPostgres.newRig(t, s, service, delay)
+}
+
+func (s store) newRig(t *testing.T, on *server, service string, delay time.Duration) *rig {
+	d := s.dialect()
+	r := &rig{t: t, owner: t, server: on, database: d.newDatabase(t), program: programPath(t)}
 	r.settings = settings{
 		Service: service, Database: r.database, Delay: delay, Concurrency: 8, MaxAttempts: maxAttempts,
-		Path: s.name, Address: s.address, PubSub: s.pubSub,
+		Path: on.name, Address: on.address, PubSub: on.pubSub, Store: s,
 	}
-	r.db = testkit.PoolOf(t, 2, "postgres", r.database)
-	testkit.Exec(t, r.db, tables)
+	r.db = testkit.PoolOf(t, 2, d.driver, r.database)
+	testkit.Exec(t, r.db, d.tables...)
 
 	return r
 }
@@ -115,7 +120,7 @@ func (r *rig) release() {
 
 func (r *rig) count(from string, args ...any) int {
 	r.t.Helper()
-	return testkit.Count(r.t, r.db, "SELECT count(*) FROM "+from, args...)
+	return testkit.Count(r.t, r.db, "SELECT count(*) FROM "+r.settings.Store.bind(from), args...)
 }
 
 // queue returns the name of the service's queue for a topic, which is also that of its consumer.
