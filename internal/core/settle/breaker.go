@@ -38,6 +38,8 @@ type breaker struct {
 	report func(why error) // tells operators that the consumer is paused; nil if it resumed
 	probes chan struct{}   // semaphore for one probe
 
+	nextRetry chan struct{} // semaphore for the one retry that waits to be a probe, see admitRetry
+
 	mu          sync.Mutex
 	resumed     chan struct{} // nil unless the breaker has tripped; closed by reset
 	why         error         // the reason for the trip
@@ -58,6 +60,7 @@ type breaker struct {
 func newBreaker(log *slog.Logger, report func(why error)) *breaker {
 	return &breaker{
 		log: log, report: report, probes: make(chan struct{}, 1), waits: backoff.New(probeFirst, probeLimit), successes: 1,
+		nextRetry: make(chan struct{}, 1),
 	}
 }
 
@@ -74,10 +77,7 @@ func (b *breaker) admit(ctx context.Context, deadline *time.Time) (probe bool, e
 		if resumed == nil {
 			return false, nil
 		}
-		if deadline.IsZero() {
-			*deadline = time.Now().Add(maxPause)
-		}
-		over := time.NewTimer(time.Until(*deadline))
+		over := time.NewTimer(pauseLeft(deadline))
 		defer over.Stop()
 		select {
 		case <-resumed:
@@ -99,6 +99,36 @@ func (b *breaker) admit(ctx context.Context, deadline *time.Time) (probe bool, e
 		}
 		return true, nil
 	}
+}
+
+// admitRetry is admit for a message that has failed before. After a series of dead letters, retries wait for a probe one
+// at a time. Otherwise bad messages take nearly all probes from a subscriber that delivers one message at a time.
+func (b *breaker) admitRetry(ctx context.Context, deadline *time.Time) (probe bool, err error) {
+	b.mu.Lock()
+	resumed := b.resumed
+	byDeadLetters := resumed != nil && b.deadLetters >= deadLetterLimit
+	b.mu.Unlock()
+
+	if byDeadLetters {
+		select {
+		case b.nextRetry <- struct{}{}:
+			defer func() { <-b.nextRetry }()
+		case <-resumed:
+		case <-ctx.Done():
+		case <-time.After(pauseLeft(deadline)):
+		}
+	}
+
+	return b.admit(ctx, deadline)
+}
+
+// pauseLeft returns how long a delivery may still wait. It sets a zero deadline.
+func pauseLeft(deadline *time.Time) time.Duration {
+	if deadline.IsZero() {
+		*deadline = time.Now().Add(maxPause)
+	}
+
+	return time.Until(*deadline)
 }
 
 // paused returns a channel that is closed when the consumer resumes, or nil if it is not paused.

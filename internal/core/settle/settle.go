@@ -95,7 +95,7 @@ func (d *Delivery) Settle() {
 			d.message.Settle(true)
 			return
 		}
-		probe, err := d.breaker.admit(d.ctx, &d.pauseDeadline)
+		probe, err := d.admit()
 		d.started = d.started.Add(time.Since(entered)) // a pause is not spent in place
 		if err == nil {
 			next = d.run(probe)
@@ -114,6 +114,14 @@ func (d *Delivery) Settle() {
 		}
 		return
 	}
+}
+
+func (d *Delivery) admit() (probe bool, err error) {
+	if d.facts.Attempts+d.facts.Waits > 0 {
+		return d.breaker.admitRetry(d.ctx, &d.pauseDeadline)
+	}
+
+	return d.breaker.admit(d.ctx, &d.pauseDeadline)
 }
 
 // settleAborted settles a delivery while its goroutine unwinds. Either the handler called runtime.Goexit, or a func of

@@ -1,0 +1,40 @@
+package settle
+
+import (
+	"context"
+	"io"
+	"log/slog"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+)
+
+func TestANewMessageProbesAfterOneRetryOfBadMessages(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := newBreaker(slog.New(slog.DiscardHandler), func(error) {})
+		for range deadLetterLimit {
+			b.countDeadLetter(io.EOF)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+
+		var probed atomic.Int32
+		for range 8 {
+			go func() {
+				retry := &Delivery{ctx: ctx, breaker: b, facts: wire.Facts{Waits: 1}}
+				if probe, _ := retry.admit(); probe {
+					probed.Add(1)
+					b.endProbe(false)
+				}
+			}()
+		}
+		synctest.Wait()
+
+		if probe, err := b.admit(ctx, new(time.Time)); !probe || probed.Load() != 1 {
+			t.Errorf("the new message probes (%t, %v) after %d retries, want 1", probe, err, probed.Load())
+		}
+	})
+}
