@@ -27,7 +27,9 @@ func TestOperatorsAreToldWhatARedriveCannotKeepOfALane(t *testing.T) {
 	testkit.Must(t, s.box.Register(t.Context(), c))
 	s.box.Ended(t.Context(), c.Name) // this process is no instance
 
-	for _, metadata := range []message.Metadata{{"event_id": "1", wire.JMSGroup: "ada"}, {"event_id": "2"}} {
+	for _, metadata := range []message.Metadata{
+		{"event_id": "1", wire.JMSGroup: "ada"}, {"event_id": "2"}, {"event_id": "3", wire.HeaderLane: "bob"},
+	} {
 		msg := message.NewMessage(metadata["event_id"], nil)
 		msg.Metadata = metadata
 		wire.Facts{Queue: "bank", Consumer: "bank", Key: msg.UUID, Reason: errors.New("broken"), ClaimedAt: time.Now()}.
@@ -44,11 +46,13 @@ func TestOperatorsAreToldWhatARedriveCannotKeepOfALane(t *testing.T) {
 
 	says(true, `later messages of "ada" may have passed`, "dlq", "show", "1")
 	says(false, "may have passed", "dlq", "show", "2")
+	says(true, `later messages of "bob" may have passed`, "dlq", "show", "3")
 
 	for i, process := range []string{"first", "second"} {
 		s.exec("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) " +
 			"VALUES ('bank', '" + process + "', '', now(), now() + interval '1 hour')")
 		says(i == 1, "instances, so a letter", "dlq", "redrive", "1", "--dry-run")
 		says(false, "instances, so a letter", "dlq", "redrive", "2", "--dry-run")
+		says(i == 1, "instances, so a letter", "dlq", "redrive", "3", "--dry-run")
 	}
 }

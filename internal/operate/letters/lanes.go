@@ -73,7 +73,8 @@ func hasGroups(ctx context.Context, s *system.System, f dlq.Filter) (found bool,
 	err = s.Letters.ReadMessages(ctx, sample, func(_ *dlq.Letter, m inbox.Message) {
 		_, grouped := m.Header(wire.JMSGroup)
 		_, record := m.Header(wire.RecordPartition)
-		found = found || grouped && !record
+		_, inLane := m.Header(wire.HeaderLane)
+		found = found || inLane || grouped && !record
 	})
 
 	return found, err

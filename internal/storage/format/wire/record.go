@@ -20,14 +20,15 @@ const (
 // JMSGroup is the metadata with the message group of a JMS broker.
 const JMSGroup = "JMSXGroupID"
 
-// LaneOf returns the record key or the message group in the headers of a dead letter, or "".
+// LaneOf returns the record key, the message group or the application's lane in the headers of a dead letter, or "".
 func LaneOf(headers map[string]any) string {
-	if key, ok := headers[RecordKey].(string); ok {
-		return key
+	for _, name := range [...]string{RecordKey, JMSGroup, HeaderLane} {
+		if lane, ok := headers[name].(string); ok {
+			return lane
+		}
 	}
-	group, _ := headers[JMSGroup].(string)
 
-	return group
+	return ""
 }
 
 // OfRecord reports whether metadata of this name describes a received Kafka record.
