@@ -40,7 +40,7 @@ type server struct {
 	flags []string
 	// unknownToCLI is whether only the service can count the backlog. While it is stopped, status may show "?".
 	unknownToCLI bool
-	// uncountable is whether nobody can count the backlog. Status must say so, and count only what is in the database.
+	// uncountable is whether no one can count the backlog. Status must say so, and count only what is in the database.
 	uncountable bool
 	// foreign sends as a producer that knows nothing of Watermill. Nil if there is none.
 	foreign func(t *testing.T, topic string, msgs []*message.Message)
