@@ -145,6 +145,10 @@ func openWatermill(s assembly.Service) (assembly.Transport, error) {
 		return assembly.Transport{}, errors.New("PubSub and NoDeclare do not apply to service.Watermill: " +
 			"remove them, and configure your subscribers and publishers")
 	}
+	if s.Router.Stack.Consumer != "" || s.Router.Stack.Queue != "" {
+		return assembly.Transport{}, errors.New("with Router.Stack.Consumer or Queue, all handlers would share their claims: " +
+			"set each Consumer in Config.Handlers")
+	}
 	s.Router.Concurrency = cmp.Or(s.Router.Concurrency, 1) // otherwise a retry runs beside a sequential subscriber
 
 	host := mill.NewHost(s.Router.Outbox, s.Logger)

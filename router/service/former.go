@@ -88,6 +88,25 @@ func (a *App) checkFormerQueues(ctx context.Context, known registry, added []rou
 	return nil
 }
 
+// checkFormerHandlers refuses to leave claims behind under the former name of a Watermill handler. A consumer without
+// a service may be the same handler on a middleware.Stack.
+func (a *App) checkFormerHandlers(known registry, added []route) error {
+	var unhandled []string
+	for _, c := range known.consumers {
+		mayBeOurs := c.Queue != "" && (c.Service == a.config.Name || c.Service == "")
+		if mayBeOurs && !a.handles(c) && !slices.Contains(a.config.Alongside, c.Name) {
+			unhandled = append(unhandled, c.Name)
+		}
+	}
+	if len(unhandled) == 0 {
+		return nil
+	}
+
+	return fmt.Errorf("run: the consumers %q are new, and %q have no handler, so a renamed handler would run duplicates: "+
+		"set its former name as its Consumer in Config.Handlers; if none was renamed, add %[2]q to Config.Alongside",
+		a.queuesOf(added), unhandled)
+}
+
 // mayReplace reports whether a new consumer of a topic could be the successor of c, because that has read the topic.
 func (a *App) mayReplace(known registry, c inbox.Consumer, topic string) bool {
 	if c.Queue == "" {

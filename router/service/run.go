@@ -26,8 +26,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := errors.Join(a.refused...); err != nil {
 		return err
 	}
-	host := a.transport.Host
-	if host != nil {
+	if host := a.transport.Host; host != nil {
 		defer host.Stop()
 		if err := a.startHost(ctx, l); err != nil {
 			return fmt.Errorf("run: %w", err)
@@ -56,7 +55,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		Patience:         l.patience,
 		Started:          func(queues string) { subscribed <- queues },
 		Direct:           true, // users cannot reach Watermill's router; their middleware runs inside the claim
-		GuardedHandlers:  host != nil && host.HasRouter(),
+		GuardedHandlers:  a.hostsRouter(),
 		SimulatedCrashes: a.transport.NoCrashCount,
 		InProcess:        a.transport.RelayDelivers,
 	}

@@ -24,7 +24,7 @@ type HandlerConfig struct {
 	Options
 
 	// Consumer is the name of the handler's claims. Set it after a rename, and for handlers that compete for the messages
-	// of one queue. Defaults to the handler's name.
+	// of one queue; the other settings of one such handler apply to all. Defaults to the handler's name.
 	Consumer string
 	// Call makes the handler a request to another service, as [HandleCall] does. The messages that it returns or publishes
 	// commit with its result. Defaults to nil: it runs in a transaction.
@@ -78,6 +78,8 @@ func (a *App) Publisher(name string, p message.Publisher) message.Publisher {
 	return outboxed
 }
 
+func (a *App) hostsRouter() bool { return a.transport.Host != nil && a.transport.Host.HasRouter() }
+
 // startHost starts the application's router, and adds a route for each of its consumers.
 func (a *App) startHost(ctx context.Context, l *lifetime) error {
 	configs := a.config.Handlers
@@ -95,7 +97,7 @@ func (a *App) startHost(ctx context.Context, l *lifetime) error {
 		for _, h := range c.Handlers {
 			names = append(names, h.Name)
 		}
-		errs = append(errs, a.addConsumer(c, configs[c.Handlers[0].Name]))
+		errs = append(errs, a.addConsumer(c))
 	}
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
 		if !slices.Contains(names, name) {
@@ -106,7 +108,32 @@ func (a *App) startHost(ctx context.Context, l *lifetime) error {
 	return errors.Join(errs...)
 }
 
-func (a *App) addConsumer(c *mill.Consumer, config HandlerConfig) error {
+// configOf returns the settings of a consumer. Only one of its handlers may have any, because funcs cannot be compared.
+func (a *App) configOf(c *mill.Consumer) (HandlerConfig, error) {
+	var found HandlerConfig
+	var owner string
+	for _, h := range c.Handlers {
+		config := a.config.Handlers[h.Name]
+		if config == (HandlerConfig{Consumer: config.Consumer}) {
+			continue
+		}
+		if owner != "" {
+			return found, fmt.Errorf("handlers %q and %q share the consumer %q, and so its settings: "+
+				"set Options and Call for only one of them", owner, h.Name, c.Name)
+		}
+		found = config
+		owner = h.Name
+	}
+
+	return found, nil
+}
+
+func (a *App) addConsumer(c *mill.Consumer) error {
+	config, err := a.configOf(c)
+	if err != nil {
+		return err
+	}
+
 	r := a.singleRoute(c.Name)
 	if config.Call != nil {
 		r = a.callRoute(c.Name, *config.Call)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"testing"
@@ -113,4 +114,66 @@ func TestTheCloseOfAWatermillRouterLetsItsHandlersCommit(t *testing.T) {
 		t.Errorf("%d effects after Close, want 1", n)
 	}
 	testkit.Must(t, <-ended)
+}
+
+func TestARenamedWatermillHandlerNeedsItsFormerName(t *testing.T) {
+	t.Parallel()
+	db := sqlite(t)
+	release := func(handler string, c service.Config) *application {
+		a := newApplication(t, db, c)
+		a.pubSub = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, nil)
+		a.router.AddConsumerHandler(handler, "orders", a.pubSub, a.write)
+		return a
+	}
+	deliver := func(a *application, ids ...string) {
+		stop := start(t, a.App)
+		a.send("orders", ids...)
+		stop()
+	}
+
+	deliver(release("invoice", service.Config{}), "1", "2")
+	err := release("bill", service.Config{}).Start(t.Context())
+	testkit.Says(t, fmt.Sprint(err), `["invoice"] have no handler`, "Consumer in Config.Handlers")
+
+	renamed := release("bill", service.Config{Handlers: map[string]service.HandlerConfig{"bill": {Consumer: "invoice"}}})
+	deliver(renamed, "1", "2", "3")
+	replaced := release("mail", service.Config{Alongside: []string{"invoice"}})
+	deliver(replaced, "1", "2", "3")
+
+	for handler, want := range map[string]int{"invoice": 2, "bill": 1, "mail": 3} {
+		if n := replaced.effects(handler); n != want {
+			t.Errorf("%s has %d effects, want %d", handler, n, want)
+		}
+	}
+}
+
+func TestAWatermillHandlerNeverRunsWithoutItsService(t *testing.T) {
+	t.Parallel()
+	db := sqlite(t)
+
+	a := newApplication(t, db, service.Config{})
+	testkit.Says(t, fmt.Sprint(a.router.Run(t.Context())), "call app.Run in place of router.Run")
+
+	a = newApplication(t, db, service.Config{})
+	a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.write)
+	testkit.Must(t, a.Start(t.Context()))
+	a.router.AddConsumerHandler("late", "orders", a.pubSub, a.write)
+	testkit.Says(t, fmt.Sprint(a.router.RunHandlers(t.Context())), "add all handlers before app.Run")
+	testkit.Must(t, a.Stop(t.Context()))
+}
+
+func TestWrongSettingsOfWatermillHandlersAreRefused(t *testing.T) {
+	t.Parallel()
+	db := sqlite(t)
+	shared := service.HandlerConfig{Consumer: "both", Options: service.Options{MaxAttempts: 3}}
+
+	for fix, handlers := range map[string]map[string]service.HandlerConfig{
+		"correct the name":     {"invoices": {}},
+		"for only one of them": {"invoice": shared, "refund": shared},
+	} {
+		a := newApplication(t, db, service.Config{Handlers: handlers})
+		a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.write)
+		a.router.AddConsumerHandler("refund", "returns", a.pubSub, a.write)
+		testkit.Says(t, fmt.Sprint(a.Start(t.Context())), fix)
+	}
 }

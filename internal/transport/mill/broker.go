@@ -45,7 +45,7 @@ func (*Broker) Capabilities() broker.Capabilities {
 	return broker.Capabilities{DatabaseQueues: true, LaneMetadata: wire.HeaderLane}
 }
 
-// Ready implements broker.Broker. A Pub/Sub does not tell whether it is connected.
+// Ready implements broker.Broker. A Pub/Sub does not report whether it is connected.
 func (*Broker) Ready() error { return nil }
 
 // Close closes the publishers.

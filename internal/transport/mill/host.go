@@ -12,6 +12,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/transport/intake"
 )
 
 // Host runs the router of an application. Its methods are called in this order: NewRouter, Start, Running, Stop.
@@ -153,8 +155,8 @@ func (h *Host) Stop() {
 		handler.end()
 	}
 
-	if h.router.IsRunning() { // otherwise Close could wait for handlers that were never started
-		_ = h.router.Close() // it fails only for a handler that was added too late
+	if h.router.IsRunning() { // otherwise Run ends with the verdict
+		go func() { _ = h.router.Close() }() // it waits in vain for a handler that was added too late
 	}
-	<-h.ended
+	intake.Await(h.ended, closeWait)
 }
