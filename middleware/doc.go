@@ -41,5 +41,5 @@
 //
 // See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/watermill.md
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/watermill.md
 package middleware

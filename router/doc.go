@@ -42,6 +42,6 @@
 //
 // See the guides for [Watermill] and [RabbitMQ].
 //
-// [Watermill]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/watermill.md
+// [Watermill]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/watermill.md
 // [RabbitMQ]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
 package router

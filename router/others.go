@@ -21,7 +21,7 @@ import (
 //		return svc.Subscriber(rabbit.PubSub(p.HandlerName))
 //	}
 //
-// Config.Topics must publish to the same exchanges, for instance with rabbit.PubSub(service); docs/guides/watermill.md
+// Config.Topics must publish to the same exchanges, for instance with rabbit.PubSub(service); docs/reference/watermill.md
 // links to an example with commands in queues beside them. Add the handlers before Run.
 func (r *Router) Subscriber(t rabbit.Topics) (message.Subscriber, error) {
 	if r.ran.Load() {

@@ -15,7 +15,7 @@ func (s *subscription) acceptsAck(it *item) bool {
 
 	if n := s.bypassed.Add(1); bits.OnesCount64(n) == 1 {
 		s.log.Warn("other middleware acknowledged a message before it reached the stack: "+
-			"remove Deduplicator and InstantAck, and filter with inbox.Skip inside the stack (see docs/guides/watermill.md)",
+			"remove Deduplicator and InstantAck, and filter with inbox.Skip inside the stack (see docs/reference/watermill.md)",
 			"message_id", d.MessageID(), "requeued", requeue, "total", n)
 	}
 	return !requeue

@@ -41,6 +41,6 @@
 // See the guides for [RabbitMQ], for [a Watermill router] and for [a plain AMQP loop].
 //
 // [RabbitMQ]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
-// [a Watermill router]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/watermill.md
+// [a Watermill router]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/watermill.md
 // [a plain AMQP loop]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/amqp.md
 package rabbit
