@@ -80,6 +80,7 @@ func (d *delivery) Register(ctx context.Context) error {
 		err = d.config.checkPublisher(ctx)
 	}
 	if err == nil {
+		d.warnOfWrongClaims(ctx, consumer)
 		err = d.handler.prepare(ctx, d.handler.inbox, consumer, d.config.queue(ctx, consumer), message.HandlerNameFromCtx(ctx))
 	}
 	d.handler.ready.Store(err == nil)

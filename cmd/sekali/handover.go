@@ -46,7 +46,8 @@ func (a *app) senderOn(ctx context.Context, name string, b *broker) (sender, err
 	case letters.ServiceSends(name) && (name != b.name() || !b.sendsCopies()):
 		return sender{service: port.Service{Broker: name, Wait: a.flags.timeout}}, nil
 	case !b.sendsCopies():
-		return sender{}, errWhichBroker
+		return sender{}, usagef("%w. For letters of a middleware.Stack on another broker than RabbitMQ, "+
+			"call Letters.Redrive in that program, with its publisher", errWhichBroker)
 	}
 
 	return sender{broker: b}, b.connect(ctx)

@@ -150,7 +150,8 @@ func TestLettersOfSeveralServicesAreRedrivenSeparately(t *testing.T) {
 	d.fix()
 	noURL := caller{t: t, env: d.env[:2]}
 
-	noURL.call("dlq", "redrive", "1", "--why", "fixed").wants(exitUsage, "which broker? Give --amqp URL, or set SEKALI_AMQP_URL")
+	noURL.call("dlq", "redrive", "1", "--why", "fixed").wants(exitUsage, "which broker? Give --amqp URL, or set SEKALI_AMQP_URL",
+		"Letters.Redrive")
 	noURL.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitUsage, "which broker?")
 	noURL.call("dlq", "redrive", "2", "3", "--why", "fixed").
 		wants(exitFailed, "nothing was sent", `--queue mail (service "mail" on broker "kafka"); --queue stock`)

@@ -62,24 +62,24 @@ func (g *Guard) Call(fn message.HandlerFunc, msg *message.Message, again bool) (
 
 func (g *Guard) warnAround(ctx context.Context) {
 	if g.around.has(stockDeduplicator) {
-		g.warn(ctx, "Watermill's Deduplicator drops the retries of a failed message: remove it, the claim deduplicates")
+		g.Warn(ctx, "Watermill's Deduplicator drops the retries of a failed message: remove it, the claim deduplicates")
 	}
 	if g.around.has(stockInstantAck) {
-		g.warn(ctx, "Watermill's InstantAck acknowledges before the commit, so messages can be lost: remove it")
+		g.Warn(ctx, "Watermill's InstantAck acknowledges before the commit, so messages can be lost: remove it")
 	}
 	if message.SubscriberNameFromCtx(ctx) == "gochannel.FanOut" {
-		g.warn(ctx, "Watermill's FanOut acknowledges before the commit, so messages can be lost: "+
+		g.Warn(ctx, "Watermill's FanOut acknowledges before the commit, so messages can be lost: "+
 			"give each handler a queue of its own")
 	}
 	if g.around.has(stockRouter) && message.HandlerNameFromCtx(ctx)+message.SubscribeTopicFromCtx(ctx) == "" {
-		g.warn(ctx, "middleware replaced the context that names the queue and the handler: "+
+		g.Warn(ctx, "middleware replaced the context that names the queue and the handler: "+
 			"derive the new one from msg.Context()")
 	}
 }
 
-// warn logs a text once.
-func (g *Guard) warn(ctx context.Context, text string) {
+// Warn logs a text once, with the handler's name and further attributes.
+func (g *Guard) Warn(ctx context.Context, text string, attributes ...any) {
 	if _, logged := g.logged.LoadOrStore(text, true); !logged {
-		g.log.WarnContext(ctx, text, "handler", message.HandlerNameFromCtx(ctx))
+		g.log.With(attributes...).WarnContext(ctx, text, "handler", message.HandlerNameFromCtx(ctx))
 	}
 }

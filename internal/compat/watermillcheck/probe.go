@@ -99,20 +99,20 @@ func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) 
 
 func (g *Guard) warnInside(ctx context.Context, inside stock, err error) {
 	if inside.has(stockRetry) {
-		g.warn(ctx, "Watermill's Retry repeats writes inside one claim: remove it, or add it before the claim")
+		g.Warn(ctx, "Watermill's Retry repeats writes inside one claim: remove it, or add it before the claim")
 	}
 	if inside.has(stockDeduplicator) {
-		g.warn(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
+		g.Warn(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
 	}
 	if inside.has(stockIgnoreErrors) {
-		g.warn(ctx, "Watermill's IgnoreErrors commits the writes of a failed handler: return inbox.Skip instead")
+		g.Warn(ctx, "Watermill's IgnoreErrors commits the writes of a failed handler: return inbox.Skip instead")
 	}
 	if inside.has(stockRequestReply) && !inside.has(stockSavepoint) {
-		g.warn(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
+		g.Warn(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
 			"use inbox.Savepoint in the handler, and set AckCommandErrors")
 	}
 	if inside.has(stockRequestReply) && err != nil {
-		g.warn(ctx, "a requestreply handler failed, which rolls back a reply in the outbox: "+
+		g.Warn(ctx, "a requestreply handler failed, which rolls back a reply in the outbox: "+
 			"to reply with errors, set AckCommandErrors")
 	}
 }

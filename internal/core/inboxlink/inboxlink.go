@@ -3,6 +3,8 @@
 package inboxlink
 
 import (
+	"sync"
+
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -22,7 +24,12 @@ type Parts struct {
 	Isolation string
 	// MissingIsolation is the code that makes the store SERIALIZABLE, or "" if the store needs no declaration.
 	MissingIsolation string
+	// Handlers has the name of the first Watermill handler of each Subscription in this process.
+	Handlers *sync.Map
 }
+
+// Subscription is a consumer with one of its topics.
+type Subscription struct{ Consumer, Topic string }
 
 // Link is embedded in an inbox.Inbox.
 type Link struct{ parts *Parts }
