@@ -1,12 +1,10 @@
 package service
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -41,7 +39,7 @@ func chooseByURL(url string) choice {
 	case url == InProcess:
 		c.open = openInProcess
 	case url == Watermill:
-		c = choice{open: openWatermill, databaseQueues: true}
+		c = choice{open: assembly.OpenWatermill, databaseQueues: true}
 	case err != nil:
 		c.open = func(assembly.Service) (assembly.Transport, error) { return assembly.Transport{}, err }
 	case registered != nil:
@@ -138,29 +136,4 @@ func openInProcess(s assembly.Service) (assembly.Transport, error) {
 		Broker: inprocess.NewRouted(standIn.Bindings, s.Logger), Owned: true,
 		Router: standIn.Router(), Prepare: prepare, RelayDelivers: true,
 	}, nil
-}
-
-func openWatermill(s assembly.Service) (assembly.Transport, error) {
-	if s.PubSub || s.NoDeclare {
-		return assembly.Transport{}, errors.New("PubSub and NoDeclare do not apply to service.Watermill: " +
-			"remove them, and configure your subscribers and publishers")
-	}
-	if s.Router.Stack.Consumer != "" || s.Router.Stack.Queue != "" {
-		return assembly.Transport{}, errors.New("with Router.Stack.Consumer or Queue, all handlers would share their claims: " +
-			"set each Consumer in Config.Handlers")
-	}
-	s.Router.Concurrency = cmp.Or(s.Router.Concurrency, 1) // otherwise a retry runs beside a sequential subscriber
-
-	host := mill.NewHost(s.Router.Outbox, s.Logger)
-	prepare := func(_ *router.Config, routes []*assembly.Route) error {
-		for _, r := range routes {
-			if host.Consumer(r.Topic) == nil {
-				return fmt.Errorf("handle %q: with service.Watermill, Handle, HandleBatch and HandleCall have no subscriber: "+
-					"add a handler to the router of NewRouter", r.Topic)
-			}
-		}
-		return host.Check(s.Lane != nil)
-	}
-
-	return assembly.Transport{Broker: mill.NewBroker(host, s.Lane), Owned: true, Host: host, Router: s.Router, Prepare: prepare}, nil
 }

@@ -177,3 +177,13 @@ func TestWrongSettingsOfWatermillHandlersAreRefused(t *testing.T) {
 		testkit.Says(t, fmt.Sprint(a.Start(t.Context())), fix)
 	}
 }
+
+func TestThePublishersOfAWatermillServiceWithoutHandlersAreChecked(t *testing.T) {
+	t.Parallel()
+	var log testkit.Log
+	app := open(t, sqlite(t), service.Watermill, service.Config{Name: "shop", Logger: log.Logger()})
+	app.Publisher("events", gochannel.NewGoChannel(gochannel.Config{}, nil))
+
+	testkit.Must(t, app.Start(t.Context()))
+	testkit.Says(t, log.String(), "a GoChannel loses its messages")
+}

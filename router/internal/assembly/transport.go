@@ -51,6 +51,8 @@ type Transport struct {
 	// Host lets the application add a Watermill router and its publishers. A route of such a router has the name of its
 	// consumer as its Topic.
 	Host *mill.Host
+	// CheckHost may refuse a Host that has started, also one without handlers. It is required with Host.
+	CheckHost func() error
 
 	// Router replaces Service.Router.
 	Router router.Config

@@ -32,5 +32,8 @@ func OpenWatermill(s Service) (Transport, error) {
 		return nil
 	}
 
-	return Transport{Broker: mill.NewBroker(host, s.Lane), Owned: true, Host: host, Router: s.Router, Prepare: prepare}, nil
+	return Transport{
+		Broker: mill.NewBroker(host, s.Lane), Owned: true, Router: s.Router, Prepare: prepare,
+		Host: host, CheckHost: func() error { return host.Check(s.Lane != nil) },
+	}, nil
 }

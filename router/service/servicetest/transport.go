@@ -53,7 +53,8 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 	}
 
 	return assembly.Transport{
-		Broker: t.Broker, Host: hosted.production.Host, Router: config, Prepare: prepare, NoRedrives: true, NoCrashCount: true,
+		Broker: t.Broker, Router: config, Prepare: prepare, NoRedrives: true, NoCrashCount: true,
+		Host: hosted.production.Host, CheckHost: hosted.production.Host.CheckMiddleware,
 	}, nil
 }
 
