@@ -83,8 +83,9 @@ func (t *table) endPauses() {
 // page returns the messages to send now.
 func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err error) {
 	now := time.Now()
-	if now.After(t.retryAt) {
+	if now.After(t.retryAt) && len(t.skipped) > 0 {
 		clear(t.skipped)
+		t.sweepAt = time.Time{} // after a long wait, the first rows of these topics lie before t.from
 	}
 	if now.After(t.moveAt) || t.last-t.next > openRows {
 		t.from, t.next, t.moveAt = t.next, t.last, now.Add(openTime)
@@ -120,6 +121,9 @@ func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err err
 	var size int64
 	for i, r := range page {
 		if size += r.size; i > 0 && size > pageBytes {
+			if r.id <= t.from { // the sweep is not complete
+				t.sweepAt = time.Time{}
+			}
 			page, t.limit = page[:i], i // MySQL reads whole payloads to find their lengths
 			break
 		}
