@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/transport/outlet"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -84,15 +85,13 @@ type Subscription struct {
 // Messages are published one at a time, so each waits for one round trip to the broker.
 type Broker struct {
 	config        Config
-	publisher     message.Publisher
+	outlet        *outlet.Outlet
 	newSubscriber func(Subscription) (message.Subscriber, error)
 
 	lifetime    context.Context // ends at Close
 	end         context.CancelFunc
-	close       func() error
-	publishing  chan struct{} // has one entry for each Publish that has not returned
-	created     sync.Map      // the topics to which the last publish succeeded
-	subscribers sync.Map      // those that are in use
+	created     sync.Map // the topics to which the last publish succeeded
+	subscribers sync.Map // those that are in use
 	health      health
 }
 
@@ -117,9 +116,8 @@ func New(publisher message.Publisher, newSubscriber func(Subscription) (message.
 	}
 
 	c.Logger = secret.Logger(c.Logger).With("broker", c.Name)
-	b := &Broker{config: c, publisher: publisher, newSubscriber: newSubscriber}
+	b := &Broker{config: c, outlet: outlet.New(publisher), newSubscriber: newSubscriber}
 	b.lifetime, b.end = context.WithCancel(context.Background())
-	b.publishing, b.close = make(chan struct{}, maxPublishing), sync.OnceValue(b.closePublisher)
 
 	return b, nil
 }
@@ -151,7 +149,14 @@ func (b *Broker) Ready() error {
 }
 
 // Close stops the subscribers that still run, and closes the publisher.
-func (b *Broker) Close() error { return b.close() }
+func (b *Broker) Close() error {
+	b.end()
+	if err := b.outlet.Close(); err != nil {
+		return fmt.Errorf("close broker %q: %w", b.config.Name, err)
+	}
+
+	return nil
+}
 
 // createTopic calls Config.CreateTopic.
 func (b *Broker) createTopic(ctx context.Context, topic string) error {

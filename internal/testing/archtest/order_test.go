@@ -41,7 +41,7 @@ var messagePath = [][]string{
 	in("internal/core", "outboxlink", "settle"),
 	{"middleware", "internal/transport/scheme"},
 	in("internal/transport", "amqpdial", "drain", "hostlist", "inprocess", "port", "pump", "selector", "stomp"),
-	in("internal/transport", "amqpraw", "intake", "jmsmeta", "portable", "redial"),
+	in("internal/transport", "amqpraw", "intake", "jmsmeta", "outlet", "portable", "redial"),
 	in("internal/transport", "mill", "tablequeue"),
 	{"internal/transport/unread", "middleware/broker/sqlqueue"},
 
