@@ -79,6 +79,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	service := port.ServiceOf(ctx)
 	r := &relay{outbox: o, lease: o.newLease(service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
 	r.unrouted = func() []string { return r.table.throttles.unrouted() }
+	r.blockers = make(blockers)
 	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
 	r.table.restart()
@@ -156,6 +157,7 @@ type relay struct {
 	waits  *backoff.Backoff // for the target
 
 	setback  setback
+	blockers blockers
 	failover failover
 	expiry   expiry
 	unkept   unkeptTopics
@@ -247,6 +249,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	}
 	errs := publish(publishing, r.target, topics, msgs)
 	r.resendOvertaken(publishing, topics, msgs, errs)
+	needsRows := r.blockers.examine(publishing, pageResult{
+		target: r.target, logger: r.outbox.config.Logger, rows: page, topics: topics, msgs: msgs, errs: errs,
+	})
 	if done != nil {
 		r.protect(func() { done(errs) })
 	}
@@ -254,6 +259,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	took := time.Since(began)
 	if r.table.limit = min(2*r.table.limit, pageRows); took > leaseTime/3 {
 		r.table.limit = max(1, r.table.limit/4) // or another relay takes over, and sends the same
+	}
+	if needsRows { // a slow rejection shrinks the page to one row
+		r.table.limit = max(r.table.limit, firstRows)
 	}
 	// The table gets its own time: if a slow target has used up all of it, what was sent must still be deleted.
 	ctx, cancel = lasting(ctx)
@@ -280,6 +288,10 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		default:
 			left, failed = append(left, page[i]), fmt.Errorf("topic %q: %w", topics[i], err)
 			r.causes.note(topics[i], err)
+			if !errors.Is(err, port.ErrNoPublisher) {
+				r.setback.err = failed
+				r.setback.at = time.Now()
+			}
 		}
 	}
 	r.table.throttles.update(sent, nacked, time.Now())
@@ -300,7 +312,6 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		return err
 	}
 	if failed != nil {
-		r.setback.err, r.setback.at = failed, time.Now()
 		wait := r.waits.Next()
 		if broker.ResultOf(failed) == broker.Unknown {
 			wait = max(wait, r.setback.penalty(took, r.outbox.Sent()))

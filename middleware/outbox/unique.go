@@ -18,6 +18,7 @@ import (
 // contentOf tells apart messages with one id.
 func contentOf(msg *message.Message) *[sha256.Size]byte {
 	metadata := maps.Clone(msg.Metadata)
+	delete(metadata, wire.HeaderSendPublisher)
 	maps.DeleteFunc(metadata, func(name, _ string) bool { return letter.IsDeclaration(name) || name == wire.MetadataDefaultID })
 
 	h := sha256.New()

@@ -1,9 +1,12 @@
 package mill
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
+	"reflect"
+	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -11,15 +14,21 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/outlet"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
+
+// eventID is the metadata that identifies an event.
+const eventID = "event_id"
 
 // Publishers has an application's publishers by their names, which are stored in the outbox with their messages.
 // All are added before the relay starts.
 type Publishers struct {
-	outbox message.Publisher
-	logger *slog.Logger
-	byName map[string]*outboxed
+	outbox   message.Publisher
+	logger   *slog.Logger
+	byName   map[string]*outboxed
+	distinct []*outboxed // the first entry of byName for each target
 }
 
 func newPublishers(outbox message.Publisher, logger *slog.Logger) *Publishers {
@@ -42,9 +51,29 @@ func (p *Publishers) register(name string, o *outboxed) error {
 
 	o.name = name
 	p.byName[name] = o
+	p.connect(o)
 
 	return nil
 }
+
+// connect sets o.outlet. All names of one target share it.
+func (p *Publishers) connect(o *outboxed) {
+	if same(o.target, p.outbox) {
+		return
+	}
+	for _, other := range p.byName {
+		if other != o && (same(o.target, other.target) || same(o.target, other)) {
+			o.outlet = other.outlet
+			return
+		}
+	}
+
+	o.outlet = outlet.New(o.target)
+	p.distinct = append(p.distinct, o)
+}
+
+// same is false for publishers that Go cannot compare.
+func same(a, b message.Publisher) bool { return reflect.ValueOf(a).Comparable() && a == b }
 
 // wrap puts the outbox before the publisher of a handler, unless it is there already. adopt names the result.
 func (p *Publishers) wrap(target message.Publisher) *outboxed {
@@ -71,10 +100,13 @@ func (h *Handler) publishes() bool {
 	return h.outboxed.target != nil && watermillcheck.Publisher(h.names) != ""
 }
 
+// close closes one publisher at a time, because a publisher may decorate another.
 func (p *Publishers) close() error {
 	var errs []error
-	for _, o := range p.byName {
-		errs = append(errs, o.target.Close())
+	for _, o := range p.distinct {
+		if err := o.outlet.Close(); err != nil {
+			errs = append(errs, fmt.Errorf("close publisher %q: %w", o.name, err))
+		}
 	}
 
 	return errors.Join(errs...)
@@ -85,6 +117,7 @@ type outboxed struct {
 	all    *Publishers
 	name   string
 	target message.Publisher
+	outlet *outlet.Outlet // nil if target is the outbox itself, whose messages go to the default publisher
 }
 
 // Publish implements message.Publisher.
@@ -93,10 +126,10 @@ func (o *outboxed) Publish(topic string, msgs ...*message.Message) error {
 		return nil
 	}
 
-	switch scope := txn.ScopeOf(msgs[0].Context()); {
-	case scope.Tx != nil || scope.Later != nil:
+	switch {
+	case slices.ContainsFunc(msgs, hasTransaction): // the outbox refuses all if it is not the first message's transaction
 		return o.store(topic, msgs)
-	case scope.AllowPool:
+	case !slices.ContainsFunc(msgs, needsTransaction):
 		return o.target.Publish(topic, msgs...)
 	}
 
@@ -105,11 +138,37 @@ func (o *outboxed) Publish(topic string, msgs ...*message.Message) error {
 		"or service.AllowPool(ctx) to send at once", topic))
 }
 
+func hasTransaction(msg *message.Message) bool {
+	scope := txn.ScopeOf(msg.Context())
+	return scope.Tx != nil || scope.Later != nil
+}
+
+func needsTransaction(msg *message.Message) bool { return !txn.ScopeOf(msg.Context()).AllowPool }
+
+// hasClaim reports whether ctx belongs to a handler, a call, an idempotent request or a job with a key.
+func hasClaim(ctx context.Context) bool {
+	scope := txn.ScopeOf(ctx)
+	if claim, _ := inbox.Current(ctx); claim.Key != "" || scope.Later != nil {
+		return true
+	}
+	if scope.Tx == nil || scope.Tx.Caller == nil {
+		return false
+	}
+	outer, _ := inbox.Current(scope.Tx.Caller)
+
+	return outer.Key != ""
+}
+
 func (o *outboxed) store(topic string, msgs []*message.Message) error {
+	byUUID := !hasClaim(msgs[0].Context()) // a producer may choose a UUID that is the same when it runs again
+
 	named := make([]*message.Message, len(msgs))
 	for i, msg := range msgs {
 		named[i] = msg.CopyWithContext()
 		named[i].Metadata.Set(wire.HeaderSendPublisher, o.name)
+		if byUUID && msg.Metadata[eventID] == "" {
+			named[i].Metadata.Set(eventID, msg.UUID)
+		}
 	}
 
 	return o.all.outbox.Publish(topic, named...)

@@ -13,6 +13,10 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
+// ErrNoPublisher is the result of a message whose publisher only another release may have. The message waits without a
+// limit. The instance stays ready, or a rollback would take the service down.
+var ErrNoPublisher = broker.NotSent.Errorf("this instance has no publisher")
+
 // relayed sends the retries that waited in the outbox to their queues, and all other messages to their topics.
 type relayed struct {
 	topics, queues broker.Publisher
@@ -38,6 +42,10 @@ func (r relayed) PublishEach(ctx context.Context, topic string, msgs ...*message
 			n++
 		}
 		errs, msgs = append(errs, send(ctx, topic, msgs[:n]...)...), msgs[n:]
+
+		if i := slices.IndexFunc(errs, letter.HoldsTopic); i >= 0 {
+			return append(errs, slices.Repeat(errs[i:i+1], len(msgs))...)
+		}
 	}
 
 	return errs
