@@ -68,9 +68,6 @@ func (a *application) check(routes []*assembly.Route) error {
 	if err := a.production.Prepare(&c, routes); err != nil {
 		return err
 	}
-	if err := a.production.Host.CheckMiddleware(); err != nil { // the Pub/Subs are not those of production
-		return err
-	}
 
 	c.Logger = slog.New(slog.DiscardHandler)
 	dryRun, err := router.NewOn(a.broker, a.service.Inbox, c)
