@@ -240,8 +240,8 @@ func (r *release) pass(ctx context.Context, open []*waitingGroup) error {
 			if !g.released {
 				r.report.Groups++
 			}
-			r.report.Gaps = r.report.Gaps + 1
-			r.report.Numbers = r.report.Numbers + m.To - m.From.Next
+			r.report.Gaps++
+			r.report.Numbers += m.To - m.From.Next
 			g.released = true
 			g.gaps = g.gaps[1:]
 			g.Next = m.To

@@ -78,8 +78,8 @@ type Replayed struct {
 // Total sums up all consumers.
 func (r Replayed) Total() (planned, replayed int64) {
 	for _, c := range r.Consumers {
-		planned = planned + c.Planned
-		replayed = replayed + c.Replayed
+		planned += c.Planned
+		replayed += c.Replayed
 	}
 
 	return planned, replayed

@@ -175,8 +175,8 @@ func (r *Plan) awaitRoom(ctx context.Context, ahead []batch, pace *Pace) ([]batc
 		rows := 0
 		bytes := 0
 		for _, b := range ahead {
-			rows = rows + len(b.msgs)
-			bytes = bytes + b.bytes
+			rows += len(b.msgs)
+			bytes += b.bytes
 		}
 		if rows < aheadRows && bytes < aheadBytes {
 			return ahead, nil

@@ -24,7 +24,7 @@ type Subscription struct {
 // NewSubscription returns a Subscription without Messages, whose Context has the values of ctx.
 func NewSubscription(ctx context.Context) *Subscription {
 	s := &Subscription{}
-	s.Context, s.Cancel = context.WithCancel(context.WithoutCancel(ctx))
+	s.Context, s.Cancel = context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // the owner calls Cancel
 
 	return s
 }
