@@ -1,12 +1,9 @@
 //go:build long
 
-package nats
+package stock_test
 
 import (
-	"cmp"
 	"database/sql"
-	"fmt"
-	"io"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill-nats/v2/pkg/jetstream"
@@ -16,7 +13,6 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
-	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -75,39 +71,4 @@ func TestTheStartChecksSQL(t *testing.T) {
 	} {
 		t.Run(name, c.run)
 	}
-}
-
-// startCase has a handler for each subscriber, all of one topic. Without a refusal or warning, it expects none.
-type startCase struct {
-	subscribers      []message.Subscriber
-	publisher        message.Publisher
-	consumer         string
-	noLane           bool
-	refusal, warning string
-}
-
-func reading(subscribers ...message.Subscriber) []message.Subscriber { return subscribers }
-
-func (c startCase) run(t *testing.T) {
-	app := watermillcheck.Application{HasLane: !c.noLane, Publishers: map[string]message.Publisher{"bus": c.publisher}}
-	for i, s := range c.subscribers {
-		decorated, err := message.MessageTransformSubscriberDecorator(func(*message.Message) {})(s)
-		testkit.Must(t, err)
-		name := fmt.Sprint("handler", i)
-		app.Handlers = append(app.Handlers, watermillcheck.Handler{
-			Name: name, Consumer: cmp.Or(c.consumer, name), Topic: "orders", Subscriber: decorated,
-		})
-	}
-
-	warnings, err := app.CheckPubSubs()
-	testkit.Says(t, fmt.Sprint(err), cmp.Or(c.refusal, "<nil>"))
-	testkit.Says(t, fmt.Sprint(warnings), cmp.Or(c.warning, "[]"))
-}
-
-func closeAtEnd[T io.Closer](t *testing.T, opened T, err error) T {
-	t.Helper()
-	testkit.Must(t, err)
-	t.Cleanup(func() { _ = opened.Close() })
-
-	return opened
 }
