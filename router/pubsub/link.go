@@ -85,27 +85,18 @@ func (b *Broker) own(s message.Subscriber, l *link) bool {
 	return true
 }
 
-// close waits for the messages in the feed and their acks, and ends the subscription. Close comes before the end of the
-// context, at which watermill-sql would roll back the acks of its batch.
+// close waits for the messages in the feed and their acks, and ends the subscription.
 func (l *link) close() {
-	defer l.Cancel()
 	if l.subscriber == nil {
+		l.Cancel()
 		return
 	}
 
 	l.Settle()
-
-	closed := make(chan struct{})
-	go func() {
-		defer close(closed)
+	closeSubscriber := func() {
 		if err := l.subscriber.Close(); err != nil {
 			l.logger.Warn("cannot close a subscriber, so its last messages may come again", "err", err)
 		}
-	}()
-	if !intake.Await(closed, closeWait) {
-		l.Cancel()
-		if !intake.Await(closed, closeWait) {
-			l.logger.Warn("a subscriber does not close, so its last messages may come again")
-		}
 	}
+	intake.Close(closeSubscriber, l.logger, l.Subscription)
 }

@@ -5,16 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
-
-// closeWait limits each wait for the Pub/Sub at the end.
-const closeWait = 3 * time.Second
 
 // ToTopics implements broker.Broker.
 func (b *Broker) ToTopics() broker.Publisher { return publisher{broker: b} }

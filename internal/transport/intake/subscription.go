@@ -2,6 +2,7 @@ package intake
 
 import (
 	"context"
+	"log/slog"
 	"sync"
 	"time"
 
@@ -24,7 +25,7 @@ type Subscription struct {
 // NewSubscription returns a Subscription without Messages, whose Context has the values of ctx.
 func NewSubscription(ctx context.Context) *Subscription {
 	s := &Subscription{}
-	s.Context, s.Cancel = context.WithCancel(context.WithoutCancel(ctx)) //nolint:gosec // the owner calls Cancel
+	s.Context, s.Cancel = context.WithCancel(context.WithoutCancel(ctx))
 
 	return s
 }
@@ -60,6 +61,27 @@ func (s *Subscription) Drain(done <-chan struct{}) {
 		case <-done:
 			return
 		}
+	}
+}
+
+// closeWait limits each of the two waits of Close.
+const closeWait = 3 * time.Second
+
+// Close calls closeSubscribers, which may hang, and then cancels their subscriptions. In the other order, watermill-sql
+// would roll back the acks of its batch.
+func Close(closeSubscribers func(), logger *slog.Logger, subscriptions ...*Subscription) {
+	closed := make(chan struct{})
+	go func() {
+		defer close(closed)
+		closeSubscribers()
+	}()
+
+	Await(closed, closeWait)
+	for _, s := range subscriptions {
+		s.Cancel()
+	}
+	if !Await(closed, closeWait) {
+		logger.Warn("a subscriber does not close, so its last messages may come again")
 	}
 }
 

@@ -23,7 +23,7 @@ func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool
 		return false, err
 	}
 	h := from.handler
-	ctx = layered{Context: ctx, names: h.names, rest: pubSubValues{from.values, c}}
+	ctx = layered{Context: ctx, before: h.names, after: pubSubValues{from.values, c}}
 	isRetry := from.ran.Load() || inbox.Attempt(ctx) > 1 || msg.Metadata[wire.HeaderRedrive] != ""
 
 	a := &attempt{handler: h, logger: c.logger}

@@ -53,10 +53,10 @@ func (c *Consumer) arrivalOf(ctx context.Context) (*arrival, error) {
 func (a *attempt) contextOfReturned(claim, own context.Context) context.Context {
 	values := withoutClaim{context.WithoutCancel(own)}
 	if own.Value(attemptKey{}) == a {
-		return layered{Context: claim, names: values, rest: a.handler.names}
+		return layered{Context: claim, before: values, after: a.handler.names}
 	}
 
-	return layered{Context: claim, names: a.handler.names, rest: values}
+	return layered{Context: claim, before: a.handler.names, after: values}
 }
 
 // withoutClaim hides Sekali's transaction in a context, which may belong to another handler or to an ended savepoint.
@@ -74,23 +74,23 @@ func (w withoutClaim) Value(key any) any {
 
 type valuer interface{ Value(key any) any }
 
-// layered is the context of a transaction with further values. names come before its own values, and rest after them.
+// layered is the context of a transaction with further values, which are looked up before or after its own.
 type layered struct {
 	context.Context
 
-	names, rest valuer
+	before, after valuer
 }
 
 // Value implements context.Context.
 func (l layered) Value(key any) any {
-	if v := l.names.Value(key); v != nil {
+	if v := l.before.Value(key); v != nil {
 		return v
 	}
 	if v := l.Context.Value(key); v != nil {
 		return v
 	}
 
-	return l.rest.Value(key)
+	return l.after.Value(key)
 }
 
 // transaction is what watermill-sql puts into a message's context.

@@ -9,12 +9,16 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/intake"
 )
+
+// closeWait limits the wait for the router at the end.
+const closeWait = 3 * time.Second
 
 // Host runs the router of an application. Its methods are called in this order: NewRouter, Start, Running, Stop.
 // Without a router, the last three do nothing.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -15,9 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
-
-// closeWait limits each wait for a Pub/Sub at the end.
-const closeWait = 3 * time.Second
 
 // Subscriber implements broker.Broker. The application's subscribers stay open until [Host.Stop], because several
 // handlers can share one.
@@ -113,31 +109,24 @@ func (h *Handler) read(stopping context.Context, reader *intake.Reader, logger *
 	}
 }
 
-// closeSubscribers closes before it cancels: at the end of its context, watermill-sql rolls back the acks of its batch.
+// closeSubscribers closes one subscriber at a time, because handlers can share one.
 func closeSubscribers(handlers []*Handler, logger *slog.Logger) {
 	var subscribed []*Handler
+	var subscriptions []*intake.Subscription
 	for _, h := range handlers {
 		if h.subscription != nil {
 			subscribed = append(subscribed, h)
+			subscriptions = append(subscriptions, h.subscription)
 			go h.subscription.Drain(nil)
 		}
 	}
 
-	closed := make(chan struct{})
-	go func() {
-		defer close(closed)
+	closeAll := func() {
 		for _, h := range subscribed {
 			if err := h.subscriber.Close(); err != nil {
 				logger.Warn("cannot close a subscriber, so its last messages may come again", "handler", h.Name, "err", err)
 			}
 		}
-	}()
-
-	intake.Await(closed, closeWait)
-	for _, h := range subscribed {
-		h.subscription.Cancel()
 	}
-	if !intake.Await(closed, closeWait) {
-		logger.Warn("a subscriber does not close, so its last messages may come again")
-	}
+	intake.Close(closeAll, logger, subscriptions...)
 }
