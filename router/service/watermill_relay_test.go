@@ -25,8 +25,7 @@ import (
 
 // sink is a publisher that keeps its messages.
 type sink struct {
-	fault  func(body string) error                       // may be nil; Close calls it without a body
-	config struct{ JetStream struct{ TrackMsgId bool } } // as in watermill-nats
+	fault  func(body string) error // may be nil; Close calls it without a body
 	closes atomic.Int32
 
 	mu   sync.Mutex
@@ -171,18 +170,6 @@ func TestAWatermillPublisherMayHangOrPanic(t *testing.T) {
 			mentions(t, b.Close(), `"events"`, want)
 		}
 	})
-}
-
-func TestOnlyARepeatedEventKeepsItsUUIDWithTrackMsgId(t *testing.T) {
-	var s sink
-	s.config.JetStream.TrackMsgId = true
-	first := message.NewMessage("1", []byte("a"))
-	brokerOfSink(t, &s).ToTopics().PublishEach(t.Context(), "t", first, first, message.NewMessage("1", []byte("b")))
-
-	s.has(t, "a", "a", "b")
-	if m := s.all(); m[0].UUID != m[1].UUID || m[0].UUID == m[2].UUID {
-		t.Errorf("the UUIDs are %s, %s and %s", m[0].UUID, m[1].UUID, m[2].UUID)
-	}
 }
 
 func TestARejectedEventIsSetAsideButAnUnavailablePartitionWaits(t *testing.T) {

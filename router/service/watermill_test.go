@@ -187,3 +187,17 @@ func TestThePublishersOfAWatermillServiceWithoutHandlersAreChecked(t *testing.T)
 	testkit.Must(t, app.Start(t.Context()))
 	testkit.Says(t, log.String(), "a GoChannel loses its messages")
 }
+
+func TestAWatermillServiceIsNotReadyWithoutOneSubscriptionOfASharedConsumer(t *testing.T) {
+	t.Parallel()
+	a := newApplication(t, sqlite(t), service.Config{Handlers: map[string]service.HandlerConfig{"legacy": {Consumer: "invoice"}}})
+	legacy := gochannel.NewGoChannel(gochannel.Config{}, nil)
+	a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.write)
+	a.router.AddConsumerHandler("legacy", "old-orders", legacy, a.write)
+	start(t, a.App)
+	testkit.Must(t, a.Ready())
+
+	testkit.Must(t, legacy.Close())
+
+	until(t, "the service is not ready", func() bool { return a.Ready() != nil })
+}

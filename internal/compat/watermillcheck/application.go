@@ -91,7 +91,7 @@ func (a Application) CheckPubSubs() ([]Warning, error) {
 // checkPair checks that two handlers share their claims if and only if they share their work.
 func (f *findings) checkPair(a, b Handler, queues relation) {
 	const (
-		join     = "give each its own queue or group, or give both the same Consumer in Config.Handlers"
+		join     = "give each its own queue or group; only if both do the same job, give them one Consumer in Config.Handlers"
 		separate = "give each its own Consumer in Config.Handlers"
 	)
 	r := reporter{to: f, subject: fmt.Sprintf("handlers %q and %q", a.Name, b.Name)}
@@ -109,6 +109,9 @@ func (f *findings) checkPair(a, b Handler, queues relation) {
 		r.refuse("they share a Consumer and a topic, so only one of their different functions would run: " + separate)
 	case queues != competing:
 		r.warn("two handlers share a Consumer and a topic, so only one handles each message: if both must, " + separate)
+	case sourceOf(reflect.ValueOf(a.Func)).inWatermill(): // AddConsumerHandler and the CQRS processors hide the function
+		r.warn("two handlers share a Consumer and a queue or group, so only one handles each message: " +
+			"if both must, give each its own queue or group, and its own Consumer")
 	}
 }
 
@@ -132,6 +135,9 @@ func checkPublisher(r reporter, v reflect.Value) {
 	case "nats.Publisher":
 		if isTrue(at(config, "JetStream", "Disabled")) {
 			r.refuse(unconfirmed + "remove JetStream.Disabled")
+		} else if isTrue(at(config, "JetStream", "TrackMsgId")) {
+			r.refuse("JetStream would confirm and drop a resent event, or another event with the same UUID: " +
+				"remove JetStream.TrackMsgId, the consumers deduplicate")
 		}
 	case "gochannel.GoChannel":
 		r.warn("a GoChannel loses its messages when the process ends: outside of tests, publish to a durable Pub/Sub")

@@ -75,9 +75,11 @@ func sourceOf(fn reflect.Value) source {
 }
 
 // isStock reports whether the function is the named function of a stock Pub/Sub, or a closure inside it.
-func (s source) isStock(name string) bool {
+func (s source) isStock(name string) bool { return s.inWatermill() && s.isIn(name) }
+
+func (s source) inWatermill() bool {
 	file := strings.ToLower(strings.ReplaceAll(s.file, "!", "")) // the module cache escapes capitals
-	return strings.Contains(file, strings.ToLower(watermillPath)) && s.isIn(name)
+	return strings.Contains(file, strings.ToLower(watermillPath))
 }
 
 func (s source) isIn(name string) bool { return strings.Contains(s.name+".", "."+name+".") }

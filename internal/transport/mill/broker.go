@@ -1,6 +1,9 @@
 package mill
 
 import (
+	"fmt"
+	"sync/atomic"
+
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -15,6 +18,8 @@ const Name = "watermill"
 type Broker struct {
 	host *Host
 	lane func(msg *message.Message) string
+
+	ended atomic.Pointer[Handler] // a handler whose subscriber has closed its channel
 }
 
 // NewBroker returns a broker that can subscribe once the host has started. lane may be nil.
@@ -46,7 +51,13 @@ func (*Broker) Capabilities() broker.Capabilities {
 }
 
 // Ready implements broker.Broker. A Pub/Sub does not report whether it is connected.
-func (*Broker) Ready() error { return nil }
+func (b *Broker) Ready() error {
+	if h := b.ended.Load(); h != nil {
+		return fmt.Errorf("the subscriber of handler %q has closed its channel: see its log, and restart the service", h.Name)
+	}
+
+	return nil
+}
 
 // Close closes the publishers.
 func (b *Broker) Close() error { return b.host.Publishers.close() }

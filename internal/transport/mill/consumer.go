@@ -33,6 +33,20 @@ func (c *Consumer) Topics() []string {
 	return topics
 }
 
+// HandlerOf returns the handler that gets the stored messages of a topic, or nil.
+func (c *Consumer) HandlerOf(topic string) *Handler {
+	for _, h := range c.Handlers {
+		if h.Topic == topic {
+			return h
+		}
+	}
+	if len(c.Topics()) == 1 { // the topic was renamed
+		return c.Handlers[0]
+	}
+
+	return nil
+}
+
 // Handler is one handler of the application's router.
 type Handler struct {
 	Name, Topic string

@@ -32,20 +32,14 @@ func (c *Consumer) arrivalOf(ctx context.Context) (*arrival, error) {
 		return live, nil
 	}
 
-	stored := &arrival{handler: c.Handlers[0], values: context.Background()}
 	d, _ := broker.DeliveryOf(ctx)
-	for _, h := range c.Handlers {
-		if h.Topic == d.Route {
-			stored.handler = h
-			return stored, nil
-		}
-	}
-	if topics := c.Topics(); len(topics) > 1 {
+	h := c.HandlerOf(d.Route)
+	if h == nil {
 		return nil, inbox.Permanent(fmt.Errorf("the message is from topic %q, but its consumer has handlers for %q: "+
-			"add a handler for it, and redrive", d.Route, topics))
+			"add a handler for it, and redrive", d.Route, c.Topics()))
 	}
 
-	return stored, nil
+	return &arrival{handler: h, values: context.Background()}, nil
 }
 
 // contextOfReturned returns the context in which a returned message is published. If the handler has derived the

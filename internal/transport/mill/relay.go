@@ -93,7 +93,6 @@ func sendThrough(ctx context.Context, out *outlet.Outlet, topic string, stored *
 
 	msg := copyid.Plain(stored).Copy()
 	delete(msg.Metadata, wire.HeaderSendPublisher)
-	msg = out.Distinct(topic, msg)
 	msg.SetContext(txn.WithAllowPool(sending)) // a target may decorate another of these publishers
 
 	return out.Send(ctx, func(target message.Publisher) error { return target.Publish(topic, msg) })

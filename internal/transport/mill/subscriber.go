@@ -35,7 +35,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 			for _, h := range handlers {
 				itemOf := func(msg *message.Message) pump.Item { return b.item(name, h, msg) }
 				reader := intake.NewReader(feed, max(1, c.Concurrency), itemOf, b.host.logger)
-				reading.Go(func() { h.read(feed.Stopping, reader, b.host.logger) })
+				reading.Go(func() { b.read(feed.Stopping, h, reader) })
 			}
 			reading.Wait()
 		}, nil
@@ -90,14 +90,15 @@ func (b *Broker) item(consumer string, h *Handler, received *message.Message) pu
 }
 
 // read returns when the service, the handler or its subscription has stopped, and all its messages are settled.
-func (h *Handler) read(stopping context.Context, reader *intake.Reader, logger *slog.Logger) {
+func (b *Broker) read(stopping context.Context, h *Handler, reader *intake.Reader) {
 	reading, stop := context.WithCancel(stopping)
 	defer stop()
 	defer context.AfterFunc(h.wanted, stop)()
 
 	reader.Read(reading, h.subscription)
 	if reading.Err() == nil { // as watermill-redisstream does at a message that it cannot unmarshal
-		logger.Error("a subscriber has closed its channel, so its handler gets no more messages: "+
+		b.ended.Store(h)
+		b.host.logger.Error("a subscriber has closed its channel, so its handler gets no more messages: "+
 			"see the subscriber's log, and restart the service", "handler", h.Name, "topic", h.Topic)
 	}
 	h.subscription.Settle()

@@ -104,10 +104,8 @@ func hostedSubscription(r *assembly.Route, consumer *mill.Consumer) faults.Subsc
 // receiverOf names the handler to which a consumer gives the delivery of ctx.
 func receiverOf(ctx context.Context, consumer *mill.Consumer) string {
 	d, _ := broker.DeliveryOf(ctx)
-	for _, h := range consumer.Handlers {
-		if h.Topic == d.Route {
-			return h.Name
-		}
+	if h := consumer.HandlerOf(d.Route); h != nil {
+		return h.Name
 	}
 
 	return consumer.Name

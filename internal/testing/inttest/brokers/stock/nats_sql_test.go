@@ -48,6 +48,7 @@ func TestTheStartChecksNATS(t *testing.T) {
 		"ephemeral pull": {subscribers: reading(pull(nil)), refusal: "GroupedConsumer"},
 		"one pull group": {subscribers: reading(grouped, grouped), refusal: "compete"},
 		"core publisher": {publisher: pub(config{Disabled: true}), refusal: "JetStream.Disabled"},
+		"tracked IDs":    {publisher: pub(config{TrackMsgId: true}), refusal: "TrackMsgId"},
 		"publisher":      {publisher: pub(config{})},
 	} {
 		t.Run(name, c.run)

@@ -98,6 +98,7 @@ func TestTheStartChecksKafka(t *testing.T) {
 		"decorated":    {subscribers: reading(sub("a"), decorator{sub("a"), nil}), warning: "may compete"},
 		"two groups":   {subscribers: reading(sub("a"), sub("b"))},
 		"one consumer": {subscribers: reading(sub("a"), sub("b")), consumer: "shop", refusal: "own copy"},
+		"hidden funcs": {subscribers: reading(sub("a"), sub("a")), consumer: "shop", fn: consumerFunc(), warning: "only one handles"},
 		"no acks":      {publisher: pub(sarama.NoResponse), refusal: "WaitForAll"},
 		"leader's ack": {publisher: pub(sarama.WaitForLocal), warning: "WaitForAll"},
 		"all acks":     {publisher: pub(sarama.WaitForAll)},
@@ -128,8 +129,17 @@ type startCase struct {
 	subscribers      []message.Subscriber
 	publisher        message.Publisher
 	consumer         string
+	fn               message.HandlerFunc
 	noLane           bool
 	refusal, warning string
+}
+
+// consumerFunc returns what a router makes of the argument of AddConsumerHandler.
+func consumerFunc() message.HandlerFunc {
+	r := message.NewDefaultRouter(nil)
+	r.AddConsumerHandler("a", "orders", nil, func(*message.Message) error { return nil })
+
+	return r.Handlers()["a"]
 }
 
 func reading(subscribers ...message.Subscriber) []message.Subscriber { return subscribers }
@@ -141,7 +151,7 @@ func (c startCase) run(t *testing.T) {
 		testkit.Must(t, err)
 		name := fmt.Sprint("handler", i)
 		app.Handlers = append(app.Handlers, watermillcheck.Handler{
-			Name: name, Consumer: cmp.Or(c.consumer, name), Topic: "orders", Subscriber: decorated,
+			Name: name, Consumer: cmp.Or(c.consumer, name), Topic: "orders", Subscriber: decorated, Func: c.fn,
 		})
 	}
 
