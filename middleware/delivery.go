@@ -224,6 +224,10 @@ func (c Config) queue(ctx context.Context, fallback string) string {
 // handle calls the handler with a copy of the message. It may run more than once; the
 // last run counts.
 func (d *delivery) handle(ctx context.Context) error {
+	if err := inbound.LockLane(ctx); err != nil {
+		return err
+	}
+
 	msg := d.forHandler(ctx)
 	ctx = msg.Context() // the handler may change that of msg
 	produced, err := d.handler.guard.Call(d.handler.fn, msg, d.ran)

@@ -172,6 +172,11 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if r.plan.GuardedHandlers {
 		settle.TrustHandlers(stack)
 	}
+	if table := tablequeue.Of(r.broker); table != nil {
+		if err := table.StartLaneLocks(ctx, box); err != nil {
+			return nil, err
+		}
+	}
 	if err := stack.Register(ctx, queue); err != nil {
 		return nil, err
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -43,6 +44,9 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 				batch[i].ran = true
 				msgs[n], each[n] = batch[i].message, &inBatch{ctx, batch[i].ctx, claims[i]}
 				txn.Handling(each[n])
+			}
+			if err := inbound.LockLane(each...); err != nil {
+				return err
 			}
 			defer context.AfterFunc(ctx, func() { b.warnStuck(ended, consumer) })()
 			err := b.handle(ctx, msgs, each)

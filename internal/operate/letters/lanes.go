@@ -34,8 +34,8 @@ func warnSharedGroups(ctx context.Context, s *system.System, p *Preflight, f dlq
 		if t.Depth != nil {
 			instances = t.Depth.Consumers
 		}
-		inTable := traits.Decode(s.VirtualHost(), t.status.Traits).DatabaseQueues
-		if instances < 2 || t.Letters == 0 || !inTable {
+		transport := traits.Decode(s.VirtualHost(), t.status.Traits)
+		if instances < 2 || t.Letters == 0 || !transport.DatabaseQueues || transport.LockedLanes {
 			continue
 		}
 

@@ -32,6 +32,8 @@ type Broker struct {
 	positions *offsets.Link // nil unless the transport has partitions
 	risks     port.LaneWarner
 
+	triedLocks, locksLanes atomic.Bool // see StartLaneLocks
+
 	mu     sync.Mutex
 	queues map[string]*queue
 }
@@ -68,6 +70,8 @@ func Of(b broker.Broker) *Broker {
 type Consumer struct {
 	// Numbered says that the consumer has an Order, which holds early messages itself.
 	Numbered bool
+	// Batches says that one transaction can have messages of several lanes.
+	Batches bool
 	// FormerNames are the queues whose rows the consumer takes along.
 	FormerNames []string
 	// Recovering reports that only replayed messages may run. It may be nil.

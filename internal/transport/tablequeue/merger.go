@@ -93,6 +93,9 @@ func (m *merger) pass(msg *message.Message) {
 		msg.Nack()
 		return
 	}
+	if m.lanes != nil && m.broker.locksLanes.Load() {
+		m.lanes.addLock(msg)
+	}
 	m.handler(msg)
 }
 

@@ -33,6 +33,7 @@ func (b *Broker) Traits() traits.Set {
 		set = traits.Set{}
 	}
 	set.DatabaseQueues = true
+	set.LockedLanes = b.locksLanes.Load()
 
 	return set
 }

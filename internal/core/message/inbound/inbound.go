@@ -20,6 +20,9 @@ type Message struct {
 	Settlement *Settlement
 	// Entry is the place of the message in a feed of package pump, or nil.
 	Entry any
+	// LockLane is nil unless another process may have a message of the same lane. Call it in the transaction, before
+	// the handler. The messages of a batch share one lock.
+	LockLane func(ctx context.Context) error
 	// Redelivered is that of the Delivery.
 	Redelivered bool
 	// UUID is the ID of the first delivery, also in a retry or redrive. Only broker.SetDelivery sets it.
@@ -52,4 +55,15 @@ func WithMetadata(ctx context.Context, arrived, editable map[string]string) cont
 	m.Metadata, m.Editable = arrived, editable
 
 	return With(ctx, m)
+}
+
+// LockLane takes the lock of the first message that has one, in the transaction of that message's context.
+func LockLane(messages ...context.Context) error {
+	for _, ctx := range messages {
+		if lock := From(ctx).LockLane; lock != nil {
+			return lock(ctx)
+		}
+	}
+
+	return nil
 }

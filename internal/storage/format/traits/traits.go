@@ -23,6 +23,8 @@ type Set struct {
 	ExactQueues bool `json:"exact_queues"`
 	// DatabaseQueues says that retries, redrives and dead letters wait in the service's database.
 	DatabaseQueues bool `json:"database_queues"`
+	// LockedLanes says that each run locks its lane in the database.
+	LockedLanes bool `json:"locked_lanes,omitempty"`
 	// Log says that consumers read topics from positions in their database. The broker has no queue to peek at or delete.
 	Log bool `json:"log"`
 	// OpaqueMessages says that a queue can hold kinds of JMS messages that the transport cannot read.

@@ -77,7 +77,7 @@ var paths = []path{
 	},
 	{
 		name: "artemis", broker: "Artemis", entry: "`service.Open`", tier: fullTier,
-		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue, unknownOwner},
+		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue},
 	},
 	{
 		name: "kafka", broker: "Kafka", entry: "`service.Open`", tier: fullTier,
@@ -105,11 +105,11 @@ var paths = []path{
 	},
 	{
 		name: "mill-kafka", broker: "watermill-kafka", entry: "`app.NewRouter`", tier: longTier,
-		server: onStock("kafka"), enter: watermillOn("kafka"), gaps: []gap{needsLane, unknownReader, admitsNoDepths},
+		server: onStock("kafka"), enter: watermillOn("kafka"), gaps: []gap{needsLane, admitsNoDepths},
 	},
 	{
 		name: "mill-sql", broker: "watermill-sql", entry: "`app.NewRouter`", tier: longTier,
-		server: onStock("sql"), enter: watermillOn("sql"), gaps: []gap{needsLane, unknownReader, admitsNoDepths},
+		server: onStock("sql"), enter: watermillOn("sql"), gaps: []gap{needsLane, admitsNoDepths},
 	},
 	{
 		name: "mill-nats", broker: "watermill-nats (JetStream)", entry: "`app.NewRouter`", tier: longTier,
@@ -147,11 +147,6 @@ var (
 		promise: "lane", cell: "on an exclusive queue",
 		reason: "On a shared queue, Artemis itself can [reorder a group](../guides/artemis.md#message-groups) when an instance ends.",
 	}
-	unknownOwner = gap{
-		promise: "lane", scenarios: []string{"shared-redrive"}, cell: "redrives need care",
-		reason: "Artemis does not tell an instance which groups it has. With several instances, a redrive can therefore run " +
-			"beside a new message of its group. Redrive while the group is idle, or with one instance.",
-	}
 	lateRedelivery = gap{
 		promise: "loop", scenarios: []string{"restart"}, cell: "until a restart",
 		reason: "JetStream redelivers the messages that a stopped instance had prefetched only after `AckWait`, behind newer ones.",
@@ -165,11 +160,6 @@ var (
 	needsLane      = gap{
 		promise: "lane", cell: "with `Config.Lane`",
 		reason: "A Watermill message has no key. `Config.Lane` returns it: the record key on Kafka, or any metadata on watermill-sql.",
-	}
-	unknownReader = gap{
-		promise: "lane", scenarios: []string{"shared-redrive"}, cell: "redrives need care",
-		reason: "A Watermill subscriber does not tell which instance reads a key. With several instances, a redrive can " +
-			"therefore run beside a new message of its lane. Redrive while the lane is idle, or with one instance.",
 	}
 	lateClaim = gap{
 		promise: "loop", scenarios: []string{"restart"}, cell: "until a restart",

@@ -1,0 +1,58 @@
+package tablequeue
+
+import (
+	"context"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// StartLaneLocks makes each run lock its lane, if the transactions of box can. That keeps a redrive apart from the live
+// messages of its lane in other processes. A transport with partitions needs no lock, because their owners run the
+// redrives. Call it before a consumer is registered.
+func (b *Broker) StartLaneLocks(ctx context.Context, box *inbox.Inbox) error {
+	probe := queued.NewQueue(b.db, b.Name(), "")
+	if b.positions != nil || b.triedLocks.Load() || !probe.HasVersion3() {
+		return nil
+	}
+
+	err := box.InTx(ctx, func(ctx context.Context) error { return probe.LockLane(ctx, txn.From(ctx), "") })
+	switch {
+	case err == nil:
+		b.locksLanes.Store(true)
+	case ctx.Err() != nil, inbox.ClassOf(err) == driver.Down:
+		return err
+	default:
+		b.logger.WarnContext(ctx, "with several instances, a redrive can run beside a live message of its lane: "+
+			"keep the queues in the inbox's database, and on MySQL grant INSERT, SELECT and UPDATE on sekali_lane_locks", "err", err)
+	}
+	b.triedLocks.Store(true)
+
+	return nil
+}
+
+// addLock makes the transaction of a message lock its lane.
+func (u *queue) addLock(msg *message.Message) {
+	lane := queued.Row{Message: msg, Lane: u.laneOf(msg)}.LiveLane()
+	if lane == "" {
+		return
+	}
+	if u.consumer.Load().Batches { // a lock for each of its lanes could exhaust PostgreSQL's table of locks
+		lane = ""
+	}
+
+	m := inbound.From(msg.Context())
+	m.LockLane = func(ctx context.Context) error {
+		tx := txn.From(ctx)
+		if tx == nil { // in a call
+			return nil
+		}
+		return u.LockLane(ctx, tx, lane)
+	}
+	msg.SetContext(inbound.With(msg.Context(), m))
+}
