@@ -54,6 +54,10 @@ func (a *App) Run(ctx context.Context) error {
 	}
 
 	l.end(a.run(ctx, l))
+	if l.err != nil && a.hostsRouter() && !closed(l.up) { // the caller may wait for the router before it reads the error
+		a.config.Logger.ErrorContext(ctx, "the service has not started, so the router's channel Running stays open", "err", l.err)
+	}
+
 	return a.endIfFailed(l.err)
 }
 

@@ -201,3 +201,13 @@ func TestAWatermillServiceIsNotReadyWithoutOneSubscriptionOfASharedConsumer(t *t
 
 	until(t, "the service is not ready", func() bool { return a.Ready() != nil })
 }
+
+func TestARefusedWatermillStartIsLogged(t *testing.T) {
+	t.Parallel()
+	var log testkit.Log
+	a := newApplication(t, sqlite(t), service.Config{Logger: log.Logger(), Handlers: map[string]service.HandlerConfig{"typo": {}}})
+	a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.write)
+
+	testkit.Says(t, fmt.Sprint(a.Run(t.Context())), "typo")
+	testkit.Says(t, log.String(), "has not started", "typo")
+}

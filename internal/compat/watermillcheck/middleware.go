@@ -41,8 +41,8 @@ var refusedMiddleware = []unsafeMiddleware{
 	},
 	{
 		file: "poison.go", receiver: "poisonQueue",
-		reason: "Watermill's PoisonQueue publishes a message that is also retried: remove it, " +
-			"the service keeps dead letters; in place of a filter, return service.Permanent(err)",
+		reason: "Watermill's PoisonQueue, also inside a DelayedRequeuer, publishes a message that is retried, too: " +
+			"remove it, the service keeps retries and dead letters; in place of a filter, return service.Permanent(err)",
 	},
 	{
 		file: "retry.go", receiver: "Retry", onlyByHand: true,
