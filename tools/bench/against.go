@@ -25,6 +25,7 @@ git -C "$top" archive "$commit" | tar -x
 rm -r tools/bench && cp -r "$top/tools/bench" tools/bench
 [ -d router/artemis ] || rm tools/bench/artemis.go
 [ -d router/kafka ] || rm tools/bench/kafka*.go
+[ -d internal/transport/mill ] || rm tools/bench/watermill.go
 [ -d internal/core ] || sed -i.bak -E 's#(sekali/internal/)[a-z/]+/#\1#' tools/bench/*.go # its packages have no layers
 GOWORK=off go build -C tools/bench -buildvcs=false -o "$PWD/bench"
 echo "$PWD/bench"`

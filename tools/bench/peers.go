@@ -168,15 +168,9 @@ func byHandSQL(writes ...string) func(ctx context.Context, w work) error {
 		}
 		defer func() { _ = db.Close() }() // and its statements
 
-		texts := append([]string{claimByHand}, writes...)
-		if w.store.name == onMariaDB {
-			texts[0] = "INSERT IGNORE INTO by_hand (event_id) VALUES (?)"
-		}
-		prepared := make([]*sql.Stmt, len(texts))
-		for i, text := range texts {
-			if prepared[i], err = db.PrepareContext(ctx, w.store.text(text)); err != nil {
-				return err
-			}
+		claim, prepared, err := w.prepareByHand(ctx, db, writes...)
+		if err != nil {
+			return err
 		}
 
 		unending := context.WithoutCancel(ctx) // a shutdown lets a message finish
@@ -185,29 +179,50 @@ func byHandSQL(writes ...string) func(ctx context.Context, w work) error {
 			if err != nil {
 				return err
 			}
-			return withPreparedClaim(unending, db, prepared[0], prepared[1:], e)
+			return withPreparedClaim(unending, db, claim, e.ID, func(tx *sql.Tx) error {
+				for _, write := range prepared {
+					if _, err := tx.StmtContext(unending, write).ExecContext(unending, e.N); err != nil {
+						return err
+					}
+				}
+				return nil
+			})
 		})
 	}
 }
 
-func withPreparedClaim(ctx context.Context, db *sql.DB, claim *sql.Stmt, writes []*sql.Stmt, e event) error {
+// prepareByHand returns the statements of a claim and of its writes.
+func (w work) prepareByHand(ctx context.Context, db *sql.DB, writes ...string) (claim *sql.Stmt, rest []*sql.Stmt, err error) {
+	texts := append([]string{claimByHand}, writes...)
+	if w.store.name == onMariaDB {
+		texts[0] = "INSERT IGNORE INTO by_hand (event_id) VALUES (?)"
+	}
+
+	prepared := make([]*sql.Stmt, len(texts))
+	for i, text := range texts {
+		if prepared[i], err = db.PrepareContext(ctx, w.store.text(text)); err != nil {
+			return nil, nil, err
+		}
+	}
+	return prepared[0], prepared[1:], nil
+}
+
+func withPreparedClaim(ctx context.Context, db *sql.DB, claim *sql.Stmt, key string, handle func(*sql.Tx) error) error {
 	tx, err := db.BeginTx(ctx, nil)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = tx.Rollback() }() // after Commit it does nothing
 
-	result, err := tx.StmtContext(ctx, claim).ExecContext(ctx, e.ID)
+	result, err := tx.StmtContext(ctx, claim).ExecContext(ctx, key)
 	if err != nil {
 		return err
 	}
 	if n, err := result.RowsAffected(); err != nil || n == 0 {
 		return err
 	}
-	for _, write := range writes {
-		if _, err := tx.StmtContext(ctx, write).ExecContext(ctx, e.N); err != nil {
-			return err
-		}
+	if err := handle(tx); err != nil {
+		return err
 	}
 	return tx.Commit()
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"testing"
@@ -13,6 +14,7 @@ type system struct {
 	floor  string       // a second such system, which it should far exceed
 	store  string       // the key in stores
 	broker *otherBroker // nil for RabbitMQ
+	folder string       // of its transport on RabbitMQ; empty for package rabbit
 	run    func(ctx context.Context, w work) error
 
 	fast    bool // it gets more messages, or its measurement would be too short
@@ -35,7 +37,7 @@ type otherBroker struct {
 // transport returns the folder of the system's transport.
 func (s system) transport() string {
 	if s.broker == nil {
-		return "router/rabbit"
+		return cmp.Or(s.folder, "router/rabbit")
 	}
 	return s.broker.folder
 }

@@ -1,0 +1,158 @@
+package main
+
+import (
+	"context"
+	"database/sql"
+
+	"github.com/ThreeDotsLabs/watermill"
+	wamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/jackc/pgx/v5"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// The rows are added here, because -against leaves this file out for a commit without service.Watermill.
+func init() {
+	addWatermillPair("Watermill, pgx", onPgx, watermillByHand)
+	addWatermillPair("Watermill, lib/pq", onPQ, watermillByHandSQL)
+	addWatermillPair("Watermill, MariaDB", onMariaDB, watermillByHandSQL)
+}
+
+// addWatermillPair adds two systems with one loop, because watermill-amqp waits for each ack before the next message.
+func addWatermillPair(name, store string, runPeer func(context.Context, work) error) {
+	peer := system{
+		name: name + " by hand", store: store, folder: "internal/transport/mill", run: runPeer,
+		slow: true, oneLoop: true, relays: true,
+	}
+
+	own := peer
+	own.name = name
+	own.peer = peer.name
+	own.run = watermillService
+
+	systems = append(systems, own, peer)
+}
+
+// runWatermill is what both sides of a pair share: the subscriber and the handler. run starts the router.
+func runWatermill(ctx context.Context, w work, r *message.Router, write repository, run func(context.Context) error) error {
+	config := wamqp.NewDurableQueueConfig(w.Broker)
+	config.Queue.Arguments = amqp.Table{"x-queue-type": "quorum"}
+	config.Consume.Qos.PrefetchCount = prefetch // with the default of 1, waiting for the broker would hide the claim's cost
+	subscriber, err := wamqp.NewSubscriber(config, watermill.NopLogger{})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = subscriber.Close() }()
+
+	statement := w.store.text(update)
+	r.AddConsumerHandler("effects", w.Queue, subscriber, func(msg *message.Message) error {
+		e, err := decode(msg.Payload)
+		if err != nil {
+			return err
+		}
+		return write(msg.Context(), statement, e.N)
+	})
+
+	return run(ctx)
+}
+
+// watermillService has the default key, which is the header event_id.
+func watermillService(ctx context.Context, w work) error {
+	hosted := w
+	hosted.Broker = service.Watermill
+	svc, write, closeAll, err := app{}.open(ctx, hosted)
+	if err != nil {
+		return err
+	}
+	defer closeAll()
+
+	r, err := svc.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	if err != nil {
+		return err
+	}
+
+	return runWatermill(ctx, w, r, write, svc.Run)
+}
+
+// txKey is the context key under which a hand-written middleware passes its transaction to the repository.
+type txKey struct{}
+
+// claimer inserts a key, and calls handle in the same transaction if the key is new.
+type claimer[Tx any] func(ctx context.Context, key string, handle func(Tx) error) error
+
+// runPlainRouter runs a router of message.NewRouter, with claim as its middleware.
+func runPlainRouter[Tx any](ctx context.Context, w work, claim claimer[Tx], write func(context.Context, Tx, ...any) error) error {
+	r, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	if err != nil {
+		return err
+	}
+
+	r.AddMiddleware(func(next message.HandlerFunc) message.HandlerFunc {
+		return func(msg *message.Message) (produced []*message.Message, err error) {
+			unending := context.WithoutCancel(msg.Context()) // a shutdown lets a message finish
+			err = claim(unending, msg.Metadata.Get("event_id"), func(tx Tx) (err error) {
+				msg.SetContext(context.WithValue(unending, txKey{}, tx))
+				produced, err = next(msg)
+				return err
+			})
+			if err == nil {
+				w.settle(0)
+			}
+			return produced, err
+		}
+	})
+	inClaim := func(ctx context.Context, _ string, args ...any) error {
+		tx, _ := ctx.Value(txKey{}).(Tx) // the middleware has set it
+		return write(ctx, tx, args...)
+	}
+
+	return runWatermill(ctx, w, r, inClaim, r.Run)
+}
+
+// watermillByHand claims on pgx, which prepares the statements by itself.
+func watermillByHand(ctx context.Context, w work) error {
+	pool, err := openPgx(ctx, w.Database, workers)
+	if err != nil {
+		return err
+	}
+	defer pool.Close()
+
+	claim := func(ctx context.Context, key string, handle func(pgx.Tx) error) error {
+		return pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
+			tag, err := tx.Exec(ctx, claimByHand, key)
+			if err != nil || tag.RowsAffected() == 0 {
+				return err
+			}
+			return handle(tx)
+		})
+	}
+
+	return runPlainRouter(ctx, w, claim, func(ctx context.Context, tx pgx.Tx, args ...any) error {
+		_, err := tx.Exec(ctx, update, args...)
+		return err
+	})
+}
+
+// watermillByHandSQL claims on database/sql, with prepared statements.
+func watermillByHandSQL(ctx context.Context, w work) error {
+	db, err := w.openSQL()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = db.Close() }() // and its statements
+
+	insert, writes, err := w.prepareByHand(ctx, db, update)
+	if err != nil {
+		return err
+	}
+	claim := func(ctx context.Context, key string, handle func(*sql.Tx) error) error {
+		return withPreparedClaim(ctx, db, insert, key, handle)
+	}
+
+	return runPlainRouter(ctx, w, claim, func(ctx context.Context, tx *sql.Tx, args ...any) error {
+		_, err := tx.StmtContext(ctx, writes[0]).ExecContext(ctx, args...)
+		return err
+	})
+}
