@@ -32,7 +32,16 @@ func (s *Subscriber) SetHandler(topic string, h Handler) {
 // Abandoned implements Direct.
 func (s *Subscriber) Abandoned() int64 { return s.abandoned.Load() }
 
-// work calls the handler for one entry after the other, until none is ready.
+// start gives an entry to the idle worker, or else to a new one. It never blocks.
+func (f *Feed) start(e *entry) {
+	select {
+	case f.toIdle <- e:
+	default:
+		go f.work(e)
+	}
+}
+
+// work calls the handler for one entry after the other, until it gets none.
 func (f *Feed) work(e *entry) {
 	defer func() {
 		if e != nil { // the handler has called runtime.Goexit
@@ -40,8 +49,27 @@ func (f *Feed) work(e *entry) {
 		}
 	}()
 
-	for ; e != nil; e = f.next() {
+	for ; e != nil; e = f.awaitNext() {
 		f.finish(e, f.call(e))
+	}
+}
+
+// awaitNext returns a worker's next entry, or nil if the worker should end. One worker waits while no entry is ready.
+// Otherwise, on a source that awaits each ack, every message would have to grow the stack of a new goroutine.
+func (f *Feed) awaitNext() *entry {
+	if e := f.next(); e != nil {
+		return e
+	}
+	if f.hasIdle.Swap(true) {
+		return nil
+	}
+	defer f.hasIdle.Store(false)
+
+	select {
+	case e := <-f.toIdle:
+		return e
+	case <-f.Stopping.Done():
+		return nil
 	}
 }
 

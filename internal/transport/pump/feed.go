@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -47,6 +48,8 @@ type Feed struct {
 	out       chan *message.Message
 	wake      chan struct{}
 	handler   Handler       // takes the place of out, unless it is nil
+	toIdle    chan *entry   // unbuffered
+	hasIdle   atomic.Bool   // a worker waits for toIdle
 	ended     chan struct{} // closed when all items are done
 	abandoned int64         // handlers; valid after ended
 
@@ -76,7 +79,7 @@ func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.L
 	f := &Feed{
 		Stopping: stopping, config: c, logger: logger, handler: h,
 		out: make(chan *message.Message), wake: make(chan struct{}, 1), ended: make(chan struct{}),
-		lanes: make(map[lane][]*entry), unsettled: make(map[*entry]bool),
+		lanes: make(map[lane][]*entry), unsettled: make(map[*entry]bool), toIdle: make(chan *entry),
 	}
 	f.alive, f.abandon = context.WithCancel(context.WithoutCancel(stopping))
 	go f.dispatch()
@@ -142,7 +145,7 @@ func (f *Feed) dispatch() {
 			case <-f.Stopping.Done():
 			}
 		case f.handler != nil:
-			go f.work(e)
+			f.start(e)
 		default:
 			await := f.deliver(e)
 			following.Go(func() { f.follow(e, await) })
