@@ -47,6 +47,8 @@ func TestOperatorsAreToldWhatARedriveCannotKeepOfALane(t *testing.T) {
 	says(true, `later messages of "ada" may have passed`, "dlq", "show", "1")
 	says(false, "may have passed", "dlq", "show", "2")
 	says(true, `later messages of "bob" may have passed`, "dlq", "show", "3")
+	says(true, "may have passed these", "dlq", "redrive", "3", "--dry-run")
+	says(false, "may have passed", "dlq", "redrive", "2", "--dry-run")
 
 	for i, process := range []string{"first", "second"} {
 		s.exec("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) " +

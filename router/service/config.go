@@ -26,7 +26,7 @@ type Config struct {
 	// Concurrency is the number of messages of each queue that an instance handles at once. Begin with 1, which is one
 	// loop for each queue. With more, a handler that reads a row and saves it can lose updates, see
 	// docs/guides/adopting.md. It does not apply to HandleCall, and Options.Concurrency overrides it. Defaults to 32,
-	// with a warning at the start unless the store has an Isolation.
+	// with a warning at the start unless the store has an Isolation; with [Watermill], to 1.
 	Concurrency int
 	// Migrate creates or upgrades Sekali's tables. Defaults to false: they must exist.
 	Migrate bool

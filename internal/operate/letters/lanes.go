@@ -12,7 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// groupSample is how many letters of a queue the plan of a redrive searches for a message group.
+// groupSample is how many letters of a queue the plan of a redrive searches for a lane.
 const groupSample = 500
 
 // Passed warns that a redrive would run a letter out of its lane's order. It is empty unless the letter has a lane and
@@ -26,25 +26,30 @@ func Passed(l *dlq.Letter) string {
 	return fmt.Sprintf("later messages of %q may have passed this letter: check that it still applies", lane)
 }
 
-// warnSharedGroups warns if a redrive from the table can run in one instance while the broker gives its group to another.
-// Kafka's records are exempt, because the owner of their partition runs them.
-func warnSharedGroups(ctx context.Context, s *system.System, p *Preflight, f dlq.Filter) error {
+// warnLanes says what a redrive from the table cannot keep of its letters' lanes.
+func warnLanes(ctx context.Context, s *system.System, p *Preflight, f dlq.Filter) error {
 	for _, t := range p.Targets {
-		instances := t.status.Processes
-		if t.Depth != nil {
-			instances = t.Depth.Consumers
-		}
 		transport := traits.Decode(s.VirtualHost(), t.status.Traits)
-		if instances < 2 || t.Letters == 0 || !transport.DatabaseQueues || transport.LockedLanes {
+		if t.Letters == 0 || !transport.DatabaseQueues {
 			continue
 		}
 
 		f.Queue = t.Queue
-		grouped, err := hasGroups(ctx, s, f)
+		found, err := hasLanes(ctx, s, f)
 		if err != nil {
 			return err
 		}
-		if grouped {
+		if !found {
+			continue
+		}
+		p.Warnings = append(p.Warnings, advice.Textf("in queue %q, later messages of their keys may have passed these "+
+			"letters: check that they still apply; with a higher MaxAttempts, a key waits longer for its retry", t.Queue))
+
+		instances := t.status.Processes
+		if t.Depth != nil {
+			instances = t.Depth.Consumers
+		}
+		if instances > 1 && !transport.LockedLanes && !transport.Log { // the owner of a partition runs its redrives
 			p.Warnings = append(p.Warnings, advice.Textf("queue %q has %d instances, so a letter can run beside a new "+
 				"message of its group: if the handler relies on groups instead of row locks, redrive with one instance",
 				t.Queue, instances))
@@ -54,7 +59,7 @@ func warnSharedGroups(ctx context.Context, s *system.System, p *Preflight, f dlq
 	return nil
 }
 
-func hasGroups(ctx context.Context, s *system.System, f dlq.Filter) (found bool, err error) {
+func hasLanes(ctx context.Context, s *system.System, f dlq.Filter) (found bool, err error) {
 	if len(f.States) == 0 {
 		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
 	}
@@ -72,9 +77,9 @@ func hasGroups(ctx context.Context, s *system.System, f dlq.Filter) (found bool,
 
 	err = s.Letters.ReadMessages(ctx, sample, func(_ *dlq.Letter, m inbox.Message) {
 		_, grouped := m.Header(wire.JMSGroup)
-		_, record := m.Header(wire.RecordPartition)
+		_, keyed := m.Header(wire.RecordKey)
 		_, inLane := m.Header(wire.HeaderLane)
-		found = found || inLane || grouped && !record
+		found = found || inLane || grouped || keyed
 	})
 
 	return found, err

@@ -92,7 +92,7 @@ func preflight(
 		return p, err
 	}
 	p.warnUncollected(c.Ramp)
-	if err := warnSharedGroups(ctx, s, &p, c.Filter); err != nil {
+	if err := warnLanes(ctx, s, &p, c.Filter); err != nil {
 		return p, err
 	}
 	if err := warnDoomed(ctx, s, &p, c); err != nil {

@@ -125,7 +125,7 @@ func closeSubscribers(handlers []*Handler, logger *slog.Logger) {
 	closeAll := func() {
 		for _, h := range subscribed {
 			if err := h.subscriber.Close(); err != nil {
-				logger.Warn("cannot close a subscriber, so its last messages may come again", "handler", h.Name, "err", err)
+				logger.Info("cannot close a subscriber, as when several share a client", "handler", h.Name, "err", err)
 			}
 		}
 	}

@@ -39,7 +39,7 @@ func (c *churn) observe(stats sql.DBStats) {
 	if c.log != nil && !c.warned && c.begun%churnWindow == 0 && stats.MaxIdleClosed-c.closed >= churnLimit {
 		c.warned = true
 		c.log.Warn("the pool keeps too few idle connections, so many messages need a new one: "+
-			"call db.SetMaxIdleConns with the number of messages that are handled at once, 32 for each queue by default",
+			"call db.SetMaxIdleConns with the number of messages that are handled at once in all queues",
 			"transactions", churnWindow, "closed", stats.MaxIdleClosed-c.closed)
 	}
 }
