@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // CollectorConfig of one collector. The zero value works with our subscriber.
@@ -67,6 +68,11 @@ func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
 
 	c.Confirm = l.confirmOnce(c.Confirm)
 	return func(msg *message.Message) error {
+		if letter.InApplication(msg.Context()) {
+			return driver.ConfigErrorf("collect dead letter", "a claim would drop the second death of a message: "+
+				"add the collector to a router from message.NewRouter, not from App.NewRouter")
+		}
+
 		err := l.collect(msg, c)
 		if err == nil {
 			return nil

@@ -106,7 +106,7 @@ func (v view) Header(name string) (any, bool) {
 
 // MessageID implements inbox.Message.
 func (v view) MessageID() string {
-	if !v.amqp && v.VirtualHost != "" && v.Message.UUID != "" {
+	if !v.amqp && v.VirtualHost != "" && v.VirtualHost != wire.Application && v.Message.UUID != "" {
 		return v.Message.UUID
 	}
 	return cmp.Or(v.delivery().MessageID(), v.Message.header(metadataMessageID), v.Message.UUID)

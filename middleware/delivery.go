@@ -113,7 +113,9 @@ func (d *delivery) MessageID() string {
 	if on, ok := letter.FromContext(d.msg.Context()); ok && on.MessageID() != "" {
 		return on.MessageID()
 	}
-	if on, _ := broker.DeliveryOf(d.msg.Context()); on.Broker != "" && letter.Ported(d.msg.Context()) && d.msg.UUID != "" {
+	on, _ := broker.DeliveryOf(d.msg.Context())
+	ownTransport := on.Broker != "" && on.Broker != wire.Application // an application keeps the keys that it had with a Stack
+	if ownTransport && letter.Ported(d.msg.Context()) && d.msg.UUID != "" {
 		return d.msg.UUID // the metadata may be copied from another message
 	}
 	return cmp.Or(d.msg.Metadata[amqpMessageID], d.msg.Metadata[jmsMessageID], d.msg.UUID)
@@ -254,6 +256,7 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	msg.SetContext(inbound.WithMetadata(ctx, d.msg.Metadata, msg.Metadata))
 	txn.Handling(msg.Context())
 	delete(msg.Metadata, watermillcheck.ReasonPoisoned) // of an earlier delivery
+	delete(msg.Metadata, wire.HeaderSendPublisher)      // a relay that is wired by hand forwards it
 	return msg
 }
 

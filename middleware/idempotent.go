@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -149,6 +150,9 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	}}
 	h.gate, h.guard = i.settler.Gate(), watermillcheck.New(secret.Logger(nil))
 	return func(msg *message.Message) ([]*message.Message, error) {
+		if letter.InApplication(msg.Context()) {
+			return nil, errInService
+		}
 		h.arrive(msg, i.config.Key)
 		consumer, err := i.config.consumer(msg.Context())
 		if err != nil {

@@ -142,6 +142,9 @@ func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	return s.wrap(fn, nil)
 }
 
+// errInService stops a handler whose second claim the start of its service could not see.
+var errInService = driver.ConfigErrorf("claim", watermillcheck.SecondClaim)
+
 // wrap returns a handler that settles its messages in batches, or one by one with fn.
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
 	h := &handler{
@@ -151,6 +154,9 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 		h.guard.StopProbing()
 	}
 	return func(msg *message.Message) ([]*message.Message, error) {
+		if letter.InApplication(msg.Context()) {
+			return nil, errInService
+		}
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()
 		}

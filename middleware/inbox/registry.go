@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -84,6 +85,10 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	switch {
 	case row.Service != c.Service:
 		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: if it is the same service, set Name in service.Config or Service in the inbox.Config to the old name; otherwise give this consumer another name", row.Service, c.Service)
+	case wire.OfApplication(row.Queue) != wire.OfApplication(c.Queue):
+		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: to move between a middleware.Stack and service.Watermill, "+
+			"follow docs/reference/watermill.md, and run: %s", identity.ErrOtherQueue, row.Queue, c.Queue,
+			suggest("accept-queue", c.Name, c.Queue))
 	case row.Queue != c.Queue:
 		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
 	case c.KeyRule != "" && registryrow.ParseKeyRule(row.KeyRule).MakesCalls != (b.around != nil):

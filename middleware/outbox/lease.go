@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -40,6 +41,7 @@ type lease struct {
 
 	checkLeader func(ctx context.Context, leader relaylease.Holder) // when another relay leads
 
+	rewiring  *outboxlink.Rewiring
 	standsBy  bool      // the last leader was of this service, and had another target
 	freeSince time.Time // while it stands by; zero if the lease is taken
 }
@@ -48,6 +50,12 @@ var errOtherTarget = errors.New("another relay sends the messages of this outbox
 
 // renew reports whether this relay may send.
 func (l *lease) renew(ctx context.Context) (leads bool, err error) {
+	if l.rewiring.Back.Load() {
+		l.release(ctx)
+		l.standsBy = true
+		l.freeSince = time.Time{}
+		return false, nil
+	}
 	if time.Since(l.renewed) < leaseTime/3 {
 		return true, nil
 	}
@@ -132,19 +140,27 @@ func (l *lease) mayTake(free bool) bool {
 }
 
 // follow checks that another relay may send the messages of this one. It may have another target only if both are one
-// service that moves between two known brokers.
+// service that moves between two known brokers, or from a middleware.Stack.
 func (l *lease) follow(leader relaylease.Holder, target relaylease.Target) error {
 	if target == l.target {
 		l.standsBy = false
 		return l.checkRouting(leader)
 	}
-	if !l.sameService(leader) || !target.Named() || !l.target.Named() {
+	changesBroker := l.sameService(leader) && target.Named() && l.target.Named()
+	changesWiring := l.rewiring.Moved.Load() && (l.sameService(leader) || leader.Service == "")
+	if !changesBroker && !changesWiring {
 		return fmt.Errorf("%w: it sends to %s, this one to %s; give all relays the same target, or each service its own "+
-			"Owner in outbox.Config; to move a service to another broker, stop its old instances first",
+			"Owner in outbox.Config; to move a service to another broker, stop its old instances first; "+
+			"beside package service, remove your own call of Relay",
 			errOtherTarget, target, l.target)
 	}
 
-	if !l.standsBy {
+	switch {
+	case l.standsBy:
+	case changesWiring:
+		l.log.Warn("outbox: this relay stands by, and a relay that is wired by hand sends all messages through its own " +
+			"publisher: to finish the move, stop the old instances, and remove your call of Outbox.Relay")
+	default:
 		l.log.Warn("outbox: this relay stands by, because another one of the service sends its messages to another broker: "+
 			"stop those instances to finish the move", "other", string(target), "this", string(l.target))
 	}

@@ -97,6 +97,7 @@ type Outbox struct {
 	owner  owner
 	sends  outboxlink.Sends
 
+	rewiring outboxlink.Rewiring
 	progress stall.Meter            // of the relay
 	sender   atomic.Pointer[sender] // of the latest Relay; nil before the first
 
@@ -173,7 +174,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	if err := o.openRecovery(ctx, db); err != nil {
 		return nil, err
 	}
-	o.linkedParts = outboxlink.To(&outboxlink.Parts{Recovery: o.link, Sends: &o.sends, Setbacks: o.setbacks})
+	o.linkedParts = outboxlink.To(&outboxlink.Parts{Recovery: o.link, Sends: &o.sends, Rewiring: &o.rewiring, Setbacks: o.setbacks})
 	return o, nil
 }
 

@@ -90,7 +90,11 @@ func (a *App) checkFormerQueues(ctx context.Context, known registry, added []rou
 
 // checkFormerHandlers refuses to leave claims behind under the former name of a Watermill handler. A consumer without
 // a service may be the same handler on a middleware.Stack.
-func (a *App) checkFormerHandlers(known registry, added []route) error {
+func (a *App) checkFormerHandlers(ctx context.Context, known registry, added []route) error {
+	if err := a.checkRewiring(ctx, known, added); err != nil {
+		return err
+	}
+
 	var unhandled []string
 	for _, c := range known.consumers {
 		mayBeOurs := c.Queue != "" && (c.Service == a.config.Name || c.Service == "")

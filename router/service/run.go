@@ -31,6 +31,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		if err := a.startHost(ctx, l); err != nil {
 			return fmt.Errorf("run: %w", err)
 		}
+		a.followRewiring(ctx)
 	}
 	go a.losses.Run(ctx) // a shutdown does not wait for a check on a frozen server
 	if len(a.routes) == 0 {

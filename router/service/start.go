@@ -51,7 +51,7 @@ func (a *App) checkNewConsumers(ctx context.Context) error {
 	}
 
 	if a.hostsRouter() {
-		return errors.Join(a.checkFormerHandlers(known, added), a.checkMode(ctx, known, added))
+		return errors.Join(a.checkFormerHandlers(ctx, known, added), a.checkMode(ctx, known, added))
 	}
 
 	return errors.Join(a.checkOtherServices(ctx, known, added), a.checkFormerQueues(ctx, known, added), a.checkMode(ctx, known, added))

@@ -76,6 +76,7 @@ func (a Application) CheckMiddleware() error {
 			return byHand || !m.onlyByHand && slices.ContainsFunc(a.middlewareOf(h), m.matches)
 		})
 	}
+	refuse(SecondClaim, func(h Handler) bool { return slices.ContainsFunc(a.middlewareOf(h), source.claims) })
 	refuse(dropsRepeatedPublish, func(h Handler) bool {
 		return slices.ContainsFunc(layersOf(h.Publisher), func(l layer) bool {
 			return !l.optional && stockType(l.value) == deduplicatingPublisher
@@ -101,4 +102,12 @@ func (a Application) middlewareOf(h Handler) []source {
 	}
 
 	return all
+}
+
+// SecondClaim refuses Sekali's own middleware on the router of a service.
+const SecondClaim = "the service makes the claims: remove middleware.Stack and middleware.Idempotent from its router, " +
+	"and set their Consumer and Key in Config.Handlers"
+
+func (s source) claims() bool {
+	return strings.Contains(s.name, "/sekali/middleware.(*Stack).") || strings.Contains(s.name, "/sekali/middleware.(*Idempotent).")
 }

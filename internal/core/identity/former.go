@@ -76,3 +76,18 @@ func NameOwner(ctx context.Context, r Registry, all []driver.Consumer, name stri
 	}
 	return owner, err
 }
+
+// FormerQueues returns the queue that each consumer had before its latest move, by the consumer's name.
+func FormerQueues(ctx context.Context, r Registry) (map[string]string, error) {
+	const searched = 100_000
+	actions, err := r.Actions(ctx, searched)
+
+	former := make(map[string]string)
+	for _, a := range slices.Backward(actions) {
+		if a.Action == audit.ActionQueue {
+			former[a.Consumer] = audit.ParseChange(a.Detail).From
+		}
+	}
+
+	return former, err
+}

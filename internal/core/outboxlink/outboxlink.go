@@ -6,6 +6,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -17,9 +18,20 @@ type Parts struct {
 	Recovery *recovery.Link
 	// Sends has the topics that the relay has sent to.
 	Sends *Sends
+	// Rewiring is set by a service, and read by its relay.
+	Rewiring *Rewiring
 	// Setbacks reads what holds up the running relays, in any process. It needs no migration, and is a few seconds
 	// behind. Relays of older releases report nothing.
 	Setbacks func(ctx context.Context) ([]history.Setback, error)
+}
+
+// Rewiring is the state of a service's move from a middleware.Stack, or back. The Stack's relay has another target, may
+// not name its service, and ends if it sees the service's relay lead. So it goes first while both versions run.
+type Rewiring struct {
+	// Moved lets the relay stand by for a relay that may be the Stack's.
+	Moved atomic.Bool
+	// Back makes the relay leave the lease free.
+	Back atomic.Bool
 }
 
 // Link is embedded in an outbox.Outbox. A user's wrapper that embeds the outbox keeps it.

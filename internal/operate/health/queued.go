@@ -85,6 +85,12 @@ func (t tableQueue) belongsTo(q queues.Queue) bool {
 	return q.Consumer != "" && q.Inbox == t.database && q.Queue == wire.QueueName(t.Broker, t.Queue)
 }
 
+// wasLeftBy reports whether the rows belong to a consumer that has moved back to a middleware.Stack.
+func (t tableQueue) wasLeftBy(q queues.Queue) bool {
+	own := q.Inbox == t.database && q.Consumer == strings.TrimSuffix(t.Queue, ".dlq")
+	return own && t.Broker == wire.Application && !wire.OfApplication(q.Queue)
+}
+
 // isCountedIn reports whether the depth of q has these unstorable letters. Only a service's broker counts the table.
 func (t tableQueue) isCountedIn(q queues.Queue) bool {
 	return q.Broker != nil && q.Broker.UnstorableIn[t.Queue] > 0
@@ -102,7 +108,12 @@ func (h Health) addTableQueues(p *problem.List) {
 
 		at := slices.IndexFunc(h.Queues, t.belongsTo)
 		if at < 0 {
-			if t.Overdue > strandedAfter {
+			if moved := slices.IndexFunc(h.Queues, t.wasLeftBy); moved >= 0 {
+				q := h.Queues[moved]
+				p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
+					"%s: it has left service.Watermill, and %s in table %s: when that version has stopped, run %s",
+					q.Label(), advice.Plural(t.Rows, "message"), queued.Table, advice.InboxAcceptQueue.With(q.Consumer, q.Queue).Why())
+			} else if t.Overdue > strandedAfter {
 				p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
 					"%s: table %s has %s for queue %q, which nothing reads: run its service on broker %q, "+
 						"with a collector if they are dead letters",

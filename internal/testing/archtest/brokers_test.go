@@ -23,7 +23,7 @@ var knowBrokers = slices.Concat(
 var notAKind = map[string][]string{
 	// A flag or a column has this name.
 	"cmd/sekali": {`"amqp"`, `"amqp"`, `"amqp"`, `"amqp"`, `a.flags.broker != ""`, `a.flags.broker != ""`},
-	"dlq":        {`"amqp"`, `on.Broker != ""`}, // and see middleware
+	"dlq":        {`"amqp"`, `"amqp"`, `on.Broker != ""`}, // and see middleware
 
 	// A live broker or a Delivery may lack a name. RabbitMQ has one there: its virtual host.
 	"dlq/console":    {`own == ""`},

@@ -28,7 +28,7 @@ var links = map[string]struct{ in, declaration, carries string }{
 		"middleware", "func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig)", "the router's ledger of crashes",
 	},
 	"internal/core/message/letter.letterAccounts": {
-		"dlq/console", "func New(l *dlq.Letters, c Config)", "the keys of dead letters, for a reconciliation",
+		"dlq/console", "func New(l *dlq.Letters, c Config)", "the keys of dead letters, and their move with a consumer",
 	},
 	"internal/storage/format/numbering.linkedGroups": {
 		"dlq/console", "Order []*order.Store", "bulk reads and moves of ordered groups",

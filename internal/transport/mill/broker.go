@@ -12,7 +12,7 @@ import (
 )
 
 // Name is stored with consumers and dead letters.
-const Name = "watermill"
+const Name = wire.Application
 
 // Broker is the broker.Broker of a Host. Its subscribers get the names of consumers in place of topics.
 type Broker struct {

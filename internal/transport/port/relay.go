@@ -63,6 +63,10 @@ func (r relayed) sendRetries(ctx context.Context, queue string, msgs ...*message
 		return slices.Repeat([]error{broker.NotSent.Errorf("find the queue of a retry: %w", err)}, len(msgs))
 	}
 
+	if r.broker == wire.Application && slices.ContainsFunc(msgs, isOfStack) {
+		return r.sendToSuccessors(ctx, consumers, queue, msgs)
+	}
+
 	present := queue
 	for _, c := range consumers {
 		name, here := strings.CutPrefix(c.Queue, wire.QueueName(r.broker, ""))

@@ -23,15 +23,25 @@ type Account struct {
 // Accounts visits the letters of a registered consumer in all states, also those that were edited to go to another queue.
 type Accounts func(ctx context.Context, c inbox.Consumer, visit func(Account)) error
 
+// Follow gives a consumer the letters of its former queue, and makes letters of that queue's rows in the table
+// sekali_queued. The queue is named as in the registry.
+type Follow func(ctx context.Context, c inbox.Consumer, former string, n inbox.Note) (letters, rows int64, err error)
+
 // Linked is embedded in dlq.Letters, which it gives no exported name.
-type Linked struct{ read Accounts }
+type Linked struct {
+	read   Accounts
+	follow Follow
+}
 
 // LinkedTo returns the value to embed.
-func LinkedTo(a Accounts) Linked { return Linked{a} }
+func LinkedTo(a Accounts, f Follow) Linked { return Linked{a, f} }
 
-func (l Linked) letterAccounts() Accounts { return l.read }
+func (l Linked) letterAccounts() Linked { return l }
 
-type linked interface{ letterAccounts() Accounts }
+type linked interface{ letterAccounts() Linked }
 
 // AccountsOf returns those of a dlq.Letters.
-func AccountsOf(letters linked) Accounts { return letters.letterAccounts() }
+func AccountsOf(letters linked) Accounts { return letters.letterAccounts().read }
+
+// FollowOf returns the Follow of a dlq.Letters.
+func FollowOf(letters linked) Follow { return letters.letterAccounts().follow }

@@ -7,3 +7,13 @@ const (
 	// HeaderLane is the lane of a received message, which its retries and its dead letter keep.
 	HeaderLane = Prefix + "lane"
 )
+
+// Application stands in place of a broker's name for a service on a Watermill application's Pub/Subs.
+const Application = "watermill"
+
+// OfApplication reports whether a queue of the registry belongs to such a service. The queue has its consumer's name,
+// and says nothing about the broker.
+func OfApplication(registered string) bool {
+	host, _ := SplitQueueName(registered)
+	return host == Application
+}
