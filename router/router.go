@@ -116,7 +116,7 @@ func (r *Router) HandleCall(topic, publishTo string, c calls.Config, h message.H
 	case c.Timeout >= r.config.CloseTimeout:
 		return fmt.Errorf("handle %q: the Timeout of a call is %s and CloseTimeout %s, so a shutdown would interrupt calls: make the Timeout shorter", topic, c.Timeout, r.config.CloseTimeout)
 	}
-	box, err := r.config.Calls.Inbox(r.inbox, r.config.Outbox, publishTo, c)
+	box, err := r.callInbox(topic, publishTo, c)
 	if err != nil {
 		return fmt.Errorf("handle %q: %w", topic, err)
 	}

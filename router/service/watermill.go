@@ -137,6 +137,7 @@ func (a *App) addConsumer(c *mill.Consumer) error {
 	r := a.singleRoute(c.Name)
 	if config.Call != nil {
 		r = a.callRoute(c.Name, *config.Call)
+		r.PublishAnswer = c.PublishAnswer
 	}
 
 	run := func(ctx context.Context, msgs []*message.Message) error {

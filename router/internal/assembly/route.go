@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // Route is the consumer of one topic. Exactly one of Single, Batch and Call is set. That func runs inside the claim, and
@@ -22,6 +23,8 @@ type Route struct {
 	Call   message.HandlerFunc
 
 	CallConfig calls.Config
+	// PublishAnswer takes the place of Answers for a Call that publishes its own answers. It may be nil.
+	PublishAnswer func(answer *message.Message) error
 	// Answers is the topic for the results of Call, or "".
 	Answers string
 }
@@ -40,6 +43,11 @@ func (r *Route) AddTo(to *router.Router) (err error) {
 	case r.Batch != nil:
 		err = to.HandleBatch(r.Topic, r.Batch)
 	case r.Call != nil:
+		plan := startup.PlanOf(to)
+		if plan.PublishAnswer == nil {
+			plan.PublishAnswer = make(map[string]func(*message.Message) error)
+		}
+		plan.PublishAnswer[r.Topic] = r.PublishAnswer
 		err = to.HandleCall(r.Topic, r.Answers, r.CallConfig, r.Call)
 	default:
 		err = to.Handle(r.Topic, r.Single)

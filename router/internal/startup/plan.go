@@ -2,6 +2,8 @@
 // unavailable. Its Link is embedded, and adds no exported name.
 package startup
 
+import "github.com/ThreeDotsLabs/watermill/message"
+
 // Plan says how a router starts. The zero value starts within StartTimeout.
 type Plan struct {
 	// Patience lets the start outlast an outage. Defaults to nil: each step has one try.
@@ -20,6 +22,8 @@ type Plan struct {
 	SimulatedCrashes bool
 	// InProcess says that the relay passes messages to the handlers, so it can send none after they have stopped.
 	InProcess bool
+	// PublishAnswer has, by the topics of calls, what publishes the answers of searches and operators. HandleCall reads it.
+	PublishAnswer map[string]func(answer *message.Message) error
 }
 
 // Link is embedded in a router.Router.
