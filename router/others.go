@@ -121,7 +121,7 @@ func (s *subscriber) start(ctx context.Context, topic string) (<-chan *message.M
 		return nil, err
 	}
 
-	if err := s.others.router.declareTopic(ctx, topic, s.topics.Queue(topic)); err != nil {
+	if err := s.others.router.declareTopics(ctx, s.topics.Queue(topic), topic); err != nil {
 		return nil, err
 	}
 

@@ -96,10 +96,8 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 	if err != nil {
 		return err
 	}
-	for _, topic := range port.TopicsOf(r.broker, h.topic) {
-		if err := r.declareTopic(ctx, topic, queue); err != nil {
-			return err
-		}
+	if err := r.declareTopics(ctx, queue, port.TopicsOf(r.broker, h.topic)...); err != nil {
+		return err
 	}
 	var added *message.Handler
 	h.sub = failFast{r.shortcut(h, queue, stack), r.others}
@@ -117,10 +115,17 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 	return nil
 }
 
-// declareTopic records the subscription before the first message, which a lost broker may never deliver.
-func (r *Router) declareTopic(ctx context.Context, topic, queue string) error {
+// declareTopics records the subscriptions before the first message, which a lost broker may never deliver.
+func (r *Router) declareTopics(ctx context.Context, queue string, topics ...string) error {
 	consumer := cmp.Or(r.config.Stack.Consumer, queue)
-	return r.link.Subscribe(ctx, consumer, r.broker.Name(), topic, r.config.Stack.Queue == "")
+	for i, topic := range topics {
+		replacesAll := i == 0 && r.config.Stack.Queue == ""
+		if err := r.link.Subscribe(ctx, consumer, r.broker.Name(), topic, replacesAll); err != nil {
+			return err
+		}
+	}
+
+	return nil
 }
 
 // failFast is the subscriber of a handler. If it cannot subscribe, Run ends at once.

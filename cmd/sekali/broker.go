@@ -164,6 +164,6 @@ func (a *app) warnUnasked(u queues.Unasked, lack string, amqpFix advice.Text) {
 			lack, plural(n, "queue"), scheme.Product(url))
 	}
 	for _, b := range u.Others() {
-		a.stderr.Linef("sekali: %s for %s", lack, b.Advice())
+		a.stderr.Linef("sekali: %s for %s", lack, b.LettersAdvice())
 	}
 }

@@ -51,7 +51,7 @@ type selection struct {
 func (s *selection) register(c *cobra.Command) {
 	fs := c.Flags()
 	fs.StringArrayVar(&s.Topics, "topic", nil, "compare with this `topic` instead of the declared ones; can be repeated")
-	fs.StringArrayVar(&s.From, "from", nil, "take only what the inbox with this `name` has sent, to any broker; can be repeated")
+	fs.StringArrayVar(&s.From, "from", nil, "take only what the inbox with this `name` has sent, to any broker; NAME/PUBLISHER for one Watermill publisher; can be repeated")
 	fs.StringVar(&s.since, "since", "", "only messages sent since this `time`, such as \"2h ago\"")
 	fs.StringVar(&s.until, "until", "", "only messages sent before this `time`, such as \"2h ago\"")
 	s.Grace = reconcile.DefaultGrace

@@ -53,7 +53,8 @@ func (p publication) checkDerivable(cause context.Context, c inbox.Claim, byUUID
 // errSecondEvent is the error of two events that would get one derived ID.
 func (p publication) errSecondEvent() error {
 	return inbox.Permanent(fmt.Errorf("publish: with KeepSent, a handler's second message of one type to %q needs an ID "+
-		"that is the same in every run: set Topic.EventID, or the header event_id", p.topic))
+		"that is the same in every run: set Topic.EventID, or the header event_id. If the two differ in type, as CQRS "+
+		"events do, name it in the metadata %s", p.topic, messageType))
 }
 
 // withID returns a payload in which a codec's placeholder for the ID is replaced.

@@ -47,6 +47,7 @@ type UnaskedBroker struct {
 	Why string
 
 	scheme string // of its URL, if the CLI can ask it
+	opaque bool   // see traits.Set.OpaquePubSubs
 }
 
 // Others returns the brokers of the rest.
@@ -59,7 +60,7 @@ func (u Unasked) Others() (all []UnaskedBroker) {
 		i := slices.IndexFunc(all, func(b UnaskedBroker) bool { return b.Name == q.BrokerName })
 		if i < 0 {
 			i = len(all)
-			all = append(all, UnaskedBroker{Name: q.BrokerName, Why: q.Uncounted})
+			all = append(all, UnaskedBroker{Name: q.BrokerName, Why: q.Uncounted, opaque: TraitsOf(q.Status).OpaquePubSubs})
 		}
 		all[i].scheme = cmp.Or(all[i].scheme, TraitsOf(q.Status).Scheme)
 		all[i].Queues++
@@ -68,12 +69,20 @@ func (u Unasked) Others() (all []UnaskedBroker) {
 	return all
 }
 
+// LettersAdvice is Advice for a command that lacks only the uncollected dead letters.
+func (b UnaskedBroker) LettersAdvice() advice.Text {
+	b.opaque = false // no letter is in the application's own broker
+	return b.Advice()
+}
+
 // Advice says what a user of the CLI can do.
 func (b UnaskedBroker) Advice() advice.Text {
 	what := fmt.Sprintf("%s of broker %q", advice.Plural(b.Queues, "queue"), b.Name)
 	setURL := advice.SetBroker("set SEKALI_BROKER_URL")
 	_, path, named := strings.Cut(b.Name, ":")
 	switch scheme := b.scheme; {
+	case b.opaque:
+		return advice.Textf("%s: Sekali cannot see this broker's backlog, so watch it with the broker's own tools", what)
 	case b.Why != "":
 		return advice.Textf("%s: %s", what, advice.Read(b.Why))
 	case scheme != "" && named:

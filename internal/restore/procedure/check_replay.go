@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/times"
@@ -54,7 +55,28 @@ func tryReplay(ctx context.Context, s step, in incident, sel reconcile.Selection
 		}
 	}
 
-	return result, err
+	return result, cmp.Or(err, checkPublishers(s, in.config, result.Plans))
+}
+
+// checkPublishers refuses to guess whether a consumer reads a source of which it has no message.
+func checkPublishers(s step, c Config, plans []*replay.Plan) error {
+	var doubts []string
+	for _, plan := range plans {
+		for _, source := range plan.Unproven {
+			doubts = append(doubts, fmt.Sprintf("%s has no message of %s", plan.Consumer, source))
+		}
+	}
+
+	switch {
+	case len(doubts) == 0:
+		return nil
+	case c.skips(stepUnread):
+		s.printf(Warning, "%s: these are not replayed.", strings.Join(doubts, "; "))
+		return nil
+	}
+
+	return fmt.Errorf("%s. A Watermill application may use one topic name on several brokers: add --skip %s to replay "+
+		"these messages, or --skip %s if they went elsewhere", strings.Join(doubts, "; "), stepPublishers, stepUnread)
 }
 
 // checkRetention refuses a backup that is older than the kept messages, unless the operator gives --force.

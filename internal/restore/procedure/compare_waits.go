@@ -3,6 +3,7 @@ package procedure
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -179,13 +180,14 @@ func (c *comparer) pollHandlers(ctx context.Context, s step, d *database) (advic
 // consumers. It waits until the copies are handled, and returns how many it has sent. The events stay withheld.
 func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*replay.Plan) (int, error) {
 	forwarded := 0
-	forward := func(page []recovery.Sent) error {
+	forward := func(producer string, page []recovery.Sent) error {
 		sent := newTracker(c.failed)
 		for _, plan := range consumers {
 			lacked, err := lackedBy(ctx, plan, page, c.failed)
 			if err != nil {
 				return err
 			}
+			lacked = filter(lacked, func(m *reconcile.Kept) bool { return !plan.Doubts(producer, m) })
 			if len(lacked) == 0 {
 				continue
 			}
@@ -203,7 +205,12 @@ func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*rep
 	}
 
 	for _, d := range c.in.restored {
-		if err := d.eachPage(ctx, d.store.Withheld(), &recovery.SentFilter{Bodies: true}, forward); err != nil {
+		pages := recovery.SentFilter{Bodies: true}
+		if slices.ContainsFunc(consumers, c.in.config.isSerial) {
+			pages.Limit = 1
+		}
+		visit := func(page []recovery.Sent) error { return forward(d.Name, page) }
+		if err := d.eachPage(ctx, d.store.Withheld(), &pages, visit); err != nil {
 			return 0, err
 		}
 	}

@@ -27,6 +27,9 @@ func (in incident) command(flags ...string) advice.Command {
 		flags = append(flags, "--force")
 	}
 	if c.LostBroker {
+		for _, name := range filter([]string{stepPublishers, stepUnread}, c.skips) {
+			flags = append(flags, "--skip", name)
+		}
 		return advice.Recover.Flags("--lost-broker").Flags(flags...).Why()
 	}
 

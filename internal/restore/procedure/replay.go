@@ -171,6 +171,9 @@ func describeProgress(in incident, p replay.Progress) advice.Text {
 // runReplay is replay.Run, but any part of the system that could not be read is an error. A refusal that asks the
 // operator for a declaration wraps ErrUnfinished.
 func runReplay(ctx context.Context, in incident, sel reconcile.Selection, c replay.Config) (replay.Replayed, error) {
+	sel.AllSources = in.config.skips(stepPublishers)
+	c.LeaveUnproven = true // the step check has asked
+
 	result, err := replay.Run(ctx, in.system, sel, c)
 	if err != nil && result.NeedsDeclaration() {
 		return result, fmt.Errorf("%w: %w", ErrUnfinished, err)

@@ -55,7 +55,7 @@ func (r *orderedReplay) readFollowUps(ctx context.Context) ([]addressed, error) 
 					return err
 				}
 				for _, m := range lacked {
-					if !m.FirstTime().After(f.began) {
+					if !m.FirstTime().After(f.began) && !to.Doubts(f.db.Name, m) {
 						all = append(all, address(m, to))
 					}
 				}

@@ -110,7 +110,7 @@ func (r *orderedReplay) plan(ctx context.Context, d *database) error {
 	planning = false
 
 	for _, plan := range filter(result.Plans, (*replay.Plan).CanSend) {
-		r.tracker.targets = append(r.tracker.targets, &target{Plan: plan})
+		r.tracker.targets = append(r.tracker.targets, &target{Plan: plan, serial: r.in.config.isSerial(plan)})
 	}
 
 	f, err := newFollower(ctx, d)
@@ -120,6 +120,11 @@ func (r *orderedReplay) plan(ctx context.Context, d *database) error {
 	r.followers = append(r.followers, f)
 
 	return nil
+}
+
+// isSerial reports whether a consumer must get one message at a time, because only its own code knows their lanes.
+func (c Config) isSerial(plan *replay.Plan) bool {
+	return plan.Traits.OpaquePubSubs && plan.Ordered == nil && c.Window == 0
 }
 
 func (r *orderedReplay) sendWindows(ctx context.Context) error {
@@ -240,7 +245,7 @@ func (r *orderedReplay) sendReady(ctx context.Context) (int, error) {
 }
 
 // chooseReady decides which of the waiting messages may run together now. A message keeps waiting if:
-//   - an earlier one has its record key, because a lane runs one message at a time;
+//   - an earlier one has its record key, or may have its lane, because a lane runs one message at a time;
 //   - a ready one has its key, because they would race for the claim, and a former conflict could win;
 //   - its consumer gets a full page already;
 //   - it was first sent after the time that the replay has reached; or
@@ -256,6 +261,9 @@ func chooseReady(waiting []addressed, reached time.Time, expected func(wire.Caus
 
 	for _, m := range waiting {
 		lane := keyAt{m.to, m.Message.Metadata[wire.HeaderSendKey]}
+		if m.to.serial {
+			lane.key = "unknown"
+		}
 		behindInLane := lane.key != "" && seenLanes[lane]
 		seenLanes[lane] = true
 

@@ -18,6 +18,8 @@ import (
 type target struct {
 	*replay.Plan
 
+	// serial says that the lanes of its messages are not known, so that they must run one at a time.
+	serial bool
 	// inFlight are sent, and neither handled nor overtaken.
 	inFlight []*reconcile.Kept
 	// heldKeys are the keys of an ordered consumer's held messages. It is nil until they are read.

@@ -33,15 +33,18 @@ const (
 	stepVerify    = "verify"
 )
 
+// stepPublishers is the part of the step check that asks which publishers of a topic a consumer reads.
+const stepPublishers = "publishers"
+
 // skippable are the steps that --skip takes.
 var skippable = []string{
 	stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepRetries, stepCompare, stepCatchUp, stepCalls,
-	stepLost, stepUnread, stepOvertaken,
+	stepLost, stepUnread, stepOvertaken, stepPublishers,
 }
 
 // waits reports whether --skip ends a wait of a skippable step. For the other steps, it accepts their problems.
 func waits(name string) bool {
-	return !slices.Contains([]string{stepMoves, stepLost, stepUnread, stepOvertaken}, name)
+	return !slices.Contains([]string{stepMoves, stepLost, stepUnread, stepOvertaken, stepPublishers}, name)
 }
 
 // Line is one line of a recovery's progress.

@@ -72,6 +72,7 @@ func hasArrived(_ *replay.Plan, m *reconcile.Kept) bool {
 // listUnhandled returns plans of the messages that consumers have not accounted for. It sends nothing, so it ignores
 // a replay's refusals. It fails if a database is unreachable, but does without the broker. only may be nil.
 func listUnhandled(ctx context.Context, in incident, sel reconcile.Selection, only replay.Filter) ([]*replay.Plan, error) {
+	sel.AllSources = in.config.skips(stepPublishers)
 	result, err := replay.Run(ctx, in.system, sel, replay.Config{DryRun: true, Intact: true, Force: true, Only: only})
 	if err != nil && !errors.Is(err, replay.ErrRefused) {
 		return nil, err

@@ -47,6 +47,8 @@ type Comparison struct {
 	// FormerRules and FormerQueues are oldest first.
 	FormerRules  []FormerRule
 	FormerQueues []string
+	// Unproven are the sources that Compare has left out, because the consumer may not read them.
+	Unproven []Source
 
 	// ByKey accounts for a duplicate also if its group still waits for its number.
 	ByKey bool
@@ -65,6 +67,7 @@ type Comparison struct {
 
 	// The first pass sets these.
 	begun     bool
+	evidence  *evidence
 	seen      map[string]bool      // topics
 	elsewhere map[string]*producer // that sent a topic to another broker
 	rest      cursor               // nil if all are accounted for
@@ -169,5 +172,5 @@ func (c *Comparison) ReplayCommand(since time.Time) advice.Command {
 
 // reaches reports whether messages that went to a broker are meant for the consumer.
 func (c *Comparison) reaches(broker string) bool {
-	return len(c.Selection.From) > 0 || broker == "" || c.Broker == "" || broker == c.Broker
+	return len(c.Selection.From) > 0 || broker == "" || c.Broker == "" || broker == c.Broker || c.hidesRoute(broker)
 }

@@ -69,16 +69,13 @@ func (c *Comparison) Compare(ctx context.Context, visit func(*Kept) error) error
 		}
 	}
 
-	q, err := c.readQueue(ctx)
+	latest, err := c.surveyProven(ctx)
 	if err != nil {
 		return err
 	}
-	c.state = q
-	latest, err := c.survey(ctx, q)
-	if err != nil {
-		return err
-	}
+	q := c.state
 	c.noteTopics()
+	c.noteUnproven()
 	if c.rest == nil {
 		return nil
 	}
@@ -122,9 +119,33 @@ func (c *Comparison) allAccounted(ctx context.Context) (bool, error) {
 	return true, nil
 }
 
+// surveyProven reads the queue and makes the first pass. If that finds unproven sources, it begins again without them.
+func (c *Comparison) surveyProven(ctx context.Context) (latest map[uint64]row, err error) {
+	before := *c
+	if c.state, err = c.readQueue(ctx); err != nil {
+		return nil, err
+	}
+	latest, err = c.survey(ctx, c.state)
+	if err != nil || c.rest == nil || len(c.Unproven) > 0 {
+		return latest, err
+	}
+
+	unproven, err := c.findUnproven(ctx)
+	if err != nil || len(unproven) == 0 {
+		return latest, err
+	}
+	*c = before
+	c.Unproven = unproven
+
+	return c.surveyProven(ctx)
+}
+
 // survey is the first pass. It counts the messages before c.rest, and returns the last copy of each of the others.
 func (c *Comparison) survey(ctx context.Context, q *queueState) (latest map[uint64]row, err error) {
 	latest = make(map[uint64]row)
+	c.evidence = newEvidence()
+	defer func() { c.evidence.events = nil }() // only the counts are needed afterwards
+
 	at := c.start()
 	err = c.walk(ctx, at.clone(), c.needsBodies(), func(page []*Kept) error {
 		for _, m := range page {
@@ -134,6 +155,7 @@ func (c *Comparison) survey(ctx context.Context, q *queueState) (latest map[uint
 				continue
 			}
 
+			c.evidence.add(c, m)
 			q.observe(m)
 			switch hash := c.hash(m); {
 			case m.State.Accounted() && c.rest == nil:

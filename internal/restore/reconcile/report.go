@@ -18,8 +18,10 @@ type Selection struct {
 	// Topics replace those of the subscriptions. They need a Consumer.
 	Topics []string
 	// From names the databases whose messages count, whatever broker they went to. Without it, all databases count,
-	// but only with what they sent to the consumer's broker.
+	// but only with what they sent to the consumer's broker. DATABASE/PUBLISHER names one publisher of a Watermill application.
 	From []string
+	// AllSources declares that the consumers read every Source of their topics.
+	AllSources bool
 	// Since defaults to the cutoff of the consumer's last purge, or else to its first registration. Until defaults to now.
 	Since, Until time.Time
 	// Newest limits the comparison to about so many of each producer's latest messages. 0 means all.

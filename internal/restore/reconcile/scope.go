@@ -66,8 +66,9 @@ func Open(ctx context.Context, s *system.System, sel Selection) (*Scope, error) 
 	sel.Grace = cmp.Or(sel.Grace, DefaultGrace)
 	sc := &Scope{system: s, sel: sel, Unread: slices.Clone(s.Unknown)}
 
-	for _, name := range append([]string{sel.Database}, sel.From...) {
-		if name != "" && !slices.ContainsFunc(s.Databases, func(d system.Database) bool { return d.Name == name }) {
+	for i, name := range append([]string{sel.Database}, sel.From...) {
+		named := func(d system.Database) bool { return d.Name == name || i > 0 && namesDatabase(name, d.Name) }
+		if name != "" && !slices.ContainsFunc(s.Databases, named) {
 			return nil, errors.Join(fmt.Errorf("there is no database %q among those that answer: check the name", name), sc.Err())
 		}
 	}
@@ -121,13 +122,11 @@ func (sc *Scope) AllUnknown() []system.Unknown {
 // Needs reports whether a replay must not go on without an unreachable part. Without a producer, later messages would
 // overtake its own. Without a consumer's tables, too much would be sent.
 func (sc *Scope) Needs(u system.Unknown) bool {
-	names := slices.Clone(sc.sel.From)
-	for _, c := range sc.Comparisons {
-		names = append(names, c.Database)
-	}
+	consumes := slices.ContainsFunc(sc.Comparisons, func(c *Comparison) bool { return c.Database == u.Name })
+	selected := u.Name != "" && (consumes || sc.sel.takesDatabase(u.Name))
 	named := len(sc.sel.From) > 0 && sc.sel.Database+sc.sel.Consumer != ""
 
-	return u.Kind != system.TheBroker && (!named || u.Kind == system.LettersTable || u.Name != "" && slices.Contains(names, u.Name))
+	return u.Kind != system.TheBroker && (!named || u.Kind == system.LettersTable || selected)
 }
 
 // Fail records that a consumer's numbers mean nothing.
@@ -152,7 +151,7 @@ func (sc *Scope) add(ctx context.Context, d system.Database) (names []string, er
 	if at.Store, err = d.SentStore(ctx); err != nil {
 		return nil, err
 	}
-	if at.Store != nil && (len(sc.sel.From) == 0 || slices.Contains(sc.sel.From, d.Name)) {
+	if at.Store != nil && sc.sel.takesDatabase(d.Name) {
 		p := &producer{name: d.Name, index: len(sc.producers), site: at, rows: at.Store}
 		if err := p.refresh(ctx); err != nil {
 			return nil, err

@@ -74,7 +74,7 @@ func (c *Comparison) noteUnkept(ctx context.Context, unseen []string) error {
 // KeepingNothing names the chosen databases that have an outbox, but show no sign of KeepSent.
 func (sc *Scope) KeepingNothing(ctx context.Context) (names []string) {
 	for _, d := range sc.system.Databases {
-		if d.Outbox == nil || len(sc.sel.From) > 0 && !slices.Contains(sc.sel.From, d.Name) ||
+		if d.Outbox == nil || !sc.sel.takesDatabase(d.Name) ||
 			slices.ContainsFunc(sc.Unread, func(u system.Unknown) bool { return u.Name == d.Name }) {
 			continue
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
@@ -166,7 +167,7 @@ func (c *Comparison) walk(ctx context.Context, after cursor, bodies bool, visit 
 		if err := look.resolve(ctx, page); err != nil {
 			return err
 		}
-		if err := visit(page); err != nil {
+		if err := visit(slices.DeleteFunc(page, c.leavesOut)); err != nil {
 			return err
 		}
 	}
@@ -184,7 +185,7 @@ func (c *Comparison) merge(feeds []*feed) (page []*Kept) {
 
 		if m := next.page[0]; !c.reaches(m.Broker) {
 			c.elsewhere[m.Topic] = next.producer
-		} else if c.selects(m.Message.Metadata) {
+		} else if c.selects(m.Message.Metadata) && c.Selection.takesSource(sourceOf(next.name, m)) {
 			page = append(page, &Kept{Sent: m, from: next.producer, LocalAt: next.head()})
 		}
 		next.page = next.page[1:]

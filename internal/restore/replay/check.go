@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
@@ -169,6 +170,12 @@ func (r *Plan) refusals() (all []advice.Text) {
 		}
 		add("its service makes calls, and after a restore it would repeat those of %s: give --intact if its database was not "+
 			"restored; %s", advice.Plural(k.n, "message"), fix)
+	}
+	if !r.config.LeaveUnproven {
+		for _, s := range r.Unproven {
+			add("it has never received %s, which may go to another broker: name each publisher that it reads, as in --from %s",
+				s.String(), shell.Word(s.From()))
+		}
 	}
 	if why := r.obstacle(); why != "" && (r.Planned > 0 || len(all) > 0) {
 		add("%s", why)

@@ -43,6 +43,8 @@ type Config struct {
 
 	// Assumed takes the place of the recorded restore, in the dry run of a recovery. It may be nil.
 	Assumed *recovery.Restore
+	// LeaveUnproven goes on without the sources in Comparison.Unproven, instead of refusing.
+	LeaveUnproven bool
 	// Only chooses among the messages that are not accounted for. It may be nil.
 	Only Filter
 }

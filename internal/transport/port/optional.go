@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"reflect"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -49,6 +51,12 @@ func TraitsOf(b broker.Broker) traits.Set {
 	set.DatabaseQueues = set.DatabaseQueues || CapabilitiesOf(b).DatabaseQueues
 
 	return set
+}
+
+// ReplayLaner is the optional interface of a transport whose subscriber computes the LaneMetadata, which a replay lacks.
+type ReplayLaner interface {
+	// ReplayLane returns the lane of a replayed message, or "".
+	ReplayLane(msg *message.Message) string
 }
 
 // TopicNamer is the optional interface of a transport whose subscriptions are not named after their topics.

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -46,6 +47,7 @@ type sender struct {
 func (s *sender) sendEach(ctx context.Context, msgs []*message.Message) []error {
 	rows := make([]queued.Row, len(msgs))
 	for i, msg := range msgs {
+		msg = s.withReplayLane(msg)
 		rows[i] = queued.Row{Message: msg, Lane: s.laneOf(ctx, msg)}
 	}
 
@@ -78,6 +80,22 @@ func (s *sender) send(ctx context.Context, rows ...queued.Row) error {
 	}
 
 	return err
+}
+
+// withReplayLane gives a replay the lane that its subscriber would have given it. Its retries and its letter keep that.
+func (s *sender) withReplayLane(msg *message.Message) *message.Message {
+	name := s.broker.Capabilities().LaneMetadata
+	laner, computes := broker.As[port.ReplayLaner](s.broker.Broker)
+	if !computes || msg.Metadata[wire.HeaderReplay] == "" || msg.Metadata[name] != "" {
+		return msg
+	}
+
+	if lane := laner.ReplayLane(msg); lane != "" {
+		msg = msg.CopyWithContext()
+		msg.Metadata.Set(name, lane)
+	}
+
+	return msg
 }
 
 // laneOf returns "" unless the message is the redrive or replay of a lane's message.

@@ -18,6 +18,8 @@ func Presume(broker string) Set {
 		return Set{DatabaseQueues: true, Addresses: true, Scheme: "artemis"}
 	case "kafka":
 		return Set{DatabaseQueues: true, Log: true, Scheme: "kafka"}
+	case "watermill":
+		return Set{DatabaseQueues: true, OpaquePubSubs: true}
 	}
 
 	return Set{}

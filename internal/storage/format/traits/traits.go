@@ -31,6 +31,9 @@ type Set struct {
 	OpaqueMessages bool `json:"opaque_messages"`
 	// Addresses says that producers send to an address, whose queues are named ADDRESS::QUEUE.
 	Addresses bool `json:"addresses"`
+	// OpaquePubSubs says that the application brings its own publishers and subscribers. The broker's name then does not
+	// tell where messages go, and only the application knows their lanes.
+	OpaquePubSubs bool `json:"opaque_pubsubs,omitempty"`
 	// Scheme begins the URL with which the CLI reaches the broker, and serves only for advice. It is empty without such a URL.
 	Scheme string `json:"scheme"`
 }
