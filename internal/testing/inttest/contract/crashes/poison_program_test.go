@@ -27,6 +27,7 @@ const crashStatus = 66
 // scenario is the configuration of the service.
 type scenario struct {
 	Database, Broker, Recipe, Topic string
+	PubSub                          string // the address of a Watermill application
 
 	Handler    string // the kind; empty for an ordinary one
 	Messages   int
@@ -44,6 +45,9 @@ type event struct {
 
 // recipes open the brokers that have no URL.
 var recipes = map[string]func(address, service string) (broker.Broker, error){}
+
+// addWatermillHandler is set under the tag long.
+var addWatermillHandler func(*service.App, scenario, func(context.Context, event) error)
 
 func check(err error) {
 	if err != nil {
@@ -116,6 +120,11 @@ func (s scenario) addHandlers(app *service.App, first, second service.Topic[even
 		crash(ctx, e)
 		_, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ($1)", e.N)
 		return err
+	}
+
+	if s.PubSub != "" {
+		addWatermillHandler(app, s, record)
+		return
 	}
 
 	service.Handle(app, second, func(ctx context.Context, e event) error {

@@ -18,6 +18,8 @@ type server struct {
 	url string
 	// reachable by the CLI.
 	reachable bool
+	// watermill names the services that are Watermill applications.
+	watermill []string
 	// retrying counts the events of stock that wait for a retry in billing. It is nil if retries wait in the outbox.
 	retrying func() int
 	// loseRetries purges those events, and returns their number.

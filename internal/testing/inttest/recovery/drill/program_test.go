@@ -29,6 +29,8 @@ type settings struct {
 	Database database `json:"database"`
 	Broker   string   `json:"broker"`
 	Provider string   `json:"provider"`
+	// Watermill makes it an application with its own router and stock Pub/Subs.
+	Watermill bool `json:"watermill"`
 	// Second is the release after the restore, whose handlers publish other events.
 	Second bool `json:"second"`
 }
@@ -51,7 +53,11 @@ func serve(ctx context.Context, s settings) (err error) {
 	if p.app, err = p.open(ctx); err != nil {
 		return err
 	}
-	handlersOf[p.Service](p)
+	if p.Watermill {
+		p.addWatermillHandlers()
+	} else {
+		handlersOf[p.Service](p)
+	}
 
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -73,6 +79,8 @@ func (p *program) open(ctx context.Context) (*service.App, error) {
 	c := service.Config{Name: p.Service, Migrate: true, Keep: 30 * service.Day, KeepSent: 7 * service.Day}
 	c.Router.Concurrency, c.Router.Stack.Delays = 8, []time.Duration{retryDelay}
 	switch {
+	case p.Watermill:
+		return service.Open(ctx, db, service.Watermill, p.watermillConfig(c))
 	case strings.HasPrefix(p.Broker, "nats"):
 		b, err := nats.Open(p.Broker, p.Service)
 		if err != nil {

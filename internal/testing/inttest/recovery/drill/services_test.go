@@ -48,15 +48,21 @@ func stockEvents(what string) service.Topic[event] {
 
 var handlersOf = map[string]func(p *program){"orders": (*program).orders, "stock": (*program).stock, "billing": (*program).billing}
 
-// orders publishes the events that the test posts.
+type handler = func(ctx context.Context, e event) error
+
 func (p *program) orders() {
+	p.acceptOrders(func(ctx context.Context, e event) error { return orderEvents.Publish(ctx, p.app, e) })
+}
+
+// acceptOrders publishes the events that the test posts.
+func (p *program) acceptOrders(publish handler) {
 	http.HandleFunc("POST /events", func(w http.ResponseWriter, r *http.Request) {
 		var all []event
 		err := json.NewDecoder(r.Body).Decode(&all)
 		if err == nil {
 			err = p.app.InTx(r.Context(), func(ctx context.Context) (err error) {
 				for _, e := range all {
-					err = errors.Join(err, p.effect(ctx, e), orderEvents.Publish(ctx, p.app, e))
+					err = errors.Join(err, p.effect(ctx, e), publish(ctx, e))
 				}
 				return err
 			})
@@ -71,7 +77,17 @@ func (p *program) orders() {
 func (p *program) stock() {
 	tell := func(ctx context.Context, e event) error { return stockEvents(e.What).Publish(ctx, p.app, e) }
 
-	service.Handle(p.app, orderEvents, func(ctx context.Context, e event) error {
+	service.Handle(p.app, orderEvents, p.reserve(tell), service.Options{Order: &order.Config{}})
+
+	service.Handle(p.app, confirmed, p.confirm, service.Options{})
+
+	service.Handle(p.app, timeouts, func(ctx context.Context, e event) error {
+		return errors.Join(p.effect(ctx, e), tell(ctx, e))
+	}, service.Options{})
+}
+
+func (p *program) reserve(tell handler) handler {
+	return func(ctx context.Context, e event) error {
 		err := p.effect(ctx, e)
 		switch {
 		case e.What == "placed":
@@ -92,16 +108,12 @@ func (p *program) stock() {
 		_, cancelErr := p.app.Cancel(ctx, e.group())
 		return errors.Join(err, cancelErr, tell(ctx, e.as("picked")),
 			timeouts.PublishAt(ctx, p.app, time.Now().Add(time.Hour), "paid "+e.group(), e.as("expired")))
-	}, service.Options{Order: &order.Config{}})
+	}
+}
 
-	service.Handle(p.app, confirmed, func(ctx context.Context, e event) error {
-		_, err := p.app.Cancel(ctx, "paid "+e.group())
-		return errors.Join(err, p.effect(ctx, e))
-	}, service.Options{})
-
-	service.Handle(p.app, timeouts, func(ctx context.Context, e event) error {
-		return errors.Join(p.effect(ctx, e), tell(ctx, e))
-	}, service.Options{})
+func (p *program) confirm(ctx context.Context, e event) error {
+	_, err := p.app.Cancel(ctx, "paid "+e.group())
+	return errors.Join(err, p.effect(ctx, e))
 }
 
 // billing charges each picked order. It has a reminder, which the answer of its own call cancels.
@@ -111,21 +123,31 @@ func (p *program) billing() {
 		service.Handle(p.app, stockEvents(what), p.effect, ordered)
 	}
 	service.Handle(p.app, stockEvents("picked"), func(ctx context.Context, e event) error {
-		return errors.Join(p.effect(ctx, e), charges.Publish(ctx, p.app, e.as("charge")),
-			confirmed.Publish(ctx, p.app, e.as("confirmed")),
-			reminders.PublishAt(ctx, p.app, time.Now().Add(time.Hour), e.group(), e.as("reminded")))
+		return errors.Join(p.effect(ctx, e), p.requestCharge(ctx, e))
 	}, ordered)
 	service.Handle(p.app, stockEvents("shipped"), p.invoice, ordered)
 
-	service.HandleCall(p.app, charges, charged, p.charge, calls.Config{
+	service.HandleCall(p.app, charges, charged, p.charge, p.chargeConfig(), service.Options{Concurrency: 8})
+	service.Handle(p.app, charged, p.settleCharge, service.Options{})
+	service.Handle(p.app, reminders, p.effect, service.Options{})
+}
+
+func (p *program) requestCharge(ctx context.Context, e event) error {
+	return errors.Join(charges.Publish(ctx, p.app, e.as("charge")),
+		confirmed.Publish(ctx, p.app, e.as("confirmed")),
+		reminders.PublishAt(ctx, p.app, time.Now().Add(time.Hour), e.group(), e.as("reminded")))
+}
+
+func (p *program) chargeConfig() calls.Config {
+	return calls.Config{
 		Timeout: 5 * time.Second, Remembers: service.Day, OnlyTransport: true, FindBy: service.FindBy(charges, charged, p.find),
 		StableReference: true,
-	}, service.Options{Concurrency: 8})
-	service.Handle(p.app, charged, func(ctx context.Context, e event) error {
-		_, err := p.app.Cancel(ctx, e.group())
-		return errors.Join(err, p.effect(ctx, e))
-	}, service.Options{})
-	service.Handle(p.app, reminders, p.effect, service.Options{})
+	}
+}
+
+func (p *program) settleCharge(ctx context.Context, e event) error {
+	_, err := p.app.Cancel(ctx, e.group())
+	return errors.Join(err, p.effect(ctx, e))
 }
 
 // invoice waits in a retry queue for long while the table closed has a row.

@@ -11,6 +11,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -73,6 +74,7 @@ func newShop(t *testing.T, on func(*testing.T) server, driver string) *shop {
 func (s *shop) start(name string) *node {
 	n := s.nodes[name]
 	n.Broker = s.server.url
+	n.Watermill = slices.Contains(s.server.watermill, name)
 	n.command = startService(s.t, n.settings)
 
 	return n
