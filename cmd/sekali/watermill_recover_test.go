@@ -3,6 +3,8 @@ package main
 import (
 	"cmp"
 	"context"
+	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -146,13 +148,49 @@ func TestARestoredWatermillApplicationGetsItsOwnMessagesInOrder(t *testing.T) {
 	p.orders.send(p.us, "returns", "u1")
 
 	p.openStock(backup, newGoChannel())
+	p.recover("--skip unread").wants(exitDone, "3 messages replayed")
+	p.stock.wantEffects("a0 a1! a2 a3")
+}
+
+// recover starts the restored consumer when the command allows that.
+func (p *millPair) recover(flags string) result {
+	t := p.stock.t
 	ended := make(chan result, 1)
-	go func() { ended <- p.typed("recover stock --skip unread --why restored --yes") }()
+	go func() { ended <- p.typed("recover stock --why restored --yes " + flags) }()
 	testkit.Until(t, "the service may start", func() bool {
 		return len(ended) > 0 || testkit.Count(t, p.stock.db, "SELECT count(*) FROM sekali_restores WHERE phase = 'replay'") > 0
 	})
 	p.stock.start()
 
-	(<-ended).wants(exitDone, "3 messages replayed")
-	p.stock.wantEffects("a0 a1! a2 a3")
+	return <-ended
+}
+
+func TestALongBatchOfAWatermillHandlerThatPublishesIsNoEndlessChain(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	p := newMillPair(t, laneInBody)
+	p.stopStock()
+	p.broker.lost.Store(true)
+	open := func(dsn string) {
+		pubSub := newGoChannel()
+		p.openStock(dsn, pubSub)
+		p.stock.handle("note", "copied", pubSub, p.stock.write)
+		p.stock.router.AddHandler("copy", "imports", pubSub, "copied", pubSub, func(msg *message.Message) ([]*message.Message, error) {
+			return []*message.Message{message.NewMessage("copy", msg.Payload)}, nil
+		})
+	}
+	open(p.stock.dsn)
+	stop := p.stock.start()
+	stop()
+
+	var all []string
+	for i := range 105 {
+		all = append(all, "a"+strconv.Itoa(i))
+	}
+	p.orders.send(p.eu, "imports", strings.Join(all, " "))
+	testkit.Exec(t, p.orders.db, "UPDATE sekali_sent SET sent_at = (SELECT max(sent_at) FROM sekali_sent)") // one batch
+
+	open(p.stock.backUp())
+	p.recover("").wants(exitDone, "210 messages replayed")
+	p.stock.wantEffects(strings.Join(all, " "))
 }

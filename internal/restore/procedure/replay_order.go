@@ -43,6 +43,8 @@ type addressed struct {
 	to *target
 	// causes are the claims that have led to the message, without the message's own claim.
 	causes wire.Lineage
+	// depth is at most the number of handlers between a window and this follow-up.
+	depth int
 }
 
 func address(m *reconcile.Kept, to *target) addressed {
@@ -205,8 +207,11 @@ func (r *orderedReplay) flush(ctx context.Context) error {
 		}
 
 		followUps, err := r.readFollowUps(ctx)
-		if err != nil || sent+len(followUps) == 0 {
+		if err != nil || len(sent)+len(followUps) == 0 {
 			return err
+		}
+		if len(sent) > 0 { // a long lane takes many rounds, but is no chain
+			depth = slices.MinFunc(sent, func(a, b addressed) int { return cmp.Compare(a.depth, b.depth) }).depth
 		}
 		if len(followUps) > 0 {
 			depth++
@@ -219,16 +224,17 @@ func (r *orderedReplay) flush(ctx context.Context) error {
 		for _, m := range followUps {
 			r.tracker.setExpected(m.to.Plan, m.Kept, true)
 			r.streams[m.to].PlanOneMore()
+			m.depth = depth
+			r.waiting = append(r.waiting, m)
 		}
-		r.waiting = append(r.waiting, followUps...)
 		if len(r.waiting) == 0 {
 			return nil
 		}
 	}
 }
 
-// sendReady sends the waiting messages that may run now, and returns how many. No message is in flight when it is called.
-func (r *orderedReplay) sendReady(ctx context.Context) (int, error) {
+// sendReady sends the waiting messages that may run now, and returns them. No message is in flight when it is called.
+func (r *orderedReplay) sendReady(ctx context.Context) ([]addressed, error) {
 	ready, rest := chooseReady(r.waiting, r.reached, r.tracker.expects)
 	r.waiting = rest
 	for _, m := range ready {
@@ -237,11 +243,11 @@ func (r *orderedReplay) sendReady(ctx context.Context) (int, error) {
 
 	for _, to := range r.tracker.targets {
 		if err := r.streams[to].Send(ctx, to.inFlight); err != nil {
-			return 0, err
+			return nil, err
 		}
 	}
 
-	return len(ready), nil
+	return ready, nil
 }
 
 // chooseReady decides which of the waiting messages may run together now. A message keeps waiting if:

@@ -49,7 +49,7 @@ func (sel Selection) takesSource(s Source) bool {
 	return len(sel.From) == 0 || slices.Contains(sel.From, s.Producer) || slices.Contains(sel.From, s.From())
 }
 
-// hidesRoute reports that the name of a producer's broker cannot tell whether its messages reach the consumer.
+// hidesRoute reports whether the name of a producer's broker leaves open if its messages reach the consumer.
 func (c *Comparison) hidesRoute(broker string) bool {
 	return c.Traits.OpaquePubSubs || traits.Presume(broker).OpaquePubSubs
 }
