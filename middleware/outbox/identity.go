@@ -68,7 +68,7 @@ func (p publication) row(msg *message.Message, later *timer) (*row, error) {
 	if later = cmp.Or(later, delay); p.outbox.config.KeepSent > 0 {
 		first := p.firstTime(cause, later)
 		metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(first))
-		if restore, _ := p.outbox.link.Known(); restore.Repeats(first) {
+		if restore, _ := p.outbox.link.Known(); restore.Repeats(first) || followsRepeats(cause, restore, msg) {
 			metadata.Set(wire.HeaderRepeated, "1")
 		}
 		outboxrow.SetKeep(metadata, p.outbox.config.KeepSent)

@@ -119,6 +119,13 @@ func (p publication) phase(link *recovery.Link) (recovery.Phase, error) {
 	return recovery.Phase(phase), err
 }
 
+// followsRepeats reports whether a new event must be withheld with the repeated ones, which it would otherwise overtake.
+// A replay also has messages from after the restore, and a Watermill application's events have no numbers.
+func followsRepeats(cause context.Context, restore recovery.Restore, msg *message.Message) bool {
+	return restore.Phase == recovery.Replay && msg.Metadata[wire.HeaderSendPublisher] != "" &&
+		letter.Incoming(cause, wire.HeaderReplay) != ""
+}
+
 // replays reports whether the handler of a replayed message publishes.
 func (p publication) replays(own context.Context) bool {
 	return slices.ContainsFunc(append([]context.Context{own, p.ctx, p.tx.Caller}, p.tx.Messages()...), func(ctx context.Context) bool {
