@@ -46,6 +46,8 @@ type withheldRound struct {
 
 	sent, discarded int
 	undecided       map[databaseTopic]*undecided
+	// late counts the events sent after the step resume that are new to a consumer which relies on its lanes.
+	late int
 }
 
 func newWithheldRound(config Config, receivers []examined, logs map[*database]decisionLog) *withheldRound {
@@ -115,6 +117,9 @@ func (w *withheldRound) decidePage(ctx context.Context, d *database, page []reco
 		switch decideEvent(e, slices.Contains(w.config.MatchContent, m.Topic)) {
 		case sendEvent:
 			safe = append(safe, m.ID)
+			if e.unknownTo > 0 && d.restore.Phase == recovery.Done && w.reliesOnLanes(m.Topic) {
+				w.late++
+			}
 		case discardEvent:
 			if err := w.discard(ctx, d, m, e.sameContent); err != nil {
 				return d.failed(err)
@@ -127,6 +132,13 @@ func (w *withheldRound) decidePage(ctx context.Context, d *database, page []reco
 	w.sent += len(safe)
 
 	return d.failed(d.store.SendWithheld(ctx, safe))
+}
+
+// reliesOnLanes reports whether an intact Watermill handler reads a topic without numbers, which would restore its order.
+func (w *withheldRound) reliesOnLanes(topic string) bool {
+	return slices.ContainsFunc(w.intact, func(r examined) bool {
+		return r.Traits.OpaquePubSubs && r.Ordered == nil && slices.Contains(r.Topics, topic)
+	})
 }
 
 // gatherEvidence looks withheld events up at each intact receiver. It returns the evidence by the ID of the row.
