@@ -156,11 +156,6 @@ func (c *comparer) decideWithheld(ctx context.Context, s step, awaited func(*rec
 			c.arrived = false
 			s.printf(Result, "%s sent: %s.", advice.Plural(round.sent, "repeated event"), assurance(c.in.config))
 		}
-		if round.late > 0 && !c.in.config.skips(stepOvertaken) {
-			s.printf(Problem, "Newer events may have overtaken %s, which had to wait until the service had resumed. "+
-				"Check the Watermill handlers that depend on their order. Then: %s",
-				advice.Plural(round.late, "repeated event"), c.in.command("--skip", stepOvertaken))
-		}
 		if round.discarded == 0 {
 			return compared{receivers: all, undecided: round.undecided, lateTimers: maps.Clone(c.lateTimers)}, nil
 		}

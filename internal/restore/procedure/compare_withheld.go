@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -46,8 +47,6 @@ type withheldRound struct {
 
 	sent, discarded int
 	undecided       map[databaseTopic]*undecided
-	// late counts the events sent after the step resume that are new to a consumer which relies on its lanes.
-	late int
 }
 
 func newWithheldRound(config Config, receivers []examined, logs map[*database]decisionLog) *withheldRound {
@@ -112,13 +111,14 @@ func (w *withheldRound) decidePage(ctx context.Context, d *database, page []reco
 	}
 
 	var safe []int64
+	var late []string
 	for _, m := range page {
 		e := byRow[m.ID]
 		switch decideEvent(e, slices.Contains(w.config.MatchContent, m.Topic)) {
 		case sendEvent:
 			safe = append(safe, m.ID)
-			if e.unknownTo > 0 && d.restore.Phase == recovery.Done && w.reliesOnLanes(m.Topic) {
-				w.late++
+			if e.unknownTo > 0 && d.restore.Phase == recovery.Done && w.reliesOnLanes(m) {
+				late = append(late, m.Topic)
 			}
 		case discardEvent:
 			if err := w.discard(ctx, d, m, e.sameContent); err != nil {
@@ -131,13 +131,22 @@ func (w *withheldRound) decidePage(ctx context.Context, d *database, page []reco
 	}
 	w.sent += len(safe)
 
+	if len(late) > 0 {
+		if err := d.store.SetMark(ctx, d.restore.ID, recovery.SentLate, late...); err != nil {
+			return d.failed(err)
+		}
+	}
+
 	return d.failed(d.store.SendWithheld(ctx, safe))
 }
 
-// reliesOnLanes reports whether an intact Watermill handler reads a topic without numbers, which would restore its order.
-func (w *withheldRound) reliesOnLanes(topic string) bool {
+// reliesOnLanes reports whether an intact consumer may keep an event in order by its lane, and not by numbers.
+func (w *withheldRound) reliesOnLanes(m recovery.Sent) bool {
+	keyed := m.Message.Metadata[wire.HeaderSendKey] != ""
+
 	return slices.ContainsFunc(w.intact, func(r examined) bool {
-		return r.Traits.OpaquePubSubs && r.Ordered == nil && slices.Contains(r.Topics, topic)
+		inLane := r.Traits.OpaquePubSubs || r.Traits.DatabaseQueues && keyed
+		return inLane && r.Ordered == nil && slices.Contains(r.Topics, m.Topic)
 	})
 }
 

@@ -1,11 +1,13 @@
 package procedure
 
 import (
+	"context"
 	"maps"
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/times"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 // listOvertaken is the step overtaken. It reports the work that ran out of order: the work of a service that started
@@ -41,4 +43,27 @@ func decideOvertaken(in incident, startedEarly databases, overtaken []consumerEv
 	}
 
 	return found
+}
+
+// listSentLate continues the step overtaken with the topics that the step compare has marked.
+func listSentLate(ctx context.Context, s step, in incident) (findings, error) {
+	var found findings
+	if in.config.skips(stepOvertaken) {
+		return found, nil
+	}
+
+	for _, d := range in.restored.withConsumers() {
+		topics, err := d.store.Marked(ctx, recovery.SentLate)
+		if err != nil {
+			return found, d.failed(err)
+		}
+		for _, topic := range topics {
+			found.acceptWith("--skip", stepOvertaken)
+			found.addf(Problem, "%s withheld events to %q until after it had resumed, so newer events may have overtaken them. "+
+				"Check the consumers that depend on their order; Order in service.Options would have kept it. Then: %s",
+				d.Name, topic, in.command("--skip", stepOvertaken))
+		}
+	}
+
+	return s.report(found), nil
 }

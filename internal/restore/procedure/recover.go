@@ -134,8 +134,12 @@ func recoverDatabases(ctx context.Context, out *output, in incident, facts check
 		return err
 	}
 	overtaken := listOvertaken(begin(stepOvertaken), in, startedEarly, failed.overtakenEvents())
+	late, err := listSentLate(ctx, begin(stepOvertaken), in)
+	if err != nil {
+		return err
+	}
 
-	return verify(ctx, begin(stepVerify), in, facts.readers, missing, merge(facts.found, lost, unread, overtaken))
+	return verify(ctx, begin(stepVerify), in, facts.readers, missing, merge(facts.found, lost, unread, overtaken, late))
 }
 
 // recoverBroker is the procedure for a lost broker. It puts no service on hold.

@@ -16,6 +16,8 @@ type Mark string
 const (
 	// Guarded names a topic whose repeated events the relay withholds.
 	Guarded Mark = "guarded"
+	// SentLate names a topic whose withheld events went out behind newer events, to a consumer with lanes.
+	SentLate Mark = "late"
 	// Stable names a consumer for which an operator has declared calls.Config.StableReference.
 	Stable Mark = "stable"
 	// StartedEarly has the empty name. The service was running when the restore was recorded.

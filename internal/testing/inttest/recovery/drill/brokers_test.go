@@ -20,6 +20,7 @@ type server struct {
 	reachable bool
 	// watermill names the services that are Watermill applications.
 	watermill []string
+	stock     stockTopic
 	// retrying counts the events of stock that wait for a retry in billing. It is nil if retries wait in the outbox.
 	retrying func() int
 	// loseRetries purges those events, and returns their number.

@@ -30,7 +30,8 @@ type settings struct {
 	Broker   string   `json:"broker"`
 	Provider string   `json:"provider"`
 	// Watermill makes it an application with its own router and stock Pub/Subs.
-	Watermill bool `json:"watermill"`
+	Watermill bool       `json:"watermill"`
+	Stock     stockTopic `json:"stock"`
 	// Second is the release after the restore, whose handlers publish other events.
 	Second bool `json:"second"`
 }

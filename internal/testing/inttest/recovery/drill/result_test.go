@@ -156,6 +156,9 @@ func (s *shop) faults(last int) (all []string) {
 		wantStock, wantBilling, charges := []string{"placed", "paid", "closed"}, []string{"reserved", "picked", "shipped"}, 1
 		if abandoned(order) {
 			wantStock, wantBilling, charges = []string{"placed", "expired"}, []string{"reserved", "expired"}, 0
+			if s.server.stock == inLanesWithoutTimer {
+				wantBilling = wantBilling[:1]
+			}
 		}
 
 		// A note that only the second run makes comes after the events of the first one.
@@ -164,6 +167,10 @@ func (s *shop) faults(last int) (all []string) {
 		inStock, confirmations := without(inStock, "confirmed")
 		inBilling, notesGot := without(billing[order], "noted")
 		inBilling, answers := without(inBilling, "charged")
+		if s.acceptedOvertakes {
+			slices.Sort(inBilling)
+			slices.Sort(wantBilling)
+		}
 		if !slices.Equal(inStock, wantStock) || !slices.Equal(inBilling, wantBilling) || notes > 1 || notesGot != notes ||
 			early || confirmations != charges || answers != charges || s.provider.charged(order) != charges {
 			all = append(all, fmt.Sprintf("order %d: stock %v, billing %v, %d charges",

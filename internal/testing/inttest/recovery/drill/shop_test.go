@@ -47,6 +47,9 @@ type shop struct {
 	placed  atomic.Int64 // the number of the latest order
 	rush    atomic.Bool
 	traffic func() // stops it
+
+	// acceptedOvertakes says that recover has reported that billing got events out of order.
+	acceptedOvertakes bool
 }
 
 // newShop returns when the services have been under traffic for a while. It makes the test parallel.
@@ -75,6 +78,7 @@ func (s *shop) start(name string) *node {
 	n := s.nodes[name]
 	n.Broker = s.server.url
 	n.Watermill = slices.Contains(s.server.watermill, name)
+	n.Stock = s.server.stock
 	n.command = startService(s.t, n.settings)
 
 	return n

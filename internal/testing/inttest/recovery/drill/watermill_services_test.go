@@ -12,10 +12,11 @@ import (
 	wmamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// application is a service on stock watermill-amqp. Only lanes keep its messages in order: it reads no numbers.
+// application is a service on stock watermill-amqp. Except on the topic stock, only lanes keep its messages in order.
 type application struct {
 	*program
 
@@ -23,6 +24,15 @@ type application struct {
 	publisher message.Publisher
 	bus       message.Publisher
 }
+
+// stockTopic says how a Watermill application keeps the topic stock in order.
+type stockTopic int
+
+const (
+	numbered stockTopic = iota // as in the ordinary services
+	inLanes
+	inLanesWithoutTimer // billing is not told that an order has expired
+)
 
 func must[T any](v T, err error) T {
 	if err != nil {
@@ -48,6 +58,10 @@ func (p *program) watermillConfig(c service.Config) service.Config {
 	}
 	if p.Service == "billing" {
 		c.Handlers = map[string]service.HandlerConfig{"charge": {Call: new(p.chargeConfig())}}
+		if p.Stock == numbered {
+			c.Handlers["book"] = service.HandlerConfig{Options: service.Options{Order: &order.Config{}}}
+			c.Handlers["request"] = c.Handlers["book"]
+		}
 	}
 
 	return c
@@ -78,6 +92,9 @@ func (p *program) addWatermillHandlers() {
 		a.consume("reserve", orderEvents.Name, p.reserve(a.tell))
 		a.consume("confirm", confirmed.Name, p.confirm)
 		a.consume("expire", timeouts.Name, func(ctx context.Context, e event) error {
+			if p.Stock == inLanesWithoutTimer {
+				return p.effect(ctx, e)
+			}
 			return errors.Join(p.effect(ctx, e), a.tell(ctx, e))
 		})
 		return
@@ -112,6 +129,10 @@ func (a application) consume(name, topic string, fn handler) {
 func (a application) tell(ctx context.Context, e event) error {
 	msg := messageOf(ctx, e)
 	msg.Metadata.Set("amqp-type", e.What)
+	if a.Stock == numbered {
+		msg = must(stockEvents(e.What).Message(ctx, e))
+		msg.SetContext(ctx)
+	}
 
 	return a.bus.Publish("stock", msg)
 }

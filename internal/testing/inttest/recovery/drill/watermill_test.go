@@ -3,17 +3,16 @@
 package drill
 
 import (
-	"slices"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // onWatermill is RabbitMQ, on which these services are Watermill applications. The CLI gets no URL.
-func onWatermill(services ...string) func(*testing.T) server {
+func onWatermill(stock stockTopic, services ...string) func(*testing.T) server {
 	return func(t *testing.T) server {
 		s := onRabbitMQ(t)
-		return server{url: s.url, lose: s.lose, watermill: services}
+		return server{url: s.url, lose: s.lose, watermill: services, stock: stock}
 	}
 }
 
@@ -32,37 +31,54 @@ func TestARestoredWatermillApplicationCatchesUpWithEveryEffectOnce(t *testing.T)
 	t.Parallel()
 	for _, run := range []struct {
 		name, restored string
-		watermill      []string
+		on             func(*testing.T) server
 	}{
-		{"stock", "stock", serviceNames},
-		{"billing", "billing", serviceNames},
-		{"ordinary-producer", "stock", []string{"stock", "billing"}},
-		{"ordinary-consumer", "stock", []string{"orders"}},
+		{"stock", "stock", onWatermill(numbered, serviceNames...)},
+		{"stock-in-lanes", "stock", onWatermill(inLanesWithoutTimer, serviceNames...)},
+		{"billing", "billing", onWatermill(inLanes, serviceNames...)},
+		{"ordinary-producer", "stock", onWatermill(numbered, "stock", "billing")},
+		{"ordinary-consumer", "stock", onWatermill(numbered, "orders")},
 	} {
 		t.Run(run.name, func(t *testing.T) {
-			if run.restored == "stock" && slices.Contains(run.watermill, "billing") {
-				t.Skip("known fault: newer events overtake the withheld events of a topic to which a timer publishes")
-			}
-
-			s := newShop(t, onWatermill(run.watermill...), postgres)
-			s.settle() // the backup then shows which publishers each consumer reads
-			s.resume()
-			backup := s.backUp(run.restored)
-			s.pause()
-			s.burst()
-			s.resume()
-			s.age(*backupAge / 5)
-
-			s.restore(run.restored, backup)
-			s.pass(closedAfter)
+			s := newShop(t, run.on, postgres)
+			s.restoreAfterBurst(run.restored)
 			s.recover(run.restored)
 			s.finish()
 		})
 	}
 }
 
+func (s *shop) restoreAfterBurst(name string) {
+	s.settle() // the backup then shows which publishers each consumer reads
+	s.resume()
+	backup := s.backUp(name)
+	s.pause()
+	s.burst()
+	s.resume()
+	s.age(*backupAge / 5)
+
+	s.restore(name, backup)
+	s.pass(closedAfter)
+}
+
+func TestRecoverReportsAWatermillTopicThatHadToWaitForATimer(t *testing.T) {
+	s := newShop(t, onWatermill(inLanes, serviceNames...), postgres)
+	s.restoreAfterBurst("stock")
+
+	command := []string{"recover", "stock", "--why", restoredWhy, "--yes"}
+	first := s.operator(command...)
+	first.prints("Start the service")
+	s.start("stock")
+	testkit.Says(t, first.exits(3), "stock withheld events")
+	testkit.Says(t, s.operator(command...).exits(3), "stock withheld events")
+
+	s.operator(append(command, "--skip", "overtaken")...).exits(0)
+	s.acceptedOvertakes = true
+	s.finish()
+}
+
 func TestARestoredWatermillProducerGoesOn(t *testing.T) {
-	s := newShop(t, onWatermill(serviceNames...), postgres)
+	s := newShop(t, onWatermill(inLanes, serviceNames...), postgres)
 	backup := s.backUp("orders")
 	s.pass(closedAfter)
 	s.settle()
@@ -74,7 +90,7 @@ func TestARestoredWatermillProducerGoesOn(t *testing.T) {
 }
 
 func TestTheLostBrokerOfWatermillApplicationsIsRefilled(t *testing.T) {
-	s := newShop(t, onWatermill(serviceNames...), postgres)
+	s := newShop(t, onWatermill(inLanes, serviceNames...), postgres)
 	s.settle()
 	s.nodes["stock"].Kill()
 	s.nodes["billing"].Kill()
