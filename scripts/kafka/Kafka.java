@@ -1,5 +1,7 @@
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 import kafka.tools.StorageTool;
 
@@ -18,8 +20,20 @@ public class Kafka {
                 "format", "--config", file, "--cluster-id", "c2VrYWxpLXRlc3Qta2Fmaw",
                 "--add-scram", "SCRAM-SHA-256" + user, "--add-scram", "SCRAM-SHA-512" + user,
             };
-            if (StorageTool.execute(format, System.out) != 0) System.exit(1);
+            if (runStorageTool(format) != 0) System.exit(1);
         }
         kafka.Kafka.main(new String[] {file});
+    }
+
+    /** Returns the exit status. Kafka 3 has only the tool's main method, which ends its process. */
+    private static int runStorageTool(String[] args) throws Exception {
+        try {
+            return (int) StorageTool.class.getMethod("execute", String[].class, PrintStream.class).invoke(null, args, System.out);
+        } catch (NoSuchMethodException older) {
+            var tool = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), StorageTool.class.getName());
+            tool.command().addAll(List.of(args));
+            return tool.inheritIO().start().waitFor();
+        }
     }
 }
