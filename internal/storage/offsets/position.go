@@ -49,7 +49,9 @@ type Position struct {
 	First, Next int64
 	// Settled has further records that are done. It may be nil.
 	Settled *Settled
-	// KeepsSettled says that the row was read from a table with the column for Settled. Otherwise Save ignores Settled.
+	// Reached covers the records that are done, also above Next.
+	Reached Reached
+	// KeepsSettled says that the row was read from a table with optionalColumns. Otherwise Save ignores their fields.
 	KeepsSettled bool
 
 	Stopped Reason
@@ -63,7 +65,8 @@ type Position struct {
 }
 
 // Compare returns the position with the Stopped and Found that follow from what Kafka has. While an owner runs, read
-// f.Group before the row, and f.End after the row. Otherwise its progress looks like a fault.
+// f.Group before the row, and f.End after the row. Otherwise its progress looks like a fault. If the log was
+// truncated below p.Reached, f.End must be the offset of the cut.
 func (p Position) Compare(f Found) Position {
 	overruled := p.Stopped == "" && f.Group == p.Found.Group
 
@@ -81,7 +84,7 @@ func (p Position) Compare(f Found) Position {
 		return p.stop(Deleted, f)
 	case p.Next > f.End:
 		return p.stop(BeyondEnd, f)
-	case p.Settled != nil && p.Settled.Until > f.End:
+	case p.Reached.Until > f.End, p.Settled != nil && p.Settled.Until > f.End:
 		f.End = p.Next // where Adopt goes on: the records that are left may be unfinished
 		return p.stop(BeyondEnd, f)
 	case !overruled:
@@ -112,9 +115,11 @@ func (p Position) Adopt() (adopted Position, ok bool) {
 	case BeyondEnd:
 		p.Next, p.First = p.Found.End, min(p.First, p.Found.End)
 		p.Settled = nil
+		p.Reached.Until = min(p.Reached.Until, p.Next)
 	case Recreated:
 		p.Next, p.First, p.TopicID = p.Found.Start, p.Found.Start, p.Found.TopicID
 		p.Settled = nil
+		p.Reached = Reached{}
 	default:
 		return p, false
 	}

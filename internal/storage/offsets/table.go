@@ -19,6 +19,8 @@ const (
 		"found_topic_id, found_group, found_start, found_end, version"
 	keyColumns  = "broker, queue, part"
 	baseColumns = stateColumns + ", " + keyColumns
+	// optionalColumns come with one migration. It adds settledColumn last, so that column stands for all.
+	optionalColumns = reachedColumns + ", " + settledColumn
 )
 
 // Beside reports whether the database of another component has the table, too.
@@ -40,6 +42,11 @@ func Check(ctx context.Context, db *sqldb.DB) error {
 // All returns the whole table, by broker, queue and partition.
 func All(q *sqldb.Tx) []Position { return read(q, "") }
 
+// OfBroker returns the rows of one broker, by queue and partition.
+func OfBroker(q *sqldb.Tx, broker string) []Position {
+	return read(q, " WHERE broker = ?", url.QueryEscape(broker))
+}
+
 // OfQueue returns the rows of one queue, by partition.
 func OfQueue(q *sqldb.Tx, broker, queue string) []Position {
 	return read(q, " WHERE broker = ? AND queue = ?", url.QueryEscape(broker), url.QueryEscape(queue))
@@ -47,20 +54,23 @@ func OfQueue(q *sqldb.Tx, broker, queue string) []Position {
 
 func read(q *sqldb.Tx, where string, args ...any) (all []Position) {
 	migrated := q.HasColumn(Table, settledColumn)
-	optional := "NULL"
+	optional := "NULL" + strings.Repeat(", NULL", strings.Count(optionalColumns, ","))
 	if migrated {
-		optional = settledColumn
+		optional = optionalColumns
 	}
 
 	q.Each(func(scan func(...any)) {
 		p := Position{KeepsSettled: migrated}
 		var stopped string
 		var settled sql.NullString
+		var reached storedReached
 		scan(&p.Topic, &p.TopicID, &p.First, &p.Next, &stopped,
 			&p.Found.TopicID, &p.Found.Group, &p.Found.Start, &p.Found.End, &p.Version,
-			&p.Broker, &p.Queue, &p.Partition, sqldb.Micros{Into: &p.Updated}, &settled)
+			&p.Broker, &p.Queue, &p.Partition, sqldb.Micros{Into: &p.Updated},
+			&reached.epoch, &reached.until, &reached.version, &settled)
 
 		p.Broker, p.Queue, p.Stopped = outboxrow.Decode(p.Broker), outboxrow.Decode(p.Queue), Reason(stopped)
+		p.Reached = reached.at(p.Version)
 		p.Settled = parseSettled(settled.String, p.Version, p.Next)
 		all = append(all, p)
 	}, "SELECT "+baseColumns+", "+q.Time("updated_at")+", "+optional+
@@ -78,7 +88,8 @@ func Save(q *sqldb.Tx, p Position) bool {
 		p.Found.TopicID, p.Found.Group, p.Found.Start, p.Found.End, p.Version + 1,
 	}
 	if p.KeepsSettled {
-		columns += ", " + settledColumn
+		columns += ", " + optionalColumns
+		values = append(values, p.Reached.Epoch, p.Reached.Until, p.Version+1)
 		values = append(values, formatSettled(p.Settled, p.Version+1, p.Next))
 	}
 	values = append(values, url.QueryEscape(p.Broker), url.QueryEscape(p.Queue), p.Partition)
