@@ -140,8 +140,8 @@ test-sim: ## Run many seeds of the simulation, which needs no servers
 
 # Runs the command that follows on private SERVERS, after it has installed and checked VERSIONS, which are packages of conda-forge.
 ON_VERSIONS = programs=$$(scripts/conda $(VERSIONS)) && $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS='$(VERSIONS)' \
-	SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$$programs scripts/services run --instance $@ $(SERVERS) -- \
-	bash -c 'go test -count 1 -vet=off -v ./internal/testing/testkit -run ServerVersions && exec "$$@"' $@
+	SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$$programs scripts/services run --instance $@ $(SERVERS) -- $(CHECK_VERSIONS)
+CHECK_VERSIONS = bash -c 'go test -count 1 -vet=off -v ./internal/testing/testkit -run ServerVersions && exec "$$@"' $@
 
 # The packages whose behaviour depends on the version of a server.
 ON_SERVERS := ./cmd/sekali/... ./router/service ./router ./dlq/... ./router/rabbit \
@@ -149,9 +149,9 @@ ON_SERVERS := ./cmd/sekali/... ./router/service ./router ./dlq/... ./router/rabb
 	$(addprefix ./internal/,testing/inttest/brokers core/join/... storage/... transport/amqpdial)
 
 # docs/reference/versions.md lists these versions.
-.PHONY: test-versions test-oldest test-newest
+.PHONY: test-versions test-oldest test-oldest-brokers test-newest
 test-versions: test-oldest test-newest ## Run the next two parts, which install their servers with micromamba
-test-oldest: ## Run the quick tests that depend on servers on the oldest PostgreSQL, MySQL and RabbitMQ
+test-oldest: test-oldest-brokers ## Run the tests that depend on servers on the oldest supported versions
 test-newest: ## Run them on the newest
 test-oldest: VERSIONS := postgresql=13.23 mysql-server=8.0.33 rabbitmq-server=3.10.5
 test-newest: VERSIONS := postgresql=18.6 mysql-server=9.6.0 rabbitmq-server=4.2.5
@@ -159,6 +159,14 @@ test-oldest test-newest: PACKAGES := $(ON_SERVERS)
 test-oldest test-newest: prometheus
 	@$(ON_VERSIONS) env SEKALI_SERVICES=required \
 		$(GO_TEST) -short -count 1 $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
+
+# These servers come from Maven, and the quick tests do without them.
+test-oldest-brokers: export SEKALI_JAR_VERSIONS := kafka=3.6.2 artemis=2.31.2
+test-oldest-brokers: PACKAGES := ./router/kafka ./router/artemis
+test-oldest-brokers:
+	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS='kafka=3.6 artemis=2.31.2' SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local \
+		scripts/services run --instance $@ postgres mariadb artemis kafka -- $(CHECK_VERSIONS) \
+		$(GO_TEST) -count 1 -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
 
 .PHONY: test-mysql
 test-mysql: VERSIONS := mysql-server=8.4.2

@@ -15,15 +15,14 @@ import (
 func TestOnlyASharedQueueHasTheWarningAboutGroups(t *testing.T) {
 	t.Parallel()
 	address := testkit.ArtemisURL(t)
-	for exclusive, want := range map[string]bool{"true": false, "false": true} {
-		queue := testkit.Name(t)
-		testkit.ManageArtemis(t, address, "broker", "addAddressSettings", queue, `{"defaultExclusiveQueue":`+exclusive+`}`)
+	for prefix, want := range map[string]bool{"exclusive.": false, "shared.": true} {
+		queue := prefix + testkit.Name(t)
 
 		for _, age := range []string{"new", "existing"} {
 			b := connect(t, address, artemis.Config{})
 			subscribe(t, b, queue, broker.SubscriberConfig{})
 			if warning := port.LaneWarnerOf(b).TakeLaneRisk(b.Queue(queue)); (warning != "") != want {
-				t.Errorf("the %s queue with exclusive=%s has the warning %q", age, exclusive, warning)
+				t.Errorf("the %s queue %s has the warning %q", age, queue, warning)
 			}
 		}
 	}

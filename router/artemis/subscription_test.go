@@ -41,8 +41,7 @@ func proxy(t *testing.T, address string, silent *atomic.Bool) string {
 
 func TestTheBrokerGivesUpOnlyTheMessageThatCrashes(t *testing.T) {
 	t.Parallel()
-	address, queue := testkit.ArtemisURL(t), testkit.Name(t)
-	testkit.ManageArtemis(t, address, "broker", "addAddressSettings", queue, `{"maxDeliveryAttempts":4}`)
+	address, queue := testkit.ArtemisURL(t), "four."+testkit.Name(t)
 	b := connect(t, address, artemis.Config{})
 	for _, id := range []string{"1", "2", "poison", "3", "4", "5"} {
 		testkit.Must(t, publish(t, b, queue, event(id, wire.HeaderGroup, "g")))
@@ -171,10 +170,8 @@ func TestAWrongQueueIsRefusedWithTheFix(t *testing.T) {
 
 func TestADeadLetterQueueForEachAddressMayComeLater(t *testing.T) {
 	t.Parallel()
-	address, queue := testkit.ArtemisURL(t), testkit.Name(t)
-	testkit.ManageArtemis(t, address, "broker", "addAddressSettings", queue,
-		`{"autoCreateDeadLetterResources":true,"deadLetterAddress":"`+queue+`.dla"}`)
-	b := connect(t, address+"?dlq="+queue+".dla::DLQ.*", artemis.Config{})
+	address, queue := testkit.ArtemisURL(t), "owndlq."+testkit.Name(t)
+	b := connect(t, address+"?dlq=DLA::DLQ.*", artemis.Config{})
 	next := subscribe(t, b, b.DeadLetterQueues(queue)[1], broker.SubscriberConfig{Queues: true})
 
 	testkit.Must(t, publish(t, b, queue, event("1")))

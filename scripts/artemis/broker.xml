@@ -46,6 +46,11 @@
       <auto-delete-queues>true</auto-delete-queues><auto-delete-addresses>true</auto-delete-addresses>
     </address-setting>
     <address-setting match="nodlq.#"><dead-letter-address>nowhere</dead-letter-address></address-setting>
+    <address-setting match="owndlq.#">
+      <dead-letter-address>DLA</dead-letter-address><auto-create-dead-letter-resources>true</auto-create-dead-letter-resources>
+    </address-setting>
+    <address-setting match="four.#"><max-delivery-attempts>4</max-delivery-attempts></address-setting>
+    <address-setting match="exclusive.#"><default-exclusive-queue>true</default-exclusive-queue></address-setting>
     <address-setting match="fail.#">
       <max-size-bytes>20000</max-size-bytes><address-full-policy>FAIL</address-full-policy>
     </address-setting>

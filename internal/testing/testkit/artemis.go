@@ -22,6 +22,9 @@ import (
 //   - "fixed.": the broker creates neither the address nor its queue on first use.
 //   - "fleeting.": the broker deletes what it has created, once that is empty and unused.
 //   - "nodlq.": the dead letter address does not exist. For other addresses, it is DLQ.
+//   - "owndlq.": the broker creates a dead letter queue for the address, on DLA.
+//   - "four.": the broker gives a message up after four deliveries.
+//   - "exclusive.": new queues are exclusive.
 //   - "fail.", "block.", "drop.": the address is full at 20 kB, and has that address-full-policy.
 func ArtemisURL(t testing.TB) string {
 	t.Helper()

@@ -6,7 +6,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kmsg"
+	"github.com/twmb/franz-go/pkg/kversion"
+
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 )
 
 // scripts/services falls back to the system's programs, so "make test-versions" first asks the running servers.
@@ -26,7 +30,7 @@ func TestServerVersions(t *testing.T) {
 	}
 }
 
-// reportedVersion takes the name of the server's package in conda-forge.
+// reportedVersion takes the name of the server's package in conda-forge, or of its folder in scripts.
 func reportedVersion(t *testing.T, server string) (version string) {
 	t.Helper()
 	switch server {
@@ -37,8 +41,15 @@ func reportedVersion(t *testing.T, server string) (version string) {
 		testkit.Must(t, db.QueryRowContext(t.Context(), "SELECT VERSION()").Scan(&version))
 	case "rabbitmq-server":
 		version, _ = testkit.Dial(t, testkit.RabbitMQ(t)).Properties["version"].(string)
+	case "artemis":
+		version = strings.Trim(testkit.ManageArtemis(t, testkit.ArtemisURL(t), "broker", "getVersion"), `[]"`)
+	case "kafka": // it reports only the versions of its requests
+		request := kmsg.ApiVersionsRequest{ClientSoftwareName: "test", ClientSoftwareVersion: "1"}
+		answer, err := request.RequestWith(t.Context(), kafkakit.Client(t, testkit.KafkaURL(t)))
+		testkit.Must(t, err)
+		version = strings.TrimPrefix(kversion.FromApiVersionsResponse(answer).VersionGuess(), "v")
 	default:
-		t.Fatalf("unknown server %q: use postgresql, mysql-server or rabbitmq-server", server)
+		t.Fatalf("unknown server %q: use postgresql, mysql-server, rabbitmq-server, artemis or kafka", server)
 	}
 
 	return version
