@@ -23,6 +23,9 @@ type RetainConfig struct {
 	// yet. While there are any, all claims of the consumer are kept, because it is not known
 	// which ones they need. Defaults to nil: there are none.
 	Uncollected func(ctx context.Context, c inbox.Consumer) (int64, error)
+	// Unhandled returns the time of the oldest message that a consumer has yet to handle, or zero. Claims counts back
+	// from then, because that message may be a duplicate. Defaults to nil: it counts back from now.
+	Unhandled func(ctx context.Context, c inbox.Consumer) (time.Time, error)
 	// Only chooses the consumers whose claims are deleted. Defaults to nil: all, also those of other services.
 	Only func(c inbox.Consumer) bool
 }
@@ -98,15 +101,34 @@ func (l *Letters) purge(ctx context.Context, c RetainConfig, consumer registered
 			return 0, "all claims are kept, because only its service can compute the keys of some open letters", nil
 		}
 	}
+	since, err := c.waitingSince(ctx, consumer.Consumer)
+	if err != nil {
+		return 0, "", err
+	}
 	o := inbox.PurgeOptions{Keep: c.Claims, Stay: l.Needs(consumer.Consumer)}
-	if consumer.Paused() { // copies wait in its queue, so its claims do not age
-		o.Until = consumer.PausedSince.Add(-c.Claims)
+	if !since.IsZero() {
+		o.Until = since.Add(-c.Claims)
 	}
 	p, err := consumer.inbox.Purge(ctx, consumer.Name, o)
 	if p.Kept+p.Splits > 0 {
 		kept = fmt.Sprintf("%d old claims are kept, because open letters need them or held messages do, and %d because they are split", p.Kept, p.Splits)
 	}
 	return p.Deleted, kept, err
+}
+
+// waitingSince returns since when copies may have waited for a consumer, so that its claims have not aged, or zero.
+func (c RetainConfig) waitingSince(ctx context.Context, consumer inbox.Consumer) (since time.Time, err error) {
+	if c.Unhandled != nil {
+		since, err = c.Unhandled(ctx, consumer)
+		if err != nil {
+			return since, fmt.Errorf("find the oldest message that waits: %w", err)
+		}
+	}
+	if consumer.Paused() && (since.IsZero() || consumer.PausedSince.Before(since)) {
+		since = consumer.PausedSince
+	}
+
+	return since, nil
 }
 
 // hasKeyless reports whether the consumer has an open letter without a key.

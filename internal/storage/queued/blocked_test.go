@@ -6,6 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -51,5 +52,34 @@ func TestRowsAreCountedByTheirPlaceInTheLane(t *testing.T) {
 				t.Errorf("the most blocked are %+v", most)
 			}
 		}))
+	})
+}
+
+func TestTheOldestRowCountsFromTheDayOfItsRecord(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		pool, _ := testinbox.New(t, database)
+		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
+		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		testkit.Must(t, err)
+		orders := queued.NewQueue(db, "kafka", "orders")
+
+		oldestAfter := func(timestamps ...string) (oldest time.Time) {
+			for _, at := range timestamps {
+				msg := message.NewMessage("1", nil)
+				msg.Metadata.Set(wire.RecordTime, at)
+				testkit.Must(t, orders.Put(t.Context(), time.Hour, queued.Row{Message: msg}))
+			}
+			testkit.Must(t, db.Read(t.Context(), func(q *sqldb.Tx) { oldest = orders.Oldest(q) }))
+			return oldest
+		}
+
+		for _, got := range []time.Time{oldestAfter(), oldestAfter("", "1969-12-31T23:59:59Z", "2999-01-01T00:00:00Z")} {
+			if time.Since(got).Abs() > time.Hour {
+				t.Errorf("without an old record, the oldest is from %s", got)
+			}
+		}
+		if got := oldestAfter("2021-03-04T05:06:07Z", "2020-03-04T05:06:07Z"); got.Format(time.DateOnly) != "2020-03-04" {
+			t.Errorf("the oldest is from %s, want 2020-03-04", got)
+		}
 	})
 }
