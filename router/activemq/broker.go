@@ -2,7 +2,6 @@ package activemq
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"sync/atomic"
@@ -11,6 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
@@ -97,8 +98,8 @@ func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
 
 // refusal returns an error if no other try can help, and otherwise nil.
 func refusal(err error) error {
-	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
-		return fmt.Errorf("%w: put its authority into activemq.Config.TLS, or into the file SSL_CERT_FILE", err)
+	if login.Lasting(err) {
+		return err
 	}
 	_, wrongPort := errors.AsType[stomp.WrongPortError](err)
 	if _, refused := errors.AsType[*stomp.Error](err); refused || wrongPort || errors.Is(err, errors.ErrUnsupported) {
@@ -128,17 +129,22 @@ func (b *Broker) Close() error {
 
 // dial tries each node once, beginning with the one that answered last. A standby does not listen.
 func (b *Broker) dial(ctx context.Context) (*stomp.Conn, error) {
-	var errs []error
-	first := int(b.node.Load())
-	for i := range b.nodes {
-		i = (first + i) % len(b.nodes)
-		conn, err := stomp.Dial(ctx, b.nodes[i])
-		if err == nil {
-			b.node.Store(int64(i))
-			return conn, nil
-		}
-		errs = append(errs, fmt.Errorf("connect to ActiveMQ at %s: %w", b.nodes[i].Address, err))
+	conn, node, err := hostlist.Race[*stomp.Conn]{
+		Nodes: len(b.nodes), First: int(b.node.Load()), HeadStart: hostlist.FailoverHeadStart,
+		Dial: b.dialNode, Close: func(c *stomp.Conn) { c.Close() },
+	}.Run(ctx)
+	if err == nil {
+		b.node.Store(int64(node))
 	}
 
-	return nil, errors.Join(errs...)
+	return conn, err
+}
+
+func (b *Broker) dialNode(ctx context.Context, node int) (*stomp.Conn, error) {
+	conn, err := stomp.Dial(ctx, b.nodes[node])
+	if err != nil {
+		return nil, fmt.Errorf("connect to ActiveMQ at %s: %w", b.nodes[node].Address, err)
+	}
+
+	return conn, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 )
 
@@ -27,7 +28,7 @@ type Config struct {
 	// Groups handles the messages of each JMSXGroupID in order, and sends an event's group as its JMSXGroupID. Later
 	// messages overtake a delayed retry. Defaults to false, unless the URL has the parameter groups=true.
 	Groups bool
-	// TLS for stomp+ssl URLs. Defaults to the system's certificate authorities.
+	// TLS for stomp+ssl URLs. The URL's files override it. Defaults to the system's certificate authorities.
 	TLS *tls.Config
 	// Timeout limits connecting to a node, and how long it may send no heartbeat. Defaults to 15 s.
 	Timeout time.Duration
@@ -68,6 +69,7 @@ type location struct {
 type settings struct {
 	name, dlq string
 	groups    bool
+	files     login.TLS
 }
 
 // parseURL does not quote the URL in its errors, because of the password.
@@ -86,11 +88,11 @@ func parseURL(list string, c Config) (l location, err error) {
 			return l, err
 		case i > 0 && s != l.settings:
 			return l, errors.New("the URLs of the nodes differ in their path or parameters: make those equal")
-		case c.TLS != nil && u.Scheme == "stomp":
+		case (c.TLS != nil || s.files.IsSet()) && u.Scheme == "stomp":
 			return l, errors.New("TLS is set, but the URL is not encrypted: begin it with stomp+ssl://")
 		}
 
-		n := stomp.Node{Login: u.User.Username(), Timeout: c.Timeout, MaxBody: c.MaxMessageSize}
+		n := stomp.Node{Login: u.User.Username(), Files: s.files, Timeout: c.Timeout, MaxBody: c.MaxMessageSize}
 		n.Passcode, _ = u.User.Password()
 		port := "61613"
 		if u.Scheme == "stomp+ssl" {
@@ -114,9 +116,12 @@ func settingsOf(u *url.URL) (settings, error) {
 	dlq, groups := cmp.Or(query.Get("dlq"), "ActiveMQ.DLQ"), cmp.Or(query.Get("groups"), "false")
 	query.Del("dlq")
 	query.Del("groups")
+	files, filesErr := login.TakeTLS(query)
 	switch {
+	case filesErr != nil:
+		return settings{}, filesErr
 	case err != nil || len(query) > 0:
-		return settings{}, errors.New("the URL has an unknown parameter: there are only dlq and groups")
+		return settings{}, errors.New("the URL has an unknown parameter: there are only dlq, groups, " + login.TLSParameters)
 	case groups != "true" && groups != "false":
 		return settings{}, errors.New("the parameter groups is not valid: write groups=true")
 	case checkName(strings.Replace(dlq, "*", "queue", 1)) != nil:
@@ -125,5 +130,5 @@ func settingsOf(u *url.URL) (settings, error) {
 		return settings{}, errors.New("the path of the URL names the broker: keep it short, and to letters and digits")
 	}
 
-	return settings{name, dlq, groups == "true"}, nil
+	return settings{name, dlq, groups == "true", files}, nil
 }

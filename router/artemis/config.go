@@ -16,6 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 )
 
 // Config of a Broker. The zero value works for queues.
@@ -28,7 +29,7 @@ type Config struct {
 	PubSub bool
 	// NoDeclare forbids creating queues. Defaults to false.
 	NoDeclare bool
-	// TLS for artemis+ssl URLs. Defaults to the system's certificate authorities.
+	// TLS for artemis+ssl URLs. The URL's files override it. Defaults to the system's certificate authorities.
 	TLS *tls.Config
 	// Timeout limits connecting to a node, and how long it may send no heartbeat. Defaults to 15 s.
 	Timeout time.Duration
@@ -59,12 +60,14 @@ type node struct {
 	address string
 	login   amqp.SASLType
 	tls     *tls.Config
+	files   login.TLS // complete tls for each connection
 }
 
 // settings are the path and the parameters of a URL.
 type settings struct {
 	name, dlq string
 	groups    bool
+	files     login.TLS
 }
 
 // parseURL does not quote the URL in its errors, because of the password.
@@ -83,13 +86,15 @@ func parseURL(list string, c Config) (nodes []node, all settings, err error) {
 			return nil, all, err
 		case i > 0 && own != all:
 			return nil, all, errors.New("the URLs of the nodes differ in their path or parameters: make those equal")
-		case c.TLS != nil && u.Scheme == scheme:
+		case (c.TLS != nil || own.files.IsSet()) && u.Scheme == scheme:
 			return nil, all, errors.New("TLS is set, but the URL is not encrypted: begin it with artemis+ssl://")
 		}
 
-		n, port := node{login: amqp.SASLTypeAnonymous()}, "61616"
+		n, port := node{login: amqp.SASLTypeAnonymous(), files: own.files}, "61616"
 		if password, _ := u.User.Password(); u.User != nil {
 			n.login = amqp.SASLTypePlain(u.User.Username(), password)
+		} else if own.files.CertFile != "" {
+			n.login = certificateLogin
 		}
 		if u.Scheme == schemeTLS {
 			port, n.tls = "61617", cmp.Or(c.TLS, &tls.Config{MinVersion: tls.VersionTLS12})
@@ -101,10 +106,17 @@ func parseURL(list string, c Config) (nodes []node, all settings, err error) {
 	return nodes, all, nil
 }
 
+// certificateLogin takes the mechanism that the acceptor offers. An acceptor has EXTERNAL only if its saslMechanisms
+// say so, but the broker's login modules see the certificate with ANONYMOUS, too.
+func certificateLogin(c *amqp.Conn) error {
+	return errors.Join(amqp.SASLTypeExternal("")(c), amqp.SASLTypeAnonymous()(c))
+}
+
 func settingsOf(u *url.URL) (settings, error) {
 	query, err := url.ParseQuery(u.RawQuery)
 	groups, groupsErr := strconv.ParseBool(cmp.Or(query.Get("groups"), "true"))
-	s := settings{name: "artemis", dlq: cmp.Or(query.Get("dlq"), "DLQ"), groups: groups}
+	files, filesErr := login.TakeTLS(query)
+	s := settings{name: "artemis", dlq: cmp.Or(query.Get("dlq"), "DLQ"), groups: groups, files: files}
 	if path := strings.Trim(u.Path, "/"); path != "" {
 		s.name += ":" + path
 	}
@@ -113,7 +125,9 @@ func settingsOf(u *url.URL) (settings, error) {
 	query.Del("groups")
 	switch {
 	case err != nil || len(query) > 0:
-		return s, errors.New("the URL has an unknown parameter: there are only dlq and groups")
+		return s, errors.New("the URL has an unknown parameter: there are only dlq, groups, " + login.TLSParameters)
+	case filesErr != nil:
+		return s, filesErr
 	case groupsErr != nil:
 		return s, errors.New("the URL's parameter groups is not valid: write true or false")
 	case checkName(strings.ReplaceAll(s.dlq, "*", "address")) != nil:

@@ -15,6 +15,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 )
 
 // goodbye limits the wait for the broker when a link or a connection is closed.
@@ -36,26 +38,39 @@ type connection struct {
 
 // dial tries each node once, beginning with the node that answered last. A backup does not listen.
 func (b *Broker) dial(ctx context.Context) (*connection, error) {
-	var errs []error
-	first := int(b.lastNode.Load())
-	for i := range b.nodes {
-		i = (first + i) % len(b.nodes)
-		c, err := b.nodes[i].connect(ctx, b.config)
-		if err == nil {
-			b.lastNode.Store(int64(i))
-			return c, nil
-		}
-		errs = append(errs, fmt.Errorf("connect to Artemis at %s: %w", b.nodes[i].address, err))
+	c, node, err := hostlist.Race[*connection]{
+		Nodes: len(b.nodes), First: int(b.lastNode.Load()), HeadStart: hostlist.FailoverHeadStart,
+		Dial: b.dialNode, Close: (*connection).Close,
+	}.Run(ctx)
+	if err == nil {
+		b.lastNode.Store(int64(node))
 	}
 
-	return nil, errors.Join(errs...)
+	return c, err
+}
+
+func (b *Broker) dialNode(ctx context.Context, node int) (*connection, error) {
+	n := b.nodes[node]
+	c, err := n.connect(ctx, b.config)
+	if n.tls != nil {
+		err = login.ExplainTLS(err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("connect to Artemis at %s: %w", n.address, err)
+	}
+
+	return c, nil
 }
 
 func (n node) openSocket(ctx context.Context) (net.Conn, error) {
 	if n.tls == nil {
 		return new(net.Dialer).DialContext(ctx, "tcp", n.address)
 	}
-	socket, err := (&tls.Dialer{Config: n.tls}).DialContext(ctx, "tcp", n.address)
+	config, err := n.files.Config(n.tls)
+	if err != nil {
+		return nil, err
+	}
+	socket, err := (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", n.address)
 
 	return socket, explainTLS(err)
 }

@@ -14,7 +14,7 @@ import (
 func TestAWrongURLIsRefusedWithoutItsPassword(t *testing.T) {
 	for address, fix := range map[string]string{
 		"tcp://u:secret@h": "write artemis://", "artemis://u:secret/@h": "percent-encode",
-		"artemis://u:secret@h?ha=true": "dlq and groups", "artemis://h?groups=off": "true or false",
+		"artemis://u:secret@h?ha=true": "dlq, groups, cacertfile", "artemis://h?groups=off": "true or false",
 		"artemis://h?dlq=a::": "name one queue", "artemis://a/x,artemis://b/y": "differ",
 	} {
 		_, err := artemis.New(address, artemis.Config{})
@@ -36,7 +36,7 @@ func TestAWrongServerOrLoginNamesTheFix(t *testing.T) {
 	}{
 		{"artemis://u:wrong@" + plain, "check the user", true},
 		{"artemis://" + plain, "check the user", true},
-		{"artemis+ssl://" + encrypted, "SSL_CERT_FILE", true},
+		{"artemis+ssl://" + encrypted, "cacertfile=FILE", true},
 		{"artemis://" + rabbitMQ, "amqp://", true},
 		{"artemis://" + hostOf(testkit.GreetingFirst(t, testkit.ActiveMQOpenWireURL(t))), "stomp://", true},
 		{"artemis://" + hostOf(testkit.ActiveMQURL(t)), "stomp://", false},

@@ -13,6 +13,7 @@ import (
 	"github.com/Azure/go-amqp"
 
 	"github.com/sekali-mq/sekali/internal/transport/amqpraw"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 )
 
 // setupError is a fault of the URL, the rights or the broker's configuration.
@@ -25,7 +26,7 @@ func setupErrorf(format string, args ...any) error { return setupError{fmt.Error
 // needsOperator reports whether trying again cannot help.
 func needsOperator(err error) bool {
 	_, ok := errors.AsType[setupError](err)
-	return ok
+	return ok || login.Lasting(err)
 }
 
 var errNoQueue = errors.New("does not exist")
@@ -72,7 +73,8 @@ func explainLogin(err error) error {
 		return setupErrorf("%w: %s", err, adviceFor(other.Greeting))
 	}
 	if forbidden(err) || mentions(err, "auth failed with code 0x1", "no supported auth mechanism", "AMQ229031") {
-		return setupErrorf("the login is refused: check the user and the password in the URL (%w)", err)
+		return setupErrorf("the login is refused: check the user and the password in the URL, "+
+			"or the name in the certificate of certfile (%w)", err)
 	}
 
 	return fmt.Errorf("log in: %w; if this lasts, %s", err, adviceFor(""))
@@ -95,9 +97,6 @@ func adviceFor(server string) string {
 func explainTLS(err error) error {
 	const plain = "if the acceptor has no TLS, begin the URL with artemis://"
 
-	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
-		return setupErrorf("%w: put its authority into artemis.Config.TLS, or into the file SSL_CERT_FILE", err)
-	}
 	if _, other := errors.AsType[tls.RecordHeaderError](err); other {
 		return setupErrorf("%w: %s", err, plain)
 	}

@@ -42,6 +42,7 @@ type Broker struct {
 	settings
 
 	config  Config
+	seeds   seedList
 	options []kgo.Opt
 	closing context.Context
 	close   context.CancelFunc
@@ -61,7 +62,8 @@ func New(url string, c Config) (*Broker, error) {
 	seeds, s, err := parseURL(url)
 	b := &Broker{settings: s, config: c, faults: &redial.Faults{Product: "Kafka", Logger: c.Logger}}
 	if err == nil {
-		b.options, err = clientOptions(seeds, s, c)
+		b.seeds.hosts = seeds
+		b.options, err = clientOptions(s, c)
 	}
 	if c.Service != "" {
 		err = errors.Join(err, portable.CheckService(c.Service))

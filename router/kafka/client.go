@@ -1,38 +1,43 @@
 package kafka
 
 import (
-	"bytes"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
-	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/sasl"
-	"github.com/twmb/franz-go/pkg/sasl/plain"
-	"github.com/twmb/franz-go/pkg/sasl/scram"
 )
+
+const dialTimeout = 5 * time.Second
+
+// codecs has the values of the URL's parameter compression.
+var codecs = map[string]kgo.CompressionCodec{
+	"none": kgo.NoCompression(), "gzip": kgo.GzipCompression(), "snappy": kgo.SnappyCompression(),
+	"lz4": kgo.Lz4Compression(), "zstd": kgo.ZstdCompression(),
+}
 
 // newClient does not connect yet. The options in own override the user's options.
 func (b *Broker) newClient(own ...kgo.Opt) (*kgo.Client, error) {
-	client, err := kgo.NewClient(slices.Concat(b.options, own)...)
+	return b.newClientAt(b.seeds.responsive(), own...)
+}
+
+func (b *Broker) newClientAt(seeds []string, own ...kgo.Opt) (*kgo.Client, error) {
+	client, err := kgo.NewClient(slices.Concat([]kgo.Opt{kgo.SeedBrokers(seeds...)}, b.options, own)...)
 	if err != nil {
-		return nil, setupErrorf("check kafka.Config.ClientOptions: %w", err)
+		return nil, optionsError(err)
 	}
 
 	return client, nil
 }
 
+func optionsError(err error) error { return setupErrorf("check kafka.Config.ClientOptions: %w", err) }
+
 // clientOptions returns the options that all clients share.
-func clientOptions(seeds []string, s settings, c Config) ([]kgo.Opt, error) {
+func clientOptions(s settings, c Config) ([]kgo.Opt, error) {
 	options := []kgo.Opt{
-		kgo.SeedBrokers(seeds...),
 		kgo.ClientID(strings.TrimSuffix("sekali-"+c.Service, "-")),
-		kgo.DialTimeout(5 * time.Second),
+		kgo.DialTimeout(dialTimeout),
 		kgo.MetadataMinAge(250 * time.Millisecond), // finds a new leader or topic soon
 		kgo.MetadataMaxAge(time.Minute),
 		kgo.DisableClientMetrics(), // sending them delays Close
@@ -40,51 +45,17 @@ func clientOptions(seeds []string, s settings, c Config) ([]kgo.Opt, error) {
 	if mechanism := s.mechanism(); mechanism != nil {
 		options = append(options, kgo.SASL(mechanism))
 	}
+	if codec, ok := codecs[s.compression]; ok {
+		options = append(options, kgo.ProducerBatchCompression(codec))
+	}
+	options = append(options, c.ClientOptions...)
 
 	if s.encrypted {
-		config, err := tlsConfig(c.TLS, s.caFile)
-		if err != nil {
-			return nil, err
-		}
-		options = append(options, kgo.DialTLSConfig(config))
-	} else if c.TLS != nil {
+		return withTLS(options, c.TLS, s.files)
+	}
+	if c.TLS != nil || s.files.IsSet() {
 		return nil, errors.New("TLS is set, but the URL is not encrypted: begin it with kafka+ssl://")
 	}
 
-	return append(options, c.ClientOptions...), nil
-}
-
-// mechanism returns nil if the URL names no known one.
-func (s *settings) mechanism() sasl.Mechanism {
-	switch s.sasl {
-	case "plain":
-		return plain.Auth{User: s.user, Pass: s.password}.AsMechanism()
-	case "scram-sha-256":
-		return scram.Auth{User: s.user, Pass: s.password}.AsSha256Mechanism()
-	case "scram-sha-512":
-		return scram.Auth{User: s.user, Pass: s.password}.AsSha512Mechanism()
-	}
-
-	return nil
-}
-
-func tlsConfig(given *tls.Config, caFile string) (*tls.Config, error) {
-	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if given != nil {
-		config = given.Clone()
-	}
-	if caFile == "" {
-		return config, nil
-	}
-
-	authorities, err := os.ReadFile(caFile)
-	if err != nil {
-		return nil, fmt.Errorf("the URL's parameter ca: %w", err)
-	}
-	config.RootCAs = x509.NewCertPool()
-	if !config.RootCAs.AppendCertsFromPEM(bytes.TrimPrefix(authorities, []byte("\ufeff"))) {
-		return nil, fmt.Errorf("%q has no PEM certificate: export a Java truststore with keytool -list -rfc", caFile)
-	}
-
-	return config, nil
+	return options, nil
 }

@@ -14,9 +14,9 @@ type Config struct {
 	Service string
 	// NoDeclare forbids creating topics. Defaults to false.
 	NoDeclare bool
-	// TLS for kafka+ssl URLs, as for a client certificate. Defaults to the system's certificate authorities.
+	// TLS for kafka+ssl URLs. The URL's files override it. Defaults to the system's certificate authorities.
 	TLS *tls.Config
-	// ClientOptions go to every franz-go client, such as kgo.SASL for IAM or OAuth. Acks, partitioning, groups and
+	// ClientOptions go to every franz-go client, such as kgo.SASL for AWS IAM. Acks, partitioning, groups and
 	// offsets are not theirs to set. Defaults to none.
 	ClientOptions []kgo.Opt
 	// Logger defaults to slog.Default().

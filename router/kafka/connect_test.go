@@ -35,7 +35,7 @@ func TestConnectNamesTheFix(t *testing.T) {
 		"wrong password": {"kafka://sekali:wrong@" + sasl.Host + "?sasl=scram-sha-512", "login is refused", false},
 		"no login":       {"kafka://" + sasl.Host, "sasl=scram-sha-512", false},
 		"needless login": {"kafka://a:b@" + plain + "?sasl=plain", "remove the login", false},
-		"no authority":   {secure.String() + "?sasl=plain", "ca=FILE", false},
+		"no authority":   {secure.String() + "?sasl=plain", "cacertfile=FILE", false},
 		"no TLS":         {"kafka://" + secure.Host, "kafka+ssl://", false},
 		"needless TLS":   {"kafka+ssl://" + plain, "kafka:// if not", true},
 		"web server":     {"kafka+ssl://" + web.Listener.Addr().String(), "port of a Kafka listener", false},

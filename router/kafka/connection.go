@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -27,14 +29,18 @@ func (b *Broker) dial(ctx context.Context) (*connection, error) {
 	c := &connection{}
 	c.ended, c.end = context.WithCancelCause(ctx)
 
-	var err error
-	if c.client, err = b.newClient(kgo.WithContext(c.ended)); err != nil {
+	err := b.probeSeeds(c)
+	if err == nil {
+		c.client, err = b.newClient(kgo.WithContext(c.ended))
+	}
+	if err != nil {
 		c.end(err)
+		c.watching.Wait()
 		return nil, err
 	}
-	if err := c.client.Ping(ctx); err != nil {
-		defer c.Close()
-		return nil, fmt.Errorf("connect to Kafka: %w", explainConnect(ctx, c.client, err))
+	if err := b.logIn(ctx, c.client); err != nil {
+		c.Close()
+		return nil, err
 	}
 	if err := reachAdvertised(ctx, c.client); err != nil {
 		c.Close()
@@ -55,16 +61,28 @@ func (b *Broker) dial(ctx context.Context) (*connection, error) {
 }
 
 // reachAdvertised returns nil if a node answers at its own address. The hosts of the URL only serve to find the nodes.
-func reachAdvertised(ctx context.Context, client *kgo.Client) (err error) {
-	for _, node := range client.DiscoveredBrokers() {
+func reachAdvertised(ctx context.Context, client *kgo.Client) error {
+	nodes := client.DiscoveredBrokers()
+	ask := func(ctx context.Context, node int) (kmsg.Response, error) {
 		request := kmsg.NewPtrMetadataRequest()
 		request.Topics = []kmsg.MetadataRequestTopic{} // nil would ask for all topics
-		if _, err = node.Request(ctx, request); err == nil {
-			break
-		}
+
+		return nodes[node].Request(ctx, request)
 	}
+	_, _, err := hostlist.Race[kmsg.Response]{
+		Nodes: len(nodes), HeadStart: seedWait, Dial: ask, Close: func(kmsg.Response) {}, Combine: cmp.Or[error],
+	}.Run(ctx)
 
 	return err
+}
+
+// logIn makes a client's first request.
+func (b *Broker) logIn(ctx context.Context, client *kgo.Client) error {
+	if err := client.Ping(ctx); err != nil {
+		return fmt.Errorf("connect to Kafka: %w", b.explainConnect(ctx, client, err))
+	}
+
+	return nil
 }
 
 // Ended implements redial.Conn.

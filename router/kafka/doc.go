@@ -12,7 +12,9 @@
 // # URLs
 //
 //	kafka://a:9092,b:9092?start=oldest
-//	kafka+ssl://user:password@a:9093/eu?sasl=scram-sha-512&ca=/etc/kafka/ca.pem
+//	kafka+ssl://user:password@a:9093/eu?sasl=scram-sha-512&cacertfile=/etc/kafka/ca.pem
+//	kafka+ssl://a:9093?certfile=shop.pem&keyfile=shop.key
+//	kafka+ssl://a:9093?sasl=oauthbearer&token_file=/run/secrets/kafka
 //
 // The path names the cluster in the database, where it must never change; it is needed only if two clusters share a
 // database. The [guide] lists the parameters.

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io/fs"
 	"net"
 	"slices"
 	"strings"
@@ -12,6 +13,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/sekali-mq/sekali/internal/transport/login"
 )
 
 // setupError is a fault of the URL, the rights or the cluster's configuration.
@@ -33,47 +36,71 @@ func isAny(err error, targets ...error) bool {
 
 // explainConnect adds the fix to the error of a client's first request. A closed socket alone stays an outage: a proxy
 // in front of a stopped node closes sockets, too.
-func explainConnect(ctx context.Context, client *kgo.Client, err error) error {
+func (s *settings) explainConnect(ctx context.Context, client *kgo.Client, err error) error {
 	const listener = "use the port of a Kafka listener for clients, with kafka+ssl:// if it has TLS, and kafka:// if not"
 
-	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
+	if s.encrypted {
+		err = login.ExplainTLS(err)
+	}
 	_, notTLS := errors.AsType[tls.RecordHeaderError](err)
 	socket, _ := errors.AsType[*net.OpError](err)
 
 	switch {
+	case login.Lasting(err):
+		return setupError{err}
+	case errors.Is(err, kerr.SaslAuthenticationFailed) && s.sasl == saslOAuth:
+		return setupErrorf("the login is refused: check that the token in token_file has not expired, "+
+			"and is meant for this cluster (%w)", err)
 	case errors.Is(err, kerr.SaslAuthenticationFailed):
 		return setupErrorf("the login is refused: check the user, the password and sasl in the URL (%w)", err)
 	case errors.Is(err, kerr.UnsupportedSaslMechanism):
 		return setupErrorf("the listener has other SASL mechanisms: change sasl in the URL (%w)", err)
 	case errors.Is(err, kerr.IllegalSaslState):
 		return setupErrorf("the listener has no SASL: remove the login from the URL, or use another port (%w)", err)
-	case untrusted:
-		return setupErrorf("%w: use a host name of the certificate, and name its authority with ca=FILE in the URL", err)
-	case socket != nil && socket.Op == "remote error":
-		return fmt.Errorf("%w: if the listener needs a client certificate, set kafka.Config.TLS", err)
 	case notTLS, strings.Contains(err.Error(), "response size"): // franz-go has no type for another protocol's answer
 		return setupErrorf("%s (%w)", listener, err)
-	case socket != nil && socket.Op == "dial", ctx.Err() != nil:
+	case socket != nil && socket.Op == "dial", errors.Is(err, fs.ErrNotExist), ctx.Err() != nil:
 		return err
 	}
 
-	if offered := offeredMechanisms(ctx, client); offered != "" {
-		return setupErrorf("the listener needs a login: add user:password@ and sasl=%s to the URL", offered)
+	if offered := offeredMechanisms(ctx, client); len(offered) > 0 {
+		return setupErrorf("the listener needs a login: %s", loginAdvice(offered))
 	}
 
 	return fmt.Errorf("%w; if this lasts, %s", err, listener)
 }
 
-// offeredMechanisms returns the SASL mechanisms of a listener that still waits for a login, or "".
-func offeredMechanisms(ctx context.Context, client *kgo.Client) string {
+// offeredMechanisms returns the SASL mechanisms of a listener that still waits for a login.
+func offeredMechanisms(ctx context.Context, client *kgo.Client) []string {
 	ctx, cancel := context.WithTimeout(ctx, pingEvery)
 	defer cancel()
 
 	seeds := client.SeedBrokers()
 	answer, err := kmsg.NewPtrSASLHandshakeRequest().RequestWith(ctx, seeds[len(seeds)-1])
 	if err != nil || answer.ErrorCode != kerr.UnsupportedSaslMechanism.Code {
-		return ""
+		return nil
 	}
 
-	return strings.ToLower(strings.Join(answer.SupportedMechanisms, " or sasl="))
+	return answer.SupportedMechanisms
+}
+
+// loginAdvice names only the logins that the URL takes.
+func loginAdvice(offered []string) string {
+	var logins, withPassword []string
+	for _, name := range offered {
+		s := settings{sasl: strings.ToLower(name)}
+		if s.sasl == saslOAuth {
+			logins = append(logins, "sasl=oauthbearer and token_file=FILE")
+		} else if s.mechanism() != nil {
+			withPassword = append(withPassword, "sasl="+s.sasl)
+		}
+	}
+	if withPassword != nil {
+		logins = append(logins, "user:password@ and "+strings.Join(withPassword, " or "))
+	}
+	if logins == nil {
+		return "use another listener, or set kafka.Config.ClientOptions for " + strings.Join(offered, " or ")
+	}
+
+	return "add " + strings.Join(logins, ", or ") + " to the URL"
 }

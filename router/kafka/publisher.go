@@ -64,6 +64,8 @@ func resultOf(err error) error {
 		return broker.Refused.Errorf("the user may not write to the topic: grant it the ACL Write")
 	case errors.Is(err, kerr.InvalidTopicException):
 		return broker.Refused.Errorf("the topic is reserved for Kafka: use another name")
+	case isAny(err, kerr.UnsupportedCompressionType, kerr.UnsupportedForMessageFormat): // Event Hubs sends the second
+		err = fmt.Errorf("the server may not support the compression: set compression=none in the URL (%w)", err)
 	}
 
 	return letter.HoldsTopicError{Err: err}

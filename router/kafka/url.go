@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 )
 
 const (
@@ -31,8 +32,11 @@ const (
 type settings struct {
 	name                 string
 	encrypted            bool
-	caFile               string
+	files                login.TLS
 	sasl, user, password string
+	tokenFile            string
+	extensions           string // of an OAuth login, as in a=1,b=2
+	compression          string
 	start, startGroup    string
 	groupName            string // may contain queueMark
 	sessionTimeout       time.Duration
@@ -78,7 +82,13 @@ func settingsOf(u *url.URL) (settings, error) {
 		return s, errURL
 	}
 
-	var errs []error
+	if query.Has("ca") { // the released name
+		query["cacertfile"] = append(query["cacertfile"], query["ca"]...)
+		query.Del("ca")
+	}
+	s.files, err = login.TakeTLS(query)
+
+	errs := []error{err}
 	if path := strings.Trim(u.Path, "/"); path != "" {
 		if s.name += ":" + path; checkTopic(path) != nil {
 			errs = append(errs, errors.New("the path of the URL names the cluster: keep it to a few letters and digits"))
@@ -90,10 +100,7 @@ func settingsOf(u *url.URL) (settings, error) {
 		}
 		errs = append(errs, s.set(name, query.Get(name)))
 	}
-	if hasLogin := u.User != nil || s.sasl != ""; hasLogin && (s.user == "" || s.password == "" || s.sasl == "") {
-		errs = append(errs, errors.New("the URL's login is incomplete: write user:password@ before the hosts, "+
-			"and add sasl=plain, sasl=scram-sha-256 or sasl=scram-sha-512"))
-	}
+	errs = append(errs, s.checkLogin(u.User != nil))
 
 	return s, errors.Join(errs...)
 }
@@ -110,10 +117,20 @@ func (s *settings) set(name, value string) (err error) {
 		want = "oldest, newest or group:NAME"
 	case "sasl":
 		s.sasl = strings.ToLower(value)
-		valid, want = s.mechanism() != nil, "plain, scram-sha-256 or scram-sha-512; others need kafka.Config.ClientOptions"
-	case "ca":
-		s.caFile = value
-		valid, want = value != "" && s.encrypted, "the path of a PEM file, and begin the URL with kafka+ssl://"
+		valid = s.mechanism() != nil
+		want = "plain, scram-sha-256, scram-sha-512 or oauthbearer; others need kafka.Config.ClientOptions"
+	case "token_file":
+		s.tokenFile = value
+		valid = value != ""
+		want = "the path of a file with the access token"
+	case "sasl_extensions":
+		s.extensions = value
+		valid = extensionList.MatchString(value)
+		want = "NAME=VALUE, with commas between several"
+	case "compression":
+		s.compression = strings.ToLower(value)
+		_, valid = codecs[s.compression]
+		want = "none, gzip, snappy, lz4 or zstd"
 	case "group":
 		s.groupName = value
 		valid = checkTopic(strings.ReplaceAll(value, queueMark, "queue")) == nil
@@ -125,7 +142,8 @@ func (s *settings) set(name, value string) (err error) {
 		s.lanes, err = strconv.ParseBool(value)
 		valid, want = err == nil, "true or false"
 	default:
-		return errors.New("the URL has an unknown parameter: there are start, sasl, ca, group, session_timeout and lanes")
+		return errors.New("the URL has an unknown parameter: there are start, group, session_timeout, lanes, compression, " +
+			"sasl, token_file, sasl_extensions, " + login.TLSParameters)
 	}
 
 	if !valid {

@@ -10,7 +10,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -21,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 )
 
@@ -135,7 +135,7 @@ func (c *Connection) dial(ctx context.Context, d Direction) (*amqp.Connection, e
 	}
 	conn, err := l.dialer.Dial(ctx, user)
 	if err != nil {
-		return nil, fmt.Errorf("connect to %s: %w", c.addr, hint(err))
+		return nil, fmt.Errorf("connect to %s: %w", c.addr, c.hint(err))
 	}
 	return conn, nil
 }
@@ -169,28 +169,27 @@ func (c *Connection) clientConfig(d Direction) amqp.Config {
 	return config
 }
 
-var (
-	errRefused     = errors.New("login refused")
-	errCertificate = errors.New("certificate refused")
-)
+var errRefused = errors.New("login refused")
 
 // lasting reports whether a dial failed because of the configuration. At the start of a
 // service, nothing waits for such an error to go away.
 func lasting(err error) bool {
-	return errors.Is(err, errRefused) || errors.Is(err, errCertificate) || errors.Is(err, amqpdial.ErrPasswordFile) ||
+	return errors.Is(err, errRefused) || login.Lasting(err) || errors.Is(err, amqpdial.ErrPasswordFile) ||
 		errors.Is(err, scheme.ErrOtherURL)
 }
 
 // hint adds the likely fix to an error of the handshake.
-func hint(err error) error {
-	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-		return fmt.Errorf("%w: %w: check the broker's certificate, and ConnectionConfig.TLS.RootCAs or cacertfile in the URL", errCertificate, err)
+func (c *Connection) hint(err error) error {
+	if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted && c.config.TLS != nil {
+		return fmt.Errorf("%w; here, ConnectionConfig.TLS.RootCAs replaces cacertfile", err)
 	}
-	// The alert has no type of its own: with TLS 1.3 the client's reader gets it after the
-	// handshake.
-	if strings.Contains(err.Error(), "remote error: tls: ") {
-		return fmt.Errorf("%w: %w: the broker refuses the TLS handshake: check the client certificate in ConnectionConfig.TLS", errCertificate, err)
+	if _, explained := errors.AsType[*login.Error](err); explained {
+		if c.config.TLS != nil {
+			return fmt.Errorf("%w; here, ConnectionConfig.TLS replaces the URL's files", err)
+		}
+		return err
 	}
+
 	ae, ok := errors.AsType[*amqp.Error](err)
 	if !ok {
 		return err

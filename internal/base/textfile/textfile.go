@@ -45,7 +45,7 @@ func Read(name string) (string, error) {
 func Password(name string) (password string, err error) {
 	text, err := Read(name)
 	if err != nil {
-		return "", err
+		return "", HidePath(err)
 	}
 
 	for i, line := range strings.Split(text, "\n") {

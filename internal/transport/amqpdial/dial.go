@@ -83,7 +83,7 @@ func (d *Dialer) dialHost(ctx context.Context, raw, lastIP string, user *url.Use
 	}
 
 	return race(ctx, after(ips, lastIP), balancerTries, func(ctx context.Context, ip string) (node, error) {
-		conn, err := d.dialAddress(ctx, login, net.JoinHostPort(ip, strconv.Itoa(uri.Port)))
+		conn, err := d.dialAddress(ctx, uri, login, net.JoinHostPort(ip, strconv.Itoa(uri.Port)))
 		if doubt != nil && errors.Is(err, amqp.ErrCredentials) {
 			err = fmt.Errorf("%w: %w", err, doubt)
 		}
@@ -108,14 +108,18 @@ func withCredentials(raw, name string, user *url.Userinfo) (login string, err er
 }
 
 // dialAddress logs in at one address. TLS verifies the host of the URL.
-func (d *Dialer) dialAddress(ctx context.Context, login, addr string) (*amqp.Connection, error) {
+func (d *Dialer) dialAddress(ctx context.Context, uri amqp.URI, login, addr string) (*amqp.Connection, error) {
+	config, err := withTLS(d.Config(), uri)
+	if err != nil {
+		return nil, err
+	}
 	tcp, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if err != nil {
 		return nil, err
 	}
 
 	release := context.AfterFunc(ctx, func() { _ = tcp.Close() })
-	config, server := d.Config(), &greeted{Conn: tcp}
+	server := &greeted{Conn: tcp}
 	config.Dial = func(string, string) (net.Conn, error) { return socket{server}, nil }
 	conn, err := amqp.DialConfig(login, config)
 	if !release() {
@@ -123,7 +127,7 @@ func (d *Dialer) dialAddress(ctx context.Context, login, addr string) (*amqp.Con
 	}
 	if err != nil {
 		_ = tcp.Close()
-		return nil, server.explain(err)
+		return nil, explainTLS(server.explain(err), config, uri)
 	}
 
 	// The client clears its deadline after the login, and sets the next one only when a frame arrives.

@@ -1,6 +1,7 @@
 package amqpdial
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -8,11 +9,12 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 )
 
 const (
-	// headStart is how long a node may take before the next one is tried beside it. A frozen node accepts TCP
-	// connections, so only a login shows that it works.
+	// headStart is how long a node may take before the next one is tried beside it.
 	headStart = time.Second
 	// A silent address is tried again, because a load balancer may choose another node. The wait exceeds the 3 s
 	// for which RabbitMQ delays the refusal of a login.
@@ -22,60 +24,28 @@ const (
 
 type dialFunc func(ctx context.Context, target string) (node, error)
 
-type attempt struct {
-	node node
-	err  error
-}
-
 // race dials targets with staggered starts, and returns the first connection. While an attempt hangs, it makes up to
 // extra more. dial must return when its context ends.
 func race(ctx context.Context, targets []string, extra int, dial dialFunc) (node, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	won, _, err := hostlist.Race[node]{
+		Nodes: len(targets), HeadStart: headStart, Repeats: extra, RepeatWait: balancerWait,
+		Dial:    func(ctx context.Context, i int) (node, error) { return dial(ctx, targets[i]) },
+		Close:   func(n node) { _ = n.conn.CloseDeadline(time.Now().Add(headStart)) },
+		Combine: firstRefusal,
+	}.Run(ctx)
 
-	results := make(chan attempt, len(targets)+extra)
-	next := time.NewTimer(0)
-	defer next.Stop()
-
-	var failure error
-	for started, running := 0, 0; started < len(targets) || running > 0; {
-		select {
-		case <-next.C:
-			go func(target string) {
-				n, err := dial(ctx, target)
-				results <- attempt{n, err}
-			}(targets[started%len(targets)])
-
-			running++
-			if started++; started < len(targets) {
-				next.Reset(headStart)
-			} else if started < cap(results) {
-				next.Reset(balancerWait)
-			}
-		case result := <-results:
-			if running--; result.err == nil {
-				go closeLosers(results, running)
-				return result.node, nil
-			}
-
-			if failure == nil || unreachable(failure) && !unreachable(result.err) {
-				failure = result.err
-			}
-			if started < len(targets) {
-				next.Reset(0)
-			}
-		}
-	}
-
-	return node{}, failure
+	return won, err
 }
 
-func closeLosers(results <-chan attempt, n int) {
-	for range n {
-		if result := <-results; result.err == nil {
-			_ = result.node.conn.CloseDeadline(time.Now().Add(headStart))
+// firstRefusal returns the first error if no node has answered.
+func firstRefusal(errs ...error) error {
+	for _, err := range errs {
+		if !unreachable(err) {
+			return err
 		}
 	}
+
+	return cmp.Or(errs...)
 }
 
 // unreachable reports whether a node gave no answer. The refusal of another node says more.

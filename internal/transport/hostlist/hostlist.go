@@ -1,4 +1,4 @@
-// Package hostlist reads the nodes of a broker from a URL.
+// Package hostlist reads the nodes of a broker from a URL, and finds a node that answers.
 package hostlist
 
 import (

@@ -15,13 +15,16 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/transport/login"
 )
 
-// Node says how to connect. All fields but Login, Passcode and TLS are required.
+// Node says how to connect. All fields but Login, Passcode, TLS and Files are required.
 type Node struct {
 	Address         string
 	Login, Passcode string
 	TLS             *tls.Config
+	// Files complete TLS at each Dial.
+	Files login.TLS
 	// Timeout limits connecting, and how long either side may be silent.
 	Timeout time.Duration
 	// MaxBody limits the body of a received frame.
@@ -57,6 +60,20 @@ type Conn struct {
 
 // Dial connects and logs in. If the broker refuses that, the error is an *Error or a WrongPortError.
 func Dial(ctx context.Context, n Node) (*Conn, error) {
+	if n.TLS == nil {
+		return connect(ctx, n)
+	}
+
+	var err error
+	if n.TLS, err = n.Files.Config(n.TLS); err != nil {
+		return nil, err
+	}
+	conn, err := connect(ctx, n)
+
+	return conn, login.ExplainTLS(err)
+}
+
+func connect(ctx context.Context, n Node) (*Conn, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, n.Timeout, fmt.Errorf("no answer within %s", n.Timeout))
 	defer cancel()
 

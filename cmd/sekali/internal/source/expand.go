@@ -18,6 +18,7 @@ var (
 	reference    = regexp.MustCompile(`\$\{([A-Za-z_]\w*)\}`)
 	badReference = regexp.MustCompile(`\$\{|(^|[:=])\$[A-Z][A-Z0-9_]*($|[@& ])`)
 	passwordFile = regexp.MustCompile(`[?&]password_file=[^&]*| password_file=\S*`)
+	loginFile    = regexp.MustCompile(`[?&](ca|cacertfile|certfile|keyfile|token_file)=[^&]+`)
 	userinfo     = regexp.MustCompile(`^([^:@/]+)(:.*)?@`)
 	inUserinfo   = regexp.MustCompile(`://[^/@]*\x00[^/@]*@`)
 	keywordValue = strings.NewReplacer(`\`, `\\`, `'`, `\'`)
@@ -54,6 +55,10 @@ func Expand(text, dir string, lookup func(name string) (string, error)) (string,
 		nodes[i] = passwordFile.ReplaceAllStringFunc(node, func(parameter string) string {
 			key, file, _ := strings.Cut(parameter, "=")
 			return key + "=" + percentEncoded(absolute(dir, percentDecoded(file)))
+		})
+		nodes[i] = loginFile.ReplaceAllStringFunc(nodes[i], func(parameter string) string {
+			key, file, _ := strings.Cut(parameter, "=")
+			return key + "=" + percentEncoded(loginPath(dir, percentDecoded(file)))
 		})
 		if scheme.IsAMQP(node) { // the transport reads the file at each dial
 			continue
@@ -114,6 +119,16 @@ func withPasswordFile(dsn string) (string, error) {
 	}
 
 	return before + escaped(before, password, after) + after, nil
+}
+
+// loginPath resolves the path of a certificate, key or token. A file in the working directory comes first, because
+// existing configurations rely on that.
+func loginPath(dir, path string) string {
+	if _, err := os.Stat(path); err == nil {
+		return path
+	}
+
+	return absolute(dir, path)
 }
 
 // absolute resolves a path that begins at dir, or with ~/.

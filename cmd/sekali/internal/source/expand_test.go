@@ -91,7 +91,7 @@ func TestADoubtfulSecretIsRefused(t *testing.T) {
 		"postgres://u:${PW:-s3cret}@h/db":        "${NAME}",
 		"postgres://h/db?password_file=pw":       "needs a user",
 		"postgres://u@h/db?password_file=padded": "remove the blank",
-		"postgres://u@h/db?password_file=none":   filepath.Join(dir, "none"),
+		"postgres://u@h/db?password_file=none":   "below " + dir + ": no such file",
 	} {
 		if _, err := Expand(text, dir, nil); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("%s: got %v, want %q", text, err, want)

@@ -23,6 +23,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/textfile"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
+	brokerlogin "github.com/sekali-mq/sekali/internal/transport/login"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
 	inboxdriver "github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -156,8 +157,11 @@ func sqLite(e *sqlite.Error) advice.Text {
 	return advice.Prose(e.Error())
 }
 
-// broker explains what RabbitMQ or ActiveMQ answered.
+// broker explains what a broker answered.
 func broker(err error) string {
+	if e, ok := errors.AsType[*brokerlogin.Error](err); ok {
+		return e.Error()
+	}
 	if e, ok := errors.AsType[*stomp.Error](err); ok && strings.Contains(e.Message, "password is invalid") {
 		return login
 	}

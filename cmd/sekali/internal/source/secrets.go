@@ -54,7 +54,7 @@ func (s *Secrets) Guess(arg string) {
 	}
 }
 
-var credentials = regexp.MustCompile(`^[^=/]*://.*@|^[^/]*:.*@(tcp|tcp6|unix)?\(|(?i)\bpassword\s*=`)
+var credentials = regexp.MustCompile(`^[^=/]*://.*(@|file=)|^[^/]*:.*@(tcp|tcp6|unix)?\(|(?i)\bpassword\s*=`)
 
 func afterEqual(text string) string {
 	_, after, _ := strings.Cut(text, "=")
