@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
@@ -51,16 +53,31 @@ func (r *Router) sampleQueues(
 	ctx, cancel := context.WithTimeout(ctx, history.Every)
 	defer cancel()
 
+	var empty map[string]bool // in the table
+	var transport broker.Counter
+	if table := tablequeue.Of(r.broker); table != nil {
+		empty = table.EmptyQueues(ctx, slices.Sorted(maps.Keys(behind)))
+		if counter == broker.Counter(table) { // and not a wrapper's own count
+			transport, _ = broker.As[broker.Counter](table.Broker)
+		}
+	}
+
 	for _, h := range r.handlers {
 		queue := r.broker.Queue(h.topic)
 		s := history.Sample{Waiting: -1, MaxDelay: h.config.MaxDelay}
 		if counter != nil {
-			n, err := counter.Count(ctx, queue)
+			count := counter.Count
+			if empty[queue] && transport != nil {
+				count = transport.Count
+			}
+			n, err := count(ctx, queue)
 			if last = err; err == nil {
 				s.Waiting = int64(n.Waiting)
 			}
 		}
-		if stored := behind[queue]; stored != nil {
+		if stored := behind[queue]; empty[queue] {
+			stored.Reset()
+		} else if stored != nil {
 			s.Behind = stored.Count(ctx)
 		}
 

@@ -72,6 +72,9 @@ type survey struct {
 
 // survey reads in the order that offsets.Position.Compare needs. It stores the rows that are missing.
 func (s *subscription) survey(ctx context.Context, create bool) (found survey, err error) {
+	arrive := s.broker.rows.expect()
+	defer arrive()
+
 	if found.topic, err = s.broker.view(ctx, s.topic, create); err != nil {
 		return found, err
 	}
@@ -80,7 +83,7 @@ func (s *subscription) survey(ctx context.Context, create bool) (found survey, e
 	}
 
 	var former []offsets.Position
-	if err := s.db.Read(ctx, func(q *sqldb.Tx) { found.rows, former = s.readRows(q) }); err != nil {
+	if found.rows, former, err = s.readSharedRows(ctx, arrive); err != nil {
 		return found, fmt.Errorf("read table %s: %w", offsets.Table, err)
 	}
 	found.logs, found.partial = found.topic.logs(ctx, found.group)
@@ -109,17 +112,6 @@ func (f survey) complete() bool {
 // obsolete reports whether the topic was created again without the partition of a row.
 func (f survey) obsolete(row offsets.Position) bool {
 	return int(row.Partition) >= len(f.topic.partitions) && row.TopicID != topicID(f.topic.id)
-}
-
-// readRows returns the queue's rows, and the rows that the consumer had for this topic under former names.
-func (s *subscription) readRows(q *sqldb.Tx) (own, former []offsets.Position) {
-	for _, name := range s.consumer.FormerNames {
-		if topic, _ := topicOf(name); topic == s.topic && name != s.queue {
-			former = append(former, offsets.OfQueue(q, s.broker.Name(), name)...)
-		}
-	}
-
-	return offsets.OfQueue(q, s.broker.Name(), s.queue), former
 }
 
 // completeRows gives all partitions their rows in one transaction. If instances start together, the first one decides.

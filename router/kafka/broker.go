@@ -36,8 +36,8 @@ func init() {
 	broker.Register(schemeTLS, open)
 }
 
-// Broker is a service's access to Kafka. It has one client for events, one for administration, and one for each
-// subscription. Each reconnects by itself.
+// Broker is a service's access to Kafka. It has one client for events, one for administration, one that fetches,
+// and a group member for each subscription. Each reconnects by itself.
 type Broker struct {
 	settings
 
@@ -49,6 +49,9 @@ type Broker struct {
 	faults  *redial.Faults
 	shared  *redial.Link[*connection]
 	keeper  offsets.Linked
+
+	rows     *sharedRows
+	fetchers fetchers
 
 	seenEmpty sync.Map // the topics that Declare has found empty: a first start reads all their records
 
@@ -75,6 +78,7 @@ func New(url string, c Config) (*Broker, error) {
 	b.keeper.Positions().Log = rereader{b}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "reaching the cluster"}, b.dial)
+	b.rows = newSharedRows()
 	b.producer = make(chan *producer, 1)
 	b.producer <- &producer{}
 

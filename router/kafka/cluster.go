@@ -18,6 +18,12 @@ import (
 // askTimeout limits one question to Kafka. franz-go would repeat a request for much longer.
 const askTimeout = 5 * time.Second
 
+// These timestamps ask for the bounds of a log.
+const (
+	listStart = -2
+	listEnd   = -1
+)
+
 // topicView asks the cluster about one topic. It needs only the right to describe the topic and the groups.
 type topicView struct {
 	client     *kgo.Client
@@ -25,6 +31,7 @@ type topicView struct {
 	id         [16]byte
 	partitions []int32
 	leaderless map[int32]bool
+	epochs     map[int32]int32 // of the leaders
 	isolation  int8
 }
 
@@ -40,7 +47,9 @@ func (b *Broker) view(ctx context.Context, topic string, create bool) (topicView
 
 	found, err := b.ensureTopic(ctx, c.client, topic, create)
 	v := topicView{client: c.client, name: topic, id: found.TopicID, leaderless: make(map[int32]bool)}
+	v.epochs = make(map[int32]int32)
 	for _, p := range found.Partitions {
+		v.epochs[p.Partition] = p.LeaderEpoch
 		v.partitions, v.leaderless[p.Partition] = append(v.partitions, p.Partition), p.Leader < 0
 	}
 
@@ -87,10 +96,8 @@ func (b *Broker) inspect(ctx context.Context, queue string) (map[int32]offsets.F
 
 // logs returns the bounds of each partition, with a group's offset. After an error, it has the partitions that answered.
 func (v topicView) logs(ctx context.Context, group map[int32]commit) (map[int32]offsets.Found, error) {
-	const oldest, newest = -2, -1
-
-	starts, startErr := v.listOffsets(ctx, oldest)
-	ends, endErr := v.listOffsets(ctx, newest)
+	starts, startErr := v.listOffsets(ctx, listStart)
+	ends, endErr := v.listOffsets(ctx, listEnd)
 
 	var err error
 	all := make(map[int32]offsets.Found)
@@ -113,7 +120,18 @@ func (v topicView) logs(ctx context.Context, group map[int32]commit) (map[int32]
 	return all, err
 }
 
-func (v topicView) listOffsets(ctx context.Context, timestamp int64) (found map[int32]int64, err error) {
+func (v topicView) listOffsets(ctx context.Context, timestamp int64) (map[int32]int64, error) {
+	answers, err := v.list(ctx, timestamp)
+	found := make(map[int32]int64)
+	for _, p := range answers {
+		found[p.Partition] = p.Offset
+	}
+
+	return found, err
+}
+
+// list returns the partitions that have an offset for a timestamp.
+func (v topicView) list(ctx context.Context, timestamp int64) (found []kmsg.ListOffsetsResponseTopicPartition, err error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 
@@ -133,11 +151,10 @@ func (v topicView) listOffsets(ctx context.Context, timestamp int64) (found map[
 		return nil, err
 	}
 
-	found = make(map[int32]int64)
 	for _, t := range answer.Topics {
 		for _, p := range t.Partitions {
 			if err = cmp.Or(err, kerr.ErrorForCode(p.ErrorCode)); p.ErrorCode == 0 && p.Offset >= 0 {
-				found[p.Partition] = p.Offset
+				found = append(found, p)
 			}
 		}
 	}

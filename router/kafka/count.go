@@ -40,8 +40,10 @@ func (b *Broker) count(ctx context.Context, queue string) (n broker.Count, err e
 		return n, err
 	}
 
-	var rows []offsets.Position
-	if db, _ := b.keeper.Positions().Get(queue); db != nil {
+	rows := b.rows.recent(queue)
+	behind, _ := lag(logs, rows)
+	idle := len(rows) > 0 && behind == 0
+	if db, _ := b.keeper.Positions().Get(queue); db != nil && !idle {
 		if err := db.Read(ctx, func(q *sqldb.Tx) { rows = offsets.OfQueue(q, b.Name(), queue) }); err != nil {
 			return n, err
 		}

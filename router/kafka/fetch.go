@@ -17,38 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// The compressed bytes of one answer. Kafka sends a larger batch, too, if it comes first.
-const (
-	fetchBytes          = 1 << 20
-	fetchPartitionBytes = 128 << 10
-)
-
-// fetch reads committed records and transaction markers with a client of its own, until ctx ends.
-func (b *Broker) fetch(ctx context.Context, topic string, from map[int32]int64, each func(kgo.Fetches)) error {
-	starts := make(map[int32]kgo.Offset, len(from))
-	for n, offset := range from {
-		starts[n] = kgo.NewOffset().At(offset)
-	}
-
-	client, err := b.newClient(
-		kgo.WithContext(ctx), kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{topic: starts}),
-		kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchIsolationLevel(kgo.ReadCommitted()),
-		kgo.KeepControlRecords(), // or a marker at the end would stay as lag
-		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchPartitionBytes),
-	)
-	if err != nil {
-		return err
-	}
-	defer client.Close()
-
-	for fetches := client.PollFetches(ctx); ctx.Err() == nil; fetches = client.PollFetches(ctx) {
-		each(fetches)
-	}
-
-	return nil
-}
-
-// updateFetching replaces the fetching client if partitions have started or stopped. So no buffer outlives its partition.
+// updateFetching begins to fetch anew if partitions have started or stopped. So no buffer outlives its partition.
 func (s *subscription) updateFetching() {
 	if s.fetching != nil && maps.Equal(s.fetching, s.reading) {
 		return
@@ -118,15 +87,22 @@ func (s *subscription) read(
 			default:
 				s.failFetch(got.Err)
 				for _, r := range got.Records {
-					if next[p.number] = r.Offset + 1; ctx.Err() == nil {
-						each(p, r)
+					if ctx.Err() != nil || !s.window.confirm(p, next[p.number], r.Offset, r.LeaderEpoch) {
+						break
 					}
+					next[p.number] = r.Offset + 1
+					each(p, r)
 				}
 			}
 		}
 	}
 
-	s.failFetch(s.broker.fetch(ctx, s.topic, next, func(fetches kgo.Fetches) { fetches.EachTopic(readTopic) }))
+	// With an epoch, franz-go asks each new leader whether the log still leads to its offset.
+	from := make(map[int32]kgo.Offset, len(next))
+	for n, offset := range next {
+		from[n] = kgo.NewOffset().At(offset).WithEpoch(s.window.progress(partitions[n]).epoch)
+	}
+	s.failFetch(s.broker.fetch(ctx, s.topic, from, readTopic))
 }
 
 // continues reports whether an answer goes on at an offset. Compaction and aborted transactions leave harmless gaps.
@@ -148,15 +124,10 @@ func (s *subscription) failFetch(err error) {
 }
 
 func (s *subscription) entryOf(r *kgo.Record) entry {
-	e := entry{
+	return entry{
 		offset: r.Offset, key: string(r.Key), lane: s.broker.laneOf(r), stamp: stampOf(r),
-		bytes: len(r.Key) + len(r.Value), marker: r.Attrs.IsControl(),
+		bytes: sizeOfRecord(r), marker: r.Attrs.IsControl(),
 	}
-	for _, header := range r.Headers {
-		e.bytes += len(header.Key) + len(header.Value)
-	}
-
-	return e
 }
 
 func (s *subscription) push(p *partition, e entry, r *kgo.Record) {

@@ -31,7 +31,8 @@ func (s *subscription) step(ctx context.Context, member *kgo.Client) {
 	}
 	if assigned := s.assignments(); !held && s.checkDue(assigned) {
 		s.checkErr = s.check(ctx, member, assigned)
-		s.checkAt, err = time.Now().Add(checkEvery), cmp.Or(err, s.commit(ctx, member))
+		s.checkAt = s.broker.rows.nextBeat(checkEvery)
+		err = cmp.Or(err, s.commit(ctx, member))
 	}
 	s.updateFetching()
 
@@ -48,7 +49,7 @@ func (s *subscription) checkDue(assigned map[int32]assignment) bool {
 		}
 	}
 
-	return time.Now().After(s.checkAt)
+	return !time.Now().Before(s.checkAt)
 }
 
 // drop forgets the progress of a partition. If the partition is still assigned, the next check starts from its row.
@@ -75,6 +76,9 @@ func (s *subscription) store(ctx context.Context, member *kgo.Client) (held bool
 		}
 		if row.KeepsSettled && !at.settled.Equal(row.Settled) {
 			row.Settled = at.settled
+		}
+		if row.KeepsSettled {
+			row.Reached = at.reached
 		}
 		if row != p.row {
 			moved = append(moved, row)
@@ -185,11 +189,11 @@ func (s *subscription) check(ctx context.Context, member *kgo.Client, assigned m
 	s.last = found
 	s.partitions.Store(int64(len(found.topic.partitions)))
 
+	lineages, unanswered := s.lineagesOf(ctx, found, assigned)
 	var stops []error
 	for _, row := range found.rows {
-		a, ours := assigned[row.Partition]
-		if log, known := found.logs[row.Partition]; ours && known {
-			stops = append(stops, s.checkPartition(ctx, a, row, log))
+		if l, ok := lineages[row.Partition]; ok {
+			stops = append(stops, s.checkPartition(ctx, assigned[row.Partition], row, found.logs[row.Partition], l))
 		}
 	}
 
@@ -199,22 +203,33 @@ func (s *subscription) check(ctx context.Context, member *kgo.Client, assigned m
 		s.fetching = nil // franz-go gives a partition up after some errors
 	}
 
-	return cmp.Or(errors.Join(stops...), err, found.partial)
+	return cmp.Or(errors.Join(stops...), err, found.partial, unanswered)
+}
+
+// follows reports whether a partition is read, and nobody else has changed its row.
+func (s *subscription) follows(row offsets.Position) bool {
+	p := s.reading[row.Partition]
+	return p != nil && p.row.Version == row.Version && p.row.Next == row.Next
 }
 
 // checkPartition returns why a partition is not read.
-func (s *subscription) checkPartition(ctx context.Context, a assignment, row offsets.Position, log offsets.Found) error {
+func (s *subscription) checkPartition(
+	ctx context.Context, a assignment, row offsets.Position, log offsets.Found, l lineage,
+) error {
 	n := row.Partition
-	if p := s.reading[n]; p != nil && (p.row.Version != row.Version || p.row.Next != row.Next) {
+	if !s.follows(row) {
 		s.drop(n)
 	}
 
+	log.End = min(log.End, l.cut)
 	judged := row.Compare(log)
 	if p := s.reading[n]; p != nil && judged.Stopped == offsets.Deleted && s.window.progress(p).unfetched >= log.Start {
 		judged = row // the deleted records are in memory
 	}
 	if judged.Stopped != "" {
 		s.drop(n)
+	} else if s.reading[n] == nil && row.KeepsSettled {
+		judged.Reached = s.underLeader(judged, l.epoch)
 	}
 	if judged != row {
 		saved, err := s.save(ctx, []offsets.Position{judged})
@@ -229,6 +244,7 @@ func (s *subscription) checkPartition(ctx context.Context, a assignment, row off
 	}
 	if s.reading[n] == nil {
 		s.reading[n] = newPartition(a.ctx, row)
+		s.reading[n].epoch = l.epoch
 	}
 	s.reading[n].committed = log.Group
 	s.reading[n].row.KeepsSettled = row.KeepsSettled // a migration needs no restart

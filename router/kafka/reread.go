@@ -50,6 +50,21 @@ func (r rereader) Committed(ctx context.Context, topic, queue string) (map[int32
 	return all, err
 }
 
+// Cut implements offsets.Log.
+func (r rereader) Cut(ctx context.Context, p offsets.Position) (int64, error) {
+	if p.Reached.Until == 0 {
+		return noCut, nil
+	}
+
+	v, err := r.broker.view(ctx, p.Topic, false)
+	if err != nil {
+		return 0, err
+	}
+	all, err := v.lineages(ctx, []offsets.Position{p})
+
+	return all[p.Partition].cut, err
+}
+
 // Read implements offsets.Log. It sends the request itself: franz-go's consumer does not tell when it has passed
 // offsets without records.
 func (r rereader) Read(ctx context.Context, p offsets.Position) (page []offsets.Record, next int64, err error) {

@@ -144,6 +144,7 @@ func (s *subscription) attend(ctx context.Context, ticks <-chan time.Time) error
 	member, err := s.broker.newClient(
 		kgo.WithContext(alive), kgo.WithHooks(s), kgo.ConsumerGroup(s.group), kgo.ConsumeTopics(s.topic),
 		kgo.Balancers(kgo.CooperativeStickyBalancer()), kgo.DisableAutoCommit(),
+		kgo.ConnIdleTimeout(3*time.Second), // only the connection for heartbeats stays
 		kgo.SessionTimeout(s.broker.sessionTimeout), kgo.HeartbeatInterval(min(time.Second, s.broker.sessionTimeout/4)),
 		kgo.OnPartitionsAssigned(s.onAssigned), kgo.OnPartitionsRevoked(s.onRevoked), kgo.OnPartitionsLost(s.onLost),
 		kgo.AdjustFetchOffsetsFn(func(context.Context, starts) (starts, error) { return starts{}, nil }), // fetch nothing
@@ -155,6 +156,7 @@ func (s *subscription) attend(ctx context.Context, ticks <-chan time.Time) error
 	for id := s.last.topic.id; id == s.last.topic.id && s.feed.Stopping.Err() == nil; {
 		select {
 		case <-ticks:
+		case <-time.After(time.Until(s.broker.rows.nextBeat(checkEvery))):
 		case <-s.wake:
 		case <-s.feed.Stopping.Done():
 			continue

@@ -64,13 +64,15 @@ type partition struct {
 	detours   map[string]int64 // the next offset of each lane that the reader passes over
 	truncated int64            // the offset from which Kafka has lost fetched records, or -1
 	marks     marks
+	epoch     int32 // no later leader has written a record below fetched or finished; may be noEpoch
+	finished  int64 // follows the highest record that any owner has finished
 }
 
 func newPartition(assigned context.Context, row offsets.Position) *partition {
 	p := &partition{
 		number: row.Partition, topicID: row.TopicID, row: row, fetched: row.Next, truncated: -1,
 		open: make(map[int64]bool), lanes: make(map[string]load), detours: make(map[string]int64),
-		marks: inheritMarks(row.Settled),
+		marks: inheritMarks(row.Settled), epoch: noEpoch, finished: row.Reached.Until,
 	}
 	p.stopping, p.stop = context.WithCancel(assigned)
 
@@ -123,6 +125,9 @@ func (w *window) admit(ctx context.Context, p *partition, e entry) verdict {
 	}
 	p.fetched = e.offset + 1
 	p.marks.noteRead(e)
+	if p.epoch != noEpoch {
+		p.epoch = max(p.epoch, e.stamp.Epoch)
+	}
 
 	if _, diverted := p.detours[e.lane]; diverted || e.marker || p.marks.finishedEarlier(e) {
 		return passOver
@@ -185,6 +190,7 @@ func (w *window) finish(p *partition, e entry, acked, claimed bool) {
 
 	if acked {
 		delete(p.open, e.offset)
+		p.finished = max(p.finished, e.offset+1)
 	}
 	if acked && !claimed {
 		p.marks.noteUnclaimed(e)
@@ -200,8 +206,26 @@ func (w *window) finish(p *partition, e entry, acked, claimed bool) {
 func (w *window) truncate(p *partition, from int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	p.truncated = from
+
+	if p.truncated < 0 || from < p.truncated {
+		p.truncated = from
+	}
 	p.stop()
+}
+
+// confirm stops the partition at next if a record has replaced one that was read before. franz-go only checks the log below
+// its own offset, and a detour or a new owner is behind other records.
+func (w *window) confirm(p *partition, next, offset int64, epoch int32) bool {
+	w.mu.Lock()
+	read := offsets.Reached{}.With(p.epoch, max(p.fetched, p.finished))
+	w.mu.Unlock()
+
+	if read.DisprovedBy(offset, epoch) {
+		w.truncate(p, next)
+		return false
+	}
+
+	return true
 }
 
 // progress is the state of a partition at one moment.
@@ -212,6 +236,8 @@ type progress struct {
 	truncated int64
 	idle      bool // the feed has none of its records
 	settled   *offsets.Settled
+	epoch     int32
+	reached   offsets.Reached
 }
 
 func (w *window) progress(p *partition) progress {
@@ -227,6 +253,8 @@ func (w *window) progress(p *partition) progress {
 		at.next = min(at.next, offset)
 	}
 	at.settled = p.settledAbove(at.next)
+	at.epoch = p.epoch
+	at.reached = offsets.Reached{}.With(p.epoch, max(at.next, p.finished))
 
 	return at
 }

@@ -78,7 +78,7 @@ func openCursors(ctx context.Context, in incident, d *database) ([]*cursor, erro
 				c.Partition = stored[i]
 			}
 
-			if err := c.begin(found[id], in.config.Force); err != nil {
+			if err := c.begin(ctx, found[id], in.config.Force); err != nil {
 				return nil, err
 			}
 			all = append(all, c)
@@ -93,7 +93,7 @@ func (c *cursor) reads(p offsets.Position) bool {
 }
 
 // begin refuses a position that Kafka no longer has. With force, it goes on with the records that are left.
-func (c *cursor) begin(found offsets.Found, force bool) error {
+func (c *cursor) begin(ctx context.Context, found offsets.Found, force bool) error {
 	if c.Consumer.Mode == inbox.Observe {
 		return advice.Errorf("%s is in mode observe, which runs duplicates: %s",
 			c.Consumer.Name, advice.InboxMode.With(c.Consumer.Name, "enforce").Why())
@@ -102,7 +102,14 @@ func (c *cursor) begin(found offsets.Found, force bool) error {
 	if c.Stopped == offsets.GroupAhead { // the restore has caused that
 		c.Stopped = ""
 	}
-	c.Position = c.Compare(found)
+	cut, err := c.log.Cut(ctx, c.Position)
+	if err != nil {
+		return fmt.Errorf("read topic %q: %w", c.Topic, err)
+	}
+	intact := found
+	intact.End = min(found.End, cut)
+
+	c.Position = c.Compare(intact)
 	if c.Stopped != "" {
 		if !force {
 			return fmt.Errorf("%s: %s. Restore a newer backup, or accept the loss with --force", c.Consumer.Name, c.Problem())
@@ -119,6 +126,9 @@ func (c *cursor) begin(found offsets.Found, force bool) error {
 func (c *cursor) fill(ctx context.Context) error {
 	for len(c.page) == 0 && c.Next < c.Found.End {
 		page, next, err := c.log.Read(ctx, c.Position)
+		if err == nil && len(page) > 0 {
+			err = c.reach(ctx, page[len(page)-1])
+		}
 		if err != nil {
 			return fmt.Errorf("read partition %d of topic %q at offset %d: %w", c.Position.Partition, c.Topic, c.Next, err)
 		}
@@ -127,6 +137,22 @@ func (c *cursor) fill(ctx context.Context) error {
 		})
 		c.Next = min(next, c.Found.End)
 	}
+
+	return nil
+}
+
+// reach notes the last record of a page. It fails if a new leader has written that record into a truncated log.
+func (c *cursor) reach(ctx context.Context, last offsets.Record) error {
+	if last.Stamp.Epoch > c.Reached.Epoch {
+		cut, err := c.log.Cut(ctx, c.Position)
+		if err != nil {
+			return err
+		}
+		if cut < c.Reached.Until {
+			return fmt.Errorf("the log was truncated to offset %d meanwhile: run the recovery again", cut)
+		}
+	}
+	c.Reached = c.Reached.With(last.Stamp.Epoch, last.Offset+1)
 
 	return nil
 }

@@ -206,6 +206,7 @@ func (r *rereader) store(ctx context.Context, c *cursor, records []offsets.Recor
 			p := storedPosition(c, offsets.OfQueue(q, c.Broker, c.Queue))
 			passed := p.Next
 			p.Next = max(passed, next)
+			p.Reached = p.Reached.With(c.Reached.Epoch, min(c.Reached.Until, next))
 			if p.Next >= c.Found.End { // the service may read the partition again
 				p.Stopped = ""
 				p.Found = offsets.Found{}

@@ -14,6 +14,8 @@ type Log interface {
 	Partitions(ctx context.Context, topic string) (map[int32]Found, error)
 	// Committed returns the offsets of a queue's group, by partition.
 	Committed(ctx context.Context, topic, queue string) (map[int32]int64, error)
+	// Cut returns the offset below p.Reached at which the log was truncated, or else math.MaxInt64.
+	Cut(ctx context.Context, p Position) (int64, error)
 	// Read returns one page of the records from p.Next on, and the offset that follows the page. The page is empty if
 	// it had only aborted or compacted records.
 	Read(ctx context.Context, p Position) (page []Record, next int64, err error)

@@ -13,7 +13,7 @@ type Reached struct {
 
 // With adds a further fact about the same log. A negative epoch, as from a server without epochs, adds nothing.
 func (r Reached) With(epoch int32, until int64) Reached {
-	if epoch < 0 {
+	if epoch < 0 || until == 0 {
 		return r
 	}
 

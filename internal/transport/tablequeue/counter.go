@@ -3,6 +3,8 @@ package tablequeue
 import (
 	"context"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 )
 
 // rowsPerSecond is about how many index entries of a queue a BehindCounter reads in the long run.
@@ -40,4 +42,26 @@ func (c *BehindCounter) Count(ctx context.Context) int64 {
 	}
 
 	return c.rows
+}
+
+// Reset is Count for a queue that is known to be empty.
+func (c *BehindCounter) Reset() { *c = BehindCounter{count: c.count} }
+
+// EmptyQueues returns the named queues that have no rows, so that nobody counts them one by one. After an error, it has none.
+func (b *Broker) EmptyQueues(ctx context.Context, names []string) map[string]bool {
+	queues := make([]queued.Queue, len(names))
+	for i, name := range names {
+		queues[i] = b.queue(name).Queue
+	}
+	found, err := queued.Empty(ctx, b.db, queues)
+	if err != nil {
+		return nil
+	}
+
+	empty := make(map[string]bool)
+	for i, name := range names {
+		empty[name] = found[i]
+	}
+
+	return empty
 }
