@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -162,7 +163,7 @@ func (r *Router) stalls() []history.Stall {
 		return all
 	}
 	for _, c := range r.running {
-		err := cmp.Or(c.ended(), history.Leftover(r.leftovers, c.queue))
+		err := cmp.Or(c.ended(), offsets.LinkOf(r.broker).Wait(c.queue), history.Leftover(r.leftovers, c.queue))
 		all = append(all, history.Stalled(history.Subscription, cmp.Or(r.stackConfig(c.queue).Consumer, c.queue), err)...)
 	}
 	return all

@@ -22,7 +22,7 @@ func (a *app) offsetsCommand() *cobra.Command {
 contradicts a position, the partition stops until you decide. These commands need no
 connection to Kafka.`,
 		"  sekali offsets list",
-		a.offsetsList(), a.offsetsAccept())
+		a.offsetsList(), a.offsetsAccept(), a.offsetsHandBack(), a.offsetsTakeOver())
 }
 
 // partitionOut is a position in JSON.
@@ -89,6 +89,7 @@ func (a *app) offsetsAccept() *cobra.Command {
 		Short: "Let stopped partitions go on with what Kafka has",
 		Long: `Moves the consumer's partitions that are stopped for REASON:
   group-ahead      to the group's offset; it never handles the records between
+  old-group-moved  to the offset of the group in start=group:NAME, if that is ahead
   records-deleted  to the oldest record that is left
   beyond-end       back to where the log ended when the partition stopped
   topic-recreated  to the oldest record of the new topic
@@ -118,6 +119,9 @@ A running service goes on within seconds.`,
 		}))
 		if len(stops) == 0 {
 			return failf("no partition of %s is stopped for %q: see %s", consumer.Name, args[1], advice.OffsetsList)
+		}
+		if stops[0][0].Stopped == offsets.HandedBack {
+			return failf("%s", stops[0].Advice())
 		}
 
 		var changes []string

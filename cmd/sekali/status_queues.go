@@ -130,12 +130,13 @@ type queueOut struct {
 	Partitions []partitionOut    `json:"stopped_partitions,omitempty"`
 	Backlog    *int64            `json:"backlog,omitempty"` // in the broker and in the table; nil if it is not known
 	StoredAge  float64           `json:"stored_age_seconds,omitempty"`
+	HandBack   *queues.HandBack  `json:"hand_back,omitempty"`
 }
 
 func newQueueOut(q queues.Queue) queueOut {
 	out := queueOut{
 		q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes,
-		nil, q.Delay.Behind, nil, nil, q.Stored.Age.Round(time.Second).Seconds(),
+		nil, q.Delay.Behind, nil, nil, q.Stored.Age.Round(time.Second).Seconds(), q.HandBack,
 	}
 	if n, complete := q.Waiting(); complete {
 		out.Backlog = &n
@@ -201,6 +202,9 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		table.Notef("Not heard of%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
 	case dlq.Absent:
+		if s.HandBack != nil && s.HandBack.Done {
+			break
+		}
 		table.Notef("Nothing handles its messages%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
 		restarts := slices.ContainsFunc(h.Restarts, func(r health.Restarts) bool { return r.Service == s.Service })
@@ -211,6 +215,9 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 			table.Notef("If it is not needed any more: delete its queues, then %s",
 				advice.Pause.With(s.Consumer).Why())
 		}
+	}
+	if s.HandBack != nil {
+		table.Notef("It is %s", s.HandBackAdvice())
 	}
 	for _, stop := range s.Stops {
 		table.Notef("Needs a decision: %s.", stop.Cause())

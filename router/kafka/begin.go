@@ -68,6 +68,13 @@ type survey struct {
 	logs  map[int32]offsets.Found
 	// partial says why logs lacks partitions.
 	partial error
+
+	// members are in the queue's own group, and undescribed says why they are not known.
+	members     []groupMember
+	undescribed error
+	old         oldGroup
+	// outside says that the subscription must not be in its group. Rows may be missing then.
+	outside bool
 }
 
 // survey reads in the order that offsets.Position.Compare needs. It stores the rows that are missing.
@@ -78,6 +85,8 @@ func (s *subscription) survey(ctx context.Context, create bool) (found survey, e
 	if found.topic, err = s.broker.view(ctx, s.topic, create); err != nil {
 		return found, err
 	}
+	// Another program commits before it leaves, and this transport has rows before it joins. So the members come first.
+	found.members, found.undescribed = describeMembers(ctx, found.topic.client, s.group)
 	if found.group, err = found.topic.commits(ctx, s.group); err != nil {
 		return found, err
 	}
@@ -91,7 +100,10 @@ func (s *subscription) survey(ctx context.Context, create bool) (found survey, e
 	if found.partial != nil && len(found.rows) == 0 {
 		return found, found.partial
 	}
-	if found.partial != nil || len(former) == 0 && found.complete() {
+	if err := s.watchOthers(ctx, &found, slices.Concat(found.rows, former)); err != nil {
+		return found, err
+	}
+	if found.outside || found.partial != nil || len(former) == 0 && found.complete() {
 		return found, nil //nolint:nilerr // the other partitions go on, and the survey has the error
 	}
 	if err := s.completeRows(ctx, found, len(found.rows)+len(former) == 0); err != nil {
@@ -101,11 +113,11 @@ func (s *subscription) survey(ctx context.Context, create bool) (found survey, e
 	return s.survey(ctx, false)
 }
 
-// complete reports whether each partition has a row, and no row is obsolete.
+// complete reports whether each partition has a row, and no row is obsolete or awaits a take-over.
 func (f survey) complete() bool {
 	stored := byPartition(f.rows)
 
-	return !slices.ContainsFunc(f.rows, f.obsolete) &&
+	return !slices.ContainsFunc(f.rows, f.obsolete) && !slices.ContainsFunc(f.rows, offsets.Position.AwaitsTakeOver) &&
 		!slices.ContainsFunc(f.topic.partitions, func(n int32) bool { return stored[n].Version == 0 })
 }
 
@@ -116,21 +128,26 @@ func (f survey) obsolete(row offsets.Position) bool {
 
 // completeRows gives all partitions their rows in one transaction. If instances start together, the first one decides.
 func (s *subscription) completeRows(ctx context.Context, found survey, first bool) error {
-	o := origin{group: found.group, later: !first}
+	o := origin{group: found.group, takeOver: found.old.commits, later: true}
 	var refusal error
-	if first && len(found.group) == 0 {
-		o, refusal = s.choose(ctx, found)
+	if first {
+		o, refusal = s.choose(found)
 	}
 
-	return s.db.Write(ctx, func(q *sqldb.Tx) error {
+	var decided bool
+	err := s.db.Write(ctx, func(q *sqldb.Tx) error {
 		own, former := s.readRows(q)
-		if first && len(own) > 0 {
+		decided = first && len(own) == 0
+		if first && !decided {
 			return nil
 		} else if refusal != nil {
 			return refusal
 		}
 
+		model := offsets.Position{Topic: s.topic, KeepsSettled: offsets.Migrated(q), Old: offsets.OldGroup{Name: o.oldGroup}}
 		for _, row := range slices.Concat(own, former) {
+			model.Old.Name = row.Old.Name
+			model.HandBack = row.HandBack
 			if row.Queue != s.queue || found.obsolete(row) {
 				offsets.Delete(q, row)
 			}
@@ -140,72 +157,47 @@ func (s *subscription) completeRows(ctx context.Context, found survey, first boo
 		for _, n := range slices.Sorted(slices.Values(found.topic.partitions)) {
 			row, ok := inherited[n]
 			if !ok {
-				at := o.offset(n, found.logs[n])
-				row = offsets.Position{Partition: n, Topic: s.topic, TopicID: found.logs[n].TopicID, First: at, Next: at}
-				row = row.Compare(found.logs[n])
+				row = found.newRow(model, n, o.offset(n, s.logAtStart(found, n)))
 			}
 			if row.Broker, row.Queue, row.Version = s.broker.Name(), s.queue, 0; stored[n].Version == 0 {
 				offsets.Save(q, row)
 			}
 		}
 
-		return nil
+		return found.endHandBack(q)
 	})
+	if err == nil && decided {
+		s.warnUncommitted(found, o)
+	}
+
+	return err
 }
 
-// origin says where partitions without a row begin. The zero value means their oldest records.
-type origin struct {
-	group    map[int32]commit // the queue's own group
-	takeOver map[int32]commit
-	newest   bool
-	later    bool // other partitions have rows
+// newRow returns the row of a partition that begins at an offset. row has what all rows of the queue share.
+func (f survey) newRow(row offsets.Position, partition int32, at int64) offsets.Position {
+	row.Partition = partition
+	row.TopicID = f.logs[partition].TopicID
+	row.First = at
+	row.Next = at
+	if row.Old.Name != "" {
+		row.Old.Offset = at
+	}
+
+	return row.Compare(f.logs[partition])
 }
 
-func (o origin) offset(partition int32, log offsets.Found) int64 {
-	own, committed := o.group[partition]
-	other, taken := o.takeOver[partition]
-
-	switch {
-	case committed:
-		return own.first
-	case taken:
-		return other.offset
-	case o.later: // all its records are new, so deleted ones were unread
-		return 0
-	case o.newest:
-		return log.End
+// endHandBack stores the rows that await a take-over. A row that has changed since the survey stays as it is.
+func (f survey) endHandBack(q *sqldb.Tx) error {
+	for _, row := range f.rows {
+		if !row.AwaitsTakeOver() {
+			continue
+		}
+		taken, err := f.takeOverAgain(row)
+		if err != nil {
+			return err
+		}
+		offsets.Save(q, taken)
 	}
 
-	return log.Start
-}
-
-// choose applies the URL's parameter start to a queue that has neither rows nor commits.
-func (s *subscription) choose(ctx context.Context, found survey) (origin, error) {
-	b := s.broker
-	_, empty := b.seenEmpty.Load(s.topic)
-	empty = empty || !hasRecords(found.logs)
-
-	if b.start == "" && !empty {
-		return origin{}, setupErrorf("topic %q has records already, so choose where this service begins: "+
-			"add start=oldest or start=newest to the URL, or start=group:NAME to take over a consumer group", s.topic)
-	}
-	if b.start != startFromGroup {
-		return origin{newest: b.start == startNewest && !empty}, nil
-	}
-
-	members, err := countMembers(ctx, found.topic.client, b.startGroup)
-	if err != nil {
-		return origin{}, explainDenial(err, s.topic, b.startGroup)
-	} else if members > 0 {
-		return origin{}, setupErrorf("group %q still has members, so records would run twice: "+
-			"stop its consumers before this service takes over", b.startGroup)
-	}
-
-	taken, err := found.topic.commits(ctx, b.startGroup)
-	if err == nil && len(taken) == 0 && !empty {
-		err = setupErrorf("group %q has no offsets for topic %q: correct its name in the URL, "+
-			"or write start=oldest or start=newest", b.startGroup, s.topic)
-	}
-
-	return origin{takeOver: taken}, err
+	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/twmb/franz-go/pkg/kerr"
@@ -35,7 +36,7 @@ func consumerCluster(t *testing.T) string {
 		return testkit.KafkaURL(t)
 	}
 
-	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.DefaultNumPartitions(1))
+	fake, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.GroupMinSessionTimeout(time.Second), kfake.DefaultNumPartitions(1))
 	testkit.Must(t, err)
 	t.Cleanup(fake.Close)
 
@@ -60,8 +61,9 @@ type consumerRig struct {
 	client              *kgo.Client
 	db                  *sql.DB
 	consumer            tablequeue.Consumer
-	before              func(n int)  // runs in the handler
-	refusedBelow        atomic.Int64 // the handler nacks the records with lower numbers
+	before              func(n int)   // runs in the handler
+	refusedBelow        atomic.Int64  // the handler nacks the records with lower numbers
+	adjust              func(*Broker) // changes each new instance; may be nil
 	sent                int
 
 	mu  sync.Mutex
@@ -100,6 +102,9 @@ type consumerInstance struct {
 
 func (r *consumerRig) try(query string) (consumerInstance, error) {
 	b := consumerBroker(r.t, r.db, r.url+query, r.service)
+	if r.adjust != nil {
+		r.adjust(b.Unwrap().(*Broker))
+	}
 	testkit.Must(r.t, b.Prepare(r.t.Context(), r.queue(), r.consumer))
 	sub, err := b.Subscriber(broker.SubscriberConfig{Concurrency: 8})
 	testkit.Must(r.t, err)

@@ -30,23 +30,6 @@ func TestAFirstStartOnRecordsNeedsAChoice(t *testing.T) {
 	r.expect(5, 8)
 }
 
-func TestTakingOverAGroupAtOffset50RunsExactly50(t *testing.T) {
-	r := newConsumerRig(t, 1)
-	r.send(0, "a", 100)
-	r.commitAs(r.topic, 50)
-
-	for _, protocol := range []kgo.Opt{kgo.Balancers(kgo.RangeBalancer()), kgo.ServerSideBalancer()} {
-		old := kafkakit.Client(t, r.url, kgo.ConsumerGroup(r.topic), kgo.ConsumeTopics(r.topic), kgo.DisableAutoCommit(), protocol)
-		testkit.Must(t, old.PollFetches(t.Context()).Err())
-		_, err := r.try("?start=group:" + r.topic)
-		testkit.Says(t, fmt.Sprint(err), "still has members")
-		old.Close()
-	}
-
-	r.start("?start=group:" + r.topic)
-	r.expect(50, 100)
-}
-
 func TestThePositionOutlivesTheGroupAndTheName(t *testing.T) {
 	r := newConsumerRig(t, 1)
 	r.send(0, "a", 20)

@@ -18,8 +18,9 @@ const commitNote = "sekali first=%d topic=%q"
 
 // commit is a group's offset in one partition.
 type commit struct {
-	offset int64
-	first  int64 // where this transport began to read; equal to offset if another client has committed
+	offset  int64
+	first   int64 // where this transport began to read; equal to offset if another client has committed
+	foreign bool  // another client has committed
 }
 
 // parseCommit reports false if there is no commit, or if it was made for an earlier topic of the same name.
@@ -27,6 +28,7 @@ func parseCommit(offset int64, note, currentID string) (c commit, ok bool) {
 	var id string
 	if _, err := fmt.Sscanf(note, commitNote, &c.first, &id); err != nil {
 		c.first = offset
+		c.foreign = true
 	}
 	c.offset = offset
 
@@ -66,6 +68,19 @@ func (v topicView) commits(ctx context.Context, group string) (map[int32]commit,
 // commitRows commits stored positions of one topic as a member of the group. The member's own client would make the
 // request wait behind a rebalance.
 func (b *Broker) commitRows(ctx context.Context, member *kgo.Client, rows []offsets.Position) error {
+	as := committer{group: b.groupOf(rows[0].Queue)}
+	as.member, as.generation = member.GroupMetadata()
+
+	return b.commitAs(ctx, as, rows)
+}
+
+// committer is a member of a group, or with generation -1 an outsider.
+type committer struct {
+	group, member string
+	generation    int32
+}
+
+func (b *Broker) commitAs(ctx context.Context, as committer, rows []offsets.Position) error {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 
@@ -81,8 +96,10 @@ func (b *Broker) commitRows(ctx context.Context, member *kgo.Client, rows []offs
 		topic.Partitions = append(topic.Partitions, p)
 	}
 	request := kmsg.NewPtrOffsetCommitRequest()
-	request.Group, request.Topics = b.groupOf(rows[0].Queue), append(request.Topics, topic)
-	request.MemberID, request.Generation = member.GroupMetadata()
+	request.Group = as.group
+	request.MemberID = as.member
+	request.Generation = as.generation
+	request.Topics = append(request.Topics, topic)
 
 	answer, err := request.RequestWith(ctx, c.client)
 	if err != nil {
@@ -95,25 +112,4 @@ func (b *Broker) commitRows(ctx context.Context, member *kgo.Client, rows []offs
 	}
 
 	return explainDenial(err, topic.Topic, request.Group)
-}
-
-// countMembers knows both of Kafka's group protocols.
-func countMembers(ctx context.Context, client *kgo.Client, group string) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
-
-	classic, err := (&kmsg.DescribeGroupsRequest{Groups: []string{group}}).RequestWith(ctx, client)
-	if err != nil || len(classic.Groups) == 0 {
-		return 0, err
-	}
-	if g := classic.Groups[0]; len(g.Members) > 0 || g.ErrorCode != 0 && g.ErrorCode != kerr.GroupIDNotFound.Code {
-		return len(g.Members), kerr.ErrorForCode(g.ErrorCode)
-	}
-
-	modern, err := (&kmsg.ConsumerGroupDescribeRequest{Groups: []string{group}}).RequestWith(ctx, client)
-	if err != nil || len(modern.Groups) == 0 { // older clusters lack the request, and such groups
-		return 0, ctx.Err()
-	}
-
-	return len(modern.Groups[0].Members), nil
 }

@@ -34,6 +34,7 @@ func (s *subscription) step(ctx context.Context, member *kgo.Client) {
 		s.checkAt = s.broker.rows.nextBeat(checkEvery)
 		err = cmp.Or(err, s.commit(ctx, member))
 	}
+	err = cmp.Or(err, s.completeHandBack(ctx))
 	s.updateFetching()
 
 	s.mu.Lock()
@@ -222,7 +223,7 @@ func (s *subscription) checkPartition(
 	}
 
 	log.End = min(log.End, l.cut)
-	judged := row.Compare(log)
+	judged := s.last.judge(row, log)
 	if p := s.reading[n]; p != nil && judged.Stopped == offsets.Deleted && s.window.progress(p).unfetched >= log.Start {
 		judged = row // the deleted records are in memory
 	}
@@ -239,12 +240,17 @@ func (s *subscription) checkPartition(
 		row = saved[n]
 	}
 
+	if row.Stopped == offsets.HandedBack {
+		return nil
+	}
 	if row.Stopped != "" {
 		return advice.Errorf("%s; for the choices, run: %s", row.Problem(), advice.Status)
 	}
 	if s.reading[n] == nil {
 		s.reading[n] = newPartition(a.ctx, row)
 		s.reading[n].epoch = l.epoch
+	} else {
+		s.followHandBack(s.reading[n], row.HandBack, log.End)
 	}
 	s.reading[n].committed = log.Group
 	s.reading[n].row.KeepsSettled = row.KeepsSettled // a migration needs no restart

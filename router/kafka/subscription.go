@@ -49,11 +49,17 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 		}
 		s.db, s.consumer = b.keeper.Positions().Get(queue)
 		b.keeper.Positions().SetOwner(queue, s)
+		feed.BeforeStop(func() { s.finishFetched(s.Share().Own) })
 
 		return s.run, s.begin(starting)
 	}
 
-	return pump.New(b.closing, c, b.config.Logger, source), nil
+	sub := pump.New(b.closing, c, b.config.Logger, source)
+	if b.groupName != "" {
+		sub.DelayStops(finishWithin)
+	}
+
+	return sub, nil
 }
 
 // subscription reads one topic. One client is the member of the group, and another client fetches. So a partition can
@@ -74,6 +80,7 @@ type subscription struct {
 	fetching     map[int32]*partition // what the fetching client has
 	stopFetching func()
 	last         survey
+	watch        watch
 	checkAt      time.Time
 	checkErr     error
 	fault        redial.Fault
@@ -91,7 +98,7 @@ type assignment struct {
 	end context.CancelFunc
 }
 
-// begin returns when all partitions have stored positions.
+// begin returns when all partitions have stored positions, or the subscription must wait outside its group.
 func (s *subscription) begin(ctx context.Context) error {
 	switch {
 	case s.broker.config.Service == "":
@@ -124,7 +131,9 @@ func (s *subscription) run() {
 	defer cancel()
 
 	for s.feed.Stopping.Err() == nil {
-		if err := s.attend(ctx, ticker.C); err != nil {
+		if s.last.outside {
+			s.waitOutside()
+		} else if err := s.attend(ctx, ticker.C); err != nil {
 			s.report(err)
 			<-ticker.C
 		}
@@ -135,7 +144,8 @@ func (s *subscription) run() {
 	s.fault.Tell("")
 }
 
-// attend is a member of the group until the feed stops, or the topic is created again: a client knows one ID for a name.
+// attend is a member of the group until the feed stops, the subscription must wait outside, or the topic is created
+// again: a client knows one ID for a name.
 func (s *subscription) attend(ctx context.Context, ticks <-chan time.Time) error {
 	alive, kill := context.WithCancel(context.Background())
 	defer kill()
@@ -153,7 +163,7 @@ func (s *subscription) attend(ctx context.Context, ticks <-chan time.Time) error
 		return err
 	}
 
-	for id := s.last.topic.id; id == s.last.topic.id && s.feed.Stopping.Err() == nil; {
+	for id := s.last.topic.id; id == s.last.topic.id && !s.last.outside && s.feed.Stopping.Err() == nil; {
 		select {
 		case <-ticks:
 		case <-time.After(time.Until(s.broker.rows.nextBeat(checkEvery))):
@@ -166,6 +176,7 @@ func (s *subscription) attend(ctx context.Context, ticks <-chan time.Time) error
 	}
 
 	all := slices.Collect(maps.Keys(s.assignments()))
+	s.finishFetched(all)
 	s.unassign(all)
 	s.window.awaitEmpty() // the feed limits this by its CloseTimeout
 	s.release(member, all)
@@ -202,6 +213,7 @@ func (s *subscription) onAssigned(_ context.Context, _ *kgo.Client, added map[st
 
 func (s *subscription) onRevoked(_ context.Context, member *kgo.Client, gone map[string][]int32) {
 	if numbers := gone[s.topic]; len(numbers) > 0 {
+		s.finishFetched(numbers)
 		s.unassign(numbers)
 		s.release(member, numbers)
 	}

@@ -38,6 +38,7 @@ type settings struct {
 	extensions           string // of an OAuth login, as in a=1,b=2
 	compression          string
 	start, startGroup    string
+	uncommitted          string // where a take-over begins in a partition without an offset
 	groupName            string // may contain queueMark
 	sessionTimeout       time.Duration
 	lanes                bool
@@ -131,6 +132,10 @@ func (s *settings) set(name, value string) (err error) {
 		s.compression = strings.ToLower(value)
 		_, valid = codecs[s.compression]
 		want = "none, gzip, snappy, lz4 or zstd"
+	case "uncommitted":
+		s.uncommitted = value
+		valid = value == startOldest || value == startNewest
+		want = "oldest or newest"
 	case "group":
 		s.groupName = value
 		valid = checkTopic(strings.ReplaceAll(value, queueMark, "queue")) == nil
@@ -142,8 +147,8 @@ func (s *settings) set(name, value string) (err error) {
 		s.lanes, err = strconv.ParseBool(value)
 		valid, want = err == nil, "true or false"
 	default:
-		return errors.New("the URL has an unknown parameter: there are start, group, session_timeout, lanes, compression, " +
-			"sasl, token_file, sasl_extensions, " + login.TLSParameters)
+		return errors.New("the URL has an unknown parameter: there are start, uncommitted, group, session_timeout, lanes, " +
+			"compression, sasl, token_file, sasl_extensions, " + login.TLSParameters)
 	}
 
 	if !valid {

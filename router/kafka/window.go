@@ -54,11 +54,14 @@ type partition struct {
 	stop     context.CancelFunc
 
 	// subscription.stepping guards these fields.
-	row       offsets.Position // as it is stored
-	committed int64
+	row        offsets.Position // as it is stored
+	committed  int64
+	earlier    int64 // no earlier owner has started a record from here on
+	handBackAt int64 // the position that completes a hand-back, or noLimit
 
 	// window.mu guards these fields.
 	fetched   int64            // follows the reader's last record
+	limit     int64            // no record from here on is admitted
 	open      map[int64]bool   // the offsets that were admitted, and not acked
 	lanes     map[string]load  // what the feed has; "" is for records without a lane
 	detours   map[string]int64 // the next offset of each lane that the reader passes over
@@ -73,6 +76,7 @@ func newPartition(assigned context.Context, row offsets.Position) *partition {
 		number: row.Partition, topicID: row.TopicID, row: row, fetched: row.Next, truncated: -1,
 		open: make(map[int64]bool), lanes: make(map[string]load), detours: make(map[string]int64),
 		marks: inheritMarks(row.Settled), epoch: noEpoch, finished: row.Reached.Until,
+		earlier: noLimit, handBackAt: noLimit, limit: noLimit,
 	}
 	p.stopping, p.stop = context.WithCancel(assigned)
 
@@ -123,6 +127,10 @@ func (w *window) admit(ctx context.Context, p *partition, e entry) verdict {
 	if !w.await(ctx, func() bool { return w.held.below(w.limit) }) || p.stopping.Err() != nil {
 		return quit
 	}
+	if e.offset >= p.limit {
+		p.fetched = p.limit // the log can have a gap below the limit
+		return passOver
+	}
 	p.fetched = e.offset + 1
 	p.marks.noteRead(e)
 	if p.epoch != noEpoch {
@@ -167,6 +175,7 @@ func (w *window) advanceDetour(p *partition, lane string, next int64) (caughtUp 
 		return false
 	}
 	delete(p.detours, lane)
+	w.changed.Broadcast()
 
 	return true
 }

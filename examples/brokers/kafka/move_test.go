@@ -132,16 +132,14 @@ func TestTransportWaitsWhileTheRecipeHasTheGroup(t *testing.T) {
 	m.send(m.recipe(pubsub.InTopics).ToTopics(), m.topic, 1)
 	m.await("effects", 1)
 
-	app := m.onTransport(m.url + "?start=oldest")
-	testkit.Run(t, app.Run, nil)
-	testkit.Until(t, "Ready names the recipe", func() bool {
-		return strings.Contains(fmt.Sprint(app.Ready()), "Kafka recipe")
-	})
+	app := m.onTransport(m.url + "?start=oldest&session_timeout=6s")
+	m.start(app)
+	testkit.Until(t, "the log names the wait", func() bool { return m.log.Count("another program still reads") > 0 })
+	m.await(offsets.Table, 0)
 
 	stop()
 	m.leaveInOutbox(app, 2)
 	testkit.Until(t, "the transport takes over", func() bool {
-		m.acceptOffsets() // the recipe's last commit may have come after the transport's start
 		return testkit.Count(t, m.db, "SELECT count(*) FROM effects WHERE n = 2") > 0
 	})
 	m.await("effects", 2)

@@ -32,6 +32,7 @@ var (
 	InboxRetryNow      = subcommand("inbox retry-now")
 	InboxStats         = subcommand("inbox stats")
 	Migrate            = subcommand("migrate")
+	OffsetsTakeOver    = subcommand("offsets take-over")
 	OffsetsAccept      = subcommand("offsets accept")
 	OffsetsList        = subcommand("offsets list")
 	OrderAdvance       = subcommand("order advance")

@@ -102,6 +102,37 @@ func Read(ctx context.Context, s *system.System, memory *Memory) Health {
 func ReadOver(ctx context.Context, s *system.System, memory *Memory, span history.Span) Health {
 	h := Health{At: time.Now(), Span: span, Unknown: slices.Clone(s.Unknown), embedded: s.Embedded}
 	b := countOnce(s, memory)
+	h.readStored(ctx, s, b, memory)
+	h.judgeHandBacks(ctx, s)
+
+	for _, d := range s.Databases { // after all outboxes, which have the retries
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		if err := h.readConsumers(limited, d); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartHistory, err))
+		} else if err := h.readUnread(limited, d, b); err != nil {
+			h.Unknown = append(h.Unknown, d.Unreachable(system.PartHistory, err))
+		}
+		cancel()
+	}
+	h.excuseHandBacks()
+	h.explainOutboxes()
+	h.explainAbsence()
+	h.noteUncounted()
+	h.confirmSuspicions(memory)
+	h.judgeStored()
+	for _, d := range s.Databases {
+		limited, cancel := context.WithTimeout(ctx, s.Timeout)
+		h.explainSilence(limited, d)
+		h.noteBlocker(limited, d)
+		cancel()
+	}
+	h.readMissing(ctx, s, memory)
+
+	return h
+}
+
+// readStored reads the queues, and the work that waits in the databases. The broker and the memory can be nil.
+func (h *Health) readStored(ctx context.Context, s *system.System, b dlq.Broker, memory *Memory) {
 	h.readQueues(ctx, s, b)
 	h.readOwn(ctx, s, b)
 	h.countRetryQueues()
@@ -123,29 +154,6 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 		}
 		cancel()
 	}
-	for _, d := range s.Databases { // after all outboxes, which have the retries
-		limited, cancel := context.WithTimeout(ctx, s.Timeout)
-		if err := h.readConsumers(limited, d); err != nil {
-			h.Unknown = append(h.Unknown, d.Unreachable(system.PartHistory, err))
-		} else if err := h.readUnread(limited, d, b); err != nil {
-			h.Unknown = append(h.Unknown, d.Unreachable(system.PartHistory, err))
-		}
-		cancel()
-	}
-	h.explainOutboxes()
-	h.explainAbsence()
-	h.noteUncounted()
-	h.confirmSuspicions(memory)
-	h.judgeStored()
-	for _, d := range s.Databases {
-		limited, cancel := context.WithTimeout(ctx, s.Timeout)
-		h.explainSilence(limited, d)
-		h.noteBlocker(limited, d)
-		cancel()
-	}
-	h.readMissing(ctx, s, memory)
-
-	return h
 }
 
 func (h *Health) readQueues(ctx context.Context, s *system.System, b dlq.Broker) {

@@ -9,9 +9,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
 )
 
-// readStops gives the queues of a database their stopped partitions.
+// readStops gives the queues of a database their stopped partitions and hand-backs.
 func (h *Health) readStops(ctx context.Context, d system.Database) error {
 	readsLog := func(q queues.Queue) bool {
 		return q.Inbox == d.Name && queues.MayHavePositions(q.Queue, queues.TraitsOf(q.Status))
@@ -21,6 +22,13 @@ func (h *Health) readStops(ctx context.Context, d system.Database) error {
 	}
 
 	all, err := queues.Partitions(ctx, d)
+	for i, q := range h.Queues {
+		if q.Inbox == d.Name && !q.Retired() {
+			h.Queues[i].HandBack = handBackOf(q, all)
+		}
+	}
+
+	all = slices.DeleteFunc(all, func(p queues.Partition) bool { return p.Stopped == offsets.HandedBack })
 	for _, stop := range queues.StopsOf(all) {
 		for i, q := range h.Queues {
 			if q.Inbox == d.Name && q.Consumer == stop[0].Consumer.Name && !q.Retired() {

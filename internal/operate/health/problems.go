@@ -36,8 +36,10 @@ func (h Health) hasRows(p *problem.List) {
 func (h Health) runs(p *problem.List) {
 	for _, q := range h.Queues {
 		addStops(p, q)
+		addHandBack(p, q)
 		stall, stalls := oldestStall(q)
 		switch {
+		case q.HandBack != nil && q.HandBack.Done: // it need not run
 		case q.Down():
 			cause := ""
 			if stalls > 0 && q.State == dlq.Absent || q.State == dlq.StoppedItself || q.State == dlq.Silent && q.Broker != nil {

@@ -99,6 +99,11 @@ func (s Stop) Choices() []advice.Text {
 			advice.Textf("After a restore, read the records again: %s", advice.Recover.With(p.Database).Why()),
 			advice.Textf("If another consumer has handled them, skip them: %s", accept),
 		}
+	case offsets.OldGroupMoved:
+		return []advice.Text{advice.Textf("Stop the old consumer, and skip the records that it has handled: %s", accept)}
+	case offsets.HandedBack:
+		again := advice.OffsetsTakeOver.In(p.Database).With(p.Consumer.Name).Why()
+		return []advice.Text{advice.Textf("To go on where that program stops: %s", again)}
 	case offsets.Recreated:
 		return []advice.Text{advice.Textf("To read the new topic from its oldest record: %s", accept)}
 	default:

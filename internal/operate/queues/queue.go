@@ -48,6 +48,8 @@ type Queue struct {
 
 	// Stops are its stopped partitions.
 	Stops []Stop `json:"-"`
+	// HandBack is nil unless an operator has asked for one.
+	HandBack *HandBack `json:"-"`
 	// Idle says that it looks Untouched at this moment.
 	Idle bool `json:"-"`
 	// Unheard says that a client is connected to the queue, but no process of the consumer sends heartbeats.

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
@@ -36,7 +37,7 @@ func refuseSecondRestore(ctx context.Context, in incident, d *database, now time
 		}
 
 		for _, p := range stored {
-			if p.Queue == consumer.Queue && group[p.Partition] > p.Next {
+			if p.Queue == consumer.Queue && group[p.Partition] > p.Next && p.Stopped != offsets.HandedBack {
 				return advice.Errorf("%s has finished a recovery, but is behind its group in topic %q, as after another "+
 					"restore. Recover from that: %s", d.Name, p.Topic, in.config.commandAt(timeOfNextRestore(d.restore, now)))
 			}

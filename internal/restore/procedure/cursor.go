@@ -77,6 +77,9 @@ func openCursors(ctx context.Context, in incident, d *database) ([]*cursor, erro
 			if i := slices.IndexFunc(stored, func(p queues.Partition) bool { return c.reads(p.Position) }); i >= 0 {
 				c.Partition = stored[i]
 			}
+			if c.Stopped == offsets.HandedBack { // its later records have no claims; the last step reports it
+				continue
+			}
 
 			if err := c.begin(ctx, found[id], in.config.Force); err != nil {
 				return nil, err

@@ -26,6 +26,7 @@ type Link struct {
 	mu        sync.Mutex
 	db        *sqldb.DB
 	consumers map[string]Consumer // by queue
+	waits     map[string]error    // by queue
 	owners    map[string]Owner    // by queue
 }
 

@@ -24,6 +24,10 @@ const (
 	BeyondEnd Reason = "beyond-end"
 	// Recreated means that the topic has another ID.
 	Recreated Reason = "topic-recreated"
+	// OldGroupMoved means that the program which this queue has replaced ran again, in its own group.
+	OldGroupMoved Reason = "old-group-moved"
+	// HandedBack means that the group has the position, and that no later record has run. Adopt does not end it.
+	HandedBack Reason = "handed-back"
 )
 
 // Found is what Kafka has said about a partition.
@@ -51,6 +55,10 @@ type Position struct {
 	Settled *Settled
 	// Reached covers the records that are done, also above Next.
 	Reached Reached
+	// Old is the group from which the partition was taken over.
+	Old OldGroup
+	// HandBack asks the owner to stop with HandedBack. Only SetHandBack changes it in a stored row.
+	HandBack bool
 	// KeepsSettled says that the row was read from a table with optionalColumns. Otherwise Save ignores their fields.
 	KeepsSettled bool
 
@@ -110,6 +118,8 @@ func (p Position) Adopt() (adopted Position, ok bool) {
 	switch p.Stopped {
 	case GroupAhead:
 		p.Next = p.Found.Group
+	case OldGroupMoved:
+		p = p.TakeOverAt(p.Found.Group)
 	case Deleted:
 		p.Next = p.Found.Start
 	case BeyondEnd:
@@ -120,6 +130,7 @@ func (p Position) Adopt() (adopted Position, ok bool) {
 		p.Next, p.First, p.TopicID = p.Found.Start, p.Found.Start, p.Found.TopicID
 		p.Settled = nil
 		p.Reached = Reached{}
+		p.Old.Offset = p.Next
 	default:
 		return p, false
 	}
@@ -136,6 +147,13 @@ func (p Position) Problem() string {
 		return ""
 	case GroupAhead:
 		why = fmt.Sprintf("its group is at offset %d, so the database was restored or another consumer ran", p.Found.Group)
+	case OldGroupMoved:
+		why = fmt.Sprintf("the old group %q has moved from offset %d to %d", p.Old.Name, p.Old.Offset, p.Found.Group)
+		if twice := min(p.Next, p.Found.Group) - p.Old.Offset; twice > 0 {
+			why += fmt.Sprintf(", and both have read offsets %d to %d", p.Old.Offset, p.Old.Offset+twice-1)
+		}
+	case HandedBack:
+		why = "it was handed back to another program"
 	case Deleted:
 		why = fmt.Sprintf("Kafka has deleted offsets %d to %d unread", p.Next, p.Found.Start-1)
 	case BeyondEnd:

@@ -20,7 +20,7 @@ const (
 	keyColumns  = "broker, queue, part"
 	baseColumns = stateColumns + ", " + keyColumns
 	// optionalColumns come with one migration. It adds settledColumn last, so that column stands for all.
-	optionalColumns = reachedColumns + ", " + settledColumn
+	optionalColumns = oldGroupColumns + ", " + reachedColumns + ", " + settledColumn
 )
 
 // Beside reports whether the database of another component has the table, too.
@@ -53,23 +53,26 @@ func OfQueue(q *sqldb.Tx, broker, queue string) []Position {
 }
 
 func read(q *sqldb.Tx, where string, args ...any) (all []Position) {
-	migrated := q.HasColumn(Table, settledColumn)
-	optional := "NULL" + strings.Repeat(", NULL", strings.Count(optionalColumns, ","))
+	migrated := Migrated(q)
+	optional := "NULL, NULL" + strings.Repeat(", NULL", strings.Count(optionalColumns, ","))
 	if migrated {
-		optional = optionalColumns
+		optional = handBackColumn + ", " + optionalColumns
 	}
 
 	q.Each(func(scan func(...any)) {
 		p := Position{KeepsSettled: migrated}
 		var stopped string
-		var settled sql.NullString
+		var settled, oldGroup sql.NullString
+		var handBack, oldOffset sql.NullInt64
 		var reached storedReached
 		scan(&p.Topic, &p.TopicID, &p.First, &p.Next, &stopped,
 			&p.Found.TopicID, &p.Found.Group, &p.Found.Start, &p.Found.End, &p.Version,
 			&p.Broker, &p.Queue, &p.Partition, sqldb.Micros{Into: &p.Updated},
-			&reached.epoch, &reached.until, &reached.version, &settled)
+			&handBack, &oldGroup, &oldOffset, &reached.epoch, &reached.until, &reached.version, &settled)
 
 		p.Broker, p.Queue, p.Stopped = outboxrow.Decode(p.Broker), outboxrow.Decode(p.Queue), Reason(stopped)
+		p.Old = OldGroup{Name: outboxrow.Decode(oldGroup.String), Offset: oldOffset.Int64}
+		p.HandBack = handBack.Int64 != 0
 		p.Reached = reached.at(p.Version)
 		p.Settled = parseSettled(settled.String, p.Version, p.Next)
 		all = append(all, p)
@@ -89,8 +92,13 @@ func Save(q *sqldb.Tx, p Position) bool {
 	}
 	if p.KeepsSettled {
 		columns += ", " + optionalColumns
+		values = append(values, url.QueryEscape(p.Old.Name), p.Old.Offset)
 		values = append(values, p.Reached.Epoch, p.Reached.Until, p.Version+1)
 		values = append(values, formatSettled(p.Settled, p.Version+1, p.Next))
+	}
+	if p.KeepsSettled && p.Version == 0 {
+		columns += ", " + handBackColumn
+		values = append(values, flag(p.HandBack))
 	}
 	values = append(values, url.QueryEscape(p.Broker), url.QueryEscape(p.Queue), p.Partition)
 

@@ -53,6 +53,8 @@ type Feed struct {
 	ended     chan struct{} // closed when all items are done
 	abandoned int64         // handlers; valid after ended
 
+	beforeStop atomic.Pointer[func()]
+
 	mu        sync.Mutex
 	ready     []*entry
 	lanes     map[lane][]*entry // the entries that are not done, in their order

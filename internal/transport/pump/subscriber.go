@@ -26,6 +26,8 @@ type Subscriber struct {
 	source Source
 	logger *slog.Logger
 
+	stopDelay time.Duration // see DelayStops
+
 	mu      sync.Mutex // no subscription begins while Close waits for them
 	closing context.Context
 	close   context.CancelFunc
@@ -60,7 +62,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 
 	stopping, stop := context.WithCancel(ctx)
 	unlink := context.AfterFunc(s.closing, stop)
-	feed := newFeed(stopping, s.config, s.logger, handler)
+	feed := s.feedUntil(stopping, handler)
 	end := func() {
 		stop()
 		unlink()

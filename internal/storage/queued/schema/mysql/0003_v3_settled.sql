@@ -3,5 +3,11 @@ ALTER TABLE sekali_offsets ADD COLUMN leader_epoch INTEGER;
 ALTER TABLE sekali_offsets ADD COLUMN epoch_until BIGINT;
 ALTER TABLE sekali_offsets ADD COLUMN epoch_version BIGINT;
 
+-- The partition was taken over from old_group, which is percent-encoded, at old_offset. hand_back is 1 while an operator
+-- wants another program to read it.
+ALTER TABLE sekali_offsets ADD COLUMN old_group TEXT;
+ALTER TABLE sekali_offsets ADD COLUMN old_offset BIGINT;
+ALTER TABLE sekali_offsets ADD COLUMN hand_back SMALLINT;
+
 -- Which records above next_offset are done, as JSON. It counts only while it names the row's version and next_offset.
 ALTER TABLE sekali_offsets ADD COLUMN settled LONGBLOB;

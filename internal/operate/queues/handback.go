@@ -1,0 +1,66 @@
+package queues
+
+import (
+	"context"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// The entries of the audit log for SetHandBack.
+const (
+	ActionHandBack = "hand-back"
+	ActionTakeOver = "take-over"
+)
+
+// HandBack is the state of a consumer that gives its topic to a program without claims.
+type HandBack struct {
+	// Done says that Group has exact offsets, and that nothing is Left.
+	Done  bool   `json:"done"`
+	Group string `json:"group,omitempty"`
+	// Left names the work that the other program would lose or repeat.
+	Left []advice.Text `json:"left,omitempty"`
+}
+
+// HandBackAdvice says how far the HandBack has come, which must not be nil.
+func (q Queue) HandBackAdvice() advice.Text {
+	if !q.HandBack.Done {
+		return advice.Textf("not handed back yet, so do not start the old consumer. Left: %s", advice.Join(q.HandBack.Left, "; "))
+	}
+
+	return advice.Textf("handed back, and nothing is left: the old consumer may run in group %q. To read the topic again: %s",
+		q.HandBack.Group, advice.OffsetsTakeOver.In(q.Inbox).With(q.Consumer).Why())
+}
+
+// SetHandBack asks the owners of a consumer's partitions to hand them back, or to take them over again.
+func SetHandBack(ctx context.Context, d system.Database, all []Partition, consumer string, on bool, n inbox.Note) error {
+	i := slices.IndexFunc(all, func(p Partition) bool { return p.Consumer.Name == consumer })
+	if i < 0 {
+		return advice.Errorf("%s has no position, so it has read nothing from Kafka: see %s", consumer, advice.OffsetsList)
+	}
+	p := all[i]
+	if !p.KeepsSettled {
+		return advice.Errorf("table %s lacks the columns for a hand-back: run %s",
+			offsets.Table, advice.Migrate.With("queues").Flags("--apply"))
+	}
+
+	log, err := d.Link.Outbox.Beside(ctx, "sekali_actions")
+	if err != nil {
+		return d.Explained(err)
+	}
+	action := ActionTakeOver
+	if on {
+		action = ActionHandBack
+	}
+
+	return d.Explained(d.Link.Outbox.Write(ctx, func(q *sqldb.Tx) error {
+		offsets.SetHandBack(q, p.Broker, p.Queue, on)
+		q.Action(log.Schema, n.Who, n.Why, action, consumer, "", "topic "+p.Topic)
+
+		return nil
+	}))
+}
