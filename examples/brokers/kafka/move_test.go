@@ -31,7 +31,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// It follows "Move from the recipe" in docs/guides/kafka.md.
+// It follows docs/upgrading-kafka.md.
 func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	m := newMove(t)
 	oldProducer := m.recipe(pubsub.InTopics)
