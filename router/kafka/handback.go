@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 )
 
@@ -103,6 +105,17 @@ func (s *subscription) finishFetched(numbers []int32) {
 		ctx, cancel := context.WithDeadline(p.stopping, deadline)
 		s.window.awaitFinished(ctx, p)
 		cancel()
+	}
+}
+
+// commitThroughRebalance repeats a commit that a rebalance has refused, until ctx ends. If the next owner is the old
+// program, it does not read the rows.
+func (s *subscription) commitThroughRebalance(ctx context.Context, member *kgo.Client) {
+	trails := func(p *partition) bool { return p.row.Old.Name == s.group && p.committed != p.row.Next }
+	for slices.ContainsFunc(slices.Collect(maps.Values(s.reading)), trails) {
+		if backoff.Sleep(ctx, storeEvery/10) != nil || s.commit(ctx, member) != nil {
+			return
+		}
 	}
 }
 

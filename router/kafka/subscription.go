@@ -118,6 +118,12 @@ func (s *subscription) begin(ctx context.Context) error {
 		s.last, err = s.survey(ctx, !s.broker.config.NoDeclare)
 		s.partitions.Store(int64(len(s.last.topic.partitions)))
 
+		// A missing choice must stop the deploy while the old consumer still runs.
+		isNew := len(s.last.rows)+len(s.consumer.FormerNames) == 0
+		if err == nil && s.last.outside && isNew {
+			_, err = s.choose(s.last)
+		}
+
 		return err
 	})
 }
@@ -277,6 +283,8 @@ func (s *subscription) release(member *kgo.Client, numbers []int32) {
 	defer cancel()
 	if _, err := s.store(ctx, member); err != nil {
 		s.broker.config.Logger.Warn("the last records of a partition may come again", "queue", s.queue, "err", err)
+	} else {
+		s.commitThroughRebalance(ctx, member)
 	}
 	for _, n := range numbers {
 		s.drop(n)

@@ -199,3 +199,18 @@ func TestMembersWithTheirOwnClientIDsAreNotForeign(t *testing.T) {
 		testkit.Until(t, "the instance to join", func() bool { return kafkakit.Members(t, r.client, r.topic) == pod+1 })
 	}
 }
+
+func TestATopicThatTheOldConsumerNeverCommittedNeedsAChoiceAtOnce(t *testing.T) {
+	testkit.FullOnly(t)
+	r := newConsumerRig(t, 1)
+	r.send(0, "a", 20)
+	old := r.oldConsumer(r.topic)
+	testkit.Until(t, "a stable group", func() bool { return kafkakit.Members(t, r.client, r.topic) == 1 })
+	_, err := r.try(r.inOldGroup())
+	testkit.Says(t, fmt.Sprint(err), "choose where this service begins")
+
+	r.start(r.inOldGroup() + "&uncommitted=newest")
+	old.Close()
+	r.send(0, "a", 3)
+	r.expect(20, 23)
+}

@@ -39,7 +39,7 @@ func TestAConsumerIsReplacedRolledBackAndReplacedAgain(t *testing.T) {
 			redriven := w.rollBack(old)
 			w.forEachConsumer("offsets take-over CONSUMER")
 			w.takeOver()
-			w.undoWithoutTheSteps(old)
+			w.undoWithoutTheSteps(old, name != "sarama")
 
 			stopTraffic()
 			w.audit(redriven)
@@ -81,7 +81,7 @@ func (w *world) rollBack(old program) (redriven int) {
 	w.await("sekali_offsets WHERE stopped = 'handed-back'", w.count("sekali_offsets"))
 	status := w.awaitStatus("Left: 1 dead letter")
 	if !strings.Contains(status, "stored message") || strings.Contains(status, confirmed) {
-		w.t.Fatal("the status overlooks the blocked lane or the letter")
+		w.t.Fatal("the status overlooks the blocked lane or the letter: ", status)
 	}
 
 	w.exec("DELETE FROM faults")
@@ -97,10 +97,16 @@ func (w *world) rollBack(old program) (redriven int) {
 	return redriven
 }
 
-// undoWithoutTheSteps rolls the old consumer out at once. The next take-over then needs an operator.
-func (w *world) undoWithoutTheSteps(old program) {
-	w.rollOut(old, func() {})
+// undoWithoutTheSteps rolls the old consumer out at once. The next take-over then needs an operator. admitted
+// says that Kafka lets the old consumer join beside Sekali.
+func (w *world) undoWithoutTheSteps(old program, admitted bool) {
+	w.rollOut(old, func() {
+		if admitted {
+			w.awaitStatus("without a hand-back")
+		}
+	})
 	w.awaitReader("old")
+	w.awaitStatus("2 consumers not running")
 
 	w.rollOut(sekaliRole.Command, func() { w.awaitStatus("without a hand-back") })
 	w.await("sekali_offsets WHERE stopped = 'group-ahead'", w.count("sekali_offsets WHERE next_offset > 0"))

@@ -205,7 +205,6 @@ func (w *world) awaitStatus(words string) (status string) {
 	if !testkit.Poll(testkit.Patience, says) {
 		w.t.Fatalf("the status does not say %q: %s", words, status)
 	}
-	w.t.Log(status)
 
 	return status
 }
