@@ -89,7 +89,7 @@ func (a *app) offsetsAccept() *cobra.Command {
 		Short: "Let stopped partitions go on with what Kafka has",
 		Long: `Moves the consumer's partitions that are stopped for REASON:
   group-ahead      to the group's offset; it never handles the records between
-  old-group-moved  to the offset of the group in start=group:NAME, if that is ahead
+  old-group-moved  to the old group's offset, if that is ahead
   records-deleted  to the oldest record that is left
   beyond-end       back to where the log ended when the partition stopped
   topic-recreated  to the oldest record of the new topic

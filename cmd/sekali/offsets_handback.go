@@ -13,11 +13,12 @@ func (a *app) offsetsHandBack() *cobra.Command {
 	return &cobra.Command{
 		Use:   "hand-back CONSUMER --why TEXT",
 		Short: "Stop at exact offsets, to roll back to a program without Sekali",
-		Long: `Asks the running service to finish all records that it may have started, to commit
-those offsets, and to leave its group. Retries and redrives go on.
+		Long: `Asks the running service to finish all records that it may have started, to
+commit those offsets, and to leave its group. It never drops a retry or a dead
+letter: finish them, and start the old program only when sekali status says
+"handed back, and nothing is left".
 
-Start the old program only when sekali status says "handed back, and nothing is left".
-The consumer reads no more records, also after a restart, until sekali offsets take-over.`,
+This lasts through restarts, until sekali offsets take-over.`,
 		Example: `  sekali offsets hand-back orders.stock --why "rollback"`,
 		Args:    exactly("CONSUMER"),
 		RunE:    func(c *cobra.Command, args []string) error { return a.setHandBack(c.Context(), args[0], true) },
@@ -28,9 +29,9 @@ func (a *app) offsetsTakeOver() *cobra.Command {
 	return &cobra.Command{
 		Use:   "take-over CONSUMER --why TEXT",
 		Short: "Read again after a hand-back",
-		Long: `Ends or cancels a hand-back. The service waits until no other program reads the topic
-in the group, and goes on at the group's offsets. So you can run this before the deploy.
-The first take-over needs no command.`,
+		Long: `Ends or cancels a hand-back. The service waits until the old program has left
+the group, and goes on at the group's offsets. So you can run this before the
+deploy. It never moves a position back. The first take-over needs no command.`,
 		Example: `  sekali offsets take-over orders.stock --why "second attempt"`,
 		Args:    exactly("CONSUMER"),
 		RunE:    func(c *cobra.Command, args []string) error { return a.setHandBack(c.Context(), args[0], false) },
