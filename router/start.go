@@ -78,9 +78,14 @@ func (r *Router) declare(ctx context.Context, topic string) error {
 		return nil
 	}
 
+	queue := r.broker.Queue(topic)
+	if noter, ok := broker.As[port.SelectorNoter](r.broker); ok && r.selector(queue) != "" {
+		noter.NoteSelector(queue)
+	}
+
 	limited, cancel := context.WithTimeout(ctx, r.config.StartTimeout)
 	defer cancel()
-	if err := d.Declare(limited, topic, r.broker.Queue(topic)); err != nil {
+	if err := d.Declare(limited, topic, queue); err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	return nil

@@ -48,6 +48,10 @@ type Count struct {
 	Consumers int
 	// Missing reports that there is no such queue.
 	Missing bool
+	// Scheduled messages are not due yet, and are no part of Waiting.
+	Scheduled int
+	// Stranded is the part of Waiting that the Consumers cannot get, because it is on another node of the broker.
+	Stranded int
 }
 
 // Capable is a Broker that declares Capabilities.

@@ -47,7 +47,7 @@ func init() {
 }
 
 // Broker is a service's access to Artemis. It has one connection for events and counts, and one for each subscription.
-// Each reconnects by itself.
+// If the URL has several nodes, counts take one more for each. Each connection reconnects by itself.
 type Broker struct {
 	settings
 
@@ -58,9 +58,11 @@ type Broker struct {
 	close    context.CancelFunc
 	faults   *redial.Faults
 	shared   *redial.Link[*connection]
+	peers    *peers
 
 	leftovers history.Leftovers
 	risks     port.LaneRisks
+	selected  port.SelectorNotes
 }
 
 // New checks the URL and the configuration. It does not connect yet.
@@ -74,6 +76,7 @@ func New(url string, c Config) (*Broker, error) {
 	b := &Broker{settings: s, config: c, nodes: nodes, faults: &redial.Faults{Product: "Artemis", Logger: c.Logger}}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "publishing events"}, b.dial)
+	b.peers = b.newPeers()
 
 	return b, nil
 }
@@ -84,7 +87,7 @@ func (b *Broker) Name() string { return b.name }
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
 func (b *Broker) As(target any) bool {
 	own := traits.Set{Addresses: true, Scheme: scheme}
-	return port.Provide(target, own, unreadProbe{b}, &b.leftovers, &b.risks)
+	return port.Provide(target, own, unreadProbe{b}, &b.leftovers, &b.risks, &b.selected)
 }
 
 // Capabilities implements broker.Capable.
@@ -135,6 +138,9 @@ func (b *Broker) Ready() error {
 func (b *Broker) Close() error {
 	b.close()
 	b.shared.Wait()
+	for _, l := range b.peers.links {
+		l.Wait()
+	}
 
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"net"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/Azure/go-amqp"
@@ -28,6 +29,8 @@ const grace = 2 * creditWait
 
 // connection is a connection to one node, with one AMQP session.
 type connection struct {
+	address string
+	name    atomic.Pointer[nodeName] // nil until the node was asked
 	socket  net.Conn
 	conn    *amqp.Conn
 	session *amqp.Session
@@ -97,7 +100,7 @@ func (n node) connect(ctx context.Context, config Config) (*connection, error) {
 		<-conn.Done()
 		end(cmp.Or(readable(conn.Err()), errors.New("the connection was closed")))
 	}()
-	c := &connection{socket: socket, conn: conn, ended: ended}
+	c := &connection{address: n.address, socket: socket, conn: conn, ended: ended}
 
 	product, _ := conn.Properties()["product"].(string)
 	if product != "" && !strings.Contains(strings.ToLower(product), "artemis") {

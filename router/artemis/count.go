@@ -3,12 +3,11 @@ package artemis
 import (
 	"cmp"
 	"context"
-	"slices"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// Count implements broker.Counter, for the node that is connected. It includes delivered and scheduled messages.
+// Count implements broker.Counter, for all active nodes of the URL. Waiting includes delivered messages.
 // Without the right manage, its error is errors.ErrUnsupported.
 func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
 	if inDatabase(queue) {
@@ -18,24 +17,65 @@ func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) 
 	if err != nil {
 		return broker.Count{}, err
 	}
-	c, err := b.shared.Get(ctx)
+	all, err := b.survey(ctx, s.address)
 	if err != nil {
 		return broker.Count{}, err
 	}
 
-	var count broker.Count
-	queues, err := c.manager.queues(ctx, s.address)
-	switch i := slices.IndexFunc(queues, s.isQueue); {
-	case err != nil:
-	case i < 0:
+	total := broker.Count{Missing: true}
+	for _, on := range all {
+		count, err := on.count(ctx, s)
+		if err != nil {
+			return broker.Count{}, err
+		}
+		total = sum(total, count)
+	}
+	if total.Consumers > 0 {
+		total.Stranded = countStranded(ctx, all, s)
+	}
+
+	return total, nil
+}
+
+func (on nodeQueues) count(ctx context.Context, s source) (count broker.Count, err error) {
+	switch q, exists := s.among(on.queues); {
+	case !exists:
 		count.Missing = s.diedIn == "" // the broker may create its own when it needs it
 	case s.diedIn == "":
-		count.Waiting, count.Consumers = queues[i].Messages, queues[i].Consumers
-	case queues[i].Messages > 0:
-		err = c.manager.call(ctx, &count.Waiting, "queue."+s.queue, "countMessages", s.selector)
+		count = q.count()
+	case q.Messages > 0:
+		err = on.conn.manager.call(ctx, &count.Waiting, "queue."+s.queue, "countMessages", s.selector)
 	}
 
 	return count, err
+}
+
+func (q queueInfo) count() broker.Count {
+	return broker.Count{Waiting: q.due(), Scheduled: q.Scheduled, Consumers: q.Consumers}
+}
+
+func sum(a, b broker.Count) broker.Count {
+	return broker.Count{
+		Waiting:   a.Waiting + b.Waiting,
+		Scheduled: a.Scheduled + b.Scheduled,
+		Consumers: a.Consumers + b.Consumers,
+		Missing:   a.Missing && b.Missing,
+	}
+}
+
+// countStranded counts the messages on nodes that have no consumer, and are not known to redistribute.
+func countStranded(ctx context.Context, all []nodeQueues, s source) (n int) {
+	for _, on := range all {
+		q, _ := s.among(on.queues)
+		if q.Consumers > 0 || q.due() == 0 {
+			continue
+		}
+		if found, _ := on.conn.manager.addressSettings(ctx, s.address); found.RedistributionDelay < 0 {
+			n += q.due()
+		}
+	}
+
+	return n
 }
 
 // unreadProbe implements unread.Probe.
@@ -52,21 +92,23 @@ func (p unreadProbe) Pattern(topic string) string {
 }
 
 func (p unreadProbe) Count(ctx context.Context, pattern string) (map[string]broker.Count, error) {
-	c, err := p.broker.shared.Get(ctx)
+	d := queueNamed(pattern)
+	all, err := p.broker.survey(ctx, d.address)
 	if err != nil {
 		return nil, err
 	}
 
-	d, counts := queueNamed(pattern), make(map[string]broker.Count)
-	queues, err := c.manager.queues(ctx, d.address)
-	for _, q := range queues {
-		switch count := (broker.Count{Waiting: q.Messages, Consumers: q.Consumers}); {
-		case d.isQueue(q):
-			counts[pattern] = count
-		case q.Routing == d.routing, q.Routing == multicast && d.queue == "*":
-			counts[d.address+"::"+q.Name] = count
+	counts := make(map[string]broker.Count)
+	for _, on := range all {
+		for _, q := range on.queues {
+			switch name := d.address + "::" + q.Name; {
+			case d.isQueue(q):
+				counts[pattern] = sum(counts[pattern], q.count())
+			case q.Routing == d.routing, q.Routing == multicast && d.queue == "*":
+				counts[name] = sum(counts[name], q.count())
+			}
 		}
 	}
 
-	return counts, err
+	return counts, nil
 }

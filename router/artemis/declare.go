@@ -120,7 +120,7 @@ func (b *Broker) ensure(ctx context.Context, m *manager, s source) (lookup, erro
 	case !mayCreate:
 		err = s.missing()
 	default:
-		err = m.createQueue(ctx, s.destination)
+		err = b.create(ctx, m, s)
 		found.created = err == nil
 	}
 
@@ -132,6 +132,15 @@ func (b *Broker) ensure(ctx context.Context, m *manager, s source) (lookup, erro
 	}
 
 	return lookup{}, nil
+}
+
+func (b *Broker) create(ctx context.Context, m *manager, s source) error {
+	withBuckets, err := b.wantsBuckets(ctx, m, s)
+	if err != nil {
+		return err
+	}
+
+	return m.createQueue(ctx, s.destination, withBuckets)
 }
 
 func (s source) missing() error {

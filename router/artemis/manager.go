@@ -156,7 +156,16 @@ type queueInfo struct {
 	Messages  int         `json:"messageCount,string"`
 	Consumers int         `json:"consumerCount,string"`
 	Exclusive bool        `json:"exclusive,string"`
+
+	Scheduled    int   `json:"scheduledCount,string"`
+	Acked        int64 `json:"messagesAcked,string"`
+	GroupBuckets int   `json:"groupBuckets,string"`
+	Durable      bool  `json:"durable,string"`
+	AutoDelete   bool  `json:"autoDelete,string"`
 }
+
+// due counts the messages that a consumer holds or could take now.
+func (q queueInfo) due() int { return max(0, q.Messages-q.Scheduled) }
 
 // queues returns the queues of an address on this node. It creates nothing.
 func (m *manager) queues(ctx context.Context, address string) ([]queueInfo, error) {
@@ -187,11 +196,15 @@ func (m *manager) bindings(ctx context.Context, address string) (names []string,
 }
 
 // createQueue makes a durable queue that the broker never deletes by itself.
-func (m *manager) createQueue(ctx context.Context, d destination) error {
-	config, err := jmsmeta.JSON(map[string]any{
+func (m *manager) createQueue(ctx context.Context, d destination, withBuckets bool) error {
+	attributes := map[string]any{
 		"address": d.address, "name": d.queue, "routing-type": d.routing,
 		"durable": true, "auto-create-address": true, "auto-delete": false, "purge-on-no-consumers": false,
-	})
+	}
+	if withBuckets {
+		attributes["group-buckets"] = groupBuckets
+	}
+	config, err := jmsmeta.JSON(attributes)
 	if err != nil {
 		return err
 	}
@@ -208,18 +221,31 @@ func (m *manager) createQueue(ctx context.Context, d destination) error {
 	return m.call(ctx, new(string), "broker", "createQueue", string(config), ignoreIfExists)
 }
 
+// addressSettings is the result of the operation getAddressSettingsAsJSON. A negative number turns its feature off.
+type addressSettings struct {
+	MemoryPolicy        string `json:"addressFullMessagePolicy"`
+	PagePolicy          string `json:"pageFullMessagePolicy"`
+	RedistributionDelay int64  `json:"redistributionDelay"` // in milliseconds
+	GroupBuckets        int    `json:"defaultGroupBuckets"`
+}
+
+// addressSettings has the broker's defaults for all that the broker does not tell, also with an error.
+func (m *manager) addressSettings(ctx context.Context, address string) (addressSettings, error) {
+	found := addressSettings{RedistributionDelay: -1, GroupBuckets: -1}
+	err := m.callForDocument(ctx, &found, "getAddressSettingsAsJSON", address)
+
+	return found, err
+}
+
 // fullPolicy returns what a full address does with a message: PAGE, BLOCK, FAIL or DROP.
 func (m *manager) fullPolicy(ctx context.Context, address string) (string, error) {
-	var policies struct {
-		Memory string `json:"addressFullMessagePolicy"`
-		Pages  string `json:"pageFullMessagePolicy"`
-	}
-	if err := m.callForDocument(ctx, &policies, "getAddressSettingsAsJSON", address); err != nil {
+	found, err := m.addressSettings(ctx, address)
+	if err != nil {
 		return "", err
 	}
-	if policies.Memory != "" && policies.Memory != "PAGE" {
-		return policies.Memory, nil
+	if found.MemoryPolicy != "" && found.MemoryPolicy != "PAGE" {
+		return found.MemoryPolicy, nil
 	}
 
-	return cmp.Or(policies.Pages, "PAGE"), nil
+	return cmp.Or(found.PagePolicy, "PAGE"), nil
 }

@@ -62,6 +62,15 @@ func (d destination) isQueue(q queueInfo) bool {
 	return q.Name == d.queue && (d.routing == "" || d.routing == q.Routing)
 }
 
+// among finds the destination's queue.
+func (d destination) among(queues []queueInfo) (queueInfo, bool) {
+	if i := slices.IndexFunc(queues, d.isQueue); i >= 0 {
+		return queues[i], true
+	}
+
+	return queueInfo{}, false
+}
+
 // checkName refuses a name that Artemis would read as several destinations, or as another one.
 func checkName(name string) error {
 	odd := func(r rune) bool { return unicode.IsControl(r) || strings.ContainsRune("*#?", r) }

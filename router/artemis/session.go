@@ -3,7 +3,6 @@ package artemis
 import (
 	"context"
 	"errors"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -22,7 +21,8 @@ import (
 const suspectAfter = 2
 
 // rescanEvery is how long a session reads the broker's dead letters. The broker passes over a letter whose group
-// belongs to the collector of another queue, and may offer it again only to a new link.
+// belongs to the collector of another queue, and may offer it again only to a new link. Other nodes may have
+// letters, too.
 const rescanEvery = 30 * time.Second
 
 // session is one connection of a subscription. It never rejects a message. Closing its link returns the unsettled
@@ -30,9 +30,10 @@ const rescanEvery = 30 * time.Second
 type session struct {
 	*subscription
 
-	conn         *connection
-	receiver     *amqp.Receiver
-	createdQueue bool
+	conn     *connection
+	receiver *amqp.Receiver
+	node     nodeName
+	info     queueInfo // at its start; zero unless the session reads a topic, and the broker has told
 
 	stopping context.Context
 	stop     context.CancelFunc
@@ -41,24 +42,38 @@ type session struct {
 	hasAcked atomic.Bool
 	retiring atomic.Bool // it takes no more messages
 
+	credit       creditBalance
+	unsettled    atomic.Int64
+	holdsBuckets atomic.Bool
+
 	unpin, recheck sync.Once // each ends the session after a while
 }
 
 func (s *subscription) open(ctx context.Context) (*session, error) {
-	conn, err := s.broker.dial(ctx)
+	conn, err := s.broker.dialFor(ctx, s.source)
 	if err != nil {
 		return nil, err
 	}
 
 	receiver, found, err := s.broker.attach(ctx, conn, s.source)
+	s.judgeAbsence(ctx, conn, found, err)
 	if err != nil {
 		conn.Close()
 		return nil, err
 	}
 
-	n := &session{subscription: s, conn: conn, receiver: receiver, createdQueue: found.created}
-	if s.broker.groups && s.topic != "" {
-		n.noteGroupRisk(ctx, found)
+	n := &session{subscription: s, conn: conn, receiver: receiver}
+	if s.topic != "" {
+		if found.created { // the broker's address settings decide whether a new queue is exclusive
+			found.queues, _ = conn.manager.queues(ctx, s.address)
+		}
+		n.info, _ = s.among(found.queues)
+		if !found.created {
+			n.info.Consumers++ // the count precedes the attach
+		}
+		n.noteVisit(ctx)
+		n.noteGroupRisk()
+		n.checkSelector()
 	}
 	conn.manager.release()
 
@@ -67,17 +82,13 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 
 // noteGroupRisk records a warning for a queue that is not exclusive. There, Artemis passes on the groups of a consumer
 // that has ended without waiting until the consumer's messages are back in the queue.
-func (n *session) noteGroupRisk(ctx context.Context, found lookup) {
-	if found.created { // the broker's address settings decide whether a new queue is exclusive
-		found.queues, _ = n.conn.manager.queues(ctx, n.address)
-	}
-	i := slices.IndexFunc(found.queues, n.isQueue)
-	if i < 0 {
+func (n *session) noteGroupRisk() {
+	if n.info.Name == "" {
 		return // the broker has not answered, so its last answer stands
 	}
 
 	risk := ""
-	if !found.queues[i].Exclusive {
+	if n.broker.groups && !n.info.Exclusive {
 		risk = "Artemis can reorder a message group when one of several instances crashes: " +
 			"stop them all and make the queue exclusive on the broker, or number the messages and set Options.Order"
 	}
@@ -93,7 +104,9 @@ func (n *session) run() error {
 
 	history.SetLeftover(&n.broker.leftovers, n.name, nil)
 	n.stopping, n.stop = context.WithCancel(n.feed.Stopping)
-	if n.diedIn != "" {
+	if n.topic != "" {
+		go n.watch(n.stopping)
+	} else if n.diedIn != "" || len(n.broker.nodes) > 1 {
 		defer time.AfterFunc(rescanEvery, n.stop).Stop()
 	}
 	err := n.receive()
@@ -163,6 +176,7 @@ func (n *session) passOver(received *amqp.Message, m *amqpraw.Message) {
 	if n.receiver.ModifyMessage(n.conn.ended, received, &amqp.ModifyMessageOptions{UndeliverableHere: true}) == nil {
 		n.grant(1)
 	}
+	n.settleCredit()
 }
 
 // retire ends the session when the messages in the feed are done.
@@ -175,8 +189,15 @@ func (n *session) retire() {
 }
 
 func (n *session) grant(credit uint32) {
-	if n.stopping.Err() == nil && !n.retiring.Load() {
+	if n.stopping.Err() == nil && !n.retiring.Load() && n.credit.add(credit) {
 		_ = n.receiver.IssueCredit(credit) // it fails only with automatic credit, or during a drain
+	}
+}
+
+// settleCredit ends a session whose credit has run out.
+func (n *session) settleCredit() {
+	if n.credit.settle() {
+		n.stop()
 	}
 }
 
@@ -195,12 +216,18 @@ func (n *session) push(received *amqp.Message, m *amqpraw.Message, suspect bool)
 	if group != nil && n.broker.groups && n.topic != "" {
 		d.Lane = *group
 	}
+	if group != nil {
+		n.noteGroup(m.Properties.GroupSequence)
+	}
 
+	n.unsettled.Add(1)
 	n.pending.Add(1)
 	n.feed.Push(pump.Item{Message: msg, Delivery: d, Done: func(acked bool) {
 		defer n.pending.Done()
+		defer n.settleCredit()
 		if acked {
 			n.hasAcked.Store(true)
+			n.unsettled.Add(-1)
 		}
 		if !acked || n.receiver.AcceptMessage(n.conn.ended, received) != nil {
 			return

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/Azure/go-amqp"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -33,6 +33,14 @@ type subscription struct {
 	inDoubt uint32
 	// risk is the last warning of noteGroupRisk, so that a new session does not repeat it.
 	risk string
+
+	selectorWarning, closingWarning sync.Once
+
+	// Only the subscription of a topic notes where it has read.
+	visits   visits
+	previous nodeName // of the last session
+	// leftMessages says that the last session ended with unsettled messages, so the queue was not empty.
+	leftMessages bool
 }
 
 // subscribe is a pump.Source.
@@ -97,14 +105,14 @@ func (s *subscription) run(current *session, err error) {
 	defer s.fault.Tell("")
 
 	stopping, waits := s.feed.Stopping, backoff.New(redial.FirstWait, redial.LongestWait)
-	lost := false // the queue's deletion is reported
 	for {
 		if err == nil {
 			s.fault.Recovered()
 			began := time.Now()
-			if lost, err = false, current.run(); err != nil {
+			if err = current.run(); err != nil {
 				s.inDoubt = s.prefetch
 			}
+			s.leftMessages = current.unsettled.Load() > 0
 			if time.Since(began) > redial.LongestWait {
 				waits.Reset()
 			}
@@ -113,15 +121,14 @@ func (s *subscription) run(current *session, err error) {
 			return
 		}
 
-		if !lost && (hasCondition(err, amqp.ErrCondResourceDeleted) || errors.Is(err, errNoQueue)) {
-			lost = true
-			s.reportLoss()
+		if hasCondition(err, amqp.ErrCondResourceDeleted) {
+			if _, visited := s.visits.take(s.previous); visited {
+				s.reportLoss()
+			}
 		}
 		s.pause(err, waits)
 
-		if current, err = s.open(stopping); err == nil && current.createdQueue && !lost {
-			s.reportLoss()
-		}
+		current, err = s.open(stopping)
 	}
 }
 
@@ -136,12 +143,5 @@ func (s *subscription) pause(err error, waits *backoff.Backoff) {
 	case err != nil:
 		s.fault.Set(err)
 		_ = backoff.Sleep(s.feed.Stopping, waits.Next())
-	}
-}
-
-// reportLoss tells operators that the queue of a topic was deleted.
-func (s *subscription) reportLoss() {
-	if s.topic != "" {
-		history.ReportDeleted(&s.broker.leftovers, s.broker.config.Logger, s.name)
 	}
 }

@@ -182,8 +182,9 @@ func InBrokerOf(statuses []queues.Queue, consumer string, err error) InBroker {
 	own := slices.DeleteFunc(slices.Clone(statuses), func(q queues.Queue) bool { return q.Consumer != consumer || q.Broker == nil })
 	for _, q := range own {
 		b.Asked, b.retrying, b.Waiting = true, b.retrying+int64(q.Broker.Retrying), b.Waiting+int64(q.Broker.Waiting)
+		b.Waiting += int64(q.Broker.Scheduled)
 		if q.State != dlq.Runs { // a running consumer has taken what came before the held messages
-			b.queued += int64(q.Broker.Waiting)
+			b.queued += int64(q.Broker.Waiting + q.Broker.Scheduled)
 		}
 	}
 	for _, q := range queues.BacklogOf(own).Uncollected {

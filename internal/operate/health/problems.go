@@ -50,6 +50,9 @@ func (h Health) runs(p *problem.List) {
 		case stalls > 0:
 			p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: stalled in %d of %s since %s: %s",
 				q.Label(), stalls, advice.Plural(len(q.Instances), "instance"), utc(stall.Since), advice.Read(stall.Text))
+		case q.Broker != nil && q.Broker.Stranded > 0:
+			p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: no consumer reads %s on another node of the broker: %s",
+				q.Label(), advice.Plural(q.Broker.Stranded, "message"), history.UnreadNodeFix)
 		}
 	}
 	for _, e := range h.Endpoints {
@@ -87,6 +90,7 @@ func (h Health) keepsUp(p *problem.List) {
 	for _, q := range h.Queues {
 		switch {
 		case len(q.Stops) > 0: // more instances would not help
+		case q.Broker != nil && q.Broker.Stranded > 0: // runs has the cause
 		case q.Untouched:
 			p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: a backlog of %s, and the running consumer takes none: "+
 				"look for another client that holds the queue, or restart the service", q.Label(), advice.Plural(q.Delay.Waiting, "message"))

@@ -140,11 +140,14 @@ func (l *Leftovers) addBroker(queue string, move Move, old dlq.Status) {
 		l.Warnings = append(l.Warnings, advice.Textf("this RabbitMQ does not have the old queue %q: if another one "+
 			"has, check there that it is empty", queue))
 	}
-	if d.Waiting+d.Retrying == 0 {
+	if d.Waiting+d.Retrying+d.Scheduled == 0 {
 		return
 	}
 
 	text := fmt.Sprintf("the old queue %q has %s", queue, advice.Plural(d.Waiting, "message"))
+	if d.Scheduled > 0 {
+		text += ", and " + advice.Plural(d.Scheduled, "scheduled message")
+	}
 	if d.Retrying > 0 {
 		text += fmt.Sprintf(", and %d in its retry queues (%s)", d.Retrying, strings.Join(d.RetryQueues, ", "))
 	}

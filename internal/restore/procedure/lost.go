@@ -182,7 +182,7 @@ func decideStillWaiting(r examined) findings {
 
 	// The step compare has not waited for such a consumer, so the events in its queue are not listed as lost.
 	notAwaited := !r.sourcesRepeatWork() && r.queue.Stopped != ""
-	empty := r.drained || r.queue.Unattended() && r.queue.Depth.Waiting == 0
+	empty := r.drained || r.queue.Unattended() && r.queue.Depth.Waiting+r.queue.Depth.Scheduled == 0
 	if notAwaited && !empty {
 		found.stoppedConsumers = []string{r.Consumer + " in " + r.Database}
 		found.addf(Warning, "%s has yet to drain its queue: %s. Events of requests that %s has lost may wait there.",

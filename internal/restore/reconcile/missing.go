@@ -85,7 +85,7 @@ func (q *queueState) decide(ctx context.Context) error {
 	if q.depth != nil {
 		d = *q.depth
 	}
-	delayed := max(0, int64(d.Retrying)+q.outbox.Waiting()+q.outbox.Aside-q.retrying)
+	delayed := max(0, int64(d.Retrying+d.Scheduled)+q.outbox.Waiting()+q.outbox.Aside-q.retrying)
 	q.spare = int64(d.Dead)
 
 	switch {
@@ -169,7 +169,7 @@ func (q *queueState) retriesLost(ctx context.Context) (lost bool, err error) {
 			return false, nil
 		}
 		n, err := q.Site.Store.Queued(ctx, q.Queue)
-		most = max(most, int64(d.Waiting+d.Retrying+d.Dead)+n.Waiting()+n.Aside)
+		most = max(most, int64(d.Waiting+d.Scheduled+d.Retrying+d.Dead)+n.Waiting()+n.Aside)
 		if err != nil || most >= int64(len(q.postponed)) {
 			return false, err
 		}

@@ -119,6 +119,7 @@ func (r *Recorder) state(skew time.Duration) (all []Stall, running bool) {
 type Leftovers struct {
 	queues  sync.Map // errors
 	deleted sync.Map // times, by queue
+	unread  sync.Map // errors, by queue
 }
 
 // LeftoverKeeper is the optional interface of a transport that reports Leftovers.
@@ -129,6 +130,12 @@ func (l *Leftovers) Leftovers() *Leftovers { return l }
 
 // SetLeftover says why messages stay in a queue, or with nil that none does.
 func SetLeftover(l *Leftovers, queue string, why error) { l.queues.Store(queue, why) }
+
+// UnreadNodeFix is the advice for messages on a node without a consumer.
+const UnreadNodeFix = "join the nodes in a cluster with a redistribution-delay of 0, or run an instance on each node"
+
+// SetUnreadNode says which nodes of a broker have messages of a queue that no consumer reads, or with nil that none has.
+func SetUnreadNode(l *Leftovers, queue string, why error) { l.unread.Store(queue, why) }
 
 // deletionShows is how long status reports a queue that was deleted, and is read again.
 const deletionShows = 15 * time.Minute
@@ -142,7 +149,7 @@ func ReportDeleted(l *Leftovers, log *slog.Logger, queue string) {
 	log.Error(DeletedQueue, "queue", queue)
 }
 
-// Leftover returns what ReportDeleted or SetLeftover has said.
+// Leftover returns what ReportDeleted, SetLeftover or SetUnreadNode has said.
 func Leftover(l *Leftovers, queue string) (why error) {
 	deleted, _ := l.deleted.Load(queue)
 	if at, ok := deleted.(time.Time); ok && time.Since(at) < deletionShows {
@@ -150,6 +157,9 @@ func Leftover(l *Leftovers, queue string) (why error) {
 	}
 
 	found, _ := l.queues.Load(queue)
+	if found == nil {
+		found, _ = l.unread.Load(queue)
+	}
 	why, _ = found.(error)
 	return why
 }

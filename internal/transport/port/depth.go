@@ -77,6 +77,8 @@ func (c counted) Depth(ctx context.Context, queue string) (letter.Depth, error) 
 	}
 
 	d := letter.Depth{Waiting: own.Waiting, Consumers: own.Consumers, Missing: own.Missing, RetriesUnknown: true}
+	d.Scheduled = own.Scheduled
+	d.Stranded = own.Stranded
 	d.DeadIn = make(map[string]int)
 	for i, name := range c.broker.DeadLetterQueues(queue) {
 		dead, err := c.Count(ctx, name)

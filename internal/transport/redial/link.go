@@ -70,6 +70,14 @@ func (l *Link[C]) Get(ctx context.Context) (C, error) {
 	return none, broker.NotSent.Errorf("%w", err)
 }
 
+// Current returns the connection if it works. It neither waits nor connects.
+func (l *Link[C]) Current() (C, bool) {
+	var none C
+	c, _, _ := l.state()
+
+	return c, c != none && c.Ended().Err() == nil
+}
+
 func (l *Link[C]) state() (C, <-chan struct{}, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -24,4 +24,8 @@ type Depth struct {
 	Consumers int `json:"consumers"`
 	// Missing: there is no such queue.
 	Missing bool `json:"missing,omitempty"`
+	// Scheduled messages are not due yet, and are no part of Waiting.
+	Scheduled int `json:"scheduled,omitempty"`
+	// Stranded is the part of Waiting that the Consumers cannot get, because it is on another node of the broker.
+	Stranded int `json:"stranded,omitempty"`
 }
