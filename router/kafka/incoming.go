@@ -36,6 +36,9 @@ func messageOf(r *kgo.Record) *message.Message {
 	for _, header := range r.Headers {
 		msg.Metadata[header.Key] = string(header.Value)
 	}
+	if hasAddedContentType(r, msg.Metadata) {
+		delete(msg.Metadata, headerContentType)
+	}
 	uuid, fromWatermill := msg.Metadata[headerUUID]
 	msg.UUID = uuid
 	delete(msg.Metadata, headerUUID)

@@ -58,3 +58,31 @@ func TestAnOffsetIsAKeyOnlyInAJoin(t *testing.T) {
 	_, err = inbox.ParseKey(fmt.Sprintf("join(header:%s, header:%s, header:%s)", MetadataPartition, MetadataOffset, MetadataTime))
 	testkit.Must(t, err)
 }
+
+func TestACloudEventHasTheContentTypeOfItsBindingAndArrivesUnchanged(t *testing.T) {
+	const structured = "application/cloudevents+json"
+	for _, c := range []struct {
+		metadata message.Metadata
+		want     string
+	}{
+		{message.Metadata{"amqp-content-type": structured}, structured},
+		{message.Metadata{"amqp-content-type": structured, "content-type": structured}, structured},
+		{message.Metadata{"amqp-content-type": "application/json", "ce_specversion": "1.0"}, "application/json"},
+		{message.Metadata{"amqp-content-type": "application/json"}, ""},
+	} {
+		r := recordOf("orders", &message.Message{Metadata: c.metadata})
+		sent := map[string]string{}
+		for _, header := range r.Headers {
+			sent[header.Key] += string(header.Value)
+		}
+		if sent["content-type"] != c.want || sent["amqp-content-type"] != c.metadata["amqp-content-type"] {
+			t.Errorf("%q has the headers %q", c.metadata, sent)
+		}
+
+		got := messageOf(&r).Metadata
+		maps.DeleteFunc(got, func(name, _ string) bool { return wire.OfRecord(name) })
+		if !maps.Equal(got, c.metadata) {
+			t.Errorf("%q arrives as %q", c.metadata, got)
+		}
+	}
+}

@@ -36,6 +36,9 @@ func recordOf(topic string, msg *message.Message) kgo.Record {
 	add := func(name, value string) {
 		r.Headers = append(r.Headers, kgo.RecordHeader{Key: name, Value: []byte(value)})
 	}
+	if contentType := missingContentType(msg.Metadata); contentType != "" {
+		add(headerContentType, contentType) // first, see hasAddedContentType
+	}
 	add(headerUUID, msg.UUID)
 	for name, value := range portable.PackReserved(msg.Metadata) {
 		if !isLocal(name) && !wire.Derived(msg.Metadata, name) {
