@@ -137,11 +137,16 @@ func (d *delivery) Received() inbound.Received {
 }
 
 // Fingerprint implements settle.Message.
-func (d *delivery) Fingerprint() []byte {
-	if d.config.Fingerprint != nil {
-		return d.config.Fingerprint(withoutRoute(d.msg, d.handler.gate.On()))
+func (d *delivery) Fingerprint() ([]byte, error) {
+	if d.config.Fingerprint == nil {
+		return inbox.Fingerprint(d.msg.Payload), nil
 	}
-	return inbox.Fingerprint(d.msg.Payload)
+
+	msg := withoutRoute(d.msg, d.handler.gate.On())
+	if d.stack != nil && d.stack.settler.Fingerprinter() != nil {
+		return d.stack.settler.Fingerprinter().TryFingerprint(msg)
+	}
+	return d.config.Fingerprint(msg), nil
 }
 
 // withoutRoute hides the route from a func that hashes all metadata: stored fingerprints lack it, and copies can come

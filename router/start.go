@@ -179,6 +179,7 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 		return nil, err
 	}
 	settle.CountCrashes(stack, r.ledger)
+	settle.UseFingerprinter(stack, r.fingerprinter(queue))
 	if r.plan.GuardedHandlers {
 		settle.TrustHandlers(stack)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -51,6 +52,8 @@ func (r *run) find(ctx context.Context, began time.Time) (found *message.Message
 func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 	found, err := r.find(ctx, r.row.began)
 	switch {
+	case errors.Is(err, txn.ErrCodecUnavailable):
+		return inbox.Failed, r.failure(driver.Plain, err)
 	case r.config.MayRepeat && (err != nil || found == nil && !r.findable(r.row)):
 		return r.repeatUnfound(ctx, err)
 	case errors.Is(err, errReusedReference):

@@ -145,6 +145,8 @@ func (r *run) request(ctx context.Context) (inbox.Outcome, error) {
 			r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, false) })
 		}
 		return inbox.Failed, r.failure(driver.Permanent, res.err)
+	case res.notMade && errors.Is(res.err, txn.ErrCodecUnavailable):
+		return inbox.Failed, r.failure(driver.Plain, res.err)
 	}
 
 	r.result.Costly = !r.config.MayRepeat && !res.notMade && !r.findable(r.row) &&

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -100,6 +101,9 @@ func (c *consumer) turnOf(m settle.Holdable) *turn {
 	case n < c.first:
 		t.zero, t.invalid = true, fmt.Errorf("%w: its number in group %q is 0: set FromZero in order.Config, or count from 1",
 			settle.ErrUnordered, t.key)
+	}
+	if groupErr != nil || numberErr != nil {
+		t.invalid = identity.ExplainFraming(t.invalid, m.Body())
 	}
 	return t
 }

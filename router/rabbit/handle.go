@@ -359,11 +359,11 @@ func (p *plain) Received() inbound.Received {
 }
 
 // Fingerprint implements settle.Message.
-func (p *plain) Fingerprint() []byte {
+func (p *plain) Fingerprint() ([]byte, error) {
 	if p.CustomFingerprint() {
-		return p.config.Fingerprint(p.d)
+		return p.config.Fingerprint(p.d), nil
 	}
-	return inbox.Fingerprint(p.d.Body)
+	return inbox.Fingerprint(p.d.Body), nil
 }
 
 // CustomFingerprint implements settle.Message.

@@ -6,6 +6,9 @@ import (
 
 // Codec converts between values and message bodies, see docs/guides/codecs.md. It must be safe for concurrent use. An error of
 // Decode makes the message a dead letter.
+//
+// A codec that cannot reach something, such as its schema registry, returns [RetryAfter] with any delay. The consumer then
+// pauses, counts no attempt, and tries again every few seconds.
 type Codec[T any] interface {
 	Encode(v T) ([]byte, error)
 	Decode(body []byte) (T, error)
@@ -75,6 +78,15 @@ func readWith[T any](c Codec[T], body []byte, h headers) (v T, warning string, e
 	}
 
 	return v, "", err
+}
+
+// writeWith gives a codec as much of an event as it can take.
+func writeWith[T any](c Codec[T], v T, e event) ([]byte, error) {
+	if w, ok := c.(writer[T]); ok {
+		return w.write(v, e)
+	}
+
+	return c.Encode(v)
 }
 
 type rawCodec struct{}

@@ -19,7 +19,8 @@ const noTombstones = "if it is a tombstone of Debezium, set tombstones.on.delete
 func jsonText(body []byte, h headers) ([]byte, error) {
 	text, err := identity.JSON(body)
 	if errors.Is(err, identity.ErrNotJSON) {
-		return nil, fmt.Errorf("%w: %s", err, otherFormat(body, identity.MediaType(h)))
+		err = fmt.Errorf("%w: %s", err, otherFormat(body, identity.MediaType(h)))
+		return nil, identity.ExplainFraming(err, body)
 	}
 	if err != nil { // in Shift JIS and GBK, half a character can look like a backslash
 		text, _ = identity.Decompress(body)

@@ -47,11 +47,7 @@ func (t Topic[T]) encode(ctx context.Context, v T) (_ *message.Message, err erro
 	}
 
 	chosen := msg.Metadata[eventIDHeader] != ""
-	if w, ok := codec.(writer[T]); ok {
-		msg.Payload, err = w.write(v, event{topic: t.Name, kind: t.declaredType(), typeFrom: t.TypeFrom, metadata: msg.Metadata})
-	} else {
-		msg.Payload, err = codec.Encode(v)
-	}
+	msg.Payload, err = writeBody(ctx, codec, v, event{topic: t.Name, kind: t.declaredType(), typeFrom: t.TypeFrom, metadata: msg.Metadata})
 	if err != nil {
 		return nil, fmt.Errorf("encode %T for %q: %w", v, t.Name, err)
 	}
@@ -99,7 +95,7 @@ func (t Topic[T]) warnOnce(ctx context.Context, app *App, text, why string) {
 	}
 }
 
-// read fails permanently, because a retry would get the same body.
+// read fails permanently, because a retry would get the same body. The exception is an outage of the codec.
 func (t Topic[T]) read(msg *message.Message) (v T, warning string, err error) {
 	if t.isEmpty() && letter.MayBeEmptyEvent(viewOf(msg)) {
 		return v, "", nil
@@ -115,9 +111,16 @@ func (t Topic[T]) read(msg *message.Message) (v T, warning string, err error) {
 	}
 
 	if _, ours := codec.(reader[T]); err != nil && unwrapped && !ours { // the user's codec may read AMQP 1.0 itself
-		if whole, _, again := readWith(codec, msg.Payload, h); again == nil {
+		whole, _, again := readWith(codec, msg.Payload, h)
+		if again == nil {
 			return whole, "", nil
 		}
+		if isOutage(again) {
+			err = again
+		}
+	}
+	if isOutage(err) {
+		return v, "", asOutage(err)
 	}
 	if err != nil && notText != nil {
 		err = notText

@@ -11,6 +11,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -135,30 +137,43 @@ func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
 	return k.Key, nil
 }
 
-// Fingerprint implements router.Fingerprinter. It covers the type, wherever that stands, and the content.
+var _ settle.Fingerprinter = (*queue)(nil)
+
+// Fingerprint implements router.Fingerprinter. The router calls TryFingerprint in its place.
 func (q *queue) Fingerprint(msg *message.Message) []byte {
+	fingerprint, _ := q.TryFingerprint(msg)
+	return fingerprint
+}
+
+// TryFingerprint implements settle.Fingerprinter. It covers the type, wherever that stands, and the content.
+func (q *queue) TryFingerprint(msg *message.Message) ([]byte, error) {
 	var h *handler
 	kind, err := q.typeOf(viewOf(msg))
 	if err == nil || !q.typed() {
 		h, _ = q.handlerOf(kind)
 	}
 
-	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, q.content(h, msg)))
+	content, err := q.content(h, msg)
+	if err != nil {
+		return nil, err
+	}
+
+	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, content)), nil
 }
 
 // content returns what the handler's Fingerprint chooses, or else that of the Config, or else a hash of the body.
-// h is nil if the message has no handler.
-func (q *queue) content(h *handler, msg *message.Message) []byte {
+// h is nil if the message has no handler. It fails only while the codec is unavailable.
+func (q *queue) content(h *handler, msg *message.Message) ([]byte, error) {
 	if h != nil && h.fingerprint != nil {
-		if chosen, err := h.fingerprint.of(msg); err == nil {
-			return chosen
+		if chosen, err := h.fingerprint.of(msg); err == nil || errors.Is(err, txn.ErrCodecUnavailable) {
+			return chosen, err
 		}
 	}
 	if q.fallback != nil {
-		return q.fallback(msg)
+		return q.fallback(msg), nil
 	}
 
-	return identity.ValueHash(msg.Payload)
+	return identity.ValueHash(msg.Payload), nil
 }
 
 // view is a Watermill message as key rules read it.

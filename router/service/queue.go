@@ -141,7 +141,12 @@ func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 		return nil, err
 	}
 
-	return q.handlerOf(kind)
+	h, err := q.handlerOf(kind)
+	if kind == "" {
+		err = identity.ExplainFraming(err, m.Body())
+	}
+
+	return h, err
 }
 
 // typePlaces says where each broker has the type of a message, unless Topic.TypeFrom is set.

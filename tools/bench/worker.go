@@ -133,7 +133,7 @@ func (m *stormMessage) MessageID() string { return fmt.Sprintf(`%d 'ä\`, m.N) }
 func (m *stormMessage) Body() []byte { return []byte(m.MessageID()) }
 
 // Fingerprint implements settle.Message.
-func (m *stormMessage) Fingerprint() []byte { return inbox.Fingerprint(m.Body()) }
+func (m *stormMessage) Fingerprint() ([]byte, error) { return inbox.Fingerprint(m.Body()), nil }
 
 // CustomFingerprint implements settle.Message.
 func (*stormMessage) CustomFingerprint() bool { return false }

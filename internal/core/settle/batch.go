@@ -147,7 +147,10 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 		return c, "", false
 	}
 
-	c = claimOf(consumer, key, m)
+	c, err = claimOf(consumer, key, m)
+	if err != nil {
+		return c, "", false
+	}
 	if p := keyalias.KeysOf(found.Context(ctx), inbox.StoredKey(key)); p != nil {
 		c.Content = p.Origin(p.Key).Stamp(c.Content)
 	}

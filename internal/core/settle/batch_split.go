@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -76,6 +77,9 @@ func noteWaits[M Message](batch []*member[M], failures inbox.Failures, e *inbox.
 		err := failures[i]
 		if len(failures) == 0 && w.ran && e.Class == driver.Plain {
 			err = e.Err
+		}
+		if errors.Is(err, txn.ErrCodecUnavailable) { // it runs alone, and pauses the consumer
+			continue
 		}
 
 		if _, wanted := inbox.RetryDelay(err); wanted && inbox.ClassOf(err) == driver.Plain {

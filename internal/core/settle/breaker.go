@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -246,6 +247,10 @@ func (b *breaker) pause(err error) {
 	if inbox.ClassOf(err) == driver.Config {
 		cause = "configuration error; nothing is lost, and it resumes when the error is fixed"
 	}
+	noCodec := errors.Is(err, txn.ErrCodecUnavailable)
+	if noCodec {
+		cause = "a codec cannot work for now; nothing is lost, and it resumes by itself"
+	}
 	text := "consumer paused: " + cause
 	if errors.Is(err, inbox.ErrPaused) {
 		text = "consumer paused by an operator: its messages wait until it is resumed"
@@ -256,7 +261,8 @@ func (b *breaker) pause(err error) {
 		b.outage.nextProbe = time.Now().Add(b.waits.Next())
 	}
 	e, ok := errors.AsType[*inbox.Error](err)
-	b.trip(!ok || !e.Claimed, text, fmt.Errorf("%s: %w", cause, err), "err", err)
+	claimResets := !noCodec && (!ok || !e.Claimed)
+	b.trip(claimResets, text, fmt.Errorf("%s: %w", cause, err), "err", err)
 }
 
 // countDeadLetter counts a message that has run out of attempts with err. It reports whether the limit was reached

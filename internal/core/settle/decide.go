@@ -73,6 +73,7 @@ type runResult struct {
 	backoff  time.Duration // before the next run in place
 	final    bool          // the handler cannot run again on this goroutine
 	trial    bool          // an operator waits for the result
+	noCodec  bool          // see Delivery.awaitsCodec
 	alone    bool          // other messages succeeded since this one met a configuration error
 }
 
@@ -94,7 +95,7 @@ func (p Policy) decide(r runResult) decision {
 		return decision{action: requeue, reason: r.err}
 	case class == driver.Permanent:
 		return decision{action: deadLetter, attempt: true, reason: r.err}
-	case class == driver.Down && !claimed, class == driver.Config && !r.alone:
+	case class == driver.Down && !claimed, class == driver.Config && !r.alone, r.noCodec:
 		return decision{action: pause, reason: r.err}
 	}
 	return p.afterFailure(r, class)

@@ -37,7 +37,7 @@ type delivered struct {
 
 func (d *delivered) Register(context.Context) error { return nil }
 func (d *delivered) CustomFingerprint() bool        { return false }
-func (d *delivered) Fingerprint() []byte            { return nil }
+func (d *delivered) Fingerprint() ([]byte, error)   { return nil, nil }
 func (d *delivered) Settle(ack bool)                { d.settled, d.acked = true, ack }
 
 // Header returns what earlier deliveries wrote.

@@ -103,11 +103,12 @@ func (s *Settler) countTombstone(ctx context.Context, consumer string, m Message
 	}
 }
 
-// claimOf returns the claim of a message that has a key.
-func claimOf(consumer, key string, m Message) inbox.Claim {
-	c := inbox.Claim{Consumer: consumer, Key: key, Fingerprint: m.Fingerprint()}
+// claimOf returns the claim of a message that has a key. After an error, the claim only names the message.
+func claimOf(consumer, key string, m Message) (inbox.Claim, error) {
+	fingerprint, err := m.Fingerprint()
+	c := inbox.Claim{Consumer: consumer, Key: key, Fingerprint: fingerprint}
 	if len(c.Fingerprint) > 0 {
 		c.Content = identity.ContentPrint(m, m.CustomFingerprint())
 	}
-	return c
+	return c, err
 }

@@ -248,6 +248,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	if err != nil && !atOnce {
 		r.backoff = d.retries.Next()
 	}
+	r.noCodec = d.awaitsCodec(err)
 	r.trial = d.facts.Trial
 	r.alone = d.successesBefore > 0 && d.failsAlone(err)
 	next := d.config.Policy.decide(r)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -51,7 +52,7 @@ type Message interface {
 	// at once.
 	Register(ctx context.Context) error
 	// Fingerprint identifies the content. It is called only if there is a key.
-	Fingerprint() []byte
+	Fingerprint() ([]byte, error)
 	// CustomFingerprint reports whether a func of the user makes the fingerprint.
 	CustomFingerprint() bool
 	// Delay publishes a copy that comes back after about wait. It returns the delay that
@@ -86,6 +87,7 @@ type Settler struct {
 	breakers map[string]*breaker
 
 	trustsHandlers bool
+	fingerprinter  Fingerprinter
 }
 
 // New returns a Settler.
@@ -128,7 +130,10 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 	noKey := errors.Is(err, inbox.ErrNoKey)
 	switch {
 	case err == nil:
-		*claim = claimOf(claim.Consumer, key, m)
+		*claim, err = claimOf(claim.Consumer, key, m)
+		if err != nil {
+			return inbox.Failed, err
+		}
 		if source, ok := m.(inbound.Source); ok {
 			ctx = inbound.WithSource(ctx, source)
 		}
@@ -136,6 +141,7 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 	case errors.Is(err, inbox.Skip):
 		s.countTombstone(ctx, claim.Consumer, m)
 		return inbox.Unclaimed, nil
+	case errors.Is(err, txn.ErrCodecUnavailable): // the message may have a key, so it must not run without a claim
 	case noKey && s.config.ProcessUnclaimed && !errors.Is(err, inbox.ErrUnreadable), s.config.Inbox.Observes(claim.Consumer):
 		return s.config.Inbox.DoUnclaimed(ctx, claim.Consumer, handle)
 	}

@@ -25,7 +25,8 @@ var links = map[string]struct{ in, declaration, carries string }{
 		"router", "Outbox middleware.Outbox", "the recovery's tables, and the relay's topics and setbacks",
 	},
 	"internal/core/settle.settleLink": {
-		"middleware", "func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig)", "the router's ledger of crashes",
+		"middleware", "func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig)",
+		"the router's ledger of crashes, and a fingerprint that can fail",
 	},
 	"internal/core/message/letter.letterAccounts": {
 		"dlq/console", "func New(l *dlq.Letters, c Config)", "the keys of dead letters, and their move with a consumer",

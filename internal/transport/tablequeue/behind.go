@@ -23,6 +23,11 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 		return false, err
 	}
 
+	row, err := u.rowOf(msg)
+	if err != nil {
+		return false, err
+	}
+
 	lane := row.LaneID()
 	pace := u.paces.take(lane)
 	room, err := u.awaitRoom(ctx, lane, &pace)
@@ -31,7 +36,7 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 	}
 
 	followers := pump.FollowersOf(msg, min(room, limit)-1)
-	rows := u.rowsOf(msg, followers.Messages)
+	rows := u.rowsOf(row, followers.Messages)
 
 	// If a shutdown interrupted the commit, the messages could be both stored and delivered again.
 	lasting, cancel := linger.Context(ctx, lastWrite)
@@ -50,13 +55,16 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 }
 
 // rowsOf returns the row of a message, and the rows of as many followers as can be stored with it.
-func (u *queue) rowsOf(first *message.Message, followers []*message.Message) []queued.Row {
-	rows := []queued.Row{u.rowOf(first)}
+func (u *queue) rowsOf(first queued.Row, followers []*message.Message) []queued.Row {
+	rows := []queued.Row{first}
 	lane := rows[0].LaneID()
 
 	size := 0
 	for _, msg := range followers {
-		row := u.rowOf(msg)
+		row, err := u.rowOf(msg)
+		if err != nil {
+			break
+		}
 		size += queued.SizeOf(row)
 		if size > storeBytes || row.LaneID() != lane {
 			break
@@ -67,11 +75,16 @@ func (u *queue) rowsOf(first *message.Message, followers []*message.Message) []q
 	return rows
 }
 
-func (u *queue) rowOf(msg *message.Message) queued.Row {
+func (u *queue) rowOf(msg *message.Message) (queued.Row, error) {
+	key, err := keyOf(u.consumer.Load().Key, msg)
+	if err != nil {
+		return queued.Row{}, err
+	}
+
 	d, _ := broker.DeliveryOf(msg.Context())
-	row := queued.Row{Message: msg.Copy(), Lane: d.Lane, Key: keyOf(u.consumer.Load().Key, msg)}
+	row := queued.Row{Message: msg.Copy(), Lane: d.Lane, Key: key}
 	row.Message.Metadata[wire.HeaderQueue] = d.Queue
 	row.Message.Metadata[wire.HeaderRoutingKey] = d.Route
 
-	return row
+	return row, nil
 }

@@ -1,22 +1,28 @@
 package tablequeue
 
 import (
+	"errors"
+
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // keyOf returns the idempotency key by which operators find a stored message, or "". If the rule fails or panics, the
-// consumer reports that when the message runs.
-func keyOf(rule inbox.Key, msg *message.Message) string {
+// consumer reports that when the message runs. Only an unavailable codec is an error, since the key can be read later.
+func keyOf(rule inbox.Key, msg *message.Message) (string, error) {
 	if rule == nil {
 		rule = inbox.DefaultKey
 	}
 	defer func() { _ = recover() }()
-	found, _ := letter.ReadKey(rule, keyed{msg})
+	found, err := letter.ReadKey(rule, keyed{msg})
+	if errors.Is(err, txn.ErrCodecUnavailable) {
+		return "", err
+	}
 
-	return found.Key
+	return found.Key, nil
 }
 
 // keyed is an inbox.Message.

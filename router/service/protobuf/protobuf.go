@@ -93,7 +93,8 @@ func (c Codec[T]) DecodeContent(body []byte, contentType string) (v T, err error
 		err = checkFields(m, name != "")
 	}
 	if err != nil {
-		return v, fmt.Errorf("protobuf.Codec cannot read it as a %s (%w): give the topic the producer's type and Codec", want, err)
+		err = fmt.Errorf("protobuf.Codec cannot read it as a %s (%w): give the topic the producer's type and Codec", want, err)
+		return v, identity.ExplainFraming(err, body)
 	}
 
 	v, _ = m.Interface().(T)

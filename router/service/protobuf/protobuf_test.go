@@ -134,3 +134,10 @@ func TestBodiesOfAnotherTypeOrFormatAreRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestABodyWithARegistrysPrefixNamesTheRecipe(t *testing.T) {
+	_, err := protobuf.Codec[*structpb.Struct]{}.Decode([]byte("\x00\x00\x00\x00\x07\x00"))
+	if err == nil || !strings.Contains(err.Error(), "schema-registry.md") {
+		t.Errorf("got %v", err)
+	}
+}

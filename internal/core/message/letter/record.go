@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -22,6 +23,9 @@ func ReadKey(rule inbox.Key, m inbox.Message) (inbox.Reading, error) {
 	if errors.Is(err, inbox.ErrNoKey) && headerText(m, wire.RecordOffset) != "" &&
 		registryrow.ParseKeyRule(rule.String()).Rule == inbox.DefaultKey.String() {
 		err = fmt.Errorf(`%w, as with the rule "json:/id" in Options.Key`, err) // errorkind keeps a quoted rule
+	}
+	if errors.Is(err, inbox.ErrNoKey) {
+		err = identity.ExplainFraming(err, m.Body())
 	}
 
 	return found, err
