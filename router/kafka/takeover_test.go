@@ -68,11 +68,12 @@ func TestATakeOverWaitsForTheOldConsumer(t *testing.T) {
 		"our assignor": kgo.Balancers(kgo.CooperativeStickyBalancer()),
 	}
 	for kind, query := range takeOvers {
-		for name, protocol := range testkit.SampleMap(t, protocols) {
+		// The quick run has the first: its fake refuses a classic member in a group that had the new protocol.
+		for _, name := range testkit.Sample(t, "range", "our assignor", "new protocol") {
 			t.Run(kind+"/"+name, func(t *testing.T) {
 				r := newConsumerRig(t, 1)
 				r.send(0, "a", 100)
-				old := r.oldConsumer(r.topic, protocol)
+				old := r.oldConsumer(r.topic, protocols[name])
 				r.handleOld(old, 20)
 
 				r.awaitWait(r.start(query(r)), "another program still reads")
