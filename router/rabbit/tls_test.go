@@ -4,16 +4,10 @@ package rabbit_test
 
 import (
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
-	"crypto/x509/pkix"
 	"encoding/base64"
 	"fmt"
-	"math/big"
-	"net"
 	"strings"
 	"testing"
 	"time"
@@ -27,7 +21,7 @@ import (
 
 // testTLS turns on TLS on the port of the broker. From then on, it refuses plain connections.
 func testTLS(t *testing.T, server *testkit.Server) {
-	ca, other := newAuthority(t), newAuthority(t)
+	ca, other := testkit.NewAuthority(t), testkit.NewAuthority(t)
 	external(server, "tester")
 	withTLS(t, server, ca, false)
 	address := server.URL()[strings.LastIndex(server.URL(), "@")+1:]
@@ -44,10 +38,10 @@ func testTLS(t *testing.T, server *testkit.Server) {
 		defer conn.Close()
 		return roundTrip(t, conn)
 	}
-	trusting := &tls.Config{RootCAs: ca.pool(), MinVersion: tls.VersionTLS12}
-	with := func(a *authority, name string) *tls.Config {
+	trusting := &tls.Config{RootCAs: ca.Pool(), MinVersion: tls.VersionTLS12}
+	with := func(a *testkit.Authority, name string) *tls.Config {
 		c := trusting.Clone()
-		c.Certificates = []tls.Certificate{a.issue(t, name)}
+		c.Certificates = []tls.Certificate{a.Issue(t, name)}
 		return c
 	}
 	if err := try(login, rabbit.ConnectionConfig{TLS: trusting}); err != nil {
@@ -56,7 +50,7 @@ func testTLS(t *testing.T, server *testkit.Server) {
 	if err := try(login, rabbit.ConnectionConfig{}); err == nil || !strings.Contains(err.Error(), "certificate") {
 		t.Errorf("a certificate of an unknown authority: %v", err)
 	}
-	if err := try(login, rabbit.ConnectionConfig{TLS: &tls.Config{RootCAs: other.pool(), MinVersion: tls.VersionTLS12}}); err == nil || !strings.Contains(err.Error(), "RootCAs") {
+	if err := try(login, rabbit.ConnectionConfig{TLS: &tls.Config{RootCAs: other.Pool(), MinVersion: tls.VersionTLS12}}); err == nil || !strings.Contains(err.Error(), "RootCAs") {
 		t.Errorf("another authority's certificate: %v", err)
 	}
 
@@ -115,9 +109,9 @@ func roundTrip(t *testing.T, conn *rabbit.Connection) error {
 
 // withTLS closes the broker's listener and opens one with TLS on the same port. The command
 // contains the certificates, because the broker may not see our files.
-func withTLS(t *testing.T, server *testkit.Server, ca *authority, clients bool) {
+func withTLS(t *testing.T, server *testkit.Server, ca *testkit.Authority, clients bool) {
 	t.Helper()
-	cert := ca.issue(t, "localhost")
+	cert := ca.Issue(t, "localhost")
 	key, err := x509.MarshalPKCS8PrivateKey(cert.PrivateKey)
 	if err != nil {
 		t.Fatal(err)
@@ -140,7 +134,7 @@ func withTLS(t *testing.T, server *testkit.Server, ca *authority, clients bool) 
 			Other -> Other
 		end end,
 		ok = Start(200).`,
-		binary(cert.Certificate[0]), binary(key), binary(ca.cert.Raw), verify))
+		binary(cert.Certificate[0]), binary(key), binary(ca.Certificate.Raw), verify))
 }
 
 // external lets a user log in with a client certificate, as the plugin
@@ -155,58 +149,4 @@ func external(server *testkit.Server, user string) {
 		ok = rabbit_registry:register(auth_mechanism, <<"EXTERNAL">>, rabbit_auth_mechanism_ssl),
 		ok = application:set_env(rabbit, ssl_cert_login_from, common_name),
 		ok = application:set_env(rabbit, auth_mechanisms, ['PLAIN', 'EXTERNAL']).`)
-}
-
-// authority issues certificates.
-type authority struct {
-	cert *x509.Certificate
-	key  *ecdsa.PrivateKey
-}
-
-func newAuthority(t *testing.T) *authority {
-	t.Helper()
-	a := &authority{}
-	cert := a.sign(t, &x509.Certificate{
-		Subject: pkix.Name{CommonName: "test authority"}, IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
-	})
-	var err error
-	if a.cert, err = x509.ParseCertificate(cert.Certificate[0]); err != nil {
-		t.Fatal(err)
-	}
-	return a
-}
-
-func (a *authority) pool() *x509.CertPool {
-	pool := x509.NewCertPool()
-	pool.AddCert(a.cert)
-	return pool
-}
-
-// issue returns a certificate for a server on this machine or for a client.
-func (a *authority) issue(t *testing.T, name string) tls.Certificate {
-	t.Helper()
-	return a.sign(t, &x509.Certificate{
-		Subject: pkix.Name{CommonName: name}, KeyUsage: x509.KeyUsageDigitalSignature,
-		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth},
-		DNSNames:    []string{"localhost"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1), net.IPv6loopback},
-	})
-}
-
-func (a *authority) sign(t *testing.T, template *x509.Certificate) tls.Certificate {
-	t.Helper()
-	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	template.SerialNumber = big.NewInt(time.Now().UnixNano())
-	template.NotBefore, template.NotAfter = time.Now().Add(-time.Hour), time.Now().Add(time.Hour)
-	parent, signer := a.cert, a.key
-	if parent == nil {
-		parent, signer, a.key = template, key, key
-	}
-	der, err := x509.CreateCertificate(rand.Reader, template, parent, key.Public(), signer)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}
 }

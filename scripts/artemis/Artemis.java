@@ -1,9 +1,11 @@
+import java.io.File;
 import java.util.List;
 import java.util.Set;
 
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
+import org.apache.activemq.artemis.spi.core.security.ActiveMQJAASSecurityManager;
 import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager;
 
 /**
@@ -12,7 +14,7 @@ import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager;
  */
 public class Artemis implements ActiveMQSecurityManager {
     public static void main(String[] args) throws Exception {
-        EmbeddedActiveMQ broker = new EmbeddedActiveMQ().setSecurityManager(new Artemis()).start();
+        EmbeddedActiveMQ broker = new EmbeddedActiveMQ().setSecurityManager(security()).start();
         if (!broker.getActiveMQServer().isActive()) System.exit(1);
 
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -23,6 +25,15 @@ public class Artemis implements ActiveMQSecurityManager {
             }
         }));
         Thread.currentThread().join();
+    }
+
+    /** With a login.config, the broker's own login modules check passwords and client certificates. */
+    private static ActiveMQSecurityManager security() {
+        File logins = new File("login.config");
+        if (!logins.exists()) return new Artemis();
+
+        System.setProperty("java.security.auth.login.config", logins.getAbsolutePath());
+        return new ActiveMQJAASSecurityManager("passwords", "certificates");
     }
 
     public boolean validateUser(String user, String password) {

@@ -29,6 +29,7 @@ server_before_up() { :; } # may set SEKALI_SERVICES_VIA for this server
 server_environment() { :; } # adds to $vars, the environment of its programs
 server_configure() { :; }   # writes files into the empty $dir
 server_initialize() { :; }  # creates the data, once $dir belongs to $account
+server_demand_certificates() { false; } # changes the files of server_configure; $dir has ca.pem, server.pem and server.key
 server_before_kill() { :; }
 server_after_end() { :; }
 server_before_down() { :; }

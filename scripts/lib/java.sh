@@ -18,6 +18,25 @@ create_keystore() {
     PASSWORD=$password "${keytool[@]}" -exportcert -rfc >"$dir.pem"
 }
 
+# create_certificate_login PACKAGE KIND ROLE writes a truststore and a JAAS configuration for the login modules in PACKAGE.
+# The user sekali has ROLE, and logs in with the password or as CN=sekali. KIND is the modules' word for a role.
+create_certificate_login() {
+  echo "sekali=$password" >passwords.properties
+  echo sekali=CN=sekali >subjects.properties
+  echo "$3=sekali" >roles.properties
+  cat >login.config <<CONF
+passwords {
+  $1.PropertiesLoginModule required
+    org.apache.activemq.jaas.properties.user="passwords.properties" org.apache.activemq.jaas.properties.$2="roles.properties";
+};
+certificates {
+  $1.TextFileCertificateLoginModule required
+    org.apache.activemq.jaas.textfiledn.user="subjects.properties" org.apache.activemq.jaas.textfiledn.$2="roles.properties";
+};
+CONF
+  "$bin/keytool" "${java_quickly[@]/#/-J}" -importcert -noprompt -file ca.pem -keystore truststore.p12 -storepass public
+}
+
 # stomp_ready reports whether the current service accepts a login over STOMP.
 stomp_ready() { greets "$port" CONNECT "CONNECT\nlogin:sekali\npasscode:$password\n\n\0DISCONNECT\n\n\0"; }
 

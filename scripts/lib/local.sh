@@ -61,6 +61,10 @@ local_exec() { server_locate && as "$@"; }
 prepare_data() {
   rm -rf "$dir"
   mkdir -m 700 "$dir" "$dir/tmp" && server_configure || return 1
+  if [ -n "${SEKALI_SERVICES_CERTIFICATES:-}" ]; then
+    cp "$SEKALI_SERVICES_CERTIFICATES"/{ca.pem,server.pem,server.key} "$dir" &&
+      (cd "$dir" && server_demand_certificates) >>"$log" 2>&1 </dev/null || return 1
+  fi
   [ "$uid" != 0 ] || chown -R "$account" "$dir"
   server_initialize && : >"$dir.prepared"
 }

@@ -48,6 +48,22 @@ log.console.use_colors = off
 CONF
 }
 
+server_demand_certificates() {
+  echo '[rabbitmq_management,rabbitmq_auth_mechanism_ssl].' >enabled_plugins
+  sed -i.old s/^listeners.tcp.1/listeners.ssl.1/ rabbitmq.conf
+  cat >>rabbitmq.conf <<CONF
+listeners.tcp = none
+ssl_options.cacertfile = $dir/ca.pem
+ssl_options.certfile = $dir/server.pem
+ssl_options.keyfile = $dir/server.key
+ssl_options.verify = verify_peer
+ssl_options.fail_if_no_peer_cert = true
+ssl_cert_login_from = common_name
+auth_mechanisms.1 = PLAIN
+auth_mechanisms.2 = EXTERNAL
+CONF
+}
+
 server_run() {
   local end=$((SECONDS + 30))
   if ! alive "$home/$instance/epmd.pid"; then
@@ -64,7 +80,10 @@ server_run() {
   favour $!
 }
 
-server_ready() { listening "$management_port" && greets "$port" '?*' 'AMQP\0\0\011\001'; }
+server_ready() {
+  listening "$management_port" || return 1
+  if [ -e "$dir/ca.pem" ]; then listening "$port"; else greets "$port" '?*' 'AMQP\0\0\011\001'; fi
+}
 
 # Writes to disk which quorum queues there are. RabbitMQ 3.10 buffers that for about three seconds, and a node that
 # dies before loses a queue declared just now for good, with the messages it confirmed: the queue stays without a leader, and

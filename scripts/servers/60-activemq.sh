@@ -43,6 +43,14 @@ server_configure() {
   create_keystore && wait "$compiler"
 } >>"$log" 2>&1 </dev/null
 
+server_demand_certificates() {
+  create_certificate_login org.apache.activemq.jaas group users && sed -i.old \
+    -e 's|{TLS_PORT}|&?needClientAuth=true|' \
+    -e 's|keyStoreType=|trustStore="file:truststore.p12" trustStorePassword="public" &|' \
+    -e '/<simpleAuthenticationPlugin>/,/<\/simpleAuthenticationPlugin>/d' \
+    -e 's|</plugins>|<jaasDualAuthenticationPlugin configuration="passwords" sslConfiguration="certificates"/>&|' activemq.xml
+}
+
 server_run() {
   local path="$dir:$activemq_home/lib/*:$activemq_home/lib/optional/*"
   activemq_stock || path+=$(printf :%s "${activemq_xstream[@]}")

@@ -16,4 +16,10 @@ server_values() {
 
 server_environment() { vars+=(ADDRESS=127.0.0.1 PORT="$port" TLS_PORT="$tls_port" PASSWORD="$password"); }
 
+server_demand_certificates() {
+  local options='needClientAuth=true;trustStorePath=truststore.p12;trustStorePassword=public;saslMechanisms=EXTERNAL,PLAIN'
+  create_certificate_login org.apache.activemq.artemis.spi.core.security.jaas role sekali &&
+    sed -i.old "s/sslEnabled=true/&;$options/" broker.xml
+}
+
 server_ready() { stomp_ready && listening "$tls_port"; }

@@ -21,5 +21,20 @@ server_environment() {
     INTERNAL_PORT="$internal_port" CONTROLLER_PORT="$controller_port")
 }
 
+# The SASL port gets TLS and OAUTHBEARER. It takes unsigned tokens, and ends a session when its token expires.
+server_demand_certificates() {
+  cat >>server.properties <<'CONF'
+listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SASL:SASL_SSL,TLS:SSL,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT
+listener.name.tls.ssl.client.auth=required
+ssl.truststore.type=PEM
+ssl.truststore.location=ca.pem
+super.users=User:sekali;User:CN=sekali;User:ANONYMOUS
+sasl.enabled.mechanisms=OAUTHBEARER
+listener.name.sasl.oauthbearer.sasl.jaas.config=\
+  org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="broker";
+connections.max.reauth.ms=3600000
+CONF
+}
+
 # Kafka opens these ports once it can answer.
 server_ready() { listening "$port" && listening "$sasl_port" && listening "$tls_port"; }

@@ -29,7 +29,7 @@ func Start(t testing.TB, service string) *Server {
 	return start(t, service, "t"+token())
 }
 
-func start(t testing.TB, service, instance string) *Server {
+func start(t testing.TB, service, instance string, env ...string) *Server {
 	t.Helper()
 	variable, known := variables[service]
 	if !known {
@@ -46,7 +46,7 @@ func start(t testing.TB, service, instance string) *Server {
 	s := &Server{t: t, service: service, instance: instance, env: map[string]string{}}
 	t.Cleanup(func() { s.script("down") })
 	// Should this process die before its cleanup, "scripts/services down" ends the server all the same.
-	_, err := script(nil, "--instance", instance, "up", "--owner", strconv.Itoa(os.Getpid()), service)
+	_, err := script(env, "--instance", instance, "up", "--owner", strconv.Itoa(os.Getpid()), service)
 	if Unavailable(err) {
 		skipf(t, "no private %s: %v", service, err)
 	}
