@@ -17,6 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -98,7 +99,22 @@ func (s *guardedShop) refuses(brokerURL string, words ...string) {
 		s.t.Errorf("status has logged in, and should say %q", words)
 	}
 	s.record(r.wants(r.exit, words...))
-	s.t.Log(r.errText)
+}
+
+// cannotStart checks what another instance says with another URL.
+func (s *guardedShop) cannotStart(brokerURL string, words ...string) {
+	s.t.Helper()
+	app, err := service.Open(s.t.Context(), pginbox.Database(s.db, pginbox.Config{}), brokerURL, s.config)
+	if err == nil {
+		defer app.Close()
+		ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+		defer cancel()
+
+		s.handle(app)
+		err = app.Run(ctx)
+	}
+	fmt.Fprintln(s.printed, err)
+	testkit.Says(s.t, fmt.Sprint(err), words...)
 }
 
 func parsedURL(t *testing.T, raw string) *url.URL {
@@ -113,7 +129,7 @@ func TestOneURLLogsInWithAClientCertificate(t *testing.T) {
 		{"rabbitmq", "amqps", "&auth_mechanism=external", "the name in the certificate"},
 		{"activemq", "stomp+ssl", "", "the name in the certificate"},
 		{"artemis", "artemis+ssl", "", "the name in the certificate"},
-		{"kafka", "kafka+ssl", "", "ACL"},
+		{"kafka", "kafka+ssl", "", "grant this user Read"},
 	} {
 		t.Run(c.server, func(t *testing.T) {
 			authority := testkit.NewAuthority(t)
@@ -139,10 +155,11 @@ func TestOneURLLogsInWithAClientCertificate(t *testing.T) {
 			other := filepath.Join(t.TempDir(), "other")
 			s.refuses(bare, "cacertfile=FILE")
 			s.refuses(trusting, " certfile=FILE", "keyfile=FILE")
+			s.cannotStart(trusting, " certfile=FILE", "keyfile=FILE")
 			testkit.NewAuthority(t).IssueFiles(t, "sekali", other)
 			s.refuses(with(other), " certfile=FILE")
 			authority.IssueFiles(t, "stranger", other)
-			s.refuses(with(other), c.stranger)
+			s.cannotStart(with(other), c.stranger)
 			s.refuses(trusting+"&certfile="+own+".pem&keyfile="+url.QueryEscape(string(key)), "keyfile", "not its content")
 			s.refuses(trusting + "&certfile=" + own + ".pem&keyfile=" + string(key))
 
@@ -219,6 +236,8 @@ func TestOneURLLogsInWithARotatingToken(t *testing.T) {
 	s.refuses(login+file+".first", "token_file has not expired")
 	s.refuses(trusting, "add sasl=oauthbearer and token_file=FILE")
 	s.refuses(login+token, "token_file", "not its content")
+	s.config.Router.StartTimeout = 5 * time.Second // a missing file is awaited
+	s.cannotStart(login+token, "token_file", "not its content")
 }
 
 func (s *guardedShop) renewToken(file string, lifetime time.Duration) (stop func()) {

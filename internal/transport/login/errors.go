@@ -51,14 +51,18 @@ func ExplainTLS(err error) error {
 			"and name its authority with cacertfile=FILE in the URL", err)
 	}
 
+	socket, _ := errors.AsType[*net.OpError](err)
+
 	// An alert has no exported type, and amqp091-go keeps only its text.
 	_, alert, alerted := strings.Cut(err.Error(), "remote error: tls: ")
 	if alerted && !strings.HasPrefix(alert, "internal error") {
+		if socket != nil {
+			err = socket // without the caller's guess at a wrong port
+		}
 		return Refusedf("%w: the broker refuses the TLS handshake; if it needs a client certificate, %s",
 			err, nameCertificate)
 	}
 
-	socket, _ := errors.AsType[*net.OpError](err)
 	reset := socket != nil && socket.Op != "dial" && !socket.Timeout()
 	if reset || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 		return HungUp(err)

@@ -69,6 +69,10 @@ func Dial(ctx context.Context, n Node) (*Conn, error) {
 		return nil, err
 	}
 	conn, err := connect(ctx, n)
+	if _, refused := errors.AsType[*Error](err); refused && n.Files.CertFile != "" { // the broker may give no reason
+		return nil, login.Refusedf("login refused: check the user and the password in the URL, "+
+			"or the name in the certificate of certfile (%w)", err)
+	}
 
 	return conn, login.ExplainTLS(err)
 }
