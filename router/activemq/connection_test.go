@@ -112,7 +112,7 @@ func TestAStartThatCannotWorkIsRefusedAtOnce(t *testing.T) {
 		queues          bool
 	}{
 		{url: strings.Replace(shared, "@", "wrong@", 1), name: "orders", says: "password is invalid"},
-		{url: testkit.ActiveMQTLSURL(t), name: "orders", says: "Config.TLS"},
+		{url: testkit.ActiveMQTLSURL(t), name: "orders", says: "cacertfile=FILE"},
 		{url: "stomp://" + artemis, name: "orders", says: "only ActiveMQ Classic"},
 		{url: shared, name: "forbidden.orders", says: "not authorized"},
 		{url: shared, name: "forbidden.DLQ?from=orders", says: "parameter dlq", queues: true},

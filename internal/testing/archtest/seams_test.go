@@ -16,8 +16,8 @@ import (
 var foreignTexts = []string{
 	"cmd/sekali/internal/config/config.go", "cmd/sekali/internal/source/explain.go", "cmd/sekali/typos.go",
 	"internal/core/identity/json.go", "internal/storage/sqldb/refusal.go", "middleware/inbox/key_first.go",
-	"router/artemis/errors.go", "router/rabbit/connection.go", "router/rabbit/deletion.go", "router/rabbit/topology.go",
-	"internal/transport/mill/relay.go",
+	"router/artemis/errors.go", "router/rabbit/deletion.go", "router/rabbit/topology.go",
+	"internal/transport/login/errors.go", "internal/transport/mill/relay.go",
 	"router/kafka/errors.go",
 }
 
