@@ -67,13 +67,15 @@ func TestATakeOverWaitsForTheOldConsumer(t *testing.T) {
 		"range": kgo.Balancers(kgo.RangeBalancer()), "new protocol": kgo.ServerSideBalancer(),
 		"our assignor": kgo.Balancers(kgo.CooperativeStickyBalancer()),
 	}
+	if testing.Short() { // the fake refuses a classic member in a group that had it
+		delete(protocols, "new protocol")
+	}
 	for kind, query := range takeOvers {
-		// The quick run has the first: its fake refuses a classic member in a group that had the new protocol.
-		for _, name := range testkit.Sample(t, "range", "our assignor", "new protocol") {
+		for name, protocol := range testkit.SampleMap(t, protocols) {
 			t.Run(kind+"/"+name, func(t *testing.T) {
 				r := newConsumerRig(t, 1)
 				r.send(0, "a", 100)
-				old := r.oldConsumer(r.topic, protocols[name])
+				old := r.oldConsumer(r.topic, protocol)
 				r.handleOld(old, 20)
 
 				r.awaitWait(r.start(query(r)), "another program still reads")
