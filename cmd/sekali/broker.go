@@ -65,6 +65,12 @@ func (a *app) namedBroker() (*broker, error) {
 	if url == "" {
 		return nil, nil
 	}
+
+	return a.brokerAt(url, from)
+}
+
+// brokerAt does not connect yet. from names the flag or variable that has the URL.
+func (a *app) brokerAt(url, from string) (*broker, error) {
 	a.secrets.Add(url)
 	for _, node := range hostlist.Split(url) {
 		a.secrets.Add(node)

@@ -19,10 +19,10 @@ import (
 func (a *app) offsetsCommand() *cobra.Command {
 	return group("offsets", "Kafka: positions, and stopped partitions",
 		`A consumer of Kafka keeps its position in each partition in its database. If Kafka
-contradicts a position, the partition stops until you decide. These commands need no
+contradicts a position, the partition stops until you decide. Only set needs a
 connection to Kafka.`,
 		"  sekali offsets list",
-		a.offsetsList(), a.offsetsAccept(), a.offsetsHandBack(), a.offsetsTakeOver())
+		a.offsetsList(), a.offsetsAccept(), a.offsetsSet(), a.offsetsHandBack(), a.offsetsTakeOver())
 }
 
 // partitionOut is a position in JSON.

@@ -150,8 +150,10 @@ func canonical(rule string) (string, error) {
 // no process has an open claim of it. Processes use a row for twice rowAge after they
 // read it, which may take a Deadline. A run that began then waits up to LockWait for
 // other copies, and has up to two deadlines.
-func (b *Inbox) renamePause() time.Duration {
-	return 2*rowAge + b.config.LockWait + 3*b.config.Deadline + cleanUp
+func (b *Inbox) renamePause() time.Duration { return pauseTakes(b.config) }
+
+func pauseTakes(c Config) time.Duration {
+	return 2*rowAge + c.LockWait + 3*c.Deadline + cleanUp
 }
 
 // Rename gives a consumer another name. Its row and all its claims move in one

@@ -235,7 +235,8 @@ func (p *purge) findHolders(ctx context.Context) error {
 
 	row, _, err := p.b.Consumer(ctx, p.step.Consumer)
 	p.names = append([]string{p.step.Consumer}, row.FormerNames...)
-	if row.Paused() && p.step.Cutoff.After(row.PausedSince.Add(-p.o.Keep)) && !p.o.DryRun {
+	keepsAny := p.o.Keep > time.Nanosecond // the rebuild of a projection deletes all claims on purpose
+	if row.Paused() && keepsAny && p.step.Cutoff.After(row.PausedSince.Add(-p.o.Keep)) && !p.o.DryRun {
 		p.b.config.Logger.WarnContext(ctx, "the consumer is paused, so copies in its queue may need the claims that this "+
 			"purge deletes: add the length of the pause to the retention", "consumer", row.Name, "paused_since", row.PausedSince)
 	}

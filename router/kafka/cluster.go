@@ -33,6 +33,8 @@ type topicView struct {
 	leaderless map[int32]bool
 	epochs     map[int32]int32 // of the leaders
 	isolation  int8
+	// copiedCommits makes commits also return the commits that name another topic ID.
+	copiedCommits bool
 }
 
 // view describes a topic. With create, it creates a missing topic.

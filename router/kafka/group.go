@@ -52,7 +52,8 @@ func (v topicView) commits(ctx context.Context, group string) (map[int32]commit,
 		for _, t := range answer.Topics {
 			for _, p := range t.Partitions {
 				err = cmp.Or(err, kerr.ErrorForCode(p.ErrorCode))
-				if c, ok := parseCommit(p.Offset, *cmp.Or(p.Metadata, new(string)), topicID(v.id)); ok {
+				copied := v.copiedCommits && p.Offset >= 0
+				if c, ok := parseCommit(p.Offset, *cmp.Or(p.Metadata, new(string)), topicID(v.id)); ok || copied {
 					all[p.Partition] = c
 				}
 			}

@@ -194,6 +194,7 @@ func (s *subscription) check(ctx context.Context, member *kgo.Client, assigned m
 	var stops []error
 	for _, row := range found.rows {
 		if l, ok := lineages[row.Partition]; ok {
+			s.warnOfRewind(row)
 			stops = append(stops, s.checkPartition(ctx, assigned[row.Partition], row, found.logs[row.Partition], l))
 		}
 	}

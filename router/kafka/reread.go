@@ -34,20 +34,7 @@ func (r rereader) Partitions(ctx context.Context, topic string) (map[int32]offse
 
 // Committed implements offsets.Log.
 func (r rereader) Committed(ctx context.Context, topic, queue string) (map[int32]int64, error) {
-	all := make(map[int32]int64)
-	v, err := r.broker.view(ctx, topic, false)
-	if errors.Is(err, kerr.UnknownTopicOrPartition) {
-		return all, nil
-	} else if err != nil {
-		return nil, err
-	}
-
-	commits, err := v.commits(ctx, r.broker.groupOf(queue))
-	for n, c := range commits {
-		all[n] = c.offset
-	}
-
-	return all, err
+	return r.groupOffsets(ctx, topic, queue, false)
 }
 
 // Cut implements offsets.Log.

@@ -86,6 +86,8 @@ type subscription struct {
 	fault        redial.Fault
 	logged       string
 
+	warnedOfRewind bool // guarded by stepping
+
 	mu       sync.Mutex
 	assigned map[int32]assignment
 	groupErr error

@@ -35,6 +35,7 @@ var (
 	OffsetsTakeOver    = subcommand("offsets take-over")
 	OffsetsAccept      = subcommand("offsets accept")
 	OffsetsList        = subcommand("offsets list")
+	OffsetsSet         = subcommand("offsets set")
 	OrderAdvance       = subcommand("order advance")
 	OrderList          = subcommand("order list")
 	OrderRelease       = subcommand("order release")

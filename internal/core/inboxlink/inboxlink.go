@@ -4,6 +4,7 @@ package inboxlink
 
 import (
 	"sync"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
@@ -24,6 +25,8 @@ type Parts struct {
 	Isolation string
 	// MissingIsolation is the code that makes the store SERIALIZABLE, or "" if the store needs no declaration.
 	MissingIsolation string
+	// PauseTakes is how long a handler can still commit after its consumer was paused.
+	PauseTakes time.Duration
 	// Handlers has the name of the first Watermill handler of each Subscription in this process.
 	Handlers *sync.Map
 }

@@ -105,7 +105,11 @@ func (s Stop) Choices() []advice.Text {
 		again := advice.OffsetsTakeOver.In(p.Database).With(p.Consumer.Name).Why()
 		return []advice.Text{advice.Textf("To go on where that program stops: %s", again)}
 	case offsets.Recreated:
-		return []advice.Text{advice.Textf("To read the new topic from its oldest record: %s", accept)}
+		return []advice.Text{
+			advice.Textf("If it is a mirror of the old topic, pause the consumer, and set its position: %s",
+				advice.OffsetsSet.In(p.Database).With(p.Consumer.Name).Flags("--to", "group", "--dry-run")),
+			advice.Textf("To read the new topic from its oldest record: %s", accept),
+		}
 	default:
 		return []advice.Text{advice.Textf("To accept the loss, and go on: %s", accept)}
 	}

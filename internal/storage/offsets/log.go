@@ -7,7 +7,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
-// Log reads topics for a recovery. It joins no consumer group, and sees only committed records.
+// Log reads topics for operators. It joins no consumer group, and sees only committed records.
 type Log interface {
 	// Partitions returns the bounds of each partition of a topic, without a group's offset. A missing topic
 	// has no partitions.
@@ -16,6 +16,10 @@ type Log interface {
 	Committed(ctx context.Context, topic, queue string) (map[int32]int64, error)
 	// Cut returns the offset below p.Reached at which the log was truncated, or else math.MaxInt64.
 	Cut(ctx context.Context, p Position) (int64, error)
+	// Copied is Committed with the commits that name another topic ID. A mirror copies that note with the offset.
+	Copied(ctx context.Context, topic, queue string) (map[int32]int64, error)
+	// OffsetAt returns the first offset whose timestamp is not before a time, or -1.
+	OffsetAt(ctx context.Context, topic string, partition int32, at time.Time) (int64, error)
 	// Read returns one page of the records from p.Next on, and the offset that follows the page. The page is empty if
 	// it had only aborted or compacted records.
 	Read(ctx context.Context, p Position) (page []Record, next int64, err error)

@@ -56,7 +56,7 @@ var messagePath = [][]string{
 var operatorsRules = [][]string{
 	in("internal/operate", ".", "input", "problem", "system"),
 	in("internal/operate", "collect", "ledgers", "queues"),
-	{"internal/operate/claims", "internal/operate/groups"},
+	{"internal/operate/claims", "internal/operate/groups", "internal/operate/positions"},
 	{"internal/operate/letters", "internal/restore/reconcile"},
 	{"internal/operate/gaps", "internal/restore/replay"},
 	{"internal/restore/procedure"},

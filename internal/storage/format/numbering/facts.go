@@ -24,6 +24,9 @@ const (
 	RulesPrefix    FactPrefix = factMark + "rules/"
 	CountersPrefix FactPrefix = factMark + "counter/"
 	NamesPrefix    FactPrefix = factMark + "names/"
+
+	failedPrefix FactPrefix = factMark + "failed/"
+	formerPrefix FactPrefix = factMark + "former/"
 )
 
 // Range returns the half-open range of the keys that have the prefix.
@@ -35,10 +38,10 @@ func (p FactPrefix) Range() (from, to string) {
 func CounterKey(group string) string { return CountersPrefix.groupKey(group) }
 
 // FailedKey is the key of the last number of a group whose handler has failed.
-func FailedKey(group string) string { return FactPrefix(factMark + "failed/").groupKey(group) }
+func FailedKey(group string) string { return failedPrefix.groupKey(group) }
 
 // FormerKey is the key of the counter that a stopped group had.
-func FormerKey(group string) string { return FactPrefix(factMark + "former/").groupKey(group) }
+func FormerKey(group string) string { return formerPrefix.groupKey(group) }
 
 func (p FactPrefix) groupKey(group string) string {
 	sum := sha256.Sum256([]byte(group))

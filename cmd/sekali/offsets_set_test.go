@@ -1,0 +1,154 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kerr"
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+const sumOfPositions = "SELECT coalesce(sum(next_offset), 0) FROM sekali_offsets"
+
+// useCluster gives a URL to the service and the CLI. The group has the consumer's name.
+func (s *kafkaShop) useCluster(url string) {
+	s.url = url + "?group=*&start=oldest"
+	s.env[1] = "SEKALI_BROKER_URL=" + s.url
+	s.client = kafkakit.Client(s.t, url)
+}
+
+func (s *kafkaShop) operate(command string) {
+	s.t.Helper()
+	s.call(command, s.consumer(), "--why", "test").wants(exitDone)
+}
+
+func (s *kafkaShop) set(flags ...string) result {
+	s.t.Helper()
+	return s.call(slices.Concat([]string{"offsets", "set", s.consumer(), "--why", "test", "--yes"}, flags)...)
+}
+
+// resetGroup does what Kafka's tools do to partition 0.
+func (s *kafkaShop) resetGroup(offset int64, note string) {
+	s.t.Helper()
+	partition := kmsg.NewOffsetCommitRequestTopicPartition()
+	partition.Offset = offset
+	partition.Metadata = &note
+	request := kmsg.NewPtrOffsetCommitRequest()
+	request.Group = s.consumer()
+	request.Topics = []kmsg.OffsetCommitRequestTopic{
+		{Topic: s.orders.Name, Partitions: []kmsg.OffsetCommitRequestTopicPartition{partition}},
+	}
+
+	answer, err := request.RequestWith(s.t.Context(), s.client)
+	testkit.Must(s.t, err)
+	testkit.Must(s.t, kerr.ErrorForCode(answer.Topics[0].Partitions[0].ErrorCode))
+}
+
+// finish runs the service until it has read the numbers up to last, from an empty topic.
+func (s *kafkaShop) finish(last int) {
+	s.t.Helper()
+	s.start()
+	s.produce(s.orders.Name, 1, last)
+	s.awaitCount(last, sumOfPositions)
+	s.stop()
+}
+
+func TestARewoundGroupWarnsOnceWithTheWayToRebuild(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 1, 0)
+	s.useCluster(s.url)
+	log := new(testkit.Log)
+	s.config.Logger = log.Logger()
+	s.finish(10)
+
+	s.resetGroup(0, "")
+	s.start()
+	s.produce(s.orders.Name, 11, 11)
+	s.awaitEffects(11)
+	s.stop()
+
+	s.set("--to", "oldest", "--rebuild", "--dry-run").wants(exitDone, "11 records to run again", "not paused")
+	s.set("--to", "oldest", "--rebuild").wants(exitFailed, "sekali pause")
+	s.operate("pause")
+	if r := s.set("--to", "oldest", "--rebuild").wants(exitDone, "empty the projection"); r.errText != "" {
+		t.Error(r.errText)
+	}
+	testkit.Exec(t, s.db, "TRUNCATE effects")
+	s.operate("resume")
+	s.start()
+	s.awaitEffects(11)
+
+	s.call("actions").wants(exitDone, "set-offset", "offset 11 -> 0")
+	if n := log.Count("sekali offsets set " + s.consumer() + " --to oldest --rebuild --dry-run"); n != 1 {
+		t.Errorf("%d warnings, want 1:\n%s", n, log)
+	}
+}
+
+func TestACopyWithEqualOffsetsGoesOnAtItsGroup(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 1, 0)
+	s.useCluster(s.url)
+	s.finish(60)
+	testkit.Exec(t, s.db, "DELETE FROM processed_messages")
+
+	kafkakit.DeleteTopic(t, s.client, s.orders.Name)
+	s.client = kafkakit.Client(t, s.url)
+	kafkakit.CreateTopic(t, s.client, s.orders.Name, 1)
+	s.produce(s.orders.Name, 1, 100)
+	s.resetGroup(60, `sekali first=0 topic="the old ID"`)
+	s.start()
+
+	status := s.awaitStatus(exitLeft, "offsets set")
+	s.paste(status, "sekali --in stock offsets set").wants(exitDone, "0 records to run again")
+	s.operate("pause")
+	if got := s.set("--to", "group", "--json").wants(exitDone).line(); got["next_offset"] != 60.0 {
+		t.Errorf("set %v", got)
+	}
+	s.operate("resume")
+	s.awaitEffects(100)
+}
+
+func TestRepeatsAndLossesNeedTheirFlags(t *testing.T) {
+	t.Parallel()
+	s := newKafkaShop(t, 1, 0)
+	s.useCluster(s.url)
+	plain := s.handle
+	failures := map[int]error{
+		8: service.Skip, 9: service.Permanent(errors.New("bad")), 10: service.RetryAfter(errors.New("busy"), time.Hour),
+	}
+	s.handle = func(app *service.App) {
+		service.Handle(app, s.orders, func(_ context.Context, n int) error { return failures[n] }, service.Options{})
+	}
+	s.finish(10)
+	s.start()
+	s.awaitCount(1, "SELECT count(*) FROM sekali_dead_letters")
+	s.stop()
+	s.produce(s.orders.Name, 11, 15)
+	s.operate("pause")
+
+	s.set().wants(exitUsage, "--to")
+	s.set("--to", "12").wants(exitUsage, "not a time")
+	s.set("--mirror-of", s.url).wants(exitFailed, "this cluster already")
+	s.set("--to", "1h ago").wants(exitFailed, "3 records", "--accept-repeats")
+	s.set("--to", "oldest", "--rebuild").wants(exitFailed, "1 stored record", "1 open dead letter")
+	s.set("--to", "2999-01-01T00:00:00Z").wants(exitFailed, "5 unread records", "--accept-loss")
+
+	s.resetGroup(12, "") // as after a restore
+	s.set("--to", "oldest", "--accept-repeats").wants(exitFailed, "sekali recover stock")
+	s.set("--to", "group").wants(exitFailed, "2 unread records", "sekali recover stock")
+	s.set("--to", "group", "--accept-loss").wants(exitDone, "2 passed")
+	s.set("--to", "oldest", "--accept-repeats").wants(exitDone, "5 records to run again, 7 duplicates")
+
+	s.operate("resume")
+	testkit.Exec(t, s.db, "UPDATE sekali_queued SET due_at = now()")
+	s.handle = plain
+	s.start()
+	s.awaitEffects(8)
+}
