@@ -208,7 +208,7 @@ func (s *subscription) check(ctx context.Context, member *kgo.Client, assigned m
 	return cmp.Or(errors.Join(stops...), err, found.partial, unanswered)
 }
 
-// follows reports whether a partition is read, and nobody else has changed its row.
+// follows reports whether a partition is read, and no one else has changed its row.
 func (s *subscription) follows(row offsets.Position) bool {
 	p := s.reading[row.Partition]
 	return p != nil && p.row.Version == row.Version && p.row.Next == row.Next
