@@ -1,0 +1,54 @@
+//go:build long
+
+package rolling
+
+import (
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
+)
+
+// The released instance has newer records in memory, which must not run before the older ones.
+func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) {
+	mariaDB := databases[2]
+	b := newBank(t, kafkaTopic, mariaDB)
+	old := build{"old", release.Build(t, release.Format5, "bank")}
+	cli := filepath.Join(t.TempDir(), "sekali")
+	compile := exec.CommandContext(t.Context(), "go", "build", "-C", "../../../../..", "-o", cli, "./cmd/sekali")
+	if out, err := compile.CombinedOutput(); err != nil {
+		t.Fatalf("build the CLI: %v\n%s", err, out)
+	}
+
+	arguments := b.arguments(old, nil)
+	setting := func(flag string) string { return arguments[slices.Index(arguments, flag)+1] }
+	sekali := func(args ...string) {
+		t.Helper()
+		command := exec.CommandContext(t.Context(), cli, append(args, setting("-topic")+".bank", "--why", "x", "--yes")...)
+		command.Env = []string{"SEKALI_INBOX_BANK=" + setting("-dsn"), "SEKALI_BROKER_URL=" + setting("-broker")}
+		if out, err := command.CombinedOutput(); err != nil {
+			t.Fatalf("sekali %q: %v\n%s", args, err, out)
+		}
+	}
+
+	running := b.start(old, "-migrate")
+	b.loaded = true
+	b.until("some entries", func() bool { return b.count("SELECT count(*) FROM entries") >= 50 })
+	sekali("pause")
+	b.until("the pause", func() bool { return running.Log.Count("paused by an operator") > 0 })
+	b.until("the last positions", func() bool {
+		return b.count("SELECT count(*) FROM sekali_offsets WHERE updated_at > UTC_TIMESTAMP(6) - INTERVAL 3 SECOND") == 0
+	})
+	b.loaded = false
+	b.exec("UPDATE sekali_consumers SET paused_since = paused_since - INTERVAL 205 SECOND") // the guide's wait
+
+	sekali("offsets", "set", "--to", "oldest", "--rebuild")
+	b.exec("DELETE FROM entries")
+	sekali("resume")
+
+	b.until("all entries", func() bool { return b.count("SELECT count(*) FROM entries") >= b.total() })
+	b.stop(running)
+	b.audit()
+}
