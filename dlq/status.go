@@ -30,6 +30,8 @@ import (
 //	UnstorableIn      map[string]int // dead letters that the database refused, by queue; set by package dlq
 //	Consumers         int            // that are connected to the queue
 //	Missing           bool           // there is no such queue
+//	Scheduled         int            // not due yet, and no part of Waiting
+//	Stranded          int            // the part of Waiting on nodes of the broker that have no consumer
 type Depth = letter.Depth
 
 // Broker says what is in the queues. A rabbit.Connection is one. If it is a broker.Counter, too, single queues
