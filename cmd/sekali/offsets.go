@@ -70,7 +70,7 @@ is a few seconds old. It never changes anything.`,
 			}
 			stops = append(stops, queues.StopsOf(all)...)
 		}
-		table.End("No consumer has a position: only consumers of Kafka do.")
+		table.End("No consumer has a position: only consumers of Kafka do, once they have begun to read.")
 
 		for _, stop := range stops {
 			for _, choice := range stop.Choices() {

@@ -152,3 +152,17 @@ func TestRepeatsAndLossesNeedTheirFlags(t *testing.T) {
 	s.start()
 	s.awaitEffects(8)
 }
+
+func TestRecoverRefusesTheRecordsThatAnotherProgramHasHandled(t *testing.T) {
+	t.Parallel()
+	for _, keepSent := range []time.Duration{0, service.Day} {
+		s := newKafkaShop(t, 1, keepSent)
+		s.useCluster(s.url)
+		s.finish(10)
+		s.produce(s.orders.Name, 11, 20)
+		s.resetGroup(20, "")
+
+		s.call("recover", "stock", "--why", "test", "--yes", "--wait", "1ms").wants(exitFailed, "offsets 10 to 19", "offsets accept")
+		s.call("recover", "stock", "--dry-run", "--force").wants(exitDone, "10 records")
+	}
+}

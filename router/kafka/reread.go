@@ -34,7 +34,7 @@ func (r rereader) Partitions(ctx context.Context, topic string) (map[int32]offse
 
 // Committed implements offsets.Log.
 func (r rereader) Committed(ctx context.Context, topic, queue string) (map[int32]int64, error) {
-	return r.groupOffsets(ctx, topic, queue, false)
+	return r.groupOffsets(ctx, topic, queue, currentCommits)
 }
 
 // Cut implements offsets.Log.

@@ -8,12 +8,26 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 )
 
-// Copied implements offsets.Log.
-func (r rereader) Copied(ctx context.Context, topic, queue string) (map[int32]int64, error) {
-	return r.groupOffsets(ctx, topic, queue, true)
+// commitKind chooses among a group's offsets.
+type commitKind int
+
+const (
+	currentCommits commitKind = iota
+	copiedCommits
+	foreignCommits
+)
+
+// Foreign implements offsets.Log.
+func (r rereader) Foreign(ctx context.Context, topic, queue string) (map[int32]int64, error) {
+	return r.groupOffsets(ctx, topic, queue, foreignCommits)
 }
 
-func (r rereader) groupOffsets(ctx context.Context, topic, queue string, copied bool) (map[int32]int64, error) {
+// Copied implements offsets.Log.
+func (r rereader) Copied(ctx context.Context, topic, queue string) (map[int32]int64, error) {
+	return r.groupOffsets(ctx, topic, queue, copiedCommits)
+}
+
+func (r rereader) groupOffsets(ctx context.Context, topic, queue string, kind commitKind) (map[int32]int64, error) {
 	all := make(map[int32]int64)
 	v, err := r.broker.view(ctx, topic, false)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
@@ -21,11 +35,13 @@ func (r rereader) groupOffsets(ctx context.Context, topic, queue string, copied 
 	} else if err != nil {
 		return nil, err
 	}
-	v.copiedCommits = copied
+	v.copiedCommits = kind == copiedCommits
 
 	commits, err := v.commits(ctx, r.broker.groupOf(queue))
 	for n, c := range commits {
-		all[n] = c.offset
+		if c.foreign || kind != foreignCommits {
+			all[n] = c.offset
+		}
 	}
 
 	return all, err

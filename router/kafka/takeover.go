@@ -133,10 +133,12 @@ func (s *subscription) findOthers(found survey, active bool) error {
 
 	if active {
 		return fmt.Errorf("another program reads topic %q in group %q without a hand-back, so records may have run "+
-			"twice: this service waits until you stop that program", s.topic, group)
+			"twice, and stored retries run after newer records: this service reads no more until you stop that program",
+			s.topic, group)
 	}
 
-	return fmt.Errorf("it waits to take over: another program still reads topic %q in group %q", s.topic, group)
+	return fmt.Errorf("it waits to take over: another program still reads topic %q in group %q, or has left within %s",
+		s.topic, group, s.quiet())
 }
 
 // overtaken reports whether another program's commit would stop a partition that is read.

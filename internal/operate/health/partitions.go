@@ -25,6 +25,9 @@ func (h *Health) readStops(ctx context.Context, d system.Database) error {
 	for i, q := range h.Queues {
 		if q.Inbox == d.Name && !q.Retired() {
 			h.Queues[i].HandBack = handBackOf(q, all)
+			h.Queues[i].TakenOver = slices.ContainsFunc(all, func(p queues.Partition) bool {
+				return p.Consumer.Name == q.Consumer && p.Old.Name != ""
+			})
 		}
 	}
 

@@ -116,6 +116,12 @@ func (h *Health) explainSilence(ctx context.Context, d system.Database) {
 		if q.Inbox != d.Name || q.State != dlq.Silent || q.Broker == nil || q.Broker.Consumers == 0 {
 			continue
 		}
+		if len(q.Instances) == 0 && q.TakenOver {
+			h.Queues[i].Why = "its group has members, but no instance reports. If the old consumer has returned without a " +
+				`hand-back, it never gets the stored retries and dead letters: see "Roll back" in docs/guides/kafka.md. ` +
+				"Otherwise " + writeObstacle(ctx, d)
+			continue
+		}
 		if why == "" {
 			why = "connected to the broker, but cannot write to its database: " + writeObstacle(ctx, d)
 		}

@@ -32,8 +32,8 @@ func (q Queue) HandBackAdvice() advice.Text {
 		return advice.Textf("not handed back yet, so do not start the old consumer. Left: %s", advice.Join(q.HandBack.Left, "; "))
 	}
 
-	return advice.Textf("handed back, and nothing is left: the old consumer may run in group %q. To read the topic again: %s",
-		q.HandBack.Group, advice.OffsetsTakeOver.In(q.Inbox).With(q.Consumer).Why())
+	return advice.Textf("handed back, and nothing is left: the old consumer may run in group %q once all its topics "+
+		"are handed back. To read the topic again: %s", q.HandBack.Group, advice.OffsetsTakeOver.In(q.Inbox).With(q.Consumer).Why())
 }
 
 // SetHandBack asks the owners of a consumer's partitions to hand them back, or to take them over again.

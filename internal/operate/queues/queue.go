@@ -48,6 +48,8 @@ type Queue struct {
 
 	// Stops are its stopped partitions.
 	Stops []Stop `json:"-"`
+	// TakenOver says that it has replaced another program, which may return.
+	TakenOver bool `json:"-"`
 	// HandBack is nil unless an operator has asked for one.
 	HandBack *HandBack `json:"-"`
 	// Idle says that it looks Untouched at this moment.

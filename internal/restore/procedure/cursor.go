@@ -68,6 +68,11 @@ func openCursors(ctx context.Context, in incident, d *database) ([]*cursor, erro
 			return nil, fmt.Errorf("there is no topic %q: check the broker's URL, or create the topic", first.Topic)
 		}
 
+		foreign, err := log.Foreign(ctx, first.Topic, first.Queue)
+		if err != nil && first.Old.Name != "" { // otherwise a recovery needs no right on the group
+			return nil, fmt.Errorf("read topic %q: %w", first.Topic, err)
+		}
+
 		for _, id := range slices.Sorted(maps.Keys(found)) {
 			// A partition that the backup does not know begins at offset 0.
 			c := &cursor{Partition: first, db: d, log: log}
@@ -81,6 +86,9 @@ func openCursors(ctx context.Context, in incident, d *database) ([]*cursor, erro
 				continue
 			}
 
+			if foreign[id] > c.Next && !in.config.Force {
+				return nil, c.errHandledElsewhere(foreign[id])
+			}
 			if err := c.begin(ctx, found[id], in.config.Force); err != nil {
 				return nil, err
 			}
@@ -89,6 +97,14 @@ func openCursors(ctx context.Context, in incident, d *database) ([]*cursor, erro
 	}
 
 	return all, nil
+}
+
+// errHandledElsewhere refuses to read records again that a program without claims has handled.
+func (c *cursor) errHandledElsewhere(until int64) error {
+	return advice.Errorf("%s: another program has committed offsets %d to %d of partition %d. These records have no claims, "+
+		"and would take effect twice. Add --force only if a restore has lost their effects; otherwise run %s",
+		c.Consumer.Name, c.Next, until-1, c.Position.Partition,
+		advice.OffsetsAccept.With(c.Consumer.Name, string(offsets.GroupAhead)).Why())
 }
 
 func (c *cursor) reads(p offsets.Position) bool {

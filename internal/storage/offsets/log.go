@@ -18,6 +18,8 @@ type Log interface {
 	Cut(ctx context.Context, p Position) (int64, error)
 	// Copied is Committed with the commits that name another topic ID. A mirror copies that note with the offset.
 	Copied(ctx context.Context, topic, queue string) (map[int32]int64, error)
+	// Foreign is Committed with only the offsets that another program has committed.
+	Foreign(ctx context.Context, topic, queue string) (map[int32]int64, error)
 	// OffsetAt returns the first offset whose timestamp is not before a time, or -1.
 	OffsetAt(ctx context.Context, topic string, partition int32, at time.Time) (int64, error)
 	// Read returns one page of the records from p.Next on, and the offset that follows the page. The page is empty if
