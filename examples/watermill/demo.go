@@ -71,7 +71,7 @@ func (d *demo) note(_ context.Context, e inbox.Event) {
 
 // run ends with closing the router, which stops the service.
 func (d *demo) run(ctx context.Context, router *message.Router) {
-	defer router.Close()
+	defer func() { _ = router.Close() }()
 	<-router.Running()
 
 	if err := d.sendTwice(); err != nil {

@@ -104,7 +104,7 @@ func (s *subscription) survey(ctx context.Context, create bool) (found survey, e
 		return found, err
 	}
 	if found.outside || found.partial != nil || len(former) == 0 && found.complete() {
-		return found, nil //nolint:nilerr // the other partitions go on, and the survey has the error
+		return found, nil // the other partitions go on, and the survey has the error
 	}
 	if err := s.completeRows(ctx, found, len(found.rows)+len(former) == 0); err != nil {
 		return found, err

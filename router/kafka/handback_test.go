@@ -61,7 +61,7 @@ func TestAHandBackEndsAtAnExactOffset(t *testing.T) {
 			testkit.Until(t, "the hand-back", func() bool { return r.rows("stopped = 'handed-back'") == 1 })
 			r.expect(0, 2)
 			r.wantsOldGroupAt(10)
-			testkit.Exec(t, r.db, "CREATE TABLE backup AS SELECT * FROM sekali_offsets")
+			testkit.Exec(t, r.db, "CREATE TABLE backup AS SELECT * FROM sekali_offsets") //nolint:unqueryvet // a backup
 
 			in.stop()
 			in = r.start(query(r))
@@ -75,7 +75,7 @@ func TestAHandBackEndsAtAnExactOffset(t *testing.T) {
 
 			t.Log("a restore to the time of the hand-back is no take-over")
 			in.stop()
-			testkit.Exec(t, r.db, "DELETE FROM sekali_offsets", "INSERT INTO sekali_offsets SELECT * FROM backup")
+			testkit.Exec(t, r.db, "DELETE FROM sekali_offsets", "INSERT INTO sekali_offsets SELECT * FROM backup") //nolint:unqueryvet // a restore
 			r.setHandBack(0)
 			r.awaitFault(r.start(query(r)), "stopped at offset 15", "group is at offset 20")
 		})

@@ -101,7 +101,7 @@ func (s *subscription) watchOthers(ctx context.Context, found *survey, rows []of
 	}
 	found.outside = w.why != nil || found.handedBack()
 
-	return nil
+	return nil //nolint:nilerr // a wait is no failure
 }
 
 // quiet is how long another program must stay away. A group is also empty while its only consumer restarts.
