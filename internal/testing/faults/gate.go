@@ -16,6 +16,8 @@ type gate struct {
 
 	request *request   // that stands there; nil until then
 	before  []*request // all earlier ones
+
+	timedOut bool // it was opened because the other job sent nothing for a while
 }
 
 func newGate(at int) *gate {

@@ -122,8 +122,7 @@ func (r *race) learn() error {
 func (r *race) confirm(first, at int) (_ *finding, held bool, err error) {
 	const rounds = 3
 	for round := 1; ; round++ {
-		g := newGate(at)
-		got, err := r.run(first, g)
+		got, g, err := r.interleave(first, at)
 		if err != nil || g.request == nil {
 			return nil, false, err
 		}
@@ -143,6 +142,20 @@ func (r *race) confirm(first, at int) (_ *finding, held bool, err error) {
 			return r.lostUpdate(first, g, changes), true, nil
 		}
 	}
+}
+
+// interleave runs one interleaving. It repeats a run whose second job was silent: a hidden lock is silent again, but a
+// busy machine would have hidden the race.
+func (r *race) interleave(first, at int) (got *result, g *gate, err error) {
+	for range 2 {
+		g = newGate(at)
+		got, err = r.run(first, g)
+		if err != nil || !g.timedOut {
+			break
+		}
+	}
+
+	return got, g, err
 }
 
 // compare returns nil if a serial order gives the result, and otherwise how it differs from the closer one.
@@ -236,6 +249,7 @@ func (r *race) overlap(g *gate, beginFirst, beginSecond func() <-chan struct{}) 
 			break
 		}
 	}
+	g.timedOut = errors.Is(err, errTooLong)
 	close(g.open)
 	<-first
 	<-second
