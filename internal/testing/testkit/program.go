@@ -49,6 +49,7 @@ func Jars(t testing.TB, folder string) string {
 	run := func(args ...string) string {
 		var diagnostics strings.Builder
 		command := exec.Command(filepath.Join(filepath.Dir(services), "jars"), args...)
+		command.Env = append(command.Environ(), "SEKALI_JAR_VERSIONS=") // clients keep their version beside an older server
 		command.Dir, command.Stderr = filepath.Dir(filepath.Dir(services)), &diagnostics
 		out, err := command.Output()
 		if err != nil {
