@@ -165,7 +165,7 @@ test-oldest-brokers: export SEKALI_JAR_VERSIONS := kafka=3.6.2 artemis=2.31.2
 test-oldest-brokers: PACKAGES := ./router/kafka ./router/artemis
 test-oldest-brokers:
 	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS='kafka=3.6 artemis=2.31.2' SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local \
-		scripts/services run --instance $@ postgres mariadb artemis kafka -- $(CHECK_VERSIONS) \
+		scripts/services run --instance $@ $(SERVERS) artemis kafka -- $(CHECK_VERSIONS) \
 		$(GO_TEST) -count 1 -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
 
 .PHONY: test-mysql
