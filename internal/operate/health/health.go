@@ -143,7 +143,8 @@ func (h *Health) readStored(ctx context.Context, s *system.System, b dlq.Broker,
 			h.Unknown = append(h.Unknown, d.Unreachable(system.PartOutbox, err))
 		}
 		uncertain, err := ledgers.Uncertain(limited, d)
-		if h.Uncertain = append(h.Uncertain, uncertain...); err != nil {
+		h.Uncertain = append(h.Uncertain, uncertain...)
+		if err != nil {
 			h.Unknown = append(h.Unknown, d.Unreachable(system.PartCalls, err))
 		}
 		if err := h.readOrder(limited, d); err != nil {

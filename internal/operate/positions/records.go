@@ -133,7 +133,7 @@ func (r *reader) keyOf(msg *message.Message) string {
 	if r.rule == nil {
 		return ""
 	}
-	found, _ := letter.ReadKey(r.rule, view{msg})
+	found, _ := letter.ReadKey(r.rule, letter.ViewOf(msg))
 
 	return found.Key
 }
@@ -150,15 +150,4 @@ func ruleOf(c inbox.Consumer) inbox.Key {
 	}
 
 	return rule
-}
-
-// view is an inbox.Message.
-type view struct{ msg *message.Message }
-
-func (v view) MessageID() string { return v.msg.UUID }
-func (v view) Body() []byte      { return v.msg.Payload }
-
-func (v view) Header(name string) (any, bool) {
-	text, ok := v.msg.Metadata[name]
-	return text, ok
 }

@@ -70,7 +70,7 @@ func Of(b broker.Broker) *Broker {
 type Consumer struct {
 	// Numbered says that the consumer has an Order, which holds early messages itself.
 	Numbered bool
-	// Batches says that one transaction can have messages of several lanes.
+	// Batches says that the consumer has a batch handler, whose transactions span several lanes.
 	Batches bool
 	// FormerNames are the queues whose rows the consumer takes along.
 	FormerNames []string

@@ -17,21 +17,10 @@ func keyOf(rule inbox.Key, msg *message.Message) (string, error) {
 		rule = inbox.DefaultKey
 	}
 	defer func() { _ = recover() }()
-	found, err := letter.ReadKey(rule, keyed{msg})
+	found, err := letter.ReadKey(rule, letter.ViewOf(msg))
 	if errors.Is(err, txn.ErrCodecUnavailable) {
 		return "", err
 	}
 
 	return found.Key, nil
-}
-
-// keyed is an inbox.Message.
-type keyed struct{ msg *message.Message }
-
-func (k keyed) MessageID() string { return k.msg.UUID }
-func (k keyed) Body() []byte      { return k.msg.Payload }
-
-func (k keyed) Header(name string) (any, bool) {
-	text, ok := k.msg.Metadata[name]
-	return text, ok
 }
