@@ -74,7 +74,7 @@ func byHandStomp(ctx context.Context, w work) error {
 		}
 		if err == nil {
 			conn.Send(stomp.Frame{Command: "ACK", Header: stomp.Header{"id": f.Header["ack"]}})
-			w.settle(0)
+			w.settle()
 		}
 		return err
 	}

@@ -116,7 +116,7 @@ func byHandArtemis(ctx context.Context, w work) error {
 			working.Go(func() {
 				err := handleNext(receiver)
 				for ; err == nil; err = handleNext(receiver) {
-					w.settle(0)
+					w.settle()
 				}
 				if ctx.Err() == nil {
 					errs[i] = err

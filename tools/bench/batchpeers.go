@@ -46,7 +46,7 @@ func consumeBatches(ctx context.Context, w work, handle func(ds []amqp.Delivery)
 			return err
 		}
 		for range batch {
-			w.settle(0)
+			w.settle()
 		}
 	}
 	return ch.Close()

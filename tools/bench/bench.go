@@ -1,21 +1,15 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
-
-	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func init() {
@@ -27,7 +21,9 @@ const workers = 32
 
 // work is one measurement, as a system sees it.
 type work struct {
-	*meter
+	*meter // nil if the consumer takes turns
+
+	gate *gate // nil unless it does
 
 	Broker, Database, Queue string
 
@@ -46,20 +42,14 @@ func (w work) concurrency() int {
 	return workers
 }
 
-// The places of the database: on this machine, and behind a link that adds latency.
-const (
-	near = "near"
-	far  = "far"
-)
-
-// trial is a system at a place.
-type trial struct {
-	system
-
-	place string
+// settle counts a finished message.
+func (w work) settle() {
+	if w.gate != nil {
+		w.gate.pass()
+		return
+	}
+	w.meter.settle(0)
 }
-
-func (c trial) label(system string) string { return c.place + ": " + system }
 
 // scenario is a measurement without a peer, which makes its own rounds.
 type scenario struct {
@@ -70,177 +60,69 @@ type scenario struct {
 var scenarios []scenario
 
 func bench(ctx context.Context, t *tool) {
-	rounds := t.flags.Int("rounds", 5, "rounds; medians count")
-	messages := t.flags.Int("messages", 10_000, "messages of each measurement; batches get four times as many, and slow systems a fifth")
-	trip := t.flags.Duration("trip", 500*time.Microsecond, "latency added to each round trip to the database; 0: measure only locally")
+	rounds := t.flags.Int("rounds", 5, "rounds into which the turns are grouped; medians count")
+	messages := t.flags.Int("messages", 6400, "timed messages of each variant, in all rounds together")
+	turn := t.flags.Int("turn", 10*workers, "messages of a turn; batches get six times as many, and slow systems half")
+	trip := t.flags.Duration("trip", 0, "latency added to each round trip to the database, such as 500us")
 	tolerance := t.flags.Float64("tolerance", 0.2, "share of -trip by which the measured latency may differ")
-	only := t.flags.String("only", "", "regular expression for the names of systems to run; their peers run, too")
-	against := t.flags.String("against", "", "compare each system with itself at this `commit`, in place of its peer")
-	cpuProfile := t.flags.String("cpuprofile", "", "file for a CPU profile of the whole run")
+	only := t.flags.String("only", mainRows, "regular expression for the names of the rows; . runs all")
+	against := t.flags.String("against", "", "also compare each row with itself at this `commit`")
+	withPeers := t.flags.Bool("peers", true, "compare each row with its peers")
+	var files profiles
+	t.flags.StringVar(&files.CPU, "cpuprofile", "", "`file` for a CPU profile of one row's turns, in the checkout")
+	t.flags.StringVar(&files.Memory, "memprofile", "", "`file` for an allocation profile of the same; it distorts the times")
 	t.parse()
-	profile(t, *cpuProfile)
 	names, err := regexp.Compile(*only)
 	t.must(err)
 
-	places := []string{near}
-	if *trip > 0 {
-		places = append(places, far)
-	}
-	all := trials(names, places)
-	if *against != "" {
-		all = slices.DeleteFunc(all, func(c trial) bool {
-			return c.byHand() || !names.MatchString(c.name) || lacks(ctx, *against, c.transport())
-		})
-	}
-	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool {
-		return *against != "" || !names.MatchString(s.name)
-	})
-	if len(all)+len(chosen) == 0 {
-		t.Fatalf("no system matches %q: see tools/bench/rows.go", *only)
+	rows := chooseRows(names)
+	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool { return !names.MatchString(s.name) })
+	switch {
+	case len(rows)+len(chosen) == 0:
+		t.Fatalf("no row matches %q: see tools/bench/rows.go", *only)
+	case *rounds < 1 || *turn < 2*workers:
+		t.Fatalf("give at least -rounds 1 and -turn %d", 2*workers)
+	case files != profiles{} && len(rows) != 1:
+		t.Fatalf("a profile needs one row, but %q matches %d: narrow -only", *only, len(rows))
 	}
 
-	r := newRig(t, *trip)
-	builds := []func(trial){func(c trial) { r.run(ctx, t, c, *messages) }}
-	var other baseline
+	self, err := os.Executable()
+	t.must(err)
+	var baseline string
 	if *against != "" {
-		other = startBaseline(ctx, t, *against, *trip)
-		builds = append(builds, func(c trial) { other.run(t, c, *messages) })
+		baseline = buildBaseline(ctx, t, *against)
 	}
 
-	for round := range *rounds {
-		for _, c := range shuffled(all) {
-			fmt.Fprintf(os.Stderr, "round %d of %d: %s\n", round+1, *rounds, c.label(c.name))
-			for _, measure := range builds {
-				measure(c)
+	perRound := *messages / *rounds
+	plan := schedule{rounds: *rounds, turns: max(1, perRound / *turn), messages: *turn, trip: *trip}
+	for _, row := range rows {
+		all := []*contender{{name: "checkout", program: self, system: row, profiles: files}}
+		if baseline != "" && !row.byHand() && !lacks(ctx, *against, row.transport()) {
+			all = append(all, &contender{name: *against, program: baseline, system: row})
+		}
+		for _, peer := range row.peers() {
+			if *withPeers && peer != "" {
+				all = append(all, &contender{name: strings.TrimPrefix(peer, row.name+" "), program: self, system: systemNamed(peer)})
 			}
 		}
-		slices.Reverse(builds) // neither build always goes first
+		plan.compare(ctx, t, row.name, all)
 	}
 
 	for _, s := range chosen {
 		s.run(ctx, t, *rounds, *messages)
 	}
-
-	if *against != "" {
-		other.compare(t, all)
-	} else {
-		t.leadWithRatios(all)
-	}
 	t.checkLatency(*trip, *tolerance)
 }
 
-// trials returns the systems with these names, and their peers.
-func trials(names *regexp.Regexp, places []string) (all []trial) {
-	for _, place := range places {
-		for _, s := range systems {
-			isPeer := func(other system) bool {
-				return slices.Contains(other.peers(), s.name) && names.MatchString(other.name)
-			}
-			if names.MatchString(s.name) || slices.ContainsFunc(systems, isPeer) {
-				all = append(all, trial{s, place})
-			}
-		}
-	}
-	return all
-}
-
-// shuffled is another order for each round. Those on one store and place stay together, so that a system and its peer meet the
-// same machine.
-func shuffled(all []trial) []trial {
-	all = slices.Clone(all)
-	rand.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-
-	first := slices.Clone(all)
-	group := func(c trial) int {
-		return slices.IndexFunc(first, func(o trial) bool {
-			return o.place == c.place && o.store == c.store && o.transport() == c.transport() &&
-				o.fast == c.fast && o.slow == c.slow && o.rows == c.rows
+// chooseRows returns the systems with these names, except for mere peers of the others.
+func chooseRows(names *regexp.Regexp) []system {
+	return slices.DeleteFunc(slices.Clone(systems), func(s system) bool {
+		runsAsPeer := slices.ContainsFunc(systems, func(row system) bool {
+			return names.MatchString(row.name) && slices.Contains(row.peers(), s.name)
 		})
-	}
-	slices.SortStableFunc(all, func(a, b trial) int { return group(a) - group(b) })
-	return all
-}
 
-// leadWithRatios divides each rate by that of its peer in the same round.
-func (r *report) leadWithRatios(all []trial) {
-	var sorted report
-	for _, c := range all {
-		for _, name := range c.peers() {
-			if own, peer := r.figure(c.label(c.name)), r.figure(c.label(name)); peer != nil {
-				for round, rate := range own.Rounds {
-					sorted.add("ratio, "+own.Name+" to "+name, rate/peer.Rounds[round], "")
-				}
-			}
-		}
-	}
-
-	slices.SortFunc(r.Figures, func(a, b *figure) int { return strings.Compare(a.Name, b.Name) })
-	r.Figures = append(sorted.Figures, r.Figures...)
-}
-
-// rig has the servers.
-type rig struct {
-	broker    string
-	conn      *amqp.Connection
-	trip      time.Duration
-	databases map[bool]*database // true: MariaDB
-}
-
-func newRig(t *tool, trip time.Duration) rig {
-	broker := testkit.NewVirtualHost(t)
-	conn, err := amqp.Dial(broker)
-	t.must(err)
-	t.Cleanup(func() { _ = conn.Close() })
-
-	return rig{broker: broker, conn: conn, trip: trip, databases: map[bool]*database{}}
-}
-
-// run measures one trial, and counts its effects.
-func (r rig) run(ctx context.Context, t *tool, c trial, messages int) {
-	if c.fast {
-		messages *= 4
-	}
-	if c.slow {
-		messages /= 5
-	}
-	mariaDB := c.store == onMariaDB
-	if r.databases[mariaDB] == nil {
-		r.databases[mariaDB] = newDatabase(ctx, t, mariaDB, r.trip)
-	}
-	d := r.databases[mariaDB]
-	d.reset(ctx, t, cmp.Or(c.rows, messages))
-
-	w := work{Broker: r.broker, Database: d.url, Queue: "bench", store: stores[c.store], fails: c.fails}
-	w.oneLoop, w.rows, w.runs = c.oneLoop, c.rows, new(atomic.Int64)
-	w.meter = newMeter(messages/10, messages-messages/10)
-	if c.place == far {
-		w.Database = d.far.url
-	}
-	if c.broker != nil {
-		w.Broker, w.Queue = c.broker.url(t), testkit.Name(t)
-		if c.broker.queue != nil {
-			w.Queue = c.broker.queue(t)
-		}
-		t.must(c.broker.fill(ctx, w, messages))
-	} else {
-		fill(ctx, t, r.conn, w.Queue, orders(messages, c.apart))
-	}
-	if !c.relays && c.broker == nil && !mariaDB {
-		defer d.relayElsewhere(ctx, t, w.Broker)()
-	}
-
-	measure(ctx, t, c.system, w)
-	w.print(&t.report, c.label(c.name))
-	if c.place == far {
-		t.add(c.label(c.name)+addedLatency, d.far.added(t), "µs")
-	}
-	if c.rows == 0 {
-		count(t, d.db, messages, c.fails.wanted)
-		return
-	}
-
-	t.add(c.label(c.name)+", runs", float64(w.runs.Load())/float64(messages), "a message")
-	t.checkBooks(c.label(c.name), messages, c.rows, read(t, d.db, "SELECT id, n FROM effects"))
+		return !names.MatchString(s.name) || s.peer == "" && runsAsPeer
+	})
 }
 
 // measure runs the system until the meter has all messages.
@@ -261,4 +143,19 @@ func measure(ctx context.Context, t *tool, s system, w work) {
 // count checks how often each message took effect.
 func count(t *tool, db *sql.DB, messages int, wanted func(n int) (least, most int)) {
 	t.check(messages, read(t, db, "SELECT id, n FROM effects WHERE n > 0"), wanted)
+}
+
+// read returns two columns of numbers as a map.
+func read(t *tool, db *sql.DB, query string) map[int]int {
+	rows, err := db.QueryContext(context.Background(), query)
+	t.must(err)
+	defer rows.Close()
+	m := make(map[int]int)
+	for rows.Next() {
+		var k, v int
+		t.must(rows.Scan(&k, &v))
+		m[k] = v
+	}
+	t.must(rows.Err())
+	return m
 }

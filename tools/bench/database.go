@@ -22,7 +22,8 @@ type database struct {
 
 // busyTables get a row for each message.
 var busyTables = []string{
-	"effects", "movements", "by_hand", "by_hand_outbox", "processed_messages", "sekali_outbox", "sekali_order_groups", "sekali_order_held",
+	"effects", "movements", "by_hand", "by_hand_outbox", "by_hand_positions",
+	"processed_messages", "sekali_outbox", "sekali_order_groups", "sekali_order_held",
 }
 
 func newDatabase(ctx context.Context, t *tool, mariaDB bool, trip time.Duration) *database {
@@ -48,6 +49,7 @@ func newDatabase(ctx context.Context, t *tool, mariaDB bool, trip time.Duration)
 	d.exec(ctx, t, "CREATE TABLE effects (id BIGINT PRIMARY KEY, n BIGINT NOT NULL)",
 		"CREATE TABLE movements (effect BIGINT PRIMARY KEY)",
 		"CREATE TABLE by_hand (event_id VARCHAR(255) PRIMARY KEY, at TIMESTAMP NOT NULL DEFAULT now())",
+		"CREATE TABLE by_hand_positions (group_key VARCHAR(255) PRIMARY KEY, number BIGINT NOT NULL)",
 		"CREATE TABLE by_hand_outbox (id SERIAL PRIMARY KEY, topic TEXT NOT NULL, event_id TEXT NOT NULL, payload TEXT NOT NULL)")
 	if !mariaDB {
 		for _, table := range busyTables {
@@ -57,11 +59,6 @@ func newDatabase(ctx context.Context, t *tool, mariaDB bool, trip time.Duration)
 
 	if trip > 0 {
 		d.far = newLink(t, d.url, trip/2, 0)
-	}
-	if trip > 0 && !mariaDB {
-		t.add("near: round trip, all connections busy", busyPing(ctx, t, d.url), "µs")
-		t.add("far: round trip, all connections busy", busyPing(ctx, t, d.far.url), "µs")
-		t.add("far: all connections busy"+addedLatency, d.far.added(t), "µs")
 	}
 	return d
 }
@@ -73,38 +70,11 @@ func (d *database) exec(ctx context.Context, t *tool, statements ...string) {
 	}
 }
 
-// reset makes so many rows of effects. On PostgreSQL, each measurement begins after a checkpoint.
-func (d *database) reset(ctx context.Context, t *tool, rows int) {
-	// The systems register one name with different rules.
-	for _, table := range append([]string{"sekali_consumers", "sekali_actions", "sekali_processes"}, busyTables...) {
-		d.exec(ctx, t, "TRUNCATE "+table)
-	}
-	d.exec(ctx, t, "DELETE FROM sekali_outbox_relay WHERE id = 1")
-
+// createEffects makes so many rows of effects. On PostgreSQL, each measurement begins after a checkpoint.
+func (d *database) createEffects(ctx context.Context, t *tool, rows int) {
 	if d.mariaDB {
 		d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT seq, 0 FROM seq_0_to_%d", rows-1))
 		return
 	}
 	d.exec(ctx, t, fmt.Sprintf("INSERT INTO effects SELECT generate_series(0, %d), 0", rows-1), "VACUUM ANALYZE effects", "CHECKPOINT")
-}
-
-// relayElsewhere gives the lease of the relay to another process, whose work costs this machine nothing. It renews the
-// lease until stop, because a relay takes one that ends far in the future for the work of a wrong clock.
-func (d *database) relayElsewhere(ctx context.Context, t *tool, broker string) (stop func()) {
-	const until = "now() + interval '9 seconds'"
-	_, err := d.db.ExecContext(ctx, "INSERT INTO sekali_outbox_relay SELECT 1, 'elsewhere', $1, "+until, outboxTarget(broker))
-	t.must(err)
-
-	done := make(chan struct{})
-	go func() {
-		for {
-			select {
-			case <-done:
-				return
-			case <-time.After(2 * time.Second):
-				_, _ = d.db.ExecContext(ctx, "UPDATE sekali_outbox_relay SET until = "+until+" WHERE holder = 'elsewhere'")
-			}
-		}
-	}()
-	return func() { close(done) }
 }

@@ -93,7 +93,7 @@ func byHandKafka(handleAll func([]*kgo.Record, func(*kgo.Record) error) error) f
 			if err := claimAnd(ctx, pool, e, func(pgx.Tx) error { time.Sleep(kafkaWait); return nil }); err != nil {
 				return err
 			}
-			w.settle(0)
+			w.settle()
 			return nil
 		}
 

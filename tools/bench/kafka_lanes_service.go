@@ -59,7 +59,7 @@ type laneTimes struct {
 
 func startLaneService(ctx context.Context, t *tool, name string, st store, concurrency int) *laneService {
 	s := &laneService{t: t, name: name, concurrency: concurrency, database: newDatabase(ctx, t, st.name == onMariaDB, 0)}
-	s.database.reset(ctx, t, laneRows)
+	s.database.createEffects(ctx, t, laneRows)
 
 	pool, err := work{Database: s.database.url, store: st}.openSQL()
 	t.must(err)

@@ -69,19 +69,6 @@ func events(n int) []amqp.Publishing {
 	return messages
 }
 
-// fill replaces the messages in a queue of RabbitMQ.
-func fill(ctx context.Context, t *tool, conn *amqp.Connection, queue string, messages []amqp.Publishing) {
-	t.must(publish(ctx, conn, queue)) // declares the queues
-	ch, err := conn.Channel()
-	t.must(err)
-	defer ch.Close()
-	for _, name := range []string{queue, returned(queue)} { // the broker can forget acks that came just before the end of a consumer
-		_, err := ch.QueuePurge(name, false)
-		t.must(err)
-	}
-	t.must(publish(ctx, conn, queue, messages...))
-}
-
 // publishing is the message number n, as any producer would send it.
 func publishing(n int, id string) amqp.Publishing {
 	body, _ := json.Marshal(event{ID: id, N: n, Text: strings.Repeat("x", 120)}) // cannot fail

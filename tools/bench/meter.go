@@ -4,7 +4,6 @@ import (
 	"runtime"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 )
 
@@ -19,12 +18,9 @@ type meter struct {
 	took    []time.Duration
 	elapsed time.Duration
 	allocs  uint64
-	cpu     time.Duration
-	heap    float64 // after want messages
 
 	began  time.Time
 	before uint64
-	worked time.Duration
 }
 
 // newMeter starts by itself when skip messages are settled: connections are open then. It
@@ -40,19 +36,14 @@ func mallocs() uint64 {
 }
 
 // start lets the clock run, also after a stop.
-func (m *meter) start() { m.before, m.worked, m.began = mallocs(), cpu(), time.Now() }
-
-// cpu returns the processor time of this process. It depends less on the load of the machine than rates do.
-func cpu() time.Duration {
-	var u syscall.Rusage
-	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &u) // cannot fail
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+func (m *meter) start() {
+	m.before = mallocs()
+	m.began = time.Now()
 }
 
 func (m *meter) stop() {
 	m.elapsed += time.Since(m.began)
 	m.allocs += mallocs() - m.before
-	m.cpu += cpu() - m.worked
 }
 
 // settle counts a message. took is 0 if nothing measures it.
@@ -69,7 +60,6 @@ func (m *meter) settle(took time.Duration) {
 		m.start()
 	case m.settled == m.skip+m.want:
 		m.stop()
-		m.heap = liveHeap()
 		close(m.done)
 	}
 }
@@ -86,11 +76,6 @@ func (m *meter) rate() float64 {
 // print adds the figures that were measured.
 func (m *meter) print(r *report, name string) {
 	r.add(name, m.rate(), "messages/s")
-	if m.want > 0 {
-		r.add(name+", allocations", float64(m.allocs)/float64(m.want), "a message")
-		r.add(name+", processor time", float64(m.cpu.Microseconds())/float64(m.want), "µs a message")
-		r.add(name+", live heap", m.heap, "MB")
-	}
 	m.printLatency(r, name)
 }
 

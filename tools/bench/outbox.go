@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"fmt"
 	"math/rand/v2"
-	"net/url"
 	"os"
 	"slices"
 	"strings"
@@ -302,13 +301,4 @@ func (r *relays) latency(ctx context.Context, where string, writer *outbox.Outbo
 	for _, p := range []int{50, 99} {
 		r.add(fmt.Sprintf("from the commit to a consumer, relay in %s, p%d", where, p), float64(took[len(took)*p/100])/1e6, "ms")
 	}
-}
-
-// outboxTarget is the name of a broker in the table of the relay.
-func outboxTarget(broker string) string {
-	u, err := url.Parse(broker)
-	if err != nil {
-		return ""
-	}
-	return fmt.Sprintf("RabbitMQ, virtual host %q", strings.TrimPrefix(u.Path, "/"))
 }

@@ -3,11 +3,9 @@ package main
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"sync"
 
-	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -41,7 +39,7 @@ func consume(ctx context.Context, w work, goroutines int, handle func(d amqp.Del
 					errs <- err
 					return
 				}
-				w.settle(0)
+				w.settle()
 			}
 		})
 	}
@@ -111,17 +109,6 @@ func withClaim(ctx context.Context, pool *pgxpool.Pool, e event) error {
 func withClaimAndRecord(ctx context.Context, pool *pgxpool.Pool, e event) error {
 	return claimAnd(ctx, pool, e, func(tx pgx.Tx) error {
 		_, err := tx.Exec(ctx, record, e.N)
-		return err
-	})
-}
-
-// withClaimAndEvent writes to an outbox, too.
-func withClaimAndEvent(ctx context.Context, pool *pgxpool.Pool, e event) error {
-	return claimAnd(ctx, pool, e, func(tx pgx.Tx) error {
-		payload, err := json.Marshal(e.result())
-		if err == nil {
-			_, err = tx.Exec(ctx, "INSERT INTO by_hand_outbox (topic, event_id, payload) VALUES ('results', $1, $2)", uuid.NewString(), payload)
-		}
 		return err
 	})
 }

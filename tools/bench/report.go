@@ -16,6 +16,8 @@ type report struct {
 	Command string    `json:"command"`
 	Machine string    `json:"machine"`
 	Figures []*figure `json:"figures"`
+	// Notes say what was not measured.
+	Notes []string `json:"notes,omitempty"`
 	// Faults are broken promises. With any, the program ends with 1.
 	Faults []string `json:"faults"`
 }
@@ -105,6 +107,9 @@ func (r *report) print(w io.Writer, asJSON bool) error {
 	}
 	if err := t.Flush(); err != nil {
 		return err
+	}
+	for _, note := range r.Notes {
+		fmt.Fprintln(w, note)
 	}
 	for _, f := range r.Faults {
 		fmt.Fprintln(w, "FAULT:", f)

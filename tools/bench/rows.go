@@ -5,6 +5,8 @@ import (
 	"context"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // system consumes until ctx ends.
@@ -17,11 +19,11 @@ type system struct {
 	folder string       // of its transport on RabbitMQ; empty for package rabbit
 	run    func(ctx context.Context, w work) error
 
-	fast    bool // it gets more messages, or its measurement would be too short
+	fast    bool // its turns are longer, so that they have several full batches
 	slow    bool // it gets fewer messages, or its measurement would be too long
 	oneLoop bool // it handles one message at a time
 	rows    int  // of the table that a write-back changes; otherwise, each message has its own row
-	relays  bool // it sends its events; otherwise, another process has the lease of the relay
+	events  bool // it publishes one for each message, and its turn lasts until they are relayed
 	apart   int  // with ordering, the distance of a group's events in the queue
 	fails   failing
 }
@@ -45,6 +47,18 @@ func (s system) transport() string {
 // peers returns the names of the systems that its rate is divided by. A name may be empty.
 func (s system) peers() []string { return []string{s.peer, s.floor} }
 
+// turnSize adapts the messages of a turn to the system's speed.
+func (s system) turnSize(messages int) int {
+	switch {
+	case s.fast:
+		return max(6*messages, 2*rabbit.BatchPrefetch)
+	case s.slow:
+		return messages / 2
+	default:
+		return messages
+	}
+}
+
 // byHand reports whether the system runs without Sekali.
 func (s system) byHand() bool {
 	return strings.HasSuffix(s.name, "by hand") || strings.HasPrefix(s.name, "limit:")
@@ -58,12 +72,13 @@ const (
 	onMariaDB = "mysqlinbox"
 )
 
+// mainRows matches the rows that run by default.
+const mainRows = `^(concurrency 1, )?(pgx|lib/pq|MariaDB)$|^(event|ordered), (pgx|lib/pq)$|^batches$`
+
 // systems are the rows of docs/design/performance.md, in its order. Those of package service have the default settings.
 var systems = append([]system{
 	{name: "pgx", peer: "pgx by hand", store: onPgx, run: app{}.run},
 	{name: "pgx by hand", store: onPgx, run: byHand(withClaim)},
-	{name: "pgx with an event", peer: "pgx with an event by hand", store: onPgx, run: app{event: true}.run},
-	{name: "pgx with an event by hand", store: onPgx, run: byHand(withClaimAndEvent)},
 	{name: "lib/pq", peer: "lib/pq by hand", store: onPQ, run: app{}.run},
 	{name: "lib/pq by hand", store: onPQ, run: byHandSQL(update)},
 	{name: "pgx through database/sql", peer: "pgx through database/sql by hand", store: onStdlib, run: app{}.run},
@@ -76,6 +91,18 @@ var systems = append([]system{
 	{name: "two statements, lib/pq by hand", store: onPQ, run: byHandSQL(update, record)},
 	{name: "two statements, MariaDB", peer: "two statements, MariaDB by hand", store: onMariaDB, run: app{records: true}.run},
 	{name: "two statements, MariaDB by hand", store: onMariaDB, run: byHandSQL(update, record)},
+	{name: "event, pgx", peer: "event, pgx by hand", store: onPgx, events: true, run: app{event: true}.run},
+	{name: "event, pgx by hand", store: onPgx, events: true, run: eventsByHand},
+	{name: "event, lib/pq", peer: "event, lib/pq by hand", store: onPQ, events: true, run: app{event: true}.run},
+	{name: "event, lib/pq by hand", store: onPQ, events: true, run: eventsByHandSQL},
+	{name: "event, MariaDB", peer: "event, MariaDB by hand", store: onMariaDB, events: true, run: app{event: true}.run},
+	{name: "event, MariaDB by hand", store: onMariaDB, events: true, run: eventsByHandSQL},
+	{name: "ordered, pgx", peer: "ordered, pgx by hand", store: onPgx, apart: 100, run: app{ordered: true}.run},
+	{name: "ordered, pgx by hand", store: onPgx, apart: 100, run: orderedByHand},
+	{name: "ordered, lib/pq", peer: "ordered, lib/pq by hand", store: onPQ, apart: 100, run: app{ordered: true}.run},
+	{name: "ordered, lib/pq by hand", store: onPQ, apart: 100, run: orderedByHandSQL},
+	{name: "ordered, MariaDB", peer: "ordered, MariaDB by hand", store: onMariaDB, apart: 100, run: app{ordered: true}.run},
+	{name: "ordered, MariaDB by hand", store: onMariaDB, apart: 100, run: orderedByHandSQL},
 	{name: "batches", peer: "batches by hand", store: onPgx, fast: true, run: app{batches: true}.run},
 	{name: "batches by hand", store: onPgx, fast: true, run: batchesByHand},
 	{name: "ActiveMQ", peer: "ActiveMQ by hand", store: onPgx, broker: activeMQ, run: app{}.run},
@@ -85,10 +112,8 @@ var systems = append([]system{
 	{name: "limit: no claim", peer: "pgx by hand", store: onPgx, run: byHand(withoutClaim)},
 
 	{name: "ordered, adjacent", peer: "pgx", store: onPgx, apart: 1, run: app{ordered: true}.run},
-	{name: "ordered, 100 apart", peer: "pgx", store: onPgx, apart: 100, run: app{ordered: true}.run},
-	{name: "ordered, 10,000 held", peer: "ordered, 100 apart", store: onPgx, apart: 100, run: app{ordered: true, held: 10_000}.run},
+	{name: "ordered, 10,000 held", peer: "ordered, pgx", store: onPgx, apart: 100, run: app{ordered: true, held: 10_000}.run},
 	{name: "queued writes", peer: "pgx", store: onPgx, run: app{queues: true}.run},
-	{name: "event and relay", peer: "pgx", store: onPgx, relays: true, run: app{event: true}.run},
 	{name: "metrics and traces", peer: "pgx", store: onPgx, run: app{observed: true}.run},
 	{name: "router.New", peer: "pgx", store: onPgx, run: onRouter(false)},
 	{name: "failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true}.run},

@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/prometheus/client_golang/prometheus"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
@@ -91,6 +92,9 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	} else {
 		config.Router.Concurrency = w.concurrency()
 	}
+	if a.event {
+		config.Outbox.Hooks.Publish = func([]string, []*message.Message) func([]error) { return w.countConfirms }
+	}
 	if w.fails > 0 {
 		config.Logger = silent
 	}
@@ -138,11 +142,11 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 // spare connections are for the relay, the heartbeat and the collector of dead letters.
 const spare = 4
 
-// openSQL opens a pool as the README does.
+// openSQL opens a pool that keeps all its connections between turns.
 func (w work) openSQL() (*sql.DB, error) {
 	db, err := w.store.open(w.Database)
 	if err == nil {
-		db.SetMaxIdleConns(workers)
+		db.SetMaxIdleConns(workers + spare)
 	}
 	return db, err
 }
@@ -152,11 +156,22 @@ func (w work) hooks() inbox.Hooks {
 	return inbox.Hooks{
 		Done: func(_ context.Context, e inbox.Event) {
 			if e.Outcome == inbox.Processed {
-				w.settle(0)
+				w.settle()
 			}
 		},
-		DeadLetter: func(context.Context, inbox.Event) { w.settle(0) },
+		DeadLetter: func(context.Context, inbox.Event) { w.settle() },
 	}
+}
+
+// countConfirms counts the events of a page that the broker has taken.
+func (w work) countConfirms(results []error) {
+	confirmed := 0
+	for _, err := range results {
+		if err == nil {
+			confirmed++
+		}
+	}
+	w.gate.noteRelayed(confirmed)
 }
 
 func observe(c service.Config) (service.Config, error) {

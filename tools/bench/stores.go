@@ -112,7 +112,7 @@ func (s store) exec(ctx context.Context, query string, args ...any) error {
 // text has the parameters as the driver wants them.
 func (s store) text(query string) string {
 	if s.driver == "mysql" || s.driver == "sqlite" {
-		return strings.NewReplacer("$1", "?", "$2", "?").Replace(query)
+		return strings.NewReplacer("$1", "?", "$2", "?", "$3", "?").Replace(query)
 	}
 	return query
 }

@@ -356,20 +356,5 @@ func (b *broker) judge(t *tool, db *sql.DB) {
 	}
 }
 
-// read returns two columns of numbers as a map.
-func read(t *tool, db *sql.DB, query string) map[int]int {
-	rows, err := db.QueryContext(context.Background(), query)
-	t.must(err)
-	defer rows.Close()
-	m := make(map[int]int)
-	for rows.Next() {
-		var k, v int
-		t.must(rows.Scan(&k, &v))
-		m[k] = v
-	}
-	t.must(rows.Err())
-	return m
-}
-
 // isBad reports whether message n is one whose handler always fails.
 func isBad(n int) bool { return n%101 == 7 }

@@ -24,7 +24,7 @@ func init() {
 func addWatermillPair(name, store string, runPeer func(context.Context, work) error) {
 	peer := system{
 		name: name + " by hand", store: store, folder: "internal/transport/mill", run: runPeer,
-		slow: true, oneLoop: true, relays: true,
+		slow: true, oneLoop: true,
 	}
 
 	own := peer
@@ -98,7 +98,7 @@ func runPlainRouter[Tx any](ctx context.Context, w work, claim claimer[Tx], writ
 				return err
 			})
 			if err == nil {
-				w.settle(0)
+				w.settle()
 			}
 			return produced, err
 		}
