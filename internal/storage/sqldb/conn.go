@@ -12,7 +12,6 @@ import (
 	"reflect"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
 )
 
@@ -93,6 +92,15 @@ func (c *Conn) watch(ctx context.Context) {
 	}
 }
 
+// Rebind replaces the context of Connect. It returns false if that context has ended.
+func (c *Conn) Rebind(ctx context.Context) bool {
+	if !c.unwatch() {
+		return false
+	}
+	c.watch(ctx)
+	return true
+}
+
 // Sever closes the socket, if it is known. If a transaction is open, a pooler then closes its connection to the
 // server, too.
 func (c *Conn) Sever() {
@@ -102,20 +110,6 @@ func (c *Conn) Sever() {
 		c.severed.Store(true)
 		_ = c.socket.Close()
 	}
-}
-
-// WatchClose returns a func that reports whether the connection has been closed, also after Release. It returns nil if
-// that cannot be known.
-func (c *Conn) WatchClose() (closed func() bool) {
-	socket, ok := c.socket.(syscall.Conn)
-	if !ok {
-		return nil
-	}
-	raw, err := socket.SyscallConn()
-	if err != nil {
-		return nil
-	}
-	return func() bool { return raw.Control(func(uintptr) {}) != nil }
 }
 
 // Within calls ask, which uses the connection. If that takes longer than limit, the error is ErrUnresponsive.

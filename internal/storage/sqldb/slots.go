@@ -32,7 +32,10 @@ func AttachedTo[V, T any](all *sync.Map, owner *T) *V {
 	}
 
 	key := weak.Make(owner)
-	found, known := all.LoadOrStore(key, new(V))
+	found, known := all.Load(key)
+	if !known {
+		found, known = all.LoadOrStore(key, new(V))
+	}
 	if !known {
 		runtime.AddCleanup(owner, func(key weak.Pointer[T]) { all.Delete(key) }, key)
 	}

@@ -125,8 +125,7 @@ func (c *claimer) insert(ctx context.Context, tx *sql.Tx, t sqlstore.Table, cs [
 		if !c.mariaDB {
 			return c.insertMySQL(ctx, tx, t, cs)
 		}
-		at, _, err := sendBlock(ctx, tx, c.claimBlock("", t, cs, wait))
-		return at, err
+		return sendBlock(ctx, tx, c.claimBlock("", t, cs, wait))
 	})
 }
 
@@ -169,20 +168,20 @@ func (c *claimer) returning(settings string) string {
 }
 
 // sendBlock runs a block that inserts claims.
-func sendBlock(ctx context.Context, tx *sql.Tx, text string) (at time.Time, session string, err error) {
+func sendBlock(ctx context.Context, tx *sql.Tx, text string) (at time.Time, err error) {
 	rows, err := tx.QueryContext(ctx, text)
 	if err != nil {
-		return at, "", err
+		return at, err
 	}
 	defer func() { err = errors.Join(err, rows.Close()) }() // reads the answer to the savepoint
 	for rows.Next() {
 		var micros int64
-		if err := rows.Scan(&micros, &session); err != nil {
-			return at, "", err
+		if err := rows.Scan(&micros, new(any)); err != nil {
+			return at, err
 		}
 		at = time.UnixMicro(micros)
 	}
-	return at, session, rows.Err()
+	return at, rows.Err()
 }
 
 // insertMySQL gets the server's time as the "last insert id" of the answer.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -17,8 +18,9 @@ func OpenPlain(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) 
 	return inbox.New(store, c.Config)
 }
 
-// OpenEager opens an inbox whose consumers take shortcuts from their first run on.
+// OpenEager opens an inbox whose consumers take shortcuts from their first run on, and hand their connections on.
 func OpenEager(ctx context.Context, db *sql.DB, c Config) (*inbox.Inbox, error) {
+	sqldb.ForceHandOn(db)
 	store, err := openStore(ctx, db, c, manner{eager: true})
 	if err != nil {
 		return nil, err

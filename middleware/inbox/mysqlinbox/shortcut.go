@@ -1,8 +1,10 @@
 package mysqlinbox
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
+	driversql "database/sql/driver"
 	"fmt"
 	"strconv"
 	"strings"
@@ -29,20 +31,24 @@ func (c *claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *
 	}
 	rollback, commit, proveAndCommit := block+"ROLLBACK; "+end, block+"COMMIT; "+end, block+release+"; COMMIT; "+end
 	keep := c.share
+	var chained string
 	if keep >= 2*ownStatements {
-		keep, c.prepared = keep-ownStatements, c.prepare(t, proveAndCommit)
+		keep -= ownStatements
+		c.prepared = c.prepare(t, proveAndCommit)
+		chained = c.prepared.chained
 	}
 
 	return &sqlstore.Shortcuts{
 		Claim:    c.claimWithBegin,
+		Chained:  chained,
+		Reset:    rollback,
 		Rollback: func(string) string { return rollback },
 		Commit: func(ctx context.Context, sc *sqlstore.Shortcut, conn sqlstore.DriverConn, _ string, proved bool) error {
 			text := proveAndCommit
 			if proved {
 				text = commit
 			} else if c.prepares(sc) {
-				name, _ := sc.Name(text)
-				text = "EXECUTE " + name + " /* COMMIT */" // for the process list and the slow query log
+				text = c.prepared.end(sc)
 			}
 			_, err := conn.ExecContext(context.WithoutCancel(ctx), text, nil) // as with the driver's Commit
 			if number(err) == noSuchSavepoint {
@@ -94,23 +100,33 @@ func (c *claimer) begin(level sql.IsolationLevel) string {
 func (c *claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, _ time.Duration) (i sqlstore.Inserted, err error) {
 	cs := []driver.Claim{claim}
 	var text string
-	if c.prepares(sc) {
-		text = c.prepared.claim(sc, t, claim, level)
-	} else {
+	var args []driversql.NamedValue
+	switch {
+	case !c.prepares(sc):
 		text = c.claimBlock(c.begin(level), t, cs, sqlstore.ShortcutWait)
+	case sc.Inherited():
+		text = c.prepared.chained
+		args = arguments(t, claim)
+	default:
+		text = c.prepared.claim(sc, t, claim, level)
 	}
 
 	ctx, tx := sc.Tx()
-	var session string
+	var session sql.NullString
 	err = sc.Begin(func() (err error) {
 		i.At, err = inserting(ctx, tx, cs, func() (at time.Time, err error) {
-			at, session, err = sendBlock(ctx, tx, text)
+			err = sc.Row(text, args, func(row []driversql.Value) error {
+				var micros sql.NullInt64
+				err := cmp.Or(micros.Scan(row[0]), session.Scan(row[1]))
+				at = time.UnixMicro(micros.Int64)
+				return err
+			})
 			return at, err
 		})
 		return err
 	})
 	if err == nil && !i.At.IsZero() {
-		err = sc.Keep(session)
+		err = sc.Keep(session.String)
 	}
 	return i, err
 }

@@ -81,14 +81,22 @@ func (c claimer) insert(ctx context.Context, tx *sql.Tx, claim driver.Claim, tex
 	if errors.Is(err, sql.ErrNoRows) {
 		return i, nil
 	}
-	if readOnly == "on" { // lib/pq overrides it
-		return i, &driver.Error{Op: "claim", Claim: claim, Class: driver.Down, Err: errReadOnly}
+	if err == nil {
+		i.At = time.UnixMicro(micros)
+		err = c.checkSession(ctx, tx, claim, commit, readOnly)
 	}
-	if missing := c.commit.Missing(commit); err == nil && missing != "" {
+	return i, postgres.ClaimError(err)
+}
+
+// checkSession acts on the settings that a new claim has returned.
+func (c claimer) checkSession(ctx context.Context, tx *sql.Tx, claim driver.Claim, commit, readOnly string) (err error) {
+	if readOnly == "on" { // lib/pq overrides it
+		return &driver.Error{Op: "claim", Claim: claim, Class: driver.Down, Err: errReadOnly}
+	}
+	if missing := c.commit.Missing(commit); missing != "" {
 		_, err = tx.ExecContext(ctx, missing)
 	}
-	i.At = time.UnixMicro(micros)
-	return i, postgres.ClaimError(err)
+	return err
 }
 
 var errReadOnly = errors.New("the server is read-only (default_transaction_read_only): connect to the primary")

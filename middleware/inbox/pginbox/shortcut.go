@@ -3,7 +3,9 @@ package pginbox
 import (
 	"context"
 	"database/sql"
+	driversql "database/sql/driver"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -58,27 +60,50 @@ func (c claimer) claimAfterBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim 
 // that the transaction has the session with our other prepared statements, and not another one of a pooler.
 func (c claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
 	ctx, tx := sc.Tx()
-	limits, b := c.idle.Limits(ctx, wait), postgres.Literals()
-	text := begin(level) + " READ WRITE; " + postgres.Limit(postgres.Locks, min(wait, sqlstore.ShortcutWait)) + limits.Idle
-
-	name, isNew := sc.Name(c.prepared)
-	if isNew {
-		text += "PREPARE " + name + " AS " + c.prepared + "; "
+	limits := c.idle.Limits(ctx, wait)
+	start := "BEGIN ISOLATION LEVEL " + level.String()
+	if !sc.Inherited() { // the pool's other users may have changed the connection
+		start = begin(level) + " READ WRITE"
 	}
-	if name != "" {
-		text += "EXECUTE " + name + "(" + postgres.Values(b, t, claim) + ")"
-	} else {
-		text += c.statement(b, t, claim)
-	}
+	text := start + "; " + postgres.Limit(postgres.Locks, min(wait, sqlstore.ShortcutWait)) + limits.Idle +
+		c.insertion(sc, t, claim) + "; " + limits.Locks
 
-	err = sc.Begin(func() (err error) {
-		i, err = c.insert(ctx, tx, claim, text+"; "+limits.Locks)
-		return err
+	err = sc.Begin(func() error {
+		var commit, readOnly string
+		err := sc.Row(text, nil, func(row []driversql.Value) error {
+			micros, hasTime := row[0].(int64)
+			number, hasNumber := row[1].(int64)
+			if !hasTime || !hasNumber {
+				return fmt.Errorf("the claim returned %v in place of its time and transaction", row[:2])
+			}
+			i = sqlstore.Inserted{At: time.UnixMicro(micros), Transaction: strconv.FormatInt(number, 10)}
+			commit, _ = row[2].(string)
+			readOnly, _ = row[3].(string)
+			return nil
+		})
+		if err == nil && !i.At.IsZero() {
+			err = c.checkSession(ctx, tx, claim, commit, readOnly)
+		}
+		return postgres.ClaimError(err)
 	})
 	if err == nil {
 		err = sc.Keep("")
 	}
 	return i, err
+}
+
+// insertion returns the statement of a claim. It prepares the statement first if the connection lacks it.
+func (c claimer) insertion(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim) string {
+	name, isNew := sc.Name(c.prepared)
+	if name == "" {
+		return c.statement(postgres.Literals(), t, claim)
+	}
+
+	execute := "EXECUTE " + name + "(" + postgres.Values(postgres.Arguments, t, claim) + ")"
+	if isNew {
+		return "PREPARE " + name + " AS " + c.prepared + "; " + execute
+	}
+	return execute
 }
 
 // commitText fails unless a healthy transaction is open. COMMIT alone would roll a failed one back, without an error.
@@ -91,8 +116,12 @@ func commit(ctx context.Context, _ *sqlstore.Shortcut, conn sqlstore.DriverConn,
 
 // commitByTag also checks the answer, as lib/pq's Commit does: after a result that was left open, that driver can take
 // the answer to one statement for that of the next.
-func commitByTag(ctx context.Context, _ *sqlstore.Shortcut, conn sqlstore.DriverConn, guards string, _ bool) error {
-	rows, err := conn.QueryContext(ctx, guards+commitText, nil)
+func commitByTag(ctx context.Context, sc *sqlstore.Shortcut, conn sqlstore.DriverConn, guards string, _ bool) error {
+	text := commitText
+	if guards != "" && sc.Plain() { // the transaction is open, and a guard fails in an aborted one
+		text = "COMMIT"
+	}
+	rows, err := conn.QueryContext(ctx, guards+text, nil)
 	if err == nil {
 		err = rows.Close()
 	}

@@ -27,8 +27,13 @@ func Parameters() *sqldb.Binder { return &sqldb.Binder{Dialect: sqldb.Postgres} 
 
 // Literals writes values into the text. They mean the same with every client_encoding and every setting of
 // standard_conforming_strings.
-func Literals() *sqldb.Binder {
-	bytes := func(p []byte) string { return `E'\\x` + hex.EncodeToString(p) + "'::bytea" }
+func Literals() *sqldb.Binder { return literals("::text", "::bytea") }
+
+// Arguments is Literals for EXECUTE, which knows the types. It has no state.
+var Arguments = literals("", "")
+
+func literals(textCast, byteaCast string) *sqldb.Binder {
+	bytes := func(p []byte) string { return `E'\\x` + hex.EncodeToString(p) + "'" + byteaCast }
 	return &sqldb.Binder{
 		Literal: func(v any) string {
 			if p, ok := v.([]byte); ok && p != nil {
@@ -42,7 +47,7 @@ func Literals() *sqldb.Binder {
 			if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '\'' || r == '\\' }) {
 				return sqldb.PostgresUTF8(bytes([]byte(s)))
 			}
-			return "'" + s + "'::text" // the server plans it faster
+			return "'" + s + "'" + textCast // the server plans it faster
 		},
 	}
 }

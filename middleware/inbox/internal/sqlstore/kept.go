@@ -27,11 +27,11 @@ const (
 
 // kept has the prepared statements of one connection. Only the session that has borrowed it uses them.
 type kept struct {
-	closed func() bool
-	since  time.Time // it has no older statement
+	since time.Time // it has no older statement
 
-	session string            // see Shortcut.Keep
-	names   map[string]string // see Shortcut.Name
+	session string                  // see Shortcut.Keep
+	names   map[string]string       // see Shortcut.Name
+	chained map[string]preparedStmt // see Shortcuts.Chained
 	stmts   map[string]*keptStmt
 	seen    map[uint64]bool // by the hash of a text: false if it cannot be kept
 	clock   int
@@ -51,33 +51,22 @@ type preparedStmt interface {
 }
 
 var (
-	allKept sync.Map // *kept by the driver's connection, so that the inboxes of a pool share its limit
+	allKept sync.Map // *kept by connection, so that the inboxes of a pool share its limit
 	seed    = maphash.MakeSeed()
 )
 
-// keptOf returns nil if it could not tell when the connection is closed. A weak key would not do, because statements
-// refer to their connection. So each new connection removes the entries of closed ones.
+// keptOf returns nil if the connection cannot keep statements.
 func keptOf(conn *sqldb.Conn) *kept {
-	found, _ := allKept.Load(conn.Driver)
-	k, _ := found.(*kept)
-	if k != nil {
-		return k
-	}
-	closed := conn.WatchClose()
-	if closed == nil {
-		return nil
-	}
-
-	for key, value := range allKept.Range {
-		if other, ok := value.(*kept); ok && other.closed() {
-			allKept.Delete(key)
+	k := sqldb.AttachedToConn[kept](&allKept, conn)
+	if k != nil && k.since.IsZero() {
+		*k = kept{
+			since:   time.Now(),
+			names:   map[string]string{},
+			chained: map[string]preparedStmt{},
+			stmts:   map[string]*keptStmt{},
+			seen:    map[uint64]bool{},
 		}
 	}
-	k = &kept{
-		closed: closed, since: time.Now(),
-		names: map[string]string{}, stmts: map[string]*keptStmt{}, seen: map[uint64]bool{},
-	}
-	allKept.Store(conn.Driver, k)
 	return k
 }
 
@@ -106,6 +95,9 @@ func (sc *Shortcut) Keep(session string) error {
 	k := sc.kept
 	if sc.keeping = k != nil; !sc.keeping {
 		return nil
+	}
+	if sc.inherited { // only plain statements have run since the settings were read
+		session = k.session
 	}
 	if p := sc.shortcuts.pause.Load(); k.session == session && (p == nil || p.since.Before(k.since)) {
 		return nil

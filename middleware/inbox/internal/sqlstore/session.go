@@ -162,8 +162,13 @@ func (s *session) done(err error) error {
 	return Because(s.ctx, fmt.Errorf("the transaction was rolled back: %w", err))
 }
 
-// end rolls back what is open, and returns the connection.
+// end rolls back what is open, and returns the connection or hands it on.
 func (s *session) end() {
+	defer s.leave()
+	if s.handOn() {
+		return
+	}
+
 	stale := s.stalePlan || s.shortcut != nil && s.shortcut.drop.Load()
 	if stale && !s.committed { // a pooler would keep the plan on its connection to the server, for all clients
 		s.conn.Sever()
@@ -172,15 +177,17 @@ func (s *session) end() {
 		err := s.tx.Rollback()
 		s.broken = s.broken || err != nil && !errors.Is(err, sql.ErrTxDone) || s.ctx.Err() != nil
 	}
-	if s.shortcut != nil && !s.shortcut.close() {
-		s.broken = true
+	if sc := s.shortcut; sc != nil {
+		defer sc.unbind()
+		if !sc.close() || sc.handsOn { // then its session was not reset
+			s.broken = true
+		}
 	}
 	s.resetSession()
 	if s.restore != nil && !s.restore(s.broken) || s.restore == nil && s.broken {
 		s.conn.Discard()
 	}
 	s.conn.Release(cmp.Or(s.cause, s.handle.failed))
-	s.leave()
 }
 
 // resetSession keeps the session locks and the half-finished settings of repositories from the next user of the connection.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 	"sync/atomic"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -16,48 +17,85 @@ import (
 // Shortcut is a transaction that is begun and ended by text. It is still a *sql.Tx, so package sql closes its rows and
 // statements, and rolls it back when its context ends. But its pool is private, and has one connection: a shortcutConn,
 // which passes each statement to the connection that the session has borrowed.
+//
+// After its commit, a shortcut can be handed on to another session, see spares.
 type Shortcut struct {
-	session   *session
 	shortcuts *Shortcuts
+	borrowed  *sqldb.Conn
 	pool      *sql.DB
 	conn      *sql.Conn
 	raw       DriverConn
+	kept      *kept // nil if the connection keeps nothing
+	level     sql.IsolationLevel
 	drop      atomic.Bool // the server's session must end, also behind a pooler
 
+	// life ends if the context of a session ends during its transaction. Whatever interrupts a statement watches it.
+	life context.Context //nolint:containedctx // it outlasts the sessions
+	kill context.CancelFunc
+
 	// Package sql makes one call at a time. The session reads these after close.
-	watch  *watch // nil unless the driver is lib/pq
+	watch  driversql.Rows // nil unless the driver is lib/pq, see Row
 	broken bool
 
-	kept    *kept       // nil if the connection keeps nothing
-	keeping bool        // statements may use it
-	reused  []*keptStmt // in this transaction
+	inherited bool              // it was handed on at least once
+	rules     *sqldb.ReuseRules // nil until then
+	expiry    *time.Timer       // runs while it is a spare
+
+	// The rest belongs to one transaction.
+	session *session
+	unbind  func() bool // detaches life from the session's context
+	keeping bool        // statements may use kept
+	reused  []*keptStmt
+	handsOn bool // see HandsOn
 }
 
-// openShortcut sends nothing.
-func (s *session) openShortcut() (err error) {
-	sc := &Shortcut{session: s, shortcuts: s.store.d.Shortcuts}
-	if sc.raw, _ = s.conn.Driver.(DriverConn); sc.raw == nil {
-		return errors.ErrUnsupported
+// newShortcut sends nothing.
+func (s *session) newShortcut(level sql.IsolationLevel) (*Shortcut, error) {
+	raw, ok := s.conn.Driver.(DriverConn)
+	if !ok {
+		return nil, errors.ErrUnsupported
 	}
+	sc := &Shortcut{shortcuts: s.store.d.Shortcuts, borrowed: s.conn, raw: raw, level: level}
 	if sc.shortcuts.Keep > 0 {
 		sc.kept = keptOf(s.conn)
 	}
 
-	s.shortcut, sc.pool = sc, sql.OpenDB(&shortcutConn{sc, sc.raw})
-	if sc.conn, err = sc.pool.Conn(s.ctx); err == nil {
-		s.tx, err = sc.conn.BeginTx(s.ctx, nil)
+	sc.pool = sql.OpenDB(&shortcutConn{sc, raw})
+	conn, err := sc.pool.Conn(s.ctx)
+	if err != nil {
+		_ = sc.pool.Close()
+		return nil, err
 	}
+	sc.conn = conn
+	sc.life, sc.kill = context.WithCancel(context.Background())
+	return sc, nil
+}
+
+// openShortcut gives the session a transaction on a spare, or on a new shortcut if sc is nil. It sends nothing.
+func (s *session) openShortcut(sc *Shortcut, level sql.IsolationLevel) (err error) {
+	if sc == nil {
+		if sc, err = s.newShortcut(level); err != nil {
+			return err
+		}
+	}
+
+	s.shortcut = sc
+	sc.session = s
+	sc.unbind = context.AfterFunc(s.ctx, sc.kill)
+	s.tx, err = sc.conn.BeginTx(s.ctx, nil)
 	return err
 }
 
 // close waits for a rollback that package sql has begun, and reports whether the connection can be used again.
 func (sc *Shortcut) close() (usable bool) {
-	if sc.conn != nil {
-		_ = sc.conn.Close()
-	}
+	_ = sc.conn.Close()
 	_ = sc.pool.Close()
+	sc.unwatch()
 	return !sc.broken && !sc.drop.Load()
 }
+
+// Plain reports whether no statement so far can have changed the session or ended the transaction.
+func (sc *Shortcut) Plain() bool { return sc.keeping }
 
 // Tx returns the transaction and its context.
 func (sc *Shortcut) Tx() (context.Context, *sql.Tx) { return sc.session.ctx, sc.session.tx }
@@ -116,16 +154,13 @@ func (c *shortcutConn) ExecContext(ctx context.Context, query string, args []dri
 }
 
 func (c *shortcutConn) QueryContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Rows, error) {
-	if c.sc.watch == nil && c.sc.session.store.d.WatchesTx {
-		return c.sc.claimAndWatch(ctx, query, args)
-	}
 	return send(ctx, c.sc, query, args, c.raw.QueryContext, c.sc.queryKept)
 }
 
 // Commit implements driversql.Tx. The transaction holds the locks of its tables, so the guards see what its statements saw.
 func (c *shortcutConn) Commit() error {
 	sc, s := c.sc, c.sc.session
-	defer sc.unwatch()
+	sc.handsOn = sc.prepareHandOn()
 
 	ctx := s.ctx
 	if sc.watch != nil {
@@ -142,13 +177,13 @@ func (c *shortcutConn) Commit() error {
 	case guards != "" && (sc.shortcuts.Stale(err) || sqldb.IsDenied(err)): // after the rollback, a guard has other settings
 		_ = sc.outdate(err)
 	}
+	sc.handsOn = false
 	sc.rollback()
 	return err
 }
 
 // Rollback implements driversql.Tx.
 func (c *shortcutConn) Rollback() error {
-	defer c.sc.unwatch()
 	c.sc.rollback()
 	return nil
 }

@@ -27,6 +27,11 @@ type Shortcuts struct {
 	// Rollback returns a text that rolls back, and then runs guards.
 	Rollback func(guards string) string
 
+	// Chained is a claim that a connection prepares before it is handed on. Defaults to "": it needs none.
+	Chained string
+	// Reset undoes what Commit leaves on a connection that is handed on. Defaults to "": it leaves nothing.
+	Reset string
+
 	// Keep is the number of prepared statements that a connection may keep. The rest of the fields are needed only then.
 	Keep int
 	// Skips: the driver returns ErrSkip for a statement that it wants prepared, and needs that for no other.

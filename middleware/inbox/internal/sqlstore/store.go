@@ -18,9 +18,10 @@ import (
 type Store struct {
 	*Admin
 
-	db    *sql.DB
-	rules *join.Rules
-	churn churn
+	db     *sql.DB
+	rules  *join.Rules
+	churn  churn
+	spares spares
 }
 
 var _ driver.Store = (*Store)(nil)
@@ -29,7 +30,7 @@ var _ driver.Store = (*Store)(nil)
 func New(db *sql.DB, d *Backend, t Table, levels join.Isolation) *Store {
 	admin := NewAdmin(func() (*sql.DB, func() error) { return db, func() error { return nil } }, d, t)
 	rules := &join.Rules{Database: db, Strays: join.StraysOf(db), Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
-	return &Store{Admin: admin, db: db, rules: rules}
+	return &Store{Admin: admin, db: db, rules: rules, spares: spares{db: db, forced: sqldb.HandOnForced(db)}}
 }
 
 // MaxOpen implements driver.Store. If transactions take turns in memory, they need no
@@ -114,7 +115,7 @@ func (s *Store) BeginBatch(ctx context.Context, cs []driver.Claim, wait time.Dur
 
 // begin begins a transaction, and calls claim in it.
 func (s *Store) begin(ctx context.Context, wait time.Duration, isolation sql.IsolationLevel, claim func(*session) error) (driver.Session, error) {
-	for left := s.db.Stats().Idle; ; left-- {
+	for left := s.db.Stats().Idle + s.spares.count(); ; left-- {
 		session, err := s.try(ctx, wait, isolation, false, claim)
 		if err == nil {
 			return session, nil
@@ -134,7 +135,7 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 			return nil, err
 		}
 	}
-	conn, err := s.d.Connect(ctx, s.db)
+	conn, spare, err := s.connect(ctx, isolation, shortcut)
 	if err != nil {
 		leave()
 		return nil, fmt.Errorf("connect: %w", err)
@@ -144,7 +145,7 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 	session.handle.session, j.handle = session, &session.handle
 	j.join.Init(ctx, j, &j.mu, s.rules, isolation, wait)
 	if shortcut {
-		err = session.openShortcut()
+		err = session.openShortcut(spare, isolation)
 	} else {
 		err = conn.Within(sqldb.ReplyTimeout, func() error { return session.begin(s.toName(isolation)) })
 	}
@@ -157,6 +158,19 @@ func (s *Store) try(ctx context.Context, wait time.Duration, isolation sql.Isola
 		return nil, err
 	}
 	return session, nil
+}
+
+// connect returns a spare with its connection, or else a connection of the pool.
+func (s *Store) connect(ctx context.Context, level sql.IsolationLevel, shortcut bool) (*sqldb.Conn, *Shortcut, error) {
+	if shortcut && ctx.Err() == nil {
+		if spare := s.spares.take(level); spare != nil {
+			return spare.borrowed, spare, nil
+		}
+	}
+
+	s.spares.makeRoom()
+	conn, err := s.d.Connect(ctx, s.db)
+	return conn, nil, err
 }
 
 // Rules implements join.Ruled.

@@ -1,45 +1,73 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	driversql "database/sql/driver"
 	"io"
 )
 
-// watch is the result of a claim on lib/pq. It is read to its end, but closed only after the transaction. Until then the
-// driver watches its context, and cancels whatever statement runs, as it does for a transaction of its own.
-type watch struct {
-	driversql.Rows
-
-	cancel context.CancelFunc
+// Row sends a claim, and calls read for its row, if it has one. It bypasses package sql, which would start a goroutine
+// for the result. Only Shortcuts.Chained has arguments.
+func (sc *Shortcut) Row(text string, args []driversql.NamedValue, read func(row []driversql.Value) error) error {
+	var err error
+	closed := sc.conn.Raw(func(any) error { // its lock keeps out the rollback at the deadline
+		err = sc.row(text, args, read)
+		return nil // for ErrBadConn, Raw would wait until the transaction has ended
+	})
+	return cmp.Or(err, closed)
 }
 
-func (sc *Shortcut) claimAndWatch(ctx context.Context, claim string, args []driversql.NamedValue) (driversql.Rows, error) {
-	ctx, cancel := context.WithCancel(ctx)
-	rows, err := sc.raw.QueryContext(ctx, claim, args)
+// row leaves the first result on lib/pq open, though read to its end. Until the shortcut closes it, the driver watches
+// its context, and cancels whatever statement runs, as it does for a transaction of its own.
+func (sc *Shortcut) row(text string, args []driversql.NamedValue, read func(row []driversql.Value) error) (err error) {
+	ctx := sc.session.ctx
+	if err := ctx.Err(); err != nil { // package sql may have rolled back already
+		return err
+	}
+	startsWatch := sc.watch == nil && sc.session.store.d.WatchesTx
+	if startsWatch {
+		ctx = sc.life
+	} else if sc.watch != nil {
+		ctx = context.Background()
+	}
+
+	var rows driversql.Rows
+	if args == nil {
+		rows, err = sc.raw.QueryContext(ctx, text, nil)
+	} else {
+		rows, err = sc.kept.chained[text].QueryContext(ctx, args)
+	}
 	if err != nil {
-		cancel()
-		return nil, err
+		return err
 	}
-	sc.watch = &watch{rows, cancel}
-	return sc.watch, nil
+
+	err = readAll(rows, read)
+	if startsWatch {
+		sc.watch = rows
+		return err
+	}
+	return cmp.Or(err, rows.Close())
 }
 
-// Close implements driversql.Rows.
-func (w *watch) Close() (err error) {
-	for err == nil {
-		err = w.Next(nil)
+func readAll(rows driversql.Rows, read func(row []driversql.Value) error) error {
+	var unreadable error
+	row := make([]driversql.Value, len(rows.Columns()))
+	for {
+		err := rows.Next(row)
+		if err == io.EOF { //nolint:errorlint // as package sql compares it
+			return unreadable
+		}
+		if err != nil {
+			return err
+		}
+		unreadable = cmp.Or(unreadable, read(row))
 	}
-	if err == io.EOF { //nolint:errorlint // as package sql compares it
-		return nil
-	}
-	return err
 }
 
 func (sc *Shortcut) unwatch() {
-	if w := sc.watch; w != nil {
-		sc.broken = w.Rows.Close() != nil || sc.broken
-		w.cancel()
+	if sc.watch != nil && sc.watch.Close() != nil {
+		sc.broken = true
 	}
 }
 
@@ -53,10 +81,10 @@ func (sc *Shortcut) interrupt(ctx context.Context) (_ context.Context, done func
 		return context.WithoutCancel(ctx), nil
 	}
 
-	stop := context.AfterFunc(ctx, sc.watch.cancel)
+	stop := context.AfterFunc(ctx, sc.kill)
 	return context.WithoutCancel(ctx), func() {
 		if !stop() { // or the cancel request could hit a later statement
-			sc.session.conn.Sever()
+			sc.borrowed.Sever()
 		}
 	}
 }

@@ -23,7 +23,7 @@ func TestDynamicSQLNeitherFillsTheCacheNorDisplacesAStatement(t *testing.T) {
 	eachDriver(t, func(t *testing.T, d database) {
 		s, most := d.open(t, inbox.Config{}), 32
 		if d.driver == mariaDB {
-			const forClaims = 6
+			const forClaims = 8
 			most = min(most, testkit.Count(t, d.admin, "SELECT @@max_prepared_stmt_count DIV @@max_connections DIV 2")-forClaims)
 		}
 		s.warm(take, 1)

@@ -1,0 +1,116 @@
+package sqlstore
+
+import (
+	"database/sql"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	// spareWait is how long a spare waits for the next message, and so the longest that it can hold up a user of the pool.
+	spareWait = 10 * time.Millisecond
+	// forcedWait replaces it after sqldb.ForceHandOn, while no one waits for the pool.
+	forcedWait = time.Second
+)
+
+// spares are shortcuts that have just committed. The next message takes one over with its connection, its private pool
+// and its watchers. See ADR 8.
+//
+// A spare holds no lock and no snapshot. Whoever removes it from the list owns it.
+type spares struct {
+	db     *sql.DB
+	forced bool // see sqldb.ForceHandOn
+
+	mu        sync.Mutex
+	list      []*Shortcut // the oldest first
+	lastClaim time.Time
+	busy      bool // claims follow each other within spareWait
+}
+
+func (s *spares) poolIsFull() bool {
+	pool := s.db.Stats()
+	return pool.MaxOpenConnections > 0 && pool.InUse >= pool.MaxOpenConnections
+}
+
+// take returns a spare for a claim at an isolation level, or nil.
+func (s *spares) take(level sql.IsolationLevel) *Shortcut {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	now := time.Now()
+	s.busy = isRealTime(now) && (s.forced || len(s.list) > 0 || now.Sub(s.lastClaim) < spareWait)
+	s.lastClaim = now
+
+	for i, sc := range slices.Backward(s.list) {
+		if sc.level == level && sc.rules.Allow() {
+			s.list = slices.Delete(s.list, i, i+1)
+			sc.expiry.Stop()
+			return sc
+		}
+	}
+	return nil
+}
+
+// isRealTime is false under testing/synctest, whose clock has no monotonic reading. That clock stops at the end of a
+// test, so the goroutines of a spare would never end.
+func isRealTime(now time.Time) bool {
+	return now != now.Round(0) //nolint:staticcheck,revive // Equal ignores the difference
+}
+
+// accepts reports whether a shortcut that is about to commit should become a spare.
+func (s *spares) accepts() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.busy && (s.forced || !s.poolIsFull())
+}
+
+func (s *spares) put(sc *Shortcut) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.list = append(s.list, sc)
+	if sc.expiry == nil {
+		sc.expiry = time.AfterFunc(spareWait, func() { s.expire(sc) })
+	} else {
+		sc.expiry.Reset(spareWait)
+	}
+}
+
+// expire returns the connection of a spare to the pool, unless a claim has taken it meanwhile.
+func (s *spares) expire(sc *Shortcut) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	i := slices.Index(s.list, sc)
+	switch {
+	case i < 0:
+	case s.forced && time.Since(s.lastClaim) < forcedWait && sc.rules.Allow():
+		sc.expiry.Reset(spareWait)
+	default:
+		s.list = slices.Delete(s.list, i, i+1)
+		go sc.release()
+	}
+}
+
+// makeRoom returns all spares to a full pool, for a transaction that needs a connection from there. It does not wait,
+// because their server may be frozen.
+func (s *spares) makeRoom() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if len(s.list) == 0 || !s.poolIsFull() {
+		return
+	}
+	for _, sc := range s.list {
+		sc.expiry.Stop()
+		go sc.release()
+	}
+	s.list = nil
+}
+
+func (s *spares) count() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.list)
+}
