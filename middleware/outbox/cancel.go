@@ -86,7 +86,9 @@ func (t *Tx) deleteTimers(name, where string, args []any) (res sql.Result, err e
 }
 
 func (t *Tx) insertFence(table, name string) (id int64, err error) {
-	res, err := t.run("INSERT INTO "+table+" ("+laterTable.Inserted+") VALUES ('9999-01-01', ?, '-', '-', '-', '-', '-')", name)
+	const never = "9999-01-01" // as a literal, it would keep the statement from being cached
+
+	res, err := t.run("INSERT INTO "+table+" ("+laterTable.Inserted+") VALUES (?, ?, '-', '-', '-', '-', '-')", never, name)
 	if err != nil {
 		return 0, err
 	}

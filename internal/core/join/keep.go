@@ -3,6 +3,8 @@ package join
 import (
 	"regexp"
 	"slices"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Reuse is what the text of a statement shows about keeping it prepared on a connection.
@@ -28,10 +30,37 @@ const LongestKept = 8 << 10
 // readOnce matches the literals whose value depends on when they were parsed, or on a setting at that time.
 var readOnce = regexp.MustCompile(`\b(now|today|tomorrow|yesterday)\b|\d\D+\d|\d{4}|\\`)
 
+// sessionNeutral has the built-in functions and keywords of Sekali's own statements that are not harmless. They leave the
+// session as it is, and the server evaluates them at each execution. But one may take a lock, and on another database
+// its name may be a user's function.
+var sessionNeutral = map[*sqldb.Dialect]map[string]bool{
+	sqldb.Postgres: setOf(`clock_timestamp convert_from pg_advisory_xact_lock strpos textin textout`),
+	sqldb.MySQL:    setOf(`index instr timestampadd timestampdiff utc_timestamp`),
+}
+
+// inspects reports whether a query is one with which a Join only reads the catalog or the server's counters.
+func (w *Words) inspects(query string) bool {
+	switch query {
+	case replacedTables, lockedTables, findLocking, rowsWritten, hiding[w.Dialect]:
+		return true
+	}
+	return false
+}
+
+// isReadOnce reports whether a prepared statement could give a token another value than a new statement.
+func (w *Words) isReadOnce(t token) bool {
+	isEpoch := w.Dialect == sqldb.MySQL && t.spelling == sqldb.MySQLEpoch
+	return t.kind == literal && !isEpoch && readOnce.MatchString(t.text)
+}
+
 // Reuse reads a statement.
 func (w *Words) Reuse(query string) (r Reuse) {
+	if w.inspects(query) {
+		return Reuse{}
+	}
+
 	s := w.read(Statement{SQL: query})
-	if len(s.parts) != 1 || len(s.calls) > 0 {
+	if len(s.parts) != 1 || s.callsUnknown {
 		return Reuse{Unsettles: true}
 	}
 	switch s.tokens.at(0).text {
@@ -47,7 +76,7 @@ func (w *Words) Reuse(query string) (r Reuse) {
 	}
 
 	for i, t := range s.tokens {
-		if t.kind == literal && readOnce.MatchString(t.text) {
+		if w.isReadOnce(t) {
 			return Reuse{}
 		}
 		r.Constants = r.Constants || t.kind == literal || s.tokens.is(i, "cast") || t.kind == symbol && t.text[0] == ':'

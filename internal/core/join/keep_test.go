@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 func TestALongStatementIsNotKept(t *testing.T) {
@@ -34,6 +36,34 @@ func TestTheTextShowsTheTablesOfAKeptStatement(t *testing.T) {
 	} {
 		if r := postgres.Reuse(query); fmt.Sprint(r.Tables, r.Doubtful) != want {
 			t.Errorf("%q: %v %v, want %s", query, r.Tables, r.Doubtful, want)
+		}
+	}
+}
+
+func TestOnlyBuiltInFunctionsOfTheDatabaseLeaveTheCacheOn(t *testing.T) {
+	for query, keptOn := range map[string]*sqldb.Dialect{
+		"SELECT pg_advisory_xact_lock(n) FROM a":       sqldb.Postgres,
+		"SELECT instr(m, n) FROM a":                    sqldb.MySQL,
+		"SELECT pg_advisory_lock(n) FROM a":            nil,
+		"SELECT strpos(m, n), s.strpos(m, n) FROM a":   nil,
+		"INSERT INTO a AS b (n) VALUES (use_tenant())": nil,
+	} {
+		for _, dialect := range []*sqldb.Dialect{sqldb.Postgres, sqldb.MySQL} {
+			w := Words{Dialect: dialect}
+			if r := w.Reuse(query); r.Keep != (dialect == keptOn) || r.Unsettles == r.Keep {
+				t.Errorf("%q on %s: %+v", query, dialect, r)
+			}
+			if len(w.read(Statement{SQL: query}).calls) == 0 {
+				t.Errorf("%q on %s: a Join would not ask what the function does", query, dialect)
+			}
+		}
+	}
+}
+
+func TestTheCheckOfASnapshotLeavesTheCacheOn(t *testing.T) {
+	for _, query := range []string{replacedTables, lockedTables} {
+		if postgres.Reuse(query).Unsettles {
+			t.Errorf("%.50q switches it off", query)
 		}
 	}
 }

@@ -39,6 +39,7 @@ type statement struct {
 	readsLastID     bool
 	setsTransaction bool
 	altersSession   bool
+	callsUnknown    bool // one of calls is not sessionNeutral
 }
 
 // part is one statement of several in a text or a batch.
@@ -182,19 +183,25 @@ func (s *statement) addNames(d *sqldb.Dialect, ts tokens, writes bool) {
 		if at := ts.tableAfter(i); at >= 0 && writes {
 			table, s.changed = at, append(s.changed, ts.at(at).text)
 		}
-		if !t.isName() || !ts.is(i+1, "(") || i == table && !ts.is(i-1, "from") {
+		isAlias := table >= 0 && i == table+2 && ts.is(i-1, "as")
+		beforeColumns := isAlias || i == table && !ts.is(i-1, "from")
+		if !t.isName() || !ts.is(i+1, "(") || beforeColumns {
 			continue
 		}
 
 		qualified := ts.is(i-1, ".")
+		bare := t.kind == word && !qualified
 		s.readsLastID = s.readsLastID || ts.is(i+2, ")") && slices.Contains(lastIDs, t.text)
 		s.locks |= lockFunctions[d][t.text].use
 		switch {
-		case d == sqldb.SQLite, t.kind == word && !qualified && harmless[t.text]: // no function of SQLite writes
+		case d == sqldb.SQLite, bare && harmless[t.text]: // no function of SQLite writes
 		case d == sqldb.MySQL && qualified: // the server is asked only about the current database
 			s.effect, s.opaque = max(s.effect, changesState), true
-		case !slices.Contains(s.calls, t.text):
-			s.calls = append(s.calls, t.text)
+		default:
+			s.callsUnknown = s.callsUnknown || !bare || !sessionNeutral[d][t.text]
+			if !slices.Contains(s.calls, t.text) {
+				s.calls = append(s.calls, t.text)
+			}
 		}
 	}
 }

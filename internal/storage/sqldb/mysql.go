@@ -10,14 +10,17 @@ import (
 	"time"
 )
 
+// MySQLEpoch is the literal from which times are counted.
+const MySQLEpoch = "'1970-01-01 00:00:00'"
+
 // MySQL is also MariaDB. DDL cannot be rolled back there, so each step of a migration commits.
 var MySQL = &Dialect{
 	Name: "mysql", ForUpdate: " FOR UPDATE", TryForUpdate: " FOR UPDATE NOWAIT", GroupJumps: true,
 
 	networked: true,
 	words:     strings.NewReplacer("now()", "UTC_TIMESTAMP(6)"),
-	micros:    "TIMESTAMPDIFF(MICROSECOND, '1970-01-01 00:00:00', %s)",
-	at:        "TIMESTAMPADD(MICROSECOND, %s, '1970-01-01 00:00:00')",
+	micros:    "TIMESTAMPDIFF(MICROSECOND, " + MySQLEpoch + ", %s)",
+	at:        "TIMESTAMPADD(MICROSECOND, %s, " + MySQLEpoch + ")",
 	text:      "CAST(%s AS BINARY)",
 	settings: "SELECT concat('USE `', replace(DATABASE(), '`', '``'), '`'), concat('`', replace(DATABASE(), '`', '``'), '`.'), CASE WHEN @@GLOBAL.innodb_flush_log_at_trx_commit NOT IN (1, 3) " +
 		"THEN 'innodb_flush_log_at_trx_commit is not 1' WHEN @@GLOBAL.log_bin = 1 AND @@GLOBAL.sync_binlog <> 1 THEN 'sync_binlog is not 1' ELSE '' END, " +

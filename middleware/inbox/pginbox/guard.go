@@ -46,6 +46,10 @@ FROM tables`
 // whose result has changed, so the guard is one that selects all columns of the same tables. Nor does the server notice
 // a new table that hides one on the search path: then the guard's LIMIT is negative, which is an error.
 func guard(ctx context.Context, conn sqlstore.DriverConn, r join.Reuse) (g sqlstore.Guard, ok bool, err error) {
+	if len(r.Tables)+len(r.Doubtful) == 0 && !r.Constants { // it names no table and no type
+		return g, true, nil
+	}
+
 	b := postgres.Literals()
 	array := func(names []string) string {
 		return "ARRAY[" + sqlstore.Join(names, ", ", func(_ int, name string) string { return b.Text(name) }) + "]::text[]"
