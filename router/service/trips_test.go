@@ -5,6 +5,10 @@ import (
 	"fmt"
 	"math"
 	"regexp"
+	"runtime"
+	"runtime/debug"
+	"runtime/metrics"
+	"slices"
 	"strings"
 	"testing"
 
@@ -17,30 +21,57 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
+	ordering "github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// The round trips are those of docs/design/performance.md, counted on the wire.
-func TestRoundTripsOfTheREADMEsProgram(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	for driver, want := range map[string]struct{ alone, withEvent int }{
-		"pgxpool":  {3, 3},
-		"postgres": {3, 4},
-		"pgx":      {4, 5},
-		"mysql":    {3, 4},
+// Round trips are counted on the wire, and must be exact. Goroutines and allocations are limits. They are counted for
+// the whole process, so this test is not parallel. Allocations include the test's publishing, and are highest without
+// inlining, as in "make test".
+func TestTheCountsOfAMessage(t *testing.T) {
+	for driver, want := range map[string]struct{ trips, ordered, withEvent, goroutines, allocations int }{
+		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 1, allocations: 168},
+		"postgres": {trips: 3, ordered: 6, withEvent: 4, goroutines: 6, allocations: 282},
+		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 5, allocations: 279},
+		"mysql":    {trips: 3, ordered: 7, withEvent: 4, goroutines: 5, allocations: 234},
 	} {
 		t.Run(driver, func(t *testing.T) {
-			t.Parallel()
 			r := newTripsRig(t, driver)
-			if got := r.fewest("order", want.alone); got != want.alone {
-				t.Errorf("a message takes %d round trips, want %d", got, want.alone)
+			if hasRaceDetector() {
+				want.allocations = math.MaxInt // sync.Pool then drops items at random
 			}
-			if got := r.fewest("event", want.withEvent); got != want.withEvent {
+
+			plain := r.fewest("plain", messageCounts{want.trips, want.goroutines, want.allocations})
+			t.Logf("a plain message: %+v", plain)
+			if plain.trips != want.trips {
+				t.Errorf("a message takes %d round trips, want %d", plain.trips, want.trips)
+			}
+			if plain.goroutines > want.goroutines {
+				t.Errorf("it starts %d goroutines, want at most %d", plain.goroutines, want.goroutines)
+			}
+			if plain.allocations > want.allocations {
+				t.Errorf("it makes %d allocations, want at most %d", plain.allocations, want.allocations)
+			}
+
+			if got := r.fewestTrips("ordered", want.ordered); got != want.ordered {
+				t.Errorf("with ordering, it takes %d round trips, want %d", got, want.ordered)
+			}
+			if got := r.fewestTrips("event", want.withEvent); got != want.withEvent {
 				t.Errorf("with an event, it takes %d round trips, want %d", got, want.withEvent)
 			}
 		})
 	}
+}
+
+func hasRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+}
+
+type messageCounts struct{ trips, goroutines, allocations int }
+
+func (c messageCounts) within(limit messageCounts) bool {
+	return c.trips <= limit.trips && c.goroutines <= limit.goroutines && c.allocations <= limit.allocations
 }
 
 // tripsRig is a service behind a proxy. A message whose ID begins with "event" makes it publish one.
@@ -48,7 +79,7 @@ type tripsRig struct {
 	t     *testing.T
 	proxy *inboxtest.Proxy
 	ch    *amqp.Channel
-	done  chan int // the proxy's count after each message
+	done  chan messageCounts // the totals after each message
 	sent  func() bool
 }
 
@@ -64,7 +95,7 @@ func newTripsRig(t *testing.T, driver string) *tripsRig {
 	testkit.Exec(t, db, "CREATE TABLE stock (item VARCHAR(20) PRIMARY KEY, n INT NOT NULL)", "INSERT INTO stock VALUES ('apple', 0)")
 
 	server, broker := regexp.MustCompile(`[@(]([^@()/]+:[0-9]+)`).FindStringSubmatch(direct)[1], testkit.NewVirtualHost(t)
-	r := &tripsRig{t: t, proxy: inboxtest.NewProxy(t, server), ch: testkit.Channel(t, broker), done: make(chan int, 1)}
+	r := &tripsRig{t: t, proxy: inboxtest.NewProxy(t, server), ch: testkit.Channel(t, broker), done: make(chan messageCounts, 1)}
 	r.sent = func() bool { return count(t, db, "sekali_outbox") == 0 }
 	testkit.Declare(t, r.ch, nil, "reserved")
 
@@ -73,7 +104,7 @@ func newTripsRig(t *testing.T, driver string) *tripsRig {
 			t.Errorf("%v: %v", e.Outcome, e.Err)
 		}
 		select {
-		case r.done <- r.proxy.Trips():
+		case r.done <- r.totals():
 		case <-t.Context().Done():
 		}
 	}}}
@@ -82,12 +113,14 @@ func newTripsRig(t *testing.T, driver string) *tripsRig {
 	type order struct {
 		ID string `json:"id"`
 	}
-	service.Handle(app, service.Topic[order]{Name: "orders"}, func(ctx context.Context, o order) error {
+	handle := func(ctx context.Context, o order) error {
 		if err := exec(ctx, update, "apple"); err != nil || !strings.HasPrefix(o.ID, "event") {
 			return err
 		}
 		return service.Topic[order]{Name: "reserved"}.Publish(ctx, app, o)
-	}, service.Options{Key: "json:/id"})
+	}
+	service.Handle(app, service.Topic[order]{Name: "orders"}, handle, service.Options{Key: "json:/id"})
+	service.Handle(app, service.Topic[order]{Name: "steps"}, handle, service.Options{Key: "json:/id", Order: &ordering.Config{}})
 	start(t, app)
 
 	return r
@@ -121,16 +154,55 @@ func openOnDriver(t *testing.T, driver, source, broker string, c service.Config)
 	}
 }
 
-// fewest sends messages one at a time, until one takes no more than enough round trips. The service's other work, and a connection's
-// first use, can only add to a count.
-func (r *tripsRig) fewest(kind string, enough int) int {
-	least := math.MaxInt
-	for i := 0; i < 100 && least > enough; i++ {
-		until(r.t, "the outbox is empty", r.sent)
-		before, body := r.proxy.Trips(), fmt.Sprintf(`{"id": "%s-%d"}`, kind, i)
-		testkit.Must(r.t, r.ch.PublishWithContext(r.t.Context(), "", "orders", true, false, amqp.Publishing{Body: []byte(body)}))
-		least = min(least, <-r.done-before)
+// totals returns the counts so far.
+func (r *tripsRig) totals() messageCounts {
+	trips := r.proxy.Trips() // first, because the commit has woken the relay
+	started := []metrics.Sample{{Name: "/sched/goroutines-created:goroutines"}}
+	metrics.Read(started)
+	var memory runtime.MemStats
+	runtime.ReadMemStats(&memory)
+
+	return messageCounts{trips, int(started[0].Value.Uint64()), int(memory.Mallocs)}
+}
+
+// handle sends the nth message of a kind, and returns the totals after its commit.
+func (r *tripsRig) handle(kind string, n int) messageCounts {
+	queue := "orders"
+	msg := amqp.Publishing{Body: fmt.Appendf(nil, `{"id": "%s-%d"}`, kind, n)}
+	if kind == "ordered" {
+		queue = "steps"
+		msg.Headers = amqp.Table{ordering.GroupHeader: "apples", ordering.NumberHeader: int64(n)}
+	}
+	testkit.Must(r.t, r.ch.PublishWithContext(r.t.Context(), "", queue, true, false, msg))
+
+	return <-r.done
+}
+
+// fewest sends messages one at a time, and returns the lowest counts from one commit to the next. The service's other
+// work, and a connection's first use, can only add to a count, so it sends more while the counts are above enough.
+func (r *tripsRig) fewest(kind string, enough messageCounts) messageCounts {
+	const atLeast, atMost = 10, 200
+	least := messageCounts{math.MaxInt, math.MaxInt, math.MaxInt}
+	before := r.handle(kind, 1)
+	for n := 2; n <= atMost; n++ {
+		if kind == "event" {
+			testkit.Until(r.t, "the outbox is empty", r.sent)
+			before = r.totals()
+		}
+
+		after := r.handle(kind, n)
+		least.trips = min(least.trips, after.trips-before.trips)
+		least.goroutines = min(least.goroutines, after.goroutines-before.goroutines)
+		least.allocations = min(least.allocations, after.allocations-before.allocations)
+		if n >= atLeast && least.within(enough) {
+			break
+		}
+		before = after
 	}
 
 	return least
+}
+
+func (r *tripsRig) fewestTrips(kind string, enough int) int {
+	return r.fewest(kind, messageCounts{enough, math.MaxInt, math.MaxInt}).trips
 }

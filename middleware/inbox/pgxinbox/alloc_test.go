@@ -7,14 +7,12 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
 
 // TestAllocations checks that a new message allocates little: a service does this for each one.
 func TestAllocations(t *testing.T) {
-	testkit.FullOnly(t)
 	const most = 36 // of Do and the store, without the handler's own
 	b := newBench(t, inbox.Config{})
 	n := 0
