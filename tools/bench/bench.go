@@ -60,8 +60,8 @@ type scenario struct {
 var scenarios []scenario
 
 func bench(ctx context.Context, t *tool) {
-	rounds := t.flags.Int("rounds", 5, "rounds into which the turns are grouped; medians count")
-	messages := t.flags.Int("messages", 6400, "timed messages of each variant, in all rounds together")
+	rounds := t.flags.Int("rounds", 5, "rounds of the stored lanes; medians count")
+	messages := t.flags.Int("messages", 6400, "timed messages of each variant, in all turns together")
 	turn := t.flags.Int("turn", 10*workers, "messages of a turn; batches get six times as many, and slow systems half")
 	trip := t.flags.Duration("trip", 0, "latency added to each round trip to the database, such as 500us")
 	tolerance := t.flags.Float64("tolerance", 0.2, "share of -trip by which the measured latency may differ")
@@ -93,8 +93,7 @@ func bench(ctx context.Context, t *tool) {
 		baseline = buildBaseline(ctx, t, *against)
 	}
 
-	perRound := *messages / *rounds
-	plan := schedule{rounds: *rounds, turns: max(1, perRound / *turn), messages: *turn, trip: *trip}
+	plan := schedule{turns: max(1, *messages / *turn), messages: *turn, trip: *trip}
 	for _, row := range rows {
 		all := []*contender{{name: "checkout", program: self, system: row, profiles: files}}
 		if baseline != "" && !row.byHand() && !lacks(ctx, *against, row.transport()) {

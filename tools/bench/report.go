@@ -28,6 +28,8 @@ type figure struct {
 	Value  float64   `json:"value"`
 	Unit   string    `json:"unit"`
 	Rounds []float64 `json:"rounds"`
+	// Margin is two standard errors, for a ratio of alternating turns.
+	Margin float64 `json:"margin,omitempty"`
 }
 
 // add notes a value. Values of the same name are rounds.
@@ -102,6 +104,9 @@ func (r *report) print(w io.Writer, asJSON bool) error {
 		spread := ""
 		if len(f.Rounds) > 1 {
 			spread = fmt.Sprintf("%s to %s", number(slices.Min(f.Rounds)), number(slices.Max(f.Rounds)))
+		}
+		if f.Margin > 0 {
+			spread = "± " + number(f.Margin)
 		}
 		fmt.Fprintf(t, "%s\t%s %s\t%s\n", f.Name, number(f.Value), f.Unit, spread)
 	}

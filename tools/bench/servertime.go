@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -91,21 +92,31 @@ func readProcesses() processes {
 	return all
 }
 
-// treeTime returns the processor time of a process and its descendants, ended ones included. It is 0 for an unknown ID.
-func (all processes) treeTime(pid int) time.Duration {
-	root, known := all[pid]
-	if !known {
-		return 0
-	}
-
-	total := processTime(pid) + root.endedChildren
+// tree returns a process and its descendants.
+func (all processes) tree(pid int) processes {
+	members := processes{pid: all[pid]}
 	for id, p := range all {
 		if p.parent == pid {
-			total += all.treeTime(id)
+			maps.Copy(members, all.tree(id))
 		}
 	}
 
-	return total
+	return members
+}
+
+// treeTime returns the processor time of a process and its descendants, ended ones included. It reads again if one ends
+// meanwhile, because its time then moves to its parent.
+func treeTime(pid int) time.Duration {
+	for {
+		members := readProcesses().tree(pid)
+		var total time.Duration
+		for id, p := range members {
+			total += processTime(id) + p.endedChildren
+		}
+		if maps.Equal(members, readProcesses().tree(pid)) {
+			return total
+		}
+	}
 }
 
 // processTime reads the clock of clock_getcpuclockid(3), which counts nanoseconds and includes ended threads.

@@ -56,6 +56,8 @@ func (a app) run(ctx context.Context, w work) error {
 	}
 	if a.ordered {
 		options.Order = &ordering.Config{}
+	}
+	if a.held > 0 {
 		if err := holdBehindGap(ctx, w, a.held); err != nil {
 			return err
 		}

@@ -21,8 +21,7 @@ const (
 
 // schedule is how the variants of a row take turns.
 type schedule struct {
-	rounds   int
-	turns    int // of each variant in a round
+	turns    int // of each variant
 	messages int // of a turn, before system.turnSize
 	trip     time.Duration
 }
@@ -39,13 +38,7 @@ type contender struct {
 	databasePID, brokerPID int // 0 if the server is not a local process
 	effects                int
 	counts                 report
-	rounds                 []cost
-}
-
-// cost is the sum of some turns.
-type cost struct {
-	messages                          int
-	elapsed, client, database, broker time.Duration
+	costs                  costs
 }
 
 // compare measures a row. The first contender's figures are divided by each other contender's.
@@ -61,16 +54,15 @@ func (s schedule) compare(ctx context.Context, t *tool, row string, all []*conte
 		c.count(ctx, t, countingTurns*c.system.turnSize(s.messages))
 	}
 
-	for turn := range s.rounds * s.turns {
+	for range s.turns {
 		for _, i := range rand.Perm(len(all)) {
 			c := all[i]
-			c.turn(ctx, t, c.system.turnSize(s.messages), &c.rounds[turn/s.turns])
+			c.timeTurn(ctx, t, c.system.turnSize(s.messages))
 		}
 	}
 
-	own := all[0].timings()
 	for _, other := range all[1:] {
-		t.addRatios(row+" to "+other.name, own, other.timings())
+		t.addRatios(row+" to "+other.name, all[0].costs, other.costs)
 	}
 	for _, c := range all {
 		t.must(c.db.Close())
@@ -85,7 +77,7 @@ func (c *contender) start(t *tool, s schedule) {
 	process, err := startProgram(c.program, os.Stderr, "bench-variant", "-json")
 	t.must(err)
 	c.process = process
-	c.rounds = make([]cost, s.rounds)
+	c.costs = costs{}
 	t.Cleanup(c.stop)
 
 	surplus := 5 * workers // keeps the consumer busy to the end of its last turn
@@ -95,7 +87,7 @@ func (c *contender) start(t *tool, s schedule) {
 	size := c.system.turnSize(s.messages)
 	t.must(process.in.Encode(variantConfig{
 		System:   c.system.name,
-		Backlog:  (warmUpTurns+countingTurns+s.rounds*s.turns)*size + surplus,
+		Backlog:  (warmUpTurns+countingTurns+s.turns)*size + surplus,
 		WarmUp:   warmUpTurns * size,
 		Trip:     s.trip,
 		Profiles: c.profiles,
@@ -153,71 +145,56 @@ func (c *contender) newEffects(ctx context.Context, t *tool) int {
 	return c.effects - before
 }
 
-// turn runs one turn, and adds its cost to sum.
-func (c *contender) turn(ctx context.Context, t *tool, messages int, sum *cost) (usage clientUsage) {
-	before := readProcesses()
-	sum.database -= before.treeTime(c.databasePID)
-	sum.broker -= before.treeTime(c.brokerPID)
-
+func (c *contender) turn(t *tool, messages int) (usage clientUsage) {
 	t.must(c.process.in.Encode(messages))
 	c.receive(t, &usage)
-
-	after := readProcesses()
-	sum.database += after.treeTime(c.databasePID)
-	sum.broker += after.treeTime(c.brokerPID)
-	sum.client += usage.Processor
-	sum.elapsed += usage.Elapsed
-	sum.messages += c.newEffects(ctx, t)
 
 	return usage
 }
 
+// serverTimes returns the processor time that the servers have used so far.
+func (c *contender) serverTimes() (database, broker time.Duration) {
+	if c.databasePID != 0 {
+		database = treeTime(c.databasePID)
+	}
+	if c.brokerPID != 0 {
+		broker = processTime(c.brokerPID) // its children handle no messages, and RabbitMQ's periodic checks would add noise
+	}
+
+	return database, broker
+}
+
+// timeTurn runs one turn, and notes its costs.
+func (c *contender) timeTurn(ctx context.Context, t *tool, messages int) {
+	databaseBefore, brokerBefore := c.serverTimes()
+	usage := c.turn(t, messages)
+	database, broker := c.serverTimes()
+	database -= databaseBefore
+	broker -= brokerBefore
+
+	handled := c.newEffects(ctx, t)
+	c.costs.add(elapsedTime, usage.Elapsed, handled)
+	c.costs.add(clientTime, usage.Processor, handled)
+	if c.databasePID != 0 {
+		c.costs.add(databaseTime, database, handled)
+	}
+	if c.brokerPID != 0 {
+		c.costs.add(brokerTime, broker, handled)
+	}
+	if c.databasePID != 0 && c.brokerPID != 0 {
+		c.costs.add(totalTime, usage.Processor+database+broker, handled)
+	}
+}
+
+// count runs one turn, and notes its counts.
 func (c *contender) count(ctx context.Context, t *tool, messages int) {
 	c.newEffects(ctx, t) // of the warm-up
-	var sum cost
-	usage := c.turn(ctx, t, messages, &sum)
+	usage := c.turn(t, messages)
 
-	handled := float64(sum.messages)
+	handled := float64(c.newEffects(ctx, t))
 	c.counts.add("round trips", float64(usage.RoundTrips)/handled, "a message")
 	c.counts.add("goroutines", float64(usage.Goroutines)/handled, "a message")
 	c.counts.add("allocations", float64(usage.Allocations)/handled, "a message")
-}
-
-// timings returns the rate and the processor times of each round.
-func (c *contender) timings() *report {
-	r := &report{}
-	for _, round := range c.rounds {
-		messages := float64(round.messages)
-		addTime := func(name string, used time.Duration) {
-			r.add(name, float64(used.Microseconds())/messages, "µs a message")
-		}
-
-		r.add("rate", messages/round.elapsed.Seconds(), "messages/s")
-		if c.databasePID != 0 && c.brokerPID != 0 {
-			addTime("total time", round.client+round.database+round.broker)
-		}
-		addTime("client time", round.client)
-		if c.databasePID != 0 {
-			addTime("database time", round.database)
-		}
-		if c.brokerPID != 0 {
-			addTime("broker time", round.broker)
-		}
-	}
-
-	return r
-}
-
-// addRatios divides each figure by the other's in the same round.
-func (r *report) addRatios(label string, own, other *report) {
-	for _, f := range own.Figures {
-		divisor := other.figure(f.Name)
-		for round, value := range f.Rounds {
-			if divisor != nil && divisor.Rounds[round] > 0 {
-				r.add("ratio, "+label+", "+f.Name, value/divisor.Rounds[round], "")
-			}
-		}
-	}
 }
 
 // finish adds the variant's figures, and the result of its check of the effects.
@@ -229,13 +206,12 @@ func (c *contender) finish(t *tool, label string) {
 	for _, fault := range final.Faults {
 		t.faultf("%s: %s", label, fault)
 	}
-	for _, f := range slices.Concat(c.timings().Figures, c.counts.Figures, final.Figures) {
+	t.addCosts(label, c.costs)
+	for _, f := range slices.Concat(c.counts.Figures, final.Figures) {
 		name := label + ", " + f.Name
 		if slices.Contains([]string{"messages", "lost", "doubled"}, f.Name) {
 			name = f.Name // one line for all variants
 		}
-		for _, value := range f.Rounds {
-			t.add(name, value, f.Unit)
-		}
+		t.add(name, f.Value, f.Unit)
 	}
 }
