@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
@@ -31,9 +32,9 @@ import (
 func TestTheCountsOfAMessage(t *testing.T) {
 	for driver, want := range map[string]struct{ trips, ordered, withEvent, goroutines, allocations int }{
 		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 1, allocations: 168},
-		"postgres": {trips: 3, ordered: 6, withEvent: 4, goroutines: 6, allocations: 282},
-		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 5, allocations: 279},
-		"mysql":    {trips: 3, ordered: 7, withEvent: 4, goroutines: 5, allocations: 234},
+		"postgres": {trips: 3, ordered: 4, withEvent: 4, goroutines: 2, allocations: 229},
+		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 5, allocations: 287},
+		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 2, allocations: 191},
 	} {
 		t.Run(driver, func(t *testing.T) {
 			r := newTripsRig(t, driver)
@@ -142,6 +143,7 @@ func openOnDriver(t *testing.T, driver, source, broker string, c service.Config)
 
 	db := testkit.Pool(t, driver, source)
 	db.SetMaxIdleConns(32)
+	sqldb.ForceHandOn(db) // or the counts would depend on the time between messages
 	database := pginbox.Database(db, pginbox.Config{})
 	if driver == "mysql" {
 		database = mysqlinbox.Database(db, mysqlinbox.Config{})
