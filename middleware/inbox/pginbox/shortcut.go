@@ -99,7 +99,7 @@ func (c claimer) insertion(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver
 		return c.statement(postgres.Literals(), t, claim)
 	}
 
-	execute := "EXECUTE " + name + "(" + postgres.Values(postgres.Arguments, t, claim) + ")"
+	execute := postgres.Execute(name, t, claim)
 	if isNew {
 		return "PREPARE " + name + " AS " + c.prepared + "; " + execute
 	}

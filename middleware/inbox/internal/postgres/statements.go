@@ -27,13 +27,8 @@ func Parameters() *sqldb.Binder { return &sqldb.Binder{Dialect: sqldb.Postgres} 
 
 // Literals writes values into the text. They mean the same with every client_encoding and every setting of
 // standard_conforming_strings.
-func Literals() *sqldb.Binder { return literals("::text", "::bytea") }
-
-// Arguments is Literals for EXECUTE, which knows the types. It has no state.
-var Arguments = literals("", "")
-
-func literals(textCast, byteaCast string) *sqldb.Binder {
-	bytes := func(p []byte) string { return `E'\\x` + hex.EncodeToString(p) + "'" + byteaCast }
+func Literals() *sqldb.Binder {
+	bytes := func(p []byte) string { return `E'\\x` + hex.EncodeToString(p) + "'::bytea" }
 	return &sqldb.Binder{
 		Literal: func(v any) string {
 			if p, ok := v.([]byte); ok && p != nil {
@@ -44,12 +39,50 @@ func literals(textCast, byteaCast string) *sqldb.Binder {
 			return fmt.Sprint(v)
 		},
 		String: func(_ *sqldb.Binder, s string) string {
-			if strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '\'' || r == '\\' }) {
+			if needsEscape(s) {
 				return sqldb.PostgresUTF8(bytes([]byte(s)))
 			}
-			return "'" + s + "'" + textCast // the server plans it faster
+			return "'" + s + "'::text" // the server plans it faster
 		},
 	}
+}
+
+func needsEscape(s string) bool {
+	return strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '\'' || r == '\\' })
+}
+
+// Execute returns the EXECUTE of a prepared Claim. Its arguments are Values as literals, without the casts.
+func Execute(name string, t sqlstore.Table, c driver.Claim) string {
+	text := make([]byte, 0, 512)
+	text = append(text, "EXECUTE "...)
+	text = append(text, name...)
+	text = appendText(append(text, '('), c.Consumer)
+	text = appendText(append(text, ','), c.Key)
+	if t.Fingerprint {
+		text = appendBytes(append(text, ','), c.Fingerprint)
+	}
+	if t.Content {
+		text = appendBytes(append(text, ','), c.Content)
+	}
+	return string(append(text, ')'))
+}
+
+func appendText(text []byte, s string) []byte {
+	if needsEscape(s) {
+		return append(text, Literals().Text(s)...)
+	}
+	text = append(text, '\'')
+	text = append(text, s...)
+	return append(text, '\'')
+}
+
+func appendBytes(text, p []byte) []byte {
+	if len(p) == 0 {
+		return append(text, "NULL"...)
+	}
+	text = append(text, `E'\\x`...)
+	text = hex.AppendEncode(text, p)
+	return append(text, '\'')
 }
 
 // SyncCommit is the synchronous_commit of a claim's transaction. Empty leaves that of the session.

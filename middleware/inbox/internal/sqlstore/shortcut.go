@@ -28,6 +28,7 @@ type Shortcut struct {
 	kept      *kept // nil if the connection keeps nothing
 	level     sql.IsolationLevel
 	drop      atomic.Bool // the server's session must end, also behind a pooler
+	executing atomic.Bool // see severs
 
 	// life ends if the context of a session ends during its transaction. Whatever interrupts a statement watches it.
 	life context.Context //nolint:containedctx // it outlasts the sessions
@@ -40,6 +41,7 @@ type Shortcut struct {
 	inherited bool              // it was handed on at least once
 	rules     *sqldb.ReuseRules // nil until then
 	expiry    *time.Timer       // runs while it is a spare
+	idleSince time.Time
 
 	// The rest belongs to one transaction.
 	session *session
@@ -68,6 +70,9 @@ func (s *session) newShortcut(level sql.IsolationLevel) (*Shortcut, error) {
 	}
 	sc.conn = conn
 	sc.life, sc.kill = context.WithCancel(context.Background())
+	if sc.severs() {
+		context.AfterFunc(sc.life, sc.severExecuting)
+	}
 	return sc, nil
 }
 
@@ -150,7 +155,12 @@ func (c *shortcutConn) PrepareContext(ctx context.Context, query string) (driver
 }
 
 func (c *shortcutConn) ExecContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Result, error) {
-	return send(ctx, c.sc, query, args, c.raw.ExecContext, c.sc.execKept)
+	var result driversql.Result
+	err := c.sc.execute(ctx, func(ctx context.Context) (err error) {
+		result, err = send(ctx, c.sc, query, args, c.raw.ExecContext, c.sc.execKept)
+		return err
+	})
+	return result, err
 }
 
 func (c *shortcutConn) QueryContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Rows, error) {

@@ -8,9 +8,11 @@ import (
 )
 
 const (
-	// spareWait is how long a spare waits for the next message, and so the longest that it can hold up a user of the pool.
-	spareWait = 10 * time.Millisecond
-	// forcedWait replaces it after sqldb.ForceHandOn, while no one waits for the pool.
+	// spareCheck is how often a spare looks whether the pool wants it back, and so the longest that it holds anyone up.
+	spareCheck = 10 * time.Millisecond
+	// spareWait is how long a spare waits for the next message. It outlasts the gaps between a broker's bursts.
+	spareWait = 100 * time.Millisecond
+	// forcedWait replaces it after sqldb.ForceHandOn.
 	forcedWait = time.Second
 )
 
@@ -39,7 +41,7 @@ func (s *spares) take(level sql.IsolationLevel) *Shortcut {
 	defer s.mu.Unlock()
 
 	now := time.Now()
-	s.busy = isRealTime(now) && (s.forced || len(s.list) > 0 || now.Sub(s.lastClaim) < spareWait)
+	s.busy = isRealTime(now) && (s.forced || now.Sub(s.lastClaim) < spareWait)
 	s.lastClaim = now
 
 	for i, sc := range slices.Backward(s.list) {
@@ -70,23 +72,29 @@ func (s *spares) put(sc *Shortcut) {
 	defer s.mu.Unlock()
 
 	s.list = append(s.list, sc)
+	sc.idleSince = time.Now()
 	if sc.expiry == nil {
-		sc.expiry = time.AfterFunc(spareWait, func() { s.expire(sc) })
+		sc.expiry = time.AfterFunc(spareCheck, func() { s.expire(sc) })
 	} else {
-		sc.expiry.Reset(spareWait)
+		sc.expiry.Reset(spareCheck)
 	}
 }
 
-// expire returns the connection of a spare to the pool, unless a claim has taken it meanwhile.
+// expire returns the connection of a spare to the pool if it is idle, too old or wanted.
 func (s *spares) expire(sc *Shortcut) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
+	wait := spareWait
+	if s.forced {
+		wait = forcedWait
+	}
+
 	i := slices.Index(s.list, sc)
 	switch {
-	case i < 0:
-	case s.forced && time.Since(s.lastClaim) < forcedWait && sc.rules.Allow():
-		sc.expiry.Reset(spareWait)
+	case i < 0: // a claim has taken it
+	case time.Since(sc.idleSince) < wait && sc.rules.Allow():
+		sc.expiry.Reset(spareCheck)
 	default:
 		s.list = slices.Delete(s.list, i, i+1)
 		go sc.release()
