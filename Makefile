@@ -103,7 +103,7 @@ MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/ope
 LONG_PARTS := $(addprefix test-,contract storms releases recovery repositories delivery features million)
 
 .PHONY: test-long $(LONG_PARTS)
-test-long: test-versions test-sim $(LONG_PARTS) test-mysql test-cluster ## Run all of the following parts
+test-long: test-versions test-sim $(LONG_PARTS) test-handon test-mysql test-cluster ## Run all of the following parts
 test-contract: ## Check each guarantee on each broker and entry point
 test-storms: ## Kill whole systems of several services
 test-releases: ## Upgrade from each release, roll back, and install a tagged copy
@@ -133,6 +133,16 @@ test-full test-race $(LONG_PARTS): SERVERS += activemq6 artemis kafka
 test test-full test-race $(LONG_PARTS): chromium prometheus
 	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" SEKALI_SERVICES=required scripts/services run $(SERVERS) -- \
 		$(GO_TEST) $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(MODE) $(TESTFLAGS)
+
+# Few tests are busy enough to hand a connection on, so the linker forces it, also in the programs that they build.
+HAND_ON := -ldflags=-X=$(SEKALI)/internal/storage/sqldb.forceAll=on
+
+.PHONY: test-handon
+test-handon: ## Run the stores' suites, the repositories and the contract with the race detector, handing each connection on
+test-handon: PACKAGES := $(CONTRACT) $(addprefix ./middleware/inbox/,mysqlinbox pginbox internal/sqlstore) ./internal/core/join/... \
+	./internal/storage/sqldb/... $(addprefix ./internal/testing/inttest/databases/,joining transactions)
+test-handon:
+	@$(MAKE) --no-print-directory test-race PACKAGES='$(PACKAGES)' QUICK_BUILD="$(HAND_ON) $(QUICK_BUILD)"
 
 .PHONY: test-sim
 test-sim: ## Run many seeds of the simulation, which needs no servers

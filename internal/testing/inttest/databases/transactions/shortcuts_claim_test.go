@@ -36,19 +36,48 @@ func TestAPreparedClaimStoresWhatAPlainClaimStores(t *testing.T) {
 	}, mariaDB)
 }
 
+func TestAClaimOnAHandedOnConnectionStoresWhatAPlainClaimStores(t *testing.T) {
+	eachDriver(t, func(t *testing.T, d database) {
+		changes := map[string][]string{
+			pq: {"SELECT 1", "SET client_encoding = latin1", "SET standard_conforming_strings = off"},
+			mariaDB: {
+				"DO 0", "SET NAMES latin1", "SET sql_mode = 'ANSI,NO_BACKSLASH_ESCAPES,EMPTY_STRING_IS_NULL'",
+				"ALTER TABLE processed_messages ADD note int FIRST",
+			},
+		}
+		for _, change := range changes[d.driver] {
+			s := d.handingOn(t, 1)
+			testkit.Exec(t, s.pool, change)
+			for key, fingerprint := range map[string][]byte{`éあЖ😀'\?`: {1, 0xff, 0, '\'', 0xc3}, "plain": nil} {
+				claim := inbox.Claim{Consumer: "shop", Key: key + newClaim().Key, Fingerprint: fingerprint}
+				s.untilHandedOn()
+				for _, want := range []inbox.Outcome{inbox.Processed, inbox.Duplicate} {
+					if out, err := s.do(claim, s.sends(take, 1)); out != want {
+						t.Fatalf("after %s: %s (%v), want %s", change, out, err, want)
+					}
+				}
+				s.wantFingerprint(claim)
+			}
+		}
+	}, pq, mariaDB)
+}
+
 func (s *shop) wantStoredAsItIs(c inbox.Claim) {
-	executed := s.status("COM_EXECUTE_SQL")
 	for _, want := range []inbox.Outcome{inbox.Processed, inbox.Duplicate} {
+		executed := s.status("COM_EXECUTE_SQL")
 		if out, err := s.do(c, s.sends(take, 1)); out != want {
 			s.t.Fatalf("%s (%v), want %s", out, err, want)
 		}
+		if n := s.status("COM_EXECUTE_SQL") - executed; n != 3 {
+			s.t.Errorf("%d prepared statements ran, want begin, claim and commit", n)
+		}
 	}
-	if n := s.status("COM_EXECUTE_SQL") - executed; n != 6 {
-		s.t.Errorf("%d prepared statements ran, want two times begin, claim and commit", n)
-	}
+	s.wantFingerprint(c)
+}
 
+func (s *shop) wantFingerprint(c inbox.Claim) {
 	var stored []byte
-	const query = "SELECT fingerprint FROM processed_messages WHERE message_key = ?"
+	query := "SELECT fingerprint FROM processed_messages WHERE message_key = " + map[string]string{pq: "$1", mariaDB: "?"}[s.driver]
 	testkit.Must(s.t, s.admin.QueryRowContext(s.t.Context(), query, c.Key).Scan(&stored))
 	if !bytes.Equal(stored, c.Fingerprint) || (stored == nil) != (c.Fingerprint == nil) {
 		s.t.Errorf("stored the fingerprint %#v, want %#v", stored, c.Fingerprint)

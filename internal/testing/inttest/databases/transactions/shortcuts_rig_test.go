@@ -16,6 +16,7 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib"
 	_ "github.com/lib/pq"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -231,7 +232,15 @@ func (s *shop) kept() int {
 	if s.driver != mariaDB {
 		return testkit.Count(s.t, s.pool, "SELECT count(*) FROM pg_prepared_statements WHERE NOT from_sql")
 	}
-	return s.status("COM_STMT_PREPARE") - s.status("COM_PREPARE_SQL") - s.status("COM_STMT_CLOSE")
+	return s.status("COM_STMT_PREPARE") - s.status("COM_PREPARE_SQL") - s.status("COM_STMT_CLOSE") - s.chainedClaims()
+}
+
+// chainedClaims returns 1 if the pool's connection has prepared a claim in order to be handed on.
+func (s *shop) chainedClaims() int {
+	if sqldb.HandOnForced(s.pool) { // otherwise, a full pool gets its connection back
+		return 1
+	}
+	return 0
 }
 
 func (s *shop) status(name string) int {
