@@ -149,14 +149,16 @@ func (p *pubChannel) outcome(r *request) error {
 	}
 	ret, unsure := r.ret, r.unsure || p.strange
 	p.mu.Unlock()
+	if acked && ret == nil && !unsure {
+		return nil
+	}
+
 	to := fmt.Sprintf("exchange %q, routing key %q", r.out.exchange, r.out.key)
 	switch {
 	case ret != nil:
 		return fmt.Errorf("%s: %w (%s)", to, ErrUnroutable, ret.ReplyText)
 	case unsure:
 		return fmt.Errorf("%w: a message like it was returned", ErrUnknown)
-	case acked:
-		return nil
 	case !dead && r.err != nil:
 		return fmt.Errorf("%w: %w", ErrUnknown, r.err) // a part of it may have been sent
 	case !dead:

@@ -65,8 +65,8 @@ func wireTable(m map[string]any, depth int) (amqp.Table, int, error) {
 	return t, size, nil
 }
 
-func wireValue(v any, depth int) (any, int, error) {
-	switch v := v.(type) {
+func wireValue(value any, depth int) (any, int, error) {
+	switch v := value.(type) {
 	case nil:
 		return v, 0, nil
 	case bool, int8, uint8:
@@ -80,9 +80,9 @@ func wireValue(v any, depth int) (any, int, error) {
 	case int:
 		return int64(v), 8, nil // the client would cut it to 32 bits
 	case string:
-		return v, 4 + len(v), nil
+		return value, 4 + len(v), nil
 	case []byte:
-		return v, 4 + len(v), nil
+		return value, 4 + len(v), nil
 	case amqp.Decimal:
 		return v, 5, nil
 	case letter.Decimal:
@@ -105,7 +105,7 @@ func wireValue(v any, depth int) (any, int, error) {
 		}
 		return out, size, nil
 	}
-	return nil, 0, fmt.Errorf("type %T: use string, bool, a sized integer up to int64, float32, float64, time.Time, []byte, []any or a table: %w", v, ErrBadHeader)
+	return nil, 0, fmt.Errorf("type %T: use string, bool, a sized integer up to int64, float32, float64, time.Time, []byte, []any or a table: %w", value, ErrBadHeader)
 }
 
 func wireNested(m map[string]any, depth int) (any, int, error) {

@@ -30,16 +30,21 @@ func (d *Dialect) Compose(text string, args ...any) (string, []any) {
 	b := Binder{Dialect: d, Args: make([]any, 0, len(args))}
 	var composed strings.Builder
 	composed.Grow(2 * len(text))
-	for i, part := range strings.Split(d.words.Replace(text), "?") {
-		if i > 0 {
-			composed.WriteString(b.argument(args[i-1]))
-		}
+	part, rest, found := strings.Cut(d.words.Replace(text), "?")
+	for i := 0; found; i++ {
 		composed.WriteString(part)
+		composed.WriteString(b.argument(args[i]))
+		part, rest, found = strings.Cut(rest, "?")
 	}
+	composed.WriteString(part)
 	return composed.String(), b.Args
 }
 
 func (b *Binder) argument(v any) string {
+	if _, isString := v.(string); isString && b.Dialect != MySQL {
+		return b.Value(v)
+	}
+
 	switch v := v.(type) {
 	case nil, []byte:
 		return b.Value(v)

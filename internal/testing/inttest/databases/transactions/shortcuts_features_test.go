@@ -61,9 +61,7 @@ func TestEachStatementOfAFeatureTakesOneRoundTrip(t *testing.T) {
 			config := middleware.StackConfig{Config: middleware.Config{Consumer: name, Queue: name}, Order: c.order, Logger: log}
 			stack := must(middleware.NewStack(s.box, letters, config))
 			testkit.Must(t, stack.Register(ctx, name))
-			if c.order != nil {
-				testkit.Must(t, stack.StartOrder(ctx, name))
-			}
+			testkit.Must(t, stack.StartOrder(ctx, name))
 			handle := stack.Middleware(func(msg *message.Message) ([]*message.Message, error) {
 				event := message.NewMessageWithContext(msg.Context(), "event", nil)
 				return nil, errors.Join(c.use(msg.Context(), event), s.sends(take, 1)(msg.Context()))
