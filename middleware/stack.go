@@ -192,7 +192,7 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 //
 //go:noinline
 func growStack() {
-	var room [12 << 10]byte
+	var room [8 << 10]byte // Go rounds the stack up to 16 KiB
 	runtime.KeepAlive(&room)
 }
 

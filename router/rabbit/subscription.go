@@ -29,6 +29,7 @@ type subscription struct {
 	out          chan *message.Message
 	direct       direct.Handler // takes the place of out, unless it is nil
 	busy         chan struct{}  // has a place for each worker
+	toIdle       chan *item     // unbuffered, see work
 	lanes        lanes
 	parking      parking
 	pace         pace
@@ -78,7 +79,7 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	ordered := s.config.OrderBy != nil || s.config.Concurrency == 1
 	sub := &subscription{
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
-		out: make(chan *message.Message), busy: make(chan struct{}, s.config.Concurrency),
+		out: make(chan *message.Message), busy: make(chan struct{}, s.config.Concurrency), toIdle: make(chan *item),
 		direct: direct.Of(s, topic), lanes: lanes{waiting: make(map[string][]*item)},
 		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, idle: make(chan chan struct{}),
 		parking: parking{grown: make(chan struct{}, 1)},

@@ -1,18 +1,53 @@
 package rabbit
 
-import "context"
+import (
+	"context"
+	"runtime"
+	"sync/atomic"
+	"time"
+)
 
-// A worker is a place in subscription.busy, so an idle subscription has no goroutine for it. Each item that gets one
-// runs on a new goroutine, which a handler may block or end.
+// A worker is a place in subscription.busy. Each item that gets one has a goroutine to itself, which a handler may block
+// or end. That goroutine then takes further items, because a new one would have to grow its stack again.
 
-// start delivers an item that has a worker.
+// goroutineLife is how long a goroutine takes items. After that time, an idle subscription has none for its workers.
+const goroutineLife = 5 * time.Second
+
+// start delivers an item that has a worker. It never blocks.
 func (s *subscription) start(it *item) {
 	s.started.Add(1)
-	go s.deliver(it)
+	select {
+	case s.toIdle <- it:
+	default:
+		go s.work(it)
+	}
 }
 
-// deliver delivers one message, and settles it as its handler says.
-func (s *subscription) deliver(it *item) {
+// work delivers one item after the other.
+func (s *subscription) work(it *item) {
+	// The garbage collector halves a stack of which less than a quarter is in use, and a message needs 16 KiB.
+	var quarter [4 << 10]byte
+	runtime.KeepAlive(&quarter)
+
+	life, cancel := context.WithTimeout(s.stopping, goroutineLife)
+	defer cancel()
+
+	var handling atomic.Pointer[item]
+	unwatch := context.AfterFunc(s.messages, func() { s.finishOnce(&handling) }) // a handler that hangs keeps this goroutine
+	defer unwatch()
+
+	for {
+		s.deliver(it, &handling)
+		select {
+		case it = <-s.toIdle:
+		case <-life.Done():
+			return
+		}
+	}
+}
+
+// deliver delivers one message, and settles it as its handler says. handling has the item while a direct handler runs.
+func (s *subscription) deliver(it *item, handling *atomic.Pointer[item]) {
 	if !s.offer(it) {
 		s.settle(it, false)
 		s.leave(it)
@@ -26,13 +61,18 @@ func (s *subscription) deliver(it *item) {
 		return
 	}
 
-	inTime := context.AfterFunc(s.messages, func() { s.finish(it) }) // a handler that hangs keeps this goroutine
-	defer func() {
-		if inTime() {
-			s.finish(it)
-		}
-	}()
-	s.direct(it.msg)
+	handling.Store(it)
+	defer s.finishOnce(handling)
+	if s.messages.Err() == nil { // otherwise the watch in work may have missed the item
+		s.direct(it.msg)
+	}
+}
+
+// finishOnce finishes the item in handling, unless another call has taken it.
+func (s *subscription) finishOnce(handling *atomic.Pointer[item]) {
+	if it := handling.Swap(nil); it != nil {
+		s.finish(it)
+	}
 }
 
 // offer reports whether a handler takes the item before its channel or the subscription ends.
