@@ -40,6 +40,7 @@ type delivery struct {
 	handler *handler
 	stack   *Stack // nil for Idempotent alone
 
+	scan  identity.Scan
 	copy  *message.Message // what the handler got, if it succeeded
 	acked bool
 	ran   bool
@@ -128,6 +129,16 @@ func (d *delivery) Subscription() string { return message.SubscribeTopicFromCtx(
 
 // Body implements inbox.Message.
 func (d *delivery) Body() []byte { return d.msg.Payload }
+
+var _ identity.ScanKeeper = (*delivery)(nil)
+
+// KeptScan implements identity.ScanKeeper.
+func (d *delivery) KeptScan() *identity.Scan {
+	if d.CustomFingerprint() {
+		return nil
+	}
+	return &d.scan
+}
 
 var _ inbound.Source = (*delivery)(nil)
 

@@ -42,8 +42,9 @@ func (cloudEventsKey) String() string { return "cloudevents" }
 // contentType gives the media type in lower case, without parameters.
 func contentType(m Message) string {
 	for _, name := range contentTypeHeaders {
-		if v, err := (headerKey{name: name}).Of(m); err == nil {
-			media, _, _ := strings.Cut(v, ";")
+		v, ok := m.Header(name)
+		if text, _ := HeaderText(v); ok && !isBlank(text) {
+			media, _, _ := strings.Cut(text, ";")
 			return strings.ToLower(strings.TrimSpace(media))
 		}
 	}

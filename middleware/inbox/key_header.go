@@ -14,7 +14,7 @@ type headerKey struct{ name string }
 func (k headerKey) Of(m Message) (string, error) {
 	v, ok := m.Header(k.name)
 	if !ok {
-		return "", absentf("%s is absent", k)
+		return "", &absent{why: k.String() + " is absent"}
 	}
 	text, ok := HeaderText(v)
 	switch {

@@ -54,7 +54,7 @@ func jsonText(body []byte, path []string) (text string, isString bool, why strin
 	if !identity.Valid(body) {
 		return "", false, "the body is not JSON"
 	}
-	return jsonValue(body, path)
+	return jsonScalar(identity.Find(body, path))
 }
 
 // Reasons why a value that exists is no key.
@@ -66,11 +66,10 @@ const (
 	jsonNotFinite = "the value is NaN or infinite"
 )
 
-// jsonValue is jsonText for a body that identity.JSON accepts.
-func jsonValue(body []byte, path []string) (text string, isString bool, why string) {
-	v, why := identity.Find(body, path)
-	if why != "" {
-		return "", false, why
+// jsonScalar is jsonText for the results of identity.Find.
+func jsonScalar(v []byte, notFound string) (text string, isString bool, why string) {
+	if notFound != "" {
+		return "", false, notFound
 	}
 	switch v[0] {
 	case '"':

@@ -89,7 +89,11 @@ func (r *keyReader) reading(rule Key) (found Reading, err error) {
 	}
 
 	found.Warning, found.sources.Shared = r.warning, r.shared
-	if !r.converted {
+	mayHaveAlias := r.converted || r.lacksText && r.typesDisagree
+	if !mayHaveAlias {
+		if r.lacksText { // the caller may add an alias, whose stored origin then has this source
+			found.sources.AliasSource = found.sources.Source
+		}
 		return found, nil
 	}
 
@@ -112,13 +116,20 @@ func (r *keyReader) reading(rule Key) (found Reading, err error) {
 // keyReader reads one message.
 type keyReader struct {
 	m        Message
-	declared bool   // read the body in its declared charset, and as a section of AMQP 1.0
-	json     []byte // the body, once it is known to be valid
+	declared bool           // read the body in its declared charset, and as a section of AMQP 1.0
+	json     []byte         // the body, once it is known to be valid
+	scan     *identity.Scan // of json; may be nil
 
 	decoded   bool // declared made a difference
 	converted bool // Key.Of may give another key
 	shared    bool // see keyalias.Keys
 	warning   string
+
+	// lacksText says that a header was absent, and that the message gave an empty value for it, as Watermill's metadata
+	// does. Stored aliases and their origins depend on that.
+	lacksText bool
+	// typesDisagree says that only Key.Of sees a structured CloudEvent, by another header for the content type.
+	typesDisagree bool
 }
 
 func (r *keyReader) read(k Key) (string, error) {
@@ -142,7 +153,7 @@ func (r *keyReader) read(k Key) (string, error) {
 
 // first also returns the source of the key, counted from 1.
 func (r *keyReader) first(keys []Key) (key string, source int, err error) {
-	var whys []string
+	whys := make([]string, 0, 4) // on the stack
 	for i, k := range keys {
 		key, err := r.read(k)
 		if err == nil && isBlank(key) {
@@ -193,9 +204,12 @@ func (r *keyReader) header(k headerKey) (string, error) {
 func (r *keyReader) headerText(name string) (text string, err error) {
 	v, exact := r.m.Header(name)
 	if !exact {
-		if v, _, err = identity.Header(r.m, name); err != nil {
+		givesEmpty := v != nil
+		var found bool
+		if v, found, err = identity.HeaderInAnyCase(r.m, name); err != nil {
 			return "", fmt.Errorf("%w: %w", err, ErrUnreadable)
 		}
+		r.lacksText = r.lacksText || givesEmpty && !found
 	}
 	if v == nil {
 		return "", nil
@@ -230,7 +244,7 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 		r.json, r.converted = text, r.converted || converted
 	}
 
-	text, isString, why := jsonValue(r.json, path)
+	text, isString, why := jsonScalar(r.scan.Find(r.json, path))
 	switch why {
 	case "":
 	case identity.Twice, jsonBroken:
@@ -260,6 +274,9 @@ func (r *keyReader) body() (text []byte, converted bool, err error) {
 	kind, _ := property.(string)
 	if value, ok, _ := identity.AMQPValue(kind, body); ok {
 		body, r.decoded = value, true
+	} else if scan := identity.ScanJSON(r.m); scan != nil {
+		r.scan = scan
+		return body, false, nil
 	}
 	if text, converted, err = identity.ConvertJSON(body); err == nil {
 		if decoded, ok := identity.Transcode(r.m, text, identity.Western); ok {
@@ -272,7 +289,8 @@ func (r *keyReader) body() (text []byte, converted bool, err error) {
 func (r *keyReader) event(k cloudEventsKey) (string, error) {
 	media := identity.MediaType(r.m)
 	if !strings.HasPrefix(media, "application/cloudevents") {
-		return r.binaryEvent(k)
+		r.typesDisagree = strings.HasPrefix(contentType(r.m), "application/cloudevents")
+		return r.binaryEvent()
 	}
 
 	r.converted = r.converted || media != contentType(r.m)
@@ -294,7 +312,9 @@ func (r *keyReader) event(k cloudEventsKey) (string, error) {
 	return FrameKey(pair[0], pair[1]), nil
 }
 
-func (r *keyReader) binaryEvent(k cloudEventsKey) (string, error) {
+var errNoEventHeaders = &absent{why: "cloudevents: no source and id in headers"}
+
+func (r *keyReader) binaryEvent() (string, error) {
 	for _, prefix := range identity.EventPrefixes {
 		if key, err := r.attributes(prefix); key != "" || err != nil {
 			return key, err
@@ -308,7 +328,7 @@ func (r *keyReader) binaryEvent(k cloudEventsKey) (string, error) {
 			return key, err
 		}
 	}
-	return "", absentf("%s: no source and id in headers", k)
+	return "", errNoEventHeaders
 }
 
 // attributes returns the key of the headers with one prefix, or "".

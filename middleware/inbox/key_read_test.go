@@ -143,7 +143,7 @@ func FuzzReadKey(f *testing.F) {
 func BenchmarkReadKey(b *testing.B) {
 	byBody, _ := ParseKey("json:/order/id")
 	for name, rule := range map[string]Key{"event_id": DefaultKey, "message-id": DefaultKey, "json": byBody} {
-		var m Message = keyMsg{id: "m", body: `{"order":{"id":17}}`, headers: map[string]any{name: "e", "a": 1, "b": 2}}
+		var m Message = textMsg{keyMsg{id: "m", body: `{"order":{"id":17}}`, headers: map[string]any{name: "e", "a": 1, "b": 2}}}
 		b.Run(name+"/Of", func(b *testing.B) {
 			for b.Loop() {
 				_, _ = rule.Of(m)

@@ -294,6 +294,7 @@ type plain struct {
 	*loop
 
 	d       amqp.Delivery
+	scan    identity.Scan
 	message letter.Context
 	answers *answers // of HandleBatch; nil: the delivery is settled alone
 
@@ -349,6 +350,16 @@ func (p *plain) Subscription() string { return p.message.Delivery.Queue }
 
 // Body implements inbox.Message.
 func (p *plain) Body() []byte { return p.d.Body }
+
+var _ identity.ScanKeeper = (*plain)(nil)
+
+// KeptScan implements identity.ScanKeeper.
+func (p *plain) KeptScan() *identity.Scan {
+	if p.CustomFingerprint() {
+		return nil
+	}
+	return &p.scan
+}
 
 var _ inbound.Source = (*plain)(nil)
 

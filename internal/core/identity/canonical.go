@@ -26,6 +26,9 @@ type canonical struct {
 	next    int // the offset in in; storing a shorter slice would cost a write barrier
 	out     []byte
 	members []member // of all open objects
+
+	top       []rawMember // of the document, if it is an object
+	nonFinite bool        // the document has NaN or Infinity
 }
 
 // member has offsets in out.
@@ -34,6 +37,8 @@ type member struct{ name, value, end int }
 // document reports whether text is one object or array. A bare number may as well be plain text, such as version 1.10.
 func (c *canonical) document(text []byte) bool {
 	c.in, c.next, c.out, c.members = text, 0, c.out[:0], c.members[:0]
+	c.top = c.top[:0]
+	c.nonFinite = false
 
 	first := c.peek()
 	ok := (first == '{' || first == '[') && c.value(0) && c.peek() == 0 && c.next == len(text)
@@ -59,6 +64,9 @@ func (c *canonical) take(b byte) bool {
 // token is take after white space.
 func (c *canonical) token(b byte) bool { return c.take(b) || c.peek() == b && c.take(b) }
 
+// standardWords is how many of the words are JSON.
+const standardWords = 3
+
 // words include those that Python writes for floats.
 var words = []string{"true", "false", "null", "NaN", "Infinity", "-Infinity"}
 
@@ -73,8 +81,9 @@ func (c *canonical) value(depth int) bool {
 		return depth < maxDepth && c.array(depth+1)
 	}
 
-	for _, word := range words {
+	for i, word := range words {
 		if word[0] == first && has(c.in[c.next:], word) {
+			c.nonFinite = c.nonFinite || i >= standardWords
 			c.next += len(word)
 			c.out = append(c.out, word...)
 			return true
@@ -98,15 +107,24 @@ func (c *canonical) object(depth int) bool {
 	start, outer := len(c.out), len(c.members)
 	for first := true; !c.token('}'); first = false {
 		name := len(c.out)
-		if !first && !c.token(',') || !c.token('"') || !c.text() {
+		if !first && !c.token(',') || !c.token('"') {
 			return false
 		}
+		raw := rawMember{name: c.next - 1}
+		if !c.text() {
+			return false
+		}
+		raw.nameEnd = c.next
 
 		value := len(c.out)
 		if !c.token(':') || !c.value(depth) {
 			return false
 		}
 		c.members = append(c.members, member{name, value, len(c.out)})
+		if depth == 1 {
+			raw.end = c.next
+			c.top = append(c.top, raw)
+		}
 	}
 
 	c.sort(start, c.members[outer:])

@@ -42,7 +42,7 @@ func Fingerprint(b []byte) []byte {
 
 // ContentPrint returns the content print of m. custom says that a func of the user makes its fingerprint.
 func ContentPrint(m Message, custom bool) []byte {
-	sum := valueHash(m.Body())
+	sum := valueHashOf(m)
 	out := append(append(make([]byte, 0, 1+hashBytes+typeBytes), methodBody), sum[:hashBytes]...)
 	if custom {
 		out[0] = methodCustom
@@ -59,6 +59,20 @@ func ValueHash(body []byte) []byte {
 
 var canonicals = sync.Pool{New: func() any { return new(canonical) }}
 
+// release returns c to the pool.
+func (c *canonical) release() {
+	if cap(c.out) <= maxPooled {
+		canonicals.Put(c)
+	}
+}
+
+// sum returns the hash of the document that c has read.
+func (c *canonical) sum() [sha256.Size]byte {
+	sum := sha256.Sum256(c.out)
+	sum[0] ^= 1 // differs from a body that happens to be the canonical form
+	return sum
+}
+
 func valueHash(body []byte) [sha256.Size]byte {
 	text, err := Text(body)
 	if err != nil {
@@ -66,17 +80,11 @@ func valueHash(body []byte) [sha256.Size]byte {
 	}
 
 	c, _ := canonicals.Get().(*canonical)
-	defer func() {
-		if cap(c.out) <= maxPooled {
-			canonicals.Put(c)
-		}
-	}()
+	defer c.release()
 
 	switch {
 	case c.document(text):
-		sum := sha256.Sum256(c.out)
-		sum[0] ^= 1 // differs from a body that happens to be the canonical form
-		return sum
+		return c.sum()
 	case bytes.HasPrefix(body, []byte("\x1f\x8b")), bytes.HasPrefix(body, []byte("\xef\xbb\xbf")): // gzip, UTF-8
 		return sha256.Sum256(text)
 	}

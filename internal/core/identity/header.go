@@ -37,7 +37,11 @@ func Header(m Headers, name string) (value any, ok bool, err error) {
 	if value, ok = m.Header(name); ok {
 		return value, true, nil
 	}
+	return HeaderInAnyCase(m, name)
+}
 
+// HeaderInAnyCase is Header for a message that lacks the exact name.
+func HeaderInAnyCase(m Headers, name string) (value any, ok bool, err error) {
 	names := find(m, name, sameLetters)
 	for _, other := range names {
 		v, _ := m.Header(other)

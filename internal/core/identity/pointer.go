@@ -42,6 +42,8 @@ func ParsePointer(pointer string) ([]string, error) {
 // Twice is the reason of Find for a path that is ambiguous.
 const Twice = "an object on the path has the name twice"
 
+const noMember = "the body has no such member"
+
 // Find returns the value at path, or why there is none.
 func Find(text []byte, path []string) (v []byte, why string) {
 	v = bytes.Trim(text, " \t\r\n")
@@ -63,10 +65,7 @@ func Find(text []byte, path []string) (v []byte, why string) {
 
 func findMember(object []byte, name string) (found []byte, why string) {
 	for token, value := range Members(object) {
-		if string(token[1:len(token)-1]) != name && bytes.IndexByte(token, '\\') < 0 {
-			continue // without a copy
-		}
-		if n, ok := Unquote(token); ok && n == name {
+		if isName(token, name) {
 			if found != nil {
 				return nil, Twice
 			}
@@ -74,9 +73,18 @@ func findMember(object []byte, name string) (found []byte, why string) {
 		}
 	}
 	if found == nil {
-		return nil, "the body has no such member"
+		return nil, noMember
 	}
 	return found, ""
+}
+
+// isName reports whether a quoted name stands for name.
+func isName(token []byte, name string) bool {
+	if bytes.IndexByte(token, '\\') < 0 { // without a copy
+		return string(token[1:len(token)-1]) == name && utf8.ValidString(name)
+	}
+	unquoted, ok := Unquote(token)
+	return ok && unquoted == name
 }
 
 // findElement takes a decimal index without leading zeros.
