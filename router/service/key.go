@@ -176,16 +176,18 @@ func (q *queue) content(h *handler, msg *message.Message) ([]byte, error) {
 	return identity.ValueHash(msg.Payload), nil
 }
 
-// view is a Watermill message as key rules read it.
-type view struct {
-	headers
-
-	msg *message.Message
-}
+// view is a Watermill message as key rules read it. It is only a pointer, so an interface holds it without an allocation.
+type view struct{ msg *message.Message }
 
 var _ identity.HeaderLister = view{}
 
-func viewOf(msg *message.Message) view { return view{headers(msg.Metadata), msg} }
+func viewOf(msg *message.Message) view { return view{msg} }
+
+func (v view) Header(name string) (any, bool) { return headers(v.msg.Metadata).Header(name) }
+
+func (v view) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(v.msg.Metadata, want, match)
+}
 
 func (v view) MessageID() string { return v.msg.UUID }
 func (v view) Body() []byte      { return v.msg.Payload }

@@ -72,10 +72,6 @@ func (c chain) oneByOne() bool {
 // run calls a handler through the chain. It returns nil only if the handler ran once, and succeeded. began reports
 // whether it was called.
 func (c chain) run(ctx context.Context, in Incoming, handle func(ctx context.Context) error) (began bool, err error) {
-	if len(c) == 0 {
-		return true, handle(ctx)
-	}
-
 	g := guardedRun{handle: handle}
 	return g.end(c.Around(ctx, in, g.next))
 }

@@ -212,6 +212,10 @@ func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (b
 		tx.Handler = h.Type
 	}
 
+	if len(h.middleware) == 0 {
+		return true, h.Run(ctx, msgs)
+	}
+
 	return h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
 		return h.Run(ctx, msgs)
 	})

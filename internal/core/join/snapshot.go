@@ -28,11 +28,12 @@ const (
 // CheckSnapshot returns an error if the run has used a table that it could not see. Call it after the handler has
 // returned; commits says whether that has succeeded. An error of the check itself fails the transaction.
 // j may be nil.
-func (j *Join) CheckSnapshot(commits bool) (stale error) {
+func (j *Join) CheckSnapshot(commits bool) error {
 	if j == nil || !j.postgres() || j.level <= sql.LevelReadCommitted {
 		return nil
 	}
 
+	var stale error
 	_ = j.conn.Locked(func() error {
 		j.Expire()
 		replaced := j.conn.Final(replacedTables, commits)

@@ -40,9 +40,12 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 		}()
 		done, err = b.settler.config.Inbox.DoBatch(noValues{batch[0].ctx}, consumer, claims, func(ctx context.Context, claimed []int) error {
 			msgs, each := make([]M, len(claimed)), make([]context.Context, len(claimed))
+			contexts := make([]inBatch, len(claimed))
 			for n, i := range claimed {
 				batch[i].ran = true
-				msgs[n], each[n] = batch[i].message, &inBatch{ctx, batch[i].ctx, claims[i]}
+				msgs[n] = batch[i].message
+				contexts[n] = inBatch{ctx, batch[i].ctx, claims[i]}
+				each[n] = &contexts[n]
 				txn.Handling(each[n])
 			}
 			if err := inbound.LockLane(each...); err != nil {

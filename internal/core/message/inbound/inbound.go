@@ -47,7 +47,23 @@ func From(ctx context.Context) Message {
 }
 
 // With replaces the message of a context.
-func With(ctx context.Context, m Message) context.Context { return context.WithValue(ctx, Key{}, &m) }
+func With(ctx context.Context, m Message) context.Context { return &carrier{ctx, m} }
+
+// carrier is context.WithValue with its Message in the same allocation.
+type carrier struct {
+	context.Context
+
+	message Message
+}
+
+// Value implements context.Context.
+func (c *carrier) Value(key any) any {
+	if key == (Key{}) {
+		return &c.message
+	}
+
+	return c.Context.Value(key)
+}
 
 // WithMetadata sets the Metadata and Editable of a context's message.
 func WithMetadata(ctx context.Context, arrived, editable map[string]string) context.Context {
