@@ -53,6 +53,22 @@ func (w *Words) isReadOnce(t token) bool {
 	return t.kind == literal && !isEpoch && readOnce.MatchString(t.text)
 }
 
+func (s *statement) unsettles() bool {
+	if len(s.parts) != 1 || s.callsUnknown {
+		return true
+	}
+	switch s.tokens.at(0).text {
+	case "select", "with", "insert", "update", "delete", "replace":
+		return s.opaque
+	}
+	return s.effect != movesSavepoint
+}
+
+// Unsettles is Reuse.Unsettles without the cost of the other fields. It is true for a long text, which it does not read.
+func (w *Words) Unsettles(query string) bool {
+	return len(query) > LongestKept || !w.inspects(query) && w.parsed(query).statement.unsettles()
+}
+
 // Reuse reads a statement.
 func (w *Words) Reuse(query string) (r Reuse) {
 	if w.inspects(query) {
@@ -60,16 +76,8 @@ func (w *Words) Reuse(query string) (r Reuse) {
 	}
 
 	s := w.read(Statement{SQL: query})
-	if len(s.parts) != 1 || s.callsUnknown {
-		return Reuse{Unsettles: true}
-	}
-	switch s.tokens.at(0).text {
-	case "select", "with", "insert", "update", "delete", "replace":
-	default:
-		return Reuse{Unsettles: s.effect != movesSavepoint}
-	}
-	if s.opaque {
-		return Reuse{Unsettles: true}
+	if s.unsettles() || s.effect == movesSavepoint {
+		return Reuse{Unsettles: s.unsettles()}
 	}
 	if len(query) > LongestKept || len(s.tokens) >= manyTokens { // readOnce takes over 100 ms for each megabyte
 		return Reuse{}

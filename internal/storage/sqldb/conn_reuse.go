@@ -34,8 +34,12 @@ type ReuseRules struct {
 	waiters     reflect.Value // a slice
 }
 
-// ReuseRules returns nil if the rules cannot be read.
+// ReuseRules returns nil if the rules cannot be read, or if a hook of the user must see each reuse.
 func (c *Conn) ReuseRules() *ReuseRules {
+	if mayHaveResetHook(c.Driver) {
+		return nil
+	}
+
 	db := reflect.ValueOf(c.db)
 	r := &ReuseRules{
 		mu:          pointerTo[sync.Mutex](db, "mu"),

@@ -26,6 +26,16 @@ func PgxPoolHook(db *sql.DB) string {
 	return ""
 }
 
+// mayHaveResetHook reports whether a connection of pgx's adapter has OptionResetSession, or does not show it.
+func mayHaveResetHook(conn any) bool {
+	v := behind(reflect.ValueOf(conn))
+	if v.Type().PkgPath() != "github.com/jackc/pgx/v5/stdlib" {
+		return false
+	}
+	hook := field(v, "resetSessionFunc")
+	return hook.Kind() != reflect.Func || isUserHook(hook)
+}
+
 // pgxConnector returns the connector of pgx's adapter, also from inside wrappers, or the zero Value.
 func pgxConnector(v reflect.Value, depth int) reflect.Value {
 	v = behind(v)

@@ -53,43 +53,57 @@ func (c claimer) claimAfterBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim 
 	}
 	b := c.bind()
 	statement := c.statement(b, t, claim)
-	return c.insert(ctx, tx, claim, statement, b.Args...)
+	args := make([]driversql.NamedValue, len(b.Args))
+	for n, value := range b.Args {
+		args[n] = driversql.NamedValue{Ordinal: n + 1, Value: value}
+	}
+	if i, err = c.insertOn(sc, claim, statement, args); err != nil {
+		return i, err
+	}
+	return i, sc.Keep("")
 }
 
 // claimWithBegin sends all in one text. No other session has the name of its prepared statement, so that also proves
 // that the transaction has the session with our other prepared statements, and not another one of a pooler.
 func (c claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
-	ctx, tx := sc.Tx()
+	ctx, _ := sc.Tx()
 	limits := c.idle.Limits(ctx, wait)
 	start := "BEGIN ISOLATION LEVEL " + level.String()
-	if !sc.Inherited() { // the pool's other users may have changed the connection
+	if !sc.Inherited() || !sc.CanKeep() { // other users of the pool, or of a pooler, may have changed the session
 		start = begin(level) + " READ WRITE"
 	}
 	text := start + "; " + postgres.Limit(postgres.Locks, min(wait, sqlstore.ShortcutWait)) + limits.Idle +
 		c.insertion(sc, t, claim) + "; " + limits.Locks
 
 	err = sc.Begin(func() error {
-		var commit, readOnly string
-		err := sc.Row(text, nil, func(row []driversql.Value) error {
-			micros, hasTime := row[0].(int64)
-			number, hasNumber := row[1].(int64)
-			if !hasTime || !hasNumber {
-				return fmt.Errorf("the claim returned %v in place of its time and transaction", row[:2])
-			}
-			i = sqlstore.Inserted{At: time.UnixMicro(micros), Transaction: strconv.FormatInt(number, 10)}
-			commit, _ = row[2].(string)
-			readOnly, _ = row[3].(string)
-			return nil
-		})
-		if err == nil && !i.At.IsZero() {
-			err = c.checkSession(ctx, tx, claim, commit, readOnly)
-		}
-		return postgres.ClaimError(err)
+		i, err = c.insertOn(sc, claim, text, nil)
+		return err
 	})
 	if err == nil {
 		err = sc.Keep("")
 	}
 	return i, err
+}
+
+// insertOn is claimer.insert on a shortcut.
+func (c claimer) insertOn(sc *sqlstore.Shortcut, claim driver.Claim, text string, args []driversql.NamedValue) (i sqlstore.Inserted, err error) {
+	ctx, tx := sc.Tx()
+	var commit, readOnly string
+	err = sc.Row(text, args, func(row []driversql.Value) error {
+		micros, hasTime := row[0].(int64)
+		number, hasNumber := row[1].(int64)
+		if !hasTime || !hasNumber {
+			return fmt.Errorf("the claim returned %v in place of its time and transaction", row[:2])
+		}
+		i = sqlstore.Inserted{At: time.UnixMicro(micros), Transaction: strconv.FormatInt(number, 10)}
+		commit, _ = row[2].(string)
+		readOnly, _ = row[3].(string)
+		return nil
+	})
+	if err == nil && !i.At.IsZero() {
+		err = c.checkSession(ctx, tx, claim, commit, readOnly)
+	}
+	return i, postgres.ClaimError(err)
 }
 
 // insertion returns the statement of a claim. It prepares the statement first if the connection lacks it.

@@ -27,7 +27,7 @@ func (sc *Shortcut) prepareHandOn() bool {
 	}
 
 	text := sc.shortcuts.Chained
-	if text == "" || sc.kept.chained[text] != nil {
+	if text == "" || sc.kept == nil || sc.kept.chained[text] != nil {
 		return true
 	}
 	stmt, err := sc.raw.Prepare(text)
@@ -54,7 +54,7 @@ func (s *session) handOn() bool {
 	}
 
 	sc.inherited = true
-	sc.keeping = false
+	sc.plain = false
 	sc.reused = sc.reused[:0]
 	sc.handsOn = false
 	s.store.spares.put(sc)

@@ -34,7 +34,7 @@ func (c useInboxRaw) RawContext(ctx context.Context, fn func(driverConn any) err
 		defer j.handle.calls.RUnlock()
 		return j.handle.sent(v, j.handle.session.sqlConn().Raw(func(conn any) error {
 			if shortcut, ok := conn.(*shortcutConn); ok {
-				conn, shortcut.sc.keeping = shortcut.raw, false
+				conn, shortcut.sc.plain = shortcut.raw, false
 			}
 			return fn(conn)
 		}))

@@ -89,11 +89,13 @@ func (sc *Shortcut) Name(statement string) (name string, isNew bool) {
 	return sc.kept.names[statement], true
 }
 
-// Keep lets the transaction use prepared statements. The claim calls it once it knows that they are there. session
-// has the settings that a prepared statement would not follow.
+// Keep lets the transaction use prepared statements, and hand its connection on.
+// The claim calls it once it knows that they are there. session has the settings
+// that a prepared statement would not follow.
 func (sc *Shortcut) Keep(session string) error {
 	k := sc.kept
-	if sc.keeping = k != nil; !sc.keeping {
+	sc.plain = true
+	if k == nil {
 		return nil
 	}
 	if sc.inherited { // only plain statements have run since the settings were read
@@ -124,9 +126,11 @@ func (sc *Shortcut) evict(ctx context.Context, queries ...string) (err error) {
 
 // reuseOf reads a statement that is about to be sent. After one that may change the session, nothing kept is used.
 func (sc *Shortcut) reuseOf(query string) (r join.Reuse) {
-	if sc.keeping {
+	if sc.plain && sc.kept == nil {
+		sc.plain = !sc.session.store.d.Words.Unsettles(query)
+	} else if sc.plain {
 		r = sc.session.store.d.Words.Reuse(query)
-		sc.keeping = !r.Unsettles
+		sc.plain = !r.Unsettles
 	}
 	return r
 }
@@ -137,14 +141,14 @@ func send[R any](
 	text func(context.Context, string, []driversql.NamedValue) (R, error),
 	prepared func(context.Context, preparedStmt, []driversql.NamedValue) (R, error),
 ) (result R, err error) {
-	keep := len(args) > 0 && len(query) <= join.LongestKept
+	keep := sc.kept != nil && len(args) > 0 && len(query) <= join.LongestKept
 	if sc.shortcuts.Skips {
 		result, err = text(ctx, query, args)
 		keep = keep && errors.Is(err, driversql.ErrSkip)
 	}
 
 	var stmt *keptStmt
-	if !keep || !sc.keeping {
+	if !keep || !sc.plain {
 		sc.reuseOf(query)
 	} else if stmt, err = sc.statement(ctx, query); err != nil {
 		return result, err

@@ -46,7 +46,7 @@ type Shortcut struct {
 	// The rest belongs to one transaction.
 	session *session
 	unbind  func() bool // detaches life from the session's context
-	keeping bool        // statements may use kept
+	plain   bool        // see Plain; only then may statements use kept
 	reused  []*keptStmt
 	handsOn bool // see HandsOn
 }
@@ -100,7 +100,7 @@ func (sc *Shortcut) close() (usable bool) {
 }
 
 // Plain reports whether no statement so far can have changed the session or ended the transaction.
-func (sc *Shortcut) Plain() bool { return sc.keeping }
+func (sc *Shortcut) Plain() bool { return sc.plain }
 
 // Tx returns the transaction and its context.
 func (sc *Shortcut) Tx() (context.Context, *sql.Tx) { return sc.session.ctx, sc.session.tx }

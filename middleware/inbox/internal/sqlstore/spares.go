@@ -19,7 +19,7 @@ const (
 // spares are shortcuts that have just committed. The next message takes one over with its connection, its private pool
 // and its watchers. See ADR 8.
 //
-// A spare holds no lock and no snapshot. Whoever removes it from the list owns it.
+// A spare holds no lock and no snapshot. The goroutine that removes it from the list owns it.
 type spares struct {
 	db     *sql.DB
 	forced bool // see sqldb.ForceHandOn

@@ -8,7 +8,7 @@ import (
 )
 
 // Row sends a claim, and calls read for its row, if it has one. It bypasses package sql, which would start a goroutine
-// for the result. Only Shortcuts.Chained has arguments.
+// for the result.
 func (sc *Shortcut) Row(text string, args []driversql.NamedValue, read func(row []driversql.Value) error) error {
 	var err error
 	closed := sc.conn.Raw(func(any) error { // its lock keeps out the rollback at the deadline
@@ -32,8 +32,8 @@ func (sc *Shortcut) row(ctx context.Context, text string, args []driversql.Named
 	}
 
 	var rows driversql.Rows
-	if args == nil {
-		rows, err = sc.raw.QueryContext(ctx, text, nil)
+	if text != sc.shortcuts.Chained {
+		rows, err = sc.raw.QueryContext(ctx, text, args)
 	} else {
 		rows, err = sc.kept.chained[text].QueryContext(ctx, args)
 	}

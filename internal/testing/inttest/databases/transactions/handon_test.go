@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/go-sql-driver/mysql"
+	"github.com/jackc/pgx/v5"
+	adapter "github.com/jackc/pgx/v5/stdlib"
 	libpq "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -46,7 +48,7 @@ func (d database) sessionQuery() string {
 	if d.driver == mariaDB {
 		return "SELECT concat_ws(' ', @@in_transaction, @@autocommit, @@tx_isolation, @@wait_timeout)"
 	}
-	return "SELECT concat_ws(' ', current_setting('lock_timeout'), now() = statement_timestamp())"
+	return "SELECT concat_ws(' ', current_setting('lock_timeout'), current_setting('idle_in_transaction_session_timeout'), txid_current_if_assigned())"
 }
 
 func (d database) sessionID() string {
@@ -97,7 +99,7 @@ func TestABusyConsumerHandsItsConnectionOnAndAnIdleOneReturnsIt(t *testing.T) {
 			return s.pool.Stats().InUse > 0
 		})
 		testkit.Until(t, "the connection to return", func() bool { return s.pool.Stats().InUse == 0 })
-	}, pq, mariaDB)
+	}, pq, stdlib, mariaDB)
 }
 
 func TestHandedOnConnectionsCommitOnceAndReturnAsTheyWere(t *testing.T) {
@@ -155,7 +157,7 @@ func TestHandedOnConnectionsCommitOnceAndReturnAsTheyWere(t *testing.T) {
 		if testkit.Count(t, d.admin, "SELECT max(n) - min(n) FROM stock WHERE id > 1") != 0 {
 			t.Error("half of a run was committed")
 		}
-	}, pq, mariaDB)
+	}, pq, stdlib, mariaDB)
 }
 
 func TestAPoolOfTwoServesTheApplicationAndAMigrationUnderFullLoad(t *testing.T) {
@@ -183,7 +185,7 @@ func TestAPoolOfTwoServesTheApplicationAndAMigrationUnderFullLoad(t *testing.T) 
 		}
 		s.awaitRuns(10)
 		s.wantTaken(warmUp + stop())
-	}, pq, mariaDB)
+	}, pq, stdlib, mariaDB)
 }
 
 func TestAWaitingConnectionHoldsNoLockAndNoSnapshot(t *testing.T) {
@@ -204,7 +206,7 @@ func TestAWaitingConnectionHoldsNoLockAndNoSnapshot(t *testing.T) {
 			}
 			return nil
 		})
-	}, pq, mariaDB)
+	}, pq, stdlib, mariaDB)
 }
 
 func TestAConnectionIsHandedOnOnlyIfThePoolWouldKeepIt(t *testing.T) {
@@ -234,7 +236,7 @@ func TestAConnectionIsHandedOnOnlyIfThePoolWouldKeepIt(t *testing.T) {
 		if out, _ := s.do(newClaim(), s.sends(take, 1)); out == inbox.Processed {
 			t.Error("a message was processed on a closed pool")
 		}
-	}, pq, mariaDB)
+	}, pq, stdlib, mariaDB)
 }
 
 func TestAConnectionThatBreaksWhileItWaitsCostsNoAttempt(t *testing.T) {
@@ -248,7 +250,7 @@ func TestAConnectionThatBreaksWhileItWaitsCostsNoAttempt(t *testing.T) {
 		proxy.Cut()
 		s.warm(take, 1)
 		s.wantTaken(2*warmUp + handled)
-	}, pq, mariaDB)
+	}, pq, stdlib, mariaDB)
 }
 
 func TestTheContextOfAnEarlierMessageDoesNotInterruptTheNext(t *testing.T) {
@@ -270,7 +272,40 @@ func TestTheContextOfAnEarlierMessageDoesNotInterruptTheNext(t *testing.T) {
 			return s.sends(take, 1)(ctx)
 		})
 		s.wantTaken(warmUp + 2)
-	}, pq, mariaDB)
+	}, pq, stdlib, mariaDB)
+}
+
+func TestAResetHookSeesEachMessage(t *testing.T) {
+	eachDriver(t, func(t *testing.T, d database) {
+		var resets atomic.Int64
+		pool := adapter.OpenDB(*must(pgx.ParseConfig(d.dsn)), adapter.OptionResetSession(func(context.Context, *pgx.Conn) error {
+			resets.Add(1)
+			return nil
+		}))
+		defer pool.Close()
+		sqldb.ForceHandOn(pool)
+		s := d.openOn(t, pool, inbox.Config{})
+		s.warm(take, 1)
+
+		resets.Store(0)
+		s.warm(take, 1)
+		if n := resets.Load(); n < warmUp {
+			t.Errorf("the hook ran %d times for %d messages", n, warmUp)
+		}
+	}, stdlib)
+}
+
+func TestConnectionsToAPoolerAreHandedOn(t *testing.T) {
+	eachDriver(t, func(t *testing.T, d database) {
+		d.dsn = testkit.BehindPgBouncer(t, d.dsn)
+		if d.driver == stdlib {
+			d.dsn += "&default_query_exec_mode=cache_describe"
+		}
+		s := d.handingOn(t, 5)
+		stop := s.load(4)
+		s.awaitRuns(50)
+		s.wantTaken(warmUp + stop())
+	}, pq, stdlib)
 }
 
 // A bubble panics if goroutines are left when its clock stops.
