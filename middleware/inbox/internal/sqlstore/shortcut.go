@@ -40,7 +40,6 @@ type Shortcut struct {
 
 	inherited bool              // it was handed on at least once
 	rules     *sqldb.ReuseRules // nil until then
-	expiry    *time.Timer       // runs while it is a spare
 	idleSince time.Time
 
 	// The rest belongs to one transaction.

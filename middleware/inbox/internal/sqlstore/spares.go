@@ -26,6 +26,7 @@ type spares struct {
 
 	mu        sync.Mutex
 	list      []*Shortcut // the oldest first
+	sweeping  bool        // true if list has a spare
 	lastClaim time.Time
 	busy      bool // claims follow each other within spareWait
 }
@@ -47,7 +48,6 @@ func (s *spares) take(level sql.IsolationLevel) *Shortcut {
 	for i, sc := range slices.Backward(s.list) {
 		if sc.level == level && sc.rules.Allow() {
 			s.list = slices.Delete(s.list, i, i+1)
-			sc.expiry.Stop()
 			return sc
 		}
 	}
@@ -73,15 +73,25 @@ func (s *spares) put(sc *Shortcut) {
 
 	s.list = append(s.list, sc)
 	sc.idleSince = time.Now()
-	if sc.expiry == nil {
-		sc.expiry = time.AfterFunc(spareCheck, func() { s.expire(sc) })
-	} else {
-		sc.expiry.Reset(spareCheck)
+	if !s.sweeping {
+		s.sweeping = true
+		go s.sweep()
 	}
 }
 
-// expire returns the connection of a spare to the pool if it is idle, too old or wanted.
-func (s *spares) expire(sc *Shortcut) {
+func (s *spares) sweep() {
+	ticker := time.NewTicker(spareCheck)
+	defer ticker.Stop()
+
+	for range ticker.C {
+		if !s.expire() {
+			return
+		}
+	}
+}
+
+// expire returns the connections to the pool that are idle, too old or wanted. It reports whether spares are left.
+func (s *spares) expire() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -89,16 +99,16 @@ func (s *spares) expire(sc *Shortcut) {
 	if s.forced {
 		wait = forcedWait
 	}
-
-	i := slices.Index(s.list, sc)
-	switch {
-	case i < 0: // a claim has taken it
-	case time.Since(sc.idleSince) < wait && sc.rules.Allow():
-		sc.expiry.Reset(spareCheck)
-	default:
-		s.list = slices.Delete(s.list, i, i+1)
+	s.list = slices.DeleteFunc(s.list, func(sc *Shortcut) bool {
+		if time.Since(sc.idleSince) < wait && sc.rules.Allow() {
+			return false
+		}
 		go sc.release()
-	}
+		return true
+	})
+
+	s.sweeping = len(s.list) > 0
+	return s.sweeping
 }
 
 // makeRoom returns all spares to a full pool, for a transaction that needs a connection from there. It does not wait,
@@ -111,7 +121,6 @@ func (s *spares) makeRoom() {
 		return
 	}
 	for _, sc := range s.list {
-		sc.expiry.Stop()
 		go sc.release()
 	}
 	s.list = nil
