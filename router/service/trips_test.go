@@ -31,10 +31,10 @@ import (
 // inlining, as in "make test".
 func TestTheCountsOfAMessage(t *testing.T) {
 	for driver, want := range map[string]struct{ trips, ordered, withEvent, goroutines, allocations int }{
-		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 1, allocations: 168},
-		"postgres": {trips: 3, ordered: 4, withEvent: 4, goroutines: 2, allocations: 229},
-		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 5, allocations: 287},
-		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 2, allocations: 191},
+		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 0, allocations: 160},
+		"postgres": {trips: 3, ordered: 4, withEvent: 4, goroutines: 1, allocations: 210},
+		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 1, allocations: 225},
+		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 1, allocations: 185},
 	} {
 		t.Run(driver, func(t *testing.T) {
 			r := newTripsRig(t, driver)

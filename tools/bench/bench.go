@@ -42,6 +42,15 @@ func (w work) concurrency() int {
 	return workers
 }
 
+// steadyPrefetch returns the prefetch that RabbitMQ's default reaches under load, or 0 where the default does not adapt.
+// The pauses between turns would look like slow handlers, for which a consumer narrows it and returns messages.
+func (w work) steadyPrefetch() int {
+	if w.oneLoop || !strings.HasPrefix(w.Broker, "amqp") {
+		return 0
+	}
+	return 4 * workers
+}
+
 // settle counts a finished message.
 func (w work) settle() {
 	if w.gate != nil {

@@ -94,6 +94,7 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	} else {
 		config.Router.Concurrency = w.concurrency()
 	}
+	config.Router.Prefetch = w.steadyPrefetch()
 	if a.event {
 		config.Outbox.Hooks.Publish = func([]string, []*message.Message) func([]error) { return w.countConfirms }
 	}
