@@ -50,6 +50,9 @@ func (h *handle) close() {
 		return
 	}
 	h.closed = true
+
+	h.mu.Lock() // package sql may be rolling back a repository's transaction whose context has ended
+	defer h.mu.Unlock()
 	for _, rows := range h.rows {
 		_ = rows.Close()
 	}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -34,6 +35,9 @@ type gate struct {
 // runJoined runs a program in handlers.
 func (tg *target) runJoined(p program) result {
 	j := tg.join(p)
+	if j.pool.sql != nil && sqldb.HandOnForced(j.pool.sql) {
+		tg.handOn(j)
+	}
 	tg.ofInbox.reset()
 	turns := p.schedule()
 	gates := make([]gate, len(p.actors))
@@ -104,6 +108,18 @@ func (tg *target) runJoined(p program) result {
 		}
 	})
 	return r
+}
+
+// handOn leaves a connection for the next program. A consumer's first message hands none on.
+func (tg *target) handOn(j *joined) {
+	for range 2 {
+		tg.keys++
+		must(0, j.handle(fmt.Sprint(tg.keys), program{}, func(ctx context.Context) error {
+			_, err := j.db.query(ctx, "SELECT 1")
+			return err
+		}))
+	}
+	tg.ofInbox.dirty = true
 }
 
 // direct gives the actors their turns. One that is blocked takes its missed turns when it can.

@@ -73,9 +73,11 @@ func must[T any](value T, err error) T {
 	return value
 }
 
+const idleConnections = 8
+
 func openSQL(t *testing.T, driver, source string) *sql.DB {
 	db := must(sql.Open(driver, source))
-	db.SetMaxIdleConns(8)
+	db.SetMaxIdleConns(idleConnections)
 	t.Cleanup(func() { db.Close() })
 	return db
 }
@@ -206,17 +208,16 @@ func (c *connections) each(fn func(conn handle)) {
 		}
 		return
 	}
-	for held := 0; ; held++ {
-		var stats sql.DBStats
-		// An inbox may use one in the background, or package sql may still be ending a transaction.
-		testkit.Until(c.t, "a connection to return to the pool", func() bool {
-			stats = c.sql.Stats()
-			return stats.Idle > 0 || stats.OpenConnections <= held
-		})
-		if stats.OpenConnections <= held {
-			return
-		}
 
+	// With this limit, Conn waits for a connection that is handed on, or in use in the background.
+	open := c.sql.Stats().OpenConnections
+	c.sql.SetMaxOpenConns(open)
+	defer c.sql.SetMaxIdleConns(idleConnections)
+	defer c.sql.SetMaxOpenConns(0)
+
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	for range open {
 		conn := must(c.sql.Conn(ctx))
 		defer conn.Close()
 		fn(sqlHandle{conn})
