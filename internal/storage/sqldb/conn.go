@@ -101,9 +101,6 @@ func (c *Conn) Rebind(ctx context.Context) bool {
 	return true
 }
 
-// CanSever reports whether the socket is known.
-func (c *Conn) CanSever() bool { return c.socket != nil }
-
 // Sever closes the socket, if it is known. If a transaction is open, a pooler then closes its connection to the
 // server, too.
 func (c *Conn) Sever() {

@@ -28,7 +28,6 @@ type Shortcut struct {
 	kept      *kept // nil if the connection keeps nothing
 	level     sql.IsolationLevel
 	drop      atomic.Bool // the server's session must end, also behind a pooler
-	executing atomic.Bool // see severs
 
 	// life ends if the context of a session ends during its transaction. Whatever interrupts a statement watches it.
 	life context.Context //nolint:containedctx // it outlasts the sessions
@@ -69,9 +68,6 @@ func (s *session) newShortcut(level sql.IsolationLevel) (*Shortcut, error) {
 	}
 	sc.conn = conn
 	sc.life, sc.kill = context.WithCancel(context.Background())
-	if sc.severs() {
-		context.AfterFunc(sc.life, sc.severExecuting)
-	}
 	return sc, nil
 }
 
@@ -154,12 +150,7 @@ func (c *shortcutConn) PrepareContext(ctx context.Context, query string) (driver
 }
 
 func (c *shortcutConn) ExecContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Result, error) {
-	var result driversql.Result
-	err := c.sc.execute(ctx, func(ctx context.Context) (err error) {
-		result, err = send(ctx, c.sc, query, args, c.raw.ExecContext, c.sc.execKept)
-		return err
-	})
-	return result, err
+	return send(ctx, c.sc, query, args, c.raw.ExecContext, c.sc.execKept)
 }
 
 func (c *shortcutConn) QueryContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Rows, error) {

@@ -12,7 +12,7 @@ import (
 func (sc *Shortcut) Row(text string, args []driversql.NamedValue, read func(row []driversql.Value) error) error {
 	var err error
 	closed := sc.conn.Raw(func(any) error { // its lock keeps out the rollback at the deadline
-		err = sc.execute(sc.session.ctx, func(ctx context.Context) error { return sc.row(ctx, text, args, read) })
+		err = sc.row(sc.session.ctx, text, args, read)
 		return nil // for ErrBadConn, Raw would wait until the transaction has ended
 	})
 	return cmp.Or(err, closed)
@@ -68,30 +68,6 @@ func (sc *Shortcut) unwatch() {
 	if sc.watch != nil && sc.watch.Close() != nil {
 		sc.broken = true
 	}
-}
-
-// severs reports whether the shortcut closes the socket if its context ends during execute. The MySQL driver would do
-// the same, but wakes a goroutine twice for each call that it has to watch.
-func (sc *Shortcut) severs() bool { return sc.shortcuts.Skips && sc.borrowed.CanSever() }
-
-func (sc *Shortcut) severExecuting() {
-	if sc.executing.Load() {
-		sc.borrowed.Sever()
-	}
-}
-
-// execute makes a call to the driver that leaves no result open.
-func (sc *Shortcut) execute(ctx context.Context, call func(context.Context) error) error {
-	if !sc.severs() {
-		return call(ctx)
-	}
-	sc.executing.Store(true)
-	defer sc.executing.Store(false)
-
-	if err := call(Unwatched(ctx, sc.session.ctx)); err != nil {
-		return cmp.Or(ctx.Err(), err)
-	}
-	return nil
 }
 
 // interrupt lets the end of ctx cancel the transaction's statement, until done is called. The statement itself gets no
