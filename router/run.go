@@ -83,6 +83,7 @@ func (r *Router) Run(ctx context.Context) error {
 		err = nil
 	}
 	closing := errors.Join(closeRouter(), r.closeSubscribers())
+	inboxlink.Of(r.inbox).ReturnConnections()
 	r.ended()
 	if relay := stopRelay(); relay != nil { // after the last commit
 		err = relay

@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -29,6 +30,13 @@ type Parts struct {
 	PauseTakes time.Duration
 	// Handlers has the name of the first Watermill handler of each Subscription in this process.
 	Handlers *sync.Map
+}
+
+// ReturnConnections gives the pool the connections that wait for a further message, so that closing the pool closes them.
+func (p *Parts) ReturnConnections() {
+	if keeper, ok := p.Store.(sqldb.ConnectionKeeper); ok {
+		keeper.ReturnConnections()
+	}
 }
 
 // Subscription is a consumer with one of its topics.

@@ -20,6 +20,12 @@ type SlotSharer interface {
 	Slots() *Slots
 }
 
+// ConnectionKeeper is a store that keeps connections of its pool between messages.
+type ConnectionKeeper interface {
+	// ReturnConnections waits until the pool has them back. On a frozen server that takes ReplyTimeout.
+	ReturnConnections()
+}
+
 var pools sync.Map // by weak pointer
 
 // SlotsOf returns the same Slots for as long as connections lives.

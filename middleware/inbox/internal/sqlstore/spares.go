@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 const (
@@ -27,8 +29,16 @@ type spares struct {
 	mu        sync.Mutex
 	list      []*Shortcut // the oldest first
 	sweeping  bool        // true if list has a spare
+	releasing int         // spares on their way to the pool
+	released  sync.Cond
 	lastClaim time.Time
 	busy      bool // claims follow each other within spareWait
+}
+
+func newSpares(db *sql.DB) *spares {
+	s := &spares{db: db, forced: sqldb.HandOnForced(db)}
+	s.released.L = &s.mu
+	return s
 }
 
 func (s *spares) poolIsFull() bool {
@@ -103,7 +113,7 @@ func (s *spares) expire() bool {
 		if time.Since(sc.idleSince) < wait && sc.rules.Allow() {
 			return false
 		}
-		go sc.release()
+		s.release(sc)
 		return true
 	})
 
@@ -117,13 +127,41 @@ func (s *spares) makeRoom() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if len(s.list) == 0 || !s.poolIsFull() {
-		return
+	if len(s.list) > 0 && s.poolIsFull() {
+		s.releaseAll()
 	}
+}
+
+// drain waits until the pool has the connections of all spares.
+func (s *spares) drain() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	s.releaseAll()
+	for s.releasing > 0 {
+		s.released.Wait()
+	}
+}
+
+// releaseAll empties the list. The caller holds mu.
+func (s *spares) releaseAll() {
 	for _, sc := range s.list {
-		go sc.release()
+		s.release(sc)
 	}
 	s.list = nil
+}
+
+// release returns a spare's connection in the background. The caller holds mu.
+func (s *spares) release(sc *Shortcut) {
+	s.releasing++
+	go func() {
+		sc.release()
+
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.releasing--
+		s.released.Broadcast()
+	}()
 }
 
 func (s *spares) count() int {

@@ -21,7 +21,7 @@ type Store struct {
 	db     *sql.DB
 	rules  *join.Rules
 	churn  churn
-	spares spares
+	spares *spares
 }
 
 var _ driver.Store = (*Store)(nil)
@@ -30,7 +30,7 @@ var _ driver.Store = (*Store)(nil)
 func New(db *sql.DB, d *Backend, t Table, levels join.Isolation) *Store {
 	admin := NewAdmin(func() (*sql.DB, func() error) { return db, func() error { return nil } }, d, t)
 	rules := &join.Rules{Database: db, Strays: join.StraysOf(db), Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels}
-	return &Store{Admin: admin, db: db, rules: rules, spares: spares{db: db, forced: sqldb.HandOnForced(db)}}
+	return &Store{Admin: admin, db: db, rules: rules, spares: newSpares(db)}
 }
 
 // MaxOpen implements driver.Store. If transactions take turns in memory, they need no
@@ -172,6 +172,11 @@ func (s *Store) connect(ctx context.Context, level sql.IsolationLevel, shortcut 
 	conn, err := s.d.Connect(ctx, s.db)
 	return conn, nil, err
 }
+
+var _ sqldb.ConnectionKeeper = (*Store)(nil)
+
+// ReturnConnections implements sqldb.ConnectionKeeper.
+func (s *Store) ReturnConnections() { s.spares.drain() }
 
 // Rules implements join.Ruled.
 func (s *Store) Rules() *join.Rules { return s.rules }
