@@ -235,7 +235,7 @@ func (s *shop) kept() int {
 	return s.status("COM_STMT_PREPARE") - s.status("COM_PREPARE_SQL") - s.status("COM_STMT_CLOSE") - s.chainedClaims()
 }
 
-// chainedClaims returns 1 if the pool's connection has prepared a claim in order to be handed on.
+// chainedClaims returns 1 if the pool's connection has prepared a claim to be handed on.
 func (s *shop) chainedClaims() int {
 	if sqldb.HandOnForced(s.pool) { // otherwise, a full pool gets its connection back
 		return 1
