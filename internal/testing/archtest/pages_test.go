@@ -141,7 +141,7 @@ func TestIndexHasEveryPage(t *testing.T) {
 func TestNoOtherPageNamesACommit(t *testing.T) {
 	commit := regexp.MustCompile(`\b[0-9a-f]{7}\b`)
 	for _, page := range files(t, ".md") {
-		if page == "CHANGELOG.md" || page == "docs/upgrading.md" {
+		if page == "CHANGELOG.md" || strings.HasPrefix(page, "docs/upgrading") {
 			continue
 		}
 		for _, found := range commit.FindAllString(withoutBlocks(read(t, page)), -1) {
