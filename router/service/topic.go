@@ -36,7 +36,8 @@ type Topic[T any] struct {
 	// Codec reads and writes the body. Defaults to JSON; a Topic[[]byte] has the body as it is.
 	Codec Codec[T]
 	// EventID returns the event_id to publish a value with. Consumers take equal IDs on one topic for duplicates.
-	// An ID that returns to a topic that it came through is replaced. Defaults to a new ID for each Publish.
+	// Number a recurring event: if a handler passes its incoming ID on to a topic that this ID has already been on,
+	// the event gets a new ID. Defaults to a new ID for each Publish.
 	EventID func(v T) string
 	// Group returns the group in which the outbox numbers a value, for consumers with Options.Order. Defaults to none.
 	Group func(v T) string
