@@ -45,7 +45,7 @@ type Config struct {
 	// other. Defaults to nil: only Kafka's record keys and JMS message groups make lanes.
 	OrderBy func(msg *message.Message) string
 	// StartTimeout limits what Run does before the first message: connecting, declaring,
-	// registering. Defaults to 30 s.
+	// registering, but not the wait for prefetched messages on a slow network. Defaults to 30 s.
 	StartTimeout time.Duration
 	// CloseTimeout limits how long running handlers can take at the end. Run returns about a
 	// second later at the latest, if the broker answers. Defaults to 25 s, because Kubernetes

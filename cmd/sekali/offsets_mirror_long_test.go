@@ -25,8 +25,8 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// mirrorSettings begins with the settings of the Kafka guide. The others fit one node, and write nothing to the old
-// cluster, which tests share.
+// mirrorSettings begins with the settings of docs/operations/kafka.md. The others fit one node, and write nothing
+// to the old cluster, which tests share.
 const mirrorSettings = `
 replication.policy.class = org.apache.kafka.connect.mirror.IdentityReplicationPolicy
 old.consumer.isolation.level = read_committed
@@ -116,8 +116,8 @@ func (s *kafkaShop) produceMixed(url string, first, last int) {
 	send(kgo.TryAbort, numbered(s.orders.Name, -first))
 }
 
-// The steps are those of "Change clusters" in the Kafka guide. The books count the runs of the handler, so they also
-// cover the records that leave no claim.
+// The steps are those of "Change clusters" in docs/operations/kafka.md. The books count the runs of the handler,
+// so they also cover the records that leave no claim.
 func TestAServiceChangesClustersByTheGuide(t *testing.T) {
 	testkit.Heavy(t)
 	const blocked, dead, retried, last = 502, 592, 598, 1000

@@ -27,7 +27,7 @@ func (s *kafkaShop) wantsBooks(last int) {
 	}
 }
 
-// The steps are those of "Rebuild a projection" in the Kafka guide. Both services run throughout.
+// The steps are those of "Rebuild a projection" in docs/operations/kafka.md. Both services run throughout.
 func TestAProjectionIsRebuiltByTheGuide(t *testing.T) {
 	testkit.Heavy(t)
 	const records, late = 10_000, 50

@@ -77,7 +77,8 @@ type SubscriberConfig struct {
 	// message must reach this service and no other, whatever its properties. With Queues, the selector picks this
 	// service's letters from the ones that the broker has given up. Defaults to "": all messages.
 	Selector string
-	// StartTimeout limits Subscribe. Defaults to the transport's choice.
+	// StartTimeout limits Subscribe, but need not limit the wait for prefetched messages on a slow network.
+	// Defaults to the transport's choice.
 	StartTimeout time.Duration
 	// CloseTimeout is how long delivered messages may stay unsettled at the end. Defaults to the transport's choice.
 	CloseTimeout time.Duration

@@ -35,8 +35,9 @@ type Delayer interface {
 
 // Counter is a Broker that can tell what is in a queue.
 type Counter interface {
-	// Count must not create the queue. A missing queue is no error. A number that is not known must be one. If this
-	// broker can never tell, the error must wrap errors.ErrUnsupported: Sekali then treats it as no Counter.
+	// Count must not create the queue. It reports a missing queue as Missing, and returns an error if it cannot
+	// determine the number. If this broker can never count, the error must wrap errors.ErrUnsupported: Sekali then
+	// treats it as no Counter.
 	Count(ctx context.Context, queue string) (Count, error)
 }
 

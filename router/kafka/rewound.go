@@ -19,7 +19,7 @@ func (s *subscription) warnOfRewind(row offsets.Position) {
 
 	s.warnedOfRewind = true
 	s.broker.config.Logger.Warn("the group was rewound, but nothing runs again, because the position is in the database: "+
-		`see "Rebuild a projection" in docs/guides/kafka.md`,
+		`see "Rebuild a projection" in docs/operations/kafka.md`,
 		"queue", s.queue, "partition", row.Partition, "group_offset", c.offset, "position", row.Next,
 		"command", advice.OffsetsSet.With(s.queue).Flags("--to", "oldest", "--rebuild", "--dry-run").String())
 }

@@ -1,14 +1,14 @@
-// Package pubsub runs Sekali on a Watermill Pub/Sub, such as Kafka, NATS JetStream or watermill-sql. It is for every
+// Package pubsub runs Sekali on a Watermill Pub/Sub, such as NATS JetStream or watermill-sql. It is for every
 // user of such a broker. It makes a [broker.Broker] of the Pub/Sub, which most programs pass to OpenOn of package
 // [github.com/sekali-mq/sekali/router/service].
 //
-//	b, err := pubsub.New(publisher, newSubscriber, pubsub.Config{Name: "kafka", Service: "shop"})
+//	b, err := pubsub.New(publisher, newSubscriber, pubsub.Config{Name: "nats", Service: "shop"})
 //	...
 //	defer b.Close()
 //	app, err := service.OpenOn(ctx, database, b, service.Config{Name: "shop"}) // or router.NewOn
 //
-// newSubscriber returns a new subscriber for each [Subscription]. The repository has [tested recipes] for the three
-// Pub/Subs above.
+// newSubscriber returns a new subscriber for each [Subscription]. The repository has [tested recipes] for both
+// Pub/Subs above, and for watermill-kafka. A new service on Kafka uses [github.com/sekali-mq/sekali/router/kafka].
 //
 // # Guarantee
 //

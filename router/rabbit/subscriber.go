@@ -45,7 +45,8 @@ type SubscriberConfig struct {
 	// CloseTimeout limits how long running handlers can take at the end. After that, the
 	// broker delivers their messages again. Defaults to 25 s.
 	CloseTimeout time.Duration
-	// StartTimeout limits Subscribe: connecting, declaring, consuming. Defaults to 30 s.
+	// StartTimeout limits Subscribe: connecting, declaring, consuming, but not the wait for prefetched messages on a
+	// slow network. Defaults to 30 s.
 	StartTimeout time.Duration
 	// RequeueDelay is how long a nacked message waits before it goes back to its queue. It
 	// doubles each time that the message is returned, up to 50 times as long. Defaults to

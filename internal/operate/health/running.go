@@ -118,7 +118,7 @@ func (h *Health) explainSilence(ctx context.Context, d system.Database) {
 		}
 		if len(q.Instances) == 0 && q.TakenOver {
 			h.Queues[i].Why = "its group has members, but no instance reports. If the old consumer has returned without a " +
-				`hand-back, it never gets the stored retries and dead letters: see "Roll back" in docs/guides/kafka.md. ` +
+				`hand-back, it never gets the stored retries and dead letters: see "Roll back" in docs/operations/kafka.md. ` +
 				"Otherwise " + writeObstacle(ctx, d)
 			continue
 		}
