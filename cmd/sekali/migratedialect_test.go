@@ -32,6 +32,10 @@ func TestMigratePrintsAllTablesForADialect(t *testing.T) {
 		}
 		script += migrateWithoutDatabase(t, "migrate replay queues --print --dialect "+dialect, exitDone,
 			"sekali_sent", "sekali_queued")
+		script += script // as after "goose reset"
+		if dialect != "sqlite" {
+			script += migrateWithoutDatabase(t, "migrate --print --from 2 --dialect "+dialect+" "+strings.Join(components, " "), exitDone, "ADD COLUMN")
+		}
 		db := testinbox.Open(t, dialect, testinbox.NewSource(t, dialect))
 		for statement := range strings.SplitSeq(strings.TrimSuffix(strings.TrimSpace(script), ";"), ";\n") {
 			testkit.Exec(t, db, statement)

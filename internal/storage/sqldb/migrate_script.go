@@ -17,10 +17,8 @@ func (s Migrations) Text() string {
 		}
 
 		for _, one := range statements(f.text) {
-			if m := addColumn.FindStringSubmatch(one); m != nil {
-				text = define(text, m[1], m[2])
-			} else if m := createIndex.FindStringSubmatch(one); m != nil && s.Dialect == MySQL {
-				text = define(text, m[2], "KEY "+m[1]+" "+m[3])
+			if a, adds := s.additionOf(one); adds {
+				text = define(text, a.table, a.definition)
 			} else {
 				text += "\n-- " + f.name + "\n" + one + ";\n"
 			}
@@ -49,10 +47,10 @@ func (s Migrations) Since(version int) []Step {
 }
 
 // Script returns steps as SQL for a migration tool. It ends before a step that SQL cannot express;
-// complete is false then.
+// complete is false then. The steps of files can be repeated, except for SQLite's additions to existing tables.
 func (s Migrations) Script(steps []Step) (text string, complete bool) {
 	var b strings.Builder
-	for _, step := range steps {
+	for _, step := range s.fold(steps) {
 		b.WriteString("-- " + s.Component + ": " + step.Name + "\n")
 		if step.Run != nil {
 			b.WriteString("-- SQL cannot do this. For it and the remaining steps, run: sekali migrate --apply\n")
@@ -60,7 +58,12 @@ func (s Migrations) Script(steps []Step) (text string, complete bool) {
 		}
 
 		for _, one := range statements(step.SQL) {
-			b.WriteString(s.rename(one) + ";\n")
+			if step.version > 0 {
+				one = s.repeatable(one)
+			} else {
+				one = s.rename(one)
+			}
+			b.WriteString(one + ";\n")
 		}
 	}
 	return b.String(), true

@@ -150,6 +150,18 @@ func TestTablesOfAMigrationToolAreRecognised(t *testing.T) {
 	})
 }
 
+func TestScriptsCanBeRepeated(t *testing.T) {
+	withReleases(t, func(r releases) {
+		script, _ := r.later.Script(r.later.Since(0))
+		r.exec(script + script)
+		if r.later.Dialect != sqldb.SQLite {
+			upgrade, _ := r.later.Script(r.later.Since(2))
+			r.exec(upgrade)
+		}
+		r.want(r.later, 3, 0)
+	})
+}
+
 func TestTextHasAdditionsAndCanBeRepeated(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.exec(r.later.Text() + r.later.Text())

@@ -1,0 +1,89 @@
+package sqldb
+
+// A printed script must also apply to tables that it has made before: "goose reset" forgets a migration without a down
+// section, and leaves its tables. Of the statements in files, only ADD COLUMN and MySQL's CREATE INDEX cannot be repeated.
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// addition is a column or index that the statement of a file can add only once.
+type addition struct {
+	object
+
+	definition string // its line in a CREATE TABLE
+}
+
+func (s Migrations) additionOf(statement string) (addition, bool) {
+	if m := addColumn.FindStringSubmatch(statement); m != nil {
+		return addition{object{m[1], "column", m[3]}, m[2]}, true
+	}
+	if m := createIndex.FindStringSubmatch(statement); m != nil && s.Dialect == MySQL {
+		return addition{object{m[2], "index", m[1]}, "KEY " + m[1] + " " + m[3]}, true
+	}
+
+	return addition{}, false
+}
+
+// fold moves additions into the steps that create their tables. PostgreSQL does not need that.
+func (s Migrations) fold(steps []Step) (folded []Step) {
+	converts := len(steps) > 0 && steps[0].version == 0 // tables of version 1 exist, so their CREATE TABLE does nothing
+	if s.Dialect == Postgres || converts {
+		return steps
+	}
+
+	for _, step := range steps {
+		a, adds := s.additionOf(step.SQL)
+		i := slices.IndexFunc(folded, func(earlier Step) bool { return earlier.creates == a.table })
+		if adds && i >= 0 {
+			folded[i].SQL = define(folded[i].SQL, a.table, a.definition)
+		} else {
+			folded = append(folded, step)
+		}
+	}
+
+	return folded
+}
+
+// repeatable returns a statement with the user's names, in a form that skips an existing addition. SQLite has no such form.
+func (s Migrations) repeatable(statement string) string {
+	a, adds := s.additionOf(statement)
+	switch {
+	case !adds:
+		return s.rename(statement)
+	case s.Dialect == Postgres:
+		return s.rename(strings.Replace(statement, " ADD COLUMN ", " ADD COLUMN IF NOT EXISTS ", 1))
+	case s.Dialect == MySQL:
+		return s.unlessInCatalog(a, s.rename(statement))
+	default:
+		return "-- SQLite cannot repeat this. If the column exists in development, delete the database file.\n" +
+			s.rename(statement)
+	}
+}
+
+// unlessInCatalog is for MySQL, which lacks MariaDB's IF NOT EXISTS for columns and indexes.
+func (s Migrations) unlessInCatalog(a addition, statement string) string {
+	literal := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
+	schema := "DATABASE()"
+	if s.Schema != "" {
+		schema = literal(s.Schema)
+	}
+	table := a.table
+	if table == s.main() && s.Table != "" {
+		table = s.Table
+	}
+	view := "columns"
+	if a.kind == "index" {
+		view = "statistics"
+	}
+
+	return fmt.Sprintf(`SET @sekali_step = IF(EXISTS (SELECT 1 FROM information_schema.%s
+    WHERE table_schema = %s AND table_name = %s AND %s_name = %s),
+    'DO 0', %s);
+PREPARE sekali_step FROM @sekali_step;
+EXECUTE sekali_step;
+DEALLOCATE PREPARE sekali_step`, view, schema, literal(table), a.kind, literal(a.name), literal(statement))
+}
