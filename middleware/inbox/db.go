@@ -24,7 +24,8 @@ var ErrNoTransaction = driver.ErrNoTransaction
 // The run fails if it leaves a transaction open, or if a Rollback would undo writes that are not its own.
 //
 // The result has no connections of its own, and its Close leaves the pool of the inbox open. Set limits on that pool,
-// and pass that pool to Sekali's Open and Migrate functions.
+// and pass that pool to Sekali's Open and Migrate functions. SetMaxOpenConns on the result causes a warning, and
+// limits only the statements that join no transaction.
 //
 // If c.Strict refuses a statement in the handler's own goroutine, the run fails even if the error is ignored.
 func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {

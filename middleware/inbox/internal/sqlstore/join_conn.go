@@ -20,7 +20,12 @@ var _ driver.Joiner = (*Store)(nil)
 
 // DB implements driver.Joiner.
 func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB {
-	db := sql.OpenDB(&joinPool{join.Pool{DBConfig: c, Database: s.db, Words: &s.d.Words, Strays: s.rules.Strays, Logger: log}, s.db})
+	pool := &joinPool{
+		Pool: join.Pool{DBConfig: c, Database: s.db, Words: &s.d.Words, Strays: s.rules.Strays, Logger: log},
+		db:   s.db,
+	}
+	db := sql.OpenDB(pool)
+	pool.limit = &joinLimit{joining: db, log: log}
 	db.SetMaxIdleConns(math.MaxInt) // an idle joinConn holds no connection
 	return db
 }
@@ -29,7 +34,8 @@ func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB
 type joinPool struct {
 	join.Pool
 
-	db *sql.DB
+	db    *sql.DB
+	limit *joinLimit
 }
 
 // Connect implements driversql.Connector.
@@ -56,6 +62,7 @@ var versionQuery = regexp.MustCompile(`(?i)^select (sqlite_)?version\(\);?$`)
 type joinConn struct {
 	pool     *joinPool
 	borrowed *sql.Conn
+	leave    func()   // frees the place of borrowed in the pool's limit
 	plain    *plainTx // the open transaction, if it is on borrowed
 	inner    *innerTx // the open transaction, if it is a savepoint
 
@@ -77,6 +84,7 @@ func (c *joinConn) Close() error {
 	}
 	conn := c.borrowed
 	c.borrowed = nil
+	defer c.leave()
 	return conn.Close()
 }
 
@@ -115,7 +123,11 @@ func (c *joinConn) borrow(ctx context.Context, use func() error) (err error) {
 	}
 
 	for left := c.pool.db.Stats().Idle; ; left-- {
+		if c.leave, err = c.pool.limit.enter(ctx); err != nil {
+			return err
+		}
 		if c.borrowed, err = c.pool.db.Conn(ctx); err != nil {
+			c.leave()
 			return err
 		}
 		if err = use(); left <= 0 || !errors.Is(err, driversql.ErrBadConn) {
@@ -149,6 +161,7 @@ func (c *joinConn) route(ctx context.Context) (*joined, error) {
 	case j != nil && c.hasState:
 		return nil, j.Locked(func() error { return j.join.Refuse(errStateOutside) })
 	case j != nil:
+		c.pool.limit.adopt(ctx)
 		c.senderIn(j)
 	case c.run != nil && c.borrowed == nil && !scope.OnPool && c.run.join.Tx().Open():
 		j = c.run
