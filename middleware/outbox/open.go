@@ -125,7 +125,7 @@ var _ middleware.Outbox = (*Outbox)(nil)
 // database of the inbox, because a handler writes to both in one transaction. With pgxinbox, make db
 // with stdlib.OpenDBFromPool.
 //
-// Open creates nothing, see Migrate. ctx limits only the check of the database. The caller keeps db
+// Open creates no table, see Migrate. ctx limits only the check of the database. The caller keeps db
 // and closes it.
 func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	const op = "open outbox"
@@ -163,13 +163,11 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 			q.One([]any{&o.maxPacket}, "SELECT @@max_allowed_packet")
 		}
 	})
+	if err == nil && o.name == "" {
+		err = o.nameEmptyDatabase(ctx)
+	}
 	if err != nil {
 		return nil, driver.ConfigErrorf(op, "%w", err)
-	}
-	if o.name == "" {
-		fix := advice.CreateTables("call outbox.Migrate", advice.OutboxMigrate)
-		return nil, driver.ConfigErrorf(op, "%w",
-			advice.Errorf("the table sekali_outbox_relay has no row 0: %s again", fix))
 	}
 	if err := o.openRecovery(ctx, db); err != nil {
 		return nil, err

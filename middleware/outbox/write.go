@@ -8,6 +8,7 @@ import (
 	wsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -162,7 +163,7 @@ func (t *Tx) checkDatabase() error {
 	case err != nil:
 		return fmt.Errorf("%s: %w", useSameDatabase, err)
 	case !found: // the row is written, and the relay of that database would send it
-		return t.tx.Abort(driver.ConfigErrorf("publish", useSameDatabase))
+		return t.tx.Abort(driver.ConfigErrorf("publish", useSameDatabase+". "+advice.AfterReset))
 	}
 	t.tx.Checked.Store(t.outbox.name, true)
 	return nil

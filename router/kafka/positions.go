@@ -245,6 +245,9 @@ func (s *subscription) checkPartition(
 		return nil
 	}
 	if row.Stopped != "" {
+		if cause := row.HarmlessCause(); cause != "" {
+			return advice.Errorf("%s. %s. Otherwise, for the choices, run: %s", row.Problem(), cause, advice.Status)
+		}
 		return advice.Errorf("%s; for the choices, run: %s", row.Problem(), advice.Status)
 	}
 	if s.reading[n] == nil {

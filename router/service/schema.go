@@ -66,6 +66,8 @@ func describeLag(l sqldb.Lag) string {
 		state = "missing"
 	case l.Version == 1:
 		state = "version 1, stop its services first"
+	case l.Emptied:
+		state = "emptied"
 	case l.Usable:
 		state = fmt.Sprintf("version %d of %d", l.Version, l.Latest)
 	}

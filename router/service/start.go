@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -54,7 +55,12 @@ func (a *App) checkNewConsumers(ctx context.Context) error {
 		return errors.Join(a.checkFormerHandlers(ctx, known, added), a.checkMode(ctx, known, added))
 	}
 
-	return errors.Join(a.checkOtherServices(ctx, known, added), a.checkFormerQueues(ctx, known, added), a.checkMode(ctx, known, added))
+	moved := a.checkFormerQueues(ctx, known, added)
+	if moved != nil {
+		moved = fmt.Errorf("%w. %s", moved, advice.OnCopy)
+	}
+
+	return errors.Join(a.checkOtherServices(ctx, known, added), moved, a.checkMode(ctx, known, added))
 }
 
 // hasRead reports whether c has a queue of this broker, or had it until an operator accepted another one.

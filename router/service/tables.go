@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -20,6 +21,11 @@ import (
 )
 
 func (a *App) migrate(ctx context.Context, db inbox.Database) error {
+	_, lags := sqldb.Survey(ctx, db.Pool, db.Table, "outbox")
+	if len(lags) > 0 && lags[0].Emptied { // the migration removes the evidence
+		a.config.Logger.WarnContext(ctx, sqldb.EmptiedWarning)
+	}
+
 	if err := db.Migrate(ctx); err != nil {
 		return err
 	}

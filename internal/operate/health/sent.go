@@ -24,8 +24,13 @@ type Recovering struct {
 
 // Advice says what waits, and how to continue.
 func (r Recovering) Advice() advice.Text {
-	return advice.Textf("%s: its recovery is in the phase %s, so live messages and timers wait. To continue: %s",
-		r.Database, r.Phase, advice.Recover.With(r.Database).Why())
+	var reset string
+	if r.Phase == string(recovery.Hold) {
+		reset = " (if only a test has emptied tables, see docs/guides/testing.md#reset-the-database)"
+	}
+
+	return advice.Textf("%s: its recovery is in the phase %s, so live messages and timers wait%s. To continue: %s",
+		r.Database, r.Phase, reset, advice.Recover.With(r.Database).Why())
 }
 
 func (h *Health) readRestore(ctx context.Context, d system.Database) error {

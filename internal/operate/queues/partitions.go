@@ -95,9 +95,13 @@ func (s Stop) Choices() []advice.Text {
 
 	switch p.Stopped {
 	case offsets.GroupAhead:
+		skip := "If another consumer has handled them"
+		if p.HarmlessCause() != "" {
+			skip += ", or this is a development database that was reset"
+		}
 		return []advice.Text{
 			advice.Textf("After a restore, read the records again: %s", advice.Recover.With(p.Database).Why()),
-			advice.Textf("If another consumer has handled them, skip them: %s", accept),
+			advice.Textf("%s, skip them: %s", skip, accept),
 		}
 	case offsets.OldGroupMoved:
 		return []advice.Text{advice.Textf("Stop the old consumer, and skip the records that it has handled: %s", accept)}

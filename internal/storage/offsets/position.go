@@ -9,6 +9,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // Reason says why a partition is stopped. The values are stored.
@@ -163,4 +165,16 @@ func (p Position) Problem() string {
 	}
 
 	return fmt.Sprintf("partition %d of topic %q is stopped at offset %d: %s", p.Partition, p.Topic, p.Next, why)
+}
+
+// HarmlessCause says how development can have stopped the partition, with the remedy. It is empty if that is unlikely.
+func (p Position) HarmlessCause() string {
+	switch {
+	case p.Stopped == GroupAhead && p.Next == p.First:
+		return advice.AfterResetOfPositions
+	case p.Stopped == Recreated:
+		return advice.OnCopy
+	default:
+		return ""
+	}
 }

@@ -146,7 +146,8 @@ func (w *LossWatch) judge(ctx context.Context, missing []txn.Commit) (late []txn
 		effect, next = "the service is held until you recover it", advice.Recover.With(w.service).Why()
 	}
 	w.link.Logger.ErrorContext(ctx, "the database has lost commits, as after a failover or restore: "+effect,
-		"next", next.String(), "consumer", lost[0].Consumer, "key", lost[0].Key, "processed_at", lost[0].ProcessedAt)
+		"next", next.String(), "consumer", lost[0].Consumer, "key", lost[0].Key, "processed_at", lost[0].ProcessedAt,
+		"hint", advice.AfterReset)
 
 	return nil, nil
 }

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -29,7 +30,12 @@ func (p Phase) Err() error {
 		return nil
 	}
 
-	return fmt.Errorf("%w (phase %s): finish that with sekali recover", ErrInProgress, p)
+	err := fmt.Errorf("%w (phase %s): finish that with sekali recover", ErrInProgress, p)
+	if p == Hold { // a service that misses its claims begins this phase by itself
+		return fmt.Errorf("%w. %s", err, advice.AfterReset)
+	}
+
+	return err
 }
 
 // Admits reports whether the handler of a message may run. A phase of a later release admits none.
@@ -196,7 +202,8 @@ func (l *Link) announce(ctx context.Context, p Phase) {
 	case Replay:
 		l.Logger.WarnContext(ctx, "recovery after a restore: only replayed messages are handled, and others are deferred"+fix)
 	default:
-		l.Logger.WarnContext(ctx, "recovery after a restore: handlers, timers and numbered messages wait"+fix)
+		l.Logger.WarnContext(ctx, "recovery after a restore: handlers, timers and numbered messages wait"+fix,
+			"hint", advice.AfterReset)
 	}
 
 	for _, fn := range l.watch.listeners {

@@ -12,6 +12,8 @@ type Lag struct {
 	Version, Latest int
 	// Usable reports that only additions are due.
 	Usable bool
+	// Emptied reports that the tables are complete, but have lost a row that a migration inserts.
+	Emptied bool
 }
 
 // Survey returns the dialect of pool, and the components whose tables are missing or outdated. It leaves out those that
@@ -28,7 +30,9 @@ func Survey(ctx context.Context, pool *sql.DB, table string, components ...strin
 			continue
 		}
 		if state, err := s.inspect(ctx, pool, true); err == nil && (!state.usable() || state.Version < s.Version()) {
-			lags = append(lags, Lag{Component: component, Version: state.Version, Latest: s.Version(), Usable: state.usable()})
+			lags = append(lags, Lag{
+				Component: component, Version: state.Version, Latest: s.Version(), Usable: state.usable(), Emptied: state.emptied(),
+			})
 		}
 	}
 	return d.Name, lags

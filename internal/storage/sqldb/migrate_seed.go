@@ -1,0 +1,61 @@
+package sqldb
+
+import (
+	"context"
+	"slices"
+)
+
+// EmptiedWarning is logged when a service starts on tables that have lost the rows of their migration.
+const EmptiedWarning = "Sekali's tables were emptied, as by a test's reset or a schema-only dump, so earlier messages " +
+	"can run again: if this is production, stop the service, and see docs/operations/recovery.md"
+
+// bookkeeping lists the tables without data of messages. An idle service fills them again while it stops.
+var bookkeeping = []string{
+	recordTable, "sekali_actions", "sekali_crashes", "sekali_history", "sekali_instances", "sekali_outbox_relay",
+	"sekali_processes",
+}
+
+// FilledTable returns a table of any component that has data, or "" if there is none. db must come from Tables.Open.
+func (db *DB) FilledTable(ctx context.Context) (filled string, err error) {
+	var tables []string
+	for o := range db.Catalog.objects {
+		if o.kind == "" && !slices.Contains(bookkeeping, o.table) {
+			tables = append(tables, o.table)
+		}
+	}
+	slices.Sort(tables)
+
+	err = db.Read(ctx, func(q *Tx) {
+		if q.HasColumn("processed_messages", "") { // under another name, its consumers are in the registry
+			tables = append(tables, "processed_messages")
+		}
+		for _, table := range tables {
+			if q.One([]any{new(int)}, "SELECT 1 FROM "+table+" LIMIT 1") {
+				filled = table
+				return
+			}
+		}
+	})
+
+	return filled, err
+}
+
+// Seed inserts the missing rows of the migrations. It needs no privilege for DDL, and is safe in several processes at once.
+func (t Tables) Seed(ctx context.Context, db *DB) error {
+	return db.Write(ctx, func(q *Tx) error {
+		for _, step := range t.files(db.Dialect).steps() {
+			if step.seeds != "" && q.Err == nil {
+				_, q.Err = q.sql.ExecContext(q.ctx, step.SQL)
+			}
+		}
+		return nil
+	})
+}
+
+// emptied reports whether the tables are complete, and lack a row that a migration has inserted.
+func (s SchemaState) emptied() bool {
+	seeds := func(step Step) bool { return step.seeds != "" }
+	builds := func(step Step) bool { return step.seeds == "" && step.version > 0 }
+
+	return slices.ContainsFunc(s.Due, seeds) && !slices.ContainsFunc(s.Due, builds)
+}
