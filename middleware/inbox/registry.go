@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
@@ -57,6 +58,9 @@ type entry struct {
 // two owners of one name would take each other's messages for duplicates. The mode
 // counts only for the first registration.
 //
+// A SQL store accepts another key rule if the consumer has never stored a key, and no instance of it runs.
+// Register waits up to 3 s to find that out.
+//
 // Call it before the first message of the consumer. Do refuses a consumer that this
 // process did not register.
 func (b *Inbox) Register(ctx context.Context, c Consumer) error {
@@ -91,12 +95,11 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 			suggest("accept-queue", c.Name, c.Queue))
 	case row.Queue != c.Queue:
 		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
-	case c.KeyRule != "" && registryrow.ParseKeyRule(row.KeyRule).MakesCalls != (b.around != nil):
-		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: it did not make calls before, or does not make them now, and the two do not see what the other is doing; stop all old processes, then run: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
-	case c.KeyRule != "" && row.KeyRule != c.KeyRule:
-		return driver.ConfigErrorf(op, "registered with key rule %q, now %q: keys of one rule do not recognise messages of the other; rename the consumer, or accept the new rule when no copy of an old message can come any more: %s", row.KeyRule, c.KeyRule, suggest("accept-key-rule", c.Name, c.KeyRule))
 	}
 	if err := b.checkHost(ctx, op, row, q.VirtualHost); err != nil {
+		return err
+	}
+	if row, err = b.checkKeyRule(ctx, op, row, c.KeyRule); err != nil {
 		return err
 	}
 	origin, err := b.origin(ctx, row, false)
@@ -163,7 +166,7 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consum
 
 // movedOrNew is the advice for a name that belongs to another queue.
 const movedOrNew = "if the queue moved, run: %s (it needs the old broker's URL, to count what is left there; " +
-	"only a new consumer needs another name, under which it has no claims)"
+	"only a new consumer needs another name, under which it has no claims). " + advice.OnCopy
 
 // suggest returns the command that accepts a change of a consumer.
 func suggest(verb, consumer, value string) string {
@@ -243,7 +246,11 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 	row, ok, err := read(ctx, consumer)
 	var taken error
 	if ok && err == nil {
-		if err = b.checkOwnRow(ctx, e.row, row); errors.Is(err, ErrNotRegistered) {
+		err = b.checkOwnRow(ctx, e.row, row)
+		if err == nil {
+			err = b.checkOwnRule(ctx, e.row, row)
+		}
+		if errors.Is(err, ErrNotRegistered) {
 			taken, err = err, nil
 		}
 	}
@@ -262,7 +269,7 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 	case taken != nil:
 		e.err = taken
 	case !ok:
-		e.err = driver.ConfigErrorf(fmt.Sprintf("consumer %q", consumer), "its row is not in the registry any more (was it renamed?): deploy with the name that is in use: %w", ErrNotRegistered)
+		e.err = driver.ConfigErrorf(fmt.Sprintf("consumer %q", consumer), "its row is not in the registry any more (was it renamed?): deploy with the name that is in use: %w. %s", ErrNotRegistered, advice.AfterReset)
 	case row.Paused() && !was:
 		log.WarnContext(ctx, "an operator paused the consumer: its messages wait until it is resumed", "by", row.PausedBy, "why", row.PausedWhy)
 	case was && !row.Paused():

@@ -147,6 +147,7 @@ func TestARefusedStartEndsItsInstanceWithoutClose(t *testing.T) {
 			t.Parallel()
 			db := sqlite(t)
 			start(t, shopOn(t, db, service.InProcess, service.Config{}, placed.Name))()
+			testkit.Exec(t, db.Pool, claimForEachConsumer)
 
 			app := shopOn(t, db, service.InProcess, service.Config{})
 			service.Handle(app, placed, ignore, service.Options{Key: "header:other"})

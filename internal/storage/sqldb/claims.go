@@ -1,6 +1,10 @@
 package sqldb
 
-import "context"
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
 
 // ClaimsTable describes the table of claims, which the user may have made and may still use.
 type ClaimsTable struct {
@@ -19,4 +23,11 @@ type ClaimsKeeper interface {
 	ClaimsTable() ClaimsTable
 	// ClaimOwners returns the consumer names that have rows in the table, registered or not.
 	ClaimOwners(ctx context.Context) ([]string, error)
+}
+
+// KeyFinder is a store that can prove that a consumer has not used its key rule.
+type KeyFinder interface {
+	// NeverHadKeys reports that a consumer has no claim, call, held message or ordered group, and still has its first
+	// horizon. It returns false if the first horizon is not recorded.
+	NeverHadKeys(ctx context.Context, c driver.Consumer) (bool, error)
 }

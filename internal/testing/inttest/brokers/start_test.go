@@ -221,6 +221,7 @@ func TestAConfigurationErrorFailsStartDuringAnOutage(t *testing.T) {
 		r.options.Key = "json:/id"
 		first := r.open()
 		testkit.Must(t, errors.Join(r.start(first, time.Minute), first.Stop(t.Context())))
+		testkit.Exec(t, r.db, "INSERT INTO processed_messages (consumer_name, message_key) SELECT name, 'k' FROM sekali_consumers")
 
 		r.proxy.Down()
 		testkit.Must(t, r.start(r.open(), time.Minute))

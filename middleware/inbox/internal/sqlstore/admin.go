@@ -228,16 +228,20 @@ const registerTime, registerPause = 5 * time.Second, 50 * time.Millisecond
 var errRowMissing = errors.New("the consumer's row disappeared right after it was written")
 
 func (a *Admin) register(ctx context.Context, c driver.Consumer) (row driver.Consumer, err error) {
+	var inserted int64
 	err = a.write(ctx, "insert the consumer's row", func(ctx context.Context, tx *sql.Tx) error {
 		former, err := formerNames(c)
 		if err != nil {
 			return err
 		}
-		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string { return a.d.Register(b, a.t, c, former) })
+		inserted, err = a.exec(ctx, tx, func(b *sqldb.Binder) string { return a.d.Register(b, a.t, c, former) })
 		return err
 	})
 	if err != nil && (a.d.Duplicate == nil || !a.d.Duplicate(err)) {
 		return row, err
+	}
+	if err == nil && inserted > 0 {
+		_ = a.keepFirstHorizon(ctx, c.Name) // without it, a new key rule needs an operator
 	}
 	row, ok, err := a.Consumer(ctx, c.Name)
 	if err == nil && !ok {
