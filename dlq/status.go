@@ -233,6 +233,10 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 // askAtOnce is how many queues are counted concurrently. Each takes several round trips.
 const askAtOnce = 16
 
+// absenceFix also covers a service that the broker refuses, which looks the same from here.
+const absenceFix = "if its service runs or fails to start, its log has the cause, such as a missing permission; " +
+	"otherwise start its service"
+
 // judge finds out whether the consumer runs. The connections to a shared queue may belong to its other readers.
 func (s *Status) judge(c inbox.Consumer, all []inbox.Process, shared bool) {
 	var last inbox.Process // that handled its messages
@@ -265,11 +269,11 @@ func (s *Status) judge(c inbox.Consumer, all []inbox.Process, shared bool) {
 	case s.Broker != nil && s.Broker.Missing:
 		s.State, s.Why = Absent, "its queue does not exist"
 	case s.Broker != nil && s.Broker.Consumers == 0:
-		s.State, s.Since, s.Why = Absent, last.Seen, "no process is connected to the queue: start its service"
+		s.State, s.Since, s.Why = Absent, last.Seen, "no process is connected to the queue: "+absenceFix
 	case s.Processes == 0 && !last.Ended && !last.Seen.IsZero():
 		s.State, s.Since, s.Why = Silent, last.Seen, "its processes ended, or cannot reach the database"
 	case s.Processes == 0 && (s.Broker == nil || shared):
-		s.State, s.Since, s.Why = Absent, last.Seen, "no process reports that it reads the queue: start its service"
+		s.State, s.Since, s.Why = Absent, last.Seen, "no process reports that it reads the queue: "+absenceFix
 	default:
 		s.State = Runs
 	}

@@ -181,13 +181,14 @@ func TestARedriveAsNewAsksAboutProcessedLetters(t *testing.T) {
 	const named = "1 letter can take effect a second time (1)"
 	asNew := []string{"dlq", "redrive", "--queue", "orders.stock", "--as-new", "--why", "one conflict"}
 	d.call(append(asNew, "--dry-run")...).wants(exitDone, named, "--verdict conflict")
-	d.call(append(asNew, "1", "--verdict", "conflict")...).wants(exitDone, "No letters", "sekali dlq show 1")
+	d.call(append(asNew, "1", "--verdict", "conflict")...).wants(exitDone, "No chosen letter waits", "sekali dlq show 1")
 
 	d.asks = true
 	d.answers = "n\n"
 	d.call(asNew...).wants(exitFailed, named+". Continue?", "nothing was done")
 	d.asks = false
 	d.call(asNew...).wants(exitDone, named, "1 sent")
+	d.call("dlq", "redrive", "1", "--why", "again").wants(exitDone, "letter 1 is", "already", "sekali dlq show 1")
 }
 
 func TestParkReopenAndDiscardLetters(t *testing.T) {

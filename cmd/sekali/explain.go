@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -86,6 +87,8 @@ type explained struct {
 	Step   *trace.Step        `json:"step,omitempty"`
 	Gap    *groups.Gap        `json:"gap,omitempty"`
 	Group  *trace.Group       `json:"group,omitempty"`
+	// Dead says that Unsent is an uncollected dead letter.
+	Dead bool `json:"dead,omitempty"`
 	// In names the inbox in whose own table a letter or an event is.
 	In string `json:"in,omitempty"`
 }
@@ -201,7 +204,11 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 			table = a.out.Table("WRITTEN", "TOPIC", "EVENT ID", "STATE")
 		}
 		state := advice.Prose("waits for the relay")
+		dead := u.DeadLetter()
 		switch {
+		case dead != nil:
+			state = advice.Prose("dead letter")
+			u.SendAt = time.Time{}
 		case u.Aside != 0:
 			state = advice.Textf("set aside: %s", advice.OutboxShow.ID(a.storeRef(u.Database, u.Aside)))
 		case u.Behind:
@@ -211,7 +218,11 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 		case !u.SendAt.IsZero():
 			state = advice.Textf("will be sent at %s", report.Time(u.SendAt))
 		}
-		table.Row(explained{Kind: "unsent", Unsent: &u.Unsent}, report.Time(u.WrittenAt), u.Topic, u.EventID, state)
+		line := explained{Kind: "unsent", Unsent: &u.Unsent, Dead: dead != nil}
+		table.Row(line, report.Time(u.WrittenAt), u.Topic, u.EventID, state)
+		if dead != nil {
+			table.Notef("It is %s", dead)
+		}
 		if u.LastError != "" {
 			table.Notef("%s failed. Last error: %s", plural(u.Attempts, "attempt"), report.Printable(u.LastError))
 		}

@@ -46,5 +46,13 @@ func TestOperatorsSeeABlockedGroupAndEndItsBackoff(t *testing.T) {
 		if n := testkit.Count(t, s.db, "SELECT count(*) FROM sekali_actions WHERE action = 'retry-now'"); n != 1 {
 			t.Errorf("%d entries in the audit log, want 1", n)
 		}
+
+		testkit.Exec(t, s.db, "UPDATE sekali_queued SET holder = 'dead' WHERE uuid = 'a1'")
+		s.call("status").wants(exitLeft, `behind "a1", due at`)
+
+		refused := queued.NewQueue(db, "artemis", "bank.dlq"+wire.Unstorable)
+		testkit.Must(t, refused.Put(t.Context(), 0, row("u1", "", "")))
+		s.call("explain", "u1").wants(exitDone, "a dead letter that the database refused")
+		s.call("explain", "u1", "--json").wants(exitDone, `"dead":true`)
 	})
 }

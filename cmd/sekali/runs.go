@@ -65,7 +65,7 @@ func (a *app) totals(all []total) {
 			}
 		}
 	}
-	table.End("No letters: there is nothing to redrive.")
+	table.End("No chosen letter waits: there is nothing to redrive.")
 }
 
 // dryRun prints what would be done.

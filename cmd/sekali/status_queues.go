@@ -281,7 +281,7 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 	if r.Behind > 0 {
 		table.Notef("Waiting behind earlier messages of their groups: %s.", plural(r.Behind, "message"))
 		for _, g := range r.Groups {
-			state := "which runs now"
+			state := q.HeldFront()
 			if !g.Due.IsZero() {
 				state = "due at " + report.Time(g.Due)
 				backsOff = backsOff || g.Due.After(time.Now())
@@ -294,6 +294,9 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 	}
 
 	shown := r.Errors[:min(len(r.Errors), shownErrors)]
+	if most := health.MainError(q); len(shown) == 0 && q.Failing != nil && most != q.LastError {
+		shown = []history.Failure{*most}
+	}
 	for _, f := range shown {
 		table.Notef("Error (%s): %s", plural(f.Count, "time"), advice.Read(f.Shown()))
 	}

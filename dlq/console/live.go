@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
@@ -93,7 +95,8 @@ func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
 		if err != nil {
 			return nil, err
 		}
-		p.Kind = &dlq.Kind{ID: l.Kind, Queue: l.Queue, Reason: l.Reason, Shape: l.Shape, Error: l.Error}
+		shape := cmp.Or(errorkind.WithCodes(l.Error, l.Key), l.Shape)
+		p.Kind = &dlq.Kind{ID: l.Kind, Queue: l.Queue, Reason: l.Reason, Shape: shape, Error: l.Error}
 		if p.Waiting, err = h.letters.Count(ctx, dlq.Filter{Kind: l.Kind, States: []dlq.State{dlq.Waiting}}); err != nil {
 			return nil, err
 		}

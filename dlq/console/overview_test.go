@@ -153,6 +153,7 @@ func TestWhatWasNotReadIsNeitherZeroNorGreen(t *testing.T) {
 	for want, change := range map[string]func(s *snapshot){
 		`"Processed">?<`: func(s *snapshot) { s.Queues[0].History = nil },
 		`"Failed">?<`:    func(s *snapshot) { s.Queues[0].Instances[0].Unrecorded = true },
+		`"Instances">?<`: func(s *snapshot) { s.Queues[0].Instances = nil },
 		`"Backlog">?<`:   func(s *snapshot) { s.Queues[0].Broker = nil },
 		`"Delay">?<`:     func(s *snapshot) { s.Queues[0].Delay.Known = false },
 		`"Retrying">?<`:  func(s *snapshot) { s.Queues[0].Retries.Known = false },

@@ -195,6 +195,10 @@ func (s *snapshot) rows(service health.Service, problems []problem.Problem, fold
 }
 
 func (s *serviceRows) add(row queueRow, sum figures) {
+	if row.State == dlq.Runs && len(row.Instances) == 0 { // it is connected, and its first heartbeat has yet to come
+		sum.Instances = figure{}
+		sum.Instances.add(0, false)
+	}
 	if row.Sum = sum; row.urgency >= retrying && sum.Unrecorded == 0 && row.State == dlq.Runs {
 		row.Tone = "good"
 	}

@@ -14,6 +14,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
@@ -73,10 +74,7 @@ func cause(reason dlq.Reason, text string) string {
 		return letters.Reason(reason)
 	}
 	const shown = 300
-	if runes := []rune(text); len(runes) > shown {
-		text = string(runes[:shown]) + "…"
-	}
-	return letter.Printable(text)
+	return letter.Printable(advice.Read(text).Short(shown + 1).String())
 }
 
 // shownBody is how much of a body is on a page.

@@ -154,12 +154,30 @@ func oldestStall(q queues.Queue) (oldest history.Stall, instances int) {
 	return oldest, instances
 }
 
+// MainError returns the most frequent error of a queue's failed messages, or nil. The stored retries have it, unless
+// most failed messages are not among them.
+func MainError(q queues.Queue) *history.Failure {
+	fewWait := q.Failing != nil && q.Failing.Failed > 2*q.Retries.Count
+	if len(q.Retries.Errors) > 0 && (!fewWait || q.LastError == nil) {
+		return &q.Retries.Errors[0]
+	}
+	if q.LastError == nil || q.History == nil {
+		return q.LastError
+	}
+
+	most := q.LastError
+	for _, f := range q.History.Errors {
+		if f.Count > most.Count && q.LastError.Last.Sub(f.Last) <= RecentWindow {
+			most = &f
+		}
+	}
+
+	return most
+}
+
 func causeOf(q queues.Queue) string {
-	switch {
-	case len(q.Retries.Errors) > 0:
-		return q.Retries.Errors[0].Shown()
-	case q.LastError != nil:
-		return q.LastError.Shown()
+	if f := MainError(q); f != nil {
+		return f.Shown()
 	}
 
 	return "the log of its service has the error"

@@ -130,6 +130,7 @@ func (h Health) addTableQueues(p *problem.List) {
 				"find what slows its handler, because a group runs one message at a time",
 				q.Label(), advice.Plural(t.Behind, "stored message"), t.Blocked.Round(time.Second))
 		case t.Blocked > limit:
+			q.Failing = nil // only the errors of its retries hold up groups
 			p.Addf(about, "%s: retries hold up %s of their groups, the oldest for %s: %s. After you have fixed that: %s",
 				q.Label(), advice.Plural(t.Behind, "later message"), t.Blocked.Round(time.Second),
 				advice.Read(causeOf(q)), advice.InboxRetryNow.With(q.Consumer).Why())

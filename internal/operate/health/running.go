@@ -99,8 +99,9 @@ func (h *Health) explainAbsence() {
 	for _, in := range h.Instances {
 		at := slices.IndexFunc(in.Stalls, func(s history.Stall) bool { return s.Part == history.Broker })
 		for i, q := range h.Queues {
+			missing := q.Broker != nil && q.Broker.Missing
 			own := at >= 0 && q.Inbox == in.Database && q.Service == in.Service
-			if _, stalls := oldestStall(q); own && stalls == 0 && q.State == dlq.Absent && q.Broker != nil && !q.Broker.Missing {
+			if _, stalls := oldestStall(q); own && stalls == 0 && q.State == dlq.Absent && !missing {
 				cause, _, _ := strings.Cut(in.Stalls[at].Text, "\n") // the other lines repeat it for each queue
 				h.Queues[i].Why = cause + ". To check the broker from here: " + advice.InboxCheck.String()
 				h.Queues[i].Since = in.Stalls[at].Since

@@ -103,6 +103,9 @@ func preflight(
 		id := s.Ref("", f.IDs[0])
 		p.Warnings = append(p.Warnings, advice.Textf("letter %s does not wait with that verdict: see %s", id, advice.DLQShow.ID(id)))
 	}
+	if err := p.warnFinished(ctx, s, c.Filter.IDs); err != nil {
+		return p, err
+	}
 	p.warnRepeats(s, c)
 	if c.AsNew && len(plan.Repeats) > 0 {
 		if err := p.checkNotMade(ctx, s, c.Filter); err != nil {
@@ -186,9 +189,10 @@ func (p *Preflight) check(t Target, ramp bool) {
 		faultf("consumer %q is paused, so a ramp gets no results: first %s",
 			c.Consumer, advice.Resume.With(c.Consumer).Why())
 	case ramp && unattended && c.State != dlq.StoppedItself:
-		faultf("queue %q has no consumer, so a ramp gets no results: start its service first", t.Queue)
+		faultf("queue %q has no consumer, so a ramp gets no results: start its service first, "+
+			"or see in its log why it cannot read", t.Queue)
 	case unattended && c.State != dlq.PausedByOperator && c.State != dlq.StoppedItself:
-		warnf("queue %q has no consumer: letters will wait there until its service is started", t.Queue)
+		warnf("queue %q has no consumer: letters will wait there until its service reads it", t.Queue)
 	case c.Consumer != "" && c.State != dlq.Runs:
 		warnf("letters will wait in the queue, because consumer %q is %s: %s", c.Consumer, c.State, advice.Read(c.Why))
 	}
@@ -210,6 +214,25 @@ func (p *Preflight) warnUncollected(ramp bool) {
 		p.Warnings = append(p.Warnings, advice.Textf("%s in %s: not collected yet, so %s",
 			advice.Plural(s.Uncollected(), "dead letter"), s.Broker.DeadLetterQueue, then))
 	}
+}
+
+// warnFinished explains the letters that were given by their IDs, and need no redrive any more.
+func (p *Preflight) warnFinished(ctx context.Context, s *system.System, ids []int64) error {
+	if p.Plan.Looked >= int64(len(ids)) {
+		return nil
+	}
+
+	finished := dlq.Filter{IDs: ids, States: []dlq.State{dlq.Resolved, dlq.Sent}}
+	for l, err := range s.Letters.Each(ctx, finished, dlq.OldestFirst) {
+		if err != nil {
+			return err
+		}
+		id := s.Ref("", l.ID)
+		p.Warnings = append(p.Warnings,
+			advice.Textf("letter %s is %s already, so it is left out: see %s", id, l.State, advice.DLQShow.ID(id)))
+	}
+
+	return nil
 }
 
 // cannotGo says which chosen letters this redrive cannot take: those of other virtual hosts, and those that were given

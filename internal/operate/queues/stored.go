@@ -23,3 +23,12 @@ func (q Queue) Waiting() (n int64, complete bool) {
 
 	return n + int64(q.Broker.Waiting), !q.Stored.Unread
 }
+
+// HeldFront describes the leased front row of a lane. A lease outlasts a process that has died.
+func (q Queue) HeldFront() string {
+	if q.Down() || q.Unheard {
+		return "which waits for its consumer"
+	}
+
+	return "which runs now"
+}

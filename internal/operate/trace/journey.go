@@ -107,6 +107,9 @@ func (j *Journey) addUnsent(u Unsent) {
 	switch {
 	case u.Aside != 0:
 		f.What, f.Text, f.Stuck = "refused", fmt.Sprintf("refused by the broker or withheld by a recovery, set aside as %d", u.Aside), true
+	case u.DeadLetter() != nil:
+		f.Text = "dead letter, not collected"
+		f.Stuck = true
 	case u.Behind:
 		f.Text = fmt.Sprintf("waits behind %q in group %q", u.BlockedBy, u.Group)
 	case u.LastError != "" && !u.SendAt.IsZero():

@@ -59,7 +59,8 @@ func listUnseen(in incident, result reconcile.Reconciliation, found findings) []
 		unseen = append(unseen, "requests and jobs of "+in.restored.names()+" since the backup")
 	}
 	if len(in.restored.withConsumers()) > 0 {
-		unseen = append(unseen, "rows that a handler now writes otherwise", "effects that are no calls")
+		unseen = append(unseen, "rows that a handler wrote differently in its second run",
+			"emails or requests that a handler repeated without HandleCall")
 	}
 	for _, c := range result.Consumers {
 		if c.NotCompared != nil {

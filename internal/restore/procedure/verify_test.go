@@ -118,7 +118,7 @@ func TestTheSummarySaysRecoveredOnlyWithoutProblems(t *testing.T) {
 		"retrying":      {tally: reconcile.Tally{Retrying: 1}, want: "result: Recovered: *Left: 1 message*"},
 		"lost requests": {found: findings{lostRequests: true}, want: "result: Recovered: *Left: the lost requests above*"},
 		"stopped":       {found: findings{lostRequests: true, stoppedConsumers: []string{"mail"}}, want: "*First let mail run*"},
-		"unseen":        {found: findings{unseen: []string{"b", "a", "b"}}, want: "*no calls; a; b. *"},
+		"unseen":        {found: findings{unseen: []string{"b", "a", "b"}}, want: "*without HandleCall; a; b. *"},
 		"problems":      {found: twoSteps, problems: 2, want: "result: Proven: *First decide. *Z --force --why ..."},
 		"missing":       {tally: reconcile.Tally{Missing: 1}, problems: 1, want: "result: Not seen: *First check and repair*"},
 	} {

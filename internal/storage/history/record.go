@@ -59,7 +59,7 @@ func (r *record) over(span Span, now time.Time) (c Consumer) {
 	return c
 }
 
-// addFailure adds f to the latest errors, the newest first.
+// addFailure adds f to the latest errors, the newest first. Rare errors do not displace the most frequent error.
 func addFailure(all []Failure, f Failure) []Failure {
 	if i := slices.IndexFunc(all, func(e Failure) bool { return e.Text == f.Text && e.Cause == f.Cause }); i >= 0 {
 		if was := all[i]; f.First.Sub(was.Last) < errorGap {
@@ -72,7 +72,17 @@ func addFailure(all []Failure, f Failure) []Failure {
 
 	all = append([]Failure{f}, all...)
 	slices.SortStableFunc(all, func(a, b Failure) int { return b.Last.Compare(a.Last) })
-	return all[:min(len(all), maxErrors)]
+	if len(all) <= maxErrors {
+		return all
+	}
+
+	oldest := all[maxErrors]
+	all = all[:maxErrors]
+	if !slices.ContainsFunc(all, func(e Failure) bool { return e.Count >= oldest.Count }) {
+		all[maxErrors-1] = oldest
+	}
+
+	return all
 }
 
 // encode writes the errors as JSON, and the buckets as unsigned varints: for each span their number, then for each

@@ -89,3 +89,14 @@ func TestADamagedRowIsAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestRareErrorsDoNotDisplaceTheCommonest(t *testing.T) {
+	all := []Failure{{Text: "common", Count: 40}}
+	for _, name := range "abcdefg" {
+		all = addFailure(all, Failure{Text: string(name), Count: 1})
+	}
+
+	if len(all) != maxErrors || all[0].Text != "g" || all[maxErrors-1].Count != 40 {
+		t.Errorf("got %+v", all)
+	}
+}

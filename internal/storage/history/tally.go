@@ -85,4 +85,4 @@ func (t *Tally) moveTo(c *Consumer, now time.Time) {
 }
 
 // Text returns an error as it may be stored: masked, valid in every database, and short.
-func Text(err error) string { return errorkind.Clean(secret.Mask(err.Error()), maxText) }
+func Text(err error) string { return errorkind.Shorten(secret.Mask(err.Error()), maxText) }

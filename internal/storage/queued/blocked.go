@@ -17,7 +17,7 @@ type Blocked struct {
 	Behind int64 `json:"behind"`
 	// Key is the stored key of the front row, or its ID if it is no retry.
 	Key string `json:"key"`
-	// Due is when the front row runs. It is zero while a process holds the row.
+	// Due is when the front row runs. It is zero while a process has a lease on the row.
 	Due time.Time `json:"due,omitzero"`
 }
 
@@ -69,7 +69,8 @@ func (u Queue) MostBlocked(q *sqldb.Tx, limit int, sharesName bool) (blocked []B
 func Blocker(q *sqldb.Tx, id int64) (b Blocked) {
 	var eventID, uuid, metadata string
 	q.One([]any{&b.Group, &eventID, &uuid, &metadata, sqldb.Micros{Into: &b.Due}},
-		"SELECT f.lane_name, f.event_id, f.uuid, f.metadata, "+q.Time("CASE WHEN f.holder = '' THEN f.due_at END")+
+		"SELECT f.lane_name, f.event_id, f.uuid, f.metadata, "+
+			q.Time("CASE WHEN f.holder = '' OR f.due_at <= now() THEN f.due_at END")+
 			" FROM "+Table+" w JOIN "+Table+" f ON f.topic = w.topic AND f.broker = w.broker AND f.lane = w.lane"+
 			" WHERE w.id = ? AND f.behind = 0 ORDER BY f.due_at DESC LIMIT 1", id)
 

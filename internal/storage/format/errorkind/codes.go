@@ -3,6 +3,7 @@ package errorkind
 import (
 	"regexp"
 	"strings"
+	"unicode/utf8"
 )
 
 // codeEnd keeps the beginning of an ID, an amount or an email address from passing for a code.
@@ -20,6 +21,8 @@ var codes = regexp.MustCompile(strings.Join([]string{
 	`(?:://|dial tcp |->)(?:((?:10\.\d+|127\.\d+|192\.168|172\.(?:1[6-9]|2\d|3[01]))\.\d+\.\d+)|[\w.-]+)` +
 		`(:\d{1,5})?(?:/|` + codeEnd + `)`, // a private address, and any port
 	`\bsekali calls (?:resolve|show) (\d+)` + codeEnd,
+	`\b(?:of|after|for|in|within) ((?:\d+h)?(?:\d+m)?\d{1,3}(?:\.\d+)?[mµn]?s)\b`, // a time.Duration
+	`\bgave up after (\d+) (?:attempt|wait)`,
 	// The fixes that codecs name. Only the quotes are kept, so numbers and addresses in a pointer are still replaced.
 	`(?:service\.JSONAt\[\S+\]\(|no value at |the (?:value|object) at |the pointer )(")(?:/[\w/]*)?(")`,
 	`(",string"|to "json"|such as "/0"|"application/json; charset=ISO-8859-1")`,
@@ -28,9 +31,12 @@ var codes = regexp.MustCompile(strings.Join([]string{
 // While Error runs, the digits and quotes of codes are moved by hiddenBy, to private-use runes.
 const hiddenBy = '\uE000'
 
+// maxExample is the longest result of WithCodes, in bytes. An error often ends with its fix, which a shape may lack.
+const maxExample = 1000
+
 // WithCodes is Error, but keeps HTTP statuses, the error codes of databases and brokers, private addresses, ports,
-// the IDs of calls, and the fixes of codecs. The result is only shown, never compared, so these rules may change.
-// It is empty without a code.
+// durations, the IDs of calls, and the fixes of codecs. The result is only shown, never compared, so these rules may
+// change. It is empty without a code, unless the shape may cut a command.
 func WithCodes(text, key string) string {
 	var hidden strings.Builder
 	end := 0
@@ -44,11 +50,14 @@ func WithCodes(text, key string) string {
 			end = to
 		}
 	}
-	if end == 0 {
+	mayCutCommand := len(text) > maxShape && strings.Contains(text, "sekali ")
+	if end == 0 && !mayCutCommand {
 		return ""
 	}
 
-	return shift(Error(hidden.String()+text[end:], key), hiddenBy, 0)
+	masked := withoutIDs(withoutValues(hidden.String()+text[end:]), key, utf8.UTFMax*maxExample)
+
+	return Shorten(shift(masked, hiddenBy, 0), maxExample)
 }
 
 // inKey reports whether text[from:to] lies within an occurrence of the key.

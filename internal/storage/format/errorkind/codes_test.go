@@ -1,6 +1,9 @@
 package errorkind
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 func TestCodesStayAndDataGoes(t *testing.T) {
 	for _, c := range [][2]string{
@@ -12,6 +15,8 @@ func TestCodesStayAndDataGoes(t *testing.T) {
 		{"dial tcp 203.0.113.9:443: refused", "dial tcp #:443: refused"},
 		{"ada@example.com: status code: 429", "#: status code: 429"},
 		{"run sekali calls resolve 17", "run sekali calls resolve 17"},
+		{"order 7 took longer than the Deadline of 1m0s: late", "order # took longer than the Deadline of 1m0s: late"},
+		{"gave up after 3 attempts in 1.5s, a cable of 5m", "gave up after 3 attempts in 1.5s, a cable of #m"},
 		{`note "Ada has status 404 now"`, `note "#"`},
 		{"status 404@example.com, status 404-555-1234, status 404.50, code 1234", ""},
 		{`no "Ada": use service.JSONAt[main.Order]("/data/4711")`, `no "#": use service.JSONAt[main.Order]("/data/#")`},
@@ -21,6 +26,24 @@ func TestCodesStayAndDataGoes(t *testing.T) {
 	} {
 		if got := WithCodes(c[0], "ada status 410"); got != c[1] {
 			t.Errorf("%s: got %q, want %q", c[0], got, c[1])
+		}
+	}
+}
+
+func TestNoCommandIsCut(t *testing.T) {
+	for _, command := range []string{"sekali calls resolve 17", "sekali calls migrate"} {
+		for _, limit := range []int{maxShape, maxExample} {
+			for before := limit - len(command); before < limit; before++ {
+				got := WithCodes(strings.Repeat("x", before)+" "+command, "")
+
+				want := command
+				if limit == maxExample {
+					want = "…"
+				}
+				if end := strings.TrimLeft(got, "x "); end != want || len(got) > maxExample {
+					t.Fatalf("after %d bytes: got %q, want %q", before, end, want)
+				}
+			}
 		}
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 var (
@@ -23,7 +25,9 @@ var causeWords = []string{
 }
 
 // Error is Plain without the data of a message: quoted values, email addresses and the paths of URLs.
-func Error(text, key string) string {
+func Error(text, key string) string { return Plain(withoutValues(text), key) }
+
+func withoutValues(text string) string {
 	text = address.ReplaceAllString(text, "#")
 	text = urlPath.ReplaceAllString(text, "$1/#")
 	text = columnValue.ReplaceAllString(text, ")=(#)")
@@ -43,7 +47,7 @@ func Error(text, key string) string {
 		end = m[5]
 	}
 
-	return Plain(out.String()+text[end:], key)
+	return out.String() + text[end:]
 }
 
 // Clean returns text that every database accepts: UTF-8 without NUL, at most limit bytes.
@@ -58,6 +62,28 @@ func Clean(text string, limit int) string {
 	return text[:limit]
 }
 
+// Shorten is Clean for a text that operators read. It marks a cut, and leaves out a command that does not fit whole.
+func Shorten(text string, limit int) string {
+	const mark = "…"
+
+	text = Clean(text, 2*limit)
+	if len(text) <= limit {
+		return text
+	}
+
+	end := limit - len(mark)
+	start := 0
+	for _, word := range advice.Read(text).Words(advice.Scope{}) {
+		isCommand := strings.Contains(word, " ")
+		if isCommand && start+len(word) > end {
+			end = min(end, start)
+		}
+		start += len(word) + len(" ")
+	}
+
+	return Clean(text, end) + mark
+}
+
 // maxShape is the longest shape, in bytes.
 const maxShape = 400
 
@@ -70,16 +96,18 @@ var (
 )
 
 // Plain replaces what differs between errors of one kind: the key, ids and numbers.
-func Plain(text, key string) string {
+func Plain(text, key string) string { return withoutIDs(text, key, maxShape) }
+
+func withoutIDs(text, key string, limit int) string {
 	if key != "" {
 		text = strings.ReplaceAll(text, key, "#")
 	}
-	text = hexWords.ReplaceAllString(uuids.ReplaceAllString(Clean(text, 2*maxShape), "#"), "#")
+	text = hexWords.ReplaceAllString(uuids.ReplaceAllString(Clean(text, 2*limit), "#"), "#")
 	text = withDigits.ReplaceAllStringFunc(text, func(word string) string {
 		if len(word) >= 6 { // an id; shorter words keep their letters
 			return "#"
 		}
 		return digits.ReplaceAllString(word, "#")
 	})
-	return Clean(joined.ReplaceAllString(text, "#"), maxShape)
+	return Clean(joined.ReplaceAllString(text, "#"), limit)
 }

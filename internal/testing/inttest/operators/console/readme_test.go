@@ -45,6 +45,8 @@ func TestPictureForTheREADME(t *testing.T) {
 	s.must(err)
 	s.open("")
 	s.hurry("it has the dead letters", shows("3 dead letters"))
+	s.hurry("each consumer has sent a heartbeat",
+		`[...document.querySelectorAll('td[data-label="Instances"]')].every((e) => e.textContent === "1")`)
 
 	// A page that cannot refresh keeps the edits: one font on every machine, and no name of this machine.
 	s.open("")

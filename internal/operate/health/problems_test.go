@@ -1,0 +1,42 @@
+package health
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+func TestAFailingConsumerIsBlamedOnItsCommonestRecentError(t *testing.T) {
+	now := time.Now()
+	errs := []history.Failure{
+		{Text: "rare", Count: 1, Last: now},
+		{Text: "common", Count: 40, Last: now.Add(-time.Second)},
+		{Text: "over", Count: 900, Last: now.Add(-2 * RecentWindow)},
+	}
+	for waiting, want := range map[int64]string{0: "common", 1: "common", 41: "rare"} {
+		q := runningQueue("stock")
+		q.History = &history.Consumer{Errors: errs}
+		q.LastError = &errs[0]
+		q.Failing = &queues.Failing{Failed: 41, Of: 50}
+		q.Retries = queues.Retries{Count: waiting, Errors: errs[:min(waiting, 1)]}
+
+		testkit.Says(t, fmt.Sprint(Health{Queues: []queues.Queue{q}}.Problems()), "failed: "+want)
+	}
+}
+
+func TestARefusedConsumerShowsTheRefusalWithoutTheBroker(t *testing.T) {
+	refusal := history.Stall{Part: history.Broker, Text: "grant this user Read"}
+	h := Health{
+		Queues:    []queues.Queue{{Status: dlq.Status{Consumer: "stock", State: dlq.Absent}}},
+		Instances: []queues.Instance{{Stalls: []history.Stall{refusal}}},
+	}
+	h.explainAbsence()
+
+	testkit.Says(t, h.Queues[0].Why, refusal.Text)
+	testkit.Says(t, h.Queues[0].HeldFront(), "waits for its consumer")
+}
