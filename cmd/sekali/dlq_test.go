@@ -291,7 +291,7 @@ func TestAStateAloneChoosesLetters(t *testing.T) {
 	d.letters(2)
 	d.fix()
 	d.call("dlq", "park", "--state", "waiting", "--why", "bug").wants(exitDone, "2 letters parked")
-	d.call("dlq", "reopen", "--state", "parked", "--why", "fixed in 1.4").wants(exitDone, "2 letters reopened")
+	d.call("dlq", "reopen", "--state", "parked", "--why", "fixed in 1.4").wants(exitDone, "2 letters reopened", "redrive --dry-run")
 	d.call("dlq", "redrive", "--state", "waiting", "--why", "fixed").wants(exitDone, "sent")
 	d.processed("order-1", "order-2")
 }
@@ -335,6 +335,6 @@ func TestARedriveSaysThatALetterIsParked(t *testing.T) {
 	d.fix()
 	d.call("dlq", "park", "1", "--why", "asked the shop").wants(exitDone)
 	d.call("dlq", "redrive", "1", "2", "--why", "fixed").wants(exitLeft, "1 letter of these: parked or discarded, so not sent", "sekali dlq reopen ID")
-	d.call("dlq", "reopen", "1", "--why", "fixed").wants(exitDone)
+	d.call("dlq", "reopen", "1", "--why", "fixed").wants(exitDone, "sekali dlq redrive 1 --why")
 	d.call("dlq", "redrive", "1", "2", "--why", "fixed").wants(exitDone, "sent")
 }

@@ -15,7 +15,7 @@ import (
 // letterChange is a command that changes letters.
 type letterChange struct {
 	verb, done string
-	next       advice.Text
+	next       advice.Text // nil suggests a redrive of the same letters
 	from       []dlq.State // that it changes, unless --state says others
 	also       []dlq.State // that --state can name, too
 	change     func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error)
@@ -65,7 +65,9 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 				return
 			}
 			a.out.Linef("%s %s.", plural(n, "letter"), change.done)
-			if len(skips) == 0 {
+			if change.next == nil {
+				a.out.Linef("Next: %s", redriveOf(c, f, ids))
+			} else if len(skips) == 0 {
 				a.out.Linef("Next: %s", change.next)
 			}
 		})
@@ -103,11 +105,30 @@ It never sends anything: use sekali dlq redrive.`,
 		Example: "  sekali dlq reopen 4711 --why \"the shop confirmed\"\n  sekali dlq reopen --state parked --kind K --why \"fixed in 1.4\"",
 	}, letterChange{
 		"reopens", "reopened",
-		advice.Textf("to send them: %s", advice.DLQRedrive),
+		nil,
 		[]dlq.State{dlq.Parked, dlq.Discarded},
 		[]dlq.State{dlq.Resolved, dlq.Sent, dlq.Sending},
 		(*dlq.Letters).Reopen,
 	})
+}
+
+// redriveOf suggests a redrive for reopened letters. Only IDs tell them from the letters that were waiting before.
+func redriveOf(c *cobra.Command, f filter, ids []string) advice.Text {
+	redrive := advice.DLQRedrive
+	for _, id := range ids {
+		redrive = redrive.ID(id)
+	}
+	for _, name := range []string{"queue", "consumer", "kind", "reason", "error", "key", "text"} {
+		if f.given(name) {
+			redrive = redrive.Flag("--"+name, c.Flag(name).Value.String())
+		}
+	}
+
+	if len(ids) > 0 {
+		return advice.Textf("to send them: %s", redrive.Why())
+	}
+
+	return advice.Textf("other letters may wait, too, so check what a redrive would send: %s", redrive.Flags("--dry-run"))
 }
 
 func (a *app) dlqDiscard() *cobra.Command {

@@ -14,7 +14,7 @@ func TestAHandBackOfKafkaWaitsForAPausedConsumer(t *testing.T) {
 	s.call("offsets", "hand-back", s.consumer(), "--why", "rollback").wants(exitDone, "It is paused", "resume")
 	s.awaitStatus(exitLeft, "not handed back yet")
 	s.call("resume", s.consumer(), "--why", "rollback").wants(exitDone)
-	status := s.awaitStatus(exitLeft, "nothing is left")
+	status := s.awaitStatus(exitLeft, "nothing is left", "handed-back")
 	s.wantsEffects(10)
 	s.call("status", "--json").wants(exitLeft, `"hand_back":{"done":true`)
 

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"context"
+
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 )
 
 func (a *app) inboxRetryNow() *cobra.Command {
@@ -41,8 +44,7 @@ It never changes timers, running retries, or Celery tasks that wait for their et
 			return err
 		}
 		if due == 0 {
-			return failf("no retry of %s waits in its database. RabbitMQ's retry queues have fixed delays: "+
-				"to collect and redrive their messages, see %s", consumer.Name, advice.Status)
+			return noRetryWaits(ctx, o, consumer.Name)
 		}
 
 		a.out.Object(map[string]any{"inbox": o.name, "consumer": consumer.Name, "due": due}, func() {
@@ -52,4 +54,21 @@ It never changes timers, running retries, or Celery tasks that wait for their et
 	}
 
 	return c
+}
+
+// noRetryWaits says why retry-now has changed nothing.
+func noRetryWaits(ctx context.Context, o openInbox, consumer string) error {
+	topologies, err := o.box.Topologies(ctx)
+	if err != nil {
+		return err
+	}
+
+	t, recorded := topologies[consumer]
+	if recorded && traits.Recorded(t).RetryQueues {
+		return failf("no retry of %s waits in its database. RabbitMQ's retry queues have fixed delays: "+
+			"to collect and redrive their messages, see %s", consumer, advice.Status)
+	}
+
+	return failf("no retry of %s waits for its backoff in its database: they may be due already, see %s",
+		consumer, advice.Status)
 }

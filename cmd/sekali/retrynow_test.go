@@ -42,13 +42,13 @@ func TestOperatorsSeeABlockedGroupAndEndItsBackoff(t *testing.T) {
 		testkit.Exec(t, s.db, "INSERT INTO sekali_outbox_later (send_at, name, "+columns+") "+
 			"SELECT due_at, 'sekali retry', "+columns+" FROM sekali_queued WHERE uuid IN ('a1', 'eta')")
 		s.call("inbox", "retry-now", "bank", "--why", "thawed").wants(exitDone, "Due now: 2 messages")
-		s.call("inbox", "retry-now", "bank", "--why", "thawed").wants(exitFailed, "RabbitMQ")
+		s.call("inbox", "retry-now", "bank", "--why", "thawed").wants(exitFailed, "may be due already")
 		if n := testkit.Count(t, s.db, "SELECT count(*) FROM sekali_actions WHERE action = 'retry-now'"); n != 1 {
 			t.Errorf("%d entries in the audit log, want 1", n)
 		}
 
 		testkit.Exec(t, s.db, "UPDATE sekali_queued SET holder = 'dead' WHERE uuid = 'a1'")
-		s.call("status").wants(exitLeft, `behind "a1", due at`)
+		testkit.Says(t, s.call("status").out, `behind "a1", due at`)
 
 		refused := queued.NewQueue(db, "artemis", "bank.dlq"+wire.Unstorable)
 		testkit.Must(t, refused.Put(t.Context(), 0, row("u1", "", "")))

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -99,7 +100,7 @@ func cellsOf(h health.Health, q queues.Queue) []any {
 	}
 
 	return []any{
-		q.Label(), cmp.Or(q.KnownState(), "?"), waitingCell(h, q), retrying, dead,
+		q.Label(), cmp.Or(q.ShownState(), "?"), waitingCell(h, q), retrying, dead,
 		rate(q.Rate.Processed), rate(q.Rate.Duplicate), rate(q.Rate.Failed),
 	}
 }
@@ -247,7 +248,11 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 	for _, in := range q.Instances {
 		for _, stall := range in.Stalls {
-			table.Notef("Stalled on %s since %s: %s", in.Process, report.Time(stall.Since), advice.Read(stall.Text))
+			state := "Stalled"
+			if stall.Planned {
+				state = "Waiting"
+			}
+			table.Notef("%s on %s since %s: %s", state, in.Process, report.Time(stall.Since), advice.Read(stall.Text))
 		}
 	}
 	if q.Failing != nil {
@@ -319,7 +324,12 @@ func (a *app) letterNotes(table *report.Table, s queues.Share) {
 	if s.Uncollected() > 0 {
 		last = "the last collected one"
 	}
-	table.Notef("Dying since %s, %s at %s. Most often (%d): %s", report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, a.shortCause(s.Top.Reason, s.Top.Error))
+	text := s.Top.Error
+	if s.Top.Count > 1 { // they have different keys
+		text = errortext.Failure(text).WithoutClaim()
+	}
+	table.Notef("Dying since %s, %s at %s. Most often (%d): %s",
+		report.Time(s.DyingSince), last, report.Time(s.LastDeath), s.Top.Count, a.shortCause(s.Top.Reason, text))
 	table.Notef("Next: %s", advice.DLQShow.ID(system.Ref(s.In, s.Top.Example)))
 	if s.Parked > 0 {
 		table.Notef("Parked: %s, which no redrive sends. When the cause is fixed:", plural(s.Parked, "dead letter"))

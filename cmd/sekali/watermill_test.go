@@ -170,6 +170,12 @@ func TestAnOperatorRunsAWatermillApplicationWithoutItsBroker(t *testing.T) {
 	fixed.Store(true)
 	c.follow(c.call("explain", "a1"), "dlq redrive").wants(exitDone)
 	a.awaitRows("effects", 1)
+	testkit.Until(t, "it is healthy", func() bool {
+		metrics := httptest.NewRecorder()
+		a.Handler(ada).ServeHTTP(metrics, httptest.NewRequest(http.MethodGet, "/sekali/metrics", http.NoBody))
+		return strings.Contains(metrics.Body.String(), `sekali_healthy{scope="service"} 1`)
+	})
+	c.call("status").wants(exitDone, "running ? 0 0 ", "No known problems")
 
 	c.call("pause", "reserve stock", "--why", "a repair").wants(exitDone)
 	resume := awaitStatus("paused").pasted("sekali resume")

@@ -121,7 +121,7 @@ func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
 		}
 
 		f.Dead.add(0, lettersRead)
-		f.Dead.add(0, lettersRead && (q.Broker != nil || q.Name == queues.Nameless))
+		f.Dead.add(0, lettersRead && (q.Broker != nil || q.LacksOnlyBacklog() || q.Name == queues.Nameless))
 		if q.Queue != "" && asked[q.Queue] || q.Name == queues.Nameless && len(statuses) > 1 { // consumers can share a queue
 			continue
 		}

@@ -226,6 +226,9 @@ func newRow(q queues.Queue, problems []problem.Problem) queueRow {
 			row.Badge, row.Tone = string(p.Kind), string(p.Kind)
 		}
 	}
+	if shown := q.ShownState(); shown != q.KnownState() {
+		row.Badge = string(shown)
+	}
 
 	return row
 }

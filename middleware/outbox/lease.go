@@ -160,6 +160,9 @@ func (l *lease) follow(leader relaylease.Holder, target relaylease.Target) error
 	case changesWiring:
 		l.log.Warn("outbox: this relay stands by, and a relay that is wired by hand sends all messages through its own " +
 			"publisher: to finish the move, stop the old instances, and remove your call of Outbox.Relay")
+	case l.target.SameName(target):
+		l.log.Warn("outbox: this relay stands by, because a wrapper hides whether the running relay has the same broker: "+
+			"give the wrapper the method Unwrap, or stop the old instances", "other", string(target), "this", string(l.target))
 	default:
 		l.log.Warn("outbox: this relay stands by, because another one of the service sends its messages to another broker: "+
 			"stop those instances to finish the move", "other", string(target), "this", string(l.target))

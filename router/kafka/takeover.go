@@ -14,6 +14,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 )
 
@@ -89,7 +90,7 @@ func (s *subscription) watchOthers(ctx context.Context, found *survey, rows []of
 		w.firstLogs = found.logs
 		inherits := len(found.old.commits) > 0 || s.broker.groupName != "" && hasForeign(found.group)
 		if why == nil && !active && inherits {
-			why = fmt.Errorf("it takes topic %q over if no old consumer returns within %s", s.topic, s.quiet())
+			why = history.Planned(fmt.Errorf("it takes topic %q over if no old consumer returns within %s", s.topic, s.quiet()))
 		}
 	}
 
@@ -137,8 +138,8 @@ func (s *subscription) findOthers(found survey, active bool) error {
 			s.topic, group)
 	}
 
-	return fmt.Errorf("it waits to take over: another program still reads topic %q in group %q, or has left within %s",
-		s.topic, group, s.quiet())
+	return history.Planned(fmt.Errorf("it waits to take over: another program still reads topic %q in group %q, "+
+		"or has left within %s", s.topic, group, s.quiet()))
 }
 
 // overtaken reports whether another program's commit would stop a partition that is read.

@@ -7,7 +7,9 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 const (
@@ -48,6 +50,18 @@ func judgeDelay(q *queues.Queue, p past) {
 		d.Value = max(d.Value, p.now.Sub(since)+history.SampleEvery)
 	}
 	d.Behind = q.Backlog.Current && d.Exceeded()
+}
+
+// discountPause judges the delay again if an operator has resumed the consumer during its backlog, as in a rebuild.
+// The pause would dilute its rate.
+func discountPause(q *queues.Queue, p past, actions []inbox.Action) {
+	for _, a := range actions {
+		if a.Action == audit.ActionResume && a.Consumer == q.Consumer && a.At.After(q.Backlog.Since) {
+			q.Backlog.Since = a.At
+			q.Delay = queues.Delay{}
+			judgeDelay(q, p)
+		}
+	}
 }
 
 // throughput returns the deliveries per minute since a backlog began, which may be unknown. It takes the shortest recent

@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // backlogged returns a consumer that was idle, and has worked on a backlog for a while.
@@ -55,6 +56,20 @@ func TestWithoutSamplesAQueueThatDrainsQuicklyIsNotBehind(t *testing.T) {
 		}
 		if h.Queues[0].Delay.Behind != behind {
 			t.Errorf("with %d left, behind is %t", left, !behind)
+		}
+	}
+}
+
+func TestAPauseDoesNotDiluteTheRate(t *testing.T) {
+	now := time.Unix(1_800_000_040, 0)
+	p := past{now: now}
+	p.hour.Buckets = []history.Bucket{{Start: now.Truncate(time.Minute), Counts: history.Counts{Processed: 100}}}
+
+	for resumed, behind := range map[time.Duration]bool{10 * time.Second: false, 2 * time.Minute: true} {
+		q := backlogged(now, 3000, 60, 4*time.Minute, 0)
+		discountPause(&q, p, []inbox.Action{{Action: "resume", At: now.Add(-resumed)}})
+		if q.Delay.Behind != behind {
+			t.Errorf("%s after the resume: %+v", resumed, q.Delay)
 		}
 	}
 }

@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 )
 
@@ -84,7 +82,7 @@ func (h *Health) storedWork(database, consumer string) (left []advice.Text) {
 	for _, t := range h.tableQueues {
 		if t.belongsTo(q) {
 			stored = max(stored, t.Rows)
-		} else if t.database == database && strings.HasPrefix(wire.QueueName(t.Broker, t.Queue), q.Queue+".dlq") {
+		} else if t.hasLettersOf(q) {
 			add(t.Rows, "uncollected dead letter", advice.CollectAll.With(t.Queue))
 		}
 	}

@@ -44,9 +44,10 @@ func (h *Health) addNotices(database string, in history.Instance) {
 	}
 }
 
-// Healthy reports that there are no Problems, and that everything was read.
+// Healthy reports that there are no Problems, and that everything was read that Sekali can read.
 func (h Health) Healthy() bool {
-	return len(h.Problems())+len(h.Caveats)+len(h.Unasked()) == 0
+	unread := slices.ContainsFunc(h.Unasked(), func(q queues.Queue) bool { return !q.LacksOnlyBacklog() })
+	return len(h.Problems())+len(h.Caveats) == 0 && !unread
 }
 
 // empty reports that no consumer is known and no relay runs, so that there is nothing to call healthy.
@@ -80,7 +81,7 @@ func (h Health) verdict() string {
 	switch {
 	case len(all) > 0:
 		return h.summary(all)
-	case !h.Healthy():
+	case !h.Healthy(), len(h.Unasked()) > 0:
 		return "No known problems"
 	case h.empty():
 		return "No consumers yet"

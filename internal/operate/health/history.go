@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -45,6 +46,11 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		return r
 	})
 
+	actions := sync.OnceValue(func() []inbox.Action {
+		latest, _ := d.Inbox.Actions(ctx, 0) // a service's role need not read them
+		return latest
+	})
+
 	registered := make(map[string]inbox.Consumer, len(consumers))
 	for _, c := range consumers {
 		registered[c.Name] = c
@@ -57,7 +63,10 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 			continue
 		}
 		if in.complete(q, registered[q.Consumer], h.Span); q.Failing != nil && q.Retries.Count == 0 {
-			q.Former = formerQueue(ctx, d.Inbox, q.Consumer, hour.Now)
+			q.Former = formerQueue(actions(), q.Consumer, hour.Now)
+		}
+		if q.Delay.Behind {
+			discountPause(q, past{now: hour.Now, hour: hour.Consumers[q.Consumer]}, actions())
 		}
 	}
 	for _, c := range consumers {
@@ -197,6 +206,11 @@ func judge(q *queues.Queue, p past, span history.Span) {
 	stall, stalls := oldestStall(*q)
 	if stalls > 0 && q.State == dlq.Absent && (q.Broker == nil || !q.Broker.Missing) { // its service runs already
 		q.Why = stall.Text
+		if q.WaitsAsPlanned() { // it stays outside its group on purpose
+			q.State = dlq.Runs
+			q.Why = ""
+			q.Since = time.Time{}
+		}
 	}
 	q.Idle = q.State == dlq.Runs && q.Delay.Waiting > 0 && q.Delay.Limit > 0 && stalls == 0 &&
 		len(p.since(RecentWindow)) == 0 && !slices.ContainsFunc(q.Instances, func(in queues.Instance) bool { return in.Unrecorded })

@@ -47,6 +47,9 @@ func (h Health) runs(p *problem.List) {
 			}
 			p.Addf(q.Problem(problem.InConsumer, problem.Kind(q.State)), "%s: the consumer is %s%s",
 				q.Label(), q.State, advice.Read(cause))
+		case q.WaitsAsPlanned():
+			p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: waiting since %s: %s",
+				q.Label(), utc(stall.Since), advice.Read(stall.Text))
 		case stalls > 0:
 			p.Addf(q.Problem(problem.InConsumer, problem.KindStalled), "%s: stalled in %d of %s since %s: %s",
 				q.Label(), stalls, advice.Plural(len(q.Instances), "instance"), utc(stall.Since), advice.Read(stall.Text))

@@ -40,3 +40,17 @@ func TestARefusedConsumerShowsTheRefusalWithoutTheBroker(t *testing.T) {
 	testkit.Says(t, h.Queues[0].Why, refusal.Text)
 	testkit.Says(t, h.Queues[0].HeldFront(), "waits for its consumer")
 }
+
+func TestOnlyAPlannedWaitIsNoAbsence(t *testing.T) {
+	for planned, want := range map[bool]dlq.ConsumerState{true: "waiting", false: dlq.Absent} {
+		q := runningQueue("stock")
+		q.State = dlq.Absent
+		q.Instances = []queues.Instance{{Stalls: []history.Stall{{Text: "another program reads", Planned: planned}}}}
+		judge(&q, past{now: time.Now()}, history.Hour)
+
+		problems := Health{Queues: []queues.Queue{q}}.Problems()
+		if q.ShownState() != want || len(problems) != 1 {
+			t.Errorf("it is %s, want %s, with the problems %v", q.ShownState(), want, problems)
+		}
+	}
+}

@@ -85,6 +85,11 @@ func (t tableQueue) belongsTo(q queues.Queue) bool {
 	return q.Consumer != "" && q.Inbox == t.database && q.Queue == wire.QueueName(t.Broker, t.Queue)
 }
 
+// hasLettersOf reports whether the rows are uncollected or unstorable dead letters of q.
+func (t tableQueue) hasLettersOf(q queues.Queue) bool {
+	return t.database == q.Inbox && strings.HasPrefix(wire.QueueName(t.Broker, t.Queue), q.Queue+".dlq")
+}
+
 // wasLeftBy reports whether the rows belong to a consumer that has moved back to a middleware.Stack.
 func (t tableQueue) wasLeftBy(q queues.Queue) bool {
 	own := q.Inbox == t.database && q.Consumer == strings.TrimSuffix(t.Queue, ".dlq")

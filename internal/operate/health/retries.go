@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -122,6 +123,9 @@ func (h *Health) readRetries(ctx context.Context, d system.Database, memory *Mem
 				h.addStored(q, t)
 			}
 		}
+		q.Stored.NoLetters = q.Inbox == d.Name && !slices.ContainsFunc(found.tables, func(t tableQueue) bool {
+			return t.hasLettersOf(*q)
+		})
 		q.Retries.Known = q.Retries.Known || !queues.TraitsOf(q.Status).RetryQueues
 	}
 
@@ -129,8 +133,7 @@ func (h *Health) readRetries(ctx context.Context, d system.Database, memory *Mem
 }
 
 // formerQueue returns the queue that a consumer has left within a day, as far as the latest changes tell.
-func formerQueue(ctx context.Context, box *inbox.Inbox, consumer string, now time.Time) string {
-	actions, _ := box.Actions(ctx, 0) // a service's role need not read them
+func formerQueue(actions []inbox.Action, consumer string, now time.Time) string {
 	for _, a := range actions {
 		if a.Action == audit.ActionQueue && a.Consumer == consumer && now.Sub(a.At) < 24*time.Hour {
 			return audit.ParseChange(a.Detail).From
@@ -172,6 +175,10 @@ func addRetry(r *queues.Retries, metadata string, failed time.Time) {
 	}
 
 	f := &r.Errors[i]
+	if f.Count > 0 { // it stands for several keys
+		f.Example = errortext.Failure(f.Example).WithoutClaim()
+		f.Varies = f.Varies || f.Example != errortext.Failure(example).WithoutClaim()
+	}
 	if f.Count, f.Last = f.Count+1, times.Later(f.Last, failed); first.Before(f.First) {
 		f.First = first
 	}

@@ -120,6 +120,34 @@ func (q Queue) KnownState() dlq.ConsumerState {
 	return q.State
 }
 
+// ShownState is KnownState for people. It does not call a consumer running that leaves its topic to another program.
+func (q Queue) ShownState() dlq.ConsumerState {
+	switch {
+	case q.HandBack != nil && q.HandBack.Done && q.State != dlq.PausedByOperator:
+		return "handed-back"
+	case q.HandBack != nil && q.State == dlq.Runs:
+		return "handing-back"
+	case q.State == dlq.Runs && q.WaitsAsPlanned():
+		return "waiting"
+	}
+
+	return q.KnownState()
+}
+
+// WaitsAsPlanned reports that the consumer has stalls, and that all of them are planned, as before a take-over.
+func (q Queue) WaitsAsPlanned() (waits bool) {
+	for _, in := range q.Instances {
+		for _, stall := range in.Stalls {
+			if !stall.Planned {
+				return false
+			}
+			waits = true
+		}
+	}
+
+	return waits
+}
+
 // Label is Name, with its broker unless that is RabbitMQ.
 func (q Queue) Label() string { return Label(q.Name, q.BrokerName) }
 
@@ -136,7 +164,9 @@ func Label(queue, broker string) string {
 func (q Queue) ServiceCollects() bool { return !TraitsOf(q.Status).VirtualHosts }
 
 // MayHaveMore reports that dead letters may be in a broker other than RabbitMQ, which has not counted them.
-func (q Queue) MayHaveMore() bool { return q.Broker == nil && !TraitsOf(q.Status).VirtualHosts }
+func (q Queue) MayHaveMore() bool {
+	return q.Broker == nil && !TraitsOf(q.Status).VirtualHosts && !q.LacksOnlyBacklog()
+}
 
 // Blind reports that the consumer's dead letter queue was not found. Other brokers than RabbitMQ declare its name, and
 // may create it on first use.

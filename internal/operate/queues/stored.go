@@ -11,6 +11,8 @@ type Stored struct {
 	Age time.Duration
 	// Unread says that the table could not be read.
 	Unread bool
+	// NoLetters says that the table was read, and has no uncollected dead letter of the queue.
+	NoLetters bool
 }
 
 // Waiting counts the messages in the broker and in the table, except retries that are not due. Unless the count is
@@ -32,3 +34,7 @@ func (q Queue) HeldFront() string {
 
 	return "which runs now"
 }
+
+// LacksOnlyBacklog reports that the queue is in the application's own broker, which nothing can count, and that all its
+// dead letters are collected.
+func (q Queue) LacksOnlyBacklog() bool { return q.Stored.NoLetters && TraitsOf(q.Status).OpaquePubSubs }

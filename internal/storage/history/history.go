@@ -43,6 +43,8 @@ type Failure struct {
 	// Example is one of the errors, if it says more than Text. The history keeps only its codes, see
 	// errorkind.WithCodes. A retry in an outbox has the whole error.
 	Example string `json:"example,omitempty"`
+	// Varies says that other errors of the shape have other values than Example.
+	Varies bool `json:"-"`
 	// Cause is a word of inbox.Event.Cause, such as "handler".
 	Cause string    `json:"cause"`
 	Count int64     `json:"count"`
@@ -52,6 +54,10 @@ type Failure struct {
 
 // Shown returns the text for operators. It is never empty.
 func (f Failure) Shown() string {
+	if f.Varies {
+		return "for example, " + f.Example
+	}
+
 	return cmp.Or(f.Example, strings.TrimSpace(f.Text), "no error text was recorded, see the service's log")
 }
 
@@ -100,6 +106,8 @@ type Stall struct {
 	Text string `json:"text"`
 	// Since is when the instance noticed it. Most stalls are noticed after 12 s.
 	Since time.Time `json:"since"`
+	// Planned says that the wait is a normal step of a deploy.
+	Planned bool `json:"planned,omitempty"`
 }
 
 // Notice is a risk that an instance has found in its own service. It is no failure, and lasts until the process ends.

@@ -24,8 +24,15 @@ func Stalled(part Part, consumer string, err error) []Stall {
 	if err == nil {
 		return nil
 	}
-	return []Stall{{Part: part, Consumer: consumer, Text: Text(err)}}
+	_, planned := errors.AsType[plannedError](err)
+
+	return []Stall{{Part: part, Consumer: consumer, Text: Text(err), Planned: planned}}
 }
+
+type plannedError struct{ error }
+
+// Planned marks the cause of a wait that is no fault.
+func Planned(why error) error { return plannedError{why} }
 
 type stallID struct {
 	owner    any
@@ -74,11 +81,11 @@ func (r *Recorder) check() (changed bool) {
 	for owner, check := range r.watches {
 		for _, s := range check() {
 			id := stallID{owner, s.Part, s.Consumer}
-			if was := r.stalls[id]; was != nil {
+			if was := r.stalls[id]; was != nil && was.Planned == s.Planned {
 				s.Since = was.Since
 			} else {
 				s.Since, changed = time.Now(), true
-				r.log.Error("a stall has begun", append(s.names(), "cause", s.Text)...)
+				s.logStart(r.log)
 			}
 			r.stalls[id] = &stalled{Stall: s}
 		}
@@ -88,10 +95,26 @@ func (r *Recorder) check() (changed bool) {
 		if s.missed >= endsAfter {
 			delete(r.stalls, id)
 			changed = true
-			r.log.Info("a stall has ended", append(s.names(), "after", time.Since(s.Since).Round(time.Second), "cause", s.Text)...)
+			r.log.Info(s.noun()+" has ended", append(s.names(), "after", time.Since(s.Since).Round(time.Second), "cause", s.Text)...)
 		}
 	}
 	return changed
+}
+
+func (s Stall) logStart(log *slog.Logger) {
+	write := log.Error
+	if s.Planned {
+		write = log.Info
+	}
+	write(s.noun()+" has begun", append(s.names(), "cause", s.Text)...)
+}
+
+func (s Stall) noun() string {
+	if s.Planned {
+		return "a planned wait"
+	}
+
+	return "a stall"
 }
 
 func (s Stall) names() []any {
@@ -107,7 +130,7 @@ func (r *Recorder) state(skew time.Duration) (all []Stall, running bool) {
 	defer r.mu.Unlock()
 
 	for _, s := range r.stalls {
-		all = append(all, Stall{s.Part, s.Consumer, s.Text, s.Since.Add(skew).UTC()})
+		all = append(all, Stall{s.Part, s.Consumer, s.Text, s.Since.Add(skew).UTC(), s.Planned})
 	}
 	slices.SortFunc(all, func(a, b Stall) int { return cmp.Or(cmp.Compare(a.Consumer, b.Consumer), cmp.Compare(a.Part, b.Part)) })
 

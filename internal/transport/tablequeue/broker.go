@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -149,15 +150,23 @@ func notify(c chan<- struct{}) {
 // failureLasts is how long Ready reports a failed statement. Work that fails is repeated sooner than that.
 const failureLasts = 3 * pollEvery
 
-// fail records an error of the table, and logs the first error of a series.
+// fail records an error of the table or of a codec, and logs the first error of a series.
 func (b *Broker) fail(u *queue, err error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
 	if time.Since(u.failedAt) > time.Minute {
-		b.logger.Error("cannot use table "+queued.Table+", so retries and groups wait", "queue", u.name, "err", err)
+		b.logger.Error("cannot "+failedStep(err)+", so retries and groups wait", "queue", u.name, "err", err)
 	}
 	u.failure, u.failedAt = err, time.Now()
+}
+
+func failedStep(err error) string {
+	if errors.Is(err, txn.ErrCodecUnavailable) {
+		return "decode a message for its key"
+	}
+
+	return "use table " + queued.Table
 }
 
 // Ready implements broker.Broker.
@@ -168,7 +177,7 @@ func (b *Broker) Ready() error {
 	defer b.mu.Unlock()
 	for _, u := range b.queues {
 		if time.Since(u.failedAt) < failureLasts {
-			return errors.Join(err, fmt.Errorf("use table %s: %w", queued.Table, secret.Error(u.failure)))
+			return errors.Join(err, fmt.Errorf("%s: %w", failedStep(u.failure), secret.Error(u.failure)))
 		}
 	}
 

@@ -46,10 +46,10 @@ func (f Failure) Cause() string {
 	return cause
 }
 
-var handled = regexp.MustCompile(`^handle [^ "]+/"(?:[^"\\]|\\.)*": `)
+var handled = regexp.MustCompile(`^(gave up after [^:]+: )?handle [^ "]+/"(?:[^"\\]|\\.)*": `)
 
 // WithoutClaim returns the failure without the consumer and the key, which the middleware puts before an error.
-func (f Failure) WithoutClaim() string { return handled.ReplaceAllString(string(f), "") }
+func (f Failure) WithoutClaim() string { return handled.ReplaceAllString(string(f), "$1") }
 
 // WithCause adds the error of an earlier attempt to err, unless cause is empty.
 func WithCause(err error, cause string) error {

@@ -70,3 +70,10 @@ func TestRunReasonsKeepTheirReleasedText(t *testing.T) {
 		}
 	}
 }
+
+func TestTheClaimIsAlsoLeftOutAfterTheLastAttempt(t *testing.T) {
+	got := Failure(`gave up after 3 attempts: handle stock/"k": no lamp`).WithoutClaim()
+	if got != "gave up after 3 attempts: no lamp" {
+		t.Errorf("got %q", got)
+	}
+}

@@ -29,3 +29,11 @@ func (t Target) For(owner string) Target {
 
 // Named reports whether the target names its broker.
 func (t Target) Named() bool { return !strings.HasPrefix(string(t), string(Unnamed)) }
+
+// SameName reports whether two targets have the same name and owner. A wrapper without Unwrap changes only their kind.
+func (t Target) SameName(other Target) bool {
+	_, name, named := strings.Cut(string(t), `"`)
+	_, otherName, _ := strings.Cut(string(other), `"`)
+
+	return named && name == otherName
+}
