@@ -5,37 +5,17 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"log"
 	"net/http"
 	"net/http/httptest"
-	"os"
-	"path/filepath"
 	"time"
 
-	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// openDemo returns a service on a new SQLite file, with three lamps in stock.
+// openDemo is openShop for Examples that need no producer.
 func openDemo() (app *service.App, cleanUp func()) {
-	dir, err := os.MkdirTemp("", "sekali")
-	check(err)
-	db, err := sql.Open("sqlite", sqliteinbox.DSN(filepath.Join(dir, "shop.db")))
-	check(err)
-	_, err = db.Exec("CREATE TABLE stock (item TEXT, n INT); INSERT INTO stock VALUES ('lamp', 3)")
-	check(err)
-
-	app, err = service.Open(context.Background(), sqliteinbox.Database(db, sqliteinbox.Config{}), service.InProcess,
-		service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 1})
-	check(err)
-
-	return app, func() { check(errors.Join(app.Close(), db.Close(), os.RemoveAll(dir))) }
-}
-
-func check(err error) {
-	if err != nil {
-		log.Fatal(err)
-	}
+	app, shop := openShop(shopConfig)
+	return app, shop.close
 }
 
 // Stock is a repository that knows nothing of Sekali.

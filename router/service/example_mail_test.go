@@ -16,7 +16,22 @@ var mails = service.Topic[Mail]{Name: "mail.send"}
 
 // A mail is sent at least once, and never needs an operator.
 func ExampleHandleCall_mail() {
-	_ = sendMails
+	server, err := serveMail("127.0.0.1:0", 0) // a local SMTP server
+	check(err)
+	defer server.close()
+	app, shop := openShop(shopConfig) // service.Open, on SQLite and service.InProcess
+	defer shop.close()
+
+	sendMails(app, server.addr, nil)
+
+	const mail = `{"To":"ana@shop.example","Subject":"Your order","Text":"It has shipped."}`
+	fmt.Println(shop.deliver("mail.send", "e-1", mail))
+	fmt.Println(shop.deliver("mail.send", "e-1", mail))
+	fmt.Println(len(server.received("ana@shop.example")), "mail")
+	// Output:
+	// processed
+	// duplicate
+	// 1 mail
 }
 
 func sendMails(app *service.App, server string, auth smtp.Auth) {

@@ -8,7 +8,15 @@ import (
 
 // After a restore, the handler runs again and makes the same payment ID, so a search at the bank finds the charge.
 func ExampleNewID() {
-	_ = requestCharges
+	for range 2 { // the second database knows nothing of the first run
+		app, shop := openShop(shopConfig) // service.Open, on SQLite and service.InProcess
+		requestCharges(app)
+		shop.deliver("orders.placed", "e-1", `{"id":"o-1","item":"lamp"}`)
+		shop.close()
+	}
+	// Output:
+	// charge {PaymentID:765e30f9-8529-8500-ac29-9f90b8462448 Order:o-1}
+	// charge {PaymentID:765e30f9-8529-8500-ac29-9f90b8462448 Order:o-1}
 }
 
 func requestCharges(app *service.App) {
@@ -23,4 +31,5 @@ func requestCharges(app *service.App) {
 
 		return charges.Publish(ctx, app, Charge{PaymentID: id, Order: o.ID})
 	}, service.Options{})
+	service.Handle(app, charges, printing[Charge]("charge"), service.Options{})
 }

@@ -28,5 +28,14 @@ func ExampleOpen_rabbitMQ() {
 // All topics are routing keys of the topic exchange "events". A handler's topic may be a pattern, such as "orders.*".
 func ExampleConfig_topicExchange() {
 	config := service.Config{Name: "stock", Concurrency: 1, Router: router.Config{Topics: rabbit.TopicExchange("events", "stock")}}
-	_ = config
+	app, shop := openShop(config) // service.Open, on SQLite and service.InProcess
+	defer shop.close()
+
+	service.Handle(app, service.Topic[Order]{Name: "orders.*"}, printing[Order]("orders.* got"), service.Options{})
+
+	shop.deliver("orders.paid", "e-1", `{"id":"o-1","item":"lamp"}`)
+	shop.deliver("orders.cancelled", "e-2", `{"id":"o-2","item":"desk"}`)
+	// Output:
+	// orders.* got {ID:o-1 Item:lamp}
+	// orders.* got {ID:o-2 Item:desk}
 }

@@ -2,17 +2,14 @@ package service_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
+	"fmt"
 	"log"
-	"net/http"
-	"net/url"
 	"os"
 	"time"
 
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -20,7 +17,8 @@ import (
 
 // The update and the message commit together. With the EventID, an order ships once, whichever handler asks for it.
 func ExampleTopic_Publish() {
-	var app *service.App // from service.Open
+	app, shop := openShop(shopConfig) // service.Open, on SQLite and service.InProcess
+	defer shop.close()
 
 	paid := service.Topic[Order]{Name: "orders.paid"}
 	ship := service.Topic[Order]{Name: "orders.ship", EventID: func(o Order) string { return "ship-" + o.ID }}
@@ -31,11 +29,22 @@ func ExampleTopic_Publish() {
 		}
 		return ship.Publish(ctx, app, o)
 	}, service.Options{})
+	service.Handle(app, ship, printing[Order]("shipped"), service.Options{})
+
+	fmt.Println(shop.deliver("orders.paid", "e-1", `{"id":"o-1","item":"lamp"}`))
+	fmt.Println(shop.deliver("orders.paid", "e-2", `{"id":"o-1","item":"lamp"}`)) // asks for the same shipment
+	fmt.Println(shop.query("SELECT state FROM orders"))
+	// Output:
+	// shipped {ID:o-1 Item:lamp}
+	// processed
+	// processed
+	// paid
 }
 
 // An order expires unless it is paid within 30 minutes.
 func ExampleTopic_PublishAt() {
-	var app *service.App // from service.Open
+	app, shop := openShop(shopConfig) // service.Open, on SQLite and service.InProcess
+	defer shop.close()
 
 	placed := service.Topic[Order]{Name: "orders.placed"}
 	overdue := service.Topic[Order]{Name: "orders.overdue"}
@@ -48,48 +57,23 @@ func ExampleTopic_PublishAt() {
 		_, err := app.DB().ExecContext(ctx, "UPDATE orders SET state = 'expired' WHERE id = $1 AND state = 'placed'", o.ID)
 		return err
 	}, service.Options{})
-}
 
-type Booking struct {
-	Order   string `json:"order"`
-	Label   string `json:"label"`
-	Refused bool   `json:"refused"`
-}
-
-var courierClient = &http.Client{Transport: calls.Transport{}} // sends Idempotency-Key
-
-func bookCourier(ctx context.Context, o Order) (Booking, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, "https://courier.example/labels/"+url.PathEscape(o.ID), http.NoBody)
-	if err != nil {
-		return Booking{}, err
+	shop.deliver("orders.placed", "e-1", `{"id":"o-1","item":"lamp"}`)
+	timers, err := app.Outbox().Unsent(context.Background(), "e-1")
+	check(err)
+	for _, timer := range timers {
+		fmt.Println(timer.Topic, "is sent in", timer.SendAt.Sub(timer.WrittenAt).Round(time.Minute))
 	}
-	res, err := courierClient.Do(req)
-	if err != nil {
-		return Booking{}, err
-	}
-	defer res.Body.Close()
 
-	booking := Booking{Order: o.ID}
-	switch res.StatusCode {
-	case http.StatusOK, http.StatusCreated:
-		err = json.NewDecoder(res.Body).Decode(&booking)
-	case http.StatusBadRequest:
-		booking.Refused = true
-	case http.StatusTooManyRequests:
-		err = calls.NotMade(errors.New(res.Status))
-	default:
-		err = errors.New(res.Status)
-	}
-	return booking, err
-}
-
-// A courier that deduplicates requests for a day is booked once for each order.
-func ExampleHandleCall_courier() {
-	var app *service.App // from service.Open
-
-	book := service.Topic[Order]{Name: "courier.book"}
-	booked := service.Topic[Booking]{Name: "courier.booked"}
-	service.HandleCall(app, book, booked, bookCourier, service.CallConfig{Remembers: service.Day, OnlyTransport: true}, service.Options{})
+	// The customer pays in time.
+	check(app.InTx(context.Background(), func(ctx context.Context) error {
+		removed, err := app.Cancel(ctx, "pay-o-1")
+		fmt.Println(removed, "timer cancelled")
+		return err
+	}))
+	// Output:
+	// orders.overdue is sent in 30m0s
+	// 1 timer cancelled
 }
 
 // With pgx, repositories get pgxinbox.DB in place of App.DB.
@@ -114,7 +98,8 @@ func ExampleOpen_pgx() {
 
 // The repository knows nothing of Sekali. Its transaction becomes a savepoint in that of the message.
 func ExampleApp_DB() {
-	var app *service.App // from service.Open
+	app, shop := openShop(shopConfig) // service.Open, on SQLite and service.InProcess
+	defer shop.close()
 
 	db := app.DB()
 	reserve := func(ctx context.Context, o Order) error {
@@ -129,4 +114,18 @@ func ExampleApp_DB() {
 		return tx.Commit()
 	}
 	service.Handle(app, service.Topic[Order]{Name: "orders.stock"}, reserve, service.Options{})
+	service.Handle(app, service.Topic[Order]{Name: "orders.unpaid"}, func(ctx context.Context, o Order) error {
+		if err := reserve(ctx, o); err != nil {
+			return err
+		}
+		return service.Permanent(errors.New("not paid")) // also rolls back what reserve has committed
+	}, service.Options{})
+
+	fmt.Println(shop.deliver("orders.stock", "e-1", `{"id":"o-1","item":"lamp"}`))
+	fmt.Println(shop.deliver("orders.unpaid", "e-2", `{"id":"o-2","item":"lamp"}`))
+	fmt.Println(shop.query("SELECT n FROM stock"), "of 3 left")
+	// Output:
+	// processed
+	// dead letter
+	// 2 of 3 left
 }

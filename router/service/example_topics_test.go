@@ -1,6 +1,9 @@
 package service_test
 
 import (
+	"context"
+	"fmt"
+
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
@@ -14,5 +17,14 @@ func ExampleConfig() {
 		Exchange: func(topic string) string { return topic + "-exchange" },
 		Queue:    func(topic string) string { return topic + "-queue" },
 	}}}
-	_ = config
+	app, shop := openShop(config) // service.Open, on SQLite and service.InProcess
+	defer shop.close()
+
+	service.Handle(app, service.Topic[Order]{Name: "orders"}, func(ctx context.Context, o Order) error {
+		fmt.Println(o.ID, "came with", service.Header(ctx, rabbit.MetadataRoutingKey))
+		return nil
+	}, service.Options{})
+
+	shop.deliver("orders", "e-1", `{"id":"o-1","item":"lamp"}`)
+	// Output: o-1 came with orders-key
 }

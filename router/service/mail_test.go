@@ -20,15 +20,28 @@ import (
 
 // mailServer speaks enough SMTP for net/smtp.
 type mailServer struct {
+	addr  string
+	close func()
+
 	mu    sync.Mutex
 	drops int                 // how many more mails it accepts without a reply
 	ids   map[string][]string // the Message-IDs, by recipient
 }
 
 func listenForMail(t *testing.T, addr string, drops int) *mailServer {
-	l, err := net.Listen("tcp", addr)
+	s, err := serveMail(addr, drops)
 	testkit.Must(t, err)
-	s := &mailServer{drops: drops, ids: make(map[string][]string)}
+	t.Cleanup(s.close)
+
+	return s
+}
+
+func serveMail(addr string, drops int) (*mailServer, error) {
+	l, err := net.Listen("tcp", addr)
+	if err != nil {
+		return nil, err
+	}
+	s := &mailServer{addr: l.Addr().String(), drops: drops, ids: make(map[string][]string)}
 
 	var serving sync.WaitGroup
 	serving.Go(func() {
@@ -36,9 +49,9 @@ func listenForMail(t *testing.T, addr string, drops int) *mailServer {
 			serving.Go(func() { s.serve(textproto.NewConn(conn)) })
 		}
 	})
-	t.Cleanup(func() { l.Close(); serving.Wait() })
+	s.close = func() { l.Close(); serving.Wait() }
 
-	return s
+	return s, nil
 }
 
 func (s *mailServer) serve(c *textproto.Conn) {
