@@ -1,6 +1,6 @@
 // Package middleware makes the handlers of a Watermill router idempotent, and adds retries and dead letters. It is for
 // teams that keep their router or loop. Most programs reach it through package
-// [github.com/sekali-mq/sekali/router/service].
+// [github.com/sekali-mq/sekali/router/service], whose App.NewRouter also runs the handlers of a Watermill application.
 //
 // # Guarantee
 //

@@ -42,8 +42,15 @@
 //   - [github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox]: MySQL and MariaDB
 //   - [github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox]: SQLite
 //
-// The broker is an amqp:// URL for RabbitMQ, a stomp:// URL for ActiveMQ, or [InProcess] for a demo without one.
-// Kafka and Artemis have URLs, too, once the program imports their packages.
+// Its next argument chooses the broker:
+//
+//   - an amqp:// URL: RabbitMQ
+//   - a kafka:// URL: Kafka, with a blank import of [github.com/sekali-mq/sekali/router/kafka]
+//   - a stomp:// URL: ActiveMQ Classic
+//   - an artemis:// URL: Artemis, with a blank import of [github.com/sekali-mq/sekali/router/artemis]
+//   - [Watermill]: the subscribers and publishers of a Watermill application, see [App.NewRouter]
+//   - [InProcess]: none, for demos and tests
+//
 // [OpenOn] takes any other broker, such as NATS through [github.com/sekali-mq/sekali/router/pubsub].
 //
 // # Handling messages
@@ -100,8 +107,12 @@
 //   - [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice] adds OpenTelemetry traces and metrics.
 //   - [github.com/sekali-mq/sekali/cmd/sekali] is the CLI for operators.
 //
+// Most Examples run on SQLite and [InProcess], with one [fixture]. Its shop.deliver(topic, eventID, body) sends a message
+// as a producer would, and returns the outcome.
+//
 // Continue with the [guide], or with the [manual] for all other pages.
 //
+// [fixture]: https://github.com/sekali-mq/sekali/blob/main/router/service/example_setup_test.go
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/service.md
 // [manual]: https://github.com/sekali-mq/sekali/blob/main/docs/README.md
 package service
