@@ -2,180 +2,219 @@ package dlq_test
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
-	"log"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// collect moves dead letters from their queue into the table.
-func collect(ctx context.Context, db *sql.DB, box *inbox.Inbox, router *message.Router, sub *rabbit.Subscriber) (*dlq.Letters, error) {
-	if err := dlq.Migrate(ctx, db); err != nil { // or paste dlq.Schema("postgres") into your migration tool
-		return nil, err
-	}
-	letters, err := dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"orders": box}})
-	if err != nil {
-		return nil, err
-	}
-	router.AddConsumerHandler("letters", "orders.stock.dlq", sub, letters.Collector(dlq.CollectorConfig{}))
-	return letters, nil
-}
+// The collector moves dead letters from their queue into the table, and merges copies.
+func ExampleLetters_Collector() {
+	ctx := context.Background()
+	shop := newShop() // a Watermill router on SQLite and GoChannel, whose handler knows only apples
+	defer shop.close()
 
-func ExampleLetters_Collector() { _ = collect }
+	check(dlq.Migrate(ctx, shop.db)) // or paste dlq.Schema("sqlite") into your migration tool
+	letters, err := dlq.Open(ctx, shop.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": shop.box}})
+	check(err)
+	shop.router.AddConsumerHandler("letters", "orders.stock.dlq", shop.broker, letters.Collector(dlq.CollectorConfig{}))
 
-// redrive sends the dead letters of one kind to their queue again.
-func redrive(ctx context.Context, letters *dlq.Letters, publisher *rabbit.Publisher, kind string) error {
-	run, err := letters.Redrive(ctx, publisher.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{Kind: kind}, Ramp: true})
-	switch {
-	case errors.Is(err, dlq.ErrPaused):
-		log.Printf("%d letters came back: fix the cause, then call Resume with %s", run.Back, run.ID)
-		return nil
-	case errors.Is(err, dlq.ErrBusy):
-		log.Print("another run sends to this queue")
-		return nil
+	shop.order("order-1", "lamp")
+	shop.order("order-1", "lamp")
+	for letter, err := range letters.Each(ctx, dlq.Filter{}, dlq.NewestFirst) {
+		check(err)
+		fmt.Printf("%s is %s, seen %d times\n", letter.Key, letter.State, letter.Seen)
 	}
-	return err
+	// Output: order-1 is waiting, seen 2 times
 }
 
 // A redrive that begins with ten letters, and pauses if they come back.
-func ExampleLetters_Redrive() { _ = redrive }
+func ExampleLetters_Redrive() {
+	ctx := context.Background()
+	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
+	defer shop.close()
+	publisher := middleware.Trust(shop.broker) // on RabbitMQ: the ToQueues of a rabbit.Publisher
+	for i := range 15 {
+		shop.order(fmt.Sprint("order-", i), "lamp")
+	}
+
+	run, err := letters.Redrive(ctx, publisher, dlq.RedriveConfig{Filter: dlq.Filter{Queue: "orders.stock"}, Ramp: true})
+	switch {
+	case errors.Is(err, dlq.ErrPaused): // fix the cause, then call Resume with run.ID
+		fmt.Printf("%s: %d sent, %d came back\n", run.State, run.Sent, run.Back)
+	case errors.Is(err, dlq.ErrBusy):
+		fmt.Println("another run sends to this queue")
+	default:
+		check(err)
+	}
+	// Output: paused: 10 sent, 10 came back
+}
 
 // A paused run continues where it stopped.
 func ExampleLetters_Resume() {
-	var (
-		ctx       context.Context
-		letters   *dlq.Letters
-		publisher *rabbit.Publisher
-	)
-	runs, err := letters.Runs(ctx, 10)
-	if err != nil {
-		log.Fatal(err)
-	}
-	for _, run := range runs {
-		if run.State == dlq.Paused || run.Stale { // its process has died
-			run, err := letters.Resume(ctx, publisher.ToQueues(), run.ID, dlq.ResumeConfig{Progress: func(r dlq.Run) {
-				log.Printf("%d of %d letters sent", r.Sent, r.Looked)
-			}})
-			if err != nil {
-				log.Print(err)
+	ctx := context.Background()
+	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
+	defer shop.close()
+	publisher := middleware.Trust(shop.broker) // on RabbitMQ: the ToQueues of a rabbit.Publisher
+	shop.order("order-1", "lamp")
+	shop.order("order-2", "desk")
+	shop.fixed.Store(true)
+
+	// The operator interrupts a redrive after its first letter.
+	redriving, interrupt := context.WithCancel(ctx)
+	defer interrupt()
+	first, err := letters.Redrive(redriving, publisher, dlq.RedriveConfig{
+		Filter: dlq.Filter{All: true}, Batch: 1,
+		Progress: func(r dlq.Run) {
+			if r.Sent == 1 {
+				interrupt()
 			}
-			log.Printf("%d were processed before, %d came back too often, %d were refused, %d are not confirmed; these stay: %v",
-				run.Resolved, run.Parked, run.Failed, run.Unconfirmed, run.Stayed)
+		},
+	})
+	fmt.Println(first.State, errors.Is(err, context.Canceled))
+
+	runs, err := letters.Runs(ctx, 10)
+	check(err)
+	for _, run := range runs {
+		if run.State == dlq.Paused || run.Stale { // Stale: its process has died
+			run, err := letters.Resume(ctx, publisher, run.ID, dlq.ResumeConfig{})
+			check(err)
+			fmt.Printf("%s: %d of %d letters sent\n", run.State, run.Sent, run.Looked)
 		}
 	}
+	// Output:
+	// sold: order-1 lamp
+	// paused true
+	// sold: order-2 desk
+	// done: 2 of 2 letters sent
 }
 
 // An operator corrects a dead letter, and gives up another one.
 func ExampleLetters_Edit() {
-	var (
-		ctx       context.Context
-		letters   *dlq.Letters
-		corrected = []byte(`{"order":4711,"price":10}`)
-	)
-	n, err := letters.Edit(ctx, dlq.Filter{IDs: []int64{4711}}, dlq.Edit{Body: corrected}, dlq.Note{Who: "ada", Why: "the price was missing"})
-	if err != nil {
-		log.Fatal(err)
-	}
-	fmt.Println(n, "corrected") // Original returns it as it was
+	ctx := context.Background()
+	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
+	defer shop.close()
+	shop.order("order-1", "pear")
+	shop.order("order-2", "test")
 
-	test := dlq.Filter{Headers: map[string]string{"test": "true"}, MinAge: 24 * time.Hour}
-	if _, err := letters.Discard(ctx, test, dlq.Note{Who: "ada", Why: "test orders"}); err != nil { // Reopen undoes that
-		log.Fatal(err)
-	}
+	edit := dlq.Edit{Body: []byte("apple")} // Original returns the letter as it was
+	edited, err := letters.Edit(ctx, dlq.Filter{IDs: []int64{1}}, edit, dlq.Note{Who: "ada", Why: "the wrong item"})
+	check(err)
+	discarded, err := letters.Discard(ctx, dlq.Filter{Key: "order-2"}, dlq.Note{Who: "ada", Why: "a test"}) // Reopen undoes it
+	check(err)
+	fmt.Println(edited, "edited,", discarded, "discarded")
+
+	_, err = letters.Redrive(ctx, middleware.Trust(shop.broker), dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
+	check(err)
+	// Output:
+	// 1 edited, 1 discarded
+	// sold: order-1 apple
 }
 
 // What happened to a dead letter?
 func ExampleLetters_Get() {
-	var (
-		ctx     context.Context
-		letters *dlq.Letters
-	)
-	letter, err := letters.Get(ctx, 4711)
-	if errors.Is(err, dlq.ErrNoLetter) {
-		log.Fatal("it was deleted, or never existed")
-	} else if err != nil {
-		log.Fatal(err)
-	}
-	fmt.Printf("died in %s %s ago, after %d attempts since %s: %s\n", letter.Queue, letter.Age, letter.Attempts, letter.FirstFailure, letter.Error)
-	fmt.Printf("published to %q with the routing key %q: %s\n", letter.Message.Exchange, letter.Message.RoutingKey, letter.Message.Body)
-	switch {
-	case letter.MergedInto != 0:
-		fmt.Println("a copy of letter", letter.MergedInto)
-	case letter.CopyOf != 0:
-		fmt.Println("it has no key, and may be a copy of letter", letter.CopyOf)
-	case letter.NoKey != "":
-		fmt.Println("it has no key:", letter.NoKey)
-	}
+	ctx := context.Background()
+	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
+	defer shop.close()
+	shop.order("order-1", "lamp")
+	_, err := letters.Park(ctx, dlq.Filter{Key: "order-1"}, dlq.Note{Who: "ada", Why: "lamps come in May"})
+	check(err)
+
+	letter, err := letters.Get(ctx, 1) // ErrNoLetter if it was deleted, or never existed
+	check(err)
+	fmt.Printf("%q died in %s after %d attempt\n", letter.Message.Body, letter.Queue, letter.Attempts)
+	fmt.Println(letter.Error)
 
 	history, err := letters.History(ctx, letter.ID)
-	if err != nil {
-		log.Fatal(err)
-	}
+	check(err)
 	for _, event := range history {
-		fmt.Println(event.At, event.What, event.Who, event.Why, event.Text)
+		if event.Who != "" {
+			fmt.Printf("%s by %s: %s\n", event.What, event.Who, event.Why)
+		}
 	}
+	// Output:
+	// "lamp" died in orders.stock after 1 attempt
+	// handle orders.stock/"order-1": no such item
+	// parked by ada: lamps come in May
 }
 
 // What can the inbox prove about the newest dead letters?
 func ExampleLetters_Judge() {
-	var (
-		ctx     context.Context
-		letters *dlq.Letters
-	)
+	ctx := context.Background()
+	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
+	defer shop.close()
+	shop.order("order-1", "lamp")
+	shop.order("order-2", "desk")
+	shop.fixed.Store(true)
+	shop.order("order-1", "lamp") // the producer sends it again
+
 	for letter, err := range letters.Each(ctx, dlq.Filter{MaxAge: time.Hour, Limit: 10}, dlq.NewestFirst) {
-		if err != nil {
-			log.Fatal(err)
-		}
+		check(err)
 		judgements, err := letters.Judge(ctx, letter)
-		if err != nil {
-			log.Fatal(err)
-		}
-		fmt.Println(letter.ID, letter.Key, letter.Error, judgements[0].Verdict, judgements[0].Why)
+		check(err)
+		fmt.Println(letter.Key, judgements[0].Verdict)
 	}
+	// Output:
+	// sold: order-1 lamp
+	// order-2 new
+	// order-1 processed
 }
 
 // An alarm for consumers that are stopped, and for dead letters.
 func ExampleLetters_Status() {
-	var (
-		ctx     context.Context
-		letters *dlq.Letters
-		conn    *rabbit.Connection
-	)
-	queues, err := letters.Status(ctx, conn)
-	if err != nil {
-		log.Fatal(err)
-	}
+	ctx := context.Background()
+	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
+	defer shop.close()
+	shop.order("order-1", "lamp")
+	shop.order("order-2", "desk")
+	_, err := shop.box.Change(ctx, "orders.stock", inbox.Change{Paused: new(true)}, inbox.Note{Who: "ada", Why: "stocktaking"})
+	check(err)
+
+	queues, err := letters.Status(ctx, nil) // with a rabbit.Connection, it also counts the messages in queues
+	check(err)
 	for _, q := range queues {
 		if q.State != dlq.Runs {
-			log.Printf("%s is %s since %s: %s", q.Queue, q.State, q.Since, q.Why)
+			fmt.Printf("%s is %s (%s)\n", q.Queue, q.State, q.Why)
 		}
 		if q.Dead() > 0 {
-			log.Printf("%s has %d dead letters, the first one since %s; most of them are like letter %d: %s", q.Queue, q.Dead(), q.DyingSince, q.Top.Example, q.Top.Shape)
+			fmt.Printf("%d dead letters, most of them like: %s\n", q.Dead(), q.Top.Shape)
 		}
 	}
+	// Output:
+	// orders.stock is paused (by ada: stocktaking)
+	// 2 dead letters, most of them like: handle orders.stock/"#": no such item
 }
 
-// Call this once a day.
+// Call this once a day. It keeps an old claim while a dead letter needs it.
 func ExampleLetters_Retain() {
-	var (
-		ctx     context.Context
-		letters *dlq.Letters
-	)
+	ctx := context.Background()
+	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
+	defer shop.close()
+	shop.order("order-1", "apple")
+	shop.order("order-2", "lamp")
+	shop.fixed.Store(true)
+	shop.order("order-2", "lamp") // its claim proves that the dead letter must not be sent
+	shop.ageClaims(90 * 24 * time.Hour)
+
 	deleted, err := letters.Retain(ctx, dlq.RetainConfig{Claims: 60 * 24 * time.Hour})
-	if err != nil {
-		log.Print(err)
+	check(err)
+	fmt.Println(deleted.Claims["shop"]["orders.stock"], "claim deleted") // deleted.Kept says why others stay
+
+	for _, key := range []string{"order-1", "order-2"} {
+		claims, err := shop.box.Lookup(ctx, inbox.Claim{Consumer: "orders.stock", Key: key})
+		check(err)
+		fmt.Println(key, "has a claim:", claims[0].Found)
 	}
-	for _, sentence := range deleted.Kept {
-		log.Print(sentence)
-	}
+	// Output:
+	// sold: order-1 apple
+	// sold: order-2 lamp
+	// 1 claim deleted
+	// order-1 has a claim: false
+	// order-2 has a claim: true
 }
 
 // A router on another broker than RabbitMQ sends the redrives that the CLI records. Package service does this by itself.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"io"
 	"log"
 	"net/http"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -116,63 +118,87 @@ func ship(msg *message.Message) error {
 	return err
 }
 
-// What the examples use.
-var (
-	box        *inbox.Inbox
-	out        *outbox.Outbox
-	ledger     *calls.Ledger
-	mill       *message.Router
-	subscriber *rabbit.Subscriber
-	publisher  *rabbit.Publisher
-)
-
-// A Watermill router that was not made by router.New.
+// A Watermill router that was not made by router.New gets one message twice, and makes one call.
 func ExampleLedger_Inbox() {
-	_ = func() error {
-		courier, err := ledger.Inbox(box, out, "courier.answered", calls.Config{Remembers: 24 * time.Hour})
-		if err != nil {
-			return err
-		}
-		stack, err := middleware.NewStack(courier, publisher.ToQueues(), middleware.StackConfig{
-			Config: middleware.Config{Outbox: out},
-		})
-		if err != nil {
-			return err
-		}
-		mill.AddHandler("courier", "courier.book", subscriber, "courier.answered", out, book).AddMiddleware(stack.Middleware)
-		return nil
+	ctx := context.Background()
+	shop := openShop() // on SQLite
+	defer shop.close()
+	pubSub := gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, watermill.NopLogger{})
+	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	check(err)
+
+	book := func(msg *message.Message) ([]*message.Message, error) {
+		fmt.Println("calling the courier, with a key:", calls.Key(msg.Context()) != "")
+		return []*message.Message{message.NewMessage(watermill.NewUUID(), []byte("L-7"))}, nil
 	}
+
+	courier, err := shop.ledger.Inbox(shop.box, shop.out, "courier.answered", calls.Config{Remembers: 24 * time.Hour})
+	check(err)
+	stack, err := middleware.NewStack(courier, middleware.Trust(pubSub), middleware.StackConfig{
+		Config: middleware.Config{Consumer: "courier", Outbox: shop.out},
+	})
+	check(err)
+	mill.AddHandler("courier", "courier.book", pubSub, "courier.answered", shop.out, book).AddMiddleware(stack.Middleware)
+
+	ended := make(chan error)
+	go func() { ended <- mill.Run(ctx) }()
+	<-mill.Running()
+	msg := message.NewMessage("order-1", nil)
+	check(pubSub.Publish("courier.book", msg, msg))
+
+	answers, _, err := shop.out.Waiting(ctx)
+	check(errors.Join(err, mill.Close(), <-ended))
+	fmt.Println(answers, "answer in the outbox")
+	// Output:
+	// calling the courier, with a key: true
+	// 1 answer in the outbox
 }
 
-// A service that can be searched, but ignores keys.
+// A service that can be searched, but ignores keys. After a lost response, the search takes the place of a second request.
 func ExampleConfig() {
-	_ = calls.Config{
-		Find: func(ctx context.Context, key string) (*message.Message, error) {
-			req, err := http.NewRequestWithContext(ctx, http.MethodGet, "https://courier.example/labels?reference="+url.QueryEscape(key), http.NoBody)
-			if err != nil {
-				return nil, err
-			}
-			res, err := courierHTTP.Do(req)
-			if err != nil {
-				return nil, err
-			}
-			defer res.Body.Close()
-			switch res.StatusCode {
-			case http.StatusOK:
-				label, err := io.ReadAll(res.Body)
-				return message.NewMessage(watermill.NewUUID(), label), err
-			case http.StatusNotFound:
+	shop := openShop() // on SQLite
+	defer shop.close()
+
+	labels := map[string][]byte{} // that the courier has, by the key of the call
+	book := func(ctx context.Context) error {
+		fmt.Println("the courier makes a label")
+		labels[calls.Key(ctx)] = []byte("L-7")
+		return errors.New("the response is lost")
+	}
+
+	courier := shop.courierInbox(calls.Config{
+		Timeout:   200 * time.Millisecond, // a real service needs seconds
+		FindAfter: time.Millisecond,       // the longest lag of its search
+		Find: func(_ context.Context, key string) (*message.Message, error) {
+			label, ok := labels[key] // if the search fails, return its error
+			if !ok {
 				return nil, nil // it did nothing
 			}
-			return nil, errors.New(res.Status)
+			return message.NewMessage(watermill.NewUUID(), label), nil
 		},
-	}
+	})
+	fmt.Println(deliver(courier, "order-1", book))
+	// Output:
+	// the courier makes a label
+	// processed
 }
 
 // An operator has asked the courier about uncertain calls. The command "sekali calls" does the same.
 func ExampleLedger_List() {
-	var ctx context.Context
-	var labels map[string][]byte // that the courier has, by the key of the call
+	ctx := context.Background()
+	shop := openShop() // on SQLite
+	defer shop.close()
+	ledger := shop.ledger
+
+	labels := map[string][]byte{} // that the courier has, by the key of the call
+	book := func(ctx context.Context) error {
+		fmt.Println("the courier makes a label")
+		labels[calls.Key(ctx)] = []byte("L-7")
+		return errors.New("the response is lost")
+	}
+	courier := shop.courierInbox(calls.Config{Timeout: 200 * time.Millisecond})
+	fmt.Println(deliver(courier, "order-1", book)) // the call is uncertain, and its message a dead letter
+
 	note := inbox.Note{Who: "ada", Why: "asked the courier"}
 	uncertain, err := ledger.List(ctx, calls.Filter{State: "uncertain"})
 	if err != nil {
@@ -188,7 +214,12 @@ func ExampleLedger_List() {
 			log.Print(err)
 		}
 	}
-	// Now redrive their dead letters.
+
+	fmt.Println(deliver(courier, "order-1", book)) // the redrive
+	// Output:
+	// the courier makes a label
+	// conflict
+	// processed
 }
 
 type order struct {

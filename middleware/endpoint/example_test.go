@@ -2,14 +2,12 @@ package endpoint_test
 
 import (
 	"context"
-	"database/sql"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"time"
 
-	"github.com/sekali-mq/sekali/middleware/endpoint"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -25,15 +23,7 @@ type Shop struct {
 	}
 }
 
-var (
-	placed = service.Topic[Order]{Name: "orders.placed"}
-
-	// Your program has these.
-	app          *service.App
-	shop         Shop
-	accountID    func(*http.Request) string
-	authenticate func(http.Handler) http.Handler
-)
+var placed = service.Topic[Order]{Name: "orders.placed"}
 
 func (s Shop) Create(w http.ResponseWriter, r *http.Request) {
 	var o Order
@@ -50,25 +40,28 @@ func (s Shop) Create(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusCreated)
 }
 
+// A client repeats its request, and there is one order with one event.
 func Example() {
+	app, db, cleanUp := openShop() // on SQLite
+	defer cleanUp()
+	shop := Shop{app: app, orders: orderTable{app.DB()}}
+
 	mux := http.NewServeMux()
 	idempotent := app.Idempotent(service.EndpointConfig{Caller: accountID, FinishWithin: 30 * time.Second})
 	mux.Handle("POST /orders", authenticate(idempotent(http.HandlerFunc(shop.Create))))
-}
 
-func ExampleStore_Middleware() {
-	_ = func(ctx context.Context, db *sql.DB, box *inbox.Inbox, create http.Handler) error {
-		responses, err := endpoint.Open(ctx, db)
-		if err != nil {
-			return err
-		}
-		config := endpoint.Config{Caller: accountID, FinishWithin: 30 * time.Second}
-		idempotent, err := responses.Middleware(ctx, box, config)
-		if err != nil {
-			return err
-		}
+	fmt.Println(postOrder(mux, "k-1", `{"id":"o-1","item":"lamp"}`).Code)
+	fmt.Println(postOrder(mux, "k-1", `{"id":"o-1","item":"lamp"}`).Code)
+	fmt.Println(postOrder(mux, "k-1", `{"id":"o-2","item":"desk"}`).Code) // another request with the same key
 
-		http.Handle("POST /orders", authenticate(idempotent(create)))
-		return nil
-	}
+	var orders int
+	check(db.QueryRow("SELECT count(*) FROM orders").Scan(&orders))
+	events, _, err := app.Outbox().Waiting(context.Background()) // app.Run sends them
+	check(err)
+	fmt.Println(orders, "order,", events, "event")
+	// Output:
+	// 201
+	// 201
+	// 422
+	// 1 order, 1 event
 }

@@ -3,8 +3,8 @@ package inbox_test
 import (
 	"context"
 	"database/sql"
-	"log"
-	"net/http"
+	"errors"
+	"fmt"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -17,22 +17,32 @@ func (s Stock) Reserve(ctx context.Context, item string) error {
 	return err
 }
 
+// The statements of a repository join the transaction of their context, so a rollback undoes them.
 func ExampleInbox_DB() {
-	var box *inbox.Inbox // from the Open function of your store
+	ctx := context.Background()
+	db, box, remove := openShop()
+	defer remove()
+	_, err := db.Exec("CREATE TABLE stock AS SELECT 'lamp' AS item, 3 AS n")
+	must(err)
 
 	joined, err := box.DB(inbox.DBConfig{Strict: true})
-	if err != nil {
-		log.Fatal(err)
-	}
+	must(err)
 	defer joined.Close()
 	stock := Stock{db: joined} // a message handler calls stock.Reserve(msg.Context(), item)
 
-	http.HandleFunc("POST /reserve/{item}", func(w http.ResponseWriter, r *http.Request) {
-		err := box.InTx(r.Context(), func(ctx context.Context) error {
-			return stock.Reserve(ctx, r.PathValue("item"))
+	for _, payment := range []error{errors.New("declined"), nil} {
+		err := box.InTx(ctx, func(ctx context.Context) error {
+			if err := stock.Reserve(ctx, "lamp"); err != nil {
+				return err
+			}
+			return payment
 		})
-		if err != nil {
-			http.Error(w, "reservation failed", http.StatusInternalServerError)
-		}
-	})
+
+		var left int
+		must(db.QueryRow("SELECT n FROM stock").Scan(&left))
+		fmt.Printf("committed: %t, %d left\n", err == nil, left)
+	}
+	// Output:
+	// committed: false, 3 left
+	// committed: true, 2 left
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
 // Was this message processed?
@@ -45,38 +46,41 @@ func ExampleInbox_Lookup() {
 
 // An alarm for consumers that are paused, and for processes that are stopped or silent.
 func ExampleInbox_Processes() {
-	var (
-		ctx context.Context
-		box *inbox.Inbox
-	)
-	_ = func() {
-		consumers, err := box.Consumers(ctx)
-		must(err)
-		for _, c := range consumers {
-			if c.Paused() {
-				log.Printf("%s paused %s at %s: %s", c.PausedBy, c.Name, c.PausedSince, c.PausedWhy)
-			}
-		}
-		processes, err := box.Processes(ctx)
-		must(err)
-		for _, p := range processes {
-			if p.Stopped != "" || p.Silent > 3*inbox.ReportEvery {
-				log.Printf("%s on %s: %s, last seen %s", p.Consumer, p.Name, p.Stopped, p.Seen)
-			}
+	ctx := context.Background()
+	_, box, remove := openShop()
+	defer remove()
+	must(box.Register(ctx, inbox.Consumer{Name: "billing"}))
+	_, err := box.Change(ctx, "billing", inbox.Change{Paused: new(true)}, inbox.Note{Who: "ada", Why: "wrong prices"})
+	must(err)
+
+	consumers, err := box.Consumers(ctx)
+	must(err)
+	for _, c := range consumers {
+		if c.Paused() {
+			fmt.Printf("%s paused %s: %s\n", c.PausedBy, c.Name, c.PausedWhy)
 		}
 	}
+
+	processes, err := box.Processes(ctx)
+	must(err)
+	for _, p := range processes {
+		if p.Stopped != "" || p.Silent > 3*inbox.ReportEvery {
+			log.Printf("%s on %s: %s, last seen %s", p.Consumer, p.Name, p.Stopped, p.Seen)
+		}
+	}
+	// Output: ada paused billing: wrong prices
 }
 
 // Hooks write a line for each message that needs attention.
 func ExampleHooks() {
 	const slow = 10 * time.Second
-	_ = inbox.Config{Hooks: inbox.Hooks{
+	config := inbox.Config{Service: "shop", Hooks: inbox.Hooks{
 		Done: func(_ context.Context, e inbox.Event) {
 			if e.Wait+e.Handler > slow {
 				log.Printf("%s took %s, after a wait of %s (%s)", e.Claim, e.Handler, e.Wait, e.Outcome)
 			}
 			if e.Outcome == inbox.Duplicate && !e.Redelivered {
-				log.Printf("%s was sent twice, the first time %s ago", e.Claim, e.Age)
+				fmt.Println(e.Claim, "was sent twice") // the first time e.Age ago
 			}
 		},
 		Delayed: func(_ context.Context, e inbox.Event) {
@@ -87,4 +91,17 @@ func ExampleHooks() {
 			log.Printf("%s: %d claims deleted", e.Claim.Consumer, e.Purged.Deleted)
 		},
 	}}
+
+	ctx := context.Background()
+	db, _, remove := openShop()
+	defer remove()
+	box, err := sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: config})
+	must(err)
+	must(box.Register(ctx, inbox.Consumer{Name: "billing"}))
+
+	for range 2 {
+		_, err := box.Do(ctx, inbox.Claim{Consumer: "billing", Key: "order-1-paid"}, func(context.Context) error { return nil })
+		must(err)
+	}
+	// Output: billing/"order-1-paid" was sent twice
 }

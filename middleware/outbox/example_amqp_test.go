@@ -27,4 +27,16 @@ func (b *bookkeeper) book(ctx context.Context, d amqp.Delivery) error {
 }
 
 // A handler for rabbit.Handle. See examples/payments for the whole program.
-func ExampleOutbox_Publish_amqp() { _ = (&bookkeeper{out}).book }
+func ExampleOutbox_Publish_amqp() {
+	out, shop := openDemo() // on SQLite
+	defer shop.close()
+	b := &bookkeeper{out}
+
+	for range 2 { // the broker delivers the payment twice
+		shop.handle("payment-1", func(msg *message.Message) error {
+			return b.book(msg.Context(), amqp.Delivery{Body: []byte("250 cents")})
+		})
+	}
+	shop.relayAll(printSent)
+	// Output: sent to payments.booked: 250 cents
+}

@@ -1,6 +1,8 @@
 package outbox_test
 
 import (
+	"fmt"
+
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -9,13 +11,21 @@ import (
 
 // A payment and its shipment both have the order's ID. So the order ships once, even if a job also sends the shipment.
 func ExampleDeclare() {
-	var paid message.HandlerFunc = func(msg *message.Message) ([]*message.Message, error) {
+	out, shop := openDemo() // on SQLite
+	defer shop.close()
+
+	shop.handle("order-1", func(msg *message.Message) error {
 		order := msg.Metadata.Get("event_id")
 
-		ship := message.NewMessage(watermill.NewUUID(), msg.Payload)
+		ship := message.NewMessageWithContext(msg.Context(), watermill.NewUUID(), msg.Payload)
 		ship.Metadata.Set("event_id", order)
-		outbox.Declare(ship, "event_id")
-		return []*message.Message{ship}, nil
-	}
-	_ = paid // pass it to HandleAndPublish
+		outbox.Declare(ship, "event_id") // otherwise the outbox takes it for a copied header, and replaces it
+		return out.Publish("shipments", ship)
+	})
+
+	shop.relayAll(func(topic string, msg *message.Message) error {
+		fmt.Println(topic, msg.Metadata.Get("event_id"))
+		return nil
+	})
+	// Output: shipments order-1
 }

@@ -2,7 +2,7 @@ package outbox_test
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"log"
 	"time"
 
@@ -12,12 +12,13 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// What the examples use.
+// What the Examples on RabbitMQ and PostgreSQL use.
 var (
 	ctx        context.Context
 	pool       *pgxpool.Pool
@@ -67,6 +68,9 @@ func ExampleOutbox_Relay() {
 
 // An event bus for handlers.
 func ExampleOutbox_Publish() {
+	out, shop := openDemo() // on SQLite
+	defer shop.close()
+
 	events, err := cqrs.NewEventBusWithConfig(out, cqrs.EventBusConfig{
 		GeneratePublishTopic: func(p cqrs.GenerateEventPublishTopicParams) (string, error) { return p.EventName, nil },
 		Marshaler:            cqrs.JSONMarshaler{GenerateName: cqrs.StructName},
@@ -74,9 +78,15 @@ func ExampleOutbox_Publish() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	_ = cqrs.NewEventHandler("ship", func(ctx context.Context, e *orderPaid) error {
+	handler := cqrs.NewEventHandler("ship", func(ctx context.Context, e *orderPaid) error {
 		return events.Publish(ctx, orderShipped{e.Order}) // with the context of the handler
 	})
+
+	for range 2 { // the broker delivers the event twice
+		shop.handle("paid-1", func(msg *message.Message) error { return handler.Handle(msg.Context(), &orderPaid{"o-1"}) })
+	}
+	shop.relayAll(printSent)
+	// Output: sent to orderShipped: {"Order":"o-1"}
 }
 
 // A producer with a transaction of pgx.
@@ -108,47 +118,72 @@ func ExampleOutbox_Relay_alone() {
 	}
 }
 
-// What to watch.
+// What to watch: the age of the oldest message, and the messages that the broker has refused.
 func ExampleOutbox_Waiting() {
-	n, oldest, err := out.Waiting(ctx)
-	if err != nil {
-		log.Fatal(err)
+	ctx := context.Background()
+	out, shop := openDemo() // on SQLite
+	defer shop.close()
+
+	report := func() {
+		n, oldest, err := out.Waiting(ctx)
+		check(err)
+		refused, err := out.CountAside(ctx) // "sekali outbox list" shows them
+		check(err)
+
+		late := n > 0 && time.Since(oldest) > 5*time.Minute
+		fmt.Printf("%d waiting, %d refused, late: %t\n", n, refused, late)
 	}
-	if n > 0 && time.Since(oldest) > time.Minute {
-		log.Printf("%d messages wait, the oldest one since %s", n, oldest)
-	}
-	refused, err := out.CountAside(ctx)
-	if err != nil {
-		log.Fatal(err)
-	}
-	if refused > 0 {
-		log.Printf("the broker refused %d messages: see sekali outbox list", refused)
-	}
+
+	shop.place("order-1")
+	report()
+	shop.relayAll(printSent)
+	report()
+	// Output:
+	// 1 waiting, 0 refused, late: false
+	// sent to orders.placed: lamp
+	// 0 waiting, 0 refused, late: false
 }
 
-// The queue of these messages was missing. Now it exists.
+// The broker has refused a message. An operator removes the cause, and sends it again.
 func ExampleOutbox_Retry() {
+	ctx := context.Background()
+	out, shop := openDemo() // on SQLite
+	defer shop.close()
+	shop.place("order-1")
+	shop.relayAll(func(string, *message.Message) error { return broker.Refused.Errorf("too large") })
+
 	refused, err := out.Aside(ctx, 0, 100)
-	if err != nil {
-		log.Fatal(err)
-	}
+	check(err)
 	for _, m := range refused {
-		log.Printf("%s refused %s at %s: %s", m.Topic, m.Message.Metadata.Get("event_id"), m.RefusedAt, m.Reason)
-		if err := out.Retry(ctx, inbox.Note{Who: "ada", Why: "the queue exists now"}, m.ID); err != nil && !errors.Is(err, outbox.ErrNotAside) { // Discard deletes it
-			log.Print(err)
-		}
+		fmt.Printf("%s refused %s: %s\n", m.Topic, m.Message.Metadata.Get("event_id"), m.Reason)
+		check(out.Retry(ctx, inbox.Note{Who: "ada", Why: "raised the limit"}, m.ID)) // Discard deletes it
 	}
+	shop.relayAll(printSent)
+	// Output:
+	// orders.placed refused order-1: too large
+	// sent to orders.placed: lamp
 }
 
 // Where is the message of an order?
 func ExampleOutbox_Unsent() {
+	ctx := context.Background()
+	out, shop := openDemo() // on SQLite
+	defer shop.close()
+	shop.place("order-1")
+	shop.place("order-2")
+
 	unsent, err := out.Unsent(ctx, "order-1")
-	if err != nil {
-		log.Fatal(err)
+	check(err)
+	for _, m := range unsent {
+		fmt.Println(m.EventID, "waits to be sent to", m.Topic)
 	}
+
 	target, err := out.Target(ctx)
-	if err != nil {
-		log.Fatal(err)
+	check(err)
+	if target == "" {
+		fmt.Println("no relay runs")
 	}
-	log.Printf("%d messages wait; the relay sends to %q", len(unsent), target) // empty if no relay runs
+	// Output:
+	// order-1 waits to be sent to orders.placed
+	// no relay runs
 }
