@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -43,8 +44,9 @@ type Retained struct {
 const retention = 30 * 24 * time.Hour
 
 // Retain deletes the old claims of all consumers of the inboxes, but keeps those that letters
-// or held messages need. The claims of a paused consumer do not age. It also deletes old letters
-// that are resolved or discarded. Call it once a day. An error at one consumer does not keep it from the others.
+// or held messages need. The claims of a paused consumer do not age, and a retired consumer keeps all.
+// It also deletes old letters that are resolved or discarded. Call it once a day.
+// An error at one consumer does not keep it from the others.
 //
 // A letter that is collected while its claim is being deleted gets the verdict "unknown".
 func (l *Letters) Retain(ctx context.Context, c RetainConfig) (r Retained, err error) {
@@ -83,6 +85,14 @@ func (l *Letters) Retain(ctx context.Context, c RetainConfig) (r Retained, err e
 
 // purge deletes the old claims of one consumer, and says which ones it kept.
 func (l *Letters) purge(ctx context.Context, c RetainConfig, consumer registered) (deleted int64, kept string, err error) {
+	retired, err := inboxlink.Retired(ctx, consumer.inbox)
+	if err != nil {
+		return 0, "", err
+	}
+	if retired.Has(consumer.Name) { // its handler may return to a backlog of duplicates
+		return 0, "", nil
+	}
+
 	if c.Uncollected != nil {
 		n, err := c.Uncollected(ctx, consumer.Consumer)
 		if err != nil {

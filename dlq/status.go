@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -59,6 +61,8 @@ const (
 	// Silent: its processes have not been heard of for a while. They ended, or cannot reach the
 	// database.
 	Silent ConsumerState = "silent"
+	// Retired: an operator has declared that its handler was removed, and no process has run it since.
+	Retired ConsumerState = "retired"
 )
 
 // Status of one queue.
@@ -186,9 +190,13 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 
 	processes := make(map[string][]inbox.Process) // of each inbox
 	topologies := make(map[string]map[string]driver.Topology)
+	retired := make(map[string]inboxlink.Retirements)
 	for name, box := range l.config.Inboxes {
 		if processes[name], err = box.Processes(ctx); err == nil {
 			topologies[name], err = box.Topologies(ctx)
+		}
+		if err == nil {
+			retired[name], err = inboxlink.Retired(ctx, box)
 		}
 		if err != nil {
 			return nil, v, fmt.Errorf("inbox %q: %w", name, err)
@@ -212,6 +220,14 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 			s.BrokerName = t.Broker
 			s.Traits = t.Traits
 		}
+		if retired[c.name].Has(c.Name) {
+			s.State = Retired
+			s.Since = retired[c.name][c.Name]
+			s.Why = "its handler was removed"
+			if traits.Decode(s.BrokerName, s.Traits).Log { // nothing piles up for it in a topic
+				continue
+			}
+		}
 
 		slots <- struct{}{}
 		asking.Go(func() {
@@ -219,7 +235,9 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 			if err := v.ask(ctx, s, t); err != nil {
 				fail(err)
 			}
-			s.judge(c.Consumer, processes[c.name], t.Selector != "")
+			if s.State != Retired {
+				s.judge(c.Consumer, processes[c.name], t.Selector != "")
+			}
 		})
 	}
 	asking.Wait()

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
@@ -31,6 +32,13 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 		case other.Name == cmp.Or(c.Consumer, queue):
 			row = other
 		case other.Queue == wire.QueueName(table.Name(), queue) && other.Service != r.inbox.Service() && !other.Paused():
+			retired, err := inboxlink.Retired(ctx, r.inbox)
+			if err != nil {
+				return err
+			}
+			if retired.Has(other.Name) {
+				continue
+			}
 			return driver.ConfigErrorf("start", "service %q reads queue %q, too, so each would take the other's retries: "+
 				"give each service its own database or schema", other.Service, queue)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -117,7 +118,14 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 	if err != nil {
 		return o.source.Explain(err)
 	}
+	retired, err := inboxlink.Retired(ctx, o.box)
+	if err != nil {
+		return o.source.Explain(err)
+	}
 	for _, c := range consumers {
+		if retired.Has(c.Name) {
+			continue
+		}
 		queues[c.Queue] = topologies[c.Name]
 		if c.Mode == driver.Observe {
 			k.found("remark", "inbox", o.name, advice.Textf("%s only observes, so duplicates take effect again: %s",

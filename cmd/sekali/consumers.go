@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -25,10 +26,10 @@ func (a *app) inboxCommand() *cobra.Command {
 	return group("inbox", "Claims and consumers: what was processed, and by which consumer",
 		`Shows the claims and consumers in the databases of the services, and changes them.
 Each change goes into a list, with your name and reason. Nothing here uses the
-broker, except check, purge and accept-queue.`,
+broker, except check, purge, retire and accept-queue.`,
 		"  sekali inbox stats",
 		a.inboxMigrate(), a.inboxCheck(), a.inboxStats(), a.inboxShow(), a.inboxForget(), a.inboxRename(), a.inboxHorizon(),
-		a.inboxPurge(), a.inboxMode(), a.inboxKeyRule(), a.inboxQueue(), a.inboxRetryNow())
+		a.inboxPurge(), a.inboxMode(), a.inboxKeyRule(), a.inboxQueue(), a.inboxRetryNow(), a.inboxRetire())
 }
 
 // consumerOut is a consumer in JSON.
@@ -60,6 +61,10 @@ anything, and locks nothing.`,
 				if err != nil {
 					return o.source.Explain(err)
 				}
+				retired, err := inboxlink.Retired(c.Context(), o.box)
+				if err != nil {
+					return o.source.Explain(err)
+				}
 				for _, row := range consumers {
 					known = append(known, row.Name)
 					if len(names) > 0 && !slices.Contains(names, row.Name) {
@@ -72,6 +77,9 @@ anything, and locks nothing.`,
 					mode := row.Mode.String()
 					if row.Paused() {
 						mode = "paused"
+					}
+					if retired.Has(row.Name) {
+						mode = "retired"
 					}
 					table.Row(struct {
 						consumerOut
@@ -103,14 +111,22 @@ anything. To see whether a message was processed, use sekali explain KEY.`,
 			if err != nil {
 				return err
 			}
+			retired, err := inboxlink.Retired(c.Context(), o.box)
+			if err != nil {
+				return o.source.Explain(err)
+			}
 			a.out.Object(consumerOut{o.name, row}, func() {
+				retirement := ""
+				if retired.Has(row.Name) {
+					retirement = "since " + report.Time(retired[row.Name])
+				}
 				paused := ""
 				if row.Paused() {
 					paused = "since " + report.Time(row.PausedSince) + " by " + row.PausedBy + ": " + row.PausedWhy
 				}
 				a.out.Fields("Consumer", row.Name, "Inbox", o.name+", "+o.source.String(), "Service", row.Service, "Queue", row.Queue, "Key rule", row.KeyRule,
 					"Mode", row.Mode.String(), "Paused", paused, "Horizon", report.Time(row.Horizon)+" (a missing claim of older work proves nothing)",
-					"Former names", strings.Join(row.FormerNames, ", "))
+					"Former names", strings.Join(row.FormerNames, ", "), "Retired", retirement)
 			})
 			return nil
 		},
@@ -234,10 +250,7 @@ Pause a consumer before work that must not meet its handlers: a rename, a repair
 the data, a bug that makes a dead letter of every message. It never resumes
 by itself: use sekali resume.
 
-To retire a consumer that is not needed any more, delete its queues and pause it.
-On Kafka, stop and pause it, and run the accept-queue command that status then shows.
-Then sekali status exits with status 0 again. Its claims stay: if its service comes back, no
-message takes effect twice.`,
+For a consumer that is not needed any more, see sekali inbox retire.`,
 		Example: `  sekali pause orders.stock --why "wrong prices, the fix is on its way"`,
 	}, consumerChange{
 		args: []string{"CONSUMER"},

@@ -245,7 +245,8 @@ func TestAConsumerIsRetiredWhileItsTopicStays(t *testing.T) {
 	s.produce(s.orders.Name, 11, 20)
 
 	s.call("pause", s.consumer(), "--why", "retired").wants(exitDone)
-	s.paste(s.call("status").wants(exitLeft, "not needed"), "sekali inbox accept-queue").wants(exitDone)
+	s.call("status").wants(exitLeft)
+	s.call("inbox", "accept-queue", s.consumer(), "/kafka/retired:"+s.consumer(), "--leave-behind", "--why", "x").wants(exitDone)
 	s.call("status").wants(exitDone)
 
 	s.call("inbox", "accept-queue", s.consumer(), wire.QueueName("kafka", s.consumer()), "--why", "back").wants(exitDone)

@@ -124,7 +124,7 @@ func TestAConsumerThatIsNotNeededAnyMoreIsRetired(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.stop()
-	d.call("status").wants(exitLeft, "If it is not needed any more: delete its queues, then sekali pause orders.stock --why")
+	d.call("status").wants(exitLeft, "If it is not needed any more: sekali inbox retire orders.stock --why")
 	for _, queue := range []string{d.queue, d.queue + ".dlq"} {
 		if _, err := d.channel.QueueDelete(queue, false, false, false); err != nil {
 			t.Fatal(err)

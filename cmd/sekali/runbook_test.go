@@ -199,6 +199,7 @@ var situations = map[string]func(d *desk){
 	},
 	"Change a key rule":       func(d *desk) { d.stop() },
 	"Replace or move a queue": func(*desk) {},
+	"Retire a consumer":       func(d *desk) { d.stop() },
 	"Rename a consumer":       func(*desk) {},
 	"Purge old claims and dead letters": func(d *desk) {
 		d.fix()

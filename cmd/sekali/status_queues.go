@@ -15,8 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
-	"github.com/sekali-mq/sekali/internal/storage/format/traits"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -43,10 +41,19 @@ func (a *app) queueTable(h health.Health) {
 			copy(cells[2:], []any{"-", "-", "-"})
 			table.Row(newEndpointOut(e), cells...)
 			table.Notef("%s", e.Why)
+			table.Notef("%s", e.RetireAdvice())
 			a.failureNotes(table, e)
 		}
 	}
-	table.End("No consumer is registered yet: a service registers its own when it starts.")
+	if len(h.Retired) == 0 {
+		table.End("No consumer is registered yet: a service registers its own when it starts.")
+		return
+	}
+
+	table.End("All consumers are retired.")
+	for _, r := range h.Retired {
+		a.out.Object(r, func() { a.out.Linef("Retired since %s: %s", report.Time(r.Since), report.Printable(r.Consumer)) })
+	}
 }
 
 func serviceHeading(s health.Service) string {
@@ -193,9 +200,12 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		} else {
 			table.Notef("To continue: %s", advice.Resume.With(s.Consumer).Why())
 		}
-		offerRetirement(table, s)
 		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
 			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
+		}
+	case dlq.Retired:
+		if text := h.AbandonedAdvice(s); text != nil {
+			table.Notef("Needs a decision: %s.", text)
 		}
 	case dlq.StoppedItself:
 		table.Notef("Stopped by itself%s, in %d of %s: %s", since, s.Stopped, plural(s.Processes, "process"), why)
@@ -208,15 +218,8 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		}
 		table.Notef("Nothing handles its messages%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
-		restarts := slices.ContainsFunc(h.Restarts, func(r health.Restarts) bool { return r.Service == s.Service })
-		gone := len(s.Instances) == 0 && !restarts
-		waiting, complete := s.Waiting()
-		empty := complete && waiting == 0 && !s.Broker.RetriesUnknown && s.Retries.Count == 0
-		if gone && s.Consumer != "" && empty && s.Dead() == 0 {
-			table.Notef("If it is not needed any more: delete its queues, then %s",
-				advice.Pause.With(s.Consumer).Why())
-		}
 	}
+	table.Notef("%s", s.RetireAdvice())
 	if s.HandBack != nil {
 		table.Notef("It is %s", s.HandBackAdvice())
 	}
@@ -349,19 +352,4 @@ func (a *app) uncollected(notef func(format string, args ...any), s dlq.Status) 
 	if caution := queues.Uncollectable(s); caution != "" {
 		notef("%s", caution)
 	}
-}
-
-// offerRetirement says how a paused consumer leaves a Kafka topic that stays. A deleted group proves nothing, because
-// groups also expire. No topic has a colon in its name, so the new queue is always missing.
-func offerRetirement(table *report.Table, s queues.Queue) {
-	const prefix = "retired:"
-
-	broker, name := wire.SplitQueueName(s.Queue)
-	unfinished := len(s.Instances) > 0 || s.Dead() > 0 || s.Retries.Count+s.Retries.Behind+s.Stored.Ready > 0
-	if !traits.Decode(broker, s.Traits).Log || s.Retired() || unfinished || strings.HasPrefix(name, prefix) {
-		return
-	}
-
-	table.Notef("If it is not needed any more: %s",
-		advice.InboxAcceptQueue.With(s.Consumer, wire.QueueName(broker, prefix+name)).Flags("--leave-behind").Why())
 }

@@ -56,9 +56,11 @@ func (a *App) checkFormerQueues(ctx context.Context, known registry, added []rou
 			continue
 		}
 
-		unread = append(unread, c.Name)
-		if !hasRunHere && !c.Paused() {
-			stranded = append(stranded, c.Name)
+		if !known.retired.Has(c.Name) {
+			unread = append(unread, c.Name)
+			if !hasRunHere && !c.Paused() {
+				stranded = append(stranded, c.Name)
+			}
 		}
 		for _, r := range added {
 			if queue := a.broker.Queue(r.Topic); (a.strict() || !sameKind(c)) && a.mayReplace(known, c, r.Topic) {
@@ -98,7 +100,7 @@ func (a *App) checkFormerHandlers(ctx context.Context, known registry, added []r
 	var unhandled []string
 	for _, c := range known.consumers {
 		mayBeOurs := c.Queue != "" && (c.Service == a.config.Name || c.Service == "")
-		if mayBeOurs && !a.handles(c) && !slices.Contains(a.config.Alongside, c.Name) {
+		if mayBeOurs && !a.handles(c) && !known.retired.Has(c.Name) && !slices.Contains(a.config.Alongside, c.Name) {
 			unhandled = append(unhandled, c.Name)
 		}
 	}
@@ -107,7 +109,8 @@ func (a *App) checkFormerHandlers(ctx context.Context, known registry, added []r
 	}
 
 	return fmt.Errorf("run: the consumers %q are new, and %q have no handler, so a renamed handler would run duplicates: "+
-		"set its former name as its Consumer in Config.Handlers; if none was renamed, add %[2]q to Config.Alongside",
+		"set its former name as its Consumer in Config.Handlers; if none was renamed, add %[2]q to Config.Alongside, "+
+		"or retire each removed one with sekali inbox retire",
 		a.queuesOf(added), unhandled)
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -20,6 +21,7 @@ import (
 type registry struct {
 	consumers     []inbox.Consumer
 	topologies    map[string]driver.Topology
+	retired       inboxlink.Retirements
 	subscriptions []recovery.Subscription // only KeepSent records them
 }
 
@@ -86,6 +88,9 @@ func (a *App) readRegistry(ctx context.Context) (known registry, err error) {
 		return known, err
 	}
 	if known.topologies, err = a.inbox.Topologies(ctx); err != nil {
+		return known, err
+	}
+	if known.retired, err = inboxlink.Retired(ctx, a.inbox); err != nil {
 		return known, err
 	}
 

@@ -13,6 +13,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -139,6 +141,12 @@ func TestARenamedWatermillHandlerNeedsItsFormerName(t *testing.T) {
 	deliver(renamed, "1", "2", "3")
 	replaced := release("mail", service.Config{Alongside: []string{"invoice"}})
 	deliver(replaced, "1", "2", "3")
+
+	later := release("audit", service.Config{Alongside: []string{"mail"}})
+	store := inboxlink.Of(later.Inbox()).Store.(sqldb.RetirementStore)
+	testkit.Must(t, store.Retire(t.Context(), inbox.Action{Consumer: "invoice"}))
+	deliver(later, "1")
+	deliver(release("invoice", service.Config{}), "1", "2", "3")
 
 	for handler, want := range map[string]int{"invoice": 2, "bill": 1, "mail": 3} {
 		if n := replaced.effects(handler); n != want {

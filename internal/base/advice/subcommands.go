@@ -29,6 +29,7 @@ var (
 	InboxHorizon       = subcommand("inbox horizon")
 	InboxMigrate       = subcommand("inbox migrate")
 	InboxMode          = subcommand("inbox mode")
+	InboxRetire        = subcommand("inbox retire")
 	InboxRetryNow      = subcommand("inbox retry-now")
 	InboxStats         = subcommand("inbox stats")
 	Migrate            = subcommand("migrate")

@@ -52,7 +52,8 @@ func (h Health) Healthy() bool {
 
 // empty reports that no consumer is known and no relay runs, so that there is nothing to call healthy.
 func (h Health) empty() bool {
-	return len(h.Queues) == 0 && !slices.ContainsFunc(h.Endpoints, func(e queues.Queue) bool { return e.State != Unused }) &&
+	return len(h.Queues)+len(h.Retired) == 0 &&
+		!slices.ContainsFunc(h.Endpoints, func(e queues.Queue) bool { return e.State != Unused }) &&
 		!slices.ContainsFunc(h.Outboxes, func(o OutboxHealth) bool { return o.Relay != "" })
 }
 

@@ -38,6 +38,8 @@ type Health struct {
 	// ComparedAt is when Missing was found. It is before At in a large system, and zero if nothing was compared.
 	ComparedAt time.Time
 	Recovering []Recovering
+	// Retired consumers are among the Queues only while something waits for them.
+	Retired []RetiredConsumer
 	// Instances run now. Each is listed once, also one that only publishes.
 	Instances []queues.Instance
 	Unknown   []system.Unknown
@@ -104,6 +106,7 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 	b := countOnce(s, memory)
 	h.readStored(ctx, s, b, memory)
 	h.judgeHandBacks(ctx, s)
+	h.dropRetired()
 
 	for _, d := range s.Databases { // after all outboxes, which have the retries
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
@@ -124,6 +127,7 @@ func ReadOver(ctx context.Context, s *system.System, memory *Memory, span histor
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
 		h.explainSilence(limited, d)
 		h.noteBlocker(limited, d)
+		h.offerRetirements(limited, d)
 		cancel()
 	}
 	h.readMissing(ctx, s, memory)

@@ -34,6 +34,10 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 	if err != nil {
 		return err
 	}
+	retired, err := inboxlink.Retired(ctx, d.Inbox)
+	if err != nil {
+		return err
+	}
 
 	hour, err := history.Read(ctx, inboxlink.Of(d.Inbox).History, history.Hour)
 	known := err == nil
@@ -70,6 +74,10 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		}
 	}
 	for _, c := range consumers {
+		if retired.Has(c.Name) {
+			h.Retired = append(h.Retired, RetiredConsumer{d.Name, c.Name, retired[c.Name]})
+			continue
+		}
 		h.addEndpoint(in, c)
 	}
 	h.addRestarts(d.Name, hour)

@@ -109,6 +109,7 @@ func (h Health) keepsUp(p *problem.List) {
 
 // isRead states that no topic piles up without a consumer.
 func (h Health) isRead(p *problem.List) {
+	h.addAbandoned(p)
 	for _, u := range h.Unread {
 		about := problem.Problem{Area: problem.InOutbox, Kind: problem.KindUnread, Database: u.Database, Service: u.Service, Queue: u.Queue}
 		p.Addf(about, "%s", u.Advice())

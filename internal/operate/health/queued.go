@@ -129,7 +129,7 @@ func (h Health) addTableQueues(p *problem.List) {
 
 		q := h.Queues[at]
 		switch about, limit := q.Problem(problem.InConsumer, problem.KindBehind), cmp.Or(q.Delay.Limit, DefaultMaxDelay); {
-		case limit < 0 || q.Down() || q.Delay.Behind && !q.Delay.OfStored:
+		case limit < 0 || q.Down() || q.State == dlq.Retired || q.Delay.Behind && !q.Delay.OfStored:
 		case t.Blocked > limit && q.Retries.Count == 0:
 			p.Addf(about, "%s: its groups have yet to catch up on %s, of which the oldest has waited for %s: "+
 				"find what slows its handler, because a group runs one message at a time",

@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -17,7 +18,7 @@ import (
 )
 
 // ActionSet is the entry of the audit log for one partition.
-const ActionSet = "set-offset"
+const ActionSet = audit.ActionSetOffset
 
 // How long, and how often, AwaitOwners looks at the rows. A killed owner keeps its partitions for its session timeout.
 const (

@@ -43,7 +43,7 @@ func BacklogOf(queues []Queue) Backlog {
 	b, seen := Backlog{Unstorable: make(map[string]int)}, make(map[string]bool)
 	for _, q := range queues {
 		if q.Broker == nil {
-			if q.Queue != "" && q.Name != Nameless {
+			if q.Queue != "" && q.Name != Nameless && q.State != dlq.Retired {
 				b.Unasked = append(b.Unasked, q)
 			}
 			continue

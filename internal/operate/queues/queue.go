@@ -52,6 +52,8 @@ type Queue struct {
 	TakenOver bool `json:"-"`
 	// HandBack is nil unless an operator has asked for one.
 	HandBack *HandBack `json:"-"`
+	// MayRetire says that no instance runs the consumer, perhaps because its handler was removed.
+	MayRetire bool `json:"-"`
 	// Idle says that it looks Untouched at this moment.
 	Idle bool `json:"-"`
 	// Unheard says that a client is connected to the queue, but no process of the consumer sends heartbeats.
@@ -100,9 +102,12 @@ func (d Delay) Advice() advice.Text {
 		advice.Status.Flags("--watch"))
 }
 
-// Retired reports whether an operator has paused the consumer, and its queue was deleted. Messages in its retry queues
-// have nowhere to go then, so they need the operator.
+// Retired reports whether an operator has retired the consumer, or has paused it and deleted its queue. Messages in its
+// retry queues have nowhere to go then, so they need the operator.
 func (q Queue) Retired() bool {
+	if q.State == dlq.Retired {
+		return true
+	}
 	waiting, _ := q.Waiting()
 
 	return q.State == dlq.PausedByOperator && q.Broker != nil && q.Broker.Missing && q.Broker.Retrying == 0 && waiting == 0
@@ -172,7 +177,7 @@ func (q Queue) MayHaveMore() bool {
 // may create it on first use.
 func (q Queue) Blind() bool {
 	notFound := q.Consumer != "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
-	return notFound && TraitsOf(q.Status).ExactQueues
+	return notFound && q.State != dlq.Retired && TraitsOf(q.Status).ExactQueues
 }
 
 // Problem returns a problem that concerns the queue, without a Text.

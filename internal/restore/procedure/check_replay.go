@@ -21,6 +21,9 @@ func checkReplay(ctx context.Context, s step, in incident, d *database, now time
 	if d.Inbox == nil {
 		return 0, findings{}, nil
 	}
+	if err := warnRetired(ctx, s, d); err != nil {
+		return 0, findings{}, err
+	}
 	if err := checkRetention(ctx, s, in, d, now); err != nil {
 		return 0, findings{}, err
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/times"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
@@ -107,9 +108,15 @@ func (d *database) readTopics(ctx context.Context) error {
 	return err
 }
 
-// readPositions returns the stored positions in Kafka, and updates d.kafkaConsumers.
+// readPositions returns the stored positions in Kafka, and updates d.kafkaConsumers. It omits retired consumers.
 func (d *database) readPositions(ctx context.Context) ([]queues.Partition, error) {
 	all, err := queues.Partitions(ctx, d.Database)
+	if err == nil && len(all) > 0 {
+		var retired inboxlink.Retirements
+		retired, err = inboxlink.Retired(ctx, d.Inbox)
+		all = slices.DeleteFunc(all, func(p queues.Partition) bool { return retired.Has(p.Consumer.Name) })
+	}
+
 	sameConsumer := func(a, b queues.Partition) bool { return a.Consumer.Name == b.Consumer.Name }
 	d.kafkaConsumers = slices.CompactFunc(slices.Clone(all), sameConsumer)
 

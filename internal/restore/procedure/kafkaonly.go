@@ -60,6 +60,9 @@ func checkKafkaOnly(ctx context.Context, s step, in incident) (findings, error) 
 
 	var found findings
 	for _, d := range in.restored {
+		if err := warnRetired(ctx, s, d); err != nil {
+			return findings{}, err
+		}
 		cursors, err := openCursors(ctx, in, d)
 		if err != nil {
 			return findings{}, err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -178,6 +179,10 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 	if err != nil {
 		return nil, err
 	}
+	retired, err := inboxlink.Retired(ctx, at.Inbox)
+	if err != nil {
+		return nil, err
+	}
 	var ordered []numbering.Consumer
 	if at.Order != nil {
 		if ordered, err = at.Groups.Consumers(ctx); err != nil {
@@ -192,6 +197,9 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 		}
 		names = append(names, row.Name)
 		if sc.sel.Consumer != "" && sc.sel.Consumer != row.Name {
+			continue
+		}
+		if sc.sel.Consumer == "" && retired.Has(row.Name) {
 			continue
 		}
 

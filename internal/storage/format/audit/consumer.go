@@ -17,6 +17,9 @@ const (
 const (
 	ActionResume = "resume"
 	ActionForget = "forget"
+	ActionRetire = "retire"
+	// ActionSetOffset records that an operator has moved the position in one partition.
+	ActionSetOffset = "set-offset"
 	// ActionLoss records that a service has missed a claim that it had committed.
 	ActionLoss = "lost-commits"
 	// ActionUpgrade is written by the SQL of the migration that creates the audit log.

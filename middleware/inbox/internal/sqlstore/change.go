@@ -66,6 +66,9 @@ func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsume
 		if err != nil {
 			return err
 		}
+		if err := a.endRetirement(ctx, tx, row.Name); err != nil {
+			return err
+		}
 		moved, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "UPDATE " + a.t.Claims + " SET " + keepTime + "consumer_name = " + b.Text(row.Name) + " WHERE consumer_name = " + b.Text(name)
 		})
