@@ -45,7 +45,7 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 				batch[i].ran = true
 				msgs[n] = batch[i].message
 				contexts[n] = inBatch{ctx, batch[i].ctx, claims[i]}
-				each[n] = &contexts[n]
+				each[n] = &contexts[n] //nolint:fatcontext // siblings, not nested
 				txn.Handling(each[n])
 			}
 			if err := inbound.LockLane(each...); err != nil {
