@@ -12,7 +12,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -22,11 +21,10 @@ import (
 
 // demo is what surrounds the outbox of an Example: an inbox in the same SQLite file, and GoChannel as the broker.
 type demo struct {
-	dir    string
-	db     *sql.DB
-	box    *inbox.Inbox
-	out    *outbox.Outbox
-	broker *gochannel.GoChannel
+	dir string
+	db  *sql.DB
+	box *inbox.Inbox
+	out *outbox.Outbox
 }
 
 func openDemo() (*outbox.Outbox, *demo) {

@@ -67,7 +67,7 @@ func (s *spares) take(level sql.IsolationLevel) *Shortcut {
 // isRealTime is false under testing/synctest, whose clock has no monotonic reading. That clock stops at the end of a
 // test, so the goroutines of a spare would never end.
 func isRealTime(now time.Time) bool {
-	return now != now.Round(0) //nolint:revive // Equal ignores the difference
+	return now != now.Round(0) // Equal ignores the difference
 }
 
 // accepts reports whether a shortcut that is about to commit should become a spare.
