@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 )
 
-// warnRetired names the retired consumers of a restored database. The backup cannot know that one has returned.
+// warnRetired names the retired consumers of a restored database. Their handlers may have returned since the backup.
 func warnRetired(ctx context.Context, s step, d *database) error {
 	retired, err := inboxlink.Retired(ctx, d.Inbox)
 	for _, consumer := range slices.Sorted(maps.Keys(retired)) {

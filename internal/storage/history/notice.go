@@ -16,7 +16,8 @@ func (r *Recorder) Notify(n Notice) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if n.Text = errorkind.Shorten(n.Text, maxNotice); len(r.notices) < mostNotices {
+	n.Text = errorkind.Shorten(n.Text, maxNotice)
+	if len(r.notices) < mostNotices {
 		r.notices, r.due = append(r.notices, n), time.Time{}
 	}
 }
