@@ -2,8 +2,10 @@ package procedure
 
 import (
 	"context"
+	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -65,38 +67,57 @@ func (r *orderedReplay) readFollowUps(ctx context.Context) ([]addressed, error) 
 	return all, nil
 }
 
-// readUnsent returns the backup's unsent events of the restored databases without consumers, as far as the restored
-// consumers lack them. The lost database may have sent them, and its service starts only after the replay. The work
-// that they cause would then be repeated after the recovery has compared it.
+// readUnsent returns the backup's unsent events and due timers of the restored databases without consumers, as far as
+// the restored consumers lack them. The lost database may have sent them, and its service starts only after the replay.
+// The work that they cause would then be repeated after the recovery has compared it. Without consumers, no replayed
+// message can cancel such a timer.
 func (r *orderedReplay) readUnsent(ctx context.Context) ([]addressed, error) {
 	var all []addressed
 	for _, d := range r.in.restored.onHold() {
 		if d.hasConsumers() {
 			continue
 		}
-		broker, err := d.store.LatestBroker(ctx)
-		if err != nil {
-			return nil, d.failed(err)
-		}
 
-		err = d.eachPage(ctx, d.store.Outbox(), &recovery.SentFilter{Bodies: true}, func(page []recovery.Sent) error {
-			for i := range page {
-				page[i].Broker = broker
-			}
-			lacked, err := r.addressLacked(ctx, d, page)
-			all = append(all, filter(lacked, func(m addressed) bool { return !r.in.restored.rereads(m.to.Compared) })...)
-
-			return err
-		})
+		events, err := r.addressUnsent(ctx, d, d.store.Outbox())
 		if err != nil {
 			return nil, err
 		}
+		timers, err := r.addressUnsent(ctx, d, d.store.DueTimers(d.restore))
+		if err != nil {
+			return nil, err
+		}
+
+		// Timers are stored in the order of their scheduling, but enter the outbox when they are due.
+		slices.SortStableFunc(timers, func(a, b addressed) int { return a.At.Compare(b.At) })
+		all = slices.Concat(all, events, timers)
 	}
 
-	return all, nil
+	return filter(all, func(m addressed) bool { return !r.in.restored.rereads(m.to.Compared) }), nil
 }
 
-// addressLacked returns a producer's events once for each restored consumer that lacks them.
+// addressUnsent is addressLacked for all rows of a view.
+func (r *orderedReplay) addressUnsent(ctx context.Context, d *database, view *recovery.Store) ([]addressed, error) {
+	broker, err := d.store.LatestBroker(ctx)
+	if err != nil {
+		return nil, d.failed(err)
+	}
+
+	var all []addressed
+	err = d.eachPage(ctx, view, &recovery.SentFilter{Bodies: true}, func(page []recovery.Sent) error {
+		for i := range page {
+			page[i].Broker = broker
+		}
+		lacked, err := r.addressLacked(ctx, d, page)
+		all = append(all, lacked...)
+
+		return err
+	})
+
+	return all, err
+}
+
+// addressLacked returns a producer's events once for each restored consumer that lacks them. They are due after the
+// kept messages of the producer's backup, which left its outbox first.
 func (r *orderedReplay) addressLacked(ctx context.Context, producer *database, page []recovery.Sent) ([]addressed, error) {
 	var all []addressed
 	for _, to := range r.tracker.targets {
@@ -105,9 +126,14 @@ func (r *orderedReplay) addressLacked(ctx context.Context, producer *database, p
 			return nil, err
 		}
 		for _, m := range lacked {
-			if !to.Doubts(producer.Name, m) {
-				all = append(all, address(m, to))
+			if to.Doubts(producer.Name, m) {
+				continue
 			}
+
+			event := address(m, to)
+			event.outbox = producer
+			event.due = times.Later(m.FirstTime(), r.keptUntil[route{producer, to.Plan}])
+			all = append(all, event)
 		}
 	}
 

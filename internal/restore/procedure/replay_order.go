@@ -9,7 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 const (
@@ -29,6 +28,8 @@ type orderedReplay struct {
 	tracker   *tracker
 	streams   map[*target]*replay.Stream
 	followers []*follower
+	// keptUntil is just after the newest message of a producer's backup that a stream sends to a consumer.
+	keptUntil map[route]time.Time
 
 	// waiting are the messages of windows and the follow-ups that are not sent yet.
 	waiting []addressed
@@ -36,27 +37,19 @@ type orderedReplay struct {
 	reached time.Time
 }
 
-// addressed is a message for one consumer.
-type addressed struct {
-	*reconcile.Kept
-
-	to *target
-	// causes are the claims that have led to the message, without the message's own claim.
-	causes wire.Lineage
-	// depth is at most the number of handlers between a window and this follow-up.
-	depth int
-}
-
-func address(m *reconcile.Kept, to *target) addressed {
-	own := func(c wire.Cause) bool { return c.Key == m.Key && slices.Contains(to.Names, c.Consumer) }
-
-	return addressed{Kept: m, to: to, causes: slices.DeleteFunc(wire.LineageOf(m.Message.Metadata.Get), own)}
+// route leads from a restored producer to a restored consumer.
+type route struct {
+	from *database
+	to   *replay.Plan
 }
 
 // replayInOrder returns how many records and kept messages it has sent. Also after an error, it records the end of each
 // consumer's replay in the audit log.
 func replayInOrder(ctx context.Context, s step, in incident, failed *failures) (sent int64, err error) {
-	r := &orderedReplay{step: s, in: in, tracker: newTracker(failed), streams: make(map[*target]*replay.Stream)}
+	r := &orderedReplay{
+		step: s, in: in, tracker: newTracker(failed),
+		streams: make(map[*target]*replay.Stream), keptUntil: make(map[route]time.Time),
+	}
 	pace := replay.NewPace(replayConfig(s, in))
 	for _, d := range in.restored.replaying() {
 		if err := r.plan(ctx, d); err != nil {
@@ -71,12 +64,6 @@ func replayInOrder(ctx context.Context, s step, in incident, failed *failures) (
 		r.streams[to] = stream
 		plans = append(plans, to.Plan)
 	}
-
-	unsent, err := r.readUnsent(ctx)
-	if err != nil {
-		return 0, err
-	}
-	r.addWaiting(unsent, 0)
 
 	records, err := reread(ctx, s, in, in.restored.replaying(), failed, func(reached time.Time) error {
 		r.reached = times.Later(r.reached, reached)
@@ -108,6 +95,7 @@ func (r *orderedReplay) plan(ctx context.Context, d *database) error {
 		}
 		if planning && plan.IsSafe(m) {
 			r.tracker.setExpected(plan, m, true)
+			r.noteKept(plan, m)
 		}
 		return true
 	}
@@ -130,12 +118,31 @@ func (r *orderedReplay) plan(ctx context.Context, d *database) error {
 	return nil
 }
 
+// noteKept updates r.keptUntil for a message that a stream will send.
+func (r *orderedReplay) noteKept(plan *replay.Plan, m *reconcile.Kept) {
+	producer := r.in.restored.named(m.Producer().Name)
+	if producer == nil || m.At.After(producer.restore.At) {
+		return
+	}
+
+	way := route{producer, plan}
+	r.keptUntil[way] = times.Later(r.keptUntil[way], m.LocalAt.Add(time.Nanosecond))
+}
+
 // isSerial reports whether a consumer must get one message at a time, because only its own code knows their lanes.
 func (c Config) isSerial(plan *replay.Plan) bool {
 	return plan.Traits.OpaquePubSubs && plan.Ordered == nil && c.Window == 0
 }
 
 func (r *orderedReplay) sendWindows(ctx context.Context) error {
+	r.reached = time.Time{} // the records from Kafka have advanced it
+
+	unsent, err := r.readUnsent(ctx)
+	if err != nil {
+		return err
+	}
+	r.addWaiting(unsent, 0)
+
 	for {
 		if err := r.flush(ctx); err != nil {
 			return err
@@ -164,7 +171,8 @@ func (r *orderedReplay) takeWindow() (taken bool, err error) {
 	if err != nil || start.IsZero() {
 		return false, err
 	}
-	r.reached = start.Add(r.in.config.Window)
+	end := start.Add(r.in.config.Window)
+	r.reached = start
 
 	size := 0
 	for rows := 0; rows < reconcile.PageRows && size < windowBytes; rows++ {
@@ -172,12 +180,14 @@ func (r *orderedReplay) takeWindow() (taken bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		if m == nil || m.LocalAt.After(r.reached) {
+		if m == nil || m.LocalAt.After(end) {
+			r.reached = end // only if the window is complete, or waiting messages would overtake the rest
 			break
 		}
 
 		r.streams[to].Advance()
-		r.waiting = append(r.waiting, address(m, to))
+		r.reached = times.Later(r.reached, m.LocalAt)
+		r.waiting = enqueue(r.waiting, address(m, to), r.reached)
 		size += len(m.Message.Payload)
 	}
 
@@ -192,9 +202,8 @@ func (r *orderedReplay) nextTime() (next time.Time, err error) {
 		next = kept.LocalAt
 	}
 	for _, m := range r.waiting {
-		first := m.FirstTime()
-		if first.After(r.reached) && (next.IsZero() || first.Before(next)) {
-			next = first
+		if m.due.After(r.reached) && (next.IsZero() || m.due.Before(next)) {
+			next = m.due
 		}
 	}
 
@@ -259,7 +268,7 @@ func (r *orderedReplay) addWaiting(messages []addressed, depth int) {
 		r.tracker.setExpected(m.to.Plan, m.Kept, true)
 		r.streams[m.to].PlanOneMore()
 		m.depth = depth
-		r.waiting = append(r.waiting, m)
+		r.waiting = enqueue(r.waiting, m, r.reached)
 	}
 }
 
@@ -278,42 +287,4 @@ func (r *orderedReplay) sendReady(ctx context.Context) ([]addressed, error) {
 	}
 
 	return ready, nil
-}
-
-// chooseReady decides which of the waiting messages may run together now. A message keeps waiting if:
-//   - an earlier one has its record key, or may have its lane, because a lane runs one message at a time;
-//   - a ready one has its key, because they would race for the claim, and a former conflict could win;
-//   - its consumer gets a full page already;
-//   - it was first sent after the time that the replay has reached; or
-//   - the claim of one of its causes is still expected.
-func chooseReady(waiting []addressed, reached time.Time, expected func(wire.Cause) bool) (ready, rest []addressed) {
-	type keyAt struct {
-		to  *target
-		key string
-	}
-	seenLanes := make(map[keyAt]bool)
-	readyKeys := make(map[keyAt]bool)
-	counts := make(map[*target]int)
-
-	for _, m := range waiting {
-		lane := keyAt{m.to, m.Message.Metadata[wire.HeaderSendKey]}
-		if m.to.serial {
-			lane.key = "unknown"
-		}
-		behindInLane := lane.key != "" && seenLanes[lane]
-		seenLanes[lane] = true
-
-		key := keyAt{m.to, cmp.Or(m.Key, m.EventID())} // the key of a func is not known yet
-		full := counts[m.to] == reconcile.PageRows
-		if behindInLane || readyKeys[key] || full || m.FirstTime().After(reached) || slices.ContainsFunc(m.causes, expected) {
-			rest = append(rest, m)
-			continue
-		}
-
-		readyKeys[key] = true
-		counts[m.to]++
-		ready = append(ready, m)
-	}
-
-	return ready, rest
 }

@@ -53,7 +53,7 @@ func TestReplaySendsTogetherOnlyWhatCannotRace(t *testing.T) {
 		for i, m := range tt.waiting {
 			row := recovery.Sent{ID: int64(i), Message: &message.Message{Metadata: message.Metadata{wire.HeaderSendKey: m.lane}}}
 			kept := &reconcile.Kept{Sent: row, Key: m.key, LocalAt: minutes(m.minute)}
-			waiting = append(waiting, addressed{Kept: kept, to: targets[m.to], causes: wire.Lineage{{Key: m.cause}}})
+			waiting = append(waiting, addressed{Kept: kept, to: targets[m.to], due: kept.LocalAt, causes: wire.Lineage{{Key: m.cause}}})
 		}
 
 		ready, rest := chooseReady(waiting, noon, func(c wire.Cause) bool { return c.Key == "open" })

@@ -56,6 +56,20 @@ func (s *Store) Published() []*Store {
 // Outbox returns a view of the events that a relay would send now.
 func (s *Store) Outbox() *Store { return s.viewOf("sekali_outbox", isEvent) }
 
+// DueTimers returns a view of the scheduled events that may have fired before a restore.
+func (s *Store) DueTimers(r Restore) *Store {
+	return s.datedView("sekali_outbox_later", "send_at", isRepeatedEvent(r))
+}
+
+// isRepeatedEvent is Restore.Repeats as a condition for the rows of the outbox tables.
+func isRepeatedEvent(r Restore) string {
+	const name = wire.HeaderFirstTime + "="
+	limit := url.QueryEscape(wire.FormatFirstTime(r.At)) // these texts sort as their times do
+
+	return isEvent + fmt.Sprintf(" AND instr(metadata, '%s') > 0 AND substr(metadata, instr(metadata, '%[1]s') + %d, %d) <= '%s'",
+		name, len(name), len(limit), limit)
+}
+
 // LatestBroker returns where the newest kept message was sent, which the rows of a view do not say. It may be empty.
 func (s *Store) LatestBroker(ctx context.Context) (string, error) {
 	bounds, err := s.Bounds(ctx)
@@ -70,9 +84,12 @@ func (s *Store) LatestBroker(ctx context.Context) (string, error) {
 	return page[0].Broker, nil
 }
 
-func (s *Store) viewOf(table, where string) *Store {
+func (s *Store) viewOf(table, where string) *Store { return s.datedView(table, "created_at", where) }
+
+// datedView presents unsent rows as if they were sent at the time in a column.
+func (s *Store) datedView(table, column, where string) *Store {
 	return &Store{DB: s.DB, view: "(SELECT id, event_id, topic, uuid, metadata, payload, '' AS broker, " +
-		"created_at AS sent_at FROM " + s.DB.Schema + table + " WHERE " + where + ") AS unsent"}
+		column + " AS sent_at FROM " + s.DB.Schema + table + " WHERE " + where + ") AS unsent"}
 }
 
 // CountWithheld counts the rows of Withheld and WithheldDeferred. It needs only the tables of an outbox.
@@ -123,15 +140,10 @@ func (*Store) DeleteWithheld(q *sqldb.Tx, ids ...int64) {
 // RepeatedTimers counts the scheduled events that may have fired before a restore, and returns the time until the last
 // one is due. It reads all timers.
 func (s *Store) RepeatedTimers(ctx context.Context, r Restore) (n int64, last time.Duration, err error) {
-	const name = wire.HeaderFirstTime + "="
-	limit := url.QueryEscape(wire.FormatFirstTime(r.At)) // these texts sort as their times do
-	repeated := fmt.Sprintf("instr(metadata, '%s') > 0 AND substr(metadata, instr(metadata, '%[1]s') + %d, %d) <= '%s'",
-		name, len(name), len(limit), limit)
-
 	var due, now time.Time
 	err = s.DB.Read(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&n, sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now}}, "SELECT count(*), "+q.Time("max(send_at)")+
-			", "+q.Now()+" FROM sekali_outbox_later WHERE "+isEvent+" AND "+repeated)
+			", "+q.Now()+" FROM sekali_outbox_later WHERE "+isRepeatedEvent(r))
 	})
 
 	return n, max(0, due.Sub(now)), err

@@ -9,8 +9,11 @@ import (
 	"time"
 )
 
-// unsentOrder has an event in the outbox of a backup, see traits.unsent.
-const unsentOrder = "o98"
+// These orders have an event in the outbox of a backup, see traits.unsent.
+const (
+	unsentOrder    = "o98"
+	scheduledOrder = "o97"
+)
 
 // startCustomer places an order after a delay. Most customers confirm it when they see billing's entry confirmAfter.
 func (d *drill) startCustomer(id string, delay time.Duration) {

@@ -31,6 +31,8 @@ type traits struct {
 	restored []string
 	// unsent is a topic of the first restored service. All backups are taken while its outbox has such an event.
 	unsent string
+	// unsentIsTimer makes that event a timer of the shop, which fires in the lost period.
+	unsentIsTimer bool
 
 	paymentID, invoiceID idSource
 	stableReference      bool    // only declared where it is true
@@ -113,9 +115,10 @@ func newTraits(seed uint64) traits {
 
 	// An event leaves its outbox within milliseconds, so few backups have one by chance.
 	switch seed % 20 {
-	case 5:
+	case 5, 7:
 		t.restored = []string{"shop", "billing"}
 		t.unsent = placed.Name
+		t.unsentIsTimer = seed%20 == 7
 		t.shopConsumes = false
 	case 6:
 		t.restored = []string{"billing", "ledger"}

@@ -156,10 +156,16 @@ func (d *drill) loseData() map[*deployment]func() {
 
 // awaitUnsent places an order, and returns while its event is in the outbox, or at the deadline.
 func (d *drill) awaitUnsent(deadline time.Time) {
-	d.startCustomer(unsentOrder, 0)
+	id := unsentOrder
+	table := "sekali_outbox"
+	if d.unsentIsTimer {
+		id = scheduledOrder
+		table = "sekali_outbox_later"
+	}
+	d.startCustomer(id, 0)
 
 	i := slices.IndexFunc(d.deployments, func(s *deployment) bool { return s.config.Name == d.restored[0] })
-	for countRows(d.deployments[i], "sekali_outbox WHERE topic = ?", d.unsent) == 0 {
+	for countRows(d.deployments[i], table+" WHERE topic = ?", d.unsent) == 0 {
 		if !d.sleep(time.Millisecond) || time.Now().After(deadline) {
 			return
 		}

@@ -77,6 +77,9 @@ func (in *instance) accept(ctx context.Context, request string, e event) error {
 		topic.EventID = func(event) string { return uuid.NewString() }
 	}
 
+	if request == placed.Name && e.ID == scheduledOrder {
+		return errors.Join(in.write(ctx, "placed", e.ID, ""), topic.PublishAt(ctx, in.app, time.Now().Add(time.Second), e.ID, e))
+	}
 	if request == placed.Name {
 		return errors.Join(in.write(ctx, "placed", e.ID, ""), topic.Publish(ctx, in.app, e))
 	}
