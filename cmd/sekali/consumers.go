@@ -184,7 +184,7 @@ type consumerChange struct {
 	// check refuses the change, or returns a question to ask before it.
 	check func(before inbox.Consumer, ch inbox.Change) (question string, err error)
 	// next says what happens after the change.
-	next func(after inbox.Consumer) []advice.Text
+	next func(before, after inbox.Consumer) []advice.Text
 }
 
 func (a *app) changeCommand(c *cobra.Command, change consumerChange) *cobra.Command {
@@ -229,7 +229,7 @@ func (a *app) changeCommand(c *cobra.Command, change consumerChange) *cobra.Comm
 			return o.source.Explain(err)
 		}
 		a.out.Object(consumerOut{o.name, after}, func() {
-			for _, line := range change.next(after) {
+			for _, line := range change.next(before, after) {
 				a.out.Linef("%s", report.PrintableText(line))
 			}
 		})
@@ -261,7 +261,7 @@ For a consumer that is not needed any more, see sekali inbox retire.`,
 			}
 			return "", nil
 		},
-		next: func(after inbox.Consumer) []advice.Text {
+		next: func(_, after inbox.Consumer) []advice.Text {
 			if servesHTTP(after) {
 				effect := "Its requests get status 503"
 				if strings.HasPrefix(after.Name, identity.OncePrefix) {
@@ -304,7 +304,7 @@ To continue a redrive that stopped, use sekali dlq redrive --resume RUN.`,
 			}
 			return "", nil
 		},
-		next: func(after inbox.Consumer) []advice.Text {
+		next: func(_, after inbox.Consumer) []advice.Text {
 			if servesHTTP(after) {
 				return []advice.Text{advice.Textf("Resumed %s. It serves requests again within 10 s.", after.Name)}
 			}
@@ -336,7 +336,7 @@ Running services follow within 10 seconds. It never changes existing claims.`,
 			}
 			return "", nil
 		},
-		next: func(after inbox.Consumer) []advice.Text {
+		next: func(_, after inbox.Consumer) []advice.Text {
 			if after.Mode == inbox.Observe {
 				return []advice.Text{advice.Textf("%s observes: within 10 s its handler runs for every copy, and "+
 					"duplicates are only counted.", after.Name)}
@@ -372,7 +372,7 @@ horizon never moves back. Running services are not affected.`,
 			}
 			return fmt.Sprintf("Dead letters of %s from before %s will be unknown", before.Name, report.Time(*ch.Horizon)), nil
 		},
-		next: func(after inbox.Consumer) []advice.Text {
+		next: func(_, after inbox.Consumer) []advice.Text {
 			return []advice.Text{
 				advice.Textf("The horizon of %s is %s.", after.Name, report.Time(after.Horizon)),
 				advice.Textf("Next: look at the letters from before it: %s",
@@ -380,6 +380,14 @@ horizon never moves back. Running services are not affected.`,
 			}
 		},
 	})
+}
+
+// claimsGivenOut is the JSON result of moving or copying claims to another consumer.
+type claimsGivenOut struct {
+	Inbox    string `json:"inbox"`
+	Consumer string `json:"consumer"`
+	To       string `json:"to"`
+	Claims   int64  `json:"claims"`
 }
 
 func (a *app) inboxRename() *cobra.Command {
@@ -425,12 +433,7 @@ heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 		if err := o.followRename(c.Context(), args[1]); err != nil {
 			a.stderr.Linef("sekali: ordered groups keep the old name until the consumer starts: %s", err)
 		}
-		a.out.Object(struct {
-			Inbox    string `json:"inbox"`
-			Consumer string `json:"consumer"`
-			To       string `json:"to"`
-			Claims   int64  `json:"claims"`
-		}{o.name, before.Name, args[1], moved}, func() {
+		a.out.Object(claimsGivenOut{o.name, before.Name, args[1], moved}, func() {
 			a.out.Linef("Renamed %s to %s, with %s.", before.Name, report.Printable(args[1]), plural(moved, "claim"))
 			a.out.Linef("Next: deploy the version with this name. A process with the old one is refused.")
 			a.out.Linef("If its queue changes, too, the first start prints the command that accepts it.")

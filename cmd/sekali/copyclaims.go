@@ -64,12 +64,7 @@ func (a *app) copyClaims(ctx context.Context, fromName, toName string) error {
 		return err
 	}
 
-	a.out.Object(struct {
-		Inbox    string `json:"inbox"`
-		Consumer string `json:"consumer"`
-		To       string `json:"to"`
-		Claims   int64  `json:"claims"`
-	}{o.name, from.Name, to.Name, copied}, func() {
+	a.out.Object(claimsGivenOut{o.name, from.Name, to.Name, copied}, func() {
 		for _, line := range []advice.Text{
 			advice.Textf("Copied %s from %s to %s.", plural(copied, "claim"), from.Name, to.Name),
 			advice.Textf("Next: start the version with %s, unless it runs.", to.Name),

@@ -32,7 +32,6 @@ cannot be turned off while messages are held.`,
 	ordering := c.Flags().String("order", "", `the new ordering: "off", or the rule in the service's error`)
 
 	var ch inbox.Change
-	var oldRule string
 	a.changeCommand(c, consumerChange{
 		read: func(rule string) (_ inbox.Change, err error) {
 			if c.Flags().Changed("order") {
@@ -43,11 +42,8 @@ cannot be turned off while messages are held.`,
 			}
 			return ch, err
 		},
-		check: func(before inbox.Consumer, ch inbox.Change) (string, error) {
-			oldRule = before.KeyRule
-			return checkRules(before, ch)
-		},
-		next: func(after inbox.Consumer) []advice.Text { return acceptedRules(after, ch, oldRule) },
+		check: checkRules,
+		next:  func(before, after inbox.Consumer) []advice.Text { return acceptedRules(after, ch, before.KeyRule) },
 	})
 	c.Args = func(c *cobra.Command, args []string) error {
 		if c.Flags().Changed("order") && len(args) < 2 {
