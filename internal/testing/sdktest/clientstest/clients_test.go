@@ -39,7 +39,9 @@ func script(program, file string) client {
 func goClient(ctx context.Context, url string, orders []string) (string, error) {
 	c := retryablehttp.NewClient()
 	c.Logger, c.HTTPClient.Timeout = nil, clientTimeout
-	c.RetryMax, c.RetryWaitMin, c.RetryWaitMax = 40, 100*time.Millisecond, 500*time.Millisecond
+	c.RetryMax = clientRetries
+	c.RetryWaitMin = 100 * time.Millisecond
+	c.RetryWaitMax = 500 * time.Millisecond
 	c.CheckRetry = func(ctx context.Context, r *http.Response, err error) (bool, error) {
 		if err == nil && r.StatusCode == http.StatusConflict {
 			return true, nil

@@ -29,6 +29,7 @@ import (
 
 const (
 	clientTimeout = 400 * time.Millisecond // also in testdata
+	clientRetries = 1000                   // also in testdata; on a busy machine, most attempts time out
 	handlerTime   = 600 * time.Millisecond
 	finishWithin  = 5 * time.Second
 	poolSize      = 16

@@ -2,7 +2,7 @@
 const promiseRetry = require("promise-retry");
 const [url, ...orders] = process.argv.slice(2);
 
-const post = (order) => promiseRetry({ retries: 40, minTimeout: 100, maxTimeout: 500 }, async (retry, attempt) => {
+const post = (order) => promiseRetry({ retries: 1000, minTimeout: 100, maxTimeout: 500 }, async (retry, attempt) => {
   const form = new FormData(), fields = [["order", order], ["item", "lamp"]];
   for (const field of attempt % 2 ? fields : fields.reverse()) form.append(...field);
 

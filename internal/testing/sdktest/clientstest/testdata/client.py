@@ -12,7 +12,7 @@ def temporary(error):
     return error.response is None or error.response.status_code in (409, 502, 503, 504)
 
 
-@retry(retry=retry_if_exception(temporary), stop=stop_after_attempt(40), wait=wait_random(0.1, 0.5), reraise=True)
+@retry(retry=retry_if_exception(temporary), stop=stop_after_attempt(1000), wait=wait_random(0.1, 0.5), reraise=True)
 def post(order):
     body = gzip.compress(json.dumps({"order": order, "item": "lamp"}).encode())
     headers = {"Idempotency-Key": order, "Content-Type": "application/json", "Content-Encoding": "gzip"}

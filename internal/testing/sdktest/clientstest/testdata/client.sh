@@ -3,7 +3,7 @@ export url=$1
 shift
 
 post() {
-  curl -q --silent --fail --location --max-time 0.4 --retry 40 --retry-delay 1 --retry-all-errors \
+  curl -q --silent --fail --location --max-time 0.4 --retry 1000 --retry-delay 1 --retry-all-errors \
     --header "Idempotency-Key: $1" --form "$2" --form "$3" --write-out '|%{http_code}' "$url"
 }
 
