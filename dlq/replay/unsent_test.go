@@ -23,12 +23,14 @@ func (n *node) unsend(eventID, table, names, values string) {
 func TestRecoverKeepsALaneInOrderFromKeptEventsThroughTheOutboxToTimers(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
-		consumes bool
-		window   time.Duration
+		consumes, starts, twoTopics bool
+		window                      time.Duration
 	}{
 		"producer only":          {},
 		"wide window":            {window: time.Hour},
-		"producer that consumes": {consumes: true},
+		"producer that consumes": {consumes: true, starts: true},
+		"producer that starts":   {starts: true},
+		"two topics":             {twoTopics: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			onEach(t, uncounted, func(t *testing.T, r *rig) {
@@ -36,6 +38,10 @@ func TestRecoverKeepsALaneInOrderFromKeptEventsThroughTheOutboxToTimers(t *testi
 				r.stock.config.Router.Concurrency = 1
 				if tt.consumes {
 					r.orders.handle = func(app *service.App) { service.Handle(app, reserved, r.handle, service.Options{}) }
+				}
+				r.stock.handle = func(app *service.App) {
+					service.Handle(app, r.topic, r.handle, service.Options{})
+					service.Handle(app, service.Topic[string]{Name: "cancelled"}, r.handle, service.Options{})
 				}
 				orders := r.loseInTurn(6)
 				r.orders.stop()
@@ -47,12 +53,16 @@ func TestRecoverKeepsALaneInOrderFromKeptEventsThroughTheOutboxToTimers(t *testi
 					"UPDATE sekali_sent SET sent_at = (SELECT newest FROM (SELECT max(sent_at) AS newest FROM sekali_sent) AS s)")
 				r.orders.unsend(orders[2], "sekali_outbox", "", "")
 				r.orders.unsend(orders[3], "sekali_outbox", "", "")
+				if tt.twoTopics {
+					testkit.Exec(t, r.orders.db, "UPDATE sekali_outbox SET topic = 'cancelled' WHERE event_id = '"+orders[3]+"'")
+				}
 
 				c := replay.Recovery{Restored: []string{"orders", "stock"}, Window: tt.window}
 				c.Start = func(context.Context) error {
 					r.stock.start()
-					if tt.consumes {
+					if tt.starts {
 						r.orders.start()
+						r.orders.await("SELECT count(*) FROM sekali_sent", 4)
 					}
 					return nil
 				}
@@ -61,7 +71,7 @@ func TestRecoverKeepsALaneInOrderFromKeptEventsThroughTheOutboxToTimers(t *testi
 					t.Fatalf("they ran as %q", got)
 				}
 
-				if !tt.consumes {
+				if !tt.starts {
 					r.orders.start()
 				}
 				r.orders.await("SELECT count(*) FROM sekali_sent", len(orders))

@@ -1,11 +1,11 @@
 package procedure
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -35,11 +35,11 @@ func newFollower(ctx context.Context, d *database) (*follower, error) {
 	}, nil
 }
 
-// isFollowUp reports whether a kept message was published in the phase replay, so that a follower reads it.
+// isFollowUp reports whether a kept message was sent in the phase replay, so that a follower or readUnsent reads it.
 func isFollowUp(restored databases, m *reconcile.Kept) bool {
 	d := restored.named(m.Producer().Name)
 
-	return d != nil && d.hasConsumers() && d.restore.Phase == recovery.Replay && !m.At.Before(d.restore.Changed)
+	return d != nil && d.restore.Phase == recovery.Replay && !m.At.Before(d.restore.Changed)
 }
 
 // readFollowUps returns the new events of the restored databases that the restored consumers lack.
@@ -68,44 +68,49 @@ func (r *orderedReplay) readFollowUps(ctx context.Context) ([]addressed, error) 
 }
 
 // readUnsent returns the backup's unsent events and due timers of the restored databases without consumers, as far as
-// the restored consumers lack them. The lost database may have sent them, and its service starts only after the replay.
+// the restored consumers lack them. The lost database may have sent them, and its service may start only after the replay.
 // The work that they cause would then be repeated after the recovery has compared it. Without consumers, no replayed
 // message can cancel such a timer.
 func (r *orderedReplay) readUnsent(ctx context.Context) ([]addressed, error) {
 	var all []addressed
-	for _, d := range r.in.restored.onHold() {
+	for _, d := range r.in.restored.inPhase(recovery.Replay) {
 		if d.hasConsumers() {
 			continue
 		}
 
-		events, err := r.addressUnsent(ctx, d, d.store.Outbox())
+		events, err := r.addressRows(ctx, d, d.store.Outbox(), time.Time{})
 		if err != nil {
 			return nil, err
 		}
-		timers, err := r.addressUnsent(ctx, d, d.store.DueTimers(d.restore))
+		// A service that runs already has sent some. Reading these second may repeat an event, but misses none.
+		relayed, err := r.addressRows(ctx, d, d.store, d.restore.Changed)
+		if err != nil {
+			return nil, err
+		}
+		timers, err := r.addressRows(ctx, d, d.store.DueTimers(d.restore), time.Time{})
 		if err != nil {
 			return nil, err
 		}
 
 		// Timers are stored in the order of their scheduling, but enter the outbox when they are due.
 		slices.SortStableFunc(timers, func(a, b addressed) int { return a.At.Compare(b.At) })
-		all = slices.Concat(all, events, timers)
+		all = slices.Concat(all, relayed, events, timers)
 	}
 
 	return filter(all, func(m addressed) bool { return !r.in.restored.rereads(m.to.Compared) }), nil
 }
 
-// addressUnsent is addressLacked for all rows of a view.
-func (r *orderedReplay) addressUnsent(ctx context.Context, d *database, view *recovery.Store) ([]addressed, error) {
+// addressRows is addressLacked for the rows of a store or a view since a time.
+func (r *orderedReplay) addressRows(ctx context.Context, d *database, rows *recovery.Store, since time.Time) ([]addressed, error) {
 	broker, err := d.store.LatestBroker(ctx)
 	if err != nil {
 		return nil, d.failed(err)
 	}
 
 	var all []addressed
-	err = d.eachPage(ctx, view, &recovery.SentFilter{Bodies: true}, func(page []recovery.Sent) error {
+	err = d.eachPage(ctx, rows, &recovery.SentFilter{Since: since, Bodies: true}, func(page []recovery.Sent) error {
 		for i := range page {
-			page[i].Broker = broker
+			page[i].Broker = cmp.Or(page[i].Broker, broker)
 		}
 		lacked, err := r.addressLacked(ctx, d, page)
 		all = append(all, lacked...)
@@ -116,8 +121,7 @@ func (r *orderedReplay) addressUnsent(ctx context.Context, d *database, view *re
 	return all, err
 }
 
-// addressLacked returns a producer's events once for each restored consumer that lacks them. They are due after the
-// kept messages of the producer's backup, which left its outbox first.
+// addressLacked returns a producer's events once for each restored consumer that lacks them. They keep their order.
 func (r *orderedReplay) addressLacked(ctx context.Context, producer *database, page []recovery.Sent) ([]addressed, error) {
 	var all []addressed
 	for _, to := range r.tracker.targets {
@@ -132,10 +136,10 @@ func (r *orderedReplay) addressLacked(ctx context.Context, producer *database, p
 
 			event := address(m, to)
 			event.outbox = producer
-			event.due = times.Later(m.FirstTime(), r.keptUntil[route{producer, to.Plan}])
 			all = append(all, event)
 		}
 	}
+	slices.SortStableFunc(all, func(a, b addressed) int { return cmp.Compare(a.ID, b.ID) })
 
 	return all, nil
 }

@@ -28,8 +28,9 @@ type orderedReplay struct {
 	tracker   *tracker
 	streams   map[*target]*replay.Stream
 	followers []*follower
-	// keptUntil is just after the newest message of a producer's backup that a stream sends to a consumer.
-	keptUntil map[route]time.Time
+	// notBefore is the earliest due time for the next event from a restored producer's outbox. It follows the kept
+	// messages of that producer's backup that the streams send, because these left the outbox first.
+	notBefore map[*database]time.Time
 
 	// waiting are the messages of windows and the follow-ups that are not sent yet.
 	waiting []addressed
@@ -37,18 +38,12 @@ type orderedReplay struct {
 	reached time.Time
 }
 
-// route leads from a restored producer to a restored consumer.
-type route struct {
-	from *database
-	to   *replay.Plan
-}
-
 // replayInOrder returns how many records and kept messages it has sent. Also after an error, it records the end of each
 // consumer's replay in the audit log.
 func replayInOrder(ctx context.Context, s step, in incident, failed *failures) (sent int64, err error) {
 	r := &orderedReplay{
 		step: s, in: in, tracker: newTracker(failed),
-		streams: make(map[*target]*replay.Stream), keptUntil: make(map[route]time.Time),
+		streams: make(map[*target]*replay.Stream), notBefore: make(map[*database]time.Time),
 	}
 	pace := replay.NewPace(replayConfig(s, in))
 	for _, d := range in.restored.replaying() {
@@ -89,13 +84,13 @@ func (r *orderedReplay) plan(ctx context.Context, d *database) error {
 	config := replayConfig(r.step, r.in)
 	config.DryRun = true
 	config.Only = func(plan *replay.Plan, m *reconcile.Kept) bool {
-		// These come another way: by their own retries, through a follower, or from Kafka.
+		// These come another way: by their own retries, through a follower or readUnsent, or from Kafka.
 		if r.tracker.failed.isOvertaken(plan, m) || isFollowUp(r.in.restored, m) || d.rereads(plan.Consumer) {
 			return false
 		}
 		if planning && plan.IsSafe(m) {
 			r.tracker.setExpected(plan, m, true)
-			r.noteKept(plan, m)
+			r.noteKept(m)
 		}
 		return true
 	}
@@ -118,15 +113,14 @@ func (r *orderedReplay) plan(ctx context.Context, d *database) error {
 	return nil
 }
 
-// noteKept updates r.keptUntil for a message that a stream will send.
-func (r *orderedReplay) noteKept(plan *replay.Plan, m *reconcile.Kept) {
+// noteKept updates r.notBefore for a message that a stream will send.
+func (r *orderedReplay) noteKept(m *reconcile.Kept) {
 	producer := r.in.restored.named(m.Producer().Name)
 	if producer == nil || m.At.After(producer.restore.At) {
 		return
 	}
 
-	way := route{producer, plan}
-	r.keptUntil[way] = times.Later(r.keptUntil[way], m.LocalAt.Add(time.Nanosecond))
+	r.notBefore[producer] = times.Later(r.notBefore[producer], m.LocalAt.Add(time.Nanosecond))
 }
 
 // isSerial reports whether a consumer must get one message at a time, because only its own code knows their lanes.
@@ -262,12 +256,17 @@ func (r *orderedReplay) flush(ctx context.Context) error {
 	}
 }
 
-// addWaiting adds messages that no stream has.
+// addWaiting adds events that no stream has. They must be in the order of their outboxes.
 func (r *orderedReplay) addWaiting(messages []addressed, depth int) {
 	for _, m := range messages {
 		r.tracker.setExpected(m.to.Plan, m.Kept, true)
 		r.streams[m.to].PlanOneMore()
 		m.depth = depth
+		m.due = m.FirstTime()
+		if floor := r.notBefore[m.outbox]; floor.After(m.due) && floor.After(r.reached) {
+			m.due = floor.Add(time.Nanosecond) // in a window of its own, so that it keeps its place
+			r.notBefore[m.outbox] = m.due
+		}
 		r.waiting = enqueue(r.waiting, m, r.reached)
 	}
 }

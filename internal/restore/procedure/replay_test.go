@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -63,6 +64,18 @@ func TestReplaySendsTogetherOnlyWhatCannotRace(t *testing.T) {
 		}
 		equal(t, name, got, tt.want)
 		equal(t, name, len(rest), len(waiting)-len(tt.want))
+	}
+}
+
+func TestAKeptMessagePassesALaterEventUnlessThatIsItsCause(t *testing.T) {
+	to := &target{Plan: &replay.Plan{Comparison: consumerOf("stock", "placed")}}
+	to.Names = []string{"stock"}
+
+	for cause, want := range map[string]string{"another": "kept", "unsent": "unsent"} {
+		unsent := addressed{Kept: &reconcile.Kept{Key: "unsent"}, to: to, outbox: &database{}, due: minutes(1)}
+		kept := addressed{Kept: &reconcile.Kept{Key: "kept"}, to: to, due: noon, causes: wire.Lineage{{Consumer: "stock", Key: cause}}}
+
+		equal(t, cause, enqueue([]addressed{unsent}, kept, noon)[0].Key, want)
 	}
 }
 

@@ -26,16 +26,27 @@ type addressed struct {
 }
 
 func address(m *reconcile.Kept, to *target) addressed {
-	own := func(c wire.Cause) bool { return c.Key == m.Key && slices.Contains(to.Names, c.Consumer) }
+	a := addressed{Kept: m, to: to, due: m.LocalAt}
+	a.causes = slices.DeleteFunc(wire.LineageOf(m.Message.Metadata.Get), a.claims)
 
-	return addressed{Kept: m, to: to, due: m.LocalAt, causes: slices.DeleteFunc(wire.LineageOf(m.Message.Metadata.Get), own)}
+	return a
+}
+
+// claims reports whether a cause is the message's own claim.
+func (m addressed) claims(c wire.Cause) bool {
+	return c.Key == m.Key && slices.Contains(m.to.Names, c.Consumer)
+}
+
+// follows reports whether m must stay behind a waiting message, whatever the clocks of their producers say.
+func (m addressed) follows(other addressed) bool {
+	return m.outbox == other.outbox || slices.ContainsFunc(m.causes, other.claims)
 }
 
 // enqueue puts a message before the waiting ones that are due later, which would block its lane. It stays behind all
-// messages from its own outbox, and behind those that are due by the time that the replay has reached.
+// messages that it follows, and behind those that are due by the time that the replay has reached.
 func enqueue(waiting []addressed, m addressed, reached time.Time) []addressed {
 	at := len(waiting)
-	for at > 0 && waiting[at-1].outbox != m.outbox {
+	for at > 0 && !m.follows(waiting[at-1]) {
 		at--
 	}
 
