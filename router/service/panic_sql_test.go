@@ -122,7 +122,11 @@ func TestAPanicHasTheClassOfItsSQLError(t *testing.T) {
 			})
 		}
 
-		for name, fault := range sqlFaults(store) {
+		faults := sqlFaults(store)
+		if store == "mariadb" && !isMariaDB(t) { // MySQL answers a session's own KILL as it does KILL QUERY, which is no outage
+			faults["outage"] = sqlFault{"SIGNAL SQLSTATE '08S01' SET MYSQL_ERRNO = 1053", driver.Down} // its error at a shutdown
+		}
+		for name, fault := range faults {
 			for style, fn := range fault.styles(db) {
 				if err := do(name+style, fn); inbox.ClassOf(err) != fault.class {
 					t.Errorf("%s, %s: class %v, want %v: %.200v", name, style, inbox.ClassOf(err), fault.class, err)

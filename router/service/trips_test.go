@@ -30,7 +30,8 @@ import (
 // the whole process, so this test is not parallel. Allocations include the test's publishing, and are highest without
 // inlining, as in "make test".
 func TestTheCountsOfAMessage(t *testing.T) {
-	for driver, want := range map[string]struct{ trips, ordered, withEvent, goroutines, allocations int }{
+	type wanted struct{ trips, ordered, withEvent, goroutines, allocations int }
+	for driver, want := range map[string]wanted{
 		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 0, allocations: 160},
 		"postgres": {trips: 3, ordered: 4, withEvent: 4, goroutines: 1, allocations: 210},
 		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 1, allocations: 225},
@@ -38,6 +39,9 @@ func TestTheCountsOfAMessage(t *testing.T) {
 	} {
 		t.Run(driver, func(t *testing.T) {
 			r := newTripsRig(t, driver)
+			if driver == "mysql" && !isMariaDB(t) { // MySQL has no shortcut transactions
+				want = wanted{trips: 9, ordered: 13, withEvent: 11, goroutines: 2, allocations: 225}
+			}
 			if hasRaceDetector() {
 				want.allocations = math.MaxInt // sync.Pool then drops items at random
 			}
@@ -62,6 +66,12 @@ func TestTheCountsOfAMessage(t *testing.T) {
 			}
 		})
 	}
+}
+
+// isMariaDB reports whether the server of the driver mysql is MariaDB. The same tests run on MySQL.
+func isMariaDB(t *testing.T) bool {
+	t.Helper()
+	return testkit.Count(t, testkit.Pool(t, "mysql", testkit.MariaDB(t)), "SELECT VERSION() LIKE '%MariaDB%'") == 1
 }
 
 func hasRaceDetector() bool {
