@@ -192,7 +192,14 @@ func TestAWaitingConnectionHoldsNoLockAndNoSnapshot(t *testing.T) {
 	eachDriver(t, func(t *testing.T, d database) {
 		s := d.handingOn(t, 2)
 		if d.driver == mariaDB {
-			testkit.Exec(t, d.admin, "ALTER TABLE processed_messages NOWAIT COMMENT 'a'", "ALTER TABLE stock NOWAIT COMMENT 'a'")
+			// A write lock conflicts with each transaction that has used the table. ALTER TABLE also conflicts with InnoDB's purge.
+			admin := must(d.admin.Conn(t.Context()))
+			for _, statement := range []string{"LOCK TABLES processed_messages WRITE, stock WRITE NOWAIT", "UNLOCK TABLES"} {
+				if _, err := admin.ExecContext(t.Context(), statement); err != nil {
+					t.Errorf("%s: %v", statement, err)
+				}
+			}
+			testkit.Must(t, admin.Close())
 		} else {
 			testkit.Exec(t, d.admin, "BEGIN; LOCK processed_messages, stock NOWAIT; COMMIT")
 		}
