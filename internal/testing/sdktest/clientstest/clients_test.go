@@ -12,9 +12,11 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"os/signal"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -28,9 +30,14 @@ type client func(ctx context.Context, url string, orders []string) (string, erro
 
 func script(program, file string) client {
 	return func(ctx context.Context, url string, orders []string) (string, error) {
+		ctx, stop := signal.NotifyContext(ctx, os.Interrupt) // Ctrl-C does not reach another process group
+		defer stop()
+
 		cmd := exec.CommandContext(ctx, program, append([]string{"testdata/" + file, url}, orders...)...)
 		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "NODE_PATH=/usr/share/nodejs"} // and no proxy
 		cmd.Stderr, cmd.WaitDelay = os.Stderr, time.Second
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // so that Cancel also ends the script's children
+		cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
 		out, err := cmd.Output()
 		return string(out), err
 	}
