@@ -78,16 +78,20 @@ func (r *orderedReplay) readUnsent(ctx context.Context) ([]addressed, error) {
 			continue
 		}
 
-		events, err := r.addressRows(ctx, d, d.store.Outbox(), time.Time{})
+		broker, err := d.store.LatestBroker(ctx)
+		if err != nil {
+			return nil, d.failed(err)
+		}
+		events, err := r.addressRows(ctx, d, broker, d.store.Outbox(), time.Time{})
 		if err != nil {
 			return nil, err
 		}
 		// A service that runs already has sent some. Reading these second may repeat an event, but misses none.
-		relayed, err := r.addressRows(ctx, d, d.store, d.restore.Changed)
+		relayed, err := r.addressRows(ctx, d, broker, d.store, d.restore.Changed)
 		if err != nil {
 			return nil, err
 		}
-		timers, err := r.addressRows(ctx, d, d.store.DueTimers(d.restore), time.Time{})
+		timers, err := r.addressRows(ctx, d, broker, d.store.DueTimers(d.restore), time.Time{})
 		if err != nil {
 			return nil, err
 		}
@@ -100,15 +104,12 @@ func (r *orderedReplay) readUnsent(ctx context.Context) ([]addressed, error) {
 	return filter(all, func(m addressed) bool { return !r.in.restored.rereads(m.to.Compared) }), nil
 }
 
-// addressRows is addressLacked for the rows of a store or a view since a time.
-func (r *orderedReplay) addressRows(ctx context.Context, d *database, rows *recovery.Store, since time.Time) ([]addressed, error) {
-	broker, err := d.store.LatestBroker(ctx)
-	if err != nil {
-		return nil, d.failed(err)
-	}
-
+// addressRows is addressLacked for the rows of a store or a view since a time. Rows that name no broker get broker.
+func (r *orderedReplay) addressRows(
+	ctx context.Context, d *database, broker string, rows *recovery.Store, since time.Time,
+) ([]addressed, error) {
 	var all []addressed
-	err = d.eachPage(ctx, rows, &recovery.SentFilter{Since: since, Bodies: true}, func(page []recovery.Sent) error {
+	err := d.eachPage(ctx, rows, &recovery.SentFilter{Since: since, Bodies: true}, func(page []recovery.Sent) error {
 		for i := range page {
 			page[i].Broker = cmp.Or(page[i].Broker, broker)
 		}
