@@ -123,7 +123,7 @@ func TestAPanicHasTheClassOfItsSQLError(t *testing.T) {
 		}
 
 		faults := sqlFaults(store)
-		if store == "mariadb" && !isMariaDB(t) { // MySQL answers a session's own KILL as it does KILL QUERY, which is no outage
+		if store == "mariadb" && !testkit.IsMariaDB(t) { // MySQL answers a session's own KILL as it does KILL QUERY, which is no outage
 			faults["outage"] = sqlFault{"SIGNAL SQLSTATE '08S01' SET MYSQL_ERRNO = 1053", driver.Down} // its error at a shutdown
 		}
 		for name, fault := range faults {

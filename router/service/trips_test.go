@@ -39,7 +39,7 @@ func TestTheCountsOfAMessage(t *testing.T) {
 	} {
 		t.Run(driver, func(t *testing.T) {
 			r := newTripsRig(t, driver)
-			if driver == "mysql" && !isMariaDB(t) { // MySQL has no shortcut transactions
+			if driver == "mysql" && !testkit.IsMariaDB(t) { // MySQL has no shortcut transactions
 				want = wanted{trips: 9, ordered: 13, withEvent: 11, goroutines: 2, allocations: 225}
 			}
 			if hasRaceDetector() {
@@ -66,12 +66,6 @@ func TestTheCountsOfAMessage(t *testing.T) {
 			}
 		})
 	}
-}
-
-// isMariaDB reports whether the server of the driver mysql is MariaDB. The same tests run on MySQL.
-func isMariaDB(t *testing.T) bool {
-	t.Helper()
-	return testkit.Count(t, testkit.Pool(t, "mysql", testkit.MariaDB(t)), "SELECT VERSION() LIKE '%MariaDB%'") == 1
 }
 
 func hasRaceDetector() bool {

@@ -52,6 +52,12 @@ func MariaDB(t testing.TB) string {
 	return need(t, variables[mariaDB])
 }
 
+// IsMariaDB reports whether the server that MariaDB returns is MariaDB. The same tests run on MySQL.
+func IsMariaDB(t testing.TB) bool {
+	t.Helper()
+	return Count(t, Pool(t, "mysql", MariaDB(t)), "SELECT VERSION() LIKE '%MariaDB%'") == 1
+}
+
 // RabbitMQ returns the URL of the shared broker's default virtual host, or skips the test. A test that declares anything
 // takes NewVirtualHost.
 func RabbitMQ(t testing.TB) string {

@@ -16,7 +16,7 @@ import (
 
 func TestInbox(t *testing.T) {
 	t.Parallel()
-	unseen, mariaDB := []string{"CALL commits()", "CALL creates()"}, isMariaDB(t)
+	unseen, mariaDB := []string{"CALL commits()", "CALL creates()"}, testkit.IsMariaDB(t)
 	if mariaDB {
 		unseen = append(unseen, "EXECUTE IMMEDIATE 'COMMIT'")
 	}

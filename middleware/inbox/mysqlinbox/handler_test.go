@@ -337,7 +337,7 @@ func TestProceduresAndCompoundStatements(t *testing.T) {
 	box, db, _ := stock(t, variant{}, mysqlinbox.Config{})
 	exec(t, db, "CREATE PROCEDURE commits() COMMIT", "CREATE PROCEDURE adds() UPDATE stock SET n = n + 1 WHERE item = 1")
 	statements := map[string]bool{"CALL commits()": true, "CALL adds()": false}
-	if isMariaDB(t) {
+	if testkit.IsMariaDB(t) {
 		maps.Copy(statements, map[string]bool{
 			"IF 1 THEN COMMIT; END IF": true, "REPEAT COMMIT; UNTIL 1 END REPEAT": true,
 			"CASE 1 WHEN 1 THEN COMMIT; END CASE": true, "IF 1 THEN UPDATE stock SET n = n + 1 WHERE item = 1; END IF": false,
@@ -441,7 +441,7 @@ func TestStatementTimeout(t *testing.T) {
 	t.Parallel()
 	box, db, _ := stock(t, variant{}, mysqlinbox.Config{Config: inbox.Config{Deadline: time.Minute}})
 	statement, number := "SET STATEMENT max_statement_time = 0.01 FOR UPDATE stock SET n = n + 1 WHERE SLEEP(10) = 0", uint16(1969)
-	if !isMariaDB(t) { // MySQL limits only SELECT
+	if !testkit.IsMariaDB(t) { // MySQL limits only SELECT
 		statement, number = "SELECT /*+ MAX_EXECUTION_TIME(10) */ count(*) FROM stock, "+sequence(100000), 3024
 	}
 	for _, returns := range []bool{false, true} {

@@ -158,16 +158,10 @@ func raw(ctx context.Context, statements ...string) error {
 	return err
 }
 
-// isMariaDB reports whether the server of the tests is MariaDB. The same tests run on MySQL.
-func isMariaDB(t *testing.T) bool {
-	t.Helper()
-	return count(t, openDB(t, testkit.MariaDB(t)), "SELECT VERSION() LIKE '%MariaDB%'") == 1
-}
-
 // needMariaDB skips a test of something that MySQL does not have.
 func needMariaDB(t *testing.T) {
 	t.Helper()
-	if !isMariaDB(t) {
+	if !testkit.IsMariaDB(t) {
 		t.Skip("only MariaDB has this")
 	}
 }

@@ -96,7 +96,7 @@ func TestOpenRefuses(t *testing.T) {
 func TestPlainTableIsAdopted(t *testing.T) {
 	t.Parallel()
 	collation := "utf8mb4_nopad_bin"
-	if !isMariaDB(t) {
+	if !testkit.IsMariaDB(t) {
 		collation = "utf8mb4_0900_bin"
 	}
 	for name, c := range map[string]struct{ table, log string }{

@@ -99,7 +99,7 @@ func TestSQLModes(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	modes := []string{"", "ANSI", "TRADITIONAL", "PAD_CHAR_TO_FULL_LENGTH", "NO_BACKSLASH_ESCAPES,IGNORE_SPACE,HIGH_NOT_PRECEDENCE,NO_UNSIGNED_SUBTRACTION"}
-	if isMariaDB(t) {
+	if testkit.IsMariaDB(t) {
 		modes = append(modes, "ORACLE", "EMPTY_STRING_IS_NULL,TIME_ROUND_FRACTIONAL")
 	}
 	for _, mode := range modes {
@@ -141,7 +141,7 @@ func TestSessionSettings(t *testing.T) {
 		t.Fatal(err)
 	}
 	readOnly := "transaction_read_only"
-	if isMariaDB(t) {
+	if testkit.IsMariaDB(t) {
 		readOnly = "tx_read_only"
 	}
 	for want, setting := range map[string][2]string{
