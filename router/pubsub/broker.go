@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/outlet"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
@@ -92,6 +93,7 @@ type Broker struct {
 	end         context.CancelFunc
 	created     sync.Map // the topics to which the last publish succeeded
 	subscribers sync.Map // those that are in use
+	warned      sync.Map // the texts of logged warnings
 	health      health
 }
 
@@ -116,6 +118,8 @@ func New(publisher message.Publisher, newSubscriber func(Subscription) (message.
 	}
 
 	c.Logger = secret.Logger(c.Logger).With("broker", c.Name)
+	watermillcheck.WarnUnconfirmed(publisher, c.Logger)
+
 	b := &Broker{config: c, outlet: outlet.New(publisher), newSubscriber: newSubscriber}
 	b.lifetime, b.end = context.WithCancel(context.Background())
 

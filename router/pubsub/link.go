@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/intake"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -65,8 +66,27 @@ func (r *reader) subscribe(l *link) error {
 	}
 
 	l.subscriber = subscriber
+	if err := r.broker.check(subscriber, topic); err != nil {
+		return err
+	}
 	if l.Messages, err = subscriber.Subscribe(l.Context, topic); err != nil {
 		return fmt.Errorf("topic %q: %w", topic, err)
+	}
+
+	return nil
+}
+
+// check refuses a subscriber that is known to lose messages, and logs each warning once.
+func (b *Broker) check(s message.Subscriber, topic string) error {
+	warnings, err := watermillcheck.CheckMarshaler(s, topic)
+	if err != nil {
+		return broker.Refused.Errorf("%w", err)
+	}
+
+	for _, w := range warnings {
+		if _, logged := b.warned.LoadOrStore(w.Text, true); !logged {
+			b.config.Logger.Warn(w.Text, "topic", topic)
+		}
 	}
 
 	return nil

@@ -91,7 +91,7 @@ func (a *App) startHost(ctx context.Context, l *lifetime) error {
 		return err
 	}
 
-	errs := []error{a.transport.CheckHost()}
+	errs := []error{a.transport.CheckHost(ctx)}
 	var names []string
 	for _, c := range consumers {
 		for _, h := range c.Handlers {

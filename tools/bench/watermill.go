@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -38,6 +39,7 @@ func addWatermillPair(name, store string, runPeer func(context.Context, work) er
 // runWatermill is what both sides of a pair share: the subscriber and the handler. run starts the router.
 func runWatermill(ctx context.Context, w work, r *message.Router, write repository, run func(context.Context) error) error {
 	config := wamqp.NewDurableQueueConfig(w.Broker)
+	config.Marshaler = rabbit.TextHeaders(config.Marshaler)
 	config.Queue.Arguments = amqp.Table{"x-queue-type": "quorum"}
 	config.Consume.Qos.PrefetchCount = prefetch // with the default of 1, waiting for the broker would hide the claim's cost
 	subscriber, err := wamqp.NewSubscriber(config, watermill.NopLogger{})

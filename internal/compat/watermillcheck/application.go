@@ -28,6 +28,8 @@ type Handler struct {
 	// Subscriber and Publisher include the router's decorators.
 	Subscriber message.Subscriber
 	Publisher  message.Publisher
+	// Paused says that an operator has paused the consumer.
+	Paused bool
 }
 
 // Warning is a risk with its fix, and the handlers or publishers that have it.
@@ -116,26 +118,12 @@ func (f *findings) checkPair(a, b Handler, queues relation) {
 }
 
 func checkPublisher(r reporter, v reflect.Value) {
-	const unconfirmed = "it does not wait for the broker's confirm, so the outbox can lose messages: "
-	config := at(v, "config")
+	checkConfirms(r, v)
 
 	switch stockType(v) {
-	case "amqp.Publisher":
-		if isUnset(at(config, "Publish", "ConfirmDelivery")) && isUnset(at(config, "Publish", "Transactional")) {
-			r.refuse(unconfirmed + "set Publish.ConfirmDelivery in its amqp.Config")
-		}
-	case "kafka.Publisher":
-		const fix = "set Producer.RequiredAcks to sarama.WaitForAll in OverwriteSaramaConfig"
-		acks := at(config, "OverwriteSaramaConfig", "Producer", "RequiredAcks")
-		if isUnset(acks) {
-			r.refuse(unconfirmed + fix)
-		} else if acks.CanInt() && acks.Int() > 0 {
-			r.warn("a Kafka publisher waits only for the leader, so a failover can lose messages: " + fix)
-		}
 	case "nats.Publisher":
-		if isTrue(at(config, "JetStream", "Disabled")) {
-			r.refuse(unconfirmed + "remove JetStream.Disabled")
-		} else if isTrue(at(config, "JetStream", "TrackMsgId")) {
+		jetStream := at(v, "config", "JetStream")
+		if isTrue(at(jetStream, "TrackMsgId")) && !isTrue(at(jetStream, "Disabled")) {
 			r.refuse("JetStream would confirm and drop a resent event, or another event with the same UUID: " +
 				"remove JetStream.TrackMsgId, the consumers deduplicate")
 		}

@@ -37,6 +37,9 @@ func (g *Guard) Arrive(msg *message.Message) {
 	g.first.Do(func() {
 		g.around, _ = callers()
 		g.warnAround(ctx)
+		if mayHaveStockMarshaler(msg) {
+			g.Warn(ctx, losesRedeliveries)
+		}
 	})
 
 	if g.around.has(stockInstantAck) { // the ack ends the context, and the message will not come again

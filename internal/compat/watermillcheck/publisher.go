@@ -11,6 +11,8 @@ import (
 
 // WarnLossy warns about a publisher that can return nil for a message that it has not stored.
 func WarnLossy(p message.Publisher) {
+	WarnUnconfirmed(p, slog.Default())
+
 	switch fmt.Sprintf("%T", p) {
 	case "*gochannel.GoChannel":
 		warnGoChannel()

@@ -69,7 +69,7 @@ func (f *findings) checkSubscriber(h Handler, hasLane bool) queue {
 		case "gochannel.GoChannel":
 			found = queue{server: address(l.value), group: h.Name}
 		case "amqp.Subscriber":
-			found = checkAMQP(r, l.value)
+			found = checkAMQP(r, l.value, h.Paused)
 		case "kafka.Subscriber":
 			found = checkKafka(r, l.value, hasLane)
 		case "redisstream.Subscriber":
@@ -92,7 +92,7 @@ func (f *findings) checkSubscriber(h Handler, hasLane bool) queue {
 	return found
 }
 
-func checkAMQP(r reporter, v reflect.Value) queue {
+func checkAMQP(r reporter, v reflect.Value, paused bool) queue {
 	config := at(v, "config")
 	if isTrue(at(config, "Queue", "Exclusive")) || isTrue(at(config, "Queue", "AutoDelete")) {
 		r.refuse("its queue is deleted with its subscribers, and loses its messages: " +
@@ -102,14 +102,14 @@ func checkAMQP(r reporter, v reflect.Value) queue {
 		r.refuse("a nack during a shutdown or an outage would drop the message: " +
 			"remove Consume.NoRequeueOnNack, the service keeps dead letters itself")
 	}
-	if stockType(at(config, "Marshaler")) == "amqp.DefaultMarshaler" {
-		r.warn("watermill-amqp's marshaler drops the broker's message ID, and a header that is no string blocks its queue: " +
-			"set Marshaler to rabbit.DefaultMarshaler{}")
+	checkMarshaler(r, config)
+	if paused {
+		checkPausedQueue(r, config)
 	}
 
 	name := sourceOf(at(config, "Queue", "GenerateName"))
 	switch {
-	case isStream(at(config, "Queue", "Arguments")):
+	case queueType(config) == "stream": // its readers do not compete
 		return queue{}
 	case name.isStock("GenerateQueueNameTopicName"):
 		return queue{server: text(at(v, "ConnectionWrapper", "config")), group: "the topic's name"}
@@ -120,12 +120,6 @@ func checkAMQP(r reporter, v reflect.Value) queue {
 	default:
 		return ownQueue(v, !name.isStock("GenerateQueueNameTopicNameWithSuffix"))
 	}
-}
-
-// isStream reports whether the arguments declare a RabbitMQ stream, whose readers do not compete.
-func isStream(arguments reflect.Value) bool {
-	isTable := arguments.Kind() == reflect.Map && arguments.Type().Key() == reflect.TypeFor[string]()
-	return isTable && text(at(arguments.MapIndex(reflect.ValueOf("x-queue-type")))) == "stream"
 }
 
 func checkGroup(r reporter, v reflect.Value) string {

@@ -13,9 +13,12 @@ import (
 
 // Check refuses the middleware, subscribers and publishers that would lose or double effects, and logs each warning once.
 // Call it after Start.
-func (h *Host) Check(hasLane bool) error {
+func (h *Host) Check(hasLane bool, pausedConsumers []string) error {
 	app := h.application()
 	app.HasLane = hasLane
+	for i, handler := range app.Handlers {
+		app.Handlers[i].Paused = slices.Contains(pausedConsumers, handler.Consumer)
+	}
 
 	warnings, err := app.CheckPubSubs()
 	for _, w := range warnings {

@@ -4,6 +4,7 @@ package assembly
 
 import (
 	"cmp"
+	"context"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -52,7 +53,7 @@ type Transport struct {
 	// consumer as its Topic.
 	Host *mill.Host
 	// CheckHost may refuse a Host that has started, also one without handlers. It is required with Host.
-	CheckHost func() error
+	CheckHost func(ctx context.Context) error
 
 	// Router replaces Service.Router.
 	Router router.Config

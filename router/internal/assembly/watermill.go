@@ -2,10 +2,13 @@ package assembly
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 )
 
@@ -34,6 +37,21 @@ func OpenWatermill(s Service) (Transport, error) {
 
 	return Transport{
 		Broker: mill.NewBroker(host, s.Lane), Owned: true, Router: s.Router, Prepare: prepare,
-		Host: host, CheckHost: func() error { return host.Check(s.Lane != nil) },
+		Host: host, CheckHost: func(ctx context.Context) error { return host.Check(s.Lane != nil, pausedConsumers(ctx, s.Inbox)) },
 	}, nil
+}
+
+// pausedConsumers returns nil if the database does not answer soon, because only a warning needs the names.
+func pausedConsumers(ctx context.Context, box *inbox.Inbox) (names []string) {
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+
+	consumers, _ := box.Consumers(ctx)
+	for _, c := range consumers {
+		if c.Paused() {
+			names = append(names, c.Name)
+		}
+	}
+
+	return names
 }

@@ -64,7 +64,7 @@ func TestTheStartChecksAMQP(t *testing.T) {
 		"two queues":   {subscribers: reading(plain, suffixed), consumer: "shop", warning: "own Consumer"},
 		"no confirms":  {publisher: pub(false, false), refusal: "ConfirmDelivery"},
 		"confirms":     {publisher: pub(true, false)},
-		"transactions": {publisher: pub(false, true)},
+		"transactions": {publisher: pub(false, true), warning: "ConfirmDelivery"},
 	} {
 		t.Run(name, c.run)
 	}

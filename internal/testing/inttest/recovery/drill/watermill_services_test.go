@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -69,6 +70,7 @@ func (p *program) watermillConfig(c service.Config) service.Config {
 
 func (p *program) amqpConfig(handler string) wmamqp.Config {
 	c := wmamqp.NewDurablePubSubConfig(p.Broker, wmamqp.GenerateQueueNameTopicNameWithSuffix(handler))
+	c.Marshaler = rabbit.TextHeaders(c.Marshaler)
 	c.Publish.ConfirmDelivery = true
 
 	return c

@@ -1,0 +1,104 @@
+package brokers
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill"
+	wamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/pubsub"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+func TestBothAdaptersNameTheAMQPSettingsThatLoseMessages(t *testing.T) {
+	t.Parallel()
+	url := testkit.NewVirtualHost(t)
+	type embedding struct{ wamqp.DefaultMarshaler }
+
+	for name, c := range map[string]struct {
+		marshaler              wamqp.Marshaler
+		untyped, transactional bool
+		refusal, warning       string
+	}{
+		"default":       {marshaler: wamqp.DefaultMarshaler{}, refusal: "rabbit.TextHeaders"},
+		"correlating":   {marshaler: &wamqp.CorrelatingMarshaler{}, refusal: "rabbit.TextHeaders"},
+		"untyped":       {marshaler: wamqp.CorrelatingMarshaler{}, untyped: true, warning: "loses"},
+		"embedded":      {marshaler: embedding{}, warning: "loses"},
+		"wrapped":       {marshaler: rabbit.TextHeaders(embedding{})},
+		"transactional": {marshaler: rabbit.DefaultMarshaler{}, transactional: true, warning: "ConfirmDelivery"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			config := wamqp.NewDurableQueueConfig(url)
+			config.Marshaler = c.marshaler
+			config.Publish.Transactional = c.transactional
+			config.Publish.ConfirmDelivery = !c.transactional
+			if !c.untyped {
+				config.Queue.Arguments = amqp091.Table{"x-queue-type": "quorum"}
+			}
+			publisher, err := wamqp.NewPublisher(config, watermill.NopLogger{})
+			testkit.Must(t, err)
+			subscriber, err := wamqp.NewSubscriber(config, watermill.NopLogger{})
+			testkit.Must(t, err)
+
+			warnings, err := watermillcheck.Application{
+				Handlers:   []watermillcheck.Handler{{Subscriber: subscriber}},
+				Publishers: map[string]message.Publisher{"events": publisher},
+			}.CheckPubSubs()
+			says(t, err, cmp.Or(c.refusal, "<nil>"))
+			testkit.Says(t, fmt.Sprint(warnings), cmp.Or(c.warning, "[]"))
+
+			var log testkit.Log
+			b, err := pubsub.New(publisher, func(pubsub.Subscription) (message.Subscriber, error) { return subscriber, nil },
+				pubsub.Config{Name: "amqp", Service: "shop", Queues: pubsub.InDatabase, Logger: log.Logger()})
+			testkit.Must(t, err)
+			defer b.Close()
+			adapted, err := b.Subscriber(broker.SubscriberConfig{})
+			testkit.Must(t, err)
+			defer adapted.Close()
+
+			_, err = adapted.Subscribe(t.Context(), name)
+			says(t, err, cmp.Or(c.refusal, "<nil>"))
+			testkit.Says(t, log.String(), c.warning)
+			if log.Count("level=WARN") != len(warnings) {
+				t.Errorf("want %d warnings:\n%s", len(warnings), &log)
+			}
+		})
+	}
+}
+
+// numbered takes its UUID from an integer header.
+type numbered struct{ wamqp.DefaultMarshaler }
+
+func (n numbered) Unmarshal(d amqp091.Delivery) (*message.Message, error) {
+	number, _ := d.Headers["number"].(int32)
+	delete(d.Headers, "number")
+	d.Headers[rabbit.UUIDHeader] = fmt.Sprint(number)
+
+	return n.DefaultMarshaler.Unmarshal(d)
+}
+
+func TestTextHeadersConvertsOnlyForAMarshalerThatFails(t *testing.T) {
+	d := amqp091.Delivery{Headers: amqp091.Table{
+		"number": int32(7), "x-first-death-queue": "wait",
+		"x-delivery-count": int64(1), "x-acquired-count": int64(1), "x-death": []any{amqp091.Table{}},
+	}}
+	read := func(inner rabbit.Marshaler) string {
+		msg, err := rabbit.TextHeaders(inner).Unmarshal(d)
+		testkit.Must(t, err)
+		return fmt.Sprintf("%q %v", msg.UUID, msg.Metadata)
+	}
+	testkit.Says(t, read(numbered{}), `"7" map[x-first-death-queue:wait]`)
+
+	maps.Copy(d.Headers, amqp091.Table{
+		rabbit.UUIDHeader: []byte("u"), "price": amqp091.Decimal{Scale: 1, Value: 15}, "none": nil, "table": amqp091.Table{},
+	})
+	testkit.Says(t, read(wamqp.DefaultMarshaler{}), `"u" map[number:7 price:1.5 x-first-death-queue:wait]`)
+}
