@@ -53,6 +53,7 @@ const (
 	pause                    // pause the consumer, then run it again
 	delay                    // put it into a retry queue
 	deadLetter               // give up
+	deferred                 // a recovery has stored a copy
 )
 
 type decision struct {

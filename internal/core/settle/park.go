@@ -42,22 +42,22 @@ func (d *Delivery) publishOnce(ctx context.Context, fn func(ctx context.Context)
 	return fn(ctx)
 }
 
+// leaveAs applies the last decision about a delivery, and settles it.
+func (d *Delivery) leaveAs(last decision) {
+	d.leave(func() (settle, ack bool) { return true, d.apply(last) })
+}
+
 // leave runs a step that publishes, and settles the delivery if the step says so. It reports whether that is done, or
 // goes on in the background.
 func (d *Delivery) leave(step func() (settle, ack bool)) (settled bool) {
 	done := make(chan bool, 1)
 	run := func() {
-		settle, returned := true, false
-		defer func() {
-			if !returned {
-				d.settleAborted(recover())
-			}
-			done <- settle
-		}()
+		settle := true // guard settles the delivery if step does not return
+		defer func() { done <- settle }()
 
 		var ack bool
-		settle, ack = step()
-		if returned = true; settle {
+		aborted := d.guard(func() { settle, ack = step() })
+		if settle && !aborted {
 			d.finish(ack)
 		}
 	}

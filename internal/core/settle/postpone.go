@@ -21,21 +21,21 @@ func (d *Delivery) notBefore(next decision) time.Time {
 	return time.Now().Add(wait)
 }
 
-// postpone returns the step that sends a retry to the next retry queue if it came back early, or else nil. That is no
+// postpone sends a retry that came back early to the next retry queue, and reports whether it is settled. That is no
 // attempt. If the queue refuses it, the message is not postponed: it would block those behind it.
-func (d *Delivery) postpone() (step func() (postponed, acknowledge bool)) {
+func (d *Delivery) postpone() (settled bool) {
 	if d.facts.Attempts == 0 || len(d.config.Policy.Delays) == 0 {
-		return nil
+		return false
 	}
 	facts, early := wire.Early(d.message)
 	if !early {
-		return nil
+		return false
 	}
 	if errors.Is(d.checkPhase(d.ctx, d.message), errNotAdmitted) { // a recovery must see it, and Defer keeps its time
-		return nil
+		return false
 	}
 
-	return func() (postponed, acknowledge bool) {
+	return d.leave(func() (postponed, acknowledge bool) {
 		confirmed := d.publish("delayed retry", facts.LastError, publishTries, func(ctx context.Context) error {
 			_, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, time.Until(facts.NotBefore))
 			return err
@@ -44,7 +44,7 @@ func (d *Delivery) postpone() (step func() (postponed, acknowledge bool)) {
 			d.receipt.RetryAt = facts.NotBefore
 		}
 		return confirmed || d.ctx.Err() != nil || d.parked, confirmed
-	}
+	})
 }
 
 // shutdownWait is the longest that inbox.RetryAfter holds up a shutdown.

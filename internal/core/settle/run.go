@@ -1,0 +1,205 @@
+package settle
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// run runs the handler once and decides what comes next. probe says that the run tests a paused consumer.
+func (d *Delivery) run(probe bool) (next decision) {
+	if d.semaphore != nil {
+		defer d.acquire()()
+		if !probe && d.breaker.paused() != nil {
+			return decision{action: pause}
+		}
+	}
+	d.call, d.suspect = nil, nil
+	began := time.Now()
+	entered := d.runs.enter(d.ctx)
+	if entered {
+		defer func() { d.unmarkRun(next); d.runs.leave() }()
+	}
+	defer func() {
+		if v := recover(); v != nil { // nil for a Goexit, which propagates
+			d.log().Error("handler panicked", "attempt", d.facts.Attempts+1, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+			next = d.decide(inbox.Failed, fmt.Errorf("handler panicked: %v", v), false)
+		}
+		if probe {
+			d.breaker.endProbe(next.action != pause && next.action != requeue)
+		}
+	}()
+
+	// A probe that only waits for the database or an operator would stop the other queues again and again.
+	if entered && d.suspects(d.ctx, d.facts) && (!probe || !d.breaker.awaitsClaim()) {
+		d.markRun()
+	}
+	if !entered || d.suspect != nil && d.ctx.Err() != nil {
+		return decision{action: requeue, reason: context.Cause(d.ctx)}
+	}
+	d.started = d.started.Add(time.Since(began))
+
+	ctx, handle := d.runContext(), func(ctx context.Context) error {
+		scope := txn.ScopeOf(ctx)
+		if d.enter(scope); d.position != nil && scope.Tx != nil {
+			scope.Tx.Ordered = true
+		}
+		if probe && d.breaker.probeClaimed() {
+			probe = false
+		}
+		if s := d.suspect; s != nil {
+			if s.handled = true; s.how == refuseRun {
+				return errCrashes
+			}
+		}
+		return d.handle(ctx)
+	}
+	if d.position != nil {
+		return d.runOrdered(ctx, handle)
+	}
+	out, err := d.once(ctx, &d.claim, d.message, handle)
+	d.countCall(err, probe)
+	return d.decide(out, err, false)
+}
+
+// enter notes what a dead letter needs to know of a run. A handler that panics returns no error that could say it.
+func (d *Delivery) enter(scope txn.Scope) {
+	switch d.call = scope.Call; {
+	case d.call != nil:
+		d.noteUnprocessed(d.call.ClaimedAt())
+	case scope.Tx != nil:
+		d.noteUnprocessed(scope.Tx.Owner.ClaimedAt())
+	}
+}
+
+// noteFailure takes the same proof from the error of a run, which may have failed before its handler.
+func (d *Delivery) noteFailure(err error) {
+	if e, ok := errors.AsType[*inbox.Error](err); ok {
+		d.noteUnprocessed(e.ClaimedAt)
+	}
+}
+
+// noteUnprocessed records a time at which the message was not processed yet. The latest time proves most, and a later
+// attempt that never had the claim does not take the proof away.
+func (d *Delivery) noteUnprocessed(at time.Time) {
+	if !at.IsZero() {
+		d.facts.ClaimedAt = at
+	}
+}
+
+// acquire takes the semaphore. A failed batch frees hundreds of messages at once. If they waited for a connection
+// instead, their transactions would time out, as if the database were unavailable.
+func (d *Delivery) acquire() (release func()) {
+	began := time.Now()
+	select {
+	case d.semaphore <- struct{}{}:
+		d.started = d.started.Add(time.Since(began))
+		return func() { <-d.semaphore }
+	case <-d.ctx.Done(): // nothing begins
+		return func() {}
+	}
+}
+
+// decide applies the policy to the result of a run, and updates the counts of the message and of the breaker. final
+// says that the handler cannot run again on this goroutine.
+func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
+	d.noteFailure(err)
+	if !final && d.interrupted(err) {
+		return decision{action: pause}
+	}
+	if err != nil && d.retries == nil {
+		d.retries = backoff.New(retryFirst, retryLimit)
+	}
+	atOnce := d.repeatsAtOnce(err)
+	r := runResult{outcome: out, err: err, attempts: d.facts.Attempts + 1, waits: d.facts.Waits, spent: time.Since(d.started), final: final}
+	if err != nil && !atOnce {
+		r.backoff = d.retries.Next()
+	}
+	r.noCodec = d.awaitsCodec(err)
+	r.trial = d.facts.Trial
+	r.alone = d.successesBefore > 0 && d.failsAlone(err)
+	next := d.config.Policy.decide(r)
+	if d.failedEarly(r, next) {
+		return decision{action: delay, wait: d.earlyBy(), reason: err, mayProbe: true} // neither an attempt nor a wait
+	}
+	next.mayProbe = next.action == delay && d.config.Policy.Probes && d.onlyBacksOff(err)
+	// These dead letters do not count for the breaker: a conflict or a missing key, which are the producer's fault;
+	// a redrive or replay, which may fail again; and those that a batch blamed while its other messages succeeded.
+	if next.action == deadLetter && next.attempt && !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.blamed &&
+		!d.inReplay() && d.breaker.countDeadLetter(err) {
+		next = d.spare(r, next)
+	}
+	d.count(out, err, next)
+	switch {
+	case next.action == ack:
+		d.receipt.Skipped = out == inbox.Unclaimed
+		claimed := out != inbox.Unclaimed && !d.config.Inbox.Observes(d.claim.Consumer)
+		if p := letter.PassageOf(d.ctx); p != nil {
+			p.Claimed.Store(claimed)
+		}
+		if s := inbound.From(d.ctx).Settlement; s != nil {
+			s.Claimed.Store(claimed)
+		}
+		d.breaker.countSuccess(out != inbox.Duplicate)
+		return next
+	case next.action == pause:
+		if d.successesBefore == 0 {
+			d.successesBefore = d.breaker.successCount()
+		}
+		d.breaker.pause(err)
+		return next
+	case next.attempt:
+		d.facts.Attempts, d.facts.Waits = d.facts.Attempts+1, 0
+	case next.action == delay && d.earlyBy() <= 0:
+		d.facts.Waits++
+	}
+	if d.facts.FirstFailure.IsZero() {
+		d.facts.FirstFailure = time.Now()
+	}
+	if next.action == retry && next.attempt {
+		d.log().Warn("handler failed, it runs again at once", "attempt", d.facts.Attempts, "wait", next.wait, "err", err)
+	}
+	return next
+}
+
+// repeatsAtOnce counts a conflict, and reports whether the next run needs no backoff. The inbox lets fewer runs begin
+// after a conflict, so a wait would only let newer messages pass.
+func (d *Delivery) repeatsAtOnce(err error) bool {
+	const most = 20
+	if inbox.ClassOf(err) != driver.Transient || !sqldb.IsConflict(err) {
+		return false
+	}
+
+	if d.conflicts++; d.conflicts == 1 { // the time until now was mostly the wait for a place
+		d.started = time.Now()
+	}
+	return d.conflicts <= most
+}
+
+// failsAlone reports whether a configuration error concerns only this message, because others have succeeded since it
+// paused the consumer.
+func (d *Delivery) failsAlone(err error) bool {
+	refusal, refused := errors.AsType[*sqldb.UnwritableError](err)
+	if refused && refusal.Certain { // the others do not write to that table
+		return false
+	}
+
+	successes := d.breaker.successCount()
+	alone := successes > d.successesBefore
+
+	// Messages that were running when one of our tables broke can still succeed. So each attempt needs new evidence.
+	if e, ok := errors.AsType[*inbox.Error](err); refused || ok && !e.Claimed {
+		d.successesBefore = successes
+	}
+	return alone
+}
