@@ -59,6 +59,9 @@ const (
 // It returns nil after the letter is committed. A message that is delivered again is
 // merged into its letter. Without a key it becomes a second letter, marked as CopyOf.
 //
+// While the database is unavailable, it keeps the message and repeats the write. Our RabbitMQ subscriber stops consuming
+// after 10 minutes of that. Other subscribers get the error after 15 minutes.
+//
 // With our subscriber, a letter keeps everything that was on the wire. With others, it
 // keeps the metadata, the payload and the UUID.
 func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
@@ -73,7 +76,7 @@ func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
 				"add the collector to a router from message.NewRouter, not from App.NewRouter")
 		}
 
-		err := l.collect(msg, c)
+		err := l.collectPatiently(msg, c)
 		if err == nil {
 			return nil
 		}
@@ -87,39 +90,41 @@ func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
 	}
 }
 
-// collect stores one message. A shutdown does not interrupt it.
-func (l *Letters) collect(msg *message.Message, c CollectorConfig) error {
+// collect stores one message. A shutdown does not interrupt it. repeat says that the error is not due to the message.
+func (l *Letters) collect(msg *message.Message, c CollectorConfig) (repeat bool, err error) {
 	d, unstorable := readDeath(msg, c.Queue, c.Source)
 	dead := d.evident(c.Queue)
 	if !dead && !c.Confirm(d.Source) {
-		return errAlive
+		return false, errAlive
 	}
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(msg.Context()), timeoutOr(c.Timeout, collectTimeout))
 	defer cancel()
 	all, err := l.consumers(ctx)
-	if err == nil && !dead {
-		err = d.refuseWorkQueue(all)
-	}
 	if err != nil {
-		return err
+		return true, err
+	}
+	if !dead {
+		if err := d.refuseWorkQueue(all); err != nil {
+			return false, err
+		}
 	}
 	if unstorable != nil {
-		return l.putAside(ctx, msg, c, d.Source, unstorable)
+		return false, l.putAside(ctx, msg, c, d.Source, unstorable)
 	}
 
 	d.assign(all)
 	if err = l.store(ctx, d, c.Merged); err == nil {
-		return nil
+		return false, nil
 	}
 	// Does the database refuse only this letter, or every one?
 	if perr := l.probe(ctx); perr != nil {
-		return fmt.Errorf("%w (the database refuses others, too: %w)", err, perr)
+		return true, fmt.Errorf("%w (the database refuses others, too: %w)", err, perr)
 	}
 	if err = l.store(ctx, d, c.Merged); err == nil || ctx.Err() != nil || !l.refuses(ctx, d, err) {
-		return err
+		return err != nil, err
 	}
-	return l.putAside(ctx, msg, c, d.Source, err)
+	return false, l.putAside(ctx, msg, c, d.Source, err)
 }
 
 // refuses reports whether storing a letter failed because of its content. A successful probe does not prove that: the

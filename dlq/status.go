@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -237,6 +238,7 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 			}
 			if s.State != Retired {
 				s.judge(c.Consumer, processes[c.name], t.Selector != "")
+				s.allowForResume(ctx, l.config.Inboxes[c.name], processes[c.name])
 			}
 		})
 	}
@@ -294,5 +296,26 @@ func (s *Status) judge(c inbox.Consumer, all []inbox.Process, shared bool) {
 		s.State, s.Since, s.Why = Absent, last.Seen, "no process reports that it reads the queue: "+absenceFix
 	default:
 		s.State = Runs
+	}
+}
+
+// resumeTakes is how long a resumed consumer may need to subscribe again.
+const resumeTakes = 10 * time.Second
+
+// allowForResume lets a consumer count as running if it has left its queue during a pause that has just ended.
+func (s *Status) allowForResume(ctx context.Context, box *inbox.Inbox, processes []inbox.Process) {
+	onlyUnsubscribed := s.State == Absent && s.Processes > 0 && s.Broker != nil && !s.Broker.Missing
+	if !onlyUnsubscribed {
+		return
+	}
+
+	now := processes[0].Seen.Add(processes[0].Silent) // by the database's clock
+	actions, _ := box.Actions(ctx, 0)                 // a service's role need not read them
+	for _, a := range actions {
+		if a.Action == audit.ActionResume && a.Consumer == s.Consumer && now.Sub(a.At) < resumeTakes {
+			s.State = Runs
+			s.Since = time.Time{}
+			s.Why = ""
+		}
 	}
 }

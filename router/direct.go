@@ -1,6 +1,7 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -9,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware"
@@ -40,6 +42,15 @@ func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) mess
 		return err
 	}
 	return s
+}
+
+// setProbe lets a subscriber on RabbitMQ take no delivery while the stack's consumer is paused. Behind a wrapper, it
+// learns the probe from the first delivery that waits.
+func (r *Router) setProbe(sub message.Subscriber, topic, queue string, stack *middleware.Stack) {
+	if own, ok := sub.(*rabbit.Subscriber); ok {
+		consumer := cmp.Or(r.stackConfig(queue).Consumer, queue)
+		direct.SetProbe(own, topic, settle.ProbeOf(stack, consumer))
+	}
 }
 
 // directSubscriber does for one handler what Watermill's router would do for each message.

@@ -125,9 +125,13 @@ func (s *subscriber) start(ctx context.Context, topic string) (<-chan *message.M
 		return nil, err
 	}
 
+	queue := s.topics.Queue(topic)
 	s.others.mu.Lock()
-	ctx = context.WithValue(ctx, bindingKey{}, binding{s.others.router, s.others.stacks[s.topics.Queue(topic)]})
+	stack := s.others.stacks[queue]
 	s.others.mu.Unlock()
+
+	s.others.router.setProbe(s.Subscriber, topic, queue, stack)
+	ctx = context.WithValue(ctx, bindingKey{}, binding{s.others.router, stack})
 	return s.Subscriber.Subscribe(ctx, topic)
 }
 

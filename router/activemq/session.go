@@ -116,6 +116,8 @@ func (n *session) receive(f stomp.Frame, from stream) {
 
 	ack := stomp.Frame{Command: "ACK", Header: stomp.Header{"id": f.Header["ack"]}}
 	n.feed.Push(pump.Item{
+		NoAckDeadline: true,
+
 		Message: msg,
 		Delivery: broker.Delivery{
 			Broker: n.broker.name, Queue: n.name, Route: n.topic,

@@ -222,7 +222,7 @@ func (n *session) push(received *amqp.Message, m *amqpraw.Message, suspect bool)
 
 	n.unsettled.Add(1)
 	n.pending.Add(1)
-	n.feed.Push(pump.Item{Message: msg, Delivery: d, Done: func(acked bool) {
+	n.feed.Push(pump.Item{Message: msg, Delivery: d, NoAckDeadline: true, Done: func(acked bool) {
 		defer n.pending.Done()
 		defer n.settleCredit()
 		if acked {

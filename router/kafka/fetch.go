@@ -135,6 +135,8 @@ func (s *subscription) push(p *partition, e entry, r *kgo.Record) {
 
 	settlement := new(inbound.Settlement)
 	s.feed.Push(pump.Item{
+		NoAckDeadline: true,
+
 		Message: messageOf(r),
 		Delivery: broker.Delivery{
 			Broker: s.broker.Name(), Queue: s.queue, Route: s.topic, Lane: e.lane, Stopping: p.stopping,

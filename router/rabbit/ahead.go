@@ -33,8 +33,7 @@ func (c *SubscriberConfig) resolveReadAhead() bool {
 // as other consumers do: in RabbitMQ 3, a classic queue with a single active consumer stops if that one is replaced.
 // Only a quorum queue counts returns.
 func (s *subscription) mustNarrow(d *amqp.Delivery) bool {
-	n, _ := letter.Int(d.Headers["x-delivery-count"])
-	if !s.owner.ahead || s.careful || !d.Redelivered || n < suspectReturns {
+	if !s.owner.ahead || s.careful || !isSuspect(d) {
 		return false
 	}
 
@@ -42,13 +41,23 @@ func (s *subscription) mustNarrow(d *amqp.Delivery) bool {
 	return true
 }
 
-// narrow closes the channel after its running handler, which returns the other deliveries to their places.
+// isSuspect reports whether the queue has counted at least suspectReturns for a delivery.
+func isSuspect(d *amqp.Delivery) bool {
+	n, _ := letter.Int(d.Headers["x-delivery-count"])
+	return d.Redelivered && n >= suspectReturns
+}
+
+// narrow ends the session with the wide prefetch.
 func (s *subscription) narrow(ses *session) {
 	s.log.Info("messages that came back twice now run alone, because one of them may crash the process")
 	s.narrows = false
+	s.endInOrder(ses)
+}
 
+// endInOrder closes the channel after its running handlers, which returns the other deliveries to their places.
+func (s *subscription) endInOrder(ses *session) {
 	ended := make(chan struct{})
-	s.sessions.Go(func() { defer close(ended); ses.end() })
+	s.sessions.Go(func() { defer close(ended); s.end(ses) })
 	select {
 	case <-ended:
 	case <-s.stopping.Done():

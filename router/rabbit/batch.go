@@ -42,6 +42,12 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		return l.batchWithoutChannel(ds, func() error { return fn(ctx, ds, each) })
 	})
 	return func(ch *amqp.Channel) error {
+		l.awaitWorkable(l.settler.Probe(l.config.Consumer))
+		if ctx.Err() != nil {
+			_ = ch.Close()
+			return nil //nolint:nilerr // this is the orderly end
+		}
+
 		if err := ch.Qos(BatchPrefetch, 0, false); err != nil {
 			return fmt.Errorf("set prefetch: %w", err)
 		}

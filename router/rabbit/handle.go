@@ -229,6 +229,7 @@ type loop struct {
 	config  HandleConfig
 	letters *Publisher
 	settler *settle.Settler
+	renewer renewer
 	parked  parking      // of Handle
 	nacks   atomic.Int64 // since the last ack
 	late    atomic.Int64 // answers on a channel that had died
@@ -245,6 +246,7 @@ func (l *loop) plain(d amqp.Delivery) *plain {
 	p.message.Context = l.until(d) //nolint:fatcontext // each message has a new one
 	p.message.Set(delivered(p.message.Context, l.letters.VirtualHost(), l.config.Queue, &d))
 	p.message.Delivery.Parker = p
+	p.message.Delivery.Keeper = p
 	restore(&p.d, &p.message.Delivery)
 	return p
 }
@@ -301,6 +303,7 @@ type plain struct {
 	parking  *parking
 	spot     spot
 	detached chan struct{} // see Detached
+	waitsFor letter.Probe  // nil unless the delivery has waited for a paused consumer
 }
 
 var (
@@ -422,6 +425,11 @@ func (p *plain) Settle(ack bool) {
 		})
 	default:
 		p.config.Logger.Info("the channel of a delivery is closed, so it could not be settled; the broker delivers it again", "queue", p.config.Queue, "err", err)
+	}
+
+	// The user's loop consumes again as soon as Handle's func returns, and each further timeout would count as a return.
+	if p.answers == nil && errors.Is(context.Cause(p.message.Context), errAckTimeout) {
+		p.awaitWorkable(p.waitsFor)
 	}
 }
 

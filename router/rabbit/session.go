@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -27,6 +28,12 @@ type session struct {
 	noStream   bool            // see isStream
 	until      context.Context //nolint:containedctx // ends when the channel dies or the subscription stops
 	answers
+
+	wanted  context.Context // the parent of until; ends when the subscription stops or is suspended
+	suspend context.CancelCauseFunc
+	timed   atomic.Bool // see item.WaitsFor
+
+	sawSuspect bool // the queue had counted suspectReturns for one of its deliveries
 }
 
 // open opens a channel and consumes on it.
@@ -52,7 +59,8 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, s.explain(err)
 	}
-	ses.until = whileOpen(s.stopping, ses.ch, nil)
+	ses.wanted, ses.suspend = context.WithCancelCause(s.stopping)
+	ses.until = whileOpen(ses.wanted, ses.ch, nil)
 	if s.isStream(ctx, ses) {
 		go ses.end()
 		return nil, s.explain(errStream)
@@ -183,8 +191,8 @@ func (s *subscription) isStream(ctx context.Context, ses *session) bool {
 	return isCode(err, amqp.PreconditionFailed)
 }
 
-// cancel ends the consumer, and returns the deliveries that no worker has taken.
-func (ses *session) cancel() {
+// cancel ends the consumer, and calls left for each delivery that was not taken.
+func (ses *session) cancel(left func(d *amqp.Delivery)) {
 	ses.needed.Go(func() { _ = ses.ch.Cancel(ses.tag, false) })
 	late := time.After(closeTimeout)
 	for {
@@ -193,7 +201,7 @@ func (ses *session) cancel() {
 			if !ok {
 				return
 			}
-			_ = d.Nack(false, true)
+			left(&d)
 		case <-late: // the broker does not answer; it returns them when the channel is closed
 			return
 		}
@@ -205,6 +213,7 @@ func (ses *session) cancel() {
 func (ses *session) end() {
 	ses.needed.Wait()
 	_ = ses.ch.Close()
+	ses.suspend(nil) // frees the context
 }
 
 var (
@@ -273,6 +282,9 @@ func (s *subscription) explain(err error) error {
 // errChannelClosed is the cause of a context of whileOpen.
 var errChannelClosed = fmt.Errorf("%w", context.Canceled)
 
+// errAckTimeout is errChannelClosed after the broker's consumer timeout.
+var errAckTimeout = fmt.Errorf("%w", errChannelClosed)
+
 // whileOpen returns a context that ends with ctx, or when ch is closed. closed gets the
 // error with which the broker closed the channel.
 func whileOpen(ctx context.Context, ch *amqp.Channel, closed func(*amqp.Error)) context.Context {
@@ -280,7 +292,11 @@ func whileOpen(ctx context.Context, ch *amqp.Channel, closed func(*amqp.Error)) 
 	closes := ch.NotifyClose(make(chan *amqp.Error, 1))
 	go func() {
 		e := <-closes
-		cancel(errChannelClosed)
+		cause := errChannelClosed
+		if e != nil && e.Code == amqp.PreconditionFailed && strings.Contains(e.Reason, "timed out") {
+			cause = errAckTimeout
+		}
+		cancel(cause)
 		if e != nil && closed != nil {
 			closed(e)
 		}

@@ -83,6 +83,11 @@ type SubscriberConfig struct {
 // same Connection as the publisher of dead letters, so that failed messages make room for others during a broker alarm.
 // A single active consumer may hand over, or wait, once its whole prefetch consists of such messages.
 //
+// # Pauses and outages
+//
+// If a message has waited for 10 minutes in Sekali's middleware or collector, for an operator or the database, the
+// subscription stops consuming until they can work again. It stays on an auto-delete queue, and on one with x-expires.
+//
 // # Prefetch
 //
 // The default prefetch is a quarter more than Concurrency. While handlers commit quickly and nothing is redelivered,
@@ -209,7 +214,8 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	var ses *session
 	var needs *needs
 	err = s.conn.acrossConnections(start, func() (err error) {
-		if needs, err = sub.needs(start); err == nil {
+		needs, err = sub.needs(start)
+		if err == nil && !sub.mustSuspend(start) {
 			ses, err = sub.open(start)
 		}
 		return err
@@ -226,7 +232,9 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	s.mu.Unlock()
 	if closed {
 		sub.stop()
-		ses.end()
+		if ses != nil {
+			ses.end()
+		}
 		return nil, fmt.Errorf("subscribe to %q: subscriber: %w", topic, ErrClosed)
 	}
 	s.conn.consume.upkeep.add(needs)

@@ -39,8 +39,10 @@ type subscription struct {
 	nacks        atomic.Int64   // since the last ack
 	waits        *backoff.Backoff
 	chain        letter.Chain
-	bypassed     atomic.Uint64 // see acceptsAck
-	alive        stall.Meter   // see probe
+	bypassed     atomic.Uint64                // see acceptsAck
+	alive        stall.Meter                  // see probe
+	workable     atomic.Pointer[letter.Probe] // never nil, but the probe may be; see suspension.go
+	renewer      renewer
 
 	stopping context.Context    //nolint:containedctx // ends when the subscription stops
 	stop     context.CancelFunc //
@@ -85,20 +87,30 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 		parking: parking{grown: make(chan struct{}, 1)},
 		waits:   backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax), pace: pace{widest: s.widest},
 	}
+	sub.workable.Store(new(direct.ProbeOf(s, topic)))
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
 	sub.messages, sub.abandon = context.WithCancel(context.WithoutCancel(ctx))
 	return sub
 }
 
+// run consumes until the subscription stops. ses is nil if it begins suspended.
 func (s *subscription) run(ses *session) {
 	s.alive.Begin()
 	s.owner.conn.subscriptions.Store(s, nil)
 
+	if ses == nil {
+		s.staySuspended()
+		ses = s.reopen()
+	}
 	for ses != nil && s.consume(ses) {
-		if s.narrows {
+		switch {
+		case s.narrows:
 			s.narrow(ses)
-		} else {
+		case ses.suspended():
+			s.endInOrder(ses)
+			s.staySuspended()
+		default:
 			s.log.Error("consumer lost, opening it again", "err", s.explain(s.whyLost(ses)))
 			s.sessions.Go(ses.end)
 			s.owner.conn.quorumQueues.Delete(s.queue) // it may come back with another type
@@ -112,7 +124,7 @@ func (s *subscription) run(ses *session) {
 	s.shutDown(ses)
 }
 
-// consume gives deliveries to the workers. It returns true if the consumer was lost, and
+// consume gives deliveries to the workers. It returns true if the consumer was lost or suspended, and
 // false if the subscription stops.
 func (s *subscription) consume(ses *session) (lost bool) {
 	s.alive.Note(nil)
@@ -121,8 +133,8 @@ func (s *subscription) consume(ses *session) (lost bool) {
 
 	for {
 		select {
-		case <-s.stopping.Done():
-			return false
+		case <-ses.wanted.Done():
+			return s.stopping.Err() == nil
 		case <-s.alone:
 			if s.careful && s.widen(ses) != nil {
 				return s.stopping.Err() == nil
@@ -146,6 +158,9 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			}
 			if _, offset := d.Headers["x-stream-offset"]; offset && s.isStream(ses.until, ses) {
 				return true // open did not find it out, and will now
+			}
+			if isSuspect(&d) {
+				ses.sawSuspect = true
 			}
 			if s.mustNarrow(&d) {
 				return true
@@ -174,6 +189,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	it.ctx.Set(delivered(ses.until, s.owner.conn.vhost, s.queue, d))
 	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
 	it.ctx.Delivery.Parker, it.ctx.Delivery.Worker = it, it
+	it.ctx.Delivery.Keeper = it
 	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
 	if err != nil || it.msg == nil {
@@ -212,11 +228,17 @@ func (s *subscription) requeue(it *item) {
 
 func (s *subscription) settle(it *item, ack bool) {
 	it.cancel()
-	if !ack && s.ordered && s.stopping.Err() != nil {
+	if !ack && s.returnsByClosing(it.session) {
 		it.session.needed.Done() // closing the channel returns it to its place, which a nack may not
 		return
 	}
 	it.session.settle(s.answer(it, ack), &s.owner.stats.late)
+}
+
+// returnsByClosing reports whether a session is about to close its channel with its consumer still on it. That consumer
+// would get a nacked delivery again.
+func (s *subscription) returnsByClosing(ses *session) bool {
+	return ses.suspended() || s.ordered && s.stopping.Err() != nil
 }
 
 // reopen tries until there is a consumer again. It returns nil if the subscription stops.
@@ -244,6 +266,13 @@ func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 	if _, err := s.owner.conn.consume.get(s.stopping); err != nil { // this wait has no limit
 		return nil, err
 	}
+	if s.mustSuspend(s.stopping) {
+		s.staySuspended()
+	}
+	if err := s.stopping.Err(); err != nil {
+		return nil, err
+	}
+
 	ctx, cancel := context.WithTimeout(s.stopping, limit)
 	defer cancel()
 	if t := s.owner.config.Topology; t != nil {
@@ -267,10 +296,16 @@ func (s *subscription) shutDown(ses *session) {
 		s.abandon()
 	})
 	defer timeout.Stop()
-	if ses != nil {
-		if !s.ordered {
-			ses.cancel()
-		}
+	switch {
+	case ses == nil:
+	case s.ordered:
+		s.sessions.Go(func() { s.end(ses) })
+	default:
+		ses.cancel(func(d *amqp.Delivery) {
+			if !s.sparePrefetched(ses, d) {
+				_ = d.Nack(false, true)
+			}
+		})
 		s.sessions.Go(ses.end)
 	}
 	s.started.Wait()

@@ -49,7 +49,7 @@ func (s *subscription) work(it *item) {
 // deliver delivers one message, and settles it as its handler says. handling has the item while a direct handler runs.
 func (s *subscription) deliver(it *item, handling *atomic.Pointer[item]) {
 	if !s.offer(it) {
-		s.settle(it, false)
+		s.settle(it, s.spare(it.session, &it.ctx.Delivery))
 		s.leave(it)
 		return
 	}
@@ -145,7 +145,7 @@ func (it *item) Yield(wait func()) {
 // giveBack returns an item that got no worker, and those behind it in its lane.
 func (s *subscription) giveBack(it *item) {
 	for ; it != nil; it = s.behind(it) {
-		s.settle(it, false)
+		s.settle(it, s.spare(it.session, &it.ctx.Delivery))
 	}
 }
 

@@ -3,6 +3,7 @@
 package inboxlink
 
 import (
+	"context"
 	"sync"
 	"time"
 
@@ -30,7 +31,13 @@ type Parts struct {
 	PauseTakes time.Duration
 	// Handlers has the name of the first Watermill handler of each Subscription in this process.
 	Handlers *sync.Map
+	// Probe belongs to one inbox. The inboxes of calls share all other parts with their parent.
+	Probe Prober
 }
+
+// A Prober returns an error if an operator has paused a consumer, or its database is unavailable. It may rely on a
+// recent read of the consumer's row. With write, it also finds a database that is read-only or full.
+type Prober func(ctx context.Context, consumer string, write bool) error
 
 // ReturnConnections gives the pool the connections that wait for a further message, so that closing the pool closes them.
 func (p *Parts) ReturnConnections() {

@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -22,10 +24,6 @@ const (
 
 	// deadLetterLimit dead letters in a row trip the breaker: the messages are probably not at fault.
 	deadLetterLimit = 20
-
-	// maxPause limits how long a delivery waits for the breaker. It is half of RabbitMQ's consumer timeout, after which
-	// the broker would close the channel.
-	maxPause = 15 * time.Minute
 
 	// unprobedFor is how long a pause is reported without a message to probe with. Other instances may get all messages.
 	unprobedFor = time.Minute
@@ -40,6 +38,8 @@ type breaker struct {
 	probes chan struct{}   // semaphore for one probe
 
 	nextRetry chan struct{} // semaphore for the one retry that waits to be a probe, see admitRetry
+
+	countsReturns atomic.Bool // a delivery has shown that the consumer's queue counts returns
 
 	mu          sync.Mutex
 	resumed     chan struct{} // nil unless the breaker has tripped; closed by reset
@@ -126,7 +126,7 @@ func (b *breaker) admitRetry(ctx context.Context, deadline *time.Time) (probe bo
 // pauseLeft returns how long a delivery may still wait. It sets a zero deadline.
 func pauseLeft(deadline *time.Time) time.Duration {
 	if deadline.IsZero() {
-		*deadline = time.Now().Add(maxPause)
+		*deadline = time.Now().Add(letter.MaxWait)
 	}
 
 	return time.Until(*deadline)
@@ -169,6 +169,22 @@ func (b *breaker) endProbe(settled bool) {
 		b.awaitProbe()
 	}
 	<-b.probes
+}
+
+// probedWithoutDelivery takes the result of a Settler.Probe.
+func (b *breaker) probedWithoutDelivery(err error) {
+	if err != nil {
+		b.pause(err)
+	}
+
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if err == nil && b.claimResets {
+		b.reset()
+	}
+	if b.resumed != nil {
+		b.awaitProbe()
+	}
 }
 
 // awaitProbe reports the pause for another unprobedFor. The caller holds mu.

@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -111,7 +112,7 @@ func TestPausedDeliveryIsGivenBackInTime(t *testing.T) {
 		if d := newSettler(DefaultPolicy(), nil, down).one(t.Context(), &delivered{}); d.acked || !d.settled {
 			t.Errorf("%+v", d)
 		}
-		if kept := time.Since(start); kept < maxPause || kept > maxPause+time.Minute {
+		if kept := time.Since(start); kept < letter.MaxWait || kept > letter.MaxWait+time.Minute {
 			t.Errorf("kept for %s", kept)
 		}
 		// With retry queues it goes there: a return counts against the broker's delivery limit.

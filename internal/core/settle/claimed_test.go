@@ -21,7 +21,7 @@ func TestOnlyADeliveryThatWouldBeSkippedCountsAsClaimed(t *testing.T) {
 		"duplicate":   {inbox.Duplicate, nil, true},
 		"unclaimed":   {inbox.Unclaimed, nil, false},
 		"dead letter": {inbox.Failed, inbox.Permanent(errBroken), false},
-		"retry":       {inbox.Failed, inbox.RetryAfter(errBroken, maxPause), false},
+		"retry":       {inbox.Failed, inbox.RetryAfter(errBroken, letter.MaxWait), false},
 	} {
 		var passage letter.Passage
 		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return c.out, c.err })

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -107,7 +108,7 @@ func (p Policy) decide(r runResult) decision {
 func (p Policy) afterTransient(r runResult) decision {
 	limit := p.InPlace
 	if len(p.Delays) == 0 {
-		limit = maxPause
+		limit = letter.MaxWait
 	}
 	switch {
 	case !r.final && r.spent+r.backoff <= limit:

@@ -1,22 +1,104 @@
 package settle
 
-import "errors"
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+)
+
+// probeTimeout limits a probe without a delivery. It is shorter than unprobedFor, so the pause stays reported.
+const probeTimeout = 20 * time.Second
+
+// errRenewed ends the wait of a delivery that a copy has replaced.
+var errRenewed = errors.New("a copy of the message waits at the end of its queue")
 
 // admit waits until the delivery may run. probe says that the run tests a paused consumer.
 func (d *Delivery) admit() (probe bool, err error) {
+	if d.breaker.paused() != nil {
+		returns := letter.ReturnsOf(d.ctx)
+		returns.WaitsFor(d.Probe(d.claim.Consumer))
+		if returns.NearLimit() && d.renew() { // before the wait, because a kill during it counts as a return
+			return false, errRenewed
+		}
+	}
+
 	if d.facts.Attempts+d.facts.Waits > 0 {
 		return d.breaker.admitRetry(d.ctx, &d.pauseDeadline)
 	}
-
 	return d.breaker.admit(d.ctx, &d.pauseDeadline)
 }
 
 // decideWithoutRun decides about a delivery whose wait in admit has ended with err.
 func (d *Delivery) decideWithoutRun(err error) decision {
 	delays := d.config.Policy.Delays
-	if errors.Is(err, errMaxPause) && len(delays) > 0 { // a requeue would count towards the broker's delivery limit
+	switch {
+	case errors.Is(err, errRenewed):
+		return decision{action: ack}
+	case !errors.Is(err, errMaxPause):
+		return decision{action: requeue, reason: err}
+	case d.mayKeepItsPlace():
+		d.pauseDeadline = time.Time{}
+		return decision{action: pause}
+	case len(delays) > 0: // a requeue would count towards the broker's delivery limit
 		return decision{action: delay, wait: delays[0], reason: err}
+	default:
+		return decision{action: requeue, reason: err}
+	}
+}
+
+// mayKeepItsPlace reports whether the broker lets the delivery wait on, and no later message could run in its place.
+func (d *Delivery) mayKeepItsPlace() bool {
+	return inbound.From(d.ctx).NoAckDeadline && d.Probe(d.claim.Consumer)(d.ctx) != nil
+}
+
+// giveBack lets go of a delivery that has not failed. It reports whether a copy has replaced it, which must then be
+// acknowledged. A copy loses the message's place in the queue, so a single return, as at a shutdown, is preferred.
+func (d *Delivery) giveBack(reason error) (renewed bool) {
+	returns := letter.ReturnsOf(d.ctx)
+	if returns.Count > 0 {
+		d.breaker.countsReturns.Store(true)
 	}
 
-	return decision{action: requeue, reason: err}
+	wouldRepeat := errors.Is(reason, errMaxPause) && d.breaker.countsReturns.Load()
+	if (returns.NearLimit() || wouldRepeat) && d.renew() {
+		return true
+	}
+
+	d.log().Debug("message goes back to the queue", "err", reason)
+	return false
+}
+
+func (d *Delivery) renew() (renewed bool) {
+	renewed = letter.ReturnsOf(d.ctx).Renew(false)
+	if renewed && !d.inReplay() { // a reconciliation must not take the message for lost when later ones pass it
+		d.receipt.RetryAt = time.Now()
+	}
+	return renewed
+}
+
+// Probe returns the probe of a consumer, which finds an operator's pause and a database outage. It trips and resets the
+// circuit breaker as a delivery would. It passes during the pauses that only a message can end.
+func (s *Settler) Probe(consumer string) letter.Probe {
+	return func(ctx context.Context) error {
+		limited, cancel := context.WithTimeout(ctx, probeTimeout)
+		defer cancel()
+
+		b := s.breaker(consumer)
+		tripped := b.paused() != nil
+		err := s.probeInbox(limited, consumer, tripped)
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
+
+		b.probedWithoutDelivery(err)
+		return err
+	}
+}
+
+// ProbeOf returns the Probe of a stack's consumer.
+func ProbeOf(stack Linked, consumer string) letter.Probe {
+	return stack.settleLink().settler.Probe(consumer)
 }

@@ -84,7 +84,8 @@ func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (defe
 	restore, err := s.gate.Restore(ctx)
 	for began := time.Now(); err == nil && restore.Phase != recovery.Done && !restore.Phase.Admits(isReplayed(m)); {
 		_ = m.Register(ctx) // so that operators see the consumer; the run meets an error again
-		if restore.Phase == recovery.Replay || time.Since(began) > maxPause {
+		cannotWait := time.Since(began) > letter.MaxWait || letter.ReturnsOf(ctx).NearLimit()
+		if restore.Phase == recovery.Replay || cannotWait {
 			// The relay may know already that the recovery has ended, and the message may be one that it has sent back.
 			if restore, err = s.gate.RestoreSince(ctx, time.Now()); err != nil || restore.Phase.Admits(isReplayed(m)) {
 				return false

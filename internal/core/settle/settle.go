@@ -178,8 +178,7 @@ func (d *Delivery) apply(next decision) (acknowledge bool) {
 		return d.conclude(next)
 	case requeue, retry, pause:
 	}
-	d.log().Debug("message goes back to the queue", "err", next.reason)
-	return false
+	return d.giveBack(next.reason)
 }
 
 // log names the message in every line.

@@ -73,9 +73,10 @@ type Settler struct {
 	ledger  *crashes.Ledger // nil unless crashes are counted
 	runs    *runLock
 
-	// Tests replace these two.
-	stopped func(consumer string, why error)                                                                // Inbox.Stopped
-	once    func(ctx context.Context, claim *inbox.Claim, m Message, handle Handler) (inbox.Outcome, error) // Once
+	// Tests replace these three.
+	probeInbox inboxlink.Prober
+	stopped    func(consumer string, why error)                                                                // Inbox.Stopped
+	once       func(ctx context.Context, claim *inbox.Claim, m Message, handle Handler) (inbox.Outcome, error) // Once
 
 	opaqueKey      bool     // tools cannot apply the key rule, see Note
 	onFirstDefault sync.Map // names of consumers, see Register
@@ -97,6 +98,7 @@ func New(c Config) *Settler {
 		stopped: c.Inbox.Stopped, breakers: make(map[string]*breaker), runs: &processRuns,
 	}
 	s.once = s.Once
+	s.probeInbox = inboxlink.Of(c.Inbox).Probe
 	if c.Recovery.On() {
 		_, err := inbox.ParseKey(c.Key.String())
 		s.opaqueKey = err != nil

@@ -177,7 +177,7 @@ func (p *Preflight) check(t Target, ramp bool) {
 	faultf := func(format string, args ...any) { p.Faults = append(p.Faults, advice.Textf(format, args...)) }
 	warnf := func(format string, args ...any) { p.Warnings = append(p.Warnings, advice.Textf(format, args...)) }
 	letters, c := advice.Plural(t.Letters, "letter"), t.status
-	unattended := t.Depth != nil && t.Depth.Consumers == 0
+	unattended := t.Depth != nil && t.Depth.Consumers == 0 && c.State != dlq.Runs
 
 	switch {
 	case t.Depth != nil && t.Depth.Missing:

@@ -2,6 +2,7 @@ package procedure
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // These are the steps of --lost-broker. All databases are intact, so the claims stop every duplicate, and no work is
@@ -83,7 +85,10 @@ func awaitQueues(ctx context.Context, s step, in incident, plans []*replay.Plan)
 func readsItsQueue(ctx context.Context, sys *system.System, c *reconcile.Comparison, since time.Time) (bool, error) {
 	if b := sys.TimedBroker(); b != nil && b.VirtualHost() == c.Broker {
 		if n, err := port.Count(ctx, b, c.Queue); err == nil {
-			return !n.Missing && n.Consumers > 0, nil
+			if n.Missing || n.Consumers > 0 {
+				return !n.Missing, nil
+			}
+			return runsPaused(ctx, c, since)
 		}
 	}
 
@@ -133,4 +138,21 @@ func refillQueues(ctx context.Context, s step, in incident, plans []*replay.Plan
 	}
 
 	return nil
+}
+
+// runsPaused reports whether a paused consumer has sent a heartbeat since a time. It binds its queue, but does not consume.
+func runsPaused(ctx context.Context, c *reconcile.Comparison, since time.Time) (bool, error) {
+	box := c.Site.Inbox
+	if box == nil {
+		return false, nil
+	}
+	row, _, err := box.Consumer(ctx, c.Consumer)
+	if err != nil || !row.Paused() {
+		return false, err
+	}
+
+	processes, err := box.Processes(ctx)
+	return slices.ContainsFunc(processes, func(p inbox.Process) bool {
+		return p.Consumer == c.Consumer && inbox.Running(p) && !p.Seen.Before(since)
+	}), err
 }

@@ -42,7 +42,7 @@ var links = map[string]struct{ in, declaration, carries string }{
 	},
 	"router/internal/direct.directHandlers": {
 		"router/rabbit", "func (*Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error)",
-		"the func that takes messages in place of the channel",
+		"the func that takes messages in place of the channel, and the probe of a paused consumer",
 	},
 }
 

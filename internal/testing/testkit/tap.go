@@ -14,6 +14,8 @@ type Tap struct {
 	URL string
 	// Acks counts basic.ack frames, and Prefetch is that of the last basic.qos.
 	Acks, Prefetch atomic.Int64
+	// Redeliveries counts the basic.deliver frames of messages that were returned before.
+	Redeliveries atomic.Int64
 	// Cut ends all connections for good, as a crash does.
 	Cut func()
 	// Failed counts the connections that Fail has ended.
@@ -42,7 +44,7 @@ func (tap *Tap) Fail(method uint32, times int64) {
 func NewTap(t testing.TB, broker string) *Tap {
 	t.Helper()
 	tap := &Tap{}
-	tap.URL, tap.Cut = relay(t, broker, tap.forward, func(client, server net.Conn) { _, _ = io.Copy(client, server) })
+	tap.URL, tap.Cut = relay(t, broker, tap.forward, tap.answer)
 
 	return tap
 }
@@ -68,6 +70,18 @@ func (tap *Tap) forward(client, broker net.Conn) {
 			tap.Failed.Add(1)
 			_, _ = io.WriteString(client, internalError)
 			return false
+		}
+		return true
+	})
+}
+
+func (tap *Tap) answer(client, broker net.Conn) {
+	const frameHeader, methodFrame, deliver = 7, 1, 60<<16 | 60
+
+	copyFrames(client, broker, func(frame []byte) bool {
+		if body := frame[frameHeader:]; frame[0] == methodFrame && binary.BigEndian.Uint32(body) == deliver {
+			flags := body[4+1+int(body[4])+8] // behind the method, the consumer tag and the delivery tag
+			tap.Redeliveries.Add(int64(flags & 1))
 		}
 		return true
 	})

@@ -145,6 +145,9 @@ func (l *loop) next() *loop {
 func (l *loop) work(messages <-chan *message.Message) {
 	for msg := range messages {
 		l.taken.Add(1)
+		if l.Empty != nil {
+			forbidWaits(msg)
+		}
 		if l.Store(msg) == nil {
 			msg.Ack()
 		} else {
@@ -156,6 +159,13 @@ func (l *loop) work(messages <-chan *message.Message) {
 		}
 		l.settled.Add(1)
 	}
+}
+
+// forbidWaits ends the context of a message. The collector then tries once, and does not wait for its database.
+func forbidWaits(msg *message.Message) {
+	ctx, cancel := context.WithCancel(msg.Context())
+	cancel()
+	msg.SetContext(ctx)
 }
 
 // stopWhenEmpty waits once more after the queue was empty, because messages can be on their way.

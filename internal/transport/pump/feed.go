@@ -30,6 +30,8 @@ type Item struct {
 	Delivery broker.Delivery
 	// Settlement may be nil.
 	Settlement *inbound.Settlement
+	// NoAckDeadline says that the broker lets the message stay unacknowledged without limit.
+	NoAckDeadline bool
 	// AddValues derives the context of each delivery. It may be nil.
 	AddValues func(ctx context.Context) context.Context
 	// Done is called once. Unless the message was acked, the broker must deliver it again.
@@ -122,7 +124,7 @@ func (e *entry) copyIn(ctx context.Context) *message.Message {
 	}
 	msg.SetContext(ctx)
 	broker.SetDelivery(msg, e.Delivery)
-	inbound.Attach(msg.Context(), e.Settlement, e)
+	inbound.Attach(msg.Context(), e.Settlement, e, e.NoAckDeadline)
 
 	return msg
 }

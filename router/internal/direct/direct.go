@@ -6,6 +6,8 @@ import (
 	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // Handler takes the messages of a subscription in place of its channel, which is still closed at the end. It must ack
@@ -13,7 +15,7 @@ import (
 type Handler func(msg *message.Message)
 
 // Handlers is embedded in a rabbit.Subscriber.
-type Handlers struct{ byTopic sync.Map }
+type Handlers struct{ byTopic, probes sync.Map }
 
 func (h *Handlers) directHandlers() *Handlers { return h }
 
@@ -27,4 +29,16 @@ func Of(s subscriber, topic string) Handler {
 	found, _ := s.directHandlers().byTopic.Load(topic)
 	h, _ := found.(Handler)
 	return h
+}
+
+// SetProbe keeps the subscription of a topic from consuming while probe fails. Call it before Subscribe.
+func SetProbe(s subscriber, topic string, probe letter.Probe) {
+	s.directHandlers().probes.Store(topic, probe)
+}
+
+// ProbeOf returns the probe of a topic, or nil.
+func ProbeOf(s subscriber, topic string) letter.Probe {
+	found, _ := s.directHandlers().probes.Load(topic)
+	probe, _ := found.(letter.Probe)
+	return probe
 }

@@ -25,6 +25,8 @@ type Message struct {
 	LockLane func(ctx context.Context) error
 	// Redelivered is that of the Delivery.
 	Redelivered bool
+	// NoAckDeadline says that the broker lets the message stay unacknowledged without limit.
+	NoAckDeadline bool
 	// UUID is the ID of the first delivery, also in a retry or redrive. Only broker.SetDelivery sets it.
 	UUID string
 	// Metadata as it arrived. It must not be changed. For a message of package rabbit it is nil until the handler runs.

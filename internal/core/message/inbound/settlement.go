@@ -20,9 +20,10 @@ type Settlement struct {
 }
 
 // Attach completes the message that broker.SetDelivery has just put into ctx, before anyone else reads it.
-func Attach(ctx context.Context, s *Settlement, entry any) {
+func Attach(ctx context.Context, s *Settlement, entry any, noAckDeadline bool) {
 	if m, ok := ctx.Value(Key{}).(*Message); ok {
 		m.Settlement = s
 		m.Entry = entry
+		m.NoAckDeadline = noAckDeadline
 	}
 }

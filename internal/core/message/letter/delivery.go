@@ -41,6 +41,8 @@ type Delivery struct {
 	Parker Parker
 	// Worker is nil unless the delivery is one of our Watermill subscriber.
 	Worker Worker
+	// Keeper is nil unless package rabbit consumed the delivery.
+	Keeper Keeper
 }
 
 // Worker is a delivery's share of its subscriber's concurrency.

@@ -1,0 +1,70 @@
+package dlq
+
+import (
+	"context"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+)
+
+// The waits between two writes of one letter.
+const (
+	rewriteFirst = 200 * time.Millisecond
+	rewriteLimit = 5 * time.Second
+)
+
+// collectPatiently repeats a failed write while the letter stays unacknowledged, because a broker may drop a message
+// that is returned too often. After an error, the letter or its copy is still in the queue.
+func (l *Letters) collectPatiently(msg *message.Message, c CollectorConfig) error {
+	returns := letter.ReturnsOf(msg.Context())
+	waits := backoff.New(rewriteFirst, rewriteLimit)
+	deadline := time.Now().Add(letter.MaxWait)
+	waiting, cancel := letter.UntilStopping(msg.Context())
+	defer cancel()
+
+	for try := 1; ; try++ {
+		repeat, err := l.collect(msg, c)
+		if err == nil {
+			return nil
+		}
+		returns.WaitsFor(l.probeInTime)
+		if returns.NearLimit() && returns.Renew(true) {
+			msg.Ack() // the nack after the error then does nothing
+			return err
+		}
+		if !repeat || !mayWait(msg.Context()) || time.Now().After(deadline) {
+			return err
+		}
+
+		if try == 1 {
+			l.config.Logger.Error("dead letter could not be stored, the collector keeps trying", "uuid", msg.UUID, "err", err)
+		}
+		if backoff.Sleep(waiting, waits.Next()) != nil {
+			return err
+		}
+	}
+}
+
+// mayWait reports whether an error would return the message to its broker, and its subscriber has time. Sekali's other
+// transports redeliver within the process, and a program that calls the collector itself gets the error at once.
+func mayWait(ctx context.Context) bool {
+	d, amqp := letter.FromContext(ctx)
+	fromRabbit := amqp && d.Keeper != nil
+	fromRouter := message.HandlerNameFromCtx(ctx) != ""
+
+	return (fromRabbit || fromRouter) && ctx.Err() == nil
+}
+
+// probeInTime is the collector's letter.Probe.
+func (l *Letters) probeInTime(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
+	defer cancel()
+
+	if _, err := l.consumers(ctx); err != nil {
+		return err
+	}
+	return l.probe(ctx)
+}

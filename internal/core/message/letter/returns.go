@@ -1,0 +1,71 @@
+package letter
+
+import (
+	"context"
+	"time"
+)
+
+// Only tests change these limits.
+var (
+	// MaxWait limits how long a delivery waits unacknowledged. It is half of RabbitMQ's default consumer timeout, after
+	// which the broker closes the channel.
+	MaxWait = 15 * time.Minute
+	// SuspendAfter is how long a delivery waits before its consumer leaves the queue. Shorter waits cost no return.
+	SuspendAfter = 10 * time.Minute
+)
+
+// renewAt is the delivery count from which a message is renewed: half of RabbitMQ 4's default delivery limit.
+const renewAt = 10
+
+// A Probe returns why a consumer can process no message at present, or nil. It needs no delivery.
+type Probe func(ctx context.Context) error
+
+// Keeper protects a delivery from the delivery limit of its queue, while it waits through no fault of its own. A quorum
+// queue counts each return, and at the limit drops the message unless the queue has a dead letter exchange.
+type Keeper interface {
+	// WaitsFor says that the delivery waits until probe passes. If that takes long, its consumer leaves the queue until then.
+	WaitsFor(probe Probe)
+	// Renew publishes a copy to the end of the delivery's queue, where its count begins anew. If it returns true, the
+	// broker has confirmed the copy, and the caller must acknowledge the delivery. dead says that it is a dead letter.
+	Renew(dead bool) (renewed bool)
+}
+
+// Returns is how a message stands towards the delivery limit of its queue. It is zero unless package rabbit consumed
+// the message, and its methods then do nothing.
+type Returns struct {
+	// Count is the number of returns that the queue has counted.
+	Count int64
+
+	keeper Keeper
+}
+
+// ReturnsOf returns the Returns of the message that ctx belongs to.
+func ReturnsOf(ctx context.Context) Returns {
+	d, ok := FromContext(ctx)
+	if !ok || d.Keeper == nil {
+		return Returns{}
+	}
+	return ReturnsFor(d)
+}
+
+// ReturnsFor returns the Returns of a delivery.
+func ReturnsFor(d *Delivery) Returns {
+	r := Returns{keeper: d.Keeper}
+	if d.Redelivered { // otherwise a producer or an earlier queue has set the header
+		r.Count, _ = Int(d.Headers["x-delivery-count"])
+	}
+	return r
+}
+
+// NearLimit reports whether the message should be renewed before it waits or returns again.
+func (r Returns) NearLimit() bool { return r.Count >= renewAt }
+
+// WaitsFor implements Keeper.
+func (r Returns) WaitsFor(probe Probe) {
+	if r.keeper != nil {
+		r.keeper.WaitsFor(probe)
+	}
+}
+
+// Renew implements Keeper.
+func (r Returns) Renew(dead bool) (renewed bool) { return r.keeper != nil && r.keeper.Renew(dead) }

@@ -1,0 +1,142 @@
+package returns
+
+import (
+	"flag"
+	"testing"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const few = 5
+
+// A queue without consumers returns nothing, however long the trouble lasts.
+func TestALongOutageCostsOneReturn(t *testing.T) {
+	shorten(t, &letter.SuspendAfter)
+
+	for name, c := range map[string]struct {
+		program     program
+		queue       string
+		trouble     trouble
+		concurrency int
+	}{
+		"service":             {asService, orders, outage, 1},
+		"service/read-only":   {asService, orders, readOnly, 1},
+		"service/concurrent":  {asService, orders, outage, 4},
+		"service's collector": {asService, deadLetters, outage, 1},
+		"collector":           {asCollector, deadLetters, readOnly, 4},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t)
+			s.concurrency = c.concurrency
+			i := s.start(c.program)
+			end := c.trouble(s)
+			s.send(c.queue, few)
+
+			testkit.Until(t, "the consumer leaves its queue", func() bool {
+				q := s.queue(c.queue)
+				return q.Consumers == 0 && q.Messages == few
+			})
+			if c.queue == orders && i.ready() == nil {
+				t.Error("the service is ready, but processes nothing")
+			}
+
+			end()
+			s.wantAll(c.queue, few)
+			s.wantReturns(few)
+			if c.concurrency == 1 {
+				s.wantOrder()
+			}
+			testkit.Until(t, "it is ready", func() bool { return i.ready() == nil })
+		})
+	}
+}
+
+func TestALoopWithoutRetryQueuesStopsReturningMessages(t *testing.T) {
+	shorten(t, &letter.MaxWait)
+	s := newShop(t)
+	s.noDeclare = true
+	s.start(asLoop)
+	end := outage(s)
+	s.send(orders, 1)
+
+	const waits = 3
+	testkit.Until(t, "several waits have ended", func() bool { return s.tap.Acks.Load()+s.tap.Redeliveries.Load() >= waits })
+	end()
+	s.wantAll(orders, 1)
+	if version := testkit.Dial(t, s.broker).Properties["version"].(string); version < "4.3" { // later, a nack is free
+		s.wantReturns(1)
+	}
+}
+
+func TestAResumedConsumerRunsAtOnceInStatus(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	s.start(asService).stop()
+	resume := pause(s)
+	s.start(asService)
+	s.send(orders, few)
+
+	letters, err := dlq.Open(t.Context(), s.books, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": s.admin}})
+	s.must(err)
+	conn := s.connect()
+	defer conn.Close()
+	status := func() dlq.Status {
+		all, err := letters.Queues(t.Context(), conn)
+		s.must(err)
+		return all[0]
+	}
+
+	testkit.Until(t, "status shows the instance and its backlog", func() bool {
+		q := status()
+		return q.State == dlq.PausedByOperator && q.Processes == 1 && q.Broker.Waiting == few
+	})
+	resume()
+	if q := status(); q.State != dlq.Runs {
+		t.Errorf("the resumed consumer is %s: %s", q.State, q.Why)
+	}
+	s.wantAll(orders, few)
+	s.wantOrder()
+}
+
+var realOutage = flag.Duration("outage", 0, "how long the outages and pauses of TestInRealTime last")
+
+func TestInRealTime(t *testing.T) {
+	if *realOutage == 0 {
+		t.Skip("set -outage")
+	}
+
+	for name, c := range map[string]struct {
+		program program
+		queue   string
+		trouble trouble
+		ordered bool
+	}{
+		"service/pause":  {asService, orders, pause, true},
+		"service/outage": {asService, orders, outage, true},
+		"loop/pause":     {asLoop, orders, pause, false},
+		"loop/outage":    {asLoop, orders, outage, false},
+		"collector":      {asService, deadLetters, outage, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t)
+			s.start(c.program)
+			end := c.trouble(s)
+			time.Sleep(11 * time.Second) // a pause takes effect within 10 s
+			s.send(c.queue, few)
+			time.Sleep(*realOutage)
+
+			end()
+			s.wantAll(c.queue, few)
+			s.wantReturns(few)
+			if c.ordered {
+				s.wantOrder()
+			}
+		})
+	}
+}

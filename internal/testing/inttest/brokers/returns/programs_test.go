@@ -1,0 +1,174 @@
+package returns
+
+import (
+	"context"
+	"database/sql"
+	"sync"
+
+	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// A program runs until ctx ends. It calls started with its readiness check.
+type program func(ctx context.Context, s *shop, db *sql.DB, started func(ready func() error)) error
+
+// instance is a program that has started, unless err says why not.
+type instance struct {
+	err   error
+	ready func() error
+	stop  func()
+}
+
+func (s *shop) tryStart(p program) instance {
+	db, err := sql.Open("postgres", s.dsn)
+	s.must(err)
+
+	ctx, cancel := context.WithCancel(context.Background())
+	started := make(chan func() error, 1)
+	ended := make(chan error, 1)
+	var running sync.WaitGroup
+	running.Go(func() {
+		defer db.Close()
+		ended <- p(ctx, s, db, func(ready func() error) { started <- ready })
+	})
+
+	i := instance{stop: func() { cancel(); running.Wait() }}
+	s.Cleanup(i.stop)
+	select {
+	case i.ready = <-started:
+	case i.err = <-ended:
+	}
+	return i
+}
+
+func (s *shop) start(p program) instance {
+	s.Helper()
+	i := s.tryStart(p)
+	s.must(i.err)
+	return i
+}
+
+func concurrently(p program) program {
+	return func(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
+		s.concurrency = 4
+		return p(ctx, s, db, started)
+	}
+}
+
+func book[N int | string](ctx context.Context, n N) error {
+	tx, err := inbox.Tx(ctx)
+	if err == nil {
+		_, err = tx.ExecContext(ctx, "INSERT INTO effects (n) VALUES ($1)", n)
+	}
+	return err
+}
+
+func asService(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), s.tap.URL, service.Config{
+		Name: "shop", Concurrency: s.concurrency, Migrate: true, Keep: 30 * service.Day,
+		NoDeclare: s.noDeclare, Logger: s.log.Logger(),
+	})
+	if err != nil {
+		return err
+	}
+	defer app.Close()
+
+	service.Handle(app, service.Topic[int]{Name: orders}, book[int], service.Options{})
+	if err := app.Start(ctx); err != nil {
+		return err
+	}
+	started(app.Ready)
+	<-ctx.Done()
+	return app.Stop(context.Background())
+}
+
+func (s *shop) connect() *rabbit.Connection {
+	conn, _ := rabbit.NewConnection(s.tap.URL, rabbit.ConnectionConfig{Logger: s.log.Logger()}) // the URL is valid
+	return conn
+}
+
+// asLoop is the loop of the AMQP guide, which consumes again when its channel is closed.
+func asLoop(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
+	box, err := s.openInbox(ctx, db)
+	if err != nil {
+		return err
+	}
+	conn := s.connect()
+	defer conn.Close()
+	config := rabbit.PublisherConfig{Topology: &rabbit.Topology{}}
+	if s.noDeclare {
+		config.Topology = nil
+	}
+	letters, err := rabbit.NewPublisher(conn, config)
+	if err != nil {
+		return err
+	}
+	defer letters.Close()
+
+	handle, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: orders, Letters: letters, Logger: s.log.Logger()},
+		func(ctx context.Context, d amqp.Delivery) error { return book(ctx, string(d.Body)) })
+	if err != nil {
+		return err
+	}
+
+	own, err := amqp.Dial(s.tap.URL)
+	if err != nil {
+		return err
+	}
+	defer own.Close()
+	for first := true; ctx.Err() == nil; first = false {
+		ch, err := own.Channel()
+		if err != nil {
+			return err
+		}
+		deliveries, err := ch.ConsumeWithContext(ctx, orders, "", false, false, false, false, nil)
+		if err != nil {
+			return err
+		}
+		if first {
+			started(box.Ready)
+		}
+		for d := range deliveries {
+			handle(d)
+		}
+		ch.Close()
+	}
+	return nil
+}
+
+// asCollector is the collector of package dlq on a Watermill router.
+func asCollector(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
+	box, err := s.openInbox(ctx, db)
+	if err != nil {
+		return err
+	}
+	letters, err := dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": box}, Logger: s.log.Logger()})
+	if err != nil {
+		return err
+	}
+	conn := s.connect()
+	defer conn.Close()
+	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: s.concurrency})
+	if err != nil {
+		return err
+	}
+	defer sub.Close()
+
+	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	if err != nil {
+		return err
+	}
+	router.AddConsumerHandler("letters", deadLetters, sub, letters.Collector(dlq.CollectorConfig{}))
+	go func() {
+		<-router.Running()
+		started(conn.Ready)
+	}()
+	return router.Run(ctx)
+}

@@ -1,0 +1,97 @@
+package returns
+
+import (
+	"testing"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+func TestRestartsLoseNothing(t *testing.T) {
+	t.Parallel()
+	const restarts, messages = 25, 30
+	const paused, unstored = "consumer paused", "dead letter could not be stored"
+
+	for name, c := range map[string]struct {
+		program   program
+		queue     string
+		trouble   trouble
+		sign      string // in the log of an instance that has met the trouble
+		untouched bool   // no instance takes a delivery
+	}{
+		"service/pause":         {asService, orders, pause, paused, true},
+		"service/outage":        {asService, orders, outage, paused, true},
+		"service/bad deploy":    {asService, orders, badDeploy, paused, false},
+		"concurrent/bad deploy": {concurrently(asService), orders, badDeploy, paused, false},
+		"loop/pause":            {asLoop, orders, pause, paused, false},
+		"loop/outage":           {asLoop, orders, outage, paused, true},
+		"loop/bad deploy":       {asLoop, orders, badDeploy, paused, false},
+		"collector/outage":      {asCollector, deadLetters, outage, unstored, true},
+		"collector/full disk":   {concurrently(asCollector), deadLetters, fullDisk, unstored, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t)
+			s.noDeclare = true
+			s.start(c.program).stop()
+			end := c.trouble(s)
+			s.send(c.queue, messages)
+
+			for range restarts {
+				before := s.log.Count(c.sign)
+				i := s.tryStart(c.program)
+				if i.err != nil && !c.untouched {
+					t.Fatal(i.err)
+				}
+				testkit.Until(t, "the instance meets the trouble", func() bool { return i.err != nil || s.log.Count(c.sign) > before })
+				i.stop()
+			}
+
+			end()
+			s.start(c.program)
+			s.wantAll(c.queue, messages)
+			if c.untouched {
+				s.wantReturns(0)
+				s.wantOrder()
+			}
+		})
+	}
+}
+
+func TestAPausedServiceStaysOnAQueueThatNeedsItsConsumer(t *testing.T) {
+	t.Parallel()
+	with := func(name string, value any) amqp.Table {
+		return amqp.Table{
+			"x-queue-type": "quorum", "x-dead-letter-exchange": "", "x-dead-letter-routing-key": deadLetters, name: value,
+		}
+	}
+
+	s := newShop(t)
+	s.noDeclare = true
+	s.start(asService).stop()
+	pause(s)
+	for name, c := range map[string]struct {
+		autoDelete bool
+		args       amqp.Table
+		consumers  int
+	}{
+		"classic":                {false, nil, 0},
+		"single active consumer": {false, with("x-single-active-consumer", true), 0},
+		"auto-delete":            {true, nil, 1},
+		"expiring classic":       {false, amqp.Table{"x-expires": 600_000}, 1},
+		"expiring quorum":        {false, with("x-expires", 600_000), 1},
+	} {
+		_, err := s.raw.QueueDelete(orders, false, false, false)
+		s.must(err)
+		_, err = s.raw.QueueDeclare(orders, true, c.autoDelete, false, false, c.args)
+		s.must(err)
+
+		i := s.start(asService)
+		if got := s.queue(orders).Consumers; got != c.consumers {
+			t.Errorf("%s: %d consumers, want %d", name, got, c.consumers)
+		}
+		s.must(i.ready())
+		i.stop()
+	}
+}
