@@ -53,6 +53,19 @@ func TestKeepSentDerivesIDs(t *testing.T) {
 	}
 }
 
+// This is the quick part of TestKeepSentDerivesIDs.
+func TestEachRunOfAClaimDerivesTheSameIDs(t *testing.T) {
+	t.Parallel()
+	r := withoutBroker(t, "sqlite")
+	testkit.Must(t, recovery.Tables.Migrate(t.Context(), r.db))
+
+	var err error
+	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{KeepSent: time.Hour})
+	testkit.Must(t, err)
+
+	secondRunKeepsItsIDs(r)
+}
+
 // idsOf handles a key as after a restore, publishes one event of each type, and returns their IDs by type.
 func (r *rig) idsOf(name, key string, types ...string) map[string]string {
 	r.Helper()

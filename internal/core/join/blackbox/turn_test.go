@@ -82,6 +82,31 @@ func TestATransactionThatWaitsForAReadOfItsRowsCannotGoOn(t *testing.T) {
 	})
 }
 
+func TestARollbackAfterADirtyReadFailsTheRun(t *testing.T) {
+	on(t, everywhere, options{lockWait: time.Second}, func(r *rig) {
+		err := r.do("k", func(ctx context.Context) error {
+			tx := must(r.begin(ctx))
+			r.ok(tx.exec(ctx, debit))
+
+			var balance int
+			r.ok(<-elsewhere(func() (err error) {
+				balance, err = r.read(ctx, "SELECT n FROM accounts WHERE id = 1")
+				return err
+			}))
+
+			// The balance never existed for a plain pool. It must not commit, even if the handler ignores all errors.
+			_ = tx.rollback()
+			_ = r.exec(ctx, fmt.Sprintf("INSERT INTO facts VALUES (%d)", balance))
+			return nil
+		})
+
+		r.wantError(err, "may have read")
+		r.want(0, "SELECT count(*) FROM facts")
+		r.want(0, "SELECT count(*) FROM processed_messages")
+		r.want(50, "SELECT n FROM accounts WHERE id = 1")
+	})
+}
+
 func TestAReadOfOtherTablesDoesNotWait(t *testing.T) {
 	on(t, everywhere, options{}, func(r *rig) {
 		r.ok(r.do("k", func(ctx context.Context) error {
