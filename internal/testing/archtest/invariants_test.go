@@ -1,0 +1,75 @@
+package archtest
+
+import (
+	"errors"
+	"go/build"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+var (
+	statedInvariant = regexp.MustCompile(`(?m)^- \*\*(I\d+)\*\*`)
+	invariantRow    = regexp.MustCompile(`(?m)^\| (I\d+) \|(.*)\|$`)
+
+	// skipsQuickRun sees only a test's own body, not its helpers.
+	skipsQuickRun = regexp.MustCompile(`\bt\.Skip|testing\.Short|testkit\.(FullOnly|ActiveMQ|Artemis|Kafka|\w*PgBouncer)|Promtool`)
+)
+
+func TestEachInvariantHasAQuickTest(t *testing.T) {
+	page := read(t, "docs/design/architecture.md")
+
+	var stated, tested []string
+	for _, found := range statedInvariant.FindAllStringSubmatch(page, -1) {
+		stated = append(stated, found[1])
+	}
+
+	for _, row := range invariantRow.FindAllStringSubmatch(page, -1) {
+		invariant := row[1]
+		tested = append(tested, invariant)
+
+		cell := strings.NewReplacer("`", "", " ", "").Replace(row[2])
+		for group := range strings.SplitSeq(cell, ";") {
+			dir, names, _ := strings.Cut(group, ":")
+			for name := range strings.SplitSeq(names, ",") {
+				if err := checkQuickTest(t, dir, name); err != nil {
+					t.Errorf("%s names the test %q in %q: %v", invariant, name, dir, err)
+				}
+			}
+		}
+	}
+
+	if len(stated) == 0 || !slices.Equal(stated, tested) {
+		t.Errorf("the page states %v, and names tests for %v: give each invariant one row", stated, tested)
+	}
+}
+
+// checkQuickTest takes a name without the prefix "Test". After a slash comes a property of the stores' suite.
+func checkQuickTest(t *testing.T, dir, name string) error {
+	name, property, inSuite := strings.Cut(name, "/")
+	if inSuite && !strings.Contains(read(t, "middleware/inbox/inboxtest/run.go"), "{"+strconv.Quote(property)+",") {
+		return errors.New("package inboxtest has no such property")
+	}
+
+	untagged, err := build.ImportDir(path.Join("../../..", dir), 0)
+	if err != nil {
+		return err
+	}
+
+	for _, file := range slices.Concat(untagged.TestGoFiles, untagged.XTestGoFiles) {
+		_, rest, found := strings.Cut(read(t, path.Join(dir, file)), "\nfunc Test"+name+"(t *testing.T)")
+		if !found {
+			continue
+		}
+
+		body, _, _ := strings.Cut(rest, "\nfunc ")
+		if call := skipsQuickRun.FindString(body); call != "" {
+			return errors.New("the quick run may skip it, because it calls " + call)
+		}
+		return nil
+	}
+	return errors.New("it does not exist, or needs a build tag")
+}
