@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
@@ -24,7 +25,7 @@ import (
 
 func (a *app) outboxRelay() *cobra.Command {
 	var pubSub, unroutable bool
-	var exchange, owner string
+	var exchange, owner, environmentName string
 	var wait time.Duration
 	c := &cobra.Command{
 		Use:   "relay",
@@ -48,6 +49,7 @@ It never loses a message: it deletes a row after the broker has stored the messa
 	c.Flags().BoolVar(&unroutable, "allow-unroutable", false, "drop messages for which no queue is bound, instead of setting them aside")
 	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long to retry a message that no queue takes, before it is set aside")
 	c.Flags().StringVar(&owner, "owner", "", "send the messages of the service with this `name` in outbox.Config.Owner")
+	c.Flags().StringVar(&environmentName, "environment", "", "store this `name`, and refuse a database of another environment, as Config.Environment does")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		config := rabbit.PublisherConfig{AllowUnroutable: unroutable}
 		switch {
@@ -57,6 +59,9 @@ It never loses a message: it deletes a row after the broker has stored the messa
 			config.Topics = rabbit.PubSub("")
 		case exchange != "":
 			config.Topics = rabbit.TopicExchange(exchange, "")
+		}
+		if err := environment.CheckName(environmentName); err != nil {
+			return usagef("--environment is %q: %s", environmentName, err)
 		}
 		o, err := a.outboxOf(c.Context(), outbox.Config{Owner: owner, UnroutableWait: cmp.Or(wait, -1)})
 		if err != nil {
@@ -71,6 +76,9 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		case !on.Log && (needsExchanges || !c.Flags().Changed("pubsub")):
 			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, "+
 				"and neither --topic-exchange nor --allow-unroutable", scheme.Product(url))
+		}
+		if err := a.declareRelayEnvironment(c.Context(), o, environmentName); err != nil {
+			return err
 		}
 		a.virtualTopics = pubSub
 		b, err := a.broker(c.Context())

@@ -108,7 +108,7 @@ func TestARoleThatReadsCanLookAtEverything(t *testing.T) {
 		c := d.as("sekali_reader")
 		for _, command := range []string{
 			"status", "explain order-1", "actions", "inbox stats", "inbox show orders.stock", "dlq kinds", "dlq list", "dlq count", "dlq show 1", "dlq show 1 --original",
-			"dlq runs", "dlq redrive --queue orders.stock --dry-run", "outbox list", "calls list", "order list",
+			"dlq runs", "dlq redrive --queue orders.stock --dry-run", "outbox list", "calls list", "order list", "environment",
 		} {
 			exit := exitDone
 			if command == "status" {

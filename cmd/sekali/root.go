@@ -66,7 +66,7 @@ func (a *app) root() *cobra.Command {
 	section("Inspect", a.statusCommand(), a.consoleCommand(), a.explainCommand(), a.actionsCommand())
 	section("Messages", a.dlqCommand(), a.outboxCommand(), a.callsCommand(), a.orderCommand(), a.eraseCommand())
 	section("Consumers and schema",
-		a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.offsetsCommand(), a.migrateAll())
+		a.pauseCommand(), a.resumeCommand(), a.inboxCommand(), a.offsetsCommand(), a.migrateAll(), a.environmentCommand())
 	section("Disaster recovery", a.recoverCommand(), a.reconcileCommand(), a.replayCommand())
 
 	root.Version = version()

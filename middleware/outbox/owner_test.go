@@ -82,7 +82,7 @@ func TestOwnerIsRefusedBesideEarlierReleases(t *testing.T) {
 	r := withoutBroker(t, "sqlite")
 	for _, step := range []struct{ sql, owner, want string }{
 		{"SELECT 1", "it's", "letters"},
-		{"INSERT INTO sekali_outbox_relay VALUES (1, 'uuid', '', 9e15)", "shop", "upgrade"},
+		{"INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (1, 'uuid', '', 9e15)", "shop", "upgrade"},
 		{"DELETE FROM sekali_outbox_relay WHERE id = 1; ALTER TABLE sekali_outbox DROP sekali_owner", "shop", "Migrate"},
 	} {
 		_, err := r.db.Exec(step.sql)

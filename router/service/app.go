@@ -88,6 +88,9 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 		}
 	}
 	if err == nil {
+		err = a.declareEnvironment(ctx)
+	}
+	if err == nil {
 		err = a.assemble(ctx, chosen.open)
 	}
 	if err == nil {

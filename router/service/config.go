@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
@@ -23,6 +24,10 @@ const Day = 24 * time.Hour
 type Config struct {
 	// Name of the service. It owns the consumers, so keep it the same in all releases.
 	Name string
+	// Environment, such as "production", is stored in the database at the first start that names one. On that database and
+	// its copies, Open then refuses every other value, and this service without one. Take it from your deployment, see
+	// docs/guides/checklist.md. Defaults to none: a service on a copy runs production's waiting events, timers and calls.
+	Environment string
 	// Concurrency is the number of messages of each queue that an instance handles at once. Begin with 1, which is one
 	// loop for each queue. With more, a handler that reads a row and saves it can lose updates, see
 	// docs/guides/adopting.md. It does not apply to HandleCall, and Options.Concurrency overrides it. Defaults to 32,
@@ -83,6 +88,9 @@ func (c Config) check(db inbox.Database) error {
 		errs = append(errs, errors.New("Name is empty: name the service"))
 	} else if other := db.Config.Service; other != "" && other != c.Name {
 		errs = append(errs, fmt.Errorf("Name is %q, but the store's Service is %q: set only Name", c.Name, other))
+	}
+	if err := environment.CheckName(c.Environment); err != nil {
+		errs = append(errs, fmt.Errorf("Environment is %q: %w", c.Environment, err))
 	}
 	if c.Keep != 0 && c.Keep < Day {
 		errs = append(errs, fmt.Errorf("Keep is %s, but a retry can wait for a day: 30 * service.Day is usual", c.Keep))

@@ -9,7 +9,7 @@ const (
 	AfterResetOfPositions = "Only if a test or a developer has reset the database: accept the offsets as " +
 		"sekali status shows, or for all consumers at once, reset it again, and start with start=newest and a " +
 		"new group in the URL (docs/guides/testing.md#reset-the-database)"
-	// OnCopy is for tables that belong to another broker.
+	// OnCopy is for tables that belong to another broker or environment.
 	OnCopy = "Only on a copy of the database for development: empty all of Sekali's tables in the copy " +
 		"(docs/guides/testing.md#a-copy-of-production)"
 )

@@ -20,6 +20,7 @@ var (
 	DLQReopen          = subcommand("dlq reopen")
 	DLQRuns            = subcommand("dlq runs")
 	DLQShow            = subcommand("dlq show")
+	Environment        = subcommand("environment")
 	Erase              = subcommand("erase")
 	Explain            = subcommand("explain")
 	InboxAcceptKeyRule = subcommand("inbox accept-key-rule")
@@ -65,7 +66,7 @@ var CollectAll = DLQCollect.Flags("--until-empty")
 // The first words of subcommands, by whether they get the inbox of a Scope.
 var (
 	forOneInbox = strings.Fields("status dlq explain erase actions pause resume inbox outbox calls order " +
-		"offsets reconcile replay")
+		"offsets reconcile replay environment")
 	forAllInboxes = strings.Fields("recover migrate console")
 )
 

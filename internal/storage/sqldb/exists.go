@@ -45,13 +45,16 @@ func (d *Dialect) Find(ctx context.Context, q Querier, schema, table, column str
 }
 
 // HasColumn reports whether one of our tables has a column now. It is for the transactions of Read and Write.
-func (q *Tx) HasColumn(table, column string) bool {
+func (q *Tx) HasColumn(table, column string) bool { return q.FindColumn(table, column) == Present }
+
+// FindColumn is HasColumn for callers that must tell a hidden column from a missing one.
+func (q *Tx) FindColumn(table, column string) Presence {
 	presence := Missing
 	if q.Err == nil {
 		presence, q.Err = q.Find(q.ctx, q.sql, "", table, column)
 	}
 
-	return presence == Present
+	return presence
 }
 
 // ErrMayBeMissing marks a refused statement whose table may not exist: MySQL gives a user without a privilege the same

@@ -156,7 +156,7 @@ type Action struct {
 	Who string `json:"who"`
 	Why string `json:"why"`
 	// Action is what was done: forget, pause, resume, mode, queue, host, key-rule, ordering,
-	// horizon, rename, purge, for messages of an outbox "outbox retry", "outbox discard" and
+	// horizon, rename, purge, environment, for messages of an outbox "outbox retry", "outbox discard" and
 	// "outbox move", and for calls "calls resolve" and "calls purge".
 	Action string `json:"action"`
 	// Consumer that was changed. For a rename, its new name.

@@ -17,7 +17,7 @@ import (
 
 func TestKeepSentApplies(t *testing.T) {
 	t.Parallel()
-	c := service.Config{Name: "shop", KeepSent: time.Hour}
+	c := service.Config{Name: "shop", Environment: "production", KeepSent: time.Hour}
 	changed := service.Topic[Order]{Name: "orders.changed", Group: func(o Order) string { return o.ID }}
 	setUp := func(app *service.App, _ *sql.DB) http.Handler {
 		service.Handle(app, paid, func(ctx context.Context, o Order) error {

@@ -1,0 +1,93 @@
+package environment
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// Waiting is the stored work of all services of a database, which a change of the mark hands to another environment.
+type Waiting struct {
+	Events   int64 `json:"events"`
+	Timers   int64 `json:"timers"`
+	Queued   int64 `json:"queued"`
+	Held     int64 `json:"held"`
+	Calls    int64 `json:"calls"`
+	Redrives int64 `json:"redrives"`
+}
+
+// CountWaiting returns an error if it cannot read a table that exists.
+func CountWaiting(ctx context.Context, db *sqldb.DB) (Waiting, error) {
+	var w Waiting
+	for _, count := range []struct {
+		into                    *int64
+		component, table, where string
+	}{
+		{&w.Events, "outbox", "sekali_outbox", ""},
+		{&w.Timers, "outbox", "sekali_outbox_later", ""},
+		{&w.Queued, "queues", "sekali_queued", ""},
+		{&w.Held, "order", "sekali_order_held", ""},
+		{&w.Calls, "calls", "sekali_calls", " WHERE state <> 'done'"},
+		{&w.Redrives, "dlq", "sekali_runs", " WHERE state IN ('running', 'paused')"},
+	} {
+		table, err := openOptional(ctx, db, count.component, count.table)
+		if table != nil {
+			err = table.Read(ctx, func(q *sqldb.Tx) {
+				q.One([]any{count.into}, "SELECT count(*) FROM "+count.table+count.where)
+			})
+		}
+		if err != nil {
+			return Waiting{}, fmt.Errorf("count the rows of %s: %w", count.table, err)
+		}
+	}
+
+	return w, nil
+}
+
+// Change replaces the environment from, which an operator has seen, and returns the new mark. An empty to clears the mark.
+// The audit log records the change, if the database has one.
+func Change(ctx context.Context, db *sqldb.DB, from, to string, note inbox.Note) (mark Mark, err error) {
+	log, err := openOptional(ctx, db, "inbox", "sekali_actions")
+	if err != nil {
+		return Mark{}, fmt.Errorf("find the audit log: %w", err)
+	}
+
+	err = db.Write(ctx, func(q *sqldb.Tx) error {
+		if !isMigrated(q) {
+			return errNoColumn
+		}
+
+		mark = selectMark(q, " FOR UPDATE")
+		if mark.Name != from {
+			return fmt.Errorf("it has just become %q: check that, and repeat the command", mark.Name)
+		}
+
+		mark.Name = to
+		if to == "" {
+			mark.Services = nil
+		}
+		updateMark(q, mark)
+		if log != nil {
+			q.Action(log.Schema, note.Who, note.Why, "environment", "", "", fmt.Sprintf("%q -> %q", from, to))
+		}
+		return nil
+	})
+	if err != nil {
+		return Mark{}, fmt.Errorf("change the database's environment: %w", err)
+	}
+
+	return mark, nil
+}
+
+// openOptional returns nil if the table does not exist.
+func openOptional(ctx context.Context, db *sqldb.DB, component, table string) (*sqldb.DB, error) {
+	found, err := db.Beside(ctx, table)
+	if errors.Is(err, sqldb.ErrNoTable) {
+		return nil, db.Hidden(ctx, component, table)
+	}
+
+	return found, err
+}

@@ -1,0 +1,3 @@
+-- Only in row 0: the services that have named an Environment, percent-encoded and separated by spaces, and its value.
+ALTER TABLE sekali_outbox_relay ADD COLUMN environment_services BLOB;
+ALTER TABLE sekali_outbox_relay ADD COLUMN environment VARBINARY(64);
