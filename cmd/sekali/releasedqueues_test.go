@@ -46,3 +46,52 @@ func TestReleasedOutputForStoredLanesAndPositions(t *testing.T) {
 
 	s.facts.Check(t, "testdata/released/queues.txt")
 }
+
+func TestReleasedOutputOfHandBackAndRetirement(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+
+	shop := newShop(t, places[0])
+	s := transcriptOf(shop.caller)
+	s.run("migrate outbox dlq queues --apply")
+	shop.exec(`INSERT INTO sekali_consumers (name, service, queue, key_rule, mode) VALUES
+		('bank.shop', 'shop', '/kafka/bank.shop', 'header:event_id', 'enforce'),
+		('old.shop', 'shop', '/kafka/old.shop', 'header:event_id', 'enforce')`)
+	shop.exec("INSERT INTO processed_messages (consumer_name, message_key) VALUES ('old.shop', 'a')")
+	shop.exec(`INSERT INTO sekali_offsets (broker, queue, part, topic, topic_id, first_offset, next_offset, stopped,
+		found_topic_id, found_group, found_start, found_end, version, updated_at, own_group, old_group, old_offset) VALUES
+		('kafka', 'bank.shop', 0, 'bank', 'a', 2, 5, 'old-group-moved', 'a', 7, 0, 9, 1, unixepoch() * 1000, 'new', 'old', 2)`)
+
+	s.run(
+		"inbox copy-claims old.shop bank.shop --why x", "inbox copy-claims old.shop bank.shop --why x --yes",
+		"inbox retire old.shop --why x --yes",
+		"inbox retire old.shop --leave-behind --why x --yes",
+		"inbox retire old.shop --leave-behind --why x --yes # again",
+		"offsets list", "offsets accept bank.shop old-group-moved --why x --yes",
+		"offsets hand-back old.shop --why x", "offsets hand-back bank.shop --why x", "status # requested",
+	)
+	shop.exec("UPDATE sekali_offsets SET stopped = 'handed-back'")
+	s.run("status # handed back", "offsets take-over bank.shop --why x", "actions")
+
+	s.facts.Check(t, "testdata/released/handback.txt")
+}
+
+func TestReleasedOutputOfOffsetsSet(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+
+	shop := newKafkaShop(t, 1, 0)
+	shop.useCluster(shop.url)
+	shop.finish(3)
+	s := transcriptOf(shop.caller)
+	s.vars["NAME"] = shop.consumer()
+
+	s.run(
+		"offsets set $NAME --why x", "offsets set $NAME --to oldest --rebuild --dry-run",
+		"offsets set $NAME --to oldest --rebuild --why x --yes # not paused",
+	)
+	shop.operate("pause")
+	s.run("offsets set $NAME --to oldest --rebuild --why x --yes", "actions")
+
+	s.facts.Check(t, "testdata/released/offsets.txt")
+}

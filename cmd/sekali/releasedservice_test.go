@@ -190,6 +190,8 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		"offsets": partitionOut{}, "status, endpoint": endpointOut{}, "status, notice": health.Notice{},
 		"status, restarts": health.Restarts{}, "status, unread topic": health.UnreadTopic{},
 		"status .notices[]": history.Notice{}, "status, blocked group": queued.Blocked{},
+		"status .hand_back": queues.HandBack{}, "status, retired": health.RetiredConsumer{},
+		"offsets set": moveOut{}, "offsets hand-back": handBackOut{},
 	} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
 			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag != "" && tag != "-" {

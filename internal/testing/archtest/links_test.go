@@ -73,7 +73,7 @@ func TestEachHiddenLinkIsListed(t *testing.T) {
 }
 
 func TestEachHiddenLinkNamesAReleasedDeclaration(t *testing.T) {
-	released := read(t, "internal/testing/apicheck/released/39ef692b.txt")
+	released := read(t, "internal/testing/apicheck/released/bc2cf063.txt")
 
 	for name, link := range links {
 		_, api, _ := strings.Cut(released, "-- "+path.Join(module, link.in)+" --")
