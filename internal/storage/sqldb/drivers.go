@@ -127,7 +127,9 @@ func ReportsRollback(conn any) (known bool) {
 func (c *Conn) StaysOnFirstHost() (stays bool) {
 	_ = c.Raw(func(conn any) error {
 		layers(conn, func(v reflect.Value) {
-			stays = stays || unlimited(field(v, "cfg"), "Multi") || unlimited(field(v, "config"), "Fallbacks")
+			pq := field(v, "cfg")
+			pgx := field(v, "config")
+			stays = stays || unlimited(pq, "Multi") || unlimited(pgx, "Fallbacks") || unlimitedConnect2(pgx)
 		})
 		return nil
 	})

@@ -58,7 +58,7 @@ func pgxConnector(v reflect.Value, depth int) reflect.Value {
 	return reflect.Value{}
 }
 
-// isUserHook reports whether v is a func other than the empty default of pgx's adapter. The default is known by its
+// isUserHook reports whether v is a func other than the empty defaults of pgx's adapter. A default is known by its
 // file, because inlining changes the name of a closure.
 func isUserHook(v reflect.Value) bool {
 	if v.Kind() != reflect.Func || v.IsNil() {
@@ -66,5 +66,5 @@ func isUserHook(v reflect.Value) bool {
 	}
 
 	file, _ := runtime.FuncForPC(v.Pointer()).FileLine(v.Pointer())
-	return !strings.HasSuffix(file, "/stdlib/sql.go")
+	return !strings.HasSuffix(file, "/stdlib/sql.go") && !strings.HasSuffix(file, "/stdlib/connect2.go")
 }

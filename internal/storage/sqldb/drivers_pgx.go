@@ -3,7 +3,9 @@ package sqldb
 import (
 	"context"
 	"database/sql"
+	"os"
 	"reflect"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -45,6 +47,24 @@ func resetPgxPool(db *sql.DB) {
 	if stat, ok := reflect.TypeAssert[pgxStat](read.Call(nil)[0]); ok && stat.IdleConns() > 0 {
 		pool.Reset()
 	}
+}
+
+// These match a connection string in both of its forms, URL and keywords.
+var (
+	severalHosts   = regexp.MustCompile(`^\w+://([^/?]*@)?[^/?@]*,[^/?@]*([/?]|$)|(^|[\s?&])host(addr)?\s*=\s*[^\s&]*,`)
+	connectTimeout = regexp.MustCompile(`(^|[\s?&])connect_timeout\s*=\s*'?[1-9]`)
+)
+
+// unlimitedConnect2 reports whether a connection of pgx.Connect2 has several hosts and no connect_timeout. Its
+// configuration keeps only the connection string, so settings in a service file are not seen.
+func unlimitedConnect2(config reflect.Value) bool {
+	text := field(config, "Connect2String")
+	if text.Kind() != reflect.String {
+		return false
+	}
+
+	limited := connectTimeout.MatchString(text.String()) || os.Getenv("PGCONNECT_TIMEOUT") != ""
+	return !limited && severalHosts.MatchString(text.String())
 }
 
 // pgxTypes is a *pgtype.Map.

@@ -45,6 +45,14 @@ func TestOpenWarnsOfAHookThatMaySetTheTenant(t *testing.T) {
 	})
 	config := *connects.Config().ConnConfig
 	resets := stdlib.GetConnector(config, stdlib.OptionResetSession(hook))
+	resets2 := stdlib.Options2{ResetSession: hook}
+	newPool2 := func(options pgxpool.Options) *pgxpool.Pool {
+		pool, err := pgxpool.New2(t.Context(), url, options)
+		testkit.Must(t, err)
+		t.Cleanup(pool.Close)
+		return pool
+	}
+	prepares2 := newPool2(pgxpool.Options{PrepareConn: prepares.Config().PrepareConn})
 	testkit.Must(t, pgxinbox.Migrate(t.Context(), connects, pgxinbox.Config{}))
 
 	for name, c := range map[string]struct {
@@ -62,6 +70,11 @@ func TestOpenWarnsOfAHookThatMaySetTheTenant(t *testing.T) {
 		"adapter with AfterConnect": {db: adapted(stdlib.OpenDB(config, stdlib.OptionAfterConnect(hook)))},
 		"adapter by name":           {db: adapted(testkit.Pool(t, "pgx", url))},
 		"adapter allowed":           {db: adapted(sql.OpenDB(resets)), allowed: true},
+		"New2":                      {db: native(newPool2(pgxpool.Options{}))},
+		"New2 with PrepareConn":     {db: native(prepares2), hook: "PrepareConn"},
+		"OpenDB2":                   {db: adapted(stdlib.OpenDB2(url, stdlib.Options2{}))},
+		"OpenDB2 with ResetSession": {db: adapted(stdlib.OpenDB2(url, resets2)), hook: "OptionResetSession"},
+		"GetConnector2, wrapped":    {db: adapted(sql.OpenDB(&tracedConnector{stdlib.GetConnector2(url, stdlib.Options2{})}))},
 	} {
 		t.Run(name, func(t *testing.T) {
 			defer c.db.Pool.Close()

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -72,9 +73,14 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	if err == nil && !c.NoShortcuts {
 		c.NoShortcuts, err = postgres.BehindPgpool(ctx, db)
 	}
+	var prepares bool
+	if err == nil {
+		prepares, err = keepsStatements(ctx, db)
+	}
 	err = errors.Join(err, db.Close())
 	store := newStore(pool, t, c, server)
 	store.idle = idle
+	store.prepares = prepares
 	if err == nil {
 		err = store.Ready(ctx, "pgxinbox")
 	}
@@ -82,6 +88,19 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 		return nil, sqlstore.OpenError(opOpen, postgres.Class, err)
 	}
 	return inbox.New(store, c.Config)
+}
+
+// keepsStatements reports whether the pool has the default exec mode of pgx. It asks a connection, because the pool's
+// configuration lacks the mode after pgxpool.New2, and BeforeConnect can change it.
+func keepsStatements(ctx context.Context, db *sql.DB) (bool, error) {
+	conn, err := sqldb.Postgres.Connect(ctx, db)
+	if err != nil {
+		return false, err
+	}
+	defer conn.Release(nil)
+
+	adapter, ok := conn.Driver.(*stdlib.Conn)
+	return ok && adapter.Conn().Config().DefaultQueryExecMode == pgx.QueryExecModeCacheStatement, nil
 }
 
 func (c Config) table() (sqlstore.Table, error) {

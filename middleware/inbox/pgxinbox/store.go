@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
@@ -62,7 +61,6 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 	return &store{
 		size: int(config.MaxConns), Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit,
 		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim], shortcuts: !c.NoShortcuts,
-		prepares: config.ConnConfig.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement,
 		rules: &join.Rules{
 			Database: pool, Strays: join.StraysOf(pool), Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
 			Isolation: join.Isolation{Declared: levels[c.Isolation], Pool: server.Isolation},

@@ -12,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5/pgxpool"
+	"github.com/jackc/pgx/v5/stdlib"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -64,15 +65,26 @@ func newService(t *testing.T, driver, dsn string, deadline time.Duration) *servi
 }
 
 func database(t *testing.T, driver, dsn string) inbox.Database {
-	if driver == "pgxpool" {
-		pool, err := pgxpool.New(t.Context(), dsn)
+	native := func(pool *pgxpool.Pool, err error) inbox.Database {
 		testkit.Must(t, err)
 		d := pgxinbox.Database(pool, pgxinbox.Config{})
 		t.Cleanup(func() { d.Pool.Close(); pool.Close() })
 		return d
 	}
 
-	db := testinbox.Open(t, driver, dsn)
+	var db *sql.DB
+	switch driver {
+	case "pgxpool":
+		return native(pgxpool.New(t.Context(), dsn))
+	case "New2":
+		return native(pgxpool.New2(t.Context(), dsn, pgxpool.Options{}))
+	case "OpenDB2":
+		db = stdlib.OpenDB2(dsn, stdlib.Options2{})
+		t.Cleanup(func() { db.Close() })
+	default:
+		db = testinbox.Open(t, driver, dsn)
+	}
+
 	db.SetMaxOpenConns(2)
 	if driver == "mysql" {
 		return mysqlinbox.Database(db, mysqlinbox.Config{})

@@ -39,9 +39,10 @@ func TestEveryDriverSurvivesAFailover(t *testing.T) {
 		testkit.Must(t, outbox.Migrate(t.Context(), d.Pool))
 	}
 
+	drivers := map[string]string{"postgres": pg, "pgx": pg, "OpenDB2": pg, "pgxpool": pg, "New2": pg, "mysql": maria}
 	var all sync.WaitGroup
 	for _, lane := range lanes {
-		for driver, dsn := range map[string]string{"postgres": pg, "pgx": pg, "pgxpool": pg, "mysql": maria} {
+		for driver, dsn := range drivers {
 			all.Go(func() {
 				for name, run := range lane {
 					t.Run(driver+"/"+name, func(t *testing.T) { run(t, driver, dsn) })
@@ -153,7 +154,16 @@ func missingTimeout(t *testing.T, driver, dsn string) {
 	both := fmt.Sprintf("host=127.0.0.1,127.0.0.1 port=%d,%s user=%s password='%s' dbname=%s sslmode=disable",
 		c.Port, second, c.User, c.Password, c.Database)
 
-	for dsn, want := range map[string]bool{s.dsn: false, both: true, both + " connect_timeout=30": false} {
+	cases := map[string]bool{s.dsn: false, both: true, both + " connect_timeout=30": false}
+	if driver != "postgres" { // only pgx takes a list of hosts before the path
+		first := fmt.Sprintf(":%d", c.Port)
+		url := strings.Replace(s.dsn, first, first+",127.0.0.1:"+second, 1)
+		cases[url] = true
+		cases[url+"&connect_timeout=30"] = false
+		cases[s.dsn+"&application_name=a,b"] = false
+	}
+
+	for dsn, want := range cases {
 		conn, err := sqldb.Postgres.Connect(t.Context(), database(t, driver, dsn).Pool)
 		testkit.Must(t, err)
 		if got := conn.StaysOnFirstHost(); got != want {
