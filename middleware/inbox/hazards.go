@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/contention"
@@ -105,6 +106,9 @@ func (b *Inbox) reportHazards(ctx context.Context, all []contention.Hazard) {
 func (b *Inbox) explain(h contention.Hazard, tables string) (cause, fix string) {
 	rules := b.traffic.rules.Load()
 	serializable, readCommitted := rules.Declarations()
+	if rules.LocksGaps() {
+		serializable += " (plain reads then lock)"
+	}
 	fix = "set " + serializable
 
 	reader, writer := "the handler", fmt.Sprintf("consumer %q", h.Writer.Consumer)
@@ -133,6 +137,11 @@ func (b *Inbox) explain(h contention.Hazard, tables string) (cause, fix string) 
 		fix = "send the statements of the batch through App.DB, which gives them the level of Isolation"
 	}
 
-	return cause, fix + "; if all handlers are right as they are, set " + readCommitted +
+	fix += "; if all handlers are right as they are, set " + readCommitted +
 		" (as when the broker groups messages by the row's key; see docs/guides/adopting.md)"
+	if rules.LocksGaps() {
+		fix += "; " + advice.WithoutGapLocks
+	}
+
+	return cause, fix
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"sync/atomic"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -44,8 +45,7 @@ func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 	}
 
 	if r.plan.level.raise(level) {
-		r.inbox.config.Logger.InfoContext(r.caller, "this consumer now runs at "+level.String()+", because "+reason+
-			": to choose the level yourself, set Config.Isolation", "consumer", r.claim.Consumer)
+		r.logRaise(level, reason)
 	}
 	if level > r.tx.Isolation {
 		r.raised.Store(true)
@@ -53,12 +53,34 @@ func (r *run) Raise(level sql.IsolationLevel, reason string) error {
 	return &Error{Op: "join", Class: driver.Transient, Err: fmt.Errorf("the run is repeated at %s, because %s", level, reason)}
 }
 
+// logRaise warns if the new level can make other transactions fail, which the consumer itself would never notice.
+func (r *run) logRaise(level sql.IsolationLevel, reason string) {
+	log := r.inbox.config.Logger.With("consumer", r.claim.Consumer)
+	text := "this consumer now runs at " + level.String() + ", because " + reason
+
+	rules := rulesOf(r.inbox.store)
+	if rules != nil && rules.LocksGaps() && rules.Isolation.ExceededBy(level) {
+		log.WarnContext(r.caller, text+": its plain reads now lock, so other code that writes those rows can get deadlocks",
+			"fix", "if your repositories lock what they read and write back, "+advice.DeclareForRowLocks)
+		return
+	}
+
+	log.InfoContext(r.caller, text+": to choose the level yourself, set Config.Isolation")
+}
+
 // warnIfRaised says what a level costs that no one has asked for. Call it after a conflict.
 func (r *run) warnIfRaised() {
-	rules, level := r.joined.Rules(), r.tx.Isolation
-	if rules != nil && r.tx.Repeatable && level > max(rules.Isolation.Declared, rules.Isolation.Pool) {
-		_, readCommitted := rules.Declarations()
-		r.Warn("runs conflict and are repeated, because this consumer was raised to " + level.String() + " for the sake of " +
-			"its repositories: if they lock what they read and write back, set " + readCommitted + " in the store's Config")
+	rules := r.joined.Rules()
+	level := r.tx.Isolation
+	if rules == nil || !r.tx.Repeatable || !rules.Isolation.ExceededBy(level) {
+		return
 	}
+
+	_, readCommitted := rules.Declarations()
+	fix := "set " + readCommitted + " in the store's Config"
+	if rules.LocksGaps() {
+		fix = advice.DeclareForRowLocks
+	}
+	r.Warn("runs conflict and are repeated, because this consumer was raised to " + level.String() + " for the sake of " +
+		"its repositories: if they lock what they read and write back, " + fix)
 }

@@ -89,6 +89,13 @@ func (r *Rules) SeemsSafe(level Level) bool {
 	return level == sql.LevelRepeatableRead && r.Words.Dialect == sqldb.MySQL
 }
 
+// LocksGaps reports whether the database is MySQL or MariaDB. Above READ COMMITTED, their locks also cover missing rows,
+// and at SERIALIZABLE, plain reads lock.
+func (r *Rules) LocksGaps() bool { return r.Words.Dialect == sqldb.MySQL }
+
+// ExceededBy reports whether a level is higher than the declared level, and than the pool's default.
+func (i Isolation) ExceededBy(level Level) bool { return level > max(i.Declared, i.Pool) }
+
 // Declarations returns the code with which a user of this store declares the two usual levels.
 func (r *Rules) Declarations() (serializable, readCommitted string) {
 	prefix, store := "sql.Level", "pginbox"

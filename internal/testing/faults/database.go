@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // dialect is what the kit must know about a database.
@@ -33,6 +35,8 @@ type dialect struct {
 	// goesOn: a transaction can go on after an error.
 	goesOn bool
 	insert string // between the columns and SELECT
+	// lockAdvice follows the advice to use FOR UPDATE.
+	lockAdvice string
 	// waiting reports whether a transaction waits for a lock. It is nil if transactions never overlap.
 	waiting func(ctx context.Context, d *database) (bool, error)
 }
@@ -70,6 +74,7 @@ var dialects = map[string]dialect{
 	},
 	"mysql": {
 		drivers: []string{"mysql"}, goesOn: true, name: mysqlName, waiting: waitsInInnoDB,
+		lockAdvice: " With FOR UPDATE, also " + advice.DeclareForRowLocks + ".",
 		tables: "SELECT concat('`', t.table_name, '`'), t.table_name, concat('`', c.column_name, '`'), '' FROM information_schema.tables t " +
 			"JOIN information_schema.columns c ON c.table_schema = DATABASE() AND c.table_name = t.table_name " +
 			"WHERE t.table_schema = DATABASE() AND t.table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') " +

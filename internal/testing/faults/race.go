@@ -272,7 +272,7 @@ func (r *race) lostUpdate(first int, g *gate, changes []change) *finding {
 		headline: "Before " + held + ", it relies on rows that another message has changed in the meantime.",
 		advice: "Two messages at once give a result that no order of them gives, one after the other. Let the database " +
 			"compute (SET n = n - 1), lock what you read with SELECT ... FOR UPDATE, or add a unique constraint. " +
-			"Concurrency: 1 does not help as soon as two instances run.",
+			"Concurrency: 1 does not help as soon as two instances run." + r.database.lockAdvice,
 		statement: g.request.statement,
 		changes:   changes,
 		found: fmt.Sprintf("%s\n  was held before %s. Meanwhile, another instance ran\n  %s",

@@ -23,7 +23,7 @@ import (
 func TestALostUpdateIsFoundOnMariaDB(t *testing.T) {
 	t.Parallel()
 	got := reported(t, on(t, "mariadb", reserving(readThenWrite(""))), twoOrders()...)
-	mentions(t, got, lineOf(t, "the read"), "reads without a lock", "FOR UPDATE", "n=9", "n=8")
+	mentions(t, got, lineOf(t, "the read"), "reads without a lock", "FOR UPDATE", "n=9", "n=8", "sql.LevelReadCommitted", "unique key")
 }
 
 func TestSQLiteSaysThatItHasNoRaces(t *testing.T) {

@@ -166,7 +166,14 @@ func TestSafeRepositoriesGetNoWarning(t *testing.T) {
 			in.post(r, o)
 			w.settle()
 		}
-		if in.log.Count("level=WARN") != 1 || in.log.Count("neither Concurrency nor Isolation") != 1 {
+		raised := 0
+		if w.store == mariaDB {
+			raised = 2 // the locking read raises the queue's consumer and the endpoint
+		}
+		if n := in.log.Count("plain reads now lock"); n != raised {
+			t.Errorf("%d warnings about the raised level, want %d", n, raised)
+		}
+		if in.log.Count("level=WARN") != 1+raised || in.log.Count("neither Concurrency nor Isolation") != 1 {
 			t.Errorf("log:\n%s", in.log)
 		}
 	}, libPQ, pgxNative, mariaDB)
