@@ -27,6 +27,8 @@ const (
 	Format4 Version = "412048956cd7844e810bf3f1b82695b80b307e32"
 	// Format5 is the release that wrote storage format 5.
 	Format5 Version = "39ef692bc7109f87e5da2e00193ca4bd85167463"
+	// Format6 is the release that wrote storage format 6.
+	Format6 Version = "bc2cf06311be3791f44345d9eabcd832f70608ab"
 	// Checkout is the working tree, with its uncommitted changes.
 	Checkout Version = "checkout"
 )

@@ -101,6 +101,15 @@ func continueRecovery(t *testing.T, r recording) {
 
 	c, service := s.Services()
 	restore := replay.Recovery{Restored: []string{"shop"}, At: restoredAt(t, d), Wait: time.Minute}
+	if r.release == recovering6 { // it has a mark that an operator must accept
+		log := new(testkit.Log)
+		c.Logger = log.Logger()
+		if replay.Recover(t.Context(), c, restore, shop.Note, service) == nil {
+			t.Error("the recovery has succeeded although events were sent late")
+		}
+		testkit.Says(t, log.String(), "newer events may have overtaken them")
+		restore.Skip = []string{"overtaken"}
+	}
 	shop.Must(t, replay.Recover(t.Context(), c, restore, shop.Note, service))
 	awaitEffects(t, s, []string{"deferred 0"})
 

@@ -9,9 +9,11 @@ import (
 )
 
 // The tests of format 4 cover these programs in make test-full.
-func TestProgramsOnRabbitMQOfFormat5Continue(t *testing.T) {
-	beforeAndAfterMigrate(t, release5, func(t *testing.T, r recording, d shop.Database) { r.checkAll(t, d, shop.VirtualHost) })
-	beforeAndAfterMigrate(t, release5+"/service", continueService)
-	beforeAndAfterMigrate(t, release5+"/kept", continueKept)
-	eachRecording(t, release5+"/recovering", continueRecovery)
+func TestProgramsOnRabbitMQOfFormat5Continue(t *testing.T) { continueOnRabbitMQ(t, release5) }
+
+func continueOnRabbitMQ(t *testing.T, release string) {
+	beforeAndAfterMigrate(t, release, func(t *testing.T, r recording, d shop.Database) { r.checkAll(t, d, shop.VirtualHost) })
+	beforeAndAfterMigrate(t, release+"/service", continueService)
+	beforeAndAfterMigrate(t, release+"/kept", continueKept)
+	eachRecording(t, release+"/recovering", continueRecovery)
 }

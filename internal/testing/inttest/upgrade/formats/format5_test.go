@@ -15,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format5"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 )
 
 // loadKafka restores the topics. A new cluster has other topic IDs, which the files of the returned recording have, too.
@@ -38,6 +37,14 @@ func (r recording) loadKafka(t *testing.T) (recording, *format5.Kafka) {
 	return r, k
 }
 
+// onKafka is beforeAndAfterMigrate for a recording with topics.
+func onKafka(t *testing.T, release string, test func(recording, *testing.T, shop.Database, *format5.Kafka)) {
+	eachSchema(t, release, func(t *testing.T, r recording) {
+		r, k := r.loadKafka(t)
+		test(r, t, r.loadTables(t), k)
+	})
+}
+
 func TestLanesOfFormat5ContinueWithoutMigrate(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
@@ -51,11 +58,9 @@ func TestLanesOfFormat5ContinueAfterMigrate(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	eachRecording(t, lanes5, func(t *testing.T, r recording) {
+		r.migrated = true
 		r, k := r.loadKafka(t)
-		d := r.loadTables(t)
-		migrate(t, d)
-		shop.Must(t, sqlqueue.Migrate(t.Context(), d.DB))
-		r.continueLanes(t, d, k)
+		r.continueLanes(t, r.loadTables(t), k)
 	})
 }
 

@@ -1,6 +1,7 @@
 package formats
 
 import (
+	"bytes"
 	"database/sql"
 	"encoding/json"
 	"os"
@@ -21,6 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format4"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -32,6 +34,7 @@ const (
 	release3 = "dcf7982"
 	release4 = "41204895"
 	release5 = "39ef692b"
+	release6 = "bc2cf063"
 
 	// The recordings of the program in shop/format3.
 	service3 = release3 + "/service"
@@ -39,16 +42,21 @@ const (
 	// The recordings of the program in shop/format4.
 	kept4       = release4 + "/kept"
 	recovering4 = release4 + "/recovering"
+	recovering6 = release6 + "/recovering"
 	// The recording of the program in shop/format5.
 	lanes5 = release5 + "/lanes"
+	// The recordings of the programs in shop/format6.
+	watermill6 = release6 + "/watermill"
+	takeover6  = release6 + "/takeover"
 )
 
-var releases = []string{release1, release2, release3, release4, release5}
+var releases = []string{release1, release2, release3, release4, release5, release6}
 
 // recording is what one release left on one database.
 type recording struct {
 	release, driver string
 	backdated       bool              // see backdate
+	migrated        bool              // loadTables also runs all migrations
 	topicIDs        *strings.Replacer // see loadKafka; nil without Kafka
 }
 
@@ -56,7 +64,7 @@ func eachRecording(t *testing.T, release string, test func(t *testing.T, r recor
 	for _, driver := range testkit.Sample(t, shop.Drivers...) {
 		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
 			t.Parallel()
-			backdated := slices.Contains([]string{"kept", "recovering", "lanes"}, path.Base(release))
+			backdated := slices.Contains([]string{"kept", "recovering", "lanes", "watermill", "takeover"}, path.Base(release))
 			test(t, recording{release: release, driver: driver, backdated: backdated})
 		})
 	}
@@ -107,8 +115,17 @@ func (r recording) loadTables(t *testing.T) shop.Database {
 	db, err := sql.Open(r.driver, dsn)
 	shop.Must(t, err)
 	defer db.Close()
-	_, err = db.Exec(testkit.PortableDump(r.file(t, ".sql")))
+	dump := r.file(t, ".sql")
+	_, err = db.Exec(testkit.PortableDump(dump))
 	shop.Must(t, err)
+
+	if r.migrated {
+		migrate(t, d)
+		format4.Migrate(t, d)
+		if bytes.Contains(dump, []byte("sekali_queued")) {
+			shop.Must(t, sqlqueue.Migrate(t.Context(), d.DB))
+		}
+	}
 	return d
 }
 
@@ -159,16 +176,16 @@ func (r recording) loadServiceQueues(t *testing.T, s *shop.Shop) {
 
 // beforeAndAfterMigrate runs a test on the tables as the release left them, and on migrated tables.
 func beforeAndAfterMigrate(t *testing.T, release string, test func(t *testing.T, r recording, d shop.Database)) {
+	eachSchema(t, release, func(t *testing.T, r recording) { test(t, r, r.loadTables(t)) })
+}
+
+func eachSchema(t *testing.T, release string, test func(t *testing.T, r recording)) {
 	for _, tables := range []string{"released", "migrated"} {
 		t.Run(tables, func(t *testing.T) {
 			t.Parallel()
 			eachRecording(t, release, func(t *testing.T, r recording) {
-				d := r.loadTables(t)
-				if tables == "migrated" {
-					migrate(t, d)
-					format4.Migrate(t, d)
-				}
-				test(t, r, d)
+				r.migrated = tables == "migrated"
+				test(t, r)
 			})
 		})
 	}

@@ -60,7 +60,12 @@ func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
 	byFormat5 := []sent{zipped("11", "12"), plain("12", "u"), plain("14", "v"), zipped("13", "14")}
 	format5("ran ran ran ran", byFormat5...)
 
-	for _, s := range slices.Concat(all, byFormat4, byFormat5) {
+	format6 := build(release.Format6)
+	format6("duplicate duplicate duplicate duplicate duplicate duplicate duplicate", all...)
+	byFormat6 := []sent{zipped("15", "16"), plain("16", "w"), plain("18", "x"), zipped("17", "18")}
+	format6("ran ran ran ran", byFormat6...)
+
+	for _, s := range slices.Concat(all, byFormat4, byFormat5, byFormat6) {
 		r.ran(0, r.send(s))
 	}
 }

@@ -41,6 +41,8 @@ func TestContentPrintsAreSharedWithFormat4(t *testing.T) { sharePrints(t, releas
 
 func TestContentPrintsAreSharedWithFormat5(t *testing.T) { sharePrints(t, release.Format5) }
 
+func TestContentPrintsAreSharedWithFormat6(t *testing.T) { sharePrints(t, release.Format6) }
+
 func sharePrints(t *testing.T, v release.Version) {
 	program := release.Build(t, v, "testdata/old")
 

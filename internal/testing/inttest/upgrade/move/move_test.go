@@ -17,10 +17,14 @@ func TestAStackMovesToAServiceAndBack(t *testing.T) {
 	t.Chdir("../..")
 	const shop = "./upgrade/move/shop"
 	checkout := release.BuildInModule(t, release.Checkout, shop, "long")
-	released := release.BuildInModule(t, release.Format5, shop, "long,released")
 	cli := release.BuildInModule(t, release.Checkout, "github.com/sekali-mq/sekali/cmd/sekali", "")
 
-	for version, stack := range map[release.Version]string{release.Format5: released, release.Checkout: checkout} {
+	stacks := map[release.Version]string{release.Checkout: checkout}
+	for _, version := range []release.Version{release.Format5, release.Format6} {
+		stacks[version] = release.BuildInModule(t, version, shop, "long,released")
+	}
+
+	for version, stack := range stacks {
 		for name, on := range map[string]func(*testing.T) site{"amqp": onRabbitMQ, "kafka": onKafka} {
 			t.Run(version.Short()+"/"+name, func(t *testing.T) {
 				t.Parallel()

@@ -20,7 +20,17 @@ const (
 
 func TestOldAndNewShareBlockedLanes(t *testing.T) {
 	t.Parallel()
-	old := build{"old", release.Build(t, release.Format5, "bank")}
+	eachOldBank(t, shareLanesOnEachBroker)
+}
+
+// eachOldBank runs a test with each release that stores lanes.
+func eachOldBank(t *testing.T, test func(t *testing.T, old build)) {
+	for _, from := range []release.Version{release.Format6, release.Format5} {
+		t.Run(from.Short(), func(t *testing.T) { test(t, build{"old", release.Build(t, from, "bank")}) })
+	}
+}
+
+func shareLanesOnEachBroker(t *testing.T, old build) {
 	head := build{"new", release.Build(t, release.Checkout, "bank")}
 	postgres := databases[1]
 	mariaDB := databases[2]

@@ -7,15 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
-
-	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
 )
 
 // The released instance has newer records in memory, which must not run before the older ones.
-func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) {
+func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) { eachOldBank(t, rebuildProjection) }
+
+func rebuildProjection(t *testing.T, old build) {
 	mariaDB := databases[2]
 	b := newBank(t, kafkaTopic, mariaDB)
-	old := build{"old", release.Build(t, release.Format5, "bank")}
 	cli := filepath.Join(t.TempDir(), "sekali")
 	compile := exec.CommandContext(t.Context(), "go", "build", "-C", "../../../../..", "-o", cli, "./cmd/sekali")
 	if out, err := compile.CombinedOutput(); err != nil {

@@ -1,4 +1,4 @@
-// Bank is the program that the test of shared lanes builds against 39ef692b and against the checkout. Its handler reads
+// Bank is the program that the test of shared lanes builds against a release and against the checkout. Its handler reads
 // and then writes without a lock, so only the lanes keep its books right.
 //
 // A line on standard input makes it kill itself within a stored lane, and the end of standard input stops it gracefully.

@@ -129,9 +129,15 @@ func (s *Service) RedriveKeys(keys ...string) {
 // Edit runs a transaction on the tables of the queues, in SQL that suits each database.
 func (s *Service) Edit(edit func(q *sqldb.Tx)) {
 	s.t.Helper()
-	db, err := queued.Open(s.t.Context(), s.DB, slog.New(slog.DiscardHandler))
-	shop.Must(s.t, err)
-	shop.Must(s.t, db.Write(s.t.Context(), func(q *sqldb.Tx) error {
+	Edit(s.t, s.Database, edit)
+}
+
+// Edit is [Service.Edit] without a service.
+func Edit(t testing.TB, d shop.Database, edit func(q *sqldb.Tx)) {
+	t.Helper()
+	db, err := queued.Open(t.Context(), d.DB, slog.New(slog.DiscardHandler))
+	shop.Must(t, err)
+	shop.Must(t, db.Write(t.Context(), func(q *sqldb.Tx) error {
 		edit(q)
 		return nil
 	}))
@@ -145,18 +151,23 @@ func (s *Service) SetDue(lane string, wait time.Duration) {
 	})
 }
 
-// View adds the positions, and the stored rows as operators find them.
+// View adds the positions and the stored rows.
 func (s *Service) View() shop.View {
 	s.t.Helper()
 	v := s.Shop.View()
 	s.Edit(func(q *sqldb.Tx) { shop.Add(v, "position", offsets.All(q)) })
+	AddRows(s.t, v, s.Database, s.App)
+	return v
+}
 
-	for _, stored := range s.Column(s.t, "SELECT DISTINCT event_id FROM sekali_queued") {
+// AddRows adds the stored rows as operators find them.
+func AddRows(t testing.TB, v shop.View, d shop.Database, app *service.App) {
+	t.Helper()
+	for _, stored := range d.Column(t, "SELECT DISTINCT event_id FROM sekali_queued") {
 		key, err := url.QueryUnescape(stored)
-		shop.Must(s.t, err)
-		rows, err := s.App.Outbox().Unsent(s.t.Context(), key)
-		shop.Must(s.t, err)
+		shop.Must(t, err)
+		rows, err := app.Outbox().Unsent(t.Context(), key)
+		shop.Must(t, err)
 		shop.Add(v, "row "+key, rows)
 	}
-	return v
 }

@@ -107,6 +107,9 @@ func writeSent(t *testing.T, s *format4.Service) {
 	s.AwaitRows(0, "SELECT id FROM sekali_outbox")
 }
 
+// markRecovery adds what later formats store about a recovery.
+var markRecovery = func(*testing.T, shop.Database) {}
+
 // TestWriteRecovering stops a recovery while a replayed message waits for its retry, and a new message is deferred.
 func TestWriteRecovering(t *testing.T) {
 	recordFormat4(t, "recovering", func(t *testing.T, base *shop.Shop) *format4.Service {
@@ -136,6 +139,7 @@ func TestWriteRecovering(t *testing.T) {
 		s.AwaitRows(1, "SELECT id FROM sekali_outbox_later")
 		s.AwaitRows(1, "SELECT id FROM sekali_restores WHERE phase = 'replay'")
 		stop()
+		markRecovery(t, s.Database)
 		return s
 	})
 }

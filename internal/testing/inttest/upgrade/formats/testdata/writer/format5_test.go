@@ -21,8 +21,6 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-var recorderOf = history.Of
-
 const crashStatus = 7
 
 func TestWriteLanes(t *testing.T) {
@@ -143,7 +141,7 @@ func TestCrash(t *testing.T) {
 
 // writeHistory leaves a notice, the depth of a queue, and a queue without a consumer.
 func writeHistory(t *testing.T, s *format5.Service) {
-	r := history.Of(s.App.Inbox())
+	r := recorderOf(s.App.Inbox())
 	r.Notify(history.Notice{Consumer: "payments.shop", Text: "updates can be lost"})
 	r.Sample("payments.shop", history.Sample{Waiting: 500, MaxDelay: time.Minute, At: time.Now()})
 	r.Flush(t.Context())
