@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql"
 	"net/url"
+	"os"
+	"strings"
 	"testing"
 
 	"github.com/go-sql-driver/mysql"
@@ -64,6 +66,20 @@ func NewMariaDBDatabase(t testing.TB) string {
 	dsn := newMariaDBDatabase(t, server, name)
 	t.Cleanup(func() { mariaDBExec(t, server, "DROP DATABASE IF EXISTS "+name) })
 	return dsn
+}
+
+// NewMySQLDatabase is [NewMariaDBDatabase] for a test that needs MySQL itself. On MariaDB it skips the test, or fails it
+// if SEKALI_VERSIONS says that this run is meant for MySQL.
+func NewMySQLDatabase(t testing.TB) string {
+	t.Helper()
+	if IsMariaDB(t) {
+		if strings.Contains(os.Getenv("SEKALI_VERSIONS"), "mysql-server") {
+			t.Fatalf("%s names a MariaDB, but this run is meant for MySQL", variables[mariaDB])
+		}
+		t.Skip(`needs MySQL, as in "make test-mysql"`)
+	}
+
+	return NewMariaDBDatabase(t)
 }
 
 func newMariaDBDatabase(t testing.TB, server, name string) string {

@@ -3,21 +3,15 @@ package contract
 import (
 	"fmt"
 	"log/slog"
-	"sync"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/sekali-mq/sekali/examples/brokers/kafka"
-	"github.com/sekali-mq/sekali/examples/brokers/postgres"
-	"github.com/sekali-mq/sekali/examples/brokers/servers"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/activemq"
 	"github.com/sekali-mq/sekali/router/artemis"
-	"github.com/sekali-mq/sekali/router/pubsub"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -82,34 +76,6 @@ func (s *server) createExclusiveQueue(t *testing.T, name string) {
 	s.exclusive = true
 	testkit.ManageArtemis(t, s.address, "broker", "createQueue",
 		fmt.Sprintf(`{"name":%q,"address":%[1]q,"routing-type":"ANYCAST","exclusive":true}`, name))
-}
-
-// startPostgres starts a server that has only the topics.
-func startPostgres(t *testing.T) *server {
-	private := testkit.Start(t, "postgres")
-
-	return &server{
-		address: private.NewDatabase(), connect: postgres.Open, oneAtATime: true, stalls: true,
-		down: private.Kill, up: private.Start,
-	}
-}
-
-func startKafkaFake(t *testing.T) *server {
-	k, err := servers.StartKafka()
-	testkit.Must(t, err)
-	t.Cleanup(k.Stop)
-
-	var generations sync.Map // by group
-	k.Cluster.ControlKey(int16(kmsg.SyncGroup), func(r kmsg.Request) (kmsg.Response, error, bool) {
-		request := r.(*kmsg.SyncGroupRequest)
-		generations.Store(request.Group, int(request.Generation))
-		return nil, nil, false
-	})
-
-	return &server{address: k.Address(), connect: kafka.Open, oneAtATime: true, stalls: true, generation: func(queue string) int {
-		n, _ := generations.LoadOrStore(pubsub.PrivateName(queue), 0)
-		return n.(int)
-	}}
 }
 
 func rabbitMQServer(url string, pubSub bool) *server {

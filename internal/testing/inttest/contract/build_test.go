@@ -30,7 +30,9 @@ var (
 	cliPath = builtOnce("sekali", func(output string) error {
 		return runGo("build", "-C", cmp.Or(*against, "../../../.."), "-ldflags=-s -w", "-o", output, "./cmd/sekali")
 	})
-	otherProgramPath = builtOnce("program", func(output string) error { return compile(output, "test", "-c", "-vet=off") })
+	otherProgramPath = builtOnce("program", func(output string) error {
+		return compile(output, "test", "-c", "-vet=off", "-tags=against")
+	})
 )
 
 // programPath returns the binary that the instances run.

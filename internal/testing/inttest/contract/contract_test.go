@@ -99,7 +99,7 @@ func TestQuickScenarios(t *testing.T) {
 	}
 
 	for _, p := range paths {
-		if p.tier != current {
+		if p.tier > current {
 			continue
 		}
 

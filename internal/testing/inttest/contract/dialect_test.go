@@ -17,6 +17,7 @@ type store int
 const (
 	onPostgres store = iota
 	onMariaDB
+	onMySQL
 )
 
 // dialect has what differs between stores.
@@ -48,8 +49,13 @@ var dialects = map[store]dialect{
 		save:   "INSERT INTO accounts VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET balance = $2",
 		linger: "SELECT pg_sleep(0.03)",
 	},
-	onMariaDB: {
-		driver: "mysql", newDatabase: testkit.NewMariaDBDatabase,
+	onMariaDB: mysqlDialect(testkit.NewMariaDBDatabase),
+	onMySQL:   mysqlDialect(testkit.NewMySQLDatabase),
+}
+
+func mysqlDialect(newDatabase func(testing.TB) string) dialect {
+	return dialect{
+		driver: "mysql", newDatabase: newDatabase,
 		database: func(db *sql.DB) inbox.Database { return mysqlinbox.Database(db, mysqlinbox.Config{}) },
 		host:     regexp.MustCompile(`tcp\((.+?)\)`), placeholder: "?",
 		tables: []string{
@@ -62,7 +68,7 @@ var dialects = map[store]dialect{
 		lock:   "INSERT INTO account_locks VALUES (?) ON DUPLICATE KEY UPDATE name = name",
 		save:   "INSERT INTO accounts VALUES (?, ?) ON DUPLICATE KEY UPDATE balance = VALUES(balance)",
 		linger: "SELECT sleep(0.03)",
-	},
+	}
 }
 
 var placeholders = regexp.MustCompile(`\$\d+`)

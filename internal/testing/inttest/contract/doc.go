@@ -10,7 +10,9 @@
 //
 // The path other-module runs the transport in testdata/transport, which cannot import internal packages. The paths
 // decorated-* put each of our transports behind a user's wrapper, and check that no message bypasses it. The paths
-// mill-* are a Watermill application on each stock Pub/Sub, and mill-mariadb has its books in MariaDB.
+// mill-* are a Watermill application on each stock Pub/Sub, and mill-mariadb has its books in MariaDB. The paths *quorum
+// run on quorum queues that a team has declared without further arguments. The paths *mysql need MySQL in place of
+// MariaDB: "make test-mysql" runs them.
 //
 // # Storms and features
 //

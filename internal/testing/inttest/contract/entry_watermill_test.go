@@ -1,14 +1,100 @@
-//go:build !long
+//go:build !against
 
 package contract
 
-import "testing"
+import (
+	"context"
+	"encoding/json"
+	"testing"
 
-func onStock(string) func(*testing.T, site) *server {
-	return func(t *testing.T, _ site) *server {
-		t.Skip("the stock Pub/Subs need the tag long")
-		return nil
+	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+// onStock returns the server of a stock Pub/Sub. The jobs come from that Pub/Sub's own publisher.
+func onStock(name string) func(*testing.T, site) *server {
+	return func(t *testing.T, at site) *server {
+		if *against != "" {
+			t.Skip("the program of -against is built without the stock Pub/Subs")
+		}
+
+		s := stocks[name]
+		address := s.provide(t, at, at.events())
+		producer, err := s.publisher(address)
+		testkit.Must(t, err)
+		t.Cleanup(func() { producer.Close() })
+
+		return &server{
+			address: address, lanes: s.lane != nil, laneHeader: accountHeader, stalls: true, uncountable: true,
+			connect: func(_, _ string) (broker.Broker, error) { return handlerNames{}, nil },
+			foreign: func(t *testing.T, topic string, msgs []*message.Message) {
+				testkit.Must(t, producer.Publish(topic, msgs...))
+			},
+		}
 	}
 }
 
-func watermillOn(string) entry { return nil }
+// handlerNames tells the rig that each handler is named after its topic.
+type handlerNames struct{ broker.Broker }
+
+func (handlerNames) Queue(topic string) string { return topic }
+func (handlerNames) Close() error              { return nil }
+
+// watermillOn is a Watermill application with its own router, on a stock Pub/Sub.
+func watermillOn(name string) entry {
+	return func(ctx context.Context, p *program) (application, error) {
+		s := stocks[name]
+		c := p.serviceConfig()
+		c.Router.Topology = nil
+		c.Lane = s.lane
+		if p.Numbered {
+			c.Handlers = map[string]service.HandlerConfig{p.Prefix + jobs.Name: {Options: service.Options{Order: &order.Config{}}}}
+		}
+
+		app, err := service.Open(ctx, p.database(), service.Watermill, c)
+		if err != nil {
+			return application{}, err
+		}
+		a := p.adopt(app)
+
+		publisher, err := s.publisher(p.Address)
+		if err != nil {
+			return application{}, err
+		}
+		events := app.Publisher("events", publisher)
+		a.emit = func(ctx context.Context, topic service.Topic[job], j job) error {
+			body, err := json.Marshal(j)
+			if err != nil {
+				return err
+			}
+			return events.Publish(p.Prefix+topic.Name, message.NewMessageWithContext(ctx, watermill.NewUUID(), body))
+		}
+		if p.Task != nil {
+			return a, nil
+		}
+
+		return a, p.addRouter(s)
+	}
+}
+
+func (p *program) addRouter(s stock) error {
+	router, err := p.app.NewRouter(message.RouterConfig{}, stockLogger)
+	if err != nil {
+		return err
+	}
+
+	for _, r := range p.routes() {
+		subscriber, err := s.subscriber(p.Address, r.topic)
+		if err != nil {
+			return err
+		}
+		router.AddConsumerHandler(r.topic, r.topic, subscriber, r.handleMessage)
+	}
+
+	return nil
+}

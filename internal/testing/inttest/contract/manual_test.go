@@ -16,8 +16,8 @@ const manualHead = `# Guarantees
 <!-- Generated: SEKALI_DOCS=write go -C internal/testing/inttest test ./contract -run Docs -->
 
 This page is generated from the [contract](../../internal/testing/inttest/contract/doc.go): one set of scenarios that runs on
-every broker and entry point below, with PostgreSQL unless the row names MariaDB. The brokers are real, except that the
-first row of watermill-kafka runs on a fake Kafka.
+every broker and entry point below, with PostgreSQL unless the row names another database. The brokers are real, except that the
+first row of watermill-kafka runs on a fake Kafka. "Your own quorum queues" have no argument but their type, and run on RabbitMQ 4.2.
 [Limits](../design/limits.md) lists what no entry point guarantees.
 
 `

@@ -2,15 +2,15 @@ package contract
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/examples/brokers/kafka"
-	"github.com/sekali-mq/sekali/examples/brokers/nats"
-	"github.com/sekali-mq/sekali/examples/brokers/postgres"
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -27,12 +27,12 @@ type path struct {
 	check  func(*bank) // if set, it runs after each scenario
 }
 
-// tier is the run that has a path's quick scenarios. CI has the first two runs, so it pays for each path once.
+// tier is the cheapest run that has a path's quick scenarios.
 type tier int
 
 const (
 	shortTier tier = iota // with -short
-	fullTier              // without -short, when Kafka and Artemis run
+	fullTier              // without -short, when CI has RabbitMQ 4, the JMS brokers and Kafka
 	longTier              // only with all scenarios: the path needs a server of its own, or another path has its transport
 )
 
@@ -40,6 +40,12 @@ const (
 type site struct {
 	topic      string // of the jobs
 	partitions int32
+}
+
+// events returns the site of the events that the jobs cause.
+func (s site) events() site {
+	s.topic = strings.TrimSuffix(s.topic, jobs.Name) + done.Name
+	return s
 }
 
 // gap is a limit that the broker or released behaviour puts on a promise. The manual prints it.
@@ -68,7 +74,19 @@ var paths = []path{
 		server: onRabbitMQ, enter: fromParts(ownLoop), gaps: []gap{noLanes},
 	},
 	{
-		name: "activemq5", broker: "ActiveMQ 5", entry: "`service.Open`",
+		name: "quorum", broker: "RabbitMQ, your own quorum queues", entry: "`service.Open`", tier: fullTier,
+		server: onOwnQuorumQueues, enter: serviceAtURL, gaps: []gap{noLanes},
+	},
+	{
+		name: "handle-quorum", broker: "RabbitMQ, your own quorum queues", entry: "`rabbit.Handle`", tier: fullTier,
+		server: onOwnQuorumQueues, enter: fromParts(ownLoop), gaps: []gap{noLanes},
+	},
+	{
+		name: "mysql", broker: "RabbitMQ, with MySQL", entry: "`service.Open`", tier: fullTier, store: onMySQL,
+		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes},
+	},
+	{
+		name: "activemq5", broker: "ActiveMQ 5", entry: "`service.Open`", tier: fullTier,
 		server: onActiveMQ(testkit.ActiveMQURL), enter: serviceAtURL, gaps: []gap{retriesLeaveGroups},
 	},
 	{
@@ -85,18 +103,26 @@ var paths = []path{
 	},
 	{
 		name: "kafka-recipe", broker: "watermill-kafka", entry: "`service.OpenOn`", tier: longTier,
-		server: onKafkaFake, enter: serviceOn(kafka.Open), gaps: []gap{noLanes, noDepths},
+		server: onKafkaRecipe, enter: enterKafkaRecipe, gaps: []gap{noLanes, noDepths},
 	},
 	{
 		name: "nats", broker: "NATS JetStream", entry: "`service.OpenOn`", tier: longTier,
-		server: anywhere(startNATS), enter: serviceOn(nats.Open), gaps: []gap{lateRedelivery, noLanes, noDepths},
+		server: onNATSRecipe, enter: enterNATSRecipe, gaps: []gap{lateRedelivery, noLanes, noDepths},
 	},
 	{
 		name: "watermill-sql", broker: "watermill-sql", entry: "`service.OpenOn`", tier: longTier,
-		server: anywhere(startPostgres), enter: serviceOn(postgres.Open), gaps: []gap{noLanes, noDepths},
+		server: onSQLRecipe, enter: enterSQLRecipe, gaps: []gap{noLanes, noDepths},
 	},
 	{
 		name: "mill-amqp", broker: "watermill-amqp", entry: "`app.NewRouter`", tier: longTier,
+		server: onStock("amqp"), enter: watermillOn("amqp"), gaps: []gap{noLanes, admitsNoDepths},
+	},
+	{
+		name: "mill-quorum", broker: "watermill-amqp, your own quorum queues", entry: "`app.NewRouter`", tier: fullTier,
+		server: onStock("amqp-quorum"), enter: watermillOn("amqp-quorum"), gaps: []gap{noLanes, admitsNoDepths},
+	},
+	{
+		name: "mill-mysql", broker: "watermill-amqp, with MySQL", entry: "`app.NewRouter`", tier: fullTier, store: onMySQL,
 		server: onStock("amqp"), enter: watermillOn("amqp"), gaps: []gap{noLanes, admitsNoDepths},
 	},
 	{
@@ -190,6 +216,20 @@ func onRabbitMQ(t *testing.T, _ site) *server {
 	return rabbitMQServer(testkit.NewVirtualHost(t), false)
 }
 
+// plainQuorum declares a quorum queue with the broker's defaults. On RabbitMQ 4, it drops a message that returns too often.
+var plainQuorum = amqp.Table{"x-queue-type": "quorum"}
+
+// onOwnQuorumQueues declares the queues and their DLQs as a team does, before Sekali sees them.
+func onOwnQuorumQueues(t *testing.T, at site) *server {
+	s := onRabbitMQ(t, at)
+	ch := testkit.Channel(t, s.address)
+	for _, queue := range []string{at.topic, at.events().topic} {
+		testkit.Declare(t, ch, plainQuorum, queue, rabbit.DeadLetterQueue(queue))
+	}
+
+	return s
+}
+
 func onActiveMQ(url func(testing.TB) string) func(*testing.T, site) *server {
 	return func(t *testing.T, _ site) *server { return activeMQServer(url(t), false) }
 }
@@ -204,18 +244,6 @@ func onArtemis(t *testing.T, at site) *server {
 func onKafka(t *testing.T, at site) *server {
 	url := testkit.KafkaURL(t)
 	return kafkaServer(t, url+kafkaQuery, url, at)
-}
-
-func onKafkaFake(t *testing.T, at site) *server {
-	s := startKafkaFake(t)
-	kafkakit.CreateTopic(t, kafkakit.Client(t, s.address), at.topic, at.partitions)
-
-	return s
-}
-
-// anywhere is for a server of the test's own, on which the service creates its topics.
-func anywhere(start func(*testing.T) *server) func(*testing.T, site) *server {
-	return func(t *testing.T, _ site) *server { return start(t) }
 }
 
 func inProcess(*testing.T, site) *server {

@@ -6,14 +6,11 @@ import (
 	"cmp"
 	"database/sql"
 	"errors"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/IBM/sarama"
-	"github.com/ThreeDotsLabs/watermill"
-	wmamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	wmkafka "github.com/ThreeDotsLabs/watermill-kafka/v3/pkg/kafka"
 	wmnats "github.com/ThreeDotsLabs/watermill-nats/v2/pkg/nats"
 	"github.com/ThreeDotsLabs/watermill-redisstream/pkg/redisstream"
@@ -26,64 +23,20 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 )
 
-// stock is one of Watermill's own Pub/Subs, with confirmed publishing and durable groups.
-type stock struct {
-	// provide returns the address of a server that has the topics.
-	provide    func(t *testing.T, sites ...site) string
-	publisher  func(address string) (message.Publisher, error)
-	subscriber func(address, topic string) (message.Subscriber, error)
-	// lane is nil if two instances can have messages of one account at the same time.
-	lane func(*message.Message) string
+func init() {
+	stocks["kafka"] = stock{provideKafka, kafkaPublisher, kafkaSubscriber, recordKey}
+	stocks["sql"] = stock{provideSQL, sqlPublisher, sqlSubscriber, accountOf}
+	stocks["nats"] = stock{provideNATS, natsPublisher, natsSubscriber, nil}
+	stocks["redis"] = stock{provideRedis, redisPublisher, redisSubscriber, nil}
 }
 
-var stocks = map[string]stock{
-	"amqp":  {provideAMQP, amqpPublisher, amqpSubscriber, nil},
-	"kafka": {provideKafka, kafkaPublisher, kafkaSubscriber, recordKey},
-	"sql":   {provideSQL, sqlPublisher, sqlSubscriber, accountOf},
-	"nats":  {provideNATS, natsPublisher, natsSubscriber, nil},
-	"redis": {provideRedis, redisPublisher, redisSubscriber, nil},
-}
-
-const (
-	accountHeader = "account"
-	// redeliverAfter is how long NATS and Redis leave a message with an instance that has ended.
-	redeliverAfter = 5 * time.Second
-)
-
-var stockLogger = watermill.NewSlogLoggerWithLevelMapping(nil, map[slog.Level]slog.Level{slog.LevelInfo: slog.LevelDebug})
+// redeliverAfter is how long NATS and Redis leave a message with an instance that has ended.
+const redeliverAfter = 5 * time.Second
 
 func accountOf(msg *message.Message) string { return msg.Metadata[accountHeader] }
 
 // groupOf names the consumer group of a topic. NATS allows no dots.
 func groupOf(topic string) string { return strings.ReplaceAll(topic, ".", "-") }
-
-func provideAMQP(t *testing.T, sites ...site) string {
-	address := testkit.NewVirtualHost(t)
-	subscriber, err := wmamqp.NewSubscriber(amqpConfig(address), stockLogger)
-	testkit.Must(t, err)
-	defer subscriber.Close()
-
-	for _, at := range sites {
-		testkit.Must(t, subscriber.SubscribeInitialize(at.topic))
-	}
-
-	return address
-}
-
-func amqpConfig(address string) wmamqp.Config {
-	c := wmamqp.NewDurablePubSubConfig(address, wmamqp.GenerateQueueNameTopicNameWithSuffix("bank"))
-	c.Publish.ConfirmDelivery = true
-
-	return c
-}
-
-func amqpPublisher(address string) (message.Publisher, error) {
-	return wmamqp.NewPublisher(amqpConfig(address), stockLogger)
-}
-
-func amqpSubscriber(address, _ string) (message.Subscriber, error) {
-	return wmamqp.NewSubscriber(amqpConfig(address), stockLogger)
-}
 
 func provideKafka(t *testing.T, sites ...site) string {
 	url := testkit.KafkaURL(t)

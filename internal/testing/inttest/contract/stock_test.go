@@ -1,0 +1,74 @@
+//go:build !against
+
+package contract
+
+import (
+	"log/slog"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill"
+	wmamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+// stock is one of Watermill's own Pub/Subs, with confirmed publishing and durable groups.
+type stock struct {
+	// provide returns the address of a server that has the topics.
+	provide    func(t *testing.T, sites ...site) string
+	publisher  func(address string) (message.Publisher, error)
+	subscriber func(address, topic string) (message.Subscriber, error)
+	// lane is nil if two instances can have messages of one account at the same time.
+	lane func(*message.Message) string
+}
+
+// stocks gets the other Pub/Subs with the tag long, because their clients take long to compile.
+var stocks = map[string]stock{
+	"amqp":        amqpStock(classicConfig),
+	"amqp-quorum": amqpStock(quorumConfig),
+}
+
+const accountHeader = "account"
+
+var stockLogger = watermill.NewSlogLoggerWithLevelMapping(nil, map[slog.Level]slog.Level{slog.LevelInfo: slog.LevelDebug})
+
+func classicConfig(address string) wmamqp.Config {
+	c := wmamqp.NewDurablePubSubConfig(address, wmamqp.GenerateQueueNameTopicNameWithSuffix("bank"))
+	c.Publish.ConfirmDelivery = true
+
+	return c
+}
+
+// quorumConfig has no DLQ, because the dead letters of a Watermill application go straight to the database.
+func quorumConfig(address string) wmamqp.Config {
+	c := classicConfig(address)
+	c.Queue.Arguments = plainQuorum
+	c.Marshaler = rabbit.TextHeaders(c.Marshaler)
+
+	return c
+}
+
+func amqpStock(config func(address string) wmamqp.Config) stock {
+	return stock{
+		provide: func(t *testing.T, sites ...site) string {
+			address := testkit.NewVirtualHost(t)
+			subscriber, err := wmamqp.NewSubscriber(config(address), stockLogger)
+			testkit.Must(t, err)
+			defer subscriber.Close()
+
+			for _, at := range sites {
+				testkit.Must(t, subscriber.SubscribeInitialize(at.topic))
+			}
+
+			return address
+		},
+		publisher: func(address string) (message.Publisher, error) {
+			return wmamqp.NewPublisher(config(address), stockLogger)
+		},
+		subscriber: func(address, _ string) (message.Subscriber, error) {
+			return wmamqp.NewSubscriber(config(address), stockLogger)
+		},
+	}
+}
