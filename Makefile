@@ -36,7 +36,7 @@ side_by_side = -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + $(1))
 SEKALI := github.com/sekali-mq/sekali
 QUICK_BUILD := $(shell go env GOFLAGS) '-gcflags=$(SEKALI)/...=-dwarf=false -l' \
 	$(foreach package,internal/testing/faults middleware/sekalitest,-gcflags=$(SEKALI)/$(package)=-dwarf=false)
-test-short test test-race lint: export GOFLAGS := $(QUICK_BUILD)
+test-short test test-norace test-race test-mysql-quick lint: export GOFLAGS := $(QUICK_BUILD)
 
 # The race detector leaves out SQLite and its C library, which are C made into Go, and packages that only compute on text. In
 # internal/sync, it skips only a mutex's own atomic operations: the mutex still reports each Lock and Unlock.
@@ -65,26 +65,55 @@ IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/de
 TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
 	awk '$$2 == "/dev/shm" { runs = $$4 !~ /noexec/ } END { if (runs) print "TMPDIR=/dev/shm" }' /proc/mounts 2>/dev/null))
 
-# What the quick tests leave out: tools, and examples whose libraries take long to compile.
+# The packages in which architecture.md names the test of an invariant.
+INVARIANTS = $(or $(shell grep -E '^\| I[0-9]+ \|' docs/design/architecture.md | grep -oE '`[a-z0-9/]+`:' | tr -d '`:'), \
+	$(error docs/design/architecture.md has no table of the invariants' tests))
+
+# What "make test" covers. Most of its time goes into compiling and linking, so each package counts.
+FIRST_CHECK = $(addprefix ./,internal/testing/sim dlq $(addprefix middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \
+	$(INVARIANTS) internal/testing/inttest/contract examples/quickstart)
+
+# The packages with checks that test-race cannot make, because they need -short or a build without the race detector.
+WITH_VARIANTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'testing\.Short\(|^//go:build !race|"-race"' .)))
+
+# What test-short leaves out: tools, and examples whose libraries take long to compile.
 FULL_ONLY := ./examples/more/... ./internal/testing/apicheck/... ./tools/...
 
-# A target can set servers, build tags, packages to leave out, and further flags.
-SERVERS := postgres pgbouncer mariadb rabbitmq activemq
+# A target can set servers, their versions as packages of conda-forge, build tags, packages to leave out, and further flags.
+SERVERS := postgres mariadb rabbitmq
+VERSIONS :=
 TAGS :=
 EXCEPT :=
 MODE :=
 GO_TEST = env MODULES='$(MODULES)' PACKAGES='$(PACKAGES)' EXCEPT='$(EXCEPT)' TAGS='$(TAGS)' scripts/go-test
 
+# docs/reference/versions.md lists these versions.
+RABBITMQ_4 := rabbitmq-server=4.2.5
+MYSQL_8 := mysql-server=8.4.2
+
+# Installs VERSIONS, and sets the environment in which scripts/services starts them, also for a test's private server.
+USE_VERSIONS = programs=$$(scripts/conda $(VERSIONS)) && SEKALI_VERSIONS='$(VERSIONS)' SEKALI_SERVICES_VIA=local \
+	SEKALI_SERVICES_PATH=$$programs:$${SEKALI_SERVICES_PATH:-}
+# Runs the command that follows if the servers report these versions.
+CHECK_VERSIONS = bash -c 'go test -count 1 -vet=off -v ./internal/testing/testkit -run ServerVersions && exec "$$@"' $@
+
 .PHONY: test-short
 test-short: ## Run the quick tests that need no servers
 	@$(TEMP_IN_MEMORY) $(GO_TEST) -short $(call side_by_side,2) -vet=off $(TESTFLAGS)
 
-.PHONY: test test-full test-race
-test: ## Run the quick tests on real servers, which it starts and stops
-test-full: ## Run the full matrix: also the costly tests, and shared logic on more stores
-test-race: cc ## Run the full matrix with the race detector, as CI does
-test: MODE := -short $(call side_by_side,4)
-test test-short: EXCEPT := $(if $(filter file,$(origin PACKAGES)),$(FULL_ONLY))
+.PHONY: test test-norace test-full test-race
+test: ## Check each invariant, each SQL store and the contract on real servers, which it starts and stops
+test-norace: ## Run the other quick tests that differ without the race detector, or on the system's RabbitMQ
+test-full: ## Run the full matrix: all packages, the costly tests, and shared logic on more stores
+test-race: cc ## Run the full matrix with the race detector on RabbitMQ 4.2, which it installs with micromamba
+test test-norace: MODE := -short $(call side_by_side,4)
+ifeq ($(origin PACKAGES),file)
+test: PACKAGES = $(FIRST_CHECK)
+test-norace: PACKAGES = $(WITH_VARIANTS) ./router
+test-norace: EXCEPT = $(FIRST_CHECK)
+test-short: EXCEPT := $(FULL_ONLY)
+endif
+test-race test-contract: VERSIONS := $(RABBITMQ_4)
 test-race: MODE := $(RACE)
 
 # The packages of each part of test-long. The part "features" has all others that the tag long changes.
@@ -126,12 +155,14 @@ $(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,1) -skip AMillion
 test-delivery: MODE += $(RACE)
 test-million: MODE := -count 1 -v -run AMillion
 
-# The quick tests do without the servers that come from Maven.
-test-full test-race $(LONG_PARTS): SERVERS += activemq6 artemis kafka
+# Under -short, tests do without Java, PgBouncer, the browser and promtool.
+test-full test-race $(LONG_PARTS): SERVERS += pgbouncer activemq activemq6 artemis kafka
+test-full test-race $(LONG_PARTS): chromium prometheus
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
-test test-full test-race $(LONG_PARTS): chromium prometheus
-	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" SEKALI_SERVICES=required scripts/services run $(SERVERS) -- \
+test test-norace test-full test-race $(LONG_PARTS):
+	@$(if $(VERSIONS),$(USE_VERSIONS)) $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" \
+		SEKALI_SERVICES=required scripts/services run $(SERVERS) -- $(if $(VERSIONS),$(CHECK_VERSIONS)) \
 		$(GO_TEST) $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(MODE) $(TESTFLAGS)
 
 # Few tests are busy enough to hand a connection on, so the linker forces it, also in the programs that they build.
@@ -148,10 +179,9 @@ test-handon:
 test-sim: ## Run many seeds of the simulation, which needs no servers
 	$(TEMP_IN_MEMORY) go test -tags long -count 1 -timeout 2h $(SIMULATION) $(TESTFLAGS)
 
-# Runs the command that follows on private SERVERS, after it has installed and checked VERSIONS, which are packages of conda-forge.
-ON_VERSIONS = programs=$$(scripts/conda $(VERSIONS)) && $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS='$(VERSIONS)' \
-	SEKALI_SERVICES_VIA=local SEKALI_SERVICES_PATH=$$programs scripts/services run --instance $@ $(SERVERS) -- $(CHECK_VERSIONS)
-CHECK_VERSIONS = bash -c 'go test -count 1 -vet=off -v ./internal/testing/testkit -run ServerVersions && exec "$$@"' $@
+# Runs the command that follows on private SERVERS, after it has installed and checked VERSIONS.
+ON_VERSIONS = $(USE_VERSIONS) $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_SERVICES=required \
+	scripts/services run --instance $@ $(SERVERS) -- $(CHECK_VERSIONS)
 
 # The packages whose behaviour depends on the version of a server.
 ON_SERVERS := ./cmd/sekali/... ./router/service ./router ./dlq/... ./router/rabbit \
@@ -164,25 +194,30 @@ test-versions: test-oldest test-newest ## Run the next two parts, which install 
 test-oldest: test-oldest-brokers ## Run the tests that depend on servers on the oldest supported versions
 test-newest: ## Run them on the newest
 test-oldest: VERSIONS := postgresql=13.23 mysql-server=8.0.33 rabbitmq-server=3.10.5
-test-newest: VERSIONS := postgresql=18.6 mysql-server=9.6.0 rabbitmq-server=4.2.5
+test-newest: VERSIONS := postgresql=18.6 mysql-server=9.6.0 $(RABBITMQ_4)
 test-oldest test-newest: PACKAGES := $(ON_SERVERS)
-test-oldest test-newest: prometheus
-	@$(ON_VERSIONS) env SEKALI_SERVICES=required \
-		$(GO_TEST) -short -count 1 $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
+test-oldest test-newest: SERVERS += pgbouncer
+test-oldest test-newest:
+	@$(ON_VERSIONS) $(GO_TEST) -short -count 1 $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
 
 # These servers come from Maven, and the quick tests do without them.
 test-oldest-brokers: export SEKALI_JAR_VERSIONS := kafka=3.6.2 artemis=2.31.2
 test-oldest-brokers: PACKAGES := ./router/kafka ./router/artemis
 test-oldest-brokers:
 	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS='kafka=3.6 artemis=2.31.2' SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local \
-		scripts/services run --instance $@ $(SERVERS) artemis kafka -- $(CHECK_VERSIONS) \
+		scripts/services run --instance $@ $(SERVERS) activemq artemis kafka -- $(CHECK_VERSIONS) \
 		$(GO_TEST) -count 1 -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
 
-.PHONY: test-mysql
-test-mysql: VERSIONS := mysql-server=8.4.2
-test-mysql: SERVERS := mariadb
-test-mysql: ## Compare the joining pool with a plain pool on MySQL, which it installs with micromamba
+.PHONY: test-mysql-quick test-mysql
+test-mysql-quick test-mysql: VERSIONS := $(MYSQL_8) $(RABBITMQ_4)
+test-mysql-quick: ## Run the store's suite and the quick contract on MySQL 8.4, which it installs with micromamba
+	@$(ON_VERSIONS) bash -c 'go test "$$@" ./middleware/inbox/mysqlinbox && \
+		go -C internal/testing/inttest test -v -run QuickScenarios/mysql "$$@" ./contract' \
+		$@ -count 1 -vet=off -shuffle=on -parallel 8 $(TESTFLAGS)
+
+test-mysql: ## Run the whole contract on MySQL 8.4, and compare the joining pool with a plain pool
 	@$(ON_VERSIONS) bash -c 'go test -count 1 ./internal/core/join/... -run /mariadb && \
+		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./contract -run Contract/mysql && \
 		go -C internal/testing/inttest test -tags long -count 1 -v -timeout 2h ./databases/joining -run Drawn/mariadb $(TESTFLAGS)'
 
 .PHONY: test-cluster

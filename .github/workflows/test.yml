@@ -10,8 +10,8 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # The same as on a new Debian machine: the quick tests, the full matrix with -race, then the linters. It has Debian's servers: PostgreSQL 15,
-  # MariaDB 10.11, RabbitMQ 3.10. In all jobs, the full matrix also runs on Kafka, Artemis and ActiveMQ 6.
+  # The same as on a new Debian machine. It has Debian's PostgreSQL 15, MariaDB 10.11 and RabbitMQ 3.10, and conda-forge's RabbitMQ 4.2
+  # and MySQL 8.4. The other jobs take their servers from Docker. In all jobs, the full matrix also runs on Kafka and the JMS brokers.
   debian:
     runs-on: ubuntu-latest
     container: golang:1.26-bookworm
@@ -19,6 +19,8 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@v2
+        with: { micromamba-binary-path: /usr/local/bin/micromamba, init-shell: none }
       - run: .ci/run
 
   servers:
@@ -42,7 +44,7 @@ jobs:
       - uses: actions/setup-java@v5 # for the JMS clients
         with: { distribution: temurin, java-version: "17" }
       - run: sudo make prometheus
-      - run: make test-race
+      - run: make test-race VERSIONS=
 
   mysql:
     runs-on: ubuntu-latest
@@ -65,4 +67,4 @@ jobs:
             mysql:${{ matrix.mysql }} --max-connections=300 --max-connect-errors=1000000000 --skip-name-resolve
           timeout 120 sh -c 'until docker exec mysql mysqladmin ping --host=127.0.0.1 --password=sekali; do sleep 1; done'
       - run: sudo make prometheus
-      - run: make test-race
+      - run: make test-race VERSIONS=

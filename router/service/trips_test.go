@@ -28,7 +28,7 @@ import (
 
 // Round trips are counted on the wire, and must be exact. Goroutines and allocations are limits. They are counted for
 // the whole process, so this test is not parallel. Allocations include the test's publishing, and are highest without
-// inlining, as in "make test".
+// inlining, as in "make test-norace".
 func TestTheCountsOfAMessage(t *testing.T) {
 	type wanted struct{ trips, ordered, withEvent, goroutines, allocations int }
 	for driver, want := range map[string]wanted{

@@ -15,8 +15,8 @@ const (
 	activeMQCAVariable  = "SEKALI_ACTIVEMQ_CA"
 )
 
-// ActiveMQURL returns the URL of the shared ActiveMQ, stomp://user:password@host:port, or skips the test. All tests share
-// its queues and topics, so a test takes their names from [Name]. Some prefixes have a meaning:
+// ActiveMQURL returns the URL of the shared ActiveMQ, stomp://user:password@host:port, or skips the test, as it does under -short.
+// All tests share its queues and topics, so a test takes their names from [Name]. Some prefixes have a meaning:
 //
 //   - "forbidden.": the user may not create, read or write the queue or topic.
 //   - "individual.": the broker's dead letters of the queue go to "DLQ." and its name, not to ActiveMQ.DLQ.
@@ -25,25 +25,25 @@ const (
 //   - "full.": the queue is full after one message, and a further send fails.
 func ActiveMQURL(t testing.TB) string {
 	t.Helper()
-	return need(t, variables[activeMQ])
+	return needInFullMatrix(t, activeMQ, variables[activeMQ])
 }
 
 // ActiveMQOpenWireURL returns the shared ActiveMQ's URL for JMS clients, tcp://user:password@host:port, or skips the test.
 func ActiveMQOpenWireURL(t testing.TB) string {
 	t.Helper()
-	return need(t, openWireVariable)
+	return needInFullMatrix(t, activeMQ, openWireVariable)
 }
 
 // ActiveMQTLSURL returns the shared ActiveMQ's URL for STOMP over TLS, or skips the test.
 func ActiveMQTLSURL(t testing.TB) string {
 	t.Helper()
-	return need(t, activeMQTLSVariable)
+	return needInFullMatrix(t, activeMQ, activeMQTLSVariable)
 }
 
 // ActiveMQCA returns the path of the PEM file with the shared ActiveMQ's self-signed certificate, or skips the test.
 func ActiveMQCA(t testing.TB) string {
 	t.Helper()
-	return need(t, activeMQCAVariable)
+	return needInFullMatrix(t, activeMQ, activeMQCAVariable)
 }
 
 // ActiveMQTLS returns a configuration that trusts only the certificate of [ActiveMQCA], or skips the test.
@@ -78,13 +78,13 @@ func (s *Server) OpenWireURL() string {
 	return cmp.Or(s.env[openWireVariable], s.env[openWire6Variable])
 }
 
-// ActiveMQ6URL is [ActiveMQURL] for ActiveMQ 6, whose frames have at most 10 MiB. It skips the test under -short.
+// ActiveMQ6URL is [ActiveMQURL] for ActiveMQ 6, whose frames have at most 10 MiB.
 func ActiveMQ6URL(t testing.TB) string {
 	t.Helper()
 	return needInFullMatrix(t, activeMQ6, variables[activeMQ6])
 }
 
-// ActiveMQ6OpenWireURL is [ActiveMQOpenWireURL] for ActiveMQ 6. It skips the test under -short.
+// ActiveMQ6OpenWireURL is [ActiveMQOpenWireURL] for ActiveMQ 6.
 func ActiveMQ6OpenWireURL(t testing.TB) string {
 	t.Helper()
 	return needInFullMatrix(t, activeMQ6, openWire6Variable)

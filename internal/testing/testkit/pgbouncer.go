@@ -2,6 +2,7 @@ package testkit
 
 import (
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 )
@@ -10,7 +11,12 @@ import (
 // databases of the shared PostgreSQL server.
 func PgBouncer(t testing.TB) string {
 	t.Helper()
-	return need(t, "SEKALI_PGBOUNCER_URL")
+	const variable = "SEKALI_PGBOUNCER_URL"
+	if given := os.Getenv(variable); given != "" { // "make test-versions" has it under -short, too
+		return given
+	}
+
+	return needInFullMatrix(t, "pgbouncer", variable)
 }
 
 // BehindPgBouncer returns the URL that reaches a database of NewPostgresDatabase through PgBouncer. Each parameter has

@@ -20,10 +20,10 @@ type Server struct {
 	env      map[string]string
 }
 
-// Start starts a private "postgres", "mariadb", "rabbitmq", "activemq" or "redis" and ends it, with its data, at the end
+// Start starts a private "postgres", "mariadb", "rabbitmq" or "redis" and ends it, with its data, at the end
 // of the test. A PostgreSQL or MariaDB takes one to three seconds, an ActiveMQ four, a RabbitMQ eight. It skips the test
 // when the environment does not name a shared server of the kind: without services no test starts one.
-// Without -short, there are also "artemis", "activemq6" and "kafka".
+// Without -short, there are also "activemq", "artemis", "activemq6" and "kafka".
 func Start(t testing.TB, service string) *Server {
 	t.Helper()
 	return start(t, service, "t"+token())
@@ -38,7 +38,7 @@ func start(t testing.TB, service, instance string, env ...string) *Server {
 	switch service {
 	case redis: // it starts in no time, so there is no shared one
 		need(t, variables[postgres])
-	case artemis, activeMQ6, kafka:
+	case activeMQ, artemis, activeMQ6, kafka:
 		needInFullMatrix(t, service, variable)
 	default:
 		need(t, variable)

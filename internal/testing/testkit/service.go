@@ -3,6 +3,7 @@ package testkit
 import (
 	"crypto/rand"
 	"encoding/hex"
+	"flag"
 	"os"
 	"strings"
 	"testing"
@@ -14,9 +15,9 @@ const (
 	mariaDB  = "mariadb"
 	rabbitMQ = "rabbitmq"
 	redis    = "redis"
-	activeMQ = "activemq"
 
 	// Only the full matrix has these.
+	activeMQ  = "activemq"
 	activeMQ6 = "activemq6"
 	artemis   = "artemis"
 	kafka     = "kafka"
@@ -84,7 +85,7 @@ func need(t testing.TB, variable string) string {
 // needInFullMatrix is need for a server that "make test" does not start.
 func needInFullMatrix(t testing.TB, service, variable string) string {
 	t.Helper()
-	if _, isTest := t.(*testing.T); isTest { // tools/bench has no flag -short
+	if testing.Testing() && flag.Parsed() { // tools/bench has no flag -short
 		FullOnly(t)
 	}
 	value := os.Getenv(variable)

@@ -13,11 +13,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 )
 
-// scripts/services falls back to the system's programs, so "make test-versions" first asks the running servers.
+// scripts/services falls back to the system's programs, so a target that names versions first asks the running servers.
 func TestServerVersions(t *testing.T) {
 	wanted := strings.Fields(os.Getenv("SEKALI_VERSIONS"))
 	if len(wanted) == 0 {
-		t.Skip(`runs in "make test-versions"`)
+		t.Skip(`runs in "make test-race" and "make test-versions"`)
 	}
 
 	for _, pair := range wanted {
@@ -25,7 +25,8 @@ func TestServerVersions(t *testing.T) {
 		got := reportedVersion(t, server)
 		t.Logf("%s reports %s", server, got)
 		if !regexp.MustCompile(`^` + regexp.QuoteMeta(want) + `\b`).MatchString(got) {
-			t.Errorf("want %s %s: run scripts/services down, which stops the servers of earlier runs", server, want)
+			t.Errorf("want %s %s: run scripts/services down, which stops the servers of earlier runs, and unset their URLs",
+				server, want)
 		}
 	}
 }

@@ -85,6 +85,7 @@ func RulesFile() string {
 // Promtool runs that program with an input, and returns all that it printed.
 func Promtool(t testing.TB, input string, args ...string) (string, error) {
 	t.Helper()
+	testkit.FullOnly(t)
 	cmd := exec.CommandContext(t.Context(), "promtool", args...)
 	cmd.Stdin = strings.NewReader(input)
 

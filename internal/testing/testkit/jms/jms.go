@@ -71,11 +71,12 @@ type Client struct {
 }
 
 // New returns a client for an OpenWire URL, tcp://user:password@host:port. Without a JDK it skips the test. Without Debian's
-// package of ActiveMQ, "make test" downloads the client's jars with Maven; until then, the test is skipped, too.
+// package of ActiveMQ, "make test-full" downloads the client's jars with Maven; until then, the test is skipped, too.
 //
 // For artemis://user:password@host:port, the client is Artemis's own, which speaks Core and ignores Compress.
 func New(t testing.TB, brokerURL string) *Client {
 	t.Helper()
+	testkit.FullOnly(t)
 	if err := findJDK(); err != nil {
 		t.Skipf("the JMS client needs a JDK, version 11 or later: %v", err)
 	}

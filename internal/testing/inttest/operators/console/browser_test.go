@@ -47,6 +47,7 @@ func startChromium() (context.Context, error) {
 // tab is visible.
 func browser(t *testing.T) context.Context {
 	t.Helper()
+	testkit.FullOnly(t)
 	if _, err := exec.LookPath(chromiumPath); err != nil {
 		t.Skip("chromium is not installed")
 	}
