@@ -63,6 +63,10 @@ func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message
 			errs[i] = fmt.Errorf("%w: %w", letter.ErrNotBegun, cause)
 			continue
 		}
+		if i > 0 && letter.HoldsTopic(errs[i-1]) {
+			errs[i] = letter.HeldBehind(errs[i-1])
+			continue
+		}
 
 		switch isCopy := letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic); {
 		case !t.dropsKnownIDs:
@@ -77,6 +81,9 @@ func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message
 		go func() { done <- t.publish(topic, msg) }()
 		select {
 		case errs[i] = <-done:
+			if watermillcheck.IsOutage(errs[i]) {
+				errs[i] = letter.HoldsTopicError{Err: errs[i]}
+			}
 		case <-ctx.Done():
 			errs[i] = context.Cause(ctx)
 		}

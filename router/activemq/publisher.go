@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/jmsmeta"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
@@ -37,6 +38,9 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 		if errs[i] = err; err == nil {
 			f, errs[i] = p.frame(ctx, c, topic, msg)
 		}
+		if unanswered(errs[i]) {
+			err = errs[i]
+		}
 		if errs[i] == nil {
 			frames, indexes = append(frames, f), append(indexes, i)
 		}
@@ -55,6 +59,9 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 	}
 
 	for i, err := range errs {
+		if unanswered(err) {
+			err = letter.HoldsTopicError{Err: err}
+		}
 		if requesterLeft(topic, err) {
 			errs[i] = nil
 		} else if err != nil {
@@ -63,6 +70,12 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 	}
 
 	return errs
+}
+
+// unanswered reports whether the connection has failed a message, so that later messages must not overtake it.
+func unanswered(err error) bool {
+	_, answered := errors.AsType[*stomp.Error](err)
+	return err != nil && !answered && broker.ResultOf(err) != broker.Refused
 }
 
 // requesterLeft reports whether a reply went to a temporary destination that is gone. No one can ever read it.
@@ -126,6 +139,9 @@ func (b *Broker) send(ctx context.Context, c *client, frames []stomp.Frame) (err
 	const overhead = 1 << 10 // that the broker counts for each message
 
 	for len(frames) > 0 {
+		if n := len(errs); n > 0 && unanswered(errs[n-1]) { // a large message has another connection than its neighbours
+			return append(errs, slices.Repeat([]error{letter.HeldBehind(errs[n-1])}, len(frames))...)
+		}
 		if len(frames[0].Body) > largeBody && int64(frames[0].Size()) > c.largest.Load() {
 			errs, frames = append(errs, b.sendLarge(ctx, c, frames[0])), frames[1:]
 			continue

@@ -11,6 +11,7 @@ import (
 	"github.com/Azure/go-amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -34,6 +35,9 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 		}
 
 		for _, err := range p.publish(ctx, t, msgs[:n]) {
+			if broker.ResultOf(err) == broker.NotSent {
+				err = letter.HoldsTopicError{Err: err}
+			}
 			if t.temporary && errors.Is(err, broker.ErrNoRoute) { // the requester has left, and no one can read its reply
 				err = nil
 			} else if err != nil {
@@ -42,6 +46,10 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 			errs = append(errs, err)
 		}
 		msgs = msgs[n:]
+
+		if i := slices.IndexFunc(errs, letter.HoldsTopic); i >= 0 {
+			return append(errs, slices.Repeat([]error{letter.HeldBehind(errs[i])}, len(msgs))...)
+		}
 	}
 
 	return errs
@@ -170,7 +178,19 @@ func (b *batch) await(ctx context.Context, i int) {
 
 func (b *batch) fail(i int, err error) {
 	b.errs[i] = classify(readable(err), broker.Unknown)
+	if brokeConnection(err) && broker.ResultOf(b.errs[i]) == broker.Unknown {
+		b.errs[i] = letter.HoldsTopicError{Err: b.errs[i]}
+	}
 	b.failed = cmp.Or(b.failed, b.errs[i])
+}
+
+// brokeConnection tells the end of a connection or session from the broker's answer to one message.
+func brokeConnection(err error) bool {
+	_, connection := errors.AsType[*amqp.ConnError](err)
+	_, session := errors.AsType[*amqp.SessionError](err)
+	_, answer := errors.AsType[*amqp.Error](err)
+
+	return connection || session || !answer
 }
 
 // classify gives an error its broker.Result.

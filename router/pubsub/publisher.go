@@ -8,6 +8,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -24,6 +26,7 @@ type publisher struct {
 }
 
 // PublishEach publishes one message at a time: an error of Publish does not say which of several messages were sent.
+// It stops at an outage, so that later messages do not overtake the failed message.
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) []error {
 	if p.RefusesAll() {
 		err := broker.Refused.Errorf("publish to %q: the queue is in the database: use the result of sqlqueue.Open", name)
@@ -37,8 +40,8 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
-		if i > 0 && broker.ResultOf(errs[i-1]) == broker.NotSent {
-			errs[i] = errs[i-1]
+		if i > 0 && letter.HoldsTopic(errs[i-1]) {
+			errs[i] = letter.HeldBehind(errs[i-1])
 			continue
 		}
 
@@ -46,6 +49,9 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 			msg = p.broker.outlet.Distinct(topic, msg)
 		}
 		err := p.broker.publish(ctx, topic, msg)
+		if broker.ResultOf(err) == broker.NotSent || watermillcheck.IsOutage(err) {
+			err = letter.HoldsTopicError{Err: err}
+		}
 		if p.private && err != nil && ctx.Err() == nil && broker.ResultOf(err) != broker.NotSent {
 			err = fmt.Errorf("%w (if the Pub/Sub limits headers, set Queues in pubsub.Config to MovingToDatabase)", err)
 		}

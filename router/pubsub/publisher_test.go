@@ -3,6 +3,7 @@ package pubsub_test
 import (
 	"context"
 	"errors"
+	"io"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -12,7 +13,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/pubsub"
 )
@@ -139,6 +142,33 @@ func TestTopicIsCreatedOnceAndAfterAFailure(t *testing.T) {
 		creating, sending = step.creating, step.sending
 		if got := results(t.Context(), b, "1")[0]; got != step.want || created != step.created {
 			t.Errorf("step %d: %s after %d calls of CreateTopic, want %s after %d", i, got, created, step.want, step.created)
+		}
+	}
+}
+
+func TestNoMessageOvertakesOneWhoseConnectionBroke(t *testing.T) {
+	var arrived []string
+	target := publishing(func(_ string, msg *message.Message) error {
+		if msg.UUID == "2" {
+			return io.ErrUnexpectedEOF
+		}
+		arrived = append(arrived, msg.UUID)
+		return nil
+	})
+
+	for name, p := range map[string]broker.Publisher{
+		"pubsub": open(t, target, newServer().newSubscriber, pubsub.Config{}).ToTopics(),
+		"Trust":  middleware.Trust(target),
+	} {
+		arrived = nil
+		errs := p.PublishEach(t.Context(), "orders",
+			message.NewMessage("1", nil), message.NewMessage("2", nil), message.NewMessage("3", nil))
+
+		if len(arrived) != 1 || broker.ResultOf(errs[1]) != broker.Unknown || broker.ResultOf(errs[2]) != broker.NotSent {
+			t.Errorf("%s: %q have arrived, with the results %v", name, arrived, errs)
+		}
+		if !letter.HoldsTopic(errs[1]) {
+			t.Errorf("%s: the relay would send later events of the topic", name)
 		}
 	}
 }

@@ -21,7 +21,8 @@ var (
 	// ErrBadHeader: a header has a type that AMQP cannot carry without loss. Nothing was sent.
 	ErrBadHeader = broker.Refused.Errorf("header cannot be sent")
 	// ErrNotSent: the message was not sent, because there was no connection within the
-	// timeout, or the broker accepted no messages. A second publish makes no copy.
+	// timeout, the broker accepted no messages, or the connection broke at an earlier message of
+	// the call. A second publish makes no copy.
 	ErrNotSent = broker.NotSent.Errorf("not sent")
 	// ErrUnknown: the message was sent and not confirmed, because the connection broke or the
 	// timeout was over. A second publish may make a copy, which an idempotent consumer skips.

@@ -41,7 +41,8 @@ type PublisherConfig struct {
 // error, all queues that the message was routed to have stored it. It is safe for
 // concurrent use.
 //
-// Messages of one call arrive in order, unless one of them fails or the connection breaks.
+// Messages of one call arrive in order, unless one of them is refused. If the connection breaks with unconfirmed
+// messages, the rest of the call fails with ErrNotSent. Publish all failed messages again to keep their order.
 type Publisher struct {
 	config PublisherConfig
 	wire   *confirmer

@@ -75,6 +75,23 @@ func TestRefusedMessageDoesNotAffectThoseBehindIt(t *testing.T) {
 	}
 }
 
+func TestMessagesThatMoveToANewChannelKeepTheirOrder(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	q := r.queue(nil)
+	batch := numbered(20)
+	batch[0].UUID = "user"
+
+	errs := r.publisher(rabbit.PublisherConfig{Marshaler: refusing{}, Window: 4}).PublishEach(t.Context(), q, batch...)
+	r.must(errors.Join(errs[1:]...))
+
+	for _, msg := range batch[1:] {
+		if got := testkit.Take(t, r.raw, q).MessageId; got != msg.UUID {
+			t.Fatalf("message %s has overtaken %s", got, msg.UUID)
+		}
+	}
+}
+
 // A missing permission concerns all messages for that exchange, and no others.
 func TestRefusedExchangeDoesNotAffectOthers(t *testing.T) {
 	t.Parallel()

@@ -4,12 +4,16 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
 // sending is one PublishEach.
+//
+// A channel keeps the order of its messages. So a message goes to another channel only if the broker has received all
+// earlier messages of the call.
 type sending struct {
 	confirmer *confirmer
 	ctx       context.Context //nolint:containedctx // of PublishEach
@@ -19,6 +23,13 @@ type sending struct {
 	mine      []flight // given to the writer, oldest first
 	again     []int    // for the next channel
 	halted    error    // why a message was not sent, which later ones must not overtake
+	gap       gap
+}
+
+// gap is a written message that may not have reached the broker. The zero value is none.
+type gap struct {
+	channel *pubChannel
+	err     error
 }
 
 // flight is one message of a PublishEach on its way.
@@ -45,10 +56,11 @@ func (s *sending) run() {
 		for len(s.mine) > 0 {
 			s.finish()
 		}
+		slices.Sort(s.again)
 		todo, s.again = s.again, nil
 		if time.Now().After(giveUp) {
 			for _, i := range todo {
-				s.errs[i] = fmt.Errorf("%w: %w", ErrNotSent, errRetry)
+				s.errs[i] = s.halt(fmt.Errorf("%w: %w", ErrNotSent, errRetry))
 			}
 			return
 		}
@@ -68,6 +80,14 @@ func (s *sending) send(i int) error {
 		for len(s.mine) > 0 && s.mine[0].channel != p {
 			s.finish() // a new channel could overtake them
 		}
+		if s.gap.channel != nil && s.gap.channel != p {
+			return s.halt(notSentAfter(s.gap.err))
+		}
+		if len(s.again) > 0 {
+			s.again = append(s.again, i)
+			return nil
+		}
+
 		err = s.slot(p)
 		if errors.Is(err, errRetry) {
 			continue
@@ -91,9 +111,15 @@ func (s *sending) send(i int) error {
 	return s.halted
 }
 
+// notSentAfter quotes the error of an earlier message, because wrapping it would pass its result on.
+func notSentAfter(earlier error) error {
+	return fmt.Errorf("%w: an earlier message failed: %s", ErrNotSent, earlier.Error())
+}
+
 // halt makes err the result of the remaining messages, unless the end of the context stops them anyway.
 func (s *sending) halt(err error) error {
 	if s.ctx.Err() == nil {
+		err = letter.HoldsTopicError{Err: err}
 		s.halted = err
 	}
 	return err
@@ -169,7 +195,25 @@ func (s *sending) finish() {
 		s.again = append(s.again, fl.index)
 		return
 	}
+	if errors.Is(err, ErrUnknown) {
+		err = s.noteUnknown(fl.channel, err)
+	}
 	s.errs[fl.index] = err
+}
+
+// noteUnknown records the gap that an unconfirmed message may leave, and returns the message's result.
+func (s *sending) noteUnknown(p *pubChannel, err error) error {
+	select {
+	case <-p.dead:
+		if p.refused != nil { // the broker has read up to a later message
+			return err
+		}
+		err = letter.HoldsTopicError{Err: err}
+	default:
+	}
+	s.gap = gap{p, err}
+
+	return err
 }
 
 // await returns nil when the result of the message is known.

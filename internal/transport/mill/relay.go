@@ -2,15 +2,11 @@ package mill
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"io"
-	"net"
-	"slices"
-	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -52,7 +48,7 @@ func (p *Publishers) send(ctx context.Context, topic string, stored *message.Mes
 	switch {
 	case err == nil, broker.ResultOf(err) == broker.Refused, inbox.ClassOf(err) == driver.Permanent:
 		return err
-	case ctx.Err() != nil, isOutage(err):
+	case ctx.Err() != nil, broker.ResultOf(err) == broker.NotSent, watermillcheck.IsOutage(err):
 		return letter.HoldsTopicError{Err: err}
 	}
 
@@ -96,20 +92,4 @@ func sendThrough(ctx context.Context, out *outlet.Outlet, topic string, stored *
 	msg.SetContext(txn.WithAllowPool(sending)) // a target may decorate another of these publishers
 
 	return out.Send(ctx, func(target message.Publisher) error { return target.Publish(topic, msg) })
-}
-
-// partitionOutages are parts of Sarama's errors for a Kafka partition that is unavailable while others take events.
-var partitionOutages = []string{
-	"leadership election", "not the leader", "in-sync replicas", "user-specified time limit", "Disk error",
-	"broker not connected", "run out of available brokers", "circuit breaker is open",
-}
-
-// isOutage reports whether err is known to say nothing about the event.
-func isOutage(err error) bool {
-	_, network := errors.AsType[net.Error](err)
-	if network || errors.Is(err, io.EOF) || broker.ResultOf(err) == broker.NotSent {
-		return true
-	}
-
-	return slices.ContainsFunc(partitionOutages, func(part string) bool { return strings.Contains(err.Error(), part) })
 }

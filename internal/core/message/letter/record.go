@@ -7,6 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -43,6 +44,18 @@ type HoldsTopicError struct{ Err error }
 
 func (e HoldsTopicError) Error() string { return e.Err.Error() }
 func (e HoldsTopicError) Unwrap() error { return e.Err }
+
+// HeldBehind returns the result of a message that is not sent, because it would overtake one that failed with earlier.
+func HeldBehind(earlier error) error {
+	if broker.ResultOf(earlier) != broker.NotSent {
+		earlier = broker.NotSent.Errorf("an earlier message failed: %s", earlier.Error())
+	}
+	if HoldsTopic(earlier) {
+		return earlier
+	}
+
+	return HoldsTopicError{Err: earlier}
+}
 
 // HoldsTopic reports whether err wraps a HoldsTopicError.
 func HoldsTopic(err error) bool {

@@ -77,10 +77,12 @@ func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 				if err == nil {
 					continue
 				}
-				if !errors.Is(err, rabbit.ErrUnknown) {
+				heldBehind := len(again) > 0 && errors.Is(err, rabbit.ErrNotSent)
+				if errors.Is(err, rabbit.ErrUnknown) {
+					unknown++
+				} else if !heldBehind {
 					t.Fatalf("got %v", err)
 				}
-				unknown++
 				again = append(again, batch[i])
 			}
 			batch = again
