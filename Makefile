@@ -74,7 +74,7 @@ FIRST_CHECK = $(addprefix ./,internal/testing/sim dlq $(addprefix middleware/inb
 	$(INVARIANTS) internal/testing/inttest/contract examples/quickstart)
 
 # The packages with checks that test-race cannot make, because they need -short or a build without the race detector.
-WITH_VARIANTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'testing\.Short\(|^//go:build !race|"-race"' .)))
+WITH_VARIANTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'testing\.Short\(\)|^//go:build !race|"-race"' .)))
 
 # What test-short leaves out: tools, and examples whose libraries take long to compile.
 FULL_ONLY := ./examples/more/... ./internal/testing/apicheck/... ./tools/...
