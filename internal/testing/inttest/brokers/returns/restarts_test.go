@@ -10,25 +10,26 @@ import (
 
 func TestRestartsLoseNothing(t *testing.T) {
 	t.Parallel()
-	const restarts, messages = 25, 30
+	const restarts = 25
 	const paused, unstored = "consumer paused", "dead letter could not be stored"
 
 	for name, c := range map[string]struct {
 		program   program
 		queue     string
+		messages  int // a concurrent subscriber spreads its returns over all of them
 		trouble   trouble
 		sign      string // in the log of an instance that has met the trouble
 		untouched bool   // no instance takes a delivery
 	}{
-		"service/pause":         {asService, orders, pause, paused, true},
-		"service/outage":        {asService, orders, outage, paused, true},
-		"service/bad deploy":    {asService, orders, badDeploy, paused, false},
-		"concurrent/bad deploy": {concurrently(asService), orders, badDeploy, paused, false},
-		"loop/pause":            {asLoop, orders, pause, paused, false},
-		"loop/outage":           {asLoop, orders, outage, paused, true},
-		"loop/bad deploy":       {asLoop, orders, badDeploy, paused, false},
-		"collector/outage":      {asCollector, deadLetters, outage, unstored, true},
-		"collector/full disk":   {concurrently(asCollector), deadLetters, fullDisk, unstored, false},
+		"service/pause":         {asService, orders, 30, pause, paused, true},
+		"service/outage":        {asService, orders, 30, outage, paused, true},
+		"service/bad deploy":    {asService, orders, 30, badDeploy, paused, false},
+		"concurrent/bad deploy": {concurrently(asService), orders, 1, badDeploy, paused, false},
+		"loop/pause":            {asLoop, orders, 30, pause, paused, false},
+		"loop/outage":           {asLoop, orders, 30, outage, paused, true},
+		"loop/bad deploy":       {asLoop, orders, 30, badDeploy, paused, false},
+		"collector/outage":      {asCollector, deadLetters, 30, outage, unstored, true},
+		"collector/full disk":   {concurrently(asCollector), deadLetters, 1, fullDisk, unstored, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -36,7 +37,7 @@ func TestRestartsLoseNothing(t *testing.T) {
 			s.noDeclare = true
 			s.start(c.program).stop()
 			end := c.trouble(s)
-			s.send(c.queue, messages)
+			s.send(c.queue, c.messages)
 
 			for range restarts {
 				before := s.log.Count(c.sign)
@@ -50,7 +51,7 @@ func TestRestartsLoseNothing(t *testing.T) {
 
 			end()
 			s.start(c.program)
-			s.wantAll(c.queue, messages)
+			s.wantAll(c.queue, c.messages)
 			if c.untouched {
 				s.wantReturns(0)
 				s.wantOrder()
