@@ -237,6 +237,8 @@ type loop struct {
 
 	ownAnswers, recovery sync.Once // logged, see ownAnswer and closed
 
+	cancelled sync.Map // by consumerID, see noteCancels
+
 	mu   sync.Mutex
 	open map[*amqp.Channel]context.Context // see until
 }
@@ -263,6 +265,7 @@ func (l *loop) until(d amqp.Delivery) context.Context {
 	ctx := l.open[ch]
 	if ctx == nil {
 		ctx = whileOpen(l.ctx, ch, func(err *amqp.Error) { l.closed(ch, err) })
+		go l.noteCancels(ch, ch.NotifyCancel(make(chan string, 1)))
 		l.open[ch] = ctx //nolint:fatcontext // one for each channel, until it is closed
 		context.AfterFunc(ctx, func() {
 			l.mu.Lock()

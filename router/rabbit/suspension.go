@@ -144,8 +144,36 @@ func (s *subscription) staySuspended() {
 	})
 }
 
-// WaitsFor implements letter.Keeper. The loop's consumer is the user's, so only the broker ends it, see plain.Settle.
-func (p *plain) WaitsFor(probe letter.Probe) { p.waitsFor = probe }
+// WaitsFor implements letter.Keeper. The loop's consumer is the user's, so only the consumer timeout ends it. Before
+// RabbitMQ 4.3, that closes the channel, see plain.Settle. Later versions cancel the consumer, and the wait is here.
+func (p *plain) WaitsFor(probe letter.Probe) {
+	p.waitsFor = probe
+
+	ch, _ := p.d.Acknowledger.(*amqp.Channel)
+	if _, cancelled := p.cancelled.Load(consumerID{ch, p.d.ConsumerTag}); cancelled {
+		p.awaitWorkable(probe)
+	}
+}
+
+// consumerID names a consumer of the user.
+type consumerID struct {
+	channel *amqp.Channel
+	tag     string
+}
+
+// noteCancels records the consumers that the broker cancels, until their channel is closed.
+func (l *loop) noteCancels(ch *amqp.Channel, tags <-chan string) {
+	var noted []consumerID
+	for tag := range tags {
+		id := consumerID{ch, tag}
+		l.cancelled.Store(id, nil)
+		noted = append(noted, id)
+	}
+
+	for _, id := range noted {
+		l.cancelled.Delete(id)
+	}
+}
 
 // awaitWorkable keeps a loop that has no consumer from consuming while probe fails.
 func (l *loop) awaitWorkable(probe letter.Probe) {

@@ -24,6 +24,7 @@ type Probe func(ctx context.Context) error
 // queue counts each return, and at the limit drops the message unless the queue has a dead letter exchange.
 type Keeper interface {
 	// WaitsFor says that the delivery waits until probe passes. If that takes long, its consumer leaves the queue until then.
+	// If the broker has ended the consumer already, WaitsFor may itself wait for probe.
 	WaitsFor(probe Probe)
 	// Renew publishes a copy to the end of the delivery's queue, where its count begins anew. If it returns true, the
 	// broker has confirmed the copy, and the caller must acknowledge the delivery. dead says that it is a dead letter.

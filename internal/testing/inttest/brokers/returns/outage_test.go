@@ -68,7 +68,7 @@ func TestALoopWithoutRetryQueuesStopsReturningMessages(t *testing.T) {
 	testkit.Until(t, "several waits have ended", func() bool { return s.tap.Acks.Load()+s.tap.Redeliveries.Load() >= waits })
 	end()
 	s.wantAll(orders, 1)
-	if version := testkit.Dial(t, s.broker).Properties["version"].(string); version < "4.3" { // later, a nack is free
+	if versionOf(t, s.broker) < "4.3" { // later, a nack is free
 		s.wantReturns(1)
 	}
 }

@@ -138,7 +138,9 @@ func asLoop(ctx context.Context, s *shop, db *sql.DB, started func(func() error)
 		for d := range deliveries {
 			handle(d)
 		}
-		ch.Close()
+		if ctx.Err() == nil { // otherwise the client is cancelling the consumer, and a second call can hang
+			ch.Close()
+		}
 	}
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -42,9 +43,13 @@ type shop struct {
 	noDeclare   bool // there are no retry queues
 }
 
-func newShop(t *testing.T) *shop { return newShopAt(t, testkit.NewVirtualHost(t)) }
+func newShop(t *testing.T) *shop { return newShopAt(t, testkit.NewVirtualHost(t), nil) }
 
-func newShopAt(t *testing.T, broker string) *shop {
+func versionOf(t *testing.T, broker string) string {
+	return testkit.Dial(t, broker).Properties["version"].(string)
+}
+
+func newShopAt(t *testing.T, broker string, moreArgs amqp.Table) *shop {
 	s := &shop{T: t, broker: broker, tap: testkit.NewTap(t, broker), log: &testkit.Log{}, concurrency: 1}
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -53,7 +58,8 @@ func newShopAt(t *testing.T, broker string) *shop {
 	})
 
 	args := amqp.Table{"x-queue-type": "quorum"}
-	if version := testkit.Dial(t, broker).Properties["version"].(string); version < "4" {
+	maps.Copy(args, moreArgs)
+	if versionOf(t, broker) < "4" {
 		args["x-delivery-limit"] = 20
 	}
 	s.raw = testkit.Channel(t, broker)
