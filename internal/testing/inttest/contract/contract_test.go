@@ -24,7 +24,9 @@ type scenario struct {
 var promises = []promise{
 	{
 		name: "once", title: "once",
-		text: "Each message takes effect once, through duplicates, failures, crashes and deploys.",
+		text: "Each message takes effect once, through duplicates, failures, crashes and deploys. " +
+			"On watermill-amqp, about ten restarts of a paused consumer can lose messages, unless you " +
+			"[raise its quorum queue's delivery limit](watermill-middleware.md#quorum-queues).",
 		scenarios: []scenario{
 			{name: "copies", play: copiesAndFailures},
 			{name: "kills", play: killsAndDeploys},
@@ -33,7 +35,9 @@ var promises = []promise{
 	{
 		name: "loop", title: "the loop's order",
 		text: "With a concurrency of 1, one instance and no failure, messages take effect in the order of the queue or " +
-			"partition, also across a graceful restart.",
+			"partition, also across a graceful restart. " +
+			"On some paths, a [long pause](operations.md#long-pauses) or " +
+			"[ten restarts during a pause](rabbitmq.md#delivery-limits) can change that order.",
 		scenarios: []scenario{
 			{name: "backlog", play: loopWithBacklog, onePartition: true},
 			{name: "restart", play: loopWithRestart, onePartition: true},
