@@ -92,6 +92,10 @@ func consume(ctx context.Context, ch *amqp.Channel, box *inbox.Inbox, publisher 
 	if err != nil {
 		return err
 	}
+	err = ch.Qos(20, 0, false) // otherwise each restart returns the whole backlog
+	if err != nil {
+		return err
+	}
 	deliveries, err := ch.ConsumeWithContext(ctx, "payments", "", false, false, false, false, nil)
 	if err != nil {
 		return err

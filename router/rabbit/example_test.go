@@ -55,6 +55,9 @@ func consume(ctx context.Context, ch *amqp.Channel, box *inbox.Inbox, letters *r
 	if err != nil {
 		return err
 	}
+	if err := ch.Qos(20, 0, false); err != nil {
+		return err
+	}
 	deliveries, err := ch.Consume("payments", "", false, false, false, false, nil)
 	if err != nil {
 		return err
