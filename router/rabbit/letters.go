@@ -34,12 +34,12 @@ func noRoute(err error) bool { return errors.Is(err, broker.ErrNoRoute) }
 
 // reroute sends the letters that reached no queue by their second route, and updates errs.
 func (p *Publisher) reroute(ctx context.Context, topics []string, msgs []*message.Message, errs []error) {
-	second := resender{publisher: p}
+	second := resender{publisher: p, topics: topics, msgs: msgs}
 	for i, msg := range msgs {
 		if p.queues || !noRoute(errs[i]) || !p.isLetter(ctx, topics[i], msg) || isDirect(msg) {
 			continue
 		}
-		if err := second.send(ctx, topics[i], msg, true); !noRoute(err) {
+		if err := second.send(ctx, i, true); !noRoute(err) {
 			errs[i] = err
 		}
 	}
@@ -48,13 +48,13 @@ func (p *Publisher) reroute(ctx context.Context, topics []string, msgs []*messag
 // redeclare sends the letters again whose queue was deleted, if a consumer's Topology has it, and updates errs.
 func (p *Publisher) redeclare(ctx context.Context, topics []string, msgs []*message.Message, errs []error) {
 	conn := p.wire.conn
-	second := resender{publisher: p}
+	second := resender{publisher: p, topics: topics, msgs: msgs}
 	for i, msg := range msgs {
 		if !noRoute(errs[i]) || !p.isLetter(ctx, topics[i], msg) {
 			continue
 		}
 		if conn.consume.upkeep.restore(ctx, topics[i]) || conn.publish.upkeep.restore(ctx, topics[i]) {
-			errs[i] = second.send(ctx, topics[i], msg, !isRedrive(msg))
+			errs[i] = second.send(ctx, i, !isRedrive(msg))
 		}
 	}
 }
@@ -62,14 +62,17 @@ func (p *Publisher) redeclare(ctx context.Context, topics []string, msgs []*mess
 // resender sends the letters of one call singly, and stops at a broken connection to keep their order.
 type resender struct {
 	publisher *Publisher
+	topics    []string
+	msgs      []*message.Message
 	last      error
 }
 
-func (r *resender) send(ctx context.Context, topic string, msg *message.Message, fallback bool) error {
+func (r *resender) send(ctx context.Context, i int, fallback bool) error {
 	if letter.HoldsTopic(r.last) {
-		return &PublishError{Topic: topic, MessageUUID: msg.UUID, Err: letter.HoldsTopicError{Err: notSentAfter(r.last)}}
+		held := letter.HoldsTopicError{Err: notSentAfter(r.last)}
+		return &PublishError{Topic: r.topics[i], MessageUUID: r.msgs[i].UUID, Err: held}
 	}
-	r.last = r.publisher.send(ctx, []string{topic}, []*message.Message{msg}, fallback)[0]
+	r.last = r.publisher.send(ctx, r.topics[i:i+1], r.msgs[i:i+1], fallback)[0]
 
 	return r.last
 }
