@@ -76,7 +76,7 @@ func TestEachHiddenLinkIsListed(t *testing.T) {
 }
 
 func TestEachHiddenLinkNamesAReleasedDeclaration(t *testing.T) {
-	released := read(t, "internal/testing/apicheck/released/bc2cf063.txt")
+	released := read(t, "internal/testing/apicheck/released/37dab8ea.txt")
 
 	for name, link := range links {
 		_, api, _ := strings.Cut(released, "-- "+path.Join(module, link.in)+" --")
