@@ -12,16 +12,20 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
+	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/trace"
+	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/restore/procedure"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -192,6 +196,13 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		"status .notices[]": history.Notice{}, "status, blocked group": queued.Blocked{},
 		"status .hand_back": queues.HandBack{}, "status, retired": health.RetiredConsumer{},
 		"offsets set": moveOut{}, "offsets hand-back": handBackOut{},
+		"retries list": retryOut{}, "timers list": timerOut{}, "timers cancel": changedOut{},
+		"environment .waiting": environment.Waiting{}, "explain .partial": trace.PartialSearch{}, "explain .group": trace.Group{},
+		"status .left": health.Left{}, "status .timers": outboxlink.Timers{},
+		"dlq list": listOut{}, "dlq show": showOut{}, "dlq show .message": messageOut{}, "dlq show .message.headers": headerOut{},
+		"dlq kinds": system.Kind{}, "dlq runs": system.Run{}, "actions": system.Action{},
+		"calls show": callOut{}, "outbox list": asideOut{},
+		"inbox show": consumerOut{}, "inbox rename": claimsGivenOut{}, "explain .claim": claimOut{},
 	} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
 			if tag, _, _ := strings.Cut(field.Tag.Get("json"), ","); tag != "" && tag != "-" {
@@ -204,8 +215,22 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		problem.KindFailing, problem.KindStalled, problem.KindBacklog, problem.KindDeadLetters, problem.KindUnstorable, problem.KindUncounted,
 		problem.KindOutboxStuck, problem.KindOutboxRefused, problem.KindUncertain, problem.KindOrderGap, problem.KindRecovering,
 		problem.KindMissing, problem.KindUnreachable, problem.KindBehind, problem.KindRestarting, problem.KindUnread,
+		problem.KindAbsent, problem.KindSilent, problem.KindPaused, problem.KindStopped,
+		problem.KindRefusedWrites, problem.KindJobFailing,
 	} {
 		facts.Addf("status, kinds of problems", "%s", kind)
+	}
+
+	for _, part := range []history.Part{ // instances store them, and alerts select the jobs as the label "part"
+		history.Handlers, history.Subscription, history.Broker, history.Relay, history.Writes, history.Exit,
+		history.Purge, history.SentPurge, history.HistoryPurge, history.Collector, history.Redrives, history.Outbox,
+		history.HeldMessages, history.LaneRepair, history.HeldLanes, history.Receipts, history.FailoverCheck, history.CrashMarks,
+	} {
+		facts.Addf("status, parts of an instance", "%s", part)
+	}
+
+	for _, state := range []waiting.State{waiting.Scheduled, waiting.Due, waiting.Running, waiting.Behind, waiting.Recovering} {
+		facts.Addf("retries list, states", "%s", state)
 	}
 
 	facts.Check(t, "testdata/released/fields.txt")

@@ -41,7 +41,7 @@ func createSeries(ctx context.Context, hooks inbox.Hooks) {
 func TestReleasedPrometheusMetrics(t *testing.T) {
 	metrics, registry := sekaliprom.New(), prometheus.NewRegistry()
 	registry.MustRegister(metrics, sekaliprom.Outbox(emptyTables{}), sekaliprom.Calls(emptyTables{}))
-	registry.MustRegister(sekaliprom.Order(emptyTables{}), sekaliprom.Ready(alwaysReady))
+	registry.MustRegister(sekaliprom.Order(emptyTables{}), sekaliprom.Ready(alwaysReady), sekaliprom.Health(everyGauge{}))
 	createSeries(t.Context(), metrics.Hooks())
 
 	families, err := registry.Gather()
@@ -78,7 +78,7 @@ func TestReleasedOpenTelemetryMetrics(t *testing.T) {
 	var data metricdata.ResourceMetrics
 	err = errors.Join(
 		telemetry.Outbox(emptyTables{}), telemetry.Calls(emptyTables{}), telemetry.Order(emptyTables{}),
-		telemetry.Ready(alwaysReady), reader.Collect(t.Context(), &data),
+		telemetry.Ready(alwaysReady), telemetry.Health(everyGauge{}), reader.Collect(t.Context(), &data),
 	)
 	if err != nil {
 		t.Fatal(err)
