@@ -101,7 +101,7 @@ func continueRecovery(t *testing.T, r recording) {
 
 	c, service := s.Services()
 	restore := replay.Recovery{Restored: []string{"shop"}, At: restoredAt(t, d), Wait: time.Minute}
-	if r.release == recovering6 { // it has a mark that an operator must accept
+	if r.release == recovering6 || r.release == recovering7 { // they have a mark that an operator must accept
 		log := new(testkit.Log)
 		c.Logger = log.Logger()
 		if replay.Recover(t.Context(), c, restore, shop.Note, service) == nil {

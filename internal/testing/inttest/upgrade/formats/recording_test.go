@@ -35,6 +35,7 @@ const (
 	release4 = "41204895"
 	release5 = "39ef692b"
 	release6 = "bc2cf063"
+	release7 = "37dab8ea"
 
 	// The recordings of the program in shop/format3.
 	service3 = release3 + "/service"
@@ -43,14 +44,17 @@ const (
 	kept4       = release4 + "/kept"
 	recovering4 = release4 + "/recovering"
 	recovering6 = release6 + "/recovering"
+	recovering7 = release7 + "/recovering"
 	// The recording of the program in shop/format5.
 	lanes5 = release5 + "/lanes"
 	// The recordings of the programs in shop/format6.
 	watermill6 = release6 + "/watermill"
 	takeover6  = release6 + "/takeover"
+	// The recording of the program in shop/format7.
+	holds7 = release7 + "/holds"
 )
 
-var releases = []string{release1, release2, release3, release4, release5, release6}
+var releases = []string{release1, release2, release3, release4, release5, release6, release7}
 
 // recording is what one release left on one database.
 type recording struct {
@@ -64,7 +68,7 @@ func eachRecording(t *testing.T, release string, test func(t *testing.T, r recor
 	for _, driver := range testkit.Sample(t, shop.Drivers...) {
 		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
 			t.Parallel()
-			backdated := slices.Contains([]string{"kept", "recovering", "lanes", "watermill", "takeover"}, path.Base(release))
+			backdated := slices.Contains([]string{"kept", "recovering", "lanes", "watermill", "takeover", "holds"}, path.Base(release))
 			test(t, recording{release: release, driver: driver, backdated: backdated})
 		})
 	}

@@ -160,10 +160,10 @@ func (s *Service) View() shop.View {
 	return v
 }
 
-// AddRows adds the stored rows as operators find them.
+// AddRows adds the stored rows as operators find them. A hold has no event ID, so it is left out.
 func AddRows(t testing.TB, v shop.View, d shop.Database, app *service.App) {
 	t.Helper()
-	for _, stored := range d.Column(t, "SELECT DISTINCT event_id FROM sekali_queued") {
+	for _, stored := range d.Column(t, "SELECT DISTINCT event_id FROM sekali_queued WHERE event_id <> ''") {
 		key, err := url.QueryUnescape(stored)
 		shop.Must(t, err)
 		rows, err := app.Outbox().Unsent(t.Context(), key)
