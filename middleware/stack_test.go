@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
@@ -469,6 +470,30 @@ func TestShutdownLetsHandlersCommit(t *testing.T) {
 	if w.effects("e") != 1 || w.claims() != 1 || len(w.letters) != 0 {
 		t.Errorf("%d effects, %d claims, %d letters", w.effects("e"), w.claims(), len(w.letters))
 	}
+}
+
+// Without a Delayer, a failing message runs a few times within InPlace, and then becomes a dead letter.
+func TestInPlaceEndsTheRetriesOfAStackWithoutADelayer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const inPlace = 300 * time.Millisecond
+		w := newWorld(t)
+		w.handle(w.stack(middleware.StackConfig{InPlace: inPlace}), func(*message.Message) error {
+			return errors.New("no stock")
+		})
+		w.run()
+
+		began := time.Now()
+		w.publish("k")
+		w.until("a dead letter", func() bool { return len(w.letters) == 1 })
+
+		testkit.Says(t, w.letters[0].Metadata.Get("sekali-reason"), "there is no delayed retry", "no stock")
+		if runs := len(w.events); runs < 2 || runs > 10 {
+			t.Errorf("%d runs, want a few", runs)
+		}
+		if took := time.Since(began); took > inPlace {
+			t.Errorf("the retries took %s, want at most %s", took, inPlace)
+		}
+	})
 }
 
 // A message that waits for its next retry goes back to the broker at a shutdown.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"log/slog"
 	"net/url"
 	"strings"
@@ -47,31 +46,32 @@ func TestMissingDeadLetterQueueIsRefused(t *testing.T) {
 	r.says(err.Error(), rabbit.DeadLetterQueue(queue), "create the queue", "DeadLetterTopic")
 }
 
-// Without retry queues, a failing message becomes a dead letter after InPlace. That is logged
-// at start.
+// Without retry queues, a failing message is retried in place, and becomes a dead letter when the next run would be
+// later than InPlace. That is logged at start. Here the handler asks for such a wait, so no clock decides. Package
+// middleware tests on a fake clock that InPlace also ends a series of ordinary failures.
 func TestMissingRetryQueuesTurnDelayedRetryOff(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
+	const inPlace = time.Hour
 	r := newRig(t)
 	r.declare(queue, rabbit.DeadLetterQueue(queue))
 	var e events
-	r.start(r.box("test", 2, &e), router.Config{Stack: middleware.StackConfig{InPlace: 300 * time.Millisecond}}, func(*message.Message) error { return errHandler })
-	r.says(r.logged("no retry queues"), queue, "Topology")
-	r.says(r.logged("delayed retry is off"), "dead letter")
-
-	// On a busy machine, a message's first run can use up InPlace.
-	r.eventually("a message runs again before it becomes a dead letter", func() bool {
-		before := e.total()
-		r.send(event(fmt.Sprint("event-", before), "effect"))
-		reason, _ := r.letter().Headers["sekali-reason"].(string)
-		r.says(reason, "there is no delayed retry", errHandler.Error())
-
-		runs := e.total() - before
-		if runs > 10 {
-			t.Errorf("%d runs, want a few", runs)
+	config := router.Config{Stack: middleware.StackConfig{InPlace: inPlace}}
+	r.start(r.box("test", 2, &e), config, func(*message.Message) error {
+		if e.total() == 0 {
+			return errHandler
 		}
-		return runs >= 2
+		return inbox.RetryAfter(errHandler, inPlace)
 	})
+	r.says(r.logged("no retry queues"), queue, "Topology")
+	r.says(r.logged("delayed retry is off"), "dead letter", "in_place="+inPlace.String())
+
+	r.send(event("event", "effect"))
+	reason, _ := r.letter().Headers["sekali-reason"].(string)
+	r.says(reason, "there is no delayed retry", errHandler.Error())
+	if runs := e.total(); runs != 2 {
+		t.Errorf("%d runs, want 2", runs)
+	}
 	r.effects(0)
 }
 
