@@ -171,32 +171,53 @@ func TestBatchWithManyMessagesThatFail(t *testing.T) {
 }
 
 // If hundreds of messages have to run alone, they do not all wait for a connection: that would look as
-// if the database were away.
+// if the database were unavailable. So only as many of them begin as the pool had connections at the first message.
+//
+// A full pool hides how many have begun. In the second case the pool therefore grows after that message, and each run
+// that begins reaches the handler, which counts it.
 func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	const messages = 200
-	r := newRig(t)
-	var e events
-	b, err := pginbox.Open(r.Context(), r.pool(2), pginbox.Config{Config: inbox.Config{
-		Service: "test", Hooks: e.hooks(), Logger: r.log.Logger(), Deadline: 6 * time.Second, LockWait: 2 * time.Second,
-		Already: func(context.Context, inbox.Claim) (bool, error) { return false, nil }, // so they run alone
-	}})
-	r.must(err)
-	r.declare(queue)
-	r.flood(messages, 1)
-	stop := r.batches(b, func(ctx context.Context, msgs []*message.Message) error {
-		tx, err := inbox.Tx(ctx)
-		if err == nil {
-			_, err = tx.ExecContext(ctx, "SELECT pg_sleep(0.1)")
-		}
-		return errors.Join(err, effects(ctx, msgs))
-	})
-	// On a busy machine, a commit can outlast the Deadline. Its message then ends as a duplicate.
-	r.reaches("settled messages", messages, func() int { return e.of(inbox.Processed) + e.of(inbox.Duplicate) })
-	stop()
-	r.effects(messages)
-	r.neverPaused()
+	const messages, connections = 200, 2
+	for name, laterConnections := range map[string]int{"the pool stays small": connections, "the pool grows": 16} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t)
+			pool := r.pool(connections)
+			var e events
+			b, err := pginbox.Open(r.Context(), pool, pginbox.Config{Config: inbox.Config{
+				Service: "test", Hooks: e.hooks(), Logger: r.log.Logger(), Deadline: patience,
+				Already: func(context.Context, inbox.Claim) (bool, error) { return false, nil }, // so they run alone
+			}})
+			r.must(err)
+
+			var running, beyondLimit atomic.Int64
+			stop := r.batches(b, func(ctx context.Context, msgs []*message.Message) error {
+				if running.Add(1) > connections {
+					beyondLimit.Add(1)
+				}
+				defer running.Add(-1)
+
+				tx, err := inbox.Tx(ctx)
+				if err == nil {
+					_, err = tx.ExecContext(ctx, "SELECT pg_sleep(0.01)") // so that runs overlap
+				}
+				return errors.Join(err, effects(ctx, msgs))
+			})
+			processed := func() int { return e.of(inbox.Processed) }
+			r.send(event("first", "first"))
+			r.reaches("the first message", 1, processed)
+			pool.SetMaxOpenConns(laterConnections)
+
+			r.flood(messages, 1)
+			r.reaches("processed messages", 1+messages, processed)
+			stop()
+			r.effects(1 + messages)
+			r.neverPaused()
+			if n := beyondLimit.Load(); n > 0 {
+				t.Errorf("%d runs began while %d others were running", n, connections)
+			}
+		})
+	}
 }
 
 // The batches of a queue run one after the other, so operators must hear of one that hangs.
