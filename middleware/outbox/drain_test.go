@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -17,8 +18,12 @@ import (
 
 const stopWarning = "the relay stops"
 
+// draining runs a test on each database, and on the fake clock of synctest. A stopping relay gives its database only
+// a few seconds, but that clock stands still while a statement runs.
 func draining(t *testing.T, test func(k *keeping)) {
-	testinbox.Each(t, func(t *testing.T, database string) { test(newKeeping(t, database)) })
+	testinbox.Each(t, func(t *testing.T, database string) {
+		synctest.Test(t, func(t *testing.T) { test(newKeeping(t, database)) })
+	})
 }
 
 // instance returns another process, with the same database, broker and log.
@@ -35,7 +40,9 @@ func (k *keeping) stopAtOnce() {
 
 func (k *keeping) writeTimer(id string, in time.Duration) {
 	k.Helper()
-	testkit.Must(k, k.outbox.In(k.db).PublishAt(time.Now().Add(in), id, "orders", message.NewMessage(id, nil)))
+	now, err := k.box.Clock(k.Context())
+	testkit.Must(k, err)
+	testkit.Must(k, k.outbox.In(k.db).PublishAt(now.Add(in), id, "orders", message.NewMessage(id, nil)))
 }
 
 func (k *keeping) lead() (stop func()) {
@@ -122,9 +129,15 @@ func TestAStoppingRelayOutwaitsTheLeaseOfADeadOne(t *testing.T) {
 	t.Parallel()
 	draining(t, func(k *keeping) {
 		k.write(k.outbox, "orders", "event", nil)
-		k.sql("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (1, 'id=dead', '', ?)", time.Second/2)
+		const leaseTime = 5 * time.Second
+		k.sql("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (1, 'id=dead', '', ?)", leaseTime)
 
-		k.stopAtOnce()
+		var stopping sync.WaitGroup
+		stopping.Go(k.stopAtOnce)
+		<-time.After(leaseTime) // the database's clock is real, so the lease does not expire with this wait
+		k.sql("UPDATE sekali_outbox_relay SET until = ? WHERE holder = 'id=dead'", -time.Second)
+
+		stopping.Wait()
 		k.wantSentSilently(1)
 	})
 }
