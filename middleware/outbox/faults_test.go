@@ -3,6 +3,7 @@ package outbox_test
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	"modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
@@ -81,23 +83,24 @@ func TestOverlappingTransactions(t *testing.T) {
 	})
 }
 
-// beginWith begins a transaction and writes a message in it. SQLite's writers do not queue, so one can lose the lock to
-// the others for longer than its busy_timeout. Then it begins again.
+// beginWith begins a transaction and writes a message in it. SQLite's writers do not queue, so one of them can lose the
+// lock to the others for longer than the usual busy_timeout.
 func (r *rig) beginWith(name string) (*sql.Tx, error) {
-	for try := 1; ; try++ {
-		tx, err := r.db.Begin()
-		if err != nil {
-			return nil, err
-		}
-		if err = r.outbox.In(tx).Publish("events", message.NewMessage(name, []byte(name))); err == nil {
-			return tx, nil
-		}
-
-		_ = tx.Rollback()
-		if try == 10 || !strings.Contains(err.Error(), "SQLITE_BUSY") {
-			return nil, err
-		}
+	tx, err := r.db.Begin()
+	if err != nil {
+		return nil, err
 	}
+	if _, isSQLite := r.db.Driver().(*sqlite.Driver); isSQLite {
+		_, err = tx.Exec(fmt.Sprint("PRAGMA busy_timeout = ", testkit.Patience.Milliseconds()))
+	}
+	if err == nil {
+		err = r.outbox.In(tx).Publish("events", message.NewMessage(name, []byte(name)))
+	}
+	if err != nil {
+		return nil, errors.Join(err, tx.Rollback())
+	}
+
+	return tx, nil
 }
 
 // TestIDsBeginAgain checks a table that someone truncated, or restored from a dump. The ids of new
