@@ -10,7 +10,10 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -96,10 +99,32 @@ func TestOpenRefusesSettings(t *testing.T) {
 	}
 }
 
+// runEnded is what the SQL function await_end_of_run waits for.
+var runEnded <-chan struct{}
+
+func init() {
+	awaitEnd := func(*sqlite.FunctionContext, []driversql.Value) (driversql.Value, error) {
+		<-runEnded
+		return true, nil
+	}
+	sqlite.MustRegisterScalarFunction("await_end_of_run", 0, awaitEnd)
+}
+
+// sendEndlessOnFakeClock sends a statement that only an interrupt ends. The clock of synctest stands still while a
+// statement computes, so this one first waits for the run's Deadline. Only one test at a time can use it.
+func sendEndlessOnFakeClock(ctx context.Context) error {
+	runEnded = ctx.Done()
+	return sqltest.Sends(endless + " WHERE await_end_of_run()")(ctx)
+}
+
 // TestMemory checks a database in memory. It belongs to one connection, so the inbox must not close
-// that, whatever a handler does.
+// that, whatever a handler does. On the fake clock, the short Deadline can only end while a handler waits.
 func TestMemory(t *testing.T) {
 	t.Parallel()
+	synctest.Test(t, testMemory)
+}
+
+func testMemory(t *testing.T) {
 	c := sqliteinbox.Config{AllowLossOnPowerFailure: true}
 	pool := open(t, "file::memory:?_pragma=busy_timeout(1000)")
 	if err := sqliteinbox.Migrate(t.Context(), pool, c); err != nil {
@@ -118,15 +143,11 @@ func TestMemory(t *testing.T) {
 	for name, fn := range map[string]func(ctx context.Context) error{
 		"fails":          func(context.Context) error { return errors.New("no") },
 		"takes too long": func(ctx context.Context) error { <-ctx.Done(); return ctx.Err() },
-		"is interrupted": sqltest.Sends(endless),
+		"is interrupted": sendEndlessOnFakeClock,
 		"undoes it":      sqltest.Sends("INSERT INTO effects VALUES (1)", "INSERT OR ROLLBACK INTO effects VALUES (1)"),
 		"ends it":        func(ctx context.Context) error { tx, err := inbox.SQLTx(ctx); return errors.Join(err, tx.Rollback()) },
 	} {
-		out, err := short.Do(t.Context(), claim(name), fn)
-		for out == inbox.Later { // a slow machine
-			out, err = short.Do(t.Context(), claim(name), fn)
-		}
-		if out != inbox.Failed {
+		if out, err := short.Do(t.Context(), claim(name), fn); out != inbox.Failed {
 			t.Errorf("a handler that %s: %s, %v", name, out, err)
 		}
 		if out, err := box.Do(t.Context(), claim(name), none); out != inbox.Processed {
