@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -31,33 +32,35 @@ func TestRoundTrips(t *testing.T) {
 			if !v.plain {
 				needMariaDB(t)
 			}
-			proxy, proxied := proxyTo(t, direct)
-			// These are the counts without handing on, which changes them for MySQL's statements.
-			noShortcuts := v.plain && sqldb.HandOnForced(openDB(t, direct))
-			box, db := v.open(t, proxied, mysqlinbox.Config{Config: inbox.Config{NoShortcuts: noShortcuts}})
-			db.SetMaxOpenConns(1)
-			if err := box.Register(t.Context(), inbox.Consumer{Name: v.name, Service: "shop"}); err != nil {
-				t.Fatal(err)
-			}
-			do := func(fn func(context.Context) error) func(key string) {
-				return func(key string) { _, _ = box.Do(t.Context(), inbox.Claim{Consumer: v.name, Key: key}, fn) }
-			}
-			with := func(ctx context.Context) error {
-				tx, err := inbox.Tx(ctx)
-				if err == nil {
-					_, err = tx.ExecContext(ctx, "SELECT ?", 1)
+			synctest.Test(t, func(t *testing.T) {
+				proxy, proxied := proxyTo(t, direct)
+				// These are the counts without handing on, which changes them for MySQL's statements.
+				noShortcuts := v.plain && sqldb.HandOnForced(openDB(t, direct))
+				box, db := v.open(t, proxied, mysqlinbox.Config{Config: inbox.Config{NoShortcuts: noShortcuts}})
+				db.SetMaxOpenConns(1)
+				if err := box.Register(t.Context(), inbox.Consumer{Name: v.name, Service: "shop"}); err != nil {
+					t.Fatal(err)
 				}
-				return err
-			}
-			for _, key := range []string{"warm", "warmer", "warmest"} { // a shortcut prepares the statement
-				do(with)(key)
-			}
-			sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
-				{Name: "with an argument", Key: "d", Want: want.argument, Do: do(with)},
-				{Name: "new message with one statement", Key: "a", Want: want.writes, Do: do(sqltest.Sends("SELECT 1"))},
-				{Name: "new message whose handler sends nothing", Key: "b", Want: want.nothing, Do: do(none)},
-				{Name: "duplicate, with a lookup", Key: "a", Want: want.duplicate, Do: do(none)},
-				{Name: "failed", Key: "c", Want: want.failed, Do: do(func(context.Context) error { return errors.New("no") })},
+				do := func(fn func(context.Context) error) func(key string) {
+					return func(key string) { _, _ = box.Do(t.Context(), inbox.Claim{Consumer: v.name, Key: key}, fn) }
+				}
+				with := func(ctx context.Context) error {
+					tx, err := inbox.Tx(ctx)
+					if err == nil {
+						_, err = tx.ExecContext(ctx, "SELECT ?", 1)
+					}
+					return err
+				}
+				for _, key := range []string{"warm", "warmer", "warmest"} { // a shortcut prepares the statement
+					do(with)(key)
+				}
+				sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
+					{Name: "with an argument", Key: "d", Want: want.argument, Do: do(with)},
+					{Name: "new message with one statement", Key: "a", Want: want.writes, Do: do(sqltest.Sends("SELECT 1"))},
+					{Name: "new message whose handler sends nothing", Key: "b", Want: want.nothing, Do: do(none)},
+					{Name: "duplicate, with a lookup", Key: "a", Want: want.duplicate, Do: do(none)},
+					{Name: "failed", Key: "c", Want: want.failed, Do: do(func(context.Context) error { return errors.New("no") })},
+				})
 			})
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"testing"
+	"testing/synctest"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -25,56 +26,58 @@ func TestRoundTrips(t *testing.T) {
 		{"pgx", "", 3, 1},                            // BEGIN and settings; claim; COMMIT
 	} {
 		t.Run(c.driver+c.parameters, func(t *testing.T) {
-			direct := testkit.NewPostgresDatabase(t)
-			proxy, proxied := proxyTo(t, direct)
-			boxOn(t, c.driver, direct, pginbox.Config{})
-			exec(t, open(t, c.driver, direct), "CREATE TABLE stock (n int)")
-			db := open(t, c.driver, proxied+c.parameters)
-			box, err := pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
-			if err != nil {
-				t.Fatal(err)
-			}
-			db.SetMaxOpenConns(1)
-			if err := box.Register(t.Context(), inbox.Consumer{Name: "c"}); err != nil {
-				t.Fatal(err)
-			}
-			with := func(statement string) func(context.Context) error {
-				return func(ctx context.Context) error {
-					tx, err := inbox.Tx(ctx)
-					if err == nil {
-						_, err = tx.ExecContext(ctx, statement, 1)
-					}
-					return err
-				}
-			}
-			kept, unkept := with("UPDATE stock SET n = n + $1"), with("SELECT $1::int")
-			raw := func(ctx context.Context) error {
-				tx, err := inbox.SQLTx(ctx)
+			synctest.Test(t, func(t *testing.T) {
+				direct := testkit.NewPostgresDatabase(t)
+				proxy, proxied := proxyTo(t, direct)
+				boxOn(t, c.driver, direct, pginbox.Config{})
+				exec(t, open(t, c.driver, direct), "CREATE TABLE stock (n int)")
+				db := open(t, c.driver, proxied+c.parameters)
+				box, err := pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
 				if err != nil {
+					t.Fatal(err)
+				}
+				db.SetMaxOpenConns(1)
+				if err := box.Register(t.Context(), inbox.Consumer{Name: "c"}); err != nil {
+					t.Fatal(err)
+				}
+				with := func(statement string) func(context.Context) error {
+					return func(ctx context.Context) error {
+						tx, err := inbox.Tx(ctx)
+						if err == nil {
+							_, err = tx.ExecContext(ctx, statement, 1)
+						}
+						return err
+					}
+				}
+				kept, unkept := with("UPDATE stock SET n = n + $1"), with("SELECT $1::int")
+				raw := func(ctx context.Context) error {
+					tx, err := inbox.SQLTx(ctx)
+					if err != nil {
+						return err
+					}
+					_, err = tx.ExecContext(ctx, "SELECT 1")
 					return err
 				}
-				_, err = tx.ExecContext(ctx, "SELECT 1")
-				return err
-			}
-			do := func(fn func(context.Context) error) func(key string) {
-				return func(key string) { _, _ = box.Do(t.Context(), claim(key), fn) }
-			}
-			for _, key := range []string{"warm", "warm", "warmer", "warmest"} { // drivers and shortcuts prepare statements
-				do(kept)(key)
-				do(unkept)(key + " too")
-			}
-			sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
-				{Name: "new message", Key: "a", Want: c.own, Do: do(nothing)},
-				{Name: "with one statement", Key: "b", Want: c.own + 1, Do: do(sqltest.Sends("SELECT 1"))},
-				{Name: "with an argument", Key: "d", Want: c.own + c.argument, Do: do(unkept)},
-				{Name: "with a kept statement", Key: "f", Want: c.own + 1, Do: do(kept)},
-				{Name: "duplicate, with a lookup", Key: "a", Want: c.own + 1, Do: do(nothing)},
-				{Name: "failed", Key: "c", Want: c.own, Do: do(func(context.Context) error { return errors.New("no") })},
-			})
-			do(raw)("first to ask")
-			sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
-				{Name: "with its *sql.Tx, so with a proof", Key: "e", Want: c.own + 3, Do: do(raw)},
-				{Name: "new message of that consumer", Key: "g", Want: c.own + 1, Do: do(nothing)},
+				do := func(fn func(context.Context) error) func(key string) {
+					return func(key string) { _, _ = box.Do(t.Context(), claim(key), fn) }
+				}
+				for _, key := range []string{"warm", "warm", "warmer", "warmest"} { // drivers and shortcuts prepare statements
+					do(kept)(key)
+					do(unkept)(key + " too")
+				}
+				sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
+					{Name: "new message", Key: "a", Want: c.own, Do: do(nothing)},
+					{Name: "with one statement", Key: "b", Want: c.own + 1, Do: do(sqltest.Sends("SELECT 1"))},
+					{Name: "with an argument", Key: "d", Want: c.own + c.argument, Do: do(unkept)},
+					{Name: "with a kept statement", Key: "f", Want: c.own + 1, Do: do(kept)},
+					{Name: "duplicate, with a lookup", Key: "a", Want: c.own + 1, Do: do(nothing)},
+					{Name: "failed", Key: "c", Want: c.own, Do: do(func(context.Context) error { return errors.New("no") })},
+				})
+				do(raw)("first to ask")
+				sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
+					{Name: "with its *sql.Tx, so with a proof", Key: "e", Want: c.own + 3, Do: do(raw)},
+					{Name: "new message of that consumer", Key: "g", Want: c.own + 1, Do: do(nothing)},
+				})
 			})
 		})
 	}

@@ -5,35 +5,33 @@ package pgxinbox_test
 import (
 	"context"
 	"fmt"
-	"math"
 	"testing"
+	"testing/synctest"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
 
 // TestAllocations checks that a new message allocates little: a service does this for each one. The count covers
-// the whole process, to which heartbeats add on a slow machine, so the quietest round decides.
+// the whole process, so the inbox runs on the fake clock of synctest, where it sends no heartbeat.
 func TestAllocations(t *testing.T) {
 	const most = 36 // of Do and the store, without the handler's own
-	b := newBench(t, inbox.Config{})
-	n := 0
-	handle := func() {
-		n++
-		out, err := b.box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: fmt.Sprint(n)}, func(ctx context.Context) error {
-			_, err := pgxinbox.Tx(ctx)
-			return err
-		})
-		if out != inbox.Processed {
-			t.Fatal(out, err)
+	synctest.Test(t, func(t *testing.T) {
+		b := newBench(t, inbox.Config{})
+		n := 0
+		handle := func() {
+			n++
+			out, err := b.box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: fmt.Sprint(n)}, func(ctx context.Context) error {
+				_, err := pgxinbox.Tx(ctx)
+				return err
+			})
+			if out != inbox.Processed {
+				t.Fatal(out, err)
+			}
 		}
-	}
 
-	got := math.Inf(1)
-	for range 20 {
-		got = min(got, testing.AllocsPerRun(25, handle))
-	}
-	if got > most {
-		t.Errorf("%.0f allocations, want at most %d", got, most)
-	}
+		if got := testing.AllocsPerRun(200, handle); got > most {
+			t.Errorf("%.0f allocations, want at most %d", got, most)
+		}
+	})
 }

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/jackc/pgx/v5"
 
@@ -35,22 +36,24 @@ func inEachMode(t *testing.T, test func(b *bench)) {
 
 func TestQueuedWritesCostNoRoundTrip(t *testing.T) {
 	t.Parallel()
-	proxy, box := throughProxy(t, pgx.QueryExecModeCacheStatement)
-	do := func(key string) {
-		_, err := box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: key}, func(ctx context.Context) error {
-			const write = "-- name: Forget\nDELETE FROM sekali_consumers WHERE name = "
-			return errors.Join(
-				pgxinbox.Queue(ctx, write+"$1", &sql.NullString{String: key, Valid: true}),
-				pgxinbox.Queue(ctx, write+"ANY($1)", []string{key}),
-				pgxinbox.Queue(ctx, write+"@key", pgx.NamedArgs{"key": key}))
-		})
-		if err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		proxy, box := throughProxy(t, pgx.QueryExecModeCacheStatement)
+		do := func(key string) {
+			_, err := box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: key}, func(ctx context.Context) error {
+				const write = "-- name: Forget\nDELETE FROM sekali_consumers WHERE name = "
+				return errors.Join(
+					pgxinbox.Queue(ctx, write+"$1", &sql.NullString{String: key, Valid: true}),
+					pgxinbox.Queue(ctx, write+"ANY($1)", []string{key}),
+					pgxinbox.Queue(ctx, write+"@key", pgx.NamedArgs{"key": key}))
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
 
-	do("warm")
-	sqltest.Trips(t, proxy.Trips, []sqltest.Trip{{Name: "three queued writes", Key: "a", Want: 2, Do: do}})
+		do("warm")
+		sqltest.Trips(t, proxy.Trips, []sqltest.Trip{{Name: "three queued writes", Key: "a", Want: 2, Do: do}})
+	})
 }
 
 // hidden is an argument that cannot be copied.

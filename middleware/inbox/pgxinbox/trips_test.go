@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -24,21 +25,23 @@ func TestRoundTrips(t *testing.T) {
 	t.Parallel()
 	for _, mode := range modes {
 		t.Run(mode.String(), func(t *testing.T) {
-			proxy, box := throughProxy(t, mode)
-			do := func(want inbox.Outcome, fn func(context.Context) error) func(key string) {
-				return func(key string) {
-					if out, err := box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: key, Fingerprint: inbox.Fingerprint([]byte(key))}, fn); out != want {
-						t.Fatalf("%s: %s, %v", key, out, err)
+			synctest.Test(t, func(t *testing.T) {
+				proxy, box := throughProxy(t, mode)
+				do := func(want inbox.Outcome, fn func(context.Context) error) func(key string) {
+					return func(key string) {
+						if out, err := box.Do(t.Context(), inbox.Claim{Consumer: "c", Key: key, Fingerprint: inbox.Fingerprint([]byte(key))}, fn); out != want {
+							t.Fatalf("%s: %s, %v", key, out, err)
+						}
 					}
 				}
-			}
-			do(inbox.Processed, none)("warm")
-			do(inbox.Duplicate, none)("warm")
-			sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
-				{Name: "new message: BEGIN and claim, COMMIT", Key: "a", Want: 2, Do: do(inbox.Processed, none)},
-				{Name: "with three statements of the handler", Key: "b", Want: 5, Do: do(inbox.Processed, three)},
-				{Name: "duplicate, with a lookup", Key: "a", Want: 3, Do: do(inbox.Duplicate, none)},
-				{Name: "failed", Key: "c", Want: 2, Do: do(inbox.Failed, func(context.Context) error { return errors.New("no") })},
+				do(inbox.Processed, none)("warm")
+				do(inbox.Duplicate, none)("warm")
+				sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
+					{Name: "new message: BEGIN and claim, COMMIT", Key: "a", Want: 2, Do: do(inbox.Processed, none)},
+					{Name: "with three statements of the handler", Key: "b", Want: 5, Do: do(inbox.Processed, three)},
+					{Name: "duplicate, with a lookup", Key: "a", Want: 3, Do: do(inbox.Duplicate, none)},
+					{Name: "failed", Key: "c", Want: 2, Do: do(inbox.Failed, func(context.Context) error { return errors.New("no") })},
+				})
 			})
 		})
 	}

@@ -231,26 +231,22 @@ type Trip struct {
 	Do        func(key string)
 }
 
-// Trips checks round trips; count returns how many there were so far. Everything runs at least twice, and again
-// while a count is too high: from time to time, an inbox writes its report and reads the consumer's row.
-// Each of those 30 or so round trips can fall into another round.
+// Trips checks round trips; count returns how many there were so far. The first round is not counted, because drivers
+// prepare their statements in it.
+//
+// Open the inbox and call Trips inside synctest.Test. On the real clock, the inbox's heartbeat and its periodic read of
+// the consumer's row would be counted, too.
 func Trips(t *testing.T, count func() int, all []Trip) {
 	t.Helper()
-	fewest := make([]int, len(all))
-	for round, high := 0, false; round < 2 || high && round < 100; round++ {
-		high = false
-		for i, trip := range all {
-			before := count()
-			trip.Do(fmt.Sprint(trip.Key, round))
-			if n := count() - before; round == 0 || n < fewest[i] {
-				fewest[i] = n
-			}
-			high = high || fewest[i] > trip.Want
-		}
+	for _, trip := range all {
+		trip.Do(trip.Key + " to prepare")
 	}
-	for i, trip := range all {
-		if fewest[i] != trip.Want {
-			t.Errorf("%s: %d round trips, want %d", trip.Name, fewest[i], trip.Want)
+
+	for _, trip := range all {
+		before := count()
+		trip.Do(trip.Key)
+		if got := count() - before; got != trip.Want {
+			t.Errorf("%s: %d round trips, want %d", trip.Name, got, trip.Want)
 		}
 	}
 }
