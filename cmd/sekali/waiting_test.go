@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -43,12 +44,47 @@ func (s *shop) setTimer(name string, msgs ...*message.Message) {
 	testkit.Must(s.t, box.In(s.db).PublishAt(time.Now().Add(time.Hour), name, "orders.expired", msgs...))
 }
 
+// databaseTime reads the clock from which due times are computed.
+func (s *shop) databaseTime() time.Time {
+	s.t.Helper()
+	now, err := s.box.Clock(s.t.Context())
+	testkit.Must(s.t, err)
+
+	return now
+}
+
+// dueTime parses a printed due time, such as "2027-01-03 17:00:00Z, in 59m58s".
+func (r result) dueTime() (due time.Time, left time.Duration) {
+	r.t.Helper()
+	match := regexp.MustCompile(`Due:? +(\S+ \S+)Z, in (\w+)`).FindStringSubmatch(r.out)
+	if match == nil {
+		r.t.Fatalf("no due time in the future:\n%s", r.out)
+	}
+
+	due, err := time.Parse(time.DateTime, match[1])
+	testkit.Must(r.t, err)
+	left, err = time.ParseDuration(match[2])
+	testkit.Must(r.t, err)
+
+	return due, left
+}
+
+// wantBetween checks a time that was printed without its fraction of a second.
+func wantBetween(t *testing.T, what string, got, earliest, latest time.Time) {
+	t.Helper()
+	if got.Before(earliest.Truncate(time.Second)) || got.After(latest) {
+		t.Errorf("%s is %s, want %s to %s", what, got, earliest, latest)
+	}
+}
+
 func TestAnOperatorRunsAnOrdersRetryAndCancelsItsTimer(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		s.call("timers", "list").wants(exitDone, "No timer was found")
 		s.call("retries", "run", "1", "--why", "x").wants(exitFailed, "no such retry")
+		beforeStoring := s.databaseTime()
 		s.storeWaiting("4711")
+		afterStoring := s.databaseTime()
 
 		s.call("outbox", "list").wants(exitDone, "Scheduled for later: 1 timer", "sekali timers list")
 		s.call("explain", "placed-4711").wants(exitDone, "Next: sekali retries show 1")
@@ -58,7 +94,12 @@ func TestAnOperatorRunsAnOrdersRetryAndCancelsItsTimer(t *testing.T) {
 		s.call("retries", "list", "--consumer", "biling").wants(exitFailed, "there are billing")
 		s.call("retries", "list", "--after", "7").wants(exitUsage, "last page")
 
-		shown := s.call("retries", "show", "1").wants(exitDone, "until its backoff ends", "Z, in ", "billing")
+		shown := s.call("retries", "show", "1").wants(exitDone, "until its backoff ends", "billing")
+		afterShowing := s.databaseTime()
+		due, left := shown.dueTime()
+		wantBetween(t, "the due time", due, beforeStoring.Add(time.Hour), afterStoring.Add(time.Hour))
+		shownAt := due.Add(-left) // up to a second late, because the time left has lost its fraction, too
+		wantBetween(t, "the due time minus the time left", shownAt, afterStoring, afterShowing.Add(time.Second))
 		if strings.Contains(shown.out, "hunter2") {
 			t.Errorf("it shows a secret:\n%s", shown.out)
 		}
