@@ -106,36 +106,22 @@ func TestARampOnActiveMQ(t *testing.T) {
 	caller{t: t, env: r.env[:2]}.call("dlq", "redrive", "--resume", r.lastRun()).wants(exitDone, "2 processed") // by the service
 }
 
-// It runs alone, so that the first try usually suffices.
-func TestCollectingEndsAtAMessageThatNeverComes(t *testing.T) {
+// The short --timeout also limits the healthy steps, such as the opening of the database.
+func TestTimedCollectingEndsAtAMessageThatNeverComes(t *testing.T) {
+	testkit.FullOnly(t)
 	address := testkit.ActiveMQURL(t)
+	r := onActiveMQ(t, address, 0)
+	r.stop()
+	dead := r.service + ".dlq"
+	r.put(dead, "held")
+	take(t, address, dead)
+	r.put(dead, "free")
 
-	// --timeout also limits the healthy steps. If a busy machine fails one, the next try has new queues and more time.
-	var timeout time.Duration
-	testkit.Until(t, "that only the held message is late", func() bool {
-		timeout += 3 * time.Second
-		r := onActiveMQ(t, address, 0)
-		r.stop()
-		dead := r.service + ".dlq"
-		r.put(dead, "held")
-		take(t, address, dead)
-		r.put(dead, "free")
-
-		got := r.call("dlq", "collect", dead, "--until-empty", "--timeout", timeout.String())
-		lateLetter := strings.Contains(got.errText, "2 messages did not come")
-		lateCount := strings.Contains(got.out, "does not say what is left")
-		if got.timedOut() || lateLetter || lateCount {
-			t.Logf("with %s: %s", timeout, got.both)
-			return false
-		}
-
-		got.wants(exitLeft, "Collected 1 letter", "1 letter left in it", "1 message did not come within "+timeout.String())
-		if n := r.count(dlq.Waiting); n != 1 {
-			t.Errorf("%d letters", n)
-		}
-
-		return true
-	})
+	r.call("dlq", "collect", dead, "--until-empty", "--timeout", "3s").
+		wants(exitLeft, "Collected 1 letter", "1 letter left in it", "1 message did not come within 3s")
+	if n := r.count(dlq.Waiting); n != 1 {
+		t.Errorf("%d letters", n)
+	}
 }
 
 func TestAWrongURLOfActiveMQIsExplainedAtOnce(t *testing.T) {

@@ -46,8 +46,9 @@ func TestAServiceOnABrokerWithoutANameSendsRedrives(t *testing.T) {
 	r.call("dlq", "show", "1").wants(exitDone, "#redrive-")
 }
 
-// It runs alone, because its short --timeout also limits the opening of the database.
-func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
+// The short --timeout also limits the opening of the database.
+func TestTimedARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
+	testkit.FullOnly(t)
 	everywhere(t, func(t *testing.T, s *shop) {
 		r := newBranch(s, &memory{name: "nats"}, "stock", 2)
 		r.stop()
@@ -60,7 +61,8 @@ func TestARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 		serving.Go(func() { letters.Serve(ctx, other, "stock") })
 
 		redrive := []string{"dlq", "redrive", "--queue", "stock", "--why", "fixed", "--json"}
-		run := r.callTimingOut("2500ms", redrive...).wants(exitLeft, `no instance of the service on broker "nats"`, "It stays recorded").line()
+		run := r.call(append(redrive, "--timeout", "2500ms")...).
+			wants(exitLeft, `no instance of the service on broker "nats"`, "It stays recorded").line()
 		if run["state"] != "running" || run["stale"] != true || run["sent"] != 0.0 {
 			t.Errorf("%v", run)
 		}

@@ -11,7 +11,6 @@ import (
 	"log/slog"
 	"net/url"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -93,21 +92,6 @@ func (p *stallWatch) Write(text []byte) (int, error) {
 	}
 
 	return len(text), nil
-}
-
-// callTimingOut is call with a --timeout that one step must reach. The flag also limits the opening of the database,
-// so a command that a busy machine has failed there runs again.
-func (c caller) callTimingOut(timeout string, args ...string) (r result) {
-	c.t.Helper()
-	testkit.Poll(patience, func() bool {
-		r = c.call(slices.Concat(args, []string{"--timeout", timeout})...)
-		return !r.timedOut()
-	})
-	return r
-}
-
-func (r result) timedOut() bool {
-	return r.exit == exitFailed && strings.Contains(r.errText, "no answer in time")
 }
 
 func (c caller) callContext(ctx context.Context, args ...string) result {

@@ -41,15 +41,16 @@ func TestARedriveThatIsNotConfirmedIsNotDone(t *testing.T) {
 	r.hasHandled(3)
 }
 
-func TestTheCLIWorksOnAnActiveMQThatCannotCount(t *testing.T) {
-	t.Parallel()
+// The short --timeout, which ends the collection, also limits the healthy steps.
+func TestTimedTheCLIWorksOnAnActiveMQThatCannotCount(t *testing.T) {
+	testkit.FullOnly(t)
 	r := onActiveMQ(t, testkit.StartStockActiveMQ(t).URL(), 1)
 	r.stop()
 	r.put(r.service+".dlq", "more")
 
 	r.call("status").wants(exitLeft, "? 0 1+", "add <statisticsBrokerPlugin/>")
 	r.call("inbox", "purge", r.service, "--keep", "90d", "--why", "x").wants(exitDone, "are not kept", "statisticsBrokerPlugin")
-	r.callTimingOut("3s", "dlq", "collect", r.service+".dlq", "--until-empty").
+	r.call("dlq", "collect", r.service+".dlq", "--until-empty", "--timeout", "3s").
 		wants(exitDone, "Collected 1 letter", "the broker does not say what is left")
 	r.call("dlq", "redrive", "--queue", r.service, "--accept-unknown", "--why", "fixed").wants(exitDone, "2 sent")
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -39,8 +38,9 @@ func TestAPartialAnswerSaysSoAndLeadsToTheFullAnswer(t *testing.T) {
 	d.call("status", "--full").wants(exitLeft, "8192 unsent messages")
 }
 
-func TestASlowServerIsNotCalledUnreachable(t *testing.T) {
-	t.Parallel()
+// The short --timeout also limits the connecting, and the reads of the tables that are not locked.
+func TestTimedASlowServerIsNotCalledUnreachable(t *testing.T) {
+	testkit.FullOnly(t)
 	s := newShop(t, places[1])
 	s.call("migrate", "dlq", "outbox", "queues", "--apply").wants(exitDone)
 	lock, err := s.db.BeginTx(t.Context(), nil)
@@ -50,17 +50,15 @@ func TestASlowServerIsNotCalledUnreachable(t *testing.T) {
 	testkit.Must(t, err)
 
 	for _, command := range [][]string{{"status"}, {"explain", "order-1"}} {
-		// On a busy machine, the time can also run out while it connects, so each try gets more.
-		var timeout time.Duration
-		testkit.Until(t, "that "+command[0]+" blames only the slow outbox", func() bool {
-			timeout += time.Second
-			text := s.call(append(command, "--timeout", timeout.String())...).wants(exitFailed).errText
-			for _, wrong := range []string{"unreachable", "firewalls", "nothing is known"} {
-				if strings.Contains(text, wrong) {
-					return false
-				}
+		text := s.call(append(command, "--timeout", "2s")...).wants(exitFailed).errText
+		testkit.Says(t, text, "--timeout")
+		for _, wrong := range []string{"unreachable", "firewalls", "nothing is known"} {
+			if strings.Contains(text, wrong) {
+				t.Errorf("%s says %q:\n%s", command[0], wrong, text)
 			}
-			return strings.Count(text, "was too slow") == 1 && strings.Contains(text, "--timeout")
-		})
+		}
+		if n := strings.Count(text, "was too slow"); n != 1 {
+			t.Errorf("%s calls %d parts too slow, want only the locked one:\n%s", command[0], n, text)
+		}
 	}
 }
