@@ -367,11 +367,11 @@ func TestOneCallAtATime(t *testing.T) {
 	})
 }
 
-// TestDeadlineEndsEveryCall checks that a run ends at its deadline whatever the handler waits for, and
-// that the server gives up the statement.
-func TestDeadlineEndsEveryCall(t *testing.T) {
-	t.Parallel()
-	b := newBench(t, inbox.Config{LockWait: 100 * time.Millisecond, Deadline: 300 * time.Millisecond})
+// TestTimedDeadlineEndsEveryCall checks that a run ends at its deadline whatever the handler waits for, and
+// that the server gives up the statement. The short Deadline also limits the claim and the handler's first statement.
+func TestTimedDeadlineEndsEveryCall(t *testing.T) {
+	testkit.FullOnly(t)
+	b := newBench(t, inbox.Config{LockWait: 100 * time.Millisecond, Deadline: 750 * time.Millisecond})
 	const long = "SELECT pg_sleep(60)"
 	ways := map[string]func(ctx context.Context, tx pgx.Tx, statement string) error{
 		"Exec": ways["Exec"], "Query": ways["Query"], "batch": ways["batch"],
@@ -381,22 +381,19 @@ func TestDeadlineEndsEveryCall(t *testing.T) {
 		},
 	}
 	for name, way := range ways {
-		var out inbox.Outcome
-		var err error
-		for sent, end := false, time.Now().Add(patience); !sent; { // a slow machine may need the deadline to get there
-			if time.Now().After(end) {
-				t.Fatalf("%s: %s, %v", name, out, err)
+		sent := false
+		out, err := b.do(name, func(ctx context.Context, tx pgx.Tx) error {
+			if _, err := tx.Exec(ctx, insert(name)); err != nil {
+				return err
 			}
-			out, err = b.do(name, func(ctx context.Context, tx pgx.Tx) error {
-				if _, err := tx.Exec(ctx, insert(name)); err != nil {
-					return err
-				}
-				sent = true
-				if err := way(context.WithoutCancel(ctx), tx, long); err == nil {
-					t.Errorf("%s: it ran to its end", name)
-				}
-				return nil
-			})
+			sent = true
+			if err := way(context.WithoutCancel(ctx), tx, long); err == nil {
+				t.Errorf("%s: it ran to its end", name)
+			}
+			return nil
+		})
+		if !sent {
+			t.Fatalf("%s: the run ended before its long statement: %s, %v", name, out, err)
 		}
 		if out != inbox.Failed || inbox.ClassOf(err) != driver.Plain {
 			t.Errorf("%s: %s, class %s, %v", name, out, inbox.ClassOf(err), err)

@@ -11,9 +11,9 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-func TestEventsToTwoTopicsInTurnShareRoundTrips(t *testing.T) {
+// The relay shrinks its pages if one takes longer than a third of its lease, and smaller pages take more round trips.
+func TestTimedEventsToTwoTopicsInTurnShareRoundTrips(t *testing.T) {
 	testkit.FullOnly(t)
-	t.Parallel()
 	for name, path := range map[string]relayPath{
 		"RabbitMQ":         {broker: testkit.NewVirtualHost},
 		"ActiveMQ":         {broker: testkit.ActiveMQURL},
@@ -22,8 +22,7 @@ func TestEventsToTwoTopicsInTurnShareRoundTrips(t *testing.T) {
 		"rabbit.Publisher": {broker: testkit.NewVirtualHost, publisher: rabbitPublisher},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			const events, mostTrips, tries = 2000, 200, 3
+			const events, mostTrips = 2000, 200
 			r := newRelayRig(t, path, path.broker(t))
 			r.send(2) // creates the topics
 
@@ -35,18 +34,15 @@ func TestEventsToTwoTopicsInTurnShareRoundTrips(t *testing.T) {
 			r.proxy.Slow(latency)
 			defer r.proxy.Heal()
 
-			// A busy machine can only add round trips: heartbeats, and those of the smaller pages after a slow one.
-			for range tries {
-				tripsBefore, sentBefore := r.proxy.RoundTrips(), r.producer.Outbox().Sent()
-				r.send(events)
-				trips, sent := r.proxy.RoundTrips()-tripsBefore, r.producer.Outbox().Sent()-sentBefore
+			tripsBefore := r.proxy.RoundTrips()
+			r.send(events)
+			trips := r.proxy.RoundTrips() - tripsBefore
+			sent := r.producer.Outbox().Sent() - 2
 
-				t.Logf("%d events took %d round trips", sent, trips)
-				if sent >= events && trips <= mostTrips {
-					return
-				}
+			t.Logf("%d round trips", trips)
+			if sent < events || trips > mostTrips {
+				t.Errorf("%d events took %d round trips, want %d in at most %d", sent, trips, events, mostTrips)
 			}
-			t.Errorf("no try sent %d events in at most %d round trips", events, mostTrips)
 		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"sync"
 	"testing"
 	"time"
 
@@ -44,11 +45,13 @@ func newStartRig(t *testing.T, broker string, handles bool) *startRig {
 	return r
 }
 
+var startBrokers = map[string]func(testing.TB) string{
+	"RabbitMQ": testkit.NewVirtualHost, "ActiveMQ": testkit.ActiveMQURL,
+}
+
 func onEachBroker(t *testing.T, test func(t *testing.T, r *startRig), handles ...bool) {
 	t.Parallel()
-	for name, broker := range map[string]func(testing.TB) string{
-		"RabbitMQ": testkit.NewVirtualHost, "ActiveMQ": testkit.ActiveMQURL,
-	} {
+	for name, broker := range startBrokers {
 		for _, handles := range handles {
 			t.Run(fmt.Sprint(name, "/handles=", handles), func(t *testing.T) {
 				t.Parallel()
@@ -134,30 +137,32 @@ func TestAServiceStartsDuringAnOutageAndConnectsLater(t *testing.T) {
 	}, true, false)
 }
 
-func TestASilentBrokerLeavesStartAndStopWithinTheirDeadlines(t *testing.T) {
+// The deadlines also limit the service's work in its database.
+func TestTimedASilentBrokerLeavesStartAndStopWithinTheirDeadlines(t *testing.T) {
 	testkit.FullOnly(t)
-	onEachBroker(t, func(t *testing.T, r *startRig) {
-		r.proxy.BlackHole()
+	var cases sync.WaitGroup // they mostly wait, so they overlap whatever -parallel allows
+	defer cases.Wait()
 
-		// A busy machine can miss a deadline. A service that waits for the broker misses it at every try.
-		inTime := func(err error) bool {
-			if !errors.Is(err, context.DeadlineExceeded) {
-				testkit.Must(t, err)
-			}
-			return err == nil
+	for name, broker := range startBrokers {
+		for _, handles := range []bool{true, false} {
+			cases.Go(func() {
+				t.Run(fmt.Sprint(name, "/handles=", handles), func(t *testing.T) {
+					newStartRig(t, broker(t), handles).startAndStopInSilence()
+				})
+			})
 		}
-		testkit.Until(t, "a start and a stop within their deadlines", func() bool {
-			app := r.open()
-			if !inTime(r.start(app, 4*time.Second)) {
-				return false
-			}
-			says(t, app.Ready(), "waits for its broker")
+	}
+}
 
-			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
-			defer cancel()
-			return inTime(app.Stop(ctx))
-		})
-	}, true, false)
+func (r *startRig) startAndStopInSilence() {
+	r.proxy.BlackHole()
+	app := r.open()
+	testkit.Must(r.t, r.start(app, 4*time.Second))
+	says(r.t, app.Ready(), "waits for its broker")
+
+	ctx, cancel := context.WithTimeout(r.t.Context(), 10*time.Second)
+	defer cancel()
+	testkit.Must(r.t, app.Stop(ctx))
 }
 
 func TestASubscriptionIsTriedAgainAfterStartTimeout(t *testing.T) {

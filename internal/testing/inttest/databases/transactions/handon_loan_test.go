@@ -46,23 +46,27 @@ func (s *shop) burst(messages int) []string {
 	return sessions
 }
 
-func TestEndedLoansCauseNoReconnects(t *testing.T) {
-	eachDriver(t, func(t *testing.T, d database) {
-		const workers, defaultIdle = 8, 2
-		d.showSessions(t)
-		s := d.handingOn(t, 4*workers)
-		s.pool.SetMaxIdleConns(defaultIdle)
+// A connection also returns to the pool if no message takes it over within a second.
+func TestTimedEndedLoansCauseNoReconnects(t *testing.T) {
+	testkit.FullOnly(t)
+	for _, driver := range []string{pq, stdlib, mariaDB} {
+		t.Run(driver, func(t *testing.T) {
+			const workers, defaultIdle = 8, 2
+			d := databaseFor(t, driver)
+			d.showSessions(t)
+			s := d.handingOn(t, 4*workers)
+			s.pool.SetMaxIdleConns(defaultIdle)
 
-		// Spares also return when a busy machine stalls, so a stall starts the count again.
-		testkit.Until(t, "all loans to end without a new session", func() bool {
 			s.burst(workers)
 			before := s.burst(workers)
 			for since := time.Now(); time.Since(since) < sqldb.MaxLoan; {
 				s.burst(workers)
 			}
-			return slices.Equal(before, s.burst(workers))
+			if after := s.burst(workers); !slices.Equal(before, after) {
+				t.Errorf("the sessions are %v after all loans have ended, want still %v", after, before)
+			}
 		})
-	}, pq, stdlib, mariaDB)
+	}
 }
 
 // It looks at all goroutines, so it is not parallel.
