@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"math"
 	"strconv"
 	"testing"
 	"time"
@@ -23,7 +22,7 @@ import (
 
 // An uncached statement takes two round trips. The handler's statement comes last, so it shows that the cache is still on.
 func TestEachStatementOfAFeatureTakesOneRoundTrip(t *testing.T) {
-	eachDriver(t, func(t *testing.T, d database) {
+	eachDriverWithoutHeartbeats(t, func(t *testing.T, d database) {
 		d.needCache(t)
 		ctx := t.Context()
 		log := slog.New(slog.DiscardHandler)
@@ -68,20 +67,20 @@ func TestEachStatementOfAFeatureTakesOneRoundTrip(t *testing.T) {
 				return nil, errors.Join(c.use(msg.Context(), event), s.sends(take, 1)(msg.Context()))
 			})
 
-			fewest := math.MaxInt // a heartbeat can add some
+			var trips int // of the last message; the earlier ones fill the cache
 			for n := range warmUp + 4 {
 				msg := message.NewMessageWithContext(ctx, "", nil)
 				msg.Metadata = message.Metadata{"event_id": newClaim().Key, ordering.GroupHeader: "a", ordering.NumberHeader: strconv.Itoa(n + 1)}
 				before := proxy.RoundTrips()
 				must(handle(msg))
-				fewest = min(fewest, int(proxy.RoundTrips()-before))
+				trips = int(proxy.RoundTrips() - before)
 			}
 			s.wantTaken(warmUp + 4)
 			testkit.Exec(t, d.admin, "UPDATE stock SET n = 0")
 
 			const plain = 3 // the claim, the handler's statement and COMMIT
-			if want := plain + map[string]int{pq: c.pq, mariaDB: c.mariaDB}[d.driver]; fewest != want {
-				t.Errorf("%s: %d round trips, want %d", name, fewest, want)
+			if want := plain + map[string]int{pq: c.pq, mariaDB: c.mariaDB}[d.driver]; trips != want {
+				t.Errorf("%s: %d round trips, want %d", name, trips, want)
 			}
 		}
 	}, pq, mariaDB)

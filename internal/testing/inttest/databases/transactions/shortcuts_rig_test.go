@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5"
@@ -46,6 +47,18 @@ func eachDriver(t *testing.T, test func(t *testing.T, d database), drivers ...st
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
 			test(t, databaseFor(t, driver))
+		})
+	}
+}
+
+// eachDriverWithoutHeartbeats is eachDriver on the fake clock of synctest, for tests that count round trips. That clock
+// stands still while a goroutine waits for the network, so the inbox does no periodic work.
+func eachDriverWithoutHeartbeats(t *testing.T, test func(t *testing.T, d database), drivers ...string) {
+	t.Parallel()
+	for _, driver := range testkit.Sample(t, drivers...) {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) { test(t, databaseFor(t, driver)) })
 		})
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"math"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -65,19 +64,16 @@ func TestAHandlerGetsATransactionOfThePool(t *testing.T) {
 
 func TestNoShortcutsSendsBeginAlone(t *testing.T) {
 	testkit.FullOnly(t)
-	eachDriver(t, func(t *testing.T, d database) {
+	eachDriverWithoutHeartbeats(t, func(t *testing.T, d database) {
 		d.needCache(t)
 		trips := func(c inbox.Config) int {
 			d, proxy := d.proxied(t)
 			s := d.open(t, c)
 			s.warm(take, 1)
-			fewest := math.MaxInt // a heartbeat can add some
-			for range 5 {
-				before := proxy.RoundTrips()
-				s.process(s.sends(take, 1))
-				fewest = min(fewest, int(proxy.RoundTrips()-before))
-			}
-			return fewest
+
+			before := proxy.RoundTrips()
+			s.process(s.sends(take, 1))
+			return int(proxy.RoundTrips() - before)
 		}
 
 		want := map[string][2]int{pq: {3, 5}, stdlib: {4, 5}, native: {3, 4}, mariaDB: {3, 8}}[d.driver]
