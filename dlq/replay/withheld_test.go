@@ -67,23 +67,11 @@ func (r *rig) recoveryEnds(c replay.Recovery, finished bool, words ...string) {
 	testkit.Says(r.t, log.String(), words...)
 }
 
-// recoveryTimesOut runs the recovery until it gives up at the step that says stuck. On a busy machine, Wait can end an
-// earlier step, so the recovery is then continued with a longer one.
+// recoveryTimesOut runs the recovery until it gives up at the step that says stuck. Wait also limits each
+// earlier step, and the longest of them waits 3 s.
 func (r *rig) recoveryTimesOut(stuck string, words ...string) {
 	r.t.Helper()
-	var log testkit.Log
-	r.config.Logger = log.Logger()
-	c := replay.Recovery{Restored: []string{"stock"}}
-	start := sync.OnceFunc(r.stock.start)
-	c.Start = func(context.Context) error { start(); return nil }
-
-	for c.Wait = 10 * time.Second; log.Count(stuck) == 0; c.Wait *= 2 {
-		err := replay.Recover(r.t.Context(), r.config, c, note, r.services()...)
-		if err == nil || c.Wait > testkit.Patience {
-			r.t.Fatalf("error %v, want a wait that ends with %q, after:\n%s", err, stuck, log.String())
-		}
-	}
-	testkit.Says(r.t, log.String(), words...)
+	r.recoveryEnds(replay.Recovery{Wait: 10 * time.Second}, false, append(words, stuck)...)
 }
 
 var reserved = service.Topic[string]{Name: "reserved"}
