@@ -12,7 +12,7 @@ import (
 
 // "go get" of the root module does not upgrade a program's plug-in modules, and they import internal packages.
 func TestReleasedPluginsCompileWithTheCheckout(t *testing.T) {
-	for _, v := range []Version{Format4, Format5, Format6} {
+	for _, v := range []Version{Format4, Format5, Format6, Format7} {
 		t.Run(v.Short(), func(t *testing.T) { compilePlugins(t, v) })
 	}
 }

@@ -29,6 +29,8 @@ const (
 	Format5 Version = "39ef692bc7109f87e5da2e00193ca4bd85167463"
 	// Format6 is the release that wrote storage format 6.
 	Format6 Version = "bc2cf06311be3791f44345d9eabcd832f70608ab"
+	// Format7 is the release that wrote storage format 7.
+	Format7 Version = "37dab8ea98be1c123a0e64e95f4b03131317e0dd"
 	// Checkout is the working tree, with its uncommitted changes.
 	Checkout Version = "checkout"
 )

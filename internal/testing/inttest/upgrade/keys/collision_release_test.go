@@ -65,7 +65,12 @@ func TestCollidingEventsRunOnceBesideTheReleases(t *testing.T) {
 	byFormat6 := []sent{zipped("15", "16"), plain("16", "w"), plain("18", "x"), zipped("17", "18")}
 	format6("ran ran ran ran", byFormat6...)
 
-	for _, s := range slices.Concat(all, byFormat4, byFormat5, byFormat6) {
+	format7 := build(release.Format7)
+	format7("duplicate duplicate duplicate duplicate duplicate duplicate duplicate", all...)
+	byFormat7 := []sent{zipped("19", "20"), plain("20", "y"), plain("22", "z"), zipped("21", "22")}
+	format7("ran ran ran ran", byFormat7...)
+
+	for _, s := range slices.Concat(all, byFormat4, byFormat5, byFormat6, byFormat7) {
 		r.ran(0, r.send(s))
 	}
 }

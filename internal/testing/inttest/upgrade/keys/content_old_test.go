@@ -43,6 +43,8 @@ func TestContentPrintsAreSharedWithFormat5(t *testing.T) { sharePrints(t, releas
 
 func TestContentPrintsAreSharedWithFormat6(t *testing.T) { sharePrints(t, release.Format6) }
 
+func TestContentPrintsAreSharedWithFormat7(t *testing.T) { sharePrints(t, release.Format7) }
+
 func sharePrints(t *testing.T, v release.Version) {
 	program := release.Build(t, v, "testdata/old")
 

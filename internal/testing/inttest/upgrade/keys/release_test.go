@@ -18,7 +18,9 @@ import (
 )
 
 func TestNoFormRunsTwiceBesideTheRelease(t *testing.T) {
-	for _, v := range []release.Version{release.Format2, release.Format3, release.Format4, release.Format5, release.Format6} {
+	for _, v := range []release.Version{
+		release.Format2, release.Format3, release.Format4, release.Format5, release.Format6, release.Format7,
+	} {
 		t.Run(v.Short(), func(t *testing.T) { besideRelease(t, v) })
 	}
 }

@@ -20,7 +20,7 @@ func TestAStackMovesToAServiceAndBack(t *testing.T) {
 	cli := release.BuildInModule(t, release.Checkout, "github.com/sekali-mq/sekali/cmd/sekali", "")
 
 	stacks := map[release.Version]string{release.Checkout: checkout}
-	for _, version := range []release.Version{release.Format5, release.Format6} {
+	for _, version := range []release.Version{release.Format5, release.Format6, release.Format7} {
 		stacks[version] = release.BuildInModule(t, version, shop, "long,released")
 	}
 

@@ -2,5 +2,5 @@
 // with duplicates and crashes. No effect may be lost, doubled or out of order. It needs the build tag "long".
 //
 // The program in service runs on RabbitMQ. The program in bank shares stored lanes on Kafka and Artemis.
-// The program in converted moves from watermill-amqp to package sekaliamqp, and back.
+// The program in converted moves from watermill-amqp to package sekaliamqp, and back. It also upgrades on sekaliamqp.
 package rolling

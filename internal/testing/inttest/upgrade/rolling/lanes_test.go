@@ -25,7 +25,7 @@ func TestOldAndNewShareBlockedLanes(t *testing.T) {
 
 // eachOldBank runs a test with each release that stores lanes.
 func eachOldBank(t *testing.T, test func(t *testing.T, old build)) {
-	for _, from := range []release.Version{release.Format6, release.Format5} {
+	for _, from := range []release.Version{release.Format7, release.Format6, release.Format5} {
 		t.Run(from.Short(), func(t *testing.T) { test(t, build{"old", release.Build(t, from, "bank")}) })
 	}
 }

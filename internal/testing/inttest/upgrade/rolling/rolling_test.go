@@ -37,6 +37,8 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 		wiring    string
 		databases []database
 	}{
+		{release.Format7, "service", databases},
+		{release.Format7, "router", databases[:1]},
 		{release.Format6, "service", databases},
 		{release.Format6, "router", databases[:1]},
 		{release.Format5, "service", databases},
@@ -62,7 +64,7 @@ func TestUpgradeAndRollbackWithKeepSent(t *testing.T) {
 	testkit.RabbitMQ(t)
 	head := build{"new", release.Build(t, release.Checkout, "service")}
 
-	for _, from := range []release.Version{release.Format6, release.Format5, release.Format4, release.Format3} {
+	for _, from := range []release.Version{release.Format7, release.Format6, release.Format5, release.Format4, release.Format3} {
 		t.Run(from.Short(), func(t *testing.T) {
 			t.Parallel()
 			old := build{"old", release.Build(t, from, "service")}
