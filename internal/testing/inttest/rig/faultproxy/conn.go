@@ -15,6 +15,8 @@ type conn struct {
 	once  sync.Once
 	pipes int // links that have not ended; guarded by proxy.mu
 
+	clientCut chan struct{} // closed when only the client's side is to be cut
+
 	mu      sync.Mutex
 	spoke   string // the direction of what passed last
 	silence *Fault // answers of the server do not pass anymore
@@ -23,6 +25,9 @@ type conn struct {
 }
 
 func (c *conn) cut() { c.once.Do(func() { close(c.dead) }) }
+
+// cutClient ends the link to the client. The link to the server stays open.
+func (c *conn) cutClient() { close(c.clientCut) }
 
 // request notes data from the client, and counts a round trip when the client speaks after the server.
 func (c *conn) request() {
@@ -44,6 +49,13 @@ func (c *conn) answer() (bool, *Fault) {
 	}
 	c.dropped = c.silence != nil
 	return !c.dropped, nil
+}
+
+// dropAnswer notes data from the server that has no client to go to.
+func (c *conn) dropAnswer() {
+	if _, fault := c.answer(); fault != nil {
+		fault.strike(c)
+	}
 }
 
 // silenceServer lets no answer of the server pass from now on. asked reports that the server got the request, so its next answer

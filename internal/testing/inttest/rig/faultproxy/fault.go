@@ -11,6 +11,7 @@ type Fault struct {
 	proxy      *Proxy
 	pattern    []byte // lower case
 	loseAnswer bool
+	beforeCut  func() // may be nil
 	struck     chan struct{}
 	once       sync.Once
 	left       int // matches until it strikes; guarded by proxy.mu
@@ -46,8 +47,13 @@ func (f *Fault) Cancel() {
 }
 
 func (f *Fault) strike(c *conn) {
-	c.cut()
-	f.once.Do(func() { close(f.struck) })
+	f.once.Do(func() {
+		if f.beforeCut != nil {
+			f.beforeCut()
+		}
+		c.cut()
+		close(f.struck)
+	})
 }
 
 // forget is called with p.mu held.

@@ -20,6 +20,8 @@ type Proxy struct {
 	t     testing.TB
 	proxy *toxiproxy.Proxy
 	addr  string
+	// interceptor is nil if the proxy does not read requests.
+	interceptor *interceptor
 
 	trips    atomic.Int64
 	accepted atomic.Int64
@@ -36,9 +38,14 @@ type Proxy struct {
 // New starts a proxy to the server at upstream, a host:port, and stops it at the end of the test.
 func New(t testing.TB, upstream string) *Proxy {
 	t.Helper()
+	return start(t, upstream, nil)
+}
+
+func start(t testing.TB, upstream string, i *interceptor) *Proxy {
+	t.Helper()
 	logger := zerolog.New(io.Discard).Level(zerolog.Disabled)
 	server := toxiproxy.NewServer(toxiproxy.NewMetricsContainer(nil), logger)
-	p := &Proxy{t: t, conns: make(map[*conn]struct{})}
+	p := &Proxy{t: t, interceptor: i, conns: make(map[*conn]struct{})}
 	var err error
 	// Below the range of ports for outgoing connections, so that no other program takes the port while the proxy is down.
 	for range 20 {
@@ -161,7 +168,7 @@ func (p *Proxy) join(direction string) *conn {
 		return c
 	}
 	p.accepted.Add(1)
-	c := &conn{proxy: p, dead: make(chan struct{}), pipes: 2}
+	c := &conn{proxy: p, dead: make(chan struct{}), clientCut: make(chan struct{}), pipes: 2}
 	p.conns[c] = struct{}{}
 	p.half = c
 	return c

@@ -63,17 +63,26 @@ func (t *toxic) Pipe(stub *toxics.ToxicStub) {
 	c, ok := stub.State.(*conn)
 	if !ok { // the proxy was closed while the connection came in
 		stub.Close()
-		drain(stub)
+		drain(stub, func() {})
 		return
 	}
 	defer c.proxy.leave(c)
-	defer drain(stub)
-	defer stub.Close()
-	if t.Direction == up {
-		t.requests(stub, c)
-	} else {
+
+	if t.Direction == down {
 		t.answers(stub, c)
+		stub.Close()
+		drain(stub, c.dropAnswer)
+
+		return
 	}
+
+	if c.proxy.interceptor != nil {
+		t.intercept(stub, c, c.proxy.interceptor)
+	} else {
+		t.requests(stub, c)
+	}
+	stub.Close()
+	drain(stub, func() {})
 }
 
 func (t *toxic) requests(stub *toxics.ToxicStub, c *conn) {
@@ -134,6 +143,8 @@ func (t *toxic) take(stub *toxics.ToxicStub, c *conn) (*stream.StreamChunk, bool
 	select {
 	case <-c.dead:
 		return nil, false
+	case <-c.clientCut:
+		return nil, false
 	case chunk = <-stub.Input: // nil: the sender has closed
 	}
 	for hole := c.proxy.held(); hole != nil; hole = c.proxy.held() {
@@ -159,10 +170,12 @@ func (t *toxic) take(stub *toxics.ToxicStub, c *conn) (*stream.StreamChunk, bool
 }
 
 // drain takes what the stages before still send, until the sender's side is closed, so that none of them waits forever.
-func drain(stub *toxics.ToxicStub) {
+// It calls dropped for each chunk.
+func drain(stub *toxics.ToxicStub, dropped func()) {
 	for chunk := range stub.Input {
 		if chunk == nil {
 			return
 		}
+		dropped()
 	}
 }
