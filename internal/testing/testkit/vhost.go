@@ -47,8 +47,26 @@ func NewUser(t testing.TB, vhost, configure, write, read string) string {
 	return u.String()
 }
 
-// manage calls RabbitMQ's management API.
-func manage(t testing.TB, management, method, path, body string) {
+// Queues returns the names of the queues in the virtual host of a URL.
+func Queues(t testing.TB, vhost string) (names []string) {
+	t.Helper()
+	u, err := url.Parse(vhost)
+	Must(t, err)
+
+	var queues []struct {
+		Name string `json:"name"`
+	}
+	answer := manage(t, RabbitMQManagement(t), http.MethodGet, "/api/queues"+u.Path+"?columns=name", "")
+	Must(t, json.Unmarshal(answer, &queues))
+	for _, q := range queues {
+		names = append(names, q.Name)
+	}
+
+	return names
+}
+
+// manage calls RabbitMQ's management API, and returns its answer.
+func manage(t testing.TB, management, method, path, body string) []byte {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -64,8 +82,11 @@ func manage(t testing.TB, management, method, path, body string) {
 		t.Fatalf("%s %s on RabbitMQ's management API: %v (scripts/services status)", method, path, err)
 	}
 	defer response.Body.Close()
+	answer, err := io.ReadAll(response.Body)
+	Must(t, err)
 	if response.StatusCode >= http.StatusMultipleChoices {
-		answer, _ := io.ReadAll(response.Body)
 		t.Fatalf("%s %s on RabbitMQ's management API: %s: %s", method, path, response.Status, answer)
 	}
+
+	return answer
 }

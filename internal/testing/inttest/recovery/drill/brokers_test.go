@@ -3,9 +3,6 @@
 package drill
 
 import (
-	"encoding/json"
-	"net/http"
-	"net/url"
 	"strings"
 	"testing"
 
@@ -37,7 +34,7 @@ func onRabbitMQ(t *testing.T) server {
 
 	overRetries := func(count func(queue string) int) func() int {
 		return func() (n int) {
-			for _, queue := range queuesOf(t, s.url) {
+			for _, queue := range testkit.Queues(t, s.url) {
 				if strings.Contains(queue, "stock_billing.retry.") {
 					n += count(queue)
 				}
@@ -69,7 +66,7 @@ func onRabbitMQ(t *testing.T) server {
 		return bodies
 	}
 	s.lose = func() server {
-		for _, queue := range queuesOf(t, s.url) {
+		for _, queue := range testkit.Queues(t, s.url) {
 			_, err := ch.QueueDelete(queue, false, false, false)
 			testkit.Must(t, err)
 		}
@@ -77,24 +74,6 @@ func onRabbitMQ(t *testing.T) server {
 	}
 
 	return s
-}
-
-func queuesOf(t *testing.T, vhost string) (names []string) {
-	u, err := url.Parse(vhost)
-	testkit.Must(t, err)
-	res, err := http.Get(strings.TrimSuffix(testkit.RabbitMQManagement(t), "/") + "/api/queues" + u.Path + "?columns=name")
-	testkit.Must(t, err)
-	defer res.Body.Close()
-
-	var queues []struct {
-		Name string `json:"name"`
-	}
-	testkit.Must(t, json.NewDecoder(res.Body).Decode(&queues))
-	for _, q := range queues {
-		names = append(names, q.Name)
-	}
-
-	return names
 }
 
 func onActiveMQ(t *testing.T) server {
