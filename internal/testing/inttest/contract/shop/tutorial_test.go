@@ -1,4 +1,4 @@
-//go:build long && unix
+//go:build unix
 
 package shop
 
@@ -44,6 +44,7 @@ var (
 //	**bold**     follows a link, fills in a field or presses a button
 //	> quote      waits for this text on that page
 func TestTheTutorialWorksAsWritten(t *testing.T) {
+	testkit.FullOnly(t)
 	testkit.Program(t, "curl")
 	text, err := os.ReadFile("../../../../../docs/guides/tutorial.md")
 	testkit.Must(t, err)
@@ -108,7 +109,8 @@ type reader struct {
 
 func newReader(t *testing.T) *reader {
 	r := &reader{t: t, dir: t.TempDir(), browser: &browser{t: t}}
-	r.env = append(os.Environ(), "GOWORK=off", "GOFLAGS=-vet=off", "LISTEN=127.0.0.1:0", "no_proxy=127.0.0.1")
+	flags := "GOFLAGS=" + os.Getenv("GOFLAGS") + " -vet=off" // other flags would compile Sekali once more
+	r.env = append(os.Environ(), "GOWORK=off", flags, "LISTEN=127.0.0.1:0", "no_proxy=127.0.0.1")
 	for unset := range strings.FieldsSeq(`DATABASE_URL BROKER_URL AMQP_URL PAYMENTS_URL SMTP_ADDRESS TRACE_FILE CONSOLE_PASSWORD
 		PAY_WITHIN SEKALI_POSTGRES_URL`) {
 		r.env = append(r.env, unset+"=")
