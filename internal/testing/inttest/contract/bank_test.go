@@ -120,7 +120,7 @@ func (b *bank) awaitAll(handler string, all ...job) {
 	b.t.Helper()
 	for left := b.open(handler, all); left > 0; {
 		before := left
-		testkit.Until(b.t, fmt.Sprintf("the last %d of %d effects in %s", left, len(all), handler), func() bool {
+		b.until(fmt.Sprintf("the last %d of %d effects in %s", left, len(all), handler), func() bool {
 			left = b.open(handler, all)
 			return left < before
 		})
@@ -130,7 +130,7 @@ func (b *bank) awaitAll(handler string, all ...job) {
 // awaitLetters returns when n dead letters are in the table. Without package service, the CLI collects them.
 func (b *bank) awaitLetters(n int) {
 	b.t.Helper()
-	testkit.Until(b.t, fmt.Sprint(n, " dead letters"), func() bool {
+	b.until(fmt.Sprint(n, " dead letters"), func() bool {
 		if b.reported("no collector") > 0 && b.reported("dead letter") >= n {
 			b.must(0, "dlq", "collect", rabbit.DeadLetterQueue(b.queue(jobs.Name)), "--until-empty")
 		}

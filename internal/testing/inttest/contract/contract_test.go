@@ -1,6 +1,8 @@
 package contract
 
 import (
+	"flag"
+	"slices"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -95,6 +97,42 @@ var promises = []promise{
 			{name: "redrive", play: letterIsRedrivenOnce},
 		},
 	},
+}
+
+var tryGaps = flag.Bool("gaps", false, "also run the scenarios that a path is declared to fail")
+
+// TestContract runs every scenario on the main paths, and with the tag long on all paths.
+func TestContract(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	all := testkit.Size(mainPaths, paths)
+	if *against == "" { // that program is built without the tag long
+		all = slices.Concat(all, portPaths)
+	}
+
+	for _, p := range all {
+		for _, promise := range promises {
+			for _, s := range promise.scenarios {
+				t.Run(p.name+"/"+promise.name+"/"+s.name, func(t *testing.T) { p.play(t, promise, s) })
+			}
+		}
+	}
+}
+
+func (p path) play(t *testing.T, promise promise, s scenario) {
+	for _, g := range p.gaps {
+		declared := g.promise == promise.name && slices.Contains(g.scenarios, s.name)
+		if declared && !*tryGaps {
+			t.Skip(g.reason)
+		}
+	}
+
+	testkit.Heavy(t)
+	b := newBank(t, p, s)
+	s.play(b)
+	if p.check != nil {
+		p.check(b)
+	}
 }
 
 // TestQuickScenarios runs two scenarios on one bank, because its database and queues cost more than they do.

@@ -1,6 +1,7 @@
 // Package contract holds what Sekali promises on every path, which is an entry point on a broker. Each promise is a few
 // scenarios. They run one program as processes on PostgreSQL, and compare its books with a model. The program is this
-// package's test binary. Two scenarios run in CI. The tag long has all, as PATH/PROMISE/SCENARIO:
+// package's test binary. CI runs all scenarios on mainPaths, and two on most other paths. The tag long has all scenarios on
+// all paths, as PATH/PROMISE/SCENARIO:
 //
 //	go test -tags long ./contract -run 'Contract/^kafka$/lane'
 //
@@ -13,6 +14,21 @@
 // mill-* are a Watermill application on each stock Pub/Sub, and mill-mariadb has its books in MariaDB. The paths *quorum
 // run on quorum queues that a team has declared without further arguments. The paths *mysql need MySQL in place of
 // MariaDB: "make test-mysql" runs them.
+//
+// # The sweep
+//
+// Most faults hide on error paths that no scenario happens to reach. So the sweep plays a short story, numbers its
+// requests to PostgreSQL and RabbitMQ, and plays it again for each request and each fault that can strike there: the
+// request or its answer is lost, it is executed after its connection has broken, the process dies before or after it, or
+// it keeps failing or being refused for two seconds. After each run, the books must be right, no message may be left, and
+// the service must still work. A command of the CLI must not report a success that it has not had.
+//
+// By default, the sweep runs a sample, which -seed chooses: one fault for each request that moves a message, and for a
+// few others. The flag -whole runs all faults, as "make test-sweep" does. A run is named PATH/STORY/STEP/FAULT:
+//
+//	go test ./contract -whole -run 'Sweep/rabbitmq/letter/redrive:basic.publish/dies-after'
+//
+// To add a story, add a function and a line to sweep_stories_test.go.
 //
 // # Storms and features
 //

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	firstSeed = flag.Uint64("seed", 0, "run the combination of this seed instead of the usual ones")
+	firstSeed = flag.Uint64("seed", 0, "run the combination, or the sample of the sweep, that this seed chooses")
 	draws     = flag.Uint64("draws", 1, "with -seed, the number of consecutive seeds to run")
 )
 

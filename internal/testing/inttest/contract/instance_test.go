@@ -21,11 +21,18 @@ type instance struct {
 	url string
 }
 
-func (in *instance) awaitListener() {
-	listening := regexp.MustCompile(`listening (\S+)\n`)
-	in.Until(in.t, "the instance listens", func() bool { return listening.MatchString(in.Out.String()) })
-	in.url = listening.FindStringSubmatch(in.Out.String())[1]
+var listening = regexp.MustCompile(`listening (\S+)\n`)
+
+// listens reports whether the instance has printed its URL, and notes it.
+func (in *instance) listens() bool {
+	if found := listening.FindStringSubmatch(in.Out.String()); found != nil {
+		in.url = found[1]
+	}
+
+	return in.url != ""
 }
+
+func (in *instance) awaitListener() { in.Until(in.t, "the instance listens", in.listens) }
 
 func (in *instance) ready() bool { return process.Ready(in.url) }
 

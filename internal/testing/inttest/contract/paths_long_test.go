@@ -4,7 +4,6 @@ package contract
 
 import (
 	"context"
-	"slices"
 	"testing"
 	"time"
 
@@ -51,7 +50,7 @@ func openOtherModule(address, service string) (broker.Broker, error) {
 
 // behindDecorator returns a path of the manual with its transport behind a decorator. It has the same gaps, and no more.
 func behindDecorator(name string, open func(settings) (broker.Broker, error)) path {
-	p := paths[slices.IndexFunc(paths, func(p path) bool { return p.name == name })]
+	p := pathNamed(name)
 	p.name = "decorated-" + name
 	p.check = checkDecorator
 	p.enter = func(ctx context.Context, program *program) (application, error) {

@@ -213,6 +213,13 @@ var (
 	}
 )
 
+// mainPaths are the two uses that most users have. CI runs all their scenarios, and the sweep runs on them.
+var mainPaths = []path{pathNamed("rabbitmq"), pathNamed("mill-pair-lanes")}
+
+func pathNamed(name string) path {
+	return paths[slices.IndexFunc(paths, func(p path) bool { return p.name == name })]
+}
+
 // entryOf returns the entry of a path. A storm's broker need not be one.
 func entryOf(name string) entry {
 	for _, p := range slices.Concat(paths, portPaths) {

@@ -17,7 +17,7 @@ func (b *bank) letterOf(j job, deaths int) string {
 	const query = "SELECT coalesce(min(id), 0) FROM sekali_dead_letters WHERE message_key = $1 AND state = 'waiting' AND redrives = $2"
 
 	var id int
-	testkit.Until(b.t, fmt.Sprintf("%s has died %d times", j.ID, deaths), func() bool {
+	b.until(fmt.Sprintf("%s has died %d times", j.ID, deaths), func() bool {
 		id = testkit.Count(b.t, b.db, b.settings.Store.bind(query), j.ID, deaths-1)
 		return id != 0
 	})

@@ -32,6 +32,8 @@ type rig struct {
 	program  string // the path of the test binary that the instances run
 
 	instances []*instance // those that have ended, too
+	// supervise, if set, runs whenever until checks a condition. It replaces instances that have ended.
+	supervise func()
 }
 
 func newRig(t *testing.T, s *server, service string, delay time.Duration) *rig {
@@ -49,6 +51,17 @@ func (s store) newRig(t *testing.T, on *server, service string, delay time.Durat
 	testkit.Exec(t, r.db, d.tables...)
 
 	return r
+}
+
+// until waits for a condition.
+func (r *rig) until(what string, condition func() bool) {
+	r.t.Helper()
+	testkit.Until(r.t, what, func() bool {
+		if r.supervise != nil {
+			r.supervise()
+		}
+		return condition()
+	})
 }
 
 // start starts an instance, and waits until it is ready.

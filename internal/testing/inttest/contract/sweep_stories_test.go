@@ -1,0 +1,68 @@
+package contract
+
+// story is a scenario of the sweep. It is short, because it runs once for each of its requests and each fault. Its
+// function calls begin, sends jobs and operates; the sweep then checks the books against the jobs that were submitted.
+type story struct {
+	name string
+	play func(*sweptBank)
+}
+
+var stories = []story{
+	{name: "retry", play: retryWithEvent},
+	{name: "letter", play: editedLetter},
+	{name: "held-lane", play: laneBehindLetter},
+	{name: "first-start", play: firstStart},
+}
+
+// retryWithEvent has a message that fails once, and then commits with an event.
+func retryWithEvent(b *sweptBank) {
+	b.begin()
+
+	deposit := b.job("a", 10)
+	deposit.Fails = 1
+	b.submit(deposit)
+}
+
+// editedLetter has a dead letter that is collected, corrected and redriven.
+func editedLetter(b *sweptBank) {
+	b.begin()
+
+	corrected := b.job("a", 10)
+	b.offer(doomed(corrected))
+	letter := b.letterOf(corrected, 1)
+
+	body := b.bodyFile(corrected)
+	b.operate(func() bool { return b.count("sekali_letter_originals") > 0 }, "edit", letter, "--body", body)
+	b.want = append(b.want, corrected)
+	b.redriveLetter(letter)
+}
+
+// laneBehindLetter has a message that waits behind a dead letter of its account, while another account goes on. A path
+// without lanes holds it by its number.
+func laneBehindLetter(b *sweptBank) {
+	b.settings.HoldLanes = b.server.lanes
+	b.settings.Numbered = !b.server.lanes
+	b.begin()
+
+	first := doomed(b.job("a", 50))
+	other := b.job("b", 10)
+	b.submit(first, b.job("a", -30), other)
+	letter := b.letterOf(first, 1)
+	b.awaitAll(done.Name, other)
+
+	b.fix()
+	b.redriveLetter(letter)
+}
+
+// firstStart creates the tables and queues. The sweep's last message shows that they are complete.
+func firstStart(b *sweptBank) {
+	b.saboteur.arm()
+	b.deploy()
+}
+
+// redriveLetter redrives a letter until it is sent or resolved.
+func (b *sweptBank) redriveLetter(id string) {
+	b.t.Helper()
+	const left = "sekali_dead_letters WHERE id = $1 AND state IN ('sent', 'resolved')"
+	b.operate(func() bool { return b.count(left, id) > 0 }, "redrive", id)
+}
