@@ -20,9 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// The recoveries are not parallel. They make thousands of round trips in a row, and under the race detector each would
-// wait for this package's tests on SQLite.
-
 // eachTable runs statements in one transaction, with the name of each table for %1$I, and its columns for %2$s.
 func (s *kafkaShop) eachTable(statements string) {
 	s.t.Helper()
@@ -83,10 +80,11 @@ func (s *kafkaShop) recoverHeld(flags ...string) result {
 	s.call(append(command, "--wait", "1ms")...).wants(exitLeft, "Start the service")
 	s.start()
 
-	return s.call(append(command, "--wait", "1m")...)
+	return s.call(append(command, "--wait", patience.String())...)
 }
 
 func TestRecoverReadsTheRecordsOfAForeignProducerAgain(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 3, 0)
 	s.loseHalf()
 	s.start()
@@ -103,6 +101,7 @@ func TestRecoverReadsTheRecordsOfAForeignProducerAgain(t *testing.T) {
 }
 
 func TestRecoverKeepsTheOrderOfKeysThatChangeTheirPartition(t *testing.T) {
+	t.Parallel()
 	const partitions, records = 3, 50
 	s := newKafkaShop(t, partitions, service.Day)
 	s.start()
@@ -124,6 +123,7 @@ func TestRecoverKeepsTheOrderOfKeysThatChangeTheirPartition(t *testing.T) {
 }
 
 func TestRecoverDoesNotTakeASecondRestoreForTheFirst(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 2, service.Day)
 	s.loseHalf()
 	s.recoverHeld().wants(exitDone, "Recovered")
@@ -138,11 +138,12 @@ func TestRecoverDoesNotTakeASecondRestoreForTheFirst(t *testing.T) {
 	refused := s.call("recover", "stock", "--why", "restored", "--yes").wants(exitFailed, "another restore", "--at")
 	s.paste(refused, "sekali recover", "--yes", "--wait", "1ms").wants(exitLeft, "Start the service")
 	s.start()
-	s.paste(refused, "sekali recover", "--yes", "--wait", "1m").wants(exitDone, "Recovered")
+	s.paste(refused, "sekali recover", "--yes", "--wait", patience.String()).wants(exitDone, "Recovered")
 	s.wantsEffects(110)
 }
 
 func TestARedriveAfterAForgottenKeyRuleRunsResendsOnce(t *testing.T) {
+	t.Parallel()
 	t.Run("Key", func(t *testing.T) { redriveResends(t, "header:event_id", service.Options{Key: "header:event_id"}) })
 	t.Run("KeyBy", func(t *testing.T) {
 		key := service.Topic[int]{}.KeyBy("number", strconv.Itoa)
@@ -170,6 +171,7 @@ func redriveResends(t *testing.T, rule string, corrected service.Options) {
 }
 
 func TestRecoverWithoutKeepSentRefusesToDoubleEvents(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, 0)
 	stored := service.Topic[int]{Name: kafkakit.Topic(t, s.client, 1)}
 	s.handle = func(app *service.App) {
@@ -189,6 +191,7 @@ func TestRecoverWithoutKeepSentRefusesToDoubleEvents(t *testing.T) {
 }
 
 func TestRecoverOnKafkaChargesOnceAndKeepsCausesFirst(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 2, service.Day)
 	topic := func() service.Topic[int] { return service.Topic[int]{Name: kafkakit.Topic(t, s.client, 1)} }
 	charges, receipts, bonuses := topic(), topic(), topic()
@@ -240,6 +243,7 @@ func TestRecoverOnKafkaChargesOnceAndKeepsCausesFirst(t *testing.T) {
 }
 
 func TestRecoverOnKafkaKeepsTheOrderBehindARetryOfTheBackup(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	var fixed atomic.Bool
 	s.handle = func(app *service.App) {
@@ -271,6 +275,7 @@ func TestRecoverOnKafkaKeepsTheOrderBehindARetryOfTheBackup(t *testing.T) {
 }
 
 func TestRecoverRefusesRecordsThatKafkaHasDeleted(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	other := s.addOther()
 	s.start()
@@ -290,6 +295,7 @@ func TestRecoverRefusesRecordsThatKafkaHasDeleted(t *testing.T) {
 
 // The position is older than the lost commits, so the group is not ahead.
 func TestAPositionDoesNotPassLostCommits(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	lost, lose := context.WithCancel(t.Context())
 	defer lose()
@@ -313,6 +319,7 @@ func TestAPositionDoesNotPassLostCommits(t *testing.T) {
 }
 
 func TestRecoverOnKafkaDoublesNeitherKeptMessagesNorTheirAnswers(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 2, service.Day)
 	other := s.addOther()
 
@@ -371,6 +378,7 @@ func TestTheStatementsOfARereadWorkOnEachDatabase(t *testing.T) {
 }
 
 func TestRecoverDoesNotTakeRedrivesAfterTheBackupForLostEvents(t *testing.T) {
+	t.Parallel()
 	testkit.FullOnly(t)
 	const events = 25
 	s := newKafkaShop(t, 1, service.Day)
@@ -408,7 +416,7 @@ func TestRecoverDoesNotTakeRedrivesAfterTheBackupForLostEvents(t *testing.T) {
 	s.restore()
 
 	s.recoverHeld().wants(exitLeft, "received 25 events", "first redrive or discard", "and 5 more")
-	again := []string{"recover", "stock", "--why", "restored", "--yes", "--wait", "1m"}
+	again := []string{"recover", "stock", "--why", "restored", "--yes", "--wait", patience.String()}
 	if out := s.call(append(again, "--json")...).wants(exitLeft, "received 25 events").out; strings.Contains(out, "5 more") {
 		t.Errorf("JSON lacks keys: %s", out)
 	}
@@ -421,6 +429,7 @@ func TestRecoverDoesNotTakeRedrivesAfterTheBackupForLostEvents(t *testing.T) {
 }
 
 func TestRecoverFromALostBrokerReportsStoppedPartitions(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	s.start()
 	s.publish(s.orders, 1, 10)
@@ -430,12 +439,13 @@ func TestRecoverFromALostBrokerReportsStoppedPartitions(t *testing.T) {
 	kafkakit.CreateTopic(t, kafkakit.Client(t, s.url), s.orders.Name, 1)
 	s.awaitStatus(exitLeft, "created again")
 
-	command := []string{"recover", "--lost-broker", "--why", "lost", "--yes", "--wait", "1m"}
+	command := []string{"recover", "--lost-broker", "--why", "lost", "--yes", "--wait", patience.String()}
 	s.paste(s.call(command...).wants(exitLeft, "topic-recreated"), suggestedAccept, "--yes").wants(exitDone)
 	s.call(command...).wants(exitDone, "Nothing is left")
 }
 
 func TestReconcileIgnoresPeekOnKafka(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	s.start()
 	s.publish(s.orders, 1, 1)
@@ -448,6 +458,7 @@ func TestReconcileIgnoresPeekOnKafka(t *testing.T) {
 }
 
 func TestRecoverSaysThatAKafkaConsumerWithoutKeepSentGoesAlone(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, 0)
 	s.loseHalf()
 	s.addOther().stop()

@@ -15,6 +15,7 @@ import (
 // Record 0 runs until the service stops, so record 5 holds the position. Above it, 6 is skipped, 7 becomes a dead letter,
 // 8 waits for a retry, and 13 is stored behind 8.
 func TestNeitherARestartNorARecoveryRepeatsARecordWithoutAClaim(t *testing.T) {
+	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	s.config.Concurrency = kafkaKeys
 	refusals := map[int]error{

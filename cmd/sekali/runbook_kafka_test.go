@@ -16,8 +16,9 @@ import (
 
 const kafkaSessionsFile = "testdata/sessions_kafka.md"
 
-// This is TestTheRunbookIsTrue for the sessions that need Kafka. Like the other recoveries, it is not parallel.
+// This is TestTheRunbookIsTrue for the sessions that need Kafka.
 func TestTheRunbookIsTrueOnKafka(t *testing.T) {
+	t.Parallel()
 	testkit.FullOnly(t)
 	runSessions(t, kafkaSessionsFile, func(heading string) session {
 		setup, ok := kafkaSituations[heading]
