@@ -39,6 +39,8 @@ func TestProviderOutageOpensTheCircuitBreaker(t *testing.T) {
 // providerOutage has a provider without keys answer 503: until the circuit breaker opens, and for some time more.
 func providerOutage(t *testing.T, n, concurrency int, lasts time.Duration) {
 	s := newRig(t).shipping(courier.Config{})
+	s.call.Timeout = 5 * time.Second // a call that has failed stays open for this long
+
 	var up atomic.Bool
 	var asked sync.Map
 	provider := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
