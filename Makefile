@@ -38,7 +38,8 @@ side_by_side = -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + $(1))
 SEKALI := github.com/sekali-mq/sekali
 QUICK_BUILD := $(shell go env GOFLAGS) '-gcflags=$(SEKALI)/...=-dwarf=false -l' \
 	$(foreach package,internal/testing/faults middleware/sekalitest,-gcflags=$(SEKALI)/$(package)=-dwarf=false)
-test-short test test-norace test-race test-mysql-quick lint portable: export GOFLAGS := $(QUICK_BUILD)
+ON_REAL_SERVERS := test test-full test-guarantees test-timed test-race-quick test-race test-sweep
+$(ON_REAL_SERVERS) test-short test-mysql-quick lint portable: export GOFLAGS := $(QUICK_BUILD)
 
 # The race detector leaves out SQLite and its C library, which are C made into Go, and packages that only compute on text. In
 # internal/sync, it skips only a mutex's own atomic operations: the mutex still reports each Lock and Unlock.
@@ -52,7 +53,7 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 	$(foreach package,$(UNINSTRUMENTED),-gcflags="$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
-LONGEST := cmd/sekali router/service middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/operators/console \
+LONGEST := cmd/sekali router/service dlq/replay middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/operators/console \
 	internal/testing/inttest/contract router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
 	middleware/inbox/pginbox middleware/calls internal/testing/inttest/brokers internal/testing/inttest/contract/crashes router/activemq
 
@@ -76,8 +77,17 @@ INVARIANTS = $(or $(shell grep -E '^\| I[0-9]+ \|' docs/design/architecture.md |
 FIRST_CHECK = $(addprefix ./,internal/testing/sim dlq $(addprefix middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \
 	$(INVARIANTS) internal/testing/inttest/contract examples/quickstart)
 
-# The packages with checks that test-race cannot make, because they need -short or a build without the race detector.
-WITH_VARIANTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'testing\.Short\(\)|^//go:build !race|"-race"' .)))
+# The packages whose test files match an expression.
+with_tests = $(sort $(dir $(shell grep -rlE --include='*_test.go' '$(1)' .)))
+
+# What test-race-quick covers: the code that runs for each message.
+MESSAGE_PATH := $(addprefix ./,router/service router/rabbit middleware/outbox middleware/inbox router/sekaliamqp \
+	internal/core/settle internal/transport/tablequeue internal/transport/pump)
+
+# The tests that test-full leaves to the next two targets. The guarantees run whole services as processes, and a timed test
+# needs each healthy step to end within a short timeout.
+GUARANTEES := ^TestContract$$|^TestSweep$$|^TestTheTutorialWorksAsWritten$$
+TIMED := ^TestTimed
 
 # What test-short leaves out: tools, and examples whose libraries take long to compile.
 FULL_ONLY := ./examples/more/... ./internal/testing/apicheck/... ./tools/...
@@ -104,23 +114,32 @@ CHECK_VERSIONS = bash -c 'go test -count 1 -vet=off -v ./internal/testing/testki
 test-short: ## Run the quick tests that need no servers
 	@$(TEMP_IN_MEMORY) $(GO_TEST) -short $(call side_by_side,2) -vet=off $(TESTFLAGS)
 
-.PHONY: test test-norace test-full test-race
+# Few tests run at once, so that the product's own timers do not expire. Compilers and linkers get the time that they leave.
+FEW_AT_ONCE := $(call side_by_side,1) -parallel 6 -toolexec 'nice -n 19'
+
+.PHONY: $(ON_REAL_SERVERS)
 test: ## Check each invariant, each SQL store and the contract on real servers, which it starts and stops
-test-norace: ## Run the other quick tests that differ without the race detector
 test-full: ## Run the full matrix: all packages, the costly tests, and shared logic on more stores
-test-race: cc ## Run the full matrix with the race detector on RabbitMQ 4.2, which it installs with micromamba
-test test-norace: MODE := -short $(call side_by_side,4)
+test-guarantees: ## Run the whole contract on the two main paths, a sample of the sweep, and the tutorial
+test-timed: ## Run the tests of short timeouts, one at a time
+test-race-quick: cc ## Run the quick tests of the message path with the race detector
+test: MODE := -short $(call side_by_side,4)
+test-full: MODE := $(FEW_AT_ONCE) -skip '$(GUARANTEES)|$(TIMED)'
+test-guarantees: MODE := -run '$(GUARANTEES)'
+test-timed: MODE := -p 1 -parallel 1 -run '$(TIMED)'
+test-race-quick: MODE := -short $(FEW_AT_ONCE) $(RACE) -skip '$(TIMED)'
+test-race: MODE := -p 2 -parallel 4 $(RACE)
 ifeq ($(origin PACKAGES),file)
 test: PACKAGES = $(FIRST_CHECK)
-test-norace: PACKAGES = $(WITH_VARIANTS)
-test-norace: EXCEPT = $(FIRST_CHECK)
+test-guarantees: PACKAGES = $(CONTRACT) $(CONTRACT)/shop
+test-timed: PACKAGES = $(call with_tests,^func TestTimed)
+test-race-quick: PACKAGES = $(MESSAGE_PATH)
 test-short: EXCEPT := $(FULL_ONLY)
 endif
-test-race test-contract: VERSIONS := $(RABBITMQ_4)
-test-race: MODE := $(RACE)
+test-race test-contract test-sweep: VERSIONS := $(RABBITMQ_4)
 
 # The packages of each part of test-long. The part "features" has all others that the tag long changes.
-WITH_LONG_TESTS = $(sort $(dir $(shell grep -rlE --include='*_test.go' 'go:build.* long|testkit\.Size' .)))
+WITH_LONG_TESTS = $(call with_tests,go:build.* long|testkit\.Size)
 SIMULATION := ./internal/testing/sim
 CONTRACT := ./internal/testing/inttest/contract
 STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,contract/shop contract/wiring) ./internal/testing/sdktest
@@ -135,8 +154,10 @@ MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/ope
 LONG_PARTS := $(addprefix test-,contract storms releases recovery repositories delivery features million)
 
 .PHONY: test-long $(LONG_PARTS)
-test-long: test-versions test-sim $(LONG_PARTS) test-handon test-mysql test-cluster ## Run all of the following parts
+test-long: test-race test-versions test-sim test-sweep $(LONG_PARTS) test-handon test-mysql test-cluster ## Run all of the following parts
+test-race: cc ## Run the full matrix with the race detector
 test-contract: ## Check each guarantee on each broker and entry point
+test-sweep: ## Strike each request of the sweep's stories with each fault
 test-storms: ## Kill whole systems of several services
 test-releases: ## Upgrade from each release, roll back, and install a tagged copy
 test-recovery: ## Restore databases and brokers, and recover
@@ -144,7 +165,7 @@ test-repositories: ## Compare repositories on joining pools with plain pools
 test-delivery: cc ## Run the message path at large sizes with the race detector
 test-features: ## Run the other packages at large sizes
 test-million: ## Work on a million dead letters, and on a million sent messages
-test-contract: PACKAGES := $(CONTRACT)
+test-contract test-sweep: PACKAGES := $(CONTRACT)
 test-storms: PACKAGES := $(STORMS)
 test-releases: PACKAGES := $(RELEASES)
 test-recovery: PACKAGES := $(RECOVERY)
@@ -155,15 +176,18 @@ test-features: EXCEPT := $(SIMULATION) $(CONTRACT) $(STORMS) $(RELEASES) $(RECOV
 test-million: PACKAGES := $(MILLION)
 $(LONG_PARTS): TAGS := long
 $(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,1) -skip AMillion
+test-sweep: MODE := -count 1 -v -timeout 2h -run '^TestSweep$$' -whole
 test-delivery: MODE += $(RACE)
 test-million: MODE := -count 1 -v -run AMillion
 
 # Under -short, tests do without Java, PgBouncer, the browser and promtool.
 test-full test-race $(LONG_PARTS): SERVERS += pgbouncer activemq activemq6 artemis kafka
 test-full test-race $(LONG_PARTS): chromium prometheus
+test-timed: SERVERS += activemq artemis kafka
+test-guarantees test-sweep: SERVERS := postgres rabbitmq
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
-test test-norace test-full test-race $(LONG_PARTS):
+$(ON_REAL_SERVERS) $(LONG_PARTS):
 	@$(if $(VERSIONS),$(USE_VERSIONS)) $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" \
 		SEKALI_SERVICES=required scripts/services run $(SERVERS) -- $(if $(VERSIONS),$(CHECK_VERSIONS)) \
 		$(GO_TEST) $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 70m $(MODE) $(TESTFLAGS)

@@ -14,7 +14,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [versions, sim, contract, storms, releases, recovery, repositories, delivery, features, million, handon, mysql, cluster]
+        part: [race, versions, sim, sweep, contract, storms, releases, recovery, repositories, delivery, features, million, handon, mysql, cluster]
     steps:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 } # the upgrades build earlier releases

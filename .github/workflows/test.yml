@@ -15,7 +15,7 @@ jobs:
   debian:
     runs-on: ubuntu-latest
     container: golang:1.26-bookworm
-    timeout-minutes: 90
+    timeout-minutes: 75 # with empty caches
     steps:
       - uses: actions/checkout@v5
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
@@ -44,7 +44,7 @@ jobs:
       - uses: actions/setup-java@v5 # for the JMS clients
         with: { distribution: temurin, java-version: "17" }
       - run: sudo make prometheus
-      - run: make test-race VERSIONS=
+      - run: make test-full test-guarantees test-timed
 
   mysql:
     runs-on: ubuntu-latest
@@ -67,7 +67,7 @@ jobs:
             mysql:${{ matrix.mysql }} --max-connections=300 --max-connect-errors=1000000000 --skip-name-resolve
           timeout 120 sh -c 'until docker exec mysql mysqladmin ping --host=127.0.0.1 --password=sekali; do sleep 1; done'
       - run: sudo make prometheus
-      - run: make test-race VERSIONS=
+      - run: make test-full test-timed
 
   macos:
     runs-on: macos-latest

@@ -17,7 +17,7 @@ import (
 func TestServerVersions(t *testing.T) {
 	wanted := strings.Fields(os.Getenv("SEKALI_VERSIONS"))
 	if len(wanted) == 0 {
-		t.Skip(`runs in "make test-race" and "make test-versions"`)
+		t.Skip(`runs in the targets of make that name VERSIONS, such as "make test-versions"`)
 	}
 
 	for _, pair := range wanted {
