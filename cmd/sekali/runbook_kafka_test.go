@@ -20,7 +20,7 @@ const kafkaSessionsFile = "testdata/sessions_kafka.md"
 func TestTheRunbookIsTrueOnKafka(t *testing.T) {
 	t.Parallel()
 	testkit.FullOnly(t)
-	runSessions(t, kafkaSessionsFile, func(heading string) session {
+	runSessions(t, kafkaSessionsFile, func(t *testing.T, heading string) session {
 		setup, ok := kafkaSituations[heading]
 		if !ok {
 			t.Fatalf("no situation for %q", heading)

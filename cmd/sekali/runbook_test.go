@@ -21,7 +21,7 @@ const sessionsFile = "testdata/sessions.md"
 func TestTheRunbookIsTrue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	runSessions(t, sessionsFile, func(heading string) session {
+	runSessions(t, sessionsFile, func(t *testing.T, heading string) session {
 		setup, ok := situations[heading]
 		if !ok {
 			t.Fatalf("no situation for %q", heading)
@@ -41,29 +41,46 @@ type session struct {
 	meanwhile func(event string)
 }
 
-func runSessions(t *testing.T, file string, begin func(heading string) session) {
+// runSessions runs each section of a file as a subtest, whose service ends with it.
+func runSessions(t *testing.T, file string, begin func(t *testing.T, heading string) session) {
 	t.Helper()
 	text, err := os.ReadFile(file)
 	testkit.Must(t, err)
 
-	var out []string
-	var s session
-	heading, inBlock, run := "", false, ""
-	var printed, shown []string
+	const headingMark = "\n## "
+	sections := strings.Split(string(text), headingMark) // the first is the file's introduction
+	for i := 1; i < len(sections); i++ {
+		heading, _, _ := strings.Cut(sections[i], "\n")
+		t.Run(heading, func(t *testing.T) {
+			t.Parallel()
+			sections[i] = begin(t, heading).run(t, heading, sections[i])
+		})
+	}
+
+	if os.Getenv("SEKALI_UPDATE_RUNBOOK") != "" {
+		t.Cleanup(func() {
+			written := hostAndName.ReplaceAllString(strings.Join(sections, headingMark), "PostgreSQL at db:5432/shop ")
+			testkit.Must(t, os.WriteFile(file, []byte(vhost.ReplaceAllString(written, "rabbit:5672/")), 0o600))
+		})
+	}
+}
+
+// run runs the commands of a section. It returns the section with what they have printed, where that differs.
+func (s session) run(t *testing.T, heading, section string) string {
+	var out, printed, shown []string
 	compare := func() {
 		if got, want := normal(printed), normal(shown); got != want && (!varies[heading] || want == "" || !within(want, got)) {
-			t.Errorf("%s: it prints\n%s\nand the session has\n%s", heading, got, want)
+			t.Errorf("it prints\n%s\nand the session has\n%s", got, want)
 			shown = printed
 		}
 		out = append(out, shown...)
 		printed, shown = nil, nil
 	}
-	for line := range strings.SplitSeq(string(text), "\n") {
+
+	var inBlock bool
+	var run string
+	for line := range strings.SplitSeq(section, "\n") {
 		switch {
-		case strings.HasPrefix(line, "## "):
-			heading, run = strings.TrimPrefix(line, "## "), ""
-			t.Log(heading)
-			s = begin(heading)
 		case line == "```console":
 			inBlock = true
 		case inBlock && line == "```":
@@ -91,12 +108,8 @@ func runSessions(t *testing.T, file string, begin func(heading string) session) 
 		}
 		out = append(out, line)
 	}
-	if os.Getenv("SEKALI_UPDATE_RUNBOOK") != "" {
-		written := hostAndName.ReplaceAllString(strings.Join(out, "\n"), "PostgreSQL at db:5432/shop ")
-		if err := os.WriteFile(file, []byte(vhost.ReplaceAllString(written, "rabbit:5672/")), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+
+	return strings.Join(out, "\n")
 }
 
 // situations in which the sections begin.
@@ -302,10 +315,10 @@ func words(line string) (all []string) {
 
 var (
 	runID       = regexp.MustCompile(`\b\d{8}-\d{6}-[0-9a-f]{8}\b`)
-	tenant      = regexp.MustCompile(`/testtherunbookistrue_[0-9a-f]+/`)
+	tenant      = regexp.MustCompile(`/testtherunbookistrue_\w+/`)
 	instance    = regexp.MustCompile(`instance:\s+\S+/\d+`)
 	columns     = regexp.MustCompile(`  +`)
-	hostAndName = regexp.MustCompile(`(?:PostgreSQL|SQLite) at \S+\s+`) // the path may end a line
+	hostAndName = regexp.MustCompile(`(?:PostgreSQL|SQLite) at\s+\S+\s+`) // the path may begin or end a line
 	vhost       = regexp.MustCompile(`127\.0\.0\.1:\d+/[a-z0-9_]*`)
 	variable    = []*regexp.Regexp{
 		runID,
