@@ -3,7 +3,6 @@ package service_test
 import (
 	"context"
 	"database/sql"
-	"math"
 	"net/url"
 	"strconv"
 	"testing"
@@ -90,17 +89,18 @@ func (p *pipelined) commits(want string, handler func(ctx context.Context) error
 	}
 }
 
-// trips checks the fewest round trips of some calls. Others prepare statements, or meet a heartbeat: each of its
-// 30 or so round trips can fall into another call.
+// trips checks the usual round trips of a call. Others prepare statements, or meet a heartbeat: each of its 30 or
+// so round trips can fall into another call.
 func (p *pipelined) trips(want int, call func()) {
 	p.t.Helper()
-	fewest := math.MaxInt
-	for n := 0; n < 2 || n < 100 && fewest > want; n++ {
+	samples := make([]int, 48)
+	for i := range samples {
 		before := p.proxy.Trips()
 		call()
-		fewest = min(fewest, p.proxy.Trips()-before)
+		samples[i] = p.proxy.Trips() - before
 	}
-	if fewest != want {
-		p.t.Errorf("%d round trips, want %d", fewest, want)
+
+	if got := testkit.LowerQuartile(samples); got != want {
+		p.t.Errorf("%d round trips, want %d: %v", got, want, samples)
 	}
 }

@@ -28,7 +28,7 @@ import (
 
 // Round trips are counted on the wire, and must be exact. Goroutines and allocations are limits. They are counted for
 // the whole process, so this test is not parallel. Allocations include the test's publishing, and are highest without
-// inlining, as in "make test-norace".
+// inlining, as in "make test-full".
 func TestTheCountsOfAMessage(t *testing.T) {
 	type wanted struct{ trips, ordered, withEvent, goroutines, allocations int }
 	for driver, want := range map[string]wanted{
@@ -46,7 +46,7 @@ func TestTheCountsOfAMessage(t *testing.T) {
 				want.allocations = math.MaxInt // sync.Pool then drops items at random
 			}
 
-			plain := r.fewest("plain", messageCounts{want.trips, want.goroutines, want.allocations})
+			plain := r.usual("plain")
 			t.Logf("a plain message: %+v", plain)
 			if plain.trips != want.trips {
 				t.Errorf("a message takes %d round trips, want %d", plain.trips, want.trips)
@@ -58,10 +58,10 @@ func TestTheCountsOfAMessage(t *testing.T) {
 				t.Errorf("it makes %d allocations, want at most %d", plain.allocations, want.allocations)
 			}
 
-			if got := r.fewestTrips("ordered", want.ordered); got != want.ordered {
+			if got := r.usual("ordered").trips; got != want.ordered {
 				t.Errorf("with ordering, it takes %d round trips, want %d", got, want.ordered)
 			}
-			if got := r.fewestTrips("event", want.withEvent); got != want.withEvent {
+			if got := r.usual("event").trips; got != want.withEvent {
 				t.Errorf("with an event, it takes %d round trips, want %d", got, want.withEvent)
 			}
 		})
@@ -74,10 +74,6 @@ func hasRaceDetector() bool {
 }
 
 type messageCounts struct{ trips, goroutines, allocations int }
-
-func (c messageCounts) within(limit messageCounts) bool {
-	return c.trips <= limit.trips && c.goroutines <= limit.goroutines && c.allocations <= limit.allocations
-}
 
 // tripsRig is a service behind a proxy. A message whose ID begins with "event" makes it publish one.
 type tripsRig struct {
@@ -184,31 +180,25 @@ func (r *tripsRig) handle(kind string, n int) messageCounts {
 	return <-r.done
 }
 
-// fewest sends messages one at a time, and returns the lowest counts from one commit to the next. The service's other
-// work, and a connection's first use, can only add to a count, so it sends more while the counts are above enough.
-func (r *tripsRig) fewest(kind string, enough messageCounts) messageCounts {
-	const atLeast, atMost = 10, 200
-	least := messageCounts{math.MaxInt, math.MaxInt, math.MaxInt}
+// usual sends messages one at a time, and returns the usual counts from one commit to the next. The service's other
+// work, and a connection's first use, add to the counts of some messages.
+func (r *tripsRig) usual(kind string) messageCounts {
+	const messages = 48
+
+	var trips, goroutines, allocations []int
 	before := r.handle(kind, 1)
-	for n := 2; n <= atMost; n++ {
+	for n := 2; n <= messages; n++ {
 		if kind == "event" {
 			testkit.Until(r.t, "the outbox is empty", r.sent)
 			before = r.totals()
 		}
 
 		after := r.handle(kind, n)
-		least.trips = min(least.trips, after.trips-before.trips)
-		least.goroutines = min(least.goroutines, after.goroutines-before.goroutines)
-		least.allocations = min(least.allocations, after.allocations-before.allocations)
-		if n >= atLeast && least.within(enough) {
-			break
-		}
+		trips = append(trips, after.trips-before.trips)
+		goroutines = append(goroutines, after.goroutines-before.goroutines)
+		allocations = append(allocations, after.allocations-before.allocations)
 		before = after
 	}
 
-	return least
-}
-
-func (r *tripsRig) fewestTrips(kind string, enough int) int {
-	return r.fewest(kind, messageCounts{enough, math.MaxInt, math.MaxInt}).trips
+	return messageCounts{testkit.LowerQuartile(trips), testkit.LowerQuartile(goroutines), testkit.LowerQuartile(allocations)}
 }

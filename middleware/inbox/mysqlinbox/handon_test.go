@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"log/slog"
-	"math"
 	"strconv"
 	"testing"
 
@@ -74,14 +73,14 @@ func TestAMessageOnAHandedOnConnectionTakesSixRoundTrips(t *testing.T) {
 	b := newBusyInbox(t, variant{})
 	const want = 6 // savepoint, claim, two for the handler's statement, proof and COMMIT
 
-	fewest := math.MaxInt // a new loan adds some
-	for range 10 {
+	samples := make([]int, 48) // a new loan adds to some
+	for i := range samples {
 		before := b.proxy.Trips()
 		b.process(addToItem, 1)
-		fewest = min(fewest, b.proxy.Trips()-before)
+		samples[i] = b.proxy.Trips() - before
 	}
-	if fewest != want {
-		t.Errorf("%d round trips, want %d", fewest, want)
+	if got := testkit.LowerQuartile(samples); got != want {
+		t.Errorf("%d round trips, want %d: %v", got, want, samples)
 	}
 }
 
