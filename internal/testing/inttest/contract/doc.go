@@ -23,8 +23,9 @@
 // it keeps failing or being refused for two seconds. After each run, the books must be right, no message may be left, and
 // the service must still work. A command of the CLI must not report a success that it has not had.
 //
-// By default, the sweep runs a sample, which -seed chooses: one fault for each request that moves a message, and for a
-// few others. The flag -whole runs all faults, as "make test-sweep" does. A run is named PATH/STORY/STEP/FAULT:
+// By default, the sweep runs a sample, which -seed chooses: one fault for half of the requests that move a message, and
+// for a few others. The flag -whole runs all faults, as "make test-sweep" does. A run is named
+// PATH/STORY/STEP/FAULT:
 //
 //	go test ./contract -whole -run 'Sweep/rabbitmq/letter/redrive:basic.publish/dies-after'
 //

@@ -92,19 +92,22 @@ func (b *sweptBank) keepRunning() {
 		b.t.Fatalf("the service has ended by itself, with %s", state)
 	}
 
-	b.endLeases(serviceLeases...)
+	b.endLeases(relayLease, laneLeases)
+	if b.serviceRedrives() {
+		b.endLeases(redriveLeases)
+	}
 	b.replaceInstance()
 }
 
 // A dead process keeps its leases for up to a minute. These statements let that time pass.
-var (
-	redriveLeases = []string{"UPDATE sekali_run_leases SET until = now() - interval '1 s'"}
-	serviceLeases = []string{
-		"UPDATE sekali_outbox_relay SET until = now() - interval '1 s' WHERE id <> 0",
-		"UPDATE sekali_queued SET due_at = now() WHERE holder <> ''",
-		redriveLeases[0],
-	}
+const (
+	redriveLeases = "UPDATE sekali_run_leases SET until = now() - interval '1 s'"
+	relayLease    = "UPDATE sekali_outbox_relay SET until = now() - interval '1 s' WHERE id <> 0"
+	laneLeases    = "UPDATE sekali_queued SET due_at = now() WHERE holder <> ''"
 )
+
+// serviceRedrives reports whether the service holds the leases of a redrive, because the CLI has no URL of the broker.
+func (b *sweptBank) serviceRedrives() bool { return b.server.flags == nil }
 
 func (b *sweptBank) endLeases(statements ...string) {
 	for _, statement := range statements {
@@ -128,7 +131,9 @@ func (b *sweptBank) operate(isDone func() bool, command string, args ...string) 
 			b.t.Fatalf("sekali dlq %s exits with status 0, but has not done its work:\n%s%s", command, &cli.Out, &cli.Log)
 		case status == 0:
 		case b.saboteur.hasKilled(cli), b.saboteur.hasStruck() && (status == failed || status == needsOperator):
-			b.endLeases(redriveLeases...)
+			if !b.serviceRedrives() {
+				b.endLeases(redriveLeases)
+			}
 		default:
 			b.t.Fatalf("sekali dlq %s exits with status %d:\n%s%s", command, status, &cli.Out, &cli.Log)
 		}

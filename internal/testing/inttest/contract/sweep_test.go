@@ -87,20 +87,22 @@ func (s step) String() string {
 	return fmt.Sprintf("%s:%.*s:%08x:%d", s.sender, longest, name, s.checksum(), s.nth)
 }
 
-// faults returns the faults that the step gets in this test run. In the sample, a step that moves a message gets one of
-// its faults, and so does a share of the other steps. The choice depends only on the seed and the step, because the
-// other steps of a story vary from run to run.
+// faults returns the faults that the step gets in this test run. In the sample, a share of the steps gets one fault each.
+// The choice depends only on the seed and the step, because the other steps of a story vary from run to run.
 func (s step) faults(in story) []fault {
-	const shareOfOthers = 0.05
-
 	all := faultsFor(s.Request)
 	if *wholeSweep {
 		return all
 	}
 
+	share := 0.02
+	if s.movesMessage() {
+		share = 0.5
+	}
+
 	identity := crc32.ChecksumIEEE([]byte(in.name + s.String()))
 	random := rand.New(rand.NewPCG(*firstSeed, uint64(identity)))
-	if !s.movesMessage() && random.Float64() >= shareOfOthers {
+	if random.Float64() >= share {
 		return nil
 	}
 
