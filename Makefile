@@ -53,9 +53,10 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 	$(foreach package,$(UNINSTRUMENTED),-gcflags="$(package)=-dwarf=false -race=false")
 
 # The packages that take longest start first, so that none of them runs alone at the end.
-LONGEST := cmd/sekali router/service dlq/replay middleware/sekalitest router/service/servicetest router dlq middleware/outbox internal/testing/inttest/operators/console \
-	internal/testing/inttest/contract router/rabbit tools/stress/pipeline tools/stress/orders middleware/inbox/mysqlinbox \
-	middleware/inbox/pginbox middleware/calls internal/testing/inttest/brokers internal/testing/inttest/contract/crashes router/activemq
+LONGEST := cmd/sekali router/service dlq/replay middleware/sekalitest dlq router/service/servicetest middleware/outbox \
+	$(addprefix internal/testing/inttest/,operators/console databases/transactions costs brokers/returns brokers/producers \
+		upgrade/formats brokers contract/crashes databases) \
+	router router/activemq router/kafka router/rabbit middleware/inbox/mysqlinbox middleware/inbox/pginbox middleware/calls
 
 # What the tests cover, as in: make test PACKAGES=./dlq/...
 PACKAGES ?= $(LONGEST:%=./%) $(MODULES:%=./%/...)
