@@ -180,8 +180,9 @@ func (b *sweptBank) balance() {
 	b.until("a stopped service leaves no message", func() bool {
 		b.awaitReady()
 		b.until("no message waits", isEmpty)
+		b.resolveLateCopies()
 		b.current.stop(func() {})
-		if isEmpty() {
+		if isEmpty() && !b.hasLateCopies() {
 			return true
 		}
 
@@ -197,6 +198,23 @@ func (b *sweptBank) balance() {
 	for key, n := range b.rows(openLetters) {
 		b.t.Errorf("%s has %d open dead letters", key, n)
 	}
+}
+
+// A fault can delay the copy of a dead letter until the letter has been redriven. The copy then becomes a letter of its own.
+const lateCopies = `sekali_dead_letters l WHERE state = 'waiting' AND
+	EXISTS (SELECT FROM sekali_dead_letters WHERE message_key = l.message_key AND id < l.id)`
+
+func (b *sweptBank) hasLateCopies() bool { return b.saboteur.hasStruck() && b.count(lateCopies) > 0 }
+
+// resolveLateCopies runs the manual's command for copies. It sends nothing, and leaves a letter whose claim is missing.
+func (b *sweptBank) resolveLateCopies() {
+	b.t.Helper()
+	if !b.hasLateCopies() {
+		return
+	}
+
+	newest := testkit.Count(b.t, b.db, "SELECT max(id) FROM sekali_dead_letters")
+	b.operate(func() bool { return b.count(lateCopies+" AND id <= $1", newest) == 0 }, "redrive", "--verdict", "processed")
 }
 
 const openLetters = `SELECT message_key, count(*) FROM sekali_dead_letters WHERE state IN ('waiting', 'parked') GROUP BY 1`
