@@ -36,6 +36,8 @@ type job struct {
 	Refusal refusal `json:"refusal,omitempty"`
 	// Lingers leaves time between the read of the account and its write, so that jobs that run side by side overlap.
 	Lingers bool `json:"lingers,omitempty"`
+	// Padding makes the message large.
+	Padding string `json:"padding,omitempty"`
 }
 
 func (j job) broken() bool { return j.Fails >= maxAttempts }

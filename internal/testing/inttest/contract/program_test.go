@@ -115,6 +115,7 @@ func serve(ctx context.Context, s settings) error {
 	http.Handle("/sekali/", p.web)
 	http.HandleFunc("POST /trap", p.setTrap)
 	http.HandleFunc("POST /publish", p.publish)
+	http.HandleFunc("POST /forward", p.forward)
 	go http.Serve(l, nil)
 	fmt.Printf("listening http://%s\n", l.Addr())
 
@@ -229,5 +230,22 @@ func (p *program) publish(w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
+	}
+}
+
+// forward publishes messages through the outbox outside any transaction, as an HTTP handler with a plain pool does.
+func (p *program) forward(w http.ResponseWriter, r *http.Request) {
+	var msgs []*message.Message
+	if err := json.NewDecoder(r.Body).Decode(&msgs); err != nil {
+		http.Error(w, err.Error(), http.StatusBadRequest)
+		return
+	}
+
+	out, err := outbox.Open(r.Context(), p.pool, outbox.Config{})
+	if err == nil {
+		err = out.In(p.pool).Publish(p.Prefix+jobs.Name, msgs...)
+	}
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 	}
 }

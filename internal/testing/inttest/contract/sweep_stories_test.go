@@ -1,5 +1,16 @@
 package contract
 
+import (
+	"bytes"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
 // story is a scenario of the sweep. It is short, because it runs once for each of its requests and each fault. Its
 // function calls begin, sends jobs and operates; the sweep then checks the books against the jobs that were submitted.
 type story struct {
@@ -11,6 +22,7 @@ var stories = []story{
 	{name: "retry", play: retryWithEvent},
 	{name: "letter", play: editedLetter},
 	{name: "held-lane", play: laneBehindLetter},
+	{name: "own-events", play: eventsOutsideHandler},
 	{name: "first-start", play: firstStart},
 }
 
@@ -54,6 +66,17 @@ func laneBehindLetter(b *sweptBank) {
 	b.redriveLetter(letter)
 }
 
+// eventsOutsideHandler has a large and a small event of one account, which the service publishes on its plain pool. The
+// relay reads a large payload with a request of its own.
+func eventsOutsideHandler(b *sweptBank) {
+	b.settings.Numbered = !b.server.lanes
+	b.begin()
+
+	large := b.job("a", 50)
+	large.Padding = strings.Repeat("x", 16<<10)
+	b.submitThroughService(large, b.job("a", -30))
+}
+
 // firstStart creates the tables and queues. The sweep's last message shows that they are complete.
 func firstStart(b *sweptBank) {
 	b.saboteur.arm()
@@ -65,4 +88,31 @@ func (b *sweptBank) redriveLetter(id string) {
 	b.t.Helper()
 	const left = "sekali_dead_letters WHERE id = $1 AND state IN ('sent', 'resolved')"
 	b.operate(func() bool { return b.count(left, id) > 0 }, "redrive", id)
+}
+
+// submitThroughService lets the service publish jobs. Like a client of an API, it repeats the call until one succeeds.
+func (b *sweptBank) submitThroughService(all ...job) {
+	b.t.Helper()
+	b.want = append(b.want, all...)
+
+	var msgs []*message.Message
+	for _, o := range b.envelopes(all) {
+		msgs = append(msgs, o.message(b.t))
+	}
+	body, err := json.Marshal(msgs)
+	testkit.Must(b.t, err)
+
+	b.until("the service has published", func() bool {
+		if !b.current.listens() {
+			return false
+		}
+
+		res, err := http.Post(b.current.url+"/forward", "application/json", bytes.NewReader(body))
+		if err != nil {
+			return false
+		}
+		defer res.Body.Close()
+
+		return res.StatusCode == http.StatusOK
+	})
 }
