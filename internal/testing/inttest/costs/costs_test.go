@@ -117,13 +117,13 @@ func compare(t *testing.T, small, large *shop, pollGrowth int) {
 			continue
 		}
 
-		base := small.fewest(p, counts{math.MaxInt, math.MaxInt})
+		base := small.fewest(p)
 		limit := counts{trips: flat * base.trips, reads: flat * base.reads}
 		if p.polled {
 			limit.reads *= pollGrowth
 		}
 
-		got := large.fewest(p, limit)
+		got := large.fewest(p)
 		t.Logf("%s: %+v, then %+v", p.name, base, got)
 		if !got.within(limit) {
 			t.Errorf("%s: want at most %+v", p.name, limit)
@@ -133,23 +133,25 @@ func compare(t *testing.T, small, large *shop, pollGrowth int) {
 
 func (c counts) within(limit counts) bool { return c.trips <= limit.trips && c.reads <= limit.reads }
 
-// fewest returns the lowest counts of several runs. Background work and a connection's first use can only add to a
-// count, so it runs more often while the counts are above enough.
-func (s *shop) fewest(p piece, enough counts) counts {
-	const atLeast = 3
-	atMost := 200
-	if p.polled { // each run takes up to a second
-		atMost = 20
+// fewest returns the lowest counts of a piece.
+func (s *shop) fewest(p piece) counts {
+	samples := 12
+	if p.polled { // each takes up to a second
+		samples = 8
 	}
 
+	return lowest(samples, func() counts {
+		return s.measure(func() { p.do(s) })
+	})
+}
+
+// lowest estimates a cost from a fixed number of samples. Background work and a connection's first use can only add to one.
+func lowest(samples int, measure func() counts) counts {
 	least := counts{math.MaxInt, math.MaxInt}
-	for run := 1; run <= atMost; run++ {
-		cost := s.measure(func() { p.do(s) })
+	for range samples {
+		cost := measure()
 		least.trips = min(least.trips, cost.trips)
 		least.reads = min(least.reads, cost.reads)
-		if run >= atLeast && least.within(enough) {
-			break
-		}
 	}
 
 	return least

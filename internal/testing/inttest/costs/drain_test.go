@@ -38,7 +38,7 @@ func TestABacklogDrainsInLinearTimeDuringABackup(t *testing.T) {
 			if len(pages) != demand.Pages {
 				s.Fatalf("took %d retries: %v", len(pages), err)
 			}
-		}}, unlimited)
+		}})
 	}
 
 	growsAtMost(t, "taking the next retries", flat, step(finished/10), step(finished))

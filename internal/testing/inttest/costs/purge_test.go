@@ -39,8 +39,7 @@ func TestThePurgeDoesNotGrowWithRows(t *testing.T) {
 				small := with(rows)
 				large := with(factor * rows)
 
-				base := small.cheapestRestart(unlimited)
-				growsAtMost(t, "a restart", flat, base, large.cheapestRestart(base.times(flat)))
+				growsAtMost(t, "a restart", flat, small.cheapestRestart(), large.cheapestRestart())
 
 				smallLook, smallStep := small.purgeStep()
 				largeLook, largeStep := large.purgeStep()
@@ -73,9 +72,9 @@ func TestThePurgeDoesNotGrowWithHandlers(t *testing.T) {
 			// background work during a start.
 			limit := large.restartWithoutPurge()
 			without := limit.trips
-			limit.trips += flat * small.cheapestRestart(unlimited).trips
+			limit.trips += flat * small.cheapestRestart().trips
 			limit.reads = math.MaxInt
-			got := large.cheapestRestart(limit)
+			got := large.cheapestRestart()
 			t.Logf("a restart: %d round trips without Keep, %d with it", without, got.trips)
 			if !got.within(limit) {
 				t.Errorf("a restart: want at most %d round trips", limit.trips)
@@ -88,8 +87,6 @@ func TestThePurgeDoesNotGrowWithHandlers(t *testing.T) {
 		})
 	}
 }
-
-var unlimited = counts{math.MaxInt, math.MaxInt}
 
 func (c counts) times(factor int) counts { return counts{factor * c.trips, factor * c.reads} }
 
@@ -118,20 +115,11 @@ func (s *shop) reopen() {
 	s.open()
 }
 
-// cheapestRestart tries again while background work may have raised the counts above enough.
-func (s *shop) cheapestRestart(enough counts) counts {
-	least := unlimited
-	for range 5 {
+func (s *shop) cheapestRestart() counts {
+	return lowest(5, func() counts {
 		s.reopen()
-		cost := s.measure(s.start)
-		least.trips = min(least.trips, cost.trips)
-		least.reads = min(least.reads, cost.reads)
-		if least.within(enough) {
-			break
-		}
-	}
-
-	return least
+		return s.measure(s.start)
+	})
 }
 
 func (s *shop) restartWithoutPurge() counts {
