@@ -1,0 +1,256 @@
+package tablequeue_test
+
+import (
+	"context"
+	"database/sql"
+	"database/sql/driver"
+	"errors"
+	"log/slog"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+const (
+	topic = "orders"
+	queue = "stock:orders"
+)
+
+// fault says how a request to the database fails. A request is a statement or a COMMIT.
+type fault string
+
+const (
+	oneRequest fault = "one failure"   // the request is not executed
+	outage     fault = "an outage"     // no request is executed for outageLasts
+	lostAnswer fault = "a lost answer" // only COMMITs count, and the one that fails is executed
+
+	// outageLasts is longer than all tries of one transaction.
+	outageLasts = time.Second
+)
+
+// rig is a Broker on SQLite, whose database can fail. It needs a synctest bubble. The clock of SQLite runs outside the
+// bubble, so a test ends waits and leases with a statement.
+type rig struct {
+	*tablequeue.Broker
+
+	t         *testing.T
+	transport *partition
+	pool      *faultdb.Pool
+	db        *sqldb.DB
+	direct    *sql.DB      // never fails
+	other     queued.Queue // the queue in another process, which never fails
+
+	fault    fault
+	failAt   int64
+	requests atomic.Int64
+}
+
+func newRig(t *testing.T) *rig {
+	source := testinbox.NewSource(t, "sqlite")
+	r := &rig{t: t, pool: faultdb.Open(t, "sqlite", source), direct: testinbox.Open(t, "sqlite", source)}
+	testkit.Must(t, queued.Tables.Migrate(t.Context(), r.direct))
+	r.db = openTable(t, r.pool.DB)
+	r.other = queued.NewQueue(openTable(t, r.direct), memorybroker.Name, queue)
+	r.restart()
+
+	return r
+}
+
+func openTable(t *testing.T, pool *sql.DB) *sqldb.DB {
+	db, err := queued.Open(t.Context(), pool, slog.New(slog.DiscardHandler))
+	testkit.Must(t, err)
+
+	return db
+}
+
+// restart makes a new Broker, on an empty table and a database that works.
+func (r *rig) restart() {
+	r.heal()
+	r.requests.Store(0)
+	testkit.Exec(r.t, r.direct, "DELETE FROM sekali_queued")
+	r.transport = &partition{Broker: memorybroker.New(memorybroker.Faults{Groups: true}).Connect("stock")}
+	r.Broker = tablequeue.New(r.transport, r.db, slog.New(slog.DiscardHandler))
+}
+
+// eachFault runs a test for each kind of fault at each request that follows rig.arm, and also without a fault.
+func eachFault(t *testing.T, test func(t *testing.T, r *rig)) {
+	synctest.Test(t, func(t *testing.T) {
+		r := newRig(t)
+		defer func() {
+			if t.Failed() {
+				t.Logf("the fault was %s at request %d", r.fault, r.failAt)
+			}
+		}()
+
+		for _, r.fault = range []fault{oneRequest, outage, lostAnswer} {
+			for r.failAt = 1; ; r.failAt++ {
+				r.restart()
+				test(t, r)
+				if t.Failed() {
+					return
+				}
+				if r.requests.Load() < r.failAt {
+					break
+				}
+			}
+		}
+	})
+}
+
+// arm begins to count requests towards the fault.
+func (r *rig) arm() {
+	var outageEnds atomic.Int64
+	fails := func() bool {
+		reached := r.requests.Add(1) == r.failAt
+		if reached && r.fault == outage {
+			outageEnds.Store(time.Now().Add(outageLasts).UnixNano())
+		}
+		return reached || time.Now().UnixNano() < outageEnds.Load()
+	}
+
+	r.pool.Set(faultdb.Faults{
+		Statement: func(context.Context, string) error {
+			if r.fault != lostAnswer && fails() {
+				return faultdb.ErrLost
+			}
+			return nil
+		},
+		Commit: func(_ string, tx driver.Tx) error {
+			switch {
+			case !fails():
+				return tx.Commit()
+			case r.fault == lostAnswer:
+				return errors.Join(faultdb.ErrLost, tx.Commit())
+			default:
+				return errors.Join(faultdb.ErrLost, tx.Rollback())
+			}
+		},
+	})
+}
+
+func (r *rig) heal() { r.pool.Set(faultdb.Faults{}) }
+
+// count returns the number of rows that meet a condition.
+func (r *rig) count(condition string) int {
+	return testkit.Count(r.t, r.direct, "SELECT count(*) FROM sekali_queued WHERE "+condition)
+}
+
+// store appends messages to their lanes in the table. The first letter of a UUID is the message's lane.
+func (r *rig) store(uuids ...string) {
+	for _, uuid := range uuids {
+		testkit.Must(r.t, r.other.PutLast(r.t.Context(), queued.Row{Message: message.NewMessage(uuid, nil), Lane: uuid[:1]}))
+	}
+}
+
+// storeRetry blocks lane "a" with the message a0, until rig.endWaits.
+func (r *rig) storeRetry() {
+	testkit.Must(r.t, r.other.Put(r.t.Context(), time.Hour, queued.Row{Message: message.NewMessage("a0", nil), Lane: "a"}))
+}
+
+// endWaits makes retries due, and lets leases run out.
+func (r *rig) endWaits() {
+	testkit.Exec(r.t, r.direct, "UPDATE sekali_queued SET due_at = 1 WHERE behind = 0")
+}
+
+// consume subscribes, and lets the transport deliver the live messages. It acks each message after handle, which may be nil
+// and may nack. stop ends the subscription.
+func (r *rig) consume(handle func(*message.Message), live ...string) (handled *uuidList, stop func()) {
+	r.transport.uuids = live
+	sub, err := r.Subscriber(broker.SubscriberConfig{})
+	testkit.Must(r.t, err)
+	messages, err := sub.Subscribe(r.t.Context(), topic)
+	testkit.Must(r.t, err)
+
+	handled = new(uuidList)
+	var consumer sync.WaitGroup
+	consumer.Go(func() {
+		for msg := range messages {
+			time.Sleep(time.Millisecond) // meanwhile, the transport fetches the other messages
+			handled.add(msg.UUID)
+			if handle != nil {
+				handle(msg)
+			}
+			msg.Ack()
+		}
+	})
+
+	return handled, func() {
+		sub.Close()
+		consumer.Wait()
+	}
+}
+
+// awaitAcks waits until the transport has an ack for each live message.
+func (r *rig) awaitAcks() {
+	r.t.Helper()
+	testkit.Until(r.t, "all acks", func() bool { return len(r.transport.acked.get()) == len(r.transport.uuids) })
+}
+
+// partition is a transport that fetches all its messages together. The first letter of a UUID is the message's lane.
+type partition struct {
+	broker.Broker
+
+	uuids []string
+	acked uuidList
+}
+
+func (p *partition) Unwrap() broker.Broker { return p.Broker }
+
+func (p *partition) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	source := func(_ context.Context, _ string, feed *pump.Feed) (func(), error) {
+		return func() {
+			for _, uuid := range p.uuids {
+				d := broker.Delivery{Broker: memorybroker.Name, Queue: queue, Route: topic, Lane: uuid[:1], Stopping: feed.Stopping}
+				feed.Push(pump.Item{Message: message.NewMessage(uuid, nil), Delivery: d, Done: func(acked bool) {
+					if acked {
+						p.acked.add(uuid)
+					}
+				}})
+			}
+			<-feed.Stopping.Done()
+		}, nil
+	}
+
+	return pump.New(context.Background(), c, slog.New(slog.DiscardHandler), source), nil
+}
+
+// uuidList records messages for several goroutines.
+type uuidList struct {
+	mu    sync.Mutex
+	uuids []string
+}
+
+func (l *uuidList) add(uuid string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.uuids = append(l.uuids, uuid)
+}
+
+func (l *uuidList) get() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return slices.Clone(l.uuids)
+}
+
+func (l *uuidList) want(t *testing.T, want ...string) {
+	t.Helper()
+	if got := l.get(); !slices.Equal(got, want) {
+		t.Errorf("the messages are %q, want %q", got, want)
+	}
+}
