@@ -172,9 +172,6 @@ func TestAMessageOverTheBrokersFrameLimitIsRefusedAlone(t *testing.T) {
 		testkit.Must(t, errors.Join(errs[0], errs[2], b.Ready()))
 
 		err := errs[1]
-		for try := 0; try < 3 && broker.ResultOf(err) == broker.Unknown; try++ { // a reset can overtake the answer
-			err = publish(t, b, queue, oversize)
-		}
 		if broker.ResultOf(err) != broker.Refused || !strings.Contains(err.Error(), "maxFrameSize") {
 			t.Errorf("%s: %v", broker.ResultOf(err), err)
 		}

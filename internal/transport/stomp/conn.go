@@ -234,7 +234,7 @@ func (c *Conn) write() error {
 		for p := range slices.Chunk(out, part) {
 			_ = c.socket.SetWriteDeadline(time.Now().Add(c.timeout))
 			if _, err := c.socket.Write(p); err != nil {
-				_ = backoff.Sleep(c.ended, 100*time.Millisecond) // the reader may have an ERROR frame that says why
+				c.awaitReason(err)
 				return err
 			}
 		}
@@ -242,6 +242,15 @@ func (c *Conn) write() error {
 			out = nil
 		}
 	}
+}
+
+// awaitReason lets the reader end the connection after a failed write, because it may have an ERROR frame that says why.
+func (c *Conn) awaitReason(writeErr error) {
+	patience := c.timeout // on a broken socket, the reader ends as soon as it has read what is left
+	if errors.Is(writeErr, os.ErrDeadlineExceeded) {
+		patience = 100 * time.Millisecond
+	}
+	_ = backoff.Sleep(c.ended, patience)
 }
 
 // Fail ends the connection at once.
