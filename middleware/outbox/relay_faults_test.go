@@ -55,10 +55,10 @@ func TestAfterAnyDatabaseFailureEachMessageIsSentOnceAndInOrder(t *testing.T) {
 			eachFault(t, outbox.Config{KeepSent: keep}, func(t *testing.T, r *faultyRig) {
 				r.fill()
 				target := new(choosy)
-				r.arm()
+				r.fault.Arm()
 				stop := r.relay(target)
 				r.eventually("an empty outbox", func() bool { return len(r.unsent()) == 0 })
-				r.heal()
+				r.fault.Disarm()
 				stop()
 
 				want := []string{"large", "small", "timer"}
@@ -85,7 +85,7 @@ func TestAStoppingRelayWarnsOfWhatADatabaseFailureLeavesBehind(t *testing.T) {
 		stop()
 
 		target := new(choosy)
-		r.arm()
+		r.fault.Arm()
 		testkit.Must(t, r.outbox.Relay(stopped, target))
 
 		unsent := r.unsent()

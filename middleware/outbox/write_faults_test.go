@@ -26,9 +26,9 @@ func (r *faultyRig) places() string {
 func (r *faultyRig) wantAllOrNothing(want string, operation func() error) {
 	r.Helper()
 	before := r.places()
-	r.arm()
+	r.fault.Arm()
 	err := operation()
-	r.heal()
+	r.fault.Disarm()
 
 	if err != nil && r.places() == before {
 		testkit.Must(r, operation())
@@ -153,9 +153,9 @@ func TestAnEraseLeavesNoCopyOrFails(t *testing.T) {
 		testkit.Exec(t, r.db, "INSERT INTO sekali_sent (event_id, topic, uuid, metadata, payload, broker, sent_at, keep_until) "+
 			"SELECT event_id, topic, uuid, metadata, payload, '', 1, 1 << 60 FROM sekali_outbox")
 
-		r.arm()
+		r.fault.Arm()
 		_, err := r.outbox.Erase(t.Context(), "ada", note)
-		r.heal()
+		r.fault.Disarm()
 		if err != nil {
 			_, err = r.outbox.Erase(t.Context(), "ada", note)
 			testkit.Must(t, err)

@@ -1,8 +1,6 @@
 package queued_test
 
 import (
-	"context"
-	"database/sql/driver"
 	"errors"
 	"log/slog"
 	"strings"
@@ -19,15 +17,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 )
 
-// fault says how a request to the database fails. A request is a statement or a COMMIT.
-type fault string
-
-const (
-	oneRequest fault = "one failure"   // the request is not executed
-	outage     fault = "an outage"     // neither the request nor any later one is executed
-	lostAnswer fault = "a lost answer" // only COMMITs count, and the one that fails is executed
-)
-
 // faultyQueue is an empty queue on SQLite, whose database can fail at one request.
 type faultyQueue struct {
 	queued.Queue
@@ -35,11 +24,8 @@ type faultyQueue struct {
 	t       *testing.T
 	pool    *faultdb.Pool
 	db      *sqldb.DB
-	letters *dlq.Letters // nil until a test needs a letter
-
-	fault    fault
-	failAt   int
-	requests int
+	letters *dlq.Letters   // nil until a test needs a letter
+	fault   *faultdb.Fault // of the current run
 }
 
 func newFaultyQueue(t *testing.T) *faultyQueue {
@@ -54,57 +40,19 @@ func newFaultyQueue(t *testing.T) *faultyQueue {
 // eachFault runs a test for each kind of fault at each request that it makes in faultyQueue.failing, and also without a fault.
 // The queue is empty at each start.
 func eachFault(t *testing.T, test func(t *testing.T, u *faultyQueue)) {
-	synctest.Test(t, func(t *testing.T) { // the pauses between the tries of a transaction take no time
+	synctest.Test(t, func(t *testing.T) {
 		u := newFaultyQueue(t)
-		defer func() {
-			if t.Failed() {
-				t.Logf("the fault was %s at request %d", u.fault, u.failAt)
-			}
-		}()
-
-		for _, u.fault = range []fault{oneRequest, outage, lostAnswer} {
-			for u.failAt = 1; ; u.failAt++ {
-				testkit.Exec(t, u.pool.DB, "DELETE FROM sekali_queued")
-				u.requests = 0
-				test(t, u)
-				if t.Failed() {
-					return
-				}
-				if u.requests < u.failAt {
-					break
-				}
-			}
-		}
+		u.pool.EachFault(t, func(f *faultdb.Fault) {
+			testkit.Exec(t, u.pool.DB, "DELETE FROM sekali_queued")
+			u.fault = f
+			test(t, u)
+		})
 	})
 }
 
 // failing runs an operation with the fault, and returns its error.
 func (u *faultyQueue) failing(operation func() error) error {
-	fails := func() bool {
-		u.requests++
-		return u.requests == u.failAt || u.fault == outage && u.requests > u.failAt
-	}
-	u.pool.Set(faultdb.Faults{
-		Statement: func(context.Context, string) error {
-			if u.fault != lostAnswer && fails() {
-				return faultdb.ErrLost
-			}
-			return nil
-		},
-		Commit: func(_ string, tx driver.Tx) error {
-			switch {
-			case !fails():
-				return tx.Commit()
-			case u.fault == lostAnswer:
-				return errors.Join(faultdb.ErrLost, tx.Commit())
-			default:
-				return errors.Join(faultdb.ErrLost, tx.Rollback())
-			}
-		},
-	})
-	defer u.pool.Set(faultdb.Faults{})
-
-	err := operation()
+	err := u.fault.During(operation)
 	if err != nil && !errors.Is(err, faultdb.ErrLost) {
 		u.t.Errorf("the error hides its cause: %v", err)
 	}

@@ -43,7 +43,7 @@ func TestNoFailureLosesAnArrivalOrLetsItPassARetry(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			eachFault(t, func(t *testing.T, r *rig) {
 				r.storeRetry()
-				r.arm()
+				r.fault.Arm()
 				handled, stop := r.consume(nil, slices.Concat(others, []string{"a1", "a2", "a3"})...)
 				defer stop()
 
@@ -63,7 +63,7 @@ func blocksItsLane(t *testing.T, prepare func(*rig), block func(*rig, *message.M
 		results := make(chan error, 1)
 		handled, stop := r.consume(func(msg *message.Message) {
 			if msg.UUID == "a0" {
-				r.arm()
+				r.fault.Arm()
 				results <- block(r, msg)
 				r.heal()
 			}

@@ -3,12 +3,9 @@ package tablequeue_test
 import (
 	"context"
 	"database/sql"
-	"database/sql/driver"
-	"errors"
 	"log/slog"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -31,18 +28,6 @@ const (
 	queue = "stock:orders"
 )
 
-// fault says how a request to the database fails. A request is a statement or a COMMIT.
-type fault string
-
-const (
-	oneRequest fault = "one failure"   // the request is not executed
-	outage     fault = "an outage"     // no request is executed for outageLasts
-	lostAnswer fault = "a lost answer" // only COMMITs count, and the one that fails is executed
-
-	// outageLasts is longer than all tries of one transaction.
-	outageLasts = time.Second
-)
-
 // rig is a Broker on SQLite, whose database can fail. It needs a synctest bubble. The clock of SQLite runs outside the
 // bubble, so a test ends waits and leases with a statement.
 type rig struct {
@@ -55,9 +40,7 @@ type rig struct {
 	direct    *sql.DB      // never fails
 	other     queued.Queue // the queue in another process, which never fails
 
-	fault    fault
-	failAt   int64
-	requests atomic.Int64
+	fault *faultdb.Fault // of the current run
 }
 
 func newRig(t *testing.T) *rig {
@@ -78,68 +61,22 @@ func openTable(t *testing.T, pool *sql.DB) *sqldb.DB {
 	return db
 }
 
-// restart makes a new Broker, on an empty table and a database that works.
+// restart makes a new Broker, on an empty table.
 func (r *rig) restart() {
-	r.heal()
-	r.requests.Store(0)
 	testkit.Exec(r.t, r.direct, "DELETE FROM sekali_queued")
 	r.transport = &partition{Broker: memorybroker.New(memorybroker.Faults{Groups: true}).Connect("stock")}
 	r.Broker = tablequeue.New(r.transport, r.db, slog.New(slog.DiscardHandler))
 }
 
-// eachFault runs a test for each kind of fault at each request that follows rig.arm, and also without a fault.
+// eachFault runs a test for each kind of fault at each request that follows Arm, and also without a fault.
 func eachFault(t *testing.T, test func(t *testing.T, r *rig)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newRig(t)
-		defer func() {
-			if t.Failed() {
-				t.Logf("the fault was %s at request %d", r.fault, r.failAt)
-			}
-		}()
-
-		for _, r.fault = range []fault{oneRequest, outage, lostAnswer} {
-			for r.failAt = 1; ; r.failAt++ {
-				r.restart()
-				test(t, r)
-				if t.Failed() {
-					return
-				}
-				if r.requests.Load() < r.failAt {
-					break
-				}
-			}
-		}
-	})
-}
-
-// arm begins to count requests towards the fault.
-func (r *rig) arm() {
-	var outageEnds atomic.Int64
-	fails := func() bool {
-		reached := r.requests.Add(1) == r.failAt
-		if reached && r.fault == outage {
-			outageEnds.Store(time.Now().Add(outageLasts).UnixNano())
-		}
-		return reached || time.Now().UnixNano() < outageEnds.Load()
-	}
-
-	r.pool.Set(faultdb.Faults{
-		Statement: func(context.Context, string) error {
-			if r.fault != lostAnswer && fails() {
-				return faultdb.ErrLost
-			}
-			return nil
-		},
-		Commit: func(_ string, tx driver.Tx) error {
-			switch {
-			case !fails():
-				return tx.Commit()
-			case r.fault == lostAnswer:
-				return errors.Join(faultdb.ErrLost, tx.Commit())
-			default:
-				return errors.Join(faultdb.ErrLost, tx.Rollback())
-			}
-		},
+		r.pool.EachFault(t, func(f *faultdb.Fault) {
+			r.restart()
+			r.fault = f
+			test(t, r)
+		})
 	})
 }
 

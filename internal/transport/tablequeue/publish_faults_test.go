@@ -29,7 +29,7 @@ func TestAfterAFailureNoRedrivePassesAnEarlierOne(t *testing.T) {
 	t.Parallel()
 	const total = 101 // one more than a transaction takes
 	eachFault(t, func(t *testing.T, r *rig) {
-		r.arm()
+		r.fault.Arm()
 		errs := r.ToQueues().PublishEach(t.Context(), queue, redrives(total)...)
 		if len(errs) != total {
 			t.Fatalf("there are %d results", len(errs))

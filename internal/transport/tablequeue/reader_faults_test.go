@@ -21,7 +21,7 @@ func TestAfterAnyFailureEachRowRunsOnceAndInOrder(t *testing.T) {
 	t.Parallel()
 	eachFault(t, func(t *testing.T, r *rig) {
 		r.store("a1", "a2", "a3")
-		r.arm()
+		r.fault.Arm()
 		nacked := false
 		handled, stop := r.consume(func(msg *message.Message) {
 			if msg.UUID == "a2" && !nacked {
@@ -32,7 +32,7 @@ func TestAfterAnyFailureEachRowRunsOnceAndInOrder(t *testing.T) {
 		defer stop()
 
 		testkit.Until(t, "an empty table", func() bool {
-			if r.fault == lostAnswer { // the reader may have leased a row without knowing it
+			if r.fault.Kind == faultdb.LostAnswer { // the reader may have leased a row without knowing it
 				r.endWaits()
 			}
 			return r.count("true") == 0
@@ -129,7 +129,7 @@ func TestPrepareTakesTheRowsOfAFormerNameOrFails(t *testing.T) {
 	t.Parallel()
 	eachFault(t, func(t *testing.T, r *rig) {
 		r.store("a1")
-		r.arm()
+		r.fault.Arm()
 		err := r.Prepare(t.Context(), "renamed", tablequeue.Consumer{FormerNames: []string{queue}})
 		if err == nil && r.count("topic = 'renamed'") != 1 {
 			t.Error("Prepare has succeeded, and no consumer reads the row")
@@ -148,7 +148,7 @@ func TestOpenLanesEndsAHoldOrFails(t *testing.T) {
 		r.wantBehind("a1")
 
 		recovering = false
-		r.arm()
+		r.fault.Arm()
 		if r.OpenLanes(t.Context(), []string{queue}) == nil {
 			r.wantBehind()
 		}

@@ -2,8 +2,6 @@ package dlq_test
 
 import (
 	"context"
-	"database/sql/driver"
-	"errors"
 	"testing"
 	"testing/synctest"
 
@@ -14,67 +12,21 @@ import (
 	port "github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// eachFault runs a test once for each statement or COMMIT of the operation that the test passes to failing, and once
-// without a fault. Either that request fails alone, or all later ones fail with it. Each run begins without letters.
-func eachFault(t *testing.T, test func(r *rig, failing func(operation func()))) {
-	synctest.Test(t, func(t *testing.T) { // the pauses after a failure take no time
+// eachFault runs a test for each kind of fault at each request, and also without a fault. Each run begins without letters.
+func eachFault(t *testing.T, test func(*rig, *faultdb.Fault)) {
+	synctest.Test(t, func(t *testing.T) {
 		r, db := newFaultyRig(t)
-		var outage bool
-		var failAt, requests int
-		defer func() {
-			if t.Failed() {
-				t.Logf("the fault was at request %d, and outage was %t", failAt, outage)
-			}
-		}()
-
-		fails := func() bool {
-			requests++
-			return requests == failAt || outage && requests > failAt
-		}
-		faults := faultdb.Faults{
-			Statement: func(context.Context, string) error {
-				if fails() {
-					return faultdb.ErrLost
-				}
-				return nil
-			},
-			Commit: func(_ string, tx driver.Tx) error {
-				switch {
-				case !fails():
-					return tx.Commit()
-				case outage:
-					return errors.Join(faultdb.ErrLost, tx.Rollback())
-				default: // only the answer is lost
-					return errors.Join(faultdb.ErrLost, tx.Commit())
-				}
-			},
-		}
-		failing := func(operation func()) {
-			db.Set(faults)
-			defer db.Set(faultdb.Faults{})
-			operation()
-		}
-
-		for _, outage = range []bool{false, true} {
-			for failAt = 1; !t.Failed(); failAt++ {
-				testkit.Exec(t, r.db, "DELETE FROM sekali_dead_letters", "DELETE FROM sekali_runs", "DELETE FROM sekali_run_leases")
-				requests = 0
-				test(r, failing)
-				if requests < failAt {
-					break
-				}
-			}
-			if t.Failed() {
-				return
-			}
-		}
+		db.EachFault(t, func(f *faultdb.Fault) {
+			testkit.Exec(t, r.db, "DELETE FROM sekali_dead_letters", "DELETE FROM sekali_runs", "DELETE FROM sekali_run_leases")
+			test(r, f)
+		})
 	})
 }
 
 func TestAfterAnyDatabaseFailureARedriveNeitherLosesNorDoublesALetter(t *testing.T) {
 	t.Parallel()
 	processed := false
-	eachFault(t, func(r *rig, failing func(func())) {
+	eachFault(t, func(r *rig, fault *faultdb.Fault) {
 		r.must(r.collect(r.died("a", "waiting")))
 		r.must(r.collect(r.died("b", "processed")))
 		r.must(r.collect(r.died("", "keyless")))
@@ -85,8 +37,10 @@ func TestAfterAnyDatabaseFailureARedriveNeitherLosesNorDoublesALetter(t *testing
 		}
 		c := dlq.RedriveConfig{Filter: dlq.Filter{All: true}, Rate: -1, AcceptUnknown: true, Note: note}
 
-		var err error
-		failing(func() { _, err = r.letters.Redrive(r.Context(), r.pub, c) })
+		err := fault.During(func() error {
+			_, err := r.letters.Redrive(r.Context(), r.pub, c)
+			return err
+		})
 		if err != nil {
 			testkit.Exec(r, r.db, "DELETE FROM sekali_run_leases")
 			r.redrive(c)
@@ -111,7 +65,7 @@ func TestAfterAnyDatabaseFailureARedriveNeitherLosesNorDoublesALetter(t *testing
 
 func TestAfterAnyDatabaseFailureTheCollectorAcksOnlyAStoredLetter(t *testing.T) {
 	t.Parallel()
-	eachFault(t, func(r *rig, failing func(func())) {
+	eachFault(t, func(r *rig, fault *faultdb.Fault) {
 		aside := &publisher{}
 		collect := r.letters.Collector(dlq.CollectorConfig{Unstorable: aside})
 		msg := r.died("k", "body")
@@ -119,8 +73,7 @@ func TestAfterAnyDatabaseFailureTheCollectorAcksOnlyAStoredLetter(t *testing.T) 
 		stop() // the collector does not wait for the end of an outage
 		msg.SetContext(stopped)
 
-		var err error
-		failing(func() { err = collect(msg) })
+		err := fault.During(func() error { return collect(msg) })
 		if err != nil {
 			r.must(collect(msg))
 		}
@@ -133,13 +86,15 @@ func TestAfterAnyDatabaseFailureTheCollectorAcksOnlyAStoredLetter(t *testing.T) 
 // Without an ID and an error, the consumer would let the lane go on. After Refused, it would give the letter up.
 func TestAfterAnyDatabaseFailureALetterForAHoldHasItsIDOrIsNotSent(t *testing.T) {
 	t.Parallel()
-	eachFault(t, func(r *rig, failing func(func())) {
+	eachFault(t, func(r *rig, fault *faultdb.Fault) {
 		store := letter.HoldsOf(r.letters).Store
 		msg := r.died("k", "body")
 
 		var id int64
-		var err error
-		failing(func() { id, err = store(r.Context(), msg) })
+		err := fault.During(func() (err error) {
+			id, err = store(r.Context(), msg)
+			return err
+		})
 		if port.ResultOf(err) == port.NotSent {
 			id, err = store(r.Context(), msg)
 		}
