@@ -87,10 +87,11 @@ func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (defe
 		cannotWait := time.Since(began) > letter.MaxWait || letter.ReturnsOf(ctx).NearLimit()
 		if restore.Phase == recovery.Replay || cannotWait {
 			// The relay may know already that the recovery has ended, and the message may be one that it has sent back.
-			if restore, err = s.gate.RestoreSince(ctx, time.Now()); err != nil || restore.Phase.Admits(isReplayed(m)) {
+			current, readErr := s.gate.RestoreSince(ctx, time.Now())
+			if readErr == nil && current.Phase.Admits(isReplayed(m)) {
 				return false
 			}
-			if s.store(ctx, m, counts) {
+			if readErr == nil && s.store(ctx, m, counts) {
 				return true
 			}
 		}

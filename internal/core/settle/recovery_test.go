@@ -129,3 +129,32 @@ func TestABatchDoesNotRunUnlessThePhaseIsKnownToAdmitIt(t *testing.T) {
 		}
 	}
 }
+
+// staleReplay is the gate of a replay whose phase is known only from its cache, because each new read fails.
+type staleReplay struct {
+	recovering
+
+	reads int
+	stop  func() // ends a delivery that reads without a pause
+}
+
+func (g *staleReplay) RestoreSince(context.Context, time.Time) (recovery.Restore, error) {
+	const tooMany = 100
+	g.reads++
+	if g.reads == tooMany {
+		g.stop()
+	}
+
+	return recovery.Restore{}, errDown
+}
+
+func TestAMessagePausesBetweenFailedReadsOfAReplaysPhase(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancel(t.Context())
+		defer stop()
+		cached := recovering{phase: recovery.Replay, until: time.Now().Add(time.Second)}
+
+		m := settleBehind(ctx, &staleReplay{recovering: cached, stop: stop}, func() error { return nil })
+		m.expect(t, "after the replay", committed, acked)
+	})
+}
