@@ -2,6 +2,7 @@ package settle
 
 import (
 	"context"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -97,4 +98,36 @@ func TestAfterTheLongestPauseOnlyAConfirmedCopyReplacesADelivery(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The messages of a failed batch share a few places to run in. Those that get their place during a pause must give it back.
+func TestTheMessagesOfAFailedBatchGoOnAfterAnOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		outageEnds := time.Now().Add(time.Minute)
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
+			time.Sleep(time.Second) // meanwhile, the other messages wait for the place
+			if time.Now().Before(outageEnds) {
+				return inbox.Failed, errDown
+			}
+			return inbox.Processed, nil
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
+		defer cancel()
+
+		onePlace := make(chan struct{}, 1)
+		msgs := []*delivered{{}, {}, {}}
+		var settling sync.WaitGroup
+		for _, m := range msgs {
+			d := s.Delivery(ctx, "c", m, func(context.Context) error { return nil })
+			d.semaphore = onePlace
+			settling.Go(d.Settle)
+		}
+		settling.Wait()
+
+		for _, m := range msgs {
+			if !m.acked || m.facts.LastError != nil {
+				t.Errorf("after the outage, a message is %+v", m)
+			}
+		}
+	})
 }
