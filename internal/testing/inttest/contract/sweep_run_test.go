@@ -165,13 +165,13 @@ func (b *sweptBank) runCLI(command string, args []string) *process.Process {
 // that could still change them.
 func (b *sweptBank) balance() {
 	b.t.Helper()
-	b.awaitAll(done.Name, b.want...)
+	b.awaitEffects()
 	b.until("the tables have no messages", b.tablesAreEmpty)
 	b.until("the fault is over", b.saboteur.disarm)
 
 	// The service must still work.
 	b.submit(b.job("a", 10))
-	b.awaitAll(done.Name, b.want...)
+	b.awaitEffects()
 
 	// The broker does not count the messages that an instance has, so only a stop shows whether any are left.
 	queues := testkit.Queues(b.t, b.server.address)
@@ -200,13 +200,23 @@ func (b *sweptBank) balance() {
 	}
 }
 
+// awaitEffects waits for the events of all jobs. A lane may wait behind a late copy.
+func (b *sweptBank) awaitEffects() {
+	b.t.Helper()
+	b.until("each job and its event have taken effect", func() bool {
+		b.resolveLateCopies()
+		return b.open(done.Name, b.want) == 0
+	})
+}
+
 // A fault can delay the copy of a dead letter until the letter has been redriven. The copy then becomes a letter of its own.
 const lateCopies = `sekali_dead_letters l WHERE state = 'waiting' AND
-	EXISTS (SELECT FROM sekali_dead_letters WHERE message_key = l.message_key AND id < l.id)`
+	EXISTS (SELECT FROM sekali_dead_letters WHERE message_key = l.message_key AND id < l.id) AND
+	EXISTS (SELECT FROM effects WHERE id = l.message_key)`
 
 func (b *sweptBank) hasLateCopies() bool { return b.saboteur.hasStruck() && b.count(lateCopies) > 0 }
 
-// resolveLateCopies runs the manual's command for copies. It sends nothing, and leaves a letter whose claim is missing.
+// resolveLateCopies runs the manual's command for copies. It sends nothing.
 func (b *sweptBank) resolveLateCopies() {
 	b.t.Helper()
 	if !b.hasLateCopies() {
