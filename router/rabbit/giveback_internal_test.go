@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
 
-// A subscription that stops gives back the deliveries that no handler has processed. Near the delivery limit, it
+// A subscription that stops returns the deliveries that no handler has processed. Near the delivery limit, it
 // publishes a copy and acknowledges the delivery. Each of these ways must return the delivery if there is no copy.
 func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T) {
 	t.Parallel()
