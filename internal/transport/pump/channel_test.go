@@ -34,7 +34,7 @@ func TestAClosingSubscriberAcknowledgesOnlyWhatItsReaderHasAcked(t *testing.T) {
 		}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			done := make([][]bool, 2)
+			done := make([][]bool, 3)
 			var push func(i int)
 			source := func(_ context.Context, _ string, f *pump.Feed) (func(), error) {
 				push = func(i int) {
@@ -56,7 +56,6 @@ func TestAClosingSubscriberAcknowledgesOnlyWhatItsReaderHasAcked(t *testing.T) {
 			c.read(msgs)
 			synctest.Wait()
 			s.Close()
-			done = append(done, nil)
 			push(2) // the transport had taken it from its broker already
 
 			if want := [][]bool{{c.acked}, {false}, {false}}; !slices.EqualFunc(done, want, slices.Equal) {
