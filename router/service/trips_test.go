@@ -26,10 +26,12 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// Round trips are counted on the wire, and must be exact. Goroutines and allocations are limits. They are counted for
-// the whole process, so this test is not parallel. Allocations include the test's publishing, and are highest without
-// inlining, as in "make test-full".
-func TestTheCountsOfAMessage(t *testing.T) {
+// Round trips are counted on the wire, and must be exact. Goroutines and allocations are limits. Allocations include the
+// test's publishing, and are highest without inlining, as in "make test-timed".
+//
+// The counts are those of the whole process, so a message must end before the service's timers fire: after 10 ms it
+// meets the check of spare connections, which is a goroutine, and later the relay's next round trips.
+func TestTimedCountsOfAMessage(t *testing.T) {
 	type wanted struct{ trips, ordered, withEvent, goroutines, allocations int }
 	for driver, want := range map[string]wanted{
 		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 0, allocations: 160},
@@ -44,6 +46,7 @@ func TestTheCountsOfAMessage(t *testing.T) {
 			}
 			if hasRaceDetector() {
 				want.allocations = math.MaxInt // sync.Pool then drops items at random
+				want.goroutines = math.MaxInt  // a message can then take 10 ms
 			}
 
 			plain := r.usual("plain")
