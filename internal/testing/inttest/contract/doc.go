@@ -1,7 +1,7 @@
 // Package contract holds what Sekali promises on every path, which is an entry point on a broker. Each promise is a few
 // scenarios. They run one program as processes on PostgreSQL, and compare its books with a model. The program is this
 // package's test binary. CI runs all scenarios on mainPaths, and two on most other paths. The tag long has all scenarios on
-// all paths, as PATH/PROMISE/SCENARIO:
+// all paths, as PATH/PROMISE/SCENARIO. Run this command and the later ones in internal/testing/inttest, which is a module:
 //
 //	go test -tags long ./contract -run 'Contract/^kafka$/lane'
 //
@@ -29,7 +29,8 @@
 //
 //	go test ./contract -whole -run 'Sweep/rabbitmq/letter/redrive:basic.publish/dies-after'
 //
-// To add a story, add a function and a line to sweep_stories_test.go.
+// To add a story, add a function and a line to sweep_stories_test.go. All stories first run without a fault, whatever -run
+// selects, because a request that moves no message is struck only in the first story that has it.
 //
 // # Storms and features
 //

@@ -13,6 +13,11 @@ import (
 
 // story is a scenario of the sweep. It is short, because it runs once for each of its requests and each fault. Its
 // function calls begin, sends jobs and operates; the sweep then checks the books against the jobs that were submitted.
+// The methods for jobs are in bank_test.go: submit expects an effect, and offer expects none.
+//
+// A story waits with b.until, or with a method that is built on it, because that replaces a service which a fault has
+// killed. The helpers resend and catch do not. Wait for a job before you send the next one, and for a last job that has
+// no effect: otherwise the requests differ from run to run, and the faults that miss theirs are skipped.
 type story struct {
 	name string
 	play func(*sweptBank)

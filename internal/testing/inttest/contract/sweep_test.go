@@ -145,13 +145,12 @@ func sweep(t *testing.T, p path, counts *sweepCounts) {
 				t.Run(fmt.Sprintf("%s/%s/%s", s.name, at, f.name), func(t *testing.T) {
 					t.Parallel()
 					with := &saboteur{target: at, fault: f}
+					defer counts.add(with) // also after t.Fatal
 					s.run(t, p, with)
 
-					counts.played.Add(1)
 					if !with.hasStruck() {
 						t.Skip("this run did not have the request")
 					}
-					counts.struck.Add(1)
 				})
 			}
 		}
@@ -159,6 +158,13 @@ func sweep(t *testing.T, p path, counts *sweepCounts) {
 }
 
 type sweepCounts struct{ played, struck atomic.Int64 }
+
+func (c *sweepCounts) add(run *saboteur) {
+	c.played.Add(1)
+	if run.hasStruck() {
+		c.struck.Add(1)
+	}
+}
 
 // check fails if the steps have lost their identity, so that the sweep tests nothing. A few are always missing, because
 // timing decides whether a poll comes twice.
