@@ -85,7 +85,7 @@ func nodeIsDown(err error) bool {
 
 // declared returns a queue that exists.
 func (l *link) declared(ctx context.Context, name string) (amqp.Queue, error) {
-	return l.declaredOn(ctx, name, l.onChannel)
+	return l.declaredOn(ctx, name, l.declaring)
 }
 
 type channelFunc = func(conn *amqp.Connection, ch *amqp.Channel) error

@@ -13,7 +13,7 @@ type linkedDropin = dropin.Link //nolint:unused // package dropin calls its meth
 
 // declareBy runs the application's own declarations for a topic.
 func (l *link) declareBy(ctx context.Context, own *dropin.Settings, topic string) error {
-	err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+	err := l.declaring(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
 		return protect(func() error { return own.Declare(ch, topic) })
 	})
 	if err != nil {

@@ -33,6 +33,19 @@ func (c *Connection) acrossConnections(ctx context.Context, step func() error) e
 	}
 }
 
+// declaring is onChannel for declarations, also passive ones. It asks once more if the broker says that a queue is down.
+//
+// RabbitMQ looks for a queue twice: among the running queues, and then among the durable ones. If another client creates
+// the queue in between, the broker concludes that its node is down. The next request finds the queue at once.
+func (l *link) declaring(ctx context.Context, declare channelFunc) error {
+	err := l.onChannel(ctx, declare)
+	if nodeIsDown(err) {
+		return l.onChannel(ctx, declare)
+	}
+
+	return err
+}
+
 // connectionBroke reports whether a request failed because its connection ended, and not because it was refused.
 func connectionBroke(err error) bool {
 	if broken, ok := errors.AsType[*net.OpError](err); ok {

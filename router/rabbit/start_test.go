@@ -37,6 +37,30 @@ func TestInstancesStartTogetherOnNewQueues(t *testing.T) {
 	}
 }
 
+// The broker gives this answer if another instance creates the queue during the request.
+func TestAStartAsksOnceMoreForAQueueWhoseNodeSeemsDown(t *testing.T) {
+	t.Parallel()
+	for name, topology := range map[string]*rabbit.Topology{"declared": {RetrySteps: []time.Duration{}}, "looked for": nil} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			tap := testkit.NewTap(t, testkit.NewVirtualHost(t))
+			r := newRigAt(t, tap.URL)
+			queue := r.queue(nil)
+			sub := r.subscriber(rabbit.SubscriberConfig{Topology: topology})
+
+			tap.NodeDown.Store(2)
+			if _, err := sub.Subscribe(t.Context(), queue); err == nil || !strings.Contains(err.Error(), "home node") {
+				t.Errorf("if the node stays down, the start returns %v", err)
+			}
+
+			tap.NodeDown.Store(1)
+			msgs := r.subscribe(sub, queue)
+			r.send(queue, amqp.Publishing{Body: []byte("order")})
+			r.receive(msgs).Ack()
+		})
+	}
+}
+
 func TestAStartOutlastsABrokenConnection(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()

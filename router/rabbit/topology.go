@@ -203,7 +203,7 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 	}
 	// The targets of dead letters come first.
 	for _, q := range slices.Backward(all) {
-		err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+		err := l.declaring(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
 			_, err := ch.QueueDeclare(q.name, true, false, false, false, q.args)
 			return err
 		})

@@ -41,6 +41,19 @@ func TestTheExampleTakesOverTheQueuesOfWatermillAMQP(t *testing.T) {
 	}
 }
 
+// The broker gives this answer if another instance creates the queue during the request.
+func TestASubscriberDeclaresOnceMoreIfTheQueuesNodeSeemsDown(t *testing.T) {
+	s := newShop(t)
+	tap := testkit.NewTap(t, s.config.Connection.AmqpURI)
+	s.config.Connection.AmqpURI = tap.URL
+	tap.NodeDown.Store(1)
+
+	s.must(open(s, sekaliamqp.NewSubscriber).SubscribeInitialize("orders"))
+	if left := tap.NodeDown.Load(); left >= 0 {
+		t.Errorf("%d declarations, want at least two", 1-left)
+	}
+}
+
 func TestBothLibrariesAgreeOnTopologyAndMessages(t *testing.T) {
 	s := newShop(t)
 	url := s.config.Connection.AmqpURI

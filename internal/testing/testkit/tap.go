@@ -1,6 +1,7 @@
 package testkit
 
 import (
+	"bytes"
 	"encoding/binary"
 	"io"
 	"net"
@@ -20,6 +21,9 @@ type Tap struct {
 	Cut func()
 	// Failed counts the connections that Fail has ended.
 	Failed atomic.Int64
+	// NodeDown is how many of the next declarations of queues get the answer that the queue's node is down. Each
+	// declaration lowers it by one, also below zero.
+	NodeDown atomic.Int64
 
 	failing  atomic.Uint32
 	failures atomic.Int64
@@ -33,6 +37,24 @@ const (
 
 // internalError is the frame connection.close with 541 INTERNAL_ERROR.
 const internalError = "\x01\x00\x00\x00\x00\x00\x19\x00\x0a\x00\x32\x02\x1d\x0eINTERNAL_ERROR\x00\x00\x00\x00\xce"
+
+// For NodeDown, the Tap asks for a queue that does not exist, so that the broker closes the channel, and then replaces the reason.
+const (
+	missingQueue   = "missing-for-the-tap"
+	declareMissing = "\x00\x32\x00\x0a\x00\x00\x13" + missingQueue + "\x01\x00\x00\x00\x00" // passive, without arguments
+	nodeDownReason = "NOT_FOUND - home node 'rabbit@a' of durable queue 'q' in vhost '/' is down or inaccessible"
+	closeNodeDown  = "\x00\x14\x00\x28\x01\x94" + string(rune(len(nodeDownReason))) + nodeDownReason + "\x00\x32\x00\x0a"
+)
+
+// replaceFrame writes a frame with the type and channel of original, and another payload.
+func replaceFrame(to io.Writer, original []byte, payload string) {
+	const typeAndChannel, frameEnd = 3, 0xce
+
+	frame := bytes.Clone(original[:typeAndChannel])
+	frame = binary.BigEndian.AppendUint32(frame, uint32(len(payload)))
+	frame = append(frame, payload...)
+	_, _ = to.Write(append(frame, frameEnd))
+}
 
 // Fail answers the next requests of a method as RabbitMQ does when their channel crashes: it closes the connection.
 func (tap *Tap) Fail(method uint32, times int64) {
@@ -70,6 +92,9 @@ func (tap *Tap) forward(client, broker net.Conn) {
 			tap.Failed.Add(1)
 			_, _ = io.WriteString(client, internalError)
 			return false
+		case method == QueueDeclare && tap.NodeDown.Add(-1) >= 0:
+			replaceFrame(broker, frame, declareMissing)
+			return false
 		}
 		return true
 	})
@@ -79,6 +104,10 @@ func (tap *Tap) answer(client, broker net.Conn) {
 	const frameHeader, methodFrame, deliver = 7, 1, 60<<16 | 60
 
 	copyFrames(client, broker, func(frame []byte) bool {
+		if frame[0] == methodFrame && bytes.Contains(frame, []byte(missingQueue)) {
+			replaceFrame(client, frame, closeNodeDown)
+			return false
+		}
 		if body := frame[frameHeader:]; frame[0] == methodFrame && binary.BigEndian.Uint32(body) == deliver {
 			flags := body[4+1+int(body[4])+8] // behind the method, the consumer tag and the delivery tag
 			tap.Redeliveries.Add(int64(flags & 1))
