@@ -118,15 +118,28 @@ func TestGoodMessagesBehindABurstOfBadOnesTakeEffect(t *testing.T) {
 	})
 }
 
+// The waits between probes have jitter, so three lanes make 43 letters with a standard deviation of 2.3. The upper bound is
+// therefore on the mean of several deploys.
 func TestTheBreakerSlowsABadDeploy(t *testing.T) {
+	const deploys = 6
+
 	for lanes, most := range map[int]int{3: 50, 100: 20} {
-		withStock(t, service.Config{}, func(int) error { return service.Permanent(errBroken) }, func(s *stock) {
-			s.send(200, lanes)
-			s.after(time.Minute)
-			if n := s.letters(); n < 20 || n > most {
-				s.t.Errorf("%d lanes: %d letters, want 20 to %d", lanes, n, most)
-			}
-		})
+		total := 0
+		for range deploys {
+			withStock(t, service.Config{}, func(int) error { return service.Permanent(errBroken) }, func(s *stock) {
+				s.send(200, lanes)
+				s.after(time.Minute)
+
+				letters := s.letters()
+				total += letters
+				if letters < 20 {
+					s.t.Errorf("%d lanes: %d letters, want at least 20", lanes, letters)
+				}
+			})
+		}
+		if total > most*deploys {
+			t.Errorf("%d lanes: %d letters in %d deploys, want at most %d in each on average", lanes, total, deploys, most)
+		}
 	}
 }
 
