@@ -58,11 +58,13 @@ func (u Queue) Hold(ctx context.Context, lane string, letterID int64, dead *mess
 
 // printOf is the same for two messages of one key if they are copies.
 func printOf(msg *message.Message) string {
-	types := sha256.Sum256(identity.AppendTypes(nil, letter.ViewOf(msg)))
+	types := sha256.Sum256(typesOf(msg))
 	sum := sha256.Sum256(slices.Concat(types[:], msg.Payload))
 
 	return hex.EncodeToString(sum[:])
 }
+
+func typesOf(msg *message.Message) []byte { return identity.AppendTypes(nil, letter.ViewOf(msg)) }
 
 // Holding reports which of some queues have holds. If none has, that takes one round trip.
 func Holding(ctx context.Context, db *sqldb.DB, queues []Queue) ([]bool, error) {

@@ -1,6 +1,7 @@
 package queued
 
 import (
+	"bytes"
 	"context"
 	"net/url"
 	"slices"
@@ -113,15 +114,15 @@ func (u Queue) PutBehind(ctx context.Context, rows ...Row) (stored bool, err err
 	return stored && err == nil, err
 }
 
-// withoutCopiesOf leaves out the rows that have the key and the payload of a stored row.
+// withoutCopiesOf leaves out the rows that have the key, the type and the payload of a stored row.
 func withoutCopiesOf(q *sqldb.Tx, id int64, rows []Row) []Row {
 	var metadata string
 	q.One([]any{&metadata}, "SELECT metadata FROM "+Table+" WHERE id = ?", id)
-	stored, _ := url.ParseQuery(metadata)
+	front, stored := outboxrow.Message("", "", metadata, nil)
 
 	return slices.DeleteFunc(slices.Clone(rows), func(r Row) bool {
 		sameKey := r.Key != "" && stored.Get(outboxrow.RetryKey) == wire.StoredKey(r.Key)
-		return sameKey &&
+		return sameKey && bytes.Equal(typesOf(front), typesOf(r.Message)) &&
 			q.One([]any{new(int64)}, "SELECT id FROM "+Table+" WHERE id = ? AND payload = ?", id, []byte(r.Message.Payload))
 	})
 }
