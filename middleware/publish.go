@@ -98,5 +98,9 @@ func (t trusted) publish(topic string, msg *message.Message) (err error) {
 			err = fmt.Errorf("publisher panicked: %v", v)
 		}
 	}()
-	return t.Publish(topic, msg)
+
+	marked := msg.Copy()
+	marked.SetContext(letter.RequireRoute(msg.Context()))
+
+	return t.Publish(topic, marked)
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
@@ -52,7 +53,8 @@ type Config struct {
 	// own settings to their messages. After a rename, list the former name. Defaults to none.
 	SharesWith []string
 	// AllowUnroutable lets the relay of another service drop this one's messages if no queue is bound, provided that
-	// relay allows it, too. Defaults to the setting of this outbox's own relay, once it runs.
+	// relay allows it, too. With service.Watermill, it also lets the service's own relay drop and count such events of a
+	// sekaliamqp publisher without Publish.Mandatory. Defaults to the setting of this outbox's own relay, once it runs.
 	AllowUnroutable bool
 	// AllowUnread names topics or queues whose messages may wait without a consumer, as for a nightly job. Services
 	// that share a relay need the same list. Defaults to none: sekali status reports such a queue after a minute.
@@ -120,6 +122,14 @@ func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any
 	}
 }
 
+// noticeOnce logs a risk, and shows it in sekali status. text names its subject.
+func (o *Outbox) noticeOnce(ctx context.Context, text string) {
+	if _, shown := o.warned.LoadOrStore(text, true); !shown {
+		o.config.Logger.WarnContext(ctx, "outbox: "+text)
+		o.link.Notify(history.Notice{Text: text})
+	}
+}
+
 var _ middleware.Outbox = (*Outbox)(nil)
 
 // Open returns the outbox in db, which is PostgreSQL, MySQL, MariaDB or SQLite. It must be the
@@ -176,7 +186,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	o.linkedParts = outboxlink.To(&outboxlink.Parts{
 		Recovery: o.link, Sends: &o.sends, Rewiring: &o.rewiring, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
 		Bounded: &outboxlink.Bounded{Outbox: o, Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
-		Later:   laterRows{o},
+		Later:   laterRows{o}, Unread: o.unreadEvents, RefusedTopic: o.refusedTopic,
 	})
 	return o, nil
 }

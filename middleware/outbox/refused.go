@@ -17,10 +17,10 @@ import (
 type Refused = letter.Refused
 
 // Refused is Aside for a list, such as the console's. It holds one whole body at a time, because the broker may have
-// refused the messages for their size.
+// refused the messages for their size. It has the messages that CountAside counts.
 func (o *Outbox) Refused(ctx context.Context, after int64, limit int) (all []Refused, err error) {
 	for len(all) < limit {
-		found, err := o.Aside(ctx, after, 1)
+		found, err := o.asideWhere(ctx, o.needsOperator(), after, 1)
 		if err != nil || len(found) == 0 {
 			return all, err
 		}

@@ -81,6 +81,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r := &relay{outbox: o, lease: o.newLease(service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
 	r.unrouted = func() []string { return r.table.throttles.unrouted() }
 	r.blockers = make(blockers)
+	r.unread = newUnreadTopics(o)
 	r.turn.logged = make(map[string]bool)
 	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
@@ -168,6 +169,7 @@ type relay struct {
 	failover failover
 	expiry   expiry
 	unkept   unkeptTopics
+	unread   *unreadTopics
 	withheld bool // it has set messages aside for a recovery
 }
 
@@ -274,9 +276,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	// The table gets its own time: if a slow target has used up all of it, what was sent must still be deleted.
 	ctx, cancel = lasting(ctx)
 	defer cancel()
-	var sent, nacked, unrouted, refused, left []*row
+	var sent, nacked, unrouted, optional, refused, left []*row
 	taken := make(map[string]int64) // the last id by topic
-	var reasons, noRoutes []error
+	var reasons, noRoutes, optionalRoutes []error
 	var failed, full error
 	for i, err := range errs {
 		switch {
@@ -292,6 +294,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 			left = append(left, page[i])
 			r.causes.note(topics[i], err)
 			r.noteNoPublisher(ctx, page[i], err)
+		case optionalRoute(err) != nil:
+			optional = append(optional, page[i])
+			optionalRoutes = append(optionalRoutes, err)
 		case r.mayWait(err):
 			unrouted, noRoutes = append(unrouted, page[i]), append(noRoutes, err)
 		case broker.ResultOf(err) == broker.Refused, inbox.ClassOf(err) == driver.Permanent:
@@ -315,10 +320,14 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		r.failover.undeleted = sent
 		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)
 	}
+	r.recordRouted(ctx, sent)
 	if err := r.setAside(ctx, refused, reasons, "the broker refused messages"); err != nil {
 		return err
 	}
 	if err := r.awaitRoute(ctx, unrouted, noRoutes); err != nil {
+		return err
+	}
+	if err := r.settleOptional(ctx, optional, optionalRoutes); err != nil {
 		return err
 	}
 	switch {

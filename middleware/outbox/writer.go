@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -119,6 +120,13 @@ func (r *relay) respect(ctx context.Context, w outboxrow.Signature, topic string
 		return nil
 	}
 
+	if name := msg.Metadata[wire.HeaderSendPublisher]; r.hasPublisher(name) {
+		o.noticeOnce(ctx, fmt.Sprintf("events of service %q are sent through the publisher %q of service %q, and may reach the "+
+			"wrong exchange or none: give each service an Outbox.Owner, or, if both publishers are equal, list the other "+
+			"service in Outbox.SharesWith", w.Service, name, s.service))
+		return nil
+	}
+
 	o.warnOnce(ctx, w.Service, "outbox: this relay sends messages of another service, with its own hooks, marshaler and "+
 		"credentials: give each service an Owner in outbox.Config, or list the other one in SharesWith", "other", w.Service)
 	if w.Route == "" || s.router == nil || w.Route == s.route(topic) {
@@ -127,4 +135,10 @@ func (r *relay) respect(ctx context.Context, w outboxrow.Signature, topic string
 	return fmt.Errorf("service %q wrote it for another destination than that of the relay of %q (%s): "+
 		"give each service an Owner in outbox.Config and call Adopt, or list %[1]q in SharesWith if this one is right; then retry it",
 		w.Service, s.service, s.destination(topic))
+}
+
+// hasPublisher reports whether the relay belongs to a Watermill application that has a publisher of this name.
+func (r *relay) hasPublisher(name string) bool {
+	own := r.holder.Publishers
+	return own != "" && !own.LacksAny(relaylease.PublishersOf([]string{name}))
 }

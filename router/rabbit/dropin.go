@@ -22,3 +22,15 @@ func (l *link) declareBy(ctx context.Context, own *dropin.Settings, topic string
 
 	return nil
 }
+
+// rejects reports whether an item must return to its queue, because no one takes what the Marshaler cannot read.
+func (s *subscription) rejects(it *item) bool { return it.unreadable && s.dropin.Unreadable == nil }
+
+// logUnreadable leaves the log to a service, which makes a dead letter.
+func (s *subscription) logUnreadable(err error) {
+	if s.dropin == nil {
+		s.log.Error("the Marshaler cannot read a message, so DefaultMarshaler reads it", "err", err)
+	} else if s.dropin.Unreadable == nil {
+		s.log.Error("the Marshaler cannot read a message, so it returns to its queue", "err", err)
+	}
+}

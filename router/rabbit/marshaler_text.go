@@ -1,6 +1,7 @@
 package rabbit
 
 import (
+	"fmt"
 	"maps"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -35,13 +36,18 @@ type textHeaders struct{ Marshaler }
 func (t textHeaders) Unmarshal(d amqp.Delivery) (*message.Message, error) {
 	received := d.Headers
 	d.Headers = withoutBookkeeping(received)
-	if msg, err := t.Marshaler.Unmarshal(d); err == nil {
+	msg, typedErr := t.Marshaler.Unmarshal(d)
+	if typedErr == nil {
 		return msg, nil
 	}
 
 	d.Headers = asText(withoutBookkeeping(received))
+	msg, textErr := t.Marshaler.Unmarshal(d)
+	if textErr == nil || textErr.Error() == typedErr.Error() {
+		return msg, textErr
+	}
 
-	return t.Marshaler.Unmarshal(d)
+	return nil, fmt.Errorf("%w; with its headers as text: %w", typedErr, textErr) // either can be the real cause
 }
 
 // withoutBookkeeping returns a copy of headers. All strings stay, because stored fingerprints may include them.

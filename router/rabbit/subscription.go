@@ -200,11 +200,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
 	if err != nil || it.msg == nil {
 		it.unreadable = s.dropin != nil
-		if it.unreadable {
-			s.log.Error("the Marshaler cannot read a message, so it returns to its queue", "err", err)
-		} else {
-			s.log.Error("the Marshaler cannot read a message, so DefaultMarshaler reads it", "err", err)
-		}
+		s.logUnreadable(err)
 		it.msg, _ = DefaultMarshaler{}.Unmarshal(*d)
 	}
 	it.ctx.Context, it.cancel = context.WithCancel(s.messages) //nolint:fatcontext // each message has a new one
@@ -236,7 +232,7 @@ func (s *subscription) requeue(it *item) {
 	wait := requeueAfter(&it.ctx.Delivery, s.nacks.Add(1), s.owner.config.RequeueDelay, s.owner.config.RequeueMax)
 	go func() { // the worker is free for another message
 		_ = backoff.Sleep(it.session.until, wait)
-		givenBack := s.dropin != nil && !it.unreadable // a service nacks only what it cannot run now
+		givenBack := s.dropin != nil && !s.rejects(it) // a service nacks only what it cannot run now
 		s.settle(it, givenBack && s.spare(it.session, &it.ctx.Delivery))
 	}()
 }

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"sync/atomic"
 	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 )
 
 // A worker is a place in subscription.busy. Each item that gets one has a goroutine to itself, which a handler may block
@@ -60,7 +62,7 @@ func (s *subscription) work(it *item) {
 
 // deliver delivers one message, and settles it as its handler says. handling has the item while a direct handler runs.
 func (s *subscription) deliver(it *item, handling *atomic.Pointer[item]) {
-	if it.unreadable {
+	if s.rejects(it) {
 		s.requeue(it)
 		s.leave(it)
 		return
@@ -103,8 +105,13 @@ func (s *subscription) offer(it *item) bool {
 		return !ended
 	}
 
+	var out chan<- *message.Message = s.out
+	if it.unreadable {
+		out = s.dropin.Unreadable
+	}
+
 	select {
-	case s.out <- it.msg:
+	case out <- it.msg:
 		return true
 	case <-until.Done():
 		return false

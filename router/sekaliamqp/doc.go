@@ -23,17 +23,18 @@
 //
 // # Events without a queue
 //
-// watermill-amqp silently drops an event for which no queue is bound. Here, such an event never fails its sender, and
-// never delays another topic:
+// watermill-amqp silently drops an event for which no queue is bound. Here, Publish.Mandatory declares that every topic
+// of a publisher must have a reader:
 //
-//	sent                        without Publish.Mandatory           with Publish.Mandatory
-//	through the outbox          waits until its topic has had no    waits for Outbox.UnroutableWait,
-//	                            queue for 45 s; then dropped        then is set aside; never dropped
-//	at once, as with AllowPool  dropped                             dropped
+//	sent                         with Publish.Mandatory          without it
+//	through a service's outbox   waits for a queue, and is       the same, if the topic had a reader within three
+//	                             then set aside for an operator  days; otherwise it is set aside without an alarm
+//	through middleware.Trust or  fails                           fails
+//	package router/pubsub
+//	at once, as with AllowPool   fails                           is dropped, and a warning names the topic
 //
-// A warning names each topic whose events are dropped. Set Publish.Mandatory if every topic of a publisher must have a
-// reader. Without it, events for a headers exchange or a plug-in's exchange do not wait. If a decorator inside the
-// outbox discards a message's context, the message counts as sent at once.
+// docs/guides/outbox.md has the limits. A decorator in front of the publisher must pass on the context of each message,
+// or the message counts as sent at once.
 //
 // # Configuration
 //
@@ -43,7 +44,9 @@
 //	                           an equal Connection and logger share two TCP connections.
 //	Connection.Reconnect       Only the two intervals apply. They default to 100 ms and 5 s.
 //	Connection.AmqpConfig      Recovery is ignored, because this package reconnects. TLSConfig applies beside it.
-//	Marshaler                  Wrapped in rabbit.TextHeaders. A message that it cannot read returns to its queue.
+//	Marshaler                  Wrapped in rabbit.TextHeaders. In a service, a message that it cannot read becomes a
+//	                           dead letter, and a redrive puts it at the end of its queue. A network error or
+//	                           inbox.RetryAfter is retried first. On another router, the message returns to its queue.
 //	NoWait, in each place      Ignored, so that the broker's refusal is reported.
 //	Publish.ConfirmDelivery    Always on.
 //	Publish.Transactional      Replaced by confirms. To send all messages or none, use the outbox.

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	client "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/outlet"
 	"github.com/sekali-mq/sekali/middleware"
@@ -65,21 +66,37 @@ func (p *Publisher) declare(ch *client.Channel, topic string) error {
 }
 
 // Publish returns nil when the broker has confirmed all messages. During an outage, it waits for up to 30 s, or until
-// the deadline of the first message's context.
+// the deadline of the first message's context. Without Publish.Mandatory, it also returns nil for a message that no
+// queue takes, see the package's comment.
 func (p *Publisher) Publish(topic string, msgs ...*message.Message) error {
 	if len(msgs) == 0 {
 		return nil
 	}
 
 	ctx := msgs[0].Context()
-	if hosted.IsRelay(ctx) { // through a decorator
-		return errors.Join(pipeline{p}.PublishEach(ctx, topic, msgs...)...)
+	if send := hosted.SendOf(ctx); send != nil {
+		return p.publishForRelay(ctx, send, topic, msgs)
 	}
 
-	ctx, cancel := untilDeadline(ctx)
+	limited, cancel := untilDeadline(ctx)
 	defer cancel()
-	errs := p.sender.PublishEach(ctx, topic, msgs...)
-	p.unrouted.dropAll(topic, errs)
+	errs := p.sender.PublishEach(limited, topic, msgs...)
+	if !letter.RequiresRoute(ctx) {
+		p.unrouted.drop(topic, errs)
+	}
+
+	return errors.Join(errs...)
+}
+
+// publishForRelay is Publish for the relay of a service, which has called it through a decorator.
+func (p *Publisher) publishForRelay(ctx context.Context, send *hosted.Send, topic string, msgs []*message.Message) error {
+	errs := pipeline{p}.PublishEach(ctx, topic, msgs...)
+	for i, err := range errs {
+		if p.unrouted.isOptional(err) {
+			send.NoteUnrouted(err)
+			errs[i] = nil
+		}
+	}
 
 	return errors.Join(errs...)
 }
@@ -119,11 +136,11 @@ func (p pipeline) PublishEach(ctx context.Context, topic string, msgs ...*messag
 func (p pipeline) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	errs := p.publisher.sender.PublishTopics(ctx, topics, msgs)
 	for i, err := range errs {
+		errs[i] = p.publisher.unrouted.forRelay(err)
 		if cause, ok := errors.AsType[marshalError](err); ok { // as an outage, it would hold its topic without a limit
 			errs[i] = cause
 		}
 	}
-	p.publisher.unrouted.dropOverdue(topics, errs, time.Now())
 
 	return errs
 }

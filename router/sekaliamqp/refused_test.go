@@ -1,6 +1,7 @@
 package sekaliamqp_test
 
 import (
+	"cmp"
 	"errors"
 	"testing"
 
@@ -15,7 +16,6 @@ import (
 func TestOnlyAnEventWithoutAQueueIsDropped(t *testing.T) {
 	s := newShop(t)
 	s.config.Queue.Arguments = client.Table{"x-max-length": 0, "x-overflow": "reject-publish"}
-	s.config.Exchange.Type = client.ExchangeHeaders // the relay does not wait for a queue here, so it drops at once
 	s.config.Marshaler = picky{}
 	s.declare("full")
 	closed := open(s, sekaliamqp.NewPublisher)
@@ -38,8 +38,9 @@ func TestOnlyAnEventWithoutAQueueIsDropped(t *testing.T) {
 		if err := c.publisher.Publish(c.topic, one...); !errors.Is(err, c.want) {
 			t.Errorf("%s: Publish returned %v, want %v", name, err, c.want)
 		}
-		if err := outlet.New(c.publisher).SendAll(t.Context(), []string{c.topic}, one)[0]; !errors.Is(err, c.want) {
-			t.Errorf("%s: the relay got %v, want %v", name, err, c.want)
+		forRelay := cmp.Or(c.want, rabbit.ErrUnroutable) // it keeps the event
+		if err := outlet.New(c.publisher).SendAll(t.Context(), []string{c.topic}, one)[0]; !errors.Is(err, forRelay) {
+			t.Errorf("%s: the relay got %v, want %v", name, err, forRelay)
 		}
 	}
 

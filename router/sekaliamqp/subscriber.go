@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	client "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/internal/direct"
@@ -85,7 +86,8 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	queue := c.Topics.Queue(topic)
 	subscribed := hosted.Queue{
 		ID: s.conn.Address() + " " + queue, Window: c.Concurrency, Ready: s.conn.Ready, Stop: stop,
-		Count: func(ctx context.Context) (broker.Count, error) { return s.count(ctx, queue) },
+		Count:   func(ctx context.Context) (broker.Count, error) { return s.count(ctx, queue) },
+		Requeue: func(ctx context.Context, d *letter.Delivery) error { return s.requeue(ctx, queue, d) },
 	}
 	if call != nil {
 		call.Add(subscribed)
@@ -155,6 +157,7 @@ func (s *Subscriber) configFor(topic string, settings hosted.Settings) rabbit.Su
 	singleActive, _ := s.config.Queue.Arguments[client.SingleActiveConsumerArg].(bool)
 	dropin.Set(&c, dropin.Settings{
 		InOrder: settings.Lanes || consume.Exclusive || singleActive, Exclusive: consume.Exclusive, Tag: consume.Consumer,
+		Unreadable: settings.Unreadable,
 		Declare: func(ch *client.Channel, _ string) error {
 			return s.config.TopologyBuilder.BuildTopology(ch, names, s.config, s.logger)
 		},

@@ -39,8 +39,12 @@ func (n Notice) Advice() advice.Text {
 // addNotices leaves out a notice that another instance has reported in the same words.
 func (h *Health) addNotices(database string, in history.Instance) {
 	for _, found := range in.Notices {
-		if n := (Notice{database, in.Service, found.Consumer, found.Text}); !slices.Contains(h.Notices, n) {
-			h.Notices = append(h.Notices, n)
+		list := &h.Notices
+		if found.Loses {
+			list = &h.lossySettings
+		}
+		if n := (Notice{database, in.Service, found.Consumer, found.Text}); !slices.Contains(*list, n) {
+			*list = append(*list, n)
 		}
 	}
 }

@@ -57,6 +57,7 @@ type Health struct {
 	rowLimit            int // 0 means none
 	tableQueues         []tableQueue
 	losses              problem.List
+	lossySettings       []Notice // they are problems
 	embedded, keepsSent bool
 }
 
@@ -94,6 +95,11 @@ type OutboxHealth struct {
 	Timers *outboxlink.Timers `json:"timers,omitempty"`
 	// Left is nil unless the database belongs to a Watermill application, and all its parts were read.
 	Left *Left `json:"left,omitempty"`
+	// Unread is nil if a wrapper hides it, or if no event has lacked a reader. Aside does not include its events.
+	Unread *outboxlink.Unread `json:"unread,omitempty"`
+
+	refusedTopic string // empty unless all refused messages have this topic
+	countsDrops  bool   // also if Unread is nil
 }
 
 // UnroutedText says which topics wait for a queue, or is empty.
@@ -273,6 +279,9 @@ func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) 
 			return err
 		}
 		o.Withheld = min(o.Withheld, o.Aside)
+	}
+	if err := h.readAsideTopics(ctx, d, &o); err != nil {
+		return err
 	}
 	if o.Relay, err = box.Target(ctx); err != nil {
 		return err

@@ -128,7 +128,7 @@ func (h Health) needsNobody(p *problem.List) {
 	}
 	*p = append(*p, queues.BacklogOf(h.Queues).Problems()...)
 	for _, o := range h.Outboxes {
-		addAside(p, o)
+		h.addAside(p, o)
 	}
 	for _, u := range h.Uncertain {
 		p.Addf(problem.Problem{Area: problem.InCalls, Kind: problem.KindUncertain, Database: u.Database, Consumer: u.Consumer},
@@ -148,6 +148,10 @@ func (h Health) needsNobody(p *problem.List) {
 			next("they may be lost, see %s", advice.Reconcile))
 	}
 	*p = append(*p, h.losses...)
+	for _, n := range h.lossySettings {
+		about := problem.Problem{Area: problem.InConsumer, Kind: problem.KindMayLose, Database: n.Database, Service: n.Service}
+		p.Addf(about, "%s", n.Advice())
+	}
 }
 
 // oldestStall returns the oldest stall of the consumer, and how many instances have one.
@@ -204,20 +208,6 @@ func addInstance(p *problem.List, h Health, in queues.Instance) {
 				"%s on %s: stalled since %s: %s", in.Service, in.Process, utc(stall.Since),
 				advice.Read(strings.ReplaceAll(stall.Text, "\n", "; ")))
 		}
-	}
-}
-
-func addAside(p *problem.List, o OutboxHealth) {
-	name := system.Named("outbox", o.Database)
-	aside := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxRefused, Database: o.Database}
-	if n := o.Aside - o.Withheld; n > 0 {
-		p.Addf(aside, "%s: the broker refused %s%s", name, advice.Plural(n, "message"),
-			next("to see why: %s", advice.OutboxList))
-	}
-	if o.Withheld > 0 {
-		p.Addf(aside, "%s: a recovery withholds %s, which may take effect twice; this command compares them "+
-			"with what consumers have processed, and sends the safe ones: %s",
-			name, advice.Plural(o.Withheld, "repeated event"), advice.Recover.With(o.Database).Why())
 	}
 }
 

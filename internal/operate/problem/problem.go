@@ -52,6 +52,7 @@ const (
 	KindRestarting    Kind = "restarting"
 	KindRefusedWrites Kind = "refused_writes"
 	KindJobFailing    Kind = "job_failing"
+	KindMayLose       Kind = "may_lose"
 	KindUnread        Kind = "unread"
 	KindDeadLetters   Kind = "dead_letters"
 	KindUnstorable    Kind = "unstorable"

@@ -130,6 +130,8 @@ type Notice struct {
 	Consumer string `json:"consumer,omitempty"`
 	// Text has the cause and the fix, without customers' data.
 	Text string `json:"text"`
+	// Loses says that a normal deploy or restart can lose messages. Operators see it as a problem.
+	Loses bool `json:"loses,omitempty"`
 }
 
 // Instance is one process of a service. A service that only publishes has them, too.

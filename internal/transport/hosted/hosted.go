@@ -6,6 +6,8 @@ import (
 	"context"
 	"sync"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -18,6 +20,9 @@ type Settings struct {
 	Lanes bool
 	// Probe fails while the handler's consumer is paused. It may be nil.
 	Probe letter.Probe
+	// Unreadable takes the deliveries that the application's marshaler cannot read. They bypass its decorators, and have
+	// the context of WithDelivery. It is nil without a service.
+	Unreadable chan<- *message.Message
 }
 
 // Queue is what a subscriber tells the service about one subscription.
@@ -26,6 +31,8 @@ type Queue struct {
 	ID string
 	// Window is the most messages that the subscription leaves unsettled.
 	Window int
+	// Requeue publishes a delivery of Settings.Unreadable to the queue again, if the marshaler can read it by now.
+	Requeue func(ctx context.Context, d *letter.Delivery) error
 	// Count asks the broker.
 	Count func(ctx context.Context) (broker.Count, error)
 	// Ready is broker.Broker.Ready.
@@ -98,11 +105,3 @@ func DeliveryOf(ctx context.Context) *letter.Delivery {
 	d, _ := ctx.Value(deliveryKey{}).(*letter.Delivery)
 	return d
 }
-
-type relayKey struct{}
-
-// WithRelay marks the context of an event that stays in its outbox if Publish fails.
-func WithRelay(ctx context.Context) context.Context { return context.WithValue(ctx, relayKey{}, true) }
-
-// IsRelay reports whether ctx has the mark of WithRelay.
-func IsRelay(ctx context.Context) bool { return ctx.Value(relayKey{}) != nil }

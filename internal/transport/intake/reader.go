@@ -15,6 +15,9 @@ import (
 
 // Reader reads one topic, through one subscription at a time.
 type Reader struct {
+	// StandInFor takes the place of itemOf for the messages of Subscription.Unreadable.
+	StandInFor func(msg *message.Message) pump.Item
+
 	feed   *pump.Feed
 	itemOf func(msg *message.Message) pump.Item
 	logger *slog.Logger
@@ -40,9 +43,12 @@ func (r *Reader) Read(reading context.Context, s *Subscription) {
 		select {
 		case msg, open := <-s.Messages:
 			if open {
-				r.push(reading, s, msg)
+				r.push(reading, s, msg, r.itemOf)
 				continue
 			}
+		case msg := <-s.Unreadable:
+			r.push(reading, s, msg, r.StandInFor)
+			continue
 		case <-reading.Done():
 		}
 		<-r.taken
@@ -51,14 +57,14 @@ func (r *Reader) Read(reading context.Context, s *Subscription) {
 	}
 }
 
-func (r *Reader) push(reading context.Context, s *Subscription, msg *message.Message) {
+func (r *Reader) push(reading context.Context, s *Subscription, msg *message.Message, itemOf func(*message.Message) pump.Item) {
 	if s.StockAMQP && watermillcheck.RejectPhantom(msg, r.logger) {
 		<-r.taken
 		return
 	}
 
 	held := msg.Context() // ends when the Pub/Sub takes the message back
-	item := r.itemOf(msg)
+	item := itemOf(msg)
 	if r.late.take(item.Message) {
 		msg.Ack()
 		<-r.taken

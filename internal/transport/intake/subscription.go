@@ -17,6 +17,8 @@ type Subscription struct {
 	Cancel context.CancelFunc
 	// Messages is the result of Subscribe.
 	Messages <-chan *message.Message
+	// Unreadable has further messages of the subscription, which must be settled in the same way. It may be nil.
+	Unreadable <-chan *message.Message
 	// StockAMQP says that the subscriber is watermill-amqp's, see watermillcheck.RejectPhantom.
 	StockAMQP bool
 

@@ -23,6 +23,10 @@ func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool
 		return false, err
 	}
 	h := from.handler
+	if msg.Metadata[wire.HeaderUnreadable] != "" {
+		return false, h.requeue(ctx, msg)
+	}
+
 	kept := parseLaneValues(msg.Metadata[wire.HeaderLaneValues])
 	delete(msg.Metadata, wire.HeaderLaneValues) // the handler may copy the metadata to a publisher without the outbox
 	ctx = layered{Context: ctx, before: h.names, after: &pubSubValues{values: from.values, kept: kept, consumer: c}}

@@ -1,6 +1,7 @@
 package mill
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -126,9 +127,11 @@ func sendThrough(ctx context.Context, out *outlet.Outlet, topic string, stored *
 		}
 	}()
 
-	msg := outgoing(hosted.WithRelay(sending), stored)
+	send := &hosted.Send{Context: sending}
+	msg := outgoing(send, stored)
+	err = out.Send(ctx, func(target message.Publisher) error { return target.Publish(topic, msg) })
 
-	return out.Send(ctx, func(target message.Publisher) error { return target.Publish(topic, msg) })
+	return cmp.Or(err, send.End())
 }
 
 // outgoing returns the copy of a stored message that the application's code gets.

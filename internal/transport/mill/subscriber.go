@@ -44,6 +44,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 					return item
 				}
 				reader := intake.NewReader(feed, h.window(c.Concurrency), itemOf, b.host.logger)
+				reader.StandInFor = func(msg *message.Message) pump.Item { return standIn(name, h, msg) }
 				reading.Go(func() { b.read(feed.Stopping, h, reader) })
 			}
 			reading.Wait()
@@ -61,6 +62,9 @@ func (h *Handler) subscribe(starting, values context.Context, settings hosted.Se
 
 	s := intake.NewSubscription(values)
 	s.StockAMQP = watermillcheck.IsStockAMQP(h.subscriber)
+	unreadable := make(chan *message.Message)
+	s.Unreadable = unreadable
+	settings.Unreadable = unreadable
 	call := &hosted.Call{Context: s.Context, Settings: settings}
 	result := make(chan error, 1)
 	go func() {

@@ -2,7 +2,10 @@
 // configurations of package rabbit, and adds no exported name.
 package dropin
 
-import amqp "github.com/rabbitmq/amqp091-go"
+import (
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+)
 
 // Settings leave the topology and the format of messages to the application. A publisher then routes only by its
 // Topics, and a subscriber passes on only what its Marshaler has read.
@@ -18,6 +21,9 @@ type Settings struct {
 	Exclusive bool
 	// Tag begins the consumer tags. Defaults to the connection's name.
 	Tag string
+	// Unreadable gets the deliveries that the Marshaler cannot read, as DefaultMarshaler reads them. Defaults to nil: they
+	// return to their queue.
+	Unreadable chan<- *message.Message
 }
 
 // Link carries Settings. The zero value has none.

@@ -8,6 +8,10 @@ const (
 	HeaderLane = Prefix + "lane"
 	// HeaderLaneValues has the context values from which the lane was made. It is kept as HeaderLane is.
 	HeaderLaneValues = Prefix + "lane-values"
+	// HeaderUnreadable marks the stand-in for a delivery that the application's marshaler cannot read. It has the
+	// delivery's properties and typed headers, as a letter.Held in base64. Without Prefix, the redrives of every release
+	// carry it along. Its ending makes every release mask it, because those headers may have credentials.
+	HeaderUnreadable = "unreadable-delivery-secret"
 )
 
 // Application stands in place of a broker's name for a service on a Watermill application's Pub/Subs.
