@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
@@ -150,7 +151,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 	}}
 	log := secret.Logger(nil)
 	h.gate = i.settler.Gate()
-	h.guard = watermillcheck.New(log)
+	h.guard = watermillcheck.New(log, inboxlink.Of(i.inbox).History)
 	return func(msg *message.Message) ([]*message.Message, error) {
 		if letter.InApplication(msg.Context()) {
 			return nil, errInService

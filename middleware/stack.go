@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
@@ -122,6 +123,11 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	if err != nil {
 		return nil, driver.ConfigErrorf("new stack", "%w", err)
 	}
+	if p, ok := PublisherAs[message.Publisher](letters); ok {
+		for _, w := range watermillcheck.Unconfirmed(p, "the publisher of dead letters") { // Trust has logged them
+			w.Show(inboxlink.Of(b).History)
+		}
+	}
 	s := &Stack{config: c, inbox: b, letters: letters}
 	_, fixed := c.Delayer.(settle.Stepper)
 	s.settler = settle.New(settle.Config{
@@ -147,9 +153,8 @@ var errInService = driver.ConfigErrorf("claim", watermillcheck.SecondClaim)
 
 // wrap returns a handler that settles its messages in batches, or one by one with fn.
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
-	h := &handler{
-		fn: fn, prepare: s.prepare, inbox: s.inbox, gate: s.settler.Gate(), guard: watermillcheck.New(s.config.Logger),
-	}
+	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, gate: s.settler.Gate()}
+	h.guard = watermillcheck.New(s.config.Logger, inboxlink.Of(s.inbox).History)
 	if s.settler.TrustsHandlers() {
 		h.guard.StopProbing()
 	}

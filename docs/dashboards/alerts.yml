@@ -266,6 +266,13 @@ groups:
         annotations:
           summary: The broker refused messages of {{ $labels.service }}
           description: A queue or exchange is missing, or a message is too large. "sekali outbox list" has the reasons.
+      - alert: SekaliMayLose
+        expr: kind:sekali_problems:max{kind="may_lose"}
+        for: 2m
+        labels: { severity: warning, source: health }
+        annotations:
+          summary: A setting of {{ $labels.service }} can lose messages at its next deploy
+          description: '"sekali status" names the setting and its fix.'
       - alert: SekaliCallUncertain
         expr: kind:sekali_problems:max{kind="uncertain_calls"}
         for: 2m

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
-// A Watermill application may publish to topics that nobody reads, and its publisher need not say which those are. Such
+// A Watermill application may publish to topics that no one reads, and its publisher need not say which those are. Such
 // events must neither raise an alarm nor fill the database. But if a reader's queue is deleted by mistake, its events must
 // not be lost. So the relay remembers which topics had a reader:
 //

@@ -33,13 +33,13 @@ func checkAMQP(r reporter, subscriber reflect.Value, topic string) queue {
 
 	var q queue
 	switch generator := sourceOf(generate); {
-	case generator.isStock("GenerateQueueNameTopicName"):
+	case generator.isStock(subscriber, "GenerateQueueNameTopicName"):
 		q = queue{server: text(connection), group: "the topic's name"}
-	case generator.isStock("GenerateQueueNameConstant"):
+	case generator.isStock(subscriber, "GenerateQueueNameConstant"):
 		q = ownQueue(subscriber, false)
 		q.topic = "all topics"
 	default:
-		q = ownQueue(subscriber, !generator.isStock("GenerateQueueNameTopicNameWithSuffix"))
+		q = ownQueue(subscriber, !generator.isStock(subscriber, "GenerateQueueNameTopicNameWithSuffix"))
 	}
 	if name := queueName(generate, topic); name != "" {
 		q.name = text(at(connection, "AmqpURI")) + " " + name

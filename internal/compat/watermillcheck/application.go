@@ -39,6 +39,7 @@ type Handler struct {
 // CheckPubSubs refuses the subscribers and publishers that provably lose or double effects, and warns of doubtful ones.
 func (a Application) CheckPubSubs() ([]Warning, error) {
 	var f findings
+	checkFields(reporter{to: &f, subject: "the router"}, at(reflect.ValueOf(a.Router)))
 
 	queues := make([]queue, len(a.Handlers))
 	for i, h := range a.Handlers {
@@ -51,6 +52,7 @@ func (a Application) CheckPubSubs() ([]Warning, error) {
 	for _, name := range slices.Sorted(maps.Keys(a.Publishers)) {
 		for _, l := range layersOf(a.Publishers[name]) {
 			r := reporter{to: &f, subject: fmt.Sprintf("publisher %q", name), unsure: l.optional}
+			checkFields(r, l.value)
 			checkPublisher(r, l.value)
 			checkDecorator(r, l)
 			checkChannelPool(r, l.value, a.SendLanes)
@@ -80,7 +82,7 @@ func (f *findings) checkPair(a, b Handler, queues relation, kind string) {
 		r.refuse("they share a Consumer and a topic, so only one of their different functions would run: " + separate)
 	case queues != competing:
 		r.warn("two handlers share a Consumer and a topic, so only one handles each message: if both must, " + separate)
-	case sourceOf(reflect.ValueOf(a.Func)).inWatermill(): // AddConsumerHandler and the CQRS processors hide the function
+	case sourceOf(reflect.ValueOf(a.Func)).inWatermill("message"): // AddConsumerHandler and the CQRS processors hide the function
 		r.warn("two handlers share a Consumer and a queue or group, so only one handles each message: " +
 			"if both must, give each its own queue or group, and its own Consumer; " + newGroupStart(kind))
 	}
@@ -90,9 +92,6 @@ func checkPublisher(r reporter, v reflect.Value) {
 	checkConfirms(r, v)
 
 	switch stockType(v) {
-	case "amqp.Publisher":
-		r.warn("watermill-amqp reports success for an event that no queue takes, so the outbox deletes it: " +
-			"use sekaliamqp.NewPublisher, which waits for the queue, and with Publish.Mandatory never drops such an event")
 	case "nats.Publisher":
 		jetStream := at(v, "config", "JetStream")
 		if isTrue(at(jetStream, "TrackMsgId")) && !isTrue(at(jetStream, "Disabled")) {
@@ -100,7 +99,7 @@ func checkPublisher(r reporter, v reflect.Value) {
 				"remove JetStream.TrackMsgId, the consumers deduplicate")
 		}
 	case "gochannel.GoChannel":
-		r.warn("a GoChannel loses its messages when the process ends: outside of tests, publish to a durable Pub/Sub")
+		r.warnOf(Risk, "a GoChannel loses its messages when the process ends: outside of tests, publish to a durable Pub/Sub")
 	case deduplicatingPublisher:
 		r.refuse(dropsRepeatedPublish)
 	}
@@ -110,8 +109,9 @@ func checkPublisher(r reporter, v reflect.Value) {
 func checkDecorator(r reporter, l layer) {
 	kind := stockType(l.value)
 	runsApplication := kind == "" && !isSekali(l.value) || kind == "message.messageTransformPublisherDecorator"
+	mayDecorate := l.decorates || l.value.Kind() == reflect.Func // a closure hides its target
 
-	if l.decorates && runsApplication {
+	if mayDecorate && runsApplication {
 		r.warn("a decorator inside the outbox runs after the commit, without the handler's context values: wrap it " +
 			"around app.Publisher for a bus, and use router.AddPublisherDecorators for the publisher of AddHandler")
 	}

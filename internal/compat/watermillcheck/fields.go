@@ -7,6 +7,8 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 )
 
 const (
@@ -94,12 +96,22 @@ func sourceOf(fn reflect.Value) source {
 	return source{name: f.Name(), file: file, line: line}
 }
 
-// isStock reports whether the function is the named function of a stock Pub/Sub, or a closure inside it.
-func (s source) isStock(name string) bool { return s.inWatermill() && s.isIn(name) }
+// isStock reports whether the function is the named function in the package of a stock Pub/Sub, or a closure inside it.
+// It compares folders, because a fork or a vendored copy can be anywhere, and inlining removes a closure's package name.
+func (s source) isStock(subscriber reflect.Value, name string) bool {
+	known, found := reflect.PointerTo(subscriber.Type()).MethodByName("Subscribe")
+	if config := at(subscriber, "config"); kindOf(subscriber) == ownSubscriber { // only its configuration is a stock type
+		known, found = config.Type().MethodByName("ValidateSubscriber")
+	}
 
-func (s source) inWatermill() bool {
-	file := strings.ToLower(strings.ReplaceAll(s.file, "!", "")) // the module cache escapes capitals
-	return strings.Contains(file, strings.ToLower(watermillPath))
+	return found && s.isIn(name) && path.Dir(s.file) == path.Dir(sourceOf(known.Func).file)
+}
+
+// inWatermill reports whether the function is written in a package of Watermill's own module, such as "message".
+func (s source) inWatermill(pkg string) bool {
+	root := path.Dir(path.Dir(sourceOf(reflect.ValueOf(message.NewRouter)).file))
+
+	return path.Dir(s.file) == path.Join(root, pkg)
 }
 
 func (s source) isIn(name string) bool { return strings.Contains(s.name+".", "."+name+".") }
@@ -129,6 +141,9 @@ func layersOf[T any](outer T) []layer {
 }
 
 func (l layer) unwrap(role reflect.Type, depth int) []layer {
+	if l.value.Kind() == reflect.Func {
+		return []layer{l}
+	}
 	if l.value.Kind() != reflect.Struct || depth == 0 {
 		return nil
 	}

@@ -5,12 +5,41 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // Warning is a risk with its fix, and the handlers or publishers that have it.
 type Warning struct {
 	Text     string
 	Subjects []string
+	Harm     Harm
+}
+
+// Harm says who must see a Warning.
+type Harm int
+
+// The harms.
+const (
+	// Logged is a surprise for the developer.
+	Logged Harm = iota
+	// Risk is a loss of messages after an accident, such as a deleted queue. Operators get a notice.
+	Risk
+	// Loss is a loss of messages in a normal deploy or restart. Operators get a problem.
+	Loss
+)
+
+// Show passes a warning to operators, unless it is only for the log.
+func (w Warning) Show(to *history.Recorder) {
+	if w.Harm == Logged {
+		return
+	}
+
+	text := w.Text
+	if len(w.Subjects) > 0 {
+		text += " (" + strings.Join(w.Subjects, ", ") + ")"
+	}
+	to.Notify(history.Notice{Text: text, Loses: w.Harm == Loss})
 }
 
 // findings has each text once, and each of its subjects once.
@@ -38,19 +67,27 @@ type reporter struct {
 
 func (r reporter) refuse(reason string) {
 	if r.unsure {
-		r.warn(reason)
+		r.warnOf(Risk, reason)
 		return
 	}
-	r.to.refusals = r.add(r.to.refusals, reason)
+	r.to.refusals = r.add(r.to.refusals, Loss, reason)
 }
 
-func (r reporter) warn(reason string) { r.to.warnings = r.add(r.to.warnings, reason) }
+func (r reporter) warn(reason string) { r.warnOf(Logged, reason) }
 
-func (r reporter) add(found []Warning, reason string) []Warning {
+func (r reporter) warnOf(harm Harm, reason string) {
+	if r.unsure {
+		harm = min(harm, Risk)
+	}
+	r.to.warnings = r.add(r.to.warnings, harm, reason)
+}
+
+func (r reporter) add(found []Warning, harm Harm, reason string) []Warning {
 	i := slices.IndexFunc(found, func(w Warning) bool { return w.Text == reason })
 	if i < 0 {
-		return append(found, Warning{Text: reason, Subjects: []string{r.subject}})
+		return append(found, Warning{Text: reason, Subjects: []string{r.subject}, Harm: harm})
 	}
+	found[i].Harm = max(found[i].Harm, harm)
 	if !slices.Contains(found[i].Subjects, r.subject) {
 		found[i].Subjects = append(found[i].Subjects, r.subject)
 	}

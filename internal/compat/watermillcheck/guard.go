@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -18,8 +19,9 @@ const ReasonPoisoned = "reason_poisoned"
 
 // Guard watches the other middleware of one handler. It is safe for concurrent use.
 type Guard struct {
-	log    *slog.Logger
-	logged sync.Map // texts that were logged
+	log       *slog.Logger
+	operators *history.Recorder
+	logged    sync.Map // texts that were logged
 
 	first  sync.Once
 	around stock
@@ -29,7 +31,9 @@ type Guard struct {
 }
 
 // New returns the Guard for one handler.
-func New(log *slog.Logger) *Guard { return &Guard{log: log} }
+func New(log *slog.Logger, operators *history.Recorder) *Guard {
+	return &Guard{log: log, operators: operators}
+}
 
 // Arrive notes that a message has passed the middleware around the claim.
 func (g *Guard) Arrive(msg *message.Message) {
@@ -38,7 +42,7 @@ func (g *Guard) Arrive(msg *message.Message) {
 		g.around, _ = callers()
 		g.warnAround(ctx)
 		if mayHaveStockMarshaler(msg) {
-			g.Warn(ctx, losesRedeliveries)
+			g.warnOf(ctx, Risk, losesRedeliveries)
 		}
 	})
 
@@ -65,19 +69,25 @@ func (g *Guard) Call(fn message.HandlerFunc, msg *message.Message, again bool) (
 
 func (g *Guard) warnAround(ctx context.Context) {
 	if g.around.has(stockDeduplicator) {
-		g.Warn(ctx, "Watermill's Deduplicator drops the retries of a failed message: remove it, the claim deduplicates")
+		g.warnOf(ctx, Loss, "Watermill's Deduplicator drops the retries of a failed message: remove it, the claim deduplicates")
 	}
 	if g.around.has(stockInstantAck) {
-		g.Warn(ctx, "Watermill's InstantAck acknowledges before the commit, so messages can be lost: remove it")
+		g.warnOf(ctx, Loss, "Watermill's InstantAck acknowledges before the commit, so messages can be lost: remove it")
 	}
 	if message.SubscriberNameFromCtx(ctx) == "gochannel.FanOut" {
-		g.Warn(ctx, "Watermill's FanOut acknowledges before the commit, so messages can be lost: "+
+		g.warnOf(ctx, Loss, "Watermill's FanOut acknowledges before the commit, so messages can be lost: "+
 			"give each handler a queue of its own")
 	}
 	if g.around.has(stockRouter) && message.HandlerNameFromCtx(ctx)+message.SubscribeTopicFromCtx(ctx) == "" {
 		g.Warn(ctx, "middleware replaced the context that names the queue and the handler: "+
 			"derive the new one from msg.Context()")
 	}
+}
+
+// warnOf is Warn, and also tells operators.
+func (g *Guard) warnOf(ctx context.Context, harm Harm, text string) {
+	g.Warn(ctx, text)
+	Warning{Text: text, Harm: harm}.Show(g.operators)
 }
 
 // Warn logs a text once, with the handler's name and further attributes.

@@ -2,14 +2,20 @@ package watermillcheck
 
 import (
 	"reflect"
+	"slices"
 	"strings"
 )
 
 const setLane = "set Config.Lane to a function that returns the key of the messages that must stay in order, " +
 	"or to service.NoLane"
 
+// neverRepeatsInOrder has the subscribers on which later messages overtake a nacked message without Sekali, too. FIFO
+// queues of SQS are known by their topic.
+var neverRepeatsInOrder = []string{"gochannel.GoChannel", "gochannel.FanOut", "nats.Subscriber", "jetstream.Subscriber", "sqs.Subscriber"}
+
 // checkOrder names the order that a subscriber gives a plain router, and that a service would lose or cannot keep.
-func (a Application) checkOrder(r reporter, subscriber reflect.Value, topic string) {
+func (a Application) checkOrder(r reporter, l layer, topic string) {
+	subscriber := l.value
 	kind := kindOf(subscriber)
 	isAMQP := kind == "amqp.Subscriber" || kind == ownSubscriber
 	isFIFO := kind == "sqs.Subscriber" && strings.HasSuffix(topic, ".fifo")
@@ -22,6 +28,9 @@ func (a Application) checkOrder(r reporter, subscriber reflect.Value, topic stri
 			"from kafka.MessageKeyFromCtx(msg.Context()), or to service.NoLane")
 	case undeclared && repeatsInOrder:
 		r.warn("a failed message no longer blocks its queue, so later messages overtake its retry: " + setLane)
+	case undeclared && !l.decorates && !slices.Contains(neverRepeatsInOrder, kind):
+		r.warn("if the subscription delivers in order, as with Google Pub/Sub's ordering keys, later messages now overtake " +
+			"the retry of a failed one: " + setLane)
 	case isAMQP && a.HasLane && !hasOneReader(at(subscriber, "config")):
 		r.warn("RabbitMQ spreads a lane's messages over all instances, which reorders them: read a new queue with " +
 			"x-single-active-consumer, or set Config.Lane to service.NoLane; " + newQueueStart)

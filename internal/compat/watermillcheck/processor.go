@@ -2,7 +2,6 @@ package watermillcheck
 
 import (
 	"reflect"
-	"strings"
 	"sync"
 	"unsafe"
 
@@ -17,14 +16,14 @@ func IsProcessor(handler message.HandlerFunc) bool {
 	}
 
 	inner := sourceOf(reflect.ValueOf(closureOf[message.NoPublishHandlerFunc](handler).first))
-	inCQRS := inner.inWatermill() && strings.Contains(inner.file, "/components/cqrs/")
 
-	return inCQRS && (inner.isIn("routerHandlerFunc") || inner.isIn("routerHandlerGroupFunc"))
+	return inner.inWatermill("components/cqrs") && (inner.isIn("routerHandlerFunc") || inner.isIn("routerHandlerGroupFunc"))
 }
 
 // isAdapter reports whether handler is the closure that AddConsumerHandler puts around its argument.
 func isAdapter(handler message.HandlerFunc) bool {
-	return sourceOf(reflect.ValueOf(handler)).isStock("AddConsumerHandler")
+	s := sourceOf(reflect.ValueOf(handler))
+	return s.inWatermill("message") && s.isIn("AddConsumerHandler")
 }
 
 // closure is how Go stores a func whose first captured variable is a T.

@@ -45,9 +45,14 @@ func checkMarshaler(r reporter, config reflect.Value) {
 			continue
 		}
 
-		if queueType(config) == "quorum" && !l.wrapped {
+		switch declared := queueType(config); {
+		case l.wrapped:
+			r.warnOf(Risk, losesRedeliveries)
+		case declared == "quorum":
 			r.refuse(losesRedeliveries)
-		} else {
+		case declared == "":
+			r.warnOf(Loss, losesRedeliveries)
+		default:
 			r.warn(losesRedeliveries)
 		}
 		return
@@ -62,7 +67,7 @@ func checkPausedQueue(r reporter, config reflect.Value) {
 	deadLetters := queueArgument(config, "x-dead-letter-exchange").IsValid()
 
 	if mayBeQuorum && !unlimited && !deadLetters {
-		r.warn("each restart of a paused consumer returns watermill-amqp's prefetched messages, and a quorum queue " +
+		r.warnOf(Loss, "each restart of a paused consumer returns watermill-amqp's prefetched messages, and a quorum queue "+
 			"loses them after 20 returns: give such a queue a dead letter exchange or a high delivery-limit")
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // namedAMQP has the name that a router gives watermill-amqp's subscriber.
@@ -32,7 +33,8 @@ func TestAStackOnWatermillAMQPWarnsWithoutAMarshalerOfSekali(t *testing.T) {
 
 	warns := func() bool {
 		var log strings.Builder
-		New(slog.New(slog.NewTextHandler(&log, nil))).Arrive(msg)
+		logger := slog.New(slog.NewTextHandler(&log, nil))
+		New(logger, history.New(nil, "shop", "process", logger)).Arrive(msg)
 		return strings.Contains(log.String(), "loses")
 	}
 	if !warns() {

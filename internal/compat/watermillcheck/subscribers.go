@@ -63,7 +63,8 @@ func (a Application) checkSubscriber(f *findings, h Handler) queue {
 	for _, l := range layersOf(h.Subscriber) {
 		r := reporter{to: f, subject: fmt.Sprintf("handler %q", h.Name), unsure: l.optional}
 		kind := kindOf(l.value)
-		a.checkOrder(r, l.value, h.Topic)
+		checkFields(r, l.value)
+		a.checkOrder(r, l, h.Topic)
 		a.checkConcurrency(r, l.value, h)
 
 		switch kind {
@@ -115,13 +116,13 @@ func checkNATS(r reporter, v reflect.Value) queue {
 	jetStream := at(config, "JetStream")
 	group := at(config, "QueueGroupPrefix")
 	durable := at(jetStream, "DurablePrefix")
-	calculatesGroup := !sourceOf(at(config, "SubjectCalculator")).isStock("DefaultSubjectCalculator")
+	calculatesGroup := !sourceOf(at(config, "SubjectCalculator")).isStock(v, "DefaultSubjectCalculator")
 
 	if isTrue(at(jetStream, "Disabled")) {
 		if isUnset(group) && !calculatesGroup {
 			r.refuse(perInstance(v, "use JetStream with QueueGroupPrefix and DurablePrefix"))
 		}
-		r.warn("core NATS does not redeliver, so a crash or an outage loses messages: remove JetStream.Disabled; " +
+		r.warnOf(Loss, "core NATS does not redeliver, so a crash or an outage loses messages: remove JetStream.Disabled; "+
 			newGroupStart(stockType(v)))
 		return queue{server: address(at(v, "conn")), group: text(group), unsure: calculatesGroup}
 	}
@@ -156,12 +157,12 @@ func mayNameConsumer(options reflect.Value) bool {
 
 func checkJetStream(r reporter, v reflect.Value) queue {
 	initializer := sourceOf(at(v, "consumerBuilder"))
-	if initializer.isStock("EphemeralConsumer") {
+	if initializer.isStock(v, "EphemeralConsumer") {
 		r.refuse(perInstance(v, "set ResourceInitializer to GroupedConsumer or ExistingConsumer"))
 		return queue{}
 	}
 
-	return ownQueue(v, !initializer.isStock("GroupedConsumer"))
+	return ownQueue(v, !initializer.isStock(v, "GroupedConsumer"))
 }
 
 func sqlQueue(v reflect.Value) queue {

@@ -43,7 +43,7 @@ func (h *Health) readAsideTopics(ctx context.Context, d system.Database, o *Outb
 
 // UnreadAdvice describes the events that are kept for topics without a reader. Only the first topics are named.
 func UnreadAdvice(unread outboxlink.Unread, named int) (texts []advice.Text) {
-	const decide = "If nobody needs them, set Outbox.AllowUnroutable, and run %s once. " +
+	const decide = "If no one needs them, set Outbox.AllowUnroutable, and run %s once. " +
 		"Otherwise set Publish.Mandatory, start the reader, and run %s to send them"
 
 	dropped := func(n int64) string {

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // Settings are what the checks of the start need to know of the service.
@@ -19,11 +20,19 @@ type Settings struct {
 	Concurrency func(consumer string) int
 	// Paused has the consumers that an operator has paused.
 	Paused []string
+	// Operators get the warnings that mean a loss.
+	Operators *history.Recorder
 }
 
 // Check refuses the middleware, subscribers and publishers that would lose or double effects, and logs each warning once.
 // Call it after Start.
 func (h *Host) Check(s Settings) error {
+	for _, c := range h.consumers {
+		for _, handler := range c.Handlers {
+			handler.drops.operators = s.Operators
+		}
+	}
+
 	app := h.application()
 	app.HasLane = s.HasLane
 	app.Unordered = s.Unordered
@@ -38,6 +47,7 @@ func (h *Host) Check(s Settings) error {
 	warnings, err := app.CheckPubSubs()
 	for _, w := range append(warnings, app.IgnoredMiddleware()...) {
 		h.logger.Warn(w.Text, "affects", strings.Join(w.Subjects, ", "))
+		w.Show(s.Operators)
 	}
 
 	return errors.Join(h.CheckMiddleware(), err)

@@ -6,11 +6,15 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // lateWait is how long a handler's first dropped message waits for a call from another goroutine.
 const lateWait = 250 * time.Millisecond
+
+const droppedByMiddleware = "a middleware has dropped a message, which now counts as processed: " +
+	"if it deduplicates, remove it; if it filters, return service.Skip"
 
 var errRetryDropped = inbox.Permanent(errors.New("a middleware has dropped a retry without calling the handler: " +
 	"if it deduplicates, remove it and redrive; if it filters, return service.Skip"))
@@ -20,6 +24,8 @@ var errRetryDropped = inbox.Permanent(errors.New("a middleware has dropped a ret
 type drops struct {
 	filters   atomic.Bool // no call has followed a drop within lateWait
 	callsLate atomic.Bool // a call has followed a drop; overrules filters
+
+	operators *history.Recorder // nil in a test kit
 }
 
 // checkDrop returns nil if a message may commit although it has not reached the handler.
@@ -43,8 +49,10 @@ func (a *attempt) checkDrop(ctx context.Context, isRetry bool) error {
 	case isRetry:
 		return errRetryDropped
 	case !seen.filters.Swap(true):
-		a.logger.Warn("a middleware has dropped a message, which now counts as processed: "+
-			"if it deduplicates, remove it; if it filters, return service.Skip", "handler", a.handler.Name)
+		a.logger.Warn(droppedByMiddleware, "handler", a.handler.Name)
+		if seen.operators != nil {
+			seen.operators.Notify(history.Notice{Consumer: a.handler.Name, Text: droppedByMiddleware})
+		}
 	}
 
 	return nil

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
@@ -39,6 +40,7 @@ func OpenWatermill(s Service) (Transport, error) {
 	check := func(ctx context.Context) error {
 		return host.Check(mill.Settings{
 			HasLane: s.Lane != nil, Unordered: s.Unordered, Concurrency: s.ConcurrencyOf, Paused: pausedConsumers(ctx, s.Inbox),
+			Operators: inboxlink.Of(s.Inbox).History,
 		})
 	}
 

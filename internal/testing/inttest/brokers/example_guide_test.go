@@ -28,6 +28,7 @@ func runGuide(ctx context.Context, db *sql.DB, config amqp.Config, logger waterm
 	}
 	defer app.Close()
 
+	config.Publish.Mandatory = true
 	publisher, err := sekaliamqp.NewPublisher(config, logger) // in place of amqp.NewPublisher
 	if err != nil {
 		return err

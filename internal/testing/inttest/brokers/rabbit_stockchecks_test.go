@@ -57,7 +57,7 @@ func TestBothAdaptersNameTheAMQPSettingsThatLoseMessages(t *testing.T) {
 				Publishers: map[string]message.Publisher{"events": publisher},
 				Unordered:  true,
 			}.CheckPubSubs()
-			last := len(warnings) - 1 // only a Watermill application has the alternative
+			last := len(warnings) - 1
 			testkit.Says(t, warnings[last].Text, "sekaliamqp.NewPublisher")
 			warnings = warnings[:last]
 			says(t, err, cmp.Or(c.refusal, "<nil>"))
@@ -74,9 +74,9 @@ func TestBothAdaptersNameTheAMQPSettingsThatLoseMessages(t *testing.T) {
 
 			_, err = adapted.Subscribe(t.Context(), name)
 			says(t, err, cmp.Or(c.refusal, "<nil>"))
-			testkit.Says(t, log.String(), c.warning)
-			if log.Count("level=WARN") != len(warnings) {
-				t.Errorf("want %d warnings:\n%s", len(warnings), &log)
+			testkit.Says(t, log.String(), c.warning, "sekaliamqp.NewPublisher")
+			if want := len(warnings) + 1; log.Count("level=WARN") != want {
+				t.Errorf("want %d warnings:\n%s", want, &log)
 			}
 		})
 	}

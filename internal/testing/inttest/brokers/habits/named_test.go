@@ -64,7 +64,7 @@ var namedHabits = []habit{
 	},
 	{
 		name: "an event precedes its queue", on: []string{onAMQP}, wire: earlyEvent, want: "end",
-		named: "no queue takes", unfixed: "end", fix: "`sekaliamqp`; beyond 45 s, with `Publish.Mandatory`",
+		named: "no queue takes", unfixed: "end", fix: "`sekaliamqp`, with `Publish.Mandatory`",
 		improved: "early end",
 	},
 	{
