@@ -75,6 +75,7 @@ func (r *Router) sampleQueues(
 			n, err := count(ctx, queue)
 			if last = err; err == nil {
 				s.Waiting = int64(n.Waiting)
+				s.Unsubscribed = n.Consumers == 0
 			}
 		}
 		if stored := behind[queue]; empty[queue] {

@@ -116,7 +116,7 @@ func waitingCell(h health.Health, q queues.Queue) string {
 		return "?"
 	}
 
-	return atLeastCount(n, !complete)
+	return atLeastCount(n, !complete || q.HoldsPrefetched())
 }
 
 func cellsOf(h health.Health, q queues.Queue) []any {
@@ -172,12 +172,13 @@ type queueOut struct {
 	Backlog    *int64            `json:"backlog,omitempty"` // in the broker and in the table; nil if it is not known
 	StoredAge  float64           `json:"stored_age_seconds,omitempty"`
 	HandBack   *queues.HandBack  `json:"hand_back,omitempty"`
+	Prefetched bool              `json:"holds_prefetched,omitempty"` // Backlog may leave messages out
 }
 
 func newQueueOut(q queues.Queue) queueOut {
 	out := queueOut{
 		q.Status, q.Tables, q.Service, q.Instances, nil, q.LastError, q.Retries, q.Failing, q.Untouched, q.Observes,
-		nil, q.Delay.Behind, nil, nil, q.Stored.Age.Round(time.Second).Seconds(), q.HandBack,
+		nil, q.Delay.Behind, nil, nil, q.Stored.Age.Round(time.Second).Seconds(), q.HandBack, q.HoldsPrefetched(),
 	}
 	if n, complete := q.Waiting(); complete {
 		out.Backlog = &n
@@ -228,6 +229,9 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		}
 	case dlq.PausedByOperator:
 		table.Notef("Paused%s %s", since, why)
+		if s.HoldsPrefetched() {
+			table.Notef("Its %s.", queues.PrefetchedAdvice)
+		}
 		if s.Retired() {
 			table.Notef("Its queue does not exist, so nothing waits.")
 		} else {

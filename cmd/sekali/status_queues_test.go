@@ -1,11 +1,13 @@
 package main
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 func TestStatusShowsNoSampledBacklogOfAnUnreachableBroker(t *testing.T) {
@@ -17,4 +19,19 @@ func TestStatusShowsNoSampledBacklogOfAnUnreachableBroker(t *testing.T) {
 			t.Errorf("WAITING is %v, want %s", got, want)
 		}
 	}
+}
+
+func TestStatusSaysThatAPausedConsumerMayHoldMessages(t *testing.T) {
+	t.Parallel()
+	s := situationMaker(t)(t, places[0])
+	s.run("pause $Q --why x").wants(exitDone)
+
+	s.run("status").wants(exitLeft, "0+", "Its instances may hold prefetched messages", "is paused; its instances may hold")
+	s.run("status --json").wants(exitLeft, `"holds_prefetched":true`)
+
+	s.disconnect()
+	testkit.Until(t, "status no longer speaks of prefetched messages", func() bool {
+		shown := s.run("status").wants(exitLeft, "the consumer is paused")
+		return !strings.Contains(shown.out+shown.errText, "prefetched")
+	})
 }

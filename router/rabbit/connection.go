@@ -78,7 +78,7 @@ type Connection struct {
 	differing        sync.Map     // names of queues that were logged as different
 	subscriptions    sync.Map     // that run, as keys
 	letterQueues     sync.Map     // see findLetterQueue: their owners, by name
-	quorumQueues     sync.Map     // see noteType: their names, as keys
+	quorumQueues     sync.Map     // see noteType: their arguments, by name
 	fanouts          sync.Map     // see sharesExchange: a routing key, by exchange
 	letters          stall.Meter
 	copies           *confirmer // see renewer; its channel ends with the connection

@@ -39,10 +39,10 @@ func (c *Connection) firstGuard(conn *amqp.Connection, queue string) deletionGua
 	return classicGuard
 }
 
-// noteType records for firstGuard what a declaration has proved about a queue.
+// noteType records for firstGuard and readDeclaration what a declaration has proved about a queue.
 func (c *Connection) noteType(q queue, declared error) {
 	if declared == nil && q.args["x-queue-type"] == "quorum" {
-		c.quorumQueues.Store(q.name, true)
+		c.quorumQueues.Store(q.name, q.args)
 	} else {
 		c.quorumQueues.Delete(q.name)
 	}

@@ -21,6 +21,7 @@ type session struct {
 	ch         *amqp.Channel
 	active     atomic.Bool // a delivery came since the last probe
 	tag        string
+	prefetch   atomic.Int64 // of the consumer
 	deliveries <-chan amqp.Delivery
 	kept       chan amqp.Delivery // of earlier consumers, see replace
 	closed     <-chan *amqp.Error
@@ -34,6 +35,7 @@ type session struct {
 	wanted  context.Context // the parent of until; ends when the subscription stops or is suspended
 	suspend context.CancelCauseFunc
 	timed   atomic.Bool // see item.WaitsFor
+	leaving atomic.Bool // see item.WaitsForOperator
 
 	sawSuspect bool // the queue had counted suspectReturns for one of its deliveries
 }
@@ -107,6 +109,7 @@ func (s *subscription) startConsumer(
 		return "", nil, context.Cause(ctx)
 	}
 
+	ses.prefetch.Store(int64(prefetch))
 	s.pace.spare.Store(0)
 	s.pace.batchSpare.Store(int64(prefetch / 2))
 	if spare := prefetch - s.owner.config.Concurrency; spare >= s.owner.config.Concurrency {

@@ -92,6 +92,9 @@ type SubscriberConfig struct {
 // subscription stops consuming until they can work again. With the configure permission, it recognises an auto-delete queue,
 // and one with x-expires, and stays on them.
 //
+// During an operator's pause, it stops at the first message, and returns all that it has prefetched. That needs the
+// configure permission, and a queue that was declared without a delayed retry and without a delivery limit below 10.
+//
 // # Prefetch
 //
 // The default prefetch is a quarter more than Concurrency. While handlers commit quickly and nothing is redelivered,

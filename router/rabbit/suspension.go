@@ -3,7 +3,6 @@ package rabbit
 import (
 	"context"
 	"errors"
-	"regexp"
 	"sync"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // A consumer that can process nothing is suspended: it has no subscription on the broker, so its messages keep their
@@ -24,7 +24,12 @@ const (
 
 // mustSuspend reports whether a probe fails, and the queue can do without its consumer. probe may be nil.
 func (l *link) mustSuspend(ctx context.Context, queue string, probe letter.Probe) bool {
-	return probe != nil && probe(ctx) != nil && ctx.Err() == nil && l.outlivesConsumers(ctx, queue)
+	if probe == nil || probe(ctx) == nil || ctx.Err() != nil {
+		return false
+	}
+
+	declared, err := l.readDeclaration(ctx, queue)
+	return err == nil && declared.mayLast()
 }
 
 // staySuspended returns when probe passes or ctx ends. Meanwhile it looks for the queue, which also keeps a classic
@@ -53,58 +58,6 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Pro
 	}
 }
 
-// inequivalent finds the name of the argument in which a declaration differs from its queue, and the queue's value.
-var inequivalent = regexp.MustCompile(
-	`inequivalent arg '([^']+)'(?:.* but current is the value '(.*)' of type 'longstr')?`)
-
-// outlivesConsumers reports whether a queue is durable, and was declared without auto-delete and x-expires.
-//
-// AMQP shows this only by refusing another declaration, which names the first difference. The broker compares the
-// flags first, and then x-expires, but on a quorum queue it may compare the dead letter arguments in between.
-func (l *link) outlivesConsumers(ctx context.Context, queue string) bool {
-	ctx, cancel := context.WithTimeout(ctx, repairTimeout)
-	defer cancel()
-
-	args := amqp.Table{"x-queue-type": "quorum"}
-	for {
-		err := l.redeclare(ctx, queue, args)
-		if err == nil || isCode(err, amqp.AccessRefused) { // a user who cannot create the queue relies on its lasting
-			return true
-		}
-		refusal, ok := errors.AsType[*amqp.Error](err)
-		if !ok {
-			return false
-		}
-		difference := inequivalent.FindStringSubmatch(refusal.Reason)
-		if difference == nil {
-			return false
-		}
-
-		switch name := difference[1]; name {
-		case "durable", "auto_delete", "x-expires":
-			return false
-		case "x-dead-letter-exchange", "x-dead-letter-routing-key", "x-dead-letter-strategy":
-			if _, tried := args[name]; tried { // the broker has cut off its reply
-				return false
-			}
-			args[name] = difference[2]
-		default:
-			return true
-		}
-	}
-}
-
-// redeclare declares a queue as durable, but only if it exists.
-func (l *link) redeclare(ctx context.Context, queue string, args amqp.Table) error {
-	return l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
-		if _, err := ch.QueueDeclarePassive(queue, true, false, false, false, nil); err != nil {
-			return err
-		}
-		_, err := ch.QueueDeclare(queue, true, false, false, false, args)
-		return err
-	})
-}
-
 // WaitsFor implements letter.Keeper. One waiting delivery of a session at a time has a timer.
 func (it *item) WaitsFor(probe letter.Probe) {
 	s := it.subscription
@@ -123,6 +76,46 @@ func (it *item) WaitsFor(probe letter.Probe) {
 			ses.suspend(errSuspended)
 		}
 	}()
+}
+
+// WaitsForOperator implements letter.Keeper. An operator who has paused a consumer may count, purge or replace its
+// queue, and none of that reaches prefetched messages. So the session ends at once, if its queue allows that.
+func (it *item) WaitsForOperator(probe letter.Probe) {
+	s := it.subscription
+	ses := it.session
+	if ses.leaving.Swap(true) {
+		return
+	}
+
+	go func() {
+		if decided := s.leaveForOperator(ses, probe); !decided {
+			ses.leaving.Store(false) // the next delivery that waits asks again
+		}
+	}()
+}
+
+// leaveForOperator suspends a session during an operator's pause, unless that could cost its queue, messages or their
+// order. decided is false if the pause has ended, or the broker has not answered.
+func (s *subscription) leaveForOperator(ses *session, probe letter.Probe) (decided bool) {
+	if !errors.Is(probe(ses.until), inbox.ErrPaused) {
+		return false
+	}
+	declared, err := s.owner.conn.consume.readDeclaration(ses.until, s.queue)
+	if err != nil {
+		return false
+	}
+
+	// A quorum queue puts a returned message behind those that were returned before it. That keeps the order only if
+	// this consumer has all of them, which it has not while they run alone.
+	wouldReorder := s.ordered && ses.prefetch.Load() < int64(s.owner.config.Prefetch)
+
+	if declared.returnsAreHarmless() && !wouldReorder {
+		ses.suspend(errSuspended)
+	} else {
+		s.log.Warn("the paused consumer keeps its prefetched messages, because leaving this queue could lose or " +
+			"reorder messages: stop the service before you purge or replace the queue")
+	}
+	return true
 }
 
 // errSuspended is the cause of session.wanted.
@@ -156,6 +149,9 @@ func (p *plain) WaitsFor(probe letter.Probe) {
 		p.awaitWorkable(probe)
 	}
 }
+
+// WaitsForOperator implements letter.Keeper. The loop's consumer is the user's, so it keeps its deliveries.
+func (*plain) WaitsForOperator(letter.Probe) {}
 
 // consumerID names a consumer of the user.
 type consumerID struct {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // probeTimeout limits a probe without a delivery. It is shorter than unprobedFor, so the pause stays reported.
@@ -19,7 +20,11 @@ var errRenewed = errors.New("a copy of the message waits at the end of its queue
 func (d *Delivery) admit() (probe bool, err error) {
 	if d.breaker.paused() != nil {
 		returns := letter.ReturnsOf(d.ctx)
-		returns.WaitsFor(d.Probe(d.claim.Consumer))
+		workable := d.Probe(d.claim.Consumer)
+		returns.WaitsFor(workable)
+		if d.breaker.pausedByOperator() {
+			returns.WaitsForOperator(workable)
+		}
 		if returns.NearLimit() && d.renew() { // before the wait, because a kill during it counts as a return
 			return false, errRenewed
 		}
@@ -29,6 +34,13 @@ func (d *Delivery) admit() (probe bool, err error) {
 		return d.breaker.admitRetry(d.ctx, &d.pauseDeadline)
 	}
 	return d.breaker.admit(d.ctx, &d.pauseDeadline)
+}
+
+// pausedByOperator reports whether the latest reason for the pause is an operator's decision.
+func (b *breaker) pausedByOperator() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.resumed != nil && errors.Is(b.why, inbox.ErrPaused)
 }
 
 // decideWithoutRun decides about a delivery whose wait in admit has ended with err.

@@ -15,7 +15,11 @@ func next(format string, args ...any) advice.Text {
 func nextWhileDown(q queues.Queue) advice.Text {
 	switch q.State {
 	case dlq.PausedByOperator:
-		return next("its messages wait until you run %s", advice.Resume.With(q.Consumer).Why())
+		resume := next("its messages wait until you run %s", advice.Resume.With(q.Consumer).Why())
+		if q.HoldsPrefetched() {
+			return advice.Textf("; its %s%s", queues.PrefetchedAdvice, resume)
+		}
+		return resume
 	case dlq.Silent:
 		return next("it sends no heartbeat, so check that its service runs and reaches the database")
 	default:

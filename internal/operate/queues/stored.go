@@ -3,6 +3,7 @@ package queues
 import (
 	"time"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
@@ -51,6 +52,23 @@ func (q Queue) Waiting() (n int64, complete bool) {
 func (q Queue) Sampled() bool {
 	return q.Broker == nil && q.Backlog.Current && q.Processes > 0 && TraitsOf(q.Status).OpaquePubSubs
 }
+
+// HoldsPrefetched reports that the consumer is paused, but that its instances may still have unacknowledged messages.
+// A broker does not count or purge those. A log such as Kafka counts from the stored position, and so misses none.
+func (q Queue) HoldsPrefetched() bool {
+	switch {
+	case q.State != dlq.PausedByOperator, q.Queue == "", TraitsOf(q.Status).Log:
+		return false
+	case q.Broker != nil:
+		return q.Broker.Consumers > 0
+	default:
+		return q.Processes > 0 && !q.Backlog.Unsubscribed
+	}
+}
+
+// PrefetchedAdvice is the caution for a queue that HoldsPrefetched.
+const PrefetchedAdvice = "instances may hold prefetched messages that are not counted: " +
+	"stop them before you purge or replace the queue"
 
 // HeldFront describes the leased front row of a lane. A lease outlasts a process that has died.
 func (q Queue) HeldFront() string {

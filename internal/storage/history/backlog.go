@@ -18,6 +18,8 @@ type Backlog struct {
 	// Current says that an instance still counts. Otherwise only MaxDelay and Points say something.
 	Current bool
 	Waiting int64
+	// Unsubscribed is that of the latest Sample.
+	Unsubscribed bool
 	// Since is when the queue was first found with messages after it was last found empty, or zero.
 	Since time.Time
 	// MaxDelay is router.HandlerConfig.MaxDelay.
@@ -38,6 +40,8 @@ type Sample struct {
 	Waiting  int64         `json:"waiting"`
 	MaxDelay time.Duration `json:"max_delay,omitempty"`
 	At       time.Time     `json:"at"`
+	// Unsubscribed says that the broker has counted no consumer, so Waiting leaves out no prefetched message.
+	Unsubscribed bool `json:"unsubscribed,omitempty"`
 	// Behind counts the messages that are stored behind the fronts of lanes. Only the Points include them: readers find
 	// the present number in the table.
 	Behind int64 `json:"-"`
@@ -57,7 +61,9 @@ func (r *Recorder) Sample(consumer string, s Sample) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if last := r.sampled[consumer]; s.Waiting > 0 || s.Behind > 0 || s.Waiting != last.Waiting || s.At.Sub(last.At) >= emptyEvery {
+	last := r.sampled[consumer]
+	changed := s.Waiting != last.Waiting || s.Unsubscribed != last.Unsubscribed
+	if s.Waiting > 0 || s.Behind > 0 || changed || s.At.Sub(last.At) >= emptyEvery {
 		r.sampled[consumer], r.samples[consumer] = s, s
 	}
 }
@@ -96,6 +102,7 @@ func (b *storedBacklog) over(span Span, now time.Time) Backlog {
 	found := Backlog{MaxDelay: b.MaxDelay}
 	if found.Current = b.Waiting >= 0 && now.Sub(b.At) < sampleAge; found.Current {
 		found.Waiting, found.Since = b.Waiting, b.Since
+		found.Unsubscribed = b.Unsubscribed
 	}
 
 	peaks := b.Peaks[slices.Index(spans[:], span)]

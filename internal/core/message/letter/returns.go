@@ -16,8 +16,8 @@ var (
 	SuspendAfter = 10 * time.Minute
 )
 
-// renewAt is the delivery count from which a message is renewed: half of RabbitMQ 4's default delivery limit.
-const renewAt = 10
+// RenewAt is the delivery count from which a message is renewed: half of RabbitMQ 4's default delivery limit.
+const RenewAt = 10
 
 // A Probe returns why a consumer can process no message at present, or nil. It needs no delivery.
 type Probe func(ctx context.Context) error
@@ -28,6 +28,9 @@ type Keeper interface {
 	// WaitsFor says that the delivery waits until probe passes. If that takes long, its consumer leaves the queue until then.
 	// If the broker has ended the consumer already, WaitsFor may itself wait for probe. nil means the consumer's known probe.
 	WaitsFor(probe Probe)
+	// WaitsForOperator follows WaitsFor if an operator has paused the consumer. Its consumer then leaves the queue at
+	// once, if that is safe. It does not wait.
+	WaitsForOperator(probe Probe)
 	// Renew publishes a copy to the end of the delivery's queue, where its count begins anew. If it returns true, the
 	// broker has confirmed the copy, and the caller must acknowledge the delivery. dead says that it is a dead letter.
 	Renew(dead bool) (renewed bool)
@@ -64,12 +67,19 @@ func ReturnsFor(d *Delivery) Returns {
 }
 
 // NearLimit reports whether the message should be renewed before it waits or returns again.
-func (r Returns) NearLimit() bool { return r.Count >= renewAt }
+func (r Returns) NearLimit() bool { return r.Count >= RenewAt }
 
 // WaitsFor implements Keeper.
 func (r Returns) WaitsFor(probe Probe) {
 	if r.keeper != nil {
 		r.keeper.WaitsFor(probe)
+	}
+}
+
+// WaitsForOperator implements Keeper.
+func (r Returns) WaitsForOperator(probe Probe) {
+	if r.keeper != nil {
+		r.keeper.WaitsForOperator(probe)
 	}
 }
 

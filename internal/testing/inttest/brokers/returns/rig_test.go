@@ -131,6 +131,38 @@ func (s *shop) queue(name string) amqp.Queue {
 	return q
 }
 
+// returnAll takes the n messages of a queue and closes the channel, so many times. The broker counts each as a delivery.
+func (s *shop) returnAll(queue string, n, times int) {
+	conn := testkit.Dial(s, s.broker)
+	for range times {
+		ch, err := conn.Channel()
+		s.must(err)
+		s.must(ch.Qos(n, 0, false))
+		deliveries, err := ch.Consume(queue, "", false, false, false, false, nil)
+		s.must(err)
+		for range n {
+			select {
+			case <-deliveries:
+			case <-time.After(testkit.Patience):
+				s.Fatalf("%s has fewer than %d messages", queue, n)
+			}
+		}
+		s.must(ch.Close())
+	}
+}
+
+// replaceQueue declares the work queue anew. Without arguments, it leaves that to the service.
+func (s *shop) replaceQueue(args amqp.Table) {
+	_, err := s.raw.QueueDelete(orders, false, false, false)
+	s.must(err)
+
+	s.arguments = args
+	s.noDeclare = args != nil
+	if args != nil {
+		testkit.Declare(s, s.raw, args, orders)
+	}
+}
+
 func (s *shop) setPause(paused bool) {
 	_, err := s.admin.Change(s.Context(), orders, inbox.Change{Paused: &paused}, inbox.Note{Who: "test", Why: "a repair"})
 	s.must(err)
