@@ -63,6 +63,8 @@ const (
 // While the database is unavailable, it keeps the message and repeats the write. Our RabbitMQ subscriber stops consuming
 // after 10 minutes of that. Other subscribers get the error after 15 minutes.
 //
+// On RabbitMQ 4.3, one return can drop a letter that died of a delivery limit. Only our subscriber prevents that.
+//
 // With our subscriber, a letter keeps everything that was on the wire. With others, it
 // keeps the metadata, the payload and the UUID.
 func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
@@ -101,6 +103,9 @@ func (l *Letters) collect(msg *message.Message, c CollectorConfig) (repeat bool,
 	dead := d.evident(c.Queue)
 	if !dead && !c.Confirm(d.Source) {
 		return false, errAlive
+	}
+	if dead {
+		letter.ReturnsOf(msg.Context()).Collected()
 	}
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(msg.Context()), timeoutOr(c.Timeout, collectTimeout))

@@ -14,6 +14,7 @@ type idleKeeper struct{}
 
 func (idleKeeper) WaitsFor(letter.Probe)         {}
 func (idleKeeper) WaitsForOperator(letter.Probe) {}
+func (idleKeeper) Collected()                    {}
 func (idleKeeper) Renew(bool) bool               { return false }
 
 func TestAShutdownGivesAnUnstoredLetterBack(t *testing.T) {

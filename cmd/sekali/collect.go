@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 func (a *app) dlqCollect() *cobra.Command {
@@ -149,6 +150,7 @@ func (a *app) confirmCollect(
 		if len(plan.NoUnstorable) > 0 && b.sendsCopies() { // a queue in the database begins with its first row
 			a.logger().Info("there is no queue for letters that the database refuses, so they stay", "queue", plan.NoUnstorable[0])
 		}
+		a.hintAtLimit(ctx, from.broker, name)
 		sources = append(sources, from)
 		endsRetries, retrying = endsRetries || plan.EndsRetries, retrying+plan.Retrying
 	}
@@ -158,6 +160,16 @@ func (a *app) confirmCollect(
 
 	return sources, a.confirm(ctx, "This ends the automatic retries of "+plural(retrying, "message")+
 		": they wait as dead letters until you redrive them")
+}
+
+// hintAtLimit prints how a dead letter queue may lose letters if this command is killed.
+func (a *app) hintAtLimit(ctx context.Context, b *broker, queue string) {
+	ctx, cancel := context.WithTimeout(ctx, b.timeout)
+	defer cancel()
+
+	if hint := port.LimitHint(ctx, b.port, queue); hint != "" {
+		a.stderr.Linef("sekali: queue %s: %s", report.Printable(queue), advice.Read(hint))
+	}
 }
 
 // collector adds the counts that only "dlq collect" prints.

@@ -32,8 +32,8 @@ func (c *SubscriberConfig) resolveReadAhead() bool {
 // mustNarrow reports whether the consumer of one loop must be opened again with a prefetch of 1. It does not start so,
 // as other consumers do: in RabbitMQ 3, a classic queue with a single active consumer stops if that one is replaced.
 // Only a quorum queue counts returns.
-func (s *subscription) mustNarrow(d *amqp.Delivery) bool {
-	if !s.owner.ahead || s.careful || !isSuspect(d) {
+func (s *subscription) mustNarrow(ses *session, d *amqp.Delivery) bool {
+	if !s.owner.ahead || s.careful || !isSuspect(d) || s.readsLetters(ses) {
 		return false
 	}
 

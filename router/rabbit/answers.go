@@ -28,6 +28,9 @@ type answers struct {
 	due     urgency     // of ready
 	timer   *time.Timer // runs while acks wait
 	sending bool
+	held    bool // nothing is sent, see hold
+
+	inherited uint64 // tags up to this one may belong to an earlier consumer
 }
 
 // answer settles one delivery.
@@ -80,6 +83,53 @@ func (s *answers) settle(a answer, late *atomic.Int64) {
 	}
 }
 
+// hold keeps all answers back until release, so that the broker has no reason to send more than it has room for now.
+func (s *answers) hold() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.held = true
+}
+
+// release sends the answers that hold has kept back.
+func (s *answers) release(late *atomic.Int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.held = false
+	s.flush(dueAll, late)
+}
+
+// hasTaken reports whether any delivery was taken.
+func (s *answers) hasTaken() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.highest > 0
+}
+
+// inherit notes the tag of a delivery to a consumer that was replaced.
+func (s *answers) inherit(tag uint64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.inherited = max(s.inherited, s.highest, tag)
+}
+
+// unanswered counts the taken deliveries that certainly fill the prefetch of the present consumer.
+func (s *answers) unanswered() (n int64) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for _, tag := range s.open {
+		if tag > s.inherited {
+			n++
+		}
+	}
+	for _, a := range s.ready {
+		if a.tag > s.inherited {
+			n++
+		}
+	}
+	return n
+}
+
 // urgency says what must be sent after an answer.
 func (s *answers) urgency(a answer) urgency {
 	if len(s.open) == 0 || !a.ack || a.spare == 0 {
@@ -116,12 +166,12 @@ func (s *answers) wait(late *atomic.Int64) {
 
 // flush sends what is due. Only one goroutine sends at a time, or a joined ack could overtake a nack. The caller holds mu.
 func (s *answers) flush(due urgency, late *atomic.Int64) {
-	if s.due = max(s.due, due); s.sending {
+	if s.due = max(s.due, due); s.sending || s.held {
 		return
 	}
 
 	s.sending = true
-	for s.due != dueNone {
+	for s.due != dueNone && !s.held {
 		for n := 0; s.due == dueAll && n < len(s.ready); { // the other messages of a batch are about to be settled, too
 			n = len(s.ready)
 			s.mu.Unlock()

@@ -68,6 +68,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 	if err != nil {
 		return nil, err
 	}
+	sub.forLetters = c.Queues
 
 	return sub, nil
 }
@@ -78,7 +79,7 @@ func (b *Broker) ToTopics() broker.Publisher { return b.publisher.Shared() }
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
 func (b *Broker) As(target any) bool {
 	own := traits.Set{VirtualHosts: true, WireForm: true, RetryQueues: true, ExactQueues: true, Scheme: "amqp"}
-	return port.Provide(target, own, unreadProbe{b})
+	return port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection})
 }
 
 // Capabilities implements broker.Capable.

@@ -120,6 +120,9 @@ func (k *checker) all(ctx context.Context, steps []time.Duration) error {
 		if exists, err = k.one(ctx, k.dlq, k.letters); err == nil && !exists {
 			k.add(k.dlq, Fault, "does not exist: create it, because dead letters need a place")
 		}
+		if exists && k.api == nil {
+			k.hintAtLimit(ctx)
+		}
 	}
 	missing := 0
 	for _, step := range steps {
@@ -138,6 +141,13 @@ func (k *checker) all(ctx context.Context, steps []time.Duration) error {
 		k.add(k.queue, Fault, fmt.Sprintf("%d of %d retry queues are missing: create them, because messages that need such a delay become dead letters", missing, len(steps)))
 	}
 	return err
+}
+
+// hintAtLimit says what plain AMQP shows of the dead letter queue's delivery limit.
+func (k *checker) hintAtLimit(ctx context.Context) {
+	if hint := (letterLimits{k.conn}).LimitHint(ctx, k.dlq); hint != "" {
+		k.add(k.dlq, Remark, hint)
+	}
 }
 
 // one applies the rules to a queue.

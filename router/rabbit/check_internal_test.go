@@ -45,6 +45,15 @@ func TestDeliveryLimitsAreReadAsTheServerReadsThem(t *testing.T) {
 	}
 }
 
+func TestCheckSaysThatOneCrashCanLoseALetterThatKeepsItsCount(t *testing.T) {
+	t.Parallel()
+	k := &checker{}
+	k.letters(queueInfo{Type: "quorum", server: 4, keepsCounts: versionOf("4.3.6").keepsCounts()})
+	if len(k.found) != 1 || !strings.Contains(k.found[0].Text, "or once if it died of a delivery limit") {
+		t.Errorf("got %v", k.found)
+	}
+}
+
 func TestCheckWarnsOfAClassicQueueWithASingleActiveConsumer(t *testing.T) {
 	t.Parallel()
 	k := &checker{}

@@ -42,23 +42,33 @@ func (k *checker) work(q queueInfo) {
 // letters has the rules for a dead letter queue.
 func (k *checker) letters(q queueInfo) {
 	if n, ok := q.deliveryLimit(); ok && q.Type == "quorum" && n < unlimited {
-		limit := any(unlimited)
-		if q.server >= 4 {
-			limit = -1
+		loss := "loses a dead letter when its readers have crashed with it " + times(n)
+		if q.keepsCounts {
+			loss += ", or once if it died of a delivery limit"
 		}
-		fix := q.policy(map[string]any{"delivery-limit": limit})
-		if _, fixed := q.Arguments["x-delivery-limit"]; fixed {
-			fix = "the limit is an argument of the queue, which no policy changes: when the queue is empty, delete it and declare it without x-delivery-limit"
-			if q.server >= 4 {
-				fix += " or with -1"
-			}
-		}
-		k.add(q.Name, Fault, fmt.Sprintf("loses a dead letter when its readers have crashed with it %s: %s", times(n), fix))
+		k.add(q.Name, Fault, loss+": "+q.withoutLimit())
 	}
 	if n, ok := q.number("message-ttl"); ok {
 		k.add(q.Name, Fault, fmt.Sprintf("drops dead letters after %s: %s", time.Duration(n)*time.Millisecond, q.without("message-ttl")))
 	}
 	k.overflow(q)
+}
+
+// withoutLimit says how to remove the delivery limit.
+func (q *queueInfo) withoutLimit() string {
+	if _, fixed := q.Arguments["x-delivery-limit"]; fixed {
+		fix := "the limit is an argument of the queue, which no policy changes: " +
+			"when the queue is empty, delete it and declare it without x-delivery-limit"
+		if q.server >= 4 {
+			fix += " or with -1"
+		}
+		return fix
+	}
+
+	if q.server >= 4 {
+		return q.policy(map[string]any{"delivery-limit": -1})
+	}
+	return q.policy(map[string]any{"delivery-limit": unlimited})
 }
 
 func times(n int64) string {
@@ -112,8 +122,9 @@ type queueInfo struct {
 	// once).
 	DeadLettering int64 `json:"messages_dlx"`
 
-	server int // major version
-	vhost  string
+	server      int  // major version
+	keepsCounts bool // see version.keepsCounts
+	vhost       string
 }
 
 // text returns a setting. The argument counts before the policy.

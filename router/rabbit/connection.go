@@ -76,6 +76,7 @@ type Connection struct {
 	consume, publish *link
 	subscribers      atomic.Int32 // that are not closed
 	differing        sync.Map     // names of queues that were logged as different
+	hinted           sync.Map     // see hintAtLimit: names of queues, as keys
 	subscriptions    sync.Map     // that run, as keys
 	letterQueues     sync.Map     // see findLetterQueue: their owners, by name
 	quorumQueues     sync.Map     // see noteType: their arguments, by name

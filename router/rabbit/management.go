@@ -20,7 +20,7 @@ type management struct {
 	user   *url.Userinfo
 	vhost  string
 	client *http.Client
-	server int // major version; 0 if it is not known yet
+	server version // zero if it is not known yet
 }
 
 // ErrManagement means that the management API is at fault, and not the connection.
@@ -89,17 +89,17 @@ func (s *queueSettings) UnmarshalJSON(text []byte) error {
 
 func (m *management) queue(ctx context.Context, name string) (queueInfo, error) {
 	q := queueInfo{vhost: m.vhost}
-	if m.server == 0 {
+	if m.server.major == 0 {
 		var overview struct {
 			Version string `json:"rabbitmq_version"`
 		}
 		if err := m.get(ctx, "/api/overview", &overview); err != nil {
 			return q, err
 		}
-		m.server = majorOf(overview.Version)
+		m.server = versionOf(overview.Version)
 	}
 	err := m.get(ctx, m.queuePath(name), &q)
-	if err == nil && m.server >= 4 { // the policies in the statistics are some seconds old
+	if err == nil && m.server.major >= 4 { // the policies in the statistics are some seconds old
 		var now queueInfo
 		if err = m.get(ctx, m.queuePath(name)+"?disable_stats=true", &now); now.Policies != nil {
 			q.Policy, q.Policies = now.Policy, now.Policies
@@ -108,7 +108,8 @@ func (m *management) queue(ctx context.Context, name string) (queueInfo, error) 
 	if errors.Is(err, errNotThere) {
 		return q, fmt.Errorf("%w at %s does not know queue %q of virtual host %q: does it belong to another broker?", ErrManagement, m.base, name, m.vhost)
 	}
-	q.server = m.server
+	q.server = m.server.major
+	q.keepsCounts = m.server.keepsCounts()
 	return q, err
 }
 

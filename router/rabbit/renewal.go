@@ -12,7 +12,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/router/internal/direct"
 )
 
 const (
@@ -105,15 +104,23 @@ func (p *plain) Renew(dead bool) bool {
 // whether the caller must acknowledge it. Without Sekali's middleware or collector, the limit stays the user's affair.
 func (s *subscription) spare(ses *session, d *letter.Delivery) (renewed bool) {
 	if *s.workable.Load() == nil || !letter.ReturnsFor(d).NearLimit() {
-		return false
+		return s.spareLetter(ses, d)
 	}
 
-	dead := direct.ProbeOf(s.owner, s.topic) == nil && !s.chain.Claims.Load() // only the collector is left
+	dead := !s.hasStack() // only the collector is left
 	return s.renewer.renew(s.owner.conn, ses.ch, d, dead)
+}
+
+// spareLetter renews a dead letter that has any delivery count, because the limit of its queue is not known. It reports
+// whether the caller must acknowledge it.
+func (s *subscription) spareLetter(ses *session, d *letter.Delivery) (renewed bool) {
+	counted := s.readsLetters(ses) && letter.ReturnsFor(d).Count > 0
+	return counted && s.renewer.renew(s.owner.conn, ses.ch, d, true)
 }
 
 // sparePrefetched is spare for a delivery that the subscription has not taken. It also acknowledges it.
 func (s *subscription) sparePrefetched(ses *session, d *amqp.Delivery) (renewed bool) {
+	s.noteLetter(ses, d)
 	renewed = s.spare(ses, new(delivered(ses.until, s.owner.conn.vhost, s.queue, d)))
 	if renewed {
 		_ = d.Ack(false) // if the channel has closed, the message comes twice
@@ -123,9 +130,11 @@ func (s *subscription) sparePrefetched(ses *session, d *amqp.Delivery) (renewed 
 
 // end is session.end for a session that may have prefetched deliveries near their limit.
 func (s *subscription) end(ses *session) {
-	if ses.sawSuspect {
+	if ses.sawSuspect || s.readsLetters(ses) {
 		ses.needed.Wait() // a single active consumer must not hand over while a handler runs
-		ses.cancel(func(d *amqp.Delivery) { s.sparePrefetched(ses, d) })
+		for _, d := range s.cancelConsumer(ses) {
+			s.sparePrefetched(ses, &d)
+		}
 	}
 	ses.end()
 }

@@ -37,7 +37,8 @@ type session struct {
 	timed   atomic.Bool // see item.WaitsFor
 	leaving atomic.Bool // see item.WaitsForOperator
 
-	sawSuspect bool // the queue had counted suspectReturns for one of its deliveries
+	sawSuspect bool        // the queue had counted suspectReturns for one of its deliveries
+	sawLetter  atomic.Bool // see noteLetter
 }
 
 // open opens a channel and consumes on it.
@@ -52,7 +53,9 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 
 	wait, accepted, release := linger.Liftable(s.stopping, ctx)
 	defer release()
-	err = bounded(wait, func() error {
+	patient, endWait := s.consumerWait(wait, ses)
+	defer endWait()
+	err = bounded(patient, func() error {
 		err := s.openChannel(wait, ses, prefetch, accepted)
 		if ses.guard.refusedBy(err) {
 			ses.guard = quorumGuard
@@ -134,13 +137,18 @@ func (s *subscription) replace(ses *session, keep func(*amqp.Delivery) bool) err
 	defer cancel()
 	ctx, accepted, release := linger.Liftable(s.stopping, limit)
 	defer release()
+	patient, endWait := s.consumerWait(ctx, ses)
+	defer endWait()
+	if s.readsLetters(ses) {
+		keep = func(*amqp.Delivery) bool { return true }
+	}
 
 	prefetch := s.window()
 	var tag string
 	var deliveries <-chan amqp.Delivery
 	var kept []amqp.Delivery
 	ses.needed.Add(1)
-	err := bounded(ctx, func() (err error) {
+	err := bounded(patient, func() (err error) {
 		defer ses.needed.Done()
 		if tag, deliveries, err = s.startConsumer(ctx, ses, prefetch, accepted); err == nil {
 			kept, err = ses.retire(ses.ch, ses.tag, ses.deliveries, keep)
@@ -158,7 +166,9 @@ func (s *subscription) replace(ses *session, keep func(*amqp.Delivery) bool) err
 	for len(ses.kept) > 0 {
 		all <- <-ses.kept
 	}
+	ses.inherit(0)
 	for _, d := range kept {
+		ses.inherit(d.DeliveryTag)
 		all <- d
 	}
 	ses.tag, ses.deliveries, ses.kept = tag, deliveries, all
@@ -197,19 +207,19 @@ func (s *subscription) isStream(ctx context.Context, ses *session) bool {
 	return isCode(err, amqp.PreconditionFailed)
 }
 
-// cancel ends the consumer, and calls left for each delivery that was not taken.
-func (ses *session) cancel(left func(d *amqp.Delivery)) {
+// cancel ends the consumer, and returns the deliveries that were not taken.
+func (ses *session) cancel() (left []amqp.Delivery) {
 	ses.needed.Go(func() { _ = ses.ch.Cancel(ses.tag, false) })
 	late := time.After(closeTimeout)
 	for {
 		select {
 		case d, ok := <-ses.incoming():
 			if !ok {
-				return
+				return left
 			}
-			left(&d)
-		case <-late: // the broker does not answer; it returns them when the channel is closed
-			return
+			left = append(left, d)
+		case <-late: // the broker does not answer; it returns the others when the channel is closed
+			return left
 		}
 	}
 }

@@ -95,6 +95,12 @@ type SubscriberConfig struct {
 // During an operator's pause, it stops at the first message, and returns all that it has prefetched. That needs the
 // configure permission, and a queue that was declared without a delayed retry and without a delivery limit below 10.
 //
+// # Dead letters
+//
+// From RabbitMQ 4.3 on, one return can drop a dead letter. So the collector of package dlq still gets prefetched letters
+// for 2 s after the subscription has stopped. A letter that it does not store, and that has a delivery count, is
+// republished to its queue instead of being returned.
+//
 // # Prefetch
 //
 // The default prefetch is a quarter more than Concurrency. While handlers commit quickly and nothing is redelivered,
@@ -119,6 +125,8 @@ type Subscriber struct {
 	stats  stats
 	widest int  // see pace
 	ahead  bool // see ReadAhead
+
+	forLetters bool // a Broker has made it for dead letter queues
 
 	closing context.Context //nolint:containedctx // ends when Close is called
 	close   context.CancelFunc
@@ -218,6 +226,9 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
 	}
 	sub := newSubscription(ctx, s, topic, queue)
+	if s.forLetters {
+		sub.hintAtLimit(start)
+	}
 	var ses *session
 	var needs *needs
 	err = s.conn.acrossConnections(start, func() (err error) {
@@ -238,10 +249,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	}
 	s.mu.Unlock()
 	if closed {
-		sub.stop()
-		if ses != nil {
-			ses.end()
-		}
+		sub.shutDown(ses)
 		return nil, fmt.Errorf("subscribe to %q: subscriber: %w", topic, ErrClosed)
 	}
 	s.conn.consume.upkeep.add(needs)

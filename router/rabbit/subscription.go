@@ -15,6 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
@@ -44,6 +45,7 @@ type subscription struct {
 	bypassed     atomic.Uint64                // see acceptsAck
 	alive        stall.Meter                  // see probe
 	workable     atomic.Pointer[letter.Probe] // never nil, but the probe may be; see suspension.go
+	collects     atomic.Bool                  // its handler is the collector of dead letters, see collecting.go
 	renewer      renewer
 	dropin       *dropin.Settings // may be nil
 
@@ -51,6 +53,7 @@ type subscription struct {
 	stop     context.CancelFunc //
 	messages context.Context    //nolint:containedctx // of the messages: ends when CloseTimeout is over
 	abandon  context.CancelFunc
+	lastCall context.Context //nolint:containedctx // ends stopGrace after stopping, or with messages
 
 	// ordered subscriptions keep one consumer until its channel closes. After a cancel, a queue with a single active
 	// consumer would give later messages to another instance while earlier ones are still here.
@@ -97,6 +100,10 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
 	sub.messages, sub.abandon = context.WithCancel(context.WithoutCancel(ctx))
+
+	lastCall, endLastCall := linger.Context(sub.stopping, stopGrace)
+	context.AfterFunc(sub.messages, endLastCall)
+	sub.lastCall = lastCall
 	return sub
 }
 
@@ -142,7 +149,8 @@ func (s *subscription) consume(ses *session) (lost bool) {
 		case <-ses.wanted.Done():
 			return s.stopping.Err() == nil
 		case <-s.alone:
-			if s.careful && s.widen(ses) != nil {
+			// The cancel would return a dead letter that is on its way.
+			if s.careful && !s.readsLetters(ses) && s.widen(ses) != nil {
 				return s.stopping.Err() == nil
 			}
 		case done := <-s.idle:
@@ -165,15 +173,16 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			if _, offset := d.Headers["x-stream-offset"]; offset && s.isStream(ses.until, ses) {
 				return true // open did not find it out, and will now
 			}
+			s.noteLetter(ses, &d)
 			if isSuspect(&d) {
 				ses.sawSuspect = true
 			}
-			if s.mustNarrow(&d) {
+			if s.mustNarrow(ses, &d) {
 				return true
 			}
 			it := s.take(ses, &d)
 			if s.adapt(ses, it, &d) != nil {
-				s.settle(it, false)
+				s.settle(it, s.spareLetter(ses, &it.ctx.Delivery))
 				return s.stopping.Err() == nil
 			}
 			if s.owner.config.OrderBy != nil && !s.lanes.enter(it) {
@@ -232,8 +241,11 @@ func (s *subscription) requeue(it *item) {
 	wait := requeueAfter(&it.ctx.Delivery, s.nacks.Add(1), s.owner.config.RequeueDelay, s.owner.config.RequeueMax)
 	go func() { // the worker is free for another message
 		_ = backoff.Sleep(it.session.until, wait)
-		givenBack := s.dropin != nil && !s.rejects(it) // a service nacks only what it cannot run now
-		s.settle(it, givenBack && s.spare(it.session, &it.ctx.Delivery))
+		spare := s.spareLetter
+		if s.dropin != nil && !s.rejects(it) { // a service nacks only what it cannot run now
+			spare = s.spare
+		}
+		s.settle(it, spare(it.session, &it.ctx.Delivery))
 	}()
 }
 
@@ -317,14 +329,17 @@ func (s *subscription) shutDown(ses *session) {
 	defer timeout.Stop()
 	switch {
 	case ses == nil:
+	case s.stopsAsReader(ses):
+		s.passOnPrefetched(ses)
+		s.sessions.Go(ses.end)
 	case s.ordered:
 		s.sessions.Go(func() { s.end(ses) })
 	default:
-		ses.cancel(func(d *amqp.Delivery) {
-			if !s.sparePrefetched(ses, d) {
+		for _, d := range ses.cancel() {
+			if !s.sparePrefetched(ses, &d) {
 				_ = d.Nack(false, true)
 			}
-		})
+		}
 		s.sessions.Go(ses.end)
 	}
 	s.started.Wait()

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -293,12 +292,4 @@ func (c *Connection) FindQueue(ctx context.Context, name string) error {
 func isCode(err error, code int) bool {
 	ae, ok := errors.AsType[*amqp.Error](err)
 	return ok && ae.Code == code
-}
-
-// majorOf reads "4" from "4.3.6".
-func majorOf(version any) int {
-	text, _ := version.(string)
-	text, _, _ = strings.Cut(text, ".")
-	major, _ := strconv.Atoi(text)
-	return major
 }

@@ -101,8 +101,11 @@ func (s *subscription) offer(it *item) bool {
 	}
 
 	until := it.session.until
-	if ended := until.Err() != nil; ended || s.direct != nil {
-		return !ended
+	if s.direct != nil {
+		return until.Err() == nil
+	}
+	if until.Err() != nil {
+		return s.offerAtStop(it)
 	}
 
 	var out chan<- *message.Message = s.out
@@ -114,7 +117,7 @@ func (s *subscription) offer(it *item) bool {
 	case out <- it.msg:
 		return true
 	case <-until.Done():
-		return false
+		return s.offerAtStop(it)
 	}
 }
 
@@ -137,6 +140,10 @@ func (s *subscription) finish(it *item) {
 	case <-it.msg.Nacked():
 		s.requeue(it)
 	case <-s.messages.Done():
+		if s.spareLetter(it.session, &it.ctx.Delivery) {
+			s.settle(it, true)
+			return
+		}
 		it.session.needed.Done() // the broker returns it when the channel is closed
 	}
 }
@@ -170,8 +177,13 @@ func (it *item) Yield(wait func()) {
 	wait()
 }
 
-// giveBack returns an item that got no worker, and those behind it in its lane.
+// giveBack returns an item that got no worker, and those behind it in its lane. A collector that stops still gets them.
 func (s *subscription) giveBack(it *item) {
+	if s.storesAtStop(it.session) {
+		s.startAtStop(it)
+		return
+	}
+
 	for ; it != nil; it = s.behind(it) {
 		s.settle(it, s.spare(it.session, &it.ctx.Delivery))
 	}

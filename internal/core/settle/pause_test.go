@@ -43,6 +43,7 @@ type keeper struct{ confirms bool }
 
 func (keeper) WaitsFor(letter.Probe)         {}
 func (keeper) WaitsForOperator(letter.Probe) {}
+func (keeper) Collected()                    {}
 func (k keeper) Renew(bool) bool             { return k.confirms }
 
 func TestAWaitingDeliveryIsAcknowledgedOnlyForAConfirmedCopy(t *testing.T) {

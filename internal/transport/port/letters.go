@@ -38,3 +38,18 @@ func (d declaring) PublishEach(ctx context.Context, queue string, msgs ...*messa
 
 	return d.queues.PublishEach(ctx, queue, msgs...)
 }
+
+// LetterLimits is the optional interface of a transport whose dead letter queues can drop letters at a delivery limit.
+type LetterLimits interface {
+	// LimitHint says how the queue may lose letters, with the fix. It returns "" if there is no such risk, or no answer.
+	LimitHint(ctx context.Context, queue string) string
+}
+
+// LimitHint returns the hint of a transport with LetterLimits, or "".
+func LimitHint(ctx context.Context, b broker.Broker, queue string) string {
+	if limits, ok := broker.As[LetterLimits](b); ok {
+		return limits.LimitHint(ctx, queue)
+	}
+
+	return ""
+}

@@ -31,6 +31,9 @@ type Keeper interface {
 	// WaitsForOperator follows WaitsFor if an operator has paused the consumer. Its consumer then leaves the queue at
 	// once, if that is safe. It does not wait.
 	WaitsForOperator(probe Probe)
+	// Collected says that the delivery is a dead letter, and that its handler is the collector. From then on, its
+	// subscription returns no delivery that has a count, and passes on what it has prefetched when it stops.
+	Collected()
 	// Renew publishes a copy to the end of the delivery's queue, where its count begins anew. If it returns true, the
 	// broker has confirmed the copy, and the caller must acknowledge the delivery. dead says that it is a dead letter.
 	Renew(dead bool) (renewed bool)
@@ -80,6 +83,13 @@ func (r Returns) WaitsFor(probe Probe) {
 func (r Returns) WaitsForOperator(probe Probe) {
 	if r.keeper != nil {
 		r.keeper.WaitsForOperator(probe)
+	}
+}
+
+// Collected implements Keeper.
+func (r Returns) Collected() {
+	if r.keeper != nil {
+		r.keeper.Collected()
 	}
 }
 

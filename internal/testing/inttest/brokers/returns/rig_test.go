@@ -41,6 +41,7 @@ type shop struct {
 	log    *testkit.Log
 
 	arguments   amqp.Table // of the queues
+	death       string     // the reason that the dead letters have
 	concurrency int
 	inBatches   bool // which promise no order
 	noDeclare   bool // there are no retry queues
@@ -54,6 +55,7 @@ func versionOf(t *testing.T, broker string) string {
 
 func newShopAt(t *testing.T, broker string, moreArgs amqp.Table) *shop {
 	s := &shop{T: t, broker: broker, tap: testkit.NewTap(t, broker), log: &testkit.Log{}, concurrency: 1}
+	s.death = "rejected"
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("log:\n%.6000s", s.log)
@@ -179,7 +181,7 @@ func (s *shop) wantAll(queue string, n int) {
 	s.Helper()
 	query := "SELECT count(*), count(DISTINCT n) FROM effects"
 	if queue == deadLetters {
-		query = "SELECT count(*), count(*) FILTER (WHERE reason = 'rejected') FROM sekali_dead_letters"
+		query = "SELECT count(*), count(*) FILTER (WHERE reason = '" + s.death + "') FROM sekali_dead_letters"
 	}
 
 	var rows, right int

@@ -1,0 +1,27 @@
+package rabbit
+
+import (
+	"strconv"
+	"strings"
+)
+
+// version of a broker. It is zero if the broker does not tell.
+type version struct{ major, minor int }
+
+// versionOf reads a text such as "4.3.6".
+func versionOf(value any) version {
+	text, _ := value.(string)
+	major, rest, _ := strings.Cut(text, ".")
+	minor, _, _ := strings.Cut(rest, ".")
+
+	var v version
+	v.major, _ = strconv.Atoi(major)
+	v.minor, _ = strconv.Atoi(minor)
+	return v
+}
+
+// majorOf reads 4 from "4.3.6".
+func majorOf(value any) int { return versionOf(value).major }
+
+// keepsCounts reports whether a message keeps its delivery count when it becomes a dead letter, as from 4.3 on.
+func (v version) keepsCounts() bool { return v.major > 4 || v.major == 4 && v.minor >= 3 }
