@@ -1,6 +1,7 @@
 package rabbit
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -60,5 +61,26 @@ func TestCheckWarnsOfAClassicQueueWithASingleActiveConsumer(t *testing.T) {
 	k.work(queueInfo{Type: "classic", server: 3, Arguments: map[string]any{"x-single-active-consumer": true}})
 	if len(k.found) != 2 || !strings.Contains(k.found[1].Text, "OrderBy") {
 		t.Errorf("got %v", k.found)
+	}
+}
+
+func TestCheckNamesADelayedRetry(t *testing.T) {
+	t.Parallel()
+	declared := queueSettings{"x-delayed-retry-type": "all", "x-delayed-retry-min": 1000.0}
+	for name, c := range map[string]struct {
+		arguments, policies queueSettings
+		named               bool
+	}{
+		"none":            {nil, nil, false},
+		"argument":        {declared, nil, true},
+		"policy":          {nil, queueSettings{"delayed-retry-type": "failed", "delayed-retry-min": 1000.0}, true},
+		"turned off":      {declared, queueSettings{"delayed-retry-type": "disabled"}, false},
+		"without a delay": {queueSettings{"x-delayed-retry-type": "all"}, nil, false},
+	} {
+		k := &checker{}
+		k.work(queueInfo{Type: "quorum", server: 4, Arguments: c.arguments, Policies: c.policies})
+		if strings.Contains(fmt.Sprint(k.found), `"delayed-retry-type":"disabled"`) != c.named {
+			t.Errorf("%s: got %v", name, k.found)
+		}
 	}
 }

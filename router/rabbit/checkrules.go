@@ -32,6 +32,9 @@ func (k *checker) work(q queueInfo) {
 	if n, ok := q.number("message-ttl"); ok && !routed {
 		k.add(q.Name, Fault, fmt.Sprintf("drops messages after %s, because it has no dead-letter exchange: %s", time.Duration(n)*time.Millisecond, toDLQ))
 	}
+	if q.Type == "quorum" && q.delaysReturns() {
+		k.add(q.Name, Remark, q.delayedRetryAdvice())
+	}
 	k.overflow(q)
 	strategy, _ := q.text("dead-letter-strategy")
 	if strategy == "at-least-once" && q.dropsHead() {

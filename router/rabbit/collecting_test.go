@@ -14,6 +14,18 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
+// is43 reports whether the broker is RabbitMQ 4.3 or later.
+func (r *rig) is43() bool {
+	v := r.version()
+	return v[0] > 4 || v[0] == 4 && v[1] >= 3
+}
+
+func (r *rig) needs43() {
+	if !r.is43() {
+		r.Skip("it needs RabbitMQ 4.3: see make test-returns")
+	}
+}
+
 // atLimit returns a quorum queue with n messages that one more return would drop.
 func (r *rig) atLimit(n, limit int) string {
 	r.Helper()
@@ -101,9 +113,7 @@ func TestLettersSurviveAStopBeforeTheCollectorHasGotOne(t *testing.T) {
 	t.Parallel()
 	const n, limit = 30, 20
 	r := newRig(t)
-	if v := r.version(); v[0] < 4 || v[0] == 4 && v[1] < 3 {
-		t.Skipf("RabbitMQ %d.%d does not keep the delivery count of a dead letter", v[0], v[1])
-	}
+	r.needs43()
 	dlq := r.queue(amqp.Table{"x-queue-type": "quorum"})
 	q := r.queue(amqp.Table{"x-queue-type": "quorum", "x-dead-letter-exchange": "", "x-dead-letter-routing-key": dlq})
 	r.sendAndReturn(q, n, limit+1)
@@ -137,8 +147,6 @@ func TestAPeekDropsNoMessageAtItsLimit(t *testing.T) {
 func TestCheckNamesThePolicyForADeadLetterQueueWithoutTheManagementAPI(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	v := r.version()
-	keepsCounts := v[0] > 4 || v[0] == 4 && v[1] >= 3
 	q := r.queue(nil)
 
 	for dlq, limited := range map[string]bool{
@@ -148,8 +156,8 @@ func TestCheckNamesThePolicyForADeadLetterQueueWithoutTheManagementAPI(t *testin
 	} {
 		found, err := rabbit.Check(t.Context(), r.conn, q, rabbit.CheckConfig{DeadLetterQueue: func(string) string { return dlq }})
 		r.must(err)
-		if hints := strings.Contains(fmt.Sprint(found), `{"delivery-limit":-1}`); hints != (limited && keepsCounts) {
-			t.Errorf("a queue with a limit (%t) on RabbitMQ %v: %v", limited, v, found)
+		if hints := strings.Contains(fmt.Sprint(found), `{"delivery-limit":-1}`); hints != (limited && r.is43()) {
+			t.Errorf("a queue with a limit (%t) on RabbitMQ %v: %v", limited, r.version(), found)
 		}
 	}
 }

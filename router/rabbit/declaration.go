@@ -127,10 +127,8 @@ func (d declaration) deliveryLimit() (limit int64, declared bool) {
 	return letter.Int(d.quorum["x-delivery-limit"])
 }
 
-// delaysReturns reports whether the queue has the delayed retry of RabbitMQ 4.3, with which later messages overtake a
-// returned one.
+// delaysReturns reports whether the queue was declared with a delayed retry.
 func (d declaration) delaysReturns() bool {
-	kind, _ := d.quorum["x-delayed-retry-type"].(string)
-	_, hasDelay := d.quorum["x-delayed-retry-min"]
-	return hasDelay && kind != "" && kind != "disabled"
+	info := queueInfo{Arguments: queueSettings(d.quorum)}
+	return info.delaysReturns()
 }

@@ -31,6 +31,48 @@ func TestOnlyAStreamIsRefusedAsAStream(t *testing.T) {
 	}
 }
 
+func TestAFalseCountOfConsumersCostsNoMessageItsTurn(t *testing.T) {
+	t.Parallel()
+	const n = 20
+	r := newRig(t)
+	tap := testkit.NewTap(t, r.url)
+	tap.LateLeader.Store(true)
+	behindTap := newRigAt(t, tap.URL)
+
+	for _, kind := range []string{"quorum", "classic"} {
+		q := r.queue(amqp.Table{"x-queue-type": kind})
+		for i := range n {
+			r.send(q, amqp.Publishing{MessageId: fmt.Sprint(i)})
+		}
+		r.wantReady(q, n)
+
+		msgs := r.subscribe(behindTap.subscriber(rabbit.SubscriberConfig{}), q)
+		for range n {
+			r.receive(msgs).Ack()
+		}
+		if returned := tap.Redeliveries.Swap(0); returned > 0 {
+			t.Errorf("%s: a second consumer has taken and returned %d messages", kind, returned)
+		}
+	}
+}
+
+func TestAnOrderedConsumerIsWarnedOfADelayedRetry(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	r.needs43()
+	delayed := amqp.Table{"x-queue-type": "quorum", "x-delayed-retry-type": "failed", "x-delayed-retry-min": 1000}
+	const warning = "the queue has a delayed retry"
+
+	r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), r.queue(amqp.Table{"x-queue-type": "quorum"}))
+	r.subscribe(r.subscriber(rabbit.SubscriberConfig{Concurrency: 4}), r.queue(delayed))
+	if r.log.Count(warning) > 0 {
+		t.Errorf("a warning without a risk for the order:\n%s", r.log)
+	}
+
+	r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), r.queue(delayed))
+	r.says(r.log.String(), warning, `{\"delayed-retry-type\":\"disabled\"}`)
+}
+
 func TestSingleActiveConsumerKeepsTheOrderAtStartAndShutdown(t *testing.T) {
 	t.Parallel()
 	const n = 20

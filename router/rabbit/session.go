@@ -184,11 +184,16 @@ func (ses *session) incoming() <-chan amqp.Delivery {
 	return ses.deliveries
 }
 
+// streamOffset is an argument of a stream's consumers, and a header of its deliveries.
+const streamOffset = "x-stream-offset"
+
 // isStream asks the broker whether the queue is a stream. The header x-stream-offset does not prove it: a message
 // that was forwarded from a stream has it, too.
 //
-// AMQP does not tell the type of a queue. But a stream reports no consumers, although the session is one, and it
-// refuses a consumer without a prefetch limit. The count comes first, because asking for it takes no message.
+// AMQP does not tell the type of a queue. A stream reports no consumers although the session is one, but so does a
+// quorum queue whose leader answers late. So a count of 0 is followed by a consumer that every queue refuses, and that
+// takes no message: a stream because it has no prefetch limit, and other queues because of its offset. The count comes
+// first, because the broker logs a refusal as an error.
 func (s *subscription) isStream(ctx context.Context, ses *session) bool {
 	if ses.noStream {
 		return false
@@ -199,12 +204,15 @@ func (s *subscription) isStream(ctx context.Context, ses *session) bool {
 	err := s.owner.conn.consume.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
 		q, err := ch.QueueDeclarePassive(s.queue, true, false, false, false, nil)
 		if err == nil && q.Consumers == 0 {
-			_, err = ch.Consume(s.queue, "", false, false, false, false, nil)
+			_, err = ch.Consume(s.queue, "", false, false, false, false, amqp.Table{streamOffset: "next"})
 		}
 		return err
 	})
-	ses.noStream = err == nil || isCode(err, amqp.AccessRefused)
-	return isCode(err, amqp.PreconditionFailed)
+
+	refused := isCode(err, amqp.PreconditionFailed)
+	stream := refused && !strings.Contains(err.Error(), "invalid arg '"+streamOffset)
+	ses.noStream = !stream && (err == nil || refused || isCode(err, amqp.AccessRefused))
+	return stream
 }
 
 // cancel ends the consumer, and returns the deliveries that were not taken.

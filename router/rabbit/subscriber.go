@@ -229,6 +229,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	if s.forLetters {
 		sub.hintAtLimit(start)
 	}
+	sub.warnOfDelayedRetry(start)
 	var ses *session
 	var needs *needs
 	err = s.conn.acrossConnections(start, func() (err error) {

@@ -170,7 +170,7 @@ func (s *subscription) consume(ses *session) (lost bool) {
 			if !ok {
 				return true
 			}
-			if _, offset := d.Headers["x-stream-offset"]; offset && s.isStream(ses.until, ses) {
+			if _, offset := d.Headers[streamOffset]; offset && s.isStream(ses.until, ses) {
 				return true // open did not find it out, and will now
 			}
 			s.noteLetter(ses, &d)

@@ -23,5 +23,12 @@ func versionOf(value any) version {
 // majorOf reads 4 from "4.3.6".
 func majorOf(value any) int { return versionOf(value).major }
 
-// keepsCounts reports whether a message keeps its delivery count when it becomes a dead letter, as from 4.3 on.
-func (v version) keepsCounts() bool { return v.major > 4 || v.major == 4 && v.minor >= 3 }
+func (v version) atLeast(major, minor int) bool {
+	return v.major > major || v.major == major && v.minor >= minor
+}
+
+// keepsCounts reports whether a message keeps its delivery count when it becomes a dead letter.
+func (v version) keepsCounts() bool { return v.atLeast(4, 3) }
+
+// hasDelayedRetry reports whether a quorum queue can hold a returned message back.
+func (v version) hasDelayedRetry() bool { return v.atLeast(4, 3) }

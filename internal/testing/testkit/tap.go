@@ -24,6 +24,9 @@ type Tap struct {
 	// NodeDown is how many of the next declarations of queues get the answer that the queue's node is down. Each
 	// declaration lowers it by one, also below zero.
 	NodeDown atomic.Int64
+	// LateLeader makes all declarations of queues report neither messages nor consumers, as a quorum queue does whose
+	// leader answers late.
+	LateLeader atomic.Bool
 
 	failing  atomic.Uint32
 	failures atomic.Int64
@@ -101,7 +104,7 @@ func (tap *Tap) forward(client, broker net.Conn) {
 }
 
 func (tap *Tap) answer(client, broker net.Conn) {
-	const frameHeader, methodFrame, deliver = 7, 1, 60<<16 | 60
+	const frameHeader, methodFrame, deliver, declareOK = 7, 1, 60<<16 | 60, 50<<16 | 11
 
 	copyFrames(client, broker, func(frame []byte) bool {
 		if frame[0] == methodFrame && bytes.Contains(frame, []byte(missingQueue)) {
@@ -111,6 +114,10 @@ func (tap *Tap) answer(client, broker net.Conn) {
 		if body := frame[frameHeader:]; frame[0] == methodFrame && binary.BigEndian.Uint32(body) == deliver {
 			flags := body[4+1+int(body[4])+8] // behind the method, the consumer tag and the delivery tag
 			tap.Redeliveries.Add(int64(flags & 1))
+		}
+		if body := frame[frameHeader:]; frame[0] == methodFrame && binary.BigEndian.Uint32(body) == declareOK && tap.LateLeader.Load() {
+			counts := body[4+1+int(body[4]):] // behind the method and the queue's name
+			clear(counts[:8])
 		}
 		return true
 	})
