@@ -228,6 +228,19 @@ test-oldest test-newest: SERVERS += pgbouncer
 test-oldest test-newest:
 	@$(ON_VERSIONS) $(GO_TEST) -short -count 1 $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
 
+# RabbitMQ 4.3 counts returns differently, and conda-forge does not have it. So this target installs no broker.
+RETURNS := Collect|Paus|Peek|Limit|LettersSurvive|DelayedRetry|AsAStream|FalseCount
+.PHONY: test-returns
+test-returns: ## Run the tests of returns, pauses and collecting on the RabbitMQ 4.3 of SEKALI_RABBITMQ_URL
+test-returns: export GOFLAGS := $(QUICK_BUILD)
+test-returns:
+	@: "$${SEKALI_RABBITMQ_URL:?name a RabbitMQ 4.3}" "$${SEKALI_RABBITMQ_MANAGEMENT_URL:?name its management API}"
+	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS=rabbitmq-server=4.3 SEKALI_SERVICES=required \
+		scripts/services run --instance $@ $(SERVERS) -- $(CHECK_VERSIONS) \
+		bash -c 'go test -run "$(RETURNS)" "$$@" ./router/rabbit ./dlq ./cmd/sekali && \
+			go -C internal/testing/inttest test -tags long "$$@" ./brokers/returns' \
+		$@ -count 1 -vet=off -shuffle=on -parallel 6 -timeout 40m $(TESTFLAGS)
+
 # These servers come from Maven, and the quick tests do without them.
 test-oldest-brokers: export SEKALI_JAR_VERSIONS := kafka=3.6.2 artemis=2.31.2
 test-oldest-brokers: PACKAGES := ./router/kafka ./router/artemis
