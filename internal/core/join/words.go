@@ -1,6 +1,7 @@
 package join
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -58,7 +59,34 @@ func (w *Words) Classify(query string) (v Verdict) {
 	if refused {
 		v.Refused = fmt.Errorf("%s refused, because it would end the claim's transaction: return an error to undo everything, use SAVEPOINT to undo a part", strings.ToUpper(strings.Join(words[:n], " ")))
 	}
+
+	mayMoveSavepoint := v.Undoes || v.Saves || v.Unknown || strings.EqualFold(words[0], "RELEASE")
+	if mayMoveSavepoint && w.movesClaimSavepoint(query) {
+		v.Refused = errClaimSavepoint
+	}
 	return v
+}
+
+// ClaimSavepoint is the savepoint with which a store proves that the transaction still holds its claim. On MySQL it can
+// precede the claim, so a rollback to it would let the handler's later writes commit without a claim.
+const ClaimSavepoint = "sekali_claim"
+
+var errClaimSavepoint = errors.New("refused, because the savepoint " + ClaimSavepoint + " protects the claim: " +
+	"set a SAVEPOINT with another name, or use inbox.Savepoint")
+
+// movesClaimSavepoint reports whether a text sets ClaimSavepoint, releases it, or rolls back to it.
+func (w *Words) movesClaimSavepoint(query string) bool {
+	if !strings.Contains(lower(query), ClaimSavepoint) {
+		return false
+	}
+
+	all := w.tokens(query)
+	for i, t := range all {
+		if t.text == ClaimSavepoint && (all.is(i-1, "savepoint") || all.is(i-1, "release") || all.is(i-1, "to")) {
+			return true
+		}
+	}
+	return false
 }
 
 // matches reports whether words begin with one of the phrases.

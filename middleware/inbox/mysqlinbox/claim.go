@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -77,7 +78,7 @@ func newClaimer(v variables, at sqlstore.Column, c Config) (*claimer, error) {
 }
 
 const (
-	savepoint = "SAVEPOINT sekali_claim"
+	savepoint = "SAVEPOINT " + join.ClaimSavepoint
 	release   = "RELEASE " + savepoint
 )
 

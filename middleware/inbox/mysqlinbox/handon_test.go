@@ -84,6 +84,26 @@ func TestAMessageOnAHandedOnConnectionTakesSixRoundTrips(t *testing.T) {
 	}
 }
 
+// In a chained transaction, the savepoint precedes the claim.
+func TestAHandlerCannotRollBackItsClaim(t *testing.T) {
+	t.Parallel()
+	b := newBusyInbox(t, variant{})
+	exec(t, b.admin, "UPDATE stock SET n = 0")
+
+	for range 2 {
+		b.handOn()
+		out, err := b.Do(t.Context(), claim("order"), func(ctx context.Context) error {
+			return errors.Join(send(ctx, "ROLLBACK TO sekali_claim"), add(ctx, 1))
+		})
+		if out != inbox.Failed {
+			t.Errorf("%s (%v), want a refusal", out, err)
+		}
+	}
+	if n := count(t, b.admin, "SELECT n FROM stock WHERE item = 1"); n != 0 {
+		t.Errorf("%d effects, want none", n)
+	}
+}
+
 func TestTheEndOfAChainedTransactionIsNoticed(t *testing.T) {
 	t.Parallel()
 	b := newBusyInbox(t, variant{})

@@ -42,7 +42,7 @@ func conforms(t *testing.T, driver string, c pginbox.Config) {
 		Database:             func(t *testing.T) inboxtest.Database { return newDatabase(t, driver, c) },
 		FailedStatementDooms: true,
 		Variant:              c.Isolation != sql.LevelDefault,
-		Refused:              []string{"ABORT", "/* x */ COMMIT", "PREPARE TRANSACTION 'x'"},
+		Refused:              []string{"SAVEPOINT sekali_claim", "ABORT", "/* x */ COMMIT", "PREPARE TRANSACTION 'x'"},
 		Unseen:               []string{"; COMMIT"},
 		Leftovers: []string{
 			"SET search_path TO elsewhere", "SET ROLE pg_monitor", "SET client_encoding TO 'LATIN1'",

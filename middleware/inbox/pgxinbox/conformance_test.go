@@ -39,7 +39,7 @@ func conforms(t *testing.T, mode pgx.QueryExecMode, c pgxinbox.Config) {
 		FailedStatementDooms: true,
 		NoSQLTx:              true,
 		Variant:              mode != modes[0] || c.Isolation != "",
-		Refused:              []string{"ABORT", "/* x */ COMMIT", "PREPARE TRANSACTION 'x'", "RESET ALL"},
+		Refused:              []string{"SAVEPOINT sekali_claim", "ABORT", "/* x */ COMMIT", "PREPARE TRANSACTION 'x'", "RESET ALL"},
 		Unseen:               []string{"; COMMIT"},
 		Leftovers: []string{
 			"SET search_path TO elsewhere", "SET ROLE pg_monitor", "SET client_encoding TO 'LATIN1'",

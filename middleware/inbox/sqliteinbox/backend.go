@@ -60,7 +60,7 @@ func backend(q *queue, inMemory bool) *sqlstore.Backend {
 	}
 }
 
-const savepoint = "sekali_claim"
+const savepoint = join.ClaimSavepoint
 
 func claim(ctx context.Context, tx *sql.Tx, t sqlstore.Table, c driver.Claim, wait time.Duration) (i sqlstore.Inserted, err error) {
 	var cs []driver.Claim

@@ -22,7 +22,7 @@ func TestInbox(t *testing.T) {
 	inboxtest.Run(t, inboxtest.Config{
 		Database:  newDatabase,
 		OneWriter: true,
-		Refused:   []string{"/* x */ COMMIT", "BEGIN IMMEDIATE", "END TRANSACTION"},
+		Refused:   []string{"/* x */ COMMIT", "BEGIN IMMEDIATE", "END TRANSACTION", "ROLLBACK TO sekali_claim", "RELEASE 'sekali_claim'"},
 		Undoes: []string{
 			"INSERT OR ROLLBACK INTO taken VALUES (1)",
 			"WITH x(n) AS (SELECT 1) INSERT OR ROLLBACK INTO taken SELECT n FROM x",
