@@ -48,6 +48,7 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 			return nil //nolint:nilerr // this is the orderly end
 		}
 
+		channel := l.channelOf(amqp.Delivery{Acknowledger: ch})
 		if err := ch.Qos(BatchPrefetch, 0, false); err != nil {
 			return fmt.Errorf("set prefetch: %w", err)
 		}
@@ -57,14 +58,20 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 		}
 		a := &answers{to: ch}
 		var handling sync.WaitGroup
-		open := l.until(amqp.Delivery{Acknowledger: ch}) // with Config.Recovery, deliveries would go on
-		for d := range c.receive(open, a) {
+		for d := range c.receive(channel.until, a) {
 			a.take(d.DeliveryTag)
 			p := l.plain(d)
 			p.answers, p.parking, p.spot.consumer = a, &c.parking, c.parking.consumer
 			handling.Go(func() { batcher.Settle(&p.message, l.config.Consumer, p) })
 		}
 		handling.Wait()
+		if channel.hasDied() { // a Close must not disturb a recovery
+			select {
+			case <-channel.gone:
+			case <-ctx.Done():
+				return nil
+			}
+		}
 		if err := ch.Close(); ctx.Err() == nil {
 			return errors.Join(errors.New("the channel was closed"), err)
 		}

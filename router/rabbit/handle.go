@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -150,9 +149,9 @@ func (c HandleConfig) topology() *Topology {
 // cancel the consumer (ch.Cancel), end ctx, wait for the calls to return, close the channel.
 // With x-single-active-consumer, do not cancel: the next consumer would overtake the running calls.
 //
-// Do not set amqp091-go's Config.Recovery on the loop's connection. It sends delivery tags of
-// a dead channel on the new one, where they settle other messages. Handle prevents that for
-// running calls and logs an error, but cannot recognise deliveries that were still buffered.
+// A loop cannot continue on a channel that amqp091-go's Config.Recovery has reopened, because its old delivery tags
+// would settle other messages. Handle leaves the deliveries of such a channel unsettled, and closes it. The loop
+// then ends as it does without Recovery: consume again on a new channel.
 func Handle(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ctx context.Context, d amqp.Delivery) error) (func(amqp.Delivery), error) {
 	l, err := newLoop(ctx, b, c, fn == nil)
 	if err != nil {
@@ -182,7 +181,7 @@ func newLoop(ctx context.Context, b *inbox.Inbox, c HandleConfig, noHandler bool
 	if err != nil {
 		return nil, driver.ConfigErrorf("rabbit.Handle", "%w", err)
 	}
-	l := &loop{ctx: ctx, config: c, letters: c.Letters.ToQueues(), open: make(map[*amqp.Channel]context.Context)}
+	l := &loop{ctx: ctx, config: c, letters: c.Letters.ToQueues(), channels: make(map[*amqp.Channel]*loopChannel)}
 	start, cancel := context.WithTimeout(ctx, c.PublishTimeout)
 	defer cancel()
 	if t := c.topology(); t != nil {
@@ -235,17 +234,17 @@ type loop struct {
 	late    atomic.Int64 // answers on a channel that had died
 	left    sync.Once    // logged that deliveries stay unsettled
 
-	ownAnswers, recovery sync.Once // logged, see ownAnswer and closed
+	ownAnswers sync.Once // logged, see ownAnswer
 
 	cancelled sync.Map // by consumerID, see noteCancels
 
-	mu   sync.Mutex
-	open map[*amqp.Channel]context.Context // see until
+	mu       sync.Mutex
+	channels map[*amqp.Channel]*loopChannel
 }
 
 func (l *loop) plain(d amqp.Delivery) *plain {
-	p := &plain{loop: l, d: d, parking: &l.parked, spot: spot{size: len(d.Body)}}
-	p.message.Context = l.until(d) //nolint:fatcontext // each message has a new one
+	p := &plain{loop: l, d: d, channel: l.channelOf(d), parking: &l.parked, spot: spot{size: len(d.Body)}}
+	p.message.Context = p.channel.until
 	p.message.Set(delivered(p.message.Context, l.letters.VirtualHost(), l.config.Queue, &d))
 	p.message.Delivery.Parker = p
 	p.message.Delivery.Keeper = p
@@ -253,52 +252,12 @@ func (l *loop) plain(d amqp.Delivery) *plain {
 	return p
 }
 
-// until returns a context that ends when the loop shuts down, or when the channel of the
-// delivery is closed.
-func (l *loop) until(d amqp.Delivery) context.Context {
-	ch, ok := d.Acknowledger.(*amqp.Channel)
-	if !ok || l.ctx.Err() != nil {
-		return l.ctx
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	ctx := l.open[ch]
-	if ctx == nil {
-		ctx = whileOpen(l.ctx, ch, func(err *amqp.Error) { l.closed(ch, err) })
-		go l.noteCancels(ch, ch.NotifyCancel(make(chan string, 1)))
-		l.open[ch] = ctx //nolint:fatcontext // one for each channel, until it is closed
-		context.AfterFunc(ctx, func() {
-			l.mu.Lock()
-			defer l.mu.Unlock()
-			delete(l.open, ch)
-		})
-	}
-	return ctx
-}
-
-// closed logs why the broker closed a channel of the loop.
-func (l *loop) closed(ch *amqp.Channel, err *amqp.Error) {
-	text := "the channel of the consume loop was closed; the broker delivers its messages again"
-	if err.Code == amqp.PreconditionFailed && strings.Contains(err.Reason, "delivery tag") {
-		text = "the broker closed the channel, because a delivery was settled twice: consume with autoAck off, and do not call Ack or Nack in the loop; messages that were consumed with autoAck and not handled yet are lost"
-	}
-	l.config.Logger.Error(text, "queue", l.config.Queue, "err", err)
-
-	select {
-	case <-ch.NotifyClose(make(chan *amqp.Error, 1)): //nolint:errcheck // it is closed at once, unless the channel will recover
-	default:
-		l.recovery.Do(func() {
-			l.config.Logger.Error("the loop's connection has amqp091-go's Config.Recovery, whose old deliveries "+
-				"acknowledge other messages: remove it, and consume again on a new channel", "queue", l.config.Queue)
-		})
-	}
-}
-
 // plain is one delivery as package settle sees it.
 type plain struct {
 	*loop
 
 	d       amqp.Delivery
+	channel *loopChannel
 	scan    identity.Scan
 	message letter.Context
 	answers *answers // of HandleBatch; nil: the delivery is settled alone
@@ -438,7 +397,7 @@ func (p *plain) Settle(ack bool) {
 
 func (p *plain) answer(ack bool) error {
 	switch {
-	case errors.Is(context.Cause(p.message.Context), errChannelClosed): // after a recovery, the tag is another delivery's
+	case p.channel.hasDied(): // after a recovery, the tag is another delivery's
 		p.late.Add(1)
 		return amqp.ErrClosed
 	case p.answers != nil:
