@@ -50,7 +50,8 @@ type Retained struct {
 const retention = 30 * 24 * time.Hour
 
 // Retain deletes the old claims of all consumers of the inboxes, but keeps those that letters
-// or held messages need. The claims of a paused consumer do not age, and a retired consumer keeps all.
+// or held messages need. Claims do not age during a pause or an outage of their consumer, see
+// [inbox.Inbox.Purge], and a retired consumer keeps all.
 // It also deletes old letters that are resolved or discarded. Call it once a day.
 // An error at one consumer does not keep it from the others.
 //
@@ -142,13 +143,15 @@ func (l *Letters) purge(
 			return 0, "kept all claims, because only its service can compute the keys of some open letters", nil
 		}
 	}
-	since, err := c.waitingSince(ctx, consumer.Consumer)
-	if err != nil {
-		return 0, "", err
-	}
 	o := inbox.PurgeOptions{Keep: c.Claims, Stay: l.Needs(consumer.Consumer)}
-	if !since.IsZero() {
-		o.Until = since.Add(-c.Claims)
+	if c.Unhandled != nil {
+		oldest, err := c.Unhandled(ctx, consumer.Consumer)
+		if err != nil {
+			return 0, "", fmt.Errorf("find the oldest message that waits: %w", err)
+		}
+		if !oldest.IsZero() {
+			o.Until = oldest.Add(-c.Claims)
+		}
 	}
 	p, err := purge(ctx, consumer.Name, o)
 	if err == nil {
@@ -166,23 +169,12 @@ func keptText(p inbox.Purged) string {
 	if p.Splits > 0 {
 		parts = append(parts, "kept "+advice.Plural(p.Splits, "split claim"))
 	}
+	if !p.OutageSince.IsZero() {
+		parts = append(parts, "counted the retention back from "+p.OutageSince.UTC().Format(time.RFC3339)+
+			", when a pause or an outage began")
+	}
 
 	return strings.Join(parts, ", and ")
-}
-
-// waitingSince returns since when copies may have waited for a consumer, so that its claims have not aged, or zero.
-func (c RetainConfig) waitingSince(ctx context.Context, consumer inbox.Consumer) (since time.Time, err error) {
-	if c.Unhandled != nil {
-		since, err = c.Unhandled(ctx, consumer)
-		if err != nil {
-			return since, fmt.Errorf("find the oldest message that waits: %w", err)
-		}
-	}
-	if consumer.Paused() && (since.IsZero() || consumer.PausedSince.Before(since)) {
-		since = consumer.PausedSince
-	}
-
-	return since, nil
 }
 
 // hasKeyless reports whether the consumer has an open letter without a key.

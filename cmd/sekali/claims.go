@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/claims"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -110,12 +111,17 @@ if the key rule is a func: and an open letter has no key. A split claim stays on
 while an open letter or a held message needs it, or if there is no table of dead
 letters. Interrupt it at any time: the next call continues.
 
+Duplicates wait in the queue during a pause or an outage of the consumer. So it
+counts --keep back from the beginning of that time, until the queue was seen empty
+or the consumer has worked for another --keep. A retired consumer is exempt.
+
 It deletes nothing while the broker (--broker) has uncollected dead letters. If --keep
 is shorter than the default retry window, it asks, and a script needs --yes.`,
 		Example: `  sekali inbox purge orders.stock --keep 30d --why "monthly"`,
 		Args:    exactly("CONSUMER"),
 	}
 	c.Flags().Var((*duration)(&o.Keep), "keep", "younger claims stay (required), as in 30d")
+	c.Flags().BoolVar(&o.IgnoreOutages, "ignore-outages", false, "count --keep back from now; queued duplicates may then run again")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if o.Keep <= 0 {
 			return usagef("--keep is missing: say how old a claim must be, as in --keep 30d")
@@ -132,6 +138,8 @@ is shorter than the default retry window, it asks, and a script needs --yes.`,
 		if err := a.confirmKeep(c.Context(), o.Keep); err != nil {
 			return err
 		}
+		retired, _ := inboxlink.Retired(c.Context(), in.box) // after an error, the purge only retains more
+		o.IgnoreOutages = o.IgnoreOutages || retired.Has(consumer.Name)
 		l, err := a.letters(c.Context())
 		switch {
 		case err == nil:
@@ -220,6 +228,10 @@ func (a *app) purge(ctx context.Context, in openInbox, consumer inbox.Consumer, 
 		if got.Splits > 0 {
 			a.out.Linef("Kept %s; see their dead letters: %s",
 				plural(got.Splits, "split claim"), advice.DLQList.Flag("--verdict", "split"))
+		}
+		if !got.OutageSince.IsZero() {
+			a.out.Linef("Counted --keep back from %s, when a pause or an outage began. "+
+				"If no duplicates can be queued, add --ignore-outages.", report.Time(got.OutageSince))
 		}
 		a.out.Linef("Horizon: %s. A missing claim of older work proves nothing from now on.", report.Time(got.Horizon))
 	})

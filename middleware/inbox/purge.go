@@ -30,6 +30,9 @@ type PurgeOptions struct {
 	// Until limits the cut-off further: claims from then on stay, whatever Keep says.
 	// Defaults to no limit.
 	Until time.Time
+	// IgnoreOutages counts Keep back from now, even if duplicates may be queued since a pause
+	// or an outage of the consumer. Set it for a consumer that will never run again. Defaults to false.
+	IgnoreOutages bool
 	// Batch is how many claims one step reads, old or not, and at most deletes.
 	// Defaults to 1000 if Pause is positive, and otherwise to steps that adapt to the
 	// database's load, which is much faster.
@@ -68,6 +71,8 @@ type Purged struct {
 	Splits int64 `json:"splits"`
 	// Cutoff before which claims were deleted, by the database's clock.
 	Cutoff time.Time `json:"cutoff"`
+	// OutageSince is the beginning of a pause or outage from which Keep was counted back, or zero.
+	OutageSince time.Time `json:"outage_since,omitzero"`
 	// Horizon of the consumer. It moves to the cut-off with the first claim that is
 	// deleted.
 	Horizon time.Time `json:"horizon,omitzero"`
@@ -83,6 +88,10 @@ type Purged struct {
 // is Busy. Claims stay while an ordered consumer holds a message with their key.
 // The stored responses of an HTTP endpoint are deleted after their claims. On PostgreSQL, a claim that UPDATE or
 // VACUUM FULL moves during the scan may stay until the next purge.
+//
+// Duplicates wait in the queue while a consumer is paused, and while it has no working instance for more than an hour.
+// So Purge counts Keep back from the beginning of such a time, until the queue was seen empty or the consumer has worked
+// for another Keep.
 //
 // A copy of a message whose claim was deleted runs again. The horizon says so: before
 // it, the absence of a claim proves nothing.
@@ -118,14 +127,15 @@ func (b *Inbox) purge(ctx context.Context, consumer string, o PurgeOptions, shar
 		if !o.Until.IsZero() && o.Until.Before(cutoff) {
 			cutoff = o.Until
 		}
-		r := &purge{b: b, o: o, step: driver.PurgeStep{Consumer: consumer, Purger: rand.Text(), Lease: purgeLease + max(o.Pause, 0), Cutoff: cutoff.Truncate(clockUnit)}}
+		r := &purge{b: b, o: o, step: driver.PurgeStep{Consumer: consumer, Purger: rand.Text(), Lease: purgeLease + max(o.Pause, 0), Cutoff: cutoff}}
 		if joined {
 			r.survey = shared
 		}
-		r.done.Cutoff = r.step.Cutoff
-		if err := r.findHolders(ctx); err != nil {
+		if err := r.findWaiting(ctx, now); err != nil {
 			return err
 		}
+		r.step.Cutoff = r.step.Cutoff.Truncate(clockUnit)
+		r.done.Cutoff = r.step.Cutoff
 		if o.Note != (Note{}) {
 			r.step.Actions = []Action{o.Note.action("purge", consumer, fmt.Sprintf("older than %s: cut-off %s", o.Keep, r.step.Cutoff.UTC().Format(time.RFC3339)))}
 		}
@@ -258,19 +268,28 @@ func (p *purge) mustStay(ctx context.Context, old []Claim) ([]bool, error) {
 	return stay, nil
 }
 
-// findHolders sets names, and warns about a pause, during which the queue holds messages.
-func (p *purge) findHolders(ctx context.Context) error {
-	if _, ok := p.b.store.(driver.HeldStore); !ok {
+// findWaiting prepares the run for messages that have yet to run. It sets names for those that are held, and moves the
+// cut-off back for those that are queued since a pause or an outage.
+func (p *purge) findWaiting(ctx context.Context, now time.Time) error {
+	row, _, err := p.b.store.Consumer(ctx, p.step.Consumer)
+	if err != nil {
+		return err
+	}
+	if _, ok := p.b.store.(driver.HeldStore); ok {
+		p.names = append([]string{p.step.Consumer}, row.FormerNames...)
+	}
+
+	keepsNone := p.o.Keep == time.Nanosecond // the rebuild of a projection deletes all claims on purpose
+	if p.o.IgnoreOutages || keepsNone {
 		return nil
 	}
 
-	row, _, err := p.b.Consumer(ctx, p.step.Consumer)
-	p.names = append([]string{p.step.Consumer}, row.FormerNames...)
-	keepsAny := p.o.Keep > time.Nanosecond // the rebuild of a projection deletes all claims on purpose
-	if row.Paused() && keepsAny && p.step.Cutoff.After(row.PausedSince.Add(-p.o.Keep)) && !p.o.DryRun {
-		p.b.config.Logger.WarnContext(ctx, "the consumer is paused, so copies in its queue may need the claims that this "+
-			"purge deletes: add the length of the pause to the retention", "consumer", row.Name, "paused_since", row.PausedSince)
+	since, err := p.b.outageSince(ctx, row, now, p.o.Keep)
+	if cutoff := since.Add(-p.o.Keep); !since.IsZero() && cutoff.Before(p.step.Cutoff) {
+		p.step.Cutoff = cutoff
+		p.done.OutageSince = since
 	}
+
 	return err
 }
 

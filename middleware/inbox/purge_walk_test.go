@@ -19,6 +19,10 @@ type loadedStore struct {
 
 func (*loadedStore) Clock(context.Context) (time.Time, error) { return time.Now(), nil }
 
+func (*loadedStore) Consumer(_ context.Context, name string) (driver.Consumer, bool, error) {
+	return driver.Consumer{Name: name}, true, nil
+}
+
 func (*loadedStore) PurgeStep(context.Context, driver.PurgeStep) (driver.PurgeResult, error) {
 	return driver.PurgeResult{}, nil
 }

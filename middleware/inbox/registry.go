@@ -266,6 +266,8 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 			"err", err)
 		return
 	}
+	b.reporter.resume()
+
 	was := errors.Is(e.err, ErrPaused)
 	e.mode, e.err, e.readAt = row.Mode, pausedError(row), time.Now()
 	switch {

@@ -28,12 +28,14 @@ type Tally struct {
 	mu       sync.Mutex
 	counts   Counts
 	errors   []Failure
+	handled  bool // see Activity
 }
 
 // Count adds counts.
 func (t *Tally) Count(c Counts) {
 	t.mu.Lock()
 	t.counts.Add(c)
+	t.handled = t.handled || c.Processed > 0 || c.Duplicate > 0
 	t.mu.Unlock()
 
 	if t.recorder.asleep.Load() { // a handler has outlasted the shutdown

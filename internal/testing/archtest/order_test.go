@@ -16,7 +16,7 @@ var messagePath = [][]string{
 	{"internal/secret", "internal/gauges"},
 	in("internal/base", "jitter", "linger", "shell", "stall", "textfile", "times"),
 	in("internal/base", "advice", "backoff"),
-	in("internal/storage/format", "callanswer", "errorkind", "errortext", "redriverow", "registryrow", "relaylease"),
+	in("internal/storage/format", "callanswer", "errorkind", "errortext", "outage", "redriverow", "registryrow", "relaylease"),
 	in("internal/core/message", "copyid", "encodetrace", "inbound"),
 
 	// The interfaces of stores and brokers, and storage.

@@ -1,0 +1,3 @@
+-- When an instance of the consumer last worked, and the earlier times without one, as a JSON array.
+ALTER TABLE sekali_consumers ADD COLUMN worked_at INTEGER;
+ALTER TABLE sekali_consumers ADD COLUMN outages TEXT;
