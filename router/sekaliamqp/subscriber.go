@@ -85,9 +85,10 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 
 	queue := c.Topics.Queue(topic)
 	subscribed := hosted.Queue{
-		ID: s.conn.Address() + " " + queue, Window: c.Concurrency, Ready: s.conn.Ready, Stop: stop,
-		Count:   func(ctx context.Context) (broker.Count, error) { return s.count(ctx, queue) },
-		Requeue: func(ctx context.Context, d *letter.Delivery) error { return s.requeue(ctx, queue, d) },
+		ID: s.conn.Address() + " " + queue, Name: queue, Window: c.Concurrency, Ready: s.conn.Ready, Stop: stop,
+		Count:      func(ctx context.Context) (broker.Count, error) { return s.count(ctx, queue) },
+		CountOther: s.count,
+		Requeue:    func(ctx context.Context, d *letter.Delivery) error { return s.requeue(ctx, queue, d) },
 	}
 	if call != nil {
 		call.Add(subscribed)

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -26,9 +27,9 @@ func (a *App) reportStranded(ctx context.Context) {
 	limited, cancel := context.WithTimeout(ctx, inbox.ReportEvery) // a rename may have locked the registry
 	defer cancel()
 
-	err := errors.Join(a.reportRemovedHandlers(limited), a.reportFormerTopics(limited))
+	err := errors.Join(a.reportRemovedHandlers(limited), a.reportFormerTopics(limited), a.reportFormerSources(limited))
 	if err != nil && ctx.Err() == nil {
-		a.config.Logger.WarnContext(ctx, "the start cannot check for renamed topics or removed handlers", "err", err)
+		a.config.Logger.WarnContext(ctx, "the start cannot check for renamed topics, changed queues or removed handlers", "err", err)
 	}
 }
 
@@ -40,10 +41,8 @@ func (a *App) reportFormerTopics(ctx context.Context) error {
 	}
 
 	current := make(map[string][]string)
-	for _, r := range a.routes {
-		if c := a.transport.Host.Consumer(r.Topic); c != nil {
-			current[c.Name] = c.Topics()
-		}
+	for _, c := range a.hostedConsumers() {
+		current[c.Name] = c.Topics()
 	}
 	former, err := store.SwapTopics(ctx, current)
 
@@ -56,12 +55,27 @@ func (a *App) reportFormerTopics(ctx context.Context) error {
 		}
 	}
 	for _, text := range slices.Sorted(maps.Keys(consumersByText)) {
-		consumers := consumersByText[text]
-		a.config.Logger.WarnContext(ctx, text, "consumers", consumers)
-		inboxlink.Of(a.inbox).History.Notify(history.Notice{Consumer: onlyOr(consumers, ""), Text: text})
+		a.warnOperators(ctx, text, consumersByText[text])
 	}
 
 	return err
+}
+
+// hostedConsumers returns the consumers of the application's router.
+func (a *App) hostedConsumers() (all []*mill.Consumer) {
+	for _, r := range a.routes {
+		if c := a.transport.Host.Consumer(r.Topic); c != nil {
+			all = append(all, c)
+		}
+	}
+
+	return all
+}
+
+// warnOperators logs a risk, and shows it in sekali status.
+func (a *App) warnOperators(ctx context.Context, text string, consumers []string) {
+	a.config.Logger.WarnContext(ctx, text, "consumers", consumers)
+	inboxlink.Of(a.inbox).History.Notify(history.Notice{Consumer: onlyOr(consumers, ""), Text: text})
 }
 
 func formerTopicAdvice(topic, successor string) string {

@@ -29,6 +29,10 @@ type Settings struct {
 type Queue struct {
 	// ID is equal for the subscriptions of one queue.
 	ID string
+	// Name is the queue's name in its broker.
+	Name string
+	// CountOther counts another queue of that broker.
+	CountOther func(ctx context.Context, queue string) (broker.Count, error)
 	// Window is the most messages that the subscription leaves unsettled.
 	Window int
 	// Requeue publishes a delivery of Settings.Unreadable to the queue again, if the marshaler can read it by now.

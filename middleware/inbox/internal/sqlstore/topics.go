@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 
@@ -13,50 +14,68 @@ import (
 
 var _ sqldb.TopicStore = (*Admin)(nil)
 
-const topicsColumn = "topics"
+// These columns of the registry hold JSON arrays.
+const (
+	topicsColumn  = "topics"
+	sourcesColumn = "sources"
+)
+
+var errNoListColumn = errors.New("the column is not migrated")
 
 // SwapTopics implements sqldb.TopicStore. It writes only the rows that change.
 func (a *Admin) SwapTopics(ctx context.Context, topics map[string][]string) (map[string][]string, error) {
-	former, err := a.readTopics(ctx)
+	former, err := readLists[string](ctx, a, topicsColumn)
+	if errors.Is(err, errNoListColumn) {
+		return nil, sqldb.ErrNoTopics
+	}
 	if err != nil {
 		return nil, err
 	}
 
-	changed := slices.DeleteFunc(slices.Sorted(maps.Keys(topics)), func(consumer string) bool {
-		return slices.Equal(topics[consumer], former[consumer])
-	})
-	if len(changed) == 0 {
-		return former, nil
-	}
+	changed := maps.Clone(topics)
+	maps.DeleteFunc(changed, func(consumer string, list []string) bool { return slices.Equal(list, former[consumer]) })
 
-	return former, a.writeContended(ctx, "record the consumers' topics", func(ctx context.Context, tx *sql.Tx) error {
-		for _, consumer := range changed {
-			if err := a.setTopics(ctx, tx, consumer, topics[consumer]); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	return former, writeLists(ctx, a, topicsColumn, changed)
 }
 
-func (a *Admin) readTopics(ctx context.Context) (map[string][]string, error) {
-	all := make(map[string][]string)
-	err := a.read(ctx, "read the consumers' topics", func(ctx context.Context, tx *sql.Tx) error {
-		if lacks, err := a.lacksColumn(ctx, tx, topicsColumn); lacks || err != nil {
-			return cmp.Or(err, sqldb.ErrNoTopics)
+// Sources implements sqldb.TopicStore.
+func (a *Admin) Sources(ctx context.Context) (map[string][]sqldb.Source, error) {
+	all, err := readLists[sqldb.Source](ctx, a, sourcesColumn)
+	if errors.Is(err, errNoListColumn) { // Open has warned
+		return nil, nil
+	}
+
+	return all, err
+}
+
+// SetSources implements sqldb.TopicStore.
+func (a *Admin) SetSources(ctx context.Context, sources map[string][]sqldb.Source) error {
+	if err := writeLists(ctx, a, sourcesColumn, sources); !errors.Is(err, errNoListColumn) {
+		return err
+	}
+
+	return nil
+}
+
+// readLists returns a column by consumer.
+func readLists[T any](ctx context.Context, a *Admin, column string) (map[string][]T, error) {
+	all := make(map[string][]T)
+	err := a.read(ctx, "read the consumers' "+column, func(ctx context.Context, tx *sql.Tx) error {
+		if lacks, err := a.lacksColumn(ctx, tx, column); lacks || err != nil {
+			return cmp.Or(err, errNoListColumn)
 		}
 
-		statement := "SELECT " + a.d.Text("name") + ", " + a.d.Text(topicsColumn) + " FROM " + a.t.Consumers +
-			" WHERE " + topicsColumn + " IS NOT NULL"
+		statement := "SELECT " + a.d.Text("name") + ", " + a.d.Text(column) + " FROM " + a.t.Consumers +
+			" WHERE " + column + " IS NOT NULL"
 		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
 			var consumer, text string
 			if err := rows.Scan(&consumer, &text); err != nil {
 				return err
 			}
 
-			var topics []string
-			err := json.Unmarshal([]byte(text), &topics)
-			all[consumer] = topics
+			var list []T
+			err := json.Unmarshal([]byte(text), &list)
+			all[consumer] = list
 			return err
 		})
 	})
@@ -64,14 +83,30 @@ func (a *Admin) readTopics(ctx context.Context) (map[string][]string, error) {
 	return all, err
 }
 
-func (a *Admin) setTopics(ctx context.Context, tx *sql.Tx, consumer string, topics []string) error {
-	text, err := json.Marshal(topics)
-	if err != nil {
-		return err
+// writeLists sets a column for each consumer in lists.
+func writeLists[T any](ctx context.Context, a *Admin, column string, lists map[string][]T) error {
+	if len(lists) == 0 {
+		return nil
 	}
 
-	_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
-		return "UPDATE " + a.t.Consumers + " SET " + topicsColumn + " = " + b.Text(string(text)) + " WHERE name = " + b.Text(consumer)
+	return a.writeContended(ctx, "record the consumers' "+column, func(ctx context.Context, tx *sql.Tx) error {
+		if lacks, err := a.lacksColumn(ctx, tx, column); lacks || err != nil {
+			return cmp.Or(err, errNoListColumn)
+		}
+
+		for _, consumer := range slices.Sorted(maps.Keys(lists)) {
+			text, err := json.Marshal(lists[consumer])
+			if err != nil {
+				return err
+			}
+
+			_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
+				return "UPDATE " + a.t.Consumers + " SET " + column + " = " + b.Text(string(text)) + " WHERE name = " + b.Text(consumer)
+			})
+			if err != nil {
+				return err
+			}
+		}
+		return nil
 	})
-	return err
 }

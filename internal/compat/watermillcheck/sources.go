@@ -1,0 +1,24 @@
+package watermillcheck
+
+import (
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// SourcesOf returns the names of the RabbitMQ queues and of the consumer groups through which a subscriber reads a
+// topic. Both are empty for an unknown Pub/Sub. Neither contains a server's address.
+func SourcesOf(subscriber message.Subscriber, topic string) (queues, groups []string) {
+	for _, l := range layersOf(subscriber) {
+		switch kindOf(l.value) {
+		case "amqp.Subscriber", ownSubscriber:
+			if name := queueName(at(l.value, "config", "Queue", "GenerateName"), topic); name != "" {
+				queues = append(queues, name)
+			}
+		case "kafka.Subscriber", "redisstream.Subscriber", "sql.Subscriber":
+			if group := at(l.value, "config", "ConsumerGroup"); group.IsValid() { // "" is a group of watermill-sql
+				groups = append(groups, text(group))
+			}
+		}
+	}
+
+	return queues, groups
+}
