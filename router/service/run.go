@@ -77,6 +77,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	case <-ctx.Done():
 	case queues := <-subscribed: // the queues exist now
 		a.reportStranded(ctx)
+		a.reportStandbyRetries(ctx)
 		group.Go(func() error { a.retain(ctx); return nil })
 		group.Go(func() error { a.openLanes(ctx); return nil })
 		if !a.transport.NoRedrives {
