@@ -19,7 +19,9 @@ import (
 func TestTheConsumerGroupsOfStockSubscribersAreFound(t *testing.T) {
 	t.Parallel()
 	const unused = "127.0.0.1:0"
-	onKafka, err := kafka.NewSubscriber(kafka.SubscriberConfig{Brokers: []string{unused}, ConsumerGroup: "billing"}, nil)
+	onKafka, err := kafka.NewSubscriber(kafka.SubscriberConfig{
+		Brokers: []string{unused}, ConsumerGroup: "billing", Unmarshaler: kafka.DefaultMarshaler{},
+	}, nil)
 	testkit.Must(t, err)
 	client := redis.NewClient(&redis.Options{Addr: unused})
 	defer client.Close()
