@@ -26,6 +26,7 @@ type Recorder struct {
 	jobs     sync.Map    // *Job by jobID
 	asleep   atomic.Bool // the timer is stopped
 	timer    *time.Timer
+	release  atomic.Pointer[Release]
 
 	mu      sync.Mutex
 	watches map[any]func() []Stall
@@ -123,7 +124,8 @@ func (r *Recorder) Flush(ctx context.Context) {
 	switch {
 	case errors.Is(err, ErrDenied) && !r.warned: // Open has logged missing tables
 		r.warned = true
-		r.log.WarnContext(ctx, "operators cannot see the rates, errors and stalls of this process", "err", err)
+		r.log.WarnContext(ctx, "operators cannot see the rates, errors and stalls of this process, and in a rolling "+
+			"deploy its messages do not wait for the new release", "err", err)
 	case err != nil:
 		r.log.DebugContext(ctx, "the history was not written", "err", err)
 	}
@@ -179,6 +181,7 @@ func (r *Recorder) instanceRow(skew time.Duration) InstanceRow {
 	instance.Ended = !running
 	instance.Stalls, _ = json.Marshal(stalls) //nolint:errchkjson // it has only texts and times of today
 	instance.Notices = r.encodeNotices()
+	instance.Release = r.release.Load()
 
 	return instance
 }

@@ -15,7 +15,7 @@ const (
 	Every = 10 * time.Second
 	// SilentAfter is how long after its last heartbeat a process counts as gone.
 	SilentAfter = 3 * Every
-	// CrashWindow is how long the row of an instance stays that has ended without a shutdown.
+	// CrashWindow is how long the row of an instance stays after its last write. It shows a crash, and a rollback.
 	CrashWindow = 15 * time.Minute
 )
 
@@ -45,6 +45,7 @@ type InstanceRow struct {
 	Ended                bool
 	Stalls               []byte
 	Notices              []byte    // nil without any, and in a table without their column
+	Release              *Release  // nil without one; only written, and only to a table with its columns
 	Seen                 time.Time // ignored as input
 }
 

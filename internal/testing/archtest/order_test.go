@@ -33,7 +33,7 @@ var messagePath = [][]string{
 	// Whole messages, and the rows that store them.
 	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
 	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
-	in("internal/storage", "environment", "offsets"),
+	in("internal/storage", "environment", "offsets", "releases"),
 	{"internal/storage/queued"},
 	in("internal/storage", "format/numbering", "recovery"),
 

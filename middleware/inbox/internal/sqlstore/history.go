@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
@@ -70,16 +71,33 @@ func (a *Admin) UpdateHistory(ctx context.Context, consumers []string, edit func
 		if err := a.putHistory(ctx, tx, rows, "buckets", "errors", "seen"); err != nil {
 			return err
 		}
-		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
-			values := fmt.Sprintf("(%s, %s, %s, %t, %s, %s)", b.Text(in.ID), b.Text(in.Service), b.Text(in.Process), in.Ended,
-				b.Text(string(in.Stalls)), a.d.TimeOf(a.d.Now()))
-			return a.upsert(a.t.Instances, "id", "service, process, ended, stalls, seen", values, "ended", "stalls", "seen")
-		})
-		if err != nil || in.Notices == nil {
+		if err := a.putInstance(ctx, tx, in); err != nil || in.Notices == nil {
 			return err
 		}
 		return a.putNotices(ctx, tx, in)
 	}))
+}
+
+func (a *Admin) putInstance(ctx context.Context, tx *sql.Tx, in history.InstanceRow) (err error) {
+	withRelease := false
+	if in.Release != nil {
+		if withRelease, err = a.hasReleases(ctx, tx); err != nil {
+			return err
+		}
+	}
+
+	_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
+		updated := []string{"ended", "stalls", "seen"}
+		values := fmt.Sprintf("%s, %s, %s, %t, %s, %s", b.Text(in.ID), b.Text(in.Service), b.Text(in.Process), in.Ended,
+			b.Text(string(in.Stalls)), a.d.TimeOf(a.d.Now()))
+		if withRelease {
+			updated = append(updated, "release_digest", "release_handlers")
+			values += ", " + b.Text(in.Release.Digest) + ", " + b.Text(string(in.Release.Handlers))
+		}
+
+		return a.upsert(a.t.Instances, "id", "service, process, "+strings.Join(updated, ", "), "("+values+")", updated...)
+	})
+	return err
 }
 
 // noticesColumn is missing until the tables are migrated. Notices are then only in the log.
@@ -172,8 +190,7 @@ func (a *Admin) SweepHistory(ctx context.Context, service string) error {
 
 		_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "DELETE FROM " + a.t.Instances + " WHERE " + a.silentFor(b, processAge) +
-				" OR service = " + b.Text(service) + " AND (ended AND " + a.silentFor(b, history.SilentAfter) +
-				" OR " + a.silentFor(b, history.CrashWindow) + ")"
+				" OR service = " + b.Text(service) + " AND " + a.silentFor(b, history.CrashWindow)
 		})
 		return err
 	}))

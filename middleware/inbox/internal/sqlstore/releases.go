@@ -1,0 +1,60 @@
+package sqlstore
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+var _ history.ReleaseStore = (*Admin)(nil)
+
+// hasReleases reports whether the tables are migrated. It looks for the later of the two columns.
+func (a *Admin) hasReleases(ctx context.Context, tx *sql.Tx) (bool, error) {
+	presence, err := a.d.Find(ctx, tx, a.t.Schema, InstanceTable, "release_handlers")
+	return presence != sqldb.Missing && err == nil, err
+}
+
+// Releases implements history.ReleaseStore. It returns one row for each release, however many instances that has.
+func (a *Admin) Releases(ctx context.Context, service, except string) (all []history.SeenRelease, err error) {
+	b := a.d.Bind()
+	silent := a.d.Now() + " - " + a.d.Time("seen")
+	const digest = "coalesce(release_digest, '')"
+	statement := "SELECT " + a.d.Text(digest) + ", " + a.d.Text("max(release_handlers)") +
+		", min(" + silent + "), min(CASE WHEN NOT ended THEN " + silent + " END) FROM " + a.t.Instances +
+		" WHERE service = " + b.Text(service) + " AND " + digest + " <> " + b.Text(except) +
+		" AND NOT " + a.silentFor(b, history.CrashWindow) + " GROUP BY release_digest"
+
+	err = a.read(ctx, "read the releases of the service", func(ctx context.Context, tx *sql.Tx) error {
+		if has, err := a.hasReleases(ctx, tx); !has {
+			return cmp.Or(err, errNoHistory)
+		}
+
+		return Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error {
+			release, err := scanRelease(rows)
+			all = append(all, release)
+			return err
+		})
+	})
+	if sqldb.IsDenied(err) {
+		return nil, fmt.Errorf("%w (%w)", history.ErrDenied, err)
+	}
+
+	return all, err
+}
+
+func scanRelease(rows *sql.Rows) (history.SeenRelease, error) {
+	var release history.SeenRelease
+	var silent, unendedSilent sql.NullInt64
+	err := rows.Scan(&release.Digest, &release.Handlers, &silent, &unendedSilent)
+
+	release.Silent = time.Duration(silent.Int64) * time.Microsecond
+	release.Unended = unendedSilent.Valid
+	release.UnendedSilent = time.Duration(unendedSilent.Int64) * time.Microsecond
+
+	return release, err
+}
