@@ -195,6 +195,7 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	}
 	settle.CountCrashes(stack, r.ledger)
 	settle.UseFingerprinter(stack, r.fingerprinter(queue))
+	settle.UseDispatcher(stack, r.plan.Dispatchers[queue])
 	if slices.Contains(r.plan.Processors, queue) {
 		settle.UseProcessor(stack, settle.Processor{Calls: box != r.inbox})
 	}

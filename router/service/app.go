@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -48,6 +49,9 @@ type App struct {
 	// transport is as its opener returned it. Use broker and config.Router in place of its Broker and Router.
 	transport assembly.Transport
 
+	releases *releases.Registry
+	declared map[string]*declaredTypes // by consumer
+
 	routes    []route
 	endpoints []string // consumers of Idempotent
 	once      onceConsumers
@@ -74,7 +78,7 @@ func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (
 }
 
 func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App, error) {
-	a := &App{config: c.withDefaults(), pool: db.Pool}
+	a := &App{config: c.withDefaults(), pool: db.Pool, declared: make(map[string]*declaredTypes)}
 	a.once.first = make(chan struct{}, 1)
 	if db.OwnsPool {
 		a.closers = append(a.closers, db.Pool)
@@ -139,11 +143,13 @@ func (a *App) DB() *sql.DB { return a.db }
 //
 // Inside a handler or another InTx, it is a savepoint, see [inbox.Inbox.InTx]. So one use case serves handlers and jobs.
 func (a *App) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
+	a.registerRelease(ctx)
 	return a.inbox.InTx(ctx, fn)
 }
 
 // InTxAt is InTx at an isolation level, see [inbox.Inbox.InTxAt].
 func (a *App) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
+	a.registerRelease(ctx)
 	return a.inbox.InTxAt(ctx, level, fn)
 }
 

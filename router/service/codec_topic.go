@@ -126,8 +126,20 @@ func (t Topic[T]) read(msg *message.Message) (v T, warning string, err error) {
 		err = notText
 	}
 	if err != nil {
-		return v, "", inbox.Permanent(fmt.Errorf("decode the body as %s: %w", reflect.TypeFor[T](), err))
+		return v, "", inbox.Permanent(&decodeError{into: reflect.TypeFor[T](), cause: err})
 	}
 
 	return v, warning, nil
 }
+
+// decodeError means that a body does not fit the Go type of its topic.
+type decodeError struct {
+	into  reflect.Type
+	cause error
+}
+
+func (e *decodeError) Error() string {
+	return fmt.Sprintf("decode the body as %s: %v", e.into, e.cause)
+}
+
+func (e *decodeError) Unwrap() error { return e.cause }

@@ -27,7 +27,7 @@ func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
 	defer cancel()
 
 	c.Logger = cmp.Or(c.Logger, a.config.Logger)
-	c.Admit = a.unlessRecovering(c.Admit)
+	c.Admit = a.beforeRequest(c.Admit)
 	middleware, err := a.addEndpoint(ctx, c)
 	if err == nil {
 		return middleware
@@ -42,9 +42,11 @@ func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
 	}
 }
 
-// unlessRecovering extends admit, which may be nil. Until a replay is done, a handler would see the backup's data.
-func (a *App) unlessRecovering(admit func(context.Context) error) func(context.Context) error {
+// beforeRequest extends admit, which may be nil. It refuses requests until a replay is done, because a handler would see
+// the backup's data.
+func (a *App) beforeRequest(admit func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error {
+		a.registerRelease(ctx)
 		if err := a.link.Check(ctx); err != nil || admit == nil {
 			return err
 		}

@@ -30,8 +30,9 @@ type Options struct {
 	// Middleware runs inside that of the Config. [Chain] joins several. Defaults to none.
 	Middleware Middleware
 	// IgnoreOtherTypes acknowledges a message whose type has no handler. A message without a type is never ignored.
-	// Deploy a new handler before its producer. Other readers of the queue lose an ignored message, so a shared queue
-	// needs a Selector. Defaults to false: it becomes a dead letter.
+	// In a rolling deploy, the message waits for a release that has its handler. Deploy that before a producer in another
+	// program. Other readers of the queue lose an ignored message, so a shared queue needs a Selector. Defaults to
+	// false: it becomes a dead letter.
 	IgnoreOtherTypes bool
 	// MaxAttempts before a message becomes a dead letter. Defaults to 12.
 	MaxAttempts int
@@ -209,6 +210,7 @@ func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, r
 	h.Run = run
 	h.fingerprint = o.Fingerprint
 	h.empty = topic.isEmpty()
+	h.shape = topic.shape()
 	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)
 
 	var keyErr error
@@ -266,6 +268,8 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 	if err := r.queue.add(h, o); err != nil {
 		return err
 	}
+
+	a.releases.Set(a.broker.Queue(r.Topic), r.queue.handlersOfRelease())
 
 	r.Handlers = append(r.Handlers, &h.Handler)
 	r.Config.Tombstones = r.queue.tombstones != nil

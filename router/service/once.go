@@ -52,6 +52,8 @@ func (a *App) Once(ctx context.Context, name, key string, fn func(ctx context.Co
 		return false, err
 	}
 
+	a.registerRelease(ctx)
+
 	return a.commitOnce(ctx, claim, fn)
 }
 

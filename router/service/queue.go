@@ -29,6 +29,10 @@ type queue struct {
 	propagate  []string
 	fallback   func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
 
+	// Only the consumers of a Watermill router have these two.
+	watermillTopics []string
+	declared        *declaredTypes // may be nil
+
 	logger       *slog.Logger
 	ignored      sync.Map // the types that the log has
 	ignoredTypes atomic.Int32
@@ -40,6 +44,7 @@ type handler struct {
 
 	optional bool       // only Topic.Metadata declares the Type, so a message need not have it
 	empty    bool       // its value has no data, as struct{}
+	shape    string     // see shapeDigest
 	typeFrom inbox.Key  // nil for the default
 	envelope typeReader // nil unless the codec has the type
 
@@ -154,12 +159,24 @@ func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 // typePlaces says where each broker has the type of a message, unless Topic.TypeFrom is set.
 const typePlaces = "the property type (RabbitMQ), JMSType (JMS) or the header " + rabbit.MetadataType + " (other brokers)"
 
-// handlerOf is handlerFor for a type that was read already.
-func (q *queue) handlerOf(kind string) (*handler, error) {
+// find returns the handler of a type, or nil.
+func (q *queue) find(kind string) *handler {
 	for _, h := range q.handlers {
 		if !q.typed() || h.Type == kind || kind == "" && h.optional && len(q.handlers) == 1 {
-			return h, nil
+			return h
 		}
+	}
+
+	return nil
+}
+
+// ignores reports whether a type without a handler is acknowledged.
+func (q *queue) ignores(kind string) bool { return kind != "" && q.options.IgnoreOtherTypes }
+
+// handlerOf is handlerFor for a type that was read already.
+func (q *queue) handlerOf(kind string) (*handler, error) {
+	if h := q.find(kind); h != nil {
+		return h, nil
 	}
 
 	switch {
@@ -167,7 +184,7 @@ func (q *queue) handlerOf(kind string) (*handler, error) {
 		return nil, inbox.Permanent(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
 			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
 			cmp.Or(ruleText(q.handlers[0].typeFrom), typePlaces), q.topic, q.kinds()))
-	case q.options.IgnoreOtherTypes:
+	case q.ignores(kind):
 		q.noteIgnored(kind)
 		return nil, inbox.Skip
 	}

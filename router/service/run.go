@@ -54,6 +54,8 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		}
 	}
 
+	a.registerRelease(ctx)
+
 	subscribed := make(chan string, 1)
 	*startup.PlanOf(r) = startup.Plan{
 		Patience:         l.patience,
@@ -61,6 +63,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		Direct:           true, // users cannot reach Watermill's router; their middleware runs inside the claim
 		GuardedHandlers:  a.hostsRouter(),
 		Processors:       a.processorQueues(),
+		Dispatchers:      a.dispatchers(),
 		SimulatedCrashes: a.transport.NoCrashCount,
 		InProcess:        a.transport.RelayDelivers,
 	}

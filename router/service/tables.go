@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
@@ -47,6 +48,8 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	if a.inbox, err = db.Open(ctx, c); err != nil {
 		return err
 	}
+
+	a.releases = releases.New(inboxlink.Of(a.inbox).History, a.isDatabaseDown)
 
 	if a.db, err = a.inbox.DB(a.config.DB); err != nil {
 		a.db = sql.OpenDB(unusable{err}) // a service on native pgx does not need it

@@ -116,6 +116,12 @@ func (a *App) startHost(ctx context.Context, l *lifetime) error {
 		}
 	}
 
+	for _, name := range slices.Sorted(maps.Keys(a.declared)) {
+		if a.transport.Host.Consumer(name) == nil {
+			errs = append(errs, fmt.Errorf("DeclareTypes names %q, but the router's handlers are %q: correct the name", name, names))
+		}
+	}
+
 	return errors.Join(errs...)
 }
 
@@ -150,6 +156,9 @@ func (a *App) addConsumer(c *mill.Consumer) error {
 		r = a.callRoute(c.Name, *config.Call)
 		r.PublishAnswer = c.PublishAnswer
 	}
+
+	r.queue.watermillTopics = c.Topics()
+	r.queue.declared = a.declared[c.Name]
 
 	run := func(ctx context.Context, msgs []*message.Message) error {
 		began, err := c.Handle(ctx, msgs[0])

@@ -63,6 +63,8 @@ type decision struct {
 	attempt  bool          // the run counts as an attempt
 	reason   error         // of everything but ack
 	mayProbe bool          // the delayed retry may run early
+
+	bypassesBreaker bool // it says nothing about the handler, so it neither opens nor closes the circuit breaker
 }
 
 // runResult is what is known about a delivery after one run.

@@ -106,7 +106,7 @@ func (d *Delivery) runOrdered(ctx context.Context, handle Handler) decision {
 		d.count(out, err, next)
 		return next
 	case !errors.Is(err, ErrHeldLimit):
-		return d.decide(out, err, false)
+		return d.decideAfterRun(out, err)
 	case len(d.config.Policy.Delays) == 0: // in its queue, it would block the missing message
 		return decision{action: deadLetter, reason: fmt.Errorf("there is no delayed retry, and %w", err)}
 	}

@@ -36,7 +36,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 			next = d.decide(inbox.Failed, fmt.Errorf("handler panicked: %v", v), false)
 		}
 		if probe {
-			d.breaker.endProbe(next.action != pause && next.action != requeue)
+			d.breaker.endProbe(next.action != pause && next.action != requeue && !next.bypassesBreaker)
 		}
 	}()
 
@@ -48,6 +48,10 @@ func (d *Delivery) run(probe bool) (next decision) {
 		return decision{action: requeue, reason: context.Cause(d.ctx)}
 	}
 	d.started = d.started.Add(time.Since(began))
+
+	if next, decided := d.decideIfLacking(); decided {
+		return next
+	}
 
 	ctx := d.runContext()
 	handle := func(ctx context.Context) error {
@@ -72,7 +76,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 	}
 	out, err := d.once(ctx, &d.claim, d.message, handle)
 	d.countCall(err, probe)
-	return d.decide(out, err, false)
+	return d.decideAfterRun(out, err)
 }
 
 // enter notes what a dead letter needs to know of a run. A handler that panics returns no error that could say it.
@@ -137,10 +141,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		return decision{action: delay, wait: d.earlyBy(), reason: err, mayProbe: true} // neither an attempt nor a wait
 	}
 	next.mayProbe = next.action == delay && d.config.Policy.Probes && d.onlyBacksOff(err)
-	// These dead letters do not count for the breaker: a conflict or a missing key, which are the producer's fault;
-	// a redrive or replay, which may fail again; and those that a batch blamed while its other messages succeeded.
-	if next.action == deadLetter && next.attempt && !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.blamed &&
-		!d.inReplay() && d.breaker.countDeadLetter(err) {
+	if next.action == deadLetter && next.attempt && d.countsForBreaker(err) && d.breaker.countDeadLetter(err) {
 		next = d.spare(r, next)
 	}
 	d.count(out, err, next)
@@ -177,6 +178,17 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		d.log().Warn("handler failed, it runs again at once", "attempt", d.facts.Attempts, "wait", next.wait, "err", err)
 	}
 	return next
+}
+
+// countsForBreaker reports whether a dead letter may be a sign that the handler is broken. These are not:
+//
+//   - A missing key, which is the producer's fault.
+//   - A redrive or replay, which may fail again.
+//   - A message that a batch blamed while its other messages succeeded.
+//   - A message that has waited for another release. After a rollback, all of these fail together.
+func (d *Delivery) countsForBreaker(err error) bool {
+	hasWaited := !d.facts.AwaitsRelease.IsZero()
+	return !errors.Is(err, inbox.ErrNoKey) && !d.facts.Redriven && !d.inReplay() && !d.blamed && !hasWaited
 }
 
 // repeatsAtOnce counts a conflict, and reports whether the next run needs no backoff. The inbox lets fewer runs begin

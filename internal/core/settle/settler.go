@@ -90,6 +90,7 @@ type Settler struct {
 	trustsHandlers bool
 	fingerprinter  Fingerprinter
 	processor      *Processor // nil for other handlers
+	dispatcher     Dispatcher // nil outside of package service
 }
 
 // New returns a Settler.

@@ -80,6 +80,8 @@ type Transport struct {
 	NoHolds bool
 	// NoCrashCount turns off the search for messages that crash the process.
 	NoCrashCount bool
+	// NoReleases ignores the handlers of other instances, such as those of earlier tests in the same database.
+	NoReleases bool
 }
 
 // Opener is a broker that brings its own settings to service.OpenOn.

@@ -2,7 +2,11 @@
 // unavailable. Its Link is embedded, and adds no exported name.
 package startup
 
-import "github.com/ThreeDotsLabs/watermill/message"
+import (
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/settle"
+)
 
 // Plan says how a router starts. The zero value starts within StartTimeout.
 type Plan struct {
@@ -20,6 +24,8 @@ type Plan struct {
 	GuardedHandlers bool
 	// Processors are the queues whose handlers are Watermill's CQRS processors.
 	Processors []string
+	// Dispatchers say, by queue, which messages only another release of the service may handle. Defaults to none.
+	Dispatchers map[string]settle.Dispatcher
 	// SimulatedCrashes turns the counting of crashes off, for a test that injects faults into each statement.
 	SimulatedCrashes bool
 	// InProcess says that the relay passes messages to the handlers, so it can send none after they have stopped.

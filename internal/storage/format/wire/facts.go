@@ -19,6 +19,9 @@ type Facts struct {
 	FirstFailure time.Time
 	// NotBefore is the earliest time of the next attempt. Zero if the handler asked for none.
 	NotBefore time.Time
+	// AwaitsRelease is when the message first waited for another release of its service. Zero if it never has. A dead
+	// letter does not keep it.
+	AwaitsRelease time.Time
 	// Queue, Exchange and RoutingKey that the message first came by, see Delivery.Origin.
 	Queue, Exchange, RoutingKey string
 
@@ -47,7 +50,7 @@ type Facts struct {
 func (f Facts) Write(headers map[string]string) {
 	for _, name := range []string{
 		HeaderAttempt, HeaderWaits, HeaderFirstFailure, HeaderLastError, HeaderReason, HeaderConsumer, HeaderLetterKey, HeaderFingerprint, HeaderClaimedAt, HeaderDiedAt,
-		HeaderNotBefore,
+		HeaderNotBefore, HeaderAwaitsRelease,
 	} {
 		delete(headers, name)
 	}
@@ -64,6 +67,7 @@ func (f Facts) Write(headers map[string]string) {
 	}
 	headers[HeaderQueue], headers[HeaderExchange], headers[HeaderRoutingKey] = f.Queue, f.Exchange, f.RoutingKey
 	if f.Reason == nil {
+		setTime(headers, HeaderAwaitsRelease, f.AwaitsRelease)
 		return
 	}
 	headers[HeaderReason] = Reason(f.Reason)
@@ -95,7 +99,7 @@ type HeaderReader interface {
 }
 
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
-// FirstFailure, ClaimedAt and Redriven. A message with a reason is a dead letter that someone put
+// FirstFailure, ClaimedAt, AwaitsRelease and Redriven. A message with a reason is a dead letter that someone put
 // back by other means. It starts again with no attempts, or its old ones would make it a
 // dead letter at once.
 func Before(m HeaderReader) (f Facts) {
@@ -108,6 +112,7 @@ func Before(m HeaderReader) (f Facts) {
 	f.Attempts, f.Waits = count(attempts), count(header(m, HeaderWaits))
 	f.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(m, HeaderFirstFailure))
 	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
+	f.AwaitsRelease, _ = time.Parse(time.RFC3339Nano, header(m, HeaderAwaitsRelease))
 	return f
 }
 

@@ -1,0 +1,123 @@
+package service
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/releases"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// TypeMarshaler is what [DeclareTypes] needs of a marshaler. Those of Watermill's package cqrs implement it.
+type TypeMarshaler interface {
+	// Name returns the type of the messages for a pointer to a value.
+	Name(v any) string
+	// NameFromMessage returns the type of a message.
+	NameFromMessage(msg *message.Message) string
+	// Unmarshal decodes a message into a pointer to a value.
+	Unmarshal(msg *message.Message, v any) error
+}
+
+// DeclareTypes says which types a handler of [App.NewRouter] takes, such as a CQRS event group, whose types Sekali cannot
+// see. types are the handlers of that group, or one value of each type.
+//
+// In a rolling deploy, an instance then leaves a message to another release that has declared its type, or that decodes it
+// into other fields. Both releases need the declaration, so deploy it before you add a type, see
+// docs/operations/changing-consumers.md. If no release has declared a type, the handler gets its messages as usual.
+//
+// [App.Run] reports wrong arguments. DeclareTypes panics if Run was called already.
+func DeclareTypes[T any](app *App, handler string, marshaler TypeMarshaler, types ...T) {
+	if app.life.Load() != nil {
+		panic(fmt.Sprintf("declare the types of %q: Run was called already: declare them before", handler))
+	}
+
+	values := make([]any, len(types))
+	for i, v := range types {
+		values[i] = v
+		if h, ok := values[i].(groupHandler); ok {
+			values[i] = h.NewEvent()
+		}
+	}
+
+	if err := app.declareTypes(handler, marshaler, values); err != nil {
+		app.refused = append(app.refused, fmt.Errorf("declare the types of %q: %w", handler, err))
+	}
+}
+
+// groupHandler is the part of cqrs.GroupEventHandler that shows its type.
+type groupHandler interface{ NewEvent() any }
+
+func (a *App) declareTypes(handler string, marshaler TypeMarshaler, values []any) error {
+	if a.transport.Host == nil {
+		return errNoHost
+	}
+	if marshaler == nil || len(values) == 0 || slices.Contains(values, nil) {
+		return errors.New("pass the handler's marshaler, and the handlers of its group or a value of each type")
+	}
+
+	consumer := cmp.Or(a.config.Handlers[handler].Consumer, handler)
+	declared := a.declared[consumer]
+	if declared == nil {
+		declared = &declaredTypes{marshaler: marshaler, types: make(map[string]reflect.Type)}
+		a.declared[consumer] = declared
+	}
+	for _, v := range values {
+		t := elem(reflect.TypeOf(v))
+		declared.types[marshaler.Name(reflect.New(t).Interface())] = t
+	}
+	a.releases.Set(a.broker.Queue(consumer), declared.handlersOfRelease())
+
+	return nil
+}
+
+// declaredTypes is what DeclareTypes has said about one consumer. A nil pointer stands for no declaration.
+type declaredTypes struct {
+	marshaler TypeMarshaler
+	types     map[string]reflect.Type // by name
+}
+
+func (d *declaredTypes) handlersOfRelease() releases.Handlers {
+	all := releases.Handlers{}
+	if d == nil {
+		return all
+	}
+
+	for name, t := range d.types {
+		all[releases.Type(name)] = shapeDigest(fmt.Sprintf("%T", d.marshaler), t)
+	}
+
+	return all
+}
+
+func (d *declaredTypes) typeOf(m inbox.Message) (name string, declared bool) {
+	name = d.marshaler.NameFromMessage(asReceived(m))
+	return name, d.types[name] != nil
+}
+
+// asReceived is forCodec without a copy of a delivery's metadata.
+func asReceived(m inbox.Message) *message.Message {
+	source, ok := m.(inbound.Source)
+	if !ok {
+		return forCodec(m)
+	}
+
+	received := source.Received()
+	return &message.Message{UUID: received.UUID, Metadata: received.Metadata, Payload: received.Body}
+}
+
+// misread returns the subject of a message that has a declared type, and does not fit it. The handler's error cannot
+// show that, so the message is decoded once more.
+func (d *declaredTypes) misread(m inbox.Message) []releases.Subject {
+	name, declared := d.typeOf(m)
+	if !declared || d.marshaler.Unmarshal(asReceived(m), reflect.New(d.types[name]).Interface()) == nil {
+		return nil
+	}
+
+	return []releases.Subject{releases.Type(name)}
+}
