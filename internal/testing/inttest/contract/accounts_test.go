@@ -53,6 +53,10 @@ func (r route) handleMessage(msg *message.Message) error {
 // bank adds the routes to package service.
 func (p *program) bank() {
 	for _, r := range p.routes() {
+		if p.hasTypes(r) {
+			p.handleTypes(r)
+			continue
+		}
 		service.Handle(p.app, service.Topic[job]{Name: r.topic}, r.handle, p.optionsOf(r))
 	}
 }

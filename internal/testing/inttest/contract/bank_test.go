@@ -60,7 +60,12 @@ func (b *bank) job(account string, amount int) job {
 	b.numbers[account]++
 	n := b.numbers[account]
 
-	return job{ID: fmt.Sprint(account, n), Group: account, Number: n, Amount: amount}
+	j := job{ID: fmt.Sprint(account, n), Group: account, Number: n, Amount: amount}
+	if b.settings.Release != untyped {
+		j.Type = paymentType
+	}
+
+	return j
 }
 
 // traffic returns n jobs for the accounts in turn, each of which has one letter as its name. Whether a withdrawal is

@@ -21,17 +21,24 @@ type scenario struct {
 	play func(*bank)
 	// onePartition gives all jobs one order on Kafka.
 	onePartition bool
+	// hasTypes says that the scenario chooses handlers by type, which only package service does.
+	hasTypes bool
 }
 
 var promises = []promise{
 	{
 		name: "once", title: "once",
 		text: "Each message takes effect once, through duplicates, failures, crashes and deploys. " +
+			"With package `service`, a message that only the new release understands " +
+			"[waits for it](../operations/changing-consumers.md#add-a-type-or-change-a-body). " +
 			"On watermill-amqp, about ten restarts of a paused consumer can lose messages, unless you " +
 			"[raise its quorum queue's delivery limit](watermill-middleware.md#quorum-queues).",
 		scenarios: []scenario{
 			{name: "copies", play: copiesAndFailures},
 			{name: "kills", play: killsAndDeploys},
+			{name: "new-types", play: deployWithNewTypes, hasTypes: true},
+			{name: "ignored-types", play: deployWithIgnoredTypes, hasTypes: true},
+			{name: "crashed-release", play: deployWithCrash, hasTypes: true},
 		},
 	},
 	{
@@ -125,6 +132,10 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 		if declared && !*tryGaps {
 			t.Skip(g.reason)
 		}
+	}
+
+	if s.hasTypes && p.withoutService {
+		t.Skip("this entry point has one handler for each queue, and knows no types")
 	}
 
 	testkit.Heavy(t)

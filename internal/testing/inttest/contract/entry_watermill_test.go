@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/components/cqrs"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -92,8 +93,48 @@ func (p *program) addRouter(s stock) error {
 		if err != nil {
 			return err
 		}
-		router.AddConsumerHandler(r.topic, r.topic, subscriber, r.handleMessage)
+		if !p.hasTypes(r) {
+			router.AddConsumerHandler(r.topic, r.topic, subscriber, r.handleMessage)
+		} else if err := p.addEventGroup(router, subscriber, r); err != nil {
+			return err
+		}
 	}
 
 	return nil
+}
+
+// addEventGroup is handleTypes for a CQRS application.
+func (p *program) addEventGroup(router *message.Router, subscriber message.Subscriber, r route) error {
+	type payment job
+	type refund job
+	marshaler := cqrs.JSONMarshaler{GenerateName: cqrs.StructName}
+
+	handlers := []cqrs.GroupEventHandler{
+		cqrs.NewGroupEventHandler(func(ctx context.Context, j *payment) error { return r.handle(ctx, job(*j)) }),
+	}
+	if p.Release == oldRelease {
+		type fee oldFee
+		handlers = append(handlers, cqrs.NewGroupEventHandler(func(context.Context, *fee) error { return errOldFee }))
+	} else {
+		type fee job
+		handlers = append(handlers,
+			cqrs.NewGroupEventHandler(func(ctx context.Context, j *fee) error { return r.handle(ctx, job(*j)) }),
+			cqrs.NewGroupEventHandler(func(ctx context.Context, j *refund) error { return r.handle(ctx, job(*j)) }))
+	}
+
+	processor, err := cqrs.NewEventGroupProcessorWithConfig(router, cqrs.EventGroupProcessorConfig{
+		GenerateSubscribeTopic: func(cqrs.EventGroupProcessorGenerateSubscribeTopicParams) (string, error) {
+			return r.topic, nil
+		},
+		SubscriberConstructor: func(cqrs.EventGroupProcessorSubscriberConstructorParams) (message.Subscriber, error) {
+			return subscriber, nil
+		},
+		Marshaler: marshaler, AckOnUnknownEvent: p.IgnoreOtherTypes, Logger: stockLogger,
+	})
+	if err != nil {
+		return err
+	}
+	service.DeclareTypes(p.app, r.topic, marshaler, handlers...)
+
+	return processor.AddHandlersGroup(r.topic, handlers...)
 }

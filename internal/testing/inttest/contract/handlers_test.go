@@ -19,6 +19,8 @@ type job struct {
 	ID     string `json:"id"`
 	Group  string `json:"group,omitempty"`
 	Number int    `json:"number,omitempty"`
+	// Type is also sent in typeHeader. Only the scenarios of a deploy set it.
+	Type string `json:"type,omitempty"`
 	// Fails is the number of attempts that fail. From maxAttempts on, the job is broken until it is fixed.
 	Fails int `json:"fails,omitempty"`
 	// Permanent makes the first failure the last.

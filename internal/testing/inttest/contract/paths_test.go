@@ -25,6 +25,8 @@ type path struct {
 	store  store
 	gaps   []gap
 	check  func(*bank) // if set, it runs after each scenario
+
+	withoutService bool // the program wires the parts itself
 }
 
 // tier is the cheapest run that has a path's quick scenarios.
@@ -63,15 +65,15 @@ var paths = []path{
 	},
 	{
 		name: "router", broker: "RabbitMQ", entry: "`router.New`",
-		server: onRabbitMQ, enter: fromParts(newRouter), gaps: []gap{noLanes},
+		server: onRabbitMQ, enter: fromParts(newRouter), withoutService: true, gaps: []gap{noLanes},
 	},
 	{
 		name: "stack", broker: "RabbitMQ", entry: "`middleware.NewStack`",
-		server: onRabbitMQ, enter: fromParts(ownRouter), gaps: []gap{noLanes},
+		server: onRabbitMQ, enter: fromParts(ownRouter), withoutService: true, gaps: []gap{noLanes},
 	},
 	{
 		name: "handle", broker: "RabbitMQ", entry: "`rabbit.Handle`",
-		server: onRabbitMQ, enter: fromParts(ownLoop), gaps: []gap{noLanes},
+		server: onRabbitMQ, enter: fromParts(ownLoop), withoutService: true, gaps: []gap{noLanes},
 	},
 	{
 		name: "quorum", broker: "RabbitMQ, your own quorum queues", entry: "`service.Open`", tier: fullTier,
@@ -79,7 +81,7 @@ var paths = []path{
 	},
 	{
 		name: "handle-quorum", broker: "RabbitMQ, your own quorum queues", entry: "`rabbit.Handle`", tier: fullTier,
-		server: onOwnQuorumQueues, enter: fromParts(ownLoop), gaps: []gap{noLanes},
+		server: onOwnQuorumQueues, enter: fromParts(ownLoop), withoutService: true, gaps: []gap{noLanes},
 	},
 	{
 		name: "mysql", broker: "RabbitMQ, with MySQL", entry: "`service.Open`", tier: fullTier, store: onMySQL,

@@ -48,6 +48,10 @@ type settings struct {
 	Numbered bool `json:"numbered"`
 	// HoldLanes makes an account's jobs wait behind its dead letter.
 	HoldLanes bool `json:"hold_lanes"`
+	// Release gives the jobs a handler for each type.
+	Release release `json:"release"`
+	// IgnoreOtherTypes acknowledges the jobs of a type that the Release does not know.
+	IgnoreOtherTypes bool `json:"ignore_other_types"`
 	// Task makes the instance start, publish this job as done, and stop.
 	Task *job `json:"task"`
 

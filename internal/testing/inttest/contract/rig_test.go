@@ -216,6 +216,9 @@ func (o outgoing) message(t *testing.T) *message.Message {
 	if o.eventID != "" {
 		msg.Metadata.Set("event_id", o.eventID)
 	}
+	if o.Type != "" {
+		msg.Metadata.Set(typeHeader, o.Type)
+	}
 	if !o.firstTime.IsZero() {
 		msg.Metadata.Set(wire.HeaderFirstTime, wire.FormatFirstTime(o.firstTime))
 	}
