@@ -377,8 +377,10 @@ func TestWithoutTheColumnsOfReleasesAServiceRunsWithOneWarning(t *testing.T) {
 	t.Parallel()
 	d := &deploy{t: t, db: sqlite(t)}
 	d.instance(ignoring)
-	testkit.Exec(t, d.db.Pool, "ALTER TABLE sekali_instances DROP COLUMN release_digest",
-		"ALTER TABLE sekali_instances DROP COLUMN release_handlers", "UPDATE sekali_schema SET version = 7 WHERE component = 'inbox'")
+	testkit.Exec(t, d.db.Pool,
+		"ALTER TABLE sekali_instances DROP COLUMN release_digest",
+		"ALTER TABLE sekali_instances DROP COLUMN release_handlers",
+		"UPDATE sekali_schema SET version = 7 WHERE component = 'inbox'")
 
 	log := &testkit.Log{Level: slog.LevelWarn}
 	c := d.config()
@@ -521,7 +523,8 @@ func TestAStoredRetryWaitsForTheReleaseThatHasItsTopic(t *testing.T) {
 			newTopics := append(slices.Clone(oldTopics), "refunds")
 			start(t, release((*application).write, oldTopics...).App)()
 
-			failing := release(func(*application, *message.Message) error { return inbox.RetryAfter(errors.New("not yet"), time.Hour) }, newTopics...)
+			postpone := func(*application, *message.Message) error { return inbox.RetryAfter(errors.New("not yet"), time.Hour) }
+			failing := release(postpone, newTopics...)
 			stop := start(t, failing.App)
 			failing.send("refunds", "1")
 			until(t, "the retry is stored", func() bool { return count(t, d.db.Pool, "sekali_queued") == 1 })
