@@ -3,6 +3,7 @@ package outbox_test
 import (
 	"context"
 	"fmt"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -186,6 +187,46 @@ func TestUnreadEventsAreKeptOnReleasedTables(t *testing.T) {
 	r.wantAside(0, "[{orders 2 0}], 0 dropped, 0 allowed")
 	if strings.Count(log.String(), "sekali_outbox_topics") != 1 || strings.Contains(log.String(), "level=ERROR") {
 		t.Errorf("want one warning about the table:\n%s", log)
+	}
+}
+
+func TestUnreadEventsAreKeptByARoleThatIsOlderThanTheTableOfTopics(t *testing.T) {
+	t.Parallel()
+	owner := withoutBroker(t, "lib/pq")
+	role := testkit.RoleName(t)
+	var database, schema string
+	testkit.Must(t, owner.db.QueryRow("SELECT current_database(), current_schema()").Scan(&database, &schema))
+	testkit.Exec(t, owner.db, "CREATE ROLE "+role+" LOGIN PASSWORD 'secret'",
+		"GRANT USAGE ON SCHEMA "+schema+" TO "+role,
+		"GRANT ALL ON ALL TABLES IN SCHEMA "+schema+" TO "+role,
+		"GRANT ALL ON ALL SEQUENCES IN SCHEMA "+schema+" TO "+role,
+		"REVOKE ALL ON sekali_outbox_topics FROM "+role)
+	t.Cleanup(func() { testkit.Exec(t, owner.db, "DROP OWNED BY "+role, "DROP ROLE "+role) })
+
+	address, err := url.Parse(testkit.Postgres(t))
+	testkit.Must(t, err)
+	address.User = url.UserPassword(role, "secret")
+	address.Path = database
+	address.RawQuery += "&search_path=" + schema
+	limited := *owner
+	limited.db = testinbox.Open(t, "postgres", address.String())
+	r, log := limited.configured(outbox.Config{UnroutableWait: time.Millisecond})
+
+	// The inbox still has the owner's pool, so the owner writes the events.
+	send := func(to *lenient, events ...string) {
+		owner.write("orders", events...)
+		stop := r.relay(to.target())
+		r.empty()
+		stop()
+	}
+	to := &lenient{}
+	to.queues.Store("orders", true)
+	send(to, "routed")
+	send(&lenient{}, "a", "b")
+
+	r.wantAside(0, "[{orders 2 0}], 0 dropped, 0 allowed")
+	if strings.Count(log.String(), "GRANT") != 1 || strings.Contains(log.String(), "level=ERROR") {
+		t.Errorf("want one warning with the privileges:\n%s", log)
 	}
 }
 
