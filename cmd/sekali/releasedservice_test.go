@@ -216,7 +216,7 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		problem.KindOutboxStuck, problem.KindOutboxRefused, problem.KindUncertain, problem.KindOrderGap, problem.KindRecovering,
 		problem.KindMissing, problem.KindUnreachable, problem.KindBehind, problem.KindRestarting, problem.KindUnread,
 		problem.KindAbsent, problem.KindSilent, problem.KindPaused, problem.KindStopped,
-		problem.KindRefusedWrites, problem.KindJobFailing,
+		problem.KindRefusedWrites, problem.KindJobFailing, problem.KindMayLose,
 	} {
 		facts.Addf("status, kinds of problems", "%s", kind)
 	}
