@@ -209,8 +209,9 @@ func (s *subscription) isStream(ctx context.Context, ses *session) bool {
 		return err
 	})
 
-	refused := isCode(err, amqp.PreconditionFailed)
-	stream := refused && !strings.Contains(err.Error(), "invalid arg '"+streamOffset)
+	refusal, isRefusal := errors.AsType[*amqp.Error](err)
+	refused := isRefusal && refusal.Code == amqp.PreconditionFailed
+	stream := refused && !strings.Contains(refusal.Reason, "invalid arg '"+streamOffset)
 	ses.noStream = !stream && (err == nil || refused || isCode(err, amqp.AccessRefused))
 	return stream
 }

@@ -33,8 +33,8 @@
 //	package router/pubsub
 //	at once, as with AllowPool   fails                           is dropped, and a warning names the topic
 //
-// docs/guides/outbox.md has the limits. A decorator in front of the publisher must pass on the context of each message,
-// or the message counts as sent at once.
+// The limits are in https://github.com/sekali-mq/sekali/blob/main/docs/guides/outbox.md. A decorator in front of the
+// publisher must pass on the context of each message, or the message counts as sent at once.
 //
 // # Configuration
 //

@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
 // neededFields has the fields on which the refusals of each stock type depend. A fork or a later version may lack one.
@@ -26,7 +28,7 @@ var neededFields = map[string][]string{
 
 // checkFields warns if the other checks are blind for a stock type.
 func checkFields(r reporter, v reflect.Value) {
-	const fix = "compare its settings with docs/reference/watermill-middleware.md, or use the version in Sekali's go.mod"
+	const fix = "use the version in Sekali's go.mod, or compare its settings with " + advice.Manual + "reference/watermill-middleware.md"
 
 	kind := stockType(v)
 	missing := slices.DeleteFunc(slices.Clone(neededFields[kind]), func(name string) bool { return hasField(v.Type(), name) })
