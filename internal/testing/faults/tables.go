@@ -38,6 +38,9 @@ func (d *database) query(ctx context.Context, statement string) (*content, error
 // heartbeats are the tables that the inbox writes on a timer. They are neither compared nor restored.
 var heartbeats = []string{"sekali_processes", "sekali_history", "sekali_instances", "sekali_crashes"}
 
+// heartbeatColumns are such columns in other tables.
+var heartbeatColumns = []string{"sekali_consumers.worked_at", "sekali_consumers.outages"}
+
 // list finds the tables and their columns.
 func (d *database) list(ctx context.Context) error {
 	columns, err := d.query(ctx, d.dialect.tables)
@@ -47,7 +50,8 @@ func (d *database) list(ctx context.Context) error {
 
 	for _, row := range columns.rows {
 		name, plain, column, only := row[0], row[1], row[2], row[3]
-		if slices.Contains(heartbeats, plain[strings.LastIndex(plain, ".")+1:]) {
+		unqualified := plain[strings.LastIndex(plain, ".")+1:]
+		if slices.Contains(heartbeats, unqualified) || slices.Contains(heartbeatColumns, unqualified+"."+strings.Trim(column, "\"`")) {
 			continue
 		}
 		if n := len(d.tables); n == 0 || d.tables[n-1].name != name {
