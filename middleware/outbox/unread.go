@@ -26,6 +26,8 @@ const (
 	// firstReaderWait is how long an unread topic waits for its first queue, as when its producer starts before its
 	// consumer. It ends before the minute after which sekali status reports a topic that waits.
 	firstReaderWait = 45 * time.Second
+	// shortestWait is what a relay leaves of that wait for events that are older already, as after a deploy.
+	shortestWait = 10 * time.Second
 	// maxAwaited limits unreadTopics.since, because the names of temporary topics never repeat.
 	maxAwaited = 10_000
 	// trimEvery is how many unread events a relay sets aside before it deletes the oldest ones.
@@ -40,7 +42,7 @@ type unreadTopics struct {
 	recordedUntil time.Time
 	recordAt      time.Time // the next try after a failure
 
-	since      map[string]time.Time // when an unread topic first found no queue
+	since      map[string]time.Time // when the wait of an unread topic began
 	beforeTrim int                  // events that may be set aside until the next trim
 }
 
@@ -92,6 +94,10 @@ func (r *relay) settleOptional(ctx context.Context, rows []*row, reasons []error
 		return fmt.Errorf("read which topics had readers: %w", err)
 	}
 
+	if err := r.unread.beginWaits(ctx, rows); err != nil {
+		return fmt.Errorf("read the age of events without a reader: %w", err)
+	}
+
 	var allowed, needed, unread []*row
 	var whyNeeded []error
 	paused := make(map[string]bool)
@@ -108,7 +114,8 @@ func (r *relay) settleOptional(ctx context.Context, rows []*row, reasons []error
 			continue
 		case r.awaitsFirstReader(row.topic):
 			paused[row.topic] = true
-			r.noteUnrouted(ctx, r.table.throttles.pause(row, unroutedRows, time.Now()), decode(row.topic), reasons[i])
+			throttle := r.table.throttles.pause(row, unroutedRows, time.Now())
+			r.noteUnrouted(ctx, throttle, decode(row.topic), r.firstReaderLimit(), reasons[i])
 		default:
 			unread = append(unread, row)
 		}
@@ -130,21 +137,46 @@ func (r *relay) mayDrop(row *row) bool {
 	return r.outbox.config.AllowUnroutable && (isOwn || row.writer.Unroutable == outboxrow.DropUnroutable)
 }
 
-// awaitsFirstReader reports whether the events of an unread topic stay in the outbox for now.
-func (r *relay) awaitsFirstReader(topic string) bool {
-	u := r.unread
-	since, known := u.since[topic]
-	if !known {
-		if len(u.since) >= maxAwaited {
-			clear(u.since)
-		}
-		since = time.Now()
-		u.since[topic] = since
+// beginWaits notes the topics that find no queue for the first time. Their wait counts from their oldest event. Otherwise
+// each relay of a rolling deploy would begin it anew, until sekali status reports the events as overdue.
+func (u *unreadTopics) beginWaits(ctx context.Context, rows []*row) error {
+	if len(u.since) >= maxAwaited {
+		clear(u.since)
 	}
 
+	var ids []int64
+	for _, row := range rows {
+		if u.since[row.topic].IsZero() {
+			ids = append(ids, row.id)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+
+	ages, err := u.table.oldestByTopic(ctx, ids)
+	if err != nil {
+		return err
+	}
+	now := time.Now()
+	for _, row := range rows {
+		if u.since[row.topic].IsZero() {
+			u.since[row.topic] = now.Add(-min(ages[row.topic], firstReaderWait-shortestWait))
+		}
+	}
+
+	return nil
+}
+
+// awaitsFirstReader reports whether the events of an unread topic stay in the outbox for now.
+func (r *relay) awaitsFirstReader(topic string) bool {
 	hasRoom := r.table.throttles[topic] != nil || len(r.table.throttles) < unroutedTopics
 
-	return hasRoom && time.Since(since) < min(firstReaderWait, r.outbox.config.UnroutableWait)
+	return hasRoom && time.Since(r.unread.since[topic]) < r.firstReaderLimit()
+}
+
+func (r *relay) firstReaderLimit() time.Duration {
+	return min(firstReaderWait, r.outbox.config.UnroutableWait)
 }
 
 // dropAllowed removes rows as if they were sent. It counts them first, so that a crash cannot hide a drop.

@@ -101,6 +101,21 @@ func (t *topicTable) recordRouted(ctx context.Context, topics []string) error {
 	})
 }
 
+// oldestByTopic returns the age of the oldest of some rows of the outbox, by stored topic.
+func (t *topicTable) oldestByTopic(ctx context.Context, rowIDs []int64) (map[string]time.Duration, error) {
+	ages := make(map[string]time.Duration)
+	err := t.outbox.db.Read(ctx, func(q *sqldb.Tx) {
+		q.Each(func(scan func(into ...any)) {
+			var topic string
+			var writtenAt, now time.Time
+			scan(&topic, sqldb.Micros{Into: &writtenAt}, sqldb.Micros{Into: &now})
+			ages[topic] = max(ages[topic], now.Sub(writtenAt))
+		}, "SELECT topic, "+q.Time("created_at")+", "+q.Time("now()")+" FROM sekali_outbox WHERE id IN ("+numbers(rowIDs)+")")
+	})
+
+	return ages, err
+}
+
 // withReaders returns the IDs of the rows whose topic counted as read when they were written. So an event loses no
 // protection by waiting, nor when an operator retries it days later.
 func (t *topicTable) withReaders(ctx context.Context, rows []*row) (map[int64]bool, error) {

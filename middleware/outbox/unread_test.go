@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -26,9 +27,11 @@ import (
 type lenient struct {
 	queues    sync.Map // the topics that have one
 	byHeaders bool
+	tries     atomic.Int64
 }
 
 func (l *lenient) PublishEach(_ context.Context, topic string, msgs ...*message.Message) []error {
+	l.tries.Add(1)
 	errs := make([]error, len(msgs))
 	if _, routed := l.queues.Load(topic); !routed {
 		for i := range errs {
@@ -107,6 +110,25 @@ func TestOnlyNewEventsOfARetiredReaderCountAsUnread(t *testing.T) {
 	r.send(to, "orders", 5)
 
 	r.wantAside(2, "[{orders 5 0}], 0 dropped, 0 allowed")
+}
+
+// sekali status reports an event that has waited for a minute, however many relays have shared that time.
+func TestANewRelayContinuesTheWaitForAFirstReader(t *testing.T) {
+	t.Parallel()
+	r, _ := withoutBroker(t, "sqlite").configured(outbox.Config{UnroutableWait: 30 * time.Second})
+	r.write("clicks", "a")
+	waited := strconv.FormatInt((30 * time.Second).Microseconds(), 10)
+	testkit.Exec(t, r.db, "UPDATE sekali_outbox SET created_at = created_at - "+waited)
+
+	to := &lenient{}
+	stop := r.relay(to.target())
+	r.empty()
+	stop()
+
+	r.wantAside(0, "[{clicks 1 0}], 0 dropped, 0 allowed")
+	if n := to.tries.Load(); n != 1 {
+		t.Errorf("the relay has tried the event %d times, want 1", n)
+	}
 }
 
 // fillUnread adds unread events. topic is an SQL expression, which may use the event's number n.

@@ -102,7 +102,7 @@ func (r *relay) awaitRoute(ctx context.Context, rows []*row, reasons []error) er
 			}
 		case !paused[row.topic]:
 			paused[row.topic] = true
-			r.noteUnrouted(ctx, ts.pause(row, unroutedRows, now), decode(row.topic), reasons[i])
+			r.noteUnrouted(ctx, ts.pause(row, unroutedRows, now), decode(row.topic), r.outbox.config.UnroutableWait, reasons[i])
 		}
 	}
 
@@ -136,16 +136,16 @@ func (r *relay) overdue(ctx context.Context, rows []*row) (map[int64]bool, error
 }
 
 // noteUnrouted logs the start of a topic's wait, and warns once if it lasts.
-func (r *relay) noteUnrouted(ctx context.Context, t *throttle, topic string, reason error) {
+func (r *relay) noteUnrouted(ctx context.Context, t *throttle, topic string, limit time.Duration, reason error) {
 	c := r.outbox.config
 	switch {
 	case t.unrouted.IsZero():
 		t.unrouted, t.warned = time.Now(), false
 		c.Logger.InfoContext(ctx, "outbox: no queue takes a topic yet, so its messages wait for a consumer",
-			"topic", topic, "limit", c.UnroutableWait, "reason", reason)
+			"topic", topic, "limit", limit, "reason", reason)
 	case !t.warned && time.Since(t.unrouted) >= unroutedWarning:
 		t.warned = true
 		c.Logger.WarnContext(ctx, "outbox: a topic still has no queue: start its consumer, or its messages will be set aside",
-			"topic", topic, "limit", c.UnroutableWait, "reason", reason)
+			"topic", topic, "limit", limit, "reason", reason)
 	}
 }

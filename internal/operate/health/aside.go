@@ -43,8 +43,9 @@ func (h *Health) readAsideTopics(ctx context.Context, d system.Database, o *Outb
 
 // UnreadAdvice describes the events that are kept for topics without a reader. Only the first topics are named.
 func UnreadAdvice(unread outboxlink.Unread, named int) (texts []advice.Text) {
-	const decide = "If no one needs them, set Outbox.AllowUnroutable, and run %s once. " +
-		"Otherwise set Publish.Mandatory, start the reader, and run %s to send them"
+	const decide = "If no one needs them, set Outbox.AllowUnroutable, which covers all topics without Publish.Mandatory, " +
+		"and run %s once. Otherwise start the reader, and run %s to send them; " +
+		"set Publish.Mandatory if all topics of the publisher need one"
 
 	dropped := func(n int64) string {
 		if !unread.CountsDrops {
