@@ -91,14 +91,15 @@ type Hooks struct {
 type Outbox struct {
 	linkedParts
 
-	db     *sqldb.DB
-	link   *recovery.Link
-	config Config
-	woken  chan struct{} // has a place for one signal to the relay
-	sent   atomic.Int64
-	name   string // of the database, see Tx.checkDatabase
-	owner  owner
-	sends  outboxlink.Sends
+	db      *sqldb.DB
+	link    *recovery.Link
+	config  Config
+	woken   chan struct{} // has a place for one signal to the relay
+	sent    atomic.Int64
+	name    string // of the database, see Tx.checkDatabase
+	owner   owner
+	sends   outboxlink.Sends
+	written atomic.Pointer[outboxlink.TopicSet] // see outboxlink.Parts
 
 	rewiring outboxlink.Rewiring
 	progress stall.Meter            // of the relay
@@ -184,7 +185,8 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		return nil, err
 	}
 	o.linkedParts = outboxlink.To(&outboxlink.Parts{
-		Recovery: o.link, Sends: &o.sends, Rewiring: &o.rewiring, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
+		Recovery: o.link, Sends: &o.sends, Written: &o.written,
+		Rewiring: &o.rewiring, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
 		Bounded: &outboxlink.Bounded{Outbox: o, Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
 		Later:   laterRows{o}, Unread: o.unreadEvents, RefusedTopic: o.refusedTopic,
 	})

@@ -53,6 +53,9 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 	}
 
 	t.outbox.published.Store(true)
+	if written := t.outbox.written.Load(); written != nil && later == nil {
+		written.Note(topic)
+	}
 	t, release := t.bound()
 	defer release()
 

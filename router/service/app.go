@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -51,6 +52,8 @@ type App struct {
 
 	releases *releases.Registry
 	declared map[string]*declaredTypes // by consumer
+
+	addedRoutes []route // that earlier releases of the service did not have; set by Run
 
 	routes    []route
 	endpoints []string // consumers of Idempotent
@@ -100,6 +103,7 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 		err = a.assemble(ctx, chosen.open)
 	}
 	if err == nil {
+		outboxlink.Of(a.outbox).Written.Store(new(outboxlink.TopicSet))
 		a.losses = a.link.WatchLosses(a.config.Name, inboxlink.Of(a.inbox).Commits)
 		err = a.openConsole()
 	}

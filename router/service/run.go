@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -35,6 +36,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	}
 	go a.losses.Run(ctx) // a shutdown does not wait for a check on a frozen server
 	if len(a.routes) == 0 {
+		outboxlink.Of(a.outbox).Written.Store(nil)
 		return a.recordExit(l, a.relayOnly(ctx, l))
 	}
 
@@ -81,6 +83,8 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	case queues := <-subscribed: // the queues exist now
 		a.reportStranded(ctx)
 		a.reportStandbyRetries(ctx)
+		a.reportUndeclaredGroups(ctx)
+		a.reportEarlyEvents(ctx)
 		group.Go(func() error { a.retain(ctx); return nil })
 		group.Go(func() error { a.openLanes(ctx); return nil })
 		if !a.transport.NoRedrives {

@@ -52,6 +52,9 @@ func (a *App) checkNewConsumers(ctx context.Context) error {
 	if len(added) == 0 {
 		return nil
 	}
+	if slices.ContainsFunc(known.consumers, func(c inbox.Consumer) bool { return c.Service == a.config.Name }) {
+		a.addedRoutes = added
+	}
 
 	if a.hostsRouter() {
 		return errors.Join(a.checkFormerHandlers(ctx, known, added), a.checkMode(ctx, known, added))

@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -74,6 +75,25 @@ func (a *App) declareTypes(handler string, marshaler TypeMarshaler, values []any
 	a.releases.Set(a.broker.Queue(consumer), declared.handlersOfRelease())
 
 	return nil
+}
+
+// reportUndeclaredGroups names the event groups whose types no other release can see. Whether a group ignores unknown
+// events is hidden in a closure, so it names them all.
+func (a *App) reportUndeclaredGroups(ctx context.Context) {
+	if !a.hostsRouter() {
+		return
+	}
+
+	var groups []string
+	for _, c := range a.hostedConsumers() {
+		if c.HasEventGroup() && a.declared[c.Name] == nil {
+			groups = append(groups, c.Name)
+		}
+	}
+	if len(groups) > 0 {
+		a.warnOperators(ctx, "a CQRS event group has not declared its types, so with AckOnUnknownEvent, a rolling deploy that "+
+			"adds a type loses the events that old instances get: call service.DeclareTypes, in an earlier deploy", groups)
+	}
 }
 
 // declaredTypes is what DeclareTypes has said about one consumer. A nil pointer stands for no declaration.

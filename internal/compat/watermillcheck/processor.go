@@ -11,13 +11,22 @@ import (
 // IsProcessor reports whether a router's handler belongs to an event, event group or command processor of package cqrs.
 // It returns false if Watermill's router works differently than it assumes.
 func IsProcessor(handler message.HandlerFunc) bool {
+	return isProcessorFunc(handler, "routerHandlerFunc") || IsEventGroup(handler)
+}
+
+// IsEventGroup is IsProcessor for event groups.
+func IsEventGroup(handler message.HandlerFunc) bool {
+	return isProcessorFunc(handler, "routerHandlerGroupFunc")
+}
+
+func isProcessorFunc(handler message.HandlerFunc, maker string) bool {
 	if !isAdapter(handler) || !adaptersAreReadable() {
 		return false
 	}
 
 	inner := sourceOf(reflect.ValueOf(closureOf[message.NoPublishHandlerFunc](handler).first))
 
-	return inner.inWatermill("components/cqrs") && (inner.isIn("routerHandlerFunc") || inner.isIn("routerHandlerGroupFunc"))
+	return inner.inWatermill("components/cqrs") && inner.isIn(maker)
 }
 
 // isAdapter reports whether handler is the closure that AddConsumerHandler puts around its argument.

@@ -21,6 +21,8 @@ type Parts struct {
 	Recovery *recovery.Link
 	// Sends has the topics that the relay has sent to.
 	Sends *Sends
+	// Written collects the topics that this process publishes to, while it is not nil. A service sets it until its start.
+	Written *atomic.Pointer[TopicSet]
 	// Rewiring is set by a service, and read by its relay.
 	Rewiring *Rewiring
 	// Setbacks reads what holds up the running relays, in any process. It needs no migration, and is a few seconds

@@ -14,13 +14,18 @@ type Sends struct {
 	Allowed []string
 	// Leads is true while the relay holds the lease.
 	Leads atomic.Bool
+	// TopicSet has the topics of which the broker has confirmed a message.
+	TopicSet
+}
 
+// TopicSet collects up to MaxTopics topics. It is safe for concurrent use.
+type TopicSet struct {
 	mu     sync.Mutex
 	topics map[string]bool
 }
 
-// Note records that the broker has confirmed a message of a topic.
-func (s *Sends) Note(topic string) {
+// Note adds a topic.
+func (s *TopicSet) Note(topic string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -33,7 +38,7 @@ func (s *Sends) Note(topic string) {
 }
 
 // Take returns the topics that were noted since its last call.
-func (s *Sends) Take() map[string]bool {
+func (s *TopicSet) Take() map[string]bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

@@ -110,7 +110,7 @@ func (d *Delivery) decideIfLacking() (next decision, decided bool) {
 	if verdict == runFallback {
 		return next, false
 	}
-	reason := fmt.Errorf("only another release of the service has a handler for %.200q", lack.Subjects[0])
+	reason := fmt.Errorf("only another release of the service has a handler for the message (%.200q)", lack.Subjects[0])
 	if verdict == awaitRelease {
 		return d.awaitRelease(reason), true
 	}

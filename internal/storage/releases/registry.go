@@ -62,8 +62,8 @@ func (r *Registry) Registered() bool { return r.registered.Load() == r.changes.L
 // down each transaction, so it is returned once, and left to the heartbeats. Tables that are not migrated or refuse this
 // user are no error, because they have a warning of their own.
 func (r *Registry) Register(ctx context.Context) error {
-	if err := r.takeTurn(ctx); err != nil {
-		return err
+	if r.takeTurn(ctx) != nil {
+		return nil //nolint:nilerr // ctx has ended
 	}
 	defer r.endTurn()
 	if r.Registered() {

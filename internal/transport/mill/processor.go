@@ -6,6 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 )
 
@@ -13,6 +14,11 @@ import (
 func (h *Host) HasProcessor(consumer string) bool {
 	c := h.consumers[consumer]
 	return c != nil && slices.ContainsFunc(c.Handlers, func(handler *Handler) bool { return h.processors[handler.Name] })
+}
+
+// HasEventGroup reports whether a handler of the consumer is a CQRS event group.
+func (c *Consumer) HasEventGroup() bool {
+	return slices.ContainsFunc(c.Handlers, func(h *Handler) bool { return watermillcheck.IsEventGroup(h.fn) })
 }
 
 // offered is a context that equals no other.
