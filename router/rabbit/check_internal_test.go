@@ -79,7 +79,7 @@ func TestCheckNamesADelayedRetry(t *testing.T) {
 	} {
 		k := &checker{}
 		k.work(queueInfo{Type: "quorum", server: 4, Arguments: c.arguments, Policies: c.policies})
-		if strings.Contains(fmt.Sprint(k.found), `"delayed-retry-type":"disabled"`) != c.named {
+		if strings.Contains(fmt.Sprint(k.found), "has a delayed retry") != c.named {
 			t.Errorf("%s: got %v", name, k.found)
 		}
 	}

@@ -14,7 +14,9 @@ func TestAForkOfWatermillIsRecognised(t *testing.T) {
 	}
 	goTool := func(args ...string) string {
 		t.Helper()
-		out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput()
+		command := exec.CommandContext(t.Context(), "go", args...)
+		command.Env = append(os.Environ(), "GOWORK=off") // a workspace allows no -modfile
+		out, err := command.CombinedOutput()
 		if err != nil {
 			t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, out)
 		}

@@ -175,6 +175,7 @@ func TestEachKindOfProblemHasOneAlertThatNamesItsCause(t *testing.T) {
 		problem.KindStopped: "stock has stopped", problem.KindFailing: "stock are failing", problem.KindStalled: "stock is stalled",
 		problem.KindBacklog: "orders has a backlog", problem.KindDeadLetters: "orders has dead letters",
 		problem.KindBehind: "orders is behind", problem.KindRestarting: "shop keep dying", problem.KindUnread: "No consumer reads orders",
+		problem.KindMayLose:       "of shop can lose messages",
 		problem.KindJobFailing:    "of shop keeps failing",
 		problem.KindRefusedWrites: "refuses statements or events of shop",
 		problem.KindUnstorable:    "refused dead letters", problem.KindUncounted: "orders are not counted",

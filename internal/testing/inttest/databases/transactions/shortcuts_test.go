@@ -107,10 +107,13 @@ func TestAShortcutCommitsOnlyWhatIsWhole(t *testing.T) {
 			s.wantTaken(taken)
 		}
 
+		if d.driver == mariaDB { // Sekali refuses that statement if it sees it
+			testkit.Exec(t, s.pool, "CREATE PROCEDURE lose_savepoint() RELEASE SAVEPOINT sekali_claim")
+		}
 		retry("an error that the store does not see", driver.Plain, inbox.Processed, func(ctx context.Context) {
 			fails := "UPDATE stock SET n = 1 / (n - n)"
 			if d.driver == mariaDB { // as after a deadlock, the savepoint of the claim is gone
-				fails = "RELEASE SAVEPOINT sekali_claim"
+				fails = "CALL lose_savepoint()"
 			}
 			if d.isMySQL { // it cannot prepare that
 				must(must(inbox.Tx(ctx)).ExecContext(ctx, fails))
