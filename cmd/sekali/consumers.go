@@ -273,17 +273,20 @@ For a consumer that is not needed any more, see sekali inbox retire.`,
 			return []advice.Text{
 				advice.Textf("Paused %s. It stops taking new messages within 10 s; running handlers finish.",
 					after.Name),
-				advice.Textf("Next: messages wait in queue %s. To continue: %s",
-					report.Printable(queueName(after)), advice.Resume.With(after.Name).Why()),
+				advice.Textf("Next: messages wait in %s. To continue: %s", queuePhrase(after), advice.Resume.With(after.Name).Why()),
 			}
 		},
 	})
 }
 
-// queueName is that of a consumer's queue at its broker.
-func queueName(c inbox.Consumer) string {
-	_, queue := wire.SplitQueueName(c.Queue)
-	return queue
+// queuePhrase names a consumer's queue at its broker. A Watermill handler is registered without that name.
+func queuePhrase(c inbox.Consumer) string {
+	broker, queue := wire.SplitQueueName(c.Queue)
+	if broker == wire.Application {
+		return "the handler's queue"
+	}
+
+	return "queue " + report.Printable(queue)
 }
 
 func (a *app) resumeCommand() *cobra.Command {
@@ -308,8 +311,8 @@ To continue a redrive that stopped, use sekali dlq redrive --resume RUN.`,
 			if servesHTTP(after) {
 				return []advice.Text{advice.Textf("Resumed %s. It serves requests again within 10 s.", after.Name)}
 			}
-			return []advice.Text{advice.Textf("Resumed %s. It takes messages from queue %s again within 10 s.",
-				after.Name, queueName(after))}
+			return []advice.Text{advice.Textf("Resumed %s. It takes messages from %s again within 10 s.",
+				after.Name, queuePhrase(after))}
 		},
 	})
 }
