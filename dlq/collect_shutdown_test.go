@@ -12,10 +12,9 @@ import (
 // idleKeeper marks a delivery as RabbitMQ's, with which the collector waits.
 type idleKeeper struct{}
 
-func (idleKeeper) WaitsFor(letter.Probe)         {}
-func (idleKeeper) WaitsForOperator(letter.Probe) {}
-func (idleKeeper) Collected()                    {}
-func (idleKeeper) Renew(bool) bool               { return false }
+func (idleKeeper) WaitsFor(letter.Consumer) {}
+func (idleKeeper) Collected()               {}
+func (idleKeeper) Renew(bool) bool          { return false }
 
 func TestAShutdownGivesAnUnstoredLetterBack(t *testing.T) {
 	t.Parallel()

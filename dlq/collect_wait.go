@@ -41,7 +41,7 @@ func (l *Letters) collectPatiently(msg *message.Message, c CollectorConfig) erro
 		if err == nil {
 			return nil
 		}
-		returns.WaitsFor(probe)
+		returns.WaitsFor(letter.Consumer{Probe: probe})
 		if returns.NearLimit() && returns.Renew(true) {
 			msg.Ack() // the nack after the error then does nothing
 			return err

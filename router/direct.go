@@ -45,15 +45,15 @@ func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) mess
 	return s
 }
 
-// setProbe lets a subscriber on RabbitMQ take no delivery while the stack's consumer is paused. Behind a wrapper, it
-// learns the probe from the first delivery that waits.
-func (r *Router) setProbe(sub message.Subscriber, topic, queue string, stack *middleware.Stack) {
-	probe := settle.ProbeOf(stack, cmp.Or(r.stackConfig(queue).Consumer, queue))
+// showPauses lets a subscriber on RabbitMQ take no delivery while the stack's consumer is paused. Behind a wrapper, it
+// learns that from the first delivery that waits.
+func (r *Router) showPauses(sub message.Subscriber, topic, queue string, stack *middleware.Stack) {
+	consumer := settle.ConsumerOf(stack, cmp.Or(r.stackConfig(queue).Consumer, queue))
 	if own, ok := sub.(*rabbit.Subscriber); ok {
-		direct.SetProbe(own, topic, probe)
+		direct.SetConsumer(own, topic, consumer)
 	}
-	if setter, ok := broker.As[port.ProbeSetter](r.broker); ok {
-		setter.SetProbe(topic, probe)
+	if setter, ok := broker.As[port.ConsumerSetter](r.broker); ok {
+		setter.SetConsumer(topic, consumer)
 	}
 }
 

@@ -130,7 +130,7 @@ func (s *subscriber) start(ctx context.Context, topic string) (<-chan *message.M
 	stack := s.others.stacks[queue]
 	s.others.mu.Unlock()
 
-	s.others.router.setProbe(s.Subscriber, topic, queue, stack)
+	s.others.router.showPauses(s.Subscriber, topic, queue, stack)
 	ctx = context.WithValue(ctx, bindingKey{}, binding{s.others.router, stack})
 	return s.Subscriber.Subscribe(ctx, topic)
 }

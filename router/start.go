@@ -118,7 +118,7 @@ func (r *Router) prepare(ctx context.Context, h handler) error {
 	if err := r.declareTopics(ctx, queue, port.TopicsOf(r.broker, h.topic)...); err != nil {
 		return err
 	}
-	r.setProbe(h.sub, h.topic, queue, stack)
+	r.showPauses(h.sub, h.topic, queue, stack)
 	var added *message.Handler
 	h.sub = failFast{r.shortcut(h, queue, stack), r.others}
 	switch {

@@ -49,7 +49,7 @@ func (s *subscription) readsLetters(ses *session) bool {
 
 // hasStack reports whether the subscription's handler is known to have Sekali's middleware, which a collector has not.
 func (s *subscription) hasStack() bool {
-	return s.chain.Claims.Load() || direct.ProbeOf(s.owner, s.topic) != nil
+	return s.chain.Claims.Load() || direct.ConsumerOf(s.owner, s.topic).Probe != nil
 }
 
 // noteLetter records that a delivery has brought its count from the queue in which it died.

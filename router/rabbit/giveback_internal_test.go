@@ -64,7 +64,7 @@ func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T)
 			t.Run(way+", and "+name, func(t *testing.T) {
 				s := newSubscription(t.Context(), owner, c.queue, c.queue)
 				defer s.abandon()
-				s.workable.Store(new(letter.Probe(func(context.Context) error { return nil })))
+				s.consumer.Store(&letter.Consumer{Probe: func(context.Context) error { return nil }})
 
 				frames := newLedger(t)
 				frames.deliver(1, false)

@@ -103,7 +103,7 @@ func (p *plain) Renew(dead bool) bool {
 // spare renews a delivery that no handler has got, if one more return would bring it close to its limit. It reports
 // whether the caller must acknowledge it. Without Sekali's middleware or collector, the limit stays the user's affair.
 func (s *subscription) spare(ses *session, d *letter.Delivery) (renewed bool) {
-	if *s.workable.Load() == nil || !letter.ReturnsFor(d).NearLimit() {
+	if s.consumer.Load().Probe == nil || !letter.ReturnsFor(d).NearLimit() {
 		return s.spareLetter(ses, d)
 	}
 

@@ -35,7 +35,6 @@ type session struct {
 	wanted  context.Context // the parent of until; ends when the subscription stops or is suspended
 	suspend context.CancelCauseFunc
 	timed   atomic.Bool // see item.WaitsFor
-	leaving atomic.Bool // see item.WaitsForOperator
 
 	sawSuspect bool        // the queue had counted suspectReturns for one of its deliveries
 	sawLetter  atomic.Bool // see noteLetter

@@ -42,10 +42,10 @@ type subscription struct {
 	nacks        atomic.Int64   // since the last ack
 	waits        *backoff.Backoff
 	chain        letter.Chain
-	bypassed     atomic.Uint64                // see acceptsAck
-	alive        stall.Meter                  // see probe
-	workable     atomic.Pointer[letter.Probe] // never nil, but the probe may be; see suspension.go
-	collects     atomic.Bool                  // its handler is the collector of dead letters, see collecting.go
+	bypassed     atomic.Uint64                   // see acceptsAck
+	alive        stall.Meter                     // see probe
+	consumer     atomic.Pointer[letter.Consumer] // never nil, but it may be zero; see suspension.go
+	collects     atomic.Bool                     // its handler is the collector of dead letters, see collecting.go
 	renewer      renewer
 	dropin       *dropin.Settings // may be nil
 
@@ -96,7 +96,7 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 		parking: parking{grown: make(chan struct{}, 1)}, dropin: own,
 		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax), pace: pace{widest: s.widest},
 	}
-	sub.workable.Store(new(direct.ProbeOf(s, topic)))
+	sub.consumer.Store(new(direct.ConsumerOf(s, topic)))
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
 	sub.messages, sub.abandon = context.WithCancel(context.WithoutCancel(ctx))
@@ -143,6 +143,7 @@ func (s *subscription) consume(ses *session) (lost bool) {
 	s.alive.Note(nil)
 	s.parking.nextConsumer()
 	go s.probe(ses)
+	go s.watchForOperator(ses)
 
 	for {
 		select {

@@ -22,6 +22,9 @@ const (
 	resumeLimit = 2 * time.Second
 )
 
+// pauseCheck is how often a session looks whether its consumer is paused.
+const pauseCheck = time.Second
+
 // mustSuspend reports whether a probe fails, and the queue can do without its consumer. probe may be nil.
 func (l *link) mustSuspend(ctx context.Context, queue string, probe letter.Probe) bool {
 	if probe == nil || probe(ctx) == nil || ctx.Err() != nil {
@@ -59,11 +62,11 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Pro
 }
 
 // WaitsFor implements letter.Keeper. One waiting delivery of a session at a time has a timer.
-func (it *item) WaitsFor(probe letter.Probe) {
+func (it *item) WaitsFor(consumer letter.Consumer) {
 	s := it.subscription
 	ses := it.session
-	if probe != nil {
-		s.workable.Store(&probe)
+	if consumer.Probe != nil {
+		s.consumer.Store(&consumer)
 	}
 	if ses.timed.Swap(true) {
 		return
@@ -78,20 +81,17 @@ func (it *item) WaitsFor(probe letter.Probe) {
 	}()
 }
 
-// WaitsForOperator implements letter.Keeper. An operator who has paused a consumer may count, purge or replace its
-// queue, and none of that reaches prefetched messages. So the session ends at once, if its queue allows that.
-func (it *item) WaitsForOperator(probe letter.Probe) {
-	s := it.subscription
-	ses := it.session
-	if ses.leaving.Swap(true) {
-		return
-	}
-
-	go func() {
-		if decided := s.leaveForOperator(ses, probe); !decided {
-			ses.leaving.Store(false) // the next delivery that waits asks again
+// watchForOperator ends a session during an operator's pause. That operator may count, purge or replace the queue, and
+// none of that reaches prefetched messages. It asks the consumer, because the deliveries need not notice the pause: they
+// may wait for a worker that a retry from the database occupies.
+func (s *subscription) watchForOperator(ses *session) {
+	for backoff.Sleep(ses.until, pauseCheck) == nil {
+		consumer := s.consumer.Load()
+		paused := consumer.Pause != nil && errors.Is(consumer.Pause(), inbox.ErrPaused)
+		if paused && s.leaveForOperator(ses, consumer.Probe) {
+			return
 		}
-	}()
+	}
 }
 
 // leaveForOperator suspends a session during an operator's pause, unless that could cost its queue, messages or their
@@ -124,13 +124,13 @@ var errSuspended = errors.New("the subscription is suspended")
 func (ses *session) suspended() bool { return errors.Is(context.Cause(ses.wanted), errSuspended) }
 
 func (s *subscription) mustSuspend(ctx context.Context) bool {
-	return s.owner.conn.consume.mustSuspend(ctx, s.queue, *s.workable.Load())
+	return s.owner.conn.consume.mustSuspend(ctx, s.queue, s.consumer.Load().Probe)
 }
 
 // staySuspended keeps Ready current, and declares a deleted queue again, as a consuming subscription does.
 func (s *subscription) staySuspended() {
 	s.alive.Note(nil)
-	s.owner.conn.consume.staySuspended(s.stopping, s.queue, *s.workable.Load(), func(err error) {
+	s.owner.conn.consume.staySuspended(s.stopping, s.queue, s.consumer.Load().Probe, func(err error) {
 		if errors.Is(err, ErrNoQueue) {
 			s.log.Error("the queue was deleted or has expired: find lost messages with sekali reconcile")
 			err = s.owner.SubscribeInitialize(s.topic)
@@ -141,17 +141,14 @@ func (s *subscription) staySuspended() {
 
 // WaitsFor implements letter.Keeper. The loop's consumer is the user's, so only the consumer timeout ends it. Before
 // RabbitMQ 4.3, that closes the channel, see plain.Settle. Later versions cancel the consumer, and the wait is here.
-func (p *plain) WaitsFor(probe letter.Probe) {
-	p.waitsFor = probe
+func (p *plain) WaitsFor(consumer letter.Consumer) {
+	p.waitsFor = consumer.Probe
 
 	ch, _ := p.d.Acknowledger.(*amqp.Channel)
 	if _, cancelled := p.cancelled.Load(consumerID{ch, p.d.ConsumerTag}); cancelled {
-		p.awaitWorkable(probe)
+		p.awaitWorkable(consumer.Probe)
 	}
 }
-
-// WaitsForOperator implements letter.Keeper. The loop's consumer is the user's, so it keeps its deliveries.
-func (*plain) WaitsForOperator(letter.Probe) {}
 
 // consumerID names a consumer of the user.
 type consumerID struct {

@@ -75,7 +75,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		stop()
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
 	}
-	direct.SetProbe(reader, topic, settings.Probe)
+	direct.SetConsumer(reader, topic, settings.Consumer)
 
 	msgs, err := reader.Subscribe(ctx, topic)
 	if err != nil {

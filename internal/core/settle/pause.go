@@ -7,7 +7,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // probeTimeout limits a probe without a delivery. It is shorter than unprobedFor, so the pause stays reported.
@@ -20,11 +19,7 @@ var errRenewed = errors.New("a copy of the message waits at the end of its queue
 func (d *Delivery) admit() (probe bool, err error) {
 	if d.breaker.paused() != nil {
 		returns := letter.ReturnsOf(d.ctx)
-		workable := d.Probe(d.claim.Consumer)
-		returns.WaitsFor(workable)
-		if d.breaker.pausedByOperator() {
-			returns.WaitsForOperator(workable)
-		}
+		returns.WaitsFor(d.consumerView(d.claim.Consumer))
 		if returns.NearLimit() && d.renew() { // before the wait, because a kill during it counts as a return
 			return false, errRenewed
 		}
@@ -36,11 +31,15 @@ func (d *Delivery) admit() (probe bool, err error) {
 	return d.breaker.admit(d.ctx, &d.pauseDeadline)
 }
 
-// pausedByOperator reports whether the latest reason for the pause is an operator's decision.
-func (b *breaker) pausedByOperator() bool {
+// pauseReason returns the latest reason for the pause, or nil if the consumer runs.
+func (b *breaker) pauseReason() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.resumed != nil && errors.Is(b.why, inbox.ErrPaused)
+	if b.resumed == nil {
+		return nil
+	}
+
+	return b.why
 }
 
 // decideWithoutRun decides about a delivery whose wait in admit has ended with err.
@@ -110,7 +109,11 @@ func (s *Settler) Probe(consumer string) letter.Probe {
 	}
 }
 
-// ProbeOf returns the Probe of a stack's consumer.
-func ProbeOf(stack Linked, consumer string) letter.Probe {
-	return stack.settleLink().settler.Probe(consumer)
+func (s *Settler) consumerView(consumer string) letter.Consumer {
+	return letter.Consumer{Probe: s.Probe(consumer), Pause: s.breaker(consumer).pauseReason}
+}
+
+// ConsumerOf returns what a subscription needs to know of a stack's consumer.
+func ConsumerOf(stack Linked, consumer string) letter.Consumer {
+	return stack.settleLink().settler.consumerView(consumer)
 }

@@ -41,10 +41,9 @@ func TestADeliveryWithoutAckDeadlineKeepsItsPlaceWhileNoMessageCanRun(t *testing
 // keeper is a letter.Keeper whose broker may refuse the copies.
 type keeper struct{ confirms bool }
 
-func (keeper) WaitsFor(letter.Probe)         {}
-func (keeper) WaitsForOperator(letter.Probe) {}
-func (keeper) Collected()                    {}
-func (k keeper) Renew(bool) bool             { return k.confirms }
+func (keeper) WaitsFor(letter.Consumer) {}
+func (keeper) Collected()               {}
+func (k keeper) Renew(bool) bool        { return k.confirms }
 
 func TestAWaitingDeliveryIsAcknowledgedOnlyForAConfirmedCopy(t *testing.T) {
 	for name, c := range map[string]struct {

@@ -18,8 +18,8 @@ type Settings struct {
 
 	// Lanes says that messages must arrive in the order of their queue, even with a Concurrency above 1.
 	Lanes bool
-	// Probe fails while the handler's consumer is paused. It may be nil.
-	Probe letter.Probe
+	// Consumer shows when the handler's consumer is paused. It may be zero.
+	Consumer letter.Consumer
 	// Unreadable takes the deliveries that the application's marshaler cannot read. They bypass its decorators, and have
 	// the context of WithDelivery. It is nil without a service.
 	Unreadable chan<- *message.Message

@@ -15,33 +15,33 @@ import (
 )
 
 var (
-	_ broker.Counter   = (*Broker)(nil)
-	_ port.ProbeSetter = (*Broker)(nil)
+	_ broker.Counter      = (*Broker)(nil)
+	_ port.ConsumerSetter = (*Broker)(nil)
 )
 
 // ownQueues has what the service and Sekali's own subscribers know of each other. Its maps are keyed by consumer.
 type ownQueues struct {
 	mu         sync.Mutex
-	probes     map[string]letter.Probe
+	consumers  map[string]letter.Consumer
 	subscribed map[string][]*Handler // their field queues does not change any more
 }
 
 func newOwnQueues() *ownQueues {
-	return &ownQueues{probes: make(map[string]letter.Probe), subscribed: make(map[string][]*Handler)}
+	return &ownQueues{consumers: make(map[string]letter.Consumer), subscribed: make(map[string][]*Handler)}
 }
 
-// SetProbe implements port.ProbeSetter.
-func (b *Broker) SetProbe(consumer string, probe letter.Probe) {
+// SetConsumer implements port.ConsumerSetter.
+func (b *Broker) SetConsumer(name string, consumer letter.Consumer) {
 	b.own.mu.Lock()
 	defer b.own.mu.Unlock()
-	b.own.probes[consumer] = probe
+	b.own.consumers[name] = consumer
 }
 
 func (b *Broker) settingsOf(consumer string, c broker.SubscriberConfig) hosted.Settings {
 	b.own.mu.Lock()
 	defer b.own.mu.Unlock()
 
-	return hosted.Settings{SubscriberConfig: c, Lanes: b.lane != nil || c.OrderBy != nil, Probe: b.own.probes[consumer]}
+	return hosted.Settings{SubscriberConfig: c, Lanes: b.lane != nil || c.OrderBy != nil, Consumer: b.own.consumers[consumer]}
 }
 
 func (o *ownQueues) add(consumer string, handlers []*Handler) {

@@ -61,10 +61,10 @@ type ReplayLaner interface {
 	ReplayLane(msg *message.Message) string
 }
 
-// ProbeSetter is the optional interface of a transport whose subscribers can leave their queues during a pause.
-type ProbeSetter interface {
-	// SetProbe is called before Subscribe, with the same name.
-	SetProbe(subscription string, probe letter.Probe)
+// ConsumerSetter is the optional interface of a transport whose subscribers can leave their queues during a pause.
+type ConsumerSetter interface {
+	// SetConsumer is called before Subscribe, with the same name.
+	SetConsumer(subscription string, consumer letter.Consumer)
 }
 
 // OutageReporter is the optional interface of a transport with outages that must not make its instance unready.

@@ -59,7 +59,7 @@ func (m *merger) passLive(msg *message.Message) {
 
 		if d.Stopping.Err() == nil {
 			m.broker.fail(m.lanes, err)
-			letter.ReturnsOf(msg.Context()).WaitsFor(nil)
+			letter.ReturnsOf(msg.Context()).WaitsFor(letter.Consumer{})
 		}
 		if backoff.Sleep(d.Stopping, pollEvery) != nil {
 			msg.Nack()

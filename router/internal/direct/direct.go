@@ -15,7 +15,7 @@ import (
 type Handler func(msg *message.Message)
 
 // Handlers is embedded in a rabbit.Subscriber.
-type Handlers struct{ byTopic, probes sync.Map }
+type Handlers struct{ byTopic, consumers sync.Map }
 
 func (h *Handlers) directHandlers() *Handlers { return h }
 
@@ -31,14 +31,14 @@ func Of(s subscriber, topic string) Handler {
 	return h
 }
 
-// SetProbe keeps the subscription of a topic from consuming while probe fails. Call it before Subscribe.
-func SetProbe(s subscriber, topic string, probe letter.Probe) {
-	s.directHandlers().probes.Store(topic, probe)
+// SetConsumer keeps the subscription of a topic from consuming while its consumer is paused. Call it before Subscribe.
+func SetConsumer(s subscriber, topic string, consumer letter.Consumer) {
+	s.directHandlers().consumers.Store(topic, consumer)
 }
 
-// ProbeOf returns the probe of a topic, or nil.
-func ProbeOf(s subscriber, topic string) letter.Probe {
-	found, _ := s.directHandlers().probes.Load(topic)
-	probe, _ := found.(letter.Probe)
-	return probe
+// ConsumerOf returns the consumer of a topic, which may be zero.
+func ConsumerOf(s subscriber, topic string) letter.Consumer {
+	found, _ := s.directHandlers().consumers.Load(topic)
+	consumer, _ := found.(letter.Consumer)
+	return consumer
 }

@@ -22,15 +22,21 @@ const RenewAt = 10
 // A Probe returns why a consumer can process no message at present, or nil. It needs no delivery.
 type Probe func(ctx context.Context) error
 
+// Consumer is what a subscription knows of the code that processes its messages. The zero value knows nothing.
+type Consumer struct {
+	Probe Probe
+	// Pause returns why the circuit breaker is open, or nil. Unlike Probe, it asks no server and changes nothing. It is
+	// nil for a consumer without a circuit breaker.
+	Pause func() error
+}
+
 // Keeper protects a delivery from the delivery limit of its queue, while it waits through no fault of its own. A quorum
 // queue counts each return, and at the limit drops the message unless the queue has a dead letter exchange.
 type Keeper interface {
-	// WaitsFor says that the delivery waits until probe passes. If that takes long, its consumer leaves the queue until then.
-	// If the broker has ended the consumer already, WaitsFor may itself wait for probe. nil means the consumer's known probe.
-	WaitsFor(probe Probe)
-	// WaitsForOperator follows WaitsFor if an operator has paused the consumer. Its consumer then leaves the queue at
-	// once, if that is safe. It does not wait.
-	WaitsForOperator(probe Probe)
+	// WaitsFor says that the delivery waits until the consumer's probe passes. If that takes long, its subscription leaves
+	// the queue until then. If the broker has ended the subscription already, WaitsFor may itself wait for the probe. The
+	// zero Consumer stands for the one that the subscription knows.
+	WaitsFor(consumer Consumer)
 	// Collected says that the delivery is a dead letter, and that its handler is the collector. From then on, its
 	// subscription returns no delivery that has a count, and passes on what it has prefetched when it stops.
 	Collected()
@@ -73,16 +79,9 @@ func ReturnsFor(d *Delivery) Returns {
 func (r Returns) NearLimit() bool { return r.Count >= RenewAt }
 
 // WaitsFor implements Keeper.
-func (r Returns) WaitsFor(probe Probe) {
+func (r Returns) WaitsFor(consumer Consumer) {
 	if r.keeper != nil {
-		r.keeper.WaitsFor(probe)
-	}
-}
-
-// WaitsForOperator implements Keeper.
-func (r Returns) WaitsForOperator(probe Probe) {
-	if r.keeper != nil {
-		r.keeper.WaitsForOperator(probe)
+		r.keeper.WaitsFor(consumer)
 	}
 }
 

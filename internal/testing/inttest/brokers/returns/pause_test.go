@@ -101,6 +101,33 @@ func TestAPauseLeavesAllMessagesInTheQueue(t *testing.T) {
 	}
 }
 
+// The retry waits for the resume with the only worker, so no message of the queue gets far enough to notice the pause.
+func TestAPauseLeavesAllMessagesInTheQueueBesideAStoredRetry(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	s.exec("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN RAISE 'not now'; END $$")
+	s.exec("CREATE TRIGGER refuse BEFORE INSERT ON effects FOR EACH ROW EXECUTE FUNCTION refuse()")
+	s.start(asApplication)
+	s.send(orders, 1)
+	s.log.Line(t, "will be tried again")
+
+	resume := pause(s)
+	s.log.Line(t, "consumer paused by an operator")
+	s.send(orders, backlog)
+	testkit.Until(t, "all messages are in the queue", func() bool {
+		q := s.queue(orders)
+		return q.Consumers == 0 && q.Messages == backlog
+	})
+	if s.tap.Redeliveries.Load() > 0 {
+		t.Error("the paused consumer has come back")
+	}
+
+	s.exec("DROP FUNCTION refuse CASCADE")
+	resume()
+	s.wantAll(orders, backlog)
+	s.wantOrder()
+}
+
 func TestAPausedConsumerStaysWhereLeavingIsNotSafe(t *testing.T) {
 	t.Parallel()
 	quorumWith := func(name string, value any) amqp.Table {
