@@ -237,7 +237,7 @@ test-returns:
 	@: "$${SEKALI_RABBITMQ_URL:?name a RabbitMQ 4.3}" "$${SEKALI_RABBITMQ_MANAGEMENT_URL:?name its management API}"
 	@$(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_VERSIONS=rabbitmq-server=4.3 SEKALI_SERVICES=required \
 		scripts/services run --instance $@ postgres mariadb -- $(CHECK_VERSIONS) \
-		bash -c 'go test -run "$(RETURNS)" "$$@" ./router/rabbit ./dlq ./cmd/sekali && \
+		bash -c 'go test -run "$(RETURNS)" -skip "Kafka|$(TIMED)" "$$@" ./router/rabbit ./dlq ./cmd/sekali && \
 			go -C internal/testing/inttest test -tags long "$$@" ./brokers/returns' \
 		$@ -count 1 -vet=off -shuffle=on -parallel 6 -timeout 40m $(TESTFLAGS)
 

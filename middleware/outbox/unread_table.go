@@ -68,7 +68,7 @@ func (t *topicTable) write(ctx context.Context, statements func(q *sqldb.Tx)) er
 // id returns the stored key of a topic's row. Topics are too long for a primary key on MySQL.
 func (t *topicTable) id(topic string) int64 {
 	sum := sha256.Sum256([]byte(t.outbox.owner.name + " " + topic))
-	return int64(binary.BigEndian.Uint64(sum[:]) >> 1) //nolint:gosec // it has 63 bits
+	return int64(binary.BigEndian.Uint64(sum[:]) >> 1)
 }
 
 // update changes the row of a topic, which it creates if necessary. The assignment must change a value, or MySQL does

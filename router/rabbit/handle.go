@@ -244,7 +244,7 @@ type loop struct {
 
 func (l *loop) plain(d amqp.Delivery) *plain {
 	p := &plain{loop: l, d: d, channel: l.channelOf(d), parking: &l.parked, spot: spot{size: len(d.Body)}}
-	p.message.Context = p.channel.until
+	p.message.Context = p.channel.until //nolint:fatcontext // each message has a new one
 	p.message.Set(delivered(p.message.Context, l.letters.VirtualHost(), l.config.Queue, &d))
 	p.message.Delivery.Parker = p
 	p.message.Delivery.Keeper = p

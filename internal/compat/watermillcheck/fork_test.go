@@ -29,7 +29,7 @@ func TestAForkOfWatermillIsRecognised(t *testing.T) {
 		}
 	}
 
-	folder, err := os.MkdirTemp("", "fork") //nolint:usetesting // the path of t.TempDir has the word Watermill
+	folder, err := os.MkdirTemp("", "fork") // the path of t.TempDir has the word Watermill
 	must(err)
 	defer os.RemoveAll(folder)
 	fork := filepath.Join(folder, "messaging")
