@@ -63,7 +63,7 @@ func (r *Registry) Registered() bool { return r.registered.Load() == r.changes.L
 // user are no error, because they have a warning of their own.
 func (r *Registry) Register(ctx context.Context) error {
 	if r.takeTurn(ctx) != nil {
-		return nil //nolint:nilerr // ctx has ended
+		return nil // ctx has ended
 	}
 	defer r.endTurn()
 	if r.Registered() {
