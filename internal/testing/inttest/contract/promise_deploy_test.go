@@ -80,8 +80,12 @@ func (b *bank) deployNewRelease(begin, proceed func()) {
 
 	b.settings.Release = newRelease
 	begin()
-	b.submit(b.mixedTraffic()...)
+	var round []job
 	b.until("the old instance meets a job that it does not understand", func() bool {
+		if len(round) == 0 || b.open(done.Name, round) == 0 { // the new instance can take a whole round
+			round = b.mixedTraffic()
+			b.submit(round...)
+		}
 		return old.Out.Count("delayed\n") > 0 || b.count("sekali_dead_letters") > letters
 	})
 	if n := b.count("sekali_dead_letters"); n > letters {
