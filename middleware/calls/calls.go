@@ -16,6 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
@@ -125,7 +126,7 @@ type caller struct {
 	sawKeyed, sawUnkeyed atomic.Bool               // a run of the handler has used a key, or none
 	learningSince        atomic.Pointer[time.Time] // the first decision with learning set, or nil
 
-	sawTwins, sawUntracked, sawPartFound atomic.Bool // the log has the warning
+	warned once.Set[string]
 }
 
 // Inbox returns an inbox for handlers that call another service. Give it to middleware.NewStack or

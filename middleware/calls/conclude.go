@@ -41,7 +41,7 @@ func (r *run) find(ctx context.Context, began time.Time) (found *message.Message
 	}
 
 	found, err = r.config.Find(limited, r.row.providerKey())
-	if j := r.row.journal; found != nil && max(len(j.Sent), len(j.Steps)) > 1 && !j.Read && !r.sawPartFound.Swap(true) {
+	if j := r.row.journal; found != nil && max(len(j.Sent), len(j.Steps)) > 1 && !j.Read && r.warned.First("part found") {
 		r.config.Logger.WarnContext(ctx, "Find ended a call of several requests, and was given the key of only one: "+
 			"send calls.Key as the reference of all, and return an error if one is missing", "consumer", r.claim.Consumer)
 	}

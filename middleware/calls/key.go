@@ -78,7 +78,7 @@ func (a *attempt) warnOfTwins(s *send) {
 	twin := func(e *send) bool {
 		return e.step == s.step && e.digest == s.digest && e.succeeded() && e.status != http.StatusAccepted
 	}
-	if !s.declared && !s.redirect && !a.sole(s) && slices.ContainsFunc(a.sends, twin) && !a.caller.sawTwins.Swap(true) {
+	if !s.declared && !s.redirect && !a.sole(s) && slices.ContainsFunc(a.sends, twin) && a.caller.warned.First("twins") {
 		a.caller.config.Logger.WarnContext(a.ctx, "a call makes two equal requests, which can count as one: "+
 			"give each its own calls.Step, or set OneRequest if the second is a repeat", "consumer", a.consumer)
 	}

@@ -87,7 +87,7 @@ func (a *attempt) noteConnection(info httptrace.GotConnInfo) {
 
 // loseTrack commits that a request leaves with an unknown key, so that the call is not repeated. The caller holds mu.
 func (a *attempt) loseTrack(why string) error {
-	if c := a.caller.config; !c.MayRepeat && c.FindBy == nil && !a.caller.sawUntracked.Swap(true) {
+	if c := a.caller.config; !c.MayRepeat && c.FindBy == nil && a.caller.warned.First("untracked") {
 		a.caller.config.Logger.WarnContext(a.ctx, "a lost answer makes a call uncertain, because "+why, "consumer", a.consumer)
 	}
 

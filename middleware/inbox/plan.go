@@ -2,9 +2,9 @@ package inbox
 
 import (
 	"context"
-	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
@@ -42,7 +42,7 @@ type learned struct {
 	flow   flow
 	level  raisedLevel
 	hiding hidingPolicy
-	warned sync.Map // the texts that Warn has logged
+	warned once.Set[string] // the texts that Warn has logged
 }
 
 // learnedOf returns the same value for each call with one name. InTx has the empty name.

@@ -114,7 +114,7 @@ func (r *run) mustRepeat(err error) bool {
 
 // Warn implements txn.Owner.
 func (r *run) Warn(text string) {
-	if _, warned := r.plan.warned.LoadOrStore(text, true); !warned {
+	if r.plan.warned.First(text) {
 		r.inbox.config.Logger.WarnContext(r.caller, text, "consumer", r.claim.Consumer)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
@@ -43,7 +44,7 @@ type consumer struct {
 	lastHeld atomic.Int64 // when this process last held one, in Unix nanoseconds
 
 	serializable atomic.Bool // a transaction of the consumer had that level
-	ungrouped    sync.Once   // logged a message without a group
+	warned       once.Set[string]
 
 	mu     sync.Mutex
 	active map[string][]*turn // by group
@@ -54,10 +55,10 @@ type consumer struct {
 func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
 	t := c.turnOf(m)
 	if t == nil {
-		c.ungrouped.Do(func() {
+		if c.warned.First("ungrouped") {
 			c.Logger.WarnContext(ctx, "messages without group and number are not ordered: check the producer and the rules",
 				"consumer", c.Consumer, "group", c.group.String(), "number", c.number.String())
-		})
+		}
 		m.SettleInTurn(nil)
 		return
 	}

@@ -9,13 +9,13 @@ import (
 	"fmt"
 	"log/slog"
 	"math"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
@@ -109,8 +109,8 @@ type Outbox struct {
 
 	maxPacket int // MySQL's limit for a statement
 
-	refusing atomic.Bool // the last probe found a table unwritable
-	warned   sync.Map    // see warnOnce
+	refusing atomic.Bool         // the last probe found a table unwritable
+	warned   once.Set[[2]string] // see warnOnce
 }
 
 // linkedParts is embedded under a name that is not exported.
@@ -118,14 +118,14 @@ type linkedParts = outboxlink.Link
 
 // warnOnce logs a text the first time that it comes with a subject.
 func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any) {
-	if _, logged := o.warned.LoadOrStore([2]string{subject, text}, true); !logged {
+	if o.warned.First([2]string{subject, text}) {
 		o.config.Logger.WarnContext(ctx, text, args...)
 	}
 }
 
 // noticeOnce logs a risk, and shows it in sekali status. text names its subject.
 func (o *Outbox) noticeOnce(ctx context.Context, text string) {
-	if _, shown := o.warned.LoadOrStore(text, true); !shown {
+	if o.warned.First([2]string{"", text}) {
 		o.config.Logger.WarnContext(ctx, "outbox: "+text)
 		o.link.Notify(history.Notice{Text: text})
 	}

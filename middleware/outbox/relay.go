@@ -82,7 +82,6 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r.unrouted = func() []string { return r.table.throttles.unrouted() }
 	r.blockers = make(blockers)
 	r.unread = newUnreadTopics(o)
-	r.turn.logged = make(map[string]bool)
 	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
 	r.table.restart()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/once"
 )
 
 const (
@@ -20,9 +21,9 @@ type turn struct {
 	endsAt   time.Time // zero unless such a message waits
 	caughtUp bool      // the last page reached the end of the table
 
-	oldestID int64     // of the first such message of the last turn
-	errorAt  time.Time // when that message is logged as an error, if it is still there
-	logged   map[string]bool
+	oldestID int64            // of the first such message of the last turn
+	errorAt  time.Time        // when that message is logged as an error, if it is still there
+	logged   once.Set[string] // the reasons
 }
 
 func (t *turn) isOver() bool {
@@ -32,8 +33,7 @@ func (t *turn) isOver() bool {
 // noteNoPublisher takes a row that has failed with port.ErrNoPublisher.
 func (r *relay) noteNoPublisher(ctx context.Context, waiting *row, err error) {
 	t := &r.turn
-	if reason := err.Error(); !t.logged[reason] {
-		t.logged[reason] = true
+	if reason := err.Error(); t.logged.First(reason) {
 		r.log.InfoContext(ctx, "outbox: the relay leaves messages to an instance that has their publisher", "reason", reason)
 	}
 	if !t.endsAt.IsZero() {

@@ -39,10 +39,10 @@ func (q queueInfo) usesBuckets() bool { return q.GroupBuckets > 0 && !q.Exclusiv
 // checkSelector warns of a selector on a queue that was created for a single application.
 func (n *session) checkSelector() {
 	if n.selector != "" && n.info.usesBuckets() {
-		n.selectorWarning.Do(func() {
+		if n.warned.First("selector") {
 			n.broker.config.Logger.Warn("with a selector, message groups can get stuck in this queue: "+withoutBuckets,
 				"queue", n.name)
-		})
+		}
 	}
 }
 
@@ -54,10 +54,10 @@ func (n *session) noteGroup(sequence *uint32) {
 
 	n.holdsBuckets.Store(n.info.GroupBuckets == groupBuckets)
 	if sequence != nil && *sequence == math.MaxUint32 {
-		n.closingWarning.Do(func() {
+		if n.warned.First("closed groups") {
 			n.broker.config.Logger.Warn("a producer closes groups with a JMSXGroupSeq of -1, which can reorder other groups "+
 				"among several instances: "+withoutBuckets, "queue", n.name)
-		})
+		}
 	}
 }
 

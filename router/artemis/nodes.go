@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 )
 
@@ -20,8 +21,8 @@ const peerWait = 2 * time.Second
 type peers struct {
 	links  []*redial.Link[*connection]
 	start  sync.Once
-	tried  chan struct{} // closed when each link has tried once, or after peerWait
-	warned sync.Map      // addresses
+	tried  chan struct{}    // closed when each link has tried once, or after peerWait
+	warned once.Set[string] // addresses
 }
 
 // newPeers does not connect yet.
@@ -77,7 +78,7 @@ func (p *peers) connected(ctx context.Context) (all []*connection, err error) {
 }
 
 func (b *Broker) warnUnasked(address string, err error) {
-	if _, repeated := b.peers.warned.LoadOrStore(address, true); !repeated {
+	if b.peers.warned.First(address) {
 		b.config.Logger.Warn("a node of Artemis refuses questions, so unread messages can go unnoticed",
 			"node", address, "err", err)
 	}

@@ -6,12 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/Azure/go-amqp"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/redial"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -34,7 +34,7 @@ type subscription struct {
 	// risk is the last warning of noteGroupRisk, so that a new session does not repeat it.
 	risk string
 
-	selectorWarning, closingWarning sync.Once
+	warned once.Set[string]
 
 	// Only the subscription of a topic notes where it has read.
 	visits   visits

@@ -13,11 +13,10 @@ func (s *subscription) warnOfRewind(row offsets.Position) {
 	decided := row.Stopped != "" || row.Found != offsets.Found{} // Found stays after an operator's change
 	p := s.reading[row.Partition]
 	known := p != nil && p.committed == c.offset // as before the first commit after a take-over
-	if !rewound || decided || known || s.warnedOfRewind {
+	if !rewound || decided || known || !s.warned.First("rewind") {
 		return
 	}
 
-	s.warnedOfRewind = true
 	s.broker.config.Logger.Warn("the group was rewound, but nothing runs again, because the position is in the "+
 		"database: to rebuild a projection, see "+advice.Manual+"operations/kafka.md#rebuild-a-projection",
 		"queue", s.queue, "partition", row.Partition, "group_offset", c.offset, "position", row.Next,

@@ -15,6 +15,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -86,7 +87,7 @@ type subscription struct {
 	fault        redial.Fault
 	logged       string
 
-	warnedOfRewind bool // guarded by stepping
+	warned once.Set[string]
 
 	mu       sync.Mutex
 	assigned map[int32]assignment

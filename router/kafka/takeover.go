@@ -23,7 +23,6 @@ type watch struct {
 	why       error     // is set while the subscription waits
 	lastSeen  time.Time // the latest sign of another program
 	sawReader bool      // another program has read the topic
-	warned    bool      // about an old group that cannot be watched
 	// firstLogs is from the first survey. Later records are new, however long the wait is.
 	firstLogs map[int32]offsets.Found
 }
@@ -184,8 +183,7 @@ func (s *subscription) surveyOldGroup(ctx context.Context, found survey, rows []
 	if needed || !missing && !errors.Is(err, kerr.GroupAuthorizationFailed) {
 		return old, explainDenial(err, s.topic, old.name)
 	}
-	if !s.watch.warned {
-		s.watch.warned = true
+	if s.warned.First("unwatched group") {
 		s.broker.config.Logger.Warn("cannot check that the old group stands still, because it has no offsets or may not "+
 			"be described: grant Describe on it, or remove start from the URL", "queue", s.queue, "group", old.name)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/outlet"
@@ -91,9 +92,9 @@ type Broker struct {
 
 	lifetime    context.Context // ends at Close
 	end         context.CancelFunc
-	created     sync.Map // the topics to which the last publish succeeded
-	subscribers sync.Map // those that are in use
-	warned      sync.Map // the texts of logged warnings
+	created     sync.Map         // the topics to which the last publish succeeded
+	subscribers sync.Map         // those that are in use
+	warned      once.Set[string] // the texts of logged warnings
 	health      health
 }
 

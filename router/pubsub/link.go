@@ -85,7 +85,7 @@ func (b *Broker) check(s message.Subscriber, topic string) error {
 	}
 
 	for _, w := range warnings {
-		if _, logged := b.warned.LoadOrStore(w.Text, true); !logged {
+		if b.warned.First(w.Text) {
 			b.config.Logger.Warn(w.Text, "topic", topic)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
@@ -74,13 +75,13 @@ type Connection struct {
 	urls             []string // one for each node
 	addr, vhost      string
 	consume, publish *link
-	subscribers      atomic.Int32 // that are not closed
-	differing        sync.Map     // names of queues that were logged as different
-	hinted           sync.Map     // see hintAtLimit: names of queues, as keys
-	subscriptions    sync.Map     // that run, as keys
-	letterQueues     sync.Map     // see findLetterQueue: their owners, by name
-	quorumQueues     sync.Map     // see noteType: their arguments, by name
-	fanouts          sync.Map     // see sharesExchange: a routing key, by exchange
+	subscribers      atomic.Int32     // that are not closed
+	differing        once.Set[string] // names of queues that were logged as different
+	hinted           once.Set[string] // names of queues, see hintAtLimit
+	subscriptions    sync.Map         // that run, as keys
+	letterQueues     sync.Map         // see findLetterQueue: their owners, by name
+	quorumQueues     sync.Map         // see noteType: their arguments, by name
+	fanouts          sync.Map         // see sharesExchange: a routing key, by exchange
 	letters          stall.Meter
 	copies           *confirmer // see renewer; its channel ends with the connection
 }

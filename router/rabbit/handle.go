@@ -15,6 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
@@ -232,9 +233,7 @@ type loop struct {
 	parked  parking      // of Handle
 	nacks   atomic.Int64 // since the last ack
 	late    atomic.Int64 // answers on a channel that had died
-	left    sync.Once    // logged that deliveries stay unsettled
-
-	ownAnswers sync.Once // logged, see ownAnswer
+	logged  once.Set[string]
 
 	cancelled sync.Map // by consumerID, see noteCancels
 
@@ -382,9 +381,9 @@ func (p *plain) Settle(ack bool) {
 	switch {
 	case err == nil:
 	case p.ctx.Err() != nil:
-		p.left.Do(func() {
+		if p.logged.First("shutdown") {
 			p.config.Logger.Info("shutting down: deliveries that were not handled return to the queue when their channel is closed", "queue", p.config.Queue)
-		})
+		}
 	default:
 		p.config.Logger.Info("the channel of a delivery is closed, so it could not be settled; the broker delivers it again", "queue", p.config.Queue, "err", err)
 	}

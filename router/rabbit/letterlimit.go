@@ -43,7 +43,7 @@ func (d declaration) mayDropAtLimit() bool {
 // hintAtLimit logs the LimitHint of the subscription's queue, once for each connection.
 func (s *subscription) hintAtLimit(ctx context.Context) {
 	conn := s.owner.conn
-	if _, said := conn.hinted.LoadOrStore(s.queue, nil); said {
+	if !conn.hinted.First(s.queue) {
 		return
 	}
 	if hint := (letterLimits{conn}).LimitHint(ctx, s.queue); hint != "" {

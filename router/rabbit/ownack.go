@@ -19,10 +19,10 @@ type ownAnswer struct {
 
 // Ack implements amqp.Acknowledger.
 func (a *ownAnswer) Ack(uint64, bool) error {
-	a.loop.ownAnswers.Do(func() {
+	if a.loop.logged.First("own answer") {
 		a.loop.config.Logger.Warn("the handler settles its delivery, which Sekali does after the commit: "+
 			"remove its calls of Ack, Nack and Reject, and return nil or an error", "queue", a.loop.config.Queue)
-	})
+	}
 	return nil
 }
 

@@ -228,7 +228,7 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 // differs logs, once for each queue, that it exists with other arguments.
 func (l *link) differs(ctx context.Context, q queue, server int, err error) {
 	c := l.owner
-	if _, said := c.differing.LoadOrStore(q.name, true); said {
+	if !c.differing.First(q.name) {
 		return
 	}
 

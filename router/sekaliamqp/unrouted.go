@@ -4,17 +4,14 @@ import (
 	"errors"
 	"log/slog"
 	"slices"
-	"sync"
 
 	"github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	client "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
-
-// maxTopics limits the topics that a publisher remembers, because the names of temporary topics never repeat.
-const maxTopics = 10_000
 
 // routesByTopic are the exchange types on which all events of a topic reach the same queues.
 var routesByTopic = []string{"", client.ExchangeFanout, client.ExchangeDirect, client.ExchangeTopic}
@@ -24,16 +21,11 @@ type unrouted struct {
 	log       *slog.Logger
 	mandatory bool
 	byTopic   bool
-
-	mu     sync.Mutex
-	warned map[string]bool
+	warned    once.Set[string] // topics
 }
 
 func newUnrouted(c amqp.Config, log *slog.Logger) *unrouted {
-	return &unrouted{
-		log: log, mandatory: c.Publish.Mandatory, byTopic: slices.Contains(routesByTopic, c.Exchange.Type),
-		warned: make(map[string]bool),
-	}
+	return &unrouted{log: log, mandatory: c.Publish.Mandatory, byTopic: slices.Contains(routesByTopic, c.Exchange.Type)}
 }
 
 // isOptional reports whether err is the result of an event that found no queue, and may not need one.
@@ -61,16 +53,9 @@ func (u *unrouted) drop(topic string, errs []error) {
 }
 
 func (u *unrouted) warn(topic string, err error) {
-	u.mu.Lock()
-	defer u.mu.Unlock()
-
-	if u.warned[topic] {
+	if !u.warned.First(topic) {
 		return
 	}
-	if len(u.warned) >= maxTopics {
-		clear(u.warned)
-	}
-	u.warned[topic] = true
 
 	u.log.Warn("no queue takes a topic, so its events are dropped: if it needs a reader, set Publish.Mandatory, "+
 		"and publish in a handler or in app.InTx", "topic", topic, "err", err)

@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"sync"
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -58,8 +58,8 @@ type App struct {
 	routes    []route
 	endpoints []string // consumers of Idempotent
 	once      onceConsumers
-	refused   []error  // of handlers, for Run
-	misread   sync.Map // topics and types whose codec has warned
+	refused   []error             // of handlers, for Run
+	misread   once.Set[[3]string] // topics and types whose codec has warned
 
 	life        atomic.Pointer[lifetime]       // nil before Run and Start
 	builtRouter func() (*router.Router, error) // calls buildRouter once

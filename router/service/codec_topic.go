@@ -90,7 +90,7 @@ func (t Topic[T]) warnOnce(ctx context.Context, app *App, text, why string) {
 	if why == "" {
 		return
 	}
-	if _, logged := app.misread.LoadOrStore([3]string{t.Name, t.declaredType(), text}, true); !logged {
+	if app.misread.First([3]string{t.Name, t.declaredType(), text}) {
 		app.config.Logger.WarnContext(ctx, text, "topic", t.Name, "why", why)
 	}
 }

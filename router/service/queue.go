@@ -7,11 +7,10 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
-	"sync"
-	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -33,9 +32,8 @@ type queue struct {
 	watermillTopics []string
 	declared        *declaredTypes // may be nil
 
-	logger       *slog.Logger
-	ignored      sync.Map // the types that the log has
-	ignoredTypes atomic.Int32
+	logger  *slog.Logger
+	ignored once.Set[string] // the types that the log has
 }
 
 // handler is a user's func, with what its queue needs to dispatch to it.
@@ -204,13 +202,9 @@ func (q *queue) kinds() (all []string) {
 // noteIgnored logs each of the first types that are ignored, so that one which should have a handler can be found.
 func (q *queue) noteIgnored(kind string) {
 	const most = 100
-	if q.ignoredTypes.Load() >= most {
-		return
-	}
 
 	kind = fmt.Sprintf("%.200s", kind)
-	if _, logged := q.ignored.LoadOrStore(kind, true); !logged {
-		q.ignoredTypes.Add(1)
+	if q.ignored.FirstWithin(most, kind) {
 		q.logger.Info("messages of a type without a handler are ignored", "topic", q.topic, "type", kind)
 	}
 }

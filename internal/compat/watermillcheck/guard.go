@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -21,7 +22,7 @@ const ReasonPoisoned = "reason_poisoned"
 type Guard struct {
 	log       *slog.Logger
 	operators *history.Recorder
-	logged    sync.Map // texts that were logged
+	logged    once.Set[string] // texts that were logged
 
 	first  sync.Once
 	around stock
@@ -92,7 +93,7 @@ func (g *Guard) warnOf(ctx context.Context, harm Harm, text string) {
 
 // Warn logs a text once, with the handler's name and further attributes.
 func (g *Guard) Warn(ctx context.Context, text string, attributes ...any) {
-	if _, logged := g.logged.LoadOrStore(text, true); !logged {
+	if g.logged.First(text) {
 		g.log.With(attributes...).WarnContext(ctx, text, "handler", message.HandlerNameFromCtx(ctx))
 	}
 }

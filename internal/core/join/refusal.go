@@ -7,6 +7,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -33,7 +34,7 @@ type refusalWarning struct {
 	op  string
 }
 
-var refusalWarnings sync.Map
+var refusalWarnings once.Set[refusalWarning]
 
 // RefuseWrite returns err, the reason why op cannot write in the caller's context. The run on this goroutine then fails
 // even if its handler ignores err. There may be no such run, so log gets one warning for each op, which must be a
@@ -42,7 +43,7 @@ func RefuseWrite(log *slog.Logger, op string, err error) error {
 	NoteRefusal()
 
 	log = cmp.Or(log, slog.Default())
-	if _, warned := refusalWarnings.LoadOrStore(refusalWarning{log, op}, true); !warned {
+	if refusalWarnings.First(refusalWarning{log, op}) {
 		secret.Logger(log).Warn("a write without its transaction was refused", "op", op, "err", err)
 	}
 	return err

@@ -58,15 +58,7 @@ func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbo
 
 // firstWarning reports whether a warning about this subject is still to be logged.
 func (s *Settler) firstWarning(consumer, subject string) bool {
-	if s.keyWarnings.Load() >= maxKeyWarnings {
-		return false
-	}
-
-	_, logged := s.keyWarned.LoadOrStore([2]string{consumer, subject}, true)
-	if !logged {
-		s.keyWarnings.Add(1)
-	}
-	return !logged
+	return s.keyWarned.FirstWithin(maxKeyWarnings, [2]string{consumer, subject})
 }
 
 // warnEmptyEvent warns once for each type of tombstone that may be an event, and does not reach that type's handler.

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -78,11 +79,10 @@ type Settler struct {
 	stopped    func(consumer string, why error)                                                                // Inbox.Stopped
 	once       func(ctx context.Context, claim *inbox.Claim, m Message, handle Handler) (inbox.Outcome, error) // Once
 
-	opaqueKey      bool     // tools cannot apply the key rule, see Note
-	onFirstDefault sync.Map // names of consumers, see Register
-	keyWarned      sync.Map // see readKey
-	keyWarnings    atomic.Int32
-	tombstones     atomic.Int64 // skipped so far
+	opaqueKey      bool                // tools cannot apply the key rule, see Note
+	onFirstDefault sync.Map            // names of consumers, see Register
+	keyWarned      once.Set[[2]string] // see readKey
+	tombstones     atomic.Int64        // skipped so far
 
 	mu       sync.Mutex
 	breakers map[string]*breaker

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/once"
 )
 
 const (
@@ -47,7 +49,8 @@ type Ledger struct {
 
 	// Only write uses these.
 	swept, refused time.Time
-	marked, warned bool
+	marked         bool
+	warned         once.Set[error]
 }
 
 // round has the requests of one transaction, by subject.
@@ -254,8 +257,7 @@ func (r *round) change(owner string, leave bool) Change {
 // failed passes the deletions of a round to the next one, unless the table cannot be used.
 func (l *Ledger) failed(r *round, err error) {
 	denied := errors.Is(err, ErrDenied)
-	if denied && !l.warned { // the inbox's Open has logged a missing table
-		l.warned = true
+	if denied && l.warned.First(ErrDenied) { // the inbox's Open has logged a missing table
 		l.log.Warn("crashes are not counted, so a message that crashes the process can block its queue", "err", err)
 	}
 	if denied || errors.Is(err, ErrNoTable) {

@@ -11,6 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/once"
 )
 
 // sweepEvery is how often old rows are deleted, after the first write.
@@ -41,7 +43,7 @@ type Recorder struct {
 	writing chan struct{}       // has a value during a Flush, and guards the rest
 	unsaved map[string]Consumer // by the clock of this process
 	swept   time.Time
-	warned  bool
+	warned  once.Set[error]
 }
 
 // New returns the recorder of an inbox. Without a store, stalls are only logged.
@@ -122,8 +124,7 @@ func (r *Recorder) Flush(ctx context.Context) {
 	}
 
 	switch {
-	case errors.Is(err, ErrDenied) && !r.warned: // Open has logged missing tables
-		r.warned = true
+	case errors.Is(err, ErrDenied) && r.warned.First(ErrDenied): // Open has logged missing tables
 		r.log.WarnContext(ctx, "operators cannot see the rates, errors and stalls of this process, and in a rolling "+
 			"deploy its messages do not wait for the new release", "err", err)
 	case err != nil:

@@ -14,7 +14,7 @@ var order = slices.Concat(messagePath, operatorsRules, entryPoints)
 var messagePath = [][]string{
 	// Utilities, and the encodings that need nothing else.
 	{"internal/secret", "internal/gauges"},
-	in("internal/base", "jitter", "linger", "shell", "stall", "textfile", "times"),
+	in("internal/base", "jitter", "linger", "once", "shell", "stall", "textfile", "times"),
 	in("internal/base", "advice", "backoff"),
 	in("internal/storage/format", "callanswer", "errorkind", "errortext", "outage", "redriverow", "registryrow", "relaylease"),
 	in("internal/core/message", "copyid", "encodetrace", "inbound"),

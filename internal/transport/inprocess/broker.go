@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -21,7 +22,7 @@ import (
 type local struct {
 	routes    Routes
 	logger    *slog.Logger
-	unhandled sync.Map // topics that the log has
+	unhandled once.Set[string] // topics that the log has
 
 	mu     sync.Mutex
 	queues map[string]*localQueue

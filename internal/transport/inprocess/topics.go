@@ -61,7 +61,7 @@ func (t topics) fanOut(ctx context.Context, topic string, msg *message.Message) 
 }
 
 func (t topics) logOnce(ctx context.Context, level slog.Level, topic, text string) {
-	if _, logged := t.unhandled.LoadOrStore(topic, true); !logged {
+	if t.unhandled.First(topic) {
 		t.logger.Log(ctx, level, text, "topic", topic)
 	}
 }

@@ -3,11 +3,12 @@ package mill
 import (
 	"context"
 	"log/slog"
+	"reflect"
 	"slices"
-	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/intake"
 )
@@ -19,7 +20,7 @@ type Consumer struct {
 	Handlers []*Handler
 
 	logger *slog.Logger
-	warned sync.Map // the types of context keys that the log has named
+	warned once.Set[reflect.Type] // the types of context keys that the log has named
 }
 
 // Topics returns the topics of the handlers, each once.

@@ -120,7 +120,7 @@ func (p *pubSubValues) Value(key any) any {
 		warning = "a handler asks for its subscriber's transaction, and gets none: write through app.DB()"
 		v = nil
 	}
-	if _, warned := p.consumer.warned.LoadOrStore(reflect.TypeOf(key), true); !warned {
+	if p.consumer.warned.First(reflect.TypeOf(key)) {
 		p.consumer.logger.Warn(warning, "consumer", p.consumer.Name, "key", fmt.Sprintf("%T", key))
 	}
 

@@ -4,6 +4,8 @@ import (
 	"database/sql"
 	"log/slog"
 	"sync"
+
+	"github.com/sekali-mq/sekali/internal/base/once"
 )
 
 // The pool is too small if it closes churnLimit idle connections during churnWindow transactions.
@@ -20,7 +22,7 @@ type churn struct {
 	mu     sync.Mutex
 	begun  int
 	closed int64 // when the window began
-	warned bool
+	warned once.Set[string]
 }
 
 // WatchPool makes the store warn if many of its transactions need a new connection. Call it before the first one.
@@ -36,8 +38,8 @@ func (c *churn) observe(stats sql.DBStats) {
 	}
 	c.begun++
 
-	if c.log != nil && !c.warned && c.begun%churnWindow == 0 && stats.MaxIdleClosed-c.closed >= churnLimit {
-		c.warned = true
+	churns := c.begun%churnWindow == 0 && stats.MaxIdleClosed-c.closed >= churnLimit
+	if churns && c.log != nil && c.warned.First("churn") {
 		c.log.Warn("the pool keeps too few idle connections, so many messages need a new one: "+
 			"call db.SetMaxIdleConns with the number of messages that are handled at once in all queues",
 			"transactions", churnWindow, "closed", stats.MaxIdleClosed-c.closed)
