@@ -14,15 +14,14 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
-	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const (
-	// serveEvery is how often an instance looks for runs.
-	serveEvery = time.Second
 	// delegatedLease is short, because no operator is there to resume the run. The instance renews it in the background.
 	delegatedLease = 10 * time.Second
 	// followEvery is how often the process that delegated a run reads its progress.
@@ -38,35 +37,48 @@ func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) 
 		return
 	}
 
-	var running sync.WaitGroup
-	defer running.Wait()
+	s := &server{letters: l, pub: pub, queues: queues, foreign: make(map[string]bool)}
+	defer s.running.Wait()
+	jobs.Job{Kind: jobs.Redrives, Subject: queues[0], Step: s.step, Heartbeats: l.heartbeats()}.Run(ctx)
+}
 
-	var check sqldb.IdleCheck
-	foreign, failed := make(map[string]bool), false
-	for ; ctx.Err() == nil; _ = backoff.Sleep(ctx, serveEvery) {
-		offered, err := l.offered(ctx, &check, queues)
-		for _, id := range offered {
-			if foreign[id] {
-				continue
-			}
+// server is one call of Serve.
+type server struct {
+	letters *Letters
+	pub     middleware.Confirmed
+	queues  []string
 
-			r := &runner{l: l, pub: pub}
-			switch takeErr := r.take(ctx, id, queues); {
-			case takeErr == nil:
-				running.Go(func() { r.serve(ctx) })
-			case errors.Is(takeErr, errForeign):
-				foreign[id] = true
-			case !errors.Is(takeErr, ErrBusy):
-				err = takeErr
-			}
+	running sync.WaitGroup // the runs that it has taken
+	check   sqldb.IdleCheck
+	foreign map[string]bool // the runs of other brokers or services
+	failed  bool            // the last step
+}
+
+// step takes the runs that are offered.
+func (s *server) step(ctx context.Context) jobs.Result {
+	offered, err := s.letters.offered(ctx, &s.check, s.queues)
+	for _, id := range offered {
+		if s.foreign[id] {
+			continue
 		}
 
-		l.reportJob(ctx, history.Redrives, queues[0], err)
-		if err != nil && !failed && ctx.Err() == nil {
-			l.config.Logger.WarnContext(ctx, "cannot look for redrives to send, and will keep trying", "err", err)
+		r := &runner{l: s.letters, pub: s.pub}
+		switch takeErr := r.take(ctx, id, s.queues); {
+		case takeErr == nil:
+			s.running.Go(func() { r.serve(ctx) })
+		case errors.Is(takeErr, errForeign):
+			s.foreign[id] = true
+		case !errors.Is(takeErr, ErrBusy):
+			err = takeErr
 		}
-		failed = err != nil
 	}
+
+	if err != nil && !s.failed && ctx.Err() == nil {
+		s.letters.config.Logger.WarnContext(ctx, "cannot look for redrives to send, and will keep trying", "err", err)
+	}
+	s.failed = err != nil
+
+	return jobs.Result{Err: err}
 }
 
 // offered returns the runs that wait for an instance with one of these queues.

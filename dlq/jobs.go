@@ -5,11 +5,21 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 )
 
-// reportJob passes the result of a background job's try to the heartbeats of the inboxes that run in this process.
-func (l *Letters) reportJob(ctx context.Context, part history.Part, subject string, err error) {
+// heartbeats returns those of the inboxes that run in this process.
+func (l *Letters) heartbeats() (all []jobs.Heartbeat) {
 	for _, box := range l.config.Inboxes {
-		inboxlink.Of(box).History.Job(part, subject).Report(ctx, err, history.Soon)
+		all = append(all, inboxlink.Of(box).History)
+	}
+
+	return all
+}
+
+// reportJob passes the result of one try to the heartbeats.
+func (l *Letters) reportJob(ctx context.Context, part history.Part, subject string, err error) {
+	for _, heartbeat := range l.heartbeats() {
+		heartbeat.Job(part, subject).Report(ctx, err, history.Soon)
 	}
 }

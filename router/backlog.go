@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -29,8 +29,8 @@ func (r *Router) firstHeartbeat(ctx context.Context) {
 	}
 }
 
-// watchQueues records the depths of the handlers' queues until ctx ends.
-func (r *Router) watchQueues(ctx context.Context) {
+// depthsJob records the depths of the handlers' queues.
+func (r *Router) depthsJob() jobs.Job {
 	counter, _ := broker.As[broker.Counter](r.broker)
 	behind := make(map[string]*tablequeue.BehindCounter)
 	if table := tablequeue.Of(r.broker); table != nil {
@@ -41,11 +41,12 @@ func (r *Router) watchQueues(ctx context.Context) {
 	}
 
 	differsByHandler := port.TraitsOf(r.broker).OpaquePubSubs
-	for pause := history.Every / 2; backoff.Sleep(ctx, pause) == nil; pause = history.SampleEvery {
+	return jobs.Job{Kind: jobs.QueueDepths, Step: func(ctx context.Context) jobs.Result {
 		if err := r.sampleQueues(ctx, counter, behind); errors.Is(err, errors.ErrUnsupported) && !differsByHandler {
 			counter = nil
 		}
-	}
+		return jobs.Result{}
+	}}
 }
 
 // sampleQueues returns the last error of the counter, which may be nil.

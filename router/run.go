@@ -78,7 +78,7 @@ func (r *Router) Run(ctx context.Context) error {
 		if r.plan.Prepared != nil {
 			r.plan.Prepared()
 		}
-		go r.watchQueues(lifetime)
+		go r.depthsJob().Run(lifetime)
 		// Watermill's router must not wait for the subscriber before it waits for handlers.
 		defer context.AfterFunc(ctx, func() { _ = closeRouter() })()
 		if err = cmp.Or(r.router.Run(context.WithValue(ctx, bindingKey{}, binding{router: r})), r.others.err()); err == nil && ctx.Err() == nil {

@@ -85,6 +85,6 @@ func (o ordering) Bind(ctx context.Context, to settle.Ordered) (settle.Sequencer
 		return nil, wrap(opStart, err)
 	}
 
-	go c.sweepUntil(ctx)
+	go c.sweepJob().Run(ctx)
 	return c, nil
 }

@@ -6,15 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 const (
-	sweepEvery = 500 * time.Millisecond
 	// followGrace leaves a held message to the worker of its predecessor, and sweepLease to one instance's sweep.
 	followGrace = 500 * time.Millisecond
 	sweepLease  = 5 * time.Second
@@ -23,26 +21,28 @@ const (
 	sweepBytes  = 8 << 20
 )
 
-// sweepUntil sends held messages whose turn has come back to the queue. It never runs a handler: if a message kills
+// sweepJob sends held messages whose turn has come back to the queue. It never runs a handler: if a message kills
 // its process, the broker's delivery limit must count that.
-func (c *consumer) sweepUntil(ctx context.Context) {
-	job := inboxlink.Of(c.Inbox).History.Job(history.HeldMessages, c.Consumer)
-	for wait := sweepEvery; backoff.Sleep(ctx, wait) == nil; {
-		began := time.Now()
-		released, err := c.sweep(ctx)
+func (c *consumer) sweepJob() jobs.Job {
+	heartbeat := inboxlink.Of(c.Inbox).History
+	return jobs.Job{Kind: jobs.HeldMessages, Subject: c.Consumer, Step: c.sweepStep, Heartbeats: []jobs.Heartbeat{heartbeat}}
+}
 
-		switch {
-		case err != nil && ctx.Err() == nil:
-			c.Logger.ErrorContext(ctx, "held messages could not be released, they stay stored", "consumer", c.Consumer, "err", err)
-			job.Report(ctx, fmt.Errorf("consumer %q: %w", c.Consumer, err), history.Soon)
-			wait = sweepLease
-		case released > 0: // a sweep without work proves nothing: another instance may have the failing groups
-			job.Clear()
-			wait = 0
-		default: // a long table gets a small share of the database's time
-			wait = min(max(sweepEvery, 50*time.Since(began)), sweepLease)
-		}
+func (c *consumer) sweepStep(ctx context.Context) jobs.Result {
+	began := time.Now()
+	released, err := c.sweep(ctx)
+
+	if err != nil && ctx.Err() == nil {
+		c.Logger.ErrorContext(ctx, "held messages could not be released, they stay stored", "consumer", c.Consumer, "err", err)
+		return jobs.Result{Err: fmt.Errorf("consumer %q: %w", c.Consumer, err), Wait: sweepLease}
 	}
+	if released > 0 {
+		return jobs.Result{Wait: jobs.AtOnce}
+	}
+
+	// A sweep without work proves nothing, because another instance may have the failing groups. A long table gets a
+	// small share of the database's time.
+	return jobs.Result{Inconclusive: true, Wait: min(max(jobs.HeldMessages.Every, 50*time.Since(began)), sweepLease)}
 }
 
 func (c *consumer) sweep(ctx context.Context) (released int, err error) {

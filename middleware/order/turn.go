@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -91,7 +92,7 @@ func (t *turn) Run(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 
 	t.advanced = err == nil && t.timing == next
 	// Another instance may have held a successor during a long run. Looking after each run would slow a busy database.
-	t.follow = t.advanced && (t.follow || time.Since(t.checked) >= sweepEvery)
+	t.follow = t.advanced && (t.follow || time.Since(t.checked) >= jobs.HeldMessages.Every)
 	switch {
 	case err == nil && t.timing == early:
 		err = t.hold(ctx, claim, out == inbox.Duplicate)

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
@@ -16,77 +15,77 @@ const (
 	expireTime = 200 * time.Millisecond
 	// expireRest is how many times its own duration a step rests, so that sending keeps the database.
 	expireRest = 2
-	// expireEvery is the longest time between two looks.
-	expireEvery = time.Minute
 )
 
-// expiry runs Outbox.expire beside a relay, while that leads.
+// expiry deletes sent messages when their time is over. It runs beside a relay, while that leads. Each row has its own
+// deadline, so this does not depend on the setting.
 type expiry struct {
 	// needed: the table existed at Open, or the relay has kept a message since. Otherwise no statement looks for it.
 	needed bool
-	stop   func() // nil unless it runs
+	work   *jobs.Runner // nil unless it runs
 }
 
 // follow starts or stops it.
 func (e *expiry) follow(ctx context.Context, o *Outbox, leads bool) {
 	switch {
-	case !leads && e.stop != nil:
-		e.stop()
-		e.stop = nil
-	case leads && e.needed && e.stop == nil:
-		running, cancel := context.WithCancel(ctx)
-		ended := make(chan struct{})
-		e.stop = func() { cancel(); <-ended }
-		go func() {
-			defer close(ended)
-			o.expire(running)
-		}()
+	case !leads && e.work != nil:
+		_ = e.work.Stop(nil) // a job has no error
+		e.work = nil
+	case leads && e.needed && e.work == nil:
+		scan := &expiryScan{outbox: o, limit: expireRows}
+		e.work = jobs.NewRunner(ctx)
+		e.work.Repeat(jobs.Job{Kind: jobs.SentPurge, Step: scan.step, Heartbeats: []jobs.Heartbeat{o.link}})
 	}
 }
 
-// expire deletes sent messages when their time is over, until ctx ends. Each row has its own deadline, so this does not
-// depend on the setting.
-func (o *Outbox) expire(ctx context.Context) {
-	longest := expireEvery
-	if keep := o.config.KeepSent; keep > 0 {
-		longest = min(longest, keep)
+// expiryScan is what one step of the expiry tells the next.
+type expiryScan struct {
+	outbox *Outbox
+	last   recovery.Expiry
+	limit  int // of the next step's rows
+}
+
+func (s *expiryScan) step(ctx context.Context) jobs.Result {
+	config := s.outbox.config
+	began := time.Now()
+	err := s.deleteExpired(ctx)
+	took := time.Since(began)
+
+	s.limit = min(2*s.limit, expireRows)
+	if took > expireTime {
+		s.limit = max(expireRows/50, s.limit/4)
 	}
 
-	job := o.link.Job(history.SentPurge, "")
-	defer job.Clear() // the relay that leads next takes the job over
-
-	var e recovery.Expiry
-	for limit := expireRows; ; {
-		began := time.Now()
-		step, cancel := context.WithTimeout(ctx, stepTimeout)
-		store, err := o.link.Store(step)
-		if err == nil {
-			e, err = store.Expire(step, e.From, limit)
-		}
-		cancel()
-
-		took := time.Since(began)
-		if limit = min(2*limit, expireRows); took > expireTime {
-			limit = max(expireRows/50, limit/4)
-		}
-		if err != nil && ctx.Err() == nil && !errors.Is(err, recovery.ErrNoTable) {
-			o.config.Logger.WarnContext(ctx, "outbox: expired messages stay in sekali_sent for now: "+
-				"the relay needs SELECT and DELETE on it", "err", err)
-		}
-
-		if !errors.Is(err, recovery.ErrNoTable) {
-			job.Report(ctx, err, expireEvery+stepTimeout)
-		}
-
-		wait := expireRest * took
-		switch {
-		case err != nil, e.Wait < 0:
-			wait, e = longest, recovery.Expiry{}
-		case e.Wait > 0:
-			wait, e = min(max(e.Wait, time.Second), longest), recovery.Expiry{}
-		}
-		if backoff.Sleep(ctx, wait) != nil {
-			return
-		}
+	result := jobs.Result{Err: err, Inconclusive: errors.Is(err, recovery.ErrNoTable), Wait: jobs.SentPurge.Every}
+	if err != nil && ctx.Err() == nil && !result.Inconclusive {
+		config.Logger.WarnContext(ctx, "outbox: expired messages stay in sekali_sent for now: "+
+			"the relay needs SELECT and DELETE on it", "err", err)
 	}
+
+	if err == nil && s.last.Wait == 0 { // more rows have expired
+		result.Wait = max(expireRest*took, jobs.AtOnce)
+		return result
+	}
+
+	if config.KeepSent > 0 {
+		result.Wait = min(result.Wait, config.KeepSent)
+	}
+	if err == nil && s.last.Wait > 0 {
+		result.Wait = min(result.Wait, max(s.last.Wait, time.Second))
+	}
+	s.last = recovery.Expiry{}
+
+	return result
+}
+
+func (s *expiryScan) deleteExpired(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
+	defer cancel()
+
+	store, err := s.outbox.link.Store(ctx)
+	if err == nil {
+		s.last, err = store.Expire(ctx, s.last.From, s.limit)
+	}
+
+	return err
 }

@@ -8,18 +8,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
-)
-
-const (
-	// holdsPoll is how often a service with HoldLanes looks for lanes that it can open.
-	holdsPoll = time.Second
-	// leftoverPoll is how often any other service does. In the deploy that removes the option, old instances still add holds.
-	leftoverPoll = 30 * time.Second
 )
 
 func (r route) holdsLanes() bool { return r.queue.options.HoldLanes }
@@ -53,28 +45,25 @@ func (a *App) holdLanesOf(ctx context.Context, queue string) error {
 	return table.HoldLanes(ctx, queue, a.deadLetterQueues(queue)[0], letter.HoldsOf(a.letters).Store)
 }
 
-// openLanes lets held lanes go on, until ctx ends.
-func (a *App) openLanes(ctx context.Context) {
+// openLanes starts the job that lets held lanes go on.
+func (a *App) openLanes(work *jobs.Runner) {
 	table := tablequeue.Of(a.broker)
 	if table == nil {
 		return
 	}
 
-	every := leftoverPoll
+	kind := jobs.LeftoverHolds
 	if slices.ContainsFunc(a.routes, route.holdsLanes) {
-		every = holdsPoll
+		kind = jobs.HeldLanes
 	}
-
-	job := inboxlink.Of(a.inbox).History.Job(history.HeldLanes, "")
-	defer job.Clear()
 
 	var budget backoff.Budget
-	for ctx.Err() == nil {
-		if began := time.Now(); budget.Allows() {
-			err := table.OpenLanes(ctx, a.queuesOf(a.routes))
-			job.Report(ctx, err, history.Soon)
-			budget.Spend(began)
+	work.Repeat(jobs.Job{Kind: kind, Heartbeats: a.heartbeats(), Step: func(ctx context.Context) jobs.Result {
+		if !budget.Allows() {
+			return jobs.Result{Inconclusive: true}
 		}
-		_ = backoff.Sleep(ctx, every)
-	}
+		defer budget.Spend(time.Now())
+
+		return jobs.Result{Err: table.OpenLanes(ctx, a.queuesOf(a.routes))}
+	}})
 }

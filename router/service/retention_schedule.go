@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -42,10 +43,10 @@ func (a *App) purgeIfDue(ctx context.Context) (wait time.Duration, err error) {
 	parts := inboxlink.Of(a.inbox)
 	schedule, ok := parts.Store.(sqldb.PurgeSchedule)
 	if !ok || len(names) == 0 {
-		return purgeInterval, a.purge(ctx, names, nil)
+		return jobs.Purge.Every, a.purge(ctx, names, nil)
 	}
 
-	policy := sqldb.PurgePolicy{Interval: purgeInterval, Keep: a.config.Keep, Reservation: purgeReservation}
+	policy := sqldb.PurgePolicy{Interval: jobs.Purge.Every, Keep: a.config.Keep, Reservation: purgeReservation}
 	plan, err := schedule.ReservePurges(ctx, names, policy)
 	if len(plan.Mine) > 0 {
 		release := holdReservation(ctx, schedule, plan.Mine)
@@ -53,7 +54,7 @@ func (a *App) purgeIfDue(ctx context.Context) (wait time.Duration, err error) {
 	}
 	switch {
 	case errors.Is(err, sqldb.ErrNoPurgeSchedule):
-		return purgeInterval, a.purge(ctx, names, nil)
+		return jobs.Purge.Every, a.purge(ctx, names, nil)
 	case err != nil:
 		return 0, err
 	}
@@ -66,7 +67,7 @@ func (a *App) purgeIfDue(ctx context.Context) (wait time.Duration, err error) {
 	for _, c := range consumers {
 		if at, fresh := plan.Fresh[c.Name]; fresh {
 			parts.SkipPurge(ctx, c, at.Add(-a.config.Keep))
-			wait = min(wait, at.Add(purgeInterval).Sub(plan.Now))
+			wait = min(wait, at.Add(jobs.Purge.Every).Sub(plan.Now))
 		}
 	}
 
@@ -76,7 +77,7 @@ func (a *App) purgeIfDue(ctx context.Context) (wait time.Duration, err error) {
 // purgeReserved records the consumers one by one, so that an interrupted purge continues with the others. The last one
 // stays due until the letters, calls and receipts are purged, too.
 func (a *App) purgeReserved(ctx context.Context, schedule sqldb.PurgeSchedule, plan sqldb.PurgePlan) (time.Duration, error) {
-	wait := purgeInterval
+	wait := jobs.Purge.Every
 	if len(plan.Mine) == 0 {
 		return wait, nil
 	}

@@ -4,17 +4,13 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
-
-// rewiringPoll is how often a service that has moved from a middleware.Stack looks for its move back.
-const rewiringPoll = 2 * time.Second
 
 // checkRewiring refuses new consumers in the release that replaces a middleware.Stack. One Stack can serve several
 // handlers, so a handler may lack its claims although each old consumer has a handler.
@@ -51,9 +47,10 @@ func (a *App) checkRewiring(ctx context.Context, known registry, added []route) 
 		fresh, moving, fresh[0], moving[0])
 }
 
-// followRewiring tells the relay of a move from a middleware.Stack, and until ctx ends, of a move back. Without the
+// followRewiring tells the relay of a move from a middleware.Stack, and until the stop, of a move back. Without the
 // right to read the actions it does nothing, and the two relays refuse each other.
-func (a *App) followRewiring(ctx context.Context) {
+func (a *App) followRewiring(work *jobs.Runner) {
+	ctx := work.Context()
 	former, _ := identity.FormerQueues(ctx, a.inbox)
 	if len(former) == 0 {
 		return
@@ -69,12 +66,14 @@ func (a *App) followRewiring(ctx context.Context) {
 	state := outboxlink.Of(a.outbox).Rewiring
 	state.Moved.Store(true)
 	a.noteMoveBack(ctx, state)
-	go func() {
-		defer state.Back.Store(false) // the Stack may have no relay, so the shutdown sends what is left
-		for backoff.Sleep(ctx, rewiringPoll) == nil {
+	work.Repeat(jobs.Job{
+		Kind: jobs.Rewiring,
+		Step: func(ctx context.Context) jobs.Result {
 			a.noteMoveBack(ctx, state)
-		}
-	}()
+			return jobs.Result{}
+		},
+		Last: func(context.Context) { state.Back.Store(false) }, // the Stack may have no relay, so the shutdown sends what is left
+	})
 }
 
 func (a *App) noteMoveBack(ctx context.Context, state *outboxlink.Rewiring) {

@@ -9,12 +9,11 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
@@ -27,17 +26,21 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := errors.Join(a.refused...); err != nil {
 		return err
 	}
+	work := jobs.NewRunner(ctx)
+	ctx = work.Context()
 	if host := a.transport.Host; host != nil {
 		defer host.Stop()
 		if err := a.startHost(ctx, l); err != nil {
 			return fmt.Errorf("run: %w", err)
 		}
-		a.followRewiring(ctx)
+		a.followRewiring(work)
 	}
-	go a.losses.Run(ctx) // a shutdown does not wait for a check on a frozen server
+	if a.losses != nil {
+		work.Repeat(jobs.Job{Kind: jobs.FailoverCheck, Step: a.losses.Step})
+	}
 	if len(a.routes) == 0 {
 		outboxlink.Of(a.outbox).Written.Store(nil)
-		return a.recordExit(l, a.relayOnly(ctx, l))
+		return a.recordExit(l, a.relayOnly(work, l))
 	}
 
 	if err := a.holdLanes(ctx); err != nil {
@@ -71,32 +74,48 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	}
 	a.router.Store(r)
 
-	group, ctx := errgroup.WithContext(ctx)
-	collecting := sync.OnceValue(func() bool { return a.startCollectors(ctx, l, group) })
+	collecting := sync.OnceValue(func() bool { return a.startCollectors(work, l) })
 	if a.transport.CollectFirst {
 		startup.PlanOf(r).Prepared = func() { collecting() }
 	}
-	group.Go(func() error { return r.Run(ctx) })
-
-	select {
-	case <-ctx.Done():
-	case queues := <-subscribed: // the queues exist now
-		a.reportStranded(ctx)
-		a.reportStandbyRetries(ctx)
-		a.reportUndeclaredGroups(ctx)
-		a.reportEarlyEvents(ctx)
-		group.Go(func() error { a.retain(ctx); return nil })
-		group.Go(func() error { a.openLanes(ctx); return nil })
-		if !a.transport.NoRedrives {
-			group.Go(func() error { a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...); return nil })
+	work.Go("the start", func(ctx context.Context) error {
+		select {
+		case <-ctx.Done():
+		case queues := <-subscribed: // the queues exist now
+			a.reportRisks(ctx)
+			a.startJobs(work)
+			if collecting() {
+				a.started(ctx, l, queues)
+			}
 		}
-		if collecting() {
-			a.started(ctx, l, queues)
-		}
-	}
+		return nil
+	})
 
-	return a.recordExit(l, group.Wait())
+	work.Fail(r.Run(ctx))
+	return a.recordExit(l, work.Stop(nil))
 }
+
+// reportRisks names what this release can lose or strand, although it runs.
+func (a *App) reportRisks(ctx context.Context) {
+	a.reportStranded(ctx)
+	a.reportStandbyRetries(ctx)
+	a.reportUndeclaredGroups(ctx)
+	a.reportEarlyEvents(ctx)
+}
+
+// startJobs starts the jobs that need the handlers' queues.
+func (a *App) startJobs(work *jobs.Runner) {
+	a.retain(work)
+	a.openLanes(work)
+	if !a.transport.NoRedrives {
+		work.Go(jobs.Redrives.Name, func(ctx context.Context) error {
+			a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...)
+			return nil
+		})
+	}
+}
+
+func (a *App) heartbeats() []jobs.Heartbeat { return []jobs.Heartbeat{inboxlink.Of(a.inbox).History} }
 
 // recordExit shows operators why the service has ended by itself, and returns err.
 func (a *App) recordExit(l *lifetime, err error) error {
@@ -108,20 +127,19 @@ func (a *App) recordExit(l *lifetime, err error) error {
 }
 
 // relayOnly runs a service without handlers.
-func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
+func (a *App) relayOnly(work *jobs.Runner, l *lifetime) error {
 	defer a.relaying.Store(false)
 	defer a.watchRelay()()
-	defer unread.Watch(ctx, a.outbox, a.broker, a.inbox)()
+	defer unread.Watch(work.Context(), a.outbox, a.broker, a.inbox)()
 
-	group, ctx := errgroup.WithContext(ctx)
-	group.Go(func() error { return a.relay(ctx) })
-	group.Go(func() error {
+	work.Go("the relay", a.relay)
+	work.Go(jobs.Purge.Name, func(ctx context.Context) error {
 		if len(a.endpoints) > 0 || a.awaitOnce(ctx) {
-			a.retain(ctx)
+			a.retain(work)
 		}
 		return nil
 	})
-	group.Go(func() error {
+	work.Go("the start", func(ctx context.Context) error {
 		err := l.patience.Do(ctx, startup.Step{Broker: a.broker})
 		if err != nil && ctx.Err() == nil {
 			return fmt.Errorf("run: %w", err)
@@ -133,7 +151,7 @@ func (a *App) relayOnly(ctx context.Context, l *lifetime) error {
 		return nil
 	})
 
-	return group.Wait()
+	return work.Wait(nil)
 }
 
 // watchRelay shows operators a service without handlers, and its stalls, until stop is called.
@@ -182,12 +200,12 @@ func (a *App) selectorOf(deadLetterQueue string) string {
 	return ""
 }
 
-// startCollectors moves dead letters to their table until ctx ends. It reports whether all queues are being read.
-func (a *App) startCollectors(ctx context.Context, l *lifetime, group *errgroup.Group) bool {
+// startCollectors moves dead letters to their table until the stop. It reports whether all queues are being read.
+func (a *App) startCollectors(work *jobs.Runner, l *lifetime) bool {
 	queues := a.allDeadLetterQueues()
 	subscribed := make(chan struct{}, len(queues))
 	for _, queue := range queues {
-		group.Go(func() error {
+		work.Go("the collector", func(ctx context.Context) error {
 			if err := a.collect(ctx, l, queue, subscribed); ctx.Err() == nil {
 				return fmt.Errorf("run: collect dead letters from %q: %w", queue, err)
 			}
@@ -198,7 +216,7 @@ func (a *App) startCollectors(ctx context.Context, l *lifetime, group *errgroup.
 	for range queues {
 		select {
 		case <-subscribed:
-		case <-ctx.Done():
+		case <-work.Context().Done():
 			return false
 		}
 	}

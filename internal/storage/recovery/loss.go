@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -49,13 +49,13 @@ func (l *Link) WatchLosses(service string, commits *txn.Commits) *LossWatch {
 	return w
 }
 
-// Run checks the sample until ctx ends. w may be nil.
-func (w *LossWatch) Run(ctx context.Context) {
-	for w != nil && backoff.Sleep(ctx, lossCheckEvery/4) == nil {
-		if missed, _ := w.missedSince(ctx, time.Now()); missed && w.link.On() {
-			_, _ = w.link.RestoreSince(ctx, time.Now()) // this instance obeys a hold at once
-		}
+// Step is one step of jobs.FailoverCheck.
+func (w *LossWatch) Step(ctx context.Context) jobs.Result {
+	if missed, _ := w.missedSince(ctx, time.Now()); missed && w.link.On() {
+		_, _ = w.link.RestoreSince(ctx, time.Now()) // this instance obeys a hold at once
 	}
+
+	return jobs.Result{}
 }
 
 // missedSince checks the sample if that is due, and reports whether claims were missed since a time, so that the phase

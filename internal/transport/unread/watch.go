@@ -7,20 +7,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 const (
-	// checkEvery is the pause between two checks, and the time limit of one.
-	checkEvery = 15 * time.Second
-	// lastCheck limits the check at a shutdown.
-	lastCheck = 500 * time.Millisecond
 	// refusalLasts is how long a queue is left alone that the broker refuses to count. RabbitMQ logs each refusal.
 	refusalLasts = 10 * time.Minute
 	// loads is how often a new leader reads the record. The first read can precede the former leader's last check.
@@ -44,24 +40,18 @@ func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *
 
 	w := newWatcher(sends, probe, inboxlink.Of(box).History)
 	w.service, w.broker = box.Service(), b.Name()
-	ctx = context.WithoutCancel(ctx)
-	running, cancel := context.WithCancel(ctx)
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		for backoff.Sleep(running, checkEvery) == nil {
-			w.check(running, checkEvery)
-		}
-		w.check(ctx, lastCheck)
-	}()
+	kind := jobs.UnreadQueues
+	work := jobs.NewRunner(context.WithoutCancel(ctx))
+	work.Repeat(jobs.Job{
+		Kind: kind,
+		Step: func(ctx context.Context) jobs.Result {
+			w.check(ctx, kind.Every)
+			return jobs.Result{}
+		},
+		Last: func(ctx context.Context) { w.check(ctx, kind.StopWait) },
+	})
 
-	return func() {
-		cancel()
-		select {
-		case <-ended:
-		case <-time.After(lastCheck): // some drivers wait for a frozen database, whatever the context says
-		}
-	}
+	return func() { _ = work.Stop(nil) } // a job has no error
 }
 
 type watcher struct {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -51,7 +52,7 @@ func TestAQueueIsRecordedWhileNoOneReadsIt(t *testing.T) {
 	}
 	check := func(when string, waiting, consumers, requests int, want string) {
 		t.Helper()
-		s.count, s.now, s.requests = broker.Count{Waiting: waiting, Consumers: consumers}, s.now.Add(checkEvery), 0
+		s.count, s.now, s.requests = broker.Count{Waiting: waiting, Consumers: consumers}, s.now.Add(jobs.UnreadQueues.Every), 0
 		w.check(t.Context(), time.Hour)
 
 		got := ""
