@@ -24,6 +24,10 @@ const (
 // errPurgedElsewhere means that another process is purging some consumers, so their result is not known yet.
 var errPurgedElsewhere = errors.New("another process purges")
 
+// errLeaseTaken means that a consumer was left out, because a purge that records nothing has its lease: that of the CLI,
+// of an older release, or one that has failed.
+var errLeaseTaken = errors.New("another purge has the lease")
+
 // purgeIfDue purges the consumers that no instance has purged in this period, and returns when to look again.
 func (a *App) purgeIfDue(ctx context.Context) (wait time.Duration, err error) {
 	if err := a.link.Check(ctx); err != nil { // a replay needs the claims
@@ -59,11 +63,12 @@ func (a *App) purgeIfDue(ctx context.Context) (wait time.Duration, err error) {
 		return 0, err
 	}
 
-	wait, err = a.purgeReserved(ctx, schedule, plan)
+	err = a.purgeReserved(ctx, schedule, plan)
 	if len(plan.Taken) > 0 { // the other instance may stop before it has finished
 		return purgeReservation, cmp.Or(err, errPurgedElsewhere)
 	}
 
+	wait = jobs.Purge.Every
 	for _, c := range consumers {
 		if at, fresh := plan.Fresh[c.Name]; fresh {
 			parts.SkipPurge(ctx, c, at.Add(-a.config.Keep))
@@ -76,10 +81,9 @@ func (a *App) purgeIfDue(ctx context.Context) (wait time.Duration, err error) {
 
 // purgeReserved records the consumers one by one, so that an interrupted purge continues with the others. The last one
 // stays due until the letters, calls and receipts are purged, too.
-func (a *App) purgeReserved(ctx context.Context, schedule sqldb.PurgeSchedule, plan sqldb.PurgePlan) (time.Duration, error) {
-	wait := jobs.Purge.Every
+func (a *App) purgeReserved(ctx context.Context, schedule sqldb.PurgeSchedule, plan sqldb.PurgePlan) error {
 	if len(plan.Mine) == 0 {
-		return wait, nil
+		return nil
 	}
 
 	var last string
@@ -91,9 +95,8 @@ func (a *App) purgeReserved(ctx context.Context, schedule sqldb.PurgeSchedule, p
 	}
 
 	err := a.purge(ctx, plan.Mine, func(c inbox.Consumer, p inbox.Purged) {
-		if p.Busy { // the CLI or an older release purges, and records nothing
-			wait = purgeRetry
-			busy = errPurgedElsewhere
+		if p.Busy {
+			busy = errLeaseTaken
 			return
 		}
 		recordLast()
@@ -103,7 +106,7 @@ func (a *App) purgeReserved(ctx context.Context, schedule sqldb.PurgeSchedule, p
 		recordLast()
 	}
 
-	return wait, cmp.Or(errors.Join(err, recordErr), busy)
+	return cmp.Or(errors.Join(err, recordErr), busy)
 }
 
 // holdReservation renews a reservation until release is called. After an error, it expires, which is harmless.

@@ -105,6 +105,18 @@ func TestABusyConsumerStaysDue(t *testing.T) {
 	s.expectScans(service.Day, stillReserved, "a")
 }
 
+func TestAPurgeContinuesWhenALeaseEnds(t *testing.T) {
+	t.Parallel()
+	s := newPurgedShop(t)
+	testkit.Exec(t, s.db.Pool, "UPDATE sekali_consumers SET purger = 'interrupted', purger_until = 9e12 WHERE name = 'a'")
+	s.start(service.Config{Keep: service.Day})
+	due := func() int { return count(t, s.db.Pool, "sekali_consumers WHERE purged_at IS NULL") }
+	until(t, "the other consumers are purged", func() bool { return due() == 1 })
+
+	testkit.Exec(t, s.db.Pool, "UPDATE sekali_consumers SET purger_until = 1")
+	until(t, "the same instance has purged the last one", func() bool { return due() == 0 })
+}
+
 func TestAFailedPurgeOfLettersStaysDue(t *testing.T) {
 	t.Parallel()
 	s := newPurgedShop(t)
