@@ -48,7 +48,7 @@ type Config struct {
 	// registering, but not the wait for prefetched messages on a slow network. Defaults to 30 s.
 	StartTimeout time.Duration
 	// CloseTimeout limits how long running handlers can take at the end. Run returns about a
-	// second later at the latest, if the broker answers. Defaults to 25 s, because Kubernetes
+	// second later at the latest, also if a server is silent. Defaults to 25 s, because Kubernetes
 	// kills a process after 30 s.
 	CloseTimeout time.Duration
 	// Outbox keeps the messages that handlers return or publish, and Run sends them to the same

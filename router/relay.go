@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.
@@ -23,9 +24,6 @@ func (r *Router) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
 		return false
 	}
 }
-
-// lastEvents is how long the relay may send after handlers that have used up CloseTimeout.
-const lastEvents = time.Second
 
 // relay announces the start, and sends the messages of the outbox until stop is called. If it cannot, it closes the router.
 func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func() error) {
@@ -54,7 +52,7 @@ func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func
 		ended <- err
 	}()
 	return sync.OnceValue(func() error {
-		left := max(r.config.CloseTimeout-time.Since(r.closedAt), lastEvents)
+		left := max(r.config.CloseTimeout-time.Since(r.closedAt), startup.LastEvents)
 		how := port.StopOf(ctx).By(time.Now().Add(left))
 		how.CountOnly = r.plan.InProcess
 		cancel(how)

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -27,7 +28,8 @@ import (
 
 // Run checks the queues, registers the consumers, and handles messages until ctx ends. Then
 // running handlers can finish within CloseTimeout, and all other messages return to their
-// queues. In the rest of that time, the relay sends what is committed and due, or a warning counts it.
+// queues. In the rest of that time, the relay sends what is committed and due, or a warning counts it. If a
+// server has fallen silent, Run returns about a second after CloseTimeout, and leaves the rest to other instances.
 //
 // It returns nil when ctx has ended, even if that was before the first message. It returns an
 // error if it could not start, if all consumers have ended before ctx,
@@ -48,7 +50,9 @@ func (r *Router) Run(ctx context.Context) error {
 		r.link.ShowJobsIn(r.history)
 		c.Stack.Outbox = checkedOutbox{c.Outbox, outboxlink.To(parts)}
 	}
+	shutdown := cmp.Or(r.plan.Shutdown, startup.NewShutdown(r.config.CloseTimeout, r.config.Logger))
 	closeRouter := sync.OnceValue(func() error {
+		shutdown.Begin()
 		r.closedAt = time.Now()
 		r.closing.Store(true)
 		return r.router.Close()
@@ -86,25 +90,47 @@ func (r *Router) Run(ctx context.Context) error {
 		}
 	case ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())):
 		r.config.Logger.Info("stopped before it was ready", "err", err)
-		r.countUnsent(ctx)
+		shutdown.Finish("the relay", func() { r.countUnsent(ctx) })
 		err = nil
 	}
-	closing := errors.Join(closeRouter(), r.closeSubscribers())
-	inboxlink.Of(r.inbox).ReturnConnections()
-	r.ended()
-	if relay := stopRelay(); relay != nil { // after the last commit
+	closing := errors.Join(closeRouter(), shutdown.Do("the subscriptions", r.closeSubscribers))
+	var recorded atomic.Bool
+	shutdown.Finish("the last heartbeat", func() {
+		inboxlink.Of(r.inbox).ReturnConnections()
+		recorded.Store(r.ended())
+	})
+	if relay := shutdown.Do("the relay", stopRelay); relay != nil { // after the last commit
 		err = relay
 	}
 	if err != nil && ctx.Err() == nil {
 		r.history.RecordExit(err)
 	}
-	if n := r.abandoned(); n > 0 {
-		closing = fmt.Errorf("run: %d handlers did not return within the CloseTimeout of %s, so their messages are delivered again: make them faster, or raise CloseTimeout and the time after which the process is killed", n, r.config.CloseTimeout)
-	}
+
+	closing = r.explainClosing(closing, recorded.Load(), shutdown.Overran())
 	if r.rabbit != nil {
-		closing = errors.Join(closing, r.rabbit.Close())
+		closing = errors.Join(closing, shutdown.Do("the broker's connections", r.rabbit.Close))
 	}
 	return secret.Error(errors.Join(err, closing))
+}
+
+// explainClosing returns the error of a stop. closing is that of Watermill's router and the subscribers, recorded says that
+// the database has taken the last heartbeat, and overran that the stop has given up on a step.
+func (r *Router) explainClosing(closing error, recorded, overran bool) error {
+	n := r.abandoned()
+	if n == 0 && closing != nil && overran {
+		return fmt.Errorf("run: %w, and a server has not answered in time: check the broker and the database", closing)
+	}
+	if n == 0 {
+		return closing
+	}
+
+	fix := "make them faster, or raise CloseTimeout and the time after which the process is killed"
+	if !recorded {
+		fix = "the database has not answered either, so check it first; otherwise " + fix
+	}
+
+	return fmt.Errorf("run: %d handlers did not return within the CloseTimeout of %s, so their messages are delivered again: %s",
+		n, r.config.CloseTimeout, fix)
 }
 
 func (r *Router) closeSubscribers() error {
@@ -191,8 +217,8 @@ func (r *Router) inboxes() []*inbox.Inbox {
 	return all
 }
 
-// ended tells operators that the consumers have ended. It does not wait long for a database that is away.
-func (r *Router) ended() {
+// ended tells operators that the consumers have ended. It reports whether the database has answered within a second.
+func (r *Router) ended() (answered bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	var closing sync.WaitGroup
@@ -207,6 +233,8 @@ func (r *Router) ended() {
 	for _, b := range r.inboxes() {
 		b.Ended(ctx, consumers...)
 	}
+
+	return ctx.Err() == nil
 }
 
 // queues names the queues of the handlers.

@@ -122,10 +122,12 @@ func NewConnection(url string, c ConnectionConfig) (*Connection, error) {
 func (c *Connection) Address() string { return c.addr }
 
 // Close closes both connections. Unsettled deliveries go back to their queues. It returns
-// within a few seconds, even if the broker does not answer.
+// at once, even if the broker does not answer.
 func (c *Connection) Close() error {
-	c.consume.close()
-	c.publish.close()
+	var closing sync.WaitGroup
+	closing.Go(c.consume.close)
+	closing.Go(c.publish.close)
+	closing.Wait()
 	return nil
 }
 

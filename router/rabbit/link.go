@@ -27,6 +27,8 @@ const (
 	overdue = 4 * time.Second
 	// closeTimeout limits how long a broker that does not answer can delay a Close.
 	closeTimeout = 5 * time.Second
+	// goodbyeWait replaces it where no ack or confirm is left. The goodbye then goes on in the background.
+	goodbyeWait = 200 * time.Millisecond
 )
 
 // link keeps one TCP connection alive.
@@ -233,8 +235,13 @@ func (l *link) close() {
 	l.stop()
 	started := l.started
 	l.mu.Unlock()
-	if started {
-		<-l.done
+	if !started {
+		return
+	}
+
+	select {
+	case <-l.done:
+	case <-time.After(goodbyeWait):
 	}
 }
 

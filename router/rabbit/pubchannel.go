@@ -218,6 +218,6 @@ func (p *pubChannel) close() {
 	close(p.quit)
 	select {
 	case <-p.idle:
-	case <-time.After(closeTimeout):
+	case <-time.After(goodbyeWait):
 	}
 }

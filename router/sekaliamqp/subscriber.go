@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
@@ -35,6 +36,7 @@ type Subscriber struct {
 	close   context.CancelFunc
 	running sync.WaitGroup
 	release sync.Once
+	hosted  atomic.Bool // a service has subscribed, and closes it
 }
 
 var (
@@ -66,6 +68,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	call := hosted.CallOf(ctx)
 	if call != nil {
 		settings = call.Settings
+		s.hosted.Store(true)
 	}
 
 	ctx, stop := context.WithCancel(ctx)
@@ -202,8 +205,12 @@ func (s *Subscriber) IsConnected() bool { return s.closing.Err() == nil && s.con
 // Close ends all subscriptions. It waits for the acks of delivered messages: for 25 s, or a service's CloseTimeout.
 func (s *Subscriber) Close() error {
 	s.mu.Lock()
+	wasClosed := s.closing.Err() != nil
 	s.close()
 	s.mu.Unlock()
+	if wasClosed && s.hosted.Load() { // the service has waited for the first Close, as long as its stop allows
+		return nil
+	}
 
 	s.running.Wait()
 	s.release.Do(s.conn.release)

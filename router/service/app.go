@@ -118,17 +118,26 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 //
 // Close first sends the events that endpoints and jobs have published since the stop, as [App.Stop] does. After a Start
 // without Stop, it stops the service, and waits up to 5 s for that. It waits as long for a Run whose context has ended.
+//
+// If a server has fallen silent, Close keeps the deadline of the stop: it returns about a second after Router.CloseTimeout.
 func (a *App) Close() error {
 	var errs []error
+	shutdown := a.newShutdown()
 	if l := a.life.Load(); l != nil {
-		l.finished.Do(func() { errs = append(errs, a.finish(l)) })
+		l.finished.Do(func() {
+			a.awaitStop(l)
+			if closed(l.stopping) {
+				shutdown = l.shutdown.Afterwards()
+			}
+			errs = append(errs, shutdown.Do("the relay", func() error { return a.sendLastEvents(l) }))
+		})
 	}
 	if a.closers != nil {
-		a.endEndpoints()
+		a.endEndpoints(shutdown)
 	}
 
 	for _, closer := range slices.Backward(a.closers) {
-		errs = append(errs, closer.Close())
+		errs = append(errs, shutdown.Do("the connections", closer.Close))
 	}
 	a.closers = nil
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 )
@@ -70,16 +71,18 @@ func (a *App) addEndpoint(ctx context.Context, c endpoint.Config) (func(http.Han
 }
 
 // endEndpoints tells operators that this process serves no more requests and jobs. The HTTP server can outlive Run.
-func (a *App) endEndpoints() {
+func (a *App) endEndpoints(shutdown *jobs.Shutdown) {
 	const limit = 2 * time.Second
 	consumers := append(a.once.all(), a.endpoints...)
 	if len(consumers) == 0 {
 		return
 	}
 
-	ctx, cancel := context.WithTimeout(context.Background(), limit)
-	defer cancel()
-	a.inbox.Ended(ctx, consumers...)
+	shutdown.Finish("the last heartbeat", func() {
+		ctx, cancel := context.WithTimeout(context.Background(), limit)
+		defer cancel()
+		a.inbox.Ended(ctx, consumers...)
+	})
 }
 
 // migrateResponses lets a service start whose user may not create tables. Only Idempotent needs this one.

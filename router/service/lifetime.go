@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 )
@@ -25,6 +26,7 @@ type lifetime struct {
 	patience *startup.Patience // nil for Run
 	stop     context.CancelCauseFunc
 	stopping <-chan struct{} // closed when the service is told to stop
+	shutdown *jobs.Shutdown  // begins then
 	started  atomic.Bool     // its queues exist
 	finished sync.Once       // by Close
 
@@ -65,9 +67,15 @@ func (a *App) Run(ctx context.Context) error {
 // endIfFailed records the end of this instance before its caller gets err. log.Fatal skips a deferred Close, and the
 // exit would count as a crash.
 func (a *App) endIfFailed(err error) error {
-	if err != nil {
-		a.endEndpoints()
+	if err == nil {
+		return nil
 	}
+
+	shutdown := a.life.Load().shutdown
+	if !shutdown.Overran() {
+		shutdown = shutdown.Afterwards()
+	}
+	a.endEndpoints(shutdown)
 
 	return err
 }
@@ -182,6 +190,8 @@ func (a *App) begin(ctx context.Context, silence time.Duration) (context.Context
 	l.markUp = sync.OnceFunc(func() { close(l.up) })
 	ctx, l.stop = context.WithCancelCause(ctx)
 	l.stopping = ctx.Done()
+	l.shutdown = a.newShutdown()
+	context.AfterFunc(ctx, func() { l.shutdown.Begin() })
 	if silence != 0 {
 		l.patience = &startup.Patience{Silence: silence, Waits: func(cause error) { a.noteWait(ctx, l, cause) }}
 	}

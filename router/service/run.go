@@ -29,7 +29,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	work := jobs.NewRunner(ctx)
 	ctx = work.Context()
 	if host := a.transport.Host; host != nil {
-		defer host.Stop()
+		defer l.shutdown.Finish("the application's subscribers", host.Stop)
 		if err := a.startHost(ctx, l); err != nil {
 			return fmt.Errorf("run: %w", err)
 		}
@@ -64,6 +64,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	subscribed := make(chan string, 1)
 	*startup.PlanOf(r) = startup.Plan{
 		Patience:         l.patience,
+		Shutdown:         l.shutdown,
 		Started:          func(queues string) { subscribed <- queues },
 		Direct:           true, // users cannot reach Watermill's router; their middleware runs inside the claim
 		GuardedHandlers:  a.hostsRouter(),
@@ -92,7 +93,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	})
 
 	work.Fail(r.Run(ctx))
-	return a.recordExit(l, work.Stop(nil))
+	return a.recordExit(l, work.Stop(l.shutdown))
 }
 
 // reportRisks names what this release can lose or strand, although it runs.
@@ -129,8 +130,8 @@ func (a *App) recordExit(l *lifetime, err error) error {
 // relayOnly runs a service without handlers.
 func (a *App) relayOnly(work *jobs.Runner, l *lifetime) error {
 	defer a.relaying.Store(false)
-	defer a.watchRelay()()
-	defer unread.Watch(work.Context(), a.outbox, a.broker, a.inbox)()
+	stopWatchingRelay := a.watchRelay()
+	stopWatchingQueues := unread.Watch(work.Context(), a.outbox, a.broker, a.inbox)
 
 	work.Go("the relay", a.relay)
 	work.Go(jobs.Purge.Name, func(ctx context.Context) error {
@@ -151,7 +152,13 @@ func (a *App) relayOnly(work *jobs.Runner, l *lifetime) error {
 		return nil
 	})
 
-	return work.Wait(nil)
+	err := work.Wait(l.shutdown)
+	l.shutdown.Finish("the last heartbeat", func() {
+		stopWatchingQueues()
+		stopWatchingRelay()
+	})
+
+	return err
 }
 
 // watchRelay shows operators a service without handlers, and its stalls, until stop is called.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 )
@@ -37,9 +38,12 @@ func (a *App) relay(ctx context.Context) error {
 	return a.config.Router.Outbox.Relay(relaying, port.Topics(a.broker, a.inbox))
 }
 
-// finish is the part of Close that needs the database and the broker. It sends what endpoints and jobs have published
-// since the relay stopped.
-func (a *App) finish(l *lifetime) error {
+func (a *App) newShutdown() *jobs.Shutdown {
+	return startup.NewShutdown(a.config.Router.CloseTimeout, a.config.Logger)
+}
+
+// awaitStop is for a Close whose caller has not stopped the service, or has not waited for that.
+func (a *App) awaitStop(l *lifetime) {
 	neverStopped := l.patience != nil && !closed(l.stopping)
 	runIsEnding := l.patience == nil && closed(l.stopping) // on a goroutine, it may still have acks to send
 	if neverStopped || runIsEnding {
@@ -47,7 +51,10 @@ func (a *App) finish(l *lifetime) error {
 		defer cancel()
 		_ = a.Stop(ctx) // Wait has the result
 	}
+}
 
+// sendLastEvents sends what endpoints and jobs have published since the relay stopped.
+func (a *App) sendLastEvents(l *lifetime) error {
 	stop := port.Stop{Deadline: a.closeDeadline(), IfPublished: true}
 	ctx := context.Background()
 	if len(a.routes) > 0 {

@@ -10,8 +10,6 @@ import (
 // Shutdown is the deadline of one stop. A stop has many steps, and each has a time limit of its own for a server that has
 // fallen silent. Together they would outlast the time after which the process is killed. So after the deadline, the stop
 // waits for no step, and leaves it running. That is as safe as a crash: a lease expires, and messages are delivered again.
-//
-// The methods of a nil *Shutdown know no deadline.
 type Shutdown struct {
 	limit time.Duration
 	log   *slog.Logger
@@ -32,6 +30,20 @@ func (s *Shutdown) Begin() time.Time {
 	return s.deadline
 }
 
+// Afterwards returns the Shutdown of a Close that follows this stop. It shares the deadline, except for a moment that it
+// always gets. A Close that comes after the deadline of an orderly stop is a stop of its own, and gets the whole limit.
+func (s *Shutdown) Afterwards() *Shutdown {
+	const moment = 200 * time.Millisecond
+
+	next := NewShutdown(s.limit, s.log)
+	if left := time.Until(s.Begin()); left > 0 || s.Overran() {
+		next.limit = max(left, moment)
+		next.overran.Store(s.Overran())
+	}
+
+	return next
+}
+
 // Overran reports whether the stop has given up on a step.
 func (s *Shutdown) Overran() bool { return s.overran.Load() }
 
@@ -49,6 +61,14 @@ func (s *Shutdown) Do(name string, step func() error) error {
 	}
 
 	return err
+}
+
+// Finish is Do for a step without an error.
+func (s *Shutdown) Finish(name string, step func()) {
+	_ = s.Do(name, func() error {
+		step()
+		return nil
+	})
 }
 
 // await waits for at most patience, and reports whether the step has ended. The log names the first step that misses the

@@ -1,9 +1,24 @@
 package startup
 
-import "time"
+import (
+	"cmp"
+	"log/slog"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
+)
 
 // These are the defaults of router.Config, which a service without a broker imitates.
 const (
 	DefaultConcurrency  = 32
 	DefaultCloseTimeout = 25 * time.Second
 )
+
+// LastEvents is how long the relay may send after handlers that have used up CloseTimeout.
+const LastEvents = time.Second
+
+// NewShutdown returns the deadline of a stop whose handlers may take closeTimeout.
+func NewShutdown(closeTimeout time.Duration, log *slog.Logger) *jobs.Shutdown {
+	const lastWrites = 250 * time.Millisecond // the last heartbeat, and the return of the relay's lease
+	return jobs.NewShutdown(cmp.Or(closeTimeout, DefaultCloseTimeout)+LastEvents+lastWrites, log)
+}

@@ -6,12 +6,15 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
 )
 
 // Plan says how a router starts. The zero value starts within StartTimeout.
 type Plan struct {
 	// Patience lets the start outlast an outage. Defaults to nil: each step has one try.
 	Patience *Patience
+	// Shutdown is the deadline that the router shares with its owner. Defaults to a deadline of its own.
+	Shutdown *jobs.Shutdown
 	// Prepared is called when the consumers are registered, before the first subscription. Defaults to nil.
 	Prepared func()
 	// Started is called when every handler has its subscription, with a text about the queues. Defaults to nil: the
