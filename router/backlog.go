@@ -77,6 +77,7 @@ func (r *Router) sampleQueues(
 			if last = err; err == nil {
 				s.Waiting = int64(n.Waiting)
 				s.Unsubscribed = n.Consumers == 0
+				s.Consumers = n.Consumers
 			}
 		}
 		if stored := behind[queue]; empty[queue] {

@@ -55,13 +55,14 @@ func (b *Broker) count(ctx context.Context, queue string) (n broker.Count, err e
 		return n, setupErrorf("group %q has no offsets: start the service, or use its URL", b.groupOf(queue))
 	}
 
+	topic, _ := topicOf(queue)
 	c, err := b.shared.Get(ctx)
 	if err == nil {
-		n.Consumers, err = countMembers(ctx, c.client, b.groupOf(queue))
+		n.Consumers, err = countReaders(ctx, c.client, b.groupOf(queue), topic)
 	}
 
 	// A running consumer passes markers and aborted records by itself.
-	if topic, _ := topicOf(queue); err == nil && n.Consumers == 0 && offsets.LagIsEmpty(ctx, rereader{b}, topic, logs, rows) {
+	if err == nil && n.Consumers == 0 && offsets.LagIsEmpty(ctx, rereader{b}, topic, logs, rows) {
 		n.Waiting = 0
 	}
 

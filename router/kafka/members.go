@@ -1,6 +1,7 @@
 package kafka
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -28,6 +29,20 @@ func (m groupMember) hasDefaultID() bool { return strings.HasPrefix(m.clientID, 
 func countMembers(ctx context.Context, client *kgo.Client, group string) (int, error) {
 	members, err := describeMembers(ctx, client, group)
 	return len(members), err
+}
+
+// countReaders counts each instance once: if several topics share the group, an instance has a member for each. It counts
+// all members while none is known to read the topic, as during a rebalance.
+func countReaders(ctx context.Context, client *kgo.Client, group, topic string) (int, error) {
+	members, err := describeMembers(ctx, client, group)
+	readers := 0
+	for _, m := range members {
+		if m.reads(topic) {
+			readers++
+		}
+	}
+
+	return cmp.Or(readers, len(members)), err
 }
 
 // describeMembers knows both of Kafka's group protocols.

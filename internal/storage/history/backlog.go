@@ -18,8 +18,10 @@ type Backlog struct {
 	// Current says that an instance still counts. Otherwise only MaxDelay and Points say something.
 	Current bool
 	Waiting int64
-	// Unsubscribed is that of the latest Sample.
+	// Unsubscribed and Consumers come from the latest Sample, which was taken at CountedAt.
 	Unsubscribed bool
+	Consumers    int
+	CountedAt    time.Time
 	// Since is when the queue was first found with messages after it was last found empty, or zero.
 	Since time.Time
 	// MaxDelay is router.HandlerConfig.MaxDelay.
@@ -42,6 +44,8 @@ type Sample struct {
 	At       time.Time     `json:"at"`
 	// Unsubscribed says that the broker has counted no consumer, so Waiting leaves out no prefetched message.
 	Unsubscribed bool `json:"unsubscribed,omitempty"`
+	// Consumers is how many the broker has counted. Older releases leave it 0.
+	Consumers int `json:"consumers,omitempty"`
 	// Behind counts the messages that are stored behind the fronts of lanes. Only the Points include them: readers find
 	// the present number in the table.
 	Behind int64 `json:"-"`
@@ -62,7 +66,7 @@ func (r *Recorder) Sample(consumer string, s Sample) {
 	defer r.mu.Unlock()
 
 	last := r.sampled[consumer]
-	changed := s.Waiting != last.Waiting || s.Unsubscribed != last.Unsubscribed
+	changed := s.Waiting != last.Waiting || s.Unsubscribed != last.Unsubscribed || s.Consumers != last.Consumers
 	if s.Waiting > 0 || s.Behind > 0 || changed || s.At.Sub(last.At) >= emptyEvery {
 		r.sampled[consumer], r.samples[consumer] = s, s
 	}
@@ -103,6 +107,8 @@ func (b *storedBacklog) over(span Span, now time.Time) Backlog {
 	if found.Current = b.Waiting >= 0 && now.Sub(b.At) < sampleAge; found.Current {
 		found.Waiting, found.Since = b.Waiting, b.Since
 		found.Unsubscribed = b.Unsubscribed
+		found.Consumers = b.Consumers
+		found.CountedAt = b.At
 	}
 
 	peaks := b.Peaks[slices.Index(spans[:], span)]

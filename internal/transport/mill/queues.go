@@ -100,7 +100,7 @@ func (b *Broker) Count(ctx context.Context, consumer string) (broker.Count, erro
 			return broker.Count{}, err
 		}
 		sum.Waiting += n.Waiting
-		sum.Consumers += n.Consumers
+		sum.Consumers = max(sum.Consumers, n.Consumers) // status compares it with the number of instances
 		sum.Missing = sum.Missing || n.Missing
 	}
 
