@@ -193,7 +193,8 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		"order release":             gaps.ReleasedGroups{}, "order release .left[]": gaps.LeftGroups{},
 		"offsets": partitionOut{}, "status, endpoint": endpointOut{}, "status, notice": health.Notice{},
 		"status, restarts": health.Restarts{}, "status, unread topic": health.UnreadTopic{},
-		"status .notices[]": history.Notice{}, "status, blocked group": queued.Blocked{},
+		"status, silent instance": health.SilentInstance{},
+		"status .notices[]":       history.Notice{}, "status, blocked group": queued.Blocked{},
 		"status .hand_back": queues.HandBack{}, "status, retired": health.RetiredConsumer{},
 		"offsets set": moveOut{}, "offsets hand-back": handBackOut{},
 		"retries list": retryOut{}, "timers list": timerOut{}, "timers cancel": changedOut{},
@@ -216,7 +217,7 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 		problem.KindOutboxStuck, problem.KindOutboxRefused, problem.KindUncertain, problem.KindOrderGap, problem.KindRecovering,
 		problem.KindMissing, problem.KindUnreachable, problem.KindBehind, problem.KindRestarting, problem.KindUnread,
 		problem.KindAbsent, problem.KindSilent, problem.KindPaused, problem.KindStopped,
-		problem.KindRefusedWrites, problem.KindJobFailing, problem.KindMayLose,
+		problem.KindRefusedWrites, problem.KindJobFailing, problem.KindMayLose, problem.KindSilentInstance,
 	} {
 		facts.Addf("status, kinds of problems", "%s", kind)
 	}

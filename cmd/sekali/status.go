@@ -158,6 +158,9 @@ func (a *app) status(sys *system.System, h health.Health) {
 	for _, u := range h.Unread {
 		a.out.Object(u, func() { a.out.Wrap("Unread: ", report.PrintableText(u.Advice())) })
 	}
+	for _, s := range h.Silent {
+		a.out.Object(s, func() { a.out.Wrap("Silent: ", advice.Textf("%s.", report.PrintableText(s.Advice()))) })
+	}
 	for _, r := range h.Restarts {
 		a.out.Object(r, func() { a.out.Wrap("Restarts: ", report.PrintableText(r.Advice())) })
 	}

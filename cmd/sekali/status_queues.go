@@ -257,6 +257,9 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		table.Notef("Nothing handles its messages%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
 	}
+	if len(s.SilentHolders) > 0 {
+		table.Notef("Messages may be held by %s, which sends no heartbeat.", strings.Join(s.SilentHolders, " or "))
+	}
 	table.Notef("%s", s.RetireAdvice())
 	if s.HandBack != nil {
 		table.Notef("It is %s", s.HandBackAdvice())

@@ -164,6 +164,13 @@ groups:
         annotations:
           summary: '{{ $labels.consumer }} is silent: the instances of {{ $labels.service }} send no heartbeat'
           description: They were killed, or cannot reach their database.
+      - alert: SekaliInstanceSilent
+        expr: kind:sekali_problems:max{kind="silent_instance"}
+        for: 2m
+        labels: { severity: critical, source: health }
+        annotations:
+          summary: 'An instance of {{ $labels.service }} is silent, and may hold messages'
+          description: '"sekali status" names it. Restore its connection to the database, or stop it.'
       - alert: SekaliConsumerPaused
         expr: kind:sekali_problems:max{kind="stopped"}
         for: 2m

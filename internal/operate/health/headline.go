@@ -144,6 +144,9 @@ func (h Health) summary(all []problem.Problem) string {
 	if n := take(problem.KindAbsent, problem.KindSilent, problem.KindPaused, problem.KindStopped); n > 0 {
 		parts = append(parts, advice.Plural(n, "consumer")+" not running")
 	}
+	if n := take(problem.KindSilentInstance); n > 0 {
+		parts = append(parts, advice.Plural(n, "instance")+" silent")
+	}
 	if n := take(problem.KindFailing); n > 0 {
 		parts = append(parts, advice.Plural(n, "consumer")+" failing")
 	}

@@ -44,7 +44,9 @@ type Health struct {
 	Retired []RetiredConsumer
 	// Instances run now. Each is listed once, also one that only publishes.
 	Instances []queues.Instance
-	Unknown   []system.Unknown
+	// Silent has the silent instances that are problems. Less worrying ones are among the Caveats and Notices.
+	Silent  []SilentInstance
+	Unknown []system.Unknown
 	// Caveats say what is not known although its server answers. Unasked adds to them.
 	Caveats []Caveat
 	// Notices are risks that running instances have found. They are no Problems: nothing may have gone wrong yet.

@@ -80,6 +80,7 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		}
 		h.addEndpoint(in, c)
 	}
+	h.addSilent(d.Name, processes)
 	h.explainExits(d.Name, hour)
 	h.addRestarts(d.Name, hour)
 

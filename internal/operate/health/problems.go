@@ -67,6 +67,10 @@ func (h Health) runs(p *problem.List) {
 	for _, in := range h.Instances {
 		addInstance(p, h, in)
 	}
+	for _, s := range h.Silent {
+		about := problem.Problem{Area: problem.InConsumer, Kind: problem.KindSilentInstance, Database: s.Database, Service: s.Service}
+		p.Addf(about, "%s", s.Advice())
+	}
 	for _, r := range h.Restarts {
 		about := problem.Problem{Area: problem.InConsumer, Kind: problem.KindRestarting, Database: r.Database, Service: r.Service}
 		p.Addf(about, "%s", r.Advice())

@@ -45,6 +45,9 @@ const (
 	KindPaused  = Kind(dlq.PausedByOperator)
 	KindStopped = Kind(dlq.StoppedItself)
 
+	// KindSilentInstance concerns one instance of several. KindSilent concerns all instances of a consumer.
+	KindSilentInstance Kind = "silent_instance"
+
 	KindFailing       Kind = "failing"
 	KindStalled       Kind = "stalled"
 	KindBacklog       Kind = "backlog"

@@ -27,6 +27,8 @@ type Queue struct {
 	Service string
 	// Instances run its consumer now. Their Stalls are those of this consumer.
 	Instances []Instance
+	// SilentHolders are the processes of its consumer that send no heartbeat, and may still hold messages.
+	SilentHolders []string
 	// History over the Span. Nil if it is not known: Rate and LastError say nothing then.
 	History *history.Consumer
 	// Rate is that of the last minutes.

@@ -53,12 +53,14 @@ func (q Queue) Sampled() bool {
 	return q.Broker == nil && q.Backlog.Current && q.Processes > 0 && TraitsOf(q.Status).OpaquePubSubs
 }
 
-// HoldsPrefetched reports that the consumer is paused, but that its instances may still have unacknowledged messages.
+// HoldsPrefetched reports that instances which are paused or silent may still have unacknowledged messages.
 // A broker does not count or purge those. A log such as Kafka counts from the stored position, and so misses none.
 func (q Queue) HoldsPrefetched() bool {
 	switch {
-	case q.State != dlq.PausedByOperator, q.Queue == "", TraitsOf(q.Status).Log:
+	case q.Queue == "", TraitsOf(q.Status).Log:
 		return false
+	case q.State != dlq.PausedByOperator:
+		return len(q.SilentHolders) > 0
 	case q.Broker != nil:
 		return q.Broker.Consumers > 0
 	default:

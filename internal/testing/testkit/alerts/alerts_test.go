@@ -31,7 +31,7 @@ func TestReleasedAlertsStay(t *testing.T) {
 		"SekaliServiceAbsent", "SekaliServiceSilent", "SekaliExporterDown", "SekaliExporterEmpty", "SekaliUnreachable",
 		"SekaliBacklog", "SekaliDeadLettersUnstorable", "SekaliDeadLettersUncounted", "SekaliRecoveryUnfinished",
 		"SekaliMessagesMissing", "SekaliBehind", "SekaliRestarting", "SekaliUnread",
-		"SekaliJobFailing", "SekaliWritesRefused", "SekaliMayLose",
+		"SekaliJobFailing", "SekaliWritesRefused", "SekaliMayLose", "SekaliInstanceSilent",
 	} {
 		if !slices.Contains(all, name) {
 			t.Errorf("there is no alert %s", name)
