@@ -233,7 +233,11 @@ func (b *breaker) trip(claimResets bool, text string, reason error, args ...any)
 	}
 	b.resumed, b.why, b.since, b.claimResets = make(chan struct{}), reason, time.Now(), claimResets
 	b.awaitProbe()
-	b.log.Error(text, args...)
+	if errors.Is(reason, inbox.ErrPaused) { // it is deliberate, and the inbox has warned
+		b.log.Info(text, args...)
+	} else {
+		b.log.Error(text, args...)
+	}
 	b.report(cmp.Or(b.held, reason))
 }
 
