@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/stall"
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 )
 
 // probeEvery is how often a subscription without deliveries asks whether its queue is available.
@@ -34,6 +35,16 @@ func (c *Connection) Ready() error {
 	}
 
 	return errors.Join(errs...)
+}
+
+type linkedConnection = watermillcheck.ConnectionLink
+
+// isLost reports that the link is in use, and has no connection.
+func (l *link) isLost() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.started && l.conn == nil && l.ctx.Err() == nil
 }
 
 // noteOutage records why the link is unusable, or nil. The caller holds l.mu.
