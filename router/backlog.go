@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -22,10 +23,27 @@ func (r *Router) firstHeartbeat(ctx context.Context) {
 	defer cancel()
 
 	done := make(chan struct{})
-	go func() { defer close(done); r.history.Flush(context.WithoutCancel(ctx)) }()
+	go func() {
+		r.heartbeat()
+		close(done)
+
+		if r.others.expected { // these handlers register their consumers when they subscribe
+			select {
+			case <-r.router.Running():
+				r.heartbeat()
+			case <-r.lifetime.Done():
+			}
+		}
+	}()
 	select {
 	case <-done:
 	case <-ctx.Done():
+	}
+}
+
+func (r *Router) heartbeat() {
+	for _, box := range r.inboxes() {
+		inboxlink.Of(box).Heartbeat()
 	}
 }
 

@@ -167,7 +167,7 @@ func (a *App) watchRelay() (stop func()) {
 	recorder.Watch(a, func() []history.Stall {
 		return append(history.Stalled(history.Broker, "", port.Stall(a.broker)), history.Stalled(history.Relay, "", a.outbox.Ready())...)
 	})
-	go recorder.Flush(context.Background()) // a rolling deploy may end the other instances before the first heartbeat
+	go inboxlink.Of(a.inbox).Heartbeat() // a rolling deploy may end the other instances before the first heartbeat
 
 	return func() {
 		recorder.Unwatch(a)

@@ -35,8 +35,12 @@ type Parts struct {
 	Registry *Listing
 	// SkipPurge tells Hooks.Purged that a consumer needs no purge, because a recent purge was complete.
 	SkipPurge func(ctx context.Context, c driver.Consumer, cutoff time.Time)
-	// Probe belongs to one inbox. The inboxes of calls share all other parts with their parent.
+
+	// The last parts belong to one inbox. The inboxes of calls share all other parts with their parent.
+
 	Probe Prober
+	// Heartbeat writes the history and the rows of this process now, so that operators need not wait for their timers.
+	Heartbeat func()
 }
 
 // A Prober returns an error if an operator has paused a consumer, or its database is unavailable. It may rely on a
