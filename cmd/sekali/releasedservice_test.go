@@ -223,7 +223,7 @@ func TestReleasedJSONOfInternalTypes(t *testing.T) {
 	}
 
 	for _, part := range []history.Part{ // instances store them, and alerts select the jobs as the label "part"
-		history.Handlers, history.Subscription, history.Broker, history.Relay, history.Writes, history.Exit,
+		history.Handlers, history.Subscription, history.Broker, history.Relay, history.Writes, history.Exit, history.Database,
 		history.Purge, history.SentPurge, history.HistoryPurge, history.Collector, history.Redrives, history.Outbox,
 		history.HeldMessages, history.LaneRepair, history.HeldLanes, history.Receipts, history.FailoverCheck, history.CrashMarks,
 	} {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -136,7 +137,7 @@ func (s *subscription) save(ctx context.Context, rows []offsets.Position) (saved
 		return nil
 	})
 	if err != nil {
-		return nil, fmt.Errorf("write table %s: %w", offsets.Table, err)
+		return nil, history.InDatabase(fmt.Errorf("write table %s: %w", offsets.Table, err))
 	}
 
 	for _, row := range rows {
@@ -295,5 +296,5 @@ func (s *subscription) report(err error) {
 	if len(s.last.rows) > most {
 		at = append(at, "...")
 	}
-	s.fault.Tell(fmt.Sprintf("Kafka, reading topic %q (partition:offset %s): %s", s.topic, strings.Join(at, " "), text))
+	s.fault.TellCause(fmt.Sprintf("Kafka, reading topic %q (partition:offset %s): %s", s.topic, strings.Join(at, " "), text), err)
 }

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -125,7 +126,7 @@ func (s *sharedRows) recent(queue string) []offsets.Position {
 func (s *subscription) readSharedRows(ctx context.Context, arrive func()) (own, former []offsets.Position, err error) {
 	all, err := s.broker.rows.read(ctx, arrive, func() (all rowsByQueue, err error) {
 		err = s.db.Read(ctx, func(q *sqldb.Tx) { all = readBrokerRows(q, s.broker.Name()) })
-		return all, err
+		return all, history.InDatabase(err)
 	})
 	own, former = s.pickRows(func(queue string) []offsets.Position { return slices.Clone(all[queue]) })
 

@@ -24,7 +24,7 @@ func (r *Recorder) TakeActivity(consumer string) (a Activity) {
 	defer r.mu.Unlock()
 
 	for _, s := range r.stalls {
-		holdsMessages := !s.Recurs && (s.Part == Broker || s.Part == Subscription || s.Part == Handlers)
+		holdsMessages := !s.Recurs && (s.Part == Broker || s.Part == Database || s.Part == Subscription || s.Part == Handlers)
 		if holdsMessages && (s.Consumer == "" || s.Consumer == consumer) {
 			a.Stalled = true
 		}

@@ -103,6 +103,7 @@ const (
 	Handlers     Part = "handlers"     // of one consumer
 	Subscription Part = "subscription" // of one consumer
 	Broker       Part = "broker"       // the connection, flow control, or a queue that Text names
+	Database     Part = "database"     // the tables in which a transport keeps retries or positions
 	Relay        Part = "relay"
 	Writes       Part = "writes" // a Recurrence of writes and publishes that were refused outside of runs
 	Exit         Part = "exit"   // the whole run, which an error has ended

@@ -25,6 +25,9 @@ func Stalled(part Part, consumer string, err error) []Stall {
 		return nil
 	}
 	_, planned := errors.AsType[plannedError](err)
+	if IsInDatabase(err) {
+		part = Database
+	}
 
 	return []Stall{{Part: part, Consumer: consumer, Text: Text(err), Planned: planned}}
 }
@@ -33,6 +36,25 @@ type plannedError struct{ error }
 
 // Planned marks the cause of a wait that is no fault.
 func Planned(why error) error { return plannedError{why} }
+
+type databaseError struct{ error }
+
+func (e databaseError) Unwrap() error { return e.error }
+
+// InDatabase marks the error of a transport that its database has caused, and not its broker. It returns nil for nil.
+func InDatabase(err error) error {
+	if err == nil {
+		return nil
+	}
+
+	return databaseError{err}
+}
+
+// IsInDatabase reports whether InDatabase has marked an error.
+func IsInDatabase(err error) bool {
+	_, marked := errors.AsType[databaseError](err)
+	return marked
+}
 
 type stallID struct {
 	owner    any

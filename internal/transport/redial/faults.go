@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
 // Faults are the faults of all connections to one broker. It is safe for concurrent use.
@@ -19,6 +21,8 @@ type Faults struct {
 
 	mu    sync.Mutex
 	texts map[*Fault]string
+	// inDatabase has the keys of texts that are no fault of the broker.
+	inDatabase map[*Fault]bool
 }
 
 // Err returns the present faults, or nil.
@@ -29,7 +33,12 @@ func (f *Faults) Err() error {
 		return nil
 	}
 
-	return errors.New(strings.Join(slices.Sorted(maps.Values(f.texts)), "\n"))
+	err := errors.New(strings.Join(slices.Sorted(maps.Values(f.texts)), "\n"))
+	if len(f.inDatabase) == len(f.texts) {
+		return history.InDatabase(err)
+	}
+
+	return err
 }
 
 // Fault is the state of one connection. It logs changes. One goroutine at a time may use it.
@@ -63,16 +72,26 @@ func (f *Fault) Recovered() {
 }
 
 // Tell replaces the fault without a log line. An empty text removes it.
-func (f *Fault) Tell(text string) {
+func (f *Fault) Tell(text string) { f.tell(text, false) }
+
+// TellCause is Tell for a fault whose cause may be marked by history.InDatabase.
+func (f *Fault) TellCause(text string, cause error) { f.tell(text, history.IsInDatabase(cause)) }
+
+func (f *Fault) tell(text string, inDatabase bool) {
 	f.Of.mu.Lock()
 	defer f.Of.mu.Unlock()
 
 	if f.Of.texts == nil {
 		f.Of.texts = make(map[*Fault]string)
+		f.Of.inDatabase = make(map[*Fault]bool)
 	}
+	delete(f.Of.inDatabase, f)
 	if f.last = text; text == "" || f.Minor {
 		delete(f.Of.texts, f)
 	} else {
 		f.Of.texts[f] = text
+		if inDatabase {
+			f.Of.inDatabase[f] = true
+		}
 	}
 }

@@ -180,7 +180,11 @@ func (b *Broker) Ready() error {
 	defer b.mu.Unlock()
 	for _, u := range b.queues {
 		if time.Since(u.failedAt) < failureLasts {
-			return errors.Join(err, fmt.Errorf("%s: %w", failedStep(u.failure), secret.Error(u.failure)))
+			failure := fmt.Errorf("%s: %w", failedStep(u.failure), secret.Error(u.failure))
+			if err == nil && !errors.Is(failure, txn.ErrCodecUnavailable) {
+				return history.InDatabase(failure)
+			}
+			return errors.Join(err, failure)
 		}
 	}
 
