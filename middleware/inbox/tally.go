@@ -13,7 +13,10 @@ func (a *attempt) count(c Claim, out Outcome, err error) {
 		return
 	}
 
+	reply := a.errorReply()
 	switch t := a.inbox.recorder.Tally(c.Consumer); {
+	case out == Processed && reply != nil:
+		t.Fail(c.Key, Attempt(a.caller) <= 1, Event{Outcome: Failed, Err: reply}.Cause(), reply)
 	case out == Processed:
 		t.Count(history.Counts{Processed: 1})
 	case out == Duplicate:
@@ -24,6 +27,19 @@ func (a *attempt) count(c Claim, out Outcome, err error) {
 	case a.isFailure(out, err):
 		t.Fail(c.Key, Attempt(a.caller) <= 1, Event{Outcome: out, Err: err}.Cause(), err)
 	}
+}
+
+// errorReply returns the error that the latest run has sent to a requester, or nil.
+func (a *attempt) errorReply() error {
+	if a.latest == nil || a.latest.tx.Batch {
+		return nil
+	}
+
+	published := &a.latest.tx.Published
+	published.Lock()
+	defer published.Unlock()
+
+	return published.ErrorReply
 }
 
 // isFailure is false for a wait, a rollback by the database, a pause, a shutdown, and a job that reuses a key.

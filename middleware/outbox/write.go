@@ -82,6 +82,7 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 		p.remember(rows[:n])
 		rows = rows[n:]
 	}
+	p.noteErrorReply(msgs)
 
 	return t.checkDatabase()
 }

@@ -103,6 +103,8 @@ type Published struct {
 	Derived map[string]int
 	// Chosen has the writes of each id that the sender chose.
 	Chosen map[Event][]Write
+	// ErrorReply is the error that the handler has sent as its reply to a request, or nil.
+	ErrorReply error
 }
 
 // Event is an id on a topic.
