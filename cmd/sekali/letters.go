@@ -123,8 +123,10 @@ func (a *app) backlog(ctx context.Context, l *openLetters, f dlq.Filter) (backlo
 	}
 
 	backlog, err = queues.ReadBacklog(ctx, system, f)
-	a.warnUnasked(backlog.Unasked, "dead letters that are still on the broker are not shown",
-		advice.Textf(": %s", advice.SetBroker("set SEKALI_AMQP_URL")))
+	if unasked := backlog.Unasked.WithLetterQueues(); len(unasked) > 0 || len(backlog.Unasked) == 0 {
+		a.warnUnasked(unasked, "dead letters that are still on the broker are not shown",
+			advice.Textf(": %s", advice.SetBroker("set SEKALI_AMQP_URL")))
+	}
 	for _, s := range backlog.Uncollected {
 		a.uncollected(a.stderr.Linef, s)
 	}

@@ -39,6 +39,11 @@ func (u Unasked) InVirtualHosts() (n int) {
 	return n
 }
 
+// WithLetterQueues leaves out the queues of Watermill applications, whose dead letters go straight to the database.
+func (u Unasked) WithLetterQueues() Unasked {
+	return slices.DeleteFunc(slices.Clone(u), func(q Queue) bool { return TraitsOf(q.Status).OpaquePubSubs })
+}
+
 // UnaskedBroker is a broker without virtual hosts.
 type UnaskedBroker struct {
 	Name   string
