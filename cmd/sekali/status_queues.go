@@ -93,6 +93,9 @@ func serviceHeading(s health.Service) string {
 	names := make([]string, len(s.Instances))
 	for i, in := range s.Instances {
 		names[i] = in.Process
+		if in.Late {
+			names[i] += " (heartbeat overdue)"
+		}
 	}
 	if len(names) > 0 {
 		text += ": " + strings.Join(names, ", ")

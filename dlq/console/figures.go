@@ -153,7 +153,7 @@ func (s *snapshot) figures(statuses ...queues.Queue) (f figures) {
 		asked[q.Queue] = true
 		f.Retrying.add(float64(q.Retries.Count), q.Retries.Known)
 		waiting, counted := q.Waiting()
-		f.Backlog.add(float64(waiting), counted)
+		f.Backlog.add(float64(waiting), counted && (len(q.SilentHolders) == 0 || !q.HoldsPrefetched()))
 	}
 
 	f.Instances.N, f.Dead.some = float64(len(instances)), f.Dead.some || f.Dead.N > 0

@@ -102,6 +102,8 @@ type OutboxHealth struct {
 
 	refusedTopic string // empty unless all refused messages have this topic
 	countsDrops  bool   // also if Unread is nil
+	// followsShutdown says that an instance, perhaps with the relay, has shut down a moment ago.
+	followsShutdown bool
 }
 
 // UnroutedText says which topics wait for a queue, or is empty.

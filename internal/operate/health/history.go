@@ -80,6 +80,11 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		}
 		h.addEndpoint(in, c)
 	}
+	if o := h.outbox(d.Name); o != nil {
+		o.followsShutdown = slices.ContainsFunc(hour.Instances, func(in history.Instance) bool {
+			return !in.Running && hour.Now.Sub(in.Seen) <= history.SilentAfter // a killed one still counts as running
+		})
+	}
 	h.addSilent(d.Name, processes)
 	h.explainExits(d.Name, hour)
 	h.addRestarts(d.Name, hour)
@@ -111,7 +116,7 @@ func (in inboxFacts) complete(q *queues.Queue, c inbox.Consumer, span history.Sp
 	if q.Backlog = in.hour.Backlogs[c.Name]; span == history.Day {
 		q.Backlog.Points = in.day().Backlogs[c.Name].Points
 	}
-	if len(q.Positions) > 0 && len(q.Instances) == 0 { // its last count may precede the move
+	if len(q.Instances) == 0 { // the last count is that of an instance that has ended
 		q.Backlog.Current = false
 	}
 
@@ -126,10 +131,14 @@ func recorded(in queues.Instance) bool { return !in.Unrecorded }
 func (h *Health) addInstances(
 	database string, consumers map[string]inbox.Consumer, processes []inbox.Process, r history.Report, known bool,
 ) map[string][]queues.Instance {
+	late, gone := lateProcesses(processes, r)
+
 	var all []queues.Instance
 	for _, in := range r.Instances {
-		if in.Running {
-			all = append(all, queues.Instance{Database: database, Service: in.Service, Process: in.Process, Seen: in.Seen, Stalls: in.Stalls})
+		if in.Running && !gone[in.Process] {
+			all = append(all, queues.Instance{
+				Database: database, Service: in.Service, Process: in.Process, Seen: in.Seen, Stalls: in.Stalls, Late: late[in.Process],
+			})
 			h.addNotices(database, in)
 		}
 	}
@@ -137,12 +146,12 @@ func (h *Health) addInstances(
 	of := make(map[string][]queues.Instance)
 	var unrecorded []string
 	for _, p := range processes {
-		if !inbox.Running(p) {
+		name := registryrow.ParseProcess(p.Name).Name
+		if !inbox.Running(p) || gone[name] {
 			continue
 		}
 
-		name := registryrow.ParseProcess(p.Name).Name
-		in := queues.Instance{Database: database, Service: consumers[p.Consumer].Service, Process: name, Seen: p.Seen}
+		in := queues.Instance{Database: database, Service: consumers[p.Consumer].Service, Process: name, Seen: p.Seen, Late: late[name]}
 		if in.Unrecorded = !known || slices.Contains(r.Unrecorded[p.Consumer], name); in.Unrecorded && known {
 			unrecorded = append(unrecorded, name)
 		}

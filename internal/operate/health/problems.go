@@ -222,7 +222,7 @@ func addStuck(p *problem.List, h Health, o OutboxHealth) {
 	runs := slices.ContainsFunc(h.Instances, func(in queues.Instance) bool { return in.Database == o.Database })
 	switch age := time.Since(o.Oldest); {
 	case o.Waiting == 0:
-	case o.Relay == "" && runs && age < history.Every: // another instance is about to take over the relay
+	case o.Relay == "" && runs && (age < history.Every || o.followsShutdown): // another instance is about to take over the relay
 	case o.Relay == "":
 		p.Addf(stuck, "%s: %s, and no relay runs%s", name, waiting, next("start its service, which sends them"))
 	case age > MaxOutboxDelay, age > MaxSetback && o.Cause() != "":

@@ -23,9 +23,11 @@ const (
 	// replacedWithin is how long after its last heartbeat an instance without a successor is a problem, whatever the
 	// broker says. It is too short for an alert, so an instance that is killed in a scale-down pages no one.
 	replacedWithin = 2 * time.Minute
+	// lateAfter is when a process has missed one heartbeat, even on a busy database.
+	lateAfter = history.Every * 3 / 2
 	// surgeLead is how long before the end of an instance a rolling deploy may have started its successor.
 	surgeLead = 5 * time.Minute
-	// startedTogether is the time from the start of a process to its first heartbeat, at most.
+	// startedTogether is how far apart the first heartbeats of peers can be, although they have started at once.
 	startedTogether = 2 * time.Second
 )
 
@@ -123,12 +125,12 @@ func (s silence) concern(backlog bool) concern {
 
 // addSilent reports the silent instances of an inbox. A consumer without any running instance is a problem already.
 func (h *Health) addSilent(database string, processes []inbox.Process) {
+	byConsumer := groupProcesses(processes)
 	running := make(map[string]bool)
-	byConsumer := make(map[string][]inbox.Process)
-	for _, p := range processes {
-		p.Name = registryrow.ParseProcess(p.Name).Name
-		running[p.Name] = running[p.Name] || inbox.Running(p)
-		byConsumer[p.Consumer] = append(byConsumer[p.Consumer], p)
+	for _, in := range h.Instances {
+		if in.Database == database {
+			running[in.Process] = true
+		}
 	}
 
 	var found []SilentInstance
@@ -164,6 +166,42 @@ func (h *Health) addSilent(database string, processes []inbox.Process) {
 			h.Notices = append(h.Notices, Notice{Database: database, Service: s.Service, Text: s.finding()})
 		}
 	}
+}
+
+// groupProcesses returns the processes of each consumer, with the names that operators see.
+func groupProcesses(processes []inbox.Process) map[string][]inbox.Process {
+	byConsumer := make(map[string][]inbox.Process)
+	for _, p := range processes {
+		p.Name = registryrow.ParseProcess(p.Name).Name
+		byConsumer[p.Consumer] = append(byConsumer[p.Consumer], p)
+	}
+
+	return byConsumer
+}
+
+// lateProcesses returns the names of the processes that have missed a heartbeat. Those that have a successor are also
+// gone: a process that was killed and replaced is not listed until it has missed three.
+func lateProcesses(processes []inbox.Process, r history.Report) (late, gone map[string]bool) {
+	late = make(map[string]bool)
+	note := func(name string, silent time.Duration) {
+		wasLate, known := late[name]
+		late[name] = silent > lateAfter && (wasLate || !known)
+	}
+	for _, in := range r.Instances {
+		note(in.Process, r.Now.Sub(in.Seen))
+	}
+	for _, p := range processes {
+		note(registryrow.ParseProcess(p.Name).Name, p.Silent)
+	}
+
+	gone = make(map[string]bool)
+	for _, own := range groupProcesses(processes) {
+		for name := range replacedAmong(own, lateAfter) {
+			gone[name] = late[name]
+		}
+	}
+
+	return late, gone
 }
 
 // mergeSilent keeps one entry for each process, with the queues that have the worst finding.
@@ -265,16 +303,21 @@ func replacedAmong(processes []inbox.Process, limit time.Duration) map[string]bo
 	slices.SortFunc(unended, func(a, b inbox.Process) int { return a.Seen.Compare(b.Seen) })
 
 	replaced := make(map[string]bool)
+	isSuccessor := make(map[string]bool)
 	for _, p := range unended {
 		if p.Silent <= limit {
 			continue
 		}
 
-		// A process that has run beside p for most of p's life is its peer, and no successor.
-		lead := min(surgeLead, p.Seen.Sub(p.Since)/2)
-		earliest := times.Later(p.Seen.Add(-lead), p.Since.Add(startedTogether))
+		// A process that has run beside p since p's first minute, or for most of p's life, is its peer and no successor.
+		lead := min(surgeLead, max(0, p.Seen.Sub(p.Since)-time.Minute)/2)
+		earliest := p.Seen.Add(-lead)
+		if !isSuccessor[p.Name] { // in a crash loop, successors follow each other at once
+			earliest = times.Later(earliest, p.Since.Add(startedTogether))
+		}
 		if i := slices.IndexFunc(successors, func(s inbox.Process) bool { return s.Since.After(earliest) }); i >= 0 {
 			replaced[p.Name] = true
+			isSuccessor[successors[i].Name] = true
 			successors = slices.Delete(successors, i, i+1)
 		}
 	}

@@ -66,6 +66,10 @@ func TestASilentInstanceIsReportedByItsEvidence(t *testing.T) {
 			"replaced twice", silentFor(minute, process("new/1", 55*second, 45*second), process("new/2", 40*second, 0)),
 			uncounted, "",
 		},
+		{
+			"replaced after a fast crash loop",
+			silentFor(minute, process("new/1", 55*second, 55*second), process("new/2", 54*second, 0)), uncounted, "",
+		},
 		{"replaced, but connected", silentFor(minute, process("new/1", 20*second, 0)), counts(3), "caveat, holds"},
 		{"replaced, connected, and messages wait", silentFor(minute, process("new/1", 20*second, 0)), piling(3), "problem connected, holds"},
 		{"the sample has one that ended since", silentFor(5*minute, ended("old/1", 10*second)), sampled(2, 30*second), "notice"},

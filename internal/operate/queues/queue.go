@@ -244,6 +244,8 @@ type Instance struct {
 	Stalls  []history.Stall `json:"stalls,omitempty"`
 	// Unrecorded says that it writes no history, so its counts and stalls are not known.
 	Unrecorded bool `json:"unrecorded,omitempty"`
+	// Late says that it has missed a heartbeat, so it may have been killed. JSON shows that by Seen.
+	Late bool `json:"-"`
 }
 
 // OnlyRecurs reports that all its Stalls are failures in the background, which leave it ready.
