@@ -24,6 +24,8 @@ type views struct {
 
 // wordsOfKinds are what the text of a problem has, if its alert has this kind.
 var wordsOfKinds = map[problem.Kind]string{
+	problem.KindSilentInstance: "has sent no heartbeat since",
+
 	problem.KindAbsent: "is absent", problem.KindSilent: "is silent", problem.KindPaused: "is paused", problem.KindStopped: "is stopped",
 	problem.KindFailing: "(messages|requests) failed", problem.KindStalled: "stalled|not ready", problem.KindBacklog: "a backlog",
 	problem.KindDeadLetters: `: \d+ dead`, problem.KindUnstorable: "the database refused", problem.KindUncounted: "are not counted",

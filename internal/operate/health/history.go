@@ -82,7 +82,7 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 	}
 	if o := h.outbox(d.Name); o != nil {
 		o.followsShutdown = slices.ContainsFunc(hour.Instances, func(in history.Instance) bool {
-			return !in.Running && hour.Now.Sub(in.Seen) <= history.SilentAfter // a killed one still counts as running
+			return !in.Running && in.Exit == nil && hour.Now.Sub(in.Seen) <= history.SilentAfter // a killed one still counts as running
 		})
 	}
 	h.addSilent(d.Name, processes)

@@ -220,9 +220,11 @@ func addStuck(p *problem.List, h Health, o OutboxHealth) {
 	waiting := queues.AtLeast(o.Waiting, "unsent message", o.Partial)
 	stuck := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: o.Database}
 	runs := slices.ContainsFunc(h.Instances, func(in queues.Instance) bool { return in.Database == o.Database })
-	switch age := time.Since(o.Oldest); {
+	age := time.Since(o.Oldest)
+	inHandover := age < history.Every || o.followsShutdown && age <= MaxOutboxDelay
+	switch {
 	case o.Waiting == 0:
-	case o.Relay == "" && runs && (age < history.Every || o.followsShutdown): // another instance is about to take over the relay
+	case o.Relay == "" && runs && inHandover: // another instance is about to take over the relay
 	case o.Relay == "":
 		p.Addf(stuck, "%s: %s, and no relay runs%s", name, waiting, next("start its service, which sends them"))
 	case age > MaxOutboxDelay, age > MaxSetback && o.Cause() != "":

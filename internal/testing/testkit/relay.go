@@ -45,6 +45,29 @@ func StallingLink(t testing.TB, address string) (through string, stall func()) {
 	return through, func() { stalled.Store(true) }
 }
 
+// VanishingLink returns a URL that leads to the server. After vanish, nothing passes in either direction, not even the end
+// of a connection, as when a network drops all packets.
+func VanishingLink(t testing.TB, address string) (through string, vanish func()) {
+	t.Helper()
+	var vanished atomic.Bool
+	carry := func(from, to net.Conn) {
+		buffer := make([]byte, 32<<10)
+		for {
+			n, err := from.Read(buffer)
+			if vanished.Load() {
+				<-t.Context().Done()
+				return
+			}
+			if _, failed := to.Write(buffer[:n]); err != nil || failed != nil {
+				return
+			}
+		}
+	}
+	through, _ = relay(t, address, carry, func(client, server net.Conn) { carry(server, client) })
+
+	return through, func() { vanished.Store(true) }
+}
+
 // relay returns a URL that leads to the server at address, until cut or the end of the test. A connection ends when
 // the function of either direction returns.
 func relay(t testing.TB, address string, up, down func(client, server net.Conn)) (through string, cut func()) {
