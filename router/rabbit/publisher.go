@@ -12,7 +12,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -48,8 +47,6 @@ type PublisherConfig struct {
 // Messages of one call arrive in order, unless one of them is refused. If the connection breaks with unconfirmed
 // messages, the rest of the call fails with ErrNotSent. Publish all failed messages again to keep their order.
 type Publisher struct {
-	linkedConnection
-
 	config PublisherConfig
 	wire   *confirmer
 	queues bool // see ToQueues
@@ -85,9 +82,7 @@ func NewPublisher(conn *Connection, c PublisherConfig) (*Publisher, error) {
 	if c.Marshaler == nil {
 		c.Marshaler = DefaultMarshaler{}
 	}
-	p := &Publisher{config: c, wire: newConfirmer(conn, c), awaitsMarshaler: dropin.Of(&c) != nil}
-	p.linkedConnection = watermillcheck.LinkConnection(conn.publish.isLost)
-	return p, nil
+	return &Publisher{config: c, wire: newConfirmer(conn, c), awaitsMarshaler: dropin.Of(&c) != nil}, nil
 }
 
 // PublishError is the failure of one message.
@@ -231,14 +226,14 @@ func (p *Publisher) marshal(a recipient, to destination, msg *message.Message) (
 //
 // It shares the channel with p, and its Close does nothing.
 func (p *Publisher) ToQueues() *Publisher {
-	return &Publisher{linkedConnection: p.linkedConnection, config: p.config, wire: p.wire, queues: true, shared: true}
+	return &Publisher{config: p.config, wire: p.wire, queues: true, shared: true}
 }
 
 // Shared returns the same publisher with a Close that does nothing. A Watermill router
 // closes the publisher of each handler that ends, although other handlers may still need
 // it. Close p at the end.
 func (p *Publisher) Shared() *Publisher {
-	return &Publisher{linkedConnection: p.linkedConnection, config: p.config, wire: p.wire, queues: p.queues, shared: true}
+	return &Publisher{config: p.config, wire: p.wire, queues: p.queues, shared: true}
 }
 
 // FindTopic returns nil if the exchange of a topic exists. For ToQueues, and for topics

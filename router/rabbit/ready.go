@@ -1,6 +1,7 @@
 package rabbit
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"time"
@@ -9,7 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/stall"
-	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/transport/hosted"
 )
 
 // probeEvery is how often a subscription without deliveries asks whether its queue is available.
@@ -37,7 +38,12 @@ func (c *Connection) Ready() error {
 	return errors.Join(errs...)
 }
 
-type linkedConnection = watermillcheck.ConnectionLink
+// showConnection lets a service that subscribes with ctx report a lost broker.
+func (s *Subscriber) showConnection(ctx context.Context) {
+	if call := hosted.CallOf(ctx); call != nil {
+		call.AddConnection(s.conn.consume.isLost)
+	}
+}
 
 // isLost reports that the link is in use, and has no connection.
 func (l *link) isLost() bool {

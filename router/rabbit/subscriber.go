@@ -13,7 +13,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
@@ -120,7 +119,6 @@ type SubscriberConfig struct {
 // redelivered and skipped. Retries, dead letters, and messages without a claim or in mode Observe are acked at once.
 type Subscriber struct {
 	linkedHandlers //nolint:unused // see there
-	linkedConnection
 
 	conn   *Connection
 	config SubscriberConfig
@@ -203,7 +201,6 @@ func NewSubscriber(conn *Connection, c SubscriberConfig) (*Subscriber, error) {
 		c.Marshaler = DefaultMarshaler{}
 	}
 	s := &Subscriber{conn: conn, config: c, widest: widest, ahead: ahead, topics: make(map[string]string)}
-	s.linkedConnection = watermillcheck.LinkConnection(conn.consume.isLost)
 	s.closing, s.close = context.WithCancel(context.Background())
 	conn.subscribers.Add(1)
 	return s, nil
@@ -257,6 +254,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		return nil, fmt.Errorf("subscribe to %q: subscriber: %w", topic, ErrClosed)
 	}
 	s.conn.consume.upkeep.add(needs)
+	s.showConnection(ctx)
 	return sub.out, nil
 }
 

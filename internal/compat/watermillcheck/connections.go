@@ -27,23 +27,8 @@ type (
 	amqpConnection interface{ IsClosed() bool }
 )
 
-// ConnectionLink is embedded in a subscriber or publisher of Sekali, which so reports its connection without a public method.
-type ConnectionLink struct {
-	isLost *func() bool // a pointer keeps the embedding type comparable
-}
-
-// LinkConnection returns the value to embed. isLost must not wait for the broker.
-func LinkConnection(isLost func() bool) ConnectionLink { return ConnectionLink{&isLost} }
-
-func (l ConnectionLink) connectionLink() ConnectionLink { return l }
-
-type linkedConnection interface{ connectionLink() ConnectionLink }
-
 // connectionProbe returns nil if v cannot tell.
 func connectionProbe(v reflect.Value) func() bool {
-	if own, ok := reach[linkedConnection](v); ok && isSekali(v) && own.connectionLink().isLost != nil {
-		return *own.connectionLink().isLost
-	}
 	if v.Type().String() == "sekaliamqp.Publisher" { // its subscriber reports to Ready
 		if own, ok := reach[connection](v); ok {
 			return func() bool { return !own.IsConnected() }

@@ -4,6 +4,7 @@ package hosted
 
 import (
 	"context"
+	"slices"
 	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -55,6 +56,7 @@ type Call struct {
 	mu     sync.Mutex
 	ended  bool
 	queues []Queue
+	probes []func() bool
 }
 
 type callKey struct{}
@@ -85,6 +87,21 @@ func (c *Call) Add(q Queue) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.queues = append(c.queues, q)
+}
+
+// AddConnection reports a connection on which the call subscribes. isLost must not wait for the broker.
+func (c *Call) AddConnection(isLost func() bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.probes = append(c.probes, isLost)
+}
+
+// IsLost reports whether one of these connections has lost its broker.
+func (c *Call) IsLost() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	return slices.ContainsFunc(c.probes, func(isLost func() bool) bool { return isLost() })
 }
 
 // End returns the reported subscriptions. A stock subscriber reports none.

@@ -85,6 +85,8 @@ func (h *Handler) subscribe(starting, values context.Context, settings hosted.Se
 	}
 	h.subscription = s
 	h.queues = call.End()
+	stockIsLost := h.isLost
+	h.isLost = func() bool { return call.IsLost() || stockIsLost() }
 
 	return nil
 }
