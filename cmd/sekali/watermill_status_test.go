@@ -78,7 +78,7 @@ func TestStatusFollowsATimerThroughTheRenameOfItsTopic(t *testing.T) {
 	stop()
 
 	a, _ = release("late")
-	c.awaitStatusWith("Notice: ", "(watermill)  running").wants(exitDone, "sekali outbox move overdue late", "1 timer, the last due at",
+	c.awaitStatusWith("sekali outbox move overdue late", "(watermill)  running").wants(exitDone, "Notice: ", "1 timer, the last due at",
 		"Left in stock: 0 retries, 0 letters, 0 events, 1 timer")
 	c.call("outbox", "move", "overdue", "late", "--why", "renamed").wants(exitDone)
 	testkit.Exec(t, a.db, "UPDATE sekali_outbox_later SET send_at = created_at")
