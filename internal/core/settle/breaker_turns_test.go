@@ -3,7 +3,6 @@ package settle
 import (
 	"context"
 	"io"
-	"log/slog"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -14,7 +13,8 @@ import (
 
 func TestANewMessageProbesAfterOneRetryOfBadMessages(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := newBreaker(slog.New(slog.DiscardHandler), func(error) {})
+		s := newSettler(delays(), nil, nil)
+		b := s.breaker("")
 		for range deadLetterLimit {
 			b.countDeadLetter(io.EOF)
 		}
@@ -24,7 +24,7 @@ func TestANewMessageProbesAfterOneRetryOfBadMessages(t *testing.T) {
 		var probed atomic.Int32
 		for range 8 {
 			go func() {
-				retry := &Delivery{ctx: ctx, breaker: b, facts: wire.Facts{Waits: 1}}
+				retry := &Delivery{Settler: s, ctx: ctx, breaker: b, facts: wire.Facts{Waits: 1}}
 				if probe, _ := retry.admit(); probe {
 					probed.Add(1)
 					b.endProbe(false)
