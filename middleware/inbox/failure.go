@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -69,13 +70,17 @@ func (r *run) rollBackHandler(err error) (Outcome, error) {
 }
 
 // classOfHandlerError returns the class of a handler's error. A deadlock or an outage counts as such only if it has
-// broken this transaction: a handler may use other databases and services, whose errors look the same. Invalid data and
-// configuration errors keep their class, whichever database reports them.
+// broken this transaction: a handler may use other databases and services, whose errors look the same. Invalid data,
+// configuration errors and a lack of resources keep their class, whichever database reports them, and also after a
+// rollback to a savepoint.
 func (r *run) classOfHandlerError(err error) driver.Class {
 	switch class := r.inbox.Class(err); class {
 	case driver.Permanent, driver.Config:
 		return class
 	case driver.Transient, driver.Down:
+		if sqldb.LacksResource(err) {
+			return class
+		}
 		if intact := r.session.Check(r) == nil; intact {
 			return driver.Plain
 		}

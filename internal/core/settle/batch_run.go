@@ -30,6 +30,8 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 	}
 
 	done, err = make([]bool, len(batch)), aborted(errGoexit)
+	breaker := b.settler.breaker(consumer)
+	shortagesBefore := breaker.shortages.failures.Load()
 	ended := make(chan struct{})
 	go func() { // the handler may call runtime.Goexit
 		defer close(ended)
@@ -65,7 +67,10 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 	}()
 	<-ended
 	if slices.Contains(done, true) {
-		b.settler.breaker(consumer).countSuccess(true)
+		breaker.countSuccess(true)
+	}
+	if err == nil && slices.ContainsFunc(batch, func(w *member[M]) bool { return w.ran }) { // not only duplicates
+		breaker.shortages.noteCommit(shortagesBefore)
 	}
 	return done, failures, err
 }

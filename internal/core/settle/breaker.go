@@ -29,9 +29,9 @@ const (
 	unprobedFor = time.Minute
 )
 
-// breaker is the circuit breaker of one consumer. It trips if the database is unavailable, the configuration is wrong,
-// or all messages or calls fail. The consumer is then paused: one delivery at a time runs as a probe, and the others
-// wait until a probe succeeds.
+// breaker is the circuit breaker of one consumer. It trips if the database is unavailable or lacks a resource, the
+// configuration is wrong, or all messages or calls fail. The consumer is then paused: one delivery at a time runs as a
+// probe, and the others wait until a probe succeeds.
 type breaker struct {
 	log    *slog.Logger
 	report func(why error) // tells operators that the consumer is paused; nil if it resumed
@@ -40,6 +40,8 @@ type breaker struct {
 	nextRetry chan struct{} // semaphore for the one retry that waits to be a probe, see admitRetry
 
 	countsReturns atomic.Bool // a delivery has shown that the consumer's queue counts returns
+
+	shortages shortageLog
 
 	mu          sync.Mutex
 	resumed     chan struct{} // nil unless the breaker has tripped; closed by reset
@@ -267,6 +269,9 @@ func (b *breaker) pause(err error) {
 	if inbox.ClassOf(err) == driver.Config {
 		cause = "configuration error; nothing is lost, and it resumes when the error is fixed"
 	}
+	if lacksResource(err) {
+		cause = "the database lacks a resource, such as disk space or memory; it resumes by itself"
+	}
 	noCodec := errors.Is(err, txn.ErrCodecUnavailable)
 	if noCodec {
 		cause = "a codec cannot work for now; nothing is lost, and it resumes by itself"
@@ -280,8 +285,7 @@ func (b *breaker) pause(err error) {
 	if b.outage.active() && time.Now().After(b.outage.nextProbe) {
 		b.outage.nextProbe = time.Now().Add(b.waits.Next())
 	}
-	e, ok := errors.AsType[*inbox.Error](err)
-	claimResets := !noCodec && (!ok || !e.Claimed)
+	claimResets := !noCodec && !hadClaim(err)
 	b.trip(claimResets, text, fmt.Errorf("%s: %w", cause, err), "err", err)
 }
 

@@ -65,6 +65,12 @@ type decision struct {
 	mayProbe bool          // the delayed retry may run early
 
 	bypassesBreaker bool // it says nothing about the handler, so it neither opens nor closes the circuit breaker
+	tripsBreaker    bool // the message leaves, but the consumer pauses
+}
+
+// closesBreaker reports whether a probe that ends with this decision has shown that the consumer can work.
+func (d decision) closesBreaker() bool {
+	return d.action != pause && d.action != requeue && !d.bypassesBreaker && !d.tripsBreaker
 }
 
 // runResult is what is known about a delivery after one run.
@@ -79,6 +85,11 @@ type runResult struct {
 	trial    bool          // an operator waits for the result
 	noCodec  bool          // see Delivery.awaitsCodec
 	alone    bool          // other messages succeeded since this one met a configuration error
+
+	// Of a run that failed for lack of a resource:
+	shortage   shortageEvidence
+	shortFor   time.Duration // since this delivery first failed so
+	failingFor time.Duration // since the message first failed, over all deliveries
 }
 
 // decide says what becomes of a message. It depends on nothing but r.
@@ -90,19 +101,26 @@ func (p Policy) decide(r runResult) decision {
 		return decision{action: deadLetter, reason: r.err}
 	case inbox.Later, inbox.Failed:
 	}
-	e, _ := errors.AsType[*inbox.Error](r.err)
-	class, claimed := inbox.ClassOf(r.err), e != nil && e.Claimed
+	class := inbox.ClassOf(r.err)
 	switch {
+	case r.shortage != noShortage:
+		return p.afterShortage(r)
 	case class == driver.Transient:
 		return p.afterTransient(r)
 	case class == driver.Cancelled:
 		return decision{action: requeue, reason: r.err}
 	case class == driver.Permanent:
 		return decision{action: deadLetter, attempt: true, reason: r.err}
-	case class == driver.Down && !claimed, class == driver.Config && !r.alone, r.noCodec:
+	case class == driver.Down && !hadClaim(r.err), class == driver.Config && !r.alone, r.noCodec:
 		return decision{action: pause, reason: r.err}
 	}
 	return p.afterFailure(r, class)
+}
+
+// hadClaim reports whether a run failed after its claim was inserted.
+func hadClaim(err error) bool {
+	e, ok := errors.AsType[*inbox.Error](err)
+	return ok && e.Claimed
 }
 
 // afterTransient retries a run that was not the handler's fault, so it costs no attempt. Without retry queues, the

@@ -36,7 +36,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 			next = d.decide(inbox.Failed, fmt.Errorf("handler panicked: %v", v), false)
 		}
 		if probe {
-			d.breaker.endProbe(next.action != pause && next.action != requeue && !next.bypassesBreaker)
+			d.breaker.endProbe(next.closesBreaker())
 		}
 	}()
 
@@ -54,6 +54,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 	}
 
 	ctx := d.runContext()
+	d.shortagesBefore = d.breaker.shortages.failures.Load()
 	handle := func(ctx context.Context) error {
 		scope := txn.ScopeOf(ctx)
 		d.enter(scope)
@@ -136,9 +137,14 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	r.noCodec = d.awaitsCodec(err)
 	r.trial = d.facts.Trial
 	r.alone = d.successesBefore > 0 && d.failsAlone(err)
+	d.noteShortage(&r)
 	next := d.config.Policy.decide(r)
+	if next.tripsBreaker {
+		d.breaker.pause(err)
+	}
 	if d.failedEarly(r, next) {
-		return decision{action: delay, wait: d.earlyBy(), reason: err, mayProbe: true} // neither an attempt nor a wait
+		// This is neither an attempt nor a wait.
+		return decision{action: delay, wait: d.earlyBy(), reason: err, mayProbe: true, tripsBreaker: next.tripsBreaker}
 	}
 	next.mayProbe = next.action == delay && d.config.Policy.Probes && d.onlyBacksOff(err)
 	if next.action == deadLetter && next.attempt && d.countsForBreaker(err) && d.breaker.countDeadLetter(err) {
@@ -159,6 +165,9 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 			s.Claimed.Store(claimed)
 		}
 		d.breaker.countSuccess(out != inbox.Duplicate)
+		if out == inbox.Processed {
+			d.breaker.shortages.noteCommit(d.shortagesBefore)
+		}
 		return next
 	case next.action == pause:
 		if d.successesBefore == 0 {

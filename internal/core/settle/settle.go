@@ -30,6 +30,9 @@ type Delivery struct {
 
 	conflicts int // deadlocks and serialization failures of this delivery
 
+	shortSince      time.Time // its first failure for lack of a resource, or zero
+	shortagesBefore uint64    // shortageLog.failures when its last run began
+
 	tally *history.Tally
 
 	breaker         *breaker

@@ -23,8 +23,8 @@ const (
 	Transient
 	// Unknown is a commit without an answer. A new claim finds out what happened.
 	Unknown
-	// Down means that the database cannot be reached or accepts no work. The consumer
-	// pauses.
+	// Down means that the database cannot be reached, accepts no work, or lacks a
+	// resource such as disk space. The consumer pauses.
 	Down
 	// Cancelled means that the caller's context ended. The delivery goes back.
 	Cancelled

@@ -47,11 +47,8 @@ var classes = map[driver.Class][]uint16{
 		3100, // group replication refused the commit
 	},
 	driver.Down: {
-		1021, 1026, 1030, 1114, 1180, // disk full, storage engine
-		1037, 1041, 1135, // no memory, no threads
 		1077, 1079, 3032, 3168, // shutdown, offline
-		1129, 1203, 1226, // limits of connections
-		tooManyStatements,
+		1129, // the host is blocked
 		readOnlyOption, readOnlyTx, readOnlyMode,
 		1927, 3169, 4031, // the connection was ended
 	},
@@ -95,6 +92,9 @@ func class(err error) driver.Class {
 		return c
 	}
 	n, state := sqldb.MySQLCode(err)
+	if n != 0 && sqldb.LacksResource(err) {
+		return driver.Down
+	}
 	if c, ok := byNumber[n]; ok {
 		return c
 	}

@@ -50,6 +50,7 @@
 //	deadlock, lock wait timeout, snapshot conflict   the whole transaction is retried
 //	the handler ignores such an error                nothing is committed, within the limits below
 //	the server is unavailable or read-only           the consumer pauses
+//	it lacks disk space, memory or connections       the consumer pauses
 //	the reply to COMMIT is lost                      the retry finds the claim if the commit succeeded
 //	a statement exceeds max_allowed_packet           the message becomes a dead letter
 //	DDL, LOCK TABLES, SET autocommit in a handler    refused; temporary tables are allowed

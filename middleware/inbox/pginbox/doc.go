@@ -37,6 +37,7 @@
 //	DDL locks the table of claims                the message waits, too
 //	serialization failure, deadlock              the whole transaction is retried
 //	the server is unavailable, or a standby      the consumer pauses
+//	it lacks disk space, memory or connections   the consumer pauses
 //	the reply to COMMIT is lost                  the retry finds the claim if the commit succeeded
 //	a table or a privilege is missing            Open returns an error; later, the consumer pauses
 //	the handler ignores a failed statement       nothing is committed
