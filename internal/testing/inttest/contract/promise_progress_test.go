@@ -89,12 +89,13 @@ func progressAfterBadMessages(b *bank) {
 	const bad, opensBreaker = 30, 20
 	promised := b.startForProgress()
 
-	burst := b.envelopes(b.traffic(bad, "abc"))
+	burst := b.traffic(bad, "abc")
 	for i := range burst {
-		burst[i].undecodable = true
+		burst[i] = doomed(burst[i])
 	}
-	b.sendThrough(b.producer, burst)
+	b.offer(burst...)
 	testkit.Until(b.t, "the first letters", func() bool { return b.reported("dead letter") >= opensBreaker })
+	testkit.Until(b.t, "the circuit breaker opens", func() bool { return b.reported("paused") > 0 })
 
 	b.submit(b.traffic(bad, "abc")...)
 	for b.count("effects") == 0 {

@@ -199,18 +199,13 @@ type outgoing struct {
 	topic   string
 	eventID string // without one, the key is the UUID or the broker's message ID
 
-	undecodable bool
-	firstTime   time.Time
-	laneHeader  string // if set, the group travels in this header, without numbers
+	firstTime  time.Time
+	laneHeader string // if set, the group travels in this header, without numbers
 }
 
 func (o outgoing) message(t *testing.T) *message.Message {
 	body, err := json.Marshal(o.job)
 	testkit.Must(t, err)
-
-	if o.undecodable {
-		body = body[1:]
-	}
 
 	msg := message.NewMessage(watermill.NewUUID(), body)
 	if o.eventID != "" {
