@@ -21,7 +21,7 @@ func (s *Subscriber) requeue(ctx context.Context, queue string, d *letter.Delive
 		if mayPass(err) {
 			return explained
 		}
-		return inbox.Permanent(explained)
+		return inbox.Permanent(letter.Unfit(explained))
 	}
 
 	msg := message.NewMessageWithContext(letter.WithDelivery(ctx, d), d.MessageID(), d.Body)

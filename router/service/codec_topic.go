@@ -14,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -126,7 +125,7 @@ func (t Topic[T]) read(msg *message.Message) (v T, warning string, err error) {
 		err = notText
 	}
 	if err != nil {
-		return v, "", inbox.Permanent(&decodeError{into: reflect.TypeFor[T](), cause: err})
+		return v, "", unfit(&decodeError{into: reflect.TypeFor[T](), cause: err})
 	}
 
 	return v, warning, nil

@@ -105,7 +105,7 @@ func (q *queue) typeOf(m inbox.Message) (string, error) {
 	if rule := q.handlers[0].typeFrom; rule != nil {
 		found, err := inbox.ReadKey(rule, m)
 		if errors.Is(err, inbox.ErrUnreadable) {
-			return "", inbox.Permanent(fmt.Errorf("read the type of the message from %s: it is damaged or ambiguous: "+
+			return "", unfit(fmt.Errorf("read the type of the message from %s: it is damaged or ambiguous: "+
 				"correct the producer", rule))
 		}
 
@@ -179,7 +179,7 @@ func (q *queue) handlerOf(kind string) (*handler, error) {
 
 	switch {
 	case kind == "":
-		return nil, inbox.Permanent(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
+		return nil, unfit(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
 			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
 			cmp.Or(ruleText(q.handlers[0].typeFrom), typePlaces), q.topic, q.kinds()))
 	case q.ignores(kind):
@@ -187,9 +187,12 @@ func (q *queue) handlerOf(kind string) (*handler, error) {
 		return nil, inbox.Skip
 	}
 
-	return nil, inbox.Permanent(fmt.Errorf("the message has the type %.200q, and the handlers of %q take %q: add a "+
+	return nil, unfit(fmt.Errorf("the message has the type %.200q, and the handlers of %q take %q: add a "+
 		"handler for it, or set Options.IgnoreOtherTypes", kind, q.topic, q.kinds()))
 }
+
+// unfit returns the error of a message that no handler can take. It becomes a dead letter at once.
+func unfit(err error) error { return inbox.Permanent(letter.Unfit(err)) }
 
 func (q *queue) kinds() (all []string) {
 	for _, h := range q.handlers {

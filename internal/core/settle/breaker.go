@@ -24,6 +24,9 @@ const (
 
 	// deadLetterLimit dead letters in a row trip the breaker: the messages are probably not at fault.
 	deadLetterLimit = 20
+	// unfitLetterLimit is the limit that includes messages which do not fit the consumer. A burst of those is usually a
+	// producer's mistake, but a release with the wrong types must not turn its whole queue into dead letters.
+	unfitLetterLimit = 1000
 
 	// unprobedFor is how long a pause is reported without a message to probe with. Other instances may get all messages.
 	unprobedFor = time.Minute
@@ -54,11 +57,19 @@ type breaker struct {
 	unprobed  *time.Timer // calls withdraw
 	withdrawn bool        // the pause lasts, and is not reported
 
-	deadLetters      int // in a row
+	deadLetters      letterRow
 	successes        int // of handlers; begins at 1, see Delivery.successesBefore
 	successesAtProbe int
 	outage           outage
 }
+
+// letterRow counts the dead letters since the last success.
+type letterRow struct {
+	all       int
+	byHandler int // all but the unfit messages
+}
+
+func (r letterRow) tooLong() bool { return r.byHandler >= deadLetterLimit || r.all >= unfitLetterLimit }
 
 func newBreaker(log *slog.Logger, report func(why error)) *breaker {
 	return &breaker{
@@ -109,7 +120,7 @@ func (b *breaker) admit(ctx context.Context, deadline *time.Time) (probe bool, e
 func (b *breaker) admitRetry(ctx context.Context, deadline *time.Time) (probe bool, err error) {
 	b.mu.Lock()
 	resumed := b.resumed
-	byDeadLetters := resumed != nil && b.deadLetters >= deadLetterLimit
+	byDeadLetters := resumed != nil && b.deadLetters.tooLong()
 	b.mu.Unlock()
 
 	if byDeadLetters {
@@ -164,7 +175,7 @@ func (b *breaker) probeClaimed() (ended bool) {
 func (b *breaker) endProbe(settled bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if settled && b.deadLetters < deadLetterLimit && !b.outage.active() {
+	if settled && !b.deadLetters.tooLong() && !b.outage.active() {
 		b.reset()
 	}
 	if b.resumed != nil {
@@ -291,15 +302,18 @@ func (b *breaker) pause(err error) {
 
 // countDeadLetter counts a message that has run out of attempts with err. It reports whether the limit was reached
 // before, so that this message is probably not at fault.
-func (b *breaker) countDeadLetter(err error) (spare bool) {
+func (b *breaker) countDeadLetter(err error, unfit bool) (spare bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	spare = b.deadLetters >= deadLetterLimit
-	b.deadLetters++
-	if b.deadLetters >= deadLetterLimit {
+	spare = b.deadLetters.tooLong()
+	b.deadLetters.all++
+	if !unfit {
+		b.deadLetters.byHandler++
+	}
+	if b.deadLetters.tooLong() {
 		const cause = "its last messages all became dead letters; it tries one every few seconds, and resumes when one succeeds"
 		why := fmt.Errorf("%s; the last error: %v", cause, err) //nolint:errorlint // the cause is that all of them fail
-		b.trip(false, "consumer paused: "+cause, why, "dead_letters", deadLetterLimit, "err", err)
+		b.trip(false, "consumer paused: "+cause, why, "dead_letters", b.deadLetters.all, "err", err)
 	}
 	return spare
 }
@@ -308,7 +322,7 @@ func (b *breaker) countDeadLetter(err error) (spare bool) {
 func (b *breaker) countSuccess(ran bool) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.deadLetters = 0
+	b.deadLetters = letterRow{}
 	if ran {
 		b.successes++
 	}

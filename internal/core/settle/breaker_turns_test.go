@@ -16,7 +16,7 @@ func TestANewMessageProbesAfterOneRetryOfBadMessages(t *testing.T) {
 		s := newSettler(delays(), nil, nil)
 		b := s.breaker("")
 		for range deadLetterLimit {
-			b.countDeadLetter(io.EOF)
+			b.countDeadLetter(io.EOF, false)
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()

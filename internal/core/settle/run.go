@@ -147,7 +147,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		return decision{action: delay, wait: d.earlyBy(), reason: err, mayProbe: true, tripsBreaker: next.tripsBreaker}
 	}
 	next.mayProbe = next.action == delay && d.config.Policy.Probes && d.onlyBacksOff(err)
-	if next.action == deadLetter && next.attempt && d.countsForBreaker(err) && d.breaker.countDeadLetter(err) {
+	if next.action == deadLetter && next.attempt && d.countsForBreaker(err) && d.breaker.countDeadLetter(err, d.isUnfit(err)) {
 		next = d.spare(r, next)
 	}
 	d.count(out, err, next)

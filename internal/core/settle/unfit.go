@@ -1,0 +1,20 @@
+package settle
+
+import (
+	"encoding/json"
+	"errors"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+)
+
+// isUnfit reports whether a run failed because the message does not fit the consumer, see letter.Unfit.
+//
+// A handler that decodes the body itself does not mark its error. There, a declared type or a body that is no JSON shows it.
+func (d *Delivery) isUnfit(err error) bool {
+	if letter.IsUnfit(err) || len(d.misread(err)) > 0 {
+		return true
+	}
+
+	_, isSyntaxError := errors.AsType[*json.SyntaxError](err)
+	return isSyntaxError && !json.Valid(d.message.Body()) // the error may also be about the response of another service
+}
