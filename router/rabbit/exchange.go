@@ -45,7 +45,7 @@ func (l *link) declareExchange(ctx context.Context, topics Topics, topic string,
 			return l.owner.adapt(topics, topic, kind[1], key, consume)
 		}
 	}
-	return "", fmt.Errorf("declare exchange %q as %s: %w", name, topics.ExchangeKind, err)
+	return "", fmt.Errorf("declare exchange %q as %s: %w", name, topics.ExchangeKind, explainDenied(err))
 }
 
 func (l *link) findExchange(ctx context.Context, name string) error {

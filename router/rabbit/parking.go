@@ -14,9 +14,9 @@ const (
 	parkedBytes    = 64 << 20
 )
 
-// parking counts the deliveries of a queue that wait for the end of a broker alarm, to publish their retry or dead
-// letter. They stay unacknowledged, but give up their worker and their share of the prefetch: it is draining that ends
-// an alarm.
+// parking counts the deliveries of a queue that cannot publish their retry or dead letter, because the broker has an
+// alarm or refuses it. They stay unacknowledged, but give up their worker and their share of the prefetch, so that other
+// messages go on. It is draining that ends an alarm.
 //
 // The broker limits the prefetch of each consumer. So a consumer that is full of them is replaced, on the same channel.
 type parking struct {
@@ -127,15 +127,20 @@ func (l *link) awaitBlocked(ctx context.Context) bool {
 	}
 }
 
-// Park implements letter.Parker. The item gives up its worker and its lane.
+// Park implements letter.Parker.
 func (it *item) Park(ctx context.Context) bool {
-	s := it.subscription
-	if !s.owner.conn.publish.awaitBlocked(ctx) {
+	if !it.subscription.owner.conn.publish.awaitBlocked(ctx) {
 		return false
 	}
 
-	s.parking.enter(&it.spot, func() { s.vacate(it) })
+	it.ParkNow()
 	return true
+}
+
+// ParkNow implements letter.Parker. The item gives up its worker and its lane.
+func (it *item) ParkNow() {
+	s := it.subscription
+	s.parking.enter(&it.spot, func() { s.vacate(it) })
 }
 
 // crowded reports whether parked deliveries leave the consumer too little of its prefetch. An ordered one is replaced
@@ -150,18 +155,23 @@ func (s *subscription) crowded() bool {
 	return s.parking.holds((s.window() + 1) / 2)
 }
 
-// Park implements letter.Parker. The func of Handle returns then.
+// Park implements letter.Parker.
 func (p *plain) Park(ctx context.Context) bool {
 	if !p.letters.wire.conn.publish.awaitBlocked(ctx) {
 		return false
 	}
 
+	p.ParkNow()
+	return true
+}
+
+// ParkNow implements letter.Parker. The func of Handle returns then.
+func (p *plain) ParkNow() {
 	p.parking.enter(&p.spot, func() {
 		if p.detached != nil {
 			close(p.detached)
 		}
 	})
-	return true
 }
 
 // Detached implements settle.Detachable. In HandleBatch, each delivery has a goroutine already.

@@ -173,6 +173,8 @@ func (p *pubChannel) outcome(r *request) error {
 		return fmt.Errorf("%s: %w: %w", to, ErrNoExchange, p.reason)
 	case strings.HasPrefix(p.reason.Reason, tooLarge):
 		return fmt.Errorf("%s: %w: %w", to, ErrTooLarge, p.reason)
+	case p.reason.Code == amqp.AccessRefused && r.out.exchange == "":
+		return fmt.Errorf(`%s: %w: %w: give the user the write permission on "amq.default"`, to, ErrRefused, p.reason)
 	}
 	return fmt.Errorf("%s: %w: %w", to, ErrRefused, p.reason)
 }

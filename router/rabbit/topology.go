@@ -180,7 +180,7 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 		return ch.QueueBind(name, key, exchange, false, nil)
 	})
 	if err != nil {
-		return fmt.Errorf("bind queue %q to exchange %q: %w", name, exchange, err)
+		return fmt.Errorf("bind queue %q to exchange %q: %w", name, exchange, explainDenied(err))
 	}
 	return nil
 }
@@ -219,10 +219,20 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 			}
 		}
 		if err != nil {
-			return fmt.Errorf("declare queue %q: %w", q.name, err)
+			return fmt.Errorf("declare queue %q: %w", q.name, explainDenied(err))
 		}
 	}
 	return nil
+}
+
+// explainDenied adds the fix to the error of a declaration that the user may not make.
+func explainDenied(err error) error {
+	if !isCode(err, amqp.AccessRefused) {
+		return err
+	}
+
+	return fmt.Errorf("%w: grant that permission; or, if operators create the queues, set NoDeclare, "+
+		"or with package router remove Topology", err)
 }
 
 // differs logs, once for each queue, that it exists with other arguments.

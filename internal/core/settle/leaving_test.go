@@ -194,6 +194,7 @@ func TestAPanicOfAPublishReturnsTheDeliveryOnce(t *testing.T) {
 type alarm struct{}
 
 func (alarm) Park(context.Context) bool { return true }
+func (alarm) ParkNow()                  {}
 
 // A parked delivery has given up its worker and its lane, so its handler would run beside the next message of that lane.
 func TestAnEarlyRetryThatItsQueueRefusesRunsOnlyIfItStillHasItsWorker(t *testing.T) {

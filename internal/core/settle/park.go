@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Detachable is a Message that is settled on the goroutine of a consume loop, which must not wait for a broker alarm.
@@ -40,6 +41,18 @@ func (d *Delivery) publishOnce(ctx context.Context, fn func(ctx context.Context)
 	}()
 
 	return fn(ctx)
+}
+
+// parkIfRefused parks a delivery whose dead letter the broker has refused, as for a missing permission or a full queue. It
+// may have no other way out until an operator acts, and must not hold up the messages behind it meanwhile.
+func (d *Delivery) parkIfRefused(err error) {
+	on, ok := letter.FromContext(d.ctx)
+	if !ok || on.Parker == nil || broker.ResultOf(err) != broker.Refused {
+		return
+	}
+
+	on.Parker.ParkNow()
+	d.parked = true
 }
 
 // leaveAs applies the last decision about a delivery, and settles it.

@@ -64,6 +64,7 @@ func (d *Delivery) deadLetter(next decision) bool {
 	publish := func(tries int) bool {
 		return d.publish("dead letter", next.reason, tries, func(ctx context.Context) error {
 			err := d.message.DeadLetter(ctx, facts)
+			d.parkIfRefused(err)
 			if err == nil {
 				d.receipt.RetryAt = time.Now() // until it is collected, nothing else knows of it
 				d.log().Error("message became a dead letter", "attempts", facts.Attempts, "err", facts.Reason)

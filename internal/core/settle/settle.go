@@ -51,7 +51,7 @@ type Delivery struct {
 	receipt recovery.Receipt // without the key
 
 	blocked bool // a broker alarm held up the last publish
-	parked  bool // one has held up any: the delivery may have no worker
+	parked  bool // an alarm or a refusal has held up a publish: the delivery may have no worker
 }
 
 // Delivery returns a delivery that handle can process. The caller must call Settle.

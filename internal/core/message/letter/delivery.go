@@ -52,11 +52,13 @@ type Worker interface {
 	Yield(wait func())
 }
 
-// Parker lets other deliveries go on while one waits for the end of a broker alarm.
+// Parker lets other deliveries go on while one cannot publish its retry or dead letter.
 type Parker interface {
 	// Park reports whether the broker blocks publishers before ctx ends. The delivery then gives up its worker and its
 	// share of the prefetch, within limits. Its handler must not run again.
 	Park(ctx context.Context) (blocked bool)
+	// ParkNow parks the delivery although the broker does not block publishers.
+	ParkNow()
 }
 
 // Properties are the AMQP basic properties. An empty value is an absent one, as it is
