@@ -238,3 +238,27 @@ func TestALackOfResourcesCostsNoAttempt(t *testing.T) {
 		})
 	}
 }
+
+func TestAMessageThatAloneExhaustsTheDatabaseBecomesALetter(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	db := sqlite(t)
+	c := service.Config{Name: "shop", Logger: new(testkit.Log).Logger()}
+	c.Router.Stack.InPlace = 100 * time.Millisecond
+	c.Router.Stack.Delays = []time.Duration{100 * time.Millisecond}
+	app := open(t, db, service.InProcess, c)
+	service.Handle(app, service.Topic[[]byte]{Name: "files"}, func(ctx context.Context, size []byte) error {
+		const store = "PRAGMA max_page_count = 2000; CREATE TABLE file AS SELECT zeroblob(%s); DROP TABLE file"
+		return sqlFault{statement: fmt.Sprintf(store, size)}.exec(ctx)
+	}, service.Options{MaxAttempts: 1})
+	start(t, app)
+
+	send(t, app, "files", "10000000")
+	small := 0
+	until(t, "the large file is a letter", func() bool {
+		send(t, app, "files", "10")
+		small++
+		return count(t, db.Pool, "sekali_dead_letters") > 0
+	})
+	until(t, "the small files are done", func() bool { return count(t, db.Pool, "processed_messages") == small })
+}

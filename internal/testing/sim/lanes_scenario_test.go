@@ -192,7 +192,7 @@ func (b *bank) failOneRun() {
 	b.requireStoredLanes()
 }
 
-// sendBadMessages sends enough of them in a row to open the circuit breaker.
+// sendBadMessages sends enough of them in a row to open the circuit breaker, unless they are undecodable.
 func (b *bank) sendBadMessages() {
 	kind := pick(seeded(b.seed, "bad"), invalid, undecodable)
 	for i := range 30 {
