@@ -30,8 +30,8 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 	}
 
 	done, err = make([]bool, len(batch)), aborted(errGoexit)
-	breaker := b.settler.breaker(consumer)
-	shortagesBefore := breaker.shortages.failures.Load()
+	shortages := &b.settler.breaker(consumer).shortages
+	shortagesBefore := shortages.failures.Load()
 	ended := make(chan struct{})
 	go func() { // the handler may call runtime.Goexit
 		defer close(ended)
@@ -67,10 +67,10 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 	}()
 	<-ended
 	if slices.Contains(done, true) {
-		breaker.countSuccess(true)
+		b.settler.breaker(consumer).countSuccess(true)
 	}
 	if err == nil && slices.ContainsFunc(batch, func(w *member[M]) bool { return w.ran }) { // not only duplicates
-		breaker.shortages.noteCommit(shortagesBefore)
+		shortages.noteCommit(shortagesBefore)
 	}
 	return done, failures, err
 }
