@@ -229,7 +229,7 @@ test-oldest test-newest:
 	@$(ON_VERSIONS) $(GO_TEST) -short -count 1 $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
 
 # RabbitMQ 4.3 counts returns differently, and conda-forge does not have it. So this target installs no broker.
-RETURNS := Collect|Paus|Peek|Limit|LettersSurvive|DelayedRetry|AsAStream|FalseCount
+RETURNS := Collect|Paus|Peek|Limit|LettersSurvive|DelayedRetry|AsAStream|FalseCount|ConsumerTimeout
 .PHONY: test-returns
 test-returns: ## Run the tests of returns, pauses and collecting on the RabbitMQ 4.3 of SEKALI_RABBITMQ_URL
 test-returns: export GOFLAGS := $(QUICK_BUILD)

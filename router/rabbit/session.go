@@ -25,7 +25,7 @@ type session struct {
 	deliveries <-chan amqp.Delivery
 	kept       chan amqp.Delivery // of earlier consumers, see replace
 	closed     <-chan *amqp.Error
-	cancelled  <-chan string
+	cancels    *cancelWatch
 	since      time.Time
 	guard      deletionGuard
 	noStream   bool            // see isStream
@@ -82,8 +82,7 @@ func (s *subscription) openChannel(ctx context.Context, ses *session, prefetch i
 
 	ses.to = ses.ch
 	ses.closed = ses.ch.NotifyClose(make(chan *amqp.Error, 1))
-	// The connection's reader waits for room here, and during replace the broker can cancel two consumers.
-	ses.cancelled = ses.ch.NotifyCancel(make(chan string, 2))
+	ses.cancels = watchCancels(ses.ch)
 	if ses.tag, ses.deliveries, err = s.startConsumer(ctx, ses, prefetch, accepted); err != nil {
 		_ = ses.ch.Close()
 	}
@@ -268,12 +267,8 @@ func (s *subscription) whyLost(ses *session) error {
 
 // why returns the reason why the deliveries ended.
 func (ses *session) why() error {
-	select {
-	case _, ok := <-ses.cancelled:
-		if ok {
-			return errCancelled
-		}
-	default:
+	if ses.cancels.cancelled() {
+		return errCancelled
 	}
 	select {
 	case e := <-ses.closed:
@@ -323,6 +318,11 @@ func whileOpen(ctx context.Context, ch *amqp.Channel, closed func(*amqp.Error)) 
 		cancel(cause)
 		if e != nil && closed != nil {
 			closed(e)
+		}
+
+		// With amqp091-go's Config.Recovery, a channel can die again and again, and a full listener delays its connection.
+		for open := true; open; {
+			_, open = <-closes
 		}
 	}()
 	return ctx
