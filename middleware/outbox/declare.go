@@ -38,8 +38,9 @@ func Declare(msg *message.Message, headers ...string) {
 const maxTopics = 16
 
 // passedTopics returns the topics that id came through, up to the incoming message of source. It returns nil if they
-// are not known, because an older release has replaced the ID on the way.
-func passedTopics(source context.Context, id string) []string {
+// are not known, because an older release has replaced the ID on the way, and if the header has no room for them and
+// the next topic. The caller then assumes a cycle.
+func passedTopics(source context.Context, id, next string) []string {
 	topics := identity.ParseTopics(id, letter.Incoming(source, identity.TopicsHeader))
 	subscribed := message.SubscribeTopicFromCtx(source)
 
@@ -63,7 +64,8 @@ func passedTopics(source context.Context, id string) []string {
 			topics = append(topics, name)
 		}
 	}
-	if len(topics) >= maxTopics {
+	header := identity.FormatTopics(id, append([]string{next}, topics...))
+	if len(topics) >= maxTopics || len(header) > wire.MaxChainHeader {
 		return nil
 	}
 	return topics

@@ -107,7 +107,7 @@ func (p publication) identify(cause context.Context, msg *message.Message, given
 		return id
 	}
 
-	passed := passedTopics(source, id.given)
+	passed := passedTopics(source, id.given, p.topic)
 	returns := passed == nil || slices.Contains(passed, p.topic)
 	id.replaced = declared == "" || returns
 	if id.topics = passed; !returns {
@@ -297,7 +297,7 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 		metadata.Set(wire.HeaderCauseKey, claim.Key)
 	}
 	if earlier := wire.LineageOf(func(name string) string { return letter.Incoming(cause, name) }); len(earlier) > 0 {
-		metadata.Set(wire.HeaderCausePath, earlier.String())
+		metadata.Set(wire.HeaderCausePath, earlier.Header())
 	}
 	return metadata
 }

@@ -13,6 +13,10 @@ const (
 	HeaderInherited = "sekali_inherited_id"
 )
 
+// MaxChainHeader limits the headers that grow with a chain of causes, in bytes. Google Cloud Pub/Sub refuses a message with
+// a value of more than 1,024. Older releases wrote longer values, so readers accept any length.
+const MaxChainHeader = 1000
+
 // HeaderSendExpiration tells the marshaler that the sender chose this expiration, in milliseconds.
 const HeaderSendExpiration = Prefix + "send-expiration"
 

@@ -60,6 +60,45 @@ func (l Lineage) String() string {
 	return strings.Join(pairs, "&")
 }
 
+// Header returns the value of HeaderCausePath, which has at most MaxChainHeader bytes. A longer lineage loses its middle:
+// operators look for the first causes, and cycles show in the latest ones. The very first cause always fits.
+func (l Lineage) Header() string {
+	text := l.String()
+	if len(text) <= MaxChainHeader {
+		return text
+	}
+
+	first, latest := l.ends()
+	for len(text) > MaxChainHeader {
+		if len(first) > max(1, len(latest)) {
+			first = first[:len(first)-1]
+		} else if len(latest) > 0 {
+			latest = latest[1:]
+		} else {
+			return "" // only an invalid cause is too long on its own
+		}
+		text = slices.Concat(first, Lineage{{}}, latest).String()
+	}
+
+	return text
+}
+
+// ends returns the causes before and behind those that were left out. If none were, it returns the two halves.
+func (l Lineage) ends() (first, latest Lineage) {
+	gap := slices.Index(l, Cause{})
+	if gap < 0 {
+		half := (len(l) + 1) / 2
+		return l[:half], l[half:]
+	}
+
+	latest = l[gap:]
+	for slices.Contains(latest, Cause{}) {
+		latest = latest[1:]
+	}
+
+	return l[:gap], latest
+}
+
 // From returns the causes from a key on, which is in original or stored form. It is empty if the key is no cause.
 func (l Lineage) From(key string) Lineage {
 	for i, c := range l {
