@@ -92,7 +92,7 @@ func (b *Broker) ToQueues() broker.Publisher { return b.publisher.ToQueues() }
 
 // Connect implements broker.Connector, with the connection for publishing.
 func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
-	l := b.publish
+	l := b.firstLink()
 	var failed error
 	conn, err := l.wait(ctx, func() bool { failed = l.lastErr; return l.conn != nil || failed != nil })
 	switch {

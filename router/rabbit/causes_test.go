@@ -48,3 +48,11 @@ func TestBadNodeListsAreRefusedWithoutTheirPasswords(t *testing.T) {
 		}
 	}
 }
+
+func TestConnectionLimitIsNamed(t *testing.T) {
+	r := newRig(t)
+	r.put("/api/vhost-limits/"+r.vhost()+"/max-connections", `{"value":0}`)
+
+	err := r.subscriber(rabbit.SubscriberConfig{}).SubscribeInitialize("orders")
+	r.says(fmt.Sprint(err), "max-connections")
+}

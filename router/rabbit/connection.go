@@ -10,6 +10,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -175,7 +176,7 @@ func (c *Connection) clientConfig(d Direction) amqp.Config {
 	if c.config.External {
 		config.SASL = []amqp.Authentication{&amqp.ExternalAuth{}}
 	}
-	if own := dropin.Of(&c.config); own != nil {
+	if own := dropin.Of(&c.config); own != nil && own.Client != nil {
 		own.Client(&config)
 	}
 	return config
@@ -205,6 +206,9 @@ func (c *Connection) hint(err error) error {
 	ae, ok := errors.AsType[*amqp.Error](err)
 	if !ok {
 		return err
+	}
+	if ae.Code == amqp.NotAllowed && strings.Contains(ae.Reason, "connection limit") {
+		return fmt.Errorf("%w: %w: raise max-connections of the user or the virtual host", errRefused, err)
 	}
 	switch ae.Code {
 	case amqp.AccessRefused:

@@ -239,7 +239,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		}
 		return err
 	})
-	if err != nil {
+	if err != nil && !sub.standsBy(err) {
 		sub.stop()
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
 	}

@@ -54,6 +54,7 @@ type subscription struct {
 	messages context.Context    //nolint:containedctx // of the messages: ends when CloseTimeout is over
 	abandon  context.CancelFunc
 	lastCall context.Context //nolint:containedctx // ends stopGrace after stopping, or with messages
+	handlers context.Context // the parent of each message's context, see handlerContext
 
 	// ordered subscriptions keep one consumer until its channel closes. After a cancel, a queue with a single active
 	// consumer would give later messages to another instance while earlier ones are still here.
@@ -65,6 +66,7 @@ type subscription struct {
 	suspects int
 	alone    <-chan time.Time // ends the careful start; nil before the first suspicious delivery
 
+	standby bool               // see standsBy
 	narrows bool               // see mustNarrow
 	idle    chan chan struct{} // see widenBeforeAck
 }
@@ -100,6 +102,7 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
 	context.AfterFunc(ctx, sub.stop)
 	sub.messages, sub.abandon = context.WithCancel(context.WithoutCancel(ctx))
+	sub.handlers = sub.handlerContext()
 
 	lastCall, endLastCall := linger.Context(sub.stopping, stopGrace)
 	context.AfterFunc(sub.messages, endLastCall)
@@ -107,13 +110,15 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 	return sub
 }
 
-// run consumes until the subscription stops. ses is nil if it begins suspended.
+// run consumes until the subscription stops. ses is nil if it begins suspended, or as a standby.
 func (s *subscription) run(ses *session) {
 	s.alive.Begin()
 	s.owner.conn.subscriptions.Store(s, nil)
 
 	if ses == nil {
-		s.staySuspended()
+		if !s.standby {
+			s.staySuspended()
+		}
 		ses = s.reopen()
 	}
 	for ses != nil && s.consume(ses) {
@@ -213,7 +218,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 		s.logUnreadable(err)
 		it.msg, _ = DefaultMarshaler{}.Unmarshal(*d)
 	}
-	it.ctx.Context, it.cancel = context.WithCancel(s.messages) //nolint:fatcontext // each message has a new one
+	it.ctx.Context, it.cancel = context.WithCancel(s.handlers) //nolint:fatcontext // each message has a new one
 	it.msg.SetContext(&it.ctx)
 	if s.dropin != nil {
 		it.msg.SetContext(hosted.WithDelivery(it.ctx.Context, &it.ctx.Delivery))
@@ -269,7 +274,7 @@ func (s *subscription) returnsByClosing(ses *session) bool {
 func (s *subscription) reopen() *session {
 	longest := s.owner.config.StartTimeout
 	for limit := min(overdue, longest); backoff.Sleep(s.stopping, s.waits.Next()) == nil; {
-		ses, err := s.tryOpen(limit)
+		ses, err := s.openInTurn(limit)
 		if errors.Is(err, context.DeadlineExceeded) {
 			limit = min(limit*3/2, longest)
 		}

@@ -3,11 +3,8 @@ package sekaliamqp
 import (
 	"cmp"
 	"context"
-	"crypto/tls"
 	"log/slog"
 	"maps"
-	"reflect"
-	"sync"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill"
@@ -18,48 +15,29 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// shared has the open connections of the process. A CQRS processor makes a subscriber for each handler, and brokers
-// limit connections.
-var shared = struct {
-	sync.Mutex
-
-	byKey map[connectionKey]*connection
-}{byKey: make(map[connectionKey]*connection)}
-
-// connectionKey is equal for the users of one connection.
-type connectionKey struct {
-	uri       string
-	tls       *tls.Config
-	client    *client.Config
-	reconnect amqp.ReconnectConfig
-	owner     any // the logger, or a unique value
-}
-
-// connection is closed when its last user releases it.
+// connection belongs to one publisher or subscriber, as in watermill-amqp. The broker answers some requests by closing the
+// whole connection, such as the declaration of a transient queue that it denies, and that must not reach the others.
 type connection struct {
 	*rabbit.Broker
 
-	key   connectionKey
-	log   *slog.Logger
-	users int // shared guards it
+	log *slog.Logger
 
 	cannotConsume, cannotPublish atomic.Bool
 }
 
-// connect fails if the broker is unavailable, as watermill-amqp's constructors do.
-func connect(c amqp.Config, logger watermill.LoggerAdapter) (*connection, error) {
-	key := connectionKey{uri: c.Connection.AmqpURI, tls: c.Connection.TLSConfig, client: c.Connection.AmqpConfig, owner: logger}
-	if c.Connection.Reconnect != nil {
-		key.reconnect = *c.Connection.Reconnect
-	}
-	if c.Queue.Exclusive || !reflect.ValueOf(logger).Comparable() { // an exclusive queue ends with its connection
-		key.owner = new(int)
-	}
+// connect dials for one direction. It fails if the broker is unavailable, as watermill-amqp's constructors do.
+func connect(c amqp.ConnectionConfig, direction rabbit.Direction, logger watermill.LoggerAdapter) (*connection, error) {
+	conn := &connection{log: slog.New(logHandler{logger})}
 
-	conn, err := acquire(key, logger)
+	links, err := rabbit.NewConnection(c.AmqpURI, conn.configFor(c, direction))
 	if err != nil {
 		return nil, err
 	}
+	conn.Broker, err = rabbit.NewBroker(links, rabbit.PublisherConfig{})
+	if err != nil {
+		return nil, err
+	}
+
 	if _, err := conn.Connect(context.Background()); err != nil {
 		conn.release()
 		return nil, err
@@ -68,39 +46,21 @@ func connect(c amqp.Config, logger watermill.LoggerAdapter) (*connection, error)
 	return conn, nil
 }
 
-func acquire(key connectionKey, logger watermill.LoggerAdapter) (*connection, error) {
-	shared.Lock()
-	defer shared.Unlock()
-
-	if shared.byKey[key] == nil {
-		conn, err := newConnection(key, logger)
-		if err != nil {
-			return nil, err
-		}
-		shared.byKey[key] = conn
+func (c *connection) configFor(app amqp.ConnectionConfig, direction rabbit.Direction) rabbit.ConnectionConfig {
+	config := rabbit.ConnectionConfig{TLS: app.TLSConfig, Logger: c.log, OnState: c.noteState}
+	if waits := app.Reconnect; waits != nil {
+		config.ReconnectMax = waits.BackoffMaxInterval
+		config.ReconnectMin = min(waits.BackoffInitialInterval, config.ReconnectMax) //nolint:staticcheck // the application's choice
 	}
-	shared.byKey[key].users++
 
-	return shared.byKey[key], nil
-}
-
-func newConnection(key connectionKey, logger watermill.LoggerAdapter) (*connection, error) {
-	c := &connection{key: key, log: slog.New(logHandler{logger})}
-	config := rabbit.ConnectionConfig{TLS: key.tls, Logger: c.log, OnState: c.noteState}
-	config.ReconnectMax = key.reconnect.BackoffMaxInterval
-	config.ReconnectMin = min(key.reconnect.BackoffInitialInterval, config.ReconnectMax) //nolint:staticcheck // the application's choice
-	if own := key.client; own != nil {
+	settings := dropin.Settings{Consumes: direction == rabbit.Consume}
+	if own := app.AmqpConfig; own != nil {
 		config.TLS = cmp.Or(config.TLS, own.TLSClientConfig)
-		dropin.Set(&config, dropin.Settings{Client: clientSettings(*own)})
+		settings.Client = clientSettings(*own)
 	}
+	dropin.Set(&config, settings)
 
-	conn, err := rabbit.NewConnection(key.uri, config)
-	if err != nil {
-		return nil, err
-	}
-	c.Broker, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{})
-
-	return c, err
+	return config
 }
 
 // clientSettings applies the application's AmqpConfig to a dial.
@@ -147,15 +107,5 @@ func (c *connection) noteState(change rabbit.StateChange) {
 func (c *connection) isConnected() bool { return !c.cannotConsume.Load() && !c.cannotPublish.Load() }
 
 func (c *connection) release() {
-	shared.Lock()
-	c.users--
-	last := c.users == 0
-	if last {
-		delete(shared.byKey, c.key)
-	}
-	shared.Unlock()
-
-	if last {
-		_ = c.Close() // only unconfirmed messages are an error, and Publisher.Close has reported them
-	}
+	_ = c.Close() // only unconfirmed messages are an error, and their senders have got it
 }

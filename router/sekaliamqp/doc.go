@@ -17,7 +17,8 @@
 // context from the one that it had.
 //
 // On any other router, the subscriber delivers one message at a time. A nacked message returns to its queue after a
-// backoff of 100 ms to 5 s.
+// backoff of 100 ms to 5 s. Close, or the end of Subscribe's context, cancels the context of a delivered message at once,
+// and its ack still counts for 25 s. In a service, running handlers keep their contexts until CloseTimeout.
 //
 // The outbox sends many events before it waits for their confirms, unless a decorator is between it and the publisher.
 //
@@ -40,8 +41,8 @@
 //
 // Fields that are not listed work as in watermill-amqp.
 //
-//	Connection                 Required, also in place of a shared ConnectionWrapper. Publishers and subscribers with
-//	                           an equal Connection and logger share two TCP connections.
+//	Connection                 Required, also in place of a shared ConnectionWrapper. Each publisher and subscriber
+//	                           has a TCP connection of its own. A subscriber opens a second one if it must republish.
 //	Connection.Reconnect       Only the two intervals apply. They default to 100 ms and 5 s.
 //	Connection.AmqpConfig      Recovery is ignored, because this package reconnects. TLSConfig applies beside it.
 //	Marshaler                  Wrapped in rabbit.TextHeaders. In a service, a message that it cannot read becomes a
@@ -54,6 +55,8 @@
 //	Publish.Immediate          Refused, as RabbitMQ does.
 //	Consume.NoRequeueOnNack    Refused: a shutdown would drop messages.
 //	Consume.Consumer           Begins the consumer tag.
+//	Consume.Exclusive          While the queue has another consumer, the subscriber stands by, and asks at least once
+//	                           a second. Its service starts and is ready. Quorum queues ignore the flag.
 //	Consume.NoLocal            Ignored, as RabbitMQ does.
 //	Consume.Qos                Only PrefetchCount applies, and 0 means 20. With a Concurrency above 1, it is at least
 //	                           four times that. Router.Prefetch of the service replaces it.

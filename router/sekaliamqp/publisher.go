@@ -41,7 +41,7 @@ func NewPublisher(config amqp.Config, logger watermill.LoggerAdapter) (*Publishe
 	if err := checkPublisher(config); err != nil {
 		return nil, fmt.Errorf("new publisher: %w", err)
 	}
-	conn, err := connect(config, orNop(logger))
+	conn, err := connect(config.Connection, rabbit.Publish, orNop(logger))
 	if err != nil {
 		return nil, fmt.Errorf("new publisher: %w", err)
 	}

@@ -50,7 +50,7 @@ func NewSubscriber(config amqp.Config, logger watermill.LoggerAdapter) (*Subscri
 		return nil, fmt.Errorf("new subscriber: %w", err)
 	}
 	logger = orNop(logger)
-	conn, err := connect(config, logger)
+	conn, err := connect(config.Connection, rabbit.Consume, logger)
 	if err != nil {
 		return nil, fmt.Errorf("new subscriber: %w", err)
 	}
@@ -62,23 +62,22 @@ func NewSubscriber(config amqp.Config, logger watermill.LoggerAdapter) (*Subscri
 }
 
 // Subscribe declares the queue of a topic, and consumes from it until ctx ends or the Subscriber is closed. It
-// reconnects without a limit.
+// reconnects without a limit. While Consume.Exclusive, here or in another instance, keeps it from consuming, it returns no
+// error, and delivers messages once the other consumer has left.
 func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
-	var settings hosted.Settings
 	call := hosted.CallOf(ctx)
-	if call != nil {
-		settings = call.Settings
-		s.hosted.Store(true)
-	}
 
 	ctx, stop := context.WithCancel(ctx)
-	c := s.configFor(topic, settings)
+	c := s.configFor(topic, call)
 	reader, err := s.open(ctx, topic, c)
 	if err != nil {
 		stop()
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
 	}
-	direct.SetConsumer(reader, topic, settings.Consumer)
+	if call != nil {
+		direct.SetConsumer(reader, topic, call.Settings.Consumer)
+		s.hosted.Store(true)
+	}
 
 	msgs, err := reader.Subscribe(ctx, topic)
 	if err != nil {
@@ -105,7 +104,7 @@ func (s *Subscriber) SubscribeInitialize(topic string) error {
 	ctx, stop := context.WithCancel(context.Background())
 	defer stop()
 
-	reader, err := s.open(ctx, topic, s.configFor(topic, hosted.Settings{}))
+	reader, err := s.open(ctx, topic, s.configFor(topic, nil))
 	if err != nil {
 		return fmt.Errorf("initialize %q: %w", topic, err)
 	}
@@ -140,8 +139,13 @@ func (s *Subscriber) open(ctx context.Context, topic string, c rabbit.Subscriber
 	return reader, nil
 }
 
-// configFor calls each generator once, because it may return a random name.
-func (s *Subscriber) configFor(topic string, settings hosted.Settings) rabbit.SubscriberConfig {
+// configFor calls each generator once, because it may return a random name. call is nil outside a service.
+func (s *Subscriber) configFor(topic string, call *hosted.Call) rabbit.SubscriberConfig {
+	var settings hosted.Settings
+	if call != nil {
+		settings = call.Settings
+	}
+
 	names := amqp.BuildTopologyParams{
 		Topic:        topic,
 		QueueName:    s.config.Queue.GenerateName(topic),
@@ -161,7 +165,7 @@ func (s *Subscriber) configFor(topic string, settings hosted.Settings) rabbit.Su
 	singleActive, _ := s.config.Queue.Arguments[client.SingleActiveConsumerArg].(bool)
 	dropin.Set(&c, dropin.Settings{
 		InOrder: settings.Lanes || consume.Exclusive || singleActive, Exclusive: consume.Exclusive, Tag: consume.Consumer,
-		Unreadable: settings.Unreadable,
+		Unreadable: settings.Unreadable, CancelAtStop: call == nil,
 		Declare: func(ch *client.Channel, _ string) error {
 			return s.config.TopologyBuilder.BuildTopology(ch, names, s.config, s.logger)
 		},
@@ -202,7 +206,8 @@ func (s *Subscriber) count(ctx context.Context, queue string) (broker.Count, err
 // IsConnected reports whether the subscriber is open and has a connection.
 func (s *Subscriber) IsConnected() bool { return s.closing.Err() == nil && s.conn.isConnected() }
 
-// Close ends all subscriptions. It waits for the acks of delivered messages: for 25 s, or a service's CloseTimeout.
+// Close ends all subscriptions, and cancels the contexts of their messages, except in a service, whose running handlers may
+// finish. It waits for the acks of delivered messages: for 25 s, or a service's CloseTimeout.
 func (s *Subscriber) Close() error {
 	s.mu.Lock()
 	wasClosed := s.closing.Err() != nil

@@ -124,7 +124,7 @@ func TestAPlainSubscriptionKeepsItsOrderThroughFailures(t *testing.T) {
 	}
 	receive(s, msgs).Ack()
 
-	if _, err := open(s, sekaliamqp.NewSubscriber).Subscribe(t.Context(), "orders"); err == nil {
+	if _, err := s.raw.Consume("orders_my_shop", "", false, false, false, false, nil); err == nil {
 		t.Error("the first consumer is not exclusive")
 	}
 }
@@ -223,7 +223,7 @@ func TestLanesKeepTheirOrderAcrossLostConnections(t *testing.T) {
 	}
 }
 
-func TestSubscribersShareConnectionsAndRepairTheirQueues(t *testing.T) {
+func TestASubscriberOutlivesAnotherAndRepairsItsQueue(t *testing.T) {
 	s := newShop(t)
 	d := s.throughDialer()
 	first := open(s, sekaliamqp.NewSubscriber)
@@ -239,7 +239,7 @@ func TestSubscribersShareConnectionsAndRepairTheirQueues(t *testing.T) {
 	s.send("orders", 1)
 	receive(s, msgs).Ack()
 
-	if len(d.open) != 2 || first.IsConnected() || !second.IsConnected() {
+	if len(d.open) != 3 || first.IsConnected() || !second.IsConnected() {
 		t.Errorf("%d connections; connected: first %t, second %t", len(d.open), first.IsConnected(), second.IsConnected())
 	}
 }

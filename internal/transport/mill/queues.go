@@ -68,7 +68,7 @@ func (o *ownQueues) of(consumer string) map[string]hosted.Queue {
 	return queues
 }
 
-// ready returns only the first error, because subscribers share their connections.
+// ready returns only the first error, because a lost broker gives every subscriber the same one.
 func (o *ownQueues) ready() error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

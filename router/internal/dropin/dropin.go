@@ -10,8 +10,10 @@ import (
 // Settings leave the topology and the format of messages to the application. A publisher then routes only by its
 // Topics, and a subscriber passes on only what its Marshaler has read.
 type Settings struct {
-	// Client changes the configuration of each dial. Only a connection needs it.
+	// Client changes the configuration of each dial. Only a connection needs it. It may be nil.
 	Client func(c *amqp.Config)
+	// Consumes says that a connection belongs to a subscriber, so that Connect dials for consuming.
+	Consumes bool
 	// Declare takes the place of the Topology of a publisher or subscriber.
 	Declare func(ch *amqp.Channel, topic string) error
 
@@ -19,6 +21,9 @@ type Settings struct {
 	InOrder bool
 	// Exclusive is the flag of basic.consume. It needs InOrder.
 	Exclusive bool
+	// CancelAtStop ends the contexts of messages as soon as their subscription stops. Their acks still count until
+	// CloseTimeout.
+	CancelAtStop bool
 	// Tag begins the consumer tags. Defaults to the connection's name.
 	Tag string
 	// Unreadable gets the deliveries that the Marshaler cannot read, as DefaultMarshaler reads them. Defaults to nil: they
