@@ -1,6 +1,7 @@
 package brokers
 
 import (
+	"strings"
 	"testing"
 
 	wamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
@@ -51,10 +52,22 @@ func (s suiteSetup) constructors(t *testing.T) (tests.PubSubConstructor, tests.C
 		subscriber, err := sekaliamqp.NewSubscriber(config, nil)
 		testkit.Must(t, err)
 
+		if strings.Contains(t.Name(), "/TestMessageCtx/") {
+			return publisher, closesInBackground{subscriber}
+		}
 		return publisher, subscriber
 	}
 
 	return func(t *testing.T) (message.Publisher, message.Subscriber) { return inGroup(t, "test") }, inGroup
+}
+
+// closesInBackground saves 25 s. TestMessageCtx checks that Close cancels the context of a message, and then never settles
+// that message, so Close waits for its ack as long as it may.
+type closesInBackground struct{ *sekaliamqp.Subscriber }
+
+func (s closesInBackground) Close() error {
+	go s.Subscriber.Close()
+	return nil
 }
 
 func TestSekaliAMQPPassesWatermillsSuite(t *testing.T) {
