@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
+	client "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -77,14 +78,14 @@ func TestAServiceIsReadyWhileItWaitsForItsTurn(t *testing.T) {
 	s := newShop(t)
 	s.config.Consume.Exclusive = true
 	s.declare("orders")
-	s.send("orders", 1)
+	s.send("orders", 2) // one of them waits in the queue
 	old := open(s, amqp.NewSubscriber)
 	toOld, err := old.Subscribe(t.Context(), "orders")
 	s.must(err)
 	receive(s, toOld)
 
 	app := s.service(service.Config{Lane: func(*message.Message) string { return "all" }})
-	handled := make(chan string, 1)
+	handled := make(chan string, 2)
 	s.router(app).AddConsumerHandler("book", "orders", open(s, sekaliamqp.NewSubscriber), func(msg *message.Message) error {
 		handled <- msg.UUID
 		return nil
@@ -101,6 +102,20 @@ func TestAServiceIsReadyWhileItWaitsForItsTurn(t *testing.T) {
 
 	s.must(old.Close())
 	receive(s, handled)
+	receive(s, handled)
 	s.must(app.Stop(t.Context()))
 	s.awaitDepth("orders", 0)
+}
+
+func TestTheStartWarnsThatAQuorumQueueHasNoExclusiveReaderForLanes(t *testing.T) {
+	s := newShop(t)
+	s.config.Consume.Exclusive = true
+	s.config.Queue.Arguments = client.Table{"x-queue-type": "quorum"}
+	app := s.service(service.Config{Lane: func(*message.Message) string { return "all" }})
+	s.router(app).AddConsumerHandler("book", "orders", open(s, sekaliamqp.NewSubscriber), func(*message.Message) error { return nil })
+	s.must(app.Start(t.Context()))
+
+	_, err := s.raw.Consume("orders_my_shop", "", false, true, false, false, nil) // the broker admits a second one
+	s.must(err)
+	testkit.Says(t, s.log.String(), "spreads a lane's messages")
 }

@@ -38,7 +38,9 @@ func (a Application) checkOrder(r reporter, l layer, topic string) {
 }
 
 func hasOneReader(config reflect.Value) bool {
-	return isTrue(queueArgument(config, "x-single-active-consumer")) || isTrue(at(config, "Consume", "Exclusive"))
+	exclusive := isTrue(at(config, "Consume", "Exclusive")) && queueType(config) != "quorum" // a quorum queue ignores the flag
+
+	return exclusive || isTrue(queueArgument(config, "x-single-active-consumer"))
 }
 
 // checkConcurrency warns if a handler runs fewer messages at once than it did on a plain router, or than it asks for.
