@@ -24,7 +24,8 @@ func (l *link) declareBy(ctx context.Context, own *dropin.Settings, topic string
 	err := l.declaring(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
 		return protect(func() error { return own.Declare(ch, topic) })
 	})
-	if isCode(err, amqp.InternalError) && strings.Contains(err.Error(), transientQueues) {
+	refusal, refused := errors.AsType[*amqp.Error](err)
+	if refused && refusal.Code == amqp.InternalError && strings.Contains(refusal.Reason, transientQueues) {
 		err = errTransientQueue // the broker's own error would count as a broken connection, and be retried
 	}
 	if err != nil {
