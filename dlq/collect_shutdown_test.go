@@ -12,6 +12,7 @@ import (
 // idleKeeper marks a delivery as RabbitMQ's, with which the collector waits.
 type idleKeeper struct{}
 
+func (idleKeeper) HandledBy(letter.Handler) {}
 func (idleKeeper) WaitsFor(letter.Consumer) {}
 func (idleKeeper) Collected()               {}
 func (idleKeeper) Renew(bool) bool          { return false }

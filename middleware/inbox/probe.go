@@ -2,24 +2,35 @@ package inbox
 
 import (
 	"context"
+	"fmt"
+	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // probe implements inboxlink.Prober. It inserts no claim, because the user's Begin hook may need a message.
 func (b *Inbox) probe(ctx context.Context, consumer string, write bool) error {
-	if !b.planOf(consumer).registered { // a Stack registers its consumer with the first message
-		_, _, err := b.store.Consumer(ctx, consumer)
-		return b.onlyOutage(err)
+	if b.planOf(consumer).registered {
+		if _, err := b.mode(ctx, consumer); err != nil || !write {
+			return err
+		}
 	}
+	return b.onlyOutage(b.touch(ctx, consumer))
+}
 
-	if _, err := b.mode(ctx, consumer); err != nil || !write {
+// touch writes the heartbeat of a consumer. Before the consumer is registered, it reads its row instead: a Stack
+// registers its consumer with the first message.
+func (b *Inbox) touch(ctx context.Context, consumer string) error {
+	if !b.planOf(consumer).registered {
+		_, _, err := b.store.Consumer(ctx, consumer)
 		return err
 	}
 
 	for _, heartbeat := range b.registry.processes() {
 		if heartbeat.Consumer == consumer {
-			return b.onlyOutage(b.store.Report(ctx, heartbeat))
+			return b.store.Report(ctx, heartbeat)
 		}
 	}
 	return nil
@@ -31,4 +42,39 @@ func (b *Inbox) onlyOutage(err error) error {
 		return nil
 	}
 	return &Error{Op: "probe the database", Class: driver.Down, Err: err}
+}
+
+// awaitDatabase implements inboxlink.DatabaseWaiter.
+//
+// A full pool looks the same whether its connections serve slow handlers or hang on a silent server. But handlers
+// give their connections back by Config.Deadline, so behind a full pool only a longer wait proves an outage.
+func (b *Inbox) awaitDatabase(ctx context.Context, consumer string, patience time.Duration) error {
+	tryLimit := patience / 2 // after a failover, the first try may hang on the former server
+	if gauge, ok := b.store.(sqldb.PoolGauge); ok && gauge.PoolIsFull() {
+		patience = max(patience, b.config.Deadline+sqldb.ReplyTimeout)
+		tryLimit = patience // a further try would lose its place among those who wait for a connection
+	}
+
+	end := time.Now().Add(patience)
+	for {
+		err := b.touchWithin(ctx, consumer, tryLimit)
+		if err == nil || !time.Now().Before(end) {
+			return err
+		}
+		if err := backoff.Sleep(ctx, min(time.Second, time.Until(end))); err != nil {
+			return err
+		}
+	}
+}
+
+// touchWithin returns an error if the database accepts no work, or has not answered within limit.
+func (b *Inbox) touchWithin(ctx context.Context, consumer string, limit time.Duration) error {
+	limited, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+
+	err := b.touch(limited, consumer)
+	if err != nil && limited.Err() != nil {
+		return &Error{Op: "probe the database", Class: driver.Down, Err: fmt.Errorf("no answer within %s", limit)}
+	}
+	return b.onlyOutage(err)
 }

@@ -105,6 +105,16 @@ func (s *answers) hasTaken() bool {
 	return s.highest > 0
 }
 
+// lowestOpen returns the tag of the oldest delivery that has no answer, or 0.
+func (s *answers) lowestOpen() uint64 {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if len(s.open) == 0 {
+		return 0
+	}
+	return s.open[0]
+}
+
 // inherit notes the tag of a delivery to a consumer that was replaced.
 func (s *answers) inherit(tag uint64) {
 	s.mu.Lock()

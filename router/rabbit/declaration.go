@@ -117,6 +117,9 @@ func (d declaration) returnsAreHarmless() bool {
 	return d.lasts && !d.partial && !d.hasLowLimit() && !d.delaysReturns()
 }
 
+// isClassic reports whether the queue is known to be a classic queue that lasts.
+func (d declaration) isClassic() bool { return d.lasts && !d.partial && d.quorum == nil }
+
 // hasLowLimit reports whether the delivery limit would drop a message before it is renewed.
 func (d declaration) hasLowLimit() bool {
 	limit, declared := d.deliveryLimit()

@@ -32,9 +32,9 @@ type session struct {
 	until      context.Context //nolint:containedctx // ends when the channel dies or the subscription stops
 	answers
 
-	wanted  context.Context // the parent of until; ends when the subscription stops or is suspended
-	suspend context.CancelCauseFunc
-	timed   atomic.Bool // see item.WaitsFor
+	wanted       context.Context // the parent of until; ends when the subscription stops or is suspended
+	suspend      context.CancelCauseFunc
+	sawNearLimit atomic.Bool // see watcher.mustAwaitRuns
 
 	sawSuspect bool        // the queue had counted suspectReturns for one of its deliveries
 	sawLetter  atomic.Bool // see noteLetter

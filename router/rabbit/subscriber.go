@@ -88,9 +88,10 @@ type SubscriberConfig struct {
 //
 // # Pauses and outages
 //
-// If a message has waited for 10 minutes in Sekali's middleware or collector, for an operator or the database, the
-// subscription stops consuming until they can work again. With the configure permission, it recognises an auto-delete queue,
-// and one with x-expires, and stays on them.
+// If Sekali's middleware has lost its database for 30 s, the subscription gives its messages back, and stops consuming until
+// they can be processed again. It does so at most once in 10 minutes, and only where a return is known to be harmless.
+// Otherwise, and for the collector, it stops when a message has waited for 10 minutes. With the configure permission, it
+// recognises an auto-delete queue, and one with x-expires, and stays on them.
 //
 // During an operator's pause, it stops at the first message, and returns all that it has prefetched. That needs the
 // configure permission, and a queue that was declared without a delayed retry and without a delivery limit below 10.

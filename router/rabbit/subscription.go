@@ -45,6 +45,7 @@ type subscription struct {
 	bypassed     atomic.Uint64                   // see acceptsAck
 	alive        stall.Meter                     // see probe
 	consumer     atomic.Pointer[letter.Consumer] // never nil, but it may be zero; see suspension.go
+	leftAt       atomic.Pointer[time.Time]       // when it last left its queue for an outage; nil if it never has
 	collects     atomic.Bool                     // its handler is the collector of dead letters, see collecting.go
 	renewer      renewer
 	dropin       *dropin.Settings // may be nil
@@ -126,7 +127,7 @@ func (s *subscription) run(ses *session) {
 		case s.narrows:
 			s.narrow(ses)
 		case ses.suspended():
-			s.endInOrder(ses)
+			s.endSuspended(ses)
 			s.staySuspended()
 		default:
 			s.log.Error("consumer lost, opening it again", "err", s.explain(s.whyLost(ses)))
@@ -148,7 +149,7 @@ func (s *subscription) consume(ses *session) (lost bool) {
 	s.alive.Note(nil)
 	s.parking.nextConsumer()
 	go s.probe(ses)
-	go s.watchForOperator(ses)
+	go s.watch(ses)
 
 	for {
 		select {
@@ -211,6 +212,9 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
 	it.ctx.Delivery.Parker, it.ctx.Delivery.Worker = it, it
 	it.ctx.Delivery.Keeper = it
+	if letter.ReturnsFor(&it.ctx.Delivery).NearLimit() {
+		ses.sawNearLimit.Store(true)
+	}
 	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
 	if err != nil || it.msg == nil {

@@ -3,6 +3,7 @@ package rabbit
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 	"time"
 
@@ -10,20 +11,17 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // A consumer that can process nothing is suspended: it has no subscription on the broker, so its messages keep their
 // places, and no restart or consumer timeout counts towards their delivery limit. A letter.Probe says when that ends.
+// The watcher of a session decides when it begins.
 
 // The waits between two probes of a suspended consumer.
 const (
 	resumeFirst = 200 * time.Millisecond
 	resumeLimit = 2 * time.Second
 )
-
-// pauseCheck is how often a session looks whether its consumer is paused.
-const pauseCheck = time.Second
 
 // mustSuspend reports whether a probe fails, and the queue can do without its consumer. probe may be nil.
 func (l *link) mustSuspend(ctx context.Context, queue string, probe letter.Probe) bool {
@@ -61,67 +59,40 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Pro
 	}
 }
 
-// WaitsFor implements letter.Keeper. One waiting delivery of a session at a time has a timer.
-func (it *item) WaitsFor(consumer letter.Consumer) {
-	s := it.subscription
-	ses := it.session
-	if consumer.Probe != nil {
-		s.consumer.Store(&consumer)
+// HandledBy implements letter.Keeper.
+func (it *item) HandledBy(handler letter.Handler) {
+	if known := it.subscription.consumer.Load(); known.Probe == nil {
+		it.subscription.consumer.Store(new(handler.Consumer()))
 	}
-	if ses.timed.Swap(true) {
+}
+
+// WaitsFor implements letter.Keeper. The session's watcher decides what follows.
+func (it *item) WaitsFor(consumer letter.Consumer) { it.subscription.consumer.Store(&consumer) }
+
+// The causes of session.wanted. After errSuspended, the channel is closed when its handlers have ended, and after
+// errAbandoned at once.
+var (
+	errSuspended = errors.New("the subscription is suspended")
+	errAbandoned = fmt.Errorf("%w", errSuspended)
+)
+
+func (ses *session) suspended() bool { return errors.Is(context.Cause(ses.wanted), errSuspended) }
+
+// endSuspended closes the channel of a suspended session, which returns its deliveries to their places.
+func (s *subscription) endSuspended(ses *session) {
+	if !errors.Is(context.Cause(ses.wanted), errAbandoned) {
+		s.endInOrder(ses)
 		return
 	}
 
-	wait := letter.SuspendAfter
-	go func() {
-		defer ses.timed.Store(false)
-		if backoff.Sleep(&it.ctx, wait) == nil && s.mustSuspend(ses.until) {
-			ses.suspend(errSuspended)
-		}
-	}()
+	// As after a lost connection, running handlers keep their workers, and their answers do nothing.
+	s.sessions.Go(func() {
+		ses.hold() // an answer that crossed the close would make the broker close the connection
+		_ = ses.ch.Close()
+		ses.release(&s.owner.stats.late)
+		ses.end()
+	})
 }
-
-// watchForOperator ends a session during an operator's pause. That operator may count, purge or replace the queue, and
-// none of that reaches prefetched messages. It asks the consumer, because the deliveries need not notice the pause: they
-// may wait for a worker that a retry from the database occupies.
-func (s *subscription) watchForOperator(ses *session) {
-	for backoff.Sleep(ses.until, pauseCheck) == nil {
-		consumer := s.consumer.Load()
-		paused := consumer.Pause != nil && errors.Is(consumer.Pause(), inbox.ErrPaused)
-		if paused && s.leaveForOperator(ses, consumer.Probe) {
-			return
-		}
-	}
-}
-
-// leaveForOperator suspends a session during an operator's pause, unless that could cost its queue, messages or their
-// order. decided is false if the pause has ended, or the broker has not answered.
-func (s *subscription) leaveForOperator(ses *session, probe letter.Probe) (decided bool) {
-	if !errors.Is(probe(ses.until), inbox.ErrPaused) {
-		return false
-	}
-	declared, err := s.owner.conn.consume.readDeclaration(ses.until, s.queue)
-	if err != nil {
-		return false
-	}
-
-	// A quorum queue puts a returned message behind those that were returned before it. That keeps the order only if
-	// this consumer has all of them, which it has not while they run alone.
-	wouldReorder := s.ordered && ses.prefetch.Load() < int64(s.owner.config.Prefetch)
-
-	if declared.returnsAreHarmless() && !wouldReorder {
-		ses.suspend(errSuspended)
-	} else {
-		s.log.Warn("the paused consumer keeps its prefetched messages, because leaving this queue could lose or " +
-			"reorder messages: stop the service before you purge or replace the queue")
-	}
-	return true
-}
-
-// errSuspended is the cause of session.wanted.
-var errSuspended = errors.New("the subscription is suspended")
-
-func (ses *session) suspended() bool { return errors.Is(context.Cause(ses.wanted), errSuspended) }
 
 func (s *subscription) mustSuspend(ctx context.Context) bool {
 	return s.owner.conn.consume.mustSuspend(ctx, s.queue, s.consumer.Load().Probe)
@@ -138,6 +109,9 @@ func (s *subscription) staySuspended() {
 		s.alive.Note(err)
 	})
 }
+
+// HandledBy implements letter.Keeper. The loop's consumer is the user's, so nothing watches it.
+func (*plain) HandledBy(letter.Handler) {}
 
 // WaitsFor implements letter.Keeper. The loop's consumer is the user's, so only the consumer timeout ends it. Before
 // RabbitMQ 4.3, that closes the channel, see plain.Settle. Later versions cancel the consumer, and the wait is here.

@@ -165,7 +165,7 @@ func (s *Subscriber) configFor(topic string, call *hosted.Call) rabbit.Subscribe
 	singleActive, _ := s.config.Queue.Arguments[client.SingleActiveConsumerArg].(bool)
 	dropin.Set(&c, dropin.Settings{
 		InOrder: settings.Lanes || consume.Exclusive || singleActive, Exclusive: consume.Exclusive, Tag: consume.Consumer,
-		Unreadable: settings.Unreadable, CancelAtStop: call == nil,
+		Lanes: settings.Lanes, Unreadable: settings.Unreadable, CancelAtStop: call == nil,
 		Declare: func(ch *client.Channel, _ string) error {
 			return s.config.TopologyBuilder.BuildTopology(ch, names, s.config, s.logger)
 		},

@@ -38,7 +38,8 @@ type Parts struct {
 
 	// The last parts belong to one inbox. The inboxes of calls share all other parts with their parent.
 
-	Probe Prober
+	Probe         Prober
+	AwaitDatabase DatabaseWaiter
 	// Heartbeat writes the history and the rows of this process now, so that operators need not wait for their timers.
 	Heartbeat func()
 }
@@ -46,6 +47,10 @@ type Parts struct {
 // A Prober returns an error if an operator has paused a consumer, or its database is unavailable. It may rely on a
 // recent read of the consumer's row. With write, it also finds a database that is read-only or full.
 type Prober func(ctx context.Context, consumer string, write bool) error
+
+// A DatabaseWaiter returns nil as soon as the database accepts a write, and an error if it has accepted none for at least
+// patience. A pool that is only busy is no outage.
+type DatabaseWaiter func(ctx context.Context, consumer string, patience time.Duration) error
 
 // ReturnConnections gives the pool the connections that wait for a further message, so that closing the pool closes them.
 func (p *Parts) ReturnConnections() {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
@@ -19,7 +20,7 @@ var errRenewed = errors.New("a copy of the message waits at the end of its queue
 func (d *Delivery) admit() (probe bool, err error) {
 	if d.breaker.paused() != nil {
 		returns := letter.ReturnsOf(d.ctx)
-		returns.WaitsFor(d.consumerView(d.claim.Consumer))
+		returns.WaitsFor(d.Consumer())
 		if returns.NearLimit() && d.renew() { // before the wait, because a kill during it counts as a return
 			return false, errRenewed
 		}
@@ -110,8 +111,20 @@ func (s *Settler) Probe(consumer string) letter.Probe {
 }
 
 func (s *Settler) consumerView(consumer string) letter.Consumer {
-	return letter.Consumer{Probe: s.Probe(consumer), Pause: s.breaker(consumer).pauseReason}
+	b := s.breaker(consumer)
+	awaitDatabase := func(ctx context.Context, patience time.Duration) error {
+		err := inboxlink.Of(s.config.Inbox).AwaitDatabase(ctx, consumer, patience)
+		if err != nil && ctx.Err() == nil {
+			b.probedWithoutDelivery(err)
+		}
+		return err
+	}
+
+	return letter.Consumer{Probe: s.Probe(consumer), Pause: b.pauseReason, AwaitDatabase: awaitDatabase}
 }
+
+// Consumer implements letter.Handler.
+func (d *Delivery) Consumer() letter.Consumer { return d.consumerView(d.claim.Consumer) }
 
 // ConsumerOf returns what a subscription needs to know of a stack's consumer.
 func ConsumerOf(stack Linked, consumer string) letter.Consumer {

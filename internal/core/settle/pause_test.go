@@ -41,6 +41,7 @@ func TestADeliveryWithoutAckDeadlineKeepsItsPlaceWhileNoMessageCanRun(t *testing
 // keeper is a letter.Keeper whose broker may refuse the copies.
 type keeper struct{ confirms bool }
 
+func (keeper) HandledBy(letter.Handler) {}
 func (keeper) WaitsFor(letter.Consumer) {}
 func (keeper) Collected()               {}
 func (k keeper) Renew(bool) bool        { return k.confirms }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -65,6 +66,7 @@ func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, hand
 		tally: s.history.Tally(consumer),
 	}
 	d.tally.Settled.Store(true)
+	letter.ReturnsOf(ctx).HandledBy(d)
 	if d.facts.Attempts+d.facts.Waits > 0 {
 		last, _ := m.Header(wire.HeaderLastError)
 		d.lastError, _ = last.(string)

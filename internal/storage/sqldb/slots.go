@@ -20,6 +20,12 @@ type SlotSharer interface {
 	Slots() *Slots
 }
 
+// PoolGauge is a store whose requests may have to wait for other transactions of this process.
+type PoolGauge interface {
+	// PoolIsFull reports whether a request that began now could have to wait for them.
+	PoolIsFull() bool
+}
+
 // ConnectionKeeper is a store that keeps connections of its pool between messages.
 type ConnectionKeeper interface {
 	// ReturnConnections waits until the pool has them back. On a frozen server that takes ReplyTimeout.

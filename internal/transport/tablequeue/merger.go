@@ -6,7 +6,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -59,7 +58,6 @@ func (m *merger) passLive(msg *message.Message) {
 
 		if d.Stopping.Err() == nil {
 			m.broker.fail(m.lanes, err)
-			letter.ReturnsOf(msg.Context()).WaitsFor(letter.Consumer{})
 		}
 		if backoff.Sleep(d.Stopping, pollEvery) != nil {
 			msg.Nack()

@@ -73,6 +73,12 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 // MaxOpen implements driver.Store.
 func (s *store) MaxOpen() int { return s.size }
 
+// PoolIsFull implements sqldb.PoolGauge.
+func (s *store) PoolIsFull() bool {
+	stats := s.pool.Stat()
+	return stats.AcquiredConns() >= stats.MaxConns()
+}
+
 // Rules implements join.Ruled.
 func (s *store) Rules() *join.Rules { return s.rules }
 

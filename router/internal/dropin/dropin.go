@@ -19,6 +19,8 @@ type Settings struct {
 
 	// InOrder makes a concurrent subscriber keep one consumer, and pass messages on in the order of their queue.
 	InOrder bool
+	// Lanes says that the application keeps the order of each lane in its database. It needs InOrder.
+	Lanes bool
 	// Exclusive is the flag of basic.consume. It needs InOrder.
 	Exclusive bool
 	// CancelAtStop ends the contexts of messages as soon as their subscription stops. Their acks still count until

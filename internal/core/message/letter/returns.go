@@ -12,7 +12,11 @@ var (
 	// MaxWait limits how long a delivery waits unacknowledged. It is half of RabbitMQ's default consumer timeout, after
 	// which the broker closes the channel.
 	MaxWait = 15 * time.Minute
-	// SuspendAfter is how long a delivery waits before its consumer leaves the queue. Shorter waits cost no return.
+	// LeaveAfter is how long a delivery waits for a lost database before its consumer leaves the queue, so that another
+	// instance gets it. Shorter outages, such as most failovers, cost no return.
+	LeaveAfter = 30 * time.Second
+	// SuspendAfter replaces LeaveAfter where leaving is not known to be harmless. It is also the least time between two
+	// outages for which a consumer leaves, so that a flapping database does not use up a delivery limit.
 	SuspendAfter = 10 * time.Minute
 )
 
@@ -28,14 +32,23 @@ type Consumer struct {
 	// Pause returns why the circuit breaker is open, or nil. Unlike Probe, it asks no server and changes nothing. It is
 	// nil for a consumer without a circuit breaker.
 	Pause func() error
+	// AwaitDatabase returns nil as soon as the database accepts work. If it accepts none for at least patience, it opens
+	// the circuit breaker and returns why. Unlike Probe, it does not take a busy pool for an outage. It is nil if Pause is.
+	AwaitDatabase func(ctx context.Context, patience time.Duration) error
+}
+
+// Handler is the code that has got a delivery.
+type Handler interface {
+	Consumer() Consumer
 }
 
 // Keeper protects a delivery from the delivery limit of its queue, while it waits through no fault of its own. A quorum
 // queue counts each return, and at the limit drops the message unless the queue has a dead letter exchange.
 type Keeper interface {
+	// HandledBy introduces the consumer to a subscription that does not know it yet, as on the user's own router.
+	HandledBy(handler Handler)
 	// WaitsFor says that the delivery waits until the consumer's probe passes. If that takes long, its subscription leaves
-	// the queue until then. If the broker has ended the subscription already, WaitsFor may itself wait for the probe. The
-	// zero Consumer stands for the one that the subscription knows.
+	// the queue until then. If the broker has ended the subscription already, WaitsFor may itself wait for the probe.
 	WaitsFor(consumer Consumer)
 	// Collected says that the delivery is a dead letter, and that its handler is the collector. From then on, its
 	// subscription returns no delivery that has a count, and passes on what it has prefetched when it stops.
@@ -77,6 +90,13 @@ func ReturnsFor(d *Delivery) Returns {
 
 // NearLimit reports whether the message should be renewed before it waits or returns again.
 func (r Returns) NearLimit() bool { return r.Count >= RenewAt }
+
+// HandledBy implements Keeper.
+func (r Returns) HandledBy(handler Handler) {
+	if r.keeper != nil {
+		r.keeper.HandledBy(handler)
+	}
+}
 
 // WaitsFor implements Keeper.
 func (r Returns) WaitsFor(consumer Consumer) {

@@ -27,7 +27,10 @@ type Store struct {
 	renewing sync.Mutex // see renew
 }
 
-var _ driver.Store = (*Store)(nil)
+var (
+	_ driver.Store    = (*Store)(nil)
+	_ sqldb.PoolGauge = (*Store)(nil)
+)
 
 // New returns a store. The tables must have been checked.
 func New(db *sql.DB, d *Backend, t Table, levels join.Isolation) *Store {
@@ -46,6 +49,12 @@ func (s *Store) MaxOpen() int {
 		return 0
 	}
 	return s.db.Stats().MaxOpenConnections
+}
+
+// PoolIsFull implements sqldb.PoolGauge. If transactions take turns in memory, any of them can hold up the others.
+func (s *Store) PoolIsFull() bool {
+	stats := s.db.Stats()
+	return s.d.Enter != nil || stats.MaxOpenConnections > 0 && stats.InUse >= stats.MaxOpenConnections
 }
 
 // Begin implements driver.Store.

@@ -1,0 +1,187 @@
+package rabbit
+
+import (
+	"errors"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// watchEvery is how often a watcher looks at its session. That asks no server.
+const watchEvery = time.Second
+
+// watcher suspends a session whose consumer cannot work, so that its messages return to the queue.
+//
+// A delivery can wait in many places: for a worker, for its lane, in the circuit breaker, to store its retry, or in a
+// statement that the database never answers. Most of them cannot tell why they wait. So the watcher relies on none of
+// them. It only measures how long the oldest delivery has been unsettled, and then asks the consumer for the reason.
+type watcher struct {
+	subscription *subscription
+	session      *session
+
+	oldest      uint64    // the lowest unsettled delivery tag, or 0
+	oldestSince time.Time // when it became the lowest
+	askedAt     time.Time // when the database was last asked
+
+	declared         *declaration // nil until it is read; it cannot change while the session lasts
+	keepsDuringPause bool         // it has decided not to leave for an operator, and has logged that
+}
+
+// watch returns when the session ends.
+func (s *subscription) watch(ses *session) {
+	w := watcher{subscription: s, session: ses}
+	for backoff.Sleep(ses.until, watchEvery) == nil {
+		w.look(s.consumer.Load())
+	}
+}
+
+func (w *watcher) look(consumer *letter.Consumer) {
+	waited := w.longestWait()
+
+	var pause error
+	if consumer.Pause != nil {
+		pause = consumer.Pause()
+	}
+	byOperator := errors.Is(pause, inbox.ErrPaused)
+	// A consumer without a circuit breaker, such as the collector, is known only after a delivery had to wait for it.
+	mayBeBlocked := pause != nil || consumer.Pause == nil
+
+	// Most deliveries are settled before askAfter, so a consumer that works sends no request for the watcher.
+	askAfter := letter.LeaveAfter / 6
+	mayBeLost := consumer.AwaitDatabase != nil && waited >= askAfter && time.Since(w.askedAt) >= askAfter
+
+	switch {
+	case byOperator && !w.keepsDuringPause:
+		w.leaveForOperator(consumer.Probe)
+	case mayBeBlocked && waited >= letter.SuspendAfter:
+		w.leaveLate()
+	case mayBeLost && !byOperator:
+		err := consumer.AwaitDatabase(w.session.until, letter.LeaveAfter-askAfter)
+		w.askedAt = time.Now()
+		if err != nil && w.mayLeaveEarly() {
+			w.leaveEarly(err)
+		}
+	}
+}
+
+// longestWait returns at least how long the oldest delivery has been unsettled.
+func (w *watcher) longestWait() time.Duration {
+	oldest := w.session.lowestOpen()
+	if oldest == 0 || oldest != w.oldest {
+		w.oldest = oldest
+		w.oldestSince = time.Now()
+		return 0
+	}
+	return time.Since(w.oldestSince)
+}
+
+// leaveForOperator suspends the session, unless that could cost its queue, messages or their order. The operator may
+// count, purge or replace the queue, and none of that reaches prefetched messages.
+func (w *watcher) leaveForOperator(probe letter.Probe) {
+	if !errors.Is(probe(w.session.until), inbox.ErrPaused) {
+		return
+	}
+	declared, answered := w.declaration()
+	if !answered {
+		return
+	}
+
+	if declared.returnsAreHarmless() && !w.wouldReorder() {
+		w.session.suspend(errSuspended)
+		return
+	}
+	w.keepsDuringPause = true
+	w.subscription.log.Warn("the paused consumer keeps its prefetched messages, because leaving this queue could lose or " +
+		"reorder messages: stop the service before you purge or replace the queue")
+}
+
+// leaveLate suspends a session that could not leave earlier, before the broker's consumer timeout returns its messages
+// again and again.
+func (w *watcher) leaveLate() {
+	w.oldestSince = time.Now() // if it stays, it waits as long before it asks again
+	if w.subscription.mustSuspend(w.session.until) {
+		w.subscription.leftAt.Store(new(time.Now()))
+		w.session.suspend(errSuspended)
+	}
+}
+
+// mayLeaveEarly reports whether giving the messages back is known to cost neither the queue, nor a message, nor their order.
+func (w *watcher) mayLeaveEarly() bool {
+	s := w.subscription
+	leftAt := s.leftAt.Load()
+	leftLately := leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter
+	if leftLately || w.wouldReorder() || w.session.until.Err() != nil {
+		return false
+	}
+
+	declared, answered := w.declaration()
+	// An application with lanes needs its queue to last, so that stands in for a declaration that the user may not read.
+	lasts := declared.returnsAreHarmless() || declared.hidden && s.hasLanes()
+	if !answered || !lasts {
+		return false
+	}
+
+	// A policy, which AMQP does not show, can still let a queue without consumers expire. A suspended subscription
+	// prevents that on a classic queue, see link.staySuspended. Any other queue must keep a consumer.
+	if declared.isClassic() {
+		return true
+	}
+	queue, err := s.owner.conn.consume.declared(w.session.until, s.queue)
+	return err == nil && queue.Consumers > 1
+}
+
+// leaveEarly suspends the session of a consumer that has lost its database.
+func (w *watcher) leaveEarly(why error) {
+	s := w.subscription
+	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", why)
+	s.leftAt.Store(new(time.Now()))
+
+	if w.mustAwaitRuns() {
+		w.session.suspend(errSuspended)
+	} else {
+		w.session.suspend(errAbandoned)
+	}
+}
+
+// mustAwaitRuns reports whether the channel must stay open until the handlers have ended. On a silent database, that
+// takes until their Deadline.
+func (w *watcher) mustAwaitRuns() bool {
+	if w.session.sawNearLimit.Load() { // such a message is renewed, which needs its channel
+		return true
+	}
+
+	// The next instance would wait in vain for the claim of a hanging run, and retry its message behind later ones.
+	// That costs no order if lanes wait for their retries, or if the instances share the queue anyway.
+	s := w.subscription
+	singleActive, _ := w.declared.quorum[amqp.SingleActiveConsumerArg].(bool)
+	shared := !s.ordered || w.declared.quorum != nil && !singleActive
+	return !shared && !s.hasLanes()
+}
+
+// wouldReorder reports whether returning the prefetched messages would change their order. A quorum queue puts a returned
+// message behind those that were returned before it. That keeps the order only if this consumer has all of them, which
+// it has not while they run alone.
+func (w *watcher) wouldReorder() bool {
+	s := w.subscription
+	return s.ordered && w.session.prefetch.Load() < int64(s.owner.config.Prefetch)
+}
+
+// declaration asks the broker only once, because each question can put errors into its log.
+func (w *watcher) declaration() (declared declaration, answered bool) {
+	if w.declared == nil {
+		s := w.subscription
+		read, err := s.owner.conn.consume.readDeclaration(w.session.until, s.queue)
+		if err != nil {
+			return declaration{}, false
+		}
+		w.declared = &read
+	}
+	return *w.declared, true
+}
+
+// hasLanes reports whether the application keeps the order of each lane in its database, also through retries.
+func (s *subscription) hasLanes() bool { return s.dropin != nil && s.dropin.Lanes }
