@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -50,7 +49,12 @@ func (b *Inbox) onlyOutage(err error) error {
 // give their connections back by Config.Deadline, so behind a full pool only a longer wait proves an outage.
 func (b *Inbox) awaitDatabase(ctx context.Context, consumer string, patience time.Duration) error {
 	tryLimit := patience / 2 // after a failover, the first try may hang on the former server
-	if gauge, ok := b.store.(sqldb.PoolGauge); ok && gauge.PoolIsFull() {
+	gauge, hasPool := b.store.(sqldb.PoolGauge)
+	switch {
+	case b.lost.Load(): // otherwise a message would wait anew in each queue that it passes through
+		patience = min(patience, sqldb.ReplyTimeout)
+		tryLimit = patience
+	case hasPool && gauge.PoolIsFull():
 		patience = max(patience, b.config.Deadline+sqldb.ReplyTimeout)
 		tryLimit = patience // a further try would lose its place among those who wait for a connection
 	}
@@ -58,10 +62,14 @@ func (b *Inbox) awaitDatabase(ctx context.Context, consumer string, patience tim
 	end := time.Now().Add(patience)
 	for {
 		err := b.touchWithin(ctx, consumer, tryLimit)
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
+		}
 		if err == nil || !time.Now().Before(end) {
+			b.lost.Store(err != nil)
 			return err
 		}
-		if err := backoff.Sleep(ctx, min(time.Second, time.Until(end))); err != nil {
+		if err := pause(ctx, min(time.Second, time.Until(end))); err != nil {
 			return err
 		}
 	}

@@ -267,6 +267,7 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 		return
 	}
 	b.reporter.resume()
+	b.lost.Store(false)
 
 	was := errors.Is(e.err, ErrPaused)
 	e.mode, e.err, e.readAt = row.Mode, pausedError(row), time.Now()

@@ -117,8 +117,11 @@ func (d declaration) returnsAreHarmless() bool {
 	return d.lasts && !d.partial && !d.hasLowLimit() && !d.delaysReturns()
 }
 
-// isClassic reports whether the queue is known to be a classic queue that lasts.
-func (d declaration) isClassic() bool { return d.lasts && !d.partial && d.quorum == nil }
+// isSharedQuorum reports whether the queue is known to be a quorum queue that delivers to all its consumers at once.
+func (d declaration) isSharedQuorum() bool {
+	singleActive, _ := d.quorum[amqp.SingleActiveConsumerArg].(bool)
+	return d.quorum != nil && !singleActive
+}
 
 // hasLowLimit reports whether the delivery limit would drop a message before it is renewed.
 func (d declaration) hasLowLimit() bool {

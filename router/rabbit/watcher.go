@@ -4,9 +4,8 @@ import (
 	"errors"
 	"time"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -27,8 +26,9 @@ type watcher struct {
 	oldestSince time.Time // when it became the lowest
 	askedAt     time.Time // when the database was last asked
 
-	declared         *declaration // nil until it is read; it cannot change while the session lasts
-	keepsDuringPause bool         // it has decided not to leave for an operator, and has logged that
+	declared         *declaration     // nil until it is read; it cannot change while the session lasts
+	keepsDuringPause bool             // it has decided not to leave for an operator, and has logged that
+	warned           once.Set[string] // by the reason to stay in an outage
 }
 
 // watch returns when the session ends.
@@ -62,7 +62,7 @@ func (w *watcher) look(consumer *letter.Consumer) {
 	case mayBeLost && !byOperator:
 		err := consumer.AwaitDatabase(w.session.until, letter.LeaveAfter-askAfter)
 		w.askedAt = time.Now()
-		if err != nil && w.mayLeaveEarly() {
+		if err != nil && w.session.until.Err() == nil {
 			w.leaveEarly(err)
 		}
 	}
@@ -109,42 +109,60 @@ func (w *watcher) leaveLate() {
 	}
 }
 
-// mayLeaveEarly reports whether giving the messages back is known to cost neither the queue, nor a message, nor their order.
-func (w *watcher) mayLeaveEarly() bool {
+// leaveEarly suspends the session of a consumer that has lost its database, unless it has a reason to stay.
+func (w *watcher) leaveEarly(lost error) {
 	s := w.subscription
-	leftAt := s.leftAt.Load()
-	leftLately := leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter
-	if leftLately || w.wouldReorder() || w.session.until.Err() != nil {
-		return false
+	if reason := w.reasonToStay(); reason != "" {
+		if w.warned.First(reason) {
+			s.log.Warn("the database is unavailable, but this instance keeps its messages for now, because "+reason, "err", lost)
+		}
+		return
 	}
 
-	declared, answered := w.declaration()
-	// An application with lanes needs its queue to last, so that stands in for a declaration that the user may not read.
-	lasts := declared.returnsAreHarmless() || declared.hidden && s.hasLanes()
-	if !answered || !lasts {
-		return false
-	}
-
-	// A policy, which AMQP does not show, can still let a queue without consumers expire. A suspended subscription
-	// prevents that on a classic queue, see link.staySuspended. Any other queue must keep a consumer.
-	if declared.isClassic() {
-		return true
-	}
-	queue, err := s.owner.conn.consume.declared(w.session.until, s.queue)
-	return err == nil && queue.Consumers > 1
-}
-
-// leaveEarly suspends the session of a consumer that has lost its database.
-func (w *watcher) leaveEarly(why error) {
-	s := w.subscription
-	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", why)
+	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", lost)
 	s.leftAt.Store(new(time.Now()))
-
 	if w.mustAwaitRuns() {
 		w.session.suspend(errSuspended)
 	} else {
 		w.session.suspend(errAbandoned)
 	}
+}
+
+// reasonToStay returns "" if giving the messages back is known to cost neither the queue, nor a message, nor their order.
+func (w *watcher) reasonToStay() string {
+	s := w.subscription
+	if leftAt := s.leftAt.Load(); leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter {
+		return "it has given them back recently, and each return counts towards the queue's delivery limit"
+	}
+	if w.wouldReorder() {
+		return "they would lose their order"
+	}
+
+	const noAnswer = "the broker does not answer"
+	declared, answered := w.declaration()
+	if !answered {
+		return noAnswer
+	}
+	// An application with lanes needs its queue to last, so that stands in for a declaration that the user may not read.
+	harmless := declared.returnsAreHarmless() || declared.hidden && s.hasLanes()
+	if !harmless {
+		return "the queue is not known to last without a consumer, and to keep returned messages in their places"
+	}
+
+	// A policy, which AMQP does not show, can still let a queue without consumers expire. A suspended subscription
+	// prevents that on a classic queue, see link.staySuspended, but a quorum queue must keep a consumer. One with a single
+	// active consumer does not count those that wait, so there the declaration must do.
+	if !declared.isSharedQuorum() {
+		return ""
+	}
+	queue, err := s.owner.conn.consume.declared(w.session.until, s.queue)
+	if err != nil {
+		return noAnswer
+	}
+	if queue.Consumers <= 1 {
+		return "no other instance consumes from the queue"
+	}
+	return ""
 }
 
 // mustAwaitRuns reports whether the channel must stay open until the handlers have ended. On a silent database, that
@@ -157,8 +175,7 @@ func (w *watcher) mustAwaitRuns() bool {
 	// The next instance would wait in vain for the claim of a hanging run, and retry its message behind later ones.
 	// That costs no order if lanes wait for their retries, or if the instances share the queue anyway.
 	s := w.subscription
-	singleActive, _ := w.declared.quorum[amqp.SingleActiveConsumerArg].(bool)
-	shared := !s.ordered || w.declared.quorum != nil && !singleActive
+	shared := !s.ordered || w.declared.isSharedQuorum()
 	return !shared && !s.hasLanes()
 }
 

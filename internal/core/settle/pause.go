@@ -110,8 +110,7 @@ func (s *Settler) Probe(consumer string) letter.Probe {
 	}
 }
 
-func (s *Settler) consumerView(consumer string) letter.Consumer {
-	b := s.breaker(consumer)
+func (s *Settler) consumerView(consumer string, b *breaker) letter.Consumer {
 	awaitDatabase := func(ctx context.Context, patience time.Duration) error {
 		err := inboxlink.Of(s.config.Inbox).AwaitDatabase(ctx, consumer, patience)
 		if err != nil && ctx.Err() == nil {
@@ -124,9 +123,10 @@ func (s *Settler) consumerView(consumer string) letter.Consumer {
 }
 
 // Consumer implements letter.Handler.
-func (d *Delivery) Consumer() letter.Consumer { return d.consumerView(d.claim.Consumer) }
+func (d *Delivery) Consumer() letter.Consumer { return d.consumerView(d.claim.Consumer, d.breaker) }
 
 // ConsumerOf returns what a subscription needs to know of a stack's consumer.
 func ConsumerOf(stack Linked, consumer string) letter.Consumer {
-	return stack.settleLink().settler.consumerView(consumer)
+	s := stack.settleLink().settler
+	return s.consumerView(consumer, s.breaker(consumer))
 }

@@ -1,0 +1,190 @@
+package returns
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+const (
+	leaves = "gives its messages back"
+	stays  = "keeps its messages"
+)
+
+var (
+	quorum       = amqp.Table{"x-queue-type": "quorum"}
+	quorumSingle = amqp.Table{"x-queue-type": "quorum", "x-single-active-consumer": true}
+	classic      = amqp.Table{"x-queue-type": "classic"}
+	classicOne   = amqp.Table{"x-queue-type": "classic", "x-single-active-consumer": true}
+)
+
+// leaveSoon shortens letter.LeaveAfter for a test that is not parallel. A busy machine still answers in that time.
+func leaveSoon(t *testing.T) {
+	was := letter.LeaveAfter
+	letter.LeaveAfter = 3 * time.Second
+	t.Cleanup(func() { letter.LeaveAfter = was })
+}
+
+func silence(s *shop) func() {
+	s.proxy.BlackHole()
+	return s.proxy.Heal
+}
+
+// holdDuring begins a trouble, and returns when the running instance has prefetched few messages.
+func (s *shop) holdDuring(trouble trouble) (end func()) {
+	end = trouble(s)
+	s.send(orders, few)
+	testkit.Until(s, "the instance has the messages", func() bool { return s.queue(orders).Messages == 0 })
+	return end
+}
+
+// standBy consumes as another instance would, but settles nothing.
+func (s *shop) standBy() (*amqp.Channel, <-chan amqp.Delivery) {
+	ch := testkit.Channel(s, s.broker)
+	s.must(ch.Qos(few, 0, false))
+	deliveries, err := ch.Consume(orders, "", false, false, false, false, nil)
+	s.must(err)
+	return ch, deliveries
+}
+
+func TestAnInstanceWithoutItsDatabaseGivesItsMessagesBackInOrder(t *testing.T) {
+	leaveSoon(t)
+
+	for name, c := range map[string]struct {
+		program program
+		queue   amqp.Table
+		trouble trouble
+	}{
+		"service/refused":           {asService, quorum, outage},
+		"service/silent":            {asService, quorum, silence},
+		"service/read-only":         {asService, quorumSingle, readOnly},
+		"service/classic":           {asService, classic, silence},
+		"lanes/silent":              {concurrently(asApplication), quorumSingle, silence},
+		"watermill lanes/classic":   {concurrently(asApplication), classicOne, silence},
+		"watermill lanes/refused":   {asApplication, classicOne, outage},
+		"watermill lanes/read-only": {asApplication, quorumSingle, readOnly},
+	} {
+		t.Run(name, func(t *testing.T) {
+			longOnly(t, name)
+			t.Parallel()
+			s := newShop(t)
+			s.replaceQueue(c.queue)
+			i := s.start(c.program)
+			end := s.holdDuring(c.trouble)
+			other, deliveries := s.standBy()
+
+			var got []string
+			for range few {
+				select {
+				case d := <-deliveries:
+					got = append(got, string(d.Body))
+				case <-time.After(testkit.Patience):
+					t.Fatalf("the other instance has only %v", got)
+				}
+			}
+			if !slices.IsSorted(got) {
+				t.Errorf("the other instance got %v", got)
+			}
+			if i.ready() == nil {
+				t.Error("the service is ready, but processes nothing")
+			}
+
+			s.must(other.Close())
+			end()
+			s.wantAll(orders, few)
+			s.wantOrder()
+			testkit.Until(t, "it is ready", func() bool { return i.ready() == nil })
+		})
+	}
+}
+
+func TestAnInstanceKeepsItsMessagesWhereLeavingCouldLoseThem(t *testing.T) {
+	leaveSoon(t)
+
+	for name, c := range map[string]struct {
+		queue amqp.Table
+		alone bool
+	}{
+		"expiring queue":     {queue: amqp.Table{"x-queue-type": "classic", "x-expires": 600_000}},
+		"low delivery limit": {queue: amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 3}},
+		"last consumer":      {queue: quorum, alone: true}, // a policy could let its queue expire
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t)
+			s.replaceQueue(c.queue)
+			s.start(asService)
+			end := s.holdDuring(outage)
+			if !c.alone {
+				s.standBy()
+			}
+
+			s.log.Line(t, stays)
+			end()
+			s.wantAll(orders, few)
+			s.wantReturns(0)
+			s.wantOrder()
+		})
+	}
+}
+
+func TestAFlappingDatabaseCostsOneReturn(t *testing.T) {
+	leaveSoon(t)
+	s := newShop(t)
+	s.replaceQueue(classic)
+	s.start(asService)
+
+	// The messages must outlast the time between two outages.
+	repair := badDeploy(s)
+	end := s.holdDuring(outage)
+	s.log.Line(t, leaves)
+	end()
+	testkit.Until(t, "the instance has the messages again", func() bool { return s.tap.Redeliveries.Load() == few })
+
+	end = outage(s)
+	s.log.Line(t, stays)
+	end()
+	repair()
+	s.wantAll(orders, few)
+	s.wantReturns(few)
+}
+
+func TestASlowHandlerIsNoOutage(t *testing.T) {
+	leaveSoon(t)
+	s := newShop(t)
+	s.replaceQueue(classic)
+	s.exec(`CREATE FUNCTION linger() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN PERFORM pg_sleep(6); RETURN NEW; END $$`)
+	s.exec("CREATE TRIGGER linger BEFORE INSERT ON effects FOR EACH ROW WHEN (NEW.n = 1) EXECUTE FUNCTION linger()")
+	s.start(asService)
+
+	s.send(orders, few)
+	s.wantAll(orders, few)
+	s.wantReturns(0)
+	if n := s.log.Count("consumer paused"); n > 0 {
+		t.Errorf("the circuit breaker opened %d times", n)
+	}
+}
+
+func TestABusyPoolIsNoOutage(t *testing.T) {
+	t.Parallel()
+	s := newShop(t)
+	db := testkit.Pool(t, "postgres", s.dsn)
+	box, err := s.openInbox(t.Context(), db)
+	s.must(err)
+	s.must(box.Register(t.Context(), inbox.Consumer{Name: orders}))
+
+	db.SetMaxOpenConns(1)
+	conn, err := db.Conn(t.Context())
+	s.must(err)
+	const patience = 50 * time.Millisecond
+	time.AfterFunc(20*patience, func() { _ = conn.Close() })
+
+	s.must(inboxlink.Of(box).AwaitDatabase(t.Context(), orders, patience))
+}
