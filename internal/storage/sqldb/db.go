@@ -25,7 +25,7 @@ type DB struct {
 	lock     string  // takes the write lock of a database that has only one
 
 	timeout     time.Duration // of each transaction
-	waitTimeout int           // of MySQL's sessions, in seconds; 0 if writes leave it alone
+	waitTimeout int           // of MySQL's sessions, in seconds
 }
 
 // ErrNoTable means that the database does not have our tables.
@@ -45,7 +45,7 @@ func Open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
 	if !exists {
 		return nil, fmt.Errorf("%s: %w", table, ErrNoTable)
 	}
-	if d.MySQL() && table != "sekali_calls" { // it would cost each call two round trips
+	if d.MySQL() {
 		if err := d.ask(ctx, pool, "SELECT @@wait_timeout", &db.waitTimeout); err != nil {
 			return nil, fmt.Errorf("read the settings of the database: %w", err)
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"time"
 )
 
@@ -90,18 +89,33 @@ func (db *DB) begin(ctx context.Context, readOnly bool) (*TimedTx, error) {
 	return db.Begin(ctx, db.pool, sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: readOnly}, db.timeout)
 }
 
-// startWrite returns the first statements of a transaction that writes. They make the server end it if this process
-// freezes. restore follows the transaction.
-func (db *DB) startWrite() (first []string, restore string) {
-	const setWait = "SET SESSION wait_timeout = "
+// start sends the first statements of a transaction: its settings, and the limit for a client that falls silent.
+func (db *DB) start(t *TimedTx, writes bool) error {
 	idle := min(db.timeout, ServiceTimeout)
-	switch seconds := int(idle.Seconds()) + 1; {
+	limit := db.LimitSilence(idle, db.waitTimeout)
+	first := []string{db.settings}
+
+	switch {
+	case db.Dialect == Postgres && writes: // one request can have several statements
+		first = []string{db.settings + "; " + PostgresWrite(idle)}
 	case db.Dialect == Postgres:
-		return []string{db.settings + "; " + PostgresWrite(idle)}, ""
-	case db.waitTimeout > seconds:
-		return []string{db.settings, fmt.Sprint(setWait, seconds)}, fmt.Sprint(setWait, db.waitTimeout)
+		first = []string{db.settings + "; " + limit.Set}
+	case writes:
+		first = append(first, limit.Set, db.lock)
+	default:
+		first = append(first, limit.Set)
 	}
-	return []string{db.settings, db.lock}, ""
+
+	t.Restore = limit.Restore
+	for _, statement := range first {
+		if statement == "" {
+			continue
+		}
+		if _, err := t.ExecContext(t.ctx, statement); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // ask reads one row in a transaction of its own.

@@ -35,6 +35,8 @@ type Dialect struct {
 	// lock does that where DDL ends every transaction, and unlock undoes it. Nil: begin is enough.
 	lock   func(ctx context.Context, conn *sql.Conn, wait time.Duration) error
 	unlock string
+	// lockHolder selects the number of the session for which migrations wait. Empty: the database does not show it.
+	lockHolder string
 	// catalog selects the fields of each object of the main table, which gets the name "", and of the tables
 	// whose names meet the condition others.
 	catalog func(schema, main, others string, search bool) (query string, args []any)

@@ -96,14 +96,14 @@ func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration)
 				discard(conn)
 			}
 		}()
-		if err := s.Dialect.lock(ctx, conn, wait); err != nil {
+		if err := s.explainWait(ctx, db, func() error { return s.Dialect.lock(ctx, conn, wait) }); err != nil {
 			return err
 		}
 	}
 
 	// The record has its own transaction: its table can belong to another component's user.
 	for _, steps := range [][]Step{slices.Concat(s.Upgrade, s.steps()), s.recordSteps()} {
-		if err := s.take(ctx, conn, steps, wait); err != nil {
+		if err := s.take(ctx, db, conn, steps, wait); err != nil {
 			// SQLite refuses ROLLBACK without a transaction, and its connection may hold the whole database.
 			if cleanUp(ctx, conn, "ROLLBACK") != nil && s.Dialect != SQLite {
 				discard(conn)
@@ -115,11 +115,14 @@ func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration)
 }
 
 // take runs those steps that are due, in one transaction if DDL is transactional.
-func (s Migrations) take(ctx context.Context, conn *sql.Conn, steps []Step, wait time.Duration) error {
+func (s Migrations) take(ctx context.Context, db *sql.DB, conn *sql.Conn, steps []Step, wait time.Duration) error {
 	begin, setup, _ := strings.Cut(s.Dialect.begin(wait), "; ") // Pgpool-II notices only a BEGIN that comes alone
 	_, err := conn.ExecContext(ctx, begin)
 	if err == nil && setup != "" {
-		_, err = conn.ExecContext(ctx, setup)
+		err = s.explainWait(ctx, db, func() error {
+			_, err := conn.ExecContext(ctx, setup)
+			return err
+		})
 	}
 	if err != nil {
 		return err

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"embed"
 	"io/fs"
+	"log/slog"
 	"regexp"
 	"strconv"
 	"strings"
@@ -51,6 +52,8 @@ type Migrations struct {
 	Table string
 	// Rename puts Schema and Table into a statement. Defaults to nil.
 	Rename func(text string) string
+	// Logger hears of a long wait for another migration. Defaults to slog.Default().
+	Logger *slog.Logger
 
 	allComponents bool // the catalog also lists the tables of other components
 }

@@ -26,9 +26,11 @@ var MySQL = &Dialect{
 		"THEN 'innodb_flush_log_at_trx_commit is not 1' WHEN @@GLOBAL.log_bin = 1 AND @@GLOBAL.sync_binlog <> 1 THEN 'sync_binlog is not 1' ELSE '' END, " +
 		"EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'our_table')",
 
-	begin:  func(time.Duration) string { return "START TRANSACTION" },
-	lock:   lockMySQL,
-	unlock: "SET SESSION lock_wait_timeout = @sekali_lock_wait, @sekali_released = RELEASE_LOCK(" + mysqlLock + ")",
+	begin: func(time.Duration) string { return "START TRANSACTION" },
+	lock:  lockMySQL,
+	unlock: "SET SESSION lock_wait_timeout = @sekali_lock_wait, SESSION wait_timeout = @sekali_wait, " +
+		"@sekali_released = RELEASE_LOCK(" + mysqlLock + ")",
+	lockHolder: "SELECT IS_USED_LOCK(" + mysqlLock + ")",
 	catalog: func(schema, main, others string, _ bool) (string, []any) {
 		// With a constant for the schema, MariaDB opens no table of another one.
 		in, args := "DATABASE()", []any{main, main, main}
@@ -63,8 +65,9 @@ const mysqlLock = "CONCAT('sekali ', LEFT(SHA2(COALESCE(DATABASE(), ''), 256), 3
 // lockMySQL takes a lock of the connection, since DDL ends every transaction. Some clusters refuse such locks, because
 // they hold on one node only. Migrations.race then keeps migrations apart, as it does between nodes.
 func lockMySQL(ctx context.Context, conn *sql.Conn, wait time.Duration) error {
-	limit := fmt.Sprintf("SET @sekali_lock_wait = @@SESSION.lock_wait_timeout, SESSION lock_wait_timeout = %d",
-		max(1, int(wait.Seconds())))
+	limit := fmt.Sprintf("SET @sekali_lock_wait = @@SESSION.lock_wait_timeout, SESSION lock_wait_timeout = %d, "+
+		"@sekali_wait = @@SESSION.wait_timeout, SESSION wait_timeout = CAST(LEAST(@@SESSION.wait_timeout, %d) AS UNSIGNED)",
+		max(1, int(wait.Seconds())), int(migrationSilence.Seconds()))
 	if _, err := conn.ExecContext(ctx, limit); err != nil {
 		return err
 	}

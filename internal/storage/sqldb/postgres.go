@@ -6,7 +6,10 @@ import (
 	"time"
 )
 
-// Postgres is PostgreSQL. A migration runs all steps in one transaction. The number of its lock is "sekali", read as bytes.
+// postgresLock is the number of the migrations' lock: "sekali", read as bytes.
+const postgresLock = "126879430437993"
+
+// Postgres is PostgreSQL. A migration runs all steps in one transaction.
 var Postgres = &Dialect{
 	Name: "postgres", ForUpdate: " FOR UPDATE", TryForUpdate: " FOR UPDATE SKIP LOCKED",
 
@@ -23,8 +26,12 @@ var Postgres = &Dialect{
 
 	begin: func(wait time.Duration) string {
 		return "BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = 0; SET LOCAL statement_timeout = 0; " +
-			fmt.Sprintf("SELECT pg_advisory_xact_lock(126879430437993); SET LOCAL lock_timeout = %d", wait.Milliseconds())
+			fmt.Sprintf("SELECT %s, pg_advisory_xact_lock(%s); SET LOCAL lock_timeout = %d",
+				postgresSilence(migrationSilence), postgresLock, wait.Milliseconds())
 	},
+	lockHolder: `SELECT pid FROM pg_locks WHERE locktype = 'advisory' AND granted AND objsubid = 1
+		AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
+		AND (classid::bigint << 32) + objid::bigint = ` + postgresLock,
 	catalog: func(schema, main, others string, search bool) (string, []any) {
 		return `WITH t AS (
 				SELECT oid, CASE WHEN relname = $2::text::name THEN '' ELSE relname::text END AS name FROM pg_class
@@ -59,6 +66,5 @@ const PostgresFence = "CASE current_setting('default_transaction_read_only') " +
 // PostgresWrite selects PostgresFence, and also makes the server end the transaction if its client sends nothing for idle.
 // A shorter limit of the session stays.
 func PostgresWrite(idle time.Duration) string {
-	return fmt.Sprintf("SELECT %s, CASE WHEN current_setting('%[2]s')::interval NOT BETWEEN '1ms' AND '%[3]dms' "+
-		"THEN set_config('%[2]s', '%[3]d', true) END", PostgresFence, "idle_in_transaction_session_timeout", idle.Milliseconds())
+	return "SELECT " + PostgresFence + ", " + postgresSilence(idle)
 }

@@ -63,7 +63,7 @@ func (db *DB) Read(ctx context.Context, fn func(q *Tx)) error {
 }
 
 // Poll is Read for frequent queries. It saves the round trip for the settings, so DB.Schema must stand before the
-// names of tables. On SQLite it never takes the write lock.
+// names of tables, and the server does not limit its silence. On SQLite it never takes the write lock.
 func (db *DB) Poll(ctx context.Context, fn func(q *Tx)) (err error) {
 	t, err := db.begin(ctx, db.Dialect == SQLite)
 	if err != nil {
@@ -85,17 +85,8 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 	}
 	defer t.End(&err)
 
-	start := []string{db.settings}
-	if writes {
-		start, t.Restore = db.startWrite()
-	}
-	for _, first := range start {
-		if first == "" {
-			continue
-		}
-		if _, err := t.ExecContext(t.ctx, first); err != nil {
-			return true, err
-		}
+	if err := db.start(t, writes); err != nil {
+		return true, err
 	}
 	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
 	err = fn(q)

@@ -35,6 +35,7 @@ func (c *claimer) backend() *sqlstore.Backend {
 		ProvesAlways: true,
 		AbortsTx:     abortsTx,
 		OneResult:    true,
+		WaitTimeout:  c.waitTimeout,
 
 		Lookup:    c.lookup,
 		Register:  register,

@@ -34,6 +34,8 @@ type claimer struct {
 	// set and restore change a session of the pool for the claim, and back. Empty if there is
 	// nothing to change.
 	set, restore string
+	// waitTimeout is that of the pool's sessions, in seconds.
+	waitTimeout int
 }
 
 func newClaimer(v variables, at sqlstore.Column, c Config) (*claimer, error) {
@@ -65,13 +67,17 @@ func newClaimer(v variables, at sqlstore.Column, c Config) (*claimer, error) {
 			set, restore = append(set, "SESSION "+s[0]+" = "+s[1]), append(restore, "SESSION "+s[0]+" = "+now)
 		}
 	}
+
+	// The server ends the transaction of an instance that has fallen silent.
+	idle := seconds(cmp.Or(c.Deadline, defaultDeadline)) + 2
+	cl.waitTimeout, _ = strconv.Atoi(v["wait_timeout"])
+	if cl.waitTimeout > idle {
+		const setting = "SESSION wait_timeout = "
+		set = append(set, setting+strconv.Itoa(idle))
+		restore = append(restore, setting+strconv.Itoa(cl.waitTimeout))
+	}
+
 	if len(set) > 0 {
-		// The server ends the transaction of a frozen instance. That is not worth two round trips of its own.
-		idle := seconds(cmp.Or(c.Deadline, defaultDeadline)) + 2
-		if now, _ := strconv.Atoi(v["wait_timeout"]); now > idle {
-			const setting = "SESSION wait_timeout = "
-			set, restore = append(set, setting+strconv.Itoa(idle)), append(restore, setting+strconv.Itoa(now))
-		}
 		cl.set, cl.restore = "SET "+strings.Join(set, ", "), "SET "+strings.Join(restore, ", ")
 	}
 	return cl, nil

@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	"fmt"
 	"log/slog"
+	"strconv"
 	"sync"
 	"testing"
 	"time"
@@ -26,7 +27,7 @@ type variant struct {
 	// dsn changes the data source name. Defaults to nil: no change.
 	dsn    func(*mysql.Config)
 	config mysqlinbox.Config
-	// own is a pool opened with mysqlinbox.DSN, an Isolation and autocommit=0.
+	// own is a pool opened with mysqlinbox.DSN, an Isolation, autocommit=0 and the wait_timeout of a claim.
 	own bool
 	// plain uses only statements that MySQL has, too.
 	plain bool
@@ -91,6 +92,10 @@ func (v variant) open(t *testing.T, dsn string, c mysqlinbox.Config) (*inbox.Inb
 // source returns the data source name of the variant.
 func (v variant) source(t *testing.T, dsn string, c mysqlinbox.Config) string {
 	t.Helper()
+	if v.own {
+		idle := cmp.Or(c.Deadline, time.Minute) + 2*time.Second
+		dsn = changed(t, dsn, func(c *mysql.Config) { set(c, "wait_timeout", strconv.Itoa(int(idle.Seconds()))) })
+	}
 	if v.dsn != nil {
 		dsn = changed(t, dsn, v.dsn)
 	}

@@ -173,14 +173,16 @@ func Schema() string {
 
 // Migrate creates or upgrades the tables that Open needs. After an error, the next call
 // continues. It is safe to call from several processes at once, and at every start. It uses only
-// Config.Table, whose database must exist.
+// Config.Logger and Config.Table, whose database must exist.
 func Migrate(ctx context.Context, db *sql.DB, c Config) error {
 	const op = "migrate mysqlinbox"
 	t, err := c.table()
 	if err != nil {
 		return driver.ConfigErrorf(op, "%w", err)
 	}
-	if err := migrations(t).Run(ctx, db); err != nil {
+	steps := migrations(t)
+	steps.Logger = c.Logger
+	if err := steps.Run(ctx, db); err != nil {
 		return sqlstore.OpenError(op, class, err)
 	}
 	return nil

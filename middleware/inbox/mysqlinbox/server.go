@@ -127,8 +127,9 @@ func (c Config) session() ([4][2]string, error) {
 // read-only are closed. Unless dsn says otherwise, autocommit is on, and the driver asks the server
 // for max_allowed_packet, so that a larger statement is an error and not a lost connection.
 //
-// If only Sekali uses the pool, put autocommit=0 into dsn and set Isolation: on MySQL, each message of a quiet
-// service then takes two round trips less. DSN uses only Config.Isolation and Config.LockWait.
+// If only Sekali uses the pool, put autocommit=0 and wait_timeout=62 (Config.Deadline and 2 s) into dsn, and set
+// Isolation: on MySQL, each message of a quiet service then takes two round trips less.
+// DSN uses only Config.Isolation and Config.LockWait.
 // Pass the same Config to Open.
 //
 // Open warns about a pool with autocommit=0, because a db.Exec on it is not committed. On any other pool, a claim

@@ -111,14 +111,16 @@ func Schema() string {
 }
 
 // Migrate creates or upgrades the tables that Open needs. It is safe to call from several processes at
-// once, and at every start. It uses only Config.Table, whose schema must exist.
+// once, and at every start. It uses only Config.Logger and Config.Table, whose schema must exist.
 func Migrate(ctx context.Context, db *sql.DB, c Config) error {
 	const op = "migrate pginbox"
 	t, err := c.table()
 	if err != nil {
 		return driver.ConfigErrorf(op, "%w", err)
 	}
-	if err := postgres.Migrations(t).Run(ctx, db); err != nil {
+	steps := postgres.Migrations(t)
+	steps.Logger = c.Logger
+	if err := steps.Run(ctx, db); err != nil {
 		return sqlstore.OpenError(op, postgres.Class, fmt.Errorf("create the tables: %w", err))
 	}
 	return nil

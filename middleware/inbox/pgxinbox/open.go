@@ -123,7 +123,7 @@ func Schema() string {
 }
 
 // Migrate creates or upgrades the tables that Open needs. It is safe to call from several processes at
-// once, and at every start. It uses only Config.Table, whose schema must exist.
+// once, and at every start. It uses only Config.Logger and Config.Table, whose schema must exist.
 func Migrate(ctx context.Context, pool *pgxpool.Pool, c Config) error {
 	const op = "migrate pgxinbox"
 	t, err := c.table()
@@ -131,7 +131,9 @@ func Migrate(ctx context.Context, pool *pgxpool.Pool, c Config) error {
 		return driver.ConfigErrorf(op, "%w", err)
 	}
 	db := stdlib.OpenDBFromPool(pool)
-	if err := errors.Join(postgres.Migrations(t).Run(ctx, db), db.Close()); err != nil {
+	steps := postgres.Migrations(t)
+	steps.Logger = c.Logger
+	if err := errors.Join(steps.Run(ctx, db), db.Close()); err != nil {
 		return sqlstore.OpenError(op, postgres.Class, fmt.Errorf("create the tables: %w", err))
 	}
 	return nil

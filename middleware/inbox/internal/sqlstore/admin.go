@@ -67,6 +67,11 @@ func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, ti
 	}
 	defer tx.End(&err)
 
+	if o.ReadOnly || a.d.Touch == nil {
+		if err := tx.LimitSilence(a.d.LimitSilence(sqldb.ServiceTimeout, a.d.WaitTimeout)); err != nil {
+			return err
+		}
+	}
 	if err := fn(tx.Context(), tx.Tx); err != nil {
 		return err
 	}

@@ -85,6 +85,8 @@ type Backend struct {
 	// Touch makes the first statement of a write. It takes the database's write lock, or sets limits.
 	// Defaults to nil: none is needed.
 	Touch func(t Table) string
+	// WaitTimeout is the wait_timeout of MySQL's sessions, in seconds. Transactions without a Touch shorten it.
+	WaitTimeout int
 
 	// Class is the store's Class.
 	Class func(err error) driver.Class
