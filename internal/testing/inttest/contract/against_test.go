@@ -12,3 +12,5 @@ func watermillOn(string) entry { return nil }
 
 // startNATS is never called in the program, and its server takes a minute to compile.
 func startNATS(*testing.T) *server { return nil }
+
+func (settings) shortenTimers() {}

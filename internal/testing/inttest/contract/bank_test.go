@@ -23,9 +23,10 @@ import (
 type bank struct {
 	*rig
 
-	producer broker.Broker
-	numbers  map[string]int // the last of each account
-	want     []job          // in the order that a loop would give them
+	inSilence outcome
+	producer  broker.Broker
+	numbers   map[string]int // the last of each account
+	want      []job          // in the order that a loop would give them
 }
 
 func newBank(t *testing.T, p path, s scenario) *bank {
@@ -40,6 +41,7 @@ func newBank(t *testing.T, p path, s scenario) *bank {
 
 	b := &bank{rig: p.store.newRig(t, server, "bank", 300*time.Millisecond), numbers: map[string]int{}}
 	b.settings.Prefix = prefix
+	b.inSilence = p.inSilence
 	b.producer = server.open(t, "producer")
 	t.Cleanup(func() { b.producer.Close() })
 	if server.address == service.InProcess {

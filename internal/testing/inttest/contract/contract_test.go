@@ -23,6 +23,8 @@ type scenario struct {
 	onePartition bool
 	// hasTypes says that the scenario chooses handlers by type, which only package service does.
 	hasTypes bool
+	// silent says that the scenario cuts an instance off, and mostly waits. It needs the tag long, and path.inSilence.
+	silent bool
 }
 
 var promises = []promise{
@@ -78,12 +80,18 @@ var promises = []promise{
 	{
 		name: "progress", title: "progress",
 		text: "While messages keep coming, the backlog ends after a failure, a burst of bad messages, and an outage of the " +
-			"database or of something that the handler needs.",
+			"database or of something that the handler needs. " +
+			"On RabbitMQ with Sekali's subscriber, if one of two instances " +
+			"[loses its database or its broker](rabbitmq.md#outages), the other has all the work within two minutes.",
 		scenarios: []scenario{
 			{name: "failure", play: progressAfterFailure},
 			{name: "bad-messages", play: progressAfterBadMessages},
 			{name: "handler-outage", play: progressAfterHandlerOutage},
 			{name: "database-outage", play: progressAfterDatabaseOutage},
+			{name: "silent-database", play: silence{database: true}.play, silent: true},
+			{name: "silent-database-concurrent", play: silence{database: true, concurrent: true}.play, silent: true},
+			{name: "silent-broker", play: silence{broker: true}.play, silent: true},
+			{name: "silent-both", play: silence{database: true, broker: true}.play, silent: true},
 		},
 	},
 	{
@@ -138,12 +146,29 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 		t.Skip("this entry point has one handler for each queue, and knows no types")
 	}
 
-	testkit.Heavy(t)
+	switch {
+	case !s.silent:
+		testkit.Heavy(t)
+	case p.inSilence == untested:
+		t.Skip("silent faults run on a few paths only")
+	case testkit.Size(true, false):
+		t.Skip("it needs the tag long")
+	default:
+		t.Parallel()
+	}
+
 	b := newBank(t, p, s)
 	s.play(b)
 	if p.check != nil {
 		p.check(b)
 	}
+}
+
+// TestAShortSilence stands for the silent scenarios in CI. On its path, the whole queue waits for the silent instance.
+func TestAShortSilence(t *testing.T) {
+	testkit.FullOnly(t)
+	testkit.Heavy(t)
+	progressInShortSilence(newBank(t, pathNamed("mill-pair-lanes"), scenario{}))
 }
 
 // TestQuickScenarios runs two scenarios on one bank, because its database and queues cost more than they do.

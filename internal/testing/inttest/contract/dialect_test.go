@@ -24,7 +24,7 @@ const (
 type dialect struct {
 	driver      string
 	newDatabase func(testing.TB) string
-	database    func(*sql.DB) inbox.Database
+	database    func(*sql.DB, inbox.Config) inbox.Database
 	host        *regexp.Regexp // its group finds the server in a DSN
 	placeholder string         // replaces a match of placeholders
 
@@ -37,8 +37,10 @@ type dialect struct {
 var dialects = map[store]dialect{
 	onPostgres: {
 		driver: "postgres", newDatabase: testkit.NewPostgresDatabase,
-		database: func(db *sql.DB) inbox.Database { return pginbox.Database(db, pginbox.Config{}) },
-		host:     regexp.MustCompile(`//(?:[^/]*@)?([^/]+)`), placeholder: "$0",
+		database: func(db *sql.DB, c inbox.Config) inbox.Database {
+			return pginbox.Database(db, pginbox.Config{Config: c})
+		},
+		host: regexp.MustCompile(`//(?:[^/]*@)?([^/]+)`), placeholder: "$0",
 		tables: []string{
 			`CREATE TABLE effects (seq BIGSERIAL, at TIMESTAMPTZ DEFAULT clock_timestamp(),
 				handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT, balance INT)`,
@@ -56,8 +58,10 @@ var dialects = map[store]dialect{
 func mysqlDialect(newDatabase func(testing.TB) string) dialect {
 	return dialect{
 		driver: "mysql", newDatabase: newDatabase,
-		database: func(db *sql.DB) inbox.Database { return mysqlinbox.Database(db, mysqlinbox.Config{}) },
-		host:     regexp.MustCompile(`tcp\((.+?)\)`), placeholder: "?",
+		database: func(db *sql.DB, c inbox.Config) inbox.Database {
+			return mysqlinbox.Database(db, mysqlinbox.Config{Config: c})
+		},
+		host: regexp.MustCompile(`tcp\((.+?)\)`), placeholder: "?",
 		tables: []string{
 			`CREATE TABLE effects (seq SERIAL,
 				handler TEXT, id TEXT, grp TEXT, number INT, attempt INT, tenant TEXT, balance INT)`,

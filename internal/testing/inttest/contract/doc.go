@@ -15,6 +15,11 @@
 // run on quorum queues that a team has declared without further arguments. The paths *mysql need MySQL in place of
 // MariaDB: "make test-mysql" runs them.
 //
+// The scenarios progress/silent-* cut one of two instances off without a reset. They need the tag long, and run in real time
+// on the paths that have inSilence. They mostly wait, so run them all at once:
+//
+//	go test -tags long -parallel 30 ./contract -run 'Contract/./progress/silent'
+//
 // # The sweep
 //
 // Most faults hide on error paths that no scenario happens to reach. So the sweep plays a short story, numbers its

@@ -26,6 +26,7 @@ type path struct {
 	gaps   []gap
 	check  func(*bank) // if set, it runs after each scenario
 
+	inSilence      outcome
 	withoutService bool // the program wires the parts itself
 }
 
@@ -61,7 +62,7 @@ type gap struct {
 var paths = []path{
 	{
 		name: "rabbitmq", broker: "RabbitMQ", entry: "`service.Open`",
-		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes},
+		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes}, inSilence: takeover,
 	},
 	{
 		name: "router", broker: "RabbitMQ", entry: "`router.New`",
@@ -69,7 +70,7 @@ var paths = []path{
 	},
 	{
 		name: "stack", broker: "RabbitMQ", entry: "`middleware.NewStack`",
-		server: onRabbitMQ, enter: fromParts(ownRouter), withoutService: true, gaps: []gap{noLanes},
+		server: onRabbitMQ, enter: fromParts(ownRouter), withoutService: true, gaps: []gap{noLanes}, inSilence: takeover,
 	},
 	{
 		name: "handle", broker: "RabbitMQ", entry: "`rabbit.Handle`",
@@ -85,7 +86,7 @@ var paths = []path{
 	},
 	{
 		name: "mysql", broker: "RabbitMQ, with MySQL", entry: "`service.Open`", tier: fullTier, store: onMySQL,
-		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes},
+		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes}, inSilence: takeover,
 	},
 	{
 		name: "activemq5", broker: "ActiveMQ 5", entry: "`service.Open`", tier: fullTier,
@@ -97,11 +98,11 @@ var paths = []path{
 	},
 	{
 		name: "artemis", broker: "Artemis", entry: "`service.Open`", tier: fullTier,
-		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue},
+		server: onArtemis, enter: serviceAtURL, gaps: []gap{exclusiveQueue}, inSilence: rightBooks,
 	},
 	{
 		name: "kafka", broker: "Kafka", entry: "`service.Open`", tier: fullTier,
-		server: onKafka, enter: serviceAtURL,
+		server: onKafka, enter: serviceAtURL, inSilence: rightBooks,
 	},
 	{
 		name: "kafka-recipe", broker: "watermill-kafka", entry: "`service.OpenOn`", tier: longTier,
@@ -117,11 +118,11 @@ var paths = []path{
 	},
 	{
 		name: "mill-pair", broker: "`sekaliamqp`, your own quorum queues", entry: "`app.NewRouter`", tier: fullTier,
-		server: onStock("pair"), enter: watermillOn("pair"), gaps: []gap{noLanes, sampledDepths},
+		server: onStock("pair"), enter: watermillOn("pair"), gaps: []gap{noLanes, sampledDepths}, inSilence: takeover,
 	},
 	{
 		name: "mill-pair-lanes", broker: "`sekaliamqp`, single active consumer", entry: "`app.NewRouter`", tier: longTier,
-		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), gaps: []gap{needsLane, sampledDepths},
+		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), gaps: []gap{needsLane, sampledDepths}, inSilence: takeover,
 	},
 	{
 		name: "mill-amqp", broker: "watermill-amqp", entry: "`app.NewRouter`", tier: longTier,

@@ -42,6 +42,11 @@ type settings struct {
 
 	Concurrency int `json:"concurrency"`
 	MaxAttempts int `json:"max_attempts"`
+	// README replaces Concurrency, MaxAttempts, Delay and the size of the pool by what the README's program has.
+	README bool `json:"readme"`
+	// Deadline and LeaveAfter shorten the inbox's Deadline and letter.LeaveAfter, unless they are zero.
+	Deadline   time.Duration `json:"deadline"`
+	LeaveAfter time.Duration `json:"leave_after"`
 	// Locks makes the repository lock an account. Otherwise it relies on the order of the messages.
 	Locks bool `json:"locks"`
 	// Numbered turns on the ordering of jobs by their numbers.
@@ -100,6 +105,12 @@ func serve(ctx context.Context, s settings) error {
 	defer db.Close()
 	db.SetMaxOpenConns(16)
 	db.SetMaxIdleConns(16)
+	if s.README {
+		db.SetMaxOpenConns(0)
+		db.SetMaxIdleConns(8)
+		s.Concurrency = 1
+	}
+	s.shortenTimers()
 
 	p := &program{settings: s, pool: db}
 	defer p.close()
@@ -126,7 +137,9 @@ func serve(ctx context.Context, s settings) error {
 	return p.run(ctx)
 }
 
-func (p *program) database() inbox.Database { return p.Store.dialect().database(p.pool) }
+func (p *program) database() inbox.Database {
+	return p.Store.dialect().database(p.pool, inbox.Config{Deadline: p.Deadline, LockWait: p.Deadline / 5})
+}
 
 func (p *program) close() {
 	for _, c := range slices.Backward(p.closers) {
@@ -137,8 +150,10 @@ func (p *program) close() {
 // routerConfig has the settings that all entry points share.
 func (p *program) routerConfig() router.Config {
 	var c router.Config
-	c.Stack.MaxAttempts = p.MaxAttempts
-	c.Stack.Delays = []time.Duration{p.Delay}
+	if !p.README {
+		c.Stack.MaxAttempts = p.MaxAttempts
+		c.Stack.Delays = []time.Duration{p.Delay}
+	}
 	if p.WithoutClaims {
 		c.Stack.Key = inbox.KeyFunc("random", func(inbox.Message) (string, error) { return rand.Text(), nil })
 	}

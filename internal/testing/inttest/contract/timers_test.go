@@ -1,0 +1,12 @@
+//go:build !against
+
+package contract
+
+import (
+	"cmp"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+)
+
+// shortenTimers sets the limits that have no public setting.
+func (s settings) shortenTimers() { letter.LeaveAfter = cmp.Or(s.LeaveAfter, letter.LeaveAfter) }
