@@ -45,13 +45,21 @@ func (f silence) play(b *bank) {
 	}
 	b.settings.README = !f.concurrent
 
+	cliPath(b.t) // its build must not count as a part of the silence
+
 	s := f.begin(b)
+	s.onlooker = new(onlooker)
 	if b.inSilence == takeover {
 		s.awaitTakeover(takeoverLimit)
 	} else {
 		for time.Since(s.since) < longSilence {
 			s.step()
 		}
+	}
+	s.awaitNamed()
+
+	if !f.concurrent { // that instance lives on, and finishes the runs that it has begun
+		s.terminate()
 	}
 	s.end()
 }
@@ -78,6 +86,7 @@ type silentBank struct {
 	promised sequence
 	since    time.Time
 	pace     *time.Ticker
+	onlooker *onlooker // nil unless an operator watches
 }
 
 // begin starts two instances, and cuts the first one off inside a transaction, which has a claim and an account's lock.
@@ -132,6 +141,9 @@ func (s *silentBank) throughProxy(address, host string) string {
 func (s *silentBank) step() {
 	<-s.pace.C
 	s.submit(s.traffic(len(silenceAccounts), silenceAccounts)...)
+	if s.onlooker != nil {
+		s.look()
+	}
 }
 
 // awaitTakeover keeps sending until only the latest jobs are open, and the events of all others have been handled.
