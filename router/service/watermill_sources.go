@@ -32,6 +32,9 @@ func (a *App) reportFormerSources(ctx context.Context) error {
 	changed := make(map[string][]sqldb.Source)
 	for _, c := range a.hostedConsumers() {
 		sources := current[c.Name]
+		if len(sources) == 0 { // an unknown subscriber may read the same queue, or none, as on the way back to plain Watermill
+			continue
+		}
 		for _, s := range recorded[c.Name] {
 			leftItsTopic := !s.Former && !slices.Contains(c.Topics(), s.Topic) // see reportFormerTopics
 			if leftItsTopic || slices.ContainsFunc(inUse, s.SameAs) {

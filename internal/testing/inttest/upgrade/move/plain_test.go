@@ -53,7 +53,7 @@ func TestAnApplicationConvertsStepByStepAndReturnsToPlainWatermill(t *testing.T)
 	replace(w.deploy("after"))         // step 2
 	w.awaitStatus("Left in shop: 3 retries, 2 letters, 0 events, 1 timer")
 	for line := range strings.Lines(last.log.String()) {
-		if !strings.Contains(line, "an event that no queue takes") { // true of the stock publisher in every instance
+		if !strings.Contains(line, "a message that no queue takes") { // true of the stock publisher in every instance
 			t.Errorf("the idle instance warns: %s", line)
 		}
 	}
@@ -133,7 +133,7 @@ func (w *world) deploy(role string, converted ...string) *instance {
 	testkit.Must(t, err)
 
 	if len(converted) > 0 {
-		config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Logger: in.log.Logger()}
+		config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Lane: service.NoLane, Logger: in.log.Logger()}
 		config.Router.Stack.Delays = []time.Duration{time.Hour}
 		in.app, err = service.Open(t.Context(), pginbox.Database(in.db, pginbox.Config{}), service.Watermill, config)
 		testkit.Must(t, err)
