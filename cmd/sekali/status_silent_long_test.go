@@ -222,7 +222,8 @@ func TestStatusForgetsAKilledInstanceThatWasReplaced(t *testing.T) {
 			r.await("a problem names it", time.Minute, func(s result) bool { return strings.Contains(s.errText, victim) })
 
 			r.start(r.dsn, r.broker)
-			r.await("it is not mentioned", time.Minute, func(s result) bool {
+			r.await("it is no problem", time.Minute, func(s result) bool { return s.exit == exitDone })
+			r.await("it is not mentioned", 3*time.Minute, func(s result) bool {
 				return s.exit == exitDone && !strings.Contains(s.both, victim)
 			})
 		})

@@ -21,7 +21,7 @@ import (
 
 const (
 	// replacedWithin is how long after its last heartbeat an instance without a successor is a problem, whatever the
-	// broker says. It is too short for an alert, so an instance that is killed in a scale-down pages no one.
+	// broker says, and one with a successor a caveat. It is too short for an alert, so an instance that is killed in a scale-down pages no one.
 	replacedWithin = 2 * time.Minute
 	// lateAfter is when a process has missed one heartbeat, even on a busy database.
 	lateAfter = history.Every * 3 / 2
@@ -82,6 +82,8 @@ func (s SilentInstance) finding() string {
 	case s.Connection == Connected && s.replaced:
 		return silence + ", and another has started, but the broker counts more consumers of " + names +
 			" than send heartbeats. If it still runs, it may hold messages: stop it"
+	case s.replaced:
+		return silence + ", and another has started. If it was cut off, its transactions hold up messages until their Deadline"
 	case s.Connection == Connected:
 		return silence + ", but the broker still counts it as a consumer of " + names +
 			", so it may hold messages. Restore its connection to the database, or stop it"
@@ -108,6 +110,8 @@ func (s silence) concern(backlog bool) concern {
 		return worthAProblem
 	case s.process.Silent > history.CrashWindow:
 		return noConcern
+	case s.replaced && s.connection != Connected && s.process.Silent <= replacedWithin:
+		return worthACaveat // if it was cut off, the database still keeps its locks, and the successor waits for them
 	case s.replaced && s.connection != Connected:
 		return noConcern
 	case backlog:
