@@ -89,7 +89,8 @@ func (db *DB) begin(ctx context.Context, readOnly bool) (*TimedTx, error) {
 	return db.Begin(ctx, db.pool, sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: readOnly}, db.timeout)
 }
 
-// start sends the first statements of a transaction: its settings, and the limit for a client that falls silent.
+// start sends the first statements of a transaction: its settings, and the limit for a client that falls silent. A read
+// locks no row, so it gets that limit only where it costs no round trip.
 func (db *DB) start(t *TimedTx, writes bool) error {
 	idle := min(db.timeout, ServiceTimeout)
 	limit := db.LimitSilence(idle, db.waitTimeout)
@@ -102,11 +103,9 @@ func (db *DB) start(t *TimedTx, writes bool) error {
 		first = []string{db.settings + "; " + limit.Set}
 	case writes:
 		first = append(first, limit.Set, db.lock)
-	default:
-		first = append(first, limit.Set)
+		t.Restore = limit.Restore
 	}
 
-	t.Restore = limit.Restore
 	for _, statement := range first {
 		if statement == "" {
 			continue

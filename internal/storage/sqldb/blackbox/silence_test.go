@@ -49,8 +49,11 @@ func TestReadsAndWritesLimitTheSilenceOfTheirClient(t *testing.T) {
 			q.One([]any{&write}, silenceLimits[d])
 			return nil
 		}))
-		if min(read, write) == 0 || max(read, write) > 61 {
-			t.Errorf("a read may be silent for %d s and a write for %d s, want a minute", read, write)
+		if write == 0 || write > 61 {
+			t.Errorf("a write may be silent for %d s, want a minute", write)
+		}
+		if d == sqldb.Postgres && read != write { // on MySQL, it would cost two round trips
+			t.Errorf("a read may be silent for %d s, want %d", read, write)
 		}
 	})
 }

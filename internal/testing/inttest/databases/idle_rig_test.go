@@ -140,9 +140,9 @@ func (s idleService) publish(t *testing.T, app *service.App) time.Duration {
 
 // checkRates counts the round trips of a leader and a standby. Load only lowers them, or swaps the roles at the start.
 func checkRates(t *testing.T, leader, standby route) {
-	time.Sleep(settling)
+	time.Sleep(inbox.ReportEvery + settling) // the first heartbeat after a message records that its consumer works
 	began, before := time.Now(), []int64{leader.RoundTrips(), standby.RoundTrips()}
-	time.Sleep(20 * time.Second)
+	time.Sleep(time.Minute) // the periods of the background work divide it
 
 	for i, r := range []route{leader, standby} {
 		role, rate := []string{"leader", "standby"}[i], float64(r.RoundTrips()-before[i])/time.Since(began).Seconds()

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -19,6 +20,8 @@ type Admin struct {
 	open func() (db *sql.DB, done func() error)
 	d    *Backend
 	t    Table
+
+	storesReleases atomic.Bool // the last heartbeat has written the columns of its release, so the next need not look for them
 }
 
 var (
@@ -45,12 +48,17 @@ func (a *Admin) read(ctx context.Context, op string, fn txFunc) error {
 	return a.run(ctx, op, readOnly, sqldb.DefaultTimeout, fn)
 }
 
-var (
-	readOnly  = sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: true}
-	readWrite = sql.TxOptions{Isolation: sql.LevelReadCommitted}
+// access says what a transaction locks. Limiting the silence of its client can cost two round trips, so that is done only
+// for rows that other instances write.
+type access int
+
+const (
+	readOnly access = iota
+	ownRows         // of this process
+	readWrite
 )
 
-func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, timeout time.Duration, fn txFunc) (err error) {
+func (a *Admin) run(ctx context.Context, op string, o access, timeout time.Duration, fn txFunc) (err error) {
 	db, done := a.open()
 	defer func() { err = errors.Join(err, done()) }()
 	err = a.transaction(ctx, db, o, timeout, fn)
@@ -60,14 +68,14 @@ func (a *Admin) run(ctx context.Context, op string, o sql.TxOptions, timeout tim
 	return nil
 }
 
-func (a *Admin) transaction(ctx context.Context, db *sql.DB, o sql.TxOptions, timeout time.Duration, fn txFunc) (err error) {
-	tx, err := a.d.Begin(ctx, db, o, timeout)
+func (a *Admin) transaction(ctx context.Context, db *sql.DB, o access, timeout time.Duration, fn txFunc) (err error) {
+	tx, err := a.d.Begin(ctx, db, sql.TxOptions{Isolation: sql.LevelReadCommitted, ReadOnly: o == readOnly}, timeout)
 	if err != nil {
 		return err
 	}
 	defer tx.End(&err)
 
-	if o.ReadOnly || a.d.Touch == nil {
+	if o == readWrite && a.d.Touch == nil {
 		if err := tx.LimitSilence(a.d.LimitSilence(sqldb.ServiceTimeout, a.d.WaitTimeout)); err != nil {
 			return err
 		}
@@ -84,6 +92,10 @@ func (a *Admin) write(ctx context.Context, op string, fn txFunc) error {
 }
 
 func (a *Admin) writeWithin(ctx context.Context, op string, timeout time.Duration, fn txFunc) error {
+	return a.writeTo(ctx, op, readWrite, timeout, fn)
+}
+
+func (a *Admin) writeTo(ctx context.Context, op string, rows access, timeout time.Duration, fn txFunc) error {
 	if a.d.Enter != nil {
 		leave, err := a.d.Enter(ctx, queueWait)
 		if err != nil {
@@ -91,7 +103,7 @@ func (a *Admin) writeWithin(ctx context.Context, op string, timeout time.Duratio
 		}
 		defer leave()
 	}
-	return a.run(ctx, op, readWrite, timeout, func(ctx context.Context, tx *sql.Tx) error {
+	return a.run(ctx, op, rows, timeout, func(ctx context.Context, tx *sql.Tx) error {
 		if touch := a.d.Touch; touch != nil {
 			if _, err := tx.ExecContext(ctx, touch(a.t)); err != nil {
 				return err

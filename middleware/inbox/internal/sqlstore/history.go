@@ -57,7 +57,12 @@ func (a *Admin) upsert(table, key, others, values string, updated ...string) str
 
 // UpdateHistory implements history.Store.
 func (a *Admin) UpdateHistory(ctx context.Context, consumers []string, edit func(time.Time, []history.Row) history.InstanceRow) error {
-	return a.write(ctx, "write the history", a.withHistory(writerPrivileges, func(ctx context.Context, tx *sql.Tx) error {
+	locked := readWrite
+	if len(consumers) == 0 {
+		locked = ownRows
+	}
+
+	update := a.withHistory(writerPrivileges, func(ctx context.Context, tx *sql.Tx) error {
 		rows, err := a.lockHistory(ctx, tx, consumers)
 		if err != nil {
 			return err
@@ -75,12 +80,14 @@ func (a *Admin) UpdateHistory(ctx context.Context, consumers []string, edit func
 			return err
 		}
 		return a.putNotices(ctx, tx, in)
-	}))
+	})
+
+	return a.writeTo(ctx, "write the history", locked, sqldb.DefaultTimeout, update)
 }
 
 func (a *Admin) putInstance(ctx context.Context, tx *sql.Tx, in history.InstanceRow) (err error) {
-	withRelease := false
-	if in.Release != nil {
+	withRelease := in.Release != nil
+	if withRelease && !a.storesReleases.Load() {
 		if withRelease, err = a.hasReleases(ctx, tx); err != nil {
 			return err
 		}
@@ -97,6 +104,8 @@ func (a *Admin) putInstance(ctx context.Context, tx *sql.Tx, in history.Instance
 
 		return a.upsert(a.t.Instances, "id", "service, process, "+strings.Join(updated, ", "), "("+values+")", updated...)
 	})
+	a.storesReleases.Store(withRelease && err == nil)
+
 	return err
 }
 

@@ -32,7 +32,7 @@ func (a *Admin) ReportAll(ctx context.Context, p driver.Process, consumers []str
 		return " WHERE process = " + b.Text(p.Name) + " AND " + IsIn(b, "consumer", consumers)
 	}
 
-	return a.write(ctx, "write the state of this process", func(ctx context.Context, tx *sql.Tx) error {
+	return a.writeTo(ctx, "write the state of this process", ownRows, sqldb.DefaultTimeout, func(ctx context.Context, tx *sql.Tx) error {
 		n, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "UPDATE " + a.t.Processes + " SET since = CASE WHEN stopped = " + b.Text(p.Stopped) + " THEN since ELSE " + now +
 				" END, stopped = " + b.Text(p.Stopped) + ", seen = " + now + own(b)
