@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"sync"
 
-	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -23,7 +23,7 @@ type Pool struct {
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 
-	warned once.Set[string]
+	warned sync.Once // a once.Set would keep the released pgxinbox.Pool from being comparable
 }
 
 var errEndedContext = errors.New("the context is from a handler that has returned: finish all writes inside the handler")
@@ -103,10 +103,10 @@ func (p *Pool) AdmitOutside(ctx context.Context) error {
 
 	NoteRefusal()
 	p.Refusals.Report(err)
-	if p.warned.First("refusal") { // the caller may ignore the error, and be in no run that fails
+	p.warned.Do(func() { // the caller may ignore the error, and be in no run that fails
 		log := secret.Logger(p.Logger)
 		log.WarnContext(ctx, "a strict pool refused a statement", "err", err)
-	}
+	})
 	return err
 }
 
