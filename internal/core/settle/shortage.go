@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -15,7 +16,7 @@ import (
 //
 // The error does not say who is at fault: the disk may be full for all messages, or one message may need more memory than
 // there is. Only other messages can show that. So the consumer pauses, and the failure costs an attempt only if others
-// have committed since the message last failed, and none of them has failed in this way.
+// have committed since the message last failed, and none has lately failed in this way.
 //
 // The message may hold the only worker, so that no other message can show anything. After Policy.InPlace it therefore
 // waits in a retry queue, which is no attempt either.
@@ -30,6 +31,10 @@ const (
 	// shortageInPlace is how long a message keeps its worker if there is no short retry queue. It ends before
 	// letter.MaxWait would return the message to the front of its queue, where it would begin again.
 	shortageInPlace = 8 * time.Minute
+	// A message can fail twice in a row although others lack the resource, too. The pause after its first failure keeps
+	// them from running, for less than othersTurn. Later they wait in retry queues, for less than othersRetry.
+	othersTurn  = 2 * time.Second
+	othersRetry = 2 * shortageStep
 	// maxShortageKeys limits the memory of a shortageLog.
 	maxShortageKeys = 10_000
 )
@@ -52,6 +57,10 @@ type shortageLog struct {
 	mu          sync.Mutex
 	passed      uint64            // a run that began after this failure has committed
 	lastFailure map[string]uint64 // by the key of the message, so that it outlasts a retry queue
+
+	latestKey string    // of the latest failure
+	latestAt  time.Time // when that was
+	blameFrom time.Time // when that message has failed alone for long enough
 }
 
 // noteCommit records the commit of a run that began when failures had that value.
@@ -77,10 +86,18 @@ func (l *shortageLog) noteFailure(key string) shortageEvidence {
 	number := l.failures.Add(1)
 	l.lastFailure[key] = number
 
+	now := time.Now()
+	if key != l.latestKey {
+		l.latestKey = key
+		l.blameFrom = times.Later(now.Add(othersTurn), l.latestAt.Add(othersRetry))
+	}
+	l.latestAt = now
+	othersFail := number > previous+1 || now.Before(l.blameFrom)
+
 	switch {
 	case !failedBefore || l.passed < previous:
 		return noneCommitted
-	case number > previous+1:
+	case othersFail:
 		return someCommitted
 	default:
 		return allCommitted

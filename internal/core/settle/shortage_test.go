@@ -126,6 +126,32 @@ func TestALackOfResourcesCostsNoAttemptAndEndsSoonAfterTheRepair(t *testing.T) {
 	}
 }
 
+func TestAMessageIsNotBlamedWhileOthersWaitForTheResource(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log shortageLog
+		failAfterACommit := func() shortageEvidence {
+			log.noteCommit(log.failures.Load())
+			return log.noteFailure("mine")
+		}
+		log.noteFailure("mine")
+		if got := failAfterACommit(); got != someCommitted {
+			t.Errorf("before others had their turn, the evidence is %d", got)
+		}
+
+		log.noteFailure("waiting")
+		log.noteFailure("mine")
+
+		time.Sleep(shortageStep)
+		if got := failAfterACommit(); got != someCommitted {
+			t.Errorf("during the other's wait, the evidence is %d", got)
+		}
+		time.Sleep(2 * shortageStep)
+		if got := failAfterACommit(); got != allCommitted {
+			t.Errorf("after the other has stopped failing, the evidence is %d", got)
+		}
+	})
+}
+
 func TestACommitThatBeganBeforeTheShortageBlamesNoMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		repaired := time.Now().Add(time.Minute)
