@@ -162,11 +162,12 @@ func (h *Health) addSilent(database string, processes []inbox.Process) {
 	}
 
 	for _, s := range found {
-		if s.concern == worthAProblem {
+		switch s.concern {
+		case worthAProblem:
 			h.Silent = append(h.Silent, s)
-		} else if s.concern == worthACaveat {
+		case worthACaveat:
 			h.caveatf(database, "whether an instance of %s holds messages: %s", s.Service, advice.Prose(s.finding()))
-		} else {
+		default:
 			h.Notices = append(h.Notices, Notice{Database: database, Service: s.Service, Text: s.finding()})
 		}
 	}

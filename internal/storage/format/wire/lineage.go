@@ -70,11 +70,12 @@ func (l Lineage) Header() string {
 
 	first, latest := l.ends()
 	for len(text) > MaxChainHeader {
-		if len(first) > max(1, len(latest)) {
+		switch {
+		case len(first) > max(1, len(latest)):
 			first = first[:len(first)-1]
-		} else if len(latest) > 0 {
+		case len(latest) > 0:
 			latest = latest[1:]
-		} else {
+		default:
 			return "" // only an invalid cause is too long on its own
 		}
 		text = slices.Concat(first, Lineage{{}}, latest).String()
