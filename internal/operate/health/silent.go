@@ -21,7 +21,7 @@ import (
 
 const (
 	// replacedWithin is how long after its last heartbeat an instance without a successor is a problem, whatever the
-	// broker says, and one with a successor a caveat. It is too short for an alert, so an instance that is killed in a scale-down pages no one.
+	// broker says, and one with a successor can be a caveat. It is too short for an alert, so an instance that is killed in a scale-down pages no one.
 	replacedWithin = 2 * time.Minute
 	// lateAfter is when a process has missed one heartbeat, even on a busy database.
 	lateAfter = history.Every * 3 / 2
@@ -103,15 +103,16 @@ type silence struct {
 	connection Connection
 }
 
-// concern weighs the evidence. backlog says that messages of the consumer have been waiting.
-func (s silence) concern(backlog bool) concern {
+// concern weighs the evidence. backlog says that messages of the consumer have been waiting, and retries that some
+// wait for their next run.
+func (s silence) concern(backlog, retries bool) concern {
 	switch {
 	case s.connection == Connected && !s.replaced:
 		return worthAProblem
 	case s.process.Silent > history.CrashWindow:
 		return noConcern
-	case s.replaced && s.connection != Connected && s.process.Silent <= replacedWithin:
-		return worthACaveat // if it was cut off, the database still keeps its locks, and the successor waits for them
+	case s.replaced && s.connection != Connected && s.process.Silent <= replacedWithin && (retries || backlog):
+		return worthACaveat // if it was cut off, the database still keeps its locks, and those messages may wait for them
 	case s.replaced && s.connection != Connected:
 		return noConcern
 	case backlog:
@@ -147,7 +148,7 @@ func (h *Health) addSilent(database string, processes []inbox.Process) {
 		// A container that restarts keeps its name, and may come back without this consumer.
 		own := slices.DeleteFunc(byConsumer[q.Consumer], func(p inbox.Process) bool { return isSilent(p) && running[p.Name] })
 		for _, s := range silencesOf(*q, own) {
-			level := s.concern(hasLastingBacklog(*q, s.process.Seen.Add(s.process.Silent)))
+			level := s.concern(hasLastingBacklog(*q, s.process.Seen.Add(s.process.Silent)), q.Retries.Count > 0)
 			if level == noConcern {
 				continue
 			}

@@ -33,6 +33,10 @@ func TestASilentInstanceIsReportedByItsEvidence(t *testing.T) {
 	sampled := func(n int, ago time.Duration) func(*queues.Queue) {
 		return func(q *queues.Queue) { q.Backlog = history.Backlog{Consumers: n, CountedAt: now.Add(-ago)} }
 	}
+	retrying := func(q *queues.Queue) {
+		counts(2)(q)
+		q.Retries.Count = 1
+	}
 	piling := func(n int) func(*queues.Queue) {
 		return func(q *queues.Queue) {
 			counts(n)(q)
@@ -59,10 +63,10 @@ func TestASilentInstanceIsReportedByItsEvidence(t *testing.T) {
 		{"no count, at first", silentFor(minute), uncounted, "problem unknown, holds"},
 		{"no count, later", silentFor(12 * minute), uncounted, "caveat, holds"},
 		{"other programs read the queue", silentFor(12 * minute), counts(5), "caveat, holds"},
-		{"replaced", silentFor(31*second, process("new/1", 20*second, 0)), counts(2), "caveat"},
-		{"replaced, and its locks are gone", silentFor(121*second, process("new/1", 110*second, 0)), counts(2), ""},
-		{"replaced earlier, without a count", silentFor(121*second, process("new/1", 110*second, 0)), uncounted, ""},
-		{"replaced, without a count", silentFor(31*second, process("new/1", 20*second, 0)), uncounted, "caveat, holds"},
+		{"replaced", silentFor(31*second, process("new/1", 20*second, 0)), counts(2), ""},
+		{"replaced, and a message is retried", silentFor(31*second, process("new/1", 20*second, 0)), retrying, "caveat"},
+		{"replaced, and its locks are gone", silentFor(121*second, process("new/1", 110*second, 0)), retrying, ""},
+		{"replaced, without a count", silentFor(31*second, process("new/1", 20*second, 0)), uncounted, ""},
 		{"replaced ahead in a deploy", silentFor(3*minute, process("new/1", 5*minute, 0)), uncounted, ""},
 		{
 			"replaced twice", silentFor(3*minute, process("new/1", 175*second, 165*second), process("new/2", 160*second, 0)),
