@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 )
 
-// heartbeats returns those of the inboxes that run in this process.
+// heartbeats returns the heartbeat of each inbox that runs in this process.
 func (l *Letters) heartbeats() (all []jobs.Heartbeat) {
 	for _, box := range l.config.Inboxes {
 		all = append(all, inboxlink.Of(box).History)

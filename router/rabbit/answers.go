@@ -176,7 +176,8 @@ func (s *answers) wait(late *atomic.Int64) {
 
 // flush sends what is due. Only one goroutine sends at a time, or a joined ack could overtake a nack. The caller holds mu.
 func (s *answers) flush(due urgency, late *atomic.Int64) {
-	if s.due = max(s.due, due); s.sending || s.held {
+	s.due = max(s.due, due)
+	if s.sending || s.held {
 		return
 	}
 

@@ -24,7 +24,7 @@ const (
 
 // Dispatcher is a consumer that knows which handlers it has. Package service implements it.
 type Dispatcher interface {
-	// Lacks reports whether this release has no handler for a message. ctx is that of the delivery.
+	// Lacks reports whether this release has no handler for a message. ctx is the delivery's context.
 	Lacks(ctx context.Context, m inbox.Message) (Lack, bool)
 	// Misread returns the subjects of a message if a run has failed with err because the message does not fit its Go type.
 	// Otherwise it returns none.
@@ -38,7 +38,7 @@ func UseDispatcher(stack Linked, d Dispatcher) { stack.settleLink().settler.disp
 
 // Lack describes a message that has no handler in this release.
 type Lack struct {
-	// Subjects are those of the handlers that would take it. The first one names it in logs and dead letters.
+	// Subjects name the handlers that would take the message. Logs and dead letters show the first subject.
 	Subjects []releases.Subject
 	// Fallback is what a run does with it here.
 	Fallback Fallback

@@ -93,15 +93,15 @@ func (db *DB) begin(ctx context.Context, readOnly bool) (*TimedTx, error) {
 // locks no row, so it gets that limit only where it costs no round trip.
 func (db *DB) start(t *TimedTx, writes bool) error {
 	idle := min(db.timeout, ServiceTimeout)
-	limit := db.LimitSilence(idle, db.waitTimeout)
 	first := []string{db.settings}
 
 	switch {
 	case db.Dialect == Postgres && writes: // one request can have several statements
 		first = []string{db.settings + "; " + PostgresWrite(idle)}
 	case db.Dialect == Postgres:
-		first = []string{db.settings + "; " + limit.Set}
+		first = []string{db.settings + "; " + db.LimitSilence(idle, db.waitTimeout).Set}
 	case writes:
+		limit := db.LimitSilence(idle, db.waitTimeout)
 		first = append(first, limit.Set, db.lock)
 		t.Restore = limit.Restore
 	}
