@@ -33,7 +33,17 @@ func TestAConsumerTimeoutDelaysNoOtherQueue(t *testing.T) {
 		time.Sleep(40 * time.Millisecond) // deliveries that time out at the same moment share one cancel
 	}
 	defer r.receive(slows).Ack()
-	r.eventually("the broker has taken the messages back", func() bool { return r.ready(slow) == prefetched })
+
+	// RabbitMQ 4.3.6 can fail to set its timer for the next delivery, until the queue gets another command.
+	sent := prefetched
+	r.eventually("the broker has taken the messages back", func() bool {
+		if r.ready(slow) == sent {
+			return true
+		}
+		r.send(slow, amqp.Publishing{})
+		sent++
+		return false
+	})
 
 	began := time.Now()
 	r.send(other, amqp.Publishing{})

@@ -113,17 +113,21 @@ func shorten(t *testing.T, limit *time.Duration) {
 // send publishes the numbers 1 to n. In the dead letter queue, they look as if the broker had put them there.
 func (s *shop) send(queue string, n int) {
 	for i := 1; i <= n; i++ {
-		p := amqp.Publishing{MessageId: fmt.Sprint(queue, i), DeliveryMode: amqp.Persistent, Body: []byte(strconv.Itoa(i))}
-		if queue == deadLetters {
-			death := amqp.Table{"queue": orders, "reason": "rejected", "count": int64(1), "time": time.Now(),
-				"exchange": "", "routing-keys": []any{orders}}
-			p.Headers = amqp.Table{"x-death": []any{death}}
-		}
-		confirm, err := s.raw.PublishWithDeferredConfirm("", queue, true, false, p)
-		s.must(err)
-		if !confirm.Wait() {
-			s.Fatal("the broker refused a message")
-		}
+		s.sendNumber(queue, i)
+	}
+}
+
+func (s *shop) sendNumber(queue string, n int) {
+	p := amqp.Publishing{MessageId: fmt.Sprint(queue, n), DeliveryMode: amqp.Persistent, Body: []byte(strconv.Itoa(n))}
+	if queue == deadLetters {
+		death := amqp.Table{"queue": orders, "reason": "rejected", "count": int64(1), "time": time.Now(),
+			"exchange": "", "routing-keys": []any{orders}}
+		p.Headers = amqp.Table{"x-death": []any{death}}
+	}
+	confirm, err := s.raw.PublishWithDeferredConfirm("", queue, true, false, p)
+	s.must(err)
+	if !confirm.Wait() {
+		s.Fatal("the broker refused a message")
 	}
 }
 

@@ -29,14 +29,28 @@ func TestNobodyConsumesAgainAfterAConsumerTimeoutDuringAnOutage(t *testing.T) {
 			s.send(orders, few)
 
 			s.log.Line(t, "consumer paused")
-			testkit.Until(t, "the queue has its messages back", func() bool { return s.queue(orders).Messages == few })
+			sent := s.sendUntilAllAreBack(few)
 			if name == "loop" || closesChannel { // a subscription without a free worker notices a cancel only later
 				s.log.Line(t, "not consuming until")
 			}
 			s.wantReturns(0)
 			end()
-			s.wantAll(orders, few)
+			s.wantAll(orders, sent)
 			s.wantOrder()
 		})
 	}
+}
+
+// sendUntilAllAreBack waits until no consumer has a message, and returns how many were sent by then. RabbitMQ 4.3.6 can
+// fail to set its timer for the next delivery until the queue gets another command, so the traffic must go on.
+func (s *shop) sendUntilAllAreBack(sent int) int {
+	testkit.Until(s, "the queue has its messages back", func() bool {
+		if s.queue(orders).Messages == sent {
+			return true
+		}
+		sent++
+		s.sendNumber(orders, sent)
+		return false
+	})
+	return sent
 }
