@@ -117,6 +117,8 @@ func (d declaration) returnsAreHarmless() bool {
 	return d.lasts && !d.partial && !d.hasLowLimit() && !d.delaysReturns()
 }
 
+func (d declaration) mayBeQuorum() bool { return d.quorum != nil || d.hidden }
+
 // isSharedQuorum reports whether the queue is known to be a quorum queue that delivers to all its consumers at once.
 func (d declaration) isSharedQuorum() bool {
 	singleActive, _ := d.quorum[amqp.SingleActiveConsumerArg].(bool)

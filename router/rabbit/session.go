@@ -36,6 +36,10 @@ type session struct {
 	suspend      context.CancelCauseFunc
 	sawNearLimit atomic.Bool // see watcher.mustAwaitRuns
 
+	// See subscription.staySuspended. The watcher sets needsReaderUntil before it calls suspend.
+	needsReaderUntil time.Time
+	keepsQueueAlive  bool
+
 	sawSuspect bool        // the queue had counted suspectReturns for one of its deliveries
 	sawLetter  atomic.Bool // see noteLetter
 }

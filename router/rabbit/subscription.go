@@ -67,6 +67,8 @@ type subscription struct {
 	suspects int
 	alone    <-chan time.Time // ends the careful start; nil before the first suspicious delivery
 
+	keepsQueueAlive bool // its next session opens although the database is unavailable, see staySuspended
+
 	standby bool               // see standsBy
 	narrows bool               // see mustNarrow
 	idle    chan chan struct{} // see widenBeforeAck
@@ -118,7 +120,7 @@ func (s *subscription) run(ses *session) {
 
 	if ses == nil {
 		if !s.standby {
-			s.staySuspended()
+			s.staySuspended(time.Time{})
 		}
 		ses = s.reopen()
 	}
@@ -128,7 +130,7 @@ func (s *subscription) run(ses *session) {
 			s.narrow(ses)
 		case ses.suspended():
 			s.endSuspended(ses)
-			s.staySuspended()
+			s.staySuspended(ses.needsReaderUntil)
 		default:
 			s.log.Error("consumer lost, opening it again", "err", s.explain(s.whyLost(ses)))
 			s.sessions.Go(ses.end)
@@ -148,6 +150,8 @@ func (s *subscription) run(ses *session) {
 func (s *subscription) consume(ses *session) (lost bool) {
 	s.alive.Note(nil)
 	s.parking.nextConsumer()
+	ses.keepsQueueAlive = s.keepsQueueAlive
+	s.keepsQueueAlive = false
 	go s.probe(ses)
 	go s.watch(ses)
 
@@ -299,8 +303,8 @@ func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 	if _, err := s.owner.conn.consume.get(s.stopping); err != nil { // this wait has no limit
 		return nil, err
 	}
-	if s.mustSuspend(s.stopping) {
-		s.staySuspended()
+	if !s.keepsQueueAlive && s.mustSuspend(s.stopping) {
+		s.staySuspended(time.Time{})
 	}
 	if err := s.stopping.Err(); err != nil {
 		return nil, err

@@ -35,7 +35,7 @@ func (l *link) mustSuspend(ctx context.Context, queue string, probe letter.Probe
 
 // staySuspended returns when probe passes or ctx ends. Meanwhile it looks for the queue, which also keeps a classic
 // queue from expiring, and gives each result to found.
-func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Probe, found func(error)) {
+func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Probe, found func(amqp.Queue, error)) {
 	l.owner.config.Logger.InfoContext(ctx, "not consuming until the pause or the database outage ends: "+
 		"messages stay in the queue, unless a TTL or expires policy deletes them", "queue", queue)
 
@@ -45,8 +45,8 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Pro
 	defer stop()
 	looking.Go(func() {
 		for backoff.Sleep(ctx, probeEvery) == nil {
-			if _, err := l.declared(ctx, queue); ctx.Err() == nil {
-				found(err)
+			if state, err := l.declared(ctx, queue); ctx.Err() == nil {
+				found(state, err)
 			}
 		}
 	})
@@ -99,9 +99,25 @@ func (s *subscription) mustSuspend(ctx context.Context) bool {
 }
 
 // staySuspended keeps Ready current, and declares a deleted queue again, as a consuming subscription does.
-func (s *subscription) staySuspended() {
+//
+// A policy, which AMQP does not show, can let a queue without consumers expire. Looking for a classic queue prevents that,
+// but a quorum queue needs a consumer. So if the subscription has left one for other instances, and two looks in a row
+// find none before needsReaderUntil, the suspension ends early.
+func (s *subscription) staySuspended(needsReaderUntil time.Time) {
+	ctx, end := context.WithCancel(s.stopping)
+	defer end()
+
 	s.alive.Note(nil)
-	s.owner.conn.consume.staySuspended(s.stopping, s.queue, s.consumer.Load().Probe, func(err error) {
+	wasUnread := false
+	s.owner.conn.consume.staySuspended(ctx, s.queue, s.consumer.Load().Probe, func(state amqp.Queue, err error) {
+		unread := err == nil && state.Consumers == 0
+		if unread && wasUnread && time.Now().Before(needsReaderUntil) {
+			s.log.Warn("this instance takes its messages again, because no other instance has taken them over")
+			s.keepsQueueAlive = true
+			end()
+		}
+		wasUnread = unread
+
 		if errors.Is(err, ErrNoQueue) {
 			s.log.Error("the queue was deleted or has expired: find lost messages with sekali reconcile")
 			err = s.owner.SubscribeInitialize(s.topic)
@@ -148,6 +164,6 @@ func (l *loop) noteCancels(ch *amqp.Channel, tags <-chan string) {
 func (l *loop) awaitWorkable(probe letter.Probe) {
 	link := l.letters.wire.conn.publish
 	if link.mustSuspend(l.ctx, l.config.Queue, probe) {
-		link.staySuspended(l.ctx, l.config.Queue, probe, func(error) {}) // the loop finds a missing queue itself
+		link.staySuspended(l.ctx, l.config.Queue, probe, func(amqp.Queue, error) {}) // the loop finds a missing queue itself
 	}
 }

@@ -13,6 +13,9 @@ import (
 // watchEvery is how often a watcher looks at its session. That asks no server.
 const watchEvery = time.Second
 
+// firstTag is the tag of a channel's first delivery.
+const firstTag = 1
+
 // watcher suspends a session whose consumer cannot work, so that its messages return to the queue.
 //
 // A delivery can wait in many places: for a worker, for its lane, in the circuit breaker, to store its retry, or in a
@@ -121,6 +124,9 @@ func (w *watcher) leaveEarly(lost error) {
 
 	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", lost)
 	s.leftAt.Store(new(time.Now()))
+	if w.declared.mayBeQuorum() {
+		w.session.needsReaderUntil = w.oldestSince.Add(letter.SuspendAfter)
+	}
 	if w.mustAwaitRuns() {
 		w.session.suspend(errSuspended)
 	} else {
@@ -130,7 +136,11 @@ func (w *watcher) leaveEarly(lost error) {
 
 // reasonToStay returns "" if giving the messages back is known to cost neither the queue, nor a message, nor their order.
 func (w *watcher) reasonToStay() string {
+	const alone = "no other instance consumes from the queue"
 	s := w.subscription
+	if w.session.keepsQueueAlive && w.oldest == firstTag { // it is still the same outage
+		return alone
+	}
 	if leftAt := s.leftAt.Load(); leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter {
 		return "it has given them back recently, and each return counts towards the queue's delivery limit"
 	}
@@ -149,9 +159,8 @@ func (w *watcher) reasonToStay() string {
 		return "the queue is not known to last without a consumer, and to keep returned messages in their places"
 	}
 
-	// A policy, which AMQP does not show, can still let a queue without consumers expire. A suspended subscription
-	// prevents that on a classic queue, see link.staySuspended, but a quorum queue must keep a consumer. One with a single
-	// active consumer does not count those that wait, so there the declaration must do.
+	// The last consumer of a quorum queue would have to come back, see subscription.staySuspended. A queue with a single
+	// active consumer does not count those that wait, so there only leaving shows whether another instance takes over.
 	if !declared.isSharedQuorum() {
 		return ""
 	}
@@ -160,7 +169,7 @@ func (w *watcher) reasonToStay() string {
 		return noAnswer
 	}
 	if queue.Consumers <= 1 {
-		return "no other instance consumes from the queue"
+		return alone
 	}
 	return ""
 }

@@ -47,6 +47,17 @@ func NewUser(t testing.TB, vhost, configure, write, read string) string {
 	return u.String()
 }
 
+// SetPolicy gives a policy to the queues that match a pattern, in the virtual host of a URL. definition is JSON.
+func SetPolicy(t testing.TB, vhost, pattern, definition string) {
+	t.Helper()
+	u, err := url.Parse(vhost)
+	Must(t, err)
+
+	body, err := json.Marshal(map[string]any{"pattern": pattern, "apply-to": "queues", "definition": json.RawMessage(definition)})
+	Must(t, err)
+	manage(t, RabbitMQManagement(t), http.MethodPut, "/api/policies"+u.Path+"/"+Name(t), string(body))
+}
+
 // Queues returns the names of the queues in the virtual host of a URL.
 func Queues(t testing.TB, vhost string) (names []string) {
 	t.Helper()

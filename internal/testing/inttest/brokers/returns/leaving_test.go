@@ -135,6 +135,36 @@ func TestAnInstanceKeepsItsMessagesWhereLeavingCouldLoseThem(t *testing.T) {
 	}
 }
 
+func TestAQuorumQueueDoesNotExpireAfterAllInstancesHaveLeft(t *testing.T) {
+	testkit.FullOnly(t)
+	leaveSoon(t)
+
+	for name, queue := range map[string]amqp.Table{"single active consumer": quorumSingle, "shared": quorum} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t)
+			s.replaceQueue(queue)
+			s.start(asService)
+			end := s.holdDuring(outage)
+			other, _ := s.standBy()
+			testkit.SetPolicy(t, s.broker, "^(orders|unread)$", `{"expires": 8000}`)
+
+			s.log.Line(t, leaves)
+			s.must(other.Close())
+			testkit.Declare(t, s.raw, quorum, "unread")
+			testkit.Until(t, "a newer queue without a consumer has expired", func() bool {
+				return !slices.Contains(testkit.Queues(t, s.broker), "unread")
+			})
+
+			s.log.Line(t, "no other instance has taken them over")
+			end()
+			s.wantAll(orders, few)
+			s.wantOrder()
+			s.wantReturns(few)
+		})
+	}
+}
+
 func TestAFlappingDatabaseCostsOneReturn(t *testing.T) {
 	leaveSoon(t)
 	s := newShop(t)
