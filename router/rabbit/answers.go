@@ -189,6 +189,9 @@ func (s *answers) flush(due urgency, late *atomic.Int64) {
 			runtime.Gosched()
 			s.mu.Lock()
 		}
+		if s.held { // since the lock was released, and its caller may have counted these answers as not sent
+			break
+		}
 
 		lowest := uint64(math.MaxUint64)
 		if len(s.open) > 0 {

@@ -2,6 +2,7 @@ package rabbit
 
 import (
 	"math/rand/v2"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -215,4 +216,39 @@ func TestABatchSharesAckFramesInWhateverOrderItsGoroutinesWake(t *testing.T) {
 			t.Errorf("%d frames leave %d unsettled, want at most 7 and none", l.frames, len(l.unsettled))
 		}
 	})
+}
+
+// ackCounter counts the acks of one goroutine for another.
+type ackCounter struct {
+	*ledger // nil: only Ack is called
+
+	acks atomic.Int64
+}
+
+func (c *ackCounter) Ack(uint64, bool) error {
+	c.acks.Add(1)
+	return nil
+}
+
+// A collector cancels its consumer when its prefetch is full. An ack that left after that count would make the broker send
+// a letter that crosses the cancel, and RabbitMQ 4.3 can drop that letter.
+func TestAnAnswerThatIsCountedAsHeldIsNotSent(t *testing.T) {
+	t.Parallel()
+
+	for range 20_000 {
+		broker := new(ackCounter)
+		s := &answers{to: broker}
+		s.take(1)
+
+		var settling sync.WaitGroup
+		settling.Go(func() { s.settle(answer{tag: 1, ack: true}, new(atomic.Int64)) })
+		runtime.Gosched()
+		s.hold()
+		held := s.unanswered()
+		settling.Wait()
+
+		if sent := broker.acks.Load(); held+sent != 1 {
+			t.Fatalf("one answer was counted as held %d times, and sent %d times", held, sent)
+		}
+	}
 }
