@@ -172,7 +172,7 @@ func (h *Health) addInstances(
 	if slices.Sort(unrecorded); len(unrecorded) > 0 {
 		fix := "GRANT their user SELECT, INSERT, UPDATE, DELETE on sekali_history and sekali_instances"
 		if slices.ContainsFunc(r.Instances, func(in history.Instance) bool { return in.Process == unrecorded[0] }) {
-			fix = "they can no longer write them: " + fix
+			fix = "their last write has failed; unless the database was unavailable, " + fix
 		} else {
 			fix += ", or upgrade them if they have an older release"
 		}

@@ -148,7 +148,13 @@ func (h *Health) addSilent(database string, processes []inbox.Process) {
 		// A container that restarts keeps its name, and may come back without this consumer.
 		own := slices.DeleteFunc(byConsumer[q.Consumer], func(p inbox.Process) bool { return isSilent(p) && running[p.Name] })
 		for _, s := range silencesOf(*q, own) {
-			level := s.concern(hasLastingBacklog(*q, s.process.Seen.Add(s.process.Silent)), q.Retries.Count > 0)
+			backlog := hasLastingBacklog(*q, s.process.Seen.Add(s.process.Silent))
+			if standsStill := backlog && q.Rate == (queues.Rate{}); standsStill && s.connection != Connected {
+				// No instance has taken over, and a quorum queue counts only its single active consumer, which may be this one.
+				s.replaced = false
+				s.connection = ConnectionUnknown
+			}
+			level := s.concern(backlog, q.Retries.Count > 0)
 			if level == noConcern {
 				continue
 			}
@@ -308,6 +314,7 @@ func replacedAmong(processes []inbox.Process, limit time.Duration) map[string]bo
 	slices.SortFunc(successors, func(a, b inbox.Process) int { return a.Since.Compare(b.Since) })
 	slices.SortFunc(unended, func(a, b inbox.Process) int { return a.Seen.Compare(b.Seen) })
 
+	followsShutdown := successorsOfEnded(processes, unended)
 	replaced := make(map[string]bool)
 	isSuccessor := make(map[string]bool)
 	for _, p := range unended {
@@ -321,7 +328,11 @@ func replacedAmong(processes []inbox.Process, limit time.Duration) map[string]bo
 		if !isSuccessor[p.Name] { // in a crash loop, successors follow each other at once
 			earliest = times.Later(earliest, p.Since.Add(startedTogether))
 		}
-		if i := slices.IndexFunc(successors, func(s inbox.Process) bool { return s.Since.After(earliest) }); i >= 0 {
+		succeeds := func(s inbox.Process) bool {
+			restartedPeer := followsShutdown[s.Name] && s.Since.Before(p.Seen.Add(history.Every))
+			return s.Since.After(earliest) && !restartedPeer
+		}
+		if i := slices.IndexFunc(successors, succeeds); i >= 0 {
 			replaced[p.Name] = true
 			isSuccessor[successors[i].Name] = true
 			successors = slices.Delete(successors, i, i+1)
@@ -329,4 +340,27 @@ func replacedAmong(processes []inbox.Process, limit time.Duration) map[string]bo
 	}
 
 	return replaced
+}
+
+// successorsOfEnded returns, for each process that has shut down, the name of the candidate that started closest to that time.
+func successorsOfEnded(processes, candidates []inbox.Process) map[string]bool {
+	taken := make(map[string]bool)
+	for _, p := range processes {
+		if !p.Ended {
+			continue
+		}
+
+		closest, gap := "", surgeLead
+		for _, c := range candidates {
+			if own := c.Since.Sub(p.Since).Abs(); own < gap && !taken[c.Name] {
+				closest = c.Name
+				gap = own
+			}
+		}
+		if closest != "" {
+			taken[closest] = true
+		}
+	}
+
+	return taken
 }

@@ -42,7 +42,12 @@ func TestASilentInstanceIsReportedByItsEvidence(t *testing.T) {
 			counts(n)(q)
 			q.Delay.Waiting = 50
 			q.Backlog.Since = now.Add(-minute)
+			q.Rate.Processed = 10
 		}
+	}
+	standing := func(q *queues.Queue) { // a quorum queue counts only its single active consumer
+		piling(1)(q)
+		q.Rate = queues.Rate{}
 	}
 
 	for _, c := range []struct {
@@ -68,6 +73,17 @@ func TestASilentInstanceIsReportedByItsEvidence(t *testing.T) {
 		{"replaced, and its locks are gone", silentFor(121*second, process("new/1", 110*second, 0)), retrying, ""},
 		{"replaced, without a count", silentFor(31*second, process("new/1", 20*second, 0)), uncounted, ""},
 		{"replaced ahead in a deploy", silentFor(3*minute, process("new/1", 5*minute, 0)), uncounted, ""},
+		{
+			"its peer was restarted just before",
+			[]inbox.Process{process("lost/1", 9*hour, minute), ended("peer/1", 2*minute), process("peer/2", 118*second, 0)},
+			uncounted, "problem unknown, holds",
+		},
+		{
+			"replaced in a deploy that has stopped its peer",
+			silentFor(minute, ended("old/1", 2*minute), process("new/1", 3*minute, 0), process("new/2", 90*second, 0)), uncounted, "",
+		},
+		{"replaced after a scale-down", silentFor(minute, ended("old/1", 2*minute), process("new/1", 30*second, 0)), uncounted, ""},
+		{"replaced, and the queue stands still", silentFor(4*minute, process("new/1", 5*minute, 0)), standing, "problem unknown, holds"},
 		{
 			"replaced twice", silentFor(3*minute, process("new/1", 175*second, 165*second), process("new/2", 160*second, 0)),
 			uncounted, "",
