@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
@@ -106,6 +107,9 @@ func (r *Router) Run(ctx context.Context) error {
 		r.history.RecordExit(err)
 	}
 
+	if store, ok := inboxlink.Of(r.inbox).Store.(sqldb.Aborter); ok && shutdown.Overran() && !recorded.Load() {
+		store.AbortTransactions()
+	}
 	closing = r.explainClosing(closing, recorded.Load(), shutdown.Overran())
 	if r.rabbit != nil {
 		closing = errors.Join(closing, shutdown.Do("the broker's connections", r.rabbit.Close))

@@ -26,6 +26,13 @@ type PoolGauge interface {
 	PoolIsFull() bool
 }
 
+// Aborter is a store whose pool, when it is closed, waits for the connections that are in use, as pgxpool does. On a silent
+// server, a transaction would then keep its process from ending until its Deadline.
+type Aborter interface {
+	// AbortTransactions closes the sockets of the open transactions, so that their statements fail at once.
+	AbortTransactions()
+}
+
 // ConnectionKeeper is a store that keeps connections of its pool between messages.
 type ConnectionKeeper interface {
 	// ReturnConnections waits until the pool has them back. On a frozen server that takes ReplyTimeout.

@@ -305,6 +305,7 @@ const cleanUp = 5 * time.Second
 func (s *session) end() {
 	conn := s.conn.Conn()
 	s.dropStalePlan(s.failed)
+	s.store.open.remove(s.alarm)
 	s.broken = !s.unbind() || s.broken || sqldb.IsReadOnly(s.failed) || !s.committed && s.join.Altered()
 	if s.broken || conn.PgConn().TxStatus() != 'I' {
 		ctx, cancel := context.WithTimeout(context.Background(), cleanUp)

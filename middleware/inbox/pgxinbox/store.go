@@ -29,6 +29,7 @@ type store struct {
 	idle   postgres.Idle
 	// alarms are not shared with other stores, because a timer cannot leave its bubble of testing/synctest.
 	alarms sync.Pool
+	open   openSessions
 	// texts of the statements that are prepared. id is different if one of them is.
 	texts [4]string
 	id    string
@@ -167,6 +168,7 @@ func (s *store) try(ctx context.Context, level join.Level, wait time.Duration, c
 	if err := session.connect(); err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}
+	s.open.add(session.alarm)
 	err := claim(session)
 	if err == nil && s.twoPhase != "" {
 		_, err = session.conn.Exec(session.own, s.twoPhase)
