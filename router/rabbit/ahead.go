@@ -56,6 +56,9 @@ func (s *subscription) narrow(ses *session) {
 
 // endInOrder closes the channel after its running handlers, which returns the other deliveries to their places.
 func (s *subscription) endInOrder(ses *session) {
+	s.alive.End(nil) // this wait is for handlers, and says nothing about the broker
+	defer s.alive.Begin()
+
 	ended := make(chan struct{})
 	s.sessions.Go(func() { defer close(ended); s.end(ses) })
 	select {

@@ -34,7 +34,8 @@ type session struct {
 
 	wanted       context.Context // the parent of until; ends when the subscription stops or is suspended
 	suspend      context.CancelCauseFunc
-	sawNearLimit atomic.Bool // see watcher.mustAwaitRuns
+	sawNearLimit atomic.Bool   // see watcher.mustAwaitRuns
+	lastReturned atomic.Uint64 // the tag of the latest redelivery, or 0
 
 	// See subscription.staySuspended. The watcher sets needsReaderUntil before it calls suspend.
 	needsReaderUntil time.Time

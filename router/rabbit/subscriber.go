@@ -89,7 +89,7 @@ type SubscriberConfig struct {
 // # Pauses and outages
 //
 // If Sekali's middleware has lost its database for 30 s, the subscription gives its messages back, and stops consuming until
-// they can be processed again. It does so at most once in 10 minutes, and only where a return is known to be harmless.
+// they can be processed again. It does so only where a return is known to be harmless, and repeats a return at most every 10 minutes.
 // Otherwise, and for the collector, it stops when a message has waited for 10 minutes. With the configure permission, it
 // recognises an auto-delete queue, and one with x-expires, and stays on them.
 //

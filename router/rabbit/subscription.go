@@ -210,6 +210,9 @@ func (s *subscription) consume(ses *session) (lost bool) {
 func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	ses.take(d.DeliveryTag)
 	ses.active.Store(true)
+	if d.Redelivered {
+		ses.lastReturned.Store(d.DeliveryTag)
+	}
 	s.alive.Note(nil)
 	it := &item{subscription: s, session: ses, tag: d.DeliveryTag, spot: spot{consumer: s.parking.consumer, size: len(d.Body)}}
 	it.ctx.Set(delivered(ses.until, s.owner.conn.vhost, s.queue, d))

@@ -141,8 +141,9 @@ func (w *watcher) reasonToStay() string {
 	if w.session.keepsQueueAlive && w.oldest == firstTag { // it is still the same outage
 		return alone
 	}
-	if leftAt := s.leftAt.Load(); leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter {
-		return "it has given them back recently, and each return counts towards the queue's delivery limit"
+	holdsReturned := w.session.lastReturned.Load() >= w.oldest
+	if leftAt := s.leftAt.Load(); holdsReturned && leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter {
+		return "they were given back recently, and each return can count towards a delivery limit"
 	}
 	if w.wouldReorder() {
 		return "they would lose their order"

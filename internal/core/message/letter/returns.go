@@ -15,8 +15,8 @@ var (
 	// LeaveAfter is how long a delivery waits for a lost database before its consumer leaves the queue, so that another
 	// instance gets it. Shorter outages, such as most failovers, cost no return.
 	LeaveAfter = 30 * time.Second
-	// SuspendAfter replaces LeaveAfter where leaving is not known to be harmless. It is also the least time between two
-	// outages for which a consumer leaves, so that a flapping database does not use up a delivery limit.
+	// SuspendAfter replaces LeaveAfter where leaving is not known to be harmless. It is also the least time before a consumer
+	// leaves again with returned messages, so that a flapping database does not use up a delivery limit.
 	SuspendAfter = 10 * time.Minute
 )
 

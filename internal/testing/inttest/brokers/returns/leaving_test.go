@@ -186,6 +186,24 @@ func TestAFlappingDatabaseCostsOneReturn(t *testing.T) {
 	s.wantReturns(few)
 }
 
+func TestAnInstanceThatHasCaughtUpLeavesInTheNextOutageToo(t *testing.T) {
+	leaveSoon(t)
+	s := newShop(t)
+	s.replaceQueue(classic)
+	s.start(asService)
+
+	end := s.holdDuring(outage)
+	s.log.Line(t, leaves)
+	end()
+	s.wantAll(orders, few)
+
+	end = outage(s)
+	s.sendNumber(orders, few+1)
+	testkit.Until(t, "it leaves again", func() bool { return s.log.Count(leaves) == 2 })
+	end()
+	s.wantAll(orders, few+1)
+}
+
 func TestASlowHandlerIsNoOutage(t *testing.T) {
 	leaveSoon(t)
 	s := newShop(t)
