@@ -61,9 +61,14 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Pro
 
 // HandledBy implements letter.Keeper.
 func (it *item) HandledBy(handler letter.Handler) {
-	if known := it.subscription.consumer.Load(); known.Probe == nil {
-		it.subscription.consumer.Store(new(handler.Consumer()))
+	s := it.subscription
+	if known := s.consumer.Load(); known.Probe != nil {
+		return
 	}
+
+	consumer := handler.Consumer()
+	s.consumer.Store(&consumer)
+	consumer.WatchBroker(s.owner.conn, s.owner.conn.Ready)
 }
 
 // WaitsFor implements letter.Keeper. The session's watcher decides what follows.

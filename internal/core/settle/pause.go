@@ -119,7 +119,10 @@ func (s *Settler) consumerView(consumer string, b *breaker) letter.Consumer {
 		return err
 	}
 
-	return letter.Consumer{Probe: s.Probe(consumer), Pause: b.pauseReason, AwaitDatabase: awaitDatabase}
+	return letter.Consumer{
+		Probe: s.Probe(consumer), Pause: b.pauseReason, AwaitDatabase: awaitDatabase,
+		WatchBroker: inboxlink.Of(s.config.Inbox).History.WatchBroker,
+	}
 }
 
 // Consumer implements letter.Handler.

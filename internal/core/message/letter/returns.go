@@ -35,6 +35,8 @@ type Consumer struct {
 	// AwaitDatabase returns nil as soon as the database accepts work. If it accepts none for at least patience, it opens
 	// the circuit breaker and returns why. Unlike Probe, it does not take a busy pool for an outage. It is nil if Pause is.
 	AwaitDatabase func(ctx context.Context, patience time.Duration) error
+	// WatchBroker shows operators when a connection to the broker is not ready. It is nil if Pause is.
+	WatchBroker func(connection any, ready func() error)
 }
 
 // Handler is the code that has got a delivery.
