@@ -30,10 +30,11 @@ const (
 
 // Serve sends the redrives that the CLI records because it has no connection to b. It takes only runs whose letters all
 // died in these queues of b, and looks for them once a second until ctx ends. Any number of instances may call it: if
-// one stops or dies, another continues its runs. Package service calls it. On RabbitMQ it returns at once.
+// one stops or dies, another continues its runs. Package service calls it. On RabbitMQ it returns at once,
+// unless the service has StoredRetries.
 func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
 	pub := port.Queues(b)
-	if port.TraitsOf(b).VirtualHosts || len(queues) == 0 {
+	if port.TraitsOf(b).CopiesPassRabbitMQ() || len(queues) == 0 {
 		return
 	}
 

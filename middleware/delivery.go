@@ -167,14 +167,15 @@ func withoutRoute(msg *message.Message, keepsSent bool) *message.Message {
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
 	maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Derived(msg.Metadata, name) })
-	// A copy has the fingerprint of its original. Only retries on RabbitMQ do not, whose fingerprints are stored.
-	if letter.Ported(msg.Context()) || keepsSent || msg.Metadata[wire.HeaderReplay] != "" {
+	// A copy has the fingerprint of its original. Only copies from RabbitMQ's queues do not, whose fingerprints are stored.
+	on, typed := letter.FromContext(msg.Context())
+	if letter.Ported(msg.Context()) || typed && on.Stored || keepsSent || msg.Metadata[wire.HeaderReplay] != "" {
 		maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Ours(name) })
 	}
 
 	for _, name := range [...]string{wire.MetadataExchange, wire.MetadataRoutingKey} {
 		delete(out.Metadata, name)
-		if on, ok := letter.FromContext(msg.Context()); ok {
+		if typed {
 			if text, sent := letter.Text(on.Headers[name]); sent {
 				out.Metadata[name] = text
 			}

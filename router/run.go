@@ -205,6 +205,9 @@ func (r *Router) stalls() []history.Stall {
 	}
 	for _, c := range r.running {
 		err := cmp.Or(c.ended(), offsets.LinkOf(r.broker).Wait(c.queue), history.Leftover(r.leftovers, c.queue))
+		if table := tablequeue.Of(r.broker); table != nil && err == nil {
+			err = table.LaneProblem(c.queue)
+		}
 		all = append(all, history.Stalled(history.Subscription, cmp.Or(r.stackConfig(c.queue).Consumer, c.queue), err)...)
 	}
 	return all

@@ -56,6 +56,15 @@ func (b *Broker) DeadLetterQueues(queue string) []string {
 
 // Subscriber returns a *Subscriber.
 func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	sub, err := b.newSubscriber(c)
+	if err != nil {
+		return nil, err
+	}
+
+	return sub, nil
+}
+
+func (b *Broker) newSubscriber(c broker.SubscriberConfig) (*Subscriber, error) {
 	config := SubscriberConfig{
 		Concurrency: c.Concurrency, Prefetch: c.Prefetch, OrderBy: c.OrderBy,
 		StartTimeout: c.StartTimeout, CloseTimeout: c.CloseTimeout, Marshaler: b.publisher.config.Marshaler,
@@ -79,7 +88,7 @@ func (b *Broker) ToTopics() broker.Publisher { return b.publisher.Shared() }
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
 func (b *Broker) As(target any) bool {
 	own := traits.Set{VirtualHosts: true, WireForm: true, RetryQueues: true, ExactQueues: true, Scheme: "amqp"}
-	return port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection})
+	return port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection}, tableUser{b})
 }
 
 // Capabilities implements broker.Capable.

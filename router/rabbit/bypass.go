@@ -9,7 +9,7 @@ import (
 // acceptsAck reports whether an ack may go to the broker. It logs acks that did not come from the claim's middleware,
 // each time that their number has doubled.
 func (s *subscription) acceptsAck(it *item) bool {
-	if it.passage.Accounted.Load() || !s.chain.Claims.Load() {
+	if it.passage.Accounted.Load() || !s.chain.Claims.Load() || s.owner.stored { // the table acknowledges what it stores
 		return true
 	}
 

@@ -35,10 +35,27 @@ var inequivalent = regexp.MustCompile(`inequivalent arg '([^']+)'(?:.* but curre
 // durable quorum queue, and corrects one argument after the other until the broker agrees. The broker compares the flags
 // first, and then x-expires, but on a quorum queue it compares the dead letter arguments in between.
 func (l *link) readDeclaration(ctx context.Context, queue string) (declaration, error) {
+	return l.readDeclarationFrom(ctx, queue, l.owner.quorumArguments(queue))
+}
+
+// readArguments returns all arguments of a lasting queue of either type, or nil if they cannot be read.
+func (l *link) readArguments(ctx context.Context, queue string) amqp.Table {
+	// RabbitMQ 3 tells a queue that was declared as classic from one without a type.
+	for _, guess := range []amqp.Table{l.owner.quorumArguments(queue), {"x-queue-type": "classic"}, {}} {
+		declared, _ := l.readDeclarationFrom(ctx, queue, guess)
+		if hasOtherType := declared.lasts && !declared.partial && declared.quorum == nil; !hasOtherType {
+			return declared.quorum
+		}
+	}
+
+	return nil
+}
+
+// readDeclarationFrom begins with a guess of the arguments, which it changes. Their type stands for "quorum" in the result.
+func (l *link) readDeclarationFrom(ctx context.Context, queue string, args amqp.Table) (declaration, error) {
 	ctx, cancel := context.WithTimeout(ctx, repairTimeout)
 	defer cancel()
 
-	args := l.owner.quorumArguments(queue)
 	corrected := make(map[string]bool)
 	for {
 		err := l.redeclare(ctx, queue, args)

@@ -74,7 +74,7 @@ func (c *Connection) count(ctx context.Context, queue string) (broker.Count, err
 
 // errHidden means that the broker does not say whether a queue exists.
 var errHidden = errors.New("RabbitMQ 4.3 and later show a queue only to users with a permission on it: " +
-	"add it to the write pattern with rabbitmqctl set_permissions")
+	"add it to the write pattern with rabbitmqctl set_permissions, or on 4.2.6 and 4.3.0 to the configure pattern")
 
 // nodeIsDown reports whether a 404 is about a queue that exists. Only the text tells, and the broker cuts off its end.
 // An unknown text counts as an outage, because a missing queue counts as empty.

@@ -88,10 +88,10 @@ func (c *Connection) publishCopy(queue string, p amqp.Publishing) error {
 	return errs[0]
 }
 
-// Renew implements letter.Keeper.
+// Renew implements letter.Keeper. With key lanes, a message moves to the table instead, see letter.Delivery.NeedsStoring.
 func (it *item) Renew(dead bool) bool {
 	s := it.subscription
-	return s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.Delivery, dead)
+	return s.turn == nil && s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.Delivery, dead)
 }
 
 // Renew implements letter.Keeper.
@@ -103,6 +103,9 @@ func (p *plain) Renew(dead bool) bool {
 // spare renews a delivery that no handler has got, if one more return would bring it close to its limit. It reports
 // whether the caller must acknowledge it. Without Sekali's middleware or collector, the limit stays the user's affair.
 func (s *subscription) spare(ses *session, d *letter.Delivery) (renewed bool) {
+	if s.turn != nil { // the later messages of its lane would pass the copy
+		return false
+	}
 	if s.consumer.Load().Probe == nil || !letter.ReturnsFor(d).NearLimit() {
 		return s.spareLetter(ses, d)
 	}
@@ -130,7 +133,7 @@ func (s *subscription) sparePrefetched(ses *session, d *amqp.Delivery) (renewed 
 
 // end is session.end for a session that may have prefetched deliveries near their limit.
 func (s *subscription) end(ses *session) {
-	if ses.sawSuspect || s.readsLetters(ses) {
+	if ses.sawSuspect && s.turn == nil || s.readsLetters(ses) {
 		ses.needed.Wait() // a single active consumer must not hand over while a handler runs
 		for _, d := range s.cancelConsumer(ses) {
 			s.sparePrefetched(ses, &d)

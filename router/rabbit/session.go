@@ -51,6 +51,10 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
+	turn, err := s.takeTurn(ctx, conn)
+	if err != nil {
+		return nil, err
+	}
 	s.pace.shift(usual)
 	ses, prefetch := &session{conn: conn, since: time.Now()}, s.window()
 	ses.guard = s.owner.conn.firstGuard(conn, s.queue)
@@ -68,7 +72,13 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		return err
 	}, func() { _ = ses.ch.Close() })
 	if err != nil {
+		if patient.Err() == nil { // otherwise the consumer may still come, so the lease must run out
+			turn.release()
+		}
 		return nil, s.explain(err)
+	}
+	if turn != nil {
+		s.sessions.Go(func() { s.holdTurn(turn, ses.ch) })
 	}
 	ses.wanted, ses.suspend = context.WithCancelCause(s.stopping)
 	ses.until = whileOpen(ses.wanted, ses.ch, nil)

@@ -12,7 +12,8 @@ import (
 
 // The broker refuses an exclusive consumer while its queue has another consumer, and any consumer while the queue has an
 // exclusive one. In a rolling deploy, the old instance stops only after the new one has become ready. So a subscription of
-// package sekaliamqp takes that refusal as watermill-amqp does: it stands by, counts as healthy, and asks again.
+// package sekaliamqp takes that refusal as watermill-amqp does: it stands by, counts as healthy, and asks again. So does
+// a subscription with key lanes, see turn.go.
 
 // standbyLimit is the longest wait between two requests of a standby. The broker logs each refusal.
 const standbyLimit = time.Second
@@ -21,7 +22,7 @@ const standbyLimit = time.Second
 // logs the beginning of that wait.
 func (s *subscription) standsBy(err error) bool {
 	wasStandby := s.standby
-	s.standby = s.dropin != nil && inExclusiveUse(err)
+	s.standby = errors.Is(err, errNotOurTurn) || s.dropin != nil && inExclusiveUse(err)
 	if s.standby && !wasStandby {
 		s.log.Info("the queue allows only one consumer and has one, so this subscriber is waiting for its turn")
 	}

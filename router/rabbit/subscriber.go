@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
@@ -128,6 +129,10 @@ type Subscriber struct {
 	ahead  bool // see ReadAhead
 
 	forLetters bool // a Broker has made it for dead letter queues
+	stored     bool // it is a part of a storedSubscriber for a topic
+	optional   bool // it is a part of one for dead letter queues, which need not exist
+
+	turnOf func(source string) port.Turn // nil unless its queues have key lanes
 
 	closing context.Context //nolint:containedctx // ends when Close is called
 	close   context.CancelFunc
@@ -202,6 +207,9 @@ func NewSubscriber(conn *Connection, c SubscriberConfig) (*Subscriber, error) {
 		c.Marshaler = DefaultMarshaler{}
 	}
 	s := &Subscriber{conn: conn, config: c, widest: widest, ahead: ahead, topics: make(map[string]string)}
+	if own := dropin.Of(&c); own != nil {
+		s.turnOf = own.Turn
+	}
 	s.closing, s.close = context.WithCancel(context.Background())
 	conn.subscribers.Add(1)
 	return s, nil
@@ -231,6 +239,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		sub.hintAtLimit(start)
 	}
 	sub.warnOfDelayedRetry(start)
+	sub.warnOfOrderRisks(start)
 	var ses *session
 	var needs *needs
 	err = s.conn.acrossConnections(start, func() (err error) {

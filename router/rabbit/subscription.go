@@ -18,7 +18,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
@@ -49,6 +51,7 @@ type subscription struct {
 	collects     atomic.Bool                     // its handler is the collector of dead letters, see collecting.go
 	renewer      renewer
 	dropin       *dropin.Settings // may be nil
+	turn         port.Turn        // nil unless the queue has key lanes
 
 	stopping context.Context    //nolint:containedctx // ends when the subscription stops
 	stop     context.CancelFunc //
@@ -66,6 +69,9 @@ type subscription struct {
 	careful  bool // see harmless
 	suspects int
 	alone    <-chan time.Time // ends the careful start; nil before the first suspicious delivery
+
+	firstPriority      *uint8 // see notePriority
+	warnedOfPriorities bool
 
 	keepsQueueAlive bool // its next session opens although the database is unavailable, see staySuspended
 
@@ -92,7 +98,7 @@ type item struct {
 
 func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *subscription {
 	own := dropin.Of(&s.config)
-	ordered := s.config.OrderBy != nil || s.config.Concurrency == 1 || own != nil && own.InOrder
+	ordered := s.config.OrderBy != nil || s.config.Concurrency == 1 || own != nil && own.InOrder || s.turnOf != nil
 	sub := &subscription{
 		owner: s, topic: topic, queue: queue, log: s.conn.config.Logger.With("queue", queue),
 		out: make(chan *message.Message), busy: make(chan struct{}, s.config.Concurrency), toIdle: make(chan *item),
@@ -100,6 +106,9 @@ func newSubscription(ctx context.Context, s *Subscriber, topic, queue string) *s
 		prefetch: s.config.Prefetch, ordered: ordered, careful: !ordered, idle: make(chan chan struct{}),
 		parking: parking{grown: make(chan struct{}, 1)}, dropin: own,
 		waits: backoff.New(s.conn.config.ReconnectMin, s.conn.config.ReconnectMax), pace: pace{widest: s.widest},
+	}
+	if s.turnOf != nil {
+		sub.turn = s.turnOf(wire.QueueName(s.conn.vhost, queue))
 	}
 	sub.consumer.Store(new(direct.ConsumerOf(s, topic)))
 	sub.stopping, sub.stop = context.WithCancel(s.closing)
@@ -217,10 +226,16 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	it := &item{subscription: s, session: ses, tag: d.DeliveryTag, spot: spot{consumer: s.parking.consumer, size: len(d.Body)}}
 	it.ctx.Set(delivered(ses.until, s.owner.conn.vhost, s.queue, d))
 	it.passage.Chain, it.ctx.Delivery.Passage = &s.chain, &it.passage
-	it.ctx.Delivery.Parker, it.ctx.Delivery.Worker = it, it
+	if !s.owner.stored { // the table takes copies during a broker alarm, and limits the concurrency itself
+		it.ctx.Delivery.Parker, it.ctx.Delivery.Worker = it, it
+	}
 	it.ctx.Delivery.Keeper = it
 	if letter.ReturnsFor(&it.ctx.Delivery).NearLimit() {
-		ses.sawNearLimit.Store(true)
+		it.ctx.Delivery.NeedsStoring = s.owner.stored || s.turn != nil
+		ses.sawNearLimit.Store(s.turn == nil)
+	}
+	if s.turn != nil {
+		s.notePriority(d.Priority)
 	}
 	restore(d, &it.ctx.Delivery)
 	err := protect(func() (err error) { it.msg, err = s.owner.config.Marshaler.Unmarshal(*d); return err })
@@ -278,7 +293,7 @@ func (s *subscription) settle(it *item, ack bool) {
 // returnsByClosing reports whether a session is about to close its channel with its consumer still on it. That consumer
 // would get a nacked delivery again.
 func (s *subscription) returnsByClosing(ses *session) bool {
-	return ses.suspended() || s.ordered && s.stopping.Err() != nil
+	return ses.suspended() || s.ordered && s.stopping.Err() != nil || s.turn != nil && s.dropin == nil
 }
 
 // reopen tries until there is a consumer again. It returns nil if the subscription stops.
@@ -291,6 +306,10 @@ func (s *subscription) reopen() *session {
 		}
 		s.alive.Note(err)
 		switch {
+		case s.owner.optional && errors.Is(err, ErrNoQueue):
+			s.log.Info("the dead letter queue was deleted, and dead letters wait only in the database")
+			s.alive.End(nil)
+			<-s.stopping.Done()
 		case err == nil:
 			s.owner.stats.reopened.Add(1)
 			s.log.Info("consuming again")
@@ -305,6 +324,9 @@ func (s *subscription) reopen() *session {
 func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 	if _, err := s.owner.conn.consume.get(s.stopping); err != nil { // this wait has no limit
 		return nil, err
+	}
+	if s.turn != nil {
+		s.awaitUnread()
 	}
 	if !s.keepsQueueAlive && s.mustSuspend(s.stopping) {
 		s.staySuspended(time.Time{})

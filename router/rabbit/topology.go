@@ -39,8 +39,8 @@ type Topology struct {
 	// DeliveryLimit of the queue. Negative means none, if the broker allows that. Classic
 	// queues have none. Defaults to 20.
 	DeliveryLimit int
-	// DeadLetterQueue names the dead letter queue of a queue. Empty means none. Defaults to
-	// the queue's name and ".dlq".
+	// DeadLetterQueue names the dead letter queue of a queue. Empty means none, which a
+	// service accepts only with StoredRetries. Defaults to the queue's name and ".dlq", and with StoredRetries to none.
 	DeadLetterQueue func(queue string) string
 	// RetrySteps are the delays that have a retry queue. An empty slice that is not nil means
 	// none. Defaults to DefaultRetrySteps: 5 s, 30 s, 2 min, 10 min and 1 h.
@@ -199,6 +199,9 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 		if err := checkName("queue", q.name); err != nil {
 			return err
 		}
+		if stored := l.owner.stored; stored != nil && q.name == name {
+			addStoredArguments(q.args, stored.hasLanes(name))
+		}
 	}
 	// The targets of dead letters come first.
 	for _, q := range slices.Backward(all) {
@@ -242,7 +245,11 @@ func (l *link) differs(ctx context.Context, q queue, server int, err error) {
 		return
 	}
 
-	if _, waits := q.args["x-message-ttl"]; !waits && l.isPlain(ctx, q.name, server) {
+	_, waits := q.args["x-message-ttl"]
+	if !waits && l.hasOwnForm(ctx, q, server) {
+		return
+	}
+	if !waits && l.isPlain(ctx, q.name, server) {
 		c.config.Logger.InfoContext(ctx, "the queue exists without arguments, and is used as it is: "+
 			"sekali inbox check --management URL shows whether a policy lets it lose messages", "queue", q.name)
 		return

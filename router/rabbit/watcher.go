@@ -124,7 +124,7 @@ func (w *watcher) leaveEarly(lost error) {
 
 	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", lost)
 	s.leftAt.Store(new(time.Now()))
-	if w.declared.mayBeQuorum() {
+	if w.declared.mayBeQuorum() && s.turn == nil { // a turn needs the database
 		w.session.needsReaderUntil = w.oldestSince.Add(letter.SuspendAfter)
 	}
 	if w.mustAwaitRuns() {
@@ -162,7 +162,7 @@ func (w *watcher) reasonToStay() string {
 
 	// The last consumer of a quorum queue would have to come back, see subscription.staySuspended. A queue with a single
 	// active consumer does not count those that wait, so there only leaving shows whether another instance takes over.
-	if !declared.isSharedQuorum() {
+	if !declared.isSharedQuorum() || s.turn != nil { // a standby with key lanes is no consumer
 		return ""
 	}
 	queue, err := s.owner.conn.consume.declared(w.session.until, s.queue)
@@ -211,4 +211,4 @@ func (w *watcher) declaration() (declared declaration, answered bool) {
 }
 
 // hasLanes reports whether the application keeps the order of each lane in its database, also through retries.
-func (s *subscription) hasLanes() bool { return s.dropin != nil && s.dropin.Lanes }
+func (s *subscription) hasLanes() bool { return s.turn != nil || s.dropin != nil && s.dropin.Lanes }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
@@ -165,7 +166,7 @@ func (s *Subscriber) configFor(topic string, call *hosted.Call) rabbit.Subscribe
 	singleActive, _ := s.config.Queue.Arguments[client.SingleActiveConsumerArg].(bool)
 	dropin.Set(&c, dropin.Settings{
 		InOrder: settings.Lanes || consume.Exclusive || singleActive, Exclusive: consume.Exclusive, Tag: consume.Consumer,
-		Lanes: settings.Lanes, Unreadable: settings.Unreadable, CancelAtStop: call == nil,
+		Lanes: settings.Lanes, Turn: settings.Turn, Unreadable: settings.Unreadable, CancelAtStop: call == nil,
 		Declare: func(ch *client.Channel, _ string) error {
 			return s.config.TopologyBuilder.BuildTopology(ch, names, s.config, s.logger)
 		},
@@ -176,6 +177,9 @@ func (s *Subscriber) configFor(topic string, call *hosted.Call) rabbit.Subscribe
 
 // limits returns how many unsettled messages the subscriber passes on, and how many the broker sends.
 func limits(settings hosted.Settings, prefetchCount int) (window, prefetch int) {
+	if settings.Turn != nil {
+		return port.LanePrefetch, port.LanePrefetch
+	}
 	window = max(1, settings.Concurrency)
 
 	prefetch = cmp.Or(prefetchCount, defaultPrefetch)

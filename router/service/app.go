@@ -71,7 +71,7 @@ type App struct {
 // (amqp), of ActiveMQ (stomp, see package activemq), or of a transport that the program imports, such as package
 // artemis or kafka. Open does not connect to it yet.
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
-	return open(ctx, db, chooseByURL(broker), c)
+	return open(ctx, db, chooseByURL(broker, c.StoredRetries), c)
 }
 
 // OpenOn is Open on any transport. Close the broker after the App. NoDeclare and RabbitMQ's settings in Config.Router

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
@@ -36,6 +37,8 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		SendLane:    c.SendLane,
 
 		ConcurrencyOf: c.concurrencyOf,
+		HasKeyLanes:   c.hasKeyLanes,
+		StoredRetries: c.StoredRetries,
 	})
 	if err != nil {
 		return err
@@ -54,6 +57,11 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		if a.broker, err = a.openQueues(ctx, a.broker); err != nil {
 			return err
 		}
+	}
+
+	if c.StoredRetries && tablequeue.Of(a.broker) == nil && !a.transport.NoHolds {
+		return errors.New("StoredRetries needs the URL of RabbitMQ in service.Open: remove it, or on another transport, " +
+			"pass the result of sqlqueue.Open to service.OpenOn")
 	}
 
 	a.builtRouter = sync.OnceValues(a.buildRouter)

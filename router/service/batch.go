@@ -44,7 +44,7 @@ func (q *queue) split(msgs []*message.Message) ([]batchPart, error) {
 	failures := inbox.Failures{}
 
 	for i, msg := range msgs {
-		h, err := q.handlerFor(viewOf(msg))
+		h, err := q.accept(msg)
 		if err != nil {
 			failures[i] = err
 			continue

@@ -32,13 +32,13 @@ type choice struct {
 }
 
 // chooseByURL chooses for [Open]. For a URL without a transport, the opener returns the error.
-func chooseByURL(url string) choice {
+func chooseByURL(url string, storedRetries bool) choice {
 	c := choice{databaseQueues: scheme.Traits(url).DatabaseQueues}
 	registered, err := scheme.Opener(url)
 
 	switch {
 	case url == InProcess:
-		c.open = openInProcess
+		c = choice{open: openInProcess, databaseQueues: storedRetries}
 	case url == Watermill:
 		c = choice{open: assembly.OpenWatermill, databaseQueues: true}
 	case err != nil:
@@ -47,6 +47,8 @@ func chooseByURL(url string) choice {
 		c.open = urlOpener(url, registered)
 	case scheme.IsSTOMP(url):
 		c.open = urlOpener(url, newActiveMQ)
+	case storedRetries:
+		c = choice{open: storedOpener(url), databaseQueues: true}
 	default:
 		c.open = rabbitOpener(url)
 	}
@@ -133,8 +135,10 @@ func openInProcess(s assembly.Service) (assembly.Transport, error) {
 		return nil
 	}
 
-	return assembly.Transport{
-		Broker: inprocess.NewRouted(standIn.Bindings, s.Logger), Owned: true,
-		Router: standIn.Router(), Prepare: prepare, RelayDelivers: true,
-	}, nil
+	local := inprocess.NewRouted(standIn.Bindings, s.Logger)
+	if s.StoredRetries {
+		local = withDatabaseQueues(local)
+	}
+
+	return assembly.Transport{Broker: local, Owned: true, Router: standIn.Router(), Prepare: prepare, RelayDelivers: true}, nil
 }

@@ -70,6 +70,11 @@ type Config struct {
 	// NoDeclare leaves queues, exchanges and topics to operators, with a URL of RabbitMQ, Artemis or Kafka.
 	// Defaults to false: missing ones are declared.
 	NoDeclare bool
+	// StoredRetries keeps the retries, redrives and dead letters of a service on RabbitMQ in its database, as they are on
+	// Kafka, Artemis and [Watermill]. A topic then needs one queue, and on another team's queue only the permission to
+	// read. Operators can find and run retries, and a handler can have Options.Lane. Set it in producers, too. Defaults to
+	// false: each topic also has a dead letter queue and five retry queues.
+	StoredRetries bool
 	// DB configures App.DB. Open sets its Strict, unless Lenient is set. Defaults to the zero value.
 	DB inbox.DBConfig
 	// Lenient lets App.DB run statements without a transaction in their context. If a handler drops its context, such a
@@ -97,6 +102,17 @@ func (c Config) concurrencyOf(consumer string) int {
 	}
 
 	return c.Router.Concurrency
+}
+
+// hasKeyLanes reports whether a consumer of Handlers has Options.Lane.
+func (c Config) hasKeyLanes(consumer string) bool {
+	for name, h := range c.Handlers {
+		if h.Lane != "" && cmp.Or(h.Consumer, name) == consumer {
+			return true
+		}
+	}
+
+	return false
 }
 
 func (c Config) check(db inbox.Database) error {

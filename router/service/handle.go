@@ -42,8 +42,13 @@ type Options struct {
 	// Order handles the messages of each group in the order of their numbers, see package order.
 	// Only Handle can have one. Defaults to none.
 	Order *order.Config
+	// Lane is a rule in the syntax of Key, such as "json:/order". The messages with one value run one at a time and in the
+	// order of their queue, also through retries, deploys and crashes, while other values run concurrently. One instance at
+	// a time then reads the queue. A message in which the rule finds nothing becomes a dead letter. It needs RabbitMQ, with
+	// Config.StoredRetries or package sekaliamqp, see docs/guides/ordering.md. Defaults to none.
+	Lane string
 	// HoldLanes makes the later messages of a key wait behind its dead letter, until a redrive succeeds or the letter is
-	// discarded. Other keys go on. It needs Kafka's keys, Artemis's groups or Config.Lane, see docs/guides/ordering.md.
+	// discarded. Other keys go on. It needs Lane, Kafka's keys, Artemis's groups or Config.Lane, see docs/guides/ordering.md.
 	// Defaults to false: later messages pass a dead letter.
 	HoldLanes bool
 	// MaxDelay is how long messages may wait in the queue before "sekali status" calls the consumer behind. A negative
@@ -246,6 +251,8 @@ func (a *App) checkRoute(r route, o Options, isNil bool) error {
 		return errors.New("a call cannot take Tombstones: use Handle, and publish a request from there")
 	case o.Order != nil && r.Single == nil:
 		return errors.New("batches and calls cannot have an Order: use Handle")
+	case o.Order != nil && o.Lane != "":
+		return errors.New("with Order, the messages' numbers keep their order already: remove Lane")
 	case o.Order != nil && o.HoldLanes:
 		return errors.New("with Order, later messages wait for a dead letter already: remove HoldLanes")
 	case o.Order != nil:

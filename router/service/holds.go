@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 func (r route) holdsLanes() bool { return r.queue.options.HoldLanes }
@@ -22,7 +23,7 @@ func (a *App) holdLanes(ctx context.Context) error {
 		if !r.holdsLanes() {
 			continue
 		}
-		if err := a.holdLanesOf(ctx, a.broker.Queue(r.Topic)); err != nil {
+		if err := a.holdLanesOf(ctx, r); err != nil {
 			return fmt.Errorf("handle %q: %w", r.Topic, err)
 		}
 	}
@@ -30,13 +31,20 @@ func (a *App) holdLanes(ctx context.Context) error {
 	return nil
 }
 
-func (a *App) holdLanesOf(ctx context.Context, queue string) error {
-	table := tablequeue.Of(a.broker)
+func (a *App) holdLanesOf(ctx context.Context, r route) error {
+	queue, table := a.broker.Queue(r.Topic), tablequeue.Of(a.broker)
+	_, knowsNoKeys := broker.As[port.TableUser](a.broker)
+	hasRule := r.queue.lane != nil
+
 	switch {
-	case a.hostsRouter() && (a.config.Lane == nil || isNoLane(a.config.Lane)):
-		return errors.New("HoldLanes needs the key of each message: set Config.Lane to a func that returns it")
+	case !hasRule && a.hostsRouter() && (a.config.Lane == nil || isNoLane(a.config.Lane)):
+		return errors.New("HoldLanes needs the key of each message: set Config.Lane to a func that returns it, " +
+			"or on sekaliamqp, set Options.Lane")
 	case a.transport.NoHolds:
 		return nil
+	case !hasRule && knowsNoKeys:
+		return errors.New("HoldLanes needs the key of each message: set Options.Lane and Config.StoredRetries; " +
+			"or number the messages, and set Options.Order, which also waits for a dead letter")
 	case table == nil || port.CapabilitiesOf(table).LaneMetadata == "":
 		return errors.New("HoldLanes needs Kafka's record keys or Artemis's message groups, and this transport has " +
 			"neither: number the messages, and set Options.Order, which also waits for a dead letter")

@@ -24,7 +24,8 @@ type queue struct {
 	topic      string
 	options    Options // of the first handler; the others agree
 	handlers   []*handler
-	tombstones *handler // nil if no handler takes them
+	tombstones *handler  // nil if no handler takes them
+	lane       inbox.Key // nil without Options.Lane
 	propagate  []string
 	fallback   func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
 
@@ -61,7 +62,7 @@ func (q *queue) add(h *handler, o Options) error {
 	}
 	if len(q.handlers) == 0 {
 		q.options, q.handlers = o, []*handler{h}
-		return nil
+		return q.parseLane()
 	}
 
 	first, shared := q.handlers[0], q.options
@@ -78,6 +79,8 @@ func (q *queue) add(h *handler, o Options) error {
 		return errors.New("its handlers share a queue: give them the same Selector, which selects all their types")
 	case o.MaxDelay != shared.MaxDelay:
 		return errors.New("its handlers share a queue: give them the same MaxDelay")
+	case o.Lane != shared.Lane:
+		return errors.New("its handlers share a queue: give them the same Lane, which can name several sources")
 	case o.HoldLanes != shared.HoldLanes:
 		return errors.New("its handlers share a queue: give them the same HoldLanes")
 	case !sameOrder || o.MaxAttempts != shared.MaxAttempts || o.Concurrency != shared.Concurrency ||
@@ -212,9 +215,19 @@ func (q *queue) noteIgnored(kind string) {
 	}
 }
 
+// accept returns the handler of a message that may run.
+func (q *queue) accept(msg *message.Message) (*handler, error) {
+	h, err := q.handlerFor(viewOf(msg))
+	if err == nil && q.lane != nil {
+		err = q.checkLane(msg)
+	}
+
+	return h, err
+}
+
 // handle runs the handler of one message. began is false if the message did not reach it.
 func (q *queue) handle(msg *message.Message) (began bool, err error) {
-	h, err := q.handlerFor(viewOf(msg))
+	h, err := q.accept(msg)
 	if err != nil {
 		return false, err
 	}
@@ -226,6 +239,7 @@ func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (b
 	if tx := txn.From(ctx); tx != nil { // a call has none
 		tx.AllowIdle()
 		tx.Handler = h.Type
+		tx.Ordered = tx.Ordered || q.lane != nil
 	}
 
 	if len(h.middleware) == 0 {

@@ -43,6 +43,9 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		return a.recordExit(l, a.relayOnly(work, l))
 	}
 
+	if err := a.setLanes(); err != nil {
+		return err
+	}
 	if err := a.holdLanes(ctx); err != nil {
 		return err
 	}
@@ -108,6 +111,7 @@ func (a *App) reportRisks(ctx context.Context) {
 func (a *App) startJobs(work *jobs.Runner) {
 	a.retain(work)
 	a.openLanes(work)
+	a.returnStoredRetries(work)
 	if !a.transport.NoRedrives {
 		work.Go(jobs.Redrives.Name, func(ctx context.Context) error {
 			a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...)

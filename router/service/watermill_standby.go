@@ -14,7 +14,7 @@ func (a *App) reportStandbyRetries(ctx context.Context) {
 
 	var consumers []string
 	for _, c := range a.hostedConsumers() {
-		if c.ReadsAlone() && a.config.concurrencyOf(c.Name) <= 1 {
+		if c.ReadsAlone() && !a.config.hasKeyLanes(c.Name) && a.config.concurrencyOf(c.Name) <= 1 {
 			consumers = append(consumers, c.Name)
 		}
 	}

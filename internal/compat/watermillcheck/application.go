@@ -34,6 +34,8 @@ type Handler struct {
 	Paused bool
 	// Concurrency is 0 unless the application has set it.
 	Concurrency int
+	// KeyLanes says that the consumer has service.Options.Lane, with which one instance at a time reads its queue.
+	KeyLanes bool
 }
 
 // CheckPubSubs refuses the subscribers and publishers that provably lose or double effects, and warns of doubtful ones.

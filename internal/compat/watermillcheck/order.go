@@ -32,8 +32,8 @@ func (a Application) checkOrder(r reporter, l layer, topic string) {
 		r.warn("if the subscription delivers in order, as with Google Pub/Sub's ordering keys, later messages now overtake " +
 			"the retry of a failed one: " + setLane)
 	case isAMQP && a.HasLane && !hasOneReader(at(subscriber, "config")):
-		r.warn("RabbitMQ spreads a lane's messages over all instances, which reorders them: read a new queue with " +
-			"x-single-active-consumer, or set Config.Lane to service.NoLane; " + newQueueStart)
+		r.warn("RabbitMQ spreads a lane's messages over all instances, which reorders them: set Options.Lane for a handler " +
+			"on sekaliamqp, read a new queue with x-single-active-consumer, or set Config.Lane to service.NoLane; " + newQueueStart)
 	}
 }
 

@@ -64,7 +64,9 @@ func (a Application) checkSubscriber(f *findings, h Handler) queue {
 		r := reporter{to: f, subject: fmt.Sprintf("handler %q", h.Name), unsure: l.optional}
 		kind := kindOf(l.value)
 		checkFields(r, l.value)
-		a.checkOrder(r, l, h.Topic)
+		if !h.KeyLanes {
+			a.checkOrder(r, l, h.Topic)
+		}
 		a.checkConcurrency(r, l.value, h)
 
 		switch kind {

@@ -96,7 +96,7 @@ func hasOpenLanes(ctx context.Context, s *system.System, f dlq.Filter) (bool, er
 
 	lanes := make(map[*dlq.Letter]string)
 	err := s.Letters.ReadMessages(ctx, sample, func(l *dlq.Letter, m inbox.Message) {
-		for _, name := range []string{wire.RecordKey, wire.JMSGroup, wire.HeaderLane} {
+		for _, name := range []string{wire.HeaderLane, wire.RecordKey, wire.JMSGroup} {
 			if value, ok := m.Header(name); ok {
 				lanes[l], _ = letter.Text(value)
 				return

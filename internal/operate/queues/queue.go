@@ -186,7 +186,7 @@ func (q Queue) MayHaveMore() bool {
 // may create it on first use.
 func (q Queue) Blind() bool {
 	notFound := q.Consumer != "" && q.Broker != nil && !q.Broker.Missing && q.Broker.NoDeadLetterQueue
-	return notFound && q.State != dlq.Retired && TraitsOf(q.Status).ExactQueues
+	return notFound && q.State != dlq.Retired && TraitsOf(q.Status).ExactQueues && !TraitsOf(q.Status).DatabaseQueues
 }
 
 // Problem returns a problem that concerns the queue, without a Text.

@@ -48,8 +48,10 @@ func (u Queue) evict(ctx context.Context, id int64, keep func(Row) error) (found
 		return false, err
 	}
 
-	msg, stored := outboxrow.Message(eventID, uuid, metadata, payload)
-	if err := keep(Row{ID: id, Message: msg, Key: stored.Get(outboxrow.RetryKey)}); err != nil {
+	row := Row{ID: id}
+	stored := row.setContent(eventID, uuid, metadata, payload)
+	row.Key = stored.Get(outboxrow.RetryKey)
+	if err := keep(row); err != nil {
 		return false, err
 	}
 

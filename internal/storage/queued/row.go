@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -15,6 +16,9 @@ import (
 // Row is one message of a queue.
 type Row struct {
 	Message *message.Message
+	// AMQP is nil unless the message came from RabbitMQ. It has what metadata cannot hold: the types of headers, and
+	// tables and arrays. Sekali's own headers are stored only in the metadata, where operators' commands change them.
+	AMQP *letter.Delivery
 	// Lane is the broker's group of the message, or "".
 	Lane string
 	// Key is the idempotency key of a retry, by which operators find it. It is only written.
@@ -70,6 +74,11 @@ func (r Row) content() []any {
 	if r.Key != "" {
 		metadata.Set(outboxrow.RetryKey, wire.StoredKey(r.Key))
 	}
+	metadata.Del(outboxrow.Typed) // any producer can write that header
+	if r.AMQP != nil {
+		typed, _ := outboxrow.Delivery(r.AMQP.WithOwnHeaders(nil)) // it can encode all types of AMQP
+		metadata.Set(outboxrow.Typed, typed)
+	}
 
 	payload := []byte(r.Message.Payload)
 	if payload == nil {
@@ -78,6 +87,16 @@ func (r Row) content() []any {
 	}
 
 	return []any{url.QueryEscape(r.Message.Metadata[eventID]), url.QueryEscape(r.Message.UUID), metadata.Encode(), payload}
+}
+
+// setContent reverses content, and returns all stored metadata.
+func (r *Row) setContent(eventID, uuid, metadata string, payload []byte) (stored url.Values) {
+	r.Message, stored = outboxrow.Message(eventID, uuid, metadata, payload)
+	if d := outboxrow.ReadDelivery(stored.Get(outboxrow.Typed), r.Message.Payload); d != nil {
+		r.AMQP = new(d.WithOwnHeaders(r.Message.Metadata))
+	}
+
+	return stored
 }
 
 // version3 returns the values of may_probe and owner_part.
@@ -102,6 +121,9 @@ func SizeOf(rows ...Row) (bytes int) {
 		bytes += overhead + len(r.Message.Payload)
 		for name, value := range r.Message.Metadata {
 			bytes += len(name) + len(value)
+		}
+		if r.AMQP != nil {
+			bytes += overhead
 		}
 	}
 

@@ -78,7 +78,7 @@ func readFronts(q *sqldb.Tx, from string, args ...any) (pages []Page) {
 		var due, now time.Time
 		scan(&p.ID, &lane, &holder, &eventID, &uuid, &metadata, &payload, sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now})
 
-		p.Message, _ = outboxrow.Message(eventID, uuid, metadata, payload)
+		p.setContent(eventID, uuid, metadata, payload)
 		p.Lane = outboxrow.Decode(lane)
 		p.place = place{due, p.ID}
 		p.Abandoned = holder != ""
@@ -135,7 +135,7 @@ func (u Queue) readNext(q *sqldb.Tx, front Row, limit, bytes int) (rows []Row) {
 
 		ended = ended || !ok || bytes <= 0
 		if !ended {
-			r.Message, _ = outboxrow.Message(eventID, uuid, metadata, payload)
+			r.setContent(eventID, uuid, metadata, payload)
 			rows = append(rows, r)
 			bytes -= SizeOf(r)
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -19,6 +20,8 @@ type Settings struct {
 
 	// Lanes says that messages must arrive in the order of their queue, even with a Concurrency above 1.
 	Lanes bool
+	// Turn is port.KeyLanes.Turn, or nil. With it, only one instance at a time may read the queue.
+	Turn func(source string) port.Turn
 	// Consumer shows when the handler's consumer is paused. It may be zero.
 	Consumer letter.Consumer
 	// Unreadable takes the deliveries that the application's marshaler cannot read. They bypass its decorators, and have

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -23,6 +24,8 @@ type local struct {
 	routes    Routes
 	logger    *slog.Logger
 	unhandled once.Set[string] // topics that the log has
+	usesTable bool
+	lanes     sync.Map // port.KeyLanes, by queue
 
 	mu     sync.Mutex
 	queues map[string]*localQueue
@@ -60,7 +63,30 @@ func (l *local) Ready() error                           { return nil }
 
 // Capabilities implements broker.Capable. Nothing waits here, so nothing is delivered late, and any name is a queue.
 func (l *local) Capabilities() broker.Capabilities {
-	return broker.Capabilities{Expiration: true, Replies: true}
+	can := broker.Capabilities{Expiration: true, Replies: true, DatabaseQueues: l.usesTable}
+	if l.usesTable {
+		can.LaneMetadata = wire.HeaderLane
+	}
+
+	return can
+}
+
+// WithDatabaseQueues implements port.TableUser.
+func (l *local) WithDatabaseQueues() broker.Broker {
+	l.usesTable = true
+	return l
+}
+
+// SetKeyLanes implements port.KeyLaner. A queue has one reader here, so it needs no turn.
+func (l *local) SetKeyLanes(queue string, lanes port.KeyLanes) { l.lanes.Store(queue, lanes) }
+
+func (l *local) laneOf(queue string, msg *message.Message) string {
+	found, _ := l.lanes.Load(queue)
+	if lanes, ok := found.(port.KeyLanes); ok {
+		return lanes.Of(msg)
+	}
+
+	return ""
 }
 
 func (l *local) Close() error {

@@ -67,7 +67,7 @@ func (s *localSubscriber) deliver(stopping context.Context, queue string, o offe
 	ctx, abandon := linger.Context(stopping, s.closeTimeout)
 	defer abandon()
 	msg.SetContext(ctx)
-	broker.SetDelivery(msg, broker.Delivery{Queue: queue, Route: o.route, Stopping: stopping})
+	broker.SetDelivery(msg, broker.Delivery{Queue: queue, Route: o.route, Lane: s.broker.laneOf(queue, msg), Stopping: stopping})
 
 	id := msg.UUID
 	select {

@@ -18,6 +18,8 @@ type Settings struct {
 	HasLane, Unordered bool
 	// Concurrency returns the concurrency that the application has set for a consumer, or 0.
 	Concurrency func(consumer string) int
+	// HasKeyLanes reports whether a consumer has service.Options.Lane.
+	HasKeyLanes func(consumer string) bool
 	// Paused has the consumers that an operator has paused.
 	Paused []string
 	// Operators get the warnings that mean a loss.
@@ -42,6 +44,7 @@ func (h *Host) Check(s Settings) error {
 	for i, handler := range app.Handlers {
 		app.Handlers[i].Paused = slices.Contains(s.Paused, handler.Consumer)
 		app.Handlers[i].Concurrency = s.Concurrency(handler.Consumer)
+		app.Handlers[i].KeyLanes = s.HasKeyLanes(handler.Consumer)
 	}
 
 	warnings, err := app.CheckPubSubs()

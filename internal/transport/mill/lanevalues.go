@@ -15,18 +15,18 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 )
 
-// withLane returns the message with the headers of its lane. A producer cannot choose them.
-func (b *Broker) withLane(received *message.Message) *message.Message {
-	if b.lane == nil && received.Metadata[wire.HeaderLane]+received.Metadata[wire.HeaderLaneValues] == "" {
+// withLane returns the message with the headers of its lane. A producer cannot choose them. laneOf may be nil.
+func (b *Broker) withLane(received *message.Message, laneOf func(*message.Message) string) *message.Message {
+	if laneOf == nil && received.Metadata[wire.HeaderLane]+received.Metadata[wire.HeaderLaneValues] == "" {
 		return received
 	}
 
 	msg := received.Copy()
 	recorder := &laneRecorder{Context: received.Context(), read: url.Values{}}
 	var lane string
-	if b.lane != nil {
+	if laneOf != nil {
 		msg.SetContext(recorder)
-		lane = pump.LaneOf(msg, b.lane, b.host.logger)
+		lane = pump.LaneOf(msg, laneOf, b.host.logger)
 	}
 	msg.SetContext(received.Context())
 

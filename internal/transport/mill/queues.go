@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -17,17 +19,22 @@ import (
 var (
 	_ broker.Counter      = (*Broker)(nil)
 	_ port.ConsumerSetter = (*Broker)(nil)
+	_ port.KeyLaner       = (*Broker)(nil)
 )
 
 // ownQueues has what the service and Sekali's own subscribers know of each other. Its maps are keyed by consumer.
 type ownQueues struct {
 	mu         sync.Mutex
 	consumers  map[string]letter.Consumer
+	keyLanes   map[string]port.KeyLanes
 	subscribed map[string][]*Handler // their field queues does not change any more
 }
 
 func newOwnQueues() *ownQueues {
-	return &ownQueues{consumers: make(map[string]letter.Consumer), subscribed: make(map[string][]*Handler)}
+	return &ownQueues{
+		consumers: make(map[string]letter.Consumer), keyLanes: make(map[string]port.KeyLanes),
+		subscribed: make(map[string][]*Handler),
+	}
 }
 
 // SetConsumer implements port.ConsumerSetter.
@@ -37,11 +44,27 @@ func (b *Broker) SetConsumer(name string, consumer letter.Consumer) {
 	b.own.consumers[name] = consumer
 }
 
-func (b *Broker) settingsOf(consumer string, c broker.SubscriberConfig) hosted.Settings {
+// SetKeyLanes implements port.KeyLaner. The consumer's handlers need Sekali's subscriber.
+func (b *Broker) SetKeyLanes(consumer string, lanes port.KeyLanes) {
+	b.own.mu.Lock()
+	defer b.own.mu.Unlock()
+	b.own.keyLanes[consumer] = lanes
+}
+
+// settingsOf also returns the func that names the lanes of a consumer, or nil.
+func (b *Broker) settingsOf(consumer string, c broker.SubscriberConfig) (hosted.Settings, func(*message.Message) string) {
 	b.own.mu.Lock()
 	defer b.own.mu.Unlock()
 
-	return hosted.Settings{SubscriberConfig: c, Lanes: b.lane != nil || c.OrderBy != nil, Consumer: b.own.consumers[consumer]}
+	settings := hosted.Settings{SubscriberConfig: c, Consumer: b.own.consumers[consumer]}
+	laneOf := b.lane
+	if keys, ok := b.own.keyLanes[consumer]; ok {
+		laneOf = keys.Of
+		settings.Turn = keys.Turn
+	}
+	settings.Lanes = laneOf != nil || c.OrderBy != nil
+
+	return settings, laneOf
 }
 
 func (o *ownQueues) add(consumer string, handlers []*Handler) {

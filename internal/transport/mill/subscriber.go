@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/intake"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Subscriber implements broker.Broker. The application's subscribers stay open until [Host.Stop], because several
@@ -26,8 +27,9 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 		}
 
 		handlers := b.host.Consumer(name).Handlers
+		settings, laneOf := b.settingsOf(name, c)
 		for _, h := range handlers {
-			if err := h.subscribe(starting, b.host.values, b.settingsOf(name, c)); err != nil {
+			if err := h.subscribe(starting, b.host.values, settings); err != nil {
 				return nil, fmt.Errorf("topic %q: %w", h.Topic, err)
 			}
 		}
@@ -37,7 +39,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 			var reading sync.WaitGroup
 			for _, h := range handlers {
 				itemOf := func(msg *message.Message) pump.Item {
-					item := b.item(name, h, msg)
+					item := b.item(name, h, b.withLane(msg, laneOf), msg)
 					if len(h.queues) > 0 { // a GoChannel can pass on the context of another delivery
 						item.Origin = hosted.DeliveryOf(msg.Context())
 					}
@@ -53,6 +55,9 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 
 	return pump.New(context.Background(), c, b.host.logger, source), nil
 }
+
+var errStockKeyLanes = driver.ConfigErrorf("subscribe", "Options.Lane needs the subscriber of package sekaliamqp: use "+
+	"sekaliamqp.NewSubscriber, or on another Pub/Sub, replace Options.Lane by Config.Lane")
 
 // subscribe returns when starting ends, even if the Pub/Sub does not. The subscription gets the values of a context.
 func (h *Handler) subscribe(starting, values context.Context, settings hosted.Settings) error {
@@ -83,16 +88,21 @@ func (h *Handler) subscribe(starting, values context.Context, settings hosted.Se
 		s.Cancel()
 		return err
 	}
+	queues := call.End()
+	if settings.Turn != nil && len(queues) == 0 {
+		go s.Drain(nil)
+		s.Cancel()
+		return errStockKeyLanes
+	}
 	h.subscription = s
-	h.queues = call.End()
+	h.queues = queues
 	stockIsLost := h.isLost
 	h.isLost = func() bool { return call.IsLost() || stockIsLost() }
 
 	return nil
 }
 
-func (b *Broker) item(consumer string, h *Handler, received *message.Message) pump.Item {
-	msg := b.withLane(received)
+func (b *Broker) item(consumer string, h *Handler, msg, received *message.Message) pump.Item {
 	d := broker.Delivery{Broker: Name, Queue: consumer, Route: h.Topic, Lane: msg.Metadata[wire.HeaderLane]}
 	from := &arrival{handler: h, values: context.WithoutCancel(received.Context())}
 

@@ -38,19 +38,28 @@ func SendsRetries(ctx context.Context, target middleware.Confirmed) bool {
 
 // Topics returns the target of a relay. With a registry, retries follow their consumer to a new queue.
 func Topics(b broker.Broker, registry *inbox.Inbox) middleware.Confirmed {
-	topics := b.ToTopics()
+	topics, set := b.ToTopics(), TraitsOf(b)
+	target := relayed{topics: topics, queues: b.ToQueues(), can: CapabilitiesOf(b), broker: b.Name(), registry: registry}
+	target.log = set.Log
+
+	if set.VirtualHosts && set.DatabaseQueues {
+		return storingRetries{target}
+	}
 	if own := hosted(b, topics, broker.Broker.ToTopics); own != nil {
 		return own
 	}
-
-	target := relayed{topics: topics, queues: b.ToQueues(), can: CapabilitiesOf(b), broker: b.Name(), registry: registry}
-	target.log = TraitsOf(b).Log
 	if name := b.Name(); name != "" {
 		return Named{Publisher: target, Name: name, Publishers: publishersOf(b)}
 	}
 
 	return target
 }
+
+// storingRetries sends events to RabbitMQ, and retries to the table. It keeps the optional interfaces of the events' publisher.
+type storingRetries struct{ relayed }
+
+// Unwrap implements middleware.Wrapper.
+func (s storingRetries) Unwrap() middleware.Confirmed { return s.topics }
 
 // Queues returns the publisher for retries, dead letters and redrives.
 func Queues(b broker.Broker) middleware.Confirmed { return SelectedQueues(b, "") }
@@ -71,7 +80,7 @@ func SelectedQueues(b broker.Broker, selector string) middleware.Confirmed {
 // Unnamed is stored in the place of an empty Name.
 const Unnamed = "(unnamed)"
 
-// queues publishes to those of another broker than RabbitMQ.
+// queues publishes to the queues of another broker than RabbitMQ, or to those in the table.
 type queues struct {
 	broker.Publisher
 
@@ -84,6 +93,10 @@ func (q queues) Selector() string { return q.selector }
 
 // Describe implements settle.Describer.
 func (q queues) Describe(queue string) (name string, deadLetterQueues []string) {
+	if q.Traits().VirtualHosts { // RabbitMQ is recorded without a name
+		return "", q.broker.DeadLetterQueues(queue)
+	}
+
 	return q.name(), q.broker.DeadLetterQueues(queue)
 }
 
@@ -97,8 +110,8 @@ type namedQueues struct{ queues }
 // VirtualHost implements middleware.VirtualHoster, as Named does.
 func (q namedQueues) VirtualHost() string { return q.broker.Name() }
 
-// BrokerOf returns the name of the broker of a Service, or of a publisher from Queues. It is "" for RabbitMQ and for
-// publishers of other origin.
+// BrokerOf returns the name of the broker of a Service, or of a publisher from Queues. It is "" for RabbitMQ's own
+// queues, and for publishers of other origin.
 func BrokerOf(p middleware.Confirmed) string {
 	switch p := p.(type) {
 	case Service:
@@ -124,7 +137,7 @@ func hosted(b broker.Broker, p broker.Publisher, get func(broker.Broker) broker.
 	switch {
 	case routesItself(p):
 		return p
-	case wraps && TraitsOf(b).VirtualHosts:
+	case wraps && TraitsOf(b).CopiesPassRabbitMQ():
 		return decorated{Publisher: p, inner: get(innermost(b))}
 	}
 

@@ -36,6 +36,8 @@ type Item struct {
 	// Origin is nil unless package rabbit has consumed the message for a Watermill application. Its Until then replaces
 	// Delivery.Stopping, so that the messages of a lost channel stop together, and none overtakes another.
 	Origin *letter.Delivery
+	// AMQP is nil unless the message came from package rabbit for a service's own handler. Key rules and copies read it.
+	AMQP *letter.Delivery
 	// AddValues derives the context of each delivery. It may be nil.
 	AddValues func(ctx context.Context) context.Context
 	// Done is called once. Unless the message was acked, the broker must deliver it again.
@@ -101,7 +103,7 @@ func (f *Feed) Push(it Item) {
 	if it.Origin != nil {
 		e.Delivery.Stopping = it.Origin.Until //nolint:fatcontext // replaced, not nested
 	}
-	if it.Delivery.Lane != "" {
+	if it.Delivery.Lane != "" && it.AMQP == nil { // package rabbit knows an earlier time
 		e.Delivery.Received = time.Now()
 	}
 	e.lanes = f.lanesOf(e)
@@ -134,6 +136,9 @@ func (e *entry) copyIn(ctx context.Context) *message.Message {
 	inbound.Attach(msg.Context(), e.Settlement, e, e.NoAckDeadline)
 	if e.Origin != nil {
 		inbound.AttachOrigin(msg.Context(), e.Origin)
+	}
+	if e.AMQP != nil {
+		letter.Attach(msg.Context(), *e.AMQP)
 	}
 
 	return msg

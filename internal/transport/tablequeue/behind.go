@@ -6,6 +6,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
@@ -14,6 +15,37 @@ import (
 
 // storeBytes limits the followers that are stored with a message.
 const storeBytes = 1 << 20
+
+// store moves a message of the broker to the table if it must not run now, and reports whether it has.
+func (u *queue) store(ctx context.Context, msg *message.Message, d broker.Delivery, limit int) (stored bool, err error) {
+	if u.laneOf(msg) != "" {
+		stored, err = u.storeBehind(ctx, msg, d, limit)
+	}
+	if !stored && err == nil && letter.ReturnsOf(msg.Context()).NeedsStoring {
+		err = u.storeInFront(ctx, msg)
+		stored = err == nil
+	}
+
+	return stored, err
+}
+
+// storeInFront saves a message from the delivery limit of its queue. A copy at the end of that queue would do so too, but
+// it needs the permission to write, and the later messages of its lane would pass it.
+func (u *queue) storeInFront(ctx context.Context, msg *message.Message) error {
+	row, err := u.rowOf(msg)
+	if err != nil {
+		return err
+	}
+	if row.Lane != "" {
+		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
+	}
+	defer u.signal()
+
+	lasting, cancel := linger.Context(ctx, lastWrite)
+	defer cancel()
+
+	return u.Put(lasting, 0, row)
+}
 
 // storeBehind stores a message of the broker if earlier messages of its lane are in the table. The same transaction takes
 // up to limit-1 later messages of the lane that the transport has fetched, so a busy lane does not hold up the others.
@@ -82,9 +114,17 @@ func (u *queue) rowOf(msg *message.Message) (queued.Row, error) {
 	}
 
 	d, _ := broker.DeliveryOf(msg.Context())
-	row := queued.Row{Message: msg.Copy(), Lane: d.Lane, Key: key}
-	row.Message.Metadata[wire.HeaderQueue] = d.Queue
-	row.Message.Metadata[wire.HeaderRoutingKey] = d.Route
+	row := queued.Row{Message: msg.Copy()}
+	route := row.Message.Metadata
+	if received, ok := letter.FromContext(msg.Context()); ok && u.typed {
+		route[wire.HeaderQueue], route[wire.HeaderExchange], route[wire.HeaderRoutingKey] = received.Origin()
+		row = typedRow(u.name, row.Message, received)
+	} else {
+		route[wire.HeaderQueue] = d.Queue
+		route[wire.HeaderRoutingKey] = d.Route
+	}
+	row.Lane = u.laneOf(msg)
+	row.Key = key
 
 	return row, nil
 }

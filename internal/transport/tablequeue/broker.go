@@ -34,6 +34,7 @@ type Broker struct {
 
 	positions *offsets.Link // nil unless the transport has partitions
 	risks     port.LaneWarner
+	wireForm  port.WireFormer // nil unless rows keep their AMQP delivery
 
 	triedLocks, locksLanes atomic.Bool // see StartLaneLocks
 
@@ -46,6 +47,7 @@ func New(transport broker.Broker, db *sqldb.DB, logger *slog.Logger) *Broker {
 	b := &Broker{Broker: transport, db: db, logger: logger, queues: make(map[string]*queue)}
 	b.lifetime, b.end = context.WithCancel(context.Background())
 	b.risks = port.LaneWarnerOf(transport)
+	b.wireForm, _ = broker.As[port.WireFormer](transport)
 	b.positions = offsets.LinkOf(transport)
 	if b.positions != nil {
 		b.positions.SetDB(db)
@@ -89,6 +91,7 @@ type Consumer struct {
 func (b *Broker) Prepare(ctx context.Context, name string, c Consumer) error {
 	u := b.queue(name)
 	u.consumer.Store(&c)
+	u.isRead.Store(true)
 	if b.positions != nil {
 		b.positions.Describe(name, offsets.Consumer{
 			FormerNames: c.FormerNames, Recovering: c.Recovering, CheckCommits: c.CheckCommits,
@@ -111,6 +114,9 @@ type queue struct {
 	name     string
 	consumer atomic.Pointer[Consumer] // a redrive may read it before Prepare
 	holding  atomic.Pointer[holding]  // nil unless its lanes wait for their dead letters
+	isRead   atomic.Bool              // by a consumer of this process
+	typed    bool                     // its rows keep their AMQP delivery
+	keyLanes atomic.Pointer[keyLanes] // nil unless a rule gives its messages their lanes
 	lanes    laneCache
 	paces    paces
 	live     atomic.Int64  // the transport's messages that run, or wait for their run
@@ -130,7 +136,7 @@ func (b *Broker) queue(name string) *queue {
 	u := b.queues[name]
 	if u == nil {
 		u = &queue{
-			Queue: queued.NewQueue(b.db, b.Name(), name), name: name,
+			Queue: queued.NewQueue(b.db, b.Name(), name), name: name, typed: b.wireForm != nil,
 			wake: make(chan struct{}, 1), probe: make(chan struct{}, 1),
 		}
 		u.consumer.Store(new(Consumer))

@@ -9,7 +9,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -46,7 +45,7 @@ func (b *Broker) HoldLanes(ctx context.Context, name, deadLetterQueue string, st
 // holderOf returns the queue whose lane must wait for a message that is published to another queue, or nil.
 func (b *Broker) holderOf(to string, msg *message.Message) *queue {
 	d, _ := broker.DeliveryOf(msg.Context())
-	if d.Lane == "" || msg.Metadata[wire.HeaderReason] == "" {
+	if d.Lane == "" || !isDead(msg) {
 		return nil
 	}
 
@@ -65,8 +64,15 @@ func (b *Broker) putAndHold(ctx context.Context, u *queue, dead *message.Message
 	lane := queued.Row{Message: dead, Lane: d.Lane}.LiveLane()
 	defer u.lanes.add(queued.LiveLaneID(lane)) // also after an error, because the commit may have succeeded
 
-	collected := dead.Copy()
+	row, err := b.copyFor(h.deadLetterQueue, dead)
+	if err != nil {
+		return err
+	}
+	collected := row.Message.Copy()
 	broker.SetDelivery(collected, broker.Delivery{Broker: b.Name(), Queue: h.deadLetterQueue})
+	if row.AMQP != nil {
+		letter.Attach(collected.Context(), *row.AMQP)
+	}
 
 	return b.put(ctx, u, 0, func() error {
 		id, err := h.store(ctx, collected)

@@ -6,6 +6,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -40,15 +41,15 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 	return m
 }
 
-// passLive stores a message of the transport behind the rows of its lane, or else passes it on.
+// passLive stores a message of the transport if it must wait in the table, or else passes it on.
 func (m *merger) passLive(msg *message.Message) {
-	for m.lanes != nil && m.lanes.laneOf(msg) != "" {
+	for m.lanes != nil && (m.lanes.laneOf(msg) != "" || letter.ReturnsOf(msg.Context()).NeedsStoring) {
 		d, _ := broker.DeliveryOf(msg.Context())
 		if risk := m.broker.risks.TakeLaneRisk(d.Queue); risk != "" {
 			m.broker.logger.Warn(risk, "queue", d.Queue)
 		}
 
-		stored, err := m.lanes.storeBehind(d.Stopping, msg, d, m.storeLimit)
+		stored, err := m.lanes.store(d.Stopping, msg, d, m.storeLimit)
 		if err == nil && stored {
 			msg.Ack()
 			return

@@ -56,6 +56,7 @@ func (p *pageRun) push(row queued.Row, s *inbound.Settlement, blocks bool) {
 
 	r.feed.Push(pump.Item{
 		Message: row.Message,
+		AMQP:    r.queue.deliveryOf(row, p.page.Abandoned),
 		Delivery: broker.Delivery{
 			Broker: r.broker.Name(), Queue: r.queue.name, Route: r.route, Lane: row.Lane,
 			Redelivered: p.page.Abandoned, Stopping: p.stopping,

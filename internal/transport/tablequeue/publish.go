@@ -36,6 +36,9 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 	}
 
 	s := sender{broker: p.broker, queue: p.broker.queue(name)}
+	if slices.ContainsFunc(msgs, s.queue.belongsInBroker) {
+		return p.broker.Broker.ToQueues().PublishEach(ctx, name, msgs...)
+	}
 	for some := range slices.Chunk(msgs, putRows) {
 		errs = append(errs, s.sendEach(ctx, some)...)
 	}
@@ -51,19 +54,27 @@ type sender struct {
 }
 
 func (s *sender) sendEach(ctx context.Context, msgs []*message.Message) []error {
-	rows := make([]queued.Row, len(msgs))
+	errs := make([]error, len(msgs))
+	var rows []queued.Row
+	var results []*error // of the rows
 	for i, msg := range msgs {
-		msg = s.withReplayLane(msg)
-		rows[i] = queued.Row{Message: msg, Lane: s.laneOf(ctx, msg)}
+		row, err := s.broker.copyFor(s.queue.name, msg)
+		if err != nil {
+			errs[i] = err
+			continue
+		}
+		row.Message = s.withLane(row.Message)
+		row.Lane = s.laneOf(ctx, row.Message)
+		rows = append(rows, row)
+		results = append(results, &errs[i])
 	}
 
-	errs := make([]error, len(rows))
 	for _, batch := range s.queue.Batches(ctx, rows) {
 		together := s.send(ctx, queued.Pick(rows, batch)...)
 		for _, i := range batch {
-			errs[i] = together
+			*results[i] = together
 			if broker.ResultOf(together) == broker.Refused && len(batch) > 1 { // only some rows may be at fault
-				errs[i] = s.send(ctx, rows[i])
+				*results[i] = s.send(ctx, rows[i])
 			}
 		}
 	}
@@ -88,15 +99,23 @@ func (s *sender) send(ctx context.Context, rows ...queued.Row) error {
 	return err
 }
 
-// withReplayLane gives a replay the lane that its subscriber would have given it. Its retries and its letter keep that.
-func (s *sender) withReplayLane(msg *message.Message) *message.Message {
+// withLane gives a replay, or the redrive of a letter that is older than its queue's rule, the lane that its subscriber
+// would have given it. Its retries and its letter keep that.
+func (s *sender) withLane(msg *message.Message) *message.Message {
 	name := s.broker.Capabilities().LaneMetadata
-	laner, computes := broker.As[port.ReplayLaner](s.broker.Broker)
-	if !computes || msg.Metadata[wire.HeaderReplay] == "" || msg.Metadata[name] != "" {
+	if msg.Metadata[name] != "" {
 		return msg
 	}
 
-	if lane := laner.ReplayLane(msg); lane != "" {
+	var lane string
+	laner, computes := broker.As[port.ReplayLaner](s.broker.Broker)
+	if keys := s.queue.keyLanes.Load(); keys != nil {
+		lane = keys.of(msg)
+	} else if computes && msg.Metadata[wire.HeaderReplay] != "" {
+		lane = laner.ReplayLane(msg)
+	}
+
+	if lane != "" {
 		msg = msg.CopyWithContext()
 		msg.Metadata.Set(name, lane)
 	}
@@ -107,8 +126,7 @@ func (s *sender) withReplayLane(msg *message.Message) *message.Message {
 // laneOf returns "" unless the message is the redrive or replay of a lane's message.
 func (s *sender) laneOf(ctx context.Context, msg *message.Message) string {
 	name := s.broker.Capabilities().LaneMetadata
-	dead := msg.Metadata[wire.HeaderReason] != ""
-	if name == "" || dead || s.queue.consumer.Load().Numbered {
+	if name == "" || isDead(msg) || s.queue.consumer.Load().Numbered {
 		return ""
 	}
 
@@ -159,8 +177,15 @@ func (*Broker) Delays(_ context.Context, _ string, wanted []time.Duration) ([]ti
 // Delay implements broker.Delayer. If msg has the Delivery of a lane, the lane's later messages wait behind the retry.
 func (b *Broker) Delay(ctx context.Context, name string, msg *message.Message, d time.Duration) error {
 	u := b.queue(name)
+	row, err := b.copyFor(name, msg)
+	if err != nil {
+		return err
+	}
+
 	resend := letter.ResendOf(ctx)
-	row := queued.Row{Message: msg, Lane: u.laneOf(msg), Key: resend.Key, MayProbe: resend.MayProbe}
+	row.Lane = u.laneOf(msg)
+	row.Key = resend.Key
+	row.MayProbe = resend.MayProbe
 	if row.Lane != "" {
 		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
 	}

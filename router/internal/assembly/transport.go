@@ -24,6 +24,10 @@ type Service struct {
 	Concurrency int
 	// ConcurrencyOf returns the concurrency that a Watermill application has set for a consumer, or 0.
 	ConcurrencyOf func(consumer string) int
+	// HasKeyLanes reports whether a Watermill application has set Options.Lane for a consumer.
+	HasKeyLanes func(consumer string) bool
+	// StoredRetries is service.Config.StoredRetries.
+	StoredRetries bool
 	// Router is service.Config.Router, with the service's outbox and ledger of calls.
 	Router router.Config
 	Inbox  *inbox.Inbox
@@ -76,7 +80,8 @@ type Transport struct {
 	RelayDelivers bool
 	// NoRedrives leaves the redrives that the CLI hands over unsent.
 	NoRedrives bool
-	// NoHolds accepts Options.HoldLanes, and ignores it. It is for a broker that stands in for one with lanes.
+	// NoHolds accepts StoredRetries, Options.Lane and HoldLanes without a table. It is for a broker that stands in for one
+	// with lanes.
 	NoHolds bool
 	// NoCrashCount turns off the search for messages that crash the process.
 	NoCrashCount bool

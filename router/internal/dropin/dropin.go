@@ -5,6 +5,8 @@ package dropin
 import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // Settings leave the topology and the format of messages to the application. A publisher then routes only by its
@@ -21,6 +23,8 @@ type Settings struct {
 	InOrder bool
 	// Lanes says that the application keeps the order of each lane in its database. It needs InOrder.
 	Lanes bool
+	// Turn is port.KeyLanes.Turn, or nil. It needs Lanes.
+	Turn func(source string) port.Turn
 	// Exclusive is the flag of basic.consume. It needs InOrder.
 	Exclusive bool
 	// CancelAtStop ends the contexts of messages as soon as their subscription stops. Their acks still count until

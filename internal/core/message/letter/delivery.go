@@ -32,6 +32,10 @@ type Delivery struct {
 	Headers map[string]any
 	// Body is the payload.
 	Body []byte
+	// Stored says that the message has waited in the table sekali_queued, and comes from there.
+	Stored bool
+	// NeedsStoring says that the message is near the delivery limit of its queue, and must move to that table.
+	NeedsStoring bool
 	// Until ends when nothing may wait with the message any longer, see UntilStopping. Nil
 	// means that it never ends. It has no values.
 	Until context.Context //nolint:containedctx // belongs to the delivery
@@ -188,6 +192,24 @@ func WithDelivery(ctx context.Context, d *Delivery) context.Context {
 	c := &Context{Context: ctx}
 	c.Set(*d)
 	return c
+}
+
+// Attach gives its delivery to the AMQP message that broker.SetDelivery has just put into ctx, before anyone else reads
+// it. The context then has what package rabbit would have put there, and the message's lane.
+func Attach(ctx context.Context, d Delivery) {
+	m, _ := ctx.Value(inbound.Key{}).(*inbound.Message)
+	common, _ := m.Delivery.(*broker.Delivery)
+
+	d.VirtualHost = common.Broker
+	d.Queue = common.Queue
+	d.Until = common.Stopping
+	_, exchange, routingKey := d.Origin()
+	common.Route = cmp.Or(routingKey, exchange)
+	common.Headers = d.Headers
+
+	m.AMQP = &d
+	m.UUID = ""
+	m.Metadata = nil
 }
 
 // FromContext returns the AMQP message that ctx belongs to. ok is false if the message did not come from package

@@ -20,6 +20,24 @@ func (d *Delivery) Texts() map[string]string {
 	return texts
 }
 
+// WithOwnHeaders returns a copy of d in which Sekali's headers are those of metadata.
+func (d *Delivery) WithOwnHeaders(metadata map[string]string) Delivery {
+	changed := *d
+	changed.Headers = make(map[string]any, len(d.Headers))
+	for name, value := range d.Headers {
+		if !wire.Ours(name) {
+			changed.Headers[name] = value
+		}
+	}
+	for name, text := range metadata {
+		if wire.Ours(name) {
+			changed.Headers[name] = text
+		}
+	}
+
+	return changed
+}
+
 // Outgoing returns the properties and headers with which d is published again.
 //
 // Headers keep their types. Those that belong to one delivery are removed, and

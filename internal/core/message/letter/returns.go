@@ -65,6 +65,8 @@ type Keeper interface {
 type Returns struct {
 	// Count is the number of returns that the queue has counted.
 	Count int64
+	// NeedsStoring is Delivery.NeedsStoring.
+	NeedsStoring bool
 
 	keeper Keeper
 }
@@ -83,7 +85,7 @@ func ReturnsOf(ctx context.Context) Returns {
 
 // ReturnsFor returns the Returns of a delivery.
 func ReturnsFor(d *Delivery) Returns {
-	r := Returns{keeper: d.Keeper}
+	r := Returns{keeper: d.Keeper, NeedsStoring: d.NeedsStoring}
 	if d.Redelivered { // otherwise a producer or an earlier queue has set the header
 		r.Count, _ = Int(d.Headers["x-delivery-count"])
 	}

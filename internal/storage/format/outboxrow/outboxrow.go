@@ -30,6 +30,9 @@ const (
 	Direct = wire.Prefix + "direct"
 	// Deferred marks a message that arrived during a recovery. If it came from RabbitMQ, the value has its delivery.
 	Deferred = wire.Prefix + "deferred"
+	// Typed has the AMQP delivery of a row of sekali_queued, encoded as in Deferred. Its ending makes every release mask
+	// it, because a header may have credentials.
+	Typed = wire.Prefix + "delivery-secret"
 	// WasWithheld marks a row that a relay has set aside with WithheldReason.
 	WasWithheld = wire.Prefix + "withheld"
 )
@@ -40,7 +43,7 @@ func Message(eventID, uuid, metadata string, payload []byte) (msg *message.Messa
 	msg = &message.Message{UUID: Decode(uuid), Metadata: make(message.Metadata, len(stored)+1), Payload: payload}
 	for name := range stored {
 		switch name {
-		case NilPayload, RetryKey, Service, Route, Drops, Direct, Deferred, WasWithheld, wire.MetadataKeep:
+		case NilPayload, RetryKey, Service, Route, Drops, Direct, Deferred, Typed, WasWithheld, wire.MetadataKeep:
 		default:
 			msg.Metadata.Set(name, stored.Get(name))
 		}

@@ -1,6 +1,7 @@
 package outboxrow
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"net/url"
@@ -22,16 +23,28 @@ func Address(msg *message.Message, stored url.Values) {
 	}
 
 	ctx := letter.Resend{Queue: queue, Direct: stored.Has(Direct)}.In(context.Background())
-	if raw, err := base64.RawURLEncoding.DecodeString(stored.Get(Deferred)); err == nil && len(raw) > 0 {
-		if held, err := letter.DecodeHeld(raw); err == nil && held.Delivery != nil {
-			held.Delivery.Body = msg.Payload
-			ctx = letter.WithDelivery(ctx, held.Delivery)
-		}
+	if d := ReadDelivery(cmp.Or(stored.Get(Deferred), stored.Get(Typed)), msg.Payload); d != nil {
+		ctx = letter.WithDelivery(ctx, d)
 	}
 	msg.SetContext(ctx)
 }
 
-// Delivery returns the value of Deferred for a delivery. Its body must become the payload of the row.
+// ReadDelivery reverses Delivery. It returns nil for an empty or damaged text.
+func ReadDelivery(text string, payload []byte) *letter.Delivery {
+	raw, err := base64.RawURLEncoding.DecodeString(text)
+	if err != nil || len(raw) == 0 {
+		return nil
+	}
+	held, err := letter.DecodeHeld(raw)
+	if err != nil || held.Delivery == nil {
+		return nil
+	}
+	held.Delivery.Body = payload
+
+	return held.Delivery
+}
+
+// Delivery returns the value of Deferred or Typed for a delivery. Its body must become the payload of the row.
 func Delivery(d letter.Delivery) (string, error) {
 	d.Body = nil
 	raw, err := letter.Held{Delivery: &d}.Encode()

@@ -11,8 +11,7 @@ import (
 // Set has the traits of one transport. The zero value describes a transport that only implements broker.Broker. The JSON
 // names are stored.
 type Set struct {
-	// VirtualHosts says that the broker's name is a virtual host, which an AMQP URL selects. Its publishers route retries
-	// themselves, and the operators' tools send its redrives without the service.
+	// VirtualHosts says that the broker's name is a virtual host, which an AMQP URL selects.
 	VirtualHosts bool `json:"virtual_hosts"`
 	// WireForm says that messages carry their AMQP properties, and that a copy keeps them with its UUID.
 	WireForm bool `json:"wire_form"`
@@ -43,6 +42,10 @@ type Declarer interface{ Traits() Set }
 
 // Traits implements Declarer.
 func (s Set) Traits() Set { return s }
+
+// CopiesPassRabbitMQ reports that retries, dead letters and redrives go through queues of RabbitMQ. Its publishers then
+// route retries themselves, and the operators' tools send redrives without the service.
+func (s Set) CopiesPassRabbitMQ() bool { return s.VirtualHosts && !s.DatabaseQueues }
 
 // Encode returns the stored form.
 func (s Set) Encode() string {

@@ -22,7 +22,7 @@ const JMSGroup = "JMSXGroupID"
 
 // LaneOf returns the record key, the message group or the application's lane in the headers of a dead letter, or "".
 func LaneOf(headers map[string]any) string {
-	for _, name := range [...]string{RecordKey, JMSGroup, HeaderLane} {
+	for _, name := range [...]string{HeaderLane, RecordKey, JMSGroup} {
 		if lane, ok := headers[name].(string); ok {
 			return lane
 		}

@@ -1,0 +1,55 @@
+package port
+
+import (
+	"context"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// LanePrefetch is the prefetch of each RabbitMQ queue with KeyLanes, whatever its consumer's settings are. A quorum queue
+// puts returned messages behind those that it has taken back before. So if a deploy lowered the prefetch, the next stop
+// would put the first messages behind later ones.
+const LanePrefetch = 128
+
+// KeyLanes are lanes that the broker knows nothing of, because a rule reads them from each message. Their order holds only
+// while one process reads the queue.
+type KeyLanes struct {
+	// Of returns the lane of a message, or "". It must not keep or change the message.
+	Of func(msg *message.Message) string
+	// Turn returns the lease on a queue of the broker. source names that queue.
+	Turn func(source string) Turn
+}
+
+// Turn is the lease that lets one process begin to read a queue.
+type Turn interface {
+	// Take makes the lease last for d from now, if it has ended. holder has only letters and digits.
+	Take(ctx context.Context, holder string, d time.Duration) (has bool, err error)
+	// Keep is Take for a holder that has had the lease. With a d of 0, it releases the lease.
+	Keep(ctx context.Context, holder string, d time.Duration) (has bool, err error)
+	// IsTaken reports whether any holder has the lease.
+	IsTaken(ctx context.Context) (bool, error)
+	// Report shows operators why the queue's lanes stand still or can lose their order. Nil ends that.
+	Report(problem error)
+}
+
+// KeyLaner is the optional interface of a transport that can keep the order of KeyLanes.
+type KeyLaner interface {
+	// SetKeyLanes is called before the queue is declared.
+	SetKeyLanes(queue string, lanes KeyLanes)
+}
+
+// TableUser is the optional interface of a transport that can do without queues for retries and dead letters.
+type TableUser interface {
+	// WithDatabaseQueues returns the transport with broker.Capabilities.DatabaseQueues. Call it before any other method,
+	// and use only the result afterwards.
+	WithDatabaseQueues() broker.Broker
+}
+
+// WireFormer is the optional interface of a transport with traits.Set.WireForm and DatabaseQueues.
+type WireFormer interface {
+	// InWireForm returns a message without an AMQP delivery, such as a replayed event, as the queue would deliver it.
+	InWireForm(queue string, msg *message.Message) (*message.Message, error)
+}

@@ -1,0 +1,89 @@
+package tablequeue
+
+import (
+	"errors"
+	"sync"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// keyLanes is what a queue needs whose lanes come from a key rule.
+type keyLanes struct {
+	rule     inbox.Key
+	problems sync.Map // errors by source, see port.Turn.Report
+}
+
+// SetKeyLanes lets a rule give the messages of a queue their lanes. The transport must be a port.KeyLaner. Call it before
+// the queue is declared.
+func (b *Broker) SetKeyLanes(name string, rule inbox.Key) error {
+	u := b.queue(name)
+	transport, ok := broker.As[port.KeyLaner](b.Broker)
+	if !ok {
+		return errors.ErrUnsupported
+	}
+	if !u.HasTurns() {
+		return advice.Errorf("it needs the table %s: set Migrate in service.Config, or run: %s",
+			queued.TurnsTable, advice.Migrate.With(queued.Component).Flags("--apply"))
+	}
+
+	lanes := &keyLanes{rule: rule}
+	u.keyLanes.Store(lanes)
+	transport.SetKeyLanes(name, port.KeyLanes{
+		Of:   lanes.ofArrival,
+		Turn: func(source string) port.Turn { return turn{u.Turn(source), lanes, source} },
+	})
+
+	return nil
+}
+
+// of returns "" if the rule finds nothing. The consumer makes such a message a dead letter.
+func (l *keyLanes) of(msg *message.Message) string {
+	found, _ := inbox.ReadKey(l.rule, letter.ViewOf(msg))
+	return found.Key
+}
+
+// ofArrival keeps a redrive that has come through the broker out of its live lane, which may be waiting for it.
+func (l *keyLanes) ofArrival(msg *message.Message) string {
+	lane := l.of(msg)
+	if lane != "" && msg.Metadata[wire.HeaderRedrive] != "" {
+		return queued.RedriveLane(lane)
+	}
+
+	return lane
+}
+
+// turn implements port.Turn.
+type turn struct {
+	queued.Turn
+
+	lanes  *keyLanes
+	source string
+}
+
+// Report implements port.Turn.
+func (t turn) Report(problem error) { t.lanes.problems.Store(t.source, problem) }
+
+// LaneProblem returns why the key lanes of a queue stand still or can lose their order, or nil. It must not make the
+// instance unready: in a rolling deploy, the cause can be the instance that this one replaces.
+func (b *Broker) LaneProblem(name string) error {
+	lanes := b.queue(name).keyLanes.Load()
+	if lanes == nil {
+		return nil
+	}
+
+	for _, value := range lanes.problems.Range {
+		if problem, ok := value.(error); ok {
+			return problem
+		}
+	}
+
+	return nil
+}

@@ -1,0 +1,54 @@
+package rabbit
+
+import (
+	"context"
+
+	amqp "github.com/rabbitmq/amqp091-go"
+)
+
+// warnOfOrderRisks names the arguments of a queue that undo what a service with its retries in the database has asked for.
+func (s *subscription) warnOfOrderRisks(ctx context.Context) {
+	oneLoop := s.owner.stored && s.owner.config.Concurrency == 1
+	if s.turn == nil && !oneLoop {
+		return
+	}
+	args := s.owner.conn.consume.readArguments(ctx, s.queue)
+	if args == nil {
+		return
+	}
+
+	singleActive, _ := args[amqp.SingleActiveConsumerArg].(bool)
+	if s.turn == nil {
+		if singleActive {
+			s.log.WarnContext(ctx, "the queue has a single active consumer, but every instance runs stored retries: "+
+				"if a retry must not run beside other messages, set Options.Lane")
+		}
+		return
+	}
+
+	if args["x-max-priority"] != nil {
+		s.log.WarnContext(ctx, "the queue has x-max-priority, so an urgent message overtakes the earlier ones of its lane: "+
+			"give all messages of a lane the same priority")
+	}
+	if (declaration{quorum: args}).hasLowLimit() {
+		s.log.WarnContext(ctx, "the queue has an x-delivery-limit below 10, and each stop or crash returns the prefetched "+
+			"messages, so the broker can take one out of its lane: use a queue with a higher limit")
+	}
+	if !singleActive && args["x-queue-type"] == "quorum" {
+		s.log.InfoContext(ctx, "the queue has no x-single-active-consumer, so its lanes keep their order through failures of "+
+			"instances, but not through the loss of a broker node")
+	}
+}
+
+// notePriority warns when a queue with key lanes delivers its second priority. From RabbitMQ 4 on, every quorum queue obeys
+// priorities, so the start cannot know this.
+func (s *subscription) notePriority(priority uint8) {
+	if s.firstPriority == nil {
+		s.firstPriority = new(priority)
+	}
+	if priority != *s.firstPriority && !s.warnedOfPriorities {
+		s.warnedOfPriorities = true
+		s.log.Warn("the messages have different priorities, so one can overtake the earlier messages of its lane: " +
+			"give all messages of a lane the same priority")
+	}
+}

@@ -1,0 +1,155 @@
+package rabbit
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// tableUser implements port.TableUser.
+type tableUser struct{ broker *Broker }
+
+// WithDatabaseQueues implements port.TableUser.
+func (u tableUser) WithDatabaseQueues() broker.Broker {
+	u.broker.stored = &storedBroker{Broker: u.broker}
+	return u.broker.stored
+}
+
+// storedBroker is RabbitMQ for a service with StoredRetries. It keeps the name of the virtual host, so the service keeps
+// its claims and its dead letters.
+type storedBroker struct {
+	*Broker
+
+	lanes     sync.Map // port.KeyLanes, by queue
+	consumers sync.Map // letter.Consumer, by topic
+	absent    sync.Map // the dead letter queues that the broker lacks or hides, as keys
+}
+
+var (
+	_ port.ConsumerSetter = (*storedBroker)(nil)
+	_ port.KeyLaner       = (*storedBroker)(nil)
+	_ port.WireFormer     = (*storedBroker)(nil)
+	_ traits.Declarer     = (*storedBroker)(nil)
+)
+
+// Capabilities implements broker.Capable.
+func (b *storedBroker) Capabilities() broker.Capabilities {
+	can := b.Broker.Capabilities()
+	can.DatabaseQueues = true
+	can.LaneMetadata = wire.HeaderLane
+
+	return can
+}
+
+// Traits implements traits.Declarer.
+func (b *storedBroker) Traits() traits.Set {
+	set := port.TraitsOf(b.Broker)
+	set.RetryQueues = false
+	set.DatabaseQueues = true
+
+	return set
+}
+
+// DeadLetterQueues names a queue in the table. If the broker has a queue of that name, it is collected, too.
+func (b *storedBroker) DeadLetterQueues(queue string) []string {
+	if own := b.Broker.DeadLetterQueues(queue); own[0] != "" {
+		return own
+	}
+
+	return []string{DeadLetterQueue(queue)}
+}
+
+// Count implements broker.Counter. It does not ask again for a missing dead letter queue, because the broker logs each
+// such request as an error.
+func (b *storedBroker) Count(ctx context.Context, queue string) (broker.Count, error) {
+	if _, absent := b.absent.Load(queue); absent {
+		return broker.Count{Missing: true}, nil
+	}
+
+	return b.Broker.Count(ctx, queue)
+}
+
+// SetConsumer implements port.ConsumerSetter.
+func (b *storedBroker) SetConsumer(topic string, consumer letter.Consumer) {
+	b.consumers.Store(topic, consumer)
+}
+
+// SetKeyLanes implements port.KeyLaner.
+func (b *storedBroker) SetKeyLanes(queue string, lanes port.KeyLanes) { b.lanes.Store(queue, lanes) }
+
+func (b *storedBroker) lanesOf(queue string) (lanes port.KeyLanes, has bool) {
+	found, _ := b.lanes.Load(queue)
+	lanes, has = found.(port.KeyLanes)
+
+	return lanes, has
+}
+
+func (b *storedBroker) hasLanes(queue string) bool {
+	_, has := b.lanesOf(queue)
+	return has
+}
+
+// InWireForm implements port.WireFormer.
+func (b *storedBroker) InWireForm(queue string, msg *message.Message) (*message.Message, error) {
+	out, err := b.publisher.ToQueues().marshalLetter(queue, true, msg)
+	if err != nil {
+		return nil, broker.Refused.Errorf("store a message for queue %q: %w", queue, err)
+	}
+
+	p := out.Publishing
+	d := amqp.Delivery{
+		RoutingKey: queue, Headers: p.Headers, Body: p.Body, ContentType: p.ContentType, ContentEncoding: p.ContentEncoding,
+		DeliveryMode: p.DeliveryMode, Priority: p.Priority, CorrelationId: p.CorrelationId, ReplyTo: p.ReplyTo,
+		MessageId: p.MessageId, Timestamp: p.Timestamp, Type: p.Type, AppId: p.AppId,
+	}
+	received := delivered(context.Background(), b.vhost, queue, &d)
+	restore(&d, &received)
+
+	formed, err := DefaultMarshaler{}.Unmarshal(d)
+	formed.SetContext(letter.WithDelivery(msg.Context(), &received))
+
+	return formed, err
+}
+
+// addStoredArguments completes the arguments of a work queue that may have no dead letter exchange.
+func addStoredArguments(args amqp.Table, hasLanes bool) {
+	args["x-overflow"] = "reject-publish" // otherwise a length limit, which a policy can add, drops the oldest messages
+	if hasLanes {
+		args[amqp.SingleActiveConsumerArg] = true // unlike a turn, it also holds when a node of the broker fails
+	}
+}
+
+// hasOwnForm reports whether Sekali has declared an existing queue for other values of StoredRetries or Lane. Those queues
+// lose nothing, so a service can change both without a warning.
+func (l *link) hasOwnForm(ctx context.Context, q queue, server int) bool {
+	kind, _ := q.args["x-queue-type"].(string)
+	bare := Topology{QueueType: kind, DeliveryLimit: -1, DeadLetterQueue: none}
+
+	var forms []amqp.Table
+	for _, hasLanes := range []bool{true, false} {
+		args := bare.queues(q.name, server)[0].args
+		addStoredArguments(args, hasLanes)
+		forms = append(forms, args)
+	}
+	if l.owner.stored != nil {
+		usual, _ := (&Topology{QueueType: kind}).withDefaults()
+		forms = append(forms, usual.queues(q.name, server)[0].args)
+	}
+
+	return slices.ContainsFunc(forms, func(args amqp.Table) bool { return l.redeclare(ctx, q.name, args) == nil })
+}
+
+// isAbsent reports whether the broker lacks a queue, or does not let this user read it.
+func isAbsent(err error) bool {
+	return errors.Is(err, ErrNoQueue) || isCode(err, amqp.AccessRefused)
+}

@@ -1,0 +1,153 @@
+package rabbit
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/internal/direct"
+)
+
+// sharedLookup is how long the messages of a session count as received together, and so share one query for the lanes that
+// have rows. A session gets all lanes of its queue from its beginning, so any earlier time would be right, too.
+const sharedLookup = time.Second
+
+// storedSubscriber is the subscriber of a storedBroker.
+//
+// A queue with key lanes is read through package pump, as Kafka's partitions are. That repeats a nacked message in this
+// process, whereas a basic.nack would let its lane pass it.
+type storedSubscriber struct {
+	broker  *storedBroker
+	config  broker.SubscriberConfig
+	plain   *Subscriber
+	inLanes *pump.Subscriber
+}
+
+var _ pump.Direct = (*storedSubscriber)(nil)
+
+// Subscriber implements broker.Broker.
+func (b *storedBroker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	plain, err := b.newSubscriber(c)
+	if err != nil {
+		return nil, err
+	}
+	plain.stored = !c.Queues
+	plain.optional = c.Queues && !b.declaresLetterQueues()
+
+	s := &storedSubscriber{broker: b, config: c, plain: plain}
+	s.inLanes = pump.New(context.Background(), c, b.config.Logger, s.readLanes)
+
+	return s, nil
+}
+
+func (b *storedBroker) declaresLetterQueues() bool {
+	t := b.publisher.config.Topology
+	return t != nil && t.DeadLetterQueue("any") != ""
+}
+
+// SetHandler implements pump.Direct.
+func (s *storedSubscriber) SetHandler(topic string, h pump.Handler) {
+	direct.Set(s.plain, topic, h)
+	s.inLanes.SetHandler(topic, h)
+}
+
+// Abandoned implements pump.Direct.
+func (s *storedSubscriber) Abandoned() int64 {
+	return s.plain.Stats().Abandoned + s.inLanes.Abandoned()
+}
+
+// Subscribe implements message.Subscriber.
+func (s *storedSubscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
+	if s.config.Queues {
+		return s.subscribeToLetters(ctx, topic)
+	}
+	if s.broker.hasLanes(s.broker.Queue(topic)) {
+		return s.inLanes.Subscribe(ctx, topic)
+	}
+
+	s.showPauses(s.plain, topic)
+	return s.plain.Subscribe(ctx, topic)
+}
+
+// subscribeToLetters returns errors.ErrUnsupported if only the table has the queue.
+func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string) (<-chan *message.Message, error) {
+	msgs, err := s.plain.Subscribe(ctx, queue)
+	if s.plain.optional && isAbsent(err) {
+		s.broker.absent.Store(queue, nil)
+		return nil, fmt.Errorf("%w: %w", errors.ErrUnsupported, err)
+	}
+
+	return msgs, err
+}
+
+func (s *storedSubscriber) showPauses(sub *Subscriber, topic string) {
+	found, _ := s.broker.consumers.Load(topic)
+	consumer, _ := found.(letter.Consumer)
+	direct.SetConsumer(sub, topic, consumer)
+}
+
+// readLanes is the pump.Source of the queues with key lanes. The feed gets the whole prefetch, so that it can see past
+// the messages of a busy lane.
+func (s *storedSubscriber) readLanes(_ context.Context, topic string, feed *pump.Feed) (run func(), err error) {
+	lanes, _ := s.broker.lanesOf(s.broker.Queue(topic))
+	reader, err := s.broker.newSubscriber(broker.SubscriberConfig{
+		Concurrency: port.LanePrefetch, Prefetch: port.LanePrefetch,
+		StartTimeout: s.config.StartTimeout, CloseTimeout: s.config.CloseTimeout,
+	})
+	if err != nil {
+		return nil, err
+	}
+	reader.stored = true
+	reader.turnOf = lanes.Turn
+	s.showPauses(reader, topic)
+
+	msgs, err := reader.Subscribe(feed.Stopping, topic)
+	if err != nil {
+		return nil, errors.Join(err, reader.Close())
+	}
+
+	return func() {
+		pushAll(msgs, lanes, feed)
+		_ = reader.Close() // it never fails
+	}, nil
+}
+
+// pushAll returns when msgs is closed, which it is after all its messages are settled.
+func pushAll(msgs <-chan *message.Message, lanes port.KeyLanes, feed *pump.Feed) {
+	var previous broker.Delivery
+	for msg := range msgs {
+		d, _ := broker.DeliveryOf(msg.Context())
+		d.Lane = lanes.Of(msg)
+		d.Received = previous.Received
+		if d.Stopping != previous.Stopping || time.Since(d.Received) > sharedLookup {
+			d.Received = time.Now()
+		}
+		previous = d
+
+		received, _ := letter.FromContext(msg.Context())
+		feed.Push(pump.Item{Message: msg, Delivery: d, AMQP: received, Done: func(acked bool) {
+			if acked {
+				msg.Ack()
+			} else {
+				msg.Nack() // its session has ended, and closing the channel returns it to its place
+			}
+		}})
+	}
+}
+
+// Close implements message.Subscriber.
+func (s *storedSubscriber) Close() error {
+	var closing sync.WaitGroup
+	closing.Go(func() { _ = s.plain.Close() }) // it never fails
+	defer closing.Wait()
+
+	return s.inLanes.Close()
+}

@@ -1,0 +1,87 @@
+package service
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+func (q *queue) parseLane() (err error) {
+	if q.options.Lane == "" {
+		return nil
+	}
+	if q.lane, err = inbox.ParseKey(q.options.Lane); err != nil {
+		return fmt.Errorf("Lane: %w", err)
+	}
+
+	return nil
+}
+
+// checkLane refuses a message in which the rule finds nothing. Without a lane, it could overtake the messages of its key.
+func (q *queue) checkLane(msg *message.Message) error {
+	d, _ := broker.DeliveryOf(msg.Context())
+	if d.Lane != "" || msg.Metadata[wire.HeaderUnreadable] != "" {
+		return nil
+	}
+
+	if _, err := inbox.ReadKey(q.lane, viewOf(msg)); err != nil {
+		return unfit(fmt.Errorf("the message has no lane, because Options.Lane %q finds no value in it: correct the producer, "+
+			`or add a source to the rule, such as ", message-id" for messages that need no order`, q.options.Lane))
+	}
+
+	return nil
+}
+
+// setLanes applies Options.Lane.
+func (a *App) setLanes() error {
+	for _, r := range a.routes {
+		if r.queue.lane == nil {
+			continue
+		}
+		if err := a.setLanesOf(r); err != nil {
+			return fmt.Errorf("handle %q: Lane: %w", r.Topic, err)
+		}
+	}
+
+	return nil
+}
+
+func (a *App) setLanesOf(r route) error {
+	if a.transport.NoHolds && (a.config.StoredRetries || a.hostsRouter()) {
+		return nil
+	}
+
+	err := errors.ErrUnsupported
+	if table := tablequeue.Of(a.broker); table != nil {
+		err = table.SetKeyLanes(a.broker.Queue(r.Topic), r.queue.lane)
+	}
+	if errors.Is(err, errors.ErrUnsupported) {
+		return errors.New(a.laneAlternative())
+	}
+
+	return err
+}
+
+// laneAlternative says what keeps the order of a key on a transport without key lanes.
+func (a *App) laneAlternative() string {
+	set := port.TraitsOf(a.broker)
+	switch {
+	case set.Log:
+		return "on Kafka, the record key is the lane: remove Lane, and set Topic.RecordKey in the producer"
+	case set.Addresses:
+		return "on Artemis, the message group is the lane: remove Lane, and set Topic.Group in the producer"
+	case a.transport.RouterURL != "", a.transport.RelayDelivers, a.transport.NoHolds:
+		return "later messages can wait behind a retry only in the database: set Config.StoredRetries"
+	case set.VirtualHosts:
+		return "it needs a broker of its own: pass the URL of RabbitMQ to service.Open, and set Config.StoredRetries"
+	}
+
+	return "this transport cannot give a queue to one instance at a time: remove Lane, number the messages, and set Options.Order"
+}
