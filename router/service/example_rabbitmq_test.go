@@ -17,7 +17,7 @@ func ExampleOpen_rabbitMQ() {
 	db := pginbox.Database(pool, pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{
-		Name: "stock", Concurrency: 1, Migrate: true, PubSub: true,
+		Name: "stock", Concurrency: 1, StoredRetries: true, Migrate: true, PubSub: true,
 	})
 	if err != nil {
 		log.Fatal(err)

@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// On RabbitMQ, each backoff delay has a retry queue, so fewer delays need fewer queues.
+// On RabbitMQ without StoredRetries, each backoff delay has a retry queue, so fewer delays need fewer queues.
 func ExampleConfig_fewerQueues() {
 	config := service.Config{Name: "stock", Concurrency: 1}
 	config.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{10 * time.Second, 10 * time.Minute}}
@@ -19,4 +19,13 @@ func ExampleConfig_fewerQueues() {
 	// Output:
 	// orders.retry.10s
 	// orders.retry.10m
+}
+
+// With StoredRetries, a dead letter queue is needed only for the messages that RabbitMQ itself gives up, such as expired ones.
+func ExampleConfig_deadLetterQueue() {
+	config := service.Config{Name: "stock", Concurrency: 1, StoredRetries: true}
+	config.Router.Topology = &rabbit.Topology{DeadLetterQueue: rabbit.DeadLetterQueue}
+
+	fmt.Println(config.Router.Topology.DeadLetterQueue("orders"))
+	// Output: orders.dlq
 }
