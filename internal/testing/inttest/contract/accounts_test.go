@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -65,8 +64,14 @@ func (p *program) optionsOf(r route) (o service.Options) {
 	if r.numbered {
 		o.Order = &order.Config{}
 	}
-	if p.HoldLanes { // the program of -against must compile without the field
-		reflect.ValueOf(&o).Elem().FieldByName("HoldLanes").SetBool(true)
+	if r.topic != p.Prefix+jobs.Name { // the events need no order
+		return o
+	}
+	if p.laneRule != "" {
+		setField(&o, "Lane", p.laneRule)
+	}
+	if p.HoldLanes {
+		setField(&o, "HoldLanes", true)
 	}
 
 	return o

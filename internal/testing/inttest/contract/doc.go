@@ -13,7 +13,8 @@
 // decorated-* put each of our transports behind a user's wrapper, and check that no message bypasses it. The paths
 // mill-* are a Watermill application on each stock Pub/Sub, and mill-mariadb has its books in MariaDB. The paths *quorum
 // run on quorum queues that a team has declared without further arguments. The paths *mysql need MySQL in place of
-// MariaDB: "make test-mysql" runs them.
+// MariaDB: "make test-mysql" runs them. The paths stored* have Config.StoredRetries and Options.Lane. On stored-classic and
+// stored-quorum, the service and the CLI may only read the jobs' queue, and no other queue exists but that of the events.
 //
 // The scenarios progress/silent-* cut one of two instances off without a reset. They need the tag long, and run in real time
 // on the paths that have inSilence. They mostly wait, so run them all at once:
@@ -43,6 +44,11 @@
 // an outage of the broker and a redrive, also with Java producers and a Kafka cluster.
 //
 //	go test -tags long -v -timeout 1h ./contract -run 'Storm/nats'
+//
+// The storm of lanes sends 2,000 unnumbered jobs of 20 accounts through deploys, kills, frozen instances, outages of the
+// database and a stalled queue. It starts a private RabbitMQ. To use the one of SEKALI_RABBITMQ_URL instead, name its rabbitmqctl:
+//
+//	go test -tags long -v -timeout 1h ./contract -run 'Lanes.*Storm' -rabbitmqctl 'docker exec rabbit rabbitmqctl'
 //
 // # Drawn combinations
 //

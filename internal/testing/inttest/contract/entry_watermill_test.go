@@ -30,7 +30,8 @@ func onStock(name string) func(*testing.T, site) *server {
 		t.Cleanup(func() { producer.Close() })
 
 		return &server{
-			address: address, lanes: s.lane != nil, laneHeader: accountHeader, stalls: true, uncountable: true, sampled: s.counts,
+			address: address, lanes: s.lane != nil || s.laneRule, laneHeader: accountHeader,
+			stalls: true, uncountable: true, sampled: s.counts,
 			connect: func(_, _ string) (broker.Broker, error) { return handlerNames{}, nil },
 			foreign: func(t *testing.T, topic string, msgs []*message.Message) {
 				testkit.Must(t, producer.Publish(topic, msgs...))
@@ -52,7 +53,7 @@ func watermillOn(name string) entry {
 		c := p.serviceConfig()
 		c.Router.Topology = nil
 		c.Lane = s.lane
-		if booking := p.routes()[0]; p.Numbered || p.HoldLanes {
+		if booking := p.routes()[0]; p.Numbered || p.HoldLanes || p.laneRule != "" {
 			c.Handlers = map[string]service.HandlerConfig{booking.topic: {Options: p.optionsOf(booking)}}
 		}
 

@@ -59,7 +59,21 @@ type gap struct {
 	reason    string
 }
 
+const storedEntry = "`service.Open` with `StoredRetries` and `Options.Lane`"
+
 var paths = []path{
+	{
+		name: "stored", broker: "RabbitMQ", entry: storedEntry,
+		server: onStoredQueues, enter: withLaneRule(storedOnOwnQueues), check: checkTwoQueues, inSilence: takeover,
+	},
+	{
+		name: "stored-classic", broker: "RabbitMQ, another team's classic queue", entry: storedEntry, tier: fullTier,
+		server: onTheirQueues(nil), enter: withLaneRule(storedOnTheirQueues),
+	},
+	{
+		name: "stored-quorum", broker: "RabbitMQ, another team's quorum queue", entry: storedEntry, tier: fullTier,
+		server: onTheirQueues(plainQuorum), enter: withLaneRule(storedOnTheirQueues),
+	},
 	{
 		name: "rabbitmq", broker: "RabbitMQ", entry: "`service.Open`",
 		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes}, inSilence: takeover,
@@ -123,6 +137,10 @@ var paths = []path{
 	{
 		name: "mill-pair-lanes", broker: "`sekaliamqp`, single active consumer", entry: "`app.NewRouter`", tier: longTier,
 		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), gaps: []gap{needsLane, sampledDepths}, inSilence: takeover,
+	},
+	{
+		name: "mill-pair-rule", broker: "`sekaliamqp`, your own quorum queues", entry: "`app.NewRouter` with `Options.Lane`",
+		server: onStock("pair-rule"), enter: withLaneRule(watermillOn("pair-rule")), gaps: []gap{sampledDepths}, tier: fullTier,
 	},
 	{
 		name: "mill-amqp", broker: "watermill-amqp", entry: "`app.NewRouter`", tier: longTier,
@@ -216,8 +234,8 @@ var (
 	}
 )
 
-// mainPaths are the two uses that most users have. CI runs all their scenarios, and the sweep runs on them.
-var mainPaths = []path{pathNamed("rabbitmq"), pathNamed("mill-pair-lanes")}
+// mainPaths are the uses that most users have. CI runs all their scenarios, and the sweep runs on them.
+var mainPaths = []path{pathNamed("stored"), pathNamed("rabbitmq"), pathNamed("mill-pair-lanes")}
 
 func pathNamed(name string) path {
 	return paths[slices.IndexFunc(paths, func(p path) bool { return p.name == name })]

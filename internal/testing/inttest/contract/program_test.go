@@ -62,6 +62,8 @@ type settings struct {
 
 	// WithoutClaims gives each delivery a new key, so that no claim stops a copy.
 	WithoutClaims bool `json:"without_claims"`
+	// WithoutLane leaves Options.Lane out on a path that has it.
+	WithoutLane bool `json:"without_lane"`
 }
 
 func TestMain(m *testing.M) {
@@ -78,6 +80,8 @@ type program struct {
 	pool    *sql.DB
 	app     *service.App // nil on the paths without package service
 	closers []io.Closer
+
+	laneRule string // the jobs' Options.Lane, see withLaneRule
 
 	mu     sync.Mutex
 	trap   point

@@ -37,7 +37,8 @@ func (p *program) hasTypes(r route) bool {
 
 // handleTypes adds a handler for each type of job that the release knows.
 func (p *program) handleTypes(r route) {
-	options := service.Options{IgnoreOtherTypes: p.IgnoreOtherTypes}
+	options := p.optionsOf(r)
+	options.IgnoreOtherTypes = p.IgnoreOtherTypes
 	typed := func(name string) service.Topic[job] {
 		return service.Topic[job]{Name: r.topic, Type: name, TypeFrom: "header:" + typeHeader}
 	}

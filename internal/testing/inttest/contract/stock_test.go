@@ -23,6 +23,8 @@ type stock struct {
 	subscriber func(address, topic string) (message.Subscriber, error)
 	// lane is nil if two instances can have messages of one account at the same time.
 	lane func(*message.Message) string
+	// laneRule says that the path gives the jobs Options.Lane instead.
+	laneRule bool
 	// counts says that the subscriber reports its backlog.
 	counts bool
 }
@@ -33,6 +35,7 @@ var stocks = map[string]stock{
 	"amqp-quorum": amqpStock(quorumConfig),
 	"pair":        ownPair(quorumConfig, nil),
 	"pair-lanes":  ownPair(singleActiveConfig, func(msg *message.Message) string { return msg.Metadata[accountHeader] }),
+	"pair-rule":   pairForLaneRule(),
 }
 
 const accountHeader = "account"
@@ -73,6 +76,14 @@ func ownPair(config func(address string) wmamqp.Config, lane func(*message.Messa
 			return sekaliamqp.NewSubscriber(config(address), stockLogger)
 		},
 	}
+}
+
+// pairForLaneRule has no single active consumer, so only Sekali keeps a second instance from reading the jobs.
+func pairForLaneRule() stock {
+	s := ownPair(quorumConfig, nil)
+	s.laneRule = true
+
+	return s
 }
 
 func amqpStock(config func(address string) wmamqp.Config) stock {

@@ -16,7 +16,7 @@ import (
 func TestKafkaStormLosesARecordIfACommitPassesIt(t *testing.T) {
 	testkit.Heavy(t)
 	s := newKafkaStorm(t, startKafka(t))
-	s.program = buildMutant(t, "router/kafka/window.go", "at.next = min(at.next, offset)", "_ = offset")
+	s.program = buildMutant(t, "router/kafka/window.go", mutation{"at.next = min(at.next, offset)", "_ = offset"})
 	s.startAll()
 
 	s.killInSlowJob()
@@ -40,13 +40,54 @@ func TestKafkaStormReordersKeysWithoutLanes(t *testing.T) {
 	}
 }
 
-// buildMutant returns the binary of these tests with one change to a file, which is given from the checkout's root.
-func buildMutant(t *testing.T, file, right, wrong string) string {
+// The controls for the storm of lanes: without the option, or without one of the two conditions for reading a queue, a
+// single round reorders an account.
+func TestTheStormOfLanesSeesAMissingProtection(t *testing.T) {
+	const turn = "router/rabbit/turn.go"
+	t.Parallel()
+	broker := startControlledBroker(t)
+
+	control := func(name string, weaken func(*laneStorm), fault func(*laneStorm, *instance, func())) {
+		t.Run(name, func(t *testing.T) {
+			testkit.Heavy(t)
+			s := newLaneStorm(t, broker, theirQuorumQueue)
+			weaken(s)
+			s.start()
+			s.start()
+
+			s.round(name, func(reader *instance, sendLater func()) { fault(s, reader, sendLater) })
+			if s.misordered() == 0 {
+				t.Error("the storm proves nothing: no account is out of order")
+			}
+		})
+	}
+
+	control("no lane", func(s *laneStorm) { s.settings.WithoutLane = true }, (*laneStorm).deploy)
+	control("no count", func(s *laneStorm) {
+		s.program = buildMutant(s.t, turn,
+			mutation{"q.Consumers > 0 || mayBeFalse", "mayBeFalse"}, mutation{"q.Consumers == 0", "q.Consumers >= 0"})
+	}, (*laneStorm).freezeBeyondLease)
+	control("no lease", func(s *laneStorm) { // a slow count is the other sign of a stalled leader
+		s.program = buildMutant(s.t, turn,
+			mutation{"err == nil && !has", "false && !has"}, mutation{"|| mayBeFalse", "|| false && mayBeFalse"})
+	}, (*laneStorm).stall)
+}
+
+// mutation replaces a piece of source code.
+type mutation struct{ right, wrong string }
+
+// buildMutant returns the binary of these tests with changes to one file, which is given from the checkout's root.
+func buildMutant(t *testing.T, file string, mutations ...mutation) string {
 	original := filepath.Join("../../../..", file)
 	source, err := os.ReadFile(original)
 	testkit.Must(t, err)
-	if n := strings.Count(string(source), right); n != 1 {
-		t.Fatalf("%s has %q %d times: adapt the mutant", file, right, n)
+
+	changed := string(source)
+	for _, m := range mutations {
+		if n := strings.Count(changed, m.right); n != 1 {
+			t.Fatalf("%s has %q %d times: adapt the mutant", file, m.right, n)
+		}
+		changed = strings.Replace(changed, m.right, m.wrong, 1)
 	}
 
 	program := filepath.Join(t.TempDir(), "mutant")
@@ -54,7 +95,7 @@ func buildMutant(t *testing.T, file, right, wrong string) string {
 	replacements, err := json.Marshal(map[string]map[string]string{"Replace": {original: mutant}})
 	testkit.Must(t, err)
 	testkit.Must(t, os.WriteFile(overlay, replacements, 0o600))
-	testkit.Must(t, os.WriteFile(mutant, []byte(strings.Replace(string(source), right, wrong, 1)), 0o600))
+	testkit.Must(t, os.WriteFile(mutant, []byte(changed), 0o600))
 
 	testkit.Must(t, compile(program, "test", "-c", "-vet=off", "-overlay", overlay))
 

@@ -92,7 +92,7 @@ func (b *sweptBank) keepRunning() {
 		b.t.Fatalf("the service has ended by itself, with %s", state)
 	}
 
-	b.endLeases(relayLease, laneLeases)
+	b.endLeases(relayLease, laneLeases, turnLeases)
 	if b.serviceRedrives() {
 		b.endLeases(redriveLeases)
 	}
@@ -104,6 +104,7 @@ const (
 	redriveLeases = "UPDATE sekali_run_leases SET until = now() - interval '1 s'"
 	relayLease    = "UPDATE sekali_outbox_relay SET until = now() - interval '1 s' WHERE id <> 0"
 	laneLeases    = "UPDATE sekali_queued SET due_at = now() WHERE holder <> ''"
+	turnLeases    = "UPDATE sekali_turns SET ends_at = now()"
 )
 
 // serviceRedrives reports whether the service holds the leases of a redrive, because the CLI has no URL of the broker.
