@@ -70,7 +70,7 @@ func checkCitus(ctx context.Context, tx *sql.Tx, t sqlstore.Table, o CheckOption
 var volatileTables = []string{
 	"sekali_calls", "sekali_consumers", "sekali_crashes", "sekali_dead_letters", "sekali_history", "sekali_instances",
 	"sekali_offsets", "sekali_order_groups", "sekali_outbox_relay", "sekali_outbox_topics", "sekali_processes",
-	"sekali_queued", "sekali_restores", "sekali_run_leases", "sekali_runs",
+	"sekali_queued", "sekali_restores", "sekali_run_leases", "sekali_runs", "sekali_turns",
 }
 
 // citusTableFaults returns an error for each of Sekali's tables that Citus must not manage, and warns of the others
