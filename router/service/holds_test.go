@@ -290,7 +290,7 @@ func TestHoldLanesIsRefusedWhereItCannotWork(t *testing.T) {
 	}
 	inProcess := func() *service.App { return open(t, sqlite(t), service.InProcess, service.Config{Name: "shop"}) }
 
-	mentions(t, refusal(inProcess(), holdLanes), "this transport has neither", "Options.Order")
+	mentions(t, refusal(inProcess(), holdLanes), "set Options.Lane and Config.StoredRetries", "Options.Order")
 	mentions(t, refusal(inProcess(), service.Options{HoldLanes: true, Order: &service.OrderConfig{}}), "remove HoldLanes")
 
 	a := newApplication(t, sqlite(t), service.Config{

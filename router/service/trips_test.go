@@ -40,7 +40,7 @@ func TestTimedCountsOfAMessage(t *testing.T) {
 		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 1, allocations: 185},
 	} {
 		t.Run(driver, func(t *testing.T) {
-			r := newTripsRig(t, driver)
+			r := newTripsRig(t, driver, false)
 			if driver == "mysql" && !testkit.IsMariaDB(t) { // one statement in a request, and none cached
 				want = wanted{trips: 6, ordered: 10, withEvent: 8, goroutines: 1, allocations: 225}
 			}
@@ -71,6 +71,17 @@ func TestTimedCountsOfAMessage(t *testing.T) {
 	}
 }
 
+func TestTimedStoredRetriesCostNoRoundTripAndALaneOne(t *testing.T) {
+	const plain = 3
+	r := newTripsRig(t, "postgres", true)
+	if got := r.usual("plain").trips; got != plain {
+		t.Errorf("a message takes %d round trips, want %d", got, plain)
+	}
+	if got := r.usual("lane").trips; got != plain+1 {
+		t.Errorf("with a lane, it takes %d round trips, want %d", got, plain+1)
+	}
+}
+
 func hasRaceDetector() bool {
 	info, ok := debug.ReadBuildInfo()
 	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
@@ -87,7 +98,7 @@ type tripsRig struct {
 	sent  func() bool
 }
 
-func newTripsRig(t *testing.T, driver string) *tripsRig {
+func newTripsRig(t *testing.T, driver string, storedRetries bool) *tripsRig {
 	var direct string
 	plain, update := "postgres", "UPDATE stock SET n = n - 1 WHERE item = $1"
 	if driver == "mysql" {
@@ -103,7 +114,7 @@ func newTripsRig(t *testing.T, driver string) *tripsRig {
 	r.sent = func() bool { return count(t, db, "sekali_outbox") == 0 }
 	testkit.Declare(t, r.ch, nil, "reserved")
 
-	config := service.Config{Name: "shop", Hooks: inbox.Hooks{Done: func(_ context.Context, e inbox.Event) {
+	config := service.Config{Name: "shop", StoredRetries: storedRetries, Hooks: inbox.Hooks{Done: func(_ context.Context, e inbox.Event) {
 		if e.Outcome != inbox.Processed {
 			t.Errorf("%v: %v", e.Outcome, e.Err)
 		}
@@ -125,6 +136,9 @@ func newTripsRig(t *testing.T, driver string) *tripsRig {
 	}
 	service.Handle(app, service.Topic[order]{Name: "orders"}, handle, service.Options{Key: "json:/id"})
 	service.Handle(app, service.Topic[order]{Name: "steps"}, handle, service.Options{Key: "json:/id", Order: &ordering.Config{}})
+	if storedRetries {
+		service.Handle(app, service.Topic[order]{Name: "lanes"}, handle, service.Options{Key: "json:/id", Lane: "json:/id"})
+	}
 	start(t, app)
 
 	return r
@@ -174,6 +188,9 @@ func (r *tripsRig) totals() messageCounts {
 func (r *tripsRig) handle(kind string, n int) messageCounts {
 	queue := "orders"
 	msg := amqp.Publishing{Body: fmt.Appendf(nil, `{"id": "%s-%d"}`, kind, n)}
+	if kind == "lane" {
+		queue = "lanes"
+	}
 	if kind == "ordered" {
 		queue = "steps"
 		msg.Headers = amqp.Table{ordering.GroupHeader: "apples", ordering.NumberHeader: int64(n)}

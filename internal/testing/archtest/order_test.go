@@ -41,8 +41,8 @@ var messagePath = [][]string{
 	// One delivery, from its arrival to its ack.
 	in("internal/core", "outboxlink", "settle"),
 	{"middleware", "internal/transport/scheme"},
-	in("internal/transport", "hosted", "hostlist", "login"),
-	in("internal/transport", "amqpdial", "drain", "inprocess", "port", "pump", "selector", "stomp"),
+	in("internal/transport", "hostlist", "login", "port"),
+	in("internal/transport", "amqpdial", "drain", "hosted", "inprocess", "pump", "selector", "stomp"),
 	in("internal/transport", "amqpraw", "intake", "jmsmeta", "outlet", "portable", "redial"),
 	in("internal/transport", "mill", "tablequeue"),
 	{"internal/transport/unread", "middleware/broker/sqlqueue"},
