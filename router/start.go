@@ -189,7 +189,7 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err := r.delay(ctx, queue, &c); err != nil {
 		return nil, err
 	}
-	stack, err := middleware.NewStack(box, port.SelectedQueues(r.broker, r.selector(queue)), c)
+	stack, err := middleware.NewStack(box, port.SelectedQueues(r.broker, queue, r.selector(queue)), c)
 	if err != nil {
 		return nil, err
 	}

@@ -78,6 +78,7 @@ type node struct {
 	name, driver string
 	db           *sql.DB
 	connect      connect
+	url          string // of RabbitMQ, for service.Open
 	config       service.Config
 	handle       func(app *service.App)
 	stop         func()
@@ -176,7 +177,7 @@ func (n *node) start() {
 	}
 
 	b := n.connect(n.name)
-	app, err := service.OpenOn(n.t.Context(), db, b, n.config)
+	app, err := n.open(db, b)
 	testkit.Must(n.t, err)
 	inboxlink.Of(app.Inbox()).Commits.On.Store(false) // rig.lose also stands for a broker's loss
 	if n.App = app; n.handle != nil {
@@ -196,6 +197,14 @@ func (n *node) start() {
 			return slices.ContainsFunc(all, inbox.Running)
 		})
 	}
+}
+
+func (n *node) open(db inbox.Database, b broker.Broker) (*service.App, error) {
+	if n.url != "" {
+		return service.Open(n.t.Context(), db, n.url, n.config)
+	}
+
+	return service.OpenOn(n.t.Context(), db, b, n.config)
 }
 
 func (n *node) await(query string, least int) {

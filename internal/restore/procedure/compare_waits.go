@@ -155,7 +155,8 @@ func (c *comparer) pollHandlers(ctx context.Context, s step, d *database) (advic
 	}
 
 	underWay := func(plan *replay.Plan, m *reconcile.Kept) bool {
-		return d.restore.Repeats(m.FirstTime()) && m.State != reconcile.Missing && !c.failed.goesOnAfter(plan, m)
+		mayRun := m.State != reconcile.Missing && !plan.IsBlocked(m)
+		return d.restore.Repeats(m.FirstTime()) && mayRun && !c.failed.goesOnAfter(plan, m)
 	}
 	plans, err := listUnhandled(ctx, c.in, reconcile.Selection{Database: d.Name}, underWay)
 	if err != nil {
@@ -179,15 +180,23 @@ func (c *comparer) pollHandlers(ctx context.Context, s step, d *database) (advic
 // forwardWithheld sends restored consumers their own copies of the events that are withheld for the sake of intact
 // consumers. It waits until the copies are handled, and returns how many it has sent. The events stay withheld.
 func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*replay.Plan) (int, error) {
+	targets := make([]*target, len(consumers))
+	for i, plan := range consumers {
+		targets[i] = &target{Plan: plan}
+		if err := targets[i].readKeyLanes(ctx); err != nil {
+			return 0, err
+		}
+	}
+
 	forwarded := 0
 	forward := func(producer string, page []recovery.Sent) error {
 		sent := newTracker(c.failed)
-		for _, plan := range consumers {
-			lacked, err := lackedBy(ctx, plan, page, c.failed)
+		for _, to := range targets {
+			lacked, err := lackedBy(ctx, to.Plan, page, c.failed)
 			if err != nil {
 				return err
 			}
-			lacked = filter(lacked, func(m *reconcile.Kept) bool { return !plan.Doubts(producer, m) })
+			lacked = filter(lacked, func(m *reconcile.Kept) bool { return !to.Doubts(producer, m) && !to.IsBlocked(m) })
 			if len(lacked) == 0 {
 				continue
 			}
@@ -195,18 +204,22 @@ func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*rep
 			if err := c.failed.record(ctx); err != nil {
 				return err
 			}
-			if err := plan.SendUnchecked(ctx, lacked); err != nil {
+			for _, m := range lacked {
+				to.enterLane(m)
+			}
+			if err := to.SendUnchecked(ctx, lacked); err != nil {
 				return err
 			}
 			forwarded += len(lacked)
-			sent.targets = append(sent.targets, &target{Plan: plan, inFlight: lacked})
+			to.heldKeys = nil
+			sent.targets = append(sent.targets, to)
 		}
 		return s.await(ctx, replayRisk, sent.poll)
 	}
 
 	for _, d := range c.in.restored {
 		pages := recovery.SentFilter{Bodies: true}
-		if slices.ContainsFunc(consumers, c.in.config.isSerial) {
+		if slices.ContainsFunc(consumers, c.in.config.isSerial) || slices.ContainsFunc(consumers, (*replay.Plan).HasKeyLanes) {
 			pages.Limit = 1
 		}
 		visit := func(page []recovery.Sent) error { return forward(d.Name, page) }

@@ -145,7 +145,8 @@ func (w *withheldRound) reliesOnLanes(m recovery.Sent) bool {
 	keyed := m.Message.Metadata[wire.HeaderSendKey] != ""
 
 	return slices.ContainsFunc(w.intact, func(r examined) bool {
-		inLane := r.Traits.OpaquePubSubs || r.Traits.DatabaseQueues && keyed
+		inRecordLane := keyed && r.Traits.DatabaseQueues && !r.Traits.VirtualHosts // RabbitMQ ignores the record key
+		inLane := r.Traits.OpaquePubSubs || r.HasKeyLanes() || inRecordLane
 		return inLane && r.Ordered == nil && slices.Contains(r.Topics, m.Topic)
 	})
 }

@@ -23,7 +23,7 @@ func checkBroker(ctx context.Context, s step, in incident) ([]*replay.Plan, find
 	if err := checkIntactDatabases(ctx, s, in); err != nil {
 		return nil, findings{}, err
 	}
-	result, err := tryReplay(ctx, s, in, reconcile.Selection{}, replay.Config{Intact: true})
+	result, err := tryReplay(ctx, s, in, reconcile.Selection{}, replay.Config{Intact: true, Only: wasInBroker})
 	if err != nil {
 		return nil, findings{}, err
 	}
@@ -44,6 +44,16 @@ func checkBroker(ctx context.Context, s step, in incident) ([]*replay.Plan, find
 		"with their retries and uncollected dead letters: have them sent again, with the same IDs.")
 
 	return result.Plans, found, in.config.confirm("Replay " + messages + " to consumers whose databases were not restored")
+}
+
+// wasInBroker is false for a retry in the consumer's database, and for the messages behind it. A copy would run before the
+// retry is due, and have attempts of its own.
+//
+// That leaves out the lanes of a transport, such as Kafka's record keys. Their replay has lanes of its own, so it needs the
+// stored messages, or a lost one would overtake them.
+func wasInBroker(plan *replay.Plan, m *reconcile.Kept) bool {
+	replayKeepsOrder := plan.Traits.VirtualHosts || plan.HasKeyLanes()
+	return !replayKeepsOrder || !plan.IsStored(m)
 }
 
 // awaitQueues is the step start. It waits until the consumers have declared their queues again, because until then new
@@ -113,7 +123,9 @@ func refillQueues(ctx context.Context, s step, in incident, plans []*replay.Plan
 		}
 	}
 
-	result, err := runReplay(ctx, in, reconcile.Selection{}, replayConfig(s, in))
+	config := replayConfig(s, in)
+	config.Only = wasInBroker
+	result, err := runReplay(ctx, in, reconcile.Selection{}, config)
 	if err != nil {
 		return err
 	}

@@ -101,7 +101,11 @@ func (r *orderedReplay) plan(ctx context.Context, d *database) error {
 	planning = false
 
 	for _, plan := range filter(result.Plans, (*replay.Plan).CanSend) {
-		r.tracker.targets = append(r.tracker.targets, &target{Plan: plan, serial: r.in.config.isSerial(plan)})
+		to := &target{Plan: plan, serial: r.in.config.isSerial(plan)}
+		if err := to.readKeyLanes(ctx); err != nil {
+			return err
+		}
+		r.tracker.targets = append(r.tracker.targets, to)
 	}
 
 	f, err := newFollower(ctx, d)
@@ -275,12 +279,17 @@ func (r *orderedReplay) addWaiting(messages []addressed, depth int) {
 func (r *orderedReplay) sendReady(ctx context.Context) ([]addressed, error) {
 	ready, rest := chooseReady(r.waiting, r.reached, r.tracker.expects)
 	r.waiting = rest
+	sending := make(map[*target][]*reconcile.Kept)
 	for _, m := range ready {
-		m.to.inFlight = append(m.to.inFlight, m.Kept)
+		sending[m.to] = append(sending[m.to], m.Kept)
+		m.to.enterLane(m.Kept)
+		if m.Behind {
+			r.tracker.setExpected(m.to.Plan, m.Kept, false)
+		}
 	}
 
 	for _, to := range r.tracker.targets {
-		if err := r.streams[to].Send(ctx, to.inFlight); err != nil {
+		if err := r.streams[to].Send(ctx, sending[to]); err != nil {
 			return nil, err
 		}
 	}

@@ -20,6 +20,8 @@ type target struct {
 
 	// serial says that the lanes of its messages are not known, so that they must run one at a time.
 	serial bool
+	// lanes is nil without key lanes.
+	lanes *keyLanes
 	// inFlight are sent, and neither handled nor overtaken.
 	inFlight []*reconcile.Kept
 	// heldKeys are the keys of an ordered consumer's held messages. It is nil until they are read.
@@ -72,6 +74,12 @@ func (t *tracker) poll(ctx context.Context) (advice.Text, error) {
 			mayHold = mayHold || m.State == reconcile.Held
 
 			finished := t.failed.goesOnAfter(to.Plan, m)
+			if finished {
+				var err error
+				if finished, err = to.leaveLane(ctx, m); err != nil {
+					return nil, err
+				}
+			}
 			t.setExpected(to.Plan, m, !finished)
 			if !finished {
 				unfinished = append(unfinished, m)

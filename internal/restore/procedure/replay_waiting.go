@@ -21,12 +21,14 @@ type addressed struct {
 	due time.Time
 	// causes are the claims that have led to the message, without the message's own claim.
 	causes wire.Lineage
+	// keyLane is what the rule of a consumer with key lanes finds in the message.
+	keyLane string
 	// depth is at most the number of handlers between a window and this follow-up.
 	depth int
 }
 
 func address(m *reconcile.Kept, to *target) addressed {
-	a := addressed{Kept: m, to: to, due: m.LocalAt}
+	a := addressed{Kept: m, to: to, due: m.LocalAt, keyLane: to.KeyLaneOf(m)}
 	a.causes = slices.DeleteFunc(wire.LineageOf(m.Message.Metadata.Get), a.claims)
 
 	return a
@@ -35,6 +37,18 @@ func address(m *reconcile.Kept, to *target) addressed {
 // claims reports whether a cause is the message's own claim.
 func (m addressed) claims(c wire.Cause) bool {
 	return c.Key == m.Key && slices.Contains(m.to.Names, c.Consumer)
+}
+
+// lane returns "" if the message may run beside any other.
+func (m addressed) lane() string {
+	switch {
+	case m.to.serial:
+		return "unknown"
+	case m.to.lanes != nil:
+		return "key " + m.keyLane
+	}
+
+	return m.Message.Metadata[wire.HeaderSendKey]
 }
 
 // follows reports whether m must stay behind a waiting message, whatever the clocks of their producers say.
@@ -74,10 +88,7 @@ func chooseReady(waiting []addressed, reached time.Time, expected func(wire.Caus
 	counts := make(map[*target]int)
 
 	for _, m := range waiting {
-		lane := keyAt{m.to, m.Message.Metadata[wire.HeaderSendKey]}
-		if m.to.serial {
-			lane.key = "unknown"
-		}
+		lane := keyAt{m.to, m.lane()}
 		behindInLane := lane.key != "" && seenLanes[lane]
 		seenLanes[lane] = true
 

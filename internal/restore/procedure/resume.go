@@ -12,6 +12,9 @@ import (
 // resumed on its own: after an error, the earlier ones work, and the others stay on hold.
 func resume(ctx context.Context, s step, in incident) error {
 	for _, d := range in.restored.onHold() {
+		if err := putReplayFirst(ctx, in, d); err != nil {
+			return err
+		}
 		if err := d.enter(ctx, recovery.Done, "recover-done", in.config.Note); err != nil {
 			return err
 		}

@@ -134,6 +134,8 @@ func delaysInBroker(topology driver.Topology, sub *recovery.Subscription, broker
 	switch {
 	case !brokerDelays && !registered:
 		return nil
+	case traits.Recorded(topology).DatabaseQueues: // its retry queues are from before StoredRetries, and most are missing
+		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(topology.RetrySteps, settle.DefaultDelays()))))
 	case len(topology.DeadLetterQueues) == 0: // a consumer with the default queues records none
 		return settle.DefaultDelays()
 	default:

@@ -55,6 +55,9 @@ type Comparison struct {
 
 	system *system.System
 	rule   inbox.Key // nil for a func
+	// laneRule is nil without key lanes. blocked has the event IDs of IsBlocked.
+	laneRule inbox.Key
+	blocked  map[string]bool
 	// selects reports whether the consumer's selector matches a message.
 	selects func(metadata map[string]string) bool
 
@@ -96,6 +99,10 @@ func (c *Comparison) subscribe(all []recovery.Subscription) {
 		if c.Broker == "" {
 			c.Queue = c.Registration.Queue
 		}
+	}
+
+	if c.HasKeyLanes() {
+		c.laneRule, _ = inbox.ParseKey(c.Traits.LaneRule) // with the rule of a later release, all messages share one lane
 	}
 
 	var err, selectorErr error

@@ -156,6 +156,9 @@ func (at *Site) report(ctx context.Context) (history.Report, error) {
 func (q *queueState) retriesLost(ctx context.Context) (lost bool, err error) {
 	const counts, apart = 4, 300 * time.Millisecond
 
+	if q.Traits.DatabaseQueues { // a retry that was stored after the table was read is in no queue of the broker
+		return false, nil
+	}
 	if len(q.postponed) == 0 || q.stopped != "" && !q.unattended() || q.requeued.After(q.now.Add(-q.Selection.Grace)) {
 		return false, nil
 	}

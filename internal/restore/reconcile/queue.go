@@ -74,9 +74,12 @@ func (c *Comparison) readQueue(ctx context.Context) (q *queueState, err error) {
 		if q.outbox, err = c.Site.Store.Queued(ctx, c.Queue); err != nil {
 			return nil, err
 		}
-		if q.stored, err = c.Site.Store.QueuedEvents(ctx, c.Queue); err != nil {
-			return nil, err
-		}
+	}
+	if q.stored, err = c.storedEvents(ctx); err != nil {
+		return nil, err
+	}
+	if err := c.ReadBlocked(ctx); err != nil {
+		return nil, err
 	}
 	q.count(ctx)
 	if q.unattended() && q.depth.Waiting > 0 {
@@ -157,8 +160,10 @@ func (q *queueState) recount(ctx context.Context) error {
 	return nil
 }
 
-// canPeek is false on a log such as Kafka, where no message returns to the head of a queue.
-func (q *queueState) canPeek() bool { return !q.Traits.Log }
+// canPeek is false on a log such as Kafka, where no message returns to the head of a queue. It is also false for a queue
+// with key lanes: an instance that started meanwhile would get the later messages first, and a quorum queue with a single
+// active consumer refuses the read.
+func (q *queueState) canPeek() bool { return !q.Traits.Log && q.Traits.LaneRule == "" }
 
 // peek reads the head of the queue. A crash returns messages there that are older than some which were acknowledged.
 func (q *queueState) peek(ctx context.Context) error {

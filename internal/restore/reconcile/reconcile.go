@@ -227,7 +227,10 @@ func (c *Comparison) conclude(q *queueState) {
 		c.Fix = c.ReplayCommand(c.Selection.Since).Why().Advice()
 	}
 	switch {
-	case c.Missing == 0 || !q.unattended() || q.unseen() == 0 || !q.canPeek():
+	case c.Missing == 0 || !q.unattended() || q.unseen() == 0 || c.Traits.Log:
+	case !q.canPeek():
+		c.Notef("the count is exact, but after a crash the list may not be, and --peek would reorder the queue's lanes: " +
+			"start the consumer, and compare again")
 	case q.peeked == 0:
 		c.Notef("the count is exact, but after a crash the list may not be: check with %s",
 			advice.Reconcile.With(c.Consumer).Flag("--peek", "1000"))

@@ -44,6 +44,9 @@ func (p *producer) oldest() time.Time { return cmp.Or(p.Oldest, p.Now.Add(time.H
 type Kept struct {
 	recovery.Sent
 
+	// Behind is set by a recovery that must store the message behind a failure of its key lane.
+	Behind bool
+
 	from    *producer
 	LocalAt time.Time // At, by the consumer's clock
 	State   State

@@ -196,7 +196,7 @@ func (r *Plan) obstacle() string {
 	case r.Subscription != nil:
 	case r.config.Queues == nil || r.system.VirtualHost() != r.Broker:
 		const unkept = "it does not have KeepSent, so the messages cannot go through its outbox: set that"
-		if r.Traits.DatabaseQueues {
+		if r.Traits.DatabaseQueues && !r.Traits.VirtualHosts {
 			return unkept // only its service can publish to its queue
 		}
 		return fmt.Sprintf("%s, or give the URL of its broker %q", unkept, r.Broker)

@@ -41,14 +41,17 @@ func (r *Plan) SendUnchecked(ctx context.Context, msgs []*reconcile.Kept) error 
 	return err
 }
 
-// Outstanding counts the planned messages that the consumer has not accounted for, unless over accepts them. retrying of
-// these wait for a retry.
+// Outstanding counts the planned messages that the consumer has not accounted for, unless over accepts them, or they
+// wait behind a failure of their key lane. retrying of these wait for a retry.
 func (r *Plan) Outstanding(ctx context.Context, over Filter) (n, retrying int64, err error) {
 	if r.Planned == 0 {
 		return 0, 0, nil
 	}
+	if err := r.ReadBlocked(ctx); err != nil {
+		return 0, 0, err
+	}
 
-	return r.CountRest(ctx, func(m *reconcile.Kept) bool { return r.sends(m) && !over(r, m) })
+	return r.CountRest(ctx, func(m *reconcile.Kept) bool { return r.sends(m) && !r.IsBlocked(m) && !over(r, m) })
 }
 
 // Filter is a test for a kept message at the consumer of a plan.

@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
 const (
@@ -136,6 +137,9 @@ func (r *Plan) publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) 
 		if r.Subscription == nil {
 			r.prepareDirect(copies[i])
 		}
+		if r.joinsLiveLane(m) {
+			copies[i].Metadata[wire.HeaderReplay] = wire.Reread
+		}
 		if m.FormerKey != "" && !r.config.Intact { // so its events and calls get the IDs that they had
 			copies[i].Metadata[wire.HeaderKey] = wire.GivenKey(r.Consumer, m.FormerKey)
 		}
@@ -157,6 +161,11 @@ func (r *Plan) publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) 
 	}
 
 	return b, cmp.Or(errs...)
+}
+
+// joinsLiveLane reports whether a message must go to the end of its key's live lane, also if it passes the broker.
+func (r *Plan) joinsLiveLane(m *reconcile.Kept) bool {
+	return r.HasKeyLanes() && (m.Behind || r.Site.Restore.Phase == recovery.Done)
 }
 
 // prepareDirect does what the relay would. Without the trait WireForm, a broker may drop a UUID that it knows.

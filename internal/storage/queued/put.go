@@ -41,7 +41,7 @@ func (u Queue) PutLast(ctx context.Context, rows ...Row) error {
 			lane := same[0].LaneID()
 
 			inFront := 1
-			if lane == "" {
+			if lane == "" || same[0].InFront {
 				inFront = len(same)
 			} else if slices.Contains(occupied, lane) {
 				if front := u.lockFront(q, lane); front != 0 {

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-const isReread = " AND instr(metadata, '" + wire.HeaderReplay + "=" + wire.Reread + "') > 0"
+const isReread = " AND " + hasRereadMark
 
 // Append adds a row to the end of its lane. In an empty lane, the row is due at once.
 func (u Queue) Append(q *sqldb.Tx, r Row) {

@@ -25,6 +25,8 @@ type Row struct {
 	Key string
 	// MayProbe lets a retry run before it is due, see FindProbes. It is only written.
 	MayProbe bool
+	// InFront makes PutLast give the row to the front of its lane, beside any that are there. It is only written.
+	InFront bool
 	// ID is only read.
 	ID int64
 }

@@ -65,7 +65,11 @@ func (s *Store) ToQueue(owner string) Queues { return Queues{s, owner} }
 func (p Queues) PublishEach(ctx context.Context, queue string, msgs ...*message.Message) []error {
 	rows := make([]queueRow, len(msgs))
 	for i, msg := range msgs {
-		rows[i] = newQueueRow(queue, replayed(queue, msg), url.Values{outboxrow.Direct: {"1"}})
+		own := replayed(queue, msg)
+		if msg.Metadata[wire.HeaderReplay] == wire.Reread {
+			own.Metadata[wire.HeaderReplay] = wire.Reread
+		}
+		rows[i] = newQueueRow(queue, own, url.Values{outboxrow.Direct: {"1"}})
 	}
 
 	err := p.store.DB.Write(ctx, func(q *sqldb.Tx) error {

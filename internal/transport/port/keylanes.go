@@ -41,6 +41,12 @@ type KeyLaner interface {
 	SetKeyLanes(queue string, lanes KeyLanes)
 }
 
+// LaneRuler is the optional interface of a broker that knows the rules of its KeyLanes.
+type LaneRuler interface {
+	// LaneRule returns the text of a queue's rule, or "".
+	LaneRule(queue string) string
+}
+
 // TableUser is the optional interface of a transport that can do without queues for retries and dead letters.
 type TableUser interface {
 	// WithDatabaseQueues returns the transport with broker.Capabilities.DatabaseQueues. Call it before any other method,

@@ -62,19 +62,19 @@ type storingRetries struct{ relayed }
 func (s storingRetries) Unwrap() middleware.Confirmed { return s.topics }
 
 // Queues returns the publisher for retries, dead letters and redrives.
-func Queues(b broker.Broker) middleware.Confirmed { return SelectedQueues(b, "") }
+func Queues(b broker.Broker) middleware.Confirmed { return SelectedQueues(b, "", "") }
 
-// SelectedQueues is Queues for the stack of one consumer, which records its selector.
-func SelectedQueues(b broker.Broker, selector string) middleware.Confirmed {
+// SelectedQueues is Queues for the stack of one consumer, which records its selector and the lane rule of its queue.
+func SelectedQueues(b broker.Broker, queue, selector string) middleware.Confirmed {
 	to := b.ToQueues()
 	if own := hosted(b, to, broker.Broker.ToQueues); own != nil {
 		return own
 	}
 	if name := b.Name(); name != "" {
-		return namedQueues{queues{to, b, selector}}
+		return namedQueues{queues{to, b, queue, selector}}
 	}
 
-	return queues{to, b, selector}
+	return queues{to, b, queue, selector}
 }
 
 // Unnamed is stored in the place of an empty Name.
@@ -85,6 +85,7 @@ type queues struct {
 	broker.Publisher
 
 	broker   broker.Broker
+	queue    string // empty unless it serves one consumer
 	selector string
 }
 
@@ -101,7 +102,14 @@ func (q queues) Describe(queue string) (name string, deadLetterQueues []string) 
 }
 
 // Traits implements settle.Describer.
-func (q queues) Traits() traits.Set { return TraitsOf(q.broker) }
+func (q queues) Traits() traits.Set {
+	set := TraitsOf(q.broker)
+	if table, ok := broker.As[LaneRuler](q.broker); ok && q.queue != "" {
+		set.LaneRule = table.LaneRule(q.queue)
+	}
+
+	return set
+}
 
 func (q queues) name() string { return cmp.Or(q.broker.Name(), Unnamed) }
 

@@ -1,6 +1,7 @@
 package tablequeue
 
 import (
+	"context"
 	"errors"
 	"sync"
 
@@ -42,6 +43,37 @@ func (b *Broker) SetKeyLanes(name string, rule inbox.Key) error {
 	})
 
 	return nil
+}
+
+var _ port.LaneRuler = (*Broker)(nil)
+
+// LaneRule implements port.LaneRuler.
+func (b *Broker) LaneRule(name string) string {
+	if lanes := b.queue(name).keyLanes.Load(); lanes != nil {
+		return lanes.rule.String()
+	}
+
+	return ""
+}
+
+// joinKeyLane puts a replayed message into the live lane of its key, and reports whether it has. During a recovery, the
+// message passes the lane's live rows, unless the recovery has marked it for the end. Package queued explains why.
+func (u *queue) joinKeyLane(ctx context.Context, row *queued.Row) bool {
+	metadata := row.Message.Metadata
+	mark := metadata[wire.HeaderReplay]
+	isReplay := mark != "" && metadata[wire.HeaderRedrive] == "" && !isDead(row.Message)
+	lanes := u.keyLanes.Load()
+	if lanes == nil || !isReplay {
+		return false
+	}
+
+	recovering := u.consumer.Load().Recovering
+	row.Lane = lanes.of(row.Message)
+	row.InFront = mark != wire.Reread && recovering != nil && recovering(ctx)
+	row.Message = row.Message.CopyWithContext()
+	row.Message.Metadata[wire.HeaderReplay] = wire.Reread
+
+	return true
 }
 
 // of returns "" if the rule finds nothing. The consumer makes such a message a dead letter.

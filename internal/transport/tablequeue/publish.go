@@ -20,6 +20,7 @@ import (
 const putRows = 100
 
 // ToQueues implements broker.Broker. A redrive or replay waits for the earlier ones of its key, but for no live retry.
+// Only a replay to a queue with key lanes waits for that, too.
 func (b *Broker) ToQueues() broker.Publisher { return publisher{b} }
 
 type publisher struct{ broker *Broker }
@@ -63,8 +64,10 @@ func (s *sender) sendEach(ctx context.Context, msgs []*message.Message) []error 
 			errs[i] = err
 			continue
 		}
-		row.Message = s.withLane(row.Message)
-		row.Lane = s.laneOf(ctx, row.Message)
+		if !s.queue.joinKeyLane(ctx, &row) {
+			row.Message = s.withLane(row.Message)
+			row.Lane = s.laneOf(ctx, row.Message)
+		}
 		rows = append(rows, row)
 		results = append(results, &errs[i])
 	}

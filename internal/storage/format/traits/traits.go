@@ -24,6 +24,8 @@ type Set struct {
 	DatabaseQueues bool `json:"database_queues"`
 	// LockedLanes says that each run locks its lane in the database.
 	LockedLanes bool `json:"locked_lanes,omitempty"`
+	// LaneRule is the key rule that gives the messages of one consumer their lanes, or "". Only recorded traits have it.
+	LaneRule string `json:"lane_rule,omitempty"`
 	// Log says that consumers read topics from positions in their database. The broker has no queue to peek at or delete.
 	Log bool `json:"log"`
 	// OpaqueMessages says that a queue can hold kinds of JMS messages that the transport cannot read.
@@ -49,7 +51,7 @@ func (s Set) CopiesPassRabbitMQ() bool { return s.VirtualHosts && !s.DatabaseQue
 
 // Encode returns the stored form.
 func (s Set) Encode() string {
-	text, _ := json.Marshal(s) //nolint:errchkjson // it has only booleans and a string
+	text, _ := json.Marshal(s) //nolint:errchkjson // it has only booleans and strings
 	return string(text)
 }
 

@@ -13,7 +13,8 @@ const HeaderRepeated = "sekali_repeated"
 // HeaderReplay marks a message that a replay sent. Its retries keep the mark, and the messages that it causes do not.
 const HeaderReplay = Prefix + "replay"
 
-// Reread is the value of HeaderReplay in a record that a recovery has read from Kafka again.
+// Reread is the value of HeaderReplay in a message that shares the live lane of its key: a record that a recovery has read
+// from Kafka again, or a replay to a queue with key lanes.
 const Reread = "reread"
 
 // MetadataKeep is in an outbox row that must be kept after it is sent, for so many seconds. It is never sent.
