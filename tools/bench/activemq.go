@@ -37,7 +37,7 @@ func fillActiveMQ(ctx context.Context, w work, messages int) error {
 	defer conn.Close()
 
 	var frames []stomp.Frame
-	for _, e := range orders(messages, 0) {
+	for _, e := range orders(messages, 0, 0) {
 		frames = append(frames, stomp.Frame{Command: "SEND", Body: e.Body, Header: stomp.Header{
 			"destination": "/queue/" + w.Queue, "persistent": "true", "event_id": e.MessageId,
 			"content-type": e.ContentType, "content-length": strconv.Itoa(len(e.Body)),

@@ -49,7 +49,7 @@ func onArtemis(ctx context.Context, address string, use func(*amqp.Session) erro
 func fillArtemis(groups int) func(context.Context, work, int) error {
 	return func(ctx context.Context, w work, messages int) error {
 		var all []*amqp.Message
-		for i, e := range orders(messages, 0) {
+		for i, e := range orders(messages, 0, 0) {
 			m := amqp.NewMessage(e.Body)
 			m.Header = &amqp.MessageHeader{Durable: true, Priority: 4}
 			m.Properties = &amqp.MessageProperties{MessageID: e.MessageId, ContentType: &e.ContentType}

@@ -49,7 +49,7 @@ func dialKafka(address string, options ...kgo.Opt) (*kgo.Client, error) {
 
 // fillKafka sends the same events as on RabbitMQ. Like Java's producer, it does not compress them.
 func fillKafka(ctx context.Context, w work, messages int) error {
-	all := orders(messages, 0)
+	all := orders(messages, 0, 0)
 	return produce(ctx, w, kgo.NoCompression(), messages, func(i int) []byte { return all[i].Body })
 }
 

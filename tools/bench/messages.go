@@ -19,6 +19,8 @@ type event struct {
 	N     int    `json:"n"`
 	Text  string `json:"text"`
 	Items []item `json:"items,omitempty"`
+
+	Customer string `json:"customer,omitempty"`
 }
 
 type item struct {
@@ -42,13 +44,17 @@ func (e event) result() result { return result{Order: e.ID, Text: e.Text} }
 // returned is the queue of the results.
 func returned(queue string) string { return queue + ".returned" }
 
-// orders are events of 1 kB. With apart, they are in groups of three, whose events have this distance.
-func orders(n, apart int) []amqp.Publishing {
+// orders are events of 1 kB. With apart, they are in groups of three, whose events have this distance. They belong
+// to so many customers in turn, or with 0 to none.
+func orders(n, apart, customers int) []amqp.Publishing {
 	messages := events(n)
 	for i, m := range messages {
 		e, _ := decode(m.Body) // cannot fail
 		for line := range 8 {
 			e.Items = append(e.Items, item{fmt.Sprint("SKU-", 10_000+rand.IntN(90_000)), "Green tea, loose leaves, 500 g", 1 + line%3, 64.95, line == 0})
+		}
+		if customers > 0 {
+			e.Customer = fmt.Sprint("c-", i%customers)
 		}
 		messages[i].Body, _ = json.Marshal(e)
 

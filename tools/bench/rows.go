@@ -27,6 +27,7 @@ type system struct {
 	rows    int  // of the table that a write-back changes; otherwise, each message has its own row
 	events  bool // it publishes one for each message, and its turn lasts until they are relayed
 	apart   int  // with ordering, the distance of a group's events in the queue
+	lanes   int  // the messages have so many customers, in turn
 	fails   failing
 
 	workers int           // replaces the default concurrency
@@ -78,7 +79,7 @@ const (
 )
 
 // mainRows matches the rows that run by default.
-const mainRows = `^(concurrency 1, )?(pgx|lib/pq|MariaDB|MySQL)$|^(event|ordered), (pgx|lib/pq)$|^batches$|^conversion$`
+const mainRows = `^(concurrency 1, )?(pgx|lib/pq|MariaDB|MySQL)$|^(event|ordered), (pgx|lib/pq)$|^batches$|^conversion$|^stored retries|^100 lanes$`
 
 // systems are the rows of docs/design/performance.md, in its order. Those of package service have the default settings.
 var systems = append([]system{
@@ -125,6 +126,16 @@ var systems = append([]system{
 	{name: "router.New", peer: "pgx", store: onPgx, run: onRouter(false)},
 	{name: "failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true}.run},
 	{name: "named failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true, names: true}.run},
+	{name: "stored retries", peer: "pgx", store: onPgx, run: app{stored: true}.run},
+	{
+		name: "stored retries, concurrency 1", peer: "concurrency 1, lib/pq", store: onPQ, slow: true, oneLoop: true,
+		run: app{stored: true}.run,
+	},
+	{
+		name: "100 lanes", peer: "100 lanes, loop by hand", store: onPQ, slow: true, lanes: 100, workers: 8, latency: time.Millisecond,
+		run: app{stored: true, lanes: true}.run,
+	},
+	{name: "100 lanes, loop by hand", store: onPQ, slow: true, lanes: 100, oneLoop: true, latency: time.Millisecond, run: byHandSQL(update)},
 
 	{name: "concurrency 1, pgx", peer: "concurrency 1, pgx by hand", store: onPgx, slow: true, oneLoop: true, run: app{}.run},
 	{name: "concurrency 1, pgx by hand", store: onPgx, slow: true, oneLoop: true, run: byHand(withClaim)},

@@ -34,7 +34,9 @@ type app struct {
 	batches  bool
 	names    bool // a batch handler names the messages that fail
 	ordered  bool
-	held     int // messages of another group wait behind a gap
+	stored   bool // it has StoredRetries
+	lanes    bool // one for each customer
+	held     int  // messages of another group wait behind a gap
 
 	waits     time.Duration      // in the handler, after its write
 	isolation sql.IsolationLevel // of a store on database/sql
@@ -56,6 +58,11 @@ func (a app) run(ctx context.Context, w work) error {
 	}
 	if a.ordered {
 		options.Order = &ordering.Config{}
+	}
+	if a.lanes {
+		if err := setField(&options, "Lane", "json:/customer"); err != nil {
+			return err
+		}
 	}
 	if a.held > 0 {
 		if err := holdBehindGap(ctx, w, a.held); err != nil {
@@ -93,6 +100,11 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 		field.SetInt(int64(w.concurrency()))
 	} else {
 		config.Router.Concurrency = w.concurrency()
+	}
+	if a.stored {
+		if err := setField(&config, "StoredRetries", true); err != nil {
+			return nil, nil, nil, err
+		}
 	}
 	config.Router.Prefetch = w.steadyPrefetch()
 	if a.event {
@@ -140,6 +152,17 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 		return nil, nil, nil, err
 	}
 	return svc, write, func() { _ = svc.Close(); closePool() }, nil
+}
+
+// setField sets a field that older releases lack, with which -against also builds this program.
+func setField(pointer any, name string, value any) error {
+	field := reflect.ValueOf(pointer).Elem().FieldByName(name)
+	if !field.IsValid() {
+		return fmt.Errorf("this release has no %s: leave the row out with -only", name)
+	}
+	field.Set(reflect.ValueOf(value))
+
+	return nil
 }
 
 // spare connections are for the relay, the heartbeat and the collector of dead letters.

@@ -143,7 +143,7 @@ func (v *variant) publishBacklog(ctx context.Context) {
 	v.t.must(err)
 	v.t.Cleanup(func() { _ = conn.Close() })
 	v.rabbit = conn
-	v.t.must(publish(ctx, conn, v.work.Queue, orders(v.backlog, v.system.apart)...))
+	v.t.must(publish(ctx, conn, v.work.Queue, orders(v.backlog, v.system.apart, v.system.lanes)...))
 }
 
 // start runs the consumer. The context ends when the consumer does.
