@@ -129,7 +129,13 @@ func (s *laneStorm) deployDuringStall(reader *instance, sendLater func()) {
 		s.tempt()
 		resume()
 	})
-	successor.Until(s.t, "the new instance is ready", successor.ready)
+
+	// A start gives up after 30 s without an answer of its queue, and is then repeated, as Kubernetes does.
+	s.until("the new instance is ready or has given up", func() bool { return !successor.Alive() || successor.ready() })
+	if !successor.Alive() {
+		testkit.Says(s.t, successor.Log.String(), "look for queue", "deadline exceeded")
+		s.start()
+	}
 }
 
 // holder names the session that has, or last had, the lease on the queue.
