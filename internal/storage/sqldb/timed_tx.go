@@ -59,7 +59,7 @@ func (t *TimedTx) Context() context.Context { return t.ctx }
 
 func (t *TimedTx) begin(o sql.TxOptions) (err error) {
 	if t.Tx, err = t.Conn.BeginTx(t.ctx, &o); !HasCode(err, mysqlInTransaction) {
-		return err
+		return explainOldDriver(err)
 	}
 
 	// Without autocommit, any query on the pool leaves a transaction open. Commit it, as START TRANSACTION would.
