@@ -146,11 +146,27 @@ func (r *Router) add(h handler, isNil bool) error {
 	queue := r.broker.Queue(topic)
 	for _, other := range r.handlers {
 		if queue != "" && r.broker.Queue(other.topic) == queue {
-			return fmt.Errorf("handle %q: queue %q already has a handler, so each would get only a part of the messages: use one handler for each queue", topic, queue)
+			return fmt.Errorf("handle %q: queue %q already has a handler, so each would get only a part of the messages: "+
+				"use one handler for each queue; in package service, one topic can have a handler for each routing key, "+
+				`with Type and TypeFrom: "header:amqp-routing-key"`, topic, queue)
 		}
+	}
+	if r.lacksDeadLetterQueue(queue) {
+		return fmt.Errorf("handle %q: Topology.DeadLetterQueue returns no name for queue %q, but dead letters need a place: "+
+			"return a name, or in package service, set StoredRetries", topic, queue)
 	}
 	r.handlers = append(r.handlers, h)
 	return nil
+}
+
+// lacksDeadLetterQueue reports whether the Topology leaves out the dead letter queue, and no other setting names one.
+func (r *Router) lacksDeadLetterQueue(queue string) bool {
+	t := r.config.Topology
+	if t == nil || t.DeadLetterQueue == nil || r.config.Stack.DeadLetterTopic != nil {
+		return false
+	}
+
+	return t.DeadLetterQueue(queue) == ""
 }
 
 // Publisher publishes confirmed messages to the same topics. It works until Run returns. After NewOn it is nil: use

@@ -148,8 +148,8 @@ func (b *Broker) Delays(ctx context.Context, queue string, wanted []time.Duratio
 
 	err = delayer.Check(ctx, queue)
 	if errors.Is(err, ErrNoQueue) {
-		b.config.Logger.Warn("there are no retry queues for delayed retry: create them, or set Topology to have them declared",
-			"queue", queue, "err", err)
+		b.config.Logger.Warn("there are no retry queues for delayed retry: create them, set Topology to have them declared, "+
+			"or in package service, set StoredRetries", "queue", queue, "err", err)
 		return nil, nil
 	}
 

@@ -50,7 +50,8 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 	}
 
 	if a.transport.Host == nil && (c.Handlers != nil || c.Lane != nil || c.SendLane != nil) {
-		return errors.New("SendLane, Handlers and Lane apply only to service.Watermill: remove them")
+		return errors.New("SendLane, Handlers and Lane apply only to service.Watermill: remove them; to keep the order of " +
+			"a key, set Options.Lane on RabbitMQ, or Topic.RecordKey in the producer on Kafka and Artemis")
 	}
 
 	if port.CapabilitiesOf(a.broker).DatabaseQueues {

@@ -39,3 +39,17 @@ func ExampleConfig_topicExchange() {
 	// orders.* got {ID:o-1 Item:lamp}
 	// orders.* got {ID:o-2 Item:desk}
 }
+
+// The existing queue "stock" is bound with two routing keys, and each key has its own handler.
+func ExampleTopic_routingKeys() {
+	app, shop := openShop(service.Config{Name: "stock", Concurrency: 1, StoredRetries: true, NoDeclare: true})
+	defer shop.close()
+	reserve := printing[OrderEvent]("reserve")
+	ship := printing[OrderEvent]("ship")
+
+	placed := service.Topic[OrderEvent]{Name: "stock", Type: "order.placed", TypeFrom: "header:amqp-routing-key"}
+	paid := service.Topic[OrderEvent]{Name: "stock", Type: "order.paid", TypeFrom: "header:amqp-routing-key"}
+	options := service.Options{Key: "join(header:amqp-routing-key, json:/order)", Lane: "json:/order"}
+	service.Handle(app, placed, reserve, options)
+	service.Handle(app, paid, ship, options)
+}

@@ -29,6 +29,11 @@ type StandIn struct {
 func NewStandIn(service Service) *StandIn {
 	s := &StandIn{service: service, production: service.RouterOnRabbitMQ()}
 	s.production.Logger = slog.New(slog.DiscardHandler)
+	if t := s.production.Topology; t != nil && service.StoredRetries {
+		stored := *t
+		stored.DeadLetterQueue = nil // it may return no name, which only a router without a table refuses
+		s.production.Topology = &stored
+	}
 
 	s.dryRun, s.configErr = router.New("amqps://in-process.invalid", service.Inbox, s.production)
 	if s.configErr == nil { // otherwise Topics may be incomplete
