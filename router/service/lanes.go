@@ -41,10 +41,11 @@ func (q *queue) checkLane(msg *message.Message) error {
 
 // setLanes applies Options.Lane.
 func (a *App) setLanes() error {
-	for _, r := range a.routes {
+	for i, r := range a.routes {
 		if r.queue.lane == nil {
 			continue
 		}
+		a.routes[i].Lane = r.queue.lane // for a transport that stands in for one with lanes
 		if err := a.setLanesOf(r); err != nil {
 			return fmt.Errorf("handle %q: Lane: %w", r.Topic, err)
 		}
@@ -76,7 +77,7 @@ func (a *App) laneAlternative() string {
 	case set.Log:
 		return "on Kafka, the record key is the lane: remove Lane, and set Topic.RecordKey in the producer"
 	case set.Addresses:
-		return "on Artemis, the message group is the lane: remove Lane, and set Topic.Group in the producer"
+		return "on Artemis, the message group is the lane: remove Lane, and set Topic.RecordKey in the producer"
 	case a.transport.RouterURL != "", a.transport.RelayDelivers, a.transport.NoHolds:
 		return "later messages can wait behind a retry only in the database: set Config.StoredRetries"
 	case set.VirtualHosts:

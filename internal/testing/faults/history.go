@@ -9,6 +9,10 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	header "github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // Input is what happens to a service from outside. It has one of the three.
@@ -38,12 +42,14 @@ func (a *App) Deliver(t testing.TB, inputs []Input) error {
 		}
 
 		next, others := a.next(pending)
-		caused, waits, err := a.step(t, next, others, postponed < len(pending)-1)
+		ofNext, unrelated := a.splitAtFirst(pending)
+		caused, waits, err := a.step(t, next, others, postponed < len(unrelated))
 		switch {
 		case err != nil:
 			return err
 		case waits:
-			pending, postponed = slices.Concat(pending[1:], pending[:1]), postponed+1
+			pending = slices.Concat(unrelated, ofNext)
+			postponed += len(ofNext)
 		default:
 			pending, done, postponed = slices.Concat(others, caused), done+1, 0
 		}
@@ -84,7 +90,8 @@ func (a *App) receive(ctx context.Context, publish func(ctx context.Context, s S
 	}
 
 	r := newResult()
-	if err := publish(withTurn(ctx, &turn{result: r}), a.first.service); err != nil {
+	sender := &turn{result: r}
+	if err := publish(withTurn(ctx, sender), a.first.service); err != nil {
 		return nil, err
 	}
 	if err := a.checkIDs(r.ids); err != nil {
@@ -97,10 +104,27 @@ func (a *App) receive(ctx context.Context, publish func(ctx context.Context, s S
 		if len(routed) == 0 {
 			return nil, fmt.Errorf("no handler gets the topic %q: check its Name, and Config.Router.Topics", e.Topic)
 		}
+		keepRoutingKey(sender.encoded, routed)
 		jobs = append(jobs, routed...)
 	}
 
 	return jobs, err
+}
+
+// keepRoutingKey lets a message from outside arrive with the routing key that it had when it was encoded. The outbox drops
+// that key, and the service does not know the other bindings of its queue, so its own routes would choose another one.
+func keepRoutingKey(encoded []*message.Message, routed []job) {
+	if len(encoded) == 0 {
+		return
+	}
+	key := encoded[0].Metadata[header.MetadataRoutingKey]
+	if key == "" {
+		return
+	}
+
+	for _, j := range routed {
+		j.posts[0].msg.Metadata.Set(header.MetadataRoutingKey, key)
+	}
 }
 
 // relayCaused sends what the service has published, and returns the jobs for its own handlers.
@@ -124,11 +148,12 @@ func (a *App) route(e Event) (jobs []job) {
 	return jobs
 }
 
-// next takes the first job. A batch handler gets all messages of its queue.
+// next takes the first job. A batch handler gets all messages of its queue, but only the first one of each lane.
 func (a *App) next(pending []job) (first job, others []job) {
 	first = pending[0]
-	for _, j := range pending[1:] {
-		if a.consumerOf(first).Batch && a.consumerOf(j).Topic == first.posts[0].queue {
+	for i, j := range pending[1:] {
+		hasSameBatchHandler := a.consumerOf(first).Batch && a.consumerOf(j).Topic == first.posts[0].queue
+		if hasSameBatchHandler && !a.waitsInLane(j, pending[:i+1]) {
 			first.posts = slices.Concat(first.posts, j.posts)
 		} else {
 			others = append(others, j)

@@ -31,6 +31,8 @@ type Subscription struct {
 	Route func(topic string, msg *message.Message) *message.Message
 	// Handlers are named as in Observer.Reached.
 	Handlers []string
+	// Lane returns the lane of a message, or "" if it has none. It is nil for a consumer without service.Options.Lane.
+	Lane func(msg *message.Message) string
 	// Batch reports that they take batches.
 	Batch bool
 	// Calls is nil unless the handler makes calls. The Broker may change it.
@@ -52,9 +54,9 @@ type queues struct {
 type consumer struct {
 	Subscription
 
-	ctx  context.Context
-	out  chan *message.Message
-	lane func(msg *message.Message) string // nil without OrderBy
+	ctx     context.Context
+	out     chan *message.Message
+	orderBy func(msg *message.Message) string // nil without OrderBy
 }
 
 // post is a message in a queue.
@@ -171,7 +173,7 @@ func (s *subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 	s.queues.mu.Lock()
 	defer s.queues.mu.Unlock()
 	if c := s.queues.consumers[topic]; c != nil && !s.config.Queues {
-		c.ctx, c.out, c.lane = ctx, out, s.config.OrderBy
+		c.ctx, c.out, c.orderBy = ctx, out, s.config.OrderBy
 	}
 
 	return out, nil

@@ -27,7 +27,7 @@ type outcomes struct {
 // unfinished is the name under which failed jobs are compared.
 const unfinished = "the list of failed messages"
 
-// testRaces runs each message of a job at the same time as each one that waits behind it.
+// testRaces runs each message of a job at the same time as each waiting one that its lane does not hold back.
 func (a *App) testRaces(t testing.TB, j job, others []job) error {
 	t.Helper()
 	own := []job{j}
@@ -38,8 +38,9 @@ func (a *App) testRaces(t testing.TB, j job, others []job) error {
 		}
 	}
 
+	runnable := a.firstOfEachLane(slices.Concat(own, others))
 	for i, first := range own {
-		for _, second := range slices.Concat(own[i+1:], others) {
+		for _, second := range runnable[i+1:] {
 			if !a.canOverlap(first, second) {
 				continue
 			}
@@ -59,14 +60,18 @@ func (a *App) testRaces(t testing.TB, j job, others []job) error {
 	return nil
 }
 
-// canOverlap reports false for calls, which have no transaction, and for the messages of one lane.
+// canOverlap reports false for calls, which have no transaction, and for messages with one value of OrderBy.
 func (a *App) canOverlap(first, second job) bool {
 	one, other := a.consumerOf(first), a.consumerOf(second)
 	if one.Calls != nil || other.Calls != nil {
 		return false
 	}
 
-	return one.lane == nil || one.Topic != other.Topic || one.lane(first.posts[0].msg) != one.lane(second.posts[0].msg)
+	if one.orderBy == nil || one.Topic != other.Topic {
+		return true
+	}
+
+	return one.orderBy(first.posts[0].msg) != one.orderBy(second.posts[0].msg)
 }
 
 // test holds each job before each of its statements, and runs the other one there.

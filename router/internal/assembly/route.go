@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 )
@@ -17,6 +18,8 @@ type Route struct {
 	Topic    string
 	Config   router.HandlerConfig
 	Handlers []*Handler
+	// Lane is the rule of service.Options.Lane, or nil.
+	Lane inbox.Key
 
 	Single message.NoPublishHandlerFunc
 	Batch  middleware.BatchHandler

@@ -25,6 +25,7 @@
 //     This is skipped if an earlier delivery took the same path through the handler.
 //   - It holds the handler before each statement, and runs each other waiting message there, on a second instance. The
 //     result must be that of one of the two serial orders. Calls are left out, and SQLite has no such races.
+//     With [service.Options.Lane], a message runs only when the earlier ones of its lane are done.
 //   - It checks that [service.Topic.EventID] returns the same ID for the same value.
 //
 // The test stops at the first mistake, and names the likely line. [Published], [Timers] and [Service.DB] show what the

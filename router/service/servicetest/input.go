@@ -22,6 +22,7 @@ import (
 type Input struct{ input faults.Input }
 
 // Send is a message as another service would publish it with this Topic. headers are pairs of name and value.
+// The header "amqp-routing-key", or a Type that TypeFrom puts there, is the routing key with which it arrives.
 func Send[T any](topic service.Topic[T], v T, headers ...string) Input {
 	return Input{faults.Input{Publish: func(ctx context.Context, s faults.Service) error {
 		if len(headers)%2 != 0 {

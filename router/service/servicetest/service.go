@@ -143,9 +143,10 @@ func instanceOf(s faults.Service) instance {
 // call goes on from there.
 //
 // In columns with random IDs, times or sequence numbers, only the stable parts are compared; go test -v lists them.
-// A message that fails is retried after the others, whatever MaxAttempts says. Some things fail the test although they
-// can be harmless: an idempotent write through the pool, an ignored write error on PostgreSQL, an in-memory counter
-// that ends up in a row or header, and a stale read that is only written to a log table.
+// A message that fails is retried after the others, whatever MaxAttempts says; the later messages of its
+// [service.Options.Lane] wait for it. Some things fail the test although they can be harmless: an idempotent write
+// through the pool, an ignored write error on PostgreSQL, an in-memory counter that ends up in a row or header, and a
+// stale read that is only written to a log table.
 //
 // A call fails the test if a repeat has no key or a new one, if different requests share a key, if the handler ignores
 // a lost response, or if it becomes uncertain despite Remembers, Find or FindBy. With MayRepeat, it must take effect at

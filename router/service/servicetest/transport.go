@@ -5,10 +5,12 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/faults"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
 )
@@ -73,7 +75,7 @@ func (unrelayed) Relay(ctx context.Context, _ middleware.Confirmed) error {
 }
 
 func subscriptionOf(r *assembly.Route, bindings inprocess.Routes) faults.Subscription {
-	c := faults.Subscription{Topic: r.Topic, Batch: r.Batch != nil}
+	c := faults.Subscription{Topic: r.Topic, Lane: laneOf(r), Batch: r.Batch != nil}
 	c.Route = func(topic string, msg *message.Message) *message.Message { return bindings.Route(r.Topic, topic, msg) }
 	for _, h := range r.Handlers {
 		c.Handlers = append(c.Handlers, handlerName(r, h))
@@ -83,6 +85,18 @@ func subscriptionOf(r *assembly.Route, bindings inprocess.Routes) faults.Subscri
 	}
 
 	return c
+}
+
+// laneOf returns nil without Options.Lane. The service itself refuses a message in which the rule finds nothing.
+func laneOf(r *assembly.Route) func(*message.Message) string {
+	if r.Lane == nil {
+		return nil
+	}
+
+	return func(msg *message.Message) string {
+		found, _ := inbox.ReadKey(r.Lane, letter.ViewOf(msg))
+		return found.Key
+	}
 }
 
 // handlerName is the name in [Service.Unreached].

@@ -86,7 +86,7 @@ func (a *application) check(routes []*assembly.Route) error {
 }
 
 func hostedSubscription(r *assembly.Route, consumer *mill.Consumer) faults.Subscription {
-	s := faults.Subscription{Topic: consumer.Name, Reads: consumer.Topics()}
+	s := faults.Subscription{Topic: consumer.Name, Reads: consumer.Topics(), Lane: laneOf(r)}
 	s.Route = func(topic string, msg *message.Message) *message.Message {
 		if !slices.Contains(s.Reads, topic) {
 			return nil
