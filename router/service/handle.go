@@ -276,7 +276,7 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 		return err
 	}
 
-	a.releases.Set(a.broker.Queue(r.Topic), r.queue.handlersOfRelease())
+	a.releases.Set(a.broker.Queue(r.Topic), a.withReading(r.queue.handlersOfRelease(), r.queue.options))
 
 	r.Handlers = append(r.Handlers, &h.Handler)
 	r.Config.Tombstones = r.queue.tombstones != nil

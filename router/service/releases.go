@@ -47,6 +47,20 @@ func (a *App) dispatchers() map[string]settle.Dispatcher {
 	return all
 }
 
+// withReading adds how this release reads a queue, which operators must know for each running instance.
+func (a *App) withReading(handlers releases.Handlers, o Options) releases.Handlers {
+	if !a.config.StoredRetries {
+		return handlers
+	}
+
+	handlers[releases.StoredRetries] = releases.NoShape
+	if o.Lane != "" {
+		handlers[releases.KeyLanes] = releases.NoShape
+	}
+
+	return handlers
+}
+
 // handlersOfRelease describes the queue's handlers for other releases.
 func (q *queue) handlersOfRelease() releases.Handlers {
 	all := q.declared.handlersOfRelease()

@@ -109,15 +109,17 @@ const (
 	Running
 )
 
+func (o other) sendsHeartbeats() bool {
+	return o.seen.Unended && o.seen.UnendedSilent <= history.SilentAfter
+}
+
 // presence judges this release for an instance of another one. A release that is not known to be older counts as newer.
 //
 // An older release counts only while it sends heartbeats, because its successor may have dropped a handler on purpose.
 // A newer one also counts while it starts or restarts, and after a crash.
 func (o other) presence(isOlder bool) Presence {
-	sendsHeartbeats := o.seen.Unended && o.seen.UnendedSilent <= history.SilentAfter
-
 	switch {
-	case sendsHeartbeats:
+	case o.sendsHeartbeats():
 		return Running
 	case isOlder:
 		return Absent

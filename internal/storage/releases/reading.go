@@ -1,0 +1,62 @@
+package releases
+
+import (
+	"context"
+	"errors"
+
+	"github.com/sekali-mq/sekali/internal/storage/history"
+)
+
+// These subjects name no messages. They say how a release reads the queue, and have NoShape.
+const (
+	// StoredRetries says that the release also runs the queue's rows in table sekali_queued.
+	StoredRetries Subject = "stored retries"
+	// KeyLanes says that only one instance at a time consumes from the queue.
+	KeyLanes Subject = "key lanes"
+)
+
+// Reading says how the running instances of a service read a queue of RabbitMQ. The registry of consumers cannot tell,
+// because it has the settings of the latest start, and that deploy may have been aborted.
+type Reading struct {
+	// Known is false if no running instance has written its row.
+	Known bool
+	// StoredRetries and KeyLanes say that at least one running instance has that subject.
+	StoredRetries, KeyLanes bool
+}
+
+// Live is the releases of one service that send heartbeats.
+type Live []other
+
+// ReadLive takes the store of an inbox. The result is empty if that keeps no releases, or hides them from this user.
+func ReadLive(ctx context.Context, store any, service string) (Live, error) {
+	keeper, ok := store.(history.ReleaseStore)
+	if !ok {
+		return nil, nil
+	}
+
+	const noDigest = "-" // "" would leave out the releases that store no handlers
+	seen, err := keeper.Releases(ctx, service, noDigest)
+	if errors.Is(err, history.ErrNoTable) {
+		return nil, nil
+	}
+
+	var live Live
+	for _, o := range decode(seen) {
+		if o.sendsHeartbeats() {
+			live = append(live, o)
+		}
+	}
+
+	return live, err
+}
+
+// Reading takes the name that the queue has on its broker.
+func (l Live) Reading(queue string) Reading {
+	r := Reading{Known: len(l) > 0}
+	for _, o := range l {
+		r.StoredRetries = r.StoredRetries || o.Queues[queue][StoredRetries] != ""
+		r.KeyLanes = r.KeyLanes || o.Queues[queue][KeyLanes] != ""
+	}
+
+	return r
+}
