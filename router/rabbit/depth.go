@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -73,8 +74,17 @@ func (c *Connection) count(ctx context.Context, queue string) (broker.Count, err
 }
 
 // errHidden means that the broker does not say whether a queue exists.
-var errHidden = errors.New("RabbitMQ 4.3 and later show a queue only to users with a permission on it: " +
-	"add it to the write pattern with rabbitmqctl set_permissions, or on 4.2.6 and 4.3.0 to the configure pattern")
+var errHidden error = hiddenError{}
+
+type hiddenError struct{}
+
+func (hiddenError) Error() string {
+	return "RabbitMQ 4.3 and later show a queue only to users with a permission on it: " +
+		"add it to the write pattern with rabbitmqctl set_permissions, or on 4.2.6 and 4.3.0 to the configure pattern"
+}
+
+// Is lets package dlq, which knows no transport, recognise the refusal.
+func (hiddenError) Is(target error) bool { return target == fs.ErrPermission }
 
 // nodeIsDown reports whether a 404 is about a queue that exists. Only the text tells, and the broker cuts off its end.
 // An unknown text counts as an outage, because a missing queue counts as empty.
