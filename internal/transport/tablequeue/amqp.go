@@ -18,6 +18,10 @@ import (
 // copyFor returns the row of a retry, dead letter, redrive or replay, without its Lane.
 func (b *Broker) copyFor(queue string, msg *message.Message) (queued.Row, error) {
 	if b.wireForm == nil {
+		if b.Capabilities().LaneMetadata == wire.HeaderLane && msg.Metadata[wire.HeaderLane] == "" && isDead(msg) {
+			msg = msg.CopyWithContext()
+			noteLaneOfLetter(msg)
+		}
 		return queued.Row{Message: msg}, nil
 	}
 
@@ -46,12 +50,17 @@ func typedRow(queue string, msg *message.Message, received *letter.Delivery) que
 		msg.Metadata[wire.MetadataRoutingKey] = key
 	}
 
-	// A live message has no header for its lane, because a fingerprint may cover all metadata. A dead letter needs one.
+	noteLaneOfLetter(msg)
+
+	return queued.Row{Message: msg, AMQP: new(d.WithOwnHeaders(msg.Metadata))}
+}
+
+// noteLaneOfLetter gives a dead letter a header with its lane. A live message has none, because a fingerprint may cover
+// all metadata.
+func noteLaneOfLetter(msg *message.Message) {
 	if on, _ := broker.DeliveryOf(msg.Context()); on.Lane != "" && isDead(msg) {
 		msg.Metadata[wire.HeaderLane] = queued.Row{Message: msg, Lane: on.Lane}.LiveLane()
 	}
-
-	return queued.Row{Message: msg, AMQP: new(d.WithOwnHeaders(msg.Metadata))}
 }
 
 func isDead(msg *message.Message) bool { return msg.Metadata[wire.HeaderReason] != "" }
