@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -83,6 +84,11 @@ func (v survey) count(ctx context.Context, s *Status, t driver.Topology) (err er
 	queue, here := strings.CutPrefix(s.Queue, wire.QueueName(host, ""))
 	if !here || wire.QueueName(host, queue) != s.Queue || queue == "" && (s.Consumer != "" || len(sources) == 0) {
 		return nil
+	}
+
+	if set := traits.Recorded(t); set.VirtualHosts && set.DatabaseQueues {
+		v.broker = storedDepths{v.broker, queue}
+		t.RetrySteps = nil // they have no queues
 	}
 
 	d := Depth{NoDeadLetterQueue: true}

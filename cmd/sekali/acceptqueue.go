@@ -84,7 +84,7 @@ changes claims, and moves no messages on the broker.`,
 			return err
 		}
 
-		moved, err := queues.MoveRetries(ctx, s, o.name, before, queue, note) // first, so that a failed command can run again
+		moved, err := queues.MoveRetries(ctx, s, o.name, before, move, note) // first, so that a failed command can run again
 		if err != nil {
 			return err
 		}

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"io/fs"
 	"log/slog"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -28,7 +30,8 @@ func (a *app) inboxCheck() *cobra.Command {
 		Long: `Checks whether each inbox can do what it promises: that the database answers, has
 the right tables, keys and collations, and loses no commit in a crash. With --amqp,
 it also checks the queue of each consumer, its dead letter queue and its retry
-queues. With --management, it checks their limits and policies, too.
+queues. A service with StoredRetries needs only the first. With --management, it checks
+their limits and policies, too.
 
 It exits with status 3 if something can lose messages or process them twice. Each fault is
 one sentence with the fix. It never changes anything, and takes no message.`,
@@ -170,15 +173,25 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 			continue
 		}
 		dead := cmp.Or(cmp.Or(queues[name].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
-		checked.DeadLetterQueue, checked.RetrySteps = func(string) string { return dead }, queues[name].RetrySteps
+		checked.RetrySteps = queues[name].RetrySteps
+		safe := "nothing can be lost from it, its dead letter queue and its retry queues"
 		limited, cancel := context.WithTimeout(ctx, b.timeout)
+		depth, uncounted := b.rabbit.Count(limited, dead)
+		if traits.Recorded(queues[name]).DatabaseQueues { // it needs no other queue, and its user may not see any
+			checked.RetrySteps = []time.Duration{}
+			safe = "nothing can be lost from it, and its retries wait in the database"
+			if depth.Missing || errors.Is(uncounted, fs.ErrPermission) {
+				dead = ""
+				uncounted = nil
+			}
+		}
+		checked.DeadLetterQueue = func(string) string { return dead }
 		findings, err := rabbit.Check(limited, b.rabbit, queue, checked)
 		if errors.Is(err, rabbit.ErrManagement) {
 			k.found("fault", "management API", from, source.Sentence(err))
 			checked.Management = ""
 			findings, err = rabbit.Check(limited, b.rabbit, queue, checked)
 		}
-		depth, uncounted := b.rabbit.Count(limited, dead)
 		err = cmp.Or(err, uncounted)
 		cancel()
 		if err != nil {
@@ -192,8 +205,7 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 			k.found(f.Severity.String(), "queue", f.Queue, advice.Read(f.Text))
 		}
 		if len(findings) == 0 {
-			k.found("ok", "queue",
-				queue, advice.Prose("nothing can be lost from it, its dead letter queue and its retry queues"))
+			k.found("ok", "queue", queue, advice.Prose(safe))
 		}
 	}
 	return nil

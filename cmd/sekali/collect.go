@@ -29,7 +29,8 @@ func (a *app) dlqCollect() *cobra.Command {
 type and byte. It acknowledges each one after its row is committed. It runs until
 you interrupt it, or with --until-empty until the queues are empty. Several can run
 at once. On ActiveMQ and Artemis, --until-empty also ends when no message comes within
---timeout. On Kafka, it collects only from <DLQ>.unstorable.
+--timeout. On Kafka, it collects only from <DLQ>.unstorable. For a service with StoredRetries,
+it also takes the letters that wait in its database.
 
 The letters go into the table of --db, or else into that of their consumer.
 
@@ -143,6 +144,11 @@ func (a *app) confirmCollect(
 		if err != nil {
 			return nil, err
 		}
+		if from.optional {
+			sources = append(sources, from)
+			continue
+		}
+
 		plan, err := from.asSource().Check(ctx, []string{name})
 		if err != nil {
 			return nil, failIfRefused(err)

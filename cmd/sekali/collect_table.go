@@ -9,9 +9,11 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
+	transport "github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // letterSource is the broker that has a dead letter queue, and the publisher for letters that the database refuses.
@@ -19,12 +21,23 @@ type letterSource struct {
 	*broker
 
 	unstorable middleware.Confirmed
+	// optional says that the broker may lack the queue, because a service with StoredRetries has it in the table.
+	optional bool
 }
 
 // letterSource adds table sekali_queued, beside the queue's table of letters, to a broker without private queues.
 func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue, diedIn string) (letterSource, error) {
+	stored, err := hasStoredLetters(ctx, l, b, queue)
+	if err != nil {
+		return letterSource{}, l.explain(err)
+	}
+	if stored {
+		if b, err = a.brokerWithTable(b); err != nil {
+			return letterSource{}, err
+		}
+	}
 	if b.sendsCopies() {
-		return letterSource{b, port.Queues(b.port)}, nil
+		return letterSource{broker: b, unstorable: port.Queues(b.port)}, nil
 	}
 
 	if b.traits().Log && !strings.HasSuffix(queue, wire.Unstorable) {
@@ -43,13 +56,13 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 	}
 	a.opened = append(a.opened, db)
 
-	inTable := strings.HasSuffix(queue, ".dlq") || strings.HasSuffix(queue, wire.Unstorable)
+	inTable := stored || strings.HasSuffix(queue, ".dlq") || strings.HasSuffix(queue, wire.Unstorable)
 	wrapped, err := a.withQueues(ctx, b, db)
 	switch {
 	case err != nil && inTable:
 		return letterSource{}, err
 	case err != nil: // only a letter that the database refuses needs the table
-		return letterSource{b, refusingPublisher{err}}, nil //nolint:nilerr // the publisher returns it
+		return letterSource{broker: b, unstorable: refusingPublisher{err}}, nil //nolint:nilerr // the publisher returns it
 	}
 
 	from := *b
@@ -57,7 +70,50 @@ func (a *app) letterSource(ctx context.Context, l *openLetters, b *broker, queue
 		from.port = linked
 	}
 
-	return letterSource{&from, wrapped.ToQueues()}, nil
+	return letterSource{broker: &from, unstorable: wrapped.ToQueues(), optional: stored}, nil
+}
+
+// hasStoredLetters reports whether a queue has the dead or unstorable letters of a consumer with StoredRetries in b.
+func hasStoredLetters(ctx context.Context, l *openLetters, b *broker, queue string) (bool, error) {
+	if !b.traits().VirtualHosts {
+		return false, nil
+	}
+	statuses, err := l.Letters.Queues(ctx, nil)
+	if err != nil {
+		return false, err
+	}
+
+	for _, s := range statuses {
+		host, _ := wire.SplitQueueName(s.Queue)
+		if set := queues.TraitsOf(s); host != b.name() || !set.VirtualHosts || !set.DatabaseQueues {
+			continue
+		}
+
+		topologies, err := l.Letters.Inbox(s.Inbox).Topologies(ctx)
+		if err != nil {
+			return false, err
+		}
+		if slices.Contains(topologies[s.Consumer].DeadLetterQueues, strings.TrimSuffix(queue, wire.Unstorable)) {
+			return true, nil
+		}
+	}
+
+	return false, nil
+}
+
+// brokerWithTable returns RabbitMQ as a service with StoredRetries has it. That changes a transport, so it opens another.
+func (a *app) brokerWithTable(b *broker) (*broker, error) {
+	own, err := a.namedBroker()
+	if err != nil {
+		return nil, err
+	}
+	own.workers = b.workers
+
+	if user, ok := transport.As[port.TableUser](own.port); ok {
+		own.port, _ = user.WithDatabaseQueues().(linkedTransport)
+	}
+
+	return own, nil
 }
 
 type refusingPublisher struct{ err error }

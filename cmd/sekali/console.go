@@ -124,7 +124,7 @@ func (a *app) consoleName() string {
 	}
 }
 
-func serviceSends(s dlq.Status) bool { return !queues.TraitsOf(s).VirtualHosts }
+func serviceSends(s dlq.Status) bool { return !queues.TraitsOf(s).CopiesPassRabbitMQ() }
 
 // serve the console to those who log in, until ctx ends.
 func (a *app) serve(ctx context.Context, address string, l login, console func(visit.Visit) http.Handler) error {

@@ -31,7 +31,7 @@ It cannot be undone. The audit log keeps the key, your name and the reason.
 
 The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 
-Messages that only share a correlation id may be another customer's: it names them and
+Messages that only share a correlation id or a lane may be another customer's: it names them and
 exits with status 3. If a database is unreachable, it erases the rest and exits with 1.
 
 It never deletes a claim, so no copy takes effect again. It does not change the broker:
@@ -87,7 +87,11 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	})
 
 	if done.Kept > 0 {
-		a.stderr.Linef("sekali: kept, because only the correlation id matches: %s", plural(done.Kept, "message"))
+		shared := "correlation id"
+		if done.IsLane {
+			shared = "lane"
+		}
+		a.stderr.Linef("sekali: kept, because only the %s matches: %s", shared, plural(done.Kept, "message"))
 		for _, command := range done.Advice {
 			a.stderr.Linef("  %s", report.PrintableText(command))
 		}

@@ -31,8 +31,10 @@ their calls to other services, its stored retries, the unsent messages that it c
 what operators changed, and the dead letters with that key and their history.
 It follows the message through all services to the dead letters, timers and unsent
 messages that it caused, and prints that journey as a tree. KEY can be a correlation id,
-or a group of an ordered consumer. With KeepSent, it also shows sent messages. It shows
+a lane such as an order's number, or a group of an ordered consumer. With KeepSent, it also shows sent messages. It shows
 up to 100 of each database. Give the key as it is in the message, or as sekali prints it.
+
+RabbitMQ's retry queues cannot be searched: retries show only for a service with StoredRetries.
 
 It searches the newest 5000 sent messages, retries, timers and unsent messages of each
 database, and says if there are more. With --full or --json, or if it finds nothing about the key,
@@ -66,16 +68,25 @@ nothing from the broker.`,
 			a.explainGroups(e.Groups)
 			a.explainCalls(e.Calls)
 			a.explainOutbox(e.Unsent)
+			a.explainLane(key, e.Lane)
 			a.explainSent(e.Sent)
 			a.explainActions(e.Actions)
 			a.explainLetters(c.Context(), system, e.Letters)
 			a.explainPartial(key, e.Trace)
+			unseen := e.MayWaitUnseen()
+			if len(unseen) > 0 && e.Known() {
+				a.out.Wrap("", inRetryQueues)
+			}
 
 			if err := a.incomplete(e.Unknown); err != nil {
 				return err
 			}
 			if !e.Known() && len(e.Unknown) > 0 {
 				return failf("the key is not in what was searched, but the search is incomplete, see above")
+			}
+			if !e.Known() && len(unseen) > 0 {
+				return failf("nothing is known about this key in the databases. %s If nothing is retried, compare the key: "+
+					"by default, an event's key is its header event_id, not the UUID that a handler chose for it", inRetryQueues)
 			}
 			if !e.Known() {
 				return failf("nothing is known about this key: check how it is written. By default, an event's key is its "+
@@ -88,6 +99,30 @@ nothing from the broker.`,
 	full = a.fullFlag(c, "search all sent and unsent messages, not only the newest")
 
 	return c
+}
+
+// inRetryQueues says where else a message can be.
+var inRetryQueues = advice.Textf("Its message may wait in RabbitMQ's retry queues, which cannot be searched: %s counts "+
+	"them. With StoredRetries in service.Config, retries wait in the database, and show here.", advice.Status)
+
+// explainLane prints the stored messages of a lane as "retries list" does.
+func (a *app) explainLane(name string, lane trace.Lane) {
+	if len(lane.Retries) == 0 {
+		return
+	}
+
+	a.out.Linef("\nWaiting in this lane")
+	table := a.out.Table("ID", "STATE", "DUE", "QUEUE", "KEY")
+	for _, r := range lane.Retries {
+		table.Row(explained{Kind: "retry", Retry: new(newRetryOut(r))}, r.Ref, r.State, r.Due, r.Queue, r.Label())
+		a.noteRetry(table, r)
+	}
+	table.End("")
+
+	if lane.More {
+		a.stderr.Linef("sekali: the lane has more messages: %s", advice.RetriesList.Flag("--lane", a.secrets.Hide(name)))
+	}
+	a.out.Linef("Next: %s", advice.RetriesShow.ID(lane.Retries[0].Ref.String()))
 }
 
 // explainPartial says what was not searched.
@@ -118,6 +153,8 @@ type explained struct {
 	Step   *trace.Step        `json:"step,omitempty"`
 	Gap    *groups.Gap        `json:"gap,omitempty"`
 	Group  *trace.Group       `json:"group,omitempty"`
+	// Retry is a stored message of the lane with this name.
+	Retry *retryOut `json:"retry,omitempty"`
 	// Partial is a search that has left out older rows.
 	Partial *trace.PartialSearch `json:"partial,omitempty"`
 	// Dead says that Unsent is an uncollected dead letter.

@@ -34,9 +34,15 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 		return sender{}, l.explain(err)
 	}
 	if name == "" && f.VirtualHost != "" && f.VirtualHost != b.name() { // or b would get its own queue of that name
-		name = f.VirtualHost
-		if !letters.ServiceSends(name) && b != nil {
-			return sender{}, usagef("--queue is in virtual host %q: give the URL of that virtual host", name)
+		onRabbitMQ, err := letters.IsVirtualHost(ctx, a.lettersSystem(l, nil), f)
+		if err != nil {
+			return sender{}, l.explain(err)
+		}
+		if onRabbitMQ && b != nil {
+			return sender{}, usagef("--queue is in virtual host %q: give the URL of that virtual host", f.VirtualHost)
+		}
+		if !onRabbitMQ {
+			name = f.VirtualHost
 		}
 	}
 	if !letters.ServiceSends(name) && b == nil && dryRun {
@@ -46,10 +52,28 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 	return a.senderOn(ctx, name, b)
 }
 
-// senderOn returns the service on the broker of this name, unless that is b.
+// senderOfRun chooses it for a run that continues.
+func (a *app) senderOfRun(ctx context.Context, l *openLetters, run dlq.Run) (sender, error) {
+	b, err := a.namedBroker()
+	if err != nil {
+		return sender{}, err
+	}
+	if !b.sendsCopies() {
+		b = nil
+	}
+
+	name, err := letters.HandOverRun(ctx, a.lettersSystem(l, nil), run, b.name())
+	if err != nil {
+		return sender{}, l.explain(err)
+	}
+
+	return a.senderOn(ctx, name, b)
+}
+
+// senderOn returns the service on the broker of this name. Without a name, it returns b.
 func (a *app) senderOn(ctx context.Context, name string, b *broker) (sender, error) {
 	switch {
-	case letters.ServiceSends(name) && (name != b.name() || !b.sendsCopies()):
+	case letters.ServiceSends(name):
 		return sender{service: port.Service{Broker: name, Wait: a.flags.timeout}}, nil
 	case !b.sendsCopies():
 		return sender{}, usagef("%w. For letters of a middleware.Stack on another broker than RabbitMQ, "+

@@ -43,10 +43,11 @@ The summary counts each letter once, by its last result. A chosen letter was sen
 resolved or parked, or stayed. A sent letter was processed, came back (failed again),
 or has no result yet.
 
-The letters of another broker than RabbitMQ need no URL: the command records the run,
-an instance of their service sends it, and the command shows its progress. If no
+The letters of another broker than RabbitMQ need no URL, nor do those of a service with
+StoredRetries: the command records the run, an instance of their service sends it, and the command shows its progress. If no
 instance takes it within --timeout, it exits with status 3, and the run waits for one.
-With the URL of ActiveMQ (--broker), the command sends them itself.
+With the URL of ActiveMQ (--broker), the command sends them itself. It needs the URL of RabbitMQ
+while only instances without StoredRetries run.
 
 Each table of letters gets a run of its own, one after the other. If one stops, the
 others are not begun: the same command finds their letters again.
@@ -199,11 +200,7 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 	if a.flags.why == "" {
 		f.config.Note.Why = run.Why
 	}
-	b, err := a.namedBroker()
-	if err != nil {
-		return err
-	}
-	via, err := a.senderOn(ctx, run.Broker, b)
+	via, err := a.senderOfRun(ctx, l, run)
 	if err != nil {
 		return err
 	}
@@ -217,7 +214,7 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 	}
 	var sub message.Subscriber // if it is a ramp
 	if via.broker != nil {
-		if sub, err = b.letters(); err != nil {
+		if sub, err = via.broker.letters(); err != nil {
 			return err
 		}
 		defer func() { _ = sub.Close() }()

@@ -19,9 +19,10 @@ func (a *app) retriesCommand() *cobra.Command {
 	return group("retries", "Failed messages that wait in a database for their next attempt",
 		`A message whose handler has failed is retried after a backoff. On most brokers, it waits
 in the consumer's database. Later messages of its lane wait behind it, so that they keep their order. A lane is
-the messages with one Kafka record key, or of one message group.
+the messages with one value of Options.Lane, with one Kafka record key, or of one message group.
 
-On RabbitMQ, retries wait in the broker's retry queues. They cannot be listed or hurried: sekali status counts them.
+On RabbitMQ, that needs StoredRetries in service.Config. Without it, retries wait in the broker's retry queues.
+They cannot be listed or hurried: sekali status counts them.
 
 An ID is a number, or begins with "o" if the retry waits in the outbox. With several databases, it has the
 name of its inbox, as in mail:7. A retry that fails again gets a new ID.`,
@@ -84,7 +85,7 @@ It never changes a message.`,
 	}
 	c.Flags().StringVar(&q.Consumer, "consumer", "", "only the retries of this `consumer`")
 	c.Flags().StringVar(&q.Queue, "queue", "", "only the retries of this `queue`")
-	c.Flags().StringVar(&q.Lane, "lane", "", "only the messages with this Kafka record key or message `group`")
+	c.Flags().StringVar(&q.Lane, "lane", "", "only the messages with this value of Options.Lane, Kafka record key or message `group`")
 	waitingFlags(c, &q.Query)
 	c.RunE = func(c *cobra.Command, _ []string) error { return a.listRetries(c.Context(), q) }
 
@@ -116,7 +117,8 @@ func (a *app) listRetries(ctx context.Context, q waiting.RetryQuery) error {
 
 	unlisted := waiting.Unlisted(ctx, s)
 	if len(unlisted) > 0 && (q.Consumer == "" || slices.Contains(unlisted, q.Consumer)) {
-		a.stderr.Linef("sekali: the retries in RabbitMQ's retry queues cannot be listed. To count them: %s", advice.Status)
+		a.stderr.Linef("sekali: the retries in RabbitMQ's retry queues cannot be listed, unlike those of a service "+
+			"with StoredRetries. To count them: %s", advice.Status)
 	}
 
 	return err

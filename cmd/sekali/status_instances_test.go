@@ -24,13 +24,15 @@ import (
 )
 
 // lacks fails if either stream has one of the words.
-func (r result) lacks(words ...string) {
+func (r result) lacks(words ...string) result {
 	r.t.Helper()
 	for _, word := range words {
 		if strings.Contains(r.both, word) {
 			r.t.Errorf("sekali %s says %q:\n%s", strings.Join(r.args, " "), word, r.both)
 		}
 	}
+
+	return r
 }
 
 // addProcess adds the rows of an instance to a situation on SQLite. A negative silence stays recent in a slow test.

@@ -27,5 +27,5 @@ func (h *Handler) key(ctx context.Context, r *http.Request) (view, error) {
 		explain = trace.Explain
 	}
 	p.Explanation = explain(ctx, h.system, p.Key, shownLetters)
-	return view{Name: "key", Title: p.Key, Data: p}, nil
+	return view{Name: "key", Title: p.Key, Data: &p}, nil
 }

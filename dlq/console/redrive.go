@@ -134,7 +134,10 @@ func (h *Handler) resume(r *http.Request, note dlq.Note) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	pub := h.publisherOn(run.Broker)
+	pub, err := h.publisherOfRun(r.Context(), run)
+	if err != nil {
+		return "", err
+	}
 	return h.begin(r, pub, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
 		return h.letters.Resume(ctx, pub, id, dlq.ResumeConfig{Note: note, DeadLetters: h.config.DeadLetters, Progress: progress})
 	})

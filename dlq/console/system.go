@@ -87,23 +87,26 @@ func virtualHost(pub middleware.Confirmed) string {
 // publisher returns that of the Config, or the service that must send the letters of f. The CLI's console without a
 // URL has a port.Service without a name.
 func (h *Handler) publisher(ctx context.Context, f dlq.Filter) (middleware.Confirmed, error) {
+	return h.choosePublisher(func(own string) (string, error) { return letters.HandOver(ctx, h.system, f, own) })
+}
+
+// publisherOfRun is publisher for a run that continues.
+func (h *Handler) publisherOfRun(ctx context.Context, run dlq.Run) (middleware.Confirmed, error) {
+	return h.choosePublisher(func(own string) (string, error) { return letters.HandOverRun(ctx, h.system, run, own) })
+}
+
+func (h *Handler) choosePublisher(handOver func(own string) (broker string, err error)) (middleware.Confirmed, error) {
 	own := cmp.Or(port.BrokerOf(h.config.Publisher), virtualHost(h.config.Publisher))
 	if _, ok := h.config.Publisher.(port.Service); own == "" && !ok { // nothing is known of it
 		return h.config.Publisher, nil
 	}
 
-	broker, err := letters.HandOver(ctx, h.system, f, own)
-
-	return h.publisherOn(broker), err
-}
-
-// publisherOn returns who sends to the broker of this name.
-func (h *Handler) publisherOn(broker string) middleware.Confirmed {
-	if !letters.ServiceSends(broker) || h.config.Publisher == nil || broker == port.BrokerOf(h.config.Publisher) {
-		return h.config.Publisher
+	broker, err := handOver(own)
+	if !letters.ServiceSends(broker) {
+		return h.config.Publisher, err
 	}
 
-	return port.Service{Broker: broker, Wait: patience}
+	return port.Service{Broker: broker, Wait: patience}, err
 }
 
 // forRequest returns a copy of the handler that leaves out the databases that do not answer now.

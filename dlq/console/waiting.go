@@ -23,6 +23,8 @@ type waitingList[T any] struct {
 
 	// Done is the action that has led to this page, or nil.
 	Done *waitingAction
+	// Unlisted are the consumers whose retries wait in RabbitMQ, where the search cannot find them.
+	Unlisted []string
 }
 
 // Later returns the link to the next page.
@@ -32,8 +34,10 @@ func (p *waitingList[T]) Later() string { return p.link(p.Next) }
 func (p *waitingList[T]) Filtered() bool { return p.First() != p.route+"?" }
 
 // listWaiting shows the page that read finds for a search form.
-func listWaiting[T any](form url.Values, name, title string, read func(waiting.Query) (waiting.Page[T], error)) view {
-	p := &waitingList[T]{Done: takeAction(form)}
+func listWaiting[T any](
+	form url.Values, name, title string, read func(waiting.Query) (waiting.Page[T], error), unlisted ...string,
+) view {
+	p := &waitingList[T]{Done: takeAction(form), Unlisted: unlisted}
 	p.listForm = listForm{Form: form, route: name}
 
 	mistake := singleValues(form)

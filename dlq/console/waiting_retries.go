@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"net/http"
+	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -23,7 +24,11 @@ func (h *Handler) retries(ctx context.Context, r *http.Request) (view, error) {
 		return waiting.ListRetries(ctx, h.system, query)
 	}
 
-	return listWaiting(form, "retries", "Retries", read), nil
+	unlisted := slices.DeleteFunc(waiting.Unlisted(ctx, h.system), func(consumer string) bool {
+		return names.Consumer != "" && consumer != names.Consumer
+	})
+
+	return listWaiting(form, "retries", "Retries", read, unlisted...), nil
 }
 
 type retryPage struct {

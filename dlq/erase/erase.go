@@ -50,7 +50,7 @@ type Service struct {
 type Result struct {
 	// Letters, Unsent messages and Answers to calls that were deleted.
 	Letters, Unsent, Answers int64
-	// Kept counts the messages that only have the key as their correlation id. They may be another customer's.
+	// Kept counts the messages that only have the key as their correlation id or lane. They may be another customer's.
 	Kept int64
 	// Held messages that were deleted. Their groups wait until their numbers are skipped.
 	Held int64

@@ -18,7 +18,7 @@ const unlimited = 1_000_000_000
 // work has the rules for the queue that a service consumes from.
 func (k *checker) work(q queueInfo) {
 	_, routed := q.text("dead-letter-exchange")
-	toDLQ := q.policy(map[string]any{"dead-letter-exchange": "", "dead-letter-routing-key": k.dlq})
+	toDLQ := k.routeDeadLetters(q)
 	if n, ok := q.deliveryLimit(); ok && q.Type == "quorum" && !routed {
 		k.add(q.Name, Fault, fmt.Sprintf("drops a message at its delivery limit of %d, because it has no dead-letter exchange: %s", n, toDLQ))
 	}
@@ -40,6 +40,18 @@ func (k *checker) work(q queueInfo) {
 	if strategy == "at-least-once" && q.dropsHead() {
 		k.add(q.Name, Remark, "can lose dead letters, because the strategy at-least-once needs the overflow reject-publish: "+q.policy(map[string]any{"overflow": "reject-publish"}))
 	}
+}
+
+// routeDeadLetters says how a work queue keeps what the broker takes out of it.
+func (k *checker) routeDeadLetters(q queueInfo) string {
+	name := cmp.Or(k.dlq, DeadLetterQueue(q.Name))
+	policy := q.policy(map[string]any{"dead-letter-exchange": "", "dead-letter-routing-key": name})
+	if k.dlq != "" {
+		return policy
+	}
+
+	return fmt.Sprintf("create queue %q (Router.Topology with DeadLetterQueue: rabbit.DeadLetterQueue declares it), "+
+		"restart the service, which then collects it, and run: %s", name, policy)
 }
 
 // letters has the rules for a dead letter queue.

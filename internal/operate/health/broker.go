@@ -2,11 +2,14 @@ package health
 
 import (
 	"context"
+	"errors"
+	"io/fs"
 	"slices"
 	"strings"
 	"sync"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -43,7 +46,7 @@ func (b *countedOnce) Depth(ctx context.Context, queue string) (dlq.Depth, error
 
 func (b *countedOnce) Count(ctx context.Context, queue string) (broker.Count, error) {
 	return once(&b.counts, queue, func() (broker.Count, error) {
-		if b.memory.lacks(queue) {
+		if b.memory.lacks(queue) || b.memory.lacksRetryQueues(queue) {
 			return broker.Count{Missing: true}, nil
 		}
 
@@ -51,6 +54,15 @@ func (b *countedOnce) Count(ctx context.Context, queue string) (broker.Count, er
 		if err == nil && n.Missing && strings.HasSuffix(queue, wire.Unstorable) {
 			b.memory.noteAbsent(queue)
 		}
+		if (n.Missing || errors.Is(err, fs.ErrPermission)) && isLongestRetryQueue(queue) {
+			b.memory.noteNoRetryQueues(queue)
+		}
 		return n, err
 	})
+}
+
+// isLongestRetryQueue recognises the queue by which package dlq finds out whether a consumer with stored retries still has
+// retry queues. For other consumers, Depth counts that queue.
+func isLongestRetryQueue(name string) bool {
+	return strings.HasSuffix(name, wire.RetryQueue("", slices.Max(settle.DefaultDelays())))
 }

@@ -167,6 +167,7 @@ func look(ctx context.Context, s *system.System, memory *Memory, span history.Sp
 	h.excuseHandBacks()
 	h.explainOutboxes()
 	h.explainAbsence()
+	h.noteHandovers()
 	h.noteUncounted()
 	h.confirmSuspicions(memory)
 	h.judgeStored()

@@ -61,10 +61,15 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 	}
 	in := inboxFacts{d.Name, known, hour, day, h.addInstances(d.Name, registered, processes, hour, known)}
 
+	readings := queues.NewReadings(d.Inbox)
+	var readingErr error
 	for i := range h.Queues {
 		q := &h.Queues[i]
 		if q.Inbox != d.Name || q.Consumer == "" {
 			continue
+		}
+		if readingErr == nil && h.mayUseTable(*q) {
+			q.Reading, readingErr = readings.Of(ctx, q.Status, registered[q.Consumer].Service)
 		}
 		if in.complete(q, registered[q.Consumer], h.Span); q.Failing != nil && q.Retries.Count == 0 {
 			q.Former = formerQueue(actions(), q.Consumer, hour.Now)
@@ -89,7 +94,7 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 	h.explainExits(d.Name, hour)
 	h.addRestarts(d.Name, hour)
 
-	return cmp.Or(err, h.readLosses(ctx, d, consumers))
+	return cmp.Or(err, readingErr, h.readLosses(ctx, d, consumers))
 }
 
 // inboxFacts is what the instances of one inbox have written.

@@ -17,6 +17,8 @@ const (
 	smallSystem = 10
 	// slowEvery is how often the costly facts of a larger one are read.
 	slowEvery = 30 * time.Second
+	// retryQueuesEvery is how often a consumer with stored retries is searched for retry queues, if it had none.
+	retryQueuesEvery = time.Hour
 	// largeTable is the number of rows from which table sekali_queued is such a costly fact.
 	largeTable = 50_000
 	// compareLimit is how long a comparison with sent messages may take in the background.
@@ -33,6 +35,7 @@ type Memory struct {
 	looked     time.Time
 	queues     int      // at the last look
 	absent     sync.Map // until when a queue is taken not to exist, by name
+	noRetries  sync.Map // when a longest retry queue was missing, by name
 	large      sync.Map // the last retryReading of a largeTable, by database
 	compared   sample
 	due        time.Time     // of the next comparison
@@ -73,6 +76,23 @@ func (m *Memory) lacks(queue string) bool {
 	until, _ := found.(time.Time)
 
 	return m.queues > smallSystem && time.Now().Before(until)
+}
+
+func (m *Memory) noteNoRetryQueues(longest string) {
+	if m != nil {
+		m.noRetries.Store(longest, time.Now())
+	}
+}
+
+// lacksRetryQueues spares the broker's log a line for each scrape of the metrics.
+func (m *Memory) lacksRetryQueues(longest string) bool {
+	if m == nil {
+		return false
+	}
+	found, _ := m.noRetries.Load(longest)
+	at, _ := found.(time.Time)
+
+	return time.Since(at) < retryQueuesEvery
 }
 
 // retriesOf calls scan, unless the database had a largeTable a moment ago.

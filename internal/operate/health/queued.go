@@ -96,13 +96,31 @@ func (h *Health) judgeStored() {
 	}
 }
 
+// registered returns the queue's name as the registry writes it. That takes a broker without a name for the virtual host "/".
+func (t tableQueue) registered() string { return wire.QueueName(cmp.Or(t.Broker, "/"), t.Queue) }
+
 func (t tableQueue) belongsTo(q queues.Queue) bool {
-	return q.Consumer != "" && q.Inbox == t.database && q.Queue == wire.QueueName(t.Broker, t.Queue)
+	return q.Consumer != "" && q.Inbox == t.database && q.Queue == t.registered()
+}
+
+// mayUseTable reports whether the registry or the table itself says that a consumer has messages in the database.
+func (h Health) mayUseTable(q queues.Queue) bool {
+	hasRows := slices.ContainsFunc(h.tableQueues, func(t tableQueue) bool { return t.belongsTo(q) || t.hasLettersOf(q) })
+	return hasRows || queues.TraitsOf(q.Status).DatabaseQueues
+}
+
+// isIgnoredBy reports whether the rows wait in vain for the running instances of q. After a start without StoredRetries,
+// they get time to move the rows back to RabbitMQ, which only an older release never does.
+func (t tableQueue) isIgnoredBy(q queues.Queue) bool {
+	waitsLong := max(t.Overdue, t.Blocked) > strandedAfter
+	abortedDeploy := queues.TraitsOf(q.Status).DatabaseQueues
+
+	return q.Reading.IgnoresTable && (t.belongsTo(q) || t.hasLettersOf(q)) && (waitsLong || abortedDeploy)
 }
 
 // hasLettersOf reports whether the rows are uncollected or unstorable dead letters of q.
 func (t tableQueue) hasLettersOf(q queues.Queue) bool {
-	return t.database == q.Inbox && strings.HasPrefix(wire.QueueName(t.Broker, t.Queue), q.Queue+".dlq")
+	return t.database == q.Inbox && strings.HasPrefix(t.registered(), q.Queue+".dlq")
 }
 
 // wasLeftBy reports whether the rows belong to a consumer that has moved back to a middleware.Stack.
@@ -123,6 +141,14 @@ func (h Health) addTableQueues(p *problem.List) {
 			if !slices.ContainsFunc(h.Queues, t.isCountedIn) {
 				*p = append(*p, queues.Unstorable(t.Queue, int(t.Rows)))
 			}
+			continue
+		}
+
+		if at := slices.IndexFunc(h.Queues, t.isIgnoredBy); at >= 0 {
+			p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
+				"%s: table %s has %s for queue %q, and no running instance reads them, because none has Config.StoredRetries. "+
+					"Start an instance of this release: with the option it runs them, and without it moves them back to RabbitMQ",
+				h.Queues[at].Label(), queued.Table, queues.AtLeast(t.Rows, "message", t.Partial), t.Queue)
 			continue
 		}
 

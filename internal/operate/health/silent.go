@@ -250,6 +250,12 @@ func silencesOf(q queues.Queue, processes []inbox.Process) (all []silence) {
 	if len(all) == 0 {
 		return nil
 	}
+	if q.Reading.KeyLanes {
+		for i, s := range all {
+			all[i].connection = connectionInTurns(q, s)
+		}
+		return all
+	}
 
 	// The broker does not name its consumers, so additional ones are attributed to the likeliest processes.
 	slices.SortFunc(all, likeliestToRun)

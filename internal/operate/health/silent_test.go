@@ -30,6 +30,12 @@ func TestASilentInstanceIsReportedByItsEvidence(t *testing.T) {
 	counts := func(n int) func(*queues.Queue) {
 		return func(q *queues.Queue) { q.Broker = &dlq.Depth{Consumers: n} }
 	}
+	inTurns := func(n int) func(*queues.Queue) {
+		return func(q *queues.Queue) {
+			counts(n)(q)
+			q.Reading.KeyLanes = true
+		}
+	}
 	sampled := func(n int, ago time.Duration) func(*queues.Queue) {
 		return func(q *queues.Queue) { q.Backlog = history.Backlog{Consumers: n, CountedAt: now.Add(-ago)} }
 	}
@@ -56,6 +62,9 @@ func TestASilentInstanceIsReportedByItsEvidence(t *testing.T) {
 		broker    func(*queues.Queue)
 		want      string // how lost/1 is reported
 	}{
+		{"lanes, and it may be the consumer", silentFor(minute), inTurns(1), "problem unknown, holds"},
+		{"lanes, and no consumer", silentFor(minute), inTurns(0), "problem disconnected"},
+		{"lanes, and no standby has complained", silentFor(3 * minute), inTurns(1), "notice"},
 		{"a late heartbeat", silentFor(25 * second), counts(2), ""},
 		{"still connected", silentFor(31 * second), counts(2), "problem connected, holds"},
 		{"connected for hours", silentFor(3 * hour), counts(2), "problem connected, holds"},

@@ -22,6 +22,8 @@ const (
 	tooSlow
 	// unheard: it is connected to the broker, and sends no heartbeat. It may have just started.
 	unheard
+	// betweenTurns: no instance reads a queue with key lanes. A standby may be about to take over.
+	betweenTurns
 )
 
 // firstLook is what a queue had when a suspicion began.
@@ -32,6 +34,8 @@ type firstLook struct {
 
 func suspect(q queues.Queue) suspected {
 	switch {
+	case q.BetweenTurns:
+		return betweenTurns
 	case q.Unheard:
 		return unheard
 	case q.Idle:
@@ -71,6 +75,13 @@ func (h *Health) confirmSuspicions(m *Memory) {
 
 func (h *Health) confirm(q *queues.Queue, of suspected, first firstLook) {
 	switch lasted := h.At.Sub(first.at); {
+	case of == betweenTurns:
+		if lasted < UntouchedAfter {
+			h.Undecided = true
+			q.State = dlq.Runs
+			q.Why = ""
+			q.Since = time.Time{}
+		}
 	case lasted < UntouchedAfter:
 		justCome := q.Backlog.Current && q.Backlog.Waiting == 0
 		if h.Undecided = true; of == takesNothing && !justCome {

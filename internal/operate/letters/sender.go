@@ -1,6 +1,7 @@
 package letters
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,8 +33,8 @@ func notSentf(format string, args ...any) error { return NotSentError{advice.Err
 // ServiceSends reports whether services send the redrives on a broker. Letters and runs store only its name.
 func ServiceSends(broker string) bool { return !traits.Presume(broker).VirtualHosts }
 
-// HandOver returns the broker whose service must send the letters that f chooses. It returns "" if this process needs a
-// connection of its own. own names the virtual host or broker that it can connect to, if any.
+// HandOver returns the broker or virtual host whose service must send the letters that f chooses. It returns "" if this
+// process needs a connection of its own. own names the virtual host or broker that it can connect to, if any.
 func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (broker string, err error) {
 	kinds, err := chosenKinds(ctx, s, f)
 	if err != nil {
@@ -46,15 +47,31 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 
 	if len(kinds) == 0 && own == "" { // there is nothing to send, and no URL to ask for
 		for _, q := range queues.Named(s, statuses) {
-			if !queues.TraitsOf(q.Status).VirtualHosts && q.Matches(f) {
-				return q.BrokerName, nil
+			var host string
+			if queues.TraitsOf(q.Status).VirtualHosts {
+				host, q.Name = wire.SplitQueueName(q.Queue)
+			}
+			if !queues.TraitsOf(q.Status).CopiesPassRabbitMQ() && q.Matches(f) {
+				return cmp.Or(q.BrokerName, host), nil
 			}
 		}
 	}
 
+	stored, err := storingOfLetters(ctx, s, statuses, kinds, f, own)
+	if err != nil {
+		return "", err
+	}
+
 	services := make(map[string][]string) // their queues
+	add := func(sender, queue string) { services[sender] = append(services[sender], "--queue "+shell.Word(queue)) }
 	var unregistered error
 	for _, k := range kinds {
+		if c, ok := stored[k.Queue]; ok && !ServiceSends(k.Broker) {
+			broker = c.host
+			add(fmt.Sprintf("service %q on RabbitMQ, in virtual host %q", c.service, c.host), k.Queue)
+			continue
+		}
+
 		name := k.Queue
 		if k.Broker != "" {
 			name = wire.QueueName(k.Broker, k.Queue)
@@ -64,6 +81,9 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 		switch broker = k.Broker; {
 		case !ServiceSends(broker) && own == "" && at >= 0 && statuses[at].BrokerName == port.Unnamed:
 			broker = port.Unnamed
+		case !ServiceSends(broker) && len(stored) > 0:
+			add("sent with the URL of RabbitMQ", k.Queue)
+			continue
 		case !ServiceSends(broker), broker == own:
 			return "", nil
 		case at < 0:
@@ -76,8 +96,7 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 		if err != nil {
 			return "", err
 		}
-		service := fmt.Sprintf("service %q on broker %q", c.Service, broker)
-		services[service] = append(services[service], "--queue "+shell.Word(k.Queue))
+		add(fmt.Sprintf("service %q on broker %q", c.Service, broker), k.Queue)
 	}
 
 	if len(services) > 1 {
@@ -87,14 +106,19 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 	return broker, unregistered
 }
 
-// chosenKinds returns the kinds of letters whose queues a run would reserve.
-func chosenKinds(ctx context.Context, s *system.System, f dlq.Filter) ([]dlq.Kind, error) {
+// reserving widens a filter to the letters whose queues a run would reserve.
+func reserving(f dlq.Filter) dlq.Filter {
 	f.Headers, f.Verdicts, f.Limit = nil, nil, 0
 	if len(f.States) == 0 {
 		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
 	}
 
-	kinds, err := s.Letters.Kinds(ctx, f)
+	return f
+}
+
+// chosenKinds returns the kinds of those letters.
+func chosenKinds(ctx context.Context, s *system.System, f dlq.Filter) ([]dlq.Kind, error) {
+	kinds, err := s.Letters.Kinds(ctx, reserving(f))
 
 	return slices.DeleteFunc(kinds, func(k dlq.Kind) bool { return k.Queue == "" }), err
 }

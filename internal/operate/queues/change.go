@@ -252,9 +252,9 @@ func bare(registered string) string {
 // MoveRetries addresses what waits for a consumer's queue in its own outbox to its new queue: retries, and replayed
 // or deferred messages.
 func MoveRetries(
-	ctx context.Context, s *system.System, database string, c inbox.Consumer, queue string, n inbox.Note,
+	ctx context.Context, s *system.System, database string, c inbox.Consumer, move Move, n inbox.Note,
 ) (int64, error) {
-	from, to := bare(c.Queue), bare(queue)
+	from, to := bare(c.Queue), bare(move.Queue)
 	at := slices.IndexFunc(s.Databases, func(d system.Database) bool { return d.Name == database && d.Outbox != nil })
 	if at < 0 {
 		return 0, nil
@@ -262,8 +262,14 @@ func MoveRetries(
 
 	d, rows := s.Databases[at], int64(0)
 	if d.Link != nil {
-		var err error
-		if rows, err = moveQueued(ctx, d.Link.Outbox, c.Queue, queue); err != nil {
+		topologies, err := d.Inbox.Topologies(ctx)
+		if err != nil {
+			return 0, d.Explained(err)
+		}
+		t := topologies[c.Name]
+		old := dlq.Status{Queue: c.Queue, BrokerName: t.Broker, Traits: t.Traits}
+		onlyHost := TraitsOf(old).DatabaseQueues && move.changesOnlyHost(old)
+		if rows, err = moveQueued(ctx, d.Link.Outbox, c.Queue, move.Queue, onlyHost); err != nil {
 			return 0, d.Explained(err)
 		}
 	}

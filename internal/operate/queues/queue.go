@@ -39,7 +39,8 @@ type Queue struct {
 	// LastError in the Span, or nil.
 	LastError *history.Failure
 	Retries   Retries
-	Stored    Stored `json:"-"`
+	Stored    Stored  `json:"-"`
+	Reading   Reading `json:"-"`
 	// Failing is nil unless too many of its messages fail.
 	Failing *Failing
 	// Former is the queue that a Failing consumer has left lately, if any. Retries does not count its retry queues.
@@ -67,6 +68,8 @@ type Queue struct {
 	Idle bool `json:"-"`
 	// Unheard says that a client is connected to the queue, but no process of the consumer sends heartbeats.
 	Unheard bool `json:"-"`
+	// BetweenTurns says that a queue with key lanes has no consumer at this moment, while instances stand by.
+	BetweenTurns bool `json:"-"`
 }
 
 // TraitsOf returns the traits of a queue's transport.
@@ -175,7 +178,7 @@ func Label(queue, broker string) string {
 }
 
 // ServiceCollects reports whether operators can leave the collecting of dead letters to the queue's service.
-func (q Queue) ServiceCollects() bool { return !TraitsOf(q.Status).VirtualHosts }
+func (q Queue) ServiceCollects() bool { return !TraitsOf(q.Status).CopiesPassRabbitMQ() }
 
 // MayHaveMore reports that dead letters may be in a broker other than RabbitMQ, which has not counted them.
 func (q Queue) MayHaveMore() bool {

@@ -13,8 +13,8 @@ import (
 )
 
 // moveQueued takes the rows of table sekali_queued along to a consumer's new queue. Both names are as in the registry.
-// Another kind of broker may not read that table, so its rows go through the outbox.
-func moveQueued(ctx context.Context, db *sqldb.DB, from, to string) (moved int64, err error) {
+// Another kind of broker may not read that table, so its rows go through the outbox, unless only the virtual host changes.
+func moveQueued(ctx context.Context, db *sqldb.DB, from, to string, onlyHost bool) (moved int64, err error) {
 	if exists, err := queued.Beside(ctx, db); !exists || from == to {
 		return 0, err
 	}
@@ -25,13 +25,19 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string) (moved int64
 
 	oldBroker, oldQueue := wire.SplitQueueName(from)
 	broker, queue := wire.SplitQueueName(to)
-	source := queued.NewQueue(db, oldBroker, oldQueue)
-	target := queued.NewQueue(db, broker, queue)
 
 	err = db.Write(ctx, func(q *sqldb.Tx) error {
-		moved = source.MoveTo(q, target)
-		if !traits.PresumeAlike(oldBroker, broker) {
-			target.MoveToOutbox(q)
+		moved = 0
+		for _, name := range TableBrokers(oldBroker) {
+			target := queued.NewQueue(db, broker, queue)
+			if broker == oldBroker {
+				target = queued.NewQueue(db, name, queue)
+			}
+
+			moved += queued.NewQueue(db, name, oldQueue).MoveTo(q, target)
+			if !onlyHost && !traits.PresumeAlike(oldBroker, broker) {
+				target.MoveToOutbox(q)
+			}
 		}
 		return nil
 	})

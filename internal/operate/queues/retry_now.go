@@ -45,7 +45,9 @@ func RetryNow(
 			"WHERE name = ? AND topic = ? AND send_at > now() AND "+outboxrow.HasFailed,
 			outboxrow.RetryName, url.QueryEscape(queue))
 		if hasTable {
-			due += queued.NewQueue(db, broker, queue).MakeDue(q, outboxrow.HasFailed)
+			for _, name := range TableBrokers(broker) {
+				due += queued.NewQueue(db, name, queue).MakeDue(q, outboxrow.HasFailed)
+			}
 		}
 		if due > 0 {
 			q.Action(log.Schema, n.Who, n.Why, "retry-now", c.Name, "", advice.Plural(due, "message"))

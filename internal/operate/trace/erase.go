@@ -31,8 +31,10 @@ type Erased struct {
 	Sent int64 `json:"sent,omitempty"`
 	// Caused are the keys of the messages that it led to.
 	Caused []string `json:"caused,omitempty"`
-	// Kept counts the messages that only have the key as their correlation id, which other customers may share.
-	Kept int64 `json:"kept,omitempty"`
+	// Kept counts the messages that only have the key as their correlation id, which other customers may share. If IsLane
+	// is set, they have it as their lane.
+	Kept   int64 `json:"kept,omitempty"`
+	IsLane bool  `json:"-"`
 	// Advice has commands for the first of them.
 	Advice []advice.Text `json:"-"`
 	// Unknown lists what could not be reached.
@@ -87,6 +89,7 @@ func PlanErase(ctx context.Context, s *system.System, key string) (Erased, error
 			plan.Unknown = append(plan.Unknown, d.Unreachable(system.PartDatabase, err))
 		}
 	}
+	plan.keepLane(ctx, s)
 	slices.Sort(plan.Caused)
 	plan.Caused = slices.Compact(plan.Caused)
 

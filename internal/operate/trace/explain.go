@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -36,6 +37,10 @@ type Explanation struct {
 	Gaps []groups.Gap
 	// Groups have this name, and hold no message.
 	Groups []Group
+	// Lane has this name. Letters has its open dead letters, unless the name is also a key.
+	Lane Lane
+
+	unlisted []string // see waiting.Unlisted
 }
 
 // Trace is what came of a message.
@@ -101,7 +106,7 @@ type Letter struct {
 
 // Known reports whether anything was found.
 func (e *Explanation) Known() bool {
-	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps)+len(e.Groups) > 0 ||
+	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps)+len(e.Groups)+len(e.Lane.Retries) > 0 ||
 		slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found })
 }
 
@@ -165,6 +170,11 @@ func explain(ctx context.Context, s *system.System, key string, maxLetters, rowL
 	}
 	e.markUnclaimed()
 	e.Journey.finish()
+	e.addLane(ctx, s, key)
+	limited, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+	e.unlisted = waiting.Unlisted(limited, s)
+
 	if err := groups.FindMissing(ctx, s, e.Gaps); err != nil {
 		u, ok := errors.AsType[system.Unknown](err)
 		if !ok {
@@ -262,6 +272,10 @@ func (e *Explanation) readLetters(ctx context.Context, s *system.System, t syste
 	}
 	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
 
+	return e.addLetters(ctx, s, t, all)
+}
+
+func (e *Explanation) addLetters(ctx context.Context, s *system.System, t system.Table, all []*dlq.Letter) error {
 	verdicts, err := t.Judge(ctx, all...)
 	if err != nil {
 		return err

@@ -26,7 +26,7 @@ type RetryQuery struct {
 	Consumer string
 	// Queue is the broker's name for a queue, or its name in the registry.
 	Queue string
-	// Lane is the broker's group, or Kafka's record key. It also finds the redrives and replays of the group.
+	// Lane is the broker's group, Kafka's record key, or the value of Options.Lane. It also finds the redrives and replays of the group.
 	Lane string
 }
 
@@ -77,7 +77,11 @@ func (query RetryQuery) addStreams(q *sqldb.Tx, d *database, m *merge) {
 
 	sieve := query.sieve()
 	if host != "" {
-		sieve = sieve.And("broker = ?", url.QueryEscape(host))
+		stored := []string{url.QueryEscape(host)}
+		if host == "/" { // the registry writes a broker without a name so, too
+			stored = append(stored, "")
+		}
+		sieve = sieve.And("broker IN ?", stored)
 	}
 	names := []string{queue}
 	if queue == "" {
