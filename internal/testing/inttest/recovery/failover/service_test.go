@@ -61,6 +61,7 @@ const asInstance process.Role[instance] = "instance"
 
 func TestMain(m *testing.M) {
 	asInstance.Serve(serve)
+	asLaneInstance.Serve(serveLanes)
 	m.Run()
 }
 
