@@ -121,7 +121,7 @@ FEW_AT_ONCE := $(call side_by_side,1) -parallel 6 -toolexec 'nice -n 19'
 .PHONY: $(ON_REAL_SERVERS)
 test: ## Check each invariant, each SQL store and the contract on real servers, which it starts and stops
 test-full: ## Run the full matrix: all packages, the costly tests, and shared logic on more stores
-test-guarantees: ## Run the whole contract on the two main paths, a sample of the sweep, and the tutorial
+test-guarantees: ## Run the whole contract on the three main paths, a sample of the sweep, and the tutorial
 test-timed: ## Run the tests of short timeouts, one at a time
 test-race-quick: cc ## Run the quick tests of the message path with the race detector
 test: MODE := -short $(call side_by_side,4)

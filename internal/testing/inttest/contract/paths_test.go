@@ -191,7 +191,7 @@ var (
 	noLanes = gap{
 		promise: "lane", scenarios: byBrokerKey, cell: "with numbers",
 		reason: "This transport gives Sekali no key that ties messages to one instance, and a retry returns behind later messages. " +
-			"Number the messages, and use [message ordering](../guides/ordering.md).",
+			"On RabbitMQ, use a row with `Options.Lane`. Otherwise number the messages, see [message ordering](../guides/ordering.md).",
 	}
 	retriesLeaveGroups = gap{
 		promise: "lane", scenarios: byBrokerKey, cell: "with numbers",
