@@ -34,14 +34,14 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 		return sender{}, l.explain(err)
 	}
 	if name == "" && f.VirtualHost != "" && f.VirtualHost != b.name() { // or b would get its own queue of that name
-		onRabbitMQ, err := letters.IsVirtualHost(ctx, a.lettersSystem(l, nil), f)
+		isVirtualHost, err := letters.IsVirtualHost(ctx, a.lettersSystem(l, nil), f)
 		if err != nil {
 			return sender{}, l.explain(err)
 		}
-		if onRabbitMQ && b != nil {
+		if isVirtualHost && b != nil {
 			return sender{}, usagef("--queue is in virtual host %q: give the URL of that virtual host", f.VirtualHost)
 		}
-		if !onRabbitMQ {
+		if !isVirtualHost {
 			name = f.VirtualHost
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"testing"
 	"time"
 
@@ -61,7 +62,10 @@ func TestOneCommandSaysWhyAStoredOrderWaits(t *testing.T) {
 				"Waiting in this lane", "the warehouse does not answer", "waits behind", "!cannot be searched")
 			v.sees("retries?lane=1234", http.StatusOK, "1234-paid", "!cannot be searched")
 			v.sees("retry?id="+front, http.StatusOK, "Run now", "!opensesame", "!delivery-secret")
-			v.sees("metrics", http.StatusOK, `orders"} 1`, `!kind="uncounted"`, `!kind="unreachable"`)
+			metrics := v.sees("metrics", http.StatusOK, `!kind="uncounted"`, `!kind="unreachable"`, `!kind="outbox_stuck"`)
+			if !regexp.MustCompile(`(?m)^sekali_queue_retrying\{.*\} 1$`).MatchString(metrics) {
+				l.t.Errorf("the metrics lack the retry:\n%s", metrics)
+			}
 		}
 
 		c.call("pause", "orders", "--why", "a fix").wants(exitDone)
@@ -311,19 +315,22 @@ func TestCheckWantsOneQueueOfAServiceWithStoredRetries(t *testing.T) {
 }
 
 func TestEraseReachesStoredMessagesAndTheNamesOfTheirLanes(t *testing.T) {
-	testkit.FullOnly(t)
 	t.Parallel()
 	onBothBrokers(t, func(l *laneShop, c caller) {
 		l.options.HoldLanes = true
-		l.start()
+		stop := l.start()
 		l.block(errNoItem)
+		stop()
 
 		c.call("erase", "1234", "-y", "--why", "asked").wants(exitLeft, "only the lane matches: 2 messages",
 			"sekali erase '1234-paid'", "sekali erase '1234-placed'")
 		c.call("erase", "1234-paid", "-y", "--why", "asked").wants(exitDone, "1 unsent message")
 		c.call("erase", "1234-placed", "-y", "--why", "asked").wants(exitDone, "1 dead letter")
-		l.awaitRows("sekali_queued", 0)
+		if n := l.rows("sekali_queued"); n != 0 {
+			l.t.Errorf("%d rows still name the lane", n)
+		}
 
+		l.start()
 		l.failing.Store("7-placed", errNoAnswer)
 		l.send("7-placed", "7-paid")
 		l.awaitRows("sekali_queued", 2)

@@ -111,25 +111,23 @@ func hasLetters(ctx context.Context, s *system.System, f dlq.Filter) (bool, erro
 // StoredRetries since the run began.
 func HandOverRun(ctx context.Context, s *system.System, run dlq.Run, own string) (broker string, err error) {
 	if ServiceSends(run.Broker) {
-		onRabbitMQ, err := IsVirtualHost(ctx, s, dlq.Filter{VirtualHost: run.Broker, Queue: cmp.Or(run.Queues...)})
-		if err != nil || !onRabbitMQ && run.Broker == own {
+		isVirtualHost, err := IsVirtualHost(ctx, s, dlq.Filter{VirtualHost: run.Broker, Queue: cmp.Or(run.Queues...)})
+		if err != nil || !isVirtualHost && run.Broker == own {
 			return "", err
 		}
-		if !onRabbitMQ {
+		if !isVirtualHost {
 			return run.Broker, nil
 		}
 	}
 
-	host := run.Broker
-	if !ServiceSends(host) { // an operator's process has begun it
-		host = own
-	}
+	// A run that an operator's process has begun does not say where. Resume refuses a wrong virtual host.
+	inOtherHost := func(c storing) bool { return c.host != cmp.Or(run.Broker, own, c.host) }
 	statuses, err := s.Letters.Queues(ctx, nil)
 	if err != nil {
 		return "", err
 	}
 	all, err := findStoring(ctx, s, statuses, run.Queues)
-	all = slices.DeleteFunc(all, func(c storing) bool { return host != "" && c.host != host })
+	all = slices.DeleteFunc(all, inOtherHost)
 	if err != nil || len(all) == 0 {
 		return "", err
 	}

@@ -185,6 +185,15 @@ func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) 
 		}
 	}
 
+	if done.Letters == 0 || len(done.Unknown) > 0 { // a letter that was not reached must keep its hold
+		return done, nil
+	}
+	for _, d := range s.Databases {
+		if err := done.eraseHolds(ctx, d); err != nil {
+			done.Unknown = system.AppendUnknown(done.Unknown, d.Unreachable(system.PartDatabase, err))
+		}
+	}
+
 	return done, nil
 }
 

@@ -4,6 +4,7 @@ package trace
 
 import (
 	"context"
+	"net/url"
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -12,10 +13,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// laneRows is how many stored messages of a lane an explanation has.
-const laneRows = 20
+const (
+	// laneRows is how many stored messages of a lane an explanation has.
+	laneRows = 20
+	// idsAtOnce limits the values of one statement.
+	idsAtOnce = 500
+)
 
 // Lane has the stored messages of the lanes with one name.
 type Lane struct {
@@ -119,4 +126,45 @@ func (e *Erased) keepLane(ctx context.Context, s *system.System) {
 		}
 	}
 	e.IsLane = e.Kept > 0
+}
+
+// eraseHolds opens the lanes that waited for the erased letters, because a hold has the names of its lane and of the
+// letter's key. A running service would do so too, but it may never run again.
+func (e *Erased) eraseHolds(ctx context.Context, d system.Database) error {
+	if d.Link == nil {
+		return nil
+	}
+	db := d.Link.Outbox
+	if exists, err := queued.Beside(ctx, db); !exists {
+		return err
+	}
+
+	var keys []string
+	for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
+		keys = append(keys, url.QueryEscape(key))
+	}
+
+	return db.Write(ctx, func(q *sqldb.Tx) error {
+		holds := " FROM " + queued.Table + " WHERE " + queued.IsHold(q.Dialect)
+		if !q.One([]any{new(int64)}, "SELECT id"+holds+" LIMIT 1") { // an older table also lacks the column held_key
+			return nil
+		}
+
+		var ids []int64
+		for some := range slices.Chunk(keys, idsAtOnce) {
+			q.Each(func(scan func(...any)) {
+				var id int64
+				scan(&id)
+				ids = append(ids, id)
+			}, "SELECT id"+holds+" AND held_key IN ?", some)
+		}
+		for some := range slices.Chunk(ids, idsAtOnce) {
+			q.Exec(q.DeleteByID(queued.Table)+"id IN ?", some)
+		}
+		if len(ids) > 0 {
+			queued.Repair(db, q)
+		}
+
+		return nil
+	})
 }
