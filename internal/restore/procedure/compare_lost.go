@@ -44,10 +44,12 @@ func readDecisionLogs(ctx context.Context, restored databases) (map[*database]de
 }
 
 // examine reads what the decisions need to know about each receiver. It writes nothing.
-func (c *comparer) examine(ctx context.Context, receivers []*receiver, logs map[*database]decisionLog) ([]examined, error) {
+func examine(
+	ctx context.Context, c Config, receivers []*receiver, startedEarly databases, logs map[*database]decisionLog,
+) ([]examined, error) {
 	var all []examined
 	for _, r := range receivers {
-		lost, err := findLost(ctx, r, c.startedEarly, logs)
+		lost, err := findLost(ctx, r, startedEarly, logs)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", r.Consumer, err)
 		}
@@ -56,10 +58,9 @@ func (c *comparer) examine(ctx context.Context, receivers []*receiver, logs map[
 			receiver: r,
 			lost:     lost,
 			queue:    r.QueueStatus(),
-			drained:  c.drained[r.id()],
-			intact:   !c.in.config.isRestored(r.Database),
+			intact:   !c.isRestored(r.Database),
 		}
-		if e.intact {
+		if e.intact || r.mayHaveNewerBackup(c) {
 			if e.reusedKey, err = hasReusedKey(ctx, r); err != nil {
 				return nil, err
 			}
@@ -113,12 +114,11 @@ func lostSince(ctx context.Context, d *database, startedEarly bool) (time.Time, 
 // that key, it may have belonged to another event, whose repeat now has a new key. That cannot happen with a UUID.
 func hasReusedKey(ctx context.Context, r *receiver) (bool, error) {
 	isRepeated := func(m recovery.Sent) bool { return m.Message.Metadata[wire.HeaderRepeated] != "" }
-	reusesKey := func(m *reconcile.Kept) bool { return uuid.Validate(m.Key) != nil && r.Conflicts(m) }
 
 	reused := false
 	visit := func(page []recovery.Sent) error {
 		own, err := r.StatesOf(ctx, filter(page, isRepeated))
-		reused = reused || slices.ContainsFunc(own, reusesKey)
+		reused = reused || slices.ContainsFunc(own, r.reusesKey)
 		return err
 	}
 
@@ -134,4 +134,9 @@ func hasReusedKey(ctx context.Context, r *receiver) (bool, error) {
 	}
 
 	return reused, nil
+}
+
+// reusesKey is hasReusedKey for one repeated event.
+func (r *receiver) reusesKey(m *reconcile.Kept) bool {
+	return uuid.Validate(m.Key) != nil && r.Conflicts(m)
 }
