@@ -45,8 +45,8 @@ func (l *Letters) judgeCopies(ctx context.Context, c *registered, judged map[*Le
 func (l *Letters) mayHaveVersions(ctx context.Context, c *registered, judged map[*Letter]*Judgement) ([]*Letter, error) {
 	var letters []*Letter
 	var keys []string
-	for one, j := range judged {
-		if one.Key != "" && j.Verdict != Processed {
+	for _, one := range lettersByID(judged) {
+		if one.Key != "" && judged[one].Verdict != Processed {
 			letters = append(letters, one)
 			keys = append(keys, one.Key)
 		}

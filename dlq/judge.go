@@ -1,8 +1,11 @@
 package dlq
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
@@ -119,7 +122,8 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		up := lookups[c.name]
 		up.claims, up.of = append(up.claims, inbox.Claim{Consumer: c.Name, Key: key}), append(up.of, i)
 	}
-	for name, up := range lookups {
+	for _, name := range slices.Sorted(maps.Keys(lookups)) {
+		up := lookups[name]
 		now, err := up.inbox.Clock(ctx)
 		if err != nil {
 			return nil, fmt.Errorf("inbox %q: %w", name, err)
@@ -156,13 +160,19 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		return nil, err
 	}
 
-	for c, own := range byConsumer {
-		if err := l.judgeCopies(ctx, c, own); err != nil {
+	byName := func(a, b *registered) int { return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.Name, b.Name)) }
+	for _, c := range slices.SortedFunc(maps.Keys(byConsumer), byName) {
+		if err := l.judgeCopies(ctx, c, byConsumer[c]); err != nil {
 			return nil, err
 		}
 	}
 
 	return judged, nil
+}
+
+// lettersByID returns the letters of some judgements in a fixed order, so that the same letters cause the same statements.
+func lettersByID(judged map[*Letter]*Judgement) []*Letter {
+	return slices.SortedFunc(maps.Keys(judged), func(a, b *Letter) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 // claim returns the key of the letter's claim, in stored form, and a time before which this

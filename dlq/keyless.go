@@ -21,8 +21,8 @@ func (j *Judgement) consumerFindsKey() bool { return j.keyless != nil && j.keyle
 // an edit. That proves nothing, so the operator decides.
 func (l *Letters) findLookalikes(ctx context.Context, c *registered, judged map[*Letter]*Judgement) error {
 	var keyless []*Letter
-	for one, j := range judged {
-		if j.keyless != nil {
+	for _, one := range lettersByID(judged) {
+		if judged[one].keyless != nil {
 			keyless = append(keyless, one)
 		}
 	}

@@ -135,7 +135,7 @@ func (t *topicTable) withReaders(ctx context.Context, rows []*row) (map[int64]bo
 			scan(&topic, sqldb.Micros{Into: &at})
 			routedAt[topic] = at
 		}, "SELECT topic, "+q.Time("routed_at")+" FROM "+topicsTable+" WHERE id IN ? AND routed_at IS NOT NULL",
-			slices.Collect(maps.Keys(topicIDs)))
+			slices.Sorted(maps.Keys(topicIDs)))
 		if len(routedAt) == 0 {
 			return
 		}
