@@ -217,7 +217,7 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 	for i, c := range consumers {
 		s, t := &all[i], topologies[c.name][c.Name]
 		*s = Status{Queue: c.Queue, Inbox: c.name, Consumer: c.Name}
-		nameless := t.Broker == port.Unnamed || t.Broker == ""
+		nameless := t.Broker == port.Unnamed || traits.Recorded(t).VirtualHosts
 		if nameless || strings.HasPrefix(c.Queue, wire.QueueName(t.Broker, "")) { // or it has moved since
 			s.BrokerName = t.Broker
 			s.Traits = t.Traits
