@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -178,6 +179,25 @@ func TestALostBrokerIsRefilledBehindTheStoredMessages(t *testing.T) {
 		r.repair()
 		r.wantLane("a", "a1", "a2", "a3")
 	})
+}
+
+func TestAPausedLaneKeepsItsOrderThroughTheLossOfTheBroker(t *testing.T) {
+	testkit.FullOnly(t)
+	r := newStoredRig(t, "sqlite")
+	r.start()
+	r.stock.stop()
+	r.send("a1", "a2")
+	_, err := testkit.Channel(t, r.url).QueueDelete(r.queue(), false, false, false)
+	testkit.Must(t, err)
+
+	r.change(inbox.Change{Paused: new(true)})
+	r.stock.start()
+	r.send("a3")
+	testkit.Must(t, replay.Recover(t.Context(), r.config, replay.Recovery{LostBroker: true, Wait: time.Minute}, note, r.services()...))
+	r.send("a4")
+	r.change(inbox.Change{Paused: new(false)})
+
+	r.wantLane("a", "a1", "a2", "a3", "a4")
 }
 
 func TestAQueueWithLanesIsNotPeekedAt(t *testing.T) {

@@ -96,6 +96,7 @@ func TestReplayWaitsForEarlyRetriesUntilAMessageIsOvertaken(t *testing.T) {
 func TestRetriesLooksOnlyAtDelaysInTheBroker(t *testing.T) {
 	named := &recovery.Subscription{Broker: "/"}
 	hour := []time.Duration{time.Hour}
+	stored := driver.Topology{DeadLetterQueues: []string{"dead"}, Traits: `{"retry_queues":false,"database_queues":true}`}
 
 	for name, tt := range map[string]struct {
 		topology     driver.Topology
@@ -107,6 +108,8 @@ func TestRetriesLooksOnlyAtDelaysInTheBroker(t *testing.T) {
 		"recorded queues":     {driver.Topology{RetrySteps: hour, DeadLetterQueues: []string{"dead"}}, named, false, hour},
 		"unnamed broker":      {driver.Topology{}, &recovery.Subscription{}, false, nil},
 		"in the database":     {driver.Topology{Broker: "kafka"}, named, false, nil},
+		"stored, uncounted":   {stored, named, false, nil},
+		"from before storing": {stored, named, true, settle.DefaultDelays()},
 		"shown by the broker": {driver.Topology{Broker: "nats"}, named, true, settle.DefaultDelays()},
 	} {
 		equal(t, name, delaysInBroker(tt.topology, tt.sub, tt.brokerDelays), tt.want)

@@ -129,12 +129,13 @@ func delaysRetries(given broker.Broker, topology driver.Topology) bool {
 // brokerDelays says that the given broker has shown such queues. Otherwise the consumer's registration decides.
 func delaysInBroker(topology driver.Topology, sub *recovery.Subscription, brokerDelays bool) []time.Duration {
 	// An older row of a transport without a name has the same traits, but its subscription names no virtual host.
-	registered := traits.Recorded(topology).RetryQueues && sub != nil && sub.Broker != ""
+	set := traits.Recorded(topology)
+	registered := set.RetryQueues && sub != nil && sub.Broker != ""
 
 	switch {
 	case !brokerDelays && !registered:
 		return nil
-	case traits.Recorded(topology).DatabaseQueues: // its retry queues are from before StoredRetries, and most are missing
+	case set.VirtualHosts && set.DatabaseQueues: // its retry queues are from before StoredRetries, and most are missing
 		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(topology.RetrySteps, settle.DefaultDelays()))))
 	case len(topology.DeadLetterQueues) == 0: // a consumer with the default queues records none
 		return settle.DefaultDelays()

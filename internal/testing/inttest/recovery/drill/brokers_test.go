@@ -18,6 +18,8 @@ type server struct {
 	// watermill names the services that are Watermill applications.
 	watermill []string
 	stock     stockTopic
+	// stored gives all services StoredRetries, and stock key lanes. Billing has those if stock is inLanes.
+	stored bool
 	// retrying counts the events of stock that wait for a retry in billing. It is nil if retries wait in the outbox.
 	retrying func() int
 	// loseRetries purges those events, and returns their number.

@@ -16,23 +16,27 @@ func TestTwoDatabasesAreRecoveredTogether(t *testing.T) {
 	t.Parallel()
 	for _, names := range [][]string{{"stock", "billing"}, {"billing", "stock"}} {
 		t.Run(names[0]+"-is-older", func(t *testing.T) {
-			s := newShop(t, onRabbitMQ, postgres)
-			backups := map[string]database{}
-			for _, name := range names {
-				backups[name] = s.backUp(name)
-				s.reach("billing", s.pass(*backupAge/10))
-			}
-			for _, name := range []string{"billing", "stock"} { // so billing's queue has messages that stock forgets
-				s.restore(name, backups[name])
-				s.pass(paidAfter)
-			}
-
-			paid := int(s.placed.Load()) - paidAfter
-			s.recover("stock", "billing")
-			s.finish()
-			s.wantPickedBeforeTimers(paid)
+			newShop(t, onRabbitMQ, postgres).recoverTogether(names...)
 		})
 	}
+}
+
+// recoverTogether restores stock and billing. The first of the names has the older backup.
+func (s *shop) recoverTogether(names ...string) {
+	backups := map[string]database{}
+	for _, name := range names {
+		backups[name] = s.backUp(name)
+		s.reach("billing", s.pass(*backupAge/10))
+	}
+	for _, name := range []string{"billing", "stock"} { // so billing's queue has messages that stock forgets
+		s.restore(name, backups[name])
+		s.pass(paidAfter)
+	}
+
+	paid := int(s.placed.Load()) - paidAfter
+	s.recover("stock", "billing")
+	s.finish()
+	s.wantPickedBeforeTimers(paid)
 }
 
 // wantPickedBeforeTimers fails if the replay has left out billing's work for an order up to last. A deferred answer could

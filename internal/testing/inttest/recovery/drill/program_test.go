@@ -32,6 +32,8 @@ type settings struct {
 	// Watermill makes it an application with its own router and stock Pub/Subs.
 	Watermill bool       `json:"watermill"`
 	Stock     stockTopic `json:"stock"`
+	// Stored sets StoredRetries, and replaces Options.Order with Options.Lane in stock.
+	Stored bool `json:"stored"`
 	// Second is the release after the restore, whose handlers publish other events.
 	Second bool `json:"second"`
 }
@@ -88,6 +90,8 @@ func (p *program) open(ctx context.Context) (*service.App, error) {
 			return nil, err
 		}
 		return service.OpenOn(ctx, db, b, c)
+	case p.Stored:
+		c.StoredRetries = true
 	case strings.HasPrefix(p.Broker, "amqp"):
 		c.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{retryDelay, time.Hour}}
 	}

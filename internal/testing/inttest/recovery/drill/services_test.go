@@ -50,6 +50,15 @@ var handlersOf = map[string]func(p *program){"orders": (*program).orders, "stock
 
 type handler = func(ctx context.Context, e event) error
 
+// inOrder keeps the order of each order's events, by their numbers or in lanes.
+func inOrder(lanes bool) service.Options {
+	if lanes {
+		return service.Options{Lane: "json:/order"}
+	}
+
+	return service.Options{Order: &order.Config{}}
+}
+
 func (p *program) orders() {
 	p.acceptOrders(func(ctx context.Context, e event) error { return orderEvents.Publish(ctx, p.app, e) })
 }
@@ -77,7 +86,7 @@ func (p *program) acceptOrders(publish handler) {
 func (p *program) stock() {
 	tell := func(ctx context.Context, e event) error { return stockEvents(e.What).Publish(ctx, p.app, e) }
 
-	service.Handle(p.app, orderEvents, p.reserve(tell), service.Options{Order: &order.Config{}})
+	service.Handle(p.app, orderEvents, p.reserve(tell), inOrder(p.Stored))
 
 	service.Handle(p.app, confirmed, p.confirm, service.Options{})
 
@@ -118,7 +127,7 @@ func (p *program) confirm(ctx context.Context, e event) error {
 
 // billing charges each picked order. It has a reminder, which the answer of its own call cancels.
 func (p *program) billing() {
-	ordered := service.Options{Order: &order.Config{}}
+	ordered := inOrder(p.Stored && p.Stock == inLanes)
 	for _, what := range []string{"reserved", "noted", "expired"} {
 		service.Handle(p.app, stockEvents(what), p.effect, ordered)
 	}
