@@ -28,7 +28,7 @@ type jsonKey struct {
 
 // newJSONKey reads an RFC 6901 pointer. Errors continue "pointer <p> ...".
 func newJSONKey(pointer string) (*jsonKey, error) {
-	if !strings.HasPrefix(pointer, "/") {
+	if pointer != "" && !strings.HasPrefix(pointer, "/") {
 		return nil, errors.New("must begin with a slash: write for example json:/order/id")
 	}
 	path, err := identity.ParsePointer(pointer)

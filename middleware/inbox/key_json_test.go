@@ -20,6 +20,7 @@ func TestJSONPointerGivesStringsDecodedAndNumbersAsWritten(t *testing.T) {
 		{"/s", `{"s":"\ud83d\ude00"}`, "😀"}, {"/s", `{"s":"😀"}`, "😀"},
 		{"/s", `{"s":"\ufffd"}`, "\ufffd"}, {"/s", `{"s":"a\u0000b"}`, "a\x00b"}, {"/s", `{"s":" k "}`, " k "},
 		{"/s", `{"s":"\\ud83d"}`, `\ud83d`},
+		{"", `"o-17"`, "o-17"}, {"", "1234\n", "1234"},
 		{"/0", `["a","b"]`, "a"}, {"/1", `[ [1,2] , "b" ]`, "b"}, {"/a/10", `{"a":[0,1,2,3,4,5,6,7,8,9,"x"]}`, "x"},
 		{"/0", `{"0":"member"}`, "member"}, {"/01", `{"01":"member"}`, "member"}, {"/-", `{"-":"member"}`, "member"},
 		{"/", `{"":"empty name"}`, "empty name"}, {"/a//b", `{"a":{"":{"b":"x"}}}`, "x"},

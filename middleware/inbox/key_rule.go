@@ -12,7 +12,8 @@ import (
 //
 //	header:<name>     a header, in the text form of HeaderText
 //	message-id        the broker's message ID
-//	json:<pointer>    a string or number in a JSON body, by RFC 6901 pointer
+//	json:<pointer>    a string or number in a JSON body, by RFC 6901 pointer;
+//	                  json:"" is the whole body
 //	cloudevents       source and id of a CloudEvent, joined with FrameKey
 //	join(a, b, ...)   two or more sources, joined with FrameKey; if one is
 //	                  missing, there is no key
@@ -121,7 +122,11 @@ func (p *keyParser) source(join string) (Key, error) {
 	return nil, p.errorf(start, "unknown source %q: use %s%s", kind, keySources, hint)
 }
 
-var keyExamples = map[string]string{"header": "header:event_id", "json": "json:/order/id", "func": "func:order"}
+var keyExamples = map[string]string{
+	"header": "header:event_id",
+	"json":   `json:/order/id, or json:"" if the whole body is a string or number`,
+	"func":   "func:order",
+}
 
 // named reads the name of a source that has one.
 func (p *keyParser) named(kind string, start int, join string) (Key, error) {
@@ -130,7 +135,8 @@ func (p *keyParser) named(kind string, start int, join string) (Key, error) {
 	if err != nil {
 		return nil, err
 	}
-	if name == "" {
+	isWholeBody := kind == "json" && p.pos > at // the empty pointer needs its quotes, because json: alone is likely a mistake
+	if name == "" && !isWholeBody {
 		return nil, p.errorf(at, "%s: has no name (none, or a blank after the colon): write for example %s", kind, keyExamples[kind])
 	}
 	switch kind {

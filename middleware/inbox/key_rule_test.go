@@ -80,7 +80,7 @@ func TestParseKeyPointsAtTheFault(t *testing.T) {
 		`header:"a"b`:                 {"position 11: ", `unexpected "b"`},
 		"message-id:a":                {"position 11: ", "takes no name"},
 		"cloudevents(a)":              {"position 12: ", "takes no name"},
-		"json:":                       {"position 6: ", "json: has no name"},
+		"json:":                       {"position 6: ", `json:/order/id, or json:"" if the whole body`},
 		"json:order/id":               {"position 6: ", "must begin with a slash"},
 		"message-id, json:/a~2":       {"position 18: ", "~ without 0 or 1"},
 		"json:/a~":                    {"position 6: ", "~ without 0 or 1"},

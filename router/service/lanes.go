@@ -32,8 +32,9 @@ func (q *queue) checkLane(msg *message.Message) error {
 	}
 
 	if _, err := inbox.ReadKey(q.lane, viewOf(msg)); err != nil {
-		return unfit(fmt.Errorf("the message has no lane, because Options.Lane %q finds no value in it: correct the producer, "+
-			`or add a source to the rule, such as ", message-id" for messages that need no order`, q.options.Lane))
+		return unfit(fmt.Errorf("the message has no lane, because Options.Lane %q finds no value in it: let the producer "+
+			`send one in a header or in JSON, or add a source to the rule, such as ", message-id" for messages that need no order`,
+			q.options.Lane))
 	}
 
 	return nil
