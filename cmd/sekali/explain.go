@@ -89,9 +89,9 @@ nothing from the broker.`,
 					"by default, an event's key is its header event_id, not the UUID that a handler chose for it", inRetryQueues)
 			}
 			if !e.Known() {
-				return failf("nothing is known about this key: check how it is written. By default, an event's key is its "+
+				return failf("%snothing is known about this key: check how it is written. By default, an event's key is its "+
 					"header event_id, not the UUID that a handler chose for it. If the key is right, its message "+
-					"may still be in a queue, or its claims were purged: see %s", advice.Status)
+					"may still be in a queue, or its claims were purged: see %s", noLane(e.Lane), advice.Status)
 			}
 			return nil
 		},
@@ -99,6 +99,15 @@ nothing from the broker.`,
 	full = a.fullFlag(c, "search all sent and unsent messages, not only the newest")
 
 	return c
+}
+
+// noLane begins the verdict on an unknown key. An operator who has just repaired an order asks for its lane again.
+func noLane(lane trace.Lane) string {
+	if !lane.Searched {
+		return ""
+	}
+
+	return "no message waits in a lane of this name. A processed message is found only by its idempotency key, and "
 }
 
 // inRetryQueues says where else a message can be.

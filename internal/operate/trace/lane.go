@@ -30,6 +30,8 @@ type Lane struct {
 	Retries []waiting.Retry
 	// More says that further messages wait behind them.
 	More bool
+	// Searched is false if no consumer has lanes in a table.
+	Searched bool
 }
 
 // hasLanes reports whether any consumer keeps messages in table sekali_queued. Other searches report an unavailable inbox.
@@ -51,7 +53,7 @@ func readLane(ctx context.Context, s *system.System, name string, limit int, unk
 		}
 	}
 
-	return Lane{Retries: page.Items, More: page.Next != ""}, unknown
+	return Lane{Retries: page.Items, More: page.Next != "", Searched: true}, unknown
 }
 
 // lettersOfLane reads the headers of all letters in these states, because no index has their lanes.
