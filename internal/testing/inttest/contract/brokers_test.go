@@ -24,6 +24,8 @@ type server struct {
 
 	// lanes is whether the transport keeps the order of a JMSXGroupID or record key, with retries in sekali_queued.
 	lanes bool
+	// storedRetries is whether a service on RabbitMQ has StoredRetries.
+	storedRetries bool
 	// laneHeader carries the group of a job to a transport with lanes.
 	laneHeader string
 	// stalls is whether a running message can hold up a message of another key, however high the concurrency is.

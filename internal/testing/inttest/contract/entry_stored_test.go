@@ -72,6 +72,7 @@ func onStoredQueues(t *testing.T, _ site) *server {
 func keyLaneServer(url string) *server {
 	s := rabbitMQServer(url, false)
 	s.lanes = true
+	s.storedRetries = true
 
 	return s
 }

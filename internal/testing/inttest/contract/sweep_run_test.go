@@ -107,8 +107,9 @@ const (
 	turnLeases    = "UPDATE sekali_turns SET ends_at = now()"
 )
 
-// serviceRedrives reports whether the service holds the leases of a redrive, because the CLI has no URL of the broker.
-func (b *sweptBank) serviceRedrives() bool { return b.server.flags == nil }
+// serviceRedrives reports whether the service holds the leases of a redrive, because the CLI has no URL of the broker,
+// or because redrives wait in the database.
+func (b *sweptBank) serviceRedrives() bool { return b.server.flags == nil || b.server.storedRetries }
 
 func (b *sweptBank) endLeases(statements ...string) {
 	for _, statement := range statements {
