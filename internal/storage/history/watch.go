@@ -83,7 +83,9 @@ func (r *Recorder) Watch(owner any, check func() []Stall) {
 
 // WatchBroker adds the connection of a subscriber that no router watches. Unlike Watch, it does not keep the instance
 // running. ready must not wait, nor call the Recorder.
-func (r *Recorder) WatchBroker(connection any, ready func() error) { r.brokers.Store(connection, ready) }
+func (r *Recorder) WatchBroker(connection any, ready func() error) {
+	r.brokers.Store(connection, ready)
+}
 
 // lostBrokers returns the stall of the first connection of WatchBroker that has one.
 func (r *Recorder) lostBrokers() []Stall {
