@@ -44,12 +44,10 @@ func readDecisionLogs(ctx context.Context, restored databases) (map[*database]de
 }
 
 // examine reads what the decisions need to know about each receiver. It writes nothing.
-func examine(
-	ctx context.Context, c Config, receivers []*receiver, startedEarly databases, logs map[*database]decisionLog,
-) ([]examined, error) {
+func (c *comparer) examine(ctx context.Context, receivers []*receiver, logs map[*database]decisionLog) ([]examined, error) {
 	var all []examined
 	for _, r := range receivers {
-		lost, err := findLost(ctx, r, startedEarly, logs)
+		lost, err := findLost(ctx, r, c.startedEarly, logs)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", r.Consumer, err)
 		}
@@ -58,9 +56,10 @@ func examine(
 			receiver: r,
 			lost:     lost,
 			queue:    r.QueueStatus(),
-			intact:   !c.isRestored(r.Database),
+			drained:  c.drained[r.id()],
+			intact:   !c.in.config.isRestored(r.Database),
 		}
-		if e.intact || r.mayHaveNewerBackup(c) {
+		if e.intact {
 			if e.reusedKey, err = hasReusedKey(ctx, r); err != nil {
 				return nil, err
 			}
@@ -114,11 +113,12 @@ func lostSince(ctx context.Context, d *database, startedEarly bool) (time.Time, 
 // that key, it may have belonged to another event, whose repeat now has a new key. That cannot happen with a UUID.
 func hasReusedKey(ctx context.Context, r *receiver) (bool, error) {
 	isRepeated := func(m recovery.Sent) bool { return m.Message.Metadata[wire.HeaderRepeated] != "" }
+	reusesKey := func(m *reconcile.Kept) bool { return uuid.Validate(m.Key) != nil && r.Conflicts(m) }
 
 	reused := false
 	visit := func(page []recovery.Sent) error {
 		own, err := r.StatesOf(ctx, filter(page, isRepeated))
-		reused = reused || slices.ContainsFunc(own, r.reusesKey)
+		reused = reused || slices.ContainsFunc(own, reusesKey)
 		return err
 	}
 
@@ -134,9 +134,4 @@ func hasReusedKey(ctx context.Context, r *receiver) (bool, error) {
 	}
 
 	return reused, nil
-}
-
-// reusesKey is hasReusedKey for one repeated event.
-func (r *receiver) reusesKey(m *reconcile.Kept) bool {
-	return uuid.Validate(m.Key) != nil && r.Conflicts(m)
 }

@@ -28,9 +28,6 @@ type orderedReplay struct {
 	tracker   *tracker
 	streams   map[*target]*replay.Stream
 	followers []*follower
-	newer     newerBackups
-	// markedLeftOut counts the marks recovery.LeftOut that this replay has set in each database.
-	markedLeftOut map[*database]int
 	// notBefore is the earliest due time for the next event from a restored producer's outbox. It follows the kept
 	// messages of that producer's backup that the streams send, because these left the outbox first.
 	notBefore map[*database]time.Time
@@ -43,14 +40,9 @@ type orderedReplay struct {
 
 // replayInOrder returns how many records and kept messages it has sent. Also after an error, it records the end of each
 // consumer's replay in the audit log.
-func replayInOrder(ctx context.Context, s step, in incident, startedEarly databases, failed *failures) (sent int64, err error) {
-	newer, err := findNewerBackups(ctx, in, startedEarly)
-	if err != nil {
-		return 0, err
-	}
-
+func replayInOrder(ctx context.Context, s step, in incident, failed *failures) (sent int64, err error) {
 	r := &orderedReplay{
-		step: s, in: in, tracker: newTracker(failed), newer: newer, markedLeftOut: make(map[*database]int),
+		step: s, in: in, tracker: newTracker(failed),
 		streams: make(map[*target]*replay.Stream), notBefore: make(map[*database]time.Time),
 	}
 	pace := replay.NewPace(replayConfig(s, in))

@@ -37,8 +37,6 @@ type Lost struct {
 	// Events maps the key of each event to the hash of its content. The hash is empty for an event without a claim: a
 	// dead letter, a held message or a retry.
 	Events map[string]string
-	// Processed has the keys of the events that have a claim.
-	Processed []string
 	// Unlisted says why the consumer's claims cannot be listed. If it is set, Events is empty, and proves nothing.
 	Unlisted error
 }
@@ -61,24 +59,20 @@ func (c *Comparison) FindLost(ctx context.Context, lostSince map[string]time.Tim
 		return Lost{}, err
 	}
 
-	var processed []string
 	known, err := c.knownKeys(ctx, since, decided, events)
 	if err == nil {
 		maps.DeleteFunc(events, func(key, _ string) bool { return known(key) })
 
 		// The period ends now, and not at the restore, because lost events may have waited in the queue for long.
 		unknown := func(key string) bool { return !known(key) }
-		add := func(r inbox.Record) {
-			events[r.Claim.Key] = string(printsOf(r).Value())
-			processed = append(processed, r.Claim.Key)
-		}
+		add := func(r inbox.Record) { events[r.Claim.Key] = string(printsOf(r).Value()) }
 		err = identity.EachClaim(ctx, inboxlink.Of(c.Site.Inbox).Store, c.Consumer, since, c.now, unknown, add)
 	}
 	if errors.Is(err, errTooManyKeys) || errors.Is(err, errors.ErrUnsupported) { // Redis lists no claims
 		return Lost{Unlisted: err}, nil
 	}
 
-	return Lost{Events: events, Processed: processed}, err
+	return Lost{Events: events}, err
 }
 
 // unclaimedEvents returns the events that the consumer has received, and may still handle, in the form of Lost.Events.
