@@ -177,7 +177,7 @@ func TestAnAbortedDeployOfStoredRetriesStrandsNothingUnseen(t *testing.T) {
 	l.config.Router = router.Config{}
 	l.options = service.Options{}
 	l.start()
-	l.exec("UPDATE sekali_consumers SET (queue_topology, broker_traits) = (SELECT * FROM registered)")
+	l.exec("UPDATE sekali_consumers SET (queue_topology, broker_traits) = (SELECT queue_topology, broker_traits FROM registered)")
 	l.exec("ALTER TABLE hidden RENAME TO sekali_queued")
 
 	c.call("status").wants(exitLeft, `has 2 messages for queue "orders", and no running instance reads them`, "Config.StoredRetries")

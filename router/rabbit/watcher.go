@@ -143,7 +143,7 @@ func (w *watcher) reasonToStay() string {
 	}
 	holdsReturned := w.session.lastReturned.Load() >= w.oldest
 	if leftAt := s.leftAt.Load(); holdsReturned && leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter {
-		return "they were given back recently, and each return can count towards a delivery limit"
+		return "they were returned recently, and each return can count towards a delivery limit"
 	}
 	if w.wouldReorder() {
 		return "they would lose their order"

@@ -13,6 +13,7 @@ import (
 	"log/slog"
 	"os"
 	"reflect"
+	"strings"
 	"sync"
 	"time"
 
@@ -94,12 +95,12 @@ func run(ctx context.Context) error {
 }
 
 func keyOf(m inbox.Message) (string, error) {
-	var described string
+	var described strings.Builder
 	for _, name := range []string{"number", "digest", "tags"} {
 		value, _ := m.Header(name)
-		described += fmt.Sprintf(" %T=%[1]v", value)
+		fmt.Fprintf(&described, " %T=%[1]v", value)
 	}
-	typedHeaders.Store(m.MessageID(), described)
+	typedHeaders.Store(m.MessageID(), described.String())
 
 	return m.MessageID(), nil
 }
