@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/internal/dropin"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -38,7 +39,7 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 	r := &Router{config: c, inbox: b, concurrencyDeclared: declared}
 	r.rabbit, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{
 		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
-		Window: 1000, // for the outbox
+		Window: dropin.RelayWindow,
 	})
 	if err == nil {
 		err = r.init(r.rabbit)

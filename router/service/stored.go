@@ -7,11 +7,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
+	"github.com/sekali-mq/sekali/router/internal/dropin"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
-
-// relayWindow is how many events may wait for their confirms, as in router.New.
-const relayWindow = 1000
 
 // storedOpener is rabbitOpener for Config.StoredRetries.
 func storedOpener(url string) opener {
@@ -26,7 +24,7 @@ func storedOpener(url string) opener {
 			return assembly.Transport{}, err
 		}
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-			Topics: c.Topics, Topology: storedTopology(c.Topology), AllowUnroutable: c.AllowUnroutable, Window: relayWindow,
+			Topics: c.Topics, Topology: storedTopology(c.Topology), AllowUnroutable: c.AllowUnroutable, Window: dropin.RelayWindow,
 		})
 		if err != nil {
 			return assembly.Transport{}, errors.Join(err, conn.Close())

@@ -49,3 +49,6 @@ func Set(c config, s Settings) { c.dropinLink().settings = &s }
 
 // Of returns the Settings of a configuration, or nil.
 func Of(c config) *Settings { return c.dropinLink().settings }
+
+// RelayWindow is how many events of the outbox may wait for their confirms from RabbitMQ.
+const RelayWindow = 1000
