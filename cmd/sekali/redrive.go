@@ -43,8 +43,8 @@ The summary counts each letter once, by its last result. A chosen letter was sen
 resolved or parked, or stayed. A sent letter was processed, came back (failed again),
 or has no result yet.
 
-The letters of another broker than RabbitMQ need no URL, nor do those of a service with
-StoredRetries: the command records the run, an instance of their service sends it, and the command shows its progress. If no
+A redrive needs no URL if the broker is not RabbitMQ, or if the service has
+StoredRetries: the command records the run, an instance of the service sends it, and the command shows its progress. If no
 instance takes it within --timeout, it exits with status 3, and the run waits for one.
 With the URL of ActiveMQ (--broker), the command sends them itself. It needs the URL of RabbitMQ
 while only instances without StoredRetries run.

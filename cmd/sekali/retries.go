@@ -117,8 +117,8 @@ func (a *app) listRetries(ctx context.Context, q waiting.RetryQuery) error {
 
 	unlisted := waiting.Unlisted(ctx, s)
 	if len(unlisted) > 0 && (q.Consumer == "" || slices.Contains(unlisted, q.Consumer)) {
-		a.stderr.Linef("sekali: the retries in RabbitMQ's retry queues cannot be listed, unlike those of a service "+
-			"with StoredRetries. To count them: %s", advice.Status)
+		a.stderr.Linef("sekali: the retries in RabbitMQ's retry queues cannot be listed. With StoredRetries, "+
+			"a service keeps its retries in the database instead. To count the retry queues' messages: %s", advice.Status)
 	}
 
 	return err
