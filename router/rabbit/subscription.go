@@ -137,6 +137,7 @@ func (s *subscription) run(ses *session) {
 		switch {
 		case s.narrows:
 			s.narrow(ses)
+			s.keepsQueueAlive = ses.keepsQueueAlive // the narrow session replaces this one
 		case ses.suspended():
 			s.endSuspended(ses)
 			s.staySuspended(ses.needsReaderUntil)

@@ -54,6 +54,19 @@ func (s *shop) standBy() (*amqp.Channel, <-chan amqp.Delivery) {
 	return ch, deliveries
 }
 
+// takeFew waits until the other instance has all messages, and returns their bodies.
+func (s *shop) takeFew(deliveries <-chan amqp.Delivery) (bodies []string) {
+	for range few {
+		select {
+		case d := <-deliveries:
+			bodies = append(bodies, string(d.Body))
+		case <-time.After(testkit.Patience):
+			s.Fatalf("the other instance has only %v", bodies)
+		}
+	}
+	return bodies
+}
+
 func TestAnInstanceWithoutItsDatabaseGivesItsMessagesBackInOrder(t *testing.T) {
 	leaveSoon(t)
 
@@ -80,16 +93,7 @@ func TestAnInstanceWithoutItsDatabaseGivesItsMessagesBackInOrder(t *testing.T) {
 			end := s.holdDuring(c.trouble)
 			other, deliveries := s.standBy()
 
-			var got []string
-			for range few {
-				select {
-				case d := <-deliveries:
-					got = append(got, string(d.Body))
-				case <-time.After(testkit.Patience):
-					t.Fatalf("the other instance has only %v", got)
-				}
-			}
-			if !slices.IsSorted(got) {
+			if got := s.takeFew(deliveries); !slices.IsSorted(got) {
 				t.Errorf("the other instance got %v", got)
 			}
 			if i.ready() == nil {
@@ -139,28 +143,42 @@ func TestAQuorumQueueDoesNotExpireAfterAllInstancesHaveLeft(t *testing.T) {
 	testkit.FullOnly(t)
 	leaveSoon(t)
 
-	for name, queue := range map[string]amqp.Table{"single active consumer": quorumSingle, "shared": quorum} {
+	for name, c := range map[string]struct {
+		queue amqp.Table
+		// If another instance has had the messages meanwhile, they have come back twice. They then run alone, which costs one more return.
+		otherInstance bool
+		mostReturns   int
+	}{
+		"single active consumer/alone":     {queue: quorumSingle, mostReturns: few},
+		"single active consumer/both left": {queue: quorumSingle, otherInstance: true, mostReturns: 2 * few},
+		"shared/both left":                 {queue: quorum, otherInstance: true, mostReturns: 2 * few},
+	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newShop(t)
-			s.replaceQueue(queue)
+			s.replaceQueue(c.queue)
 			s.start(asService)
 			end := s.holdDuring(outage)
-			other, _ := s.standBy()
-			testkit.SetPolicy(t, s.broker, "^(orders|unread)$", `{"expires": 8000}`)
+			testkit.SetPolicy(t, s.broker, "^(orders|unread)$", `{"expires": 12000}`)
+			if c.otherInstance {
+				other, deliveries := s.standBy()
+				s.takeFew(deliveries)
+				s.must(other.Close())
+			}
 
-			s.log.Line(t, leaves)
-			s.must(other.Close())
+			s.log.Line(t, "no other instance has taken them over")
 			testkit.Declare(t, s.raw, quorum, "unread")
 			testkit.Until(t, "a newer queue without a consumer has expired", func() bool {
 				return !slices.Contains(testkit.Queues(t, s.broker), "unread")
 			})
+			if s.queue(orders).Consumers == 0 {
+				t.Error("the instance has left the queue again")
+			}
 
-			s.log.Line(t, "no other instance has taken them over")
 			end()
 			s.wantAll(orders, few)
 			s.wantOrder()
-			s.wantReturns(few)
+			s.wantReturns(c.mostReturns)
 		})
 	}
 }
