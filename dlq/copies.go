@@ -28,7 +28,7 @@ func (l *Letters) judgeCopies(ctx context.Context, c *registered, judged map[*Le
 	if err != nil {
 		return err
 	}
-	records, err := claimsOf(ctx, c, families)
+	records, err := claimsOf(ctx, c, keysOf(families))
 	if err != nil {
 		return fmt.Errorf("inbox %q: %w", c.name, err)
 	}
@@ -69,16 +69,23 @@ func (l *Letters) mayHaveVersions(ctx context.Context, c *registered, judged map
 	}), err
 }
 
-// claimsOf looks up all keys of the families.
-func claimsOf(ctx context.Context, c *registered, families []*family) (map[string]inbox.Record, error) {
+// keysOf returns the keys of all families.
+func keysOf(families []*family) (keys []string) {
+	for _, f := range families {
+		keys = append(keys, f.keys()...)
+	}
+
+	return keys
+}
+
+// claimsOf looks up keys in stored form, each once.
+func claimsOf(ctx context.Context, c *registered, keys []string) (map[string]inbox.Record, error) {
 	byKey := make(map[string]inbox.Record)
 	var claims []inbox.Claim
-	for _, f := range families {
-		for _, key := range f.keys() {
-			if _, listed := byKey[key]; !listed && key != "" {
-				byKey[key] = inbox.Record{}
-				claims = append(claims, inbox.Claim{Consumer: c.Name, Key: key})
-			}
+	for _, key := range keys {
+		if _, listed := byKey[key]; !listed && key != "" {
+			byKey[key] = inbox.Record{}
+			claims = append(claims, inbox.Claim{Consumer: c.Name, Key: key})
 		}
 	}
 
@@ -101,7 +108,7 @@ func (j *Judgement) byFamily(f *family, records map[string]inbox.Record) {
 	for _, key := range f.keys() {
 		switch r := records[key]; {
 		case key == own && ownClaim, !f.isProvenBy(key, r):
-		case f.repeats(key, r):
+		case f.letter.repeats(key, r):
 			repeat = true
 		default:
 			j.processedAs(key, r)
@@ -116,8 +123,7 @@ func (j *Judgement) byFamily(f *family, records map[string]inbox.Record) {
 }
 
 // repeats reports whether AsNew gave the letter its key although a claim existed. That claim must not resolve it.
-func (f *family) repeats(key string, r inbox.Record) bool {
-	l := f.letter
+func (l *Letter) repeats(key string, r inbox.Record) bool {
 	own, _ := l.claim()
 	given := wire.HasRedriveSuffix(own) || wire.HasRedriveSuffix(l.sentKey) && own == inbox.StoredKey(l.sentKey)
 
@@ -171,7 +177,9 @@ func (j *Judgement) findOpenKey(records map[string]inbox.Record) {
 	var open string
 	switch latest := f.latestOpen(records); {
 	case latest == nil:
-		if (rekeyed || j.Verdict == Conflict) && f.arrival.key != own && !records[f.arrival.key].Found { // by a resend
+		first := records[f.arrival.key]
+		resendCanRun := (rekeyed || j.Verdict == Conflict) && !first.Found
+		if f.arrival.key != own && (resendCanRun || rekeyed && first.Split()) {
 			open = f.arrival.key
 		}
 	case latest.claim == own:
@@ -186,7 +194,7 @@ func (j *Judgement) findOpenKey(records map[string]inbox.Record) {
 		return
 	}
 	j.EarlierKey = open
-	j.Why = "its event had another key before, which has no claim: a copy with that key could take effect, too"
+	j.Why = "its event had another key before, which has no complete claim: a copy with that key could take effect, too"
 }
 
 // latestOpen returns the latest sending whose key has no complete claim, or nil.

@@ -23,6 +23,7 @@ type step struct {
 	given   string // a key to give to the letter; "" keeps its own
 	asNew   bool   // given still lacks its newSuffix
 	repeats bool   // sending it can double an effect
+	plain   bool   // no given inbox has its consumer, which may lack Sekali
 	verdict Verdict
 	why     string
 
@@ -34,6 +35,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	isCopy := j.FirstLetter != 0 && l.Key != ""
 	mayBeCopy := j.FirstLetter != 0 && l.Key == ""
 	s := step{verdict: j.Verdict, why: j.Why, judgedAt: j.at, repeats: mayBeCopy || j.EarlierKey != ""}
+	s.plain = j.consumer == nil
 	if l.State == Sending {
 		s.given = l.sentKey // it may be in the queue under this key already
 	}
@@ -47,14 +49,18 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	case l.State == Waiting && l.CopyOf != 0 && l.Key == "" && len(c.Filter.IDs) == 0:
 		s.why = fmt.Sprintf("it has no key and may be a second delivery of letter %d: redrive it by its id", l.CopyOf)
 		return s
-	case isCopy && j.Verdict != Processed:
+	case isCopy && j.Verdict != Processed, j.MoveTo != "" && l.Consumer == "": // see markMovedEarly
 		return s
 	case j.hasRival:
 		s.why = "an earlier letter has its key, which has no claim yet: redrive it as new when that letter is processed, or not as new"
 		return s
+	case c.AsNew && j.ProcessedBy != "" && j.keyHasNoClaim && !j.keepsKey && !isCopy:
+		// It needs no new key, and a resend would run it again under the unused one.
+		s.repeats = true
+		s.given = cmp.Or(s.given, l.missingKey(j))
 	case c.AsNew && s.given == "" && !j.keepsKey && !isCopy:
 		if j.Inbox == "" || l.Consumer == "" {
-			s.why = "only a consumer of the given inboxes reads a new key: " + j.Why
+			s.why = "only a registered consumer reads a new key: " + j.Why
 			return s
 		}
 		s.asNew = true
@@ -66,9 +72,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 		return s
 	case j.Verdict == New, j.Verdict == Unknown && j.keepsKey:
 	case j.Verdict == Unknown && c.AcceptUnknown:
-		if l.Key == "" && s.given == "" && j.Inbox != "" && l.Consumer != "" {
-			s.given = l.ownKey()
-		}
+		s.given = cmp.Or(s.given, l.missingKey(j))
 	default:
 		return s
 	}
@@ -77,7 +81,7 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 		s.asNew = false
 	}
 	if c.Ramp && (j.Inbox == "" || l.Key == "" && s.given == "" || j.consumerFindsKey() && !s.asNew) {
-		s.why = "no inbox can prove its result: redrive it without a ramp"
+		s.why = "no claim can prove its result: redrive it without a ramp"
 		return s
 	}
 	if l.State == Waiting && l.Redrives >= c.Cap {
@@ -86,6 +90,15 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 	}
 	s.do = send
 	return s
+}
+
+// missingKey returns ownKey if the letter has no key and its consumer reads a given one, or else "".
+func (l *Letter) missingKey(j Judgement) string {
+	if l.Key != "" || j.Inbox == "" || l.Consumer == "" {
+		return ""
+	}
+
+	return l.ownKey()
 }
 
 // ownKey returns the key for a letter that has none. It is the same at each redrive.

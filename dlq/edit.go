@@ -1,6 +1,7 @@
 package dlq
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -38,11 +39,13 @@ var ErrChanged = errors.New("this letter has changed since you looked at it: loo
 // Edit changes letters that are Waiting, and returns how many it changed. Those that are Parked or Discarded must
 // be named by their ids or in Filter.States; afterwards they wait. Original returns a letter as it was.
 //
-// If the key of a letter changes, or its queue, nothing proves that it was not processed: a
-// redrive needs AcceptUnknown.
+// A letter that follows its consumer to a new queue keeps its verdict. If its key or its consumer changes, nothing
+// proves that it was not processed: a redrive needs AcceptUnknown. A claim for the letter as it was before still makes
+// it Processed, see Judgement.ProcessedBy. If a letter only changes its queue, and an equal letter waits there, the two
+// are merged.
 func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed int64, err error) {
 	defer explainf(&err, "edit letters")
-	if e.Body == nil && len(e.Headers)+len(e.Remove) == 0 && e.Queue == "" {
+	if e.onlyMoves() && e.Queue == "" {
 		return 0, errors.New("nothing to change: set Body, Headers, Remove or Queue")
 	}
 	if e.Queue != clean(e.Queue, maxName) {
@@ -66,10 +69,12 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 			f.States = append(f.States, Parked, Discarded)
 		}
 	}
+	moves := make(queueMoves)
 	for found, err := range l.Each(ctx, f, OldestFirst) {
 		if err != nil {
 			return changed, err
 		}
+		to.formerReader = moves.formerReader(ctx, all, found)
 		done, line := false, int64(0)
 		err := l.write(ctx, func(q *tx) error {
 			done = false
@@ -116,13 +121,16 @@ func (e Edit) String() string {
 	return strings.Join(all, ", ")
 }
 
+// onlyMoves reports whether the message stays as it is.
+func (e Edit) onlyMoves() bool { return e.Body == nil && len(e.Headers)+len(e.Remove) == 0 }
+
 // edit changes one letter, and keeps what it was.
 func (q *tx) edit(l *Letter, e Edit, n Note, to editTarget) error {
 	before, err := l.Message.encode()
 	if err != nil {
 		return err
 	}
-	d, err := l.edited(e, to)
+	d, err := l.edited(e, to, q.pastVersions(l))
 	if err != nil {
 		return err
 	}
@@ -137,7 +145,11 @@ func (q *tx) edit(l *Letter, e Edit, n Note, to editTarget) error {
 		fields = append(fields, field{"identity", nil})
 	}
 	if merged := q.wait(l.ID, identity, fields); merged != 0 {
-		return fmt.Errorf("%s already", mergedText(merged))
+		if !e.onlyMoves() {
+			return fmt.Errorf("%s already", mergedText(merged))
+		}
+		event.State = Resolved
+		event.Text += ": " + mergedText(merged)
 	}
 	q.log(event)
 	return nil
@@ -151,7 +163,7 @@ func notNil(b []byte) []byte {
 }
 
 // edited returns the letter with its new message, key and consumer.
-func (l *Letter) edited(e Edit, to editTarget) (*death, error) {
+func (l *Letter) edited(e Edit, to editTarget, past []pastVersion) (*death, error) {
 	d, m := &death{Letter: *l}, *l.Message
 	d.Message = &m
 	m.Headers = maps.Clone(m.Headers)
@@ -177,25 +189,27 @@ func (l *Letter) edited(e Edit, to editTarget) (*death, error) {
 		return nil, err
 	}
 	moved := host != l.VirtualHost || queue != l.Queue
-	if moved {
-		d.VirtualHost, d.Queue, d.Consumer, d.Key = host, queue, "", ""
+	d.VirtualHost = host
+	d.Queue = queue
+	changesConsumer := moved && !to.isOfSameConsumer(&d.Letter)
+	if changesConsumer {
+		d.Consumer = ""
+		d.Key = ""
 	}
+
 	c, err := consumerOf(to.consumers, d.Consumer, d.queueAmong(to.consumers), "", d.amqp)
-	if err == nil {
+	if err != nil && !moved {
+		c = to.formerReader
+	}
+	if c != nil {
 		d.Consumer = c.Name
-		var key string
-		if key, err = c.keyOf(d); err == nil {
-			d.Key, d.NoKey = key, ""
-		} else if inbox.StoredKey(d.Key) != d.Key {
-			d.Key = ""
-		} else if d.Key != "" { // only the consumer knows its rule, so it is told the old key
-			m.Headers[wire.HeaderKey] = wire.GivenKey(c.Name, d.Key)
-		}
+		d.Key = cmp.Or(d.Key, lastKeyAt(c, l, past)) // it may return to a consumer
+		err = d.findKey(c, e)
 	}
 	if err != nil && d.Key == "" {
 		d.NoKey = errorText(err.Error())
 	}
-	if d.Key != l.Key || moved {
+	if d.Key != l.Key || changesConsumer {
 		d.ClaimedAt = time.Time{} // it proves nothing about this key
 	}
 	if moved { // otherwise it keeps its kind, although the shape may have been masked since
@@ -203,6 +217,28 @@ func (l *Letter) edited(e Edit, to editTarget) (*death, error) {
 	}
 	d.envelope, err = m.encode()
 	return d, err
+}
+
+// findKey applies the consumer's key rule to an edited letter. If only the consumer knows the rule, or the rule finds no
+// key, the letter keeps the key that it has, and a header tells it to the consumer. The error says why it has none.
+func (d *death) findKey(c *registered, e Edit) error {
+	key, err := c.keyOf(d)
+	isHash := inbox.StoredKey(d.Key) != d.Key // which no header can give
+
+	switch {
+	case err == nil:
+		d.Key = key
+	case d.Key == "":
+		return err
+	case !isHash:
+		d.Message.Headers[wire.HeaderKey] = wire.GivenKey(c.Name, d.Key)
+	case !e.onlyMoves() || c.keyError == nil:
+		d.Key = ""
+		return err
+	}
+	d.NoKey = ""
+
+	return nil
 }
 
 // sameType returns a header's new value with the type of the old one.

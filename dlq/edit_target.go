@@ -14,6 +14,7 @@ type editTarget struct {
 	queue         string
 	consumers     []registered
 	inVirtualHost map[string]bool // by the name of a queue in the registry
+	formerReader  *registered     // the consumer of the letter that is being edited, if it has left the letter's queue
 }
 
 func (l *Letters) editTarget(ctx context.Context, queue string, all []registered) (editTarget, error) {
@@ -59,6 +60,19 @@ func (t editTarget) of(l *Letter) (host, queue string, err error) {
 	}
 
 	return l.VirtualHost, t.queue, nil // a name that only looks as if it had a host
+}
+
+// isOfSameConsumer reports whether the new queue of a letter is read by the consumer that the letter names, and by whose
+// claims it was judged so far. That consumer may have been renamed since.
+func (t editTarget) isOfSameConsumer(moved *Letter) bool {
+	var named []registered
+	for _, c := range t.consumers {
+		if slices.Contains(names(c.Consumer), moved.Consumer) {
+			named = append(named, c)
+		}
+	}
+
+	return len(named) == 1 && named[0].Queue == moved.queueAmong(named)
 }
 
 // checkSameHost refuses a bare name that the letter's consumer reads somewhere else.

@@ -80,7 +80,7 @@ func (q *tx) arrival(l *Letter, c *registered) arrival {
 
 	first.Message = readable(envelope, body)
 	first.readPrints()
-	if c != nil && (first.Key == "" || first.Queue != l.Queue) { // a copy gets its key by the present rule
+	if c != nil && (first.Key == "" || first.Queue != l.Queue && !first.hasKeyOf(c)) { // a copy gets its key by the present rule
 		first.Key, _ = c.keyOf(first)
 	}
 
@@ -90,6 +90,12 @@ func (q *tx) arrival(l *Letter, c *registered) arrival {
 	a.prints = first.prints()
 
 	return a
+}
+
+// hasKeyOf reports whether the key with which a letter died holds for a consumer: the consumer has found that key itself,
+// or only its service could find another.
+func (d *death) hasKeyOf(c *registered) bool {
+	return c.keyError != nil || slices.Contains(names(c.Consumer), d.Message.consumerName())
 }
 
 // readable returns a stored message, without headers if they are damaged.

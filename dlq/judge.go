@@ -54,6 +54,12 @@ type Judgement struct {
 	FirstLetter int64 `json:"first_letter,omitempty"`
 	// EarlierKey is set if an edit has changed the letter's key, while a copy could still take effect under this key.
 	EarlierKey string `json:"earlier_key,omitempty"`
+	// ProcessedBy names a consumer if the verdict Processed rests only on its claim for the letter as it was before an
+	// edit, such as a move to another consumer. A redrive leaves the letter: TrustKey resolves it, and AsNew sends it.
+	ProcessedBy string `json:"processed_by,omitempty"`
+	// MoveTo is set if the verdict is Unknown because the letter has not followed its consumer to a new queue. Give it
+	// to Edit.Queue.
+	MoveTo string `json:"move_to,omitempty"`
 
 	processedAt time.Time // of the claim
 	at          time.Time // by the clock of the inbox's database
@@ -63,8 +69,11 @@ type Judgement struct {
 	openKey     string    // under which a redrive sends it, because a copy can still take effect there
 	lateKey     string    // in stored form, see findLateKeys
 
-	family  *family     // nil if its event has one version
-	keyless *registered // the consumer, if the letter has no key
+	keyHasNoClaim bool // although the verdict is Processed, see judgePast
+
+	consumer *registered // whose claims judge the letter; nil if there is none
+	family   *family     // nil if its event has one version
+	keyless  *registered // the consumer, if the letter has no key
 }
 
 // Judge looks up the claims of letters, as they are now. The letters must come from
@@ -90,14 +99,20 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 	lookups := make(map[string]*lookup)
 	byConsumer := make(map[*registered]map[*Letter]*Judgement)
 	aliases, claims := make(map[int64]aliasJudge), make([]inbox.Record, len(letters))
+	moves := make(queueMoves)
+	leftBehind := make(map[int]string) // why the registry has no consumer for a letter's queue, by the letter's index
 	for i, letter := range letters {
 		j := &judged[i]
 		j.Verdict = Unknown
 		c, err := consumerOf(all, letter.Consumer, letter.queueAmong(all), "", letter.amqp)
 		if err != nil {
 			j.Why = secret.Mask(err.Error())
-			continue
+			if c = moves.formerReader(ctx, all, letter); c == nil {
+				continue
+			}
+			leftBehind[i] = j.Why
 		}
+		j.consumer = c
 		if j.Inbox = c.name; lookups[c.name] == nil {
 			lookups[c.name] = &lookup{inbox: c.inbox}
 		}
@@ -165,6 +180,12 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 		if err := l.judgeCopies(ctx, c, byConsumer[c]); err != nil {
 			return nil, err
 		}
+	}
+	if err := l.judgePast(ctx, all, moves, letters, judged); err != nil {
+		return nil, err
+	}
+	for i, why := range leftBehind {
+		judged[i].leaveBehind(letters[i], judged[i].consumer, why)
 	}
 
 	return judged, nil

@@ -221,11 +221,15 @@ func (l *Letters) Needs(c inbox.Consumer) func(ctx context.Context, cs []inbox.C
 			if l.identities {
 				arrived = q.outlivedKeys(c, keys)
 			}
-			q.Each(func(scan func(...any)) {
+			keep := func(scan func(...any)) {
 				var key string
 				scan(&key)
 				needed[key] = true
-			}, "SELECT message_key"+from, withFirst, names(c), open)
+			}
+			q.Each(keep, "SELECT message_key"+from, withFirst, names(c), open)
+			// An edit may have taken a letter from this key or consumer, and judgePast still asks for the claim.
+			q.Each(keep, "SELECT o.message_key FROM sekali_letter_originals o WHERE o.message_key IN ? AND "+
+				"(SELECT l.state FROM sekali_dead_letters l WHERE l.id = o.letter_id) IN ?", withFirst, open)
 		})
 
 		stay := make([]bool, len(cs))

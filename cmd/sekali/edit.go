@@ -39,8 +39,10 @@ Afterwards they wait, too.
 If the old body is JSON and the new one is not, it asks, and a script needs --yes.
 JSON is stored as UTF-8 without a byte order mark. A body has at most 16 MiB.
 
-It never sends anything. A letter with another key or queue is "unknown": nothing
-proves that it was not processed. Check that, then redrive it with --accept-unknown.`,
+It never sends anything. A letter that follows its consumer to a new queue keeps its
+verdict. With another key or consumer, it is "unknown": nothing proves that it was not
+processed. Check that, then redrive it with --accept-unknown. If a claim shows that it
+was processed as it was before, it stays "processed", and only --as-new sends it.`,
 		Example: `  sekali dlq show 4711 --body > order.json
   sekali dlq edit 4711 --body order.json --why "the price was missing, ticket 881"
   sekali dlq edit --queue orders.stock --to orders.stock.v2 --why "the queue was replaced"`,

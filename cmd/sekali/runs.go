@@ -35,8 +35,8 @@ func totals(c dlq.Counts, sent string, after advice.Text) []total {
 			advice.DLQReopen.Flag("--state", "parked").Why())},
 	}
 	next := map[dlq.Verdict]advice.Text{
-		dlq.Processed: advice.Prose("Next: their content was not compared: if one key always means one content, " +
-			"--trust-key --why ..."),
+		dlq.Processed: advice.Textf("Next: their content was not compared, or their claims are from before an edit: check "+
+			"them with %s; to close them, add --trust-key --why ...", advice.DLQList.Flag("--verdict", "processed")),
 		dlq.Conflict: advice.Textf("Next: %s; ask the producer; then --verdict conflict --as-new --why ... or discard",
 			advice.DLQList.Flag("--verdict", "conflict")),
 		dlq.Split: advice.Textf("Next: %s; clean up, then %s; then redrive",

@@ -91,7 +91,8 @@ func (h *Handler) edit(r *http.Request, note dlq.Note) (string, error) {
 		return "", dlq.ErrChanged
 	}
 	e := dlq.Edit{ChangedAt: l.ChangedAt}
-	if queue := r.PostFormValue("queue"); queue != l.Queue {
+	lacksConsumer := l.Consumer == "" && h.mustMove(r.Context(), l) // then naming its own queue again is a change
+	if queue := r.PostFormValue("queue"); queue != l.Queue || lacksConsumer {
 		e.Queue = queue
 	}
 	if r.PostForm.Has("body") {
@@ -116,6 +117,13 @@ func (h *Handler) edit(r *http.Request, note dlq.Note) (string, error) {
 	}
 	_, err = h.letters.Edit(r.Context(), f, e, note)
 	return page, err
+}
+
+// mustMove reports whether a letter's verdict asks for an edit of its queue.
+func (h *Handler) mustMove(ctx context.Context, l *dlq.Letter) bool {
+	judged, err := h.letters.Judge(ctx, l)
+
+	return err == nil && judged[0].MoveTo != ""
 }
 
 // headerChanges compares the headers that a letter has with the lines of a form.

@@ -112,6 +112,10 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		return advice.Textf("if it is a resend of letter %s: %s; if it is another event, give it a key of its own with an edit",
 			s.Ref("", j.FirstLetter), advice.DLQDiscard.ID(id).Why())
 	}
+	if j.MoveTo != "" && l.State == dlq.Waiting {
+		return advice.Textf("its consumer reads queue %q now; give the letter to that consumer, and then look at its "+
+			"verdict again: %s", j.MoveTo, advice.DLQEdit.ID(id).Flag("--to", j.MoveTo).Why())
+	}
 	if keep := (Judged{l, j}).KeyHeader(); keep != "" {
 		return advice.Textf("an edit has changed its key, so a copy with the earlier key could run, too; to keep the "+
 			"earlier key: %s; if no copy with that key can succeed: %s",
@@ -148,6 +152,11 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 			return advice.Textf("its work is done, so a redrive resolves it without sending it: %s",
 				advice.DLQRedrive.ID(id).Why())
 		}
+		if j.ProcessedBy != "" {
+			return advice.Textf("%s has processed the message that this letter had before an edit. If that was the same "+
+				"work, close the letter without sending it: %s; to run it nevertheless, give --as-new instead of --trust-key",
+				j.ProcessedBy, advice.DLQRedrive.ID(id).Flags("--trust-key").Why())
+		}
 		return advice.Textf("its key was processed; if the producer never reuses a key for other content, close the "+
 			"letter without sending it: %s",
 			advice.DLQRedrive.ID(id).Flags("--trust-key").Why())
@@ -175,7 +184,8 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 
 // Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.
 func Offer(j Judged) (offer, exception string) {
-	if j.State != dlq.Waiting && j.State != dlq.Sending || j.Queue == "" || j.WaitsFor() != 0 {
+	needsEdit := j.Queue == "" || j.MoveTo != "" && j.Consumer == ""
+	if j.State != dlq.Waiting && j.State != dlq.Sending || needsEdit || j.WaitsFor() != 0 {
 		return "", ""
 	}
 

@@ -1,0 +1,69 @@
+package dlq
+
+// After "inbox accept-queue", a consumer reads a new queue, while its letters still name the old one until an edit moves
+// them. Its claims still judge those letters. But a name alone does not show that it is their consumer, because another
+// service can have a consumer with the same name. So the audit log of its inbox must show that it has left their queue.
+
+import (
+	"context"
+	"math"
+	"slices"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// queueMoves has the changes of queues in each inbox that was asked so far.
+type queueMoves map[*inbox.Inbox][]inbox.Action
+
+// hasLeft reports whether a consumer has read a queue, and moved to another. queue is a name as in the registry.
+func (m queueMoves) hasLeft(ctx context.Context, c *registered, queue string) bool {
+	if _, asked := m[c.inbox]; !asked {
+		all, _ := c.inbox.Actions(ctx, math.MaxInt32) // a service may lack the permission: the verdict then stays Unknown
+		m[c.inbox] = slices.DeleteFunc(all, func(a inbox.Action) bool { return a.Action != audit.ActionQueue })
+	}
+
+	return slices.ContainsFunc(m[c.inbox], func(a inbox.Action) bool {
+		return slices.Contains(names(c.Consumer), a.Consumer) && audit.ChangedFrom(a.Detail, queue)
+	})
+}
+
+// formerReader returns the consumer that a letter names if it has left the letter's queue, or else nil.
+func (m queueMoves) formerReader(ctx context.Context, all []registered, l *Letter) *registered {
+	for i := range all {
+		c := &all[i]
+		if slices.Contains(names(c.Consumer), l.Consumer) && m.hasLeft(ctx, c, l.registeredQueue()) {
+			return c
+		}
+	}
+
+	return nil
+}
+
+// leaveBehind changes the judgement on a letter whose consumer has left its queue. The letter may be resolved where it
+// is. But perhaps nothing reads that queue any more, so only AcceptUnknown sends it there.
+func (j *Judgement) leaveBehind(l *Letter, c *registered, why string) {
+	j.Inbox = ""
+	if j.Verdict == Processed {
+		return
+	}
+
+	j.Verdict = Unknown
+	j.Compared = false
+	j.Why = why
+	j.MoveTo = c.queueFor(l)
+}
+
+// queueFor returns the consumer's queue as Edit.Queue must name it for a letter.
+func (c *registered) queueFor(l *Letter) string {
+	host, queue := wire.SplitQueueName(c.Queue)
+	switch l.VirtualHost {
+	case host:
+		return queue
+	case "":
+		return c.Queue
+	}
+
+	return wire.HostedQueueName(host, queue)
+}
