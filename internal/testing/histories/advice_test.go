@@ -61,6 +61,7 @@ func (h *history) parse(line string) command {
 		flags.BoolVar(&c.config.TrustKey, "trust-key", false, "")
 		flags.Func("verdict", "", appendTo(&c.config.Filter.Verdicts))
 	case "dlq edit":
+		flags.StringVar(&c.edit.Queue, "to", "", "")
 		c.edit.Headers = make(map[string]string)
 		flags.Func("set-header", "", func(pair string) error {
 			name, value, _ := strings.Cut(pair, "=")
@@ -104,7 +105,12 @@ func (h *history) run(c command, shown []int64) {
 	case "dlq reopen":
 		h.reopen(c.config.Filter)
 	case "dlq edit":
-		h.edit("suggested edit", c.id, c.edit)
+		switch c.edit.Queue {
+		case "":
+			h.edit("suggested edit", c.id, c.edit)
+		case h.queueName: // a postponed suggestion can name a queue that the operator has replaced since
+			h.edit("suggested move", c.id, c.edit)
+		}
 	case "dlq redrive":
 		h.redrive(c.config, unasked)
 	}

@@ -2,7 +2,8 @@
 //
 // A seed draws a history of a producer, a queue, a consumer and an operator. Even seeds have a handler that writes to
 // its database, and odd seeds have a call to a provider that ignores keys. The inbox, the stack, the ledger and the
-// letters are real. The test owns the queue, so any message can arrive late or twice.
+// letters are real. The test owns the queue, so any message can arrive late or twice. The consumer can be renamed and get
+// another queue, and the operator then moves its letters. In half of the histories, its key rule is a function.
 //
 // Only the books decide: the handler's rows, or the provider's charges.
 //

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 var (
@@ -84,6 +85,7 @@ var (
 		"edit body", "edit type", "edit key", "sent", "sent with --as-new", "resolved", "--as-new on new",
 		"--as-new on conflict", "--as-new on the queue", "discard", "park", "reopen", "erase", "purge", "retain",
 		string(beforePublish), string(afterPublish), "resume", "command", "button", "late",
+		"rename", "accept-queue", "move", "early move", "wrong move", "move back", "suggested move",
 	}
 	callKinds = []string{string(lostRequest), string(lostAnswer), "call made", "call not made"}
 )
@@ -105,9 +107,14 @@ type history struct {
 	t        *testing.T
 	random   *rand.Rand
 	driver   string
-	consumer string // also the name of its queue
+	consumer string // its first name, and that of its first queue
 	lines    []string
 	counts   tally
+
+	name      string    // of the consumer now
+	queueName string    // that it reads now
+	keyRule   inbox.Key // nil for the default
+	renames   int
 
 	events  []*event
 	queue   []*message.Message
@@ -125,6 +132,11 @@ func newHistory(t *testing.T, driver string, seed int) *history {
 	h := &history{t: t, driver: driver, consumer: handlerConsumer, random: rand.New(rand.NewPCG(uint64(seed), 0))}
 	if seed%2 == 1 {
 		h.consumer = callConsumer
+	}
+	h.name = h.consumer
+	h.queueName = h.consumer
+	if seed%4 >= 2 {
+		h.keyRule = keyInCode
 	}
 
 	t.Cleanup(func() {
@@ -160,7 +172,7 @@ func (h *history) drawMix() []func() {
 		times(3, h.editBody), times(2, h.editType), times(2, h.editKey), times(2, h.redrivePlainly),
 		times(3, h.redriveAsNew), times(1, h.redriveQueueAsNew), times(3, h.runPostponed), times(1, h.resume),
 		times(1, h.discardAny), times(1, h.parkAny), times(1, h.reopenAny), times(1, h.eraseAny),
-		times(1, h.purge), times(1, h.retain), times(1, h.resolveCalls),
+		times(1, h.purge), times(1, h.retain), times(1, h.resolveCalls), times(2, h.rename), times(1, h.moveByMistake),
 	}
 	for _, steps := range optional {
 		if !h.oneIn(3) {

@@ -142,7 +142,7 @@ func (h *history) editKey() {
 
 	h.edits++
 	key := fmt.Sprint("edited", h.edits)
-	headers := pick(h, []map[string]string{{"event_id": key}, {wire.HeaderKey: wire.GivenKey(h.consumer, key)}})
+	headers := pick(h, []map[string]string{{"event_id": key}, {wire.HeaderKey: wire.GivenKey(h.name, key)}})
 	h.edit("edit key", l.ID, dlq.Edit{Headers: headers})
 	if !slices.Contains(h.rekeyed, l.ID) {
 		h.rekeyed = append(h.rekeyed, l.ID)
@@ -221,6 +221,9 @@ func (h *history) eraseAny() {
 	}
 
 	key := pick(h, before).Key
+	if key == "" { // it was moved to a queue without a consumer
+		return
+	}
 	_, err := h.letters.Erase(h.ctx(), key, note)
 	h.must(err)
 

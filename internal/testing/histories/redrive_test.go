@@ -30,7 +30,7 @@ const (
 
 func (h *history) redrivePlainly() {
 	if l := h.anyLetter(sendable...); l != nil {
-		h.redrive(dlq.RedriveConfig{Filter: pick(h, []dlq.Filter{byID(l.ID), {Queue: h.consumer}})}, unasked)
+		h.redrive(dlq.RedriveConfig{Filter: pick(h, []dlq.Filter{byID(l.ID), {Queue: h.queueName}})}, unasked)
 	}
 }
 
@@ -58,7 +58,7 @@ func (h *history) redriveQueueAsNew() {
 	}
 
 	h.stepf("--as-new on the queue", "%d letters", len(all))
-	h.redrive(dlq.RedriveConfig{Filter: dlq.Filter{Queue: h.consumer}, AsNew: true}, asked)
+	h.redrive(dlq.RedriveConfig{Filter: dlq.Filter{Queue: h.queueName}, AsNew: true}, asked)
 }
 
 // redrive makes the checks of the CLI and the web console, and then sends.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -112,10 +113,24 @@ func (h *history) start(db *sql.DB) {
 		Inboxes: map[string]*inbox.Inbox{"shop": h.box}, Logger: quiet, AllowLossOnCrash: true,
 	})
 	h.must(err)
-	h.collect = h.letters.Collector(dlq.CollectorConfig{Queue: h.consumer})
 	h.system = system.New(h.letters, patience)
 	h.system.AddDatabase(system.Stores{Name: "shop", Inbox: h.box, Calls: h.ledger})
 
+	h.must(h.box.Register(ctx, inbox.Consumer{Name: otherConsumer, Queue: otherConsumer, KeyRule: inbox.DefaultKey.String()}))
+	h.deploy()
+}
+
+// keyInCode finds the same key as the default rule. But unlike that rule, the operator's tools cannot apply it.
+var keyInCode = inbox.KeyFunc("event", func(m inbox.Message) (string, error) {
+	id, _ := m.Header("event_id")
+	return fmt.Sprint(id), nil
+})
+
+// deploy starts the consumer with its present name and queue.
+func (h *history) deploy() {
+	h.collect = h.letters.Collector(dlq.CollectorConfig{Queue: h.queueName})
+
+	var err error
 	box := h.box
 	handler := h.book
 	if h.consumer == callConsumer {
@@ -125,10 +140,10 @@ func (h *history) start(db *sql.DB) {
 	}
 	bury := publisher(func(m *message.Message) { h.dead = append(h.dead, m) })
 	stack, err := middleware.NewStack(box, bury, middleware.StackConfig{
-		Config: middleware.Config{Consumer: h.consumer, Queue: h.consumer}, MaxAttempts: 1, Logger: quiet,
+		Config: middleware.Config{Consumer: h.name, Queue: h.queueName, Key: h.keyRule}, MaxAttempts: 1, Logger: quiet,
 	})
 	h.must(err)
-	h.must(stack.Register(ctx, h.consumer))
+	h.must(stack.Register(h.ctx(), h.queueName))
 	h.handle = stack.Middleware(func(m *message.Message) ([]*message.Message, error) { return nil, handler(m) })
 	h.tick()
 }
