@@ -109,6 +109,9 @@ func (c caller) callContext(ctx context.Context, args ...string) result {
 	a.patience, a.defaultConfig = patience, c.config
 	r := result{t: c.t, args: args, exit: a.run(ctx, args)}
 	r.out, r.errText, r.both = out.String(), errOut.String(), both.String()
+	if fault := testkit.FormatFault(r.both); fault != "" {
+		c.t.Errorf("sekali %s printed a wrong verb or argument of package fmt: %s", strings.Join(args, " "), fault)
+	}
 	for _, secret := range c.secrets(args) {
 		if strings.Contains(r.out, secret) || strings.Contains(r.errText, secret) {
 			c.t.Errorf("sekali %s printed a password:\n%s%s", strings.Join(args, " "), r.out, r.errText)

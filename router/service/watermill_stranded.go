@@ -3,7 +3,6 @@ package service
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -79,9 +78,9 @@ func (a *App) warnOperators(ctx context.Context, text string, consumers []string
 }
 
 func formerTopicAdvice(topic, successor string) string {
-	return fmt.Sprintf("a handler has left topic %q, so its messages stay in the broker: until none is left, keep a second "+
+	return advice.Textf("a handler has left topic %q, so its messages stay in the broker: until none is left, keep a second "+
 		"handler on it, with the same Consumer in Config.Handlers. If the topic was renamed, move its timers and unsent events: %s",
-		topic, advice.OutboxMove.With(topic, successor).Why())
+		topic, advice.OutboxMove.With(topic, successor).Why()).String()
 }
 
 func without(all, unwanted []string) []string {

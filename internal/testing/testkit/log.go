@@ -2,12 +2,27 @@ package testkit
 
 import (
 	"log/slog"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 )
+
+// formatFault matches what package fmt prints in place of an argument that does not fit its verb. go vet misses those
+// whose type has a Format method, such as an advice.Text that went through fmt.Sprintf.
+var formatFault = regexp.MustCompile(`%![a-zA-Z]?\(.*`)
+
+// FormatFault returns the rest of a line from the first such mark in a text, or "".
+func FormatFault(text string) string {
+	fault := formatFault.FindString(text)
+	if strings.Contains(fault, "(PANIC=") { // a test may pass an error whose method panics
+		return ""
+	}
+
+	return fault
+}
 
 // Log keeps what any number of goroutines write. Its zero value is ready.
 type Log struct {
@@ -19,9 +34,19 @@ type Log struct {
 	changed chan struct{} // nil while no one waits
 }
 
-// Logger returns a logger that writes here.
+// Logger returns a logger that writes here. It panics at a FormatFault, because a Log has no test that it could fail.
 func (l *Log) Logger() *slog.Logger {
-	return slog.New(slog.NewTextHandler(l, &slog.HandlerOptions{Level: l.Level}))
+	return slog.New(slog.NewTextHandler(checkedLog{l}, &slog.HandlerOptions{Level: l.Level}))
+}
+
+type checkedLog struct{ *Log }
+
+func (l checkedLog) Write(p []byte) (int, error) {
+	if FormatFault(string(p)) != "" {
+		panic("a log line has a wrong verb or argument of package fmt: " + string(p))
+	}
+
+	return l.Log.Write(p)
 }
 
 func (l *Log) Write(p []byte) (int, error) {
