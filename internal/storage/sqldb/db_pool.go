@@ -11,7 +11,9 @@ import (
 // arguments nor rows: only then do lib/pq and all modes of pgx send it in one request, which a pooler cannot split.
 // DB.Schema must stand before the names of tables. It returns how many rows the statement changed.
 func (db *DB) Autocommit(ctx context.Context, text string) (rows int64, err error) {
+	var sent bool
 	err = db.alone(ctx, db.timeout, func(ctx context.Context, conn *Conn) error {
+		sent = true
 		res, err := conn.ExecContext(ctx, text)
 		if err != nil {
 			return err
@@ -23,6 +25,9 @@ func (db *DB) Autocommit(ctx context.Context, text string) (rows int64, err erro
 		}
 		return err
 	})
+	if sent {
+		err = db.unconfirmed(err)
+	}
 	return rows, err
 }
 

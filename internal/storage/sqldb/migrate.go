@@ -157,7 +157,7 @@ func (s Migrations) take(ctx context.Context, db *sql.DB, conn *sql.Conn, steps 
 	}
 
 	_, err = conn.ExecContext(ctx, "COMMIT")
-	return err
+	return s.Dialect.unconfirmed(err)
 }
 
 func (s Migrations) execute(ctx context.Context, conn *sql.Conn, step Step) error {
@@ -166,7 +166,11 @@ func (s Migrations) execute(ctx context.Context, conn *sql.Conn, step Step) erro
 	}
 
 	for _, text := range statements(step.SQL) {
-		if _, err := conn.ExecContext(ctx, s.rename(text)); err != nil {
+		_, err := conn.ExecContext(ctx, s.rename(text))
+		if s.Dialect == MySQL { // which commits each statement that changes a table
+			err = s.Dialect.unconfirmed(err)
+		}
+		if err != nil {
 			return err
 		}
 	}

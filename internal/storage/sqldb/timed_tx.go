@@ -17,8 +17,9 @@ type TimedTx struct {
 	// Restore is a statement that End sends after the transaction. Defaults to none.
 	Restore string
 
-	ctx    context.Context
-	cancel context.CancelFunc
+	ctx        context.Context
+	cancel     context.CancelFunc
+	commitSent bool // by CommitChange
 }
 
 // Begin begins a transaction, and skips connections that have died in the pool. The caller must call End.
@@ -100,4 +101,7 @@ func (t *TimedTx) End(err *error) {
 		*err = cause
 	}
 	t.Conn.Release(*err)
+	if t.commitSent {
+		*err = t.Conn.dialect.unconfirmed(*err)
+	}
 }

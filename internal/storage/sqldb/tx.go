@@ -96,7 +96,12 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 	case err != nil:
 		return false, err
 	}
-	if err := t.Commit(); err != nil {
+
+	commit := t.Commit
+	if writes {
+		commit = t.CommitChange
+	}
+	if err := commit(); err != nil {
 		return false, fmt.Errorf("commit: %w", err)
 	}
 	return false, nil

@@ -83,7 +83,10 @@ func (a *Admin) transaction(ctx context.Context, db *sql.DB, o access, timeout t
 	if err := fn(tx.Context(), tx.Tx); err != nil {
 		return err
 	}
-	return tx.Commit()
+	if o == readOnly {
+		return tx.Commit()
+	}
+	return tx.CommitChange()
 }
 
 // write does the same for a transaction that changes something.
