@@ -1,3 +1,3 @@
-// Package input reads durations, times and files as operators type and save them. What is ambiguous or too large is
-// refused, with the fix in the error.
+// Package input reads durations, times, IDs, names and files as operators type and save them. What is ambiguous or too
+// large is refused, with the fix in the error. A name or key is never changed: OddName says what is unusual in it.
 package input

@@ -19,8 +19,8 @@ var (
 	errTooLong  = errors.New("the longest time is 106751d")
 )
 
-// tidy reduces all white space, also that of web pages, to single blanks between words.
-func tidy(text string) string { return strings.Join(strings.Fields(text), " ") }
+// tidy is Clean with single blanks between words.
+func tidy(text string) string { return strings.Join(strings.Fields(Clean(text)), " ") }
 
 // ParseDuration reads what time.ParseDuration does, and also "90d", "2 weeks" or "1 day, 12 hours".
 func ParseDuration(text string) (time.Duration, error) {

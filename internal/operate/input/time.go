@@ -17,8 +17,18 @@ var timestamp = regexp.MustCompile(`^(\d{4}[-/]\d\d?[-/]\d\d?)(?:[T ](\d\d?:\d\d
 // epochMillis matches the years 2001 to 2286. A shorter number may be an offset or an ID.
 var epochMillis = regexp.MustCompile(`^[1-9]\d{12}$`)
 
+// namedDay has "today" or "yesterday", and the time of day if there is one.
+var namedDay = regexp.MustCompile(`^(today|yesterday)( \d\d?:\d\d(?::\d\d)?)?$`)
+
+// NamesDay reports whether a time is written with "today" or "yesterday", which depend on the time zone.
+func NamesDay(text string) bool { return namedDay.MatchString(strings.ToLower(tidy(text))) }
+
 // ParseTime reads "now", "2h ago", milliseconds since 1970, and a time that begins with its year: RFC 3339, and what
-// Sekali, Go, databases and browsers print. A time without an offset is in zone. If zone is nil, it is refused.
+// Sekali, Go, databases and browsers print.
+//
+// A search of the past gives a zone. Then a time without an offset is in that zone, "2h" means "2h ago", and "today"
+// and "yesterday" mean the beginning of those days. A time that is stored or acted on must leave no doubt, so these
+// forms are refused if zone is nil.
 func ParseTime(text string, now time.Time, zone *time.Location) (time.Time, error) {
 	unreadable := fmt.Errorf(`%.100q is not a time: write it as 2026-12-24T03:00:00Z, "2h ago", or now`, text)
 	if len(text) > maxInput {
@@ -41,6 +51,20 @@ func ParseTime(text string, now time.Time, zone *time.Location) (time.Time, erro
 		return now.Add(-d), nil
 	}
 
+	if d, err := ParseDuration(text); err == nil && d != 0 {
+		return timeBefore(now, d, text, zone)
+	}
+	if day := namedDay.FindStringSubmatch(strings.ToLower(text)); day != nil {
+		if zone == nil {
+			return time.Time{}, fmt.Errorf(`%q depends on the time zone: write it as 2026-12-24T03:00:00Z, or as "24h ago"`, text)
+		}
+		date := now.In(zone)
+		if day[1] == "yesterday" {
+			date = date.AddDate(0, 0, -1)
+		}
+		text = date.Format(time.DateOnly) + day[2]
+	}
+
 	m := timestamp.FindStringSubmatch(strings.ToUpper(text))
 	if m == nil || m[2] == "" && m[5] != "" { // in 2026-12-24-03:00, the end may be the time
 		return time.Time{}, unreadable
@@ -60,4 +84,14 @@ func ParseTime(text string, now time.Time, zone *time.Location) (time.Time, erro
 		return time.Time{}, unreadable
 	}
 	return at.UTC(), nil
+}
+
+// timeBefore reads a duration without "ago" as a time. text is how it was typed.
+func timeBefore(now time.Time, d time.Duration, text string, zone *time.Location) (time.Time, error) {
+	if zone == nil || strings.HasPrefix(text, "+") {
+		return time.Time{}, fmt.Errorf(`%q is a duration, and not a time: write "%s ago", or a time such as 2026-12-24T03:00:00Z`,
+			text, strings.TrimLeft(text, "+-"))
+	}
+
+	return now.Add(-d.Abs()), nil
 }

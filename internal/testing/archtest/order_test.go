@@ -57,7 +57,7 @@ var messagePath = [][]string{
 var operatorsRules = [][]string{
 	in("internal/operate", ".", "input", "problem", "system"),
 	in("internal/operate", "collect", "ledgers", "queues", "waiting"),
-	{"internal/operate/claims", "internal/operate/groups", "internal/operate/positions"},
+	in("internal/operate", "claims", "groups", "names", "positions"),
 	{"internal/operate/letters", "internal/restore/reconcile"},
 	{"internal/operate/gaps", "internal/restore/replay"},
 	{"internal/restore/procedure"},

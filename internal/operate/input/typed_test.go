@@ -1,0 +1,105 @@
+package input
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestIDsAsPeopleTypeThem(t *testing.T) {
+	for text, want := range map[string]string{ // "~" marks an ID of a range
+		"7": "7", "+007": "7", "1,2": "1 2", "1, 2;3,": "1 2 3", "\ufeff1\r\n2\r\n": "1 2", `"1","2"`: "1 2", "101,102": "101 102",
+		"1-3": "~1 ~2 ~3", "1–2": "~1 ~2", "1..2": "~1 ~2", "1-3,2": "~1 2 ~3", "o1-o2": "~o1 ~o2",
+		"mail:1-2": "~mail:1 ~mail:2", "eu-1:o1-eu-1:o2": "~eu-1:o1 ~eu-1:o2", "mail:1,shop:1": "mail:1 shop:1",
+		"9223372036854775806-9223372036854775807": "~9223372036854775806 ~9223372036854775807",
+	} {
+		ids, err := ParseIDs(text)
+		var got []string
+		for _, id := range ids {
+			if id.InRange {
+				id.Text = "~" + id.Text
+			}
+			got = append(got, id.Text)
+		}
+		if strings.Join(got, " ") != want || err != nil {
+			t.Errorf("%q: got %q, %v; want %s", text, got, err, want)
+		}
+	}
+
+	for text, words := range map[string]string{
+		"x": "not an ID", "0": "not an ID", "-1": "not an ID", "1-": "not an ID", ",": "not an ID", ":1": "not an ID", "1.0": "not an ID",
+		"1-1001": "1000 IDs", "1-600,1001-1600": "1000 IDs", "1-9223372036854775807": "1000 IDs", "1-99999999999999999999": "1000 IDs",
+		"4711-13": "lower ID first", "mail:1-shop:3": "different tables", "1-o3": "different tables",
+		"mail:1,2": "as in mail:2", "1,234": "write 1234 for one",
+	} {
+		_, err := ParseIDs(text)
+		refused(t, text, err, words)
+	}
+
+	if ids, err := ParseIDs("1-1000"); len(ids) != MaxRange {
+		t.Errorf("the longest range has %d IDs: %v", len(ids), err)
+	}
+	if AmbiguousIDs("101,102") == "" || AmbiguousIDs("1,2") != "" {
+		t.Error("only 101,102 can also be one number")
+	}
+}
+
+func TestStrayCharactersAreNamed(t *testing.T) {
+	for typed, words := range map[string]string{
+		"order-17\r": "carriage return", "\ufefforder-17": "byte order mark", "order-17\u00a0": "no-break space",
+		"order\u200b-17": "zero-width space", "\u200eorder-17": "U+200E", " order-17": "a space", "order-17,": "comma",
+		`"order-17"`: "quotation marks", "“order-17”": "quotation marks", "'order-17'\r": "carriage return",
+	} {
+		if got := OddName("--key", typed); !strings.Contains(got, words) || !strings.Contains(got, `if you mean "order-17"`) {
+			t.Errorf("%q: got %q, want %q and the plain key", typed, got, words)
+		}
+	}
+
+	for _, typed := range []string{"order-17", "two words", "pesanan-ü-注文", "o'neil", "a,b", `"`} {
+		if got := OddName("--key", typed); got != "" {
+			t.Errorf("%q: got %q", typed, got)
+		}
+	}
+	if OddText("--text", `"id" `) != "" || !strings.Contains(OddText("--text", "\xff\xfeo"), "UTF-16") {
+		t.Error("in a text, only invisible characters are unusual")
+	}
+}
+
+func TestChoicesSuggestTheNearestName(t *testing.T) {
+	known := []string{"stock", "mail", "stock", ""}
+	for typed, want := range map[string]string{
+		"stok": `mail, stock. Did you mean "stock"?`, "MAIL\r": `mail, stock. Did you mean "mail"?`,
+		"stock.dlq": `mail, stock. Did you mean "stock"?`, "billing": "mail, stock",
+	} {
+		if got := Choices(typed, known); got != want {
+			t.Errorf("%q: got %s, want %s", typed, got, want)
+		}
+	}
+
+	for i := range 40 {
+		known = append(known, fmt.Sprint("queue-", i))
+	}
+	if got := Choices("stok", known); !strings.HasSuffix(got, `stock, and 32 more. Did you mean "stock"?`) {
+		t.Errorf("of many names: got %s", got)
+	}
+}
+
+func TestOnlySearchesTakeDurationsAndDaysAsTimes(t *testing.T) {
+	now := time.Date(2027, 1, 1, 2, 0, 0, 0, time.UTC)
+	for text, before := range map[string]time.Duration{
+		"1h": time.Hour, "-1h": time.Hour, "2 days": 48 * time.Hour,
+		"today": 2 * time.Hour, "Yesterday": 26 * time.Hour, "yesterday 14:00": 12 * time.Hour,
+	} {
+		if got, err := ParseTime(text, now, time.UTC); now.Sub(got) != before || err != nil {
+			t.Errorf("%q: got %s, %v", text, got, err)
+		}
+		_, err := ParseTime(text, now, nil)
+		refused(t, text, err, ` ago"`)
+	}
+
+	for _, text := range []string{"+1h", "in 1h", "tomorrow", "0", "1"} {
+		_, err := ParseTime(text, now, time.UTC)
+		refused(t, text, err, "not a time")
+	}
+}

@@ -1,0 +1,142 @@
+package names
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+)
+
+// UnknownInLetters returns a sentence if neither a letter nor a consumer has the queue, consumer or kind of a filter.
+// Otherwise it returns nil. It can tell only if all tables answer.
+func UnknownInLetters(ctx context.Context, s *system.System, f dlq.Filter, label Label) (advice.Text, error) {
+	if f.Queue+f.Consumer+f.Kind == "" {
+		return nil, nil
+	}
+	registered, err := readRegistry(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+
+	var unregistered []dlq.Filter
+	if f.Queue != "" && !slices.Contains(registered.queues(), f.Queue) {
+		unregistered = append(unregistered, dlq.Filter{Queue: f.Queue})
+	}
+	if f.Consumer != "" && !slices.Contains(registered.consumers(), f.Consumer) {
+		unregistered = append(unregistered, dlq.Filter{Consumer: f.Consumer})
+	}
+	if f.Kind != "" {
+		unregistered = append(unregistered, dlq.Filter{Kind: f.Kind})
+	}
+
+	for _, one := range unregistered {
+		n, unread := s.Count(ctx, one)
+		if len(unread) > 0 {
+			return nil, system.Incomplete(unread)
+		}
+		if n == 0 {
+			return registered.unknownInLetters(ctx, s, one, label)
+		}
+	}
+
+	return nil, nil
+}
+
+// unknownInLetters lists the alternatives for the only name of f.
+func (r registry) unknownInLetters(ctx context.Context, s *system.System, f dlq.Filter, label Label) (advice.Text, error) {
+	if f.Consumer != "" {
+		return unknown(label("consumer"), f.Consumer, r.consumers()), nil
+	}
+
+	kinds, unread := s.Kinds(ctx, dlq.Filter{States: dlq.States()})
+	queues := r.queues()
+	var ids []string
+	for _, k := range kinds {
+		queues = append(queues, k.Queue)
+		ids = append(ids, k.ID)
+	}
+	if f.Kind != "" {
+		return unknown(label("kind"), f.Kind, ids), system.Incomplete(unread)
+	}
+
+	return r.unknownQueue(label, f.Queue, queues), system.Incomplete(unread)
+}
+
+// MissedKey says why the key of a filter has found no letter. It returns nil without a key, and if it cannot tell.
+func MissedKey(ctx context.Context, s *system.System, f dlq.Filter, label Label) advice.Text {
+	if f.Key == "" {
+		return nil
+	}
+
+	n, unread := s.Count(ctx, dlq.Filter{Key: f.Key})
+	switch {
+	case len(unread) > 0:
+		return nil
+	case n > 0:
+		return advice.Textf("%s %q: the table has %s with this key, but the state or another condition does not match: %s",
+			label("key"), f.Key, advice.Plural(n, "letter"), advice.DLQList.KeyFlag(f.Key).Flag("--state", "all"))
+	}
+
+	return advice.Textf("%s %q: no letter has exactly this key, in any state. To search for it as a text, use %s",
+		label("key"), f.Key, label("text"))
+}
+
+const (
+	// examinedPoisoned is how many letters of poison queues WithoutConsumer reads in each table.
+	examinedPoisoned = 1000
+	// poisonHandler is the header in which Watermill's PoisonQueue names the handler.
+	poisonHandler = "handler_poisoned"
+)
+
+// WithoutConsumer says how to choose the letters that a filter's consumer leaves out, although they may be its own.
+// A poison queue from before Sekali records a topic and a handler, so its letters often belong to no consumer.
+//
+// It reports the letters whose handler has the consumer's name. If the filter has found nothing, it also reports those
+// of other handlers, since a handler and its consumer can have different names.
+func WithoutConsumer(ctx context.Context, s *system.System, f dlq.Filter, foundNothing bool) (hints []advice.Text) {
+	if f.Consumer == "" {
+		return nil
+	}
+
+	own := make(map[string]int) // by queue
+	others := make(map[string]int)
+	for _, t := range s.Tables() {
+		poisoned := dlq.Filter{Queue: f.Queue, States: f.States, Reason: dlq.Poisoned, Limit: examinedPoisoned}
+		poisoned.IDs = countUnassigned(ctx, t, poisoned, others)
+		if len(poisoned.IDs) > 0 {
+			poisoned.Headers = map[string]string{poisonHandler: f.Consumer}
+			countUnassigned(ctx, t, poisoned, own)
+		}
+	}
+
+	const hint = "an old poison queue has left letters in queue %q that belong to no consumer, so --consumer does not " +
+		"choose them. Choose them with the flags of this command instead: %s"
+	for _, queue := range slices.Sorted(maps.Keys(own)) {
+		list := advice.DLQList.Flag("--queue", queue).Flag("--header", poisonHandler+"="+f.Consumer)
+		hints = append(hints, advice.Textf(hint, queue, list))
+	}
+	if len(hints) > 0 || !foundNothing {
+		return hints
+	}
+	for _, queue := range slices.Sorted(maps.Keys(others)) {
+		hints = append(hints, advice.Textf(hint, queue, advice.DLQList.Flag("--queue", queue)))
+	}
+
+	return hints
+}
+
+// countUnassigned counts the letters of f that have no consumer, and returns their IDs. It ignores a table that fails,
+// because the operator's own search reports that.
+func countUnassigned(ctx context.Context, t system.Table, f dlq.Filter, byQueue map[string]int) (ids []int64) {
+	for l, err := range t.Each(ctx, f, dlq.NewestFirst) {
+		if err == nil && l.Consumer == "" {
+			byQueue[l.Queue]++
+			ids = append(ids, l.ID)
+		}
+	}
+
+	return ids
+}

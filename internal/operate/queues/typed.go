@@ -1,0 +1,44 @@
+package queues
+
+import (
+	"context"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// NextQueue returns the registry's name for the queue that an operator has typed as a consumer's next one.
+//
+// The registry writes a queue of RabbitMQ's host "/" without its host. But an operator who types "stock.v2" for the
+// consumer of "/shop/stock" means "/shop/stock.v2", and has to write "/%2F/stock.v2" for the host "/". Other brokers
+// have no virtual hosts. There, a bare name is a move to RabbitMQ, and leavesBroker says so.
+func NextQueue(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, typed string) (queue string, leavesBroker bool, err error) {
+	host, name := wire.SplitQueueName(typed)
+	if name != typed {
+		return wire.QueueName(host, name), false, nil
+	}
+
+	own, _ := wire.SplitQueueName(c.Queue)
+	if own == "/" {
+		return typed, false, nil
+	}
+	if own == wire.Application { // the consumer goes back to its middleware.Stack
+		former, err := identity.FormerQueues(ctx, box)
+		if _, formerName := wire.SplitQueueName(former[c.Name]); formerName == typed {
+			return former[c.Name], false, err
+		}
+		return typed, false, err
+	}
+
+	topologies, err := box.Topologies(ctx)
+	if err != nil {
+		return "", false, err
+	}
+	if hasScheme(c.Queue) || !traits.Recorded(topologies[c.Name]).VirtualHosts {
+		return typed, true, nil
+	}
+
+	return wire.QueueName(own, typed), false, nil
+}
