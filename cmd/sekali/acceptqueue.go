@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -29,8 +30,11 @@ func (a *app) inboxQueue() *cobra.Command {
 		Short: "Let a consumer register with another queue",
 		Long: `A service refuses to start if its consumer was registered for another queue, because
 two queues with one consumer name would skip each other's messages. Accept the queue
-if it replaces the old one, or if that moved to another name or virtual host. The
-error of the service shows how to write QUEUE.
+if it replaces the old one, or if that moved to another name or virtual host.
+
+On RabbitMQ, a bare QUEUE is in the consumer's present virtual host. For another one, write
+/HOST/QUEUE, and /%2F/QUEUE for the host "/". On other brokers, always write /BROKER/QUEUE.
+The error of the service shows the right form.
 
 It refuses to leave messages behind: timers and other unsent ones to the old topic in
 the given outboxes, and those in the old queue and its retry queues unless the old
@@ -51,7 +55,7 @@ changes claims, and moves no messages on the broker.`,
 	}
 	c.Flags().BoolVar(&leave, "leave-behind", false, "accept although messages are left for the old queue")
 	c.RunE = func(c *cobra.Command, args []string) error {
-		ctx, queue := c.Context(), args[1]
+		ctx := c.Context()
 		note, err := a.note()
 		if err != nil {
 			return err
@@ -60,13 +64,24 @@ changes claims, and moves no messages on the broker.`,
 		if err != nil {
 			return err
 		}
+		queue, leavesBroker, err := queues.NextQueue(ctx, o.box, before, args[1])
+		if err != nil {
+			return o.source.Explain(err)
+		}
 		switch r, found, err := queues.FindRewiring(ctx, o.box, before, queue); {
 		case err != nil:
 			return o.source.Explain(err)
 		case found:
 			return a.rewire(ctx, o, before, r, note)
+		case before.Queue == queue && queue != args[1] && !strings.HasPrefix(args[1], "/"):
+			return failf(`%s has this queue already, in its own virtual host: nothing to do. To move it to the virtual host "/", `+
+				"write the queue as %s", before.Name, wire.HostedQueueName("/", args[1]))
 		case before.Queue == queue:
 			return failf("%s has this queue already: nothing to do", before.Name)
+		case leavesBroker:
+			own, _ := wire.SplitQueueName(before.Queue)
+			a.warnTyped(advice.Textf(`%q names no broker, so it means a queue of RabbitMQ's virtual host "/". To stay on %s, `+
+				"write it as %s", queue, own, wire.QueueName(own, queue)))
 		}
 
 		b, move, err := a.oldBroker(ctx, o, before, queue)

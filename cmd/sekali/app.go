@@ -47,6 +47,7 @@ type app struct {
 	unreachable   []system.Unknown
 	aliases       map[string]string // of inboxes, see repeats
 	sharedName    string            // see givenInboxes
+	warned        []string          // see warnTyped
 }
 
 func newApp(stdin io.Reader, stdout, stderr io.Writer, environ []string) *app {
@@ -125,6 +126,7 @@ func (a *app) run(ctx context.Context, args []string) int {
 		return exitDone
 	}
 	a.stderr.Linef("sekali: %s", source.Sentence(err))
+	a.sayHowToCheck(command, err)
 	if code == exitUsage {
 		if a.started && a.flags.system == "" {
 			a.unusedConfig(command)

@@ -21,6 +21,8 @@ func (a *app) checkArguments(c *cobra.Command, operands []string) error {
 		return err
 	}
 
+	a.warnOddOperands(c, operands)
+
 	known := pflag.NewFlagSet(c.Name(), pflag.ContinueOnError)
 	known.AddFlagSet(c.Flags())
 	seen := make(map[string]string)
@@ -47,6 +49,8 @@ func (a *app) checkValue(known *pflag.FlagSet, flag, value string) error {
 		return usagef("--%s is empty: give a value, or leave the flag out", flag)
 	case value == "":
 		a.stderr.Linef("sekali: warning: --%s is empty, and counts as not given", flag)
+	default:
+		a.warnOddFlag(flag, value)
 	}
 
 	return nil

@@ -23,7 +23,9 @@ database, and repeats it only when that is safe. If an answer is lost, and the o
 neither accepts idempotency keys nor can be searched, the call is uncertain: it is not repeated,
 and its message is a dead letter.
 
-Ask the other service what it did under the key of the call, and resolve the call.`,
+Ask the other service what it did under the key of the call, and resolve the call.
+
+`+idsHelp,
 		"  sekali calls list",
 		a.callsMigrate(), a.callsList(), a.callsShow(), a.callsResolve(), a.callsPurge())
 }
@@ -45,22 +47,17 @@ func (a *app) calls(ctx context.Context) (stores[*calls.Ledger], error) {
 	return s, err
 }
 
-// findCall returns one call.
-func findCall(ctx context.Context, s stores[*calls.Ledger], text string) (found foundCall, err error) {
-	refs, err := parseRefs("call", advice.CallsList, text)
-	if err != nil {
-		return found, err
-	}
-
-	found.in, found.row, err = locate(s, refs[0], func(o *openCalls) (calls.Call, bool, error) {
-		all, err := o.table.List(ctx, calls.Filter{ID: refs[0].id})
+// findCall returns one call. If there is none in the gap of a range, the result has no ledger.
+func findCall(ctx context.Context, s stores[*calls.Ledger], r ref) (found foundCall, err error) {
+	found.in, found.row, err = locate(s, r, func(o *openCalls) (calls.Call, bool, error) {
+		all, err := o.table.List(ctx, calls.Filter{ID: r.id})
 		if len(all) == 0 {
 			return calls.Call{}, false, err
 		}
 		return all[0], true, err
 	})
-	if found.in == nil && err == nil {
-		err = failf("there is no call with the id %s: see %s", refs[0], advice.CallsList)
+	if found.in == nil && err == nil && !r.inRange {
+		err = failf("there is no call with the id %s: see %s", r, advice.CallsList)
 	}
 	return found, err
 }
@@ -112,11 +109,13 @@ It never changes anything.`,
 	c.Flags().IntVar(&limit, "limit", limit, "at most this number; 0 means no limit")
 	c.Flags().StringVar(&state, "state", state, "calls in this `state`: uncertain, open, made, done, or all")
 	c.RunE = func(c *cobra.Command, _ []string) error {
+		state, err := oneOf("--state", state, []string{"uncertain", "open", "made", "done", "all"})
+		if err != nil {
+			return err
+		}
 		wanted := state
 		if state == "all" {
 			wanted = ""
-		} else if _, err := oneOf("--state", state, []string{"uncertain", "open", "made", "done"}); err != nil {
-			return err
 		}
 		if limit < 0 {
 			return usagef("--limit is %d: must not be negative", limit)
@@ -174,7 +173,11 @@ It never changes anything.`,
 			if err != nil {
 				return err
 			}
-			found, err := findCall(c.Context(), s, args[0])
+			r, err := parseRef("call", advice.CallsList, args[0])
+			if err != nil {
+				return err
+			}
+			found, err := findCall(c.Context(), s, r)
 			if err != nil {
 				return err
 			}

@@ -139,8 +139,17 @@ func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o
 		return nil
 	}
 
-	for _, id := range ids {
-		call, err := findCall(ctx, s, id)
+	refs, err := parseRefs("call", advice.CallsList, ids...)
+	if err != nil {
+		return nil, nil, err
+	}
+	var gaps int
+	for _, r := range refs {
+		call, err := findCall(ctx, s, r)
+		if err == nil && r.inRange && call.row.State != "uncertain" { // most calls between two uncertain ones are done
+			gaps++
+			continue
+		}
 		if err == nil {
 			err = add(call)
 		}
@@ -149,12 +158,14 @@ func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o
 		}
 	}
 	if len(ids) > 0 {
-		return o, all, nil
+		return o, all, a.reportGaps(gaps, len(refs), "uncertain call", advice.CallsList)
 	}
 
+	var consumers []string
 	opened, err := s.toChange(a)
 	for _, in := range opened {
 		for call, err := range ledgers.EachCall(ctx, in.table, "uncertain") {
+			consumers = append(consumers, call.Consumer)
 			if err == nil && call.Consumer == consumer {
 				err = add(foundCall{&in, call})
 			}
@@ -164,7 +175,8 @@ func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o
 		}
 	}
 	if err == nil && len(all) == 0 {
-		err = failf("consumer %q has no uncertain call: see %s", consumer, advice.CallsList)
+		err = failf("consumer %q has no uncertain call: see %s. Consumers that have one: %s",
+			consumer, advice.CallsList, input.Choices(consumer, consumers))
 	}
 	return o, all, err
 }
@@ -233,7 +245,7 @@ func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ledgers.Res
 	for _, one := range found {
 		f.config, f.States = one.Config, one.Config.Filter.States
 		for _, id := range one.Config.Filter.IDs {
-			f.refs = append(f.refs, ref{one.Name, id})
+			f.refs = append(f.refs, ref{in: one.Name, id: id})
 		}
 	}
 	if len(f.refs) > 0 {

@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -87,7 +86,11 @@ anything, and locks nothing.`,
 					}{consumerOut{o.name, row}, s}, row.Name, mode, s.Claims, s.Splits, s.Oldest, row.Horizon)
 				}
 			}
-			table.End("No consumer is registered yet: a service registers its own when it starts.")
+			if len(known) == 0 {
+				table.End("No consumer is registered yet: a service registers its own when it starts.")
+			} else {
+				table.End("No consumer matches.")
+			}
 			for _, name := range names {
 				if !slices.Contains(known, name) {
 					return noConsumer(name, known)
@@ -432,7 +435,7 @@ heartbeats. Then deploy the new name. It never leaves a claim behind.`,
 		note.Stopped = stopped
 		moved, err := o.rename(c.Context(), before.Name, args[1], note)
 		if err != nil {
-			return failf("%s", source.Sentence(o.source.Explain(err)))
+			return o.source.Explain(err)
 		}
 		if err := o.followRename(c.Context(), args[1]); err != nil {
 			a.stderr.Linef("sekali: ordered groups keep the old name until the consumer starts: %s", err)

@@ -31,6 +31,9 @@ It cannot be undone. The audit log keeps the key, your name and the reason.
 
 The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 
+KEY is compared exactly. If it has an invisible character, or spaces or quotation marks around it, as keys from a
+Windows file or a spreadsheet do, and nothing has such a key, the command erases nothing and exits with status 1.
+
 Messages that only share a correlation id or a lane may be another customer's: it names them and
 exits with status 3. If a database is unreachable, it erases the rest and exits with 1.
 
@@ -63,7 +66,11 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err != nil {
 		return l.explain(err)
 	}
-	if err := a.final(ctx, would.Letters+would.Unsent+would.Sent+would.Held+would.Responses, false, "This deletes "+would.String()); err != nil {
+	leftOfPlainKey, err := trace.CheckTypedKey(ctx, system, would)
+	if err != nil {
+		return l.explain(failIfRefused(err))
+	}
+	if err := a.final(ctx, would.Count(), false, "This deletes "+would.String()); err != nil {
 		return err
 	}
 	done, err := trace.Erase(ctx, system, would, note)
@@ -86,6 +93,11 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 		a.out.Linef("Not reached: messages in queues, and your own tables.")
 	})
 
+	if !done.FoundKey() && len(done.Unknown) == 0 {
+		a.warnTyped(advice.Textf("nothing has exactly this key. Unless it was erased before, check how it is written: %s",
+			advice.Explain.Key(key)))
+	}
+	a.warnTyped(leftOfPlainKey)
 	if done.Kept > 0 {
 		shared := "correlation id"
 		if done.IsLane {
@@ -110,6 +122,9 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err == nil && done.Kept > 0 {
 		err = leftf("see with %s whose messages were kept, and erase this customer's by their own keys",
 			advice.Explain)
+	}
+	if err == nil && leftOfPlainKey != nil {
+		err = leftf("messages stay under another spelling of the key, see above")
 	}
 	return err
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 )
 
 // filter is the flags that choose dead letters.
@@ -75,7 +77,7 @@ func (f *filter) read(ids []string, states ...dlq.State) (err error) {
 			return err
 		}
 	}
-	if f.States = states; slices.Equal(f.states, []string{"all"}) {
+	if f.States = states; len(f.states) == 1 && strings.EqualFold(input.Clean(f.states[0]), "all") {
 		f.States = dlq.States()
 	} else if len(f.states) > 0 {
 		if f.States, err = allOf("--state", f.states, dlq.States()); err != nil {
@@ -130,7 +132,7 @@ func allOf[S ~string](flag string, texts []string, all []S) (chosen []S, err err
 }
 
 func oneOf[S ~string](flag, text string, all []S) (S, error) {
-	if s := S(text); slices.Contains(all, s) {
+	if s := S(strings.ToLower(input.Clean(text))); slices.Contains(all, s) {
 		return s, nil
 	}
 	return "", usagef("%s %q: must be one of %s", flag, text, join(all))
@@ -138,4 +140,14 @@ func oneOf[S ~string](flag, text string, all []S) (S, error) {
 
 func join[S ~string](all []S) string {
 	return strings.ReplaceAll(strings.Trim(fmt.Sprint(all), "[]"), " ", ", ")
+}
+
+// noMatch says that a filter has found none of the letters that the table has.
+func noMatch(f dlq.Filter) advice.Text {
+	f.Limit = 0
+	if reflect.DeepEqual(f, dlq.Filter{States: open}) {
+		return advice.Textf("No dead letter needs an operator. To see the others: %s", advice.DLQList.Flag("--state", "all"))
+	}
+
+	return advice.Prose("No dead letter matches.")
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -163,14 +164,10 @@ func (a *app) consumerName(ctx context.Context, name string) string {
 }
 
 func noConsumer(name string, known []string) error {
-	slices.Sort(known)
-	which := advice.Textf("there are %s", strings.Join(known, ", "))
-	switch {
-	case len(known) == 0:
+	which := advice.Textf("there are %s", input.Choices(name, known))
+	if len(known) == 0 {
 		which = advice.Prose("no service has registered one here yet; check that this is the database that the " +
 			"services use")
-	case len(known) > 10:
-		which = advice.Textf("there are %d, see %s", len(known), advice.InboxStats)
 	}
 	return failf("there is no consumer %q: %s", name, which)
 }

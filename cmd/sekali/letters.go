@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -40,10 +41,15 @@ A letter is in one of these states:
   parked      left out of redrives, by an operator or after too many of them
   discarded   an operator gave it up
 
+With only RabbitMQ and no service that uses Sekali, give --amqp and an empty database
+as --db, and begin with "collect" and "list". All verdicts are then unknown.
+
 A redriven letter keeps its key, so its consumer skips it if it is a duplicate.
 
 The commands cover the table in each inbox's database, and that of --db. With
-several tables, an id has the name of its table, as in mail:7 or shared:7.`,
+several tables, an id has the name of its table, as in mail:7 or shared:7.
+
+`+idsHelp,
 		"  sekali dlq kinds\n  sekali dlq redrive --queue orders.stock --dry-run",
 		a.dlqMigrate(), a.dlqCollect(), a.dlqKinds(), a.dlqList(), a.dlqShow(), a.dlqCount(), a.dlqRedrive(), a.dlqRuns(),
 		a.dlqEdit(), a.dlqPark(), a.dlqReopen(), a.dlqDiscard(), a.dlqPurge())
@@ -106,6 +112,10 @@ func (a *app) none(ctx context.Context, l *openLetters, f dlq.Filter) error {
 	if err := l.known(ctx, f); err != nil {
 		return err
 	}
+	if n, unread := l.Count(ctx, dlq.Filter{}); n > 0 || len(unread) > 0 {
+		a.out.Linef("%s", noMatch(f))
+		return nil
+	}
 	a.out.Linef("No dead letters in the table.")
 	return nil
 }
@@ -151,7 +161,11 @@ It never changes a letter.`,
 		table := a.out.Table("KIND", "LETTERS", "QUEUE", "SINCE", "NEWEST")
 		for _, k := range kinds {
 			table.Row(k, k.ID, k.Count, queues.Label(k.Queue, k.Broker), k.Since, idCell(k.In, k.Example))
-			table.Notef("%s", a.shortCause(k.Reason, k.Error))
+			if k.Count > 1 && k.Error != "" { // the others can have different numbers, such as 503 and 504
+				table.Notef("The newest: %s", a.shortCause(k.Reason, k.Error))
+			} else {
+				table.Notef("%s", a.shortCause(k.Reason, k.Error))
+			}
 		}
 		if len(kinds) > 0 {
 			table.End("")
@@ -252,8 +266,7 @@ func (a *app) letterOut(j letters.Judged, in string) letterOut {
 type listOut struct {
 	letterOut
 	*bodyOut
-
-	Type string `json:"type,omitempty"`
+	letter.Preview
 }
 
 // bodyOut is a body in JSON: a text, or other bytes in base64.
@@ -277,6 +290,8 @@ func (a *app) dlqList() *cobra.Command {
 		Short: "List letters with their verdicts",
 		Long: `Lists the letters that need an operator (waiting, sending, parked), the newest
 first, each with its verdict as of now, and its message type if it has one. With --state all, it lists the others, too.
+A letter without a key, such as one of a consumer without Sekali, has its message ID,
+its routing key and the beginning of its body instead.
 With --body, it also prints the bodies. In JSON, they are in the field "text",
 or "base64" if they are binary.
 
@@ -333,7 +348,7 @@ It never changes a letter, and takes nothing from the broker.`,
 func (a *app) listRow(
 	ctx context.Context, table *report.Table, l *openLetters, letter letters.Listed, body bool,
 ) error {
-	out := listOut{letterOut: a.letterOut(letter.Judged, letter.In), Type: letter.Type}
+	out := listOut{letterOut: a.letterOut(letter.Judged, letter.In), Preview: letter.Preview}
 	if body {
 		part, err := l.In(letter.In)
 		if err != nil {
@@ -355,9 +370,25 @@ func (a *app) listRow(
 	if out.Type != "" {
 		table.Notef("Type: %s", report.Short(out.Type, shownError))
 	}
+	if letter.Key == "" {
+		notePreview(table, out)
+	}
 	table.Notef("%s%s", a.shortCause(letter.Reason, letter.Error), back)
 	if out.bodyOut != nil {
 		table.Notef("%s", report.Short(cmp.Or(out.Text, hex.EncodeToString(out.Bytes), "(empty)"), shown))
 	}
 	return nil
+}
+
+// notePreview prints what tells letters without a key apart.
+func notePreview(table *report.Table, out listOut) {
+	ids := "Message ID: " + report.Short(cmp.Or(out.MessageID, "none"), shownError)
+	if out.RoutingKey != "" {
+		ids += ", routing key: " + report.Short(out.RoutingKey, shownError)
+	}
+	table.Notef("%s", ids)
+
+	if out.bodyOut == nil {
+		table.Notef("Body: %s", report.Short(out.BodyStart, shownError))
+	}
 }

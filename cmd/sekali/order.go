@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -49,7 +50,9 @@ group that holds a message, use sekali explain. It never changes anything.`,
 		}
 		f.Consumer = a.consumerName(c.Context(), f.Consumer)
 		gaps, err := a.gaps(c.Context(), f)
-		if err == nil {
+		if err == nil && len(gaps) == 0 && f.Consumer != "" {
+			a.out.Linef("No group of %s holds a message.", report.Printable(f.Consumer))
+		} else if err == nil {
 			a.printGaps(gaps, func(g groups.Gap) any { return g })
 		}
 		return err
@@ -216,7 +219,7 @@ func (a *app) moveGroup(c *cobra.Command, where string, move groupMove) *cobra.C
 	c.Args = exactly("CONSUMER", "GROUP", "NUMBER")
 	c.RunE = func(c *cobra.Command, args []string) error {
 		ctx, name := c.Context(), args[1]
-		number, err := strconv.ParseInt(args[2], 10, 64)
+		number, err := strconv.ParseInt(input.Clean(args[2]), 10, 64)
 		if err != nil || number < 0 {
 			return usagef("%q is not a number of a message: they count from 1, or from 0", args[2])
 		}
@@ -283,8 +286,8 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g groups.Gap
 		return nil, err
 	}
 	if len(waiting) == 0 && !progress.Stopped {
-		a.stderr.Linef("sekali: group %q holds no message: if it should, check its name with %s",
-			g.Group, advice.OrderList)
+		a.stderr.Linef("sekali: group %q holds no message: if it should, check its name with %s. Groups that wait: %s",
+			g.Group, advice.OrderList, input.Choices(g.Group, waitingGroups(ctx, store, g.Consumer)))
 	}
 
 	l, err := a.lettersIfAny(ctx)
@@ -309,6 +312,16 @@ func (a *app) checkRelease(ctx context.Context, store *order.Store, g groups.Gap
 	}
 
 	return doubt, err
+}
+
+// waitingGroups returns the names of a consumer's oldest waiting groups, for a suggestion.
+func waitingGroups(ctx context.Context, store *order.Store, consumer string) (names []string) {
+	waiting, _ := store.Waiting(ctx, order.Filter{Consumer: consumer, Limit: page}) // the change reports a failing database
+	for _, w := range waiting {
+		names = append(names, w.Group)
+	}
+
+	return names
 }
 
 // skipsFor returns the commands that release the groups of letters that are about to be discarded.

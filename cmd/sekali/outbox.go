@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/health"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -34,7 +35,9 @@ While the broker is unavailable, messages wait, and are sent later. If the broke
 message, it is set aside, and the others are sent. "list" shows both.
 
 The outbox is in the database of the inbox. If there are several, an id has the
-name of its inbox, as in mail:7. For a service without an inbox, give its database with --db.`,
+name of its inbox, as in mail:7. For a service without an inbox, give its database with --db.
+
+`+idsHelp,
 		"  sekali outbox list",
 		a.outboxMigrate(), a.outboxList(), a.outboxShow(), a.outboxRetry(), a.outboxDiscard(), a.outboxMove(), a.outboxRelay())
 }
@@ -112,7 +115,23 @@ func eachAside(ctx context.Context, o *openOutbox, topic string) iter.Seq2[outbo
 	}
 }
 
-// findAside returns one message that was set aside.
+// warnOfTopic follows a search for the messages of one topic that has found none. It names the topics that have some.
+func (a *app) warnOfTopic(ctx context.Context, s stores[*outbox.Outbox], topic string) {
+	if topic == "" {
+		return
+	}
+
+	var topics []string
+	for _, o := range s.all {
+		some, _ := o.table.Aside(ctx, 0, page) // the search has reported a database that fails
+		for _, m := range some {
+			topics = append(topics, m.Topic)
+		}
+	}
+	a.warnTyped(names.Absent("--topic", topic, "set-aside message", topics)...)
+}
+
+// findAside returns one message that was set aside. If there is none in the gap of a range, the outbox is nil.
 func findAside(ctx context.Context, s stores[*outbox.Outbox], r ref) (*openOutbox, outbox.Aside, error) {
 	o, m, err := locate(s, r, func(o *openOutbox) (outbox.Aside, bool, error) {
 		found, err := o.table.Aside(ctx, r.id-1, 1)
@@ -121,7 +140,7 @@ func findAside(ctx context.Context, s stores[*outbox.Outbox], r ref) (*openOutbo
 		}
 		return found[0], found[0].ID == r.id, err
 	})
-	if o == nil && err == nil {
+	if o == nil && err == nil && !r.inRange {
 		err = failf("no message with the id %s is set aside: see %s", r, advice.OutboxList)
 	}
 	return o, m, err
@@ -212,7 +231,12 @@ It never changes or sends a message.`,
 				advice.OutboxShow.With("ID"), advice.OutboxRetry.With("ID"))
 		}
 		hasUnread, failed := a.unreadTopics(c.Context(), s, limit)
-		if rows == 0 && len(s.unread) == 0 && !hasUnread && failed == nil {
+		switch {
+		case rows > 0 || len(s.unread) > 0 || failed != nil:
+		case topic != "":
+			a.out.Linef("No message to this topic is set aside.")
+			a.warnOfTopic(c.Context(), s, topic)
+		case !hasUnread:
 			a.out.Linef("No message is set aside.")
 		}
 		for i := range s.all {
@@ -318,7 +342,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 	c.Flags().BoolVar(&bodyOnly, "body", false, "print only the body")
 	c.Flags().BoolVar(&a.showSecrets, "show-secrets", false, showSecretsUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		refs, err := parseRefs("message", advice.OutboxList, args[0])
+		r, err := parseRef("message", advice.OutboxList, args[0])
 		if err != nil {
 			return err
 		}
@@ -326,7 +350,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 		if err != nil {
 			return err
 		}
-		o, m, err := findAside(c.Context(), s, refs[0])
+		o, m, err := findAside(c.Context(), s, r)
 		if err != nil {
 			return err
 		}

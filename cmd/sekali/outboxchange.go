@@ -91,6 +91,9 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 		if err != nil {
 			return err
 		}
+		if n == 0 {
+			a.warnOfTopic(c.Context(), s, topic)
+		}
 		if err := ch.ask(c.Context(), n, all, ch.question+plural(n, "message")); err != nil {
 			return err
 		}
@@ -124,17 +127,20 @@ func (a *app) chooseAside(
 	ctx context.Context, s stores[*outbox.Outbox], refs []ref, topic string,
 ) (chosen map[string][]int64, n int64, err error) {
 	chosen = make(map[string][]int64)
+	var gaps int
 	for _, r := range refs {
 		o, m, err := findAside(ctx, s, r)
 		if err != nil {
 			return nil, 0, err
 		}
-		if !slices.Contains(chosen[o.name], m.ID) {
+		if o == nil {
+			gaps++
+		} else if !slices.Contains(chosen[o.name], m.ID) {
 			chosen[o.name], n = append(chosen[o.name], m.ID), n+1
 		}
 	}
 	if len(refs) > 0 {
-		return chosen, n, nil
+		return chosen, n, a.reportGaps(gaps, len(refs), "set-aside message", advice.OutboxList)
 	}
 
 	all, err := s.toChange(a)

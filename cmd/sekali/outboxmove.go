@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
@@ -54,6 +55,10 @@ It never sends anything itself: the relay does.`,
 			n += moved
 		}
 
+		if n == 0 {
+			a.warnTyped(advice.Textf("no unsent message has exactly the topic %q: compare it with those of %s and %s",
+				from, advice.TimersList, advice.OutboxList))
+		}
 		a.out.Object(map[string]any{"done": "moved", "messages": n}, func() {
 			a.out.Linef("%s moved from topic %q to %q.", plural(n, "message"), from, to)
 		})

@@ -12,35 +12,14 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-// ref is an id as an operator gives it: 7, or mail:7 with the name of its table or database.
-type ref struct {
-	in string
-	id int64
-}
-
-func (r ref) String() string { return system.Ref(r.in, r.id) }
-
-// parseRefs reads ids of a noun, which the command list prints.
-func parseRefs(noun string, list advice.Command, texts ...string) (all []ref, err error) {
-	for _, text := range texts {
-		in, id, ok := letters.ParseRef(text)
-		if !ok || id == 0 {
-			return nil, usagef("%q is not the id of a %s: ids are the numbers in the first column of %s",
-				text, noun, list)
-		}
-		all = append(all, ref{in, id})
-	}
-
-	return all, nil
-}
-
 // letter opens the table that has the letter which text names.
 func (a *app) letter(ctx context.Context, text string) (*openLetters, int64, error) {
-	refs, err := parseRefs("letter", advice.DLQList, text)
+	r, err := parseRef("letter", advice.DLQList, text)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -49,12 +28,12 @@ func (a *app) letter(ctx context.Context, text string) (*openLetters, int64, err
 		return nil, 0, err
 	}
 
-	part, err := a.find(ctx, l, refs[0])
+	part, err := a.find(ctx, l, r)
 	if err != nil {
 		return nil, 0, l.explain(err)
 	}
 
-	return l.part(part), refs[0].id, nil
+	return l.part(part), r.id, nil
 }
 
 // find returns the part of the system that has a letter. A plain id means the letter of --db, if that has one.
@@ -103,6 +82,9 @@ func (a *app) choose(
 		return nil, l.explain(err)
 	}
 
+	const foundNothing = false // otherwise, known follows
+	l.warn(names.WithoutConsumer(ctx, &l.System, f.Filter, foundNothing)...)
+
 	if f.All = !f.chooses(); len(f.refs) == 0 {
 		if all, err = letters.Choose(&l.System, f.Filter); err != nil {
 			return nil, failf("nothing was done: %w; to work with another table, choose it with --in NAME", err)
@@ -110,23 +92,49 @@ func (a *app) choose(
 		return a.narrow(ctx, all, f, states)
 	}
 
+	all, err = a.chooseByID(ctx, l, f)
+	if err != nil {
+		return nil, err
+	}
+
+	return a.narrow(ctx, all, f, states)
+}
+
+// chooseByID returns the tables that have the letters of f.refs, each with its IDs. It skips the gaps of ranges.
+func (a *app) chooseByID(ctx context.Context, l *openLetters, f filter) (all []letters.Choice, _ error) {
+	var gaps int
+	var missing []string
 	for _, r := range f.refs {
 		part, err := a.find(ctx, l, r)
-		if errors.Is(err, dlq.ErrNoLetter) {
-			return nil, noLetter(r.String())
+		inNoTable := errors.Is(err, dlq.ErrNoLetter)
+		if err == nil && (r.inRange || len(f.refs) > 1) { // find does not look into the only table, or one that is named
+			_, err = part.Letters.Peek(ctx, r.id, 0)
 		}
-		if err != nil {
+
+		switch absent := errors.Is(err, dlq.ErrNoLetter); {
+		case absent && r.inRange:
+			gaps++
+			continue
+		case inNoTable:
+			return nil, noLetter(r.String())
+		case absent: // scripts rely on the change of the other letters
+			missing = append(missing, r.String())
+		case err != nil:
 			return nil, l.explain(err)
 		}
 
 		i := slices.IndexFunc(all, func(c letters.Choice) bool { return c.Name == part.Name })
 		if i < 0 {
-			i, all = len(all), append(all, letters.Choice{System: part, Filter: f.Filter})
+			i = len(all)
+			all = append(all, letters.Choice{System: part, Filter: f.Filter})
 		}
 		all[i].Filter.IDs = append(all[i].Filter.IDs, r.id)
 	}
+	if len(missing) > 0 {
+		a.warnTyped(advice.Textf("no letter has these ids: %s", strings.Join(missing, ", ")))
+	}
 
-	return a.narrow(ctx, all, f, states)
+	return all, a.reportGaps(gaps, len(f.refs), "letter", advice.DLQList.Flag("--state", "all"))
 }
 
 func noLetter(ref string) error {
@@ -181,48 +189,27 @@ func (l *openLetters) changeEach(
 	return sum, nil
 }
 
-// known returns an error if a name in a filter, or an id of a choice, is in no table. It lists the names that are.
+// known is called when a filter has found nothing. It returns an error if a name in the filter, or an id of a choice, is
+// in no table, and lists the names that are. It only warns of a key, since a script may rely on the empty result.
 func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters.Choice) error {
 	f, err := queues.ResolveNames(ctx, &l.System, f)
 	if err != nil {
 		return l.explain(err)
 	}
-	kinds, unread := l.Kinds(ctx, dlq.Filter{States: dlq.States()})
-	if len(unread) > 0 && len(chosen) == 0 {
+	if unread := l.Unread(); len(unread) > 0 && len(chosen) == 0 {
 		return system.Incomplete(unread)
 	}
-	registered, err := l.Letters.Queues(ctx, nil)
+
+	const foundNothing = true
+	l.warn(names.WithoutConsumer(ctx, &l.System, f, foundNothing)...)
+	unknown, err := names.UnknownInLetters(ctx, &l.System, f, names.Flag)
 	if err != nil {
 		return l.explain(err)
 	}
-
-	var names, consumers, ids []string
-	for _, k := range kinds {
-		names = append(names, k.Queue)
-		ids = append(ids, k.ID)
+	if unknown != nil {
+		return failf("%s", unknown)
 	}
-	for _, s := range registered {
-		names = append(names, s.Queue[strings.LastIndex(s.Queue, "/")+1:])
-		consumers = append(consumers, s.Consumer)
-	}
-	for _, name := range []struct {
-		flag, given string
-		there       []string
-		filter      dlq.Filter
-	}{
-		{"--queue", f.Queue, names, dlq.Filter{Queue: f.Queue}},
-		{"--consumer", f.Consumer, consumers, dlq.Filter{Consumer: f.Consumer}},
-		{"--kind", f.Kind, ids, dlq.Filter{Kind: f.Kind}},
-	} {
-		if name.given == "" || slices.Contains(name.there, name.given) {
-			continue
-		}
-		if n, unread := l.Count(ctx, name.filter); len(unread) > 0 || n > 0 {
-			return system.Incomplete(unread)
-		}
-		slices.Sort(name.there)
-		return failf("%s %q: there is no such name; there are: %s", name.flag, name.given, cmp.Or(strings.Join(slices.Compact(name.there), ", "), "none"))
-	}
+	l.warn(names.MissedKey(ctx, &l.System, f, names.Flag))
 
 	if f.Run != "" {
 		if _, err := l.FindRun(ctx, f.Run); err != nil && !errors.Is(err, system.ErrAmbiguous) {

@@ -10,9 +10,11 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func (a *app) retriesCommand() *cobra.Command {
@@ -25,7 +27,9 @@ On RabbitMQ, that needs StoredRetries in service.Config. Without it, retries wai
 They cannot be listed or hurried: sekali status counts them.
 
 An ID is a number, or begins with "o" if the retry waits in the outbox. With several databases, it has the
-name of its inbox, as in mail:7. A retry that fails again gets a new ID.`,
+name of its inbox, as in mail:7. A retry that fails again gets a new ID.
+
+`+idsHelp,
 		"  sekali retries list --key order-4711",
 		a.retriesList(), a.retriesShow(), a.retriesRun())
 }
@@ -107,12 +111,19 @@ func (a *app) listRetries(ctx context.Context, q waiting.RetryQuery) error {
 		q.Query = page
 		return waiting.ListRetries(ctx, s, q)
 	}
-	rows, err := listWaiting(a, q.Query, table, "No stored retry was found.", read, func(r waiting.Retry) {
+	typed := q
+	none := "No stored retry was found."
+	if q.Consumer+q.Queue+q.Lane+q.Key+q.Text != "" {
+		none = "No stored retry matches."
+	}
+	rows, err := listWaiting(a, q.Query, table, none, read, func(r waiting.Retry) {
 		table.Row(newRetryOut(r), r.Ref, r.State, r.Due, r.Queue, r.Label())
 		a.noteRetry(table, r)
 	})
 	if rows > 0 {
 		a.out.Linef("Next: %s", advice.RetriesShow.With("ID"))
+	} else if err == nil {
+		a.warnTyped(names.EmptyRetries(ctx, s, typed, names.Flag)...)
 	}
 
 	unlisted := waiting.Unlisted(ctx, s)
@@ -197,11 +208,15 @@ pipe byte by byte, and on a terminal without control characters.`,
 	}
 	detail := a.showFlags(c, &bodyOnly)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		s, ref, err := a.waitingRef(c.Context(), "retry", advice.RetriesList, args[0])
+		chosen, err := a.chooseRetries(c.Context(), args)
 		if err != nil {
 			return err
 		}
-		r, err := waiting.OpenRetry(c.Context(), s, ref, detail())
+		ref, err := chosen.only()
+		if err != nil {
+			return err
+		}
+		r, err := waiting.OpenRetry(c.Context(), chosen.System, ref, detail())
 		if err != nil {
 			return waitingError(err)
 		}
@@ -238,49 +253,56 @@ func (a *app) showRetry(r waiting.Retry) {
 
 func (a *app) retriesRun() *cobra.Command {
 	return &cobra.Command{
-		Use:   "run ID --why TEXT",
-		Short: "End the backoff of one stored retry",
-		Long: `Makes one retry due, so that its consumer runs it now. Fix the cause first: the run uses an
+		Use:   "run ID... --why TEXT",
+		Short: "End the backoff of stored retries",
+		Long: `Makes retries due, so that their consumers run them now. Fix the cause first: each run uses an
 attempt, and after the last attempt the message becomes a dead letter. For all retries of a consumer,
 use sekali inbox retry-now.
 
 It refuses a message that waits behind another in its lane, for a recovery, or for its own due time, as a Celery task
-with an eta does. It exits with status 1 if the retry no longer waits.
+with an eta does. It exits with status 1 if a retry no longer waits. One that it refuses does not stop the others.
 
 It never runs a message itself, and never changes a retry that is running.`,
 		Example: `  sekali retries run 12 --why "the warehouse is back"`,
-		Args:    exactly("ID"),
-		RunE:    func(c *cobra.Command, args []string) error { return a.runRetry(c.Context(), args[0]) },
+		Args:    atLeast("ID"),
+		RunE:    func(c *cobra.Command, args []string) error { return a.runRetries(c.Context(), args) },
 	}
 }
 
-func (a *app) runRetry(ctx context.Context, id string) error {
+func (a *app) runRetries(ctx context.Context, operands []string) error {
 	note, err := a.note()
 	if err != nil {
 		return err
 	}
-	s, ref, err := a.waitingRef(ctx, "retry", advice.RetriesList, id)
+	chosen, err := a.chooseRetries(ctx, operands)
+	if err != nil {
+		return err
+	}
+	all, err := openChosen(ctx, a, chosen, waiting.OpenRetry)
 	if err != nil {
 		return err
 	}
 
-	r, err := waiting.OpenRetry(ctx, s, ref, waiting.Detail{})
-	if err != nil {
-		return waitingError(err)
-	}
-	if r.CanRun() {
-		question := fmt.Sprintf("Retry %s of %s in queue %s will use an attempt now", r.Ref, r.Label(), r.Queue)
-		if err := a.ask(ctx, question); err != nil {
-			return err
+	var questions []string
+	for _, r := range all {
+		if r.CanRun() {
+			questions = append(questions, fmt.Sprintf("Retry %s of %s in queue %s will use an attempt now", r.Ref, r.Label(), r.Queue))
 		}
 	}
-
-	res, err := waiting.RunRetry(ctx, s, ref, note)
-	if err != nil {
-		return waitingError(err)
+	if err := a.askForEach(ctx, questions); err != nil {
+		return err
 	}
 
-	r = res.Before
+	return changeChosen(a, all, func(r waiting.Retry) error { return a.runRetry(ctx, chosen.System, r.Ref, note) })
+}
+
+func (a *app) runRetry(ctx context.Context, s *system.System, ref waiting.Ref, note inbox.Note) error {
+	res, err := waiting.RunRetry(ctx, s, ref, note)
+	if err != nil {
+		return err
+	}
+
+	r := res.Before
 	done := doneDue
 	text := advice.Textf("Retry %s is due now. Next: %s", r.Ref, advice.Explain.Key(r.Label()))
 	switch {

@@ -40,7 +40,7 @@ func (p *position) Set(text string) error {
 func (s *search) register(c *cobra.Command) {
 	fs := c.Flags()
 	fs.StringVar(&s.text, "text", "", textUsage)
-	fs.StringVar(&s.since, "since", "", "letters that died at this `time` or later, as in \"2h ago\"")
+	fs.StringVar(&s.since, "since", "", "letters that died at this `time` or later, as in 2h, today or \"2026-03-01 14:00\"")
 	fs.StringVar(&s.until, "until", "", "letters that died before this `time`; the default zone is UTC")
 	fs.Var(&s.after, "after", "continue the list after the letter with this `id`, or as the last page has printed")
 }

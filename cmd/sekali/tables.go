@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -24,6 +25,7 @@ type openLetters struct {
 	inboxes []openInbox
 	homes   map[string]source.Source // of the tables, by name
 	shared  bool                     // Letters is the table of --db
+	warn    func(...advice.Text)     // see app.warnTyped
 }
 
 // part returns l with only the table of s, see system.System.In.
@@ -57,7 +59,8 @@ func sharedName(inboxes map[string]bool) string {
 func (a *app) sharedSource() (o openInbox, err error) {
 	dsn, from := a.either("--db", a.flags.db, "SEKALI_DB")
 	if dsn == "" {
-		return o, usagef("where are the dead letters? Give --db DSN or --inbox name=DSN, or set SEKALI_DB or SEKALI_INBOX")
+		return o, usagef("where are the dead letters? Give --db DSN, or set SEKALI_DB: to begin, collect them into an empty " +
+			"database or a new SQLite file. For services that use Sekali, give --inbox name=DSN, or set SEKALI_INBOX")
 	}
 
 	a.secrets.Add(dsn)
@@ -93,6 +96,7 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, 
 		return nil, err
 	}
 	l = &openLetters{System: *system.New(nil, a.flags.timeout), homes: make(map[string]source.Source), shared: a.hasDB()}
+	l.warn = a.warnTyped
 	if len(given) > 0 {
 		if l.inboxes, err = a.inboxes(ctx); err != nil {
 			return nil, err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -18,7 +19,11 @@ func (a *app) timersCommand() *cobra.Command {
 		`A timer is a message that a service has scheduled, with PublishAt or a delay. It waits in the
 service's outbox, and the relay sends it at its due time.
 
-With several databases, an ID has the name of its inbox, as in mail:7. For a service without an inbox, give its database with --db.`,
+With several databases, an ID has the name of its inbox, as in mail:7. For a service without an inbox, give its database with --db.
+
+`+idsHelp+`
+
+A timer's whole name can stand for its ID, unless several timers have that name.`,
 		"  sekali timers list --name pay-order-4711",
 		a.timersList(), a.timersShow(), a.timersRun(), a.timersCancel())
 }
@@ -78,11 +83,18 @@ func (a *app) listTimers(ctx context.Context, q waiting.TimerQuery) error {
 		q.Query = page
 		return waiting.ListTimers(ctx, s, q)
 	}
-	rows, err := listWaiting(a, q.Query, table, "No timer was found.", read, func(t waiting.Timer) {
+	typed := q
+	none := "No timer was found."
+	if q.Name+q.Topic+q.Key+q.Text != "" {
+		none = "No timer matches."
+	}
+	rows, err := listWaiting(a, q.Query, table, none, read, func(t waiting.Timer) {
 		table.Row(newTimerOut(t), t.Ref, t.State, t.Due, t.Topic, t.Name)
 	})
 	if rows > 0 {
 		a.out.Linef("Next: %s", advice.TimersShow.With("ID"))
+	} else if err == nil {
+		a.warnTyped(names.EmptyTimers(ctx, s, typed, names.Flag)...)
 	}
 
 	return err
@@ -91,7 +103,7 @@ func (a *app) listTimers(ctx context.Context, q waiting.TimerQuery) error {
 func (a *app) timersShow() *cobra.Command {
 	var bodyOnly bool
 	c := &cobra.Command{
-		Use:   "show ID",
+		Use:   "show ID|NAME",
 		Short: "One timer: due time, cause, metadata, body",
 		Long: `Shows when a timer is due, and which service and message have scheduled it.
 
@@ -102,11 +114,15 @@ pipe byte by byte, and on a terminal without control characters.`,
 	}
 	detail := a.showFlags(c, &bodyOnly)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		s, ref, err := a.waitingRef(c.Context(), "timer", advice.TimersList, args[0])
+		chosen, err := a.chooseTimers(c.Context(), args)
 		if err != nil {
 			return err
 		}
-		t, err := waiting.OpenTimer(c.Context(), s, ref, detail())
+		ref, err := chosen.only()
+		if err != nil {
+			return err
+		}
+		t, err := waiting.OpenTimer(c.Context(), chosen.System, ref, detail())
 		if err != nil {
 			return waitingError(err)
 		}
@@ -144,92 +160,97 @@ func (a *app) showTimer(t waiting.Timer) {
 }
 
 func (a *app) timersRun() *cobra.Command {
-	return &cobra.Command{
-		Use:   "run ID --why TEXT",
-		Short: "Send one timer now",
-		Long: `Makes one timer due, so that the relay sends it now. Its consumers act as if its time had come,
+	return a.changeTimers(&cobra.Command{
+		Use:   "run ID|NAME... --why TEXT",
+		Short: "Send timers now",
+		Long: `Makes timers due, so that the relay sends them now. A timer's consumers act as if its time had come,
 and it is not sent again at its old due time. Until the relay has taken it, a handler can still cancel it.
 
-It refuses during a recovery, and exits with status 1 if the timer no longer waits.
+It refuses during a recovery, and exits with status 1 if a timer no longer waits.
 
 It never sends anything itself: the relay does.`,
 		Example: `  sekali timers run 12 --why "the customer has withdrawn the order"`,
-		Args:    exactly("ID"),
-		RunE: func(c *cobra.Command, args []string) error {
-			res, err := a.changeTimer(c.Context(), args[0], "This sends %s now", waiting.Timer.CanRun, waiting.RunTimer)
-			if err != nil {
-				return err
-			}
+	}, timerChange{"This sends %s now", waiting.Timer.CanRun, waiting.RunTimer, a.sayTimerDue})
+}
 
-			t := res.Before
-			done := doneDue
-			text := advice.Textf("Timer %s is due now. See whether the relay has sent it: %s", t.Ref, advice.OutboxList)
-			if !res.Changed {
-				done = doneNothing
-				text = advice.Textf("Timer %s was not changed. %s", t.Ref, t.Why())
-			}
-			a.sayChanged(t.Message, done, res.Audited, text)
-
-			return nil
-		},
+func (a *app) sayTimerDue(res waiting.Result[waiting.Timer]) {
+	t := res.Before
+	done := doneDue
+	text := advice.Textf("Timer %s is due now. See whether the relay has sent it: %s", t.Ref, advice.OutboxList)
+	if !res.Changed {
+		done = doneNothing
+		text = advice.Textf("Timer %s was not changed. %s", t.Ref, t.Why())
 	}
+	a.sayChanged(t.Message, done, res.Audited, text)
 }
 
 func (a *app) timersCancel() *cobra.Command {
-	return &cobra.Command{
-		Use:   "cancel ID --why TEXT",
-		Short: "Delete one timer, so that it is never sent",
-		Long: `Deletes one timer. At a terminal it asks, because this cannot be undone. To keep a copy,
+	return a.changeTimers(&cobra.Command{
+		Use:   "cancel ID|NAME... --why TEXT",
+		Short: "Delete timers, so that they are never sent",
+		Long: `Deletes timers. At a terminal it asks, because this cannot be undone. To keep a copy,
 use sekali timers show ID --json.
 
-If the relay has taken the timer first, it is sent, and the command exits with status 1.
+If the relay has taken a timer first, it is sent, and the command exits with status 1.
 A restore of the database brings a cancelled timer back: cancel it again before the recovery ends.
 
 It never deletes a retry, or another timer with the same name. It refuses a timer that has a number
 in an ordered group, because the group's consumers would wait for that number.`,
-		Example: `  sekali timers cancel 12 --why "the order was paid by bank transfer"`,
-		Args:    exactly("ID"),
-		RunE: func(c *cobra.Command, args []string) error {
-			res, err := a.changeTimer(c.Context(), args[0], "This deletes %s", waiting.Timer.CanCancel, waiting.CancelTimer)
-			if err != nil {
-				return err
-			}
-
-			t := res.Before
-			text := advice.Textf("Timer %s is cancelled, and will not be sent. Its name was %q.", t.Ref, t.Name)
-			a.sayChanged(t.Message, doneCancelled, res.Audited, text)
-
-			return nil
-		},
-	}
+		Example: `  sekali timers cancel 12 --why "the order was paid by bank transfer"
+  sekali timers cancel pay-order-4711 --why "the order was withdrawn"`,
+	}, timerChange{"This deletes %s", waiting.Timer.CanCancel, waiting.CancelTimer, a.sayTimerCancelled})
 }
 
-// changeTimer asks before a change that is possible. question has a verb for the timer's description.
-func (a *app) changeTimer(
-	ctx context.Context, id, question string, possible func(waiting.Timer) bool,
-	change func(context.Context, *system.System, waiting.Ref, inbox.Note) (waiting.Result[waiting.Timer], error),
-) (res waiting.Result[waiting.Timer], err error) {
-	note, err := a.note()
-	if err != nil {
-		return res, err
-	}
-	s, ref, err := a.waitingRef(ctx, "timer", advice.TimersList, id)
-	if err != nil {
-		return res, err
-	}
+func (a *app) sayTimerCancelled(res waiting.Result[waiting.Timer]) {
+	t := res.Before
+	text := advice.Textf("Timer %s is cancelled, and will not be sent. Its name was %q.", t.Ref, t.Name)
+	a.sayChanged(t.Message, doneCancelled, res.Audited, text)
+}
 
-	t, err := waiting.OpenTimer(ctx, s, ref, waiting.Detail{})
-	if err != nil {
-		return res, waitingError(err)
-	}
-	if possible(t) {
-		described := fmt.Sprintf(`timer %s ("%s" to %s, due at %s)`, t.Ref, t.Name, t.Topic, report.Time(t.Due))
-		if err := a.ask(ctx, fmt.Sprintf(question, described)); err != nil {
-			return res, err
+// timerChange is a command that changes timers.
+type timerChange struct {
+	question string                   // has a verb for the timer's description
+	possible func(waiting.Timer) bool // the command asks only about these timers
+	change   func(context.Context, *system.System, waiting.Ref, inbox.Note) (waiting.Result[waiting.Timer], error)
+	say      func(waiting.Result[waiting.Timer])
+}
+
+func (a *app) changeTimers(c *cobra.Command, ch timerChange) *cobra.Command {
+	c.Args = atLeast("ID")
+	c.RunE = func(c *cobra.Command, args []string) error {
+		ctx := c.Context()
+		note, err := a.note()
+		if err != nil {
+			return err
 		}
+		chosen, err := a.chooseTimers(ctx, args)
+		if err != nil {
+			return err
+		}
+		all, err := openChosen(ctx, a, chosen, waiting.OpenTimer)
+		if err != nil {
+			return err
+		}
+
+		var questions []string
+		for _, t := range all {
+			if ch.possible(t) {
+				described := fmt.Sprintf(`timer %s ("%s" to %s, due at %s)`, t.Ref, t.Name, t.Topic, report.Time(t.Due))
+				questions = append(questions, fmt.Sprintf(ch.question, described))
+			}
+		}
+		if err := a.askForEach(ctx, questions); err != nil {
+			return err
+		}
+
+		return changeChosen(a, all, func(t waiting.Timer) error {
+			res, err := ch.change(ctx, chosen.System, t.Ref, note)
+			if err == nil {
+				ch.say(res)
+			}
+			return err
+		})
 	}
 
-	res, err = change(ctx, s, ref, note)
-
-	return res, waitingError(err)
+	return c
 }

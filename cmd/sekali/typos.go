@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
+	"github.com/sekali-mq/sekali/internal/operate/input"
 )
 
 // synonyms has the words of other tools for our commands and flags.
@@ -39,6 +40,9 @@ var synonyms = map[string]string{
 	"--json":   "--output --format --o --ojson --o=json", // flagError gives -o a second dash
 	"--yes":    "--force",
 	"--state":  "--status",
+
+	"--max-age": "--since",
+	"--min-age": "--until",
 }
 
 // subcommand is the Args of a command that only holds others.
@@ -135,7 +139,7 @@ func closest(word string, names []string, typos bool) (best []string) {
 	fewest := min(2, letters/3)
 
 	for _, name := range names {
-		switch d := distance(word, name); {
+		switch d := input.Distance(word, name); {
 		case !typos:
 			if d == 0 || slices.Contains(strings.Fields(synonyms[name]), word) {
 				best = append(best, name)
@@ -148,28 +152,6 @@ func closest(word string, names []string, typos bool) (best []string) {
 	}
 
 	return best
-}
-
-// distance counts the letters that are missing, added, wrong or swapped. Cobra's own counts a swap twice, and knows no flags.
-func distance(a, b string) int {
-	d := make([][]int, len(a)+1)
-	for i := range d {
-		d[i] = make([]int, len(b)+1)
-		for j := range d[i] {
-			switch {
-			case i == 0 || j == 0:
-				d[i][j] = i + j
-			case a[i-1] == b[j-1]:
-				d[i][j] = d[i-1][j-1]
-			case i > 1 && j > 1 && a[i-1] == b[j-2] && a[i-2] == b[j-1]:
-				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-2][j-2])
-			default:
-				d[i][j] = 1 + min(d[i-1][j], d[i][j-1], d[i-1][j-1])
-			}
-		}
-	}
-
-	return d[len(a)][len(b)]
 }
 
 // walk visits a command and all below it.

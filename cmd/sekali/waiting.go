@@ -67,29 +67,12 @@ func (a *app) openWaiting(ctx context.Context, o openInbox) (d system.Stores, er
 	return d, err
 }
 
-// waitingRef opens the system, and reads the ID of a noun that the command list prints.
-func (a *app) waitingRef(
-	ctx context.Context, noun string, list advice.Command, text string,
-) (*system.System, waiting.Ref, error) {
-	ref, ok := waiting.ParseRef(text)
-	if !ok {
-		return nil, ref, usagef("%q is not the ID of a %s: IDs are in the first column of %s", text, noun, list)
-	}
-
-	s, aliases, err := a.waitingSystem(ctx)
-	if name := aliases[ref.Database]; name != "" {
-		ref.Database = name
-	}
-
-	return s, ref, err
-}
-
 // waitingError gives an error of package waiting its exit code.
 func waitingError(err error) error {
 	switch {
 	case errors.Is(err, waiting.ErrPosition):
 		return usagef("--after %w: give what the last page has printed", err)
-	case errors.Is(err, system.ErrAmbiguous), errors.Is(err, waiting.ErrNoDatabase):
+	case errors.Is(err, system.ErrAmbiguous), errors.Is(err, waiting.ErrNoDatabase), errors.Is(err, waiting.ErrNoTimerName):
 		return usagef("%w", err)
 	}
 

@@ -7,8 +7,19 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
+
+// queueOperand returns a consumer's next queue as accept-queue needs it. That command takes a bare name for a queue in
+// the consumer's present virtual host, so a move to the host "/" must name it.
+func queueOperand(present, next string) string {
+	if host, _ := wire.SplitQueueName(present); host == "/" {
+		return next
+	}
+
+	return wire.HostedQueueName(wire.SplitQueueName(next))
+}
 
 // checkHost records a consumer of the virtual host "/", and from then on refuses its name to other hosts.
 func (b *Inbox) checkHost(ctx context.Context, op string, row Consumer, host string) error {

@@ -95,7 +95,8 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 			identity.ErrOtherQueue, row.Queue, c.Queue,
 			suggest("accept-queue", c.Name, c.Queue))
 	case row.Queue != c.Queue:
-		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue, suggest("accept-queue", c.Name, c.Queue))
+		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue,
+			suggest("accept-queue", c.Name, queueOperand(row.Queue, c.Queue)))
 	}
 	if err := b.checkHost(ctx, op, row, q.VirtualHost); err != nil {
 		return err

@@ -23,6 +23,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/textfile"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
 	brokerlogin "github.com/sekali-mq/sekali/internal/transport/login"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
@@ -51,7 +52,21 @@ func (s Source) Explain(err error) error {
 		return err
 	}
 
+	if errors.Is(err, sqldb.ErrUnconfirmed) { // the address was right, since the server has answered until the commit
+		return &ExplainedError{text: advice.Textf("%s: %s", s.String(), unconfirmed(err)), err: err}
+	}
+
 	return explain(s.String(), system.MarkSlow(err, s.ping), server)
+}
+
+// unconfirmed says why it is not known whether a change was made.
+func unconfirmed(err error) string {
+	cause := "the connection was lost, or no answer came in time"
+	if errors.Is(err, context.Canceled) {
+		cause = "the command was interrupted"
+	}
+
+	return sqldb.ErrUnconfirmed.Error() + " (" + cause + ")"
 }
 
 func (s Source) ping(ctx context.Context) error {

@@ -1,0 +1,45 @@
+package main
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// changeViews has the command that shows the effect of a change, by the changing command or its group. The audit log
+// shows the other changes. It does not serve for these, because a service without an inbox has none.
+var changeViews = map[string]advice.Command{
+	"calls":       advice.CallsList.Flag("--state", "all"),
+	"dlq":         advice.DLQList.Flag("--state", "all"),
+	"dlq edit":    advice.DLQShow.With("ID"),
+	"dlq redrive": advice.DLQRuns,
+	"environment": advice.Environment,
+	"outbox":      advice.OutboxList,
+	"outbox move": advice.TimersList,
+	"retries":     advice.RetriesList,
+	"timers":      advice.TimersList,
+}
+
+// sayHowToCheck follows the error of a command whose change the database has not confirmed.
+func (a *app) sayHowToCheck(c *cobra.Command, err error) {
+	if !errors.Is(err, sqldb.ErrUnconfirmed) {
+		return
+	}
+	if c.Name() == "migrate" || c.Name() == "erase" || c.Name() == "purge" || c.Name() == "collect" {
+		a.stderr.Linef("Next: run the same command again. That is safe, and it does only what is left.")
+		return
+	}
+
+	group, _, _ := strings.Cut(pathOf(c), " ")
+	view := advice.Actions
+	for _, path := range []string{group, pathOf(c)} {
+		if own, found := changeViews[path]; found {
+			view = own
+		}
+	}
+	a.stderr.Linef("Next: before you repeat the command, see whether the change was made: %s", view)
+}

@@ -1,0 +1,132 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/input"
+	"github.com/sekali-mq/sekali/internal/operate/names"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/waiting"
+)
+
+// waitingChoice has the retries or timers that the operands of a command name. It has at least one ID.
+type waitingChoice struct {
+	*system.System
+
+	ids     []input.ID
+	aliases map[string]string // of the databases
+	noun    string
+	list    advice.Command // that prints the IDs
+}
+
+// chooseRetries opens the system, and reads IDs and ranges.
+func (a *app) chooseRetries(ctx context.Context, operands []string) (c waitingChoice, err error) {
+	c = waitingChoice{noun: "retry", list: advice.RetriesList}
+	c.ids, err = parseIDs(c.noun, c.list, operands...)
+	if err != nil {
+		return c, err
+	}
+	c.System, c.aliases, err = a.waitingSystem(ctx)
+
+	return c, err
+}
+
+// chooseTimers opens the system, and reads IDs, ranges and names.
+func (a *app) chooseTimers(ctx context.Context, operands []string) (c waitingChoice, err error) {
+	c = waitingChoice{noun: "timer", list: advice.TimersList}
+	c.System, c.aliases, err = a.waitingSystem(ctx)
+	if err != nil {
+		return c, err
+	}
+
+	for _, operand := range operands {
+		ids, doubt, err := waiting.TimerIDs(ctx, c.System, operand)
+		if errors.Is(err, waiting.ErrNoTimerName) {
+			a.warnTyped(names.EmptyTimers(ctx, c.System, waiting.TimerQuery{Name: operand}, names.Field)...)
+		}
+		if err != nil {
+			return c, waitingError(err)
+		}
+		a.warnOdd(doubt)
+		c.ids = append(c.ids, ids...)
+	}
+
+	return c, nil
+}
+
+func (c waitingChoice) ref(id input.ID) waiting.Ref {
+	ref, _ := waiting.ParseRef(id.Text) // input.ParseIDs has checked it
+	if name := c.aliases[ref.Database]; name != "" {
+		ref.Database = name
+	}
+
+	return ref
+}
+
+// only returns the ID for a command that shows one retry or timer.
+func (c waitingChoice) only() (waiting.Ref, error) {
+	return c.ref(c.ids[0]), onlyOne(len(c.ids), c.noun)
+}
+
+// openChosen reads all chosen retries or timers, so that a wrong ID stops a command before it changes any of them.
+// It skips the gaps of ranges, and returns at least one.
+func openChosen[T any](
+	ctx context.Context, a *app, c waitingChoice,
+	open func(context.Context, *system.System, waiting.Ref, waiting.Detail) (T, error),
+) (all []T, err error) {
+	var opened []waiting.Ref
+	var gaps int
+	for _, id := range c.ids {
+		ref := c.ref(id)
+		if slices.Contains(opened, ref) {
+			continue
+		}
+
+		one, err := open(ctx, c.System, ref, waiting.Detail{})
+		if errors.Is(err, waiting.ErrGone) && id.InRange {
+			gaps++
+			continue
+		}
+		if err != nil {
+			return nil, waitingError(err)
+		}
+		opened = append(opened, ref)
+		all = append(all, one)
+	}
+
+	return all, a.reportGaps(gaps, gaps+len(all), c.noun, c.list)
+}
+
+// askForEach asks once about changes of retries or timers, which have a sentence each. A script needs --yes for many.
+func (a *app) askForEach(ctx context.Context, sentences []string) error {
+	if len(sentences) <= few {
+		return a.ask(ctx, strings.Join(sentences, ". "))
+	}
+
+	return a.confirm(ctx, fmt.Sprintf("%s. The same is done to %d more", strings.Join(sentences[:few], ". "), len(sentences)-few))
+}
+
+// changeChosen changes one retry or timer after the other. It goes on after a refusal, which concerns only one of them,
+// and stops at the error of a database.
+func changeChosen[T any](a *app, all []T, change func(T) error) error {
+	var refused int
+	for _, one := range all {
+		err := change(one)
+		if _, isRefusal := errors.AsType[system.RefusalError](err); isRefusal && len(all) > 1 {
+			a.stderr.Linef("sekali: %s", err)
+			refused++
+		} else if err != nil {
+			return waitingError(err)
+		}
+	}
+	if refused > 0 {
+		return failf("%d of %d were not changed, see above", refused, len(all))
+	}
+
+	return nil
+}
