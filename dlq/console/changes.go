@@ -11,6 +11,8 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -37,6 +39,10 @@ func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Ha
 		return
 	}
 	next, err := change(h, r, dlq.Note{Who: who, Why: strings.TrimSpace(r.PostFormValue("why"))})
+	if errors.Is(err, sqldb.ErrUnconfirmed) {
+		h.write(w, r, http.StatusConflict, unconfirmed(err))
+		return
+	}
 	if _, down := errors.AsType[system.Unknown](err); down && errors.Is(err, errUnchanged) {
 		h.fail(w, r, http.StatusServiceUnavailable, err)
 		return
@@ -51,6 +57,12 @@ func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Ha
 	}
 	w.Header().Set("Location", next) // http.Redirect would need to know the path of the page
 	w.WriteHeader(http.StatusSeeOther)
+}
+
+// unconfirmed returns the page for a change of which it is not known whether the database has committed it.
+func unconfirmed(err error) view {
+	text := err.Error() + ". Before you repeat the action, go back and load that page again, or look into the Audit log."
+	return view{Name: "error", Title: "The change may have been made", Data: secret.Mask(text)}
 }
 
 // changeConsumer pauses or resumes a consumer.

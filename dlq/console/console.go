@@ -208,6 +208,7 @@ type view struct {
 	Refresh             bool // without a script, the page is loaded again and again
 	Data                any
 	Unreachable         []system.Unknown
+	Warnings            []string // about what the operator has typed
 
 	several bool // databases
 }
@@ -238,6 +239,7 @@ func (h *Handler) show(w http.ResponseWriter, r *http.Request, page func(*Handle
 		}
 		h.fail(w, r, http.StatusServiceUnavailable, err)
 	default:
+		v.Warnings = append(oddFields(r.URL.Query()), v.Warnings...)
 		h.write(w, r, cmp.Or(v.Status, http.StatusOK), v)
 	}
 }
@@ -296,4 +298,5 @@ var templates = template.Must(template.New("").Funcs(template.FuncMap{
 	"text": letter.Printable, "when": when, "exactly": exactly, "ago": ago, "count": count, "plural": plural, "cause": cause, "body": body, "header": header,
 	"cut": cut, "rate": rate, "callVersion": callVersion, "version": version, "ref": system.Ref,
 	"manual": manual, "verdictMeaning": verdictMeaning, "stateMeaning": stateMeaning, "due": due, "lines": cutLines,
+	"before": func(id int64) int64 { return id - 1 }, "isLong": isLong,
 }).ParseFS(files, "files/*.html"))

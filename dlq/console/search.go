@@ -63,6 +63,9 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 		return v, nil //nolint:nilerr // the page shows it
 	}
 
+	if len(p.Letters) == 0 {
+		v.warn(h.unknownInLetters(ctx, q.Filter))
+	}
 	for _, u := range letters.AddTypes(ctx, h.system, p.Letters) {
 		p.Unread = system.AppendUnknown(p.Unread, u)
 	}

@@ -181,8 +181,8 @@ func changeWaiting[T any](
 	switch {
 	case isRefusal(err), unavailable:
 		return res, unchanged(err)
-	case err != nil: // the commit may have succeeded
-		return res, fmt.Errorf("%w. Open the message again to see whether it was changed", err)
+	case err != nil:
+		return res, err
 	case !res.Changed:
 		return res, unchanged(fmt.Errorf("message %s is due or running already, and needs no action", ref))
 	}

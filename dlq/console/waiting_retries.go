@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 )
@@ -14,21 +15,27 @@ import (
 // retries answers: which messages wait for another attempt, why, and until when?
 func (h *Handler) retries(ctx context.Context, r *http.Request) (view, error) {
 	form := r.URL.Query()
-	names, err := queues.ResolveNames(ctx, h.system, dlq.Filter{Consumer: typed(form, "consumer")})
+	resolved, err := queues.ResolveNames(ctx, h.system, dlq.Filter{Consumer: typed(form, "consumer")})
 	if err != nil {
 		return view{}, err
 	}
 
+	query := waiting.RetryQuery{Consumer: resolved.Consumer, Queue: typed(form, "queue"), Lane: typed(form, "lane")}
 	read := func(q waiting.Query) (waiting.Page[waiting.Retry], error) {
-		query := waiting.RetryQuery{Query: q, Consumer: names.Consumer, Queue: typed(form, "queue"), Lane: typed(form, "lane")}
+		query.Query = q
 		return waiting.ListRetries(ctx, h.system, query)
 	}
 
 	unlisted := slices.DeleteFunc(waiting.Unlisted(ctx, h.system), func(consumer string) bool {
-		return names.Consumer != "" && consumer != names.Consumer
+		return query.Consumer != "" && consumer != query.Consumer
 	})
 
-	return listWaiting(form, "retries", "Retries", read, unlisted...), nil
+	v := listWaiting(form, "retries", "Retries", read, unlisted...)
+	if foundNothing[waiting.Retry](v) {
+		v.warn(names.EmptyRetries(ctx, h.system, query, names.Field)...)
+	}
+
+	return v, nil
 }
 
 type retryPage struct {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 )
@@ -13,12 +14,18 @@ import (
 // timers answers: which messages are scheduled, and for when?
 func (h *Handler) timers(ctx context.Context, r *http.Request) (view, error) {
 	form := r.URL.Query()
+	query := waiting.TimerQuery{Name: typed(form, "name"), Topic: typed(form, "topic")}
 	read := func(q waiting.Query) (waiting.Page[waiting.Timer], error) {
-		query := waiting.TimerQuery{Query: q, Name: typed(form, "name"), Topic: typed(form, "topic")}
+		query.Query = q
 		return waiting.ListTimers(ctx, h.system, query)
 	}
 
-	return listWaiting(form, "timers", "Timers", read), nil
+	v := listWaiting(form, "timers", "Timers", read)
+	if foundNothing[waiting.Timer](v) {
+		v.warn(names.EmptyTimers(ctx, h.system, query, names.Field)...)
+	}
+
+	return v, nil
 }
 
 type timerPage struct {
