@@ -208,5 +208,15 @@ func (r Retry) auditDetail() string {
 }
 
 func (t Timer) auditDetail() string {
-	return fmt.Sprintf("timer %d named %.255q, to %.255q, was due at %s", t.Ref.ID, t.Name, t.Topic, t.Due.Format(time.RFC3339))
+	detail := fmt.Sprintf("timer %d named %.255q, to %.255q, was due at %s", t.Ref.ID, t.Name, t.Topic, t.Due.Format(time.RFC3339))
+
+	// The row is about to go, so only this entry can lead from the message that has scheduled the timer to its end.
+	if t.CauseKey != "" {
+		detail += fmt.Sprintf(", caused by %.255q", t.CauseKey)
+	}
+	if t.correlation != "" && t.correlation != t.CauseKey && t.correlation != t.EventID {
+		detail += fmt.Sprintf(", correlation ID %.255q", t.correlation)
+	}
+
+	return detail
 }

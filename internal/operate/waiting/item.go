@@ -88,7 +88,8 @@ type Timer struct {
 	// CauseConsumer and CauseKey name the message whose handler has scheduled the timer, if any.
 	CauseConsumer, CauseKey string
 
-	numbered bool // consumers with ordering wait for it
+	numbered    bool // consumers with ordering wait for it
+	correlation string
 }
 
 // Detail says how much of a message is opened.
@@ -131,7 +132,8 @@ func (d *database) newTimer(row outboxrow.Waiting, detail *Detail) Timer {
 		Message: m, Name: row.Name, Topic: outboxrow.Decode(row.Topic),
 		Service: header(outboxrow.Service), Owner: row.Owner,
 		CauseConsumer: header(wire.HeaderCauseConsumer), CauseKey: header(wire.HeaderCauseKey),
-		numbered: header(wire.HeaderGroup) != "" && header(wire.HeaderNumber) != "",
+		numbered:    header(wire.HeaderGroup) != "" && header(wire.HeaderNumber) != "",
+		correlation: header(wire.HeaderCorrelation),
 	}
 }
 
