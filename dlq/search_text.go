@@ -56,10 +56,9 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 type needle struct{ letter.Needle }
 
 func (n needle) inEnvelope(l *Letter) bool {
-	m, p := l.Message, &l.Message.Properties
-	texts := []string{l.Key, l.Error, m.UUID, m.RoutingKey, p.MessageID, p.CorrelationID, p.Type}
+	inName := slices.ContainsFunc(searchedNames(l.Key, l.Message), func(name letter.Named) bool { return n.In(name.Text) })
 
-	return slices.ContainsFunc(texts, n.In) || n.inHeader(m.Headers)
+	return inName || n.In(l.Error) || n.inHeader(l.Message.Headers)
 }
 
 // withoutSecrets masks the letter, so that no one can spell out a secret by searching for its beginnings.

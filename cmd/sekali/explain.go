@@ -25,24 +25,33 @@ func (a *app) explainCommand() *cobra.Command {
 	var full func() bool
 	c := &cobra.Command{
 		Use:   "explain KEY",
-		Short: "Everything about one message: claims, calls, changes, dead letters",
-		Long: `Answers "was it processed?" for one key: the claims of all consumers in all inboxes,
-their calls to other services, its stored retries, the unsent messages that it caused,
-what operators changed, and the dead letters with that key and their history.
-It follows the message through all services to the dead letters, timers and unsent
-messages that it caused, and prints that journey as a tree. KEY can be a correlation id,
-a lane such as an order's number, or a group of an ordered consumer. With KeepSent, it also shows sent messages. It shows
-up to 100 of each database. Give the key as it is in the message, or as sekali prints it.
+		Short: "Find everything about an order number, a message ID or any other text",
+		Long: `Give it a message's key, or what you know of the message: an order number, a message ID,
+an email address.
 
-RabbitMQ's retry queues cannot be searched: retries show only for a service with StoredRetries.
+It first takes KEY as an idempotency key, and answers "was it processed?": the claims of
+all consumers, their calls to other services, its stored retries and dead letters, and what
+operators changed. It follows the message through all services to the dead letters, timers
+and unsent messages that it caused, and prints that journey as a tree, with up to 100
+messages of each database. KEY can also be a correlation id, a lane, or a group of an
+ordered consumer.
 
-It searches the newest 5000 sent messages, retries, timers and unsent messages of each
-database, and says if there are more. With --full or --json, or if it finds nothing about the key,
-it searches all of them, for as long as --timeout allows.
+It then lists the other messages that contain KEY in an ID, an error, a header or the body,
+in any case: dead letters, stored retries, timers, unsent messages and, with KeepSent, sent
+ones. Each has the command that opens it. Whole words come first, so order 12345 does not
+hide order 1234. Secrets are not searched. A processed message is found only by its key.
 
-It exits with status 1 if nothing is known about the key. It never changes anything, and takes
-nothing from the broker.`,
-		Example: "  sekali explain order-4711\n  sekali explain order-4711 --json",
+Messages in the broker cannot be searched. Dead letters show once they are collected, and
+RabbitMQ's retries only for a service with StoredRetries.
+
+It reads the newest 5000 messages of each table, and says if its answer is partial. If KEY
+is a known key, it looks for the text in the newest 500. With --full, it searches all of
+them, for as long as --timeout allows. With --json, or if it finds nothing about the key,
+it searches all of them for the key, but not for the text.
+
+It exits with status 1 if no message has the key, even if some contain it as a text. It
+never changes anything, and takes nothing from the broker.`,
+		Example: "  sekali explain 4711\n  sekali explain ada@example.com --full\n  sekali explain order-4711 --json",
 		Args:    exactly("KEY"),
 		RunE: func(c *cobra.Command, args []string) error {
 			system, err := a.explainSystem(c.Context())
@@ -55,11 +64,9 @@ nothing from the broker.`,
 				a.out.Linef("stored as %s", form)
 			}
 
-			explain := trace.ExplainBounded
-			if full() {
-				explain = trace.Explain
-			}
-			e := explain(c.Context(), system, key, 0)
+			// --json implies --full, but a script that looks up a key must not begin to read every body.
+			reach := trace.Reach{AllKeys: full(), AllTexts: full() && c.Flags().Changed("full")}
+			e := trace.Explain(c.Context(), system, key, reach)
 			if e.Journey.Beyond(key) {
 				a.explainJourney(e.Journey)
 			}
@@ -72,31 +79,23 @@ nothing from the broker.`,
 			a.explainSent(e.Sent)
 			a.explainActions(e.Actions)
 			a.explainLetters(c.Context(), system, e.Letters)
-			a.explainPartial(key, e.Trace)
-			unseen := e.MayWaitUnseen()
-			if len(unseen) > 0 && e.Known() {
+			hidesParts := a.explainSearch(&e, full() || a.flags.json)
+			a.explainPartial(&e, hidesParts)
+			if len(e.MayWaitUnseen()) > 0 && (e.Known() || len(e.Search.Words) > 0) {
+				a.out.Linef("")
 				a.out.Wrap("", inRetryQueues)
 			}
 
 			if err := a.incomplete(e.Unknown); err != nil {
 				return err
 			}
-			if !e.Known() && len(e.Unknown) > 0 {
-				return failf("the key is not in what was searched, but the search is incomplete, see above")
-			}
-			if !e.Known() && len(unseen) > 0 {
-				return failf("nothing is known about this key in the databases. %s If nothing is retried, compare the key: "+
-					"by default, an event's key is its header event_id, not the UUID that a handler chose for it", inRetryQueues)
-			}
 			if !e.Known() {
-				return failf("%snothing is known about this key: check how it is written. By default, an event's key is its "+
-					"header event_id, not the UUID that a handler chose for it. If the key is right, its message "+
-					"may still be in a queue, or its claims were purged: see %s", noLane(e.Lane), advice.Status)
+				return notKnown(&e, len(system.Letters.Inboxes()) > 0)
 			}
 			return nil
 		},
 	}
-	full = a.fullFlag(c, "search all sent and unsent messages, not only the newest")
+	full = a.fullFlag(c, "search all messages, not only the newest")
 
 	return c
 }
@@ -134,21 +133,6 @@ func (a *app) explainLane(name string, lane trace.Lane) {
 	a.out.Linef("Next: %s", advice.RetriesShow.ID(lane.Retries[0].Ref.String()))
 }
 
-// explainPartial says what was not searched.
-func (a *app) explainPartial(key string, t trace.Trace) {
-	if len(t.Partial) > 0 {
-		a.out.Linef("")
-	}
-	for _, p := range t.Partial {
-		a.out.Object(explained{Kind: "partial", Partial: &p}, func() {
-			a.out.Wrap("Partial answer: ", advice.Prose(report.Printable(p.String())+"."))
-		})
-	}
-	if t.Bounded() {
-		a.out.Wrap("To search all: ", report.PrintableText(advice.Textf("%s", advice.Explain.With(a.secrets.Hide(key)).Flags("--full"))))
-	}
-}
-
 // explained is one line in JSON. Its kind says which other field it has.
 type explained struct {
 	Kind   string             `json:"kind"`
@@ -166,6 +150,9 @@ type explained struct {
 	Retry *retryOut `json:"retry,omitempty"`
 	// Partial is a search that has left out older rows.
 	Partial *trace.PartialSearch `json:"partial,omitempty"`
+	// Match is a message that only contains the key as a text, and Omitted says why there may be more of them.
+	Match   *matchOut       `json:"match,omitempty"`
+	Omitted *trace.Omission `json:"omitted,omitempty"`
 	// Dead says that Unsent is an uncollected dead letter.
 	Dead bool `json:"dead,omitempty"`
 	// In names the inbox in whose own table a letter or an event is.
@@ -294,7 +281,7 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 			state = advice.Textf("waits behind %q in group %q", u.BlockedBy, u.Group)
 		case u.LastError != "" && !u.SendAt.IsZero():
 			state = advice.Textf("will be retried at %s", report.Time(u.SendAt))
-		case u.Key != "" && !u.SendAt.IsZero(): // a consumer has received it
+		case u.IsReceived():
 			state = advice.Textf("is due to run at %s", report.Time(u.SendAt))
 		case !u.SendAt.IsZero():
 			state = advice.Textf("will be sent at %s", report.Time(u.SendAt))

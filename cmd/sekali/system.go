@@ -90,14 +90,10 @@ func (a *app) incomplete(all []system.Unknown) error {
 	return nil
 }
 
-// explainSystem needs no table of dead letters: the claims are an answer already.
+// explainSystem needs an inbox or a table of dead letters: each is an answer already.
 func (a *app) explainSystem(ctx context.Context) (*system.System, error) {
-	if _, err := a.sources(); err != nil {
-		return nil, err
-	}
-
 	l, err := a.letters(ctx)
-	if errors.Is(err, dlq.ErrNoTable) {
+	if errors.Is(err, dlq.ErrNoTable) && len(l.inboxes) > 0 {
 		which := "dead letters"
 		if len(l.Own) > 0 {
 			which = "the dead letters of --db"
@@ -109,5 +105,17 @@ func (a *app) explainSystem(ctx context.Context) (*system.System, error) {
 		return nil, err
 	}
 
-	return a.system(ctx, l), nil
+	s := a.system(ctx, l)
+	if len(l.inboxes) == 0 { // a service that only publishes has its outbox in the database of --db
+		o, err := a.storeSource()
+		if err == nil {
+			err = a.connect(ctx, &o, false)
+		}
+		if err != nil {
+			return nil, err
+		}
+		a.addDatabase(ctx, s, o)
+	}
+
+	return s, nil
 }

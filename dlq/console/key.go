@@ -8,24 +8,24 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/trace"
 )
 
-// keyPage is what is known about one message.
+// keyPage is what is known about a key, or about another text from the search box.
 type keyPage struct {
 	trace.Explanation
 
-	Key string
+	Key  string
+	Full bool // all rows were searched
 }
 
 // key answers: what became of this message?
 func (h *Handler) key(ctx context.Context, r *http.Request) (view, error) {
 	p := keyPage{Key: strings.TrimSpace(r.FormValue("key"))}
 	if p.Key == "" {
-		return view{Name: "error", Title: "Which message?", Data: "Type the key of a message, such as its event_id, or a correlation id."}, nil
+		const hint = "Type the key of a message, or a text in it, such as an order number or an email address."
+		return view{Name: "error", Title: "Which message?", Data: hint}, nil
 	}
 
-	explain := trace.ExplainBounded
-	if wantsFull(r.URL.Query()) {
-		explain = trace.Explain
-	}
-	p.Explanation = explain(ctx, h.system, p.Key, shownLetters)
+	p.Full = wantsFull(r.URL.Query())
+	p.Explanation = trace.Explain(ctx, h.system, p.Key, trace.Reach{MaxLetters: shownLetters, AllKeys: p.Full, AllTexts: p.Full})
+
 	return view{Name: "key", Title: p.Key, Data: &p}, nil
 }

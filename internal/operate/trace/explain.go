@@ -39,8 +39,11 @@ type Explanation struct {
 	Groups []Group
 	// Lane has this name. Letters has its open dead letters, unless the name is also a key.
 	Lane Lane
+	// Search has the other messages that contain the key as a text.
+	Search Search
 
-	unlisted []string // see waiting.Unlisted
+	unlisted     []string       // see waiting.Unlisted
+	otherActions []inbox.Action // on messages with other keys
 }
 
 // Trace is what came of a message.
@@ -104,25 +107,37 @@ type Letter struct {
 	In string
 }
 
-// Known reports whether anything was found.
+// Known reports whether anything has the key. Messages that only contain it do not count: scripts ask for one message.
 func (e *Explanation) Known() bool {
 	return len(e.Calls)+len(e.Unsent)+len(e.Sent)+len(e.Actions)+len(e.Letters)+len(e.Gaps)+len(e.Groups)+len(e.Lane.Retries) > 0 ||
 		slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found })
 }
 
-// Explain gathers what is known about a key or a correlation id. maxLetters limits the dead letters with the key itself;
-// 0 means all.
-func Explain(ctx context.Context, s *system.System, key string, maxLetters int) Explanation {
-	return explain(ctx, s, key, maxLetters, 0)
+// Reach says how much Explain reads. No index finds a key in the tables of an outbox, or a text in any table, so the zero
+// value reads only their newest rows.
+type Reach struct {
+	// MaxLetters limits the dead letters with the key itself. Defaults to all.
+	MaxLetters int
+	// AllKeys searches all rows for the key. Without it, the older rows are searched only if the newest system.RowLimit
+	// have nothing, since only all rows can prove that a key is not Known.
+	AllKeys bool
+	// AllTexts searches all rows for the text, for as long as the system's Timeout allows.
+	AllTexts bool
 }
 
-// ExplainBounded is Explain for the newest system.RowLimit rows of each outbox table, since these have no index of keys.
-// If it finds nothing, it searches the other rows, too: only all rows can prove that a key is not Known.
-func ExplainBounded(ctx context.Context, s *system.System, key string, maxLetters int) Explanation {
-	e := explain(ctx, s, key, maxLetters, system.RowLimit)
-	if !e.Known() && e.Bounded() {
-		return Explain(ctx, s, key, maxLetters)
+// Explain gathers what is known about a text that an operator has typed. It takes the text first as a key, a correlation
+// id, a lane or a group, and then looks for other messages that contain it.
+func Explain(ctx context.Context, s *system.System, key string, r Reach) Explanation {
+	rowLimit := system.RowLimit
+	if r.AllKeys {
+		rowLimit = 0
 	}
+
+	e := explain(ctx, s, key, r.MaxLetters, rowLimit)
+	if !e.Known() && e.Bounded() {
+		e = explain(ctx, s, key, r.MaxLetters, 0)
+	}
+	e.searchText(ctx, s, r.AllTexts)
 
 	return e
 }
@@ -222,6 +237,8 @@ func (e *Explanation) readInbox(ctx context.Context, d system.Database, key stri
 	for _, action := range actions {
 		if slices.Contains(forms, action.Key) {
 			e.Actions = append(e.Actions, action)
+		} else if action.Key != "" {
+			e.otherActions = append(e.otherActions, action)
 		}
 	}
 

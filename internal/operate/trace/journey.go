@@ -114,6 +114,10 @@ func (j *Journey) addUnsent(u Unsent) {
 		f.Text = fmt.Sprintf("waits behind %q in group %q", u.BlockedBy, u.Group)
 	case u.LastError != "" && !u.SendAt.IsZero():
 		f.What, f.Text, f.At = "timer", "retry scheduled", u.SendAt
+	case u.IsReceived():
+		f.What = "timer"
+		f.Text = "stored by its consumer, due to run"
+		f.At = u.SendAt
 	case !u.SendAt.IsZero():
 		f.What, f.Text, f.At = "timer", "scheduled", u.SendAt
 	}

@@ -4,6 +4,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 )
@@ -21,4 +23,19 @@ func (u Unsent) DeadLetter() advice.Text {
 	}
 
 	return nil
+}
+
+// IsTimer reports whether a service has scheduled the message.
+func (u Unsent) IsTimer() bool { return letter.WaitingRowOf(u.Unsent).Timer }
+
+// IsReceived reports whether the message was sent long ago, and waits in its consumer's database for a run.
+func (u Unsent) IsReceived() bool {
+	isStored := letter.WaitingRowOf(u.Unsent).ID != 0 && !u.IsTimer()
+	return (isStored || u.Key != "") && !u.SendAt.IsZero()
+}
+
+// Ref names a timer or a stored retry. Its ID is 0 for other messages.
+func (u Unsent) Ref() waiting.Ref {
+	row := letter.WaitingRowOf(u.Unsent)
+	return waiting.Ref{Database: u.Database, InOutbox: row.OutboxRetry, ID: row.ID}
 }

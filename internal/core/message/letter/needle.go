@@ -22,6 +22,13 @@ func (n Needle) In(text string) bool { return strings.Contains(strings.ToLower(t
 
 // InBody searches the first limit bytes of a body, which may be compressed, in UTF-16, or JSON with escapes.
 func (n Needle) InBody(body []byte, limit int) (found, truncated bool) {
+	text, truncated := BodyText(body, limit)
+
+	return n.In(string(text)) || bytes.ContainsRune(text, '\\') && n.In(UnescapeJSON(text)), truncated
+}
+
+// BodyText returns the first limit bytes of a body, without compression and with UTF-16 as UTF-8.
+func BodyText(body []byte, limit int) (text []byte, truncated bool) {
 	truncated = len(body) > limit
 	body = body[:min(len(body), limit)]
 	text, err := identity.Text(body)
@@ -30,13 +37,12 @@ func (n Needle) InBody(body []byte, limit int) (found, truncated bool) {
 	}
 
 	truncated = truncated || len(text) > limit || errors.Is(err, identity.ErrTooLarge)
-	text = text[:min(len(text), limit)]
 
-	return n.In(string(text)) || bytes.ContainsRune(text, '\\') && n.In(unescapeJSON(text)), truncated
+	return text[:min(len(text), limit)], truncated
 }
 
-// unescapeJSON resolves the escapes of printable characters: Python writes ü as \u00fc, and PHP writes / as \/.
-func unescapeJSON(b []byte) string {
+// UnescapeJSON resolves the escapes of printable characters: Python writes ü as \u00fc, and PHP writes / as \/.
+func UnescapeJSON(b []byte) string {
 	text := make([]byte, 0, len(b))
 	for len(b) > 0 {
 		switch r, ok := unicodeEscape(b); {

@@ -87,7 +87,7 @@ func TestAnOperatorLooksForOneMessage(t *testing.T) {
 		t.Fatal("the page has no field for a key")
 	}
 	for key, wants := range map[string][]string{
-		l.Key:     {`href="letter?id=1"`, "broken", "not known: no claim", "courier/label-7", "orders.booked"},
+		l.Key:     {`href="letter?id=1"`, "broken", "not processed yet: see", "courier/label-7", "orders.booked"},
 		"good":    {"No dead letter with this key", "processed "},
 		"missing": {"No dead letter with this key", "not known: no claim"},
 		"":        {"Type the key of a message"},

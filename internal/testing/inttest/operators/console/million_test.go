@@ -29,6 +29,8 @@ BEGIN
 		FROM sekali_dead_letters, generate_series(1, 1000000) i WHERE id = 1$q$, same);
 	INSERT INTO sekali_letter_links (link, letter_id) SELECT id, id FROM sekali_dead_letters;
 	EXECUTE definitions;
+	INSERT INTO sekali_dead_letter_events (letter_id, at, what, state, run_id, who, why, note)
+		SELECT id, now(), 'collected', state, '', '', '', '' FROM sekali_dead_letters WHERE message_key = 'key-500000';
 END $$`
 
 // afterFirst continues a search whose time was over after the newest letter, as on a busy machine.

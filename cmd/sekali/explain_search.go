@@ -1,0 +1,152 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
+)
+
+// matchOut is a match in JSON.
+type matchOut struct {
+	trace.Match
+
+	// ID is what the command in Next takes. It is empty for the kinds of messages that no command opens.
+	ID string `json:"id,omitempty"`
+	// Database is empty for a letter if there is only one table of them.
+	Database string      `json:"database,omitempty"`
+	Next     advice.Text `json:"next,omitempty"`
+}
+
+// explainSearch prints the messages that only contain the key. Accidental matches, such as order 12345 for 1234, are only
+// counted if there is a better answer, unless listParts is set.
+func (a *app) explainSearch(e *trace.Explanation, listParts bool) (hidesParts bool) {
+	text := report.Printable(a.secrets.Hide(strings.TrimSpace(e.Chain)))
+	if len(e.Search.Words) > 0 {
+		a.out.Linef("\nMessages that contain %s", text)
+	}
+	for _, m := range e.Search.Words {
+		a.explainMatch(m)
+	}
+
+	if len(e.Search.Parts) == 0 {
+		return false
+	}
+	if hasBetter := e.Known() || len(e.Search.Words) > 0; hasBetter && !listParts {
+		a.out.Linef("\nOther messages have %s only inside a longer word or number.", text)
+		return true
+	}
+
+	a.out.Linef("\nMessages that have %s only inside a longer word or number", text)
+	for _, m := range e.Search.Parts {
+		a.explainMatch(m)
+	}
+
+	return false
+}
+
+func (a *app) explainMatch(m trace.Match) {
+	out := a.newMatchOut(m)
+	a.out.Object(explained{Kind: "match", Match: &out}, func() {
+		var facts []string
+		for _, fact := range []string{m.Key, m.Place, m.State} {
+			if fact != "" {
+				facts = append(facts, fact)
+			}
+		}
+		if m.IsDue() && !m.At.IsZero() {
+			facts = append(facts, "due "+report.Time(m.At))
+		} else if !m.At.IsZero() {
+			facts = append(facts, report.Time(m.At))
+		}
+
+		title := strings.TrimSpace(m.Kind.Noun() + " " + out.ID)
+		a.out.Linef("%s", report.Printable(fmt.Sprintf("%s: %s", title, strings.Join(facts, ", "))))
+		a.out.Linef("   %s", report.Printable(m.Field+": "+m.Excerpt.String()))
+		if out.Next != nil {
+			a.out.Wrap("   Next: ", report.PrintableText(out.Next))
+		}
+	})
+}
+
+func (a *app) newMatchOut(m trace.Match) matchOut {
+	out := matchOut{Match: m, Database: m.Row.Database}
+	row := m.Row
+	if sources, _ := a.storeSources(); len(sources) < 2 && m.Kind != trace.MatchLetter {
+		row.Database = ""
+	}
+
+	show, opens := map[trace.MatchKind]advice.Command{
+		trace.MatchLetter: advice.DLQShow, trace.MatchRetry: advice.RetriesShow,
+		trace.MatchTimer: advice.TimersShow, trace.MatchAside: advice.OutboxShow,
+	}[m.Kind]
+	switch {
+	case opens:
+		out.ID = row.String()
+		out.Next = show.ID(out.ID).Advice()
+	case m.Kind == trace.MatchUncollected:
+		out.Next = advice.CollectAll.With(m.Place).Advice()
+	case m.Key != "":
+		out.Next = advice.Explain.With(a.secrets.Hide(m.Key)).Advice()
+	}
+
+	return out
+}
+
+// explainPartial says what was not searched or shown, and how to get it.
+func (a *app) explainPartial(e *trace.Explanation, hidesParts bool) {
+	if len(e.Partial)+len(e.Search.Omissions) > 0 {
+		a.out.Linef("")
+	}
+	say := func(line explained, why fmt.Stringer) {
+		a.out.Object(line, func() { a.out.Wrap("Partial answer: ", advice.Prose(report.Printable(why.String())+".")) })
+	}
+	for _, p := range e.Partial {
+		say(explained{Kind: "partial", Partial: &p}, p)
+	}
+
+	key := a.secrets.Hide(e.Chain)
+	for _, o := range e.Search.Omissions {
+		say(explained{Kind: "omitted", Omitted: &o}, o)
+		if o.Reason == trace.OmittedLate {
+			a.out.Linef("To search for longer, raise --timeout.")
+		}
+		if o.Reason == trace.OmittedLarge {
+			a.out.Wrap("To search 4 MiB of each dead letter: ",
+				report.PrintableText(advice.DLQList.Flag("--text", key).Flags("--state", "all").Advice()))
+		}
+	}
+
+	if e.Bounded() || e.Search.CanGoOn || hidesParts {
+		a.out.Wrap("To search all: ", report.PrintableText(advice.Explain.With(key).Flags("--full").Advice()))
+	}
+}
+
+// notKnown is the verdict on a key that no message has. Its exit status stays 1 if messages contain the key, because a
+// script may take 0 as the proof that its message has arrived.
+func notKnown(e *trace.Explanation, hasInbox bool) error {
+	if len(e.Unknown) > 0 {
+		return failf("the key is not in what was searched, but the search is incomplete, see above")
+	}
+
+	if len(e.Search.Words) > 0 && e.Lane.Searched {
+		return failf("no message has this key, and no message waits in a lane of this name, but those above contain it as a text")
+	}
+	if len(e.Search.Words) > 0 {
+		return failf("no message has this key, but those above contain it as a text")
+	}
+	if !hasInbox {
+		return failf("nothing is known about this key: no dead letter in the database has it, or contains it as a whole word. "+
+			"Letters that are still in the broker cannot be searched until %s has moved them", advice.DLQCollect)
+	}
+	if len(e.MayWaitUnseen()) > 0 {
+		return failf("nothing is known about this key in the databases. %s If nothing is retried, compare the key: "+
+			"by default, an event's key is its header event_id, not the UUID that a handler chose for it", inRetryQueues)
+	}
+
+	return failf("%snothing is known about this key: check how it is written. By default, an event's key is its "+
+		"header event_id, not the UUID that a handler chose for it. If the key is right, its message "+
+		"may still be in a queue, or its claims were purged: see %s", noLane(e.Lane), advice.Status)
+}
