@@ -256,7 +256,8 @@ func TestTheLinkOfAProblemLeadsToItsExplanation(t *testing.T) {
 	}
 	for _, p := range s.Problems() {
 		address, anchor, _ := strings.Cut(scope{}.ToProblem(p), "#")
-		_, page, _ := strings.Cut(render(t, s, address), `class="remarks"`) // below the problems
+		page := regexp.MustCompile(`(?s)<div class="top">.*?</div>|<section class="problems".*?</section>`).
+			ReplaceAllString(render(t, s, address), "") // the headline and the list repeat the problem itself
 		if !strings.HasPrefix(address, "./") || anchor != "" && !strings.Contains(page, `id="`+anchor+`"`) {
 			t.Errorf("%s leads to %s#%s", p.Kind, address, anchor)
 		}

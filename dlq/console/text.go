@@ -105,6 +105,9 @@ const shownText = 4 << 10
 
 func cut(text string) string { return letter.Printable(shorten(text)) }
 
+// isLong reports whether a notice would take more than a few lines on a phone, as one with an SQL statement does.
+func isLong(text string) bool { return utf8.RuneCountInString(text) > 200 }
+
 // cutLines is cut for a text whose line breaks stay.
 func cutLines(text string) string { return printableLines(shorten(text)) }
 
