@@ -6,31 +6,41 @@ package dlq
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// queueMoves has the changes of queues in each inbox that was asked so far.
-type queueMoves map[*inbox.Inbox][]inbox.Action
+// queueMoves reads the changes of queues from the audit logs, each log once. Check err before you rely on its answers.
+type queueMoves struct {
+	byInbox map[*inbox.Inbox][]inbox.Action
+	err     error // of a log that could not be read
+}
+
+func newQueueMoves() *queueMoves { return &queueMoves{byInbox: make(map[*inbox.Inbox][]inbox.Action)} }
 
 // hasLeft reports whether a consumer has read a queue, and moved to another. queue is a name as in the registry.
-func (m queueMoves) hasLeft(ctx context.Context, c *registered, queue string) bool {
-	if _, asked := m[c.inbox]; !asked {
-		all, _ := c.inbox.Actions(ctx, math.MaxInt32) // a service may lack the permission: the verdict then stays Unknown
-		m[c.inbox] = slices.DeleteFunc(all, func(a inbox.Action) bool { return a.Action != audit.ActionQueue })
+func (m *queueMoves) hasLeft(ctx context.Context, c *registered, queue string) bool {
+	if _, asked := m.byInbox[c.inbox]; !asked {
+		all, err := c.inbox.Actions(ctx, math.MaxInt32)
+		if err != nil && inbox.ClassOf(err) != driver.Config { // a service may lack the permission: the verdict stays Unknown
+			m.err = fmt.Errorf("inbox %q: %w", c.name, err)
+		}
+		m.byInbox[c.inbox] = slices.DeleteFunc(all, func(a inbox.Action) bool { return a.Action != audit.ActionQueue })
 	}
 
-	return slices.ContainsFunc(m[c.inbox], func(a inbox.Action) bool {
+	return slices.ContainsFunc(m.byInbox[c.inbox], func(a inbox.Action) bool {
 		return slices.Contains(names(c.Consumer), a.Consumer) && audit.ChangedFrom(a.Detail, queue)
 	})
 }
 
 // formerReader returns the consumer that a letter names if it has left the letter's queue, or else nil.
-func (m queueMoves) formerReader(ctx context.Context, all []registered, l *Letter) *registered {
+func (m *queueMoves) formerReader(ctx context.Context, all []registered, l *Letter) *registered {
 	for i := range all {
 		c := &all[i]
 		if slices.Contains(names(c.Consumer), l.Consumer) && m.hasLeft(ctx, c, l.registeredQueue()) {

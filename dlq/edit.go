@@ -69,12 +69,18 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 			f.States = append(f.States, Parked, Discarded)
 		}
 	}
-	moves := make(queueMoves)
+	moves := newQueueMoves()
 	for found, err := range l.Each(ctx, f, OldestFirst) {
 		if err != nil {
 			return changed, err
 		}
-		to.formerReader = moves.formerReader(ctx, all, found)
+		to.formerReader = nil
+		if _, err := consumerOf(all, found.Consumer, found.queueAmong(all), "", found.amqp); err != nil {
+			to.formerReader = moves.formerReader(ctx, all, found)
+		}
+		if moves.err != nil {
+			return changed, moves.err
+		}
 		done, line := false, int64(0)
 		err := l.write(ctx, func(q *tx) error {
 			done = false

@@ -99,7 +99,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 	lookups := make(map[string]*lookup)
 	byConsumer := make(map[*registered]map[*Letter]*Judgement)
 	aliases, claims := make(map[int64]aliasJudge), make([]inbox.Record, len(letters))
-	moves := make(queueMoves)
+	moves := newQueueMoves()
 	leftBehind := make(map[int]string) // why the registry has no consumer for a letter's queue, by the letter's index
 	for i, letter := range letters {
 		j := &judged[i]
@@ -183,6 +183,9 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 	}
 	if err := l.judgePast(ctx, all, moves, letters, judged); err != nil {
 		return nil, err
+	}
+	if moves.err != nil {
+		return nil, moves.err
 	}
 	for i, why := range leftBehind {
 		judged[i].leaveBehind(letters[i], judged[i].consumer, why)

@@ -27,7 +27,7 @@ type pastInquiry struct {
 }
 
 // judgePast corrects the judgements on letters that were edited.
-func (l *Letters) judgePast(ctx context.Context, all []registered, moves queueMoves, letters []*Letter, judged []Judgement) error {
+func (l *Letters) judgePast(ctx context.Context, all []registered, moves *queueMoves, letters []*Letter, judged []Judgement) error {
 	versions, err := l.versionsOfUnproven(ctx, letters, judged)
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func (l *Letters) versionsOfUnproven(ctx context.Context, letters []*Letter, jud
 }
 
 // wasMovedFrom reports whether an edit has taken the letter from a queue that a consumer reads, or has read.
-func (in pastInquiry) wasMovedFrom(ctx context.Context, c *registered, moves queueMoves) bool {
+func (in pastInquiry) wasMovedFrom(ctx context.Context, c *registered, moves *queueMoves) bool {
 	return slices.ContainsFunc(in.versions, func(v pastVersion) bool {
 		if v.queue == in.letter.Queue {
 			return false

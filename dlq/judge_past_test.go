@@ -2,12 +2,16 @@ package dlq_test
 
 import (
 	"context"
+	"database/sql"
+	"errors"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -230,5 +234,23 @@ func TestAMovedLetterMergesIntoItsCopyInTheNewQueue(t *testing.T) {
 	r.must(err)
 	if n != 2 || r.get(twice.ID).MergedInto != kept.ID || r.get(once.ID).Queue != newQueue {
 		t.Errorf("%d letters were edited: %+v, %+v", n, r.get(twice.ID), r.get(once.ID))
+	}
+}
+
+func TestALetterOfAFormerQueueHasNoVerdictWhileTheAuditLogCannotBeRead(t *testing.T) {
+	t.Parallel()
+	pool := faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	faulty := databases[3]
+	faulty.open = func(testing.TB) *sql.DB { return pool.DB }
+	r := newRig(t, faulty, dlq.Config{})
+	l := r.store(r.died("k", "x"))
+	r.renameAndMove()
+	if j := r.judge(l.ID); j.Verdict != dlq.Unknown || j.MoveTo == "" {
+		t.Errorf("the letter is judged as %+v", j)
+	}
+
+	pool.Fail("sekali_actions", faultdb.ErrLost)
+	if judged, err := r.letters.Judge(t.Context(), l); !errors.Is(err, faultdb.ErrLost) {
+		t.Errorf("the letter is judged as %+v (%v), want the lost connection", judged, err)
 	}
 }
