@@ -25,7 +25,8 @@ func (a *App) returnStoredRetries(work *jobs.Runner) {
 	}
 
 	work.Go(jobs.ReturnedRetries.Name, func(ctx context.Context) error {
-		if exists, _ := queued.Beside(ctx, a.link.Outbox); !exists { // as for most services
+		// Most services have no such table. After an error, as in a short outage, the job finds that out itself.
+		if exists, err := queued.Beside(ctx, a.link.Outbox); !exists && err == nil {
 			return nil
 		}
 
