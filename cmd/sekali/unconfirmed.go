@@ -13,15 +13,16 @@ import (
 // changeViews has the command that shows the effect of a change, by the changing command or its group. The audit log
 // shows the other changes. It does not serve for these, because a service without an inbox has none.
 var changeViews = map[string]advice.Command{
-	"calls":       advice.CallsList.Flag("--state", "all"),
-	"dlq":         advice.DLQList.Flag("--state", "all"),
-	"dlq edit":    advice.DLQShow.With("ID"),
-	"dlq redrive": advice.DLQRuns,
-	"environment": advice.Environment,
-	"outbox":      advice.OutboxList,
-	"outbox move": advice.TimersList,
-	"retries":     advice.RetriesList,
-	"timers":      advice.TimersList,
+	"calls":           advice.CallsList.Flag("--state", "all"),
+	"dlq":             advice.DLQList.Flag("--state", "all"),
+	"dlq edit":        advice.DLQShow.With("ID"),
+	"dlq redrive":     advice.DLQRuns,
+	"environment":     advice.Environment,
+	"inbox retry-now": advice.RetriesList,
+	"outbox":          advice.OutboxList,
+	"outbox move":     advice.TimersList,
+	"retries":         advice.RetriesList,
+	"timers":          advice.TimersList,
 }
 
 // sayHowToCheck follows the error of a command whose change the database has not confirmed.

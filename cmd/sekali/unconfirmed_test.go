@@ -101,18 +101,28 @@ func TestAChangeWithoutAnAnswerMayHaveBeenMade(t *testing.T) {
 
 			proxy := newCommitCutter(t, s.dsn)
 			cutOff := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + proxy.dsn, "SEKALI_WHO=ada"}}
+			broker := testkit.NewVirtualHost(t)
+			_, err := testkit.Channel(t, broker).QueueDeclare("stock", true, false, false, false, nil)
+			testkit.Must(t, err)
+
 			// made names the one row that shows the change. It is empty if the first transaction only prepares the change.
 			for _, change := range []struct{ line, next, made string }{
 				{"timers cancel 1", "sekali timers list", "sekali_outbox_later"},
 				{"outbox move orders.expired late", "sekali timers list", "sekali_outbox_later WHERE topic = 'late'"},
 				{"retries run 1", "sekali retries list", "sekali_actions WHERE action = 'retry run'"},
+				{"dlq redrive 2 --accept-unknown --amqp " + broker, "sekali dlq runs", ""},
 				{"dlq park 1", "sekali dlq list", "sekali_dead_letters WHERE state = 'parked'"},
 				{"dlq edit 2 --set-header a=b", "sekali dlq show", "sekali_letter_originals"},
 				{"erase order-2", "the same command again", "sekali_dead_letters"},
 				{"inbox forget stock done", "sekali actions", "sekali_actions WHERE message_key = 'done'"},
+				{"inbox retry-now billing", "sekali retries list", ""},
+				{"inbox mode stock observe", "sekali actions", "sekali_actions WHERE action = 'mode'"},
+				{"inbox purge stock --keep 30d", "the same command again", ""},
+				{"environment staging", "sekali environment", ""},
+				{"migrate calls --apply", "the same command again", ""},
 				{"pause stock", "sekali actions", "sekali_actions WHERE action = 'pause'"},
 				{"inbox accept-queue stock v2", "sekali actions", ""},
-				{"inbox rename stock store --stopped", "sekali actions", ""},,
+				{"inbox rename stock store --stopped", "sekali actions", ""},
 			} {
 				proxy.armed.Store(true)
 				cutOff.call(strings.Fields(change.line+" --why x --yes")...).
