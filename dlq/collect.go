@@ -2,17 +2,16 @@ package dlq
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -67,12 +66,10 @@ const (
 //
 // With our subscriber, a letter keeps everything that was on the wire. With others, it
 // keeps the metadata, the payload and the UUID.
+//
+// Letters get their IDs in the order of the calls. To keep the order of the queue, give the subscriber a concurrency of 1.
 func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
-	if l.whole != nil {
-		return l.whole.Collector(c)
-	}
-
-	c.Confirm = l.confirmOnce(c.Confirm)
+	store := drain.StoreOf(l, c, nil)
 	return func(msg *message.Message) error {
 		if letter.InApplication(msg.Context()) {
 			return driver.ConfigErrorf("collect dead letter", "a claim would drop the second death of a message: "+
@@ -83,22 +80,13 @@ func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
 			return nil
 		}
 
-		err := l.collectPatiently(msg, c)
-		if err == nil {
-			return nil
-		}
-		if !errors.Is(err, errAlive) { // Confirm knows
-			l.config.Logger.Error("dead letter could not be stored, it goes back to its queue", "uuid", msg.UUID, "err", err)
-		}
-		ctx, cancel := letter.UntilStopping(msg.Context())
-		defer cancel()
-		_ = backoff.Sleep(ctx, returnPause)
-		return fmt.Errorf("collect dead letter %q: %w", msg.UUID, err)
+		return store([]*message.Message{msg})[0]
 	}
 }
 
 // collect stores one message. A shutdown does not interrupt it. repeat says that the error is not due to the message.
-func (l *Letters) collect(msg *message.Message, c CollectorConfig) (repeat bool, err error) {
+func (c collector) collect(msg *message.Message) (repeat bool, err error) {
+	l := c.letters
 	d, unstorable := readDeath(msg, c.Queue, c.Source)
 	dead := d.evident(c.Queue)
 	if !dead && !c.Confirm(d.Source) {
@@ -120,21 +108,21 @@ func (l *Letters) collect(msg *message.Message, c CollectorConfig) (repeat bool,
 		}
 	}
 	if unstorable != nil {
-		return false, l.putAside(ctx, msg, c, d.Source, unstorable)
+		return false, l.putAside(ctx, msg, c.CollectorConfig, d.Source, unstorable)
 	}
 
 	d.assign(all)
-	if err = l.store(ctx, d, c.Merged); err == nil {
+	if err = c.storeDeaths(ctx, d); err == nil {
 		return false, nil
 	}
 	// Does the database refuse only this letter, or every one?
 	if perr := l.probe(ctx); perr != nil {
 		return true, fmt.Errorf("%w (the database refuses others, too: %w)", err, perr)
 	}
-	if err = l.store(ctx, d, c.Merged); err == nil || ctx.Err() != nil || !l.refuses(ctx, d, err) {
+	if err = c.storeDeaths(ctx, d); err == nil || ctx.Err() != nil || !l.refuses(ctx, d, err) {
 		return err != nil, err
 	}
-	return false, l.putAside(ctx, msg, c, d.Source, err)
+	return false, l.putAside(ctx, msg, c.CollectorConfig, d.Source, err)
 }
 
 // refuses reports whether storing a letter failed because of its content. A successful probe does not prove that: the

@@ -3,6 +3,7 @@ package dlq
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -19,9 +20,19 @@ const (
 	rewriteLimit = 5 * time.Second
 )
 
-// collectPatiently repeats a failed write while the letter stays unacknowledged, because a broker may drop a message
-// that is returned too often. After an error, the letter or its copy is still in the queue.
-func (l *Letters) collectPatiently(msg *message.Message, c CollectorConfig) error {
+// errRenewed is the result of a message that waited behind another one, and was replaced by a copy in its queue.
+var errRenewed = errors.New("the database failed for an earlier letter")
+
+// collectPatiently stores the first of the held messages. It repeats a failed write while they stay unacknowledged,
+// because a broker may drop a message that is returned too often. After an error, the letter or its copy is still in
+// the queue.
+func (c collector) collectPatiently(held []*message.Message) (databaseFailed bool, err error) {
+	l := c.letters
+	msg := held[0]
+	if c.renewed[msg] {
+		return false, errRenewed
+	}
+
 	returns := letter.ReturnsOf(msg.Context())
 	waits := backoff.New(rewriteFirst, rewriteLimit)
 	deadline := time.Now().Add(letter.MaxWait)
@@ -36,25 +47,38 @@ func (l *Letters) collectPatiently(msg *message.Message, c CollectorConfig) erro
 	}
 
 	for try := 1; ; try++ {
-		repeat, err := l.collect(msg, c)
+		databaseFailed, err = c.collect(msg)
 		l.reportJob(waiting, history.Collector, source, inQueue(source, err))
 		if err == nil {
-			return nil
+			return false, nil
 		}
+
 		returns.WaitsFor(letter.Consumer{Probe: probe})
-		if returns.NearLimit() && returns.Renew(true) {
-			msg.Ack() // the nack after the error then does nothing
-			return err
+		if databaseFailed {
+			c.renewNearLimit(held)
+		} else {
+			c.renewNearLimit(held[:1])
 		}
-		if !repeat || !mayWait(msg.Context()) || time.Now().After(deadline) {
-			return err
+		if c.renewed[msg] || !databaseFailed || !mayWait(msg.Context()) || time.Now().After(deadline) {
+			return databaseFailed, err
 		}
 
 		if try == 1 {
 			l.config.Logger.Error("dead letter could not be stored, the collector keeps trying", "uuid", msg.UUID, "err", err)
 		}
 		if backoff.Sleep(waiting, waits.Next()) != nil {
-			return err
+			return true, err
+		}
+	}
+}
+
+// renewNearLimit replaces the messages that a return could drop by copies at the end of their queue.
+func (c collector) renewNearLimit(held []*message.Message) {
+	for _, msg := range held {
+		returns := letter.ReturnsOf(msg.Context())
+		if !c.renewed[msg] && returns.NearLimit() && returns.Renew(true) {
+			c.renewed[msg] = true
+			msg.Ack() // the nack after the error then does nothing
 		}
 	}
 }

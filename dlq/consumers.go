@@ -34,7 +34,6 @@ func (l *Letters) Inboxes() map[string]*inbox.Inbox { return maps.Clone(l.config
 // asks all inboxes, or it would store letters without their keys.
 func (l *Letters) WithoutInbox(name string) *Letters {
 	rest := *l
-	rest.whole = cmp.Or(l.whole, l)
 	rest.config.Inboxes = l.Inboxes()
 	delete(rest.config.Inboxes, name)
 
@@ -77,6 +76,8 @@ func consumerOf(all []registered, name, queue, handler string, amqp bool) (*regi
 		found = slices.DeleteFunc(found, func(c *registered) bool { return c.Queue != queue || name == "" && handler != "" && c.Name != handler })
 	}
 	switch {
+	case len(all) == 0 && name == "": // a team without a converted service has given no inbox
+		return nil, fmt.Errorf("no consumer %s is registered with Sekali, so nothing records what it has processed", what)
 	case len(found) == 0:
 		return nil, fmt.Errorf("no consumer %s is registered in the given inboxes", what)
 	case len(found) > 1:

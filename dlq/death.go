@@ -32,6 +32,8 @@ type death struct {
 	redriven int64    // the letter that it says it was; 0 if it was never sent by a redrive
 	merged   bool     // into a waiting letter
 	former   []string // names of the consumer
+
+	unregistered bool // no given inbox has its consumer
 }
 
 const (
@@ -166,6 +168,7 @@ func (d *death) assign(all []registered) {
 		name = m.header(wire.HeaderConsumer)
 	}
 	c, err := consumerOf(all, name, d.registeredQueue(), m.header(poisonHandler), d.amqp)
+	d.unregistered = err != nil
 	if err == nil {
 		d.Consumer, d.former = c.Name, c.FormerNames
 	} else if storedText(name, driver.MaxConsumerBytes) {

@@ -38,7 +38,7 @@ func (l *Letters) storeAndJudge(ctx context.Context, d *death) (done bool, err e
 		return false, err
 	}
 	d.assign(all)
-	if err := l.store(ctx, d, nil); err != nil {
+	if err := l.store(ctx, d); err != nil {
 		return false, err
 	}
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
+	"maps"
 	"slices"
 	"strings"
 
@@ -24,26 +25,41 @@ func (l *Letters) hasLinks(ctx context.Context) (bool, error) {
 
 // insertLinked adds a letter with its links, and returns its id.
 func (l *Letters) insertLinked(q *tx, m *Message, row []field) int64 {
+	id := q.insert(l.markLinked(row))
+	l.insertLinks(q, map[int64]*Message{id: m})
+
+	return id
+}
+
+// markLinked completes the row of a letter whose links insertLinks is going to add.
+func (l *Letters) markLinked(row []field) []field {
 	if !l.links {
-		return q.insert(row)
+		return row
 	}
 
-	id := q.insert(append(row, field{"linked", true}))
-	texts := m.correlations()
-	for _, c := range wire.LineageOf(m.header) {
-		texts = append(texts, c.Key)
+	return append(row, field{"linked", true})
+}
+
+// insertLinks adds the links of new letters, whose messages it gets by their IDs.
+func (l *Letters) insertLinks(q *tx, messages map[int64]*Message) {
+	if !l.links {
+		return
 	}
 
 	var args []any
-	for _, link := range linksOf(texts) {
-		args = append(args, link, id)
+	for _, id := range slices.Sorted(maps.Keys(messages)) {
+		texts := messages[id].correlations()
+		for _, c := range wire.LineageOf(messages[id].header) {
+			texts = append(texts, c.Key)
+		}
+		for _, link := range linksOf(texts) {
+			args = append(args, link, id)
+		}
 	}
 	if len(args) > 0 {
 		more := strings.Repeat(", (?, ?)", len(args)/2-1)
 		q.Exec("INSERT INTO sekali_letter_links (link, letter_id) VALUES (?, ?)"+more, args...)
 	}
-
-	return id
 }
 
 // linksOf hashes keys and correlation ids: an older release deletes a letter without its links.

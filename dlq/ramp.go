@@ -94,13 +94,14 @@ func (r *runner) collectFrom(ctx context.Context, source string, running *sync.W
 		return false
 	}})
 
-	wait, err := drain.Start(ctx, r.config.DeadLetters, source, drain.Config{Store: func(msg *message.Message) error {
+	store := drain.OneByOne(func(msg *message.Message) error {
 		// Other subscribers than ours do not say where a message is from, so its queue's name is checked here.
 		if msg.Metadata[wire.HeaderTrial] != "" || deadLetterName.MatchString(source) {
 			return takeAll(msg)
 		}
 		return takeDead(msg)
-	}})
+	})
+	wait, err := drain.Start(ctx, r.config.DeadLetters, source, drain.Config{Store: store})
 	if err != nil {
 		leave()
 		return err

@@ -94,7 +94,7 @@ func (l *Letters) collectRows(ctx context.Context, c inbox.Consumer, host, queue
 		d.Error = cmp.Or(d.Error, "it was waiting in the database when its consumer moved")
 		d.assign(withoutRivals(all, c))
 
-		return l.store(ctx, d, nil)
+		return l.store(ctx, d)
 	}
 	for _, name := range []string{queue + ".dlq", queue} {
 		n, err := queued.NewQueue(l.db, host, name).Evict(ctx, keep)

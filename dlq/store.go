@@ -13,40 +13,136 @@ import (
 // now is the present time as an argument of a statement, see dialect.compose.
 const now = time.Duration(0)
 
-// store updates the letter that a redrive sent, merges a copy into a waiting letter of the same
-// claim, or adds a letter. It sets the ID of d. merged may be nil, see CollectorConfig.
-func (l *Letters) store(ctx context.Context, d *death, merged func()) error {
-	err := l.write(ctx, func(q *tx) error {
-		d.merged = false
-		q.joinStoredKind(d)
-		if q.back(d) {
+// store stores deaths in one transaction, and sets their IDs. New letters get rising IDs.
+func (l *Letters) store(ctx context.Context, deaths ...*death) error {
+	return l.write(ctx, func(q *tx) error {
+		if len(deaths) == 1 {
+			l.storeOne(q, deaths[0])
 			return nil
 		}
-		same, own := q.find(d.identity), d.identity
-		if same != 0 && d.Key != "" {
-			same, own = q.findOfType(same, own, d.envelope)
+
+		// Most deaths are new letters, and neighbours among those share their statements.
+		taken := q.takenIdentities(deaths)
+		var fresh []*death
+		for _, d := range deaths {
+			isNew := d.redriven == 0 && !slices.ContainsFunc(d.identities(), func(id string) bool { return taken[id] })
+			taken[d.identity] = true
+			if isNew {
+				fresh = append(fresh, d)
+				continue
+			}
+
+			l.insertNew(q, fresh)
+			fresh = nil
+			l.storeOne(q, d)
 		}
-		if same == 0 {
-			same = q.findHostless(d)
-		}
-		if same != 0 && d.Key != "" {
-			q.seen(same, d)
-			return nil
-		}
-		e := Event{What: "collected", State: Waiting, Text: d.Error}
-		var identity any = own
-		if same != 0 {
-			identity, e.What, e.Text = nil, "copy", fmt.Sprintf("it has no key and the content of letter %d, so it may be a second delivery of it", same)
-		}
-		d.ID = l.insertLinked(q, d.Message, d.row(identity, same))
-		e.Letter = d.ID
-		q.log(e)
+		l.insertNew(q, fresh)
+
 		return nil
 	})
-	if err == nil && d.merged && merged != nil {
-		merged()
+}
+
+// storeOne updates the letter that a redrive sent, merges a copy into a waiting letter of the same claim, or adds a letter.
+func (l *Letters) storeOne(q *tx, d *death) {
+	d.merged = false
+	q.joinStoredKind(d)
+	if q.back(d) {
+		return
 	}
-	return err
+	same, own := q.find(d.identity), d.identity
+	if same != 0 && d.Key != "" {
+		same, own = q.findOfType(same, own, d.envelope)
+	}
+	if same == 0 {
+		same = q.findHostless(d)
+	}
+	if same != 0 && d.Key != "" {
+		q.seen(same, d)
+		return
+	}
+
+	e := d.collected()
+	var identity any = own
+	if same != 0 {
+		identity = nil
+		e.What = "copy"
+		e.Text = fmt.Sprintf("it has no key and the content of letter %d, so it may be a second delivery of it", same)
+	}
+	d.ID = l.insertLinked(q, d.Message, d.row(identity, same))
+	e.Letter = d.ID
+	q.log(e)
+}
+
+// collected is the first event of a letter.
+func (d *death) collected() Event {
+	return Event{Letter: d.ID, What: "collected", State: Waiting, Text: d.Error}
+}
+
+// identities returns those under which the table can have an earlier copy, see findHostless.
+func (d *death) identities() []string {
+	if d.Key != "" || d.registeredQueue() == d.Queue {
+		return []string{d.identity}
+	}
+
+	hostless := *d
+	hostless.VirtualHost = ""
+	return []string{d.identity, hostless.identify()}
+}
+
+// takenIdentities returns the identities of deaths that letters have already.
+func (q *tx) takenIdentities(deaths []*death) map[string]bool {
+	var all []string
+	for _, d := range deaths {
+		all = append(all, d.identities()...)
+	}
+
+	taken := make(map[string]bool)
+	for identity := range q.idsByIdentity(all) {
+		taken[identity] = true
+	}
+	return taken
+}
+
+func (q *tx) idsByIdentity(identities []string) map[string]int64 {
+	ids := make(map[string]int64)
+	q.Each(func(scan func(...any)) {
+		var identity string
+		var id int64
+		scan(&identity, &id)
+		ids[identity] = id
+	}, "SELECT identity, id FROM sekali_dead_letters WHERE identity IN ?", identities)
+
+	return ids
+}
+
+// insertNew adds letters whose identities are not taken. Every database numbers the rows of one INSERT in their order,
+// but MySQL may leave gaps, so the IDs are read afterwards.
+func (l *Letters) insertNew(q *tx, deaths []*death) {
+	if len(deaths) == 0 {
+		return
+	}
+
+	var rows [][]field
+	var identities []string
+	for _, d := range deaths {
+		d.merged = false
+		q.joinStoredKind(d)
+		rows = append(rows, l.markLinked(d.row(d.identity, 0)))
+		identities = append(identities, d.identity)
+	}
+	statement, args := insertion(rows...)
+	q.Exec(statement, args...)
+
+	ids := q.idsByIdentity(identities)
+	messages := make(map[int64]*Message)
+	var events []Event
+	for _, d := range deaths {
+		d.ID = ids[d.identity]
+		messages[d.ID] = d.Message
+		events = append(events, d.collected())
+	}
+	l.insertLinks(q, messages)
+	q.log(events...)
 }
 
 // find locks the letter with an identity. It returns 0 if there is none.
@@ -106,8 +202,8 @@ func (q *tx) back(d *death) bool {
 	if d.ClaimedAt.IsZero() && d.Key == l.Key {
 		d.ClaimedAt = l.ClaimedAt // it still proves something
 	}
-	if l.hostUnknown() {
-		q.update(l.ID, []field{{"virtual_host", d.VirtualHost}})
+	if l.hostUnknown() || l.Queue != d.Queue {
+		q.update(l.ID, []field{{"virtual_host", d.VirtualHost}, {"queue", d.Queue}})
 	}
 	d.FirstFailure = l.failedSince()
 	e := Event{Letter: l.ID, What: "back", State: Waiting, Run: l.Run, Text: d.Error}
@@ -128,7 +224,9 @@ func (l *Letter) sentAs(d *death) bool {
 	same := l.Consumer == d.Consumer || slices.Contains(d.former, l.Consumer) // it may have been renamed since
 	sameKey := key == d.Key || key == ""                                      // the consumer may have found one this time
 
-	return same && l.sameQueue(d) && sameKey && bytes.Equal(l.bodyPrint, d.bodyPrint)
+	followed := l.Consumer != "" && l.VirtualHost == d.VirtualHost && (l.State == Sent || l.State == Sending) // to a new queue
+
+	return same && (l.sameQueue(d) || followed) && sameKey && bytes.Equal(l.bodyPrint, d.bodyPrint)
 }
 
 // wait sets a letter to waiting, together with other fields. If another letter of the same claim

@@ -26,11 +26,24 @@ type field struct {
 
 // insert adds a letter and returns its id.
 func (q *tx) insert(fields []field) (id int64) {
-	columns, args := make([]string, len(fields)), make([]any, len(fields))
-	for i, f := range fields {
-		columns[i], args[i] = f.column, f.value
+	statement, args := insertion(fields)
+	return q.Insert(statement, args...)
+}
+
+// insertion returns the INSERT for letters that have the same columns.
+func insertion(rows ...[]field) (statement string, args []any) {
+	var columns, values []string
+	for _, f := range rows[0] {
+		columns = append(columns, f.column)
 	}
-	return q.Insert("INSERT INTO sekali_dead_letters ("+strings.Join(columns, ", ")+") VALUES (?"+strings.Repeat(", ?", len(fields)-1)+")", args...)
+	for _, row := range rows {
+		values = append(values, "(?"+strings.Repeat(", ?", len(row)-1)+")")
+		for _, f := range row {
+			args = append(args, f.value)
+		}
+	}
+
+	return "INSERT INTO sekali_dead_letters (" + strings.Join(columns, ", ") + ") VALUES " + strings.Join(values, ", "), args
 }
 
 // update changes fields of a letter.

@@ -35,7 +35,7 @@ type broker struct {
 	product, address string
 	from             string // the flag or variable
 	timeout          time.Duration
-	workers          int // of a collector; 0 means the default
+	batchSize        int // of a collector; 0 means the default
 }
 
 // brokerURL prefers flags to variables, and then --broker to --amqp.
@@ -132,7 +132,7 @@ func (b *broker) explainProbe(err error) error {
 // asSource describes the broker for the rules of collecting.
 func (b *broker) asSource() collect.Source {
 	return collect.Source{
-		Address: b.address, Traits: b.traits(), Look: b.look, Workers: b.concurrency(), Timeout: b.timeout,
+		Address: b.address, Traits: b.traits(), Look: b.look, BatchSize: b.concurrency(), Timeout: b.timeout,
 	}
 }
 
@@ -156,8 +156,8 @@ func (b *broker) look(ctx context.Context, all []collect.Depth) error {
 	return nil
 }
 
-// concurrency of a collector.
-func (b *broker) concurrency() int { return cmp.Or(b.workers, 8) }
+// concurrency is how many letters a collector holds at once.
+func (b *broker) concurrency() int { return cmp.Or(b.batchSize, collect.BatchSize) }
 
 // lacksAMQP reports that no URL was given, and that RabbitMQ's may be the missing one.
 func (a *app) lacksAMQP(u queues.Unasked) bool {

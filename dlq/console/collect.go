@@ -37,7 +37,8 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 
 	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
 	defer cancel()
-	c := drain.Config{Store: part.Letters.Collector(dlq.CollectorConfig{Unstorable: h.config.Publisher}), Workers: 4}
+	store := drain.StoreOf(part.Letters, dlq.CollectorConfig{Unstorable: h.config.Publisher}, nil)
+	c := drain.Config{Store: store, BatchSize: collect.BatchSize}
 	if !queues.TraitsOf(all[0]).ExactQueues {
 		c.Patience = collectFor / 4
 	}

@@ -85,11 +85,20 @@ func (s *subscription) storesAtStop(ses *session) bool {
 }
 
 // startAtStop gives an item a worker as soon as one is free. If none is within stopGrace, it gives the item back.
+// Each item waits for the one before it, so that the collector gets them in the order of the queue.
 func (s *subscription) startAtStop(it *item) {
+	passed := make(chan struct{})
+	previous := s.lastAtStop.Swap(&passed)
+
 	s.started.Go(func() {
+		defer close(passed)
+		if previous != nil {
+			<-*previous
+		}
+
 		select {
 		case s.busy <- struct{}{}:
-			s.start(it)
+			s.startInTurn(it)
 		case <-s.lastCall.Done():
 			s.giveBack(it)
 		}

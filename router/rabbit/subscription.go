@@ -49,6 +49,7 @@ type subscription struct {
 	consumer     atomic.Pointer[letter.Consumer] // never nil, but it may be zero; see suspension.go
 	leftAt       atomic.Pointer[time.Time]       // when it last left its queue for an outage; nil if it never has
 	collects     atomic.Bool                     // its handler is the collector of dead letters, see collecting.go
+	lastAtStop   atomic.Pointer[chan struct{}]   // see startAtStop
 	renewer      renewer
 	dropin       *dropin.Settings // may be nil
 	turn         port.Turn        // nil unless the queue has key lanes

@@ -27,7 +27,8 @@ func (s *subscription) start(it *item) {
 
 // startInTurn is start. If the order must hold, it returns only when the item has been offered.
 func (s *subscription) startInTurn(it *item) {
-	inOrder := s.turn != nil || s.dropin != nil && s.dropin.InOrder
+	forCollector := s.owner.forLetters || s.collects.Load()
+	inOrder := forCollector || s.turn != nil || s.dropin != nil && s.dropin.InOrder
 	if !inOrder || it.unreadable {
 		s.start(it)
 		return

@@ -105,6 +105,7 @@ func (a *App) reportRisks(ctx context.Context) {
 	a.reportStandbyRetries(ctx)
 	a.reportUndeclaredGroups(ctx)
 	a.reportEarlyEvents(ctx)
+	a.reportForeignLetters(ctx)
 }
 
 // startJobs starts the jobs that need the handlers' queues.
@@ -247,7 +248,7 @@ func (a *App) collect(ctx context.Context, l *lifetime, queue string, subscribed
 	defer func() { _ = sub.Close() }()
 
 	var wait func() error
-	store := a.letters.Collector(dlq.CollectorConfig{Unstorable: port.Unstorable(a.broker)})
+	store := drain.StoreOf(a.letters, dlq.CollectorConfig{Unstorable: port.Unstorable(a.broker)}, a.onForeignLetter(queue))
 	err = l.patience.Do(ctx, startup.Step{Limit: subscribeTimeout, Try: func() (err error) {
 		wait, err = drain.Start(ctx, sub, queue, drain.Config{Store: store})
 		return err

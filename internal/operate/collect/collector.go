@@ -9,23 +9,27 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 )
 
+// BatchSize is how many letters of a queue the CLI and the console store at once. It is small, because on RabbitMQ 4.3
+// a collector that is killed can lose the letters that it holds.
+const BatchSize = 8
+
 // Collector moves the letters of one queue.
 type Collector struct {
 	Queue      string
 	UntilEmpty bool
-	// Store is the result of dlq.Letters.Collector, which logs why it fails.
-	Store message.NoPublishHandlerFunc
+	// Store is a result of drain.StoreOf, which logs why it fails.
+	Store drain.Store
 	// Stored is called after each letter.
 	Stored func()
 
-	// Done and Failed count the calls of Store.
+	// Done and Failed count the results of Store.
 	Done, Failed atomic.Int64
 }
 
 // Run collects until ctx ends. With UntilEmpty, it also ends when the queue is empty, or when a letter could not be
 // stored.
 func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber) error {
-	config := drain.Config{Store: c.storeCounted, Workers: from.Workers}
+	config := drain.Config{Store: c.storeCounted, BatchSize: from.BatchSize}
 	if c.UntilEmpty {
 		config.Empty = func(ctx context.Context) (bool, error) {
 			now := []Depth{{Queue: c.Queue}}
@@ -40,13 +44,16 @@ func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber
 	return drain.Run(ctx, sub, c.Queue, config)
 }
 
-func (c *Collector) storeCounted(msg *message.Message) error {
-	if err := c.Store(msg); err != nil {
-		c.Failed.Add(1)
-		return err
+func (c *Collector) storeCounted(batch []*message.Message) []error {
+	results := c.Store(batch)
+	for _, err := range results {
+		if err != nil {
+			c.Failed.Add(1)
+			continue
+		}
+		c.Done.Add(1)
+		c.Stored()
 	}
-	c.Done.Add(1)
-	c.Stored()
 
-	return nil
+	return results
 }

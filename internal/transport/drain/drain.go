@@ -1,4 +1,6 @@
 // Package drain is the loop that moves messages out of a dead letter queue. It acks a message only after it is stored.
+//
+// Parallel workers would shuffle the queue. So there is only one, which gains its speed by storing messages in batches.
 package drain
 
 import (
@@ -20,12 +22,15 @@ const quiet = 300 * time.Millisecond
 // requeueTime lets a quorum queue count returned messages again. The broker does not confirm that.
 const requeueTime = 100 * time.Millisecond
 
+// batchGap is how long a batch that is not full waits for another message.
+const batchGap = 2 * time.Millisecond
+
 // Config of one loop.
 type Config struct {
-	// Store keeps one message. If it fails, the message is nacked.
-	Store message.NoPublishHandlerFunc
-	// Workers store messages at once. Defaults to 1.
-	Workers int
+	// Store keeps the messages. The loop calls it from one goroutine, in the order in which they arrive.
+	Store Store
+	// BatchSize limits the messages of one call. It should not exceed the subscriber's concurrency. Defaults to 1.
+	BatchSize int
 	// Empty asks the broker whether the queue is empty. The loop ends when it is, or when Store fails.
 	// Defaults to nil: it runs until the context or the subscription ends.
 	Empty func(context.Context) (bool, error)
@@ -89,10 +94,8 @@ func (l *loop) subscribe(ctx context.Context, sub message.Subscriber, queue stri
 	}
 
 	l.stop = stop
-	var workers, watcher sync.WaitGroup
-	for range max(1, l.Workers) {
-		workers.Go(func() { l.work(messages) })
-	}
+	var worker, watcher sync.WaitGroup
+	worker.Go(func() { l.work(messages) })
 
 	var failure error
 	if l.Empty != nil {
@@ -100,7 +103,7 @@ func (l *loop) subscribe(ctx context.Context, sub message.Subscriber, queue stri
 	}
 
 	return func() error {
-		workers.Wait()
+		worker.Wait()
 		stop()
 		watcher.Wait()
 
@@ -143,21 +146,47 @@ func (l *loop) next() *loop {
 }
 
 func (l *loop) work(messages <-chan *message.Message) {
-	for msg := range messages {
+	for first := range messages {
+		batch := l.gather(first, messages)
+		for i, err := range l.Store(batch) {
+			l.settle(batch[i], err)
+		}
+	}
+}
+
+// gather returns a message with those that follow it closely.
+func (l *loop) gather(msg *message.Message, messages <-chan *message.Message) (batch []*message.Message) {
+	for open := true; open; {
 		l.taken.Add(1)
 		if l.Empty != nil {
 			forbidWaits(msg)
 		}
-		if l.Store(msg) == nil {
-			msg.Ack()
-		} else {
-			msg.Nack()
-			l.failed.Store(true)
-			if l.Empty != nil {
-				l.stop()
-			}
+		batch = append(batch, msg)
+		if len(batch) >= l.BatchSize {
+			break
 		}
-		l.settled.Add(1)
+
+		select {
+		case msg, open = <-messages:
+		case <-time.After(batchGap):
+			return batch
+		}
+	}
+
+	return batch
+}
+
+func (l *loop) settle(msg *message.Message, storeErr error) {
+	defer l.settled.Add(1)
+	if storeErr == nil {
+		msg.Ack()
+		return
+	}
+
+	msg.Nack()
+	l.failed.Store(true)
+	if l.Empty != nil {
+		l.stop()
 	}
 }
 

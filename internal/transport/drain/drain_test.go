@@ -49,7 +49,7 @@ func collect(t *testing.T, latency time.Duration, result error) (calls, left int
 	q.ready.Store(11)
 
 	err := drain.Run(t.Context(), q, "q", drain.Config{
-		Store: func(*message.Message) error { calls++; return result },
+		Store: drain.OneByOne(func(*message.Message) error { calls++; return result }),
 		Empty: func(context.Context) (bool, error) { return q.ready.Load() == 0, nil },
 	})
 	if err != nil {

@@ -77,6 +77,10 @@ func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 	read := func(half <-chan *message.Message, pass pump.Handler) {
 		defer stop()
 		for msg := range half {
+			if s.config.Queues && s.config.OrderBy == nil {
+				workers.Go(m.offerInOrder(out, msg))
+				continue
+			}
 			workers.Go(func() { pass(msg) })
 		}
 	}
@@ -94,7 +98,28 @@ func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 }
 
 // offer returns when the message is settled or abandoned.
-func offer(out chan<- *message.Message, msg *message.Message) {
+func offer(out chan<- *message.Message, msg *message.Message) { send(out, msg)() }
+
+// offerInOrder returns when the receiver has a dead letter, so that the next one cannot overtake it. The result waits
+// until the letter is settled.
+func (m *merger) offerInOrder(out chan<- *message.Message, msg *message.Message) (await func()) {
+	d, _ := broker.DeliveryOf(msg.Context())
+	select {
+	case m.slots <- struct{}{}:
+	case <-d.Stopping.Done():
+		msg.Nack()
+		return func() {}
+	}
+
+	awaitSettled := send(out, msg)
+	return func() {
+		awaitSettled()
+		<-m.slots
+	}
+}
+
+// send gives a message to the receiver, unless its subscription stops. The result waits until it is settled or abandoned.
+func send(out chan<- *message.Message, msg *message.Message) (await func()) {
 	ctx := msg.Context() // the receiver may replace it
 	d, _ := broker.DeliveryOf(ctx)
 	select {
@@ -103,10 +128,12 @@ func offer(out chan<- *message.Message, msg *message.Message) {
 		msg.Nack()
 	}
 
-	select {
-	case <-msg.Acked():
-	case <-msg.Nacked():
-	case <-ctx.Done():
+	return func() {
+		select {
+		case <-msg.Acked():
+		case <-msg.Nacked():
+		case <-ctx.Done():
+		}
 	}
 }
 

@@ -1,0 +1,85 @@
+package service
+
+// A service empties its dead letter queues into its own database. If other teams' queues dead-letter to the same queue,
+// their letters move there, too, and those teams no longer find them. A program may do that on purpose, so it only warns.
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/transport/drain"
+)
+
+// foreignLettersTimeout limits how long the start looks for letters of other queues.
+const foreignLettersTimeout = 5 * time.Second
+
+// onForeignLetter returns what warns when a collector has stored the first letter of another service's queue.
+func (a *App) onForeignLetter(deadLetterQueue string) drain.OnUnregistered {
+	warned := make(map[string]bool) // a collector has one goroutine
+	return func(diedIn string) {
+		if !warned[diedIn] && a.isForeign(deadLetterQueue, diedIn) {
+			warned[diedIn] = true
+			a.warnForeign(deadLetterQueue, diedIn)
+		}
+	}
+}
+
+// reportForeignLetters repeats that warning at each start, for as long as such letters wait in the table.
+func (a *App) reportForeignLetters(ctx context.Context) {
+	shared := slices.DeleteFunc(a.allDeadLetterQueues(), a.isNamedAfterOwnQueue)
+	if len(shared) == 0 {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, foreignLettersTimeout)
+	defer cancel()
+	kinds, _ := a.letters.Kinds(ctx, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Parked}}) // the next start looks again
+
+	warned := make(map[string]bool)
+	for _, kind := range kinds {
+		if kind.Queue == "" || warned[kind.Queue] || a.readsQueue(kind.Queue) {
+			continue
+		}
+		example, err := a.letters.Peek(ctx, kind.Example, 0)
+		if err != nil || !slices.Contains(shared, example.Source) {
+			continue
+		}
+		if judged, err := a.letters.Judge(ctx, example); err == nil && judged[0].Inbox == "" {
+			warned[kind.Queue] = true
+			a.warnForeign(example.Source, kind.Queue)
+		}
+	}
+}
+
+func (a *App) isForeign(deadLetterQueue, diedIn string) bool {
+	return !a.readsQueue(diedIn) && !a.isNamedAfterOwnQueue(deadLetterQueue)
+}
+
+// isNamedAfterOwnQueue reports whether a dead letter queue has the default name, which other teams have no reason to use.
+func (a *App) isNamedAfterOwnQueue(deadLetterQueue string) bool {
+	for _, r := range a.routes {
+		if deadLetterQueue == a.broker.Queue(r.Topic)+".dlq" {
+			return true
+		}
+	}
+
+	return false
+}
+
+func (a *App) readsQueue(queue string) bool {
+	for _, r := range a.routes {
+		if queue == r.Topic || queue == a.broker.Queue(r.Topic) {
+			return true
+		}
+	}
+
+	return false
+}
+
+func (a *App) warnForeign(deadLetterQueue, diedIn string) {
+	a.config.Logger.Warn("this service has moved dead letters of another queue into its database, because they share a dead "+
+		"letter queue: unless you want that, give the service a dead letter queue of its own, and redrive those letters",
+		"dead_letter_queue", deadLetterQueue, "died_in", diedIn)
+}
