@@ -1,8 +1,10 @@
 package dlq
 
 import (
+	"context"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -33,4 +35,29 @@ func (m *Message) route() (exchange, routingKey string, ok bool) {
 		}
 	}
 	return exchange, routingKey, ok
+}
+
+type linkedRoutes = letter.Planned
+
+// addRoutes counts letters for consumers without Sekali in a plan, see letter.RoutesOf.
+func (l *Letters) addRoutes(ctx context.Context, p *Plan, ids []int64) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	page, err := l.page(ctx, withHeaders, " WHERE id IN ?", []any{ids})
+	if err != nil {
+		return err
+	}
+
+	routes := letter.RoutesOf(p)
+	if routes == nil {
+		routes = make(map[letter.Route]int64)
+		p.linkedRoutes = letter.PlannedWith(routes)
+	}
+	for _, one := range page {
+		_, key, known := one.Message.route()
+		routes[letter.Route{Queue: one.Queue, RoutingKey: key, KeyUnknown: !known}]++
+	}
+
+	return nil
 }

@@ -271,6 +271,7 @@ func (it *item) message(ctx context.Context, m *Message, trial bool) *message.Me
 		if exchange, key, ok := m.route(); ok {
 			out.Metadata[wire.HeaderQueue] = it.Queue
 			out.Metadata[wire.HeaderExchange], out.Metadata[wire.HeaderRoutingKey] = exchange, key
+			ctx = letter.Resend{KeepRoutingKey: it.plain}.In(ctx)
 		}
 		ctx = letter.WithDelivery(ctx, &letter.Delivery{Queue: it.Queue, RoutingKey: it.Queue, Properties: m.Properties, Headers: headers, Body: m.Body})
 	} else if route := m.header(wire.HeaderRoutingKey); route != "" { // see broker.SetDelivery

@@ -57,6 +57,9 @@ func brokerRoom(queue string, headers amqp.Table) int {
 	if headers[wire.HeaderQueue] == nil && headers[wire.HeaderRedrive] == nil {
 		return 0
 	}
+	if bcc, _ := headers[wire.HeaderBCC].([]any); len(bcc) == 1 { // the routing key is not the queue, see withRoutingKey
+		queue += fmt.Sprint(bcc[0])
+	}
 	return 768 + 6*len(queue)
 }
 
@@ -105,7 +108,7 @@ func (o *outgoing) lighter(step int) (lighter outgoing, ok bool) {
 func dropLargest(headers amqp.Table) bool {
 	name, most := "", -1
 	for h, v := range headers {
-		if _, n, err := toWire(amqp.Table{h: v}); err == nil && n > most && !wire.Ours(h) {
+		if _, n, err := toWire(amqp.Table{h: v}); err == nil && n > most && !wire.Ours(h) && h != wire.HeaderBCC {
 			name, most = h, n
 		}
 	}

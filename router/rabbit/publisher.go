@@ -169,6 +169,7 @@ func (p *Publisher) send(ctx context.Context, topics []string, msgs []*message.M
 		}
 	}
 
+	p.keepRoutingKeys(ctx, msgs, out, errs)
 	p.wire.each(ctx, out, errs)
 	for i, msg := range msgs {
 		for step := 0; errors.Is(errs[i], errHeaders) && p.isLetter(ctx, topics[i], msg); step++ {

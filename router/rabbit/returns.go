@@ -3,9 +3,12 @@ package rabbit
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // sortReturns gives each returned message to its request. A return has no delivery tag, and
@@ -58,9 +61,13 @@ func alike(o *outgoing, ret *amqp.Return) bool {
 }
 
 // sameHeaders compares the printed tables, because fmt prints maps in the order of their
-// keys.
-func sameHeaders(a, b amqp.Table) bool {
-	return len(a) == len(b) && fmt.Sprintf("%#v", onWire(a)) == fmt.Sprintf("%#v", onWire(b))
+// keys. The broker returns a message without its BCC.
+func sameHeaders(sent, returned amqp.Table) bool {
+	if sent[wire.HeaderBCC] != nil && returned[wire.HeaderBCC] == nil {
+		sent = maps.Clone(sent)
+		delete(sent, wire.HeaderBCC)
+	}
+	return len(sent) == len(returned) && fmt.Sprintf("%#v", onWire(sent)) == fmt.Sprintf("%#v", onWire(returned))
 }
 
 // onWire replaces times, which have whole seconds on the wire.

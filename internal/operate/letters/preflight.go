@@ -24,6 +24,8 @@ type Preflight struct {
 	Targets []Target
 	// Faults refuse the redrive. Warnings do not.
 	Faults, Warnings []advice.Text
+	// KeyChanges are the Warnings about letters that would lose their routing key.
+	KeyChanges []advice.Text
 	// Incomplete reports that it cannot take some chosen letters. A warning says why.
 	Incomplete bool
 	// Uncollected letters that are collected first. They are not in the Plan, because they have no verdict yet.
@@ -93,6 +95,7 @@ func preflight(
 		return p, err
 	}
 	p.warnUncollected(c.Ramp)
+	p.warnRoutingKeys(ctx, s)
 	if err := warnLanes(ctx, s, &p, c.Filter); err != nil {
 		return p, err
 	}

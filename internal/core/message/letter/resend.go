@@ -25,6 +25,9 @@ type Resend struct {
 	Key string
 	// MayProbe lets a delayed retry run early if it holds up its lane.
 	MayProbe bool
+	// KeepRoutingKey says that the consumer has no Sekali, which would restore the first routing key from a header. So
+	// the message should arrive with that key, if the publisher can do that safely. See wire.KeepingOf.
+	KeepRoutingKey bool
 }
 
 // In returns the context for the publish.

@@ -72,7 +72,8 @@ const (
 	prefixFirstDeath    = "x-first-death-"
 	prefixLastDeath     = "x-last-death-"
 	headerCC            = "CC"
-	headerBCC           = "BCC"
+	// HeaderBCC has further routing keys. RabbitMQ removes it before it delivers or returns a message.
+	HeaderBCC = "BCC"
 	// headerRedelivered is the metadata in which watermill-amqp marks a redelivery.
 	headerRedelivered = "_watermill_amqp_redelivered"
 )
@@ -91,7 +92,7 @@ const MaxHistory = 4 << 10
 // which watermill-amqp says that a message was redelivered. See also OfRecord.
 func Broker(name string) bool {
 	switch name {
-	case HeaderDeath, headerDeliveryCount, headerAcquiredCount, headerCC, headerBCC, headerRedelivered,
+	case HeaderDeath, headerDeliveryCount, headerAcquiredCount, headerCC, HeaderBCC, headerRedelivered,
 		MetadataExchange, MetadataRoutingKey:
 		return true
 	}
@@ -100,7 +101,7 @@ func Broker(name string) bool {
 
 // Routing reports whether a Broker header says where a message was sent. Copies keep it, except on RabbitMQ.
 func Routing(name string) bool {
-	return name == headerCC || name == headerBCC || name == MetadataExchange || name == MetadataRoutingKey || OfRecord(name)
+	return name == headerCC || name == HeaderBCC || name == MetadataExchange || name == MetadataRoutingKey || OfRecord(name)
 }
 
 // Ours reports whether a header is one of Sekali's.
