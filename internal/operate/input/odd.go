@@ -24,6 +24,9 @@ var oddRunes = map[rune]string{
 // isHidden reports whether a terminal or a browser shows a character as nothing, or as an ordinary space.
 func isHidden(r rune) bool { return !unicode.IsPrint(r) }
 
+// isAccent reports whether a character is a combining accent. A letter and such an accent look like the accented letter.
+func isAccent(r rune) bool { return r >= 0x300 && r <= 0x36f }
+
 // isPadding reports whether a character at either end of a name is most likely no part of it.
 func isPadding(r rune) bool { return isHidden(r) || r == ' ' || r == ',' || r == ';' }
 
@@ -95,6 +98,9 @@ func hiddenPart(text string) string {
 		if isHidden(r) {
 			return fmt.Sprintf("the invisible character %U", r)
 		}
+		if isAccent(r) {
+			return fmt.Sprintf("the accent %U as a character of its own, as text from macOS can have", r)
+		}
 	}
 
 	return ""
@@ -106,7 +112,7 @@ func oddWarning(label, typed, odd string) string {
 	}
 
 	warning := fmt.Sprintf("%s %.300q has %s. It is compared exactly as it is", label, typed, odd)
-	if meant := Clean(typed); meant != "" && utf8.ValidString(typed) {
+	if meant := Clean(typed); meant != "" && meant != typed && utf8.ValidString(typed) {
 		warning += fmt.Sprintf(": if you mean %.300q, give that", meant)
 	}
 

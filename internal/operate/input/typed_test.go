@@ -61,6 +61,9 @@ func TestStrayCharactersAreNamed(t *testing.T) {
 			t.Errorf("%q: got %q", typed, got)
 		}
 	}
+	if got := OddName("--key", "cafe\u0301"); !strings.Contains(got, "accent U+0301") || strings.Contains(got, "if you mean") {
+		t.Errorf("a separate accent: got %q", got)
+	}
 	if OddText("--text", `"id" `) != "" || !strings.Contains(OddText("--text", "\xff\xfeo"), "UTF-16") {
 		t.Error("in a text, only invisible characters are unusual")
 	}

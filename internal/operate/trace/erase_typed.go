@@ -25,7 +25,7 @@ func CheckTypedKey(ctx context.Context, s *system.System, plan Erased) (left adv
 	}
 
 	var plain Erased
-	if meant := input.Clean(plan.Key); meant != "" {
+	if meant := input.Clean(plan.Key); meant != "" && meant != plan.Key {
 		plain, err = PlanErase(ctx, s, meant)
 		if err != nil {
 			return nil, err
