@@ -49,8 +49,9 @@ is a known key, it looks for the text in the newest 500. With --full, it searche
 them, for as long as --timeout allows. With --json, or if it finds nothing about the key,
 it searches all of them for the key, but not for the text.
 
-It exits with status 1 if no message has the key, even if some contain it as a text. It
-never changes anything, and takes nothing from the broker.`,
+It exits with status 1 if no message has the key, even if some contain it as a text. With
+--db alone, a whole word counts, too, because the letters of other services have no keys.
+It never changes anything, and takes nothing from the broker.`,
 		Example: "  sekali explain 4711\n  sekali explain ada@example.com --full\n  sekali explain order-4711 --json",
 		Args:    exactly("KEY"),
 		RunE: func(c *cobra.Command, args []string) error {
@@ -89,13 +90,15 @@ never changes anything, and takes nothing from the broker.`,
 			if err := a.incomplete(e.Unknown); err != nil {
 				return err
 			}
-			if !e.Known() {
-				return notKnown(&e, len(system.Letters.Inboxes()) > 0)
+			// The letters of services without Sekali have no keys, so for their team a match is the whole answer.
+			hasInbox := len(system.Letters.Inboxes()) > 0
+			if e.Known() || !hasInbox && len(e.Search.Words) > 0 {
+				return nil
 			}
-			return nil
+			return notKnown(&e, hasInbox)
 		},
 	}
-	full = a.fullFlag(c, "search all messages, not only the newest")
+	full = a.fullFlag(c, "search all messages for the text, if given, and for the key")
 
 	return c
 }

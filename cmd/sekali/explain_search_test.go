@@ -50,8 +50,8 @@ func TestAnOrderNumberFindsItsMessagesAlthoughItIsNotTheirKey(t *testing.T) {
 				"evt-b": `{"order":"1234","step":"paid"}`,
 				"evt-c": `{"order":"12345","step":"paid"}`,
 			} {
-				headers := amqp.Table{"authorization": "Bearer opensesame"}
-				testkit.Must(t, l.raw.Publish("", orderSteps.Name, false, false, amqp.Publishing{MessageId: id, Body: []byte(body), Headers: headers}))
+				sent := amqp.Publishing{MessageId: id, Body: []byte(body), Headers: amqp.Table{"authorization": "Bearer opensesame"}}
+				testkit.Must(t, l.raw.Publish("", orderSteps.Name, false, false, sent))
 			}
 			l.awaitRows("sekali_dead_letters", 2)
 			l.awaitRows("sekali_queued WHERE topic = 'orders'", 1)
@@ -161,8 +161,8 @@ func TestExplainNeedsNoInbox(t *testing.T) {
 	confirm.Wait()
 	c.call("dlq", "collect", "orders.dlq", "--until-empty").wants(exitDone)
 
-	found := c.call("explain", "1234").wants(exitFailed, "dead letter 1: evt-a", `{"order":1234}`).lacks("inbox", "claim", "event_id")
+	found := c.call("explain", "1234").wants(exitDone, "dead letter 1: evt-a", `{"order":1234}`).lacks("inbox", "claim", "event_id")
 	c.call(found.pasted("sekali dlq show")...).wants(exitDone, "1234")
-	c.call("explain", "evt-a").wants(exitFailed, "message ID: evt-a", "sekali dlq show 1")
+	c.call("explain", "evt-a").wants(exitDone, "message ID: evt-a", "sekali dlq show 1")
 	c.call("explain", "4321").wants(exitFailed, "nothing is known", "sekali dlq collect").lacks("inbox", "claim", "event_id")
 }

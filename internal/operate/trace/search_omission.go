@@ -49,9 +49,11 @@ func (o Omission) String() string {
 	case OmittedFailed:
 		return fmt.Sprintf("the text could not be searched in these: %s (%s)", tables, o.Error)
 	case OmittedLarge:
-		return fmt.Sprintf("%s too large to be searched beyond the first %d KiB", o.counted("body is", "bodies are"), waiting.SearchedBody>>10)
+		return fmt.Sprintf("%s too large to be searched beyond the first %d KiB",
+			o.counted("body is", "bodies are"), waiting.SearchedBody>>10)
 	case OmittedEncoded:
-		return o.counted("body is", "bodies are") + " binary, encrypted or partly in Base64, and may have the text in a form that cannot be searched"
+		return o.counted("body is", "bodies are") +
+			" binary, encrypted or partly in Base64, and may have the text in a form that cannot be searched"
 	case OmittedWords:
 		return o.counted("older match is", "older matches are") + " not shown"
 	default:

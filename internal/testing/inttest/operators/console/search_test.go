@@ -89,7 +89,8 @@ func TestTheFiguresAreOnAPhonesFirstScreenWhateverTheNotices(t *testing.T) {
 		s.is("the figures of /"+path+" are on the first screen",
 			fmt.Sprintf(`scrollY === 0 && document.querySelector(".tiles").getBoundingClientRect().bottom <= %d`, height))
 	}
-	s.is("a problem and all notices are there", `document.querySelector(".problems") && document.querySelectorAll(".notice.long").length === 5`)
+	s.is("a problem and all notices are there",
+		`document.querySelector(".problems") && document.querySelectorAll(".notice.long").length === 5`)
 	s.is("a long notice is folded", longNotice+".offsetHeight < 150")
 	s.fits("overview-notices")
 	s.accessible("the overview with notices")
