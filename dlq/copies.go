@@ -172,7 +172,8 @@ func (s sending) how() string {
 func (j *Judgement) findOpenKey(records map[string]inbox.Record) {
 	f := j.family
 	own, _ := f.letter.claim()
-	rekeyed := f.arrival.edited && j.Verdict == Unknown && f.letter.State != Sending // such an edit drops the proof of New
+	otherKey := own != f.arrival.key || f.arrival.keyless
+	rekeyed := f.arrival.edited && otherKey && j.Verdict == Unknown && f.letter.State != Sending // such an edit drops the proof of New
 
 	var open string
 	switch latest := f.latestOpen(records); {
