@@ -34,7 +34,8 @@ type Kind struct {
 	Last  time.Time `json:"last"`
 	// Example is the ID of the newest letter.
 	Example int64 `json:"example"`
-	// Error is the whole error of the newest letter, without secrets.
+	// Error is the whole error of the newest letter, without secrets. The others can have different numbers, such as
+	// another HTTP status.
 	Error string `json:"error,omitempty"`
 
 	virtualHost string

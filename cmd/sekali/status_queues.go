@@ -379,12 +379,13 @@ func (a *app) letterNotes(table *report.Table, s queues.Share) {
 		last = "the last collected one"
 	}
 	text := s.Top.Error
-	if s.Top.Count > 1 { // they have different keys
+	share := plural(s.Top.Count, "letter")
+	if s.Top.Count > 1 { // they have different keys, and can have different numbers, such as 503 and 504
 		text = errortext.Failure(text).WithoutClaim()
+		share += " with similar errors, the newest"
 	}
 	table.Notef("Dead letters: the first failed at %s, %s at %s. Most frequent cause (%s): %s",
-		report.Time(s.DyingSince), last, report.Time(s.LastDeath), plural(s.Top.Count, "letter"),
-		a.shortCause(s.Top.Reason, text))
+		report.Time(s.DyingSince), last, report.Time(s.LastDeath), share, a.shortCause(s.Top.Reason, text))
 	table.Notef("Next: %s", advice.DLQShow.ID(system.Ref(s.In, s.Top.Example)))
 	if s.Parked > 0 {
 		table.Notef("Parked: %s, which redrives leave out. When the cause is fixed:", plural(s.Parked, "dead letter"))
