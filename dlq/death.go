@@ -32,6 +32,7 @@ type death struct {
 	redriven int64    // the letter that it says it was; 0 if it was never sent by a redrive
 	merged   bool     // into a waiting letter
 	former   []string // names of the consumer
+	current  bool     // the consumer is registered for the queue in which it died
 
 	unregistered bool // no given inbox has its consumer
 }
@@ -171,6 +172,7 @@ func (d *death) assign(all []registered) {
 	d.unregistered = err != nil
 	if err == nil {
 		d.Consumer, d.former = c.Name, c.FormerNames
+		d.current = c.Queue == d.registeredQueue()
 	} else if storedText(name, driver.MaxConsumerBytes) {
 		d.Consumer = name
 	}

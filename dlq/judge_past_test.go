@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -252,5 +253,21 @@ func TestALetterOfAFormerQueueHasNoVerdictWhileTheAuditLogCannotBeRead(t *testin
 	pool.Fail("sekali_actions", faultdb.ErrLost)
 	if judged, err := r.letters.Judge(t.Context(), l); !errors.Is(err, faultdb.ErrLost) {
 		t.Errorf("the letter is judged as %+v (%v), want the lost connection", judged, err)
+	}
+}
+
+// Its message was moved to the new queue on the broker. As a second letter, it would leave the first one Sent for good.
+func TestARedrivenLetterComesBackInTheNewQueueOfItsConsumer(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	l := r.store(r.died("k", "x"))
+	r.redrive(all())
+	again := r.died("k", "x", map[string]any{
+		wire.HeaderQueue: newQueue, wire.HeaderConsumer: "stock", wire.HeaderRedrive: strconv.FormatInt(l.ID, 10),
+	})
+	r.renameAndMove()
+
+	if back := r.store(again); back.ID != l.ID || back.State != dlq.Waiting || back.Queue != newQueue {
+		t.Errorf("it came back as %+v", back)
 	}
 }

@@ -224,7 +224,8 @@ func (l *Letter) sentAs(d *death) bool {
 	same := l.Consumer == d.Consumer || slices.Contains(d.former, l.Consumer) // it may have been renamed since
 	sameKey := key == d.Key || key == ""                                      // the consumer may have found one this time
 
-	followed := l.Consumer != "" && l.VirtualHost == d.VirtualHost && (l.State == Sent || l.State == Sending) // to a new queue
+	isUnderWay := l.State == Sent || l.State == Sending
+	followed := isUnderWay && d.current && l.VirtualHost == d.VirtualHost // its consumer to a new queue
 
 	return same && (l.sameQueue(d) || followed) && sameKey && bytes.Equal(l.bodyPrint, d.bodyPrint)
 }
