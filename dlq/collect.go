@@ -11,7 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -69,7 +68,11 @@ const (
 //
 // Letters get their IDs in the order of the calls. To keep the order of the queue, give the subscriber a concurrency of 1.
 func (l *Letters) Collector(c CollectorConfig) message.NoPublishHandlerFunc {
-	store := drain.StoreOf(l, c, nil)
+	if l.whole != nil {
+		return l.whole.Collector(c)
+	}
+
+	store := l.newCollector(c).collectBatch
 	return func(msg *message.Message) error {
 		if letter.InApplication(msg.Context()) {
 			return driver.ConfigErrorf("collect dead letter", "a claim would drop the second death of a message: "+

@@ -14,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/transport/drain"
 )
 
 // These limits keep one INSERT far below what a database accepts.
@@ -23,22 +22,30 @@ const (
 	maxCollectedBytes    = 1 << 20
 )
 
-type linkedCollector = drain.Linked[CollectorConfig]
-
 // collector stores the messages of dead letter queues in a table.
 type collector struct {
 	CollectorConfig
 
 	letters      *Letters
-	unregistered drain.OnUnregistered // may be nil
+	unregistered func(diedIn string) // see letter.Collecting
 
 	// renewed has the messages of the current batch that were replaced by a copy. Each batch has its own collector value.
 	renewed map[*message.Message]bool
 }
 
-func (l *Letters) newCollector(c CollectorConfig, unregistered drain.OnUnregistered) drain.Store {
+func (l *Letters) newCollector(c CollectorConfig) collector {
 	c.Confirm = l.confirmOnce(c.Confirm)
-	return collector{CollectorConfig: c, letters: l, unregistered: unregistered}.collectBatch
+	return collector{CollectorConfig: c, letters: l}
+}
+
+// newBatchCollector implements letter.NewCollector.
+func (l *Letters) newBatchCollector(config letter.Collecting) func([]*message.Message) []error {
+	c := l.newCollector(CollectorConfig{
+		Queue: config.Queue, Unstorable: config.Unstorable, Merged: config.Merged, Confirm: config.Confirm,
+	})
+	c.unregistered = config.Unregistered
+
+	return c.collectBatch
 }
 
 // collectBatch is a drain.Store.

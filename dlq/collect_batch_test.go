@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/internal/transport/drain"
 )
 
 func (r *rig) wantKeys(keys ...string) {
@@ -34,7 +33,7 @@ func TestABatchKeepsItsOrderAroundCopiesAndLettersThatCameBack(t *testing.T) {
 		back := r.again(r.pub.take()[0], "old")
 
 		merged := 0
-		store := drain.StoreOf(r.letters, dlq.CollectorConfig{Merged: func() { merged++ }}, nil)
+		store := letter.CollectorOf(r.letters)(letter.Collecting{Merged: func() { merged++ }})
 		for _, err := range store([]*message.Message{
 			r.died("z", "body"), r.died("y", "body", map[string]any{"correlation_id": "chain"}), r.died("z", "body"),
 			back, r.died("", ""), r.died("a", "body"),
@@ -64,7 +63,7 @@ func TestARefusedLetterDoesNotKeepItsBatchFromBeingStored(t *testing.T) {
 	r := newRig(t, databases[3], dlq.Config{})
 	testkit.Exec(t, r.db, "ALTER TABLE sekali_dead_letters ADD COLUMN rule INT CHECK (message_key <> 'bad')")
 
-	results := drain.StoreOf(r.letters, dlq.CollectorConfig{}, nil)([]*message.Message{
+	results := letter.CollectorOf(r.letters)(letter.Collecting{})([]*message.Message{
 		r.died("b", "body"), r.died("bad", "body"), r.died("a", "body"),
 	})
 	if results[0] != nil || results[1] == nil || results[2] != nil {
@@ -106,7 +105,7 @@ func TestABatchWaitsForItsDatabaseInOrderAndRenewsLettersAtTheirLimit(t *testing
 
 	testkit.Exec(t, r.db, "CREATE TRIGGER fails BEFORE INSERT ON sekali_dead_letters BEGIN SELECT RAISE(FAIL, 'disk full'); END")
 	done := make(chan []error, 1)
-	go func() { done <- drain.StoreOf(r.letters, dlq.CollectorConfig{}, nil)(batch) }()
+	go func() { done <- letter.CollectorOf(r.letters)(letter.Collecting{})(batch) }()
 	r.log.Line(t, "the collector keeps trying")
 	if batch[1].Nack() {
 		t.Error("the letter at its limit still waits in this process")

@@ -34,6 +34,7 @@ func (l *Letters) Inboxes() map[string]*inbox.Inbox { return maps.Clone(l.config
 // asks all inboxes, or it would store letters without their keys.
 func (l *Letters) WithoutInbox(name string) *Letters {
 	rest := *l
+	rest.whole = cmp.Or(l.whole, l)
 	rest.config.Inboxes = l.Inboxes()
 	delete(rest.config.Inboxes, name)
 

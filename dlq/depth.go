@@ -185,7 +185,7 @@ func (v survey) unregistered(ctx context.Context, queue string) (Status, error) 
 	s := Status{Queue: queue, State: Absent, Why: "no consumer of this queue is registered"}
 	err := v.ask(ctx, &s, driver.Topology{})
 	if s.Broker != nil && s.Broker.Consumers > 0 {
-		s.State, s.Why = Runs, "its consumer is connected, but not registered in these inboxes"
+		s.State, s.Why = Runs, "its consumer is connected, but not registered with Sekali here"
 	}
 
 	return s, err

@@ -13,7 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -38,12 +37,12 @@ type Config struct {
 // processes can use it at once.
 type Letters struct {
 	linkedAccounts
-	linkedCollector
 
 	db         *sqldb.DB
 	config     Config
-	links      bool // see hasLinks
-	identities bool // see hasIdentities
+	links      bool     // see hasLinks
+	identities bool     // see hasIdentities
+	whole      *Letters // before WithoutInbox; nil for most
 }
 
 const opOpen = "open dlq"
@@ -70,8 +69,8 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Letters, error) {
 		return nil, driver.ConfigErrorf(opOpen, "%s, so a crash can lose dead letters that have left their queue: change it, or set AllowLossOnCrash", found.Loss)
 	}
 	l := &Letters{db: found, config: c}
-	l.linkedAccounts = letter.LinkedTo(l.accounts, l.follow, l.previews, letter.Holds{Store: l.storeNow, Has: l.hasHold}, l.scanNewest)
-	l.linkedCollector = drain.LinkedTo(l.newCollector)
+	l.linkedAccounts = letter.LinkedTo(l.accounts, l.follow, l.previews, letter.Holds{Store: l.storeNow, Has: l.hasHold}, l.scanNewest,
+		l.routes, l.newBatchCollector)
 	if l.links, err = l.hasLinks(ctx); err != nil {
 		return nil, fmt.Errorf("%s: read the links of letters: %w", opOpen, err)
 	}

@@ -269,7 +269,6 @@ func (r *runner) restart(q *tx) error {
 // Plan is what a redrive would do now.
 type Plan struct {
 	Counts
-	linkedRoutes
 
 	// Queues that letters would be sent to, with their number.
 	Queues map[string]int64 `json:"queues"`
@@ -308,7 +307,6 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		if err != nil {
 			return p, err
 		}
-		var plain []int64
 		for i, letter := range page {
 			s := c.decide(letter, judged[i])
 			p.add(s)
@@ -317,18 +315,12 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 				if s.repeats {
 					p.Repeats = append(p.Repeats, letter.ID)
 				}
-				if s.plain && letter.amqp {
-					plain = append(plain, letter.ID)
-				}
 				p.Sent++
 				p.Queues[letter.Queue]++
 			case stay, park:
 				p.Why[strings.ReplaceAll(errorkind.Plain(s.why, letter.Key), anyTime, "...")]++
 			case resolve:
 			}
-		}
-		if err := l.addRoutes(ctx, &p, plain); err != nil {
-			return p, err
 		}
 		if c.Progress != nil {
 			c.Progress(Run{Counts: p.Counts})

@@ -37,27 +37,22 @@ func (m *Message) route() (exchange, routingKey string, ok bool) {
 	return exchange, routingKey, ok
 }
 
-type linkedRoutes = letter.Planned
+// routes implements letter.Routes.
+func (l *Letters) routes(ctx context.Context, ids []int64) (_ map[int64]letter.Route, err error) {
+	defer explainf(&err, "read the routing keys of letters")
 
-// addRoutes counts letters for consumers without Sekali in a plan, see letter.RoutesOf.
-func (l *Letters) addRoutes(ctx context.Context, p *Plan, ids []int64) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	page, err := l.page(ctx, withHeaders, " WHERE id IN ?", []any{ids})
-	if err != nil {
-		return err
-	}
-
-	routes := letter.RoutesOf(p)
-	if routes == nil {
-		routes = make(map[letter.Route]int64)
-		p.linkedRoutes = letter.PlannedWith(routes)
-	}
-	for _, one := range page {
-		_, key, known := one.Message.route()
-		routes[letter.Route{Queue: one.Queue, RoutingKey: key, KeyUnknown: !known}]++
+	routes := make(map[int64]letter.Route)
+	for some := range slices.Chunk(ids, pageSize) {
+		page, err := l.page(ctx, withHeaders, " WHERE id IN ?", []any{some})
+		if err != nil {
+			return nil, err
+		}
+		for _, one := range page {
+			if _, key, known := one.Message.route(); one.amqp {
+				routes[one.ID] = letter.Route{Queue: one.Queue, RoutingKey: key, KeyUnknown: !known}
+			}
+		}
 	}
 
-	return nil
+	return routes, nil
 }

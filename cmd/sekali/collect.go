@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -32,7 +33,9 @@ at once. On ActiveMQ and Artemis, --until-empty also ends when no message comes 
 --timeout. On Kafka, it collects only from <DLQ>.unstorable. For a service with StoredRetries,
 it also takes the letters that wait in its database.
 
-The letters go into the table of --db, or else into that of their consumer.
+The letters go into the table of --db, or else into that of their consumer. They get
+their ids in the order of the queue, and a redrive sends them in that order. If --db is
+an empty database or a new SQLite file, and you give no inbox, it creates the tables.
 
 Collecting empties these queues, so alarms on their depth no longer fire: use "sekali dlq count
 --fail-over N" instead. If the database refuses a letter, it goes to
@@ -49,13 +52,17 @@ It asks first, with their number; a script needs --yes.
 
 It never sends a letter back, and never runs a handler.`,
 		Example: `  sekali dlq collect orders.stock.dlq --until-empty
-  sekali dlq collect orders.stock.dlq orders.mail.dlq`,
+  sekali dlq collect orders.stock.dlq orders.mail.dlq
+  sekali dlq collect orders.dead --until-empty --db letters.db --amqp amqp://rabbit/`,
 		Args: atLeast("DLQ"),
 	}
 	c.Flags().BoolVar(&untilEmpty, "until-empty", false, "end when the queues are empty")
 	c.Flags().StringVar(&diedIn, "died-in", "", "the `queue` that letters died in, if they do not say so; defaults to the DLQ's name without .dlq")
 	c.Flags().BoolVar(&allowLoss, "allow-loss-on-crash", false, "accept a database that can lose its last commits in a crash, and letters with them")
 	c.RunE = func(c *cobra.Command, queues []string) error {
+		if err := a.migrateEmptyDatabase(c.Context()); err != nil {
+			return err
+		}
 		l, err := a.openLetters(c.Context(), allowLoss)
 		if err != nil {
 			return err
@@ -64,7 +71,7 @@ It never sends a letter back, and never runs a handler.`,
 		if err != nil {
 			return err
 		}
-		b.workers = a.deprecated.concurrency
+		b.batchSize = a.deprecated.concurrency
 		slices.Sort(queues)
 		queues = slices.Compact(queues)
 		sources, err := a.confirmCollect(c.Context(), l, b, queues, diedIn)
@@ -89,7 +96,7 @@ It never sends a letter back, and never runs a handler.`,
 		for i, queue := range queues {
 			all[i] = &collector{Collector: collect.Collector{Queue: queue, UntilEmpty: untilEmpty}, from: sources[i].broker}
 			all[i].Stored = func() { show(total.Add(1), 0) }
-			all[i].Store = tables[i].Collector(dlq.CollectorConfig{
+			all[i].Store = letter.CollectorOf(tables[i])(letter.Collecting{
 				Queue: diedIn, Unstorable: countedTopics{sources[i].unstorable, &all[i].aside},
 				Merged:  func() { all[i].merged.Add(1) },
 				Confirm: func(queue string) bool { return asked.given(ctx, queue) },
@@ -232,7 +239,11 @@ func (a *app) collected(ctx context.Context, b *broker, all []*collector) error 
 			}
 		})
 	}
-	a.out.Linef("Next: %s", advice.DLQKinds)
+	next := advice.DLQKinds
+	if given, _ := a.givenInboxes(); len(given) == 0 { // the broker's reasons do not tell letters apart
+		next = advice.DLQList
+	}
+	a.out.Linef("Next: %s", next)
 	switch {
 	case failed > 0:
 		return leftf("%s could not be stored and went back to the queue: see the warnings above", plural(failed, "letter"))

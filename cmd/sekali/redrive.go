@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -34,6 +35,11 @@ recognises the copy.
 Before it sends anything, it checks that the inboxes answer and, unless a service
 sends the letters, that the queues exist. --dry-run stops there, and prints what would
 happen. Choose letters by their ids or by flags.
+
+Letters are sent in the order in which they were collected. A consumer without Sekali
+gets them from the default exchange, with their first routing key. If that is not safe,
+because a queue has the key as its name, the plan says so. Such letters are unknown, so
+they need --accept-unknown, and --ramp cannot prove their results.
 
 With --ramp, it sends ten letters first, and waits until their consumer has
 processed them. Then it continues in growing steps. It stops as soon as more than one in ten fails again. These letters get no retries. Before and meanwhile, it
@@ -144,7 +150,7 @@ func (a *app) collectFirst(ctx context.Context, l *openLetters, b *broker, f dlq
 		enough, stop := context.WithCancel(ctx) // others may die meanwhile
 		show, end := a.stderr.Progress("letters collected")
 		c := &collect.Collector{Queue: s.Broker.DeadLetterQueue, UntilEmpty: true}
-		c.Store = table.Letters.Collector(dlq.CollectorConfig{})
+		c.Store = letter.CollectorOf(table.Letters)(letter.Collecting{})
 		c.Stored = func() {
 			if show(c.Done.Load(), n); c.Done.Load() >= n {
 				stop()

@@ -191,7 +191,7 @@ func (a *app) approve(ctx context.Context, plans []planned, all bool) error {
 		for _, warning := range p.Warnings {
 			a.stderr.Linef("sekali: warning: %s%s", p.system.Prefix(), warning)
 		}
-		if p.config.AsNew { // the verdict does not say why a letter stays
+		if p.config.AsNew || p.config.Ramp && p.config.AcceptUnknown { // the verdict does not say why a letter stays
 			for _, why := range sorted(p.Plan.Why) {
 				a.stderr.Linef("sekali: warning: %s%s left out: %s", p.system.Prefix(), plural(p.Plan.Why[why], "letter"), why)
 			}

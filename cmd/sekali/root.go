@@ -28,6 +28,11 @@ Begin here:
   sekali explain KEY      everything that is known about one message
   sekali calls list       calls to other services that need a decision
 
+If you have only RabbitMQ and dead letter queues, give --amqp, and an empty database or a
+new SQLite file as --db:
+  sekali dlq collect DLQ --until-empty   moves the letters into the database
+  sekali dlq list                        shows them
+
 No service needs this CLI to keep running. Most changes need a reason: --why.
 
 Most commands ask before they change more than 10 dead letters or messages, and if

@@ -66,7 +66,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 		}
 		s, _ := a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
 		a.show(a.letterOut(letters.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events,
-			letters.Order(c.Context(), s, letter), letters.Next(c.Context(), s, letter, judged[0]))
+			letters.Source(c.Context(), &l.System, letter), letters.Order(c.Context(), s, letter), letters.Next(c.Context(), s, letter, judged[0]))
 		return nil
 	}
 	return c
@@ -148,7 +148,7 @@ func newHeaderOut(v any) headerOut {
 	return headerOut{fmt.Sprintf("%T", v), fmt.Sprint(v)} // the other types have the same name in Go
 }
 
-func (a *app) show(letter letterOut, events []dlq.Event, order string, next advice.Text) {
+func (a *app) show(letter letterOut, events []dlq.Event, source, order string, next advice.Text) {
 	l, j := letter.Letter, letter.Judgement
 	ref := func(id int64) string {
 		if id == 0 {
@@ -163,7 +163,7 @@ func (a *app) show(letter letterOut, events []dlq.Event, order string, next advi
 			fingerprint += " (of the body)"
 		}
 		a.out.Fields("Letter", ref(l.ID), "State", string(l.State), "Verdict", verdict(l, j, ": "+j.Why), "Inbox", j.Inbox,
-			"Died in", l.Queue, "Collected from", l.Source, "Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
+			"Died in", l.Queue, "Collected from", source, "Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
 			"Reason", letters.Reason(l.Reason),
 			"Error", advice.Read(l.Error), "Kind", l.Kind, "Attempts", number(l.Attempts),
 			"First failure", moment(l.FirstFailure), "Died at", strings.TrimPrefix(moment(l.DiedAt)+", ", ", ")+report.Duration(l.Age)+" ago", "Unprocessed at", moment(l.ClaimedAt),

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
@@ -37,7 +38,7 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 
 	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
 	defer cancel()
-	store := drain.StoreOf(part.Letters, dlq.CollectorConfig{Unstorable: h.config.Publisher}, nil)
+	store := letter.CollectorOf(part.Letters)(letter.Collecting{Unstorable: h.config.Publisher})
 	c := drain.Config{Store: store, BatchSize: collect.BatchSize}
 	if !queues.TraitsOf(all[0]).ExactQueues {
 		c.Patience = collectFor / 4

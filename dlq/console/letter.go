@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -32,6 +33,9 @@ type letterPage struct {
 	Option  string      // the exception that it needs
 	Passed  string      // warns about the order of its lane
 	Gap     *groups.Gap // that it leaves in an ordered group
+
+	CollectedFrom string
+	KeyChanges    []advice.Text // warn that a redrive would change its routing key
 }
 
 // letter shows one dead letter: what is proven about it, what came of it, and its message.
@@ -75,6 +79,12 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	}
 	p.Passed = letters.Order(ctx, h.system, l)
 	p.Offer, p.Option = letters.Offer(p.Judged)
+	p.CollectedFrom = letters.Source(ctx, h.system, l)
+	if p.Offer != "" && p.Inbox == "" {
+		alone := dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{id}}, AcceptUnknown: true}
+		plan, _ := h.preflight(ctx, alone) // the redrive itself reports errors
+		p.KeyChanges = plan.KeyChanges
+	}
 	if slices.Contains(edits, l.State) && l.MergedInto == 0 {
 		p.Edit, err = h.editForm(ctx, l)
 	}

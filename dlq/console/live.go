@@ -47,6 +47,8 @@ type progress struct {
 	Waiting int64     // letters of this kind
 	// Consumer that they are sent to, if it does not run.
 	Consumer *dlq.Status
+	// Unregistered says that its letters have no known consumer, so no result will show.
+	Unregistered bool
 
 	at   time.Time
 	took time.Duration // to read it
@@ -99,6 +101,7 @@ func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
 		if p.Waiting, err = h.letters.Count(ctx, dlq.Filter{Kind: l.Kind, States: []dlq.State{dlq.Waiting}}); err != nil {
 			return nil, err
 		}
+		p.Unregistered = l.Consumer == ""
 		if p.Consumer, err = h.stopped(ctx, l.Consumer); err != nil {
 			return nil, err
 		}

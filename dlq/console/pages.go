@@ -69,7 +69,7 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 		return view{}, err
 	}
 	p.Partly = p.Count > planned
-	p.Preflight, err = h.preflight(ctx, dlq.RedriveConfig{Filter: dlq.Filter{Kind: p.ID}, Ramp: true})
+	p.Preflight, err = h.offeredPlan(ctx, dlq.Filter{Kind: p.ID})
 	return view{Name: "kind", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
 }
 
@@ -106,7 +106,7 @@ func (h *Handler) queue(ctx context.Context, r *http.Request) (_ view, err error
 		return view{}, err
 	}
 	p.Partly = p.Count > planned
-	p.Preflight, err = h.preflight(ctx, dlq.RedriveConfig{Filter: f, Ramp: true})
+	p.Preflight, err = h.offeredPlan(ctx, f)
 
 	return view{Name: "queue", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
 }

@@ -67,8 +67,21 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 		Filter: f, Note: note, Ramp: true, DeadLetters: h.config.DeadLetters,
 		AsNew: option == "as-new", AcceptUnknown: option == "accept-unknown", TrustKey: option == "trust-key",
 	}
+	if len(f.IDs) != 1 || r.PostForm.Has("pick") {
+		offered, err := h.offeredPlan(r.Context(), f)
+		if err == nil && offered.WithoutSekali() {
+			c.Ramp = false
+			err = checkWithoutSekali(r, offered)
+		}
+		if err != nil {
+			return c, err
+		}
+	}
 	if r.PostFormValue("try") != "" {
-		c.Filter.Limit, c.Filter.Verdicts = 10, []dlq.Verdict{dlq.New} // letters that would stay prove nothing
+		c.Filter.Limit = 10
+		if c.Ramp {
+			c.Filter.Verdicts = []dlq.Verdict{dlq.New} // letters that would stay prove nothing
+		}
 	}
 	if len(f.IDs) == 1 {
 		l, err := h.letters.Peek(r.Context(), f.IDs[0], 0)
@@ -104,6 +117,36 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 	}
 
 	return c, nil
+}
+
+// offeredPlan checks the redrive that a page offers for many letters. That is a ramp, except for a consumer without
+// Sekali, whose results no claim shows.
+func (h *Handler) offeredPlan(ctx context.Context, f dlq.Filter) (letters.Preflight, error) {
+	ramp, err := h.preflight(ctx, dlq.RedriveConfig{Filter: f, Ramp: true})
+	if err != nil || ramp.Plan.Sent > 0 || ramp.Plan.Stayed[dlq.Unknown] == 0 {
+		return ramp, err
+	}
+
+	unproven, err := h.preflight(ctx, dlq.RedriveConfig{Filter: f, AcceptUnknown: true})
+	if err != nil || unproven.WithoutSekali() {
+		return unproven, err
+	}
+
+	return ramp, nil
+}
+
+// checkWithoutSekali refuses a redrive to a consumer without Sekali whose risks the operator has not seen.
+func checkWithoutSekali(r *http.Request, offered letters.Preflight) error {
+	if r.PostFormValue("option") != "accept-unknown" {
+		return errors.New("nothing was sent: no consumer of this queue is registered, so these letters may have been " +
+			"processed. Go back, and confirm that you have checked that")
+	}
+	if r.PostForm.Has("pick") && len(offered.KeyChanges) > 0 { // the list shows no plan
+		return fmt.Errorf("nothing was sent: %s. To send them anyway, open each letter, or redrive their whole queue",
+			offered.KeyChanges[0])
+	}
+
+	return nil
 }
 
 func (h *Handler) redriveWith(r *http.Request, c dlq.RedriveConfig) (string, error) {

@@ -9,14 +9,13 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/transport/drain"
 )
 
 // foreignLettersTimeout limits how long the start looks for letters of other queues.
 const foreignLettersTimeout = 5 * time.Second
 
 // onForeignLetter returns what warns when a collector has stored the first letter of another service's queue.
-func (a *App) onForeignLetter(deadLetterQueue string) drain.OnUnregistered {
+func (a *App) onForeignLetter(deadLetterQueue string) func(diedIn string) {
 	warned := make(map[string]bool) // a collector has one goroutine
 	return func(diedIn string) {
 		if !warned[diedIn] && a.isForeign(deadLetterQueue, diedIn) {

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
@@ -248,7 +248,9 @@ func (a *App) collect(ctx context.Context, l *lifetime, queue string, subscribed
 	defer func() { _ = sub.Close() }()
 
 	var wait func() error
-	store := drain.StoreOf(a.letters, dlq.CollectorConfig{Unstorable: port.Unstorable(a.broker)}, a.onForeignLetter(queue))
+	store := letter.CollectorOf(a.letters)(letter.Collecting{
+		Unstorable: port.Unstorable(a.broker), Unregistered: a.onForeignLetter(queue),
+	})
 	err = l.patience.Do(ctx, startup.Step{Limit: subscribeTimeout, Try: func() (err error) {
 		wait, err = drain.Start(ctx, sub, queue, drain.Config{Store: store})
 		return err

@@ -17,7 +17,7 @@ const BatchSize = 8
 type Collector struct {
 	Queue      string
 	UntilEmpty bool
-	// Store is a result of drain.StoreOf, which logs why it fails.
+	// Store is a result of letter.CollectorOf, which logs why it fails.
 	Store drain.Store
 	// Stored is called after each letter.
 	Stored func()

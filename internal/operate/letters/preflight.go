@@ -34,6 +34,8 @@ type Preflight struct {
 	FailAgain int64
 	// Repeats names the letters of Plan.Repeats in a sentence, for a question. It is empty if there are none.
 	Repeats string
+
+	hasPlainRoutes bool // see WithoutSekali
 }
 
 // Target is a queue that letters are sent to.
@@ -95,7 +97,9 @@ func preflight(
 		return p, err
 	}
 	p.warnUncollected(c.Ramp)
-	p.warnRoutingKeys(ctx, s)
+	if err := p.warnRoutingKeys(ctx, s, c); err != nil {
+		return p, err
+	}
 	if err := warnLanes(ctx, s, &p, c.Filter); err != nil {
 		return p, err
 	}
@@ -298,15 +302,10 @@ func warnDoomed(ctx context.Context, s *system.System, p *Preflight, c dlq.Redri
 			advice.Of(err).Mask(secret.Mask)))
 	}
 
-	c.Progress = nil
 	for _, same := range doomed {
-		var n int64
-		for ids := range slices.Chunk(same.IDs, numbering.Page) { // some stay, or are only resolved
-			c.Filter = dlq.Filter{IDs: ids, States: c.Filter.States}
-			plan, err := s.Letters.Plan(ctx, c)
-			if n += plan.Sent; err != nil {
-				return err
-			}
+		n, err := countSent(ctx, s, c, same.IDs)
+		if err != nil {
+			return err
 		}
 		if p.FailAgain += n; n > 0 {
 			p.Warnings = append(p.Warnings, advice.Textf("%s would fail again, because %s",
@@ -315,6 +314,21 @@ func warnDoomed(ctx context.Context, s *system.System, p *Preflight, c dlq.Redri
 	}
 
 	return ctx.Err()
+}
+
+// countSent returns how many of these letters a redrive would send. The others stay, or are only resolved.
+func countSent(ctx context.Context, s *system.System, c dlq.RedriveConfig, ids []int64) (sent int64, err error) {
+	c.Progress = nil
+	for some := range slices.Chunk(ids, numbering.Page) {
+		c.Filter = dlq.Filter{IDs: some, States: c.Filter.States}
+		plan, err := s.Letters.Plan(ctx, c)
+		if err != nil {
+			return 0, err
+		}
+		sent += plan.Sent
+	}
+
+	return sent, nil
 }
 
 // Helps counts the letters that would be sent, and are not known to fail again.

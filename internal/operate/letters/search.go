@@ -10,16 +10,16 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
 // Listed is a letter in a list, without its body.
 type Listed struct {
 	Judged
+	letter.Preview // only AddTypes sets it
 
 	In string
-	// Type of its message. Only AddTypes sets it.
-	Type string
 }
 
 // Page is a part of the results of a search in all tables.

@@ -7,7 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-// AddTypes sets the Type of letters of the system's tables. It returns the tables that it could not read.
+// AddTypes sets the Preview of letters of the system's tables. It returns the tables that it could not read.
 func AddTypes(ctx context.Context, s *system.System, list []Listed) (unread []system.Unknown) {
 	for _, t := range s.Tables() {
 		var ids []int64
@@ -17,14 +17,14 @@ func AddTypes(ctx context.Context, s *system.System, list []Listed) (unread []sy
 			}
 		}
 
-		types, err := letter.TypesOf(t.Letters)(ctx, ids)
+		previews, err := letter.PreviewsOf(t.Letters)(ctx, ids)
 		if err != nil {
 			unread = append(unread, t.Unreachable(err))
 			continue
 		}
 		for i, l := range list {
 			if l.In == s.Label(t.Name) {
-				list[i].Type = types[l.ID]
+				list[i].Preview = previews[l.ID]
 			}
 		}
 	}

@@ -17,21 +17,3 @@ func OneByOne(handle message.NoPublishHandlerFunc) Store {
 		return results
 	}
 }
-
-// OnUnregistered is told of each stored letter that died in a queue without a registered consumer.
-type OnUnregistered func(diedIn string)
-
-// Linked is embedded in dlq.Letters, to which it adds no exported name. C is dlq.CollectorConfig.
-type Linked[C any] struct {
-	newStore func(C, OnUnregistered) Store
-}
-
-// LinkedTo returns the value to embed.
-func LinkedTo[C any](newStore func(C, OnUnregistered) Store) Linked[C] { return Linked[C]{newStore} }
-
-func (l Linked[C]) linkedStore() Linked[C] { return l }
-
-// StoreOf returns the Collector of a dlq.Letters in its form for batches. unregistered may be nil.
-func StoreOf[C any](letters interface{ linkedStore() Linked[C] }, config C, unregistered OnUnregistered) Store {
-	return letters.linkedStore().newStore(config, unregistered)
-}

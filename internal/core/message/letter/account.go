@@ -29,8 +29,21 @@ type Accounts func(ctx context.Context, c inbox.Consumer, visit func(Account)) e
 // sekali_queued. The queue is named as in the registry.
 type Follow func(ctx context.Context, c inbox.Consumer, former string, n inbox.Note) (letters, rows int64, err error)
 
-// Types returns the message types of letters by their IDs. A type is empty if no header or property names it.
-type Types func(ctx context.Context, ids []int64) (map[int64]string, error)
+// Preview is what a list shows of a letter's message. Each field may be empty.
+type Preview struct {
+	// Type is the message type, if a header or property names it.
+	Type string `json:"type,omitempty"`
+	// MessageID is the ID that its producer gave it.
+	MessageID string `json:"message_id,omitempty"`
+	// RoutingKey is the key with which it first reached its queue.
+	RoutingKey string `json:"routing_key,omitempty"`
+	// BodyStart is the beginning of the body on one line, with its secrets masked. Only a letter without an idempotency
+	// key has it, because nothing else tells such letters apart.
+	BodyStart string `json:"body_start,omitempty"`
+}
+
+// Previews returns the previews of letters by their IDs.
+type Previews func(ctx context.Context, ids []int64) (map[int64]Preview, error)
 
 // Store makes a letter of a message at once, and returns its ID. The ID is 0 if a claim proves that the letter's event has
 // taken effect. The message's delivery names the dead letter queue. An error has a broker.Result.
@@ -45,14 +58,19 @@ type Holds struct {
 
 // Linked is embedded in dlq.Letters, which it gives no exported name.
 type Linked struct {
-	read   Accounts
-	follow Follow
-	types  Types
-	holds  Holds
+	read      Accounts
+	follow    Follow
+	previews  Previews
+	holds     Holds
+	routes    Routes
+	collector NewCollector
+	scan      Scan
 }
 
 // LinkedTo returns the value to embed.
-func LinkedTo(a Accounts, f Follow, t Types, h Holds) Linked { return Linked{a, f, t, h} }
+func LinkedTo(a Accounts, f Follow, p Previews, h Holds, s Scan, r Routes, c NewCollector) Linked {
+	return Linked{read: a, follow: f, previews: p, holds: h, scan: s, routes: r, collector: c}
+}
 
 func (l Linked) letterAccounts() Linked { return l }
 
@@ -64,8 +82,17 @@ func AccountsOf(letters linked) Accounts { return letters.letterAccounts().read 
 // FollowOf returns the Follow of a dlq.Letters.
 func FollowOf(letters linked) Follow { return letters.letterAccounts().follow }
 
-// TypesOf returns the Types of a dlq.Letters.
-func TypesOf(letters linked) Types { return letters.letterAccounts().types }
+// PreviewsOf returns the Previews of a dlq.Letters.
+func PreviewsOf(letters linked) Previews { return letters.letterAccounts().previews }
 
 // HoldsOf returns the Holds of a dlq.Letters.
 func HoldsOf(letters linked) Holds { return letters.letterAccounts().holds }
+
+// ScanOf returns the Scan of a dlq.Letters.
+func ScanOf(letters linked) Scan { return letters.letterAccounts().scan }
+
+// RoutesOf returns the Routes of a dlq.Letters.
+func RoutesOf(letters linked) Routes { return letters.letterAccounts().routes }
+
+// CollectorOf returns the NewCollector of a dlq.Letters.
+func CollectorOf(letters linked) NewCollector { return letters.letterAccounts().collector }

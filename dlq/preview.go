@@ -1,0 +1,94 @@
+package dlq
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/secret"
+)
+
+const (
+	// previewRunes of a body are shown in a list.
+	previewRunes = 100
+	// previewBytes are read, because a secret is recognised only together with what follows it.
+	previewBytes = 4096
+)
+
+// previews implements letter.Previews. It reads no whole bodies, which can be large.
+func (l *Letters) previews(ctx context.Context, ids []int64) (_ map[int64]letter.Preview, err error) {
+	defer explainf(&err, "read the messages of letters")
+
+	previews := make(map[int64]letter.Preview)
+	for some := range slices.Chunk(ids, pageSize) {
+		page, err := l.page(ctx, withHeaders, " WHERE id IN ?", []any{some})
+		if err != nil {
+			return nil, err
+		}
+		starts, err := l.bodyStarts(ctx, page)
+		if err != nil {
+			return nil, err
+		}
+
+		for _, stored := range page {
+			message := view{&death{Letter: *stored}}
+			_, routingKey, _ := stored.Message.route()
+			p := letter.Preview{MessageID: message.MessageID(), RoutingKey: routingKey, BodyStart: starts[stored.ID]}
+			if kind := identity.TypeOf(message); kind != identity.AMQP10Type {
+				p.Type = kind
+			}
+			previews[stored.ID] = p
+		}
+	}
+
+	return previews, nil
+}
+
+// bodyStarts returns Preview.BodyStart for the letters that have no key.
+func (l *Letters) bodyStarts(ctx context.Context, page []*Letter) (map[int64]string, error) {
+	starts := make(map[int64]string)
+	keyless := slices.DeleteFunc(slices.Clone(page), func(one *Letter) bool { return one.Key != "" })
+	if len(keyless) == 0 {
+		return starts, nil
+	}
+
+	statement := fmt.Sprintf("SELECT id, size, substr(body, 1, %d) FROM sekali_dead_letters WHERE id IN ?", previewBytes)
+	err := l.read(ctx, func(q *tx) {
+		q.Each(func(scan func(...any)) {
+			var id, size int64
+			var start []byte
+			scan(&id, &size, &start)
+			starts[id] = previewBody(start, size)
+		}, statement, ids(keyless))
+	})
+
+	return starts, err
+}
+
+// previewBody describes a body of size bytes by its beginning.
+func previewBody(start []byte, size int64) string {
+	if size == 0 {
+		return "(empty)"
+	}
+
+	cut := int64(len(start)) < size
+	for dropped := 1; cut && dropped < utf8.UTFMax && len(start) > 0 && !utf8.Valid(start); dropped++ {
+		start = start[:len(start)-1] // a part of the character at the cut
+	}
+	isControl := func(r rune) bool { return unicode.IsControl(r) && !unicode.IsSpace(r) }
+	if !utf8.Valid(start) || strings.ContainsFunc(string(start), isControl) {
+		return fmt.Sprintf("(binary, %d bytes)", size)
+	}
+
+	line := []rune(strings.Join(strings.Fields(secret.Mask(string(start))), " "))
+	if cut || len(line) > previewRunes {
+		return string(line[:min(len(line), previewRunes)]) + "..."
+	}
+
+	return string(line)
+}
