@@ -66,7 +66,8 @@ pipe byte by byte, and on a terminal without control characters.`,
 		}
 		s, _ := a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
 		a.show(a.letterOut(letters.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events,
-			letters.Source(c.Context(), &l.System, letter), letters.Order(c.Context(), s, letter), letters.Next(c.Context(), s, letter, judged[0]))
+			letters.Source(c.Context(), &l.System, letter),
+			letters.Order(c.Context(), s, letter), letters.Next(c.Context(), s, letter, judged[0]))
 		return nil
 	}
 	return c
@@ -163,7 +164,8 @@ func (a *app) show(letter letterOut, events []dlq.Event, source, order string, n
 			fingerprint += " (of the body)"
 		}
 		a.out.Fields("Letter", ref(l.ID), "State", string(l.State), "Verdict", verdict(l, j, ": "+j.Why), "Inbox", j.Inbox,
-			"Died in", l.Queue, "Collected from", source, "Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
+			"Died in", l.Queue, "Collected from", source,
+			"Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
 			"Reason", letters.Reason(l.Reason),
 			"Error", advice.Read(l.Error), "Kind", l.Kind, "Attempts", number(l.Attempts),
 			"First failure", moment(l.FirstFailure), "Died at", strings.TrimPrefix(moment(l.DiedAt)+", ", ", ")+report.Duration(l.Age)+" ago", "Unprocessed at", moment(l.ClaimedAt),
