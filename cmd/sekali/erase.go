@@ -62,6 +62,9 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	system := a.system(ctx, l)
 	a.addResponses(ctx, system, l)
 	a.addProducers(ctx, system)
+	if err := a.addSharedDatabase(ctx, system); err != nil {
+		return err
+	}
 	would, err := trace.PlanErase(ctx, system, key)
 	if err != nil {
 		return l.explain(err)
@@ -122,6 +125,9 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err == nil && done.Kept > 0 {
 		err = leftf("see with %s whose messages were kept, and erase this customer's by their own keys",
 			advice.Explain)
+	}
+	if err == nil && l.lacksInbox {
+		err = leftf("the inbox of this database was not searched: erase the key again with --inbox, see above")
 	}
 	if err == nil && leftOfPlainKey != nil {
 		err = leftf("messages stay under another spelling of the key, see above")

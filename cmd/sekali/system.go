@@ -106,16 +106,6 @@ func (a *app) explainSystem(ctx context.Context) (*system.System, error) {
 	}
 
 	s := a.system(ctx, l)
-	if len(l.inboxes) == 0 { // a service that only publishes has its outbox in the database of --db
-		o, err := a.storeSource()
-		if err == nil {
-			err = a.connect(ctx, &o, false)
-		}
-		if err != nil {
-			return nil, err
-		}
-		a.addDatabase(ctx, s, o)
-	}
 
-	return s, nil
+	return s, a.addSharedDatabase(ctx, s)
 }

@@ -26,6 +26,8 @@ type openLetters struct {
 	homes   map[string]source.Source // of the tables, by name
 	shared  bool                     // Letters is the table of --db
 	warn    func(...advice.Text)     // see app.warnTyped
+
+	lacksInbox bool // the database of --db has an inbox, and no inbox was given
 }
 
 // part returns l with only the table of s, see system.System.In.
@@ -106,6 +108,11 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, 
 	first, err := a.firstTable(ctx, l, len(given), allowLoss)
 	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
 		return l, err
+	}
+	if len(given) == 0 && first.db != nil {
+		warning := a.ungivenInbox(ctx, first)
+		l.lacksInbox = warning != nil
+		l.warn(warning)
 	}
 	if l.Letters == nil {
 		if _, err := a.noLetters(ctx, l); err != nil {
