@@ -86,7 +86,7 @@ func (a *app) search(
 		if err != nil {
 			return found, "", unread, usagef("--after must be the id of a letter, or what the last page has printed: %s", err)
 		}
-		for _, u := range slices.Concat(p.Unread, letters.AddTypes(ctx, &l.System, p.Letters)) {
+		for _, u := range slices.Concat(p.Unread, letters.AddPreviews(ctx, &l.System, p.Letters)) {
 			if !slices.ContainsFunc(unread, u.SamePart) {
 				unread = append(unread, u)
 			}

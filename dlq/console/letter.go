@@ -54,7 +54,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	listed, err := h.withTypes(ctx, letters.Judged{Letter: l, Judgement: js[0]})
+	listed, err := h.withPreviews(ctx, letters.Judged{Letter: l, Judgement: js[0]})
 	if err != nil {
 		return view{}, err
 	}

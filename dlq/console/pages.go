@@ -65,7 +65,7 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	if p.Letters, err = h.withTypes(ctx, latest...); err != nil {
+	if p.Letters, err = h.withPreviews(ctx, latest...); err != nil {
 		return view{}, err
 	}
 	p.Partly = p.Count > planned
@@ -73,12 +73,12 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	return view{Name: "kind", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
 }
 
-// withTypes adds the message types to letters of the handler's table.
-func (h *Handler) withTypes(ctx context.Context, all ...letters.Judged) (list []letters.Listed, err error) {
+// withPreviews adds the previews to letters of the handler's table.
+func (h *Handler) withPreviews(ctx context.Context, all ...letters.Judged) (list []letters.Listed, err error) {
 	for _, l := range all {
 		list = append(list, letters.Listed{Judged: l, In: h.table})
 	}
-	unread := letters.AddTypes(ctx, h.system, list)
+	unread := letters.AddPreviews(ctx, h.system, list)
 
 	return list, system.Incomplete(unread)
 }

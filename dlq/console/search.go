@@ -66,7 +66,7 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 	if len(p.Letters) == 0 {
 		v.warn(h.unknownInLetters(ctx, q.Filter))
 	}
-	for _, u := range letters.AddTypes(ctx, h.system, p.Letters) {
+	for _, u := range letters.AddPreviews(ctx, h.system, p.Letters) {
 		p.Unread = system.AppendUnknown(p.Unread, u)
 	}
 

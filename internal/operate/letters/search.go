@@ -17,7 +17,7 @@ import (
 // Listed is a letter in a list, without its body.
 type Listed struct {
 	Judged
-	letter.Preview // only AddTypes sets it
+	letter.Preview // only AddPreviews sets it
 
 	In string
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-// AddTypes sets the Preview of letters of the system's tables. It returns the tables that it could not read.
-func AddTypes(ctx context.Context, s *system.System, list []Listed) (unread []system.Unknown) {
+// AddPreviews sets the Preview of letters of the system's tables. It returns the tables that it could not read.
+func AddPreviews(ctx context.Context, s *system.System, list []Listed) (unread []system.Unknown) {
 	for _, t := range s.Tables() {
 		var ids []int64
 		for _, l := range list {
