@@ -139,9 +139,12 @@ func (c *comparer) decideWithheld(ctx context.Context, s step, awaited func(*rec
 		if err != nil {
 			return compared{}, err
 		}
-		all, err := c.examine(ctx, receivers, logs)
+		all, err := examine(ctx, c.in.config, receivers, c.startedEarly, logs)
 		if err != nil {
 			return compared{}, err
+		}
+		for i, r := range all {
+			all[i].drained = c.drained[r.id()]
 		}
 
 		round := newWithheldRound(c.in.config, all, logs)

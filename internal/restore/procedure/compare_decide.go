@@ -14,18 +14,23 @@ type examined struct {
 	queue reconcile.QueueStatus
 	// drained says that it has taken all events of the lost period from its queue.
 	drained bool
-	// intact says that its database was not restored, so its claims show which events it has processed. Events are
-	// withheld only for the sake of intact receivers.
+	// intact says that its database was not restored, so its claims show which events it has processed.
 	intact bool
-	// reusedKey is the result of hasReusedKey, for an intact receiver.
-	reusedKey bool
+	// repeats is read only for a receiver that is intact or may have a newer backup.
+	repeats repeats
 }
 
-// mayHaveUnderOtherID decides whether an intact receiver may have an event although it does not know the event's key.
+// isProtected reports whether events are withheld for the sake of a receiver. A restored receiver needs that only while
+// its backup may have an event under another ID.
+func (r examined) isProtected(c Config) bool {
+	return r.intact || r.mayHaveNewerBackup(c) && newerBackupOf(r, c).atRisk()
+}
+
+// mayHaveUnderOtherID decides whether a protected receiver may have an event although it does not know the event's key.
 // Nothing proves the opposite while its queue has not drained, or if its claims cannot be listed. With --skip compare, the
 // operator accepts both.
 func mayHaveUnderOtherID(r examined, c Config) bool {
-	if len(r.lost.Events) > 0 || r.reusedKey {
+	if len(r.lost.Events) > 0 || r.repeats.reusedKey {
 		return true
 	}
 
@@ -38,7 +43,7 @@ func knowsKey(m *reconcile.Kept) bool {
 	return m.State.Accounted() && m.State != reconcile.Expired || m.Failed
 }
 
-// evidence is what the intact receivers' tables show about one withheld event.
+// evidence is what the protected receivers' tables show about one withheld event.
 type evidence struct {
 	// unknownTo counts the receivers that do not know its key.
 	unknownTo int
@@ -82,7 +87,7 @@ type guardedTopic struct {
 }
 
 // needsGuard decides whether the relay must go on withholding the repeated events of a topic.
-func needsGuard(topic guardedTopic, intact []examined, c Config) bool {
+func needsGuard(topic guardedTopic, protected []examined, c Config) bool {
 	switch {
 	case topic.hasUndecided:
 		return true
@@ -92,7 +97,7 @@ func needsGuard(topic guardedTopic, intact []examined, c Config) bool {
 
 	moreWorkComes := !topic.resumed || topic.timersLeft || c.skips(stepCatchUp) // which also skips the wait for that work
 
-	return slices.ContainsFunc(intact, func(r examined) bool {
+	return slices.ContainsFunc(protected, func(r examined) bool {
 		hasLostEvents := len(r.lost.Events) > 0 && !r.guessed
 		return slices.Contains(r.Topics, topic.name) && mayHaveUnderOtherID(r, c) && (hasLostEvents || moreWorkComes)
 	})

@@ -7,12 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
 
@@ -44,10 +41,12 @@ func readDecisionLogs(ctx context.Context, restored databases) (map[*database]de
 }
 
 // examine reads what the decisions need to know about each receiver. It writes nothing.
-func (c *comparer) examine(ctx context.Context, receivers []*receiver, logs map[*database]decisionLog) ([]examined, error) {
+func examine(
+	ctx context.Context, c Config, receivers []*receiver, startedEarly databases, logs map[*database]decisionLog,
+) ([]examined, error) {
 	var all []examined
 	for _, r := range receivers {
-		lost, err := findLost(ctx, r, c.startedEarly, logs)
+		lost, err := findLost(ctx, r, startedEarly, logs)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", r.Consumer, err)
 		}
@@ -56,11 +55,10 @@ func (c *comparer) examine(ctx context.Context, receivers []*receiver, logs map[
 			receiver: r,
 			lost:     lost,
 			queue:    r.QueueStatus(),
-			drained:  c.drained[r.id()],
-			intact:   !c.in.config.isRestored(r.Database),
+			intact:   !c.isRestored(r.Database),
 		}
-		if e.intact {
-			if e.reusedKey, err = hasReusedKey(ctx, r); err != nil {
+		if e.intact || r.mayHaveNewerBackup(c) {
+			if e.repeats, err = readRepeats(ctx, r); err != nil {
 				return nil, err
 			}
 		}
@@ -107,31 +105,4 @@ func lostSince(ctx context.Context, d *database, startedEarly bool) (time.Time, 
 	}
 
 	return from, nil
-}
-
-// hasReusedKey reports whether the receiver knows the key of a repeated event, but with other content. If a sequence gave
-// that key, it may have belonged to another event, whose repeat now has a new key. That cannot happen with a UUID.
-func hasReusedKey(ctx context.Context, r *receiver) (bool, error) {
-	isRepeated := func(m recovery.Sent) bool { return m.Message.Metadata[wire.HeaderRepeated] != "" }
-	reusesKey := func(m *reconcile.Kept) bool { return uuid.Validate(m.Key) != nil && r.Conflicts(m) }
-
-	reused := false
-	visit := func(page []recovery.Sent) error {
-		own, err := r.StatesOf(ctx, filter(page, isRepeated))
-		reused = reused || slices.ContainsFunc(own, reusesKey)
-		return err
-	}
-
-	for _, d := range r.sources {
-		withheld := recovery.SentFilter{Topics: r.Topics, Bodies: true}
-		if err := d.eachPage(ctx, d.store.Withheld(), &withheld, visit); err != nil {
-			return false, err
-		}
-		sent := recovery.SentFilter{Topics: r.Topics, Bodies: true, Since: d.restore.At}
-		if err := d.eachPage(ctx, d.store, &sent, visit); err != nil {
-			return false, err
-		}
-	}
-
-	return reused, nil
 }

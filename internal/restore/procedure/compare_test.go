@@ -37,7 +37,7 @@ func TestCompareTrustsAnUnknownKeyOnlyIfNothingIsLost(t *testing.T) {
 		"lost event":          {examined{drained: true, lost: oneLost}, skip(stepCompare, stepLost), true},
 		"claims unlisted":     {examined{drained: true, lost: unlisted}, Config{}, true},
 		"unlisted, accepted":  {examined{drained: true, lost: unlisted}, skip(stepCompare), false},
-		"reused key":          {examined{drained: true, reusedKey: true}, Config{}, true},
+		"reused key":          {examined{drained: true, repeats: repeats{reusedKey: true}}, Config{}, true},
 	} {
 		equal(t, name, mayHaveUnderOtherID(tt.r, tt.config), tt.want)
 	}

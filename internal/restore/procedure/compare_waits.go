@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -177,8 +178,9 @@ func (c *comparer) pollHandlers(ctx context.Context, s step, d *database) (advic
 	return advice.Textf("%s still repeats its work.", d.Name), nil
 }
 
-// forwardWithheld sends restored consumers their own copies of the events that are withheld for the sake of intact
-// consumers. It waits until the copies are handled, and returns how many it has sent. The events stay withheld.
+// forwardWithheld sends restored consumers their own copies of the events that are withheld for the sake of other
+// consumers, unless a newer backup may have them under other IDs. It waits until the copies are handled, and returns how
+// many it has sent. The events stay withheld.
 func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*replay.Plan) (int, error) {
 	targets := make([]*target, len(consumers))
 	for i, plan := range consumers {
@@ -187,6 +189,9 @@ func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*rep
 			return 0, err
 		}
 	}
+
+	// The claims are listed at most once, and only if a consumer lacks an event.
+	findNewer := sync.OnceValues(func() (newerBackups, error) { return findNewerBackups(ctx, c.in, c.startedEarly) })
 
 	forwarded := 0
 	forward := func(producer string, page []recovery.Sent) error {
@@ -197,6 +202,16 @@ func (c *comparer) forwardWithheld(ctx context.Context, s step, consumers []*rep
 				return err
 			}
 			lacked = filter(lacked, func(m *reconcile.Kept) bool { return !to.Doubts(producer, m) && !to.IsBlocked(m) })
+			if len(lacked) == 0 {
+				continue
+			}
+			newer, err := findNewer()
+			if err != nil {
+				return err
+			}
+			if lacked, err = newer.safeFor(ctx, to.Comparison, lacked); err != nil {
+				return err
+			}
 			if len(lacked) == 0 {
 				continue
 			}

@@ -39,9 +39,9 @@ type contentAt struct {
 
 // withheldRound applies the decisions to the withheld events, once to each.
 type withheldRound struct {
-	config Config
-	intact []examined
-	logs   map[*database]decisionLog
+	config    Config
+	protected []examined
+	logs      map[*database]decisionLog
 	// unmatched has the keys of the lost events. A match removes its key, so a lost event stands for only one repeat.
 	unmatched map[contentAt][]string
 
@@ -52,12 +52,12 @@ type withheldRound struct {
 func newWithheldRound(config Config, receivers []examined, logs map[*database]decisionLog) *withheldRound {
 	w := &withheldRound{
 		config:    config,
-		intact:    filter(receivers, func(r examined) bool { return r.intact }),
+		protected: filter(receivers, func(r examined) bool { return r.isProtected(config) }),
 		logs:      logs,
 		unmatched: make(map[contentAt][]string),
 		undecided: make(map[databaseTopic]*undecided),
 	}
-	for _, r := range w.intact {
+	for _, r := range w.protected {
 		for _, key := range slices.Sorted(maps.Keys(r.lost.Events)) {
 			at := contentAt{r.id(), r.lost.Events[key]}
 			w.unmatched[at] = append(w.unmatched[at], key)
@@ -86,7 +86,7 @@ func (w *withheldRound) decideDatabase(ctx context.Context, s step, d *database,
 			resumed:      d.restore.Phase == recovery.Done,
 			timersLeft:   timersLeft,
 		}
-		return !needsGuard(topic, w.intact, w.config)
+		return !needsGuard(topic, w.protected, w.config)
 	})
 	if len(free) == 0 {
 		return nil
@@ -140,21 +140,21 @@ func (w *withheldRound) decidePage(ctx context.Context, d *database, page []reco
 	return d.failed(d.store.SendWithheld(ctx, safe))
 }
 
-// reliesOnLanes reports whether an intact consumer may keep an event in order by its lane, and not by numbers.
+// reliesOnLanes reports whether a protected consumer may keep an event in order by its lane, and not by numbers.
 func (w *withheldRound) reliesOnLanes(m recovery.Sent) bool {
 	keyed := m.Message.Metadata[wire.HeaderSendKey] != ""
 
-	return slices.ContainsFunc(w.intact, func(r examined) bool {
+	return slices.ContainsFunc(w.protected, func(r examined) bool {
 		inRecordLane := keyed && r.Traits.DatabaseQueues && !r.Traits.VirtualHosts // RabbitMQ ignores the record key
 		inLane := r.Traits.OpaquePubSubs || r.HasKeyLanes() || inRecordLane
 		return inLane && r.Ordered == nil && slices.Contains(r.Topics, m.Topic)
 	})
 }
 
-// gatherEvidence looks withheld events up at each intact receiver. It returns the evidence by the ID of the row.
+// gatherEvidence looks withheld events up at each protected receiver. It returns the evidence by the ID of the row.
 func (w *withheldRound) gatherEvidence(ctx context.Context, page []recovery.Sent) (map[int64]evidence, error) {
 	byRow := make(map[int64]evidence, len(page))
-	for _, r := range w.intact {
+	for _, r := range w.protected {
 		own, err := r.StatesOf(ctx, page)
 		if err != nil {
 			return nil, err

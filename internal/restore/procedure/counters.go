@@ -15,8 +15,12 @@ import (
 //
 // It then prepares each database for repeated work, and moves it from the phase hold to the phase replay. That write
 // comes last, so after an error the next run does the whole step again for that database.
-func advanceCounters(ctx context.Context, s step, in incident, raisedByDrain map[string]int64) error {
+func advanceCounters(ctx context.Context, s step, in incident, startedEarly databases, raisedByDrain map[string]int64) error {
 	held := in.restored.inPhase(recovery.Hold)
+	if len(held) == 0 {
+		return nil
+	}
+
 	for _, d := range held {
 		advanced, err := raiseCounters(ctx, in, d)
 		if err != nil {
@@ -28,12 +32,16 @@ func advanceCounters(ctx context.Context, s step, in incident, raisedByDrain map
 		s.printf(Result, "%s: %s advanced.", d.Name, advice.Plural(raisedByDrain[d.Name]+advanced.Raised, "counter"))
 	}
 
+	newer, err := findNewerBackups(ctx, in, startedEarly)
+	if err != nil {
+		return err
+	}
 	for _, d := range held {
 		// The backup's unsent events may have been sent in the lost period, so the work that they cause is repeated work.
 		if err := d.store.DateUnsent(ctx, d.restore, in.restored.firstRestore()); err != nil {
 			return d.failed(err)
 		}
-		if err := guardTopics(ctx, in, d); err != nil {
+		if err := guardTopics(ctx, in, d, newer); err != nil {
 			return err
 		}
 		if err := markStoredRecords(ctx, d, in.restored.firstRestore()); err != nil {
@@ -56,7 +64,7 @@ func raiseCounters(ctx context.Context, in incident, d *database) (groups.Advanc
 }
 
 // guardTopics marks the topics in which the database's relay must withhold repeated events, for the step compare.
-func guardTopics(ctx context.Context, in incident, d *database) error {
+func guardTopics(ctx context.Context, in incident, d *database, newer newerBackups) error {
 	if !d.hasConsumers() {
 		return nil
 	}
@@ -65,9 +73,9 @@ func guardTopics(ctx context.Context, in incident, d *database) error {
 		return err
 	}
 
-	err = d.store.SetMark(ctx, d.restore.ID, recovery.Guarded, topicsToGuard(in.config, scope.Comparisons)...)
+	topics := append(topicsToGuard(in.config, scope.Comparisons), newer.topics()...)
 
-	return d.failed(err)
+	return d.failed(d.store.SetMark(ctx, d.restore.ID, recovery.Guarded, topics...))
 }
 
 // topicsToGuard returns the topics of the intact consumers, which may have the first version of a repeated event. It

@@ -45,7 +45,7 @@ func decideOvertaken(in incident, startedEarly databases, overtaken []consumerEv
 	return found
 }
 
-// listSentLate continues the step overtaken with the topics that the step compare has marked.
+// listSentLate continues the step overtaken with the events and topics that the steps replay and compare have marked.
 func listSentLate(ctx context.Context, s step, in incident) (findings, error) {
 	var found findings
 	if in.config.skips(stepOvertaken) {
@@ -62,6 +62,17 @@ func listSentLate(ctx context.Context, s step, in incident) (findings, error) {
 			found.addf(Problem, "%s withheld events to %q until after it had resumed, so newer events may have overtaken them. "+
 				"Check the consumers that depend on their order; Order in service.Options would have kept it. Then: %s",
 				d.Name, topic, in.command("--skip", stepOvertaken))
+		}
+
+		leftOut, err := d.store.Marked(ctx, recovery.LeftOut)
+		if err != nil {
+			return found, d.failed(err)
+		}
+		if len(leftOut) > 0 {
+			found.acceptWith("--skip", stepOvertaken)
+			found.addf(Problem, "The replay went on without events of %s that a consumer's newer backup might have had "+
+				"under other IDs, so later messages ran first. Check the work that depends on their order, starting with: %s. "+
+				"Then: %s", d.Name, listKeys(leftOut), in.command("--skip", stepOvertaken))
 		}
 	}
 

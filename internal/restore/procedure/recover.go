@@ -73,7 +73,7 @@ func recoverDatabases(ctx context.Context, out *output, in incident, facts check
 	if err != nil {
 		return err
 	}
-	if err := advanceCounters(ctx, begin(stepCounters), in, raised); err != nil {
+	if err := advanceCounters(ctx, begin(stepCounters), in, startedEarly, raised); err != nil {
 		return err
 	}
 
@@ -84,7 +84,7 @@ func recoverDatabases(ctx context.Context, out *output, in incident, facts check
 	if err := checkMoves(ctx, begin(stepMoves), in); err != nil {
 		return err
 	}
-	failed, err := replayLacking(ctx, begin(stepReplay), in)
+	failed, err := replayLacking(ctx, begin(stepReplay), in, startedEarly)
 	if err != nil {
 		return err
 	}

@@ -20,7 +20,7 @@ const replayRisk = "timers that they cancel may fire, and newer messages overtak
 //
 // After an error, what was sent stays sent, and the services stay on hold. The next run sends what is still not
 // accounted for. A second copy is harmless, because the first one's claim stops it.
-func replayLacking(ctx context.Context, s step, in incident) (*failures, error) {
+func replayLacking(ctx context.Context, s step, in incident, startedEarly databases) (*failures, error) {
 	failed, err := readFailures(ctx, in)
 	if err != nil {
 		return nil, err
@@ -39,11 +39,12 @@ func replayLacking(ctx context.Context, s step, in incident) (*failures, error) 
 		}
 	}
 
-	send := replayInOrder
+	var sent int64
 	if in.config.skips(stepReplay) {
-		send = replayAtOnce
+		sent, err = replayAtOnce(ctx, s, in, failed)
+	} else {
+		sent, err = replayInOrder(ctx, s, in, startedEarly, failed)
 	}
-	sent, err := send(ctx, s, in, failed)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
+
+// maxMarkedLeftOut limits the marks recovery.LeftOut of one replay, because a relay reads all marks for each batch.
+const maxMarkedLeftOut = 100
 
 // follower reads the events that a restored database publishes during the replay. Restored consumers defer the copies
 // that come from the broker, like all live messages, so the replay must send them these events itself.
@@ -50,21 +54,68 @@ func (r *orderedReplay) readFollowUps(ctx context.Context) ([]addressed, error) 
 			return nil, err
 		}
 
-		visit := func(page []recovery.Sent) error {
-			lacked, err := r.addressLacked(ctx, f.db, page)
-			all = append(all, filter(lacked, func(m addressed) bool { return !m.FirstTime().After(f.began) })...)
-
-			return err
-		}
-		if err := f.db.eachPage(ctx, f.db.store, &f.sent, visit); err != nil {
+		sent, err := r.readLacked(ctx, f, f.db.store, &f.sent)
+		if err != nil {
 			return nil, err
 		}
-		if err := f.db.eachPage(ctx, f.db.store.Withheld(), &f.withheld, visit); err != nil {
+		withheld, err := r.readLacked(ctx, f, f.db.store.Withheld(), &f.withheld)
+		if err != nil {
 			return nil, err
 		}
+		safe, err := r.leaveOutRisky(ctx, f.db, withheld)
+		if err != nil {
+			return nil, err
+		}
+		all = slices.Concat(all, sent, safe)
 	}
 
 	return all, nil
+}
+
+// readLacked returns the next repeated events in rows that the restored consumers lack, and advances unread.
+func (r *orderedReplay) readLacked(
+	ctx context.Context, f *follower, rows *recovery.Store, unread *recovery.SentFilter,
+) ([]addressed, error) {
+	var all []addressed
+	err := f.db.eachPage(ctx, rows, unread, func(page []recovery.Sent) error {
+		for _, to := range r.tracker.targets {
+			if err := r.newer.noteRepeats(ctx, to.Comparison, f.db, page); err != nil {
+				return err
+			}
+		}
+
+		lacked, err := r.addressLacked(ctx, f.db, page)
+		all = append(all, filter(lacked, func(m addressed) bool { return !m.FirstTime().After(f.began) })...)
+
+		return err
+	})
+
+	return all, err
+}
+
+// leaveOutRisky returns the withheld events that their consumers cannot have under other IDs. The step compare decides
+// the others. The replay goes on without them, so the first ones are marked for the step overtaken.
+func (r *orderedReplay) leaveOutRisky(ctx context.Context, producer *database, withheld []addressed) ([]addressed, error) {
+	var safe []addressed
+	var leftOut []string
+	for _, m := range withheld {
+		risky, err := r.newer.mayDouble(ctx, m.to.Comparison, m.Kept)
+		if err != nil {
+			return nil, err
+		}
+
+		if !risky {
+			safe = append(safe, m)
+		} else if r.markedLeftOut[producer] < maxMarkedLeftOut {
+			r.markedLeftOut[producer]++
+			leftOut = append(leftOut, inbox.StoredKey(m.EventID()))
+		}
+	}
+	if len(leftOut) == 0 {
+		return safe, nil
+	}
+
+	return safe, producer.failed(producer.store.SetMark(ctx, producer.restore.ID, recovery.LeftOut, leftOut...))
 }
 
 // readUnsent returns the backup's unsent events and due timers of the restored databases without consumers, as far as

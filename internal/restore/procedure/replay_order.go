@@ -28,6 +28,9 @@ type orderedReplay struct {
 	tracker   *tracker
 	streams   map[*target]*replay.Stream
 	followers []*follower
+	newer     newerBackups
+	// markedLeftOut counts the marks recovery.LeftOut that this replay has set in each database.
+	markedLeftOut map[*database]int
 	// notBefore is the earliest due time for the next event from a restored producer's outbox. It follows the kept
 	// messages of that producer's backup that the streams send, because these left the outbox first.
 	notBefore map[*database]time.Time
@@ -40,9 +43,14 @@ type orderedReplay struct {
 
 // replayInOrder returns how many records and kept messages it has sent. Also after an error, it records the end of each
 // consumer's replay in the audit log.
-func replayInOrder(ctx context.Context, s step, in incident, failed *failures) (sent int64, err error) {
+func replayInOrder(ctx context.Context, s step, in incident, startedEarly databases, failed *failures) (sent int64, err error) {
+	newer, err := findNewerBackups(ctx, in, startedEarly)
+	if err != nil {
+		return 0, err
+	}
+
 	r := &orderedReplay{
-		step: s, in: in, tracker: newTracker(failed),
+		step: s, in: in, tracker: newTracker(failed), newer: newer, markedLeftOut: make(map[*database]int),
 		streams: make(map[*target]*replay.Stream), notBefore: make(map[*database]time.Time),
 	}
 	pace := replay.NewPace(replayConfig(s, in))

@@ -37,6 +37,10 @@ type Lost struct {
 	// Events maps the key of each event to the hash of its content. The hash is empty for an event without a claim: a
 	// dead letter, a held message or a retry.
 	Events map[string]string
+	// Processed has the keys of the events that have a claim.
+	Processed []string
+	// LastProcessed is the time of the newest of those claims.
+	LastProcessed time.Time
 	// Unlisted says why the consumer's claims cannot be listed. If it is set, Events is empty, and proves nothing.
 	Unlisted error
 }
@@ -59,21 +63,35 @@ func (c *Comparison) FindLost(ctx context.Context, lostSince map[string]time.Tim
 		return Lost{}, err
 	}
 
+	lost := Lost{Events: events}
 	known, err := c.knownKeys(ctx, since, decided, events)
 	if err == nil {
 		maps.DeleteFunc(events, func(key, _ string) bool { return known(key) })
 
 		// The period ends now, and not at the restore, because lost events may have waited in the queue for long.
 		unknown := func(key string) bool { return !known(key) }
-		add := func(r inbox.Record) { events[r.Claim.Key] = string(printsOf(r).Value()) }
+		add := func(r inbox.Record) {
+			events[r.Claim.Key] = string(printsOf(r).Value())
+			lost.Processed = append(lost.Processed, r.Claim.Key)
+			lost.LastProcessed = times.Later(lost.LastProcessed, r.ProcessedAt)
+		}
 		err = identity.EachClaim(ctx, inboxlink.Of(c.Site.Inbox).Store, c.Consumer, since, c.now, unknown, add)
 	}
 	if errors.Is(err, errTooManyKeys) || errors.Is(err, errors.ErrUnsupported) { // Redis lists no claims
 		return Lost{Unlisted: err}, nil
 	}
 
-	return Lost{Events: events}, err
+	return lost, err
 }
+
+// MayPrecede reports whether some version of a message can have been delivered before a time of the consumer's clock.
+func (m *Kept) MayPrecede(t time.Time) bool { return m.FirstTime().Add(-maxSkew).Before(t) }
+
+// ProcessedBefore reports whether the message has a claim that is older than a time.
+func (m *Kept) ProcessedBefore(t time.Time) bool { return m.State == Processed && m.claimed.Before(t) }
+
+// TypeOf returns the type that a message's headers name, or "".
+func (c *Comparison) TypeOf(m *Kept) string { return identity.TypeOf(c.view(m)) }
 
 // unclaimedEvents returns the events that the consumer has received, and may still handle, in the form of Lost.Events.
 func (c *Comparison) unclaimedEvents(ctx context.Context, since time.Time) (map[string]string, error) {
@@ -133,7 +151,7 @@ func (c *Comparison) knownKeys(
 			id := inbox.StoredKey(m.EventID())
 			delete(unclaimed, id)
 			delete(unclaimed, m.Key)
-			if m.State == Processed && m.claimed.Before(since) {
+			if m.ProcessedBefore(since) {
 				continue
 			}
 

@@ -18,6 +18,8 @@ const (
 	Guarded Mark = "guarded"
 	// SentLate names a topic whose withheld events went out behind newer events, to a consumer with lanes.
 	SentLate Mark = "late"
+	// LeftOut names a withheld event that the replay did not give to a restored consumer, by its ID.
+	LeftOut Mark = "left-out"
 	// Stable names a consumer for which an operator has declared calls.Config.StableReference.
 	Stable Mark = "stable"
 	// StartedEarly has the empty name. The service was running when the restore was recorded.

@@ -43,9 +43,9 @@
 //	      `- confirmed -> billing needs the effect of placed, reserve or booked, and cancels the timer
 //
 // The seed chooses the traits in drill_plan_test.go: random IDs, sequences, the clock in events, messages that always
-// fail, a writer without KeepSent, a release after the backup, rollbacks that use up numbers, and charges that wait for
-// a late retry. When all has settled after the first run of recover, timers included, the services'
-// own tables and the provider say which orders are wrong:
+// fail, a writer without KeepSent, a release after the backup, rollbacks that use up numbers, charges that wait for
+// a late retry, and backups that are seconds apart. When all has settled after the first run of recover, timers included,
+// the services' own tables and the provider say which orders are wrong:
 //   - Nothing is charged or applied twice, and no request got a 500.
 //   - After exit status 0, no order that the shop has is wrong, or waits for a decision.
 //   - After exit status 3, a problem names an event of each such order, or points to a list that has the order.

@@ -33,6 +33,9 @@ type traits struct {
 	unsent string
 	// unsentIsTimer makes that event a timer of the shop, which fires in the lost period.
 	unsentIsTimer bool
+	// staggered takes the backups in the order of restored, seconds apart. So the second service's backup has processed
+	// events that the first service's backup lacks.
+	staggered bool
 
 	paymentID, invoiceID idSource
 	stableReference      bool    // only declared where it is true
@@ -124,6 +127,12 @@ func newTraits(seed uint64) traits {
 		t.restored = []string{"billing", "ledger"}
 		t.unsent = invoiced.Name
 		t.confirmAfter = "filed"
+	case 9: // few backups are that far apart by chance, and few of those meet a change of IDs
+		t.restored = []string{"billing", "ledger"}
+		t.staggered = true
+		if r.chance(0.5) {
+			t.release = release{pick(r, invoiced, invoiced, reminded).Name, pick(r, "Type", "EventID")}
+		}
 	}
 
 	t.declaredByOperator = t.stableReference && t.restores("billing") && r.chance(0.2)

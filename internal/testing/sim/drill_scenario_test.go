@@ -43,8 +43,8 @@ type drill struct {
 	resent   [][2]string // entries, by kind and order
 }
 
-func newDrill(w *world, files map[string]*storage) *drill {
-	d := &drill{world: w, traits: newTraits(w.seed)}
+func newDrill(w *world, t traits, files map[string]*storage) *drill {
+	d := &drill{world: w, traits: t}
 	d.provider = newProvider(w, plan{contract: contract{findAfter: 2 * time.Second}, slowCalls: 0.1})
 	w.broker.noQueues = hasTableQueues(w.seed)
 	w.broker.delays, w.broker.onPublish = d.brokerDelays, d.events.add
@@ -116,17 +116,19 @@ func (d *drill) loseData() map[*deployment]func() {
 	if d.unsent != "" {
 		d.awaitUnsent(lossAt)
 	}
-	for first, i := r.intN(len(d.deployments)), 0; i < len(d.deployments); i++ {
-		if s := d.deployments[(first+i)%len(d.deployments)]; d.restores(s.config.Name) {
-			if d.unsent == "" {
-				d.sleep(r.upTo(time.Until(lossAt) * 2 / 3))
-			}
-			backups[s] = s.db.backup()
-			d.tracef("scenario", "BACKUP of %s", s.config.Name)
-			if s == d.billing {
-				d.losing.Store(true)
-				d.useUpNumbers()
-			}
+	for i, s := range d.backupOrder(r) {
+		switch {
+		case d.staggered:
+			d.sleep(time.Duration(i) * lossAfter / 2)
+		case d.unsent == "":
+			d.sleep(r.upTo(time.Until(lossAt) * 2 / 3))
+		}
+
+		backups[s] = s.db.backup()
+		d.tracef("scenario", "BACKUP of %s", s.config.Name)
+		if s == d.billing {
+			d.losing.Store(true)
+			d.useUpNumbers()
 		}
 	}
 	if d.release != (release{}) {
@@ -152,6 +154,17 @@ func (d *drill) loseData() map[*deployment]func() {
 	d.losing.Store(false)
 
 	return resume
+}
+
+// backupOrder returns the services that are restored, in the order of their backups.
+func (d *drill) backupOrder(r *rng) []*deployment {
+	first := r.intN(len(d.deployments))
+	if d.staggered {
+		first = slices.IndexFunc(d.deployments, func(s *deployment) bool { return s.config.Name == d.restored[0] })
+	}
+	all := slices.Concat(d.deployments[first:], d.deployments[:first])
+
+	return slices.DeleteFunc(all, func(s *deployment) bool { return !d.restores(s.config.Name) })
 }
 
 // awaitUnsent places an order, and returns while its event is in the outbox, or at the deadline.

@@ -32,7 +32,7 @@ func TestRecoverTellsTheTruthAboutTheBooks(t *testing.T) {
 			var d *drill
 			var end ending
 			r := inWorld(t, seed, traceOutput(), func(w *world) {
-				d = newDrill(w, files)
+				d = newDrill(w, newTraits(seed), files)
 				end = d.run()
 			})
 
