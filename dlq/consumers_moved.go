@@ -51,6 +51,55 @@ func (m *queueMoves) formerReader(ctx context.Context, all []registered, l *Lett
 	return nil
 }
 
+// markLeftQueues sets Status.MoveTo. It gives no advice for a queue that several consumers have left, or if an audit
+// log cannot be read: the verdicts on the letters then say more.
+func markLeftQueues(ctx context.Context, statuses []Status, all []registered) {
+	moves := newQueueMoves()
+	for i := range statuses {
+		s := &statuses[i]
+		if s.Consumer != "" {
+			continue
+		}
+
+		var readers []*registered
+		for n := range all {
+			if moves.hasLeft(ctx, &all[n], s.Queue) {
+				readers = append(readers, &all[n])
+			}
+		}
+		if len(readers) != 1 || moves.err != nil {
+			continue
+		}
+
+		host, _ := wire.SplitQueueName(s.Queue)
+		if s.Top != nil {
+			host = s.Top.virtualHost
+		}
+		s.MoveTo = readers[0].queueFor(&Letter{VirtualHost: host})
+	}
+}
+
+// Move names letters that have not followed their consumer to its new queue, see Judgement.MoveTo.
+type Move struct {
+	// From is their queue, and To is for Edit.Queue.
+	From string `json:"from"`
+	To   string `json:"to"`
+	// Stayed is how many of them the redrive does not send. It sends the others to From.
+	Stayed int64 `json:"stayed"`
+}
+
+// addMove counts a letter whose judgement has MoveTo.
+func (p *Plan) addMove(from, to string, stays bool) {
+	i := slices.IndexFunc(p.Moves, func(m Move) bool { return m.From == from && m.To == to })
+	if i < 0 {
+		i = len(p.Moves)
+		p.Moves = append(p.Moves, Move{From: from, To: to})
+	}
+	if stays {
+		p.Moves[i].Stayed++
+	}
+}
+
 // leaveBehind changes the judgement on a letter whose consumer has left its queue. The letter may be resolved where it
 // is. But perhaps nothing reads that queue any more, so only AcceptUnknown sends it there.
 func (j *Judgement) leaveBehind(l *Letter, c *registered, why string) {

@@ -278,6 +278,8 @@ type Plan struct {
 	// AsNew, they are processed, split or published again after a restore, or their call is uncertain.
 	// Others have a Judgement.EarlierKey, or a FirstLetter and no key.
 	Repeats []int64 `json:"repeats,omitempty"`
+	// Moves are the edits that letters need, because their consumer reads another queue now.
+	Moves []Move `json:"moves,omitempty"`
 }
 
 // Plan returns what Redrive would do now. It changes nothing, neither here nor on the
@@ -310,6 +312,9 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		for i, letter := range page {
 			s := c.decide(letter, judged[i])
 			p.add(s)
+			if to := judged[i].MoveTo; to != "" {
+				p.addMove(letter.Queue, to, s.do == stay)
+			}
 			switch s.do {
 			case send:
 				if s.repeats {

@@ -82,6 +82,8 @@ type Status struct {
 	State ConsumerState `json:"state"`
 	Why   string        `json:"why,omitempty"`
 	Since time.Time     `json:"since,omitzero"`
+	// MoveTo is set if the queue has no consumer because it has moved to another queue. Give it to Edit.Queue.
+	MoveTo string `json:"move_to,omitempty"`
 	// Processes of the consumer: those that were seen lately, and how many of them have stopped it.
 	Processes int `json:"processes"`
 	Stopped   int `json:"stopped"`
@@ -167,6 +169,7 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 	if all, err = v.addUnregistered(ctx, all); err != nil {
 		return nil, err
 	}
+	markLeftQueues(ctx, all, consumers)
 	slices.SortStableFunc(all, func(x, y Status) int { return cmp.Compare(x.Queue, y.Queue) })
 	return all, nil
 }

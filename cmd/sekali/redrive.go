@@ -231,7 +231,7 @@ func (a *app) resumeRun(ctx context.Context, f redriveFlags) error {
 		Progress: a.sayWhyItWaits(ctx, system, a.results(run, func(r dlq.Run) { show(r.Looked, 0) })),
 	})
 	end()
-	return a.ended(ctx, l, run, err)
+	return a.ended(ctx, l, run, nil, err)
 }
 
 func (a *app) cancelRun(ctx context.Context, id string) error {
@@ -272,7 +272,7 @@ func became(run dlq.Run) advice.Text {
 }
 
 // ended prints what a run did, and what is left to do.
-func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error) error {
+func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, moves []dlq.Move, err error) error {
 	interrupted := err != nil && ctx.Err() != nil
 	expected := err == nil || interrupted || errors.Is(err, dlq.ErrPaused) || errors.Is(err, dlq.ErrCancelled) ||
 		errors.Is(err, port.ErrUnconfirmed)
@@ -289,7 +289,7 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, err error)
 	}
 	a.out.Object(l.runOut(run), func() {
 		a.out.Linef("Run %s%s: %s, looked at %s.", run.ID, inTable(l.Label(l.Name)), run.State, plural(run.Looked, "letter"))
-		a.totals(totals(run.Counts, "sent", became(run)))
+		a.totals(totals(run.Counts, moves, "sent", became(run)))
 	})
 	left := run.Parked + run.Failed + run.Unconfirmed + run.Back
 	for _, n := range run.Stayed {

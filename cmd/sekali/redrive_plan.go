@@ -233,7 +233,7 @@ func (a *app) send(ctx context.Context, p planned) (done bool, err error) {
 	end()
 
 	done = err == nil
-	if err = a.ended(ctx, p.letters, run, err); err == nil && p.Incomplete {
+	if err = a.ended(ctx, p.letters, run, p.Plan.Moves, err); err == nil && p.Incomplete {
 		err = leftf("some letters stay, see the warnings above")
 	}
 

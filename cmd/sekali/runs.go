@@ -26,8 +26,9 @@ type total struct {
 	next    advice.Text
 }
 
-// totals of a run or a plan. after says what became of the letters that were sent, or what to do about them.
-func totals(c dlq.Counts, sent string, after advice.Text) []total {
+// totals of a run or a plan. after says what became of the letters that were sent, or what to do about them. moves are
+// those of the plan, if there was one.
+func totals(c dlq.Counts, moves []dlq.Move, sent string, after advice.Text) []total {
 	all := []total{
 		{c.Sent, sent, after},
 		{c.Resolved, "resolved: processed already", advice.Prose("their work is done")},
@@ -46,7 +47,16 @@ func totals(c dlq.Counts, sent string, after advice.Text) []total {
 		dlq.New: advice.Prose("Next: run it again; --dry-run says why letters stay"),
 	}
 	for _, v := range dlq.Verdicts() {
-		all = append(all, total{c.Stayed[v], "stayed: " + string(v), next[v]})
+		state := "stayed: " + string(v)
+		stayed := c.Stayed[v]
+		if v == dlq.Unknown {
+			for _, m := range moves {
+				n := min(m.Stayed, stayed) // a run can end before it has seen all letters of its plan
+				all = append(all, total{n, state, advice.Textf("Next: %s", letters.MoveAdvice(m))})
+				stayed -= n
+			}
+		}
+		all = append(all, total{stayed, state, next[v]})
 	}
 	return append(all,
 		total{c.Failed, "failed: waiting again", advice.Textf("Next: %s; fix the cause and redrive again",
@@ -82,7 +92,7 @@ func (a *app) dryRun(p letters.Preflight, in string) error {
 	}{plan, true, faults, warnings, p.Uncollected, p.FailAgain, in}, func() {
 		a.out.Linef("Dry run%s: nothing is changed.", inTable(in))
 		plan.Sent = p.Helps()
-		a.totals(append(totals(plan.Counts, "would be sent", nil),
+		a.totals(append(totals(plan.Counts, plan.Moves, "would be sent", nil),
 			total{p.FailAgain, "would fail again", advice.Prose("see the warning below")},
 			total{p.Uncollected, "would be collected first, and sent if they are new", nil}))
 		if len(targets) > 0 {
@@ -189,7 +199,7 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	a.out.Object(l.runOut(run), func() {
 		a.out.Wrap("", report.PrintableText(advice.Textf("Run %s%s: %s, begun %s by %s: %s",
 			run.ID, inTable(l.Label(l.Name)), state(run), report.Time(run.BegunAt), run.Who, run.Why)))
-		a.totals(totals(run.Counts, "sent", nil))
+		a.totals(totals(run.Counts, nil, "sent", nil))
 		if run.Sent > 0 {
 			a.out.Linef("\nOf those that were sent:")
 			a.totals([]total{

@@ -227,7 +227,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		if s.Name == queues.Nameless {
 			table.Notef("These dead letters do not name their queue. Set it before a redrive: %s",
 				advice.DLQEdit.With("ID").Flag("--to", "QUEUE").Why())
-		} else if s.Why != "" {
+		} else if s.Why != "" && s.MoveTo == "" {
 			table.Notef("It is not known whether its dead letters were processed: %s", why)
 		}
 	case dlq.PausedByOperator:
@@ -254,11 +254,14 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		table.Notef("No heartbeat%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
 	case dlq.Absent:
-		if s.HandBack != nil && s.HandBack.Done {
+		if s.Vacated() || s.HandBack != nil && s.HandBack.Done {
 			break
 		}
 		table.Notef("Nothing handles its messages%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
+	}
+	if s.MoveTo != "" {
+		table.Notef("This is a former queue: %s", s.MoveAdvice())
 	}
 	if len(s.SilentHolders) > 0 {
 		table.Notef("Messages may be held by %s, which sends no heartbeat.", strings.Join(s.SilentHolders, " or "))

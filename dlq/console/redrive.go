@@ -123,7 +123,7 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 // Sekali, whose results no claim shows.
 func (h *Handler) offeredPlan(ctx context.Context, f dlq.Filter) (letters.Preflight, error) {
 	ramp, err := h.preflight(ctx, dlq.RedriveConfig{Filter: f, Ramp: true})
-	if err != nil || ramp.Plan.Sent > 0 || ramp.Plan.Stayed[dlq.Unknown] == 0 {
+	if err != nil || ramp.Plan.Sent > 0 || ramp.Plan.Stayed[dlq.Unknown] == 0 || len(ramp.Plan.Moves) > 0 {
 		return ramp, err
 	}
 

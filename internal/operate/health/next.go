@@ -13,6 +13,10 @@ func next(format string, args ...any) advice.Text {
 
 // nextWhileDown returns the next step for a consumer that does not run, and whose cause is not known.
 func nextWhileDown(q queues.Queue) advice.Text {
+	if q.MoveTo != "" {
+		return advice.Textf("; it reads queue %q now, so move the messages that still wait here to that queue", q.MoveTo)
+	}
+
 	switch q.State {
 	case dlq.PausedByOperator:
 		resume := next("its messages wait until you run %s", advice.Resume.With(q.Consumer).Why())

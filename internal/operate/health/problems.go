@@ -126,8 +126,11 @@ func (h Health) isRead(p *problem.List) {
 func (h Health) needsNobody(p *problem.List) {
 	for _, q := range h.Queues {
 		if n := q.Dead(); n > 0 {
-			p.Addf(q.Problem(problem.InLetters, problem.KindDeadLetters), "%s: %s%s",
-				q.Label(), advice.Plural(n, "dead letter"), next("to see why they failed: %s", advice.DLQKinds))
+			step := next("to see why they failed: %s", advice.DLQKinds)
+			if q.MoveTo != "" {
+				step = advice.Textf("; %s", q.MoveAdvice())
+			}
+			p.Addf(q.Problem(problem.InLetters, problem.KindDeadLetters), "%s: %s%s", q.Label(), advice.Plural(n, "dead letter"), step)
 		}
 	}
 	*p = append(*p, queues.BacklogOf(h.Queues).Problems()...)

@@ -192,7 +192,13 @@ func (p *Preflight) check(t Target, ramp bool) {
 	retarget := advice.Textf("a poison queue often names only the topic, so give its %s the queue that their handler reads: %s",
 		letters, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE").Why())
 
+	move := p.moveFrom(t.Queue)
+
 	switch {
+	case move != nil && t.Depth != nil && t.Depth.Missing:
+		faultf("queue %q does not exist, and some letters still name it: %s", t.Queue, move)
+	case move != nil && unattended && !ramp:
+		warnf("queue %q has no consumer, so letters will wait there: %s", t.Queue, move)
 	case mayBeTopic && t.Depth != nil && t.Depth.Missing:
 		faultf("there is no queue %q: %s", t.Queue, retarget)
 	case mayBeTopic && unattended && !ramp:

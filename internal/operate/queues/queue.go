@@ -126,7 +126,9 @@ func (q Queue) Retired() bool {
 }
 
 // Down reports whether the consumer should run, and does not.
-func (q Queue) Down() bool { return q.KnownState() != "" && q.State != dlq.Runs && !q.Retired() }
+func (q Queue) Down() bool {
+	return q.KnownState() != "" && q.State != dlq.Runs && !q.Retired() && !q.Vacated()
+}
 
 // KnownState is State, or "" if no inbox has the consumer and the broker cannot tell.
 func (q Queue) KnownState() dlq.ConsumerState {
@@ -144,6 +146,8 @@ func (q Queue) ShownState() dlq.ConsumerState {
 		return "handed-back"
 	case q.HandBack != nil && q.State == dlq.Runs:
 		return "handing-back"
+	case q.Vacated():
+		return "moved"
 	case q.State == dlq.Runs && q.WaitsAsPlanned():
 		return "waiting"
 	}

@@ -87,6 +87,7 @@ func (q *Queue) add(database string, own dlq.Status) {
 	if q.Broker != nil && own.Broker != nil && len(own.Broker.DeadIn) > len(q.Broker.DeadIn) {
 		q.Broker = own.Broker // its letters name further dead letter queues
 	}
+	q.MoveTo = cmp.Or(q.MoveTo, own.MoveTo)
 	if own.Letters == 0 {
 		return
 	}
