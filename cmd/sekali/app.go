@@ -44,6 +44,7 @@ type app struct {
 	showSecrets   bool // in the headers of a message
 	virtualTopics bool // of ActiveMQ, for outbox relay
 	tolerant      bool // see tolerantCommands
+	doubtsChoice  bool // a warning has said that more letters are chosen than may be meant, see sure
 	unreachable   []system.Unknown
 	aliases       map[string]string // of inboxes, see repeats
 	sharedName    string            // see givenInboxes

@@ -18,10 +18,10 @@ import (
 // filter is the flags that choose dead letters.
 type filter struct {
 	dlq.Filter
+	textFlags // see narrow
 
-	refs                      []ref  // instead of IDs, see choose
-	text                      string // see narrow
-	sends                     bool   // the command is a redrive
+	refs                      []ref // instead of IDs, see choose
+	sends                     bool  // the command is a redrive
 	reason                    string
 	states, verdicts, headers []string
 	given                     func(flag string) bool
@@ -53,7 +53,7 @@ func (f *filter) register(c *cobra.Command, limit int) {
 func (f *filter) registerForChange(c *cobra.Command, states ...dlq.State) {
 	f.register(c, 0)
 	c.Flag("state").Usage = "letters in this `state`: " + join(states)
-	c.Flags().StringVar(&f.text, "text", "", textUsage)
+	f.registerText(c)
 }
 
 var reasons = []dlq.Reason{dlq.Failed, dlq.Poisoned, dlq.Rejected, dlq.Expired, dlq.MaxLen, dlq.DeliveryLimit, dlq.Unexplained}
@@ -95,12 +95,12 @@ func (f *filter) read(ids []string, states ...dlq.State) (err error) {
 const few = 10
 
 // sure asks before a change of more than a few letters or messages, or of all that there are. A script then
-// needs --yes.
+// needs --yes. At a terminal, it also asks after a warning about the choice, which would otherwise be read too late.
 func (a *app) sure(ctx context.Context, n int64, all bool, what string) error {
 	switch {
 	case all && n > 0:
 		return a.confirm(ctx, what+": all that there are")
-	case n > few:
+	case n > few, n > 0 && a.doubtsChoice && a.canAsk():
 		return a.confirm(ctx, what)
 	}
 	return nil

@@ -124,6 +124,10 @@ func redriveOf(c *cobra.Command, f filter, ids []string) advice.Text {
 		}
 	}
 
+	if f.wholeWord {
+		redrive = redrive.Flags("--whole-word")
+	}
+
 	if len(ids) > 0 {
 		return advice.Textf("to send them: %s", redrive.Why())
 	}

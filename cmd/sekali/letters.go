@@ -295,7 +295,8 @@ its routing key and the beginning of its body instead.
 With --body, it also prints the bodies. In JSON, they are in the field "text",
 or "base64" if they are binary.
 
---text searches keys, errors, header values and bodies, in any case. A long search
+--text searches keys, errors, header values and bodies, in any case. It also finds
+u-4410 in u-44107, and warns of that, unless you add --whole-word. A long search
 says every second how far it got. --after continues a list that --limit has cut.
 
 It never changes a letter, and takes nothing from the broker.`,

@@ -14,14 +14,36 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
 )
 
-const textUsage = "letters with this `text` in key, error, headers or body"
+// textFlags choose letters by a text.
+type textFlags struct {
+	text      string
+	wholeWord bool
+}
+
+const wholeWordRemedy = "add --whole-word"
+
+func (t *textFlags) registerText(c *cobra.Command) {
+	c.Flags().StringVar(&t.text, "text", "", "letters with this `text` in key, error, headers or body")
+	c.Flags().BoolVar(&t.wholeWord, "whole-word", false, "leave out letters that have --text only inside a longer word")
+}
+
+func (t *textFlags) wordCheck() (*trace.WordCheck, error) {
+	if t.wholeWord && t.text == "" {
+		return nil, usagef("--whole-word needs --text")
+	}
+
+	return &trace.WordCheck{Text: t.text, WholeWord: t.wholeWord}, nil
+}
 
 // search is the flags that only a list has.
 type search struct {
-	text, since, until string
-	after              position
+	textFlags
+
+	since, until string
+	after        position
 }
 
 // position is an id, or letters.Page.Next. The flag was released as a number.
@@ -39,7 +61,7 @@ func (p *position) Set(text string) error {
 
 func (s *search) register(c *cobra.Command) {
 	fs := c.Flags()
-	fs.StringVar(&s.text, "text", "", textUsage)
+	s.registerText(c)
 	fs.StringVar(&s.since, "since", "", "letters that died at this `time` or later, as in 2h, today or \"2026-03-01 14:00\"")
 	fs.StringVar(&s.until, "until", "", "letters that died before this `time`; the default zone is UTC")
 	fs.Var(&s.after, "after", "continue the list after the letter with this `id`, or as the last page has printed")
@@ -74,6 +96,12 @@ func (a *app) search(
 	if err != nil {
 		return 0, "", nil, err
 	}
+	words, err := s.wordCheck()
+	if err != nil {
+		return 0, "", nil, err
+	}
+	defer func() { a.warnTyped(words.Warning(wholeWordRemedy)) }()
+
 	if l.Several() && l.shared && s.after != "" && !strings.Contains(string(s.after), ":") {
 		a.stderr.Linef("sekali: warning: --after %s continues only in the table of --db: for all, give what the last page has printed", s.after)
 	}
@@ -86,6 +114,8 @@ func (a *app) search(
 		if err != nil {
 			return found, "", unread, usagef("--after must be the id of a letter, or what the last page has printed: %s", err)
 		}
+		wasFull := len(p.Letters) == q.Filter.Limit
+		words.Sift(ctx, &l.System, &p)
 		for _, u := range slices.Concat(p.Unread, letters.AddPreviews(ctx, &l.System, p.Letters)) {
 			if !slices.ContainsFunc(unread, u.SamePart) {
 				unread = append(unread, u)
@@ -104,7 +134,7 @@ func (a *app) search(
 			return found, number(p.Letters[len(p.Letters)-1].ID), unread, nil
 		case next == "" || f.Limit > 0 && found == f.Limit:
 			return found, next, unread, nil
-		case len(p.Letters) < q.Filter.Limit && (s.given() || len(f.Headers) > 0):
+		case !wasFull && (s.given() || len(f.Headers) > 0):
 			a.stderr.Linef("(searched as far as letter %s, found %d)", next, found)
 		}
 	}
@@ -120,12 +150,16 @@ func (a *app) sayTruncated(n int) {
 func (a *app) narrow(
 	ctx context.Context, all []letters.Choice, f filter, states []dlq.State,
 ) (found []letters.Choice, err error) {
+	words, err := f.wordCheck()
+	if err != nil {
+		return nil, err
+	}
 	if f.text == "" {
 		return all, nil
 	}
 
 	for _, c := range all {
-		if c.Filter.IDs, err = a.idsWithText(ctx, c, f, states); err != nil {
+		if c.Filter.IDs, err = a.idsWithText(ctx, c, f, words, states); err != nil {
 			return nil, err
 		} else if len(c.Filter.IDs) > 0 {
 			found = append(found, c)
@@ -134,11 +168,17 @@ func (a *app) narrow(
 	if len(found) == 0 {
 		return nil, failf("nothing was done: no chosen letter has this text")
 	}
+	if warning := words.Warning(wholeWordRemedy); warning != nil {
+		a.warnTyped(warning)
+		a.doubtsChoice = true
+	}
 
 	return found, nil
 }
 
-func (a *app) idsWithText(ctx context.Context, c letters.Choice, f filter, states []dlq.State) (ids []int64, _ error) {
+func (a *app) idsWithText(
+	ctx context.Context, c letters.Choice, f filter, words *trace.WordCheck, states []dlq.State,
+) (ids []int64, _ error) {
 	const most = 10_000 // in a dlq.Filter
 
 	for q := (dlq.Query{Filter: c.Within(states...), Text: f.text}); ; {
@@ -151,9 +191,21 @@ func (a *app) idsWithText(ctx context.Context, c letters.Choice, f filter, state
 		for _, l := range p.Letters {
 			if f.sends && len(f.refs) == 0 && l.CopyOf != 0 && l.Key == "" { // its ID would count as the operator's decision
 				a.stderr.Linef("sekali: letter %s stays, because it may be a copy: redrive it by its id", c.Ref("", l.ID))
-			} else if ids = append(ids, l.ID); len(ids) > most {
+				continue
+			}
+			keeps, err := words.Keeps(ctx, c.System, l.ID)
+			if err != nil {
+				return nil, err
+			}
+			if !keeps {
+				continue
+			}
+
+			ids = append(ids, l.ID)
+			if len(ids) > most {
 				return nil, usagef("--text finds too many letters for one command: add --limit %d, and repeat it", most)
-			} else if len(ids) == f.Limit {
+			}
+			if len(ids) == f.Limit {
 				return ids, nil
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -29,7 +30,7 @@ type searchPage struct {
 // States are the choices of the form.
 func (searchPage) States() []dlq.State { return append(dlq.States(), "all") }
 
-// Unfinished reports that the time was up before the page was full.
+// Unfinished reports that the page is not full, because the time was up or parts of words were left out.
 func (p searchPage) Unfinished() bool { return p.Next != "" && len(p.Letters) < pageSize }
 
 // Older returns the link to the next page.
@@ -66,6 +67,9 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 	if len(p.Letters) == 0 {
 		v.warn(h.unknownInLetters(ctx, q.Filter))
 	}
+	words := trace.WordCheck{Text: q.Text, WholeWord: p.Form.Get("whole-word") != ""}
+	words.Sift(ctx, h.system, &p.Page)
+	v.warn(words.Warning("tick “Whole words only”, and search again"))
 	for _, u := range letters.AddPreviews(ctx, h.system, p.Letters) {
 		p.Unread = system.AppendUnknown(p.Unread, u)
 	}

@@ -10,7 +10,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -45,7 +44,7 @@ func (t term) examine(m letter.Searchable) (f finding) {
 		f.look(t, name.Name, name.Text)
 	}
 
-	body, truncated := letter.BodyText(m.Body, waiting.SearchedBody)
+	body, truncated := letter.BodyText(m.Body, t.bodyBytes)
 	t.examineBody(&f, body)
 
 	if t.In(m.Error) {

@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/operate/waiting"
 )
 
 const (
@@ -32,10 +33,13 @@ func (e Excerpt) MarshalText() ([]byte, error) { return []byte(e.String()), nil 
 type term struct {
 	letter.Needle
 
-	lower string
+	lower     string
+	bodyBytes int // how much of a body is searched
 }
 
-func newTerm(text string) term { return term{letter.NewNeedle(text), strings.ToLower(text)} }
+func newTerm(text string) term {
+	return term{letter.NewNeedle(text), strings.ToLower(text), waiting.SearchedBody}
+}
 
 // find returns the first occurrence that is a whole word, or else the first one.
 func (t term) find(text string) (e Excerpt, whole, found bool) {
