@@ -70,7 +70,7 @@ func TestShowAndExplainPrintEverythingAboutALetter(t *testing.T) {
 	r := d.call("dlq", "show", id).wants(exitDone,
 		"Verdict", "new:", "Died in", "orders.stock", "Collected from", "orders.stock.dlq", "no such item 4711",
 		"count (int64): 7", `(bytes): 0102`, "event_id (string): order-1", "message-id", "application/json", `{"order":1}`,
-		"History", "collected", "Next: sekali dlq redrive "+id)
+		"History", "collected", "Next: its error is permanent", "sekali dlq redrive "+id)
 	if strings.ContainsRune(r.out, '\x1b') {
 		t.Error("a header steers the terminal")
 	}
@@ -84,7 +84,7 @@ func TestShowAndExplainPrintEverythingAboutALetter(t *testing.T) {
 	}
 	d.call("dlq", "show", "999999").wants(exitFailed, "there is no letter with this id")
 
-	d.call("explain", "order-1").wants(exitDone, "No claim under this key: orders.stock", "Dead letters", "waiting, died in orders.stock", "new:", "Next: sekali dlq redrive")
+	d.call("explain", "order-1").wants(exitDone, "No claim under this key: orders.stock", "Dead letters", "waiting, died in orders.stock", "new:", "sekali dlq redrive 1")
 	d.fix()
 	d.call("dlq", "redrive", id, "--why", "fixed").wants(exitDone)
 	d.processed("order-1")

@@ -107,7 +107,7 @@ func TestCommandsForAServicesOwnTableAreSuggestedWithItsName(t *testing.T) {
 	shared := c.with("SEKALI_DB=" + stock.dsn)
 	shared.call("status").wants(exitLeft, "Next: sekali dlq show mail:1", "Next: sekali dlq show shared:1")
 	shared.call("status", "--in", "mail").wants(exitLeft, "Next: sekali --in mail dlq show mail:1")
-	shared.call("explain", "order-1").wants(exitDone, "Next: sekali dlq redrive mail:1", "Next: sekali dlq redrive shared:1")
+	shared.call("explain", "order-1").wants(exitDone, "sekali dlq redrive mail:1", "sekali dlq redrive shared:1")
 	shared.call("--in", "mail", "dlq", "show", "mail:1").wants(exitDone, "for orders.mail")
 
 	mail.exec("ALTER TABLE sekali_dead_letters RENAME COLUMN envelope TO other")

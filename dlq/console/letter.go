@@ -35,6 +35,7 @@ type letterPage struct {
 	Gap     *groups.Gap // that it leaves in an ordered group
 
 	CollectedFrom string
+	FailsAgain    string        // why a redrive alone does not help
 	KeyChanges    []advice.Text // warn that a redrive would change its routing key
 }
 
@@ -79,6 +80,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	}
 	p.Passed = letters.Order(ctx, h.system, l)
 	p.Offer, p.Option = letters.Offer(p.Judged)
+	p.FailsAgain = letters.FailsAgain(ctx, h.system, p.Judged)
 	p.CollectedFrom = letters.Source(ctx, h.system, l)
 	if p.Offer != "" && p.Inbox == "" {
 		alone := dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{id}}, AcceptUnknown: true}

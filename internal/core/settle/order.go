@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -64,7 +65,7 @@ type Turn interface {
 var (
 	ErrHeld      = errors.New("the message is stored until its turn")
 	ErrHeldLimit = errors.New("the limit of held messages is reached")
-	ErrUnordered = errors.New("the message cannot be put in order")
+	ErrUnordered = errors.New(errortext.Unordered)
 )
 
 // ErrOrderedBatch refuses Order for a batch handler.

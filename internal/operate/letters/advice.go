@@ -121,6 +121,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 			"earlier key: %s; if no copy with that key can succeed: %s",
 			advice.DLQEdit.ID(id).Flag("--set-header", keep).Why(), advice.DLQRedrive.ID(id).Flags("--accept-unknown").Why())
 	}
+	editBody := advice.DLQEdit.ID(id).Flag("--body", "FILE").Why()
 	switch j.Verdict {
 	case dlq.New:
 		doomed, _ := groups.Doomed(ctx, s, dlq.Filter{IDs: []int64{l.ID}})
@@ -145,6 +146,10 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		if l.Reason == dlq.DeliveryLimit {
 			return advice.Textf("it may crash the process again: look for a panic or an out-of-memory kill of its "+
 				"service, and fix that first; then %s", advice.DLQRedrive.ID(id).Why())
+		}
+		if why := FailsAgain(ctx, s, Judged{l, j}); why != "" {
+			return advice.Textf("%s. If it was: %s; if the message is wrong, correct it first: %s",
+				why, advice.DLQRedrive.ID(id).Why(), editBody)
 		}
 		return advice.DLQRedrive.ID(id).Why().Advice()
 	case dlq.Processed:
@@ -178,8 +183,12 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 			forget, advice.DLQDiscard.ID(id).Why())
 	case dlq.Unknown:
 	}
-	return advice.Textf("find out in the service's data whether its work was done; if not: %s; if so: %s",
+	check := advice.Textf("find out in the service's data whether its work was done; if not: %s; if so: %s",
 		advice.DLQRedrive.ID(id).Flags("--accept-unknown").Why(), advice.DLQDiscard.ID(id).Why())
+	if why := FailsAgain(ctx, s, Judged{l, j}); why != "" {
+		return advice.Textf("%s; note that %s. If the message is wrong, correct it first: %s", check, why, editBody)
+	}
+	return check
 }
 
 // Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.

@@ -15,6 +15,7 @@ const (
 	InFlight  = "an earlier request for this message can still take effect"
 	Conflict  = "key was processed before with other content: the producer used one key for two messages"
 	OtherType = "the message type differs"
+	Unordered = "the message cannot be put in order"
 	Split     = "claim was committed without its writes: a handler ended the claim's transaction; " +
 		"find out what it wrote before you redrive"
 )
@@ -54,6 +55,20 @@ var handled = regexp.MustCompile(`^(gave up after [^:]+: )?handle [^ "]+/"(?:[^"
 
 // WithoutClaim returns the failure without the consumer and the key, which the middleware puts before an error.
 func (f Failure) WithoutClaim() string { return handled.ReplaceAllString(string(f), "$1") }
+
+// Immediate reports whether the failure is a handler's error as its run has returned it. A consumer that has used up
+// its retries puts "gave up after" before that.
+func (f Failure) Immediate() bool {
+	m := handled.FindStringSubmatch(string(f))
+	return m != nil && m[1] == ""
+}
+
+// HasOwnFix recognises Sekali's own permanent errors for which neither the handler nor the content is to blame. Some
+// say themselves when a redrive helps, as the error of an expired Celery task does.
+func (f Failure) HasOwnFix() bool {
+	isOfClaim := f.Conflict() || f.Uncertain() || f.Split()
+	return isOfClaim || strings.Contains(string(f), Unordered) || strings.Contains(string(f), "or redrive it")
+}
 
 // stack matches the stack after a panic, also in the words of Watermill's Recoverer, and without its numbers.
 var stack = regexp.MustCompile(`(?s)(?:, stacktrace:)?\s+goroutine (?:\d+|#) \[.*`)
