@@ -65,4 +65,15 @@ func (found *repeats) add(r *receiver, producer *database, events []*reconcile.K
 	}
 }
 
+// hasStableIDs reports whether any event of a topic has come back under its old ID.
+func (found *repeats) hasStableIDs(topic string) bool {
+	for kind := range found.stableIDs {
+		if kind.topic == topic {
+			return true
+		}
+	}
+
+	return false
+}
+
 func isRepeated(m recovery.Sent) bool { return m.Message.Metadata[wire.HeaderRepeated] != "" }

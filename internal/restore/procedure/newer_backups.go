@@ -111,8 +111,12 @@ func (b *newerBackup) mayHaveFirstVersion(event *reconcile.Kept) bool {
 	if happenedLater || b.repeats.stableIDs[b.kindOf(event)] {
 		return false
 	}
+	if !b.repeats.hasStableIDs(event.Topic) {
+		return true
+	}
 
-	// A derived ID changes only with a release, which keeps the content. An ID that a handler chose may be new in each run.
+	// Other types of its topic come back under their IDs, so the consumer most likely ignores this type, or has not met it
+	// yet. But a release may have changed a derived ID, and an ID that a handler chose may be new in each run.
 	return b.contents[b.ContentOf(event)] > 0 || !mayBeDerived(event.EventID())
 }
 

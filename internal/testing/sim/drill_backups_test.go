@@ -16,6 +16,10 @@ func TestRecoverDoublesNothingThatANewerBackupHas(t *testing.T) {
 		{"same IDs", func(*traits) {}, recoveredRepeatable},
 		{"same IDs, in order", func(t *traits) { t.ordered = true }, recoveredRepeatable},
 		{"a release changes the IDs", func(t *traits) { t.release = release{invoiced.Name, "Type"} }, listedWrong},
+		{"a release changes the IDs, and the clock changes the content", func(t *traits) {
+			t.release = release{invoiced.Name, "Type"}
+			t.clockInEvents = true
+		}, listedWrong},
 		{"random IDs, in order", func(t *traits) {
 			t.invoiceID = randomID
 			t.invoiceIsEventID = true
