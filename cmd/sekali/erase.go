@@ -29,6 +29,15 @@ in every given database: dead letters in every state with their history, timers,
 retries in the database, messages that KeepSent has kept, and answers that operators gave to calls.
 It cannot be undone. The audit log keeps the key, your name and the reason.
 
+KEY is the key of one message, not a person's name or address. To erase a person's data:
+  1. Run sekali explain TEXT --full for each text that identifies them, such as an email address
+     or a customer number. It lists the stored messages that contain it, each with its key.
+  2. Open each match to check that it is theirs, and erase it by that key.
+  3. Repeat the search, until it finds no message of theirs.
+
+There is no dry run, but sekali explain KEY shows the message and what it caused, and changes nothing.
+On a terminal, erase says what it will delete and asks first, unless you give --yes.
+
 The key of an HTTP request is CALLER/KEY. Its stored response is deleted, too.
 
 KEY is compared exactly. If it has an invisible character, or spaces or quotation marks around it, as keys from a
@@ -73,28 +82,14 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err != nil {
 		return l.explain(failIfRefused(err))
 	}
-	if err := a.final(ctx, would.Count(), false, "This deletes "+would.String()); err != nil {
+	if err := a.final(ctx, would.Count(), false, "This deletes "+report.Printable(would.String())); err != nil {
 		return err
 	}
 	done, err := trace.Erase(ctx, system, would, note)
 	if err != nil {
 		return l.explain(err)
 	}
-	a.out.Object(done, func() {
-		a.out.Linef("Erased %s: %s.", report.Printable(key), done)
-		if done.Answers > 0 {
-			a.out.Linef("Also erased: %s to its calls.", plural(done.Answers, "answer"))
-		}
-		if done.Held > 0 {
-			a.out.Linef("A group waits for an erased number until it is skipped: %s", advice.OrderList)
-		}
-		if len(done.Processed) > 0 {
-			a.out.Linef("Its claims stay, so no copy takes effect again at %s.", strings.Join(done.Processed, ", "))
-		} else {
-			a.out.Linef("No claim is known: if another copy comes, it may be processed.")
-		}
-		a.out.Linef("Not reached: messages in queues, and your own tables.")
-	})
+	a.out.Object(done, func() { a.printErased(done) })
 
 	if !done.FoundKey() && len(done.Unknown) == 0 {
 		a.warnTyped(advice.Textf("nothing has exactly this key. Unless it was erased before, check how it is written: %s",
@@ -133,6 +128,32 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 		err = leftf("messages stay under another spelling of the key, see above")
 	}
 	return err
+}
+
+func (a *app) printErased(done trace.Erased) {
+	key := report.Printable(done.Key)
+	answers := plural(done.Answers, "answer") + " to its calls"
+	switch {
+	case done.Count() > 0:
+		a.out.Linef("Erased %s: %s.", key, report.Printable(done.String()))
+		if done.Answers > 0 {
+			a.out.Linef("Also erased: %s.", answers)
+		}
+	case done.Answers > 0:
+		a.out.Linef("Erased %s: %s.", key, answers)
+	default:
+		a.out.Linef("Nothing was erased for the key %s.", key)
+	}
+
+	if done.Held > 0 {
+		a.out.Linef("A group waits for an erased number until it is skipped: %s", advice.OrderList)
+	}
+	if len(done.Processed) > 0 {
+		a.out.Linef("Its claims stay, so no copy takes effect again at %s.", strings.Join(done.Processed, ", "))
+	} else {
+		a.out.Linef("No claim is known: if another copy comes, it may be processed.")
+	}
+	a.out.Linef("This command never erases messages in the broker, or data in your own tables.")
 }
 
 // addResponses opens the responses of each inbox that has an HTTP endpoint. The others need no privilege on that table.

@@ -16,7 +16,7 @@ func TestExplainPrintsATreeAndEraseKeepsWhatIsOnlyCorrelated(t *testing.T) {
 
 	s.call("explain", "sale").wants(exitDone, "├─ stock: published a message; its claim is not known",
 		"└─ label-1, from stock", "└─ mail-1, from ship", "└─ mails: waits for the relay")
-	s.call("erase", "sale", "--why", "x").wants(exitLeft, "0 unsent messages", "sekali erase 'mail-1'")
+	s.call("erase", "sale", "--why", "x").wants(exitLeft, "Nothing was erased for the key sale.", "sekali erase 'mail-1'")
 
 	s.call("calls", "migrate").wants(exitDone)
 	s.exec("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, until_at, searchable, " +

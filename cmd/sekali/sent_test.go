@@ -35,7 +35,7 @@ func TestExplainShowsSentMessagesAndEraseDeletesThem(t *testing.T) {
 		t.Errorf("sent and unclaimed: %v, want %v", unclaimed, want)
 	}
 
-	d.call("erase", "order-1", "--why", "x", "--yes").wants(exitLeft, "0 unsent messages, 2 sent messages", "label-2")
+	d.call("erase", "order-1", "--why", "x", "--yes").wants(exitLeft, "Erased order-1: 2 sent messages.", "label-2")
 	d.call("explain", "label-1").wants(exitFailed, "nothing is known")
 	d.call("explain", "label-2").wants(exitDone)
 }

@@ -27,7 +27,7 @@ func TestErasingReachesTheOutboxOfAServiceWithoutConsumers(t *testing.T) {
 		s.setTimer("remind", message.NewMessage("order-17", []byte("ada@example.com")))
 
 		onlyDB := caller{t: t, env: []string{"SEKALI_DB=" + s.dsn, "SEKALI_WHO=ada"}}
-		onlyDB.call("erase", "order-17", "--why", "x").wants(exitDone, "1 unsent message")
+		onlyDB.call("erase", "order-17", "--why", "x").wants(exitDone, "Erased order-17: 1 timer (order-17).")
 		s.wantRows("sekali_outbox_later", 0)
 	})
 }

@@ -40,22 +40,14 @@ type Erased struct {
 	// Unknown lists what could not be reached.
 	Unknown []system.Unknown `json:"-"`
 
-	sentIn map[int]int64 // of a plan, by the index of the database
+	kinds   storedKinds        // of Unsent
+	planned map[int]outboxPlan // by the index of the database
 }
 
-func (e Erased) String() string {
-	text := advice.Plural(e.Letters, "dead letter") + ", " + advice.Plural(e.Unsent, "unsent message")
-	if e.Sent > 0 {
-		text += ", " + advice.Plural(e.Sent, "sent message")
-	}
-	if e.Held > 0 {
-		text += ", " + advice.Plural(e.Held, "held message")
-	}
-	if e.Responses > 0 {
-		text += ", " + advice.Plural(e.Responses, "HTTP response")
-	}
-
-	return text
+// outboxPlan is what a plan has found in one outbox.
+type outboxPlan struct {
+	stored storedKinds
+	sent   int64
 }
 
 // Unreached says where data may be left, or is nil.
@@ -71,7 +63,7 @@ func (e Erased) Unreached() error {
 
 // PlanErase returns what Erase would delete. Of the tables of letters, only s.Letters can make it fail.
 func PlanErase(ctx context.Context, s *system.System, key string) (Erased, error) {
-	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown), sentIn: make(map[int]int64)}
+	plan := Erased{Key: key, Unknown: slices.Clone(s.Unknown), planned: make(map[int]outboxPlan)}
 	for _, t := range s.Tables() {
 		if err := plan.countLetters(ctx, s, t); err != nil && !t.Own {
 			return plan, err
@@ -81,10 +73,14 @@ func PlanErase(ctx context.Context, s *system.System, key string) (Erased, error
 	}
 
 	for i, d := range s.Databases {
-		err := errors.Join(plan.count(ctx, d), plan.countHeld(ctx, d), plan.countResponses(ctx, d))
+		stored, err := plan.count(ctx, d)
+		err = errors.Join(err, plan.countHeld(ctx, d), plan.countResponses(ctx, d))
+		var sent int64
 		if err == nil {
-			plan.sentIn[i], err = plan.countSent(ctx, d)
+			sent, err = plan.countSent(ctx, d)
 		}
+		plan.planned[i] = outboxPlan{stored, sent}
+		plan.kinds.merge(stored)
 		if err != nil {
 			plan.Unknown = append(plan.Unknown, d.Unreachable(system.PartDatabase, err))
 		}
@@ -131,36 +127,37 @@ func (e *Erased) keep(key string, command advice.Command) {
 	}
 }
 
-func (e *Erased) count(ctx context.Context, d system.Database) error {
+func (e *Erased) count(ctx context.Context, d system.Database) (stored storedKinds, err error) {
 	if d.Outbox != nil {
 		found, err := d.Outbox.Unsent(ctx, e.Key)
 		if err != nil {
-			return err
+			return stored, err
 		}
 		for _, u := range found {
 			if key := cmp.Or(u.Key, u.EventID); u.Correlated {
 				e.keep(key, advice.OutboxList)
 			} else {
 				e.Unsent++
+				stored.add(Unsent{u, d.Name})
 				e.follow(u.Causes, wire.StoredForms(key)[0])
 			}
 		}
 	}
 	if d.Inbox == nil {
-		return nil
+		return stored, nil
 	}
 
 	for _, form := range wire.StoredForms(e.Key) {
 		claims, err := d.Inbox.Claims(ctx, form)
 		if err != nil {
-			return err
+			return stored, err
 		}
 		for _, claim := range claims {
 			e.Processed = append(e.Processed, claim.Claim.Consumer)
 		}
 	}
 
-	return nil
+	return stored, nil
 }
 
 // Erase deletes what is stored of the message of a plan, and of those that it caused. Claims stay. A database that
@@ -168,8 +165,10 @@ func (e *Erased) count(ctx context.Context, d system.Database) error {
 func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) (done Erased, err error) {
 	done = plan
 	done.Unsent, done.Sent, done.Held, done.Responses = 0, 0, 0, 0
+	done.kinds = storedKinds{}
 	for i, d := range s.Databases {
-		if err := errors.Join(done.erase(ctx, d, plan.sentIn[i], note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note)); err != nil {
+		err := errors.Join(done.erase(ctx, d, plan.planned[i], note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note))
+		if err != nil {
 			done.Unknown = system.AppendUnknown(done.Unknown, d.Unreachable(system.PartDatabase, err))
 		}
 	}
@@ -197,8 +196,9 @@ func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) 
 	return done, nil
 }
 
-// erase takes the number of sent messages from the plan, because an outbox returns one sum.
-func (e *Erased) erase(ctx context.Context, d system.Database, sent int64, note inbox.Note) error {
+// erase takes the kinds of messages from the plan, because an outbox returns one sum. If that differs from the plan, as when
+// a timer was sent meanwhile, the kinds of the stored messages stay unknown.
+func (e *Erased) erase(ctx context.Context, d system.Database, plan outboxPlan, note inbox.Note) error {
 	if d.Calls != nil {
 		for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
 			n, err := d.Calls.Erase(ctx, key, note)
@@ -216,10 +216,14 @@ func (e *Erased) erase(ctx context.Context, d system.Database, sent int64, note 
 		return system.ErrOutboxWrapped
 	}
 	n, err := box.EraseCaused(ctx, e.Key, note)
-	if sent = min(sent, n); err != nil {
+	sent := min(plan.sent, n)
+	if err != nil {
 		sent = 0 // they are deleted last
 	}
 	e.Unsent, e.Sent = e.Unsent+n-sent, e.Sent+sent
+	if n-sent == plan.stored.total() {
+		e.kinds.merge(plan.stored)
+	}
 
 	return err
 }
