@@ -49,8 +49,9 @@ is a known key, it looks for the text in the newest 500. With --full, it searche
 them, for as long as --timeout allows. With --json, or if it finds nothing about the key,
 it searches all of them for the key, but not for the text.
 
-It exits with status 1 if no message has the key, even if some contain it as a text. With
---db alone, a whole word counts, too, because the letters of other services have no keys.
+The exit status tells a script whether the key is known. So it is 1 if no message has the
+key, even if the search has found messages that contain it as a text. With --db alone, a
+whole word counts, too, because the letters of other services have no keys.
 It never changes anything, and takes nothing from the broker.`,
 		Example: "  sekali explain 4711\n  sekali explain ada@example.com --full\n  sekali explain order-4711 --json",
 		Args:    exactly("KEY"),
@@ -71,7 +72,7 @@ It never changes anything, and takes nothing from the broker.`,
 			if e.Journey.Beyond(key) {
 				a.explainJourney(e.Journey)
 			}
-			a.explainClaims(e.Claims)
+			a.explainClaims(e.Claims, e.NoKeyNote())
 			a.explainGaps(e.Gaps)
 			a.explainGroups(e.Groups)
 			a.explainCalls(e.Calls)
@@ -101,15 +102,6 @@ It never changes anything, and takes nothing from the broker.`,
 	full = a.fullFlag(c, "search all messages for the text, if given, and for the key")
 
 	return c
-}
-
-// noLane begins the verdict on an unknown key. An operator who has just repaired an order asks for its lane again.
-func noLane(lane trace.Lane) string {
-	if !lane.Searched {
-		return ""
-	}
-
-	return "no message waits in a lane of this name. A processed message is found only by its idempotency key, and "
 }
 
 // inRetryQueues says where else a message can be.
@@ -209,7 +201,7 @@ func (a *app) explainStep(s *trace.Step, branch, indent string) {
 	}
 }
 
-func (a *app) explainClaims(claims []trace.Claim) {
+func (a *app) explainClaims(claims []trace.Claim, noKeyNote string) {
 	table, found := a.out.Table("CONSUMER", "CLAIM"), false
 	var without []string
 	for _, c := range claims {
@@ -230,7 +222,12 @@ func (a *app) explainClaims(claims []trace.Claim) {
 	}
 	if len(without) > 0 {
 		a.out.Linef("")
-		a.out.Wrap("", advice.Prose(report.Printable("No claim under this key: "+strings.Join(without, ", "))))
+		consumers := report.Printable(strings.Join(without, ", "))
+		if noKeyNote != "" {
+			a.out.Wrap("", advice.Textf("This text is not the key of a claim at %s. %s", consumers, noKeyNote))
+		} else {
+			a.out.Wrap("", advice.Textf("No claim under this key: %s", consumers))
+		}
 	}
 	if found && len(without) > 0 {
 		a.out.Linef("Messages that a handler returned have keys of their own. A missing claim says nothing about them.")
@@ -281,7 +278,7 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 		case u.Aside != 0:
 			state = advice.Textf("set aside: %s", advice.OutboxShow.ID(a.storeRef(u.Database, u.Aside)))
 		case u.Behind:
-			state = advice.Textf("waits behind %q in group %q", u.BlockedBy, u.Group)
+			state = advice.Textf("waits behind %q in lane %q", u.BlockedBy, u.Group)
 		case u.LastError != "" && !u.SendAt.IsZero():
 			state = advice.Textf("will be retried at %s", report.Time(u.SendAt))
 		case u.IsReceived():

@@ -131,22 +131,23 @@ func notKnown(e *trace.Explanation, hasInbox bool) error {
 		return failf("the key is not in what was searched, but the search is incomplete, see above")
 	}
 
-	if len(e.Search.Words) > 0 && e.Lane.Searched {
-		return failf("no message has this key, and no message waits in a lane of this name, but those above contain it as a text")
+	why := "no message has this key"
+	if e.Lane.Searched { // an operator who has just repaired an order asks for its lane again
+		why += ", and no message waits in a lane of this name"
 	}
 	if len(e.Search.Words) > 0 {
-		return failf("no message has this key, but those above contain it as a text")
+		return failf("the search has found this text, see above. The exit status is 1 only because %s", why)
 	}
 	if !hasInbox {
-		return failf("nothing is known about this key: no dead letter in the database has it, or contains it as a whole word. "+
-			"Letters that are still in the broker cannot be searched until %s has moved them", advice.DLQCollect)
+		return failf("nothing is known about this key, so the exit status is 1: no dead letter in the database has it, or contains "+
+			"it as a whole word. Letters that are still in the broker cannot be searched until %s has moved them", advice.DLQCollect)
 	}
 	if len(e.MayWaitUnseen()) > 0 {
-		return failf("nothing is known about this key in the databases. %s If nothing is retried, compare the key: "+
-			"by default, an event's key is its header event_id, not the UUID that a handler chose for it", inRetryQueues)
+		return failf("nothing is known about this key in the databases, so the exit status is 1. %s If nothing is retried, compare "+
+			"the key: by default, an event's key is its header event_id, not the UUID that a handler chose for it", inRetryQueues)
 	}
 
-	return failf("%snothing is known about this key: check how it is written. By default, an event's key is its "+
-		"header event_id, not the UUID that a handler chose for it. If the key is right, its message "+
-		"may still be in a queue, or its claims were purged: see %s", noLane(e.Lane), advice.Status)
+	return failf("nothing is known about this key: the exit status is 1 because %s. If you meant a key, check how it is "+
+		"written. By default, an event's key is its header event_id, not the UUID that a handler chose for it. If the key is "+
+		"right, its message may still be in a queue, or its claims were purged: see %s", why, advice.Status)
 }

@@ -43,7 +43,7 @@ func TestOperatorsSeeAHeldLaneAndCannotPassItsLetter(t *testing.T) {
 	c.call("dlq", "show", "1").wants(exitDone, `later messages of "ada" wait behind this letter`)
 	c.call("dlq", "park", "1", "--why", "later", "--yes").wants(exitDone)
 	testkit.Until(t, "the first heartbeat", func() bool { return !strings.Contains(c.call("status").both, "absent") })
-	c.call("status").wants(exitLeft, "2 messages behind dead letter 1", "dead letters hold up 1 group", "2 retries, 1 letter")
+	c.call("status").wants(exitLeft, "2 messages behind dead letter 1", "dead letters hold up 1 lane", "2 retries, 1 letter")
 	c.call("dlq", "reopen", "1", "--why", "now", "--yes").wants(exitDone)
 
 	for _, filter := range [][]string{nil, {"--lane", "ada"}} {

@@ -46,7 +46,7 @@ func TestExplainSaysWhetherAKeyWasProcessed(t *testing.T) {
 		s.process("stock", "a", long)
 		s.call("inbox", "show", "stock").wants(exitDone, "header:event_id", "shop", "Horizon")
 		s.call("explain", "a").wants(exitDone, "processed at")
-		s.call("explain", "b").wants(exitFailed, "No claim under this key: stock", "nothing is known about this key")
+		s.call("explain", "b").wants(exitFailed, "not the key of a claim at stock", "nothing is known about this key")
 		for _, key := range []string{long, inbox.StoredKey(long)} { // as the message has it, and as it is printed
 			claim := s.call("explain", key, "--json").wants(exitDone).line()["claim"].(map[string]any)
 			if claim["found"] != true || claim["key"] != inbox.StoredKey(long) {

@@ -164,6 +164,9 @@ func checkConsumer(ctx context.Context, s *system.System, name string) error {
 // noteRetry says below a row why it waits.
 func (a *app) noteRetry(table *report.Table, r waiting.Retry) {
 	const errorRunes = 150
+	if r.Lane != "" { // it is often the order number, and the key only a UUID
+		table.Notef("Lane: %s", r.Lane)
+	}
 	if front := frontText(r); front != "" {
 		table.Notef("Waits behind %s.", front)
 	}

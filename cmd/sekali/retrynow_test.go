@@ -34,9 +34,9 @@ func TestOperatorsSeeABlockedGroupAndEndItsBackoff(t *testing.T) {
 		testkit.Must(t, err)
 		testkit.Exec(t, s.db, "UPDATE sekali_queued SET holder = 'other' WHERE uuid = 'held'")
 
-		testkit.Says(t, s.call("status").out, `Group "ada": 1 message behind "a1", due at`, "retry-now bank")
+		testkit.Says(t, s.call("status").out, `Lane "ada": 1 message behind "a1", due at`, "retry-now bank")
 		testkit.Says(t, s.call("explain", "a1").out, "will be retried at", "2 attempts failed. Last error: frozen")
-		testkit.Says(t, s.call("explain", "a2").out, "Waiting in the database", `waits behind "a1" in group "ada"`)
+		testkit.Says(t, s.call("explain", "a2").out, "Waiting in the database", `waits behind "a1" in lane "ada"`)
 
 		const columns = "event_id, topic, uuid, metadata, payload"
 		testkit.Exec(t, s.db, "INSERT INTO sekali_outbox_later (send_at, name, "+columns+") "+

@@ -34,11 +34,14 @@ producers keep sent messages (KeepSent), it checks that the latest ones arrived.
 letters of --db and of all inboxes.
 
 WAITING counts the messages in the broker (on Kafka, the lag), and those in the
-database that are due, or wait behind an earlier message of their group. Without the broker's URL, WAITING is the latest
+database that are due, or wait behind an earlier message of their lane. Without the broker's URL, WAITING is the latest
 count of a running service, and RETRYING on RabbitMQ is not known:
 give --broker, or set SEKALI_BROKER_URL. "37+" means at least 37, "?" means not
 known, and "n/a" is a backlog that only the broker's own tools show. The last line
 then does not say "Healthy".
+
+It knows only the queues of registered consumers and of collected letters. If your consumers do
+not use Sekali, it cannot see their dead letter queues: begin with sekali dlq collect.
 
 It stops counting stored retries, unsent messages and uncertain calls at 5000,
 and says so. With --full or --json, or if it has found no problem, it counts all.
@@ -137,6 +140,12 @@ func (a *app) statusSystem(ctx context.Context) (*system.System, error) {
 // status prints the health of a system.
 func (a *app) status(sys *system.System, h health.Health) {
 	a.queueTable(h)
+	if text := h.Unchecked(); text != nil {
+		a.out.Wrap("", text)
+		if a.flags.json { // a script would take the empty output for a healthy system
+			a.stderr.Linef("sekali: no queue was checked. %s", text)
+		}
+	}
 	if unasked := queues.BacklogOf(h.Queues).Unasked; a.lacksAMQP(unasked) {
 		a.out.Linef("The broker was not asked: %s to see what is in the queues.",
 			advice.SetBroker("set SEKALI_AMQP_URL"))

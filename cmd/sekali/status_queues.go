@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 )
 
 // shownErrors is how many errors of a queue's retries are printed.
@@ -238,7 +239,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		if s.Retired() {
 			table.Notef("Its queue does not exist, so nothing waits.")
 		} else {
-			table.Notef("To continue: %s", advice.Resume.With(s.Consumer).Why())
+			table.Notef("To continue, resume %s: %s", health.ConsumerOf(s), advice.Resume.With(s.Consumer).Why())
 		}
 		if s.Broker != nil && s.Broker.Missing && s.Broker.Retrying > 0 {
 			table.Notef("Its queue does not exist, so the messages in its retry queues cannot come back to it.")
@@ -306,15 +307,7 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 		}
 	}
 	if q.Failing != nil {
-		table.Notef("Failing: %s.", q.Failing)
-		if q.Former != "" {
-			table.Notef("They may wait in the retry queues of its former queue %s, which are not counted here.", q.Former)
-		} else if q.Retries.Known && q.Retries.Count == 0 && q.Dead() == 0 {
-			table.Notef("Nothing waits for a retry, so this problem clears a minute after the last failure.")
-		}
-		if q.State == dlq.Runs {
-			table.Notef("To let its work wait while you fix the cause: %s", advice.Pause.With(q.Consumer).Why())
-		}
+		a.failingNotes(table, q)
 	}
 
 	r := q.Retries
@@ -327,32 +320,6 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 			text += ". The log of the service says why"
 		}
 		table.Notef("%s.", text)
-	}
-	if r.Behind > 0 || q.Stored.Age >= time.Minute {
-		table.Notef("WAITING includes messages in the database that are due, or behind an earlier message of their lane. "+
-			"The oldest has waited for %s.",
-			q.Stored.Age.Round(time.Second))
-	}
-	backsOff := r.Count > 0
-	if r.Behind > 0 {
-		table.Notef("Waiting behind earlier messages of their groups: %s.", queues.AtLeast(r.Behind, "message", r.Partial))
-		for _, g := range r.Groups {
-			if g.Letter != 0 {
-				table.Notef("Group %q: %s behind dead letter %d, until you redrive or discard it.",
-					g.Group, queues.AtLeast(g.Behind, "message", r.Partial), g.Letter)
-				continue
-			}
-
-			state := q.HeldFront()
-			if !g.Due.IsZero() {
-				state = "due at " + report.Time(g.Due)
-				backsOff = backsOff || g.Due.After(time.Now())
-			}
-			table.Notef("Group %q: %s behind %q, %s.", g.Group, queues.AtLeast(g.Behind, "message", r.Partial), g.Key, state)
-		}
-	}
-	if r.Behind > 0 && backsOff {
-		table.Notef("After a fix, run the retries at once: %s", advice.InboxRetryNow.With(q.Consumer).Why())
 	}
 
 	shown := r.Errors[:min(len(r.Errors), shownErrors)]
@@ -369,6 +336,57 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 	if q.Broker != nil && q.Broker.Retrying > 0 {
 		table.Notef("To inspect the retries, make dead letters of them, which you must then redrive yourself:")
 		table.Notef("%s", advice.CollectAll.With(q.Broker.RetryQueues...))
+	}
+
+	// This precedes the lanes, because it is no remedy for those that wait behind a dead letter.
+	backsOff := r.Count > 0 || slices.ContainsFunc(r.Groups, func(lane queued.Blocked) bool { return lane.Due.After(time.Now()) })
+	if r.Behind > 0 && backsOff {
+		table.Notef("To see which messages and lanes these are: %s", advice.RetriesList.Flag("--consumer", q.Consumer))
+		table.Notef("After a fix, run the retries at once: %s", advice.InboxRetryNow.With(q.Consumer).Why())
+	}
+	a.laneNotes(table, q)
+}
+
+// failingNotes say how many messages have failed, and when the last one did, since the cause may be gone by now.
+func (a *app) failingNotes(table *report.Table, q queues.Queue) {
+	last := ""
+	if q.LastError != nil {
+		last = "; the last failure was at " + report.Time(q.LastError.Last)
+	}
+	table.Notef("Failures: %s%s.", q.Failing, last)
+	for _, note := range health.AfterFailures(q) {
+		table.Notef("%s", note)
+	}
+	if q.State == dlq.Runs {
+		table.Notef("If the cause persists, and its work should wait, pause %s: %s", health.ConsumerOf(q), advice.Pause.With(q.Consumer).Why())
+	}
+}
+
+// laneNotes print the messages that wait behind an earlier one, and what each lane waits for.
+func (a *app) laneNotes(table *report.Table, q queues.Queue) {
+	r := q.Retries
+	if r.Behind > 0 || q.Stored.Age >= time.Minute {
+		table.Notef("WAITING includes messages in the database that are due, or behind an earlier message of their lane. "+
+			"The oldest has waited for %s.",
+			q.Stored.Age.Round(time.Second))
+	}
+	if r.Behind == 0 {
+		return
+	}
+
+	table.Notef("Waiting behind earlier messages of their lanes: %s.", queues.AtLeast(r.Behind, "message", r.Partial))
+	for _, lane := range r.Groups {
+		behind := queues.AtLeast(lane.Behind, "message", r.Partial)
+		if lane.Letter != 0 {
+			table.Notef("Lane %q: %s behind dead letter %d, until you redrive or discard it.", lane.Group, behind, lane.Letter)
+			continue
+		}
+
+		state := q.HeldFront()
+		if !lane.Due.IsZero() {
+			state = "due at " + report.Time(lane.Due)
+		}
+		table.Notef("Lane %q: %s behind %q, %s.", lane.Group, behind, lane.Key, state)
 	}
 }
 

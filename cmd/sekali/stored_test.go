@@ -55,7 +55,7 @@ func TestOneCommandSaysWhyAStoredOrderWaits(t *testing.T) {
 		c.call("retries", "show", front, "--show-secrets", "--json").wants(exitDone).lacks("delivery-secret")
 
 		status := c.call("status").lacks("nothing reads", ".dlq", "unreachable", "absent")
-		status.wants(status.exit, "Waiting for a retry: 1 message", `Group "1234": 1 message behind "1234-placed"`)
+		status.wants(status.exit, "Waiting for a retry: 1 message", `Lane "1234": 1 message behind "1234-placed"`)
 
 		for _, v := range l.consoles(c) {
 			v.sees("key?key=1234", http.StatusOK,
@@ -326,7 +326,7 @@ func TestEraseReachesStoredMessagesAndTheNamesOfTheirLanes(t *testing.T) {
 
 		c.call("erase", "1234", "-y", "--why", "asked").wants(exitLeft, "only the lane matches: 2 messages",
 			"sekali erase '1234-paid'", "sekali erase '1234-placed'")
-		c.call("erase", "1234-paid", "-y", "--why", "asked").wants(exitDone, "1 unsent message")
+		c.call("erase", "1234-paid", "-y", "--why", "asked").wants(exitDone, "1 message from the list of retries")
 		c.call("erase", "1234-placed", "-y", "--why", "asked").wants(exitDone, "1 dead letter")
 		if n := l.rows("sekali_queued"); n != 0 {
 			l.t.Errorf("%d rows still name the lane", n)
@@ -336,7 +336,7 @@ func TestEraseReachesStoredMessagesAndTheNamesOfTheirLanes(t *testing.T) {
 		l.failing.Store("7-placed", errNoAnswer)
 		l.send("7-placed", "7-paid")
 		l.awaitRows("sekali_queued", 2)
-		c.call("erase", "7-placed", "-y", "--why", "asked").wants(exitDone, "1 unsent message")
+		c.call("erase", "7-placed", "-y", "--why", "asked").wants(exitDone, "1 message from the list of retries")
 		l.wantHandled("7-paid")
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -97,6 +98,12 @@ func (q *queueRow) On(page view) rowOnPage { return rowOnPage{page, q} }
 func (q *queueRow) ErrorShown() bool {
 	return q.LastError != nil && q.Retries.Count > 0 && len(q.Retries.Errors) > 0 && q.Retries.Errors[0].Text == q.LastError.Text
 }
+
+// AfterFailures explains the count of its failed messages.
+func (q *queueRow) AfterFailures() []advice.Text { return health.AfterFailures(q.Queue) }
+
+// ItsConsumer names its consumer in a sentence.
+func (q *queueRow) ItsConsumer() string { return health.ConsumerOf(q.Queue) }
 
 // HasStoredRetries reports whether the list of retries has messages of the queue. It lacks RabbitMQ's retry queues.
 func (q *queueRow) HasStoredRetries() bool {

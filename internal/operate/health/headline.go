@@ -118,7 +118,7 @@ func (h Health) verdict() string {
 	case !h.Healthy(), len(h.Unasked()) > 0:
 		return "No known problems"
 	case h.empty():
-		return "No consumers yet"
+		return "No consumers yet, so no queue was checked"
 	case h.embedded:
 		return "This service is healthy"
 	}

@@ -20,7 +20,7 @@ import (
 // strandedAfter is how long a row may be due in a queue without a consumer, such as a dead letter queue.
 const strandedAfter = time.Minute
 
-// shownGroups is how many blocked groups of a queue are named.
+// shownGroups is how many blocked lanes of a queue are named.
 const shownGroups = 3
 
 // tableQueue is one private queue in the table of a database.
@@ -173,17 +173,17 @@ func (h Health) addTableQueues(p *problem.List) {
 		switch about, limit := q.Problem(problem.InConsumer, problem.KindBehind), cmp.Or(q.Delay.Limit, DefaultMaxDelay); {
 		case limit < 0 || q.Down() || q.State == dlq.Retired || q.Delay.Behind && !q.Delay.OfStored:
 		case t.Blocked > limit && t.held.Lanes > 0:
-			p.Addf(about, "%s: dead letters hold up %s, because the handler has HoldLanes; group %q waits behind dead "+
+			p.Addf(about, "%s: dead letters hold up %s, because the handler has HoldLanes; lane %q waits behind dead "+
 				"letter %d. Redrive or discard each letter, also if it is parked: %s",
-				q.Label(), queues.AtLeast(t.held.Lanes, "group", t.held.Partial), t.held.Lane, t.held.Letter,
+				q.Label(), queues.AtLeast(t.held.Lanes, "lane", t.held.Partial), t.held.Lane, t.held.Letter,
 				advice.DLQList.Flag("--queue", q.Name).Flag("--state", "waiting,parked"))
 		case t.Blocked > limit && q.Retries.Count == 0:
-			p.Addf(about, "%s: its groups have yet to catch up on %s, of which the oldest has waited for %s: "+
-				"find what slows its handler or its database, because a group runs one message at a time",
+			p.Addf(about, "%s: its lanes have yet to catch up on %s, of which the oldest has waited for %s: "+
+				"find what slows its handler or its database, because a lane runs one message at a time",
 				q.Label(), queues.AtLeast(t.Behind, "stored message", t.Partial), t.Blocked.Round(time.Second))
 		case t.Blocked > limit:
-			q.Failing = nil // only the errors of its retries hold up groups
-			p.Addf(about, "%s: retries hold up %s of their groups, the oldest for %s: %s. After you have fixed that: %s",
+			q.Failing = nil // only the errors of its retries hold up lanes
+			p.Addf(about, "%s: retries hold up %s of their lanes, the oldest for %s: %s. After you have fixed that: %s",
 				q.Label(), queues.AtLeast(t.Behind, "later message", t.Partial), t.Blocked.Round(time.Second),
 				advice.Read(causeOf(q)), advice.InboxRetryNow.With(q.Consumer).Why())
 		case t.Overdue > limit:

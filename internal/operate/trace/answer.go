@@ -39,3 +39,14 @@ func (e *Explanation) NamesOthers() bool {
 
 	return !hasOwn && (e.Known() || len(e.Search.Words) > 0)
 }
+
+// NoKeyNote keeps the lack of claims from reading as "never processed", if no message is known to have the typed text as its
+// key. An order number has no claim even after all messages of the order were processed. It is empty otherwise.
+func (e *Explanation) NoKeyNote() string {
+	if len(e.Claims) == 0 || e.Known() && !e.NamesOthers() {
+		return ""
+	}
+
+	return "Messages that contain this text may still have been processed: a processed message is found only by its " +
+		"idempotency key, such as its event_id, and not by an order number or other text in it."
+}

@@ -111,7 +111,7 @@ func (j *Journey) addUnsent(u Unsent) {
 		f.Text = "dead letter, not collected"
 		f.Stuck = true
 	case u.Behind:
-		f.Text = fmt.Sprintf("waits behind %q in group %q", u.BlockedBy, u.Group)
+		f.Text = fmt.Sprintf("waits behind %q in lane %q", u.BlockedBy, u.Group)
 	case u.LastError != "" && !u.SendAt.IsZero():
 		f.What, f.Text, f.At = "timer", "retry scheduled", u.SendAt
 	case u.IsReceived():

@@ -94,7 +94,7 @@ func TestOperatorsFindAndEraseTheMessagesOfABlockedGroup(t *testing.T) {
 		testkit.Says(t, visit("/"), "retries hold up 2 later messages", "out of stock", "inbox retry-now",
 			"<dt>Backlog</dt><dd>2", "2 behind <q>uuid-a1</q>", "A message has waited in the database for 6")
 		testkit.Says(t, visit("/key?key=uuid-a1"), "failed. Last error", "out of stock")
-		testkit.Says(t, visit("/key?key=uuid-a2"), "behind <q>uuid-a1</q> in group")
+		testkit.Says(t, visit("/key?key=uuid-a2"), "behind <q>uuid-a1</q> in lane")
 
 		_, err = r.Outbox().Erase(t.Context(), "uuid-a1", note)
 		testkit.Must(t, err)
