@@ -84,7 +84,7 @@ type Move struct {
 	// From is their queue, and To is for Edit.Queue.
 	From string `json:"from"`
 	To   string `json:"to"`
-	// Stayed is how many of them the redrive does not send. It sends the others to From.
+	// Stayed is how many of them the redrive does not send because their verdict is Unknown.
 	Stayed int64 `json:"stayed"`
 }
 
@@ -101,17 +101,23 @@ func (p *Plan) addMove(from, to string, stays bool) {
 }
 
 // leaveBehind changes the judgement on a letter whose consumer has left its queue. The letter may be resolved where it
-// is. But perhaps nothing reads that queue any more, so only AcceptUnknown sends it there.
+// is. But perhaps nothing reads that queue any more, so only AcceptUnknown sends it there. A conflict or a split
+// rests on a claim, so it shows before the move, and the letter stays.
 func (j *Judgement) leaveBehind(l *Letter, c *registered, why string) {
 	j.Inbox = ""
 	if j.Verdict == Processed {
 		return
 	}
 
+	j.MoveTo = c.queueFor(l)
+	if j.Verdict == Conflict || j.Verdict == Split {
+		j.Why += "; " + why
+		return
+	}
+
 	j.Verdict = Unknown
 	j.Compared = false
 	j.Why = why
-	j.MoveTo = c.queueFor(l)
 }
 
 // queueFor returns the consumer's queue as Edit.Queue must name it for a letter.

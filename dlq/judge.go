@@ -57,8 +57,8 @@ type Judgement struct {
 	// ProcessedBy names a consumer if the verdict Processed rests only on its claim for the letter as it was before an
 	// edit, such as a move to another consumer. A redrive leaves the letter: TrustKey resolves it, and AsNew sends it.
 	ProcessedBy string `json:"processed_by,omitempty"`
-	// MoveTo is set if the verdict is Unknown because the letter has not followed its consumer to a new queue. Give it
-	// to Edit.Queue.
+	// MoveTo is set if the letter has not followed its consumer to a new queue. The verdict is then Unknown, Conflict
+	// or Split. Give it to Edit.Queue.
 	MoveTo string `json:"move_to,omitempty"`
 
 	processedAt time.Time // of the claim
@@ -242,9 +242,10 @@ func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdi
 		return Conflict, true, "its key was processed at " + at + " with another message type: the producer used one key for two messages"
 	case l.FingerprintGuessed:
 		return Conflict, true, "its key was processed at " + at + " with another body: the producer used one key for " +
-			"two messages, unless its consumer compares only a part of the content"
+			"two messages or for a corrected version of one, unless its consumer compares only a part of the content"
 	}
-	return Conflict, true, "its key was processed at " + at + " with other content: the producer used one key for two messages"
+	return Conflict, true, "its key was processed at " + at + " with other content: the producer used one key for " +
+		"two messages, or for a corrected version of one"
 }
 
 // unclaimed judges a letter that has no claim. If it was surely not processed before a time

@@ -4,14 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
@@ -30,8 +28,11 @@ const (
 func (r *runner) ramp(ctx context.Context) (stop func(), err error) {
 	r.step = rampFirst
 	stop, err = r.collect(ctx)
+	if err != nil && r.run.Looked == 0 {
+		return stop, fmt.Errorf("nothing was sent, because the ramp cannot start: %w", err)
+	}
 	if err != nil {
-		return stop, err
+		return stop, fmt.Errorf("nothing more was sent, because the ramp cannot continue: %w", err)
 	}
 	// After a pause, the operator knows of those that came back, and last is 0.
 	before, err := r.l.page(ctx, withoutMessage, " WHERE run_id = ? AND (state = ? OR state = ? AND id <= ?) ORDER BY id DESC LIMIT ?", []any{r.run.ID, Sent, Waiting, r.last, maxBatch})
@@ -59,28 +60,7 @@ func (r *runner) collect(ctx context.Context) (stop func(), err error) {
 	if r.config.DeadLetters == nil || len(r.run.Queues) == 0 {
 		return stop, nil
 	}
-	var sources []string
-	err = r.l.read(ctx, func(q *tx) {
-		q.Each(func(scan func(...any)) {
-			var source string
-			scan(&source)
-			sources = append(sources, source)
-		}, "SELECT DISTINCT source FROM sekali_dead_letters WHERE queue IN ?", r.run.Queues)
-	})
-	if d, ok := r.pub.(settle.Describer); ok { // a letter that the broker gave up comes back in another queue
-		for _, queue := range r.run.Queues {
-			_, own := d.Describe(queue)
-			sources = append(sources, own[:min(1, len(own))]...)
-		}
-		sources = slices.Compact(slices.Sorted(slices.Values(sources)))
-	}
-	// Someone may have collected from a retry queue, or by mistake from a work queue.
-	for _, source := range slices.DeleteFunc(sources, r.live) {
-		if err == nil {
-			err = r.collectFrom(ctx, source, &running)
-		}
-	}
-	return stop, err
+	return stop, r.watch(ctx, &running)
 }
 
 // collectFrom collects from one queue until ctx ends, or until a message shows that it may be a work queue.

@@ -293,7 +293,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		return p, err
 	}
 	p = Plan{Queues: map[string]int64{}, Why: map[string]int64{}}
-	anyTime := errorkind.Plain(stamp(time.Time{}), "") // all times have this shape
+	timeless := timeRemover()
 	f := c.Filter
 	if len(f.States) == 0 {
 		f.States = []State{Waiting, Sending}
@@ -313,7 +313,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 			s := c.decide(letter, judged[i])
 			p.add(s)
 			if to := judged[i].MoveTo; to != "" {
-				p.addMove(letter.Queue, to, s.do == stay)
+				p.addMove(letter.Queue, to, s.do == stay && s.verdict == Unknown)
 			}
 			switch s.do {
 			case send:
@@ -323,7 +323,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 				p.Sent++
 				p.Queues[letter.Queue]++
 			case stay, park:
-				p.Why[strings.ReplaceAll(errorkind.Plain(s.why, letter.Key), anyTime, "...")]++
+				p.Why[timeless.Replace(errorkind.Plain(s.why, letter.Key))]++
 			case resolve:
 			}
 		}
@@ -335,4 +335,15 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		}
 	}
 	return p, nil
+}
+
+// timeRemover takes the times out of the reasons of verdicts, so that one sentence stands for many letters.
+func timeRemover() *strings.Replacer {
+	anyTime := errorkind.Plain(stamp(time.Time{}), "") // all times have this shape
+
+	return strings.NewReplacer(
+		"was at "+anyTime+", which is", "is",
+		anyTime+" (the horizon)", "the horizon",
+		" at "+anyTime, "",
+		anyTime, "a certain time")
 }

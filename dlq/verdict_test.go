@@ -67,7 +67,7 @@ func TestEveryVerdictHasItsProof(t *testing.T) {
 		if plan.Sent != 1 || plan.Resolved != 1 || plan.Looked != run.Looked {
 			r.Errorf("plan: %+v", plan.Counts)
 		}
-		if why := "processed at ..., but its claim has no fingerprint to compare the content with"; plan.Why[why] != 1 {
+		if why := "processed, but its claim has no fingerprint to compare the content with"; plan.Why[why] != 1 {
 			r.Errorf("reasons %v, want %q among them", plan.Why, why)
 		}
 		r.want(isNew.ID, dlq.Sent)

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,7 +16,7 @@ import (
 // letterChange is a command that changes letters.
 type letterChange struct {
 	verb, done string
-	next       advice.Text // nil suggests a redrive of the same letters
+	next       string      // comes before the command that undoes it; "" suggests a redrive of the same letters
 	from       []dlq.State // that it changes, unless --state says others
 	also       []dlq.State // that --state can name, too
 	change     func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error)
@@ -43,6 +44,12 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		if err := a.sure(c.Context(), n, !f.chooses(), "This "+change.verb+" "+plural(n, "letter")+shares(all)); err != nil {
 			return err
 		}
+		var named []string
+		if n <= namedLetters {
+			if named, err = chosenIDs(c.Context(), all, change.from); err != nil {
+				return l.explain(err)
+			}
+		}
 		var skips []advice.Command
 		_, end := a.stderr.Progress(plural(n, "letter"))
 		n, err = l.changeEach(all, func(one letters.Choice) (int64, error) {
@@ -58,6 +65,9 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		if err != nil {
 			return err
 		}
+		if int64(len(named)) != n { // someone else has changed letters meanwhile
+			named = nil
+		}
 		a.out.Object(map[string]any{"done": change.done, "letters": n}, func() {
 			if n == 0 {
 				a.out.Linef("No letter was %s: none of them is in the right state (see %s).",
@@ -65,15 +75,50 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 				return
 			}
 			a.out.Linef("%s %s.", plural(n, "letter"), change.done)
-			if change.next == nil {
+			if len(named) > 0 && len(named) != len(ids) {
+				a.out.Linef("IDs: %s", strings.Join(named, " "))
+			}
+			if change.next == "" {
 				a.out.Linef("Next: %s", redriveOf(c, f, ids))
 			} else if len(skips) == 0 {
-				a.out.Linef("Next: %s", change.next)
+				a.out.Linef("Next: %s. %s", change.next, undoOf(named))
 			}
 		})
 		return a.offerSkips(skips)
 	}
 	return c
+}
+
+// namedLetters is the largest change whose letters are named by their IDs.
+const namedLetters = 50
+
+// chosenIDs returns the IDs of the letters that a change is going to take, as commands accept them.
+func chosenIDs(ctx context.Context, all []letters.Choice, from []dlq.State) (ids []string, err error) {
+	for _, one := range all {
+		for letter, err := range one.Letters.Each(ctx, one.Within(from...), dlq.OldestFirst) {
+			if err != nil {
+				return nil, err
+			}
+			ids = append(ids, one.Ref("", letter.ID))
+		}
+	}
+
+	return ids, nil
+}
+
+// undoOf says how to reopen letters that were just parked or discarded. ids is empty if there are too many to name.
+func undoOf(ids []string) advice.Text {
+	if len(ids) == 0 {
+		return advice.Textf("To undo this (which also reopens matching letters that were parked or discarded earlier), "+
+			"give the same IDs or filters to %s", advice.DLQReopen)
+	}
+
+	reopen := advice.DLQReopen
+	for _, id := range ids {
+		reopen = reopen.ID(id)
+	}
+
+	return advice.Textf("To undo this: %s", reopen.Why())
 }
 
 func (a *app) dlqPark() *cobra.Command {
@@ -87,7 +132,7 @@ It never sends or deletes anything. To undo it, use sekali dlq reopen.`,
 		Example: "  sekali dlq park 4711 4712 --why \"asked the shop, ticket 881\"\n  sekali dlq park --kind K --why \"the fix is on its way\"",
 	}, letterChange{
 		"parks", "parked",
-		advice.Textf("a redrive does not send them. To undo this, give the same choice to %s", advice.DLQReopen),
+		"a redrive does not send them",
 		[]dlq.State{dlq.Waiting, dlq.Sending},
 		nil,
 		(*dlq.Letters).Park,
@@ -105,7 +150,7 @@ It never sends anything: use sekali dlq redrive.`,
 		Example: "  sekali dlq reopen 4711 --why \"the shop confirmed\"\n  sekali dlq reopen --state parked --kind K --why \"fixed in 1.4\"",
 	}, letterChange{
 		"reopens", "reopened",
-		nil,
+		"",
 		[]dlq.State{dlq.Parked, dlq.Discarded},
 		[]dlq.State{dlq.Resolved, dlq.Sent, dlq.Sending},
 		(*dlq.Letters).Reopen,
@@ -147,7 +192,7 @@ It never deletes anything itself, and does not touch the inbox or the broker.`,
 		Example: "  sekali dlq discard 4711 --why \"test order\"",
 	}, letterChange{
 		"discards", "discarded",
-		advice.Textf("nothing. To undo this, give the same choice to %s", advice.DLQReopen),
+		"nothing",
 		[]dlq.State{dlq.Waiting, dlq.Parked, dlq.Sending},
 		nil,
 		(*dlq.Letters).Discard,

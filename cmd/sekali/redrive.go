@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -36,10 +37,12 @@ Before it sends anything, it checks that the inboxes answer and, unless a servic
 sends the letters, that the queues exist. --dry-run stops there, and prints what would
 happen. Choose letters by their ids or by flags.
 
-Letters are sent in the order in which they were collected. A consumer without Sekali
-gets them from the default exchange, with their first routing key. If that is not safe,
-because a queue has the key as its name, the plan says so. Such letters are unknown, so
-they need --accept-unknown, and --ramp cannot prove their results.
+Letters are sent in the order in which they were collected, the oldest first, and only
+to their own queue: other queues that got the message at first get no copy. A consumer
+without Sekali gets them from the default exchange, with their first routing key. If that
+is not safe, because a queue has the key as its name, the plan says so. Such letters are
+unknown, so they need --accept-unknown. Their success cannot be seen, also not by --ramp:
+to see failures, collect the dead letter queue again.
 
 With --ramp, it sends ten letters first, and waits until their consumer has
 processed them. Then it continues in growing steps. It stops as soon as more than one in ten fails again. These letters get no retries. Before and meanwhile, it
@@ -65,6 +68,7 @@ There is no --force. Each of these flags overrides one check:
 
 --as-new also sends letters that are processed, unless you add --verdict conflict.
 It names the letters that can take effect a second time, and asks at a terminal.
+A conflict can be a corrected version of the processed message, whose effect it would repeat.
 
 Interrupt it at any time: it never loses or doubles a letter, and says how to
 continue. It pauses if 20 letters in a row came back (not with --keep-going).
@@ -247,10 +251,25 @@ func (a *app) cancelRun(ctx context.Context, id string) error {
 	if err != nil {
 		return l.explain(err)
 	}
+	// The run is cancelled, so a failed count only leaves out a hint.
+	waiting, _ := letters.StillWaiting(ctx, &l.System, run)
+	sending, _ := l.Letters.Count(ctx, dlq.Filter{Run: run.ID, States: []dlq.State{dlq.Sending}})
 	a.out.Object(l.runOut(run), func() {
-		a.out.Linef("Cancelled run %s. What it sent (%s) stays sent.", run.ID, plural(run.Sent, "letter"))
-		a.out.Linef("Next: the next redrive sends the letters that are left in sending: %s",
-			advice.DLQList.Flag("--state", "sending"))
+		switch {
+		case run.Sent > 0:
+			a.out.Linef("Cancelled run %s. What it sent (%s) stays sent.", run.ID, plural(run.Sent, "letter"))
+		case sending == 0:
+			a.out.Linef("Cancelled run %s. It has sent nothing.", run.ID)
+		default:
+			a.out.Linef("Cancelled run %s.", run.ID)
+		}
+		if waiting != "" {
+			a.out.Linef("%s", report.Printable(waiting))
+		}
+		if sending > 0 {
+			a.out.Linef("Next: the broker has not confirmed %s, which the next redrive sends again: %s",
+				plural(sending, "letter"), advice.DLQList.Flag("--state", "sending"))
+		}
 	})
 	return nil
 }
@@ -284,12 +303,17 @@ func (a *app) ended(ctx context.Context, l *openLetters, run dlq.Run, moves []dl
 	case run.Delegated && run.State == dlq.Running:
 		return a.unattended(l, run, err)
 	case !expected:
-		a.stderr.Linef("sekali: run %s stopped; to continue: %s", run.ID, advice.DLQRedrive.Flag("--resume", run.ID))
+		a.stderr.Linef("sekali: run %s stopped; to continue: %s; to end it: %s",
+			run.ID, advice.DLQRedrive.Flag("--resume", run.ID), advice.DLQRedrive.Flag("--cancel", run.ID).Why())
 		return l.explain(err)
+	}
+	empty := noLetters
+	if run.State != dlq.Done {
+		empty = "Nothing was sent: its letters still wait."
 	}
 	a.out.Object(l.runOut(run), func() {
 		a.out.Linef("Run %s%s: %s, looked at %s.", run.ID, inTable(l.Label(l.Name)), run.State, plural(run.Looked, "letter"))
-		a.totals(totals(run.Counts, moves, "sent", became(run)))
+		a.totals(totals(run.Counts, moves, "sent", became(run)), empty)
 	})
 	left := run.Parked + run.Failed + run.Unconfirmed + run.Back
 	for _, n := range run.Stayed {

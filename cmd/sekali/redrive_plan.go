@@ -133,7 +133,11 @@ func (a *app) collectForRamp(ctx context.Context, l *openLetters, f dlq.Filter) 
 		return err
 	}
 
-	return a.collectFirst(ctx, l, via.broker, f)
+	if err := a.collectFirst(ctx, l, via.broker, f); err != nil {
+		return letters.NotSentError{Why: err}
+	}
+
+	return nil
 }
 
 func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error) {
@@ -218,7 +222,7 @@ func (a *app) send(ctx context.Context, p planned) (done bool, err error) {
 	if p.config.Ramp && b != nil {
 		sub, err := b.letters()
 		if err != nil {
-			return false, err
+			return false, letters.NotSentError{Why: err}
 		}
 		defer func() { _ = sub.Close() }()
 		p.config.DeadLetters = sub

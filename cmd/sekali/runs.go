@@ -38,7 +38,9 @@ func totals(c dlq.Counts, moves []dlq.Move, sent string, after advice.Text) []to
 	next := map[dlq.Verdict]advice.Text{
 		dlq.Processed: advice.Textf("Next: their content was not compared, or their claims are from before an edit: check "+
 			"them with %s; to close them, add --trust-key --why ...", advice.DLQList.Flag("--verdict", "processed")),
-		dlq.Conflict: advice.Textf("Next: %s; ask the producer; then --verdict conflict --as-new --why ... or discard",
+		dlq.Conflict: advice.Textf("Next: %s; ask the producer; discard a letter that is only another version of the "+
+			"processed message, because sending it has the effect a second time; only for another message, add "+
+			"--verdict conflict --as-new --why ...",
 			advice.DLQList.Flag("--verdict", "conflict")),
 		dlq.Split: advice.Textf("Next: %s; clean up, then %s; then redrive",
 			advice.DLQList.Flag("--verdict", "split"), advice.InboxForget),
@@ -65,7 +67,11 @@ func totals(c dlq.Counts, moves []dlq.Move, sent string, after advice.Text) []to
 			advice.Prose("Next: redrive again: consumers recognise the copies")})
 }
 
-func (a *app) totals(all []total) {
+// noLetters stands in the place of a summary without lines.
+const noLetters = "No chosen letter waits: there is nothing to redrive."
+
+// totals prints a summary, or the sentence empty if it has no lines.
+func (a *app) totals(all []total, empty string) {
 	table := a.out.Table("LETTERS", "STATE")
 	for _, r := range all {
 		if r.letters > 0 {
@@ -75,7 +81,7 @@ func (a *app) totals(all []total) {
 			}
 		}
 	}
-	table.End("No chosen letter waits: there is nothing to redrive.")
+	table.End(empty)
 }
 
 // dryRun prints what would be done.
@@ -94,7 +100,7 @@ func (a *app) dryRun(p letters.Preflight, in string) error {
 		plan.Sent = p.Helps()
 		a.totals(append(totals(plan.Counts, plan.Moves, "would be sent", nil),
 			total{p.FailAgain, "would fail again", advice.Prose("see the warning below")},
-			total{p.Uncollected, "would be collected first, and sent if they are new", nil}))
+			total{p.Uncollected, "would be collected first, and sent if they are new", nil}), noLetters)
 		if len(targets) > 0 {
 			a.out.Linef("")
 			table := a.out.Table("TO QUEUE", "LETTERS", "READY NOW", "CONSUMERS")
@@ -108,6 +114,9 @@ func (a *app) dryRun(p letters.Preflight, in string) error {
 				table.Row(nil, t.Queue, t.Letters, ready, consumers)
 			}
 			table.End("")
+		}
+		if delivery := p.Delivery(); delivery != "" {
+			a.out.Wrap("", advice.Prose(report.Printable(delivery)))
 		}
 		if len(plan.Why) > 0 {
 			a.out.Linef("\nWhy letters stay:")
@@ -195,30 +204,54 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 	if err != nil {
 		return l.explain(err)
 	}
+	waiting, err := letters.StillWaiting(ctx, &l.System, run)
+	if err != nil {
+		return l.explain(err)
+	}
+	unprovable, err := letters.Unprovables(ctx, &l.System, run)
+	if err != nil {
+		return l.explain(err)
+	}
+
 	a.warnUnknown(l.Unread())
 	a.out.Object(l.runOut(run), func() {
 		a.out.Wrap("", report.PrintableText(advice.Textf("Run %s%s: %s, begun %s by %s: %s",
 			run.ID, inTable(l.Label(l.Name)), state(run), report.Time(run.BegunAt), run.Who, run.Why)))
-		a.totals(totals(run.Counts, nil, "sent", nil))
+		a.totals(totals(run.Counts, nil, "sent", nil), "Nothing was sent.")
 		if run.Sent > 0 {
 			a.out.Linef("\nOf those that were sent:")
-			a.totals([]total{
-				{run.Processed, "processed", advice.Prose("their work is done")},
-				{run.Back, "came back", advice.Textf("Next: %s; fix the cause and redrive again", advice.DLQKinds)},
-				{run.Held, "held", advice.Textf("Next: %s", advice.OrderList)},
-				{run.Open - run.Held, "no result yet", advice.Textf("Next: wait, or look at the queue and its "+
-					"consumer: %s", advice.Status)},
-				{run.Other, "parked, discarded, deleted or sent by another run since", nil},
-			})
+			a.totals(resultTotals(run, unprovable), "")
+		}
+		if waiting != "" {
+			a.out.Linef("\n%s", report.Printable(waiting))
 		}
 		if run.Stale && run.Delegated {
 			a.out.Linef("\nTo continue: start its service. To end it: %s",
 				advice.DLQRedrive.Flag("--cancel", run.ID).Why())
 		} else if run.State == dlq.Paused || run.Stale {
 			a.out.Linef("\nTo continue: %s", advice.DLQRedrive.Flag("--resume", run.ID))
+			a.out.Linef("To end it: %s", advice.DLQRedrive.Flag("--cancel", run.ID).Why())
 		}
 	})
 	return nil
+}
+
+// resultTotals say what became of the letters that a run sent.
+func resultTotals(run dlq.Run, unprovable []letters.Unprovable) []total {
+	all := []total{
+		{run.Processed, "processed", advice.Prose("their work is done")},
+		{run.Back, "came back", advice.Textf("Next: %s; fix the cause and redrive again", advice.DLQKinds)},
+		{run.Held, "held", advice.Textf("Next: %s", advice.OrderList)},
+	}
+	open := run.Open - run.Held
+	for _, u := range unprovable {
+		all = append(all, total{u.Letters, "delivered to their queue", report.PrintableText(advice.Textf("Next: %s", u.Next))})
+		open -= u.Letters
+	}
+
+	return append(all,
+		total{open, "no result yet", advice.Textf("Next: wait, or look at the queue and its consumer: %s", advice.Status)},
+		total{run.Other, "parked, discarded, deleted or sent by another run since", nil})
 }
 
 func (l *openLetters) runOut(run dlq.Run) system.Run {

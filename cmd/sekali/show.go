@@ -64,8 +64,12 @@ pipe byte by byte, and on a terminal without control characters.`,
 		if err != nil {
 			return l.explain(err)
 		}
+		move, err := letters.MoveOf(c.Context(), &l.System, letter)
+		if err != nil {
+			return l.explain(err)
+		}
 		s, _ := a.orderSystem(c.Context(), l) // the letter is shown also without advice about its group
-		a.show(a.letterOut(letters.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events,
+		a.show(a.letterOut(letters.Judged{Letter: letter, Judgement: judged[0]}, l.Label(l.Name)), events, move,
 			letters.Source(c.Context(), &l.System, letter),
 			letters.Order(c.Context(), s, letter), letters.Next(c.Context(), s, letter, judged[0]))
 		return nil
@@ -149,7 +153,7 @@ func newHeaderOut(v any) headerOut {
 	return headerOut{fmt.Sprintf("%T", v), fmt.Sprint(v)} // the other types have the same name in Go
 }
 
-func (a *app) show(letter letterOut, events []dlq.Event, source, order string, next advice.Text) {
+func (a *app) show(letter letterOut, events []dlq.Event, move *dlq.Move, source, order string, next advice.Text) {
 	l, j := letter.Letter, letter.Judgement
 	ref := func(id int64) string {
 		if id == 0 {
@@ -163,8 +167,12 @@ func (a *app) show(letter letterOut, events []dlq.Event, source, order string, n
 		if l.FingerprintGuessed {
 			fingerprint += " (of the body)"
 		}
+		diedLabel, diedIn, movedTo := "Died in", l.Queue, ""
+		if move != nil {
+			diedLabel, diedIn, movedTo = "First died in", move.From, move.To
+		}
 		a.out.Fields("Letter", ref(l.ID), "State", string(l.State), "Verdict", verdict(l, j, ": "+j.Why), "Inbox", j.Inbox,
-			"Died in", l.Queue, "Collected from", source,
+			diedLabel, diedIn, "Moved to", movedTo, "Collected from", source,
 			"Consumer", l.Consumer, "Key", l.Key, "No key", l.NoKey, "Fingerprint", fingerprint,
 			"Reason", letters.Reason(l.Reason),
 			"Error", advice.Read(l.Error), "Kind", l.Kind, "Attempts", number(l.Attempts),

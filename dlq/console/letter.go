@@ -35,6 +35,7 @@ type letterPage struct {
 	Gap     *groups.Gap // that it leaves in an ordered group
 
 	CollectedFrom string
+	Move          *dlq.Move     // nil if no edit has changed its queue
 	FailsAgain    string        // why a redrive alone does not help
 	KeyChanges    []advice.Text // warn that a redrive would change its routing key
 }
@@ -70,6 +71,11 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 		p.Headers, p.Masked = masked, len(masked) > 0 && !reflect.DeepEqual(masked, p.Headers)
 	}
 	p.Edited = slices.ContainsFunc(p.History, func(e dlq.Event) bool { return e.What == "edited" })
+	if p.Edited {
+		if p.Move, err = letters.MoveOf(ctx, h.system, l); err != nil {
+			return view{}, err
+		}
+	}
 	chain, _ := letter.Text(l.Message.Headers[wire.HeaderCorrelation])
 	own, _ := letter.Text(l.Message.Headers["event_id"])
 	p.Trace = trace.Read(ctx, everywhere, l.Key, cmp.Or(chain, own, l.Key), system.RowLimit)

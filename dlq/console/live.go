@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
@@ -49,6 +50,10 @@ type progress struct {
 	Consumer *dlq.Status
 	// Unregistered says that its letters have no known consumer, so no result will show.
 	Unregistered bool
+	// Unprovable are the sent letters whose success will never show.
+	Unprovable []letters.Unprovable
+	// StillWaiting counts the letters of its queues, if it has stopped before it was done.
+	StillWaiting string
 
 	at   time.Time
 	took time.Duration // to read it
@@ -103,6 +108,14 @@ func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
 		}
 		p.Unregistered = l.Consumer == ""
 		if p.Consumer, err = h.stopped(ctx, l.Consumer); err != nil {
+			return nil, err
+		}
+	}
+	if run.State != dlq.Running || run.Stale {
+		if p.StillWaiting, err = letters.StillWaiting(ctx, h.system, run); err != nil {
+			return nil, err
+		}
+		if p.Unprovable, err = letters.Unprovables(ctx, h.system, run); err != nil {
 			return nil, err
 		}
 	}

@@ -172,10 +172,11 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 				advice.DLQDiscard.ID(id).Why())
 		}
 		return advice.Textf("a message with this key and other content was processed. It is not stored here: see what "+
-			"%s wrote for this key, and ask the producer which content is right. To process this one, too: %s; to "+
-			"discard it: %s",
-			cmp.Or(l.Consumer, "its consumer"), advice.DLQRedrive.ID(id).Flag("--verdict", "conflict").Flags("--as-new").Why(),
-			advice.DLQDiscard.ID(id).Why())
+			"%s wrote for this key, and ask the producer which content is right. If this is an earlier or a corrected "+
+			"version of that message, sending it has the effect a second time, so correct the data by hand, and discard "+
+			"it: %s; only if it is another message that is due, too: %s",
+			cmp.Or(l.Consumer, "its consumer"), advice.DLQDiscard.ID(id).Why(),
+			advice.DLQRedrive.ID(id).Flag("--verdict", "conflict").Flags("--as-new").Why())
 	case dlq.Split:
 		forget := advice.InboxForget.With(l.Consumer).Key(l.Key).Why()
 		return advice.Textf("find out what its handler wrote; to run it again, undo those writes, run %s and redrive "+
@@ -193,7 +194,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 
 // Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.
 func Offer(j Judged) (offer, exception string) {
-	needsEdit := j.Queue == "" || j.MoveTo != "" && j.Consumer == ""
+	needsEdit := j.Queue == "" || j.MoveTo != "" && (j.Consumer == "" || j.Verdict == dlq.Conflict)
 	if j.State != dlq.Waiting && j.State != dlq.Sending || needsEdit || j.WaitsFor() != 0 {
 		return "", ""
 	}

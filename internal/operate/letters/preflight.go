@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -47,6 +48,7 @@ type Target struct {
 
 	itself   bool       // it is a dead letter queue from which letters were collected
 	poisoned bool       // its newest letter is from another library's poison queue
+	direct   bool       // it is a queue of RabbitMQ, not a topic that others may read, too
 	status   dlq.Status // of its consumer; zero if none is registered
 }
 
@@ -164,6 +166,7 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 			}
 			t.itself = one.Source == queue
 			t.poisoned = one.Reason == dlq.Poisoned
+			t.direct = one.VirtualHost != "" && one.VirtualHost != wire.Application
 		}
 
 		if i := slices.IndexFunc(states, func(q dlq.Status) bool { return q.Queue == s.RegistryName(queue) }); i >= 0 {
@@ -174,6 +177,7 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 			}
 		}
 
+		t.direct = t.direct && t.status.BrokerName == ""
 		p.Targets = append(p.Targets, t)
 		p.check(t, ramp)
 	}
