@@ -29,10 +29,10 @@ in every given database: dead letters in every state with their history, timers,
 retries in the database, messages that KeepSent has kept, and answers that operators gave to calls.
 It cannot be undone. The audit log keeps the key, your name and the reason.
 
-KEY is the key of one message, not a person's name or address. To erase a person's data:
-  1. Run sekali explain TEXT --full for each text that identifies them, such as an email address
-     or a customer number. It lists the stored messages that contain it, each with its key.
-  2. Open each match to check that it is theirs, and erase it by that key.
+KEY is the key of one message, not a name or an address. For a person's data:
+  1. Run sekali explain TEXT --full for each text that identifies them, such as
+     an email address. It lists the stored messages with it, and their keys.
+  2. Open each match to check that it is theirs, and erase it by its key.
   3. Repeat the search, until it finds no message of theirs.
 
 There is no dry run, but sekali explain KEY shows the message and what it caused, and changes nothing.

@@ -24,7 +24,7 @@ func TestARenamedQueueExplainsItsFailuresItsLanesAndItsConsumer(t *testing.T) {
 	q.Retries.Behind = 2
 	q.Retries.Groups = []queued.Blocked{{Group: "58213", Behind: 2, Letter: 7}}
 
-	testkit.Says(t, render(t, s, scope{}.ToQueue(*q)), "clears by itself a minute after the last failure", "payments.retry.",
+	testkit.Says(t, render(t, s, scope{}.ToQueue(*q)), "stops counting as failing a minute after the last failure", "payments.retry.",
 		"its consumer, which is named payments", "of their lanes", "<small>Lane <a")
 }
 

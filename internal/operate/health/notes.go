@@ -26,11 +26,13 @@ func AfterFailures(q queues.Queue) (notes []advice.Text) {
 	}
 
 	if q.Retries.Known && q.Retries.Count == 0 {
-		cause := "Nothing waits for a retry, so this"
-		if q.Former != "" {
-			cause = "This"
+		text := "It stops counting as failing a minute after the last failure."
+		if q.Dead() > 0 {
+			text += " Its dead letters stay until you redrive or discard them."
+		} else if q.Former == "" {
+			text += " Nothing waits for a retry."
 		}
-		notes = append(notes, advice.Textf("%s problem clears by itself a minute after the last failure.", cause))
+		notes = append(notes, advice.Prose(text))
 	}
 	if q.Former != "" {
 		_, former := wire.SplitQueueName(q.Former)
