@@ -24,7 +24,7 @@ func TestReleasedOutputOfReconcileAndReplay(t *testing.T) {
 	k.place(3)
 	k.settled()
 	s := transcriptOf(k.caller)
-	s.run("reconcile # complete", "reconcile unknown", "reconcile --since yesterday", "explain order-1")
+	s.run("reconcile # complete", "reconcile unknown", "reconcile --since lately", "explain order-1")
 
 	k.restore(1)
 	s.run(
@@ -112,7 +112,7 @@ func TestReleasedRoutesOfMonitoringAndReplay(t *testing.T) {
 	v.shows("GET /live?span=day&inbox=stock", keepingQueue)
 	v.shows("GET /metrics", "sekali_healthy")
 	v.shows("GET /missing", "order-2")
-	v.request("GET /missing?since=yesterday")
+	v.request("GET /missing?since=lately")
 	v.request("POST /replay database=stock&consumer=placed_stock")
 	v.request("POST /replay database=stock&consumer=placed_stock&why=x")
 	k.startStock()

@@ -154,7 +154,7 @@ func TestReconcileNamesTheCommandThatRepairsALoss(t *testing.T) {
 
 	k.call("reconcile", "nobody").wants(exitFailed, "no consumer", keepingQueue)
 	k.call("reconcile", "--topic", "placed").wants(exitUsage, "name it")
-	k.call("reconcile", "--since", "yesterday").wants(exitUsage, "not a time")
+	k.call("reconcile", "--since", "lately").wants(exitUsage, "not a time")
 	k.call("replay").wants(exitUsage, "--why")
 	k.call("replay", "--why", "restored").wants(exitUsage, "12 messages", "--yes")
 	k.call("replay", "--dry-run").wants(exitDone, "would replay 12")

@@ -1,7 +1,7 @@
 package main
 
 // An operator who has used --db for a team without Sekali may also give a service's own database that way. Its letters
-// are then found, but its inbox is not read, so they look as if nothing could tell whether they were processed.
+// are then found, but its inbox is not read, so even the processed ones get the verdict unknown.
 
 import (
 	"context"
