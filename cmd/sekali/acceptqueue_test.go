@@ -125,7 +125,7 @@ func TestStatusDoesNotDenyTheRetriesOfAFormerQueue(t *testing.T) {
 	d.call("inbox", "accept-queue", d.queue, d.registered("v2"), "--leave-behind", "--why", "x").wants(exitDone)
 	_, err := d.start("v2")
 	testkit.Must(t, err)
-	r := d.call("status").wants(exitLeft, "Failures: ", "the last failure was at", "retry queues of its former queue",
+	r := d.call("status").wants(exitLeft, "Failures: ", "The last failure was at", "retry queues of its former queue",
 		`begin with "orders.stock.retry."`, "pause its consumer, which is named orders.stock: sekali pause orders.stock")
 	if strings.Contains(r.both, "Nothing waits") {
 		t.Error(r.both)

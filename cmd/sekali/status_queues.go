@@ -349,11 +349,10 @@ func (a *app) failureNotes(table *report.Table, q queues.Queue) {
 
 // failingNotes say how many messages have failed, and when the last one did, since the cause may be gone by now.
 func (a *app) failingNotes(table *report.Table, q queues.Queue) {
-	last := ""
+	table.Notef("Failures: %s.", q.Failing)
 	if q.LastError != nil {
-		last = "; the last failure was at " + report.Time(q.LastError.Last)
+		table.Notef("The last failure was at %s.", report.Time(q.LastError.Last))
 	}
-	table.Notef("Failures: %s%s.", q.Failing, last)
 	for _, note := range health.AfterFailures(q) {
 		table.Notef("%s", note)
 	}

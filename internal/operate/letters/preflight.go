@@ -177,13 +177,15 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 			}
 		}
 
-		t.direct = t.direct && t.status.BrokerName == ""
+		t.direct = t.direct && isInVirtualHost(t.status)
 		p.Targets = append(p.Targets, t)
 		p.check(t, ramp)
 	}
 
 	return nil
 }
+
+func isInVirtualHost(s dlq.Status) bool { return queues.TraitsOf(s).VirtualHosts }
 
 // check adds what is wrong with one queue. A ramp needs the results of its consumer.
 func (p *Preflight) check(t Target, ramp bool) {
