@@ -80,7 +80,7 @@ func byHandStomp(ctx context.Context, w work) error {
 	}
 
 	var working sync.WaitGroup
-	for range workers {
+	for range w.concurrency() {
 		working.Go(func() {
 			for f := range frames {
 				if err := handle(f); err != nil {

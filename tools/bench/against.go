@@ -17,9 +17,9 @@ mkdir -p "$2/$commit" && cd "$2/$commit"
 [ -e .extracted ] || git -C "$top" archive "$commit" | tar -x
 touch .extracted
 rm -rf tools/bench && cp -r "$top/tools/bench" tools/bench
-rm tools/bench/{storm,worker,manners,kafka_lanes*}.go # no row needs them, and they follow today's interfaces
+rm -f tools/bench/{storm,worker,manners,kafka_lanes*,backlog*}.go # no row needs them, and they follow today's interfaces
 [ -d router/artemis ] || rm tools/bench/artemis.go
-[ -d router/sekaliamqp ] || rm tools/bench/conversion.go
+[ -d router/sekaliamqp ] || rm tools/bench/{conversion,sekaliamqp}.go
 [ -d router/kafka ] || rm tools/bench/kafka*.go
 [ -e router/rabbit/marshaler_text.go ] || sed -i.bak -e '/rabbit[.]TextHeaders/d' -e '/router.rabbit"/d' tools/bench/watermill.go
 [ -d internal/transport/mill ] || rm tools/bench/watermill.go
@@ -27,7 +27,7 @@ rm tools/bench/{storm,worker,manners,kafka_lanes*}.go # no row needs them, and t
 GOWORK=off go build -C tools/bench -buildvcs=false -o "$PWD/bench"
 echo "$PWD/bench"`
 
-// lacks reports whether a commit has no such folder. An unknown commit is left for the build to report.
+// lacks reports whether a commit has no such folder or file. An unknown commit is left for the build to report.
 func lacks(ctx context.Context, commit, folder string) bool {
 	out, err := exec.CommandContext(ctx, "git", "ls-tree", "--full-tree", "--end-of-options", commit, folder).Output()
 	return err == nil && len(out) == 0

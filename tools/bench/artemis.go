@@ -17,11 +17,11 @@ import (
 func init() {
 	artemis := &otherBroker{folder: "router/artemis", url: testkit.ArtemisURL, fill: fillArtemis(0)}
 	grouped := &otherBroker{folder: artemis.folder, url: artemis.url, fill: fillArtemis(1000)}
-	systems = append(systems,
+	systems = append(systems, withDistant(
 		system{name: "Artemis", peer: "Artemis by hand", store: onPgx, broker: artemis, run: app{}.run},
 		system{name: "Artemis by hand", store: onPgx, broker: artemis, run: byHandArtemis},
-		system{name: "Artemis, 1,000 groups", peer: "Artemis", store: onPgx, broker: grouped, run: app{}.run},
-	)
+	)...)
+	systems = append(systems, system{name: "Artemis, 1,000 groups", peer: "Artemis", store: onPgx, broker: grouped, run: app{}.run})
 }
 
 // artemisCredit is what package artemis asks of the broker for 32 workers.
@@ -111,8 +111,8 @@ func byHandArtemis(ctx context.Context, w work) error {
 		}
 
 		var working sync.WaitGroup
-		errs := make([]error, workers)
-		for i := range workers {
+		errs := make([]error, w.concurrency())
+		for i := range errs {
 			working.Go(func() {
 				err := handleNext(receiver)
 				for ; err == nil; err = handleNext(receiver) {

@@ -45,10 +45,13 @@ func (w work) concurrency() int {
 	return cmp.Or(w.workers, workers)
 }
 
+// onRabbitMQ reports whether the service has RabbitMQ's URL, which a Watermill application keeps to itself.
+func (w work) onRabbitMQ() bool { return strings.HasPrefix(w.Broker, "amqp") }
+
 // steadyPrefetch returns the prefetch that RabbitMQ's default reaches under load, or 0 where the default does not adapt.
 // The pauses between turns would look like slow handlers, for which a consumer narrows it and returns messages.
 func (w work) steadyPrefetch() int {
-	if w.oneLoop || !strings.HasPrefix(w.Broker, "amqp") {
+	if w.oneLoop || !w.onRabbitMQ() {
 		return 0
 	}
 	return 4 * workers
@@ -74,20 +77,22 @@ var scenarios []scenario
 func bench(ctx context.Context, t *tool) {
 	rounds := t.flags.Int("rounds", 5, "rounds of the stored lanes; medians count")
 	messages := t.flags.Int("messages", 6400, "timed messages of each variant, in all turns together")
-	turn := t.flags.Int("turn", 10*workers, "messages of a turn; batches get six times as many, and slow systems half")
-	trip := t.flags.Duration("trip", 0, "latency added to each round trip to the database, such as 500us")
-	tolerance := t.flags.Float64("tolerance", 0.2, "share of -trip by which the measured latency may differ")
-	only := t.flags.String("only", mainRows, "regular expression for the names of the rows; . runs all")
+	turn := t.flags.Int("turn", 10*workers, "messages of a turn; batches get six times as many, and slow systems fewer")
+	trip := t.flags.Duration("trip", 0, "latency added to each round trip to the database, such as 500us, in rows without their own")
+	tolerance := t.flags.Float64("tolerance", 0.2, "share by which the measured latency may differ from the wanted one")
+	only := t.flags.String("only", "", "regular expression for the names of the rows; . runs all; the default is those of the table")
+	local := t.flags.Bool("local", false, "leave out the rows that have added latency")
 	against := t.flags.String("against", "", "also compare each row with itself at this `commit`")
 	withPeers := t.flags.Bool("peers", true, "compare each row with its peers")
 	var files profiles
 	t.flags.StringVar(&files.CPU, "cpuprofile", "", "`file` for a CPU profile of one row's turns, in the checkout")
 	t.flags.StringVar(&files.Memory, "memprofile", "", "`file` for an allocation profile of the same; it distorts the times")
 	t.parse()
-	names, err := regexp.Compile(*only)
+	names, err := regexp.Compile(cmp.Or(*only, tableRows()))
 	t.must(err)
 
-	rows := withoutImpossible(chooseRows(names))
+	rows := slices.DeleteFunc(chooseRows(names), func(s system) bool { return *local && s.trip > 0 })
+	rows = withoutImpossible(rows)
 	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool { return !names.MatchString(s.name) })
 	switch {
 	case len(rows)+len(chosen) == 0:
@@ -105,16 +110,20 @@ func bench(ctx context.Context, t *tool) {
 		baseline = buildBaseline(ctx, t, *against)
 	}
 
-	plan := schedule{turns: max(1, *messages / *turn), messages: *turn, trip: *trip}
+	plan := schedule{turns: max(1, *messages / *turn), messages: *turn, trip: *trip, tolerance: *tolerance}
 	for _, row := range rows {
 		all := []*contender{{name: "checkout", program: self, system: row, profiles: files}}
-		if baseline != "" && !row.byHand() && !lacks(ctx, *against, row.transport()) {
+		if baseline != "" && !row.byHand() && !lacks(ctx, *against, row.requirement()) {
 			all = append(all, &contender{name: *against, program: baseline, system: row})
 		}
 		for _, peer := range row.peers() {
 			if *withPeers && peer != "" {
-				all = append(all, &contender{name: strings.TrimPrefix(peer, row.name+" "), program: self, system: systemNamed(peer)})
+				all = append(all, &contender{name: row.labelOf(peer), program: self, system: systemNamed(peer)})
 			}
+		}
+		if baseline != "" && len(all) == 1 {
+			fmt.Fprintf(os.Stderr, "row %q is left out: %s cannot run it\n", row.name, *against)
+			continue
 		}
 		plan.compare(ctx, t, row.name, all)
 	}
@@ -122,7 +131,8 @@ func bench(ctx context.Context, t *tool) {
 	for _, s := range chosen {
 		s.run(ctx, t, *rounds, *messages)
 	}
-	t.checkLatency(*trip, *tolerance)
+	t.addPeerTable()
+	t.addCommitTable(rows, *against)
 }
 
 // chooseRows returns the systems with these names, except for mere peers of the others.
@@ -177,7 +187,7 @@ func withoutImpossible(rows []system) []system {
 		switch {
 		case s.mySQL && os.Getenv(mySQLVariable) == "":
 			fmt.Fprintf(os.Stderr, "row %q is left out: set %s, or run \"make bench\" with micromamba\n", s.name, mySQLVariable)
-		case s.latency > 0 && runtime.GOOS != "linux":
+		case s.trip > 0 && runtime.GOOS != "linux":
 			fmt.Fprintf(os.Stderr, "row %q is left out: its added latency needs Linux\n", s.name)
 		default:
 			return false

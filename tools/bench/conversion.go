@@ -17,8 +17,8 @@ import (
 // The rows are added here, because -against leaves this file out for a commit without package sekaliamqp.
 func init() {
 	tuned := system{
-		name: "conversion tuned", store: onPgx, folder: "router/sekaliamqp", run: unconverted(tunedConfig),
-		events: true, slow: true, oneLoop: true, latency: time.Millisecond,
+		name: "conversion tuned", store: onPgx, needs: "router/sekaliamqp", run: unconverted(tunedConfig),
+		events: true, slow: true, oneLoop: true, trip: time.Millisecond, far: true,
 	}
 
 	usual := tuned

@@ -20,19 +20,28 @@ import (
 
 const (
 	kafkaKeys = 1000
-	kafkaWait = 5 * time.Millisecond // in each handler, as for a call to another service
+	kafkaWait = 5 * time.Millisecond // in a waiting handler, as for a call to another service
 )
 
 // The rows are added here, because -against leaves this file out for a commit without the transport.
 func init() {
-	const lanes, loop = "Kafka, lanes by hand", "Kafka, a loop by hand"
+	const loop = "Kafka, a waiting loop by hand"
 	kafka := &otherBroker{folder: "router/kafka", url: kafkaURL, queue: kafkaTopic, fill: fillKafka}
+	own := system{name: "Kafka", peer: "Kafka by hand", store: onPgx, broker: kafka, run: app{}.run}
+	peer := system{name: own.peer, store: onPgx, broker: kafka, run: byHandKafka(0)}
+
+	killed := own.afterKill()
+	killed.broker = &otherBroker{folder: kafka.folder, url: impatientKafkaURL, queue: kafkaTopic, fill: fillKafka}
+
+	systems = append(systems, withDistant(own, killed, peer)...)
 	systems = append(systems,
-		system{name: "Kafka", peer: lanes, floor: loop, store: onPgx, broker: kafka, run: app{waits: kafkaWait}.run},
-		system{name: lanes, store: onPgx, broker: kafka, run: byHandKafka(inLanes)},
-		system{name: loop, store: onPgx, broker: kafka, slow: true, run: byHandKafka(inLoop)},
+		system{name: "Kafka, a waiting handler", peer: loop, store: onPgx, broker: kafka, run: app{waits: kafkaWait}.run},
+		system{name: loop, store: onPgx, broker: kafka, slow: true, oneLoop: true, run: byHandKafka(kafkaWait)},
 	)
 }
+
+// impatientKafkaURL has the shortest session that a broker allows by default, so a killed member leaves its group soon.
+func impatientKafkaURL(t testing.TB) string { return kafkaURL(t) + "&session_timeout=6s" }
 
 func kafkaURL(t testing.TB) string { return testkit.KafkaURL(t) + "?start=oldest" }
 
@@ -71,7 +80,7 @@ func produce(ctx context.Context, w work, codec kgo.CompressionCodec, records in
 
 // byHandKafka is the hand-written claim on franz-go and pgx. It finishes the records of one poll before the next,
 // so franz-go's automatic commits pass no unfinished record.
-func byHandKafka(handleAll func([]*kgo.Record, func(*kgo.Record) error) error) func(context.Context, work) error {
+func byHandKafka(waits time.Duration) func(context.Context, work) error {
 	return func(ctx context.Context, w work) error {
 		pool, err := openPgx(ctx, w.Database, workers)
 		if err != nil {
@@ -90,7 +99,7 @@ func byHandKafka(handleAll func([]*kgo.Record, func(*kgo.Record) error) error) f
 			if err != nil {
 				return err
 			}
-			if err := claimAnd(ctx, pool, e, func(pgx.Tx) error { time.Sleep(kafkaWait); return nil }); err != nil {
+			if err := claimAnd(ctx, pool, e, func(pgx.Tx) error { time.Sleep(waits); return nil }); err != nil {
 				return err
 			}
 			w.settle()
@@ -98,7 +107,7 @@ func byHandKafka(handleAll func([]*kgo.Record, func(*kgo.Record) error) error) f
 		}
 
 		for fetches := client.PollFetches(ctx); ctx.Err() == nil; fetches = client.PollFetches(ctx) {
-			if err := errors.Join(fetches.Err(), handleAll(fetches.Records(), handle)); err != nil {
+			if err := errors.Join(fetches.Err(), inLanes(fetches.Records(), w.concurrency(), handle)); err != nil {
 				return err
 			}
 		}
@@ -116,7 +125,11 @@ func inLoop(records []*kgo.Record, handle func(*kgo.Record) error) error {
 }
 
 // inLanes gives the records of each key to the next free worker. A fixed worker for each key would leave some idle.
-func inLanes(records []*kgo.Record, handle func(*kgo.Record) error) error {
+func inLanes(records []*kgo.Record, concurrency int, handle func(*kgo.Record) error) error {
+	if concurrency == 1 {
+		return inLoop(records, handle)
+	}
+
 	byKey := map[string][]*kgo.Record{}
 	for _, r := range records {
 		byKey[string(r.Key)] = append(byKey[string(r.Key)], r)
@@ -129,8 +142,8 @@ func inLanes(records []*kgo.Record, handle func(*kgo.Record) error) error {
 	close(lanes)
 
 	var working sync.WaitGroup
-	errs := make([]error, workers)
-	for i := range workers {
+	errs := make([]error, concurrency)
+	for i := range concurrency {
 		working.Go(func() {
 			for lane := range lanes {
 				if errs[i] = inLoop(lane, handle); errs[i] != nil {

@@ -56,7 +56,7 @@ func (r *report) checkLatency(trip time.Duration, tolerance float64) {
 	want := float64(trip.Microseconds())
 	for _, f := range r.Figures {
 		if strings.HasSuffix(f.Name, addedLatency) && math.Abs(f.Value-want) > tolerance*want {
-			r.faultf("%s is %.0f µs instead of %.0f: stop other work, allow real-time priority (ulimit -r 1), or pass -trip 0",
+			r.faultf("%s is %.0f µs instead of %.0f: stop other work, allow real-time priority (ulimit -r 1), or raise -tolerance",
 				f.Name, f.Value, want)
 		}
 	}

@@ -16,6 +16,8 @@ type report struct {
 	Command string    `json:"command"`
 	Machine string    `json:"machine"`
 	Figures []*figure `json:"figures"`
+	// Tables repeat the main figures in Markdown.
+	Tables []string `json:"tables,omitempty"`
 	// Notes say what was not measured.
 	Notes []string `json:"notes,omitempty"`
 	// Faults are broken promises. With any, the program ends with 1.
@@ -112,6 +114,9 @@ func (r *report) print(w io.Writer, asJSON bool) error {
 	}
 	if err := t.Flush(); err != nil {
 		return err
+	}
+	for _, table := range r.Tables {
+		fmt.Fprintf(w, "\n%s\n", table)
 	}
 	for _, note := range r.Notes {
 		fmt.Fprintln(w, note)

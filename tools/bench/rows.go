@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,7 +19,7 @@ type system struct {
 	store  string       // the key in stores
 	mySQL  bool         // its server is MySQL in place of MariaDB
 	broker *otherBroker // nil for RabbitMQ
-	folder string       // of its transport on RabbitMQ; empty for package rabbit
+	needs  string       // the folder or file that a commit must have for it; empty for that of its broker
 	run    func(ctx context.Context, w work) error
 
 	fast    bool // its turns are longer, so that they have several full batches
@@ -30,8 +31,10 @@ type system struct {
 	lanes   int  // the messages have so many customers, in turn
 	fails   failing
 
+	killed  bool          // another process has consumed its queue before it, and was killed
 	workers int           // replaces the default concurrency
-	latency time.Duration // of each round trip to the database and to RabbitMQ, in place of -trip
+	trip    time.Duration // added to each round trip to the database, in place of -trip
+	far     bool          // RabbitMQ has that latency, too
 }
 
 // otherBroker is a broker other than RabbitMQ.
@@ -42,10 +45,10 @@ type otherBroker struct {
 	fill   func(ctx context.Context, w work, messages int) error
 }
 
-// transport returns the folder of the system's transport.
-func (s system) transport() string {
+// requirement returns the folder or file without which a commit cannot run the system.
+func (s system) requirement() string {
 	if s.broker == nil {
-		return cmp.Or(s.folder, "router/rabbit")
+		return cmp.Or(s.needs, "router/rabbit")
 	}
 	return s.broker.folder
 }
@@ -53,11 +56,24 @@ func (s system) transport() string {
 // peers returns the names of the systems that its rate is divided by. A name may be empty.
 func (s system) peers() []string { return []string{s.peer, s.floor} }
 
+// labelOf returns how the figures of this row name one of its peers.
+func (s system) labelOf(peer string) string {
+	if peer == s.peer && systemNamed(peer).byHand() {
+		return handWritten
+	}
+	return strings.TrimPrefix(peer, s.name+" ")
+}
+
+// handWritten labels the figures of a row's hand-written peer.
+const handWritten = "by hand"
+
 // turnSize adapts the messages of a turn to the system's speed.
 func (s system) turnSize(messages int) int {
 	switch {
 	case s.fast:
 		return max(6*messages, 2*rabbit.BatchPrefetch)
+	case s.waitsForEachTrip():
+		return messages / 4
 	case s.slow:
 		return messages / 2
 	default:
@@ -65,9 +81,12 @@ func (s system) turnSize(messages int) int {
 	}
 }
 
+// waitsForEachTrip reports whether latency sets the system's rate. That rate is steady, so fewer turns suffice.
+func (s system) waitsForEachTrip() bool { return s.oneLoop && s.trip > 0 && !s.far }
+
 // byHand reports whether the system runs without Sekali.
 func (s system) byHand() bool {
-	return strings.HasSuffix(s.name, "by hand") || strings.HasPrefix(s.name, "limit:")
+	return strings.Contains(s.name, "by hand") || strings.HasPrefix(s.name, "limit:")
 }
 
 // The keys of stores.
@@ -78,43 +97,71 @@ const (
 	onMariaDB = "mysqlinbox"
 )
 
-// mainRows matches the rows that run by default.
-const mainRows = `^(concurrency 1, )?(pgx|lib/pq|MariaDB|MySQL)$|^(event|ordered), (pgx|lib/pq)$|^batches$|^conversion$|^stored retries|^100 lanes$`
+// distant ends the names of the systems that withDistant adds.
+const distant = " at 1 ms"
 
-// systems are the rows of docs/design/performance.md, in its order. Those of package service have the default settings.
-var systems = append([]system{
+// withDistant returns the systems, and a copy of each that has a concurrency of 1 and a database 1 ms away.
+func withDistant(local ...system) []system {
+	all := slices.Clone(local)
+	for _, s := range local {
+		s.name += distant
+		if s.peer != "" {
+			s.peer += distant
+		}
+		s.oneLoop = true
+		s.trip = time.Millisecond
+		all = append(all, s)
+	}
+
+	return all
+}
+
+// systems are all rows and their peers. Other files add those that not every commit can build.
+var systems = slices.Concat(withDistant(pathsWithPeers...), furtherRows, writeBackRows())
+
+// pathsWithPeers are measured without latency and at 1 ms. The rows of package service have the README's settings.
+var pathsWithPeers = []system{
 	{name: "pgx", peer: "pgx by hand", store: onPgx, run: app{}.run},
 	{name: "pgx by hand", store: onPgx, run: byHand(withClaim)},
 	{name: "lib/pq", peer: "lib/pq by hand", store: onPQ, run: app{}.run},
 	{name: "lib/pq by hand", store: onPQ, run: byHandSQL(update)},
-	{name: "pgx through database/sql", peer: "pgx through database/sql by hand", store: onStdlib, run: app{}.run},
-	{name: "pgx through database/sql by hand", store: onStdlib, run: byHandSQL(update)},
 	{name: "MariaDB", peer: "MariaDB by hand", store: onMariaDB, run: app{}.run},
 	{name: "MariaDB by hand", store: onMariaDB, run: byHandSQL(update)},
 	{name: "MySQL", peer: "MySQL by hand", store: onMariaDB, mySQL: true, run: app{}.run},
 	{name: "MySQL by hand", store: onMariaDB, mySQL: true, run: byHandSQL(update)},
+	{name: "event, pgx", peer: "event, pgx by hand", store: onPgx, events: true, run: app{event: true}.run},
+	{name: "event, pgx by hand", store: onPgx, events: true, run: eventsByHand},
+	{name: "event, lib/pq", peer: "event, lib/pq by hand", store: onPQ, events: true, run: app{event: true}.run},
+	{name: "event, lib/pq by hand", store: onPQ, events: true, run: eventsByHandSQL},
+	{name: "ordered, pgx", peer: "ordered, pgx by hand", store: onPgx, apart: 100, run: app{ordered: true}.run},
+	{name: "ordered, pgx by hand", store: onPgx, apart: 100, run: orderedByHand},
+	{name: "ordered, lib/pq", peer: "ordered, lib/pq by hand", store: onPQ, apart: 100, run: app{ordered: true}.run},
+	{name: "ordered, lib/pq by hand", store: onPQ, apart: 100, run: orderedByHandSQL},
+	{name: "lanes", peer: "lanes, a loop by hand", store: onPQ, needs: laneRules, slow: true, lanes: 100, run: app{lanes: true}.run},
+	{name: "lanes, a loop by hand", store: onPQ, slow: true, lanes: 100, oneLoop: true, run: byHandSQL(update)},
+	{name: "batches", peer: "batches by hand", store: onPgx, fast: true, run: app{batches: true}.run},
+	{name: "batches by hand", store: onPgx, fast: true, run: batchesByHand},
+	{name: "ActiveMQ", peer: "ActiveMQ by hand", store: onPgx, broker: activeMQ, run: app{}.run},
+	{name: "ActiveMQ by hand", store: onPgx, broker: activeMQ, run: byHandStomp},
+}
+
+// laneRules is the file that implements service.Options.Lane.
+const laneRules = "router/service/lanes.go"
+
+// furtherRows run only if -only names them.
+var furtherRows = []system{
+	{name: "pgx through database/sql", peer: "pgx through database/sql by hand", store: onStdlib, run: app{}.run},
+	{name: "pgx through database/sql by hand", store: onStdlib, run: byHandSQL(update)},
 	{name: "two statements, pgx", peer: "two statements, pgx by hand", store: onPgx, run: app{records: true}.run},
 	{name: "two statements, pgx by hand", store: onPgx, run: byHand(withClaimAndRecord)},
 	{name: "two statements, lib/pq", peer: "two statements, lib/pq by hand", store: onPQ, run: app{records: true}.run},
 	{name: "two statements, lib/pq by hand", store: onPQ, run: byHandSQL(update, record)},
 	{name: "two statements, MariaDB", peer: "two statements, MariaDB by hand", store: onMariaDB, run: app{records: true}.run},
 	{name: "two statements, MariaDB by hand", store: onMariaDB, run: byHandSQL(update, record)},
-	{name: "event, pgx", peer: "event, pgx by hand", store: onPgx, events: true, run: app{event: true}.run},
-	{name: "event, pgx by hand", store: onPgx, events: true, run: eventsByHand},
-	{name: "event, lib/pq", peer: "event, lib/pq by hand", store: onPQ, events: true, run: app{event: true}.run},
-	{name: "event, lib/pq by hand", store: onPQ, events: true, run: eventsByHandSQL},
 	{name: "event, MariaDB", peer: "event, MariaDB by hand", store: onMariaDB, events: true, run: app{event: true}.run},
 	{name: "event, MariaDB by hand", store: onMariaDB, events: true, run: eventsByHandSQL},
-	{name: "ordered, pgx", peer: "ordered, pgx by hand", store: onPgx, apart: 100, run: app{ordered: true}.run},
-	{name: "ordered, pgx by hand", store: onPgx, apart: 100, run: orderedByHand},
-	{name: "ordered, lib/pq", peer: "ordered, lib/pq by hand", store: onPQ, apart: 100, run: app{ordered: true}.run},
-	{name: "ordered, lib/pq by hand", store: onPQ, apart: 100, run: orderedByHandSQL},
 	{name: "ordered, MariaDB", peer: "ordered, MariaDB by hand", store: onMariaDB, apart: 100, run: app{ordered: true}.run},
 	{name: "ordered, MariaDB by hand", store: onMariaDB, apart: 100, run: orderedByHandSQL},
-	{name: "batches", peer: "batches by hand", store: onPgx, fast: true, run: app{batches: true}.run},
-	{name: "batches by hand", store: onPgx, fast: true, run: batchesByHand},
-	{name: "ActiveMQ", peer: "ActiveMQ by hand", store: onPgx, broker: activeMQ, run: app{}.run},
-	{name: "ActiveMQ by hand", store: onPgx, broker: activeMQ, run: byHandStomp},
 
 	{name: "limit: pipelined by hand", peer: "pgx by hand", store: onPgx, run: byHand(pipelined)},
 	{name: "limit: no claim", peer: "pgx by hand", store: onPgx, run: byHand(withoutClaim)},
@@ -126,21 +173,14 @@ var systems = append([]system{
 	{name: "router.New", peer: "pgx", store: onPgx, run: onRouter(false)},
 	{name: "failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true}.run},
 	{name: "named failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true, names: true}.run},
-	{name: "stored retries", peer: "pgx", store: onPgx, run: app{stored: true}.run},
+	{name: "stored retries", peer: "retry queues", store: onPgx, run: app{}.run},
+	{name: "retry queues", store: onPgx, run: app{retryQueues: true}.run},
 	{
-		name: "stored retries, concurrency 1", peer: "concurrency 1, lib/pq", store: onPQ, slow: true, oneLoop: true,
-		run: app{stored: true}.run,
+		name: "100 lanes", peer: "100 lanes, loop by hand", store: onPQ, needs: laneRules, slow: true, lanes: 100, workers: 8,
+		trip: time.Millisecond, far: true, run: app{lanes: true}.run,
 	},
 	{
-		name: "100 lanes", peer: "100 lanes, loop by hand", store: onPQ, slow: true, lanes: 100, workers: 8, latency: time.Millisecond,
-		run: app{stored: true, lanes: true}.run,
+		name: "100 lanes, loop by hand", store: onPQ, slow: true, lanes: 100, oneLoop: true,
+		trip: time.Millisecond, far: true, run: byHandSQL(update),
 	},
-	{name: "100 lanes, loop by hand", store: onPQ, slow: true, lanes: 100, oneLoop: true, latency: time.Millisecond, run: byHandSQL(update)},
-
-	{name: "concurrency 1, pgx", peer: "concurrency 1, pgx by hand", store: onPgx, slow: true, oneLoop: true, run: app{}.run},
-	{name: "concurrency 1, pgx by hand", store: onPgx, slow: true, oneLoop: true, run: byHand(withClaim)},
-	{name: "concurrency 1, lib/pq", peer: "concurrency 1, lib/pq by hand", store: onPQ, slow: true, oneLoop: true, run: app{}.run},
-	{name: "concurrency 1, lib/pq by hand", store: onPQ, slow: true, oneLoop: true, run: byHandSQL(update)},
-	{name: "concurrency 1, MariaDB", peer: "concurrency 1, MariaDB by hand", store: onMariaDB, slow: true, oneLoop: true, run: app{}.run},
-	{name: "concurrency 1, MariaDB by hand", store: onMariaDB, slow: true, oneLoop: true, run: byHandSQL(update)},
-}, writeBackRows()...)
+}

@@ -34,9 +34,10 @@ type app struct {
 	batches  bool
 	names    bool // a batch handler names the messages that fail
 	ordered  bool
-	stored   bool // it has StoredRetries
 	lanes    bool // one for each customer
 	held     int  // messages of another group wait behind a gap
+
+	retryQueues bool // on RabbitMQ, in place of StoredRetries
 
 	waits     time.Duration      // in the handler, after its write
 	isolation sql.IsolationLevel // of a store on database/sql
@@ -60,8 +61,8 @@ func (a app) run(ctx context.Context, w work) error {
 		options.Order = &ordering.Config{}
 	}
 	if a.lanes {
-		if err := setField(&options, "Lane", "json:/customer"); err != nil {
-			return err
+		if !setField(&options, "Lane", "json:/customer") {
+			return errors.New("this release has no Options.Lane: leave the row out with -only")
 		}
 	}
 	if a.held > 0 {
@@ -95,16 +96,11 @@ func (a app) run(ctx context.Context, w work) error {
 // open returns the service, and a repository on its joining pool.
 func (a app) open(ctx context.Context, w work) (svc *service.App, write repository, closeAll func(), err error) {
 	config := service.Config{Name: "bench", Migrate: true, Hooks: w.hooks(), Logger: errorsOnly}
-	// -against also builds this with releases that lack Config.Concurrency.
-	if field := reflect.ValueOf(&config).Elem().FieldByName("Concurrency"); field.IsValid() {
-		field.SetInt(int64(w.concurrency()))
-	} else {
+	if !setField(&config, "Concurrency", w.concurrency()) {
 		config.Router.Concurrency = w.concurrency()
 	}
-	if a.stored {
-		if err := setField(&config, "StoredRetries", true); err != nil {
-			return nil, nil, nil, err
-		}
+	if w.onRabbitMQ() && !a.retryQueues {
+		setField(&config, "StoredRetries", true) // a release without it runs the program of its own README
 	}
 	config.Router.Prefetch = w.steadyPrefetch()
 	if a.event {
@@ -154,15 +150,14 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	return svc, write, func() { _ = svc.Close(); closePool() }, nil
 }
 
-// setField sets a field that older releases lack, with which -against also builds this program.
-func setField(pointer any, name string, value any) error {
+// setField sets a field, and reports whether it exists: -against also builds this program with releases that lack it.
+func setField(pointer any, name string, value any) bool {
 	field := reflect.ValueOf(pointer).Elem().FieldByName(name)
-	if !field.IsValid() {
-		return fmt.Errorf("this release has no %s: leave the row out with -only", name)
+	if field.IsValid() {
+		field.Set(reflect.ValueOf(value))
 	}
-	field.Set(reflect.ValueOf(value))
 
-	return nil
+	return field.IsValid()
 }
 
 // spare connections are for the relay, the heartbeat and the collector of dead letters.

@@ -26,7 +26,7 @@ type traffic struct{}
 func readTraffic(int) traffic                  { return traffic{} }
 func (traffic) roundTripsSince(traffic) uint64 { return 0 }
 
-var errNoDelayLine = errors.New("added latency and cut connections need Linux: pass -trip 0, or choose other rows with -only")
+var errNoDelayLine = errors.New("added latency and cut connections need Linux: leave -trip out, or choose other rows with -only")
 
 // delayLine cannot be made, because it needs epoll and the kernel's receive timestamps.
 type delayLine struct{}

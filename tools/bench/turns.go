@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -17,7 +18,7 @@ import (
 // Before the alternating turns, each variant has two long ones. Their lengths are in turns.
 const (
 	warmUpTurns   = 2
-	countingTurns = 4 // the counts need no alternation, and each pause would add to them
+	countingTurns = 2 // the counts need no alternation, and each pause would add to them
 )
 
 // schedule is how the variants of a row take turns.
@@ -25,6 +26,8 @@ type schedule struct {
 	turns    int // of each variant
 	messages int // of a turn, before system.turnSize
 	trip     time.Duration
+
+	tolerance float64 // see checkLatency
 }
 
 // contender is the parent's side of a variant.
@@ -44,7 +47,13 @@ type contender struct {
 
 // compare measures a row. The first contender's figures are divided by each other contender's.
 func (s schedule) compare(ctx context.Context, t *tool, row string, all []*contender) {
-	fmt.Fprintln(os.Stderr, row)
+	fmt.Fprintln(os.Stderr, time.Now().Format(time.TimeOnly), row)
+	own := all[0].system
+	s.trip = cmp.Or(own.trip, s.trip)
+	if own.waitsForEachTrip() {
+		s.turns = max(1, s.turns/2)
+	}
+
 	for _, c := range all {
 		c.start(t, s)
 	}
@@ -70,7 +79,7 @@ func (s schedule) compare(ctx context.Context, t *tool, row string, all []*conte
 		t.must(c.process.in.Encode(0))
 	}
 	for _, c := range all {
-		c.finish(t, row+" ["+c.name+"]")
+		c.finish(t, s, row+" ["+c.name+"]")
 	}
 }
 
@@ -84,6 +93,9 @@ func (c *contender) start(t *tool, s schedule) {
 	surplus := 5 * workers // keeps the consumer busy to the end of its last turn
 	if c.system.fast {
 		surplus = 2 * rabbit.BatchPrefetch
+	}
+	if c.system.killed {
+		surplus += 2 * workers // for the process that is killed
 	}
 	size := c.system.turnSize(s.messages)
 	t.must(process.in.Encode(variantConfig{
@@ -201,11 +213,12 @@ func (c *contender) count(ctx context.Context, t *tool, messages int) {
 }
 
 // finish adds the variant's figures, and the result of its check of the effects.
-func (c *contender) finish(t *tool, label string) {
+func (c *contender) finish(t *tool, s schedule, label string) {
 	var final report
 	c.receive(t, &final)
 	c.stop()
 
+	final.checkLatency(s.trip, s.tolerance)
 	for _, fault := range final.Faults {
 		t.faultf("%s: %s", label, fault)
 	}

@@ -46,11 +46,12 @@ type variant struct {
 	t        *tool
 	system   system
 	backlog  int
+	taken    int // messages of the backlog that a killed process has committed
 	work     work
 	database *database
 	rabbit   *amqp.Connection // nil on other brokers
 	broker   string           // its URL without a link
-	far      link             // to the broker, with system.latency
+	far      link             // to the broker, with system.far
 	port     int              // at which the consumer reaches the database
 }
 
@@ -63,6 +64,9 @@ func serveTurns(ctx context.Context, t *tool) {
 	t.must(in.Decode(&config))
 
 	v := newVariant(ctx, t, config)
+	if v.system.killed {
+		v.killConsumer(ctx)
+	}
 	running, stop := v.start(ctx)
 	v.turn(running, config.WarmUp)
 	stopProfiles := config.Profiles.start(t)
@@ -79,14 +83,14 @@ func serveTurns(ctx context.Context, t *tool) {
 
 	stopProfiles()
 	t.add("live heap", liveHeap(), "MB")
-	if v.system.latency > 0 {
+	if v.system.far {
 		t.add("latency to the database", v.database.far.added(t), "µs")
 		t.add("latency to the broker", v.far.added(t), "µs")
 	} else if config.Trip > 0 {
 		t.add("link"+addedLatency, v.database.far.added(t), "µs")
 	}
 
-	v.turn(running, v.backlog-v.work.gate.read().allowed)
+	v.turn(running, v.backlog-v.taken-v.work.gate.read().allowed)
 	t.must(stop())
 	v.checkEffects()
 	if v.system.events {
@@ -99,27 +103,32 @@ func newVariant(ctx context.Context, t *tool, config variantConfig) *variant {
 	if s.mySQL {
 		useMySQL(t)
 	}
-	d := newDatabase(ctx, t, s.store == onMariaDB, cmp.Or(s.latency, config.Trip))
+	d := newDatabase(ctx, t, s.store == onMariaDB, config.Trip)
 	d.createEffects(ctx, t, cmp.Or(s.rows, config.Backlog))
 
 	v := &variant{t: t, system: s, backlog: config.Backlog, database: d}
-	v.work = work{
-		Database: cmp.Or(d.far.url, d.url), Queue: "bench", gate: newGate(),
-		store: stores[s.store], fails: s.fails, oneLoop: s.oneLoop, workers: s.workers, rows: s.rows, runs: new(atomic.Int64),
-	}
+	v.work = s.newWork(cmp.Or(d.far.url, d.url))
 	server, err := net.ResolveTCPAddr("tcp", hostPort(v.work.Database))
 	t.must(err)
 	v.port = server.Port
 
 	v.publishBacklog(ctx)
 	v.broker = v.work.Broker
-	if s.latency > 0 {
-		v.far = newLink(t, v.broker, s.latency/2, 0)
+	if s.far {
+		v.far = newLink(t, v.broker, config.Trip/2, 0)
 		v.work.Broker = v.far.url
 	}
 	runtime.GC() // or the backlog's garbage would postpone the consumer's collections
 
 	return v
+}
+
+// newWork returns the system's work, still without a broker.
+func (s system) newWork(database string) work {
+	return work{
+		Database: database, Queue: "bench", gate: newGate(),
+		store: stores[s.store], fails: s.fails, oneLoop: s.oneLoop, workers: s.workers, rows: s.rows, runs: new(atomic.Int64),
+	}
 }
 
 func systemNamed(name string) system {
@@ -194,7 +203,7 @@ func (v *variant) turn(ctx context.Context, messages int) clientUsage {
 func (v *variant) atRest() bool {
 	s := v.work.gate.read()
 	waiting := s.arrived - s.passed
-	consuming := s.passed < s.allowed || waiting == 0 && s.arrived < v.backlog
+	consuming := s.passed < s.allowed || waiting == 0 && s.arrived < v.backlog-v.taken
 	relaying := v.system.events && s.relayed < s.arrived
 
 	quiet := 30 * time.Millisecond // package rabbit holds an ack back for up to 25 ms

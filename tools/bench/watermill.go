@@ -16,33 +16,54 @@ import (
 
 // The rows are added here, because -against leaves this file out for a commit without service.Watermill.
 func init() {
-	addWatermillPair("Watermill, pgx", onPgx, watermillByHand)
-	addWatermillPair("Watermill, lib/pq", onPQ, watermillByHandSQL)
-	addWatermillPair("Watermill, MariaDB", onMariaDB, watermillByHandSQL)
-}
+	for _, on := range watermillDatabases {
+		own := on.watermillRow("Watermill", "internal/transport/mill", watermillService(stockSubscriber))
 
-// addWatermillPair adds two systems with one loop, because watermill-amqp waits for each ack before the next message.
-func addWatermillPair(name, store string, runPeer func(context.Context, work) error) {
-	peer := system{
-		name: name + " by hand", store: store, folder: "internal/transport/mill", run: runPeer,
-		slow: true, oneLoop: true,
+		peer := own
+		peer.name = own.peer
+		peer.peer = ""
+		peer.run = watermillByHandSQL
+		if on.store == onPgx {
+			peer.run = watermillByHand
+		}
+
+		systems = append(systems, withDistant(own, own.afterKill(), peer)...)
 	}
-
-	own := peer
-	own.name = name
-	own.peer = peer.name
-	own.run = watermillService
-
-	systems = append(systems, own, peer)
 }
 
-// runWatermill is what both sides of a pair share: the subscriber and the handler. run starts the router.
-func runWatermill(ctx context.Context, w work, r *message.Router, write repository, run func(context.Context) error) error {
-	config := wamqp.NewDurableQueueConfig(w.Broker)
+// watermillDatabases have a row for each subscriber.
+var watermillDatabases = []system{
+	{name: "lib/pq", store: onPQ},
+	{name: "pgx", store: onPgx},
+	{name: "MariaDB", store: onMariaDB},
+	{name: "MySQL", store: onMariaDB, mySQL: true},
+}
+
+// watermillRow returns a row on one of watermillDatabases. It has one loop, as its peer has: watermill-amqp waits for
+// each ack before the next message.
+func (s system) watermillRow(subscriber, needs string, run func(context.Context, work) error) system {
+	return system{
+		name: subscriber + ", " + s.name, peer: "Watermill, " + s.name + " by hand",
+		store: s.store, mySQL: s.mySQL, needs: needs, run: run, slow: true, oneLoop: true,
+	}
+}
+
+// newSubscriber opens the subscriber of a Watermill application.
+type newSubscriber func(wamqp.Config) (message.Subscriber, error)
+
+func stockSubscriber(config wamqp.Config) (message.Subscriber, error) {
 	config.Marshaler = rabbit.TextHeaders(config.Marshaler)
+	return wamqp.NewSubscriber(config, watermill.NopLogger{})
+}
+
+// runWatermill is what both sides of a pair share: the subscriber's settings and the handler. run starts the router.
+func runWatermill(
+	ctx context.Context, w work, open newSubscriber, r *message.Router, write repository, run func(context.Context) error,
+) error {
+	config := wamqp.NewDurableQueueConfig(w.Broker)
 	config.Queue.Arguments = amqp.Table{"x-queue-type": "quorum"}
 	config.Consume.Qos.PrefetchCount = prefetch // with the default of 1, waiting for the broker would hide the claim's cost
-	subscriber, err := wamqp.NewSubscriber(config, watermill.NopLogger{})
+	subscriber, err := open(config)
 	if err != nil {
 		return err
 	}
@@ -61,21 +82,23 @@ func runWatermill(ctx context.Context, w work, r *message.Router, write reposito
 }
 
 // watermillService has the default key, which is the header event_id.
-func watermillService(ctx context.Context, w work) error {
-	hosted := w
-	hosted.Broker = service.Watermill
-	svc, write, closeAll, err := app{}.open(ctx, hosted)
-	if err != nil {
-		return err
-	}
-	defer closeAll()
+func watermillService(open newSubscriber) func(context.Context, work) error {
+	return func(ctx context.Context, w work) error {
+		hosted := w
+		hosted.Broker = service.Watermill
+		svc, write, closeAll, err := app{}.open(ctx, hosted)
+		if err != nil {
+			return err
+		}
+		defer closeAll()
 
-	r, err := svc.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	if err != nil {
-		return err
-	}
+		r, err := svc.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+		if err != nil {
+			return err
+		}
 
-	return runWatermill(ctx, w, r, write, svc.Run)
+		return runWatermill(ctx, w, open, r, write, svc.Run)
+	}
 }
 
 // txKey is the context key under which a hand-written middleware passes its transaction to the repository.
@@ -110,7 +133,7 @@ func runPlainRouter[Tx any](ctx context.Context, w work, claim claimer[Tx], writ
 		return write(ctx, tx, args...)
 	}
 
-	return runWatermill(ctx, w, r, inClaim, r.Run)
+	return runWatermill(ctx, w, stockSubscriber, r, inClaim, r.Run)
 }
 
 // watermillByHand claims on pgx, which prepares the statements by itself.
