@@ -49,7 +49,9 @@ type Ledger struct {
 
 	// Only write uses these.
 	swept, refused time.Time
+	unmarked       time.Time // when a shortcut last took the waiting deletions along
 	marked         bool
+	markedAlone    map[string]bool // the subjects that may have a mark of a run alone by this Ledger
 	warned         once.Set[error]
 }
 
@@ -58,6 +60,7 @@ type round struct {
 	deletes map[string]bool // true for the marks of all owners
 	reads   map[string]bool
 	puts    map[string]put
+	flush   bool // a caller waits for the deletions
 
 	done  chan struct{}
 	found map[string][]Mark // of other processes; nil after a failure
@@ -80,7 +83,7 @@ func Open(store Store, log *slog.Logger) *Ledger {
 
 	l := &Ledger{
 		store: store, log: log, owner: process + rand.Text(),
-		wake: make(chan struct{}, 1), next: newRound(),
+		wake: make(chan struct{}, 1), next: newRound(), markedAlone: make(map[string]bool),
 	}
 	l.lifetime, l.end = context.WithCancel(context.Background())
 	l.workers.Go(l.run)
@@ -150,7 +153,7 @@ func (l *Ledger) put(p put, subjects ...string) *round {
 	return l.next
 }
 
-// Unmark deletes the Ledger's own marks of the subjects, with the next transaction or within RenewEvery.
+// Unmark deletes the Ledger's own marks of the subjects, with a later write or after a few seconds.
 func (l *Ledger) Unmark(subjects ...string) { l.remove(false, subjects...) }
 
 // Clear is Unmark for the marks of all processes.
@@ -167,7 +170,14 @@ func (l *Ledger) remove(all bool, subjects ...string) {
 }
 
 // Flush waits until the earlier deletions have been tried.
-func (l *Ledger) Flush(ctx context.Context) { l.await(ctx, l.put(put{})) }
+func (l *Ledger) Flush(ctx context.Context) {
+	l.mu.Lock()
+	r := l.next
+	r.flush = true
+	l.mu.Unlock()
+
+	l.await(ctx, r)
+}
 
 func (l *Ledger) await(ctx context.Context, r *round) map[string][]Mark {
 	select {
@@ -188,12 +198,23 @@ func (l *Ledger) run() {
 	for {
 		select {
 		case <-l.wake:
+			if !l.isAwaited() { // the previous round has served the caller, and deletions can wait for the next mark
+				continue
+			}
 		case <-time.After(RenewEvery):
 		case <-l.lifetime.Done():
 			return
 		}
 		l.write(context.Background(), false) // a cancelled commit could succeed after Close
 	}
+}
+
+// isAwaited reports whether a caller waits for the next round.
+func (l *Ledger) isAwaited() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.next.flush || len(l.next.reads) > 0
 }
 
 // write runs the next round.
@@ -210,10 +231,18 @@ func (l *Ledger) write(ctx context.Context, leave bool) {
 
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
-	c := r.change(l.owner, leave)
-	c.Sweep, l.marked = time.Since(l.swept) > sweepEvery, true
+	l.marked = true
+	sweep := time.Since(l.swept) > sweepEvery
+	if !sweep && !leave && l.takeShortcut(ctx, r) {
+		l.report(nil)
+		return
+	}
 
-	if err := l.store.ChangeMarks(ctx, c); err != nil {
+	c := r.change(l.owner, leave)
+	c.Sweep = sweep
+	err := l.store.ChangeMarks(ctx, c)
+	l.noteRunsAlone(r, err == nil)
+	if err != nil {
 		r.found, l.swept = nil, time.Time{}
 		l.failed(r, err)
 		return

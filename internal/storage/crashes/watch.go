@@ -17,9 +17,13 @@ const (
 )
 
 // Wary reports that an instance may have died recently, so every message is a suspect.
-func (l *Ledger) Wary() bool {
+func (l *Ledger) Wary() bool { return l.wary.Load() || l.WaryOfCopies() }
+
+// WaryOfCopies replaces Wary for a message that its broker flags as a first delivery. No process has died while it ran
+// that delivery, but it may be a copy of a message whose mark was found recently.
+func (l *Ledger) WaryOfCopies() bool {
 	met := l.metMark.Load()
-	return l.wary.Load() || met != nil && time.Since(*met) < waryAfterMark
+	return met != nil && time.Since(*met) < waryAfterMark
 }
 
 // Watch is for a broker that does not flag redeliveries. Until Close, it keeps a mark on the service itself, and reads

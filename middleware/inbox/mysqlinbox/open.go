@@ -153,6 +153,9 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 	if d.Shortcuts != nil {
 		d.Shortcuts.Eager = m.eager
 	}
+	if d.Shortcuts != nil && v.on("autocommit") {
+		d.MarkShortcut = cl.markShortcut()
+	}
 	d.Isolation = cmp.Or(c.Isolation, sql.LevelReadCommitted)
 	pool := join.ParseLevel(cmp.Or(v["transaction_isolation"], v["tx_isolation"]))
 	return sqlstore.New(db, d, t, join.Isolation{Declared: c.Isolation, Pool: pool}), nil

@@ -85,6 +85,7 @@ func openInbox(ctx context.Context, db *sql.DB, c Config, eager bool) (*inbox.In
 	}
 	if err == nil && !c.NoShortcuts {
 		backend.Shortcuts = claims.shortcuts(ctx, db, t)
+		backend.MarkShortcut = postgres.MarkShortcut()
 	}
 	if backend.Shortcuts != nil {
 		backend.Shortcuts.Eager = eager

@@ -109,11 +109,16 @@ func (c Config) table() (sqlstore.Table, error) {
 
 // newAdmin is the operators' side, the same as pginbox's. A *sql.DB has a goroutine, so each
 // call has its own: nothing is left when the caller closes the pool.
-func newAdmin(pool *pgxpool.Pool, t sqlstore.Table, commit postgres.SyncCommit) *sqlstore.Admin {
+func newAdmin(pool *pgxpool.Pool, t sqlstore.Table, commit postgres.SyncCommit, shortcuts bool) *sqlstore.Admin {
+	backend := commit.Backend()
+	if shortcuts {
+		backend.MarkShortcut = postgres.MarkShortcut()
+	}
+
 	return sqlstore.NewAdmin(func() (*sql.DB, func() error) {
 		db := stdlib.OpenDBFromPool(pool)
 		return db, db.Close
-	}, commit.Backend(), t)
+	}, backend, t)
 }
 
 // Schema returns the statements that create the tables under their default names. Paste

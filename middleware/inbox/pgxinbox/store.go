@@ -61,7 +61,7 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 	config, commit := pool.Config(), server.Commit
 	texts := [...]string{textClaim: commit.Claim(postgres.Parameters(), t, driver.Claim{})}
 	return &store{
-		size: int(config.MaxConns), Admin: newAdmin(pool, t, commit), pool: pool, table: t, commit: commit,
+		size: int(config.MaxConns), Admin: newAdmin(pool, t, commit, !c.NoShortcuts), pool: pool, table: t, commit: commit,
 		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim], shortcuts: !c.NoShortcuts, twoPhase: server.TwoPhase,
 		rules: &join.Rules{
 			Database: pool, Strays: join.StraysOf(pool), Refusals: join.RefusalsOf(pool),

@@ -29,7 +29,7 @@ type Backend struct {
 	// that wraps driver.ErrEnded if it is another one.
 	Prove func(ctx context.Context, tx *sql.Tx, i Inserted) error
 	// ProvesAlways: a handler can miss an error that ends the transaction, and COMMIT would not report it. So every
-	// commit needs the proof, not only after statements that Words does not know.
+	// commit needs the proof, not only after statements that Words does not know. Shortcuts.ProvesApart has an exception.
 	ProvesAlways bool
 	// Recovers: ROLLBACK TO SAVEPOINT makes the transaction healthy again after any error.
 	// Otherwise nothing more is sent after an error for which AbortsTx is true.
@@ -47,6 +47,8 @@ type Backend struct {
 
 	// Shortcuts saves round trips. Defaults to nil: the driver begins and ends all transactions.
 	Shortcuts *Shortcuts
+	// MarkShortcut saves round trips of the marks that count crashes. Defaults to nil: they take a transaction.
+	MarkShortcut *MarkShortcut
 
 	// Enter waits until a transaction may begin. Defaults to nil: any number at once.
 	Enter func(ctx context.Context, wait time.Duration) (leave func(), err error)
