@@ -136,6 +136,7 @@ func (s *subscription) push(p *partition, e entry, r *kgo.Record) {
 	settlement := new(inbound.Settlement)
 	s.feed.Push(pump.Item{
 		NoAckDeadline: true,
+		Window:        s.window.limit.records,
 
 		Message: messageOf(r),
 		Delivery: broker.Delivery{

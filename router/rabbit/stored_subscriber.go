@@ -133,7 +133,7 @@ func pushAll(msgs <-chan *message.Message, lanes port.KeyLanes, feed *pump.Feed)
 		previous = d
 
 		received, _ := letter.FromContext(msg.Context())
-		feed.Push(pump.Item{Message: msg, Delivery: d, AMQP: received, Done: func(acked bool) {
+		feed.Push(pump.Item{Message: msg, Delivery: d, AMQP: received, Window: port.LanePrefetch, Done: func(acked bool) {
 			if acked {
 				msg.Ack()
 			} else {

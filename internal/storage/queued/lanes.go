@@ -3,6 +3,7 @@ package queued
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -115,6 +116,23 @@ func (u Queue) Head(ctx context.Context, lane LaneID, knownFront int64, limit in
 	})
 
 	return h, err
+}
+
+// Draining returns the lanes among the given ones whose front row is due or runs. The others are empty, or wait for a
+// retry or a dead letter.
+func (u Queue) Draining(ctx context.Context, lanes []LaneID) (map[LaneID]bool, error) {
+	draining := make(map[LaneID]bool)
+	err := u.db.Poll(ctx, func(q *sqldb.Tx) {
+		q.PreferIndexes()
+		for some := range slices.Chunk(lanes, listedLanes) {
+			query := "SELECT lane" + u.frontsOf(some, "lane, due_at, holder") + " AND (due_at <= now() OR holder <> '')"
+			for _, lane := range column[LaneID](q, query) {
+				draining[lane] = true
+			}
+		}
+	})
+
+	return draining, err
 }
 
 // IsHeld reports whether a row exists and has a holder. It takes one round trip, and is false after an error.

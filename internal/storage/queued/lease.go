@@ -14,6 +14,7 @@ const Lease = 10 * time.Second
 // The limits of one statement. From 1,000 values on, MariaDB turns a list into a join.
 const (
 	deleteRows   = 500
+	listedLanes  = 500
 	advanceLanes = 64
 )
 

@@ -203,6 +203,7 @@ func (l *laneLog) deliver(o *ownership, r *record) {
 	o.pending.Add(1)
 	o.feed.Push(pump.Item{
 		Message:  r.msg,
+		Window:   l.prefetch,
 		Delivery: broker.Delivery{Broker: "sim", Queue: o.queue, Lane: r.lane, Redelivered: r.delivered, Stopping: o.stopping},
 		Done:     func(acked bool) { go l.settle(o, r, acked) }, // Push may call it, under the lock
 	})

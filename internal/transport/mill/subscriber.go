@@ -43,6 +43,9 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 					if len(h.queues) > 0 { // a GoChannel can pass on the context of another delivery
 						item.Origin = hosted.DeliveryOf(msg.Context())
 					}
+					if settings.Turn != nil { // otherwise, another instance may get the next message of a lane
+						item.Window = h.window(c.Concurrency)
+					}
 					return item
 				}
 				reader := intake.NewReader(feed, h.window(c.Concurrency), itemOf, b.host.logger)

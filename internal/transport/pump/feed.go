@@ -33,6 +33,9 @@ type Item struct {
 	Settlement *inbound.Settlement
 	// NoAckDeadline says that the broker lets the message stay unacknowledged without limit.
 	NoAckDeadline bool
+	// Window is how many messages the transport leaves unsettled at most. With it, the item may wait for some seconds
+	// without a worker, see Place. Set it only if no other process can get a later message of the item's lane meanwhile.
+	Window int
 	// Origin is nil unless package rabbit has consumed the message for a Watermill application. Its Until then replaces
 	// Delivery.Stopping, so that the messages of a lost channel stop together, and none overtakes another.
 	Origin *letter.Delivery
@@ -51,6 +54,7 @@ type Feed struct {
 
 	config    broker.SubscriberConfig
 	logger    *slog.Logger
+	asked     <-chan struct{} // closed with Stopping, or earlier after DelayStops
 	alive     context.Context // the parent of the messages' contexts
 	abandon   context.CancelFunc
 	out       chan *message.Message
@@ -67,6 +71,8 @@ type Feed struct {
 	ready     []*entry
 	lanes     map[lane][]*entry // the entries that are not done, in their order
 	unsettled map[*entry]bool
+	yielded   int             // the unsettled entries that have lent their place, see Place.Yield
+	resuming  []chan struct{} // has a signal for each yielded entry that waits for a place again
 	stopped   bool
 }
 
@@ -87,7 +93,7 @@ type entry struct {
 
 func newFeed(stopping context.Context, c broker.SubscriberConfig, logger *slog.Logger, h Handler) *Feed {
 	f := &Feed{
-		Stopping: stopping, config: c, logger: logger, handler: h,
+		Stopping: stopping, asked: stopping.Done(), config: c, logger: logger, handler: h,
 		out: make(chan *message.Message), wake: make(chan struct{}, 1), ended: make(chan struct{}),
 		lanes: make(map[lane][]*entry), unsettled: make(map[*entry]bool), toIdle: make(chan *entry),
 	}
@@ -113,7 +119,7 @@ func (f *Feed) Push(it Item) {
 	if !stopped {
 		f.enqueue(e)
 	}
-	if len(f.unsettled) < f.config.Concurrency {
+	if f.freePlaces() > 0 {
 		f.signal()
 	}
 	f.mu.Unlock()
@@ -184,7 +190,7 @@ func (f *Feed) next() *entry {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	for len(f.ready) > 0 && len(f.unsettled) < f.config.Concurrency {
+	for len(f.ready) > 0 && f.freePlaces() > 0 {
 		e := f.ready[0]
 		f.ready[0] = nil
 		f.ready = f.ready[1:]
@@ -274,7 +280,9 @@ func (f *Feed) finish(e *entry, acked bool) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.unsettled, e)
-	if f.dequeue(e); f.stopped || min(len(f.ready), f.config.Concurrency-len(f.unsettled)) > 1 {
+	f.resumeYielded()
+	f.dequeue(e)
+	if f.stopped || min(len(f.ready), f.freePlaces()) > 1 {
 		f.signal()
 	}
 }

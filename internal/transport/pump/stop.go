@@ -22,6 +22,7 @@ func (s *Subscriber) feedUntil(asked context.Context, h Handler) *Feed {
 
 	stopping, stop := context.WithCancel(context.WithoutCancel(asked))
 	f := newFeed(stopping, s.config, s.logger, h)
+	f.asked = asked.Done()
 	context.AfterFunc(asked, func() {
 		defer time.AfterFunc(s.config.CloseTimeout, f.abandon).Stop()
 		defer time.AfterFunc(s.stopDelay, stop).Stop()

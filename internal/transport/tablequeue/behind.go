@@ -2,6 +2,7 @@ package tablequeue
 
 import (
 	"context"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -17,9 +18,14 @@ import (
 const storeBytes = 1 << 20
 
 // store moves a message of the broker to the table if it must not run now, and reports whether it has.
-func (u *queue) store(ctx context.Context, msg *message.Message, d broker.Delivery, limit int) (stored bool, err error) {
+func (m *merger) store(ctx context.Context, msg *message.Message, d broker.Delivery) (stored bool, err error) {
+	u := m.lanes
 	if u.laneOf(msg) != "" {
-		stored, err = u.storeBehind(ctx, msg, d, limit)
+		var behind bool
+		behind, err = m.awaitLane(ctx, msg, d)
+		if behind && err == nil {
+			stored, err = u.storeBehind(ctx, msg, d, m.storeLimit)
+		}
 	}
 	if !stored && err == nil && letter.ReturnsOf(msg.Context()).NeedsStoring {
 		err = u.storeInFront(ctx, msg)
@@ -27,6 +33,28 @@ func (u *queue) store(ctx context.Context, msg *message.Message, d broker.Delive
 	}
 
 	return stored, err
+}
+
+// awaitLane reports whether the lane of a message may have rows. If it has, the message first waits in the waitingRoom.
+func (m *merger) awaitLane(ctx context.Context, msg *message.Message, d broker.Delivery) (mayHaveRows bool, err error) {
+	u := m.lanes
+	row := queued.Row{Message: msg, Lane: d.Lane}
+	if maybe, err := u.lanes.mayHave(ctx, u.Queue, row, d.Received); !maybe || err != nil {
+		return false, err
+	}
+
+	place, canYield := pump.PlaceOf(msg)
+	deadline := d.Received.Add(longestWait)
+	if m.room == nil || !canYield || !time.Now().Before(deadline) {
+		return true, nil
+	}
+	if u.IsEmpty(ctx, row.LaneID()) {
+		return false, nil
+	}
+
+	place.Yield(func() { m.room.wait(ctx, row.LaneID(), place, deadline) })
+
+	return true, ctx.Err()
 }
 
 // storeInFront saves a message from the delivery limit of its queue. A copy at the end of that queue would do so too, but
@@ -50,19 +78,14 @@ func (u *queue) storeInFront(ctx context.Context, msg *message.Message) error {
 // storeBehind stores a message of the broker if earlier messages of its lane are in the table. The same transaction takes
 // up to limit-1 later messages of the lane that the transport has fetched, so a busy lane does not hold up the others.
 func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.Delivery, limit int) (bool, error) {
-	row := queued.Row{Message: msg, Lane: d.Lane}
-	if maybe, err := u.lanes.mayHave(ctx, u.Queue, row, d.Received); !maybe || err != nil {
-		return false, err
-	}
-
-	lane := row.LaneID()
+	lane := queued.Row{Message: msg, Lane: d.Lane}.LaneID()
 	pace := u.paces.take(lane)
 	room, err := u.awaitRoom(ctx, lane, &pace)
 	if room == 0 || err != nil {
 		return false, err
 	}
 
-	row, err = u.rowOf(msg)
+	row, err := u.rowOf(msg)
 	if err != nil {
 		return false, err
 	}

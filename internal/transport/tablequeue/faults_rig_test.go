@@ -40,7 +40,8 @@ type rig struct {
 	direct    *sql.DB      // never fails
 	other     queued.Queue // the queue in another process, which never fails
 
-	fault *faultdb.Fault // of the current run
+	fault       *faultdb.Fault // of the current run
+	concurrency int            // of consume
 }
 
 func newRig(t *testing.T) *rig {
@@ -108,7 +109,7 @@ func (r *rig) endWaits() {
 // and may nack. stop ends the subscription.
 func (r *rig) consume(handle func(*message.Message), live ...string) (handled *uuidList, stop func()) {
 	r.transport.uuids = live
-	sub, err := r.Subscriber(broker.SubscriberConfig{})
+	sub, err := r.Subscriber(broker.SubscriberConfig{Concurrency: r.concurrency})
 	testkit.Must(r.t, err)
 	messages, err := sub.Subscribe(r.t.Context(), topic)
 	testkit.Must(r.t, err)
@@ -142,8 +143,9 @@ func (r *rig) awaitAcks() {
 type partition struct {
 	broker.Broker
 
-	uuids []string
-	acked uuidList
+	uuids  []string
+	window int // pump.Item.Window
+	acked  uuidList
 }
 
 func (p *partition) Unwrap() broker.Broker { return p.Broker }
@@ -153,7 +155,7 @@ func (p *partition) Subscriber(c broker.SubscriberConfig) (message.Subscriber, e
 		return func() {
 			for _, uuid := range p.uuids {
 				d := broker.Delivery{Broker: memorybroker.Name, Queue: queue, Route: topic, Lane: uuid[:1], Stopping: feed.Stopping}
-				feed.Push(pump.Item{Message: message.NewMessage(uuid, nil), Delivery: d, Done: func(acked bool) {
+				feed.Push(pump.Item{Message: message.NewMessage(uuid, nil), Delivery: d, Window: p.window, Done: func(acked bool) {
 					if acked {
 						p.acked.add(uuid)
 					}

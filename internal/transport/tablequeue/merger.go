@@ -21,9 +21,10 @@ type merger struct {
 	handler pump.Handler
 	slots   chan struct{} // has one entry for each unsettled message
 
-	storeLimit int       // of the messages that are stored together
-	byOrder    laneLocks // for the lanes of OrderBy
-	byKey      laneLocks // keeps a redrive apart from the live messages of its key
+	room       *waitingRoom // nil if arrivals are stored without a wait
+	storeLimit int          // of the messages that are stored together
+	byOrder    laneLocks    // for the lanes of OrderBy
+	byKey      laneLocks    // keeps a redrive apart from the live messages of its key
 }
 
 func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
@@ -31,11 +32,14 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 		subscriber: s, handler: h, slots: make(chan struct{}, max(1, s.config.Concurrency)),
 		storeLimit: 1,
 	}
-	if _, unwrapped := s.live.(pump.Direct); unwrapped { // a wrapper must see each message
-		m.storeLimit = storeRows
+	if s.config.Queues {
+		return m
 	}
-	if !s.config.Queues {
-		m.lanes = s.broker.queue(s.broker.Queue(name))
+
+	m.lanes = s.broker.queue(s.broker.Queue(name))
+	if _, unwrapped := s.live.(pump.Direct); unwrapped { // a wrapper must see each message, and may await each ack
+		m.storeLimit = storeRows
+		m.room = newWaitingRoom(m.lanes.Queue)
 	}
 
 	return m
@@ -49,7 +53,7 @@ func (m *merger) passLive(msg *message.Message) {
 			m.broker.logger.Warn(risk, "queue", d.Queue)
 		}
 
-		stored, err := m.lanes.store(d.Stopping, msg, d, m.storeLimit)
+		stored, err := m.store(d.Stopping, msg, d)
 		if err == nil && stored {
 			msg.Ack()
 			return
