@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -88,7 +89,23 @@ func treat(marks []crashes.Mark) (how treatment, limit time.Duration) {
 // suspects reports whether a process may have died while it ran the message. A retry after a wait counts, because a
 // redelivered message can leave without a run: a call waits for the deadline of its interrupted request.
 func (s *Settler) suspects(ctx context.Context, f wire.Facts) bool {
-	return s.ledger != nil && (f.Waits > 0 || s.ledger.Wary() || inbound.From(ctx).Redelivered)
+	if s.ledger == nil {
+		return false
+	}
+
+	in := inbound.From(ctx)
+	origin, _ := in.Origin.(*letter.Delivery)
+	if f.Waits > 0 || in.Redelivered || origin != nil && origin.Redelivered {
+		return true
+	}
+
+	// The ledger watches the instances of every Watermill application, because most subscribers have no redelivery flag.
+	// sekaliamqp passes RabbitMQ's flag on, so its first deliveries need no mark. That does not hold for a message that
+	// Sekali has published again, as near a delivery limit: the copy has lost the flag.
+	if origin != nil && !origin.CameBack() {
+		return s.ledger.WaryOfCopies()
+	}
+	return s.ledger.Wary()
 }
 
 // subjectOf names a message in the ledger. key may be empty. A redrive, a replay and a dead letter that was requeued

@@ -41,8 +41,9 @@ type Ledger struct {
 	workers  sync.WaitGroup
 	wake     chan struct{}
 
-	wary    atomic.Bool               // see Watch
-	metMark atomic.Pointer[time.Time] // when MarkFirst last found a mark
+	wary     atomic.Bool               // see Watch
+	metMark  atomic.Pointer[time.Time] // when MarkFirst last found a mark
+	metAlone atomic.Pointer[time.Time] // when it last found the mark of a run alone
 
 	mu   sync.Mutex
 	next *round
@@ -133,7 +134,13 @@ func (l *Ledger) MarkFirst(ctx context.Context, subjects ...string) map[string][
 		return nil
 	}
 
-	l.metMark.Store(new(time.Now()))
+	now := time.Now()
+	l.metMark.Store(&now)
+	for _, subject := range subjects {
+		if slices.ContainsFunc(found[subject], func(m Mark) bool { return m.Alone }) {
+			l.metAlone.Store(&now)
+		}
+	}
 	return found
 }
 

@@ -20,10 +20,14 @@ const (
 func (l *Ledger) Wary() bool { return l.wary.Load() || l.WaryOfCopies() }
 
 // WaryOfCopies replaces Wary for a message that its broker flags as a first delivery. No process has died while it ran
-// that delivery, but it may be a copy of a message whose mark was found recently.
+// that delivery, but it may be a copy of a message whose mark was found recently. If that message has died
+// alone, it is likely to crash the process again, so a Ledger that watches instances looks for its copies for longer.
 func (l *Ledger) WaryOfCopies() bool {
-	met := l.metMark.Load()
-	return met != nil && time.Since(*met) < waryAfterMark
+	return isWithin(l.metMark.Load(), waryAfterMark) || l.wary.Load() && isWithin(l.metAlone.Load(), waryAfterDeath)
+}
+
+func isWithin(event *time.Time, span time.Duration) bool {
+	return event != nil && time.Since(*event) < span
 }
 
 // Watch is for a broker that does not flag redeliveries. Until Close, it keeps a mark on the service itself, and reads

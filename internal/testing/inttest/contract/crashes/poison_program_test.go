@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	_ "github.com/sekali-mq/sekali/router/artemis"
@@ -28,6 +29,8 @@ const crashStatus = 66
 type scenario struct {
 	Database, Broker, Recipe, Topic string
 	PubSub                          string // the address of a Watermill application
+	DropIn                          bool   // it subscribes with sekaliamqp
+	Driver                          string // "mysql", or a driver of PostgreSQL
 
 	Handler    string // the kind; empty for an ordinary one
 	Messages   int
@@ -56,12 +59,15 @@ func check(err error) {
 }
 
 func (s scenario) open() (*service.App, error) {
-	db, err := sql.Open("pgx", s.Database)
+	db, err := sql.Open(s.Driver, s.Database)
 	check(err)
 	db.SetMaxOpenConns(6)
 	db.SetMaxIdleConns(6)
 
 	database := pginbox.Database(db, pginbox.Config{})
+	if s.Driver == "mysql" {
+		database = mysqlinbox.Database(db, mysqlinbox.Config{})
+	}
 	c := service.Config{Name: "stock", Migrate: true, Keep: service.Day}
 	if delays := []time.Duration{time.Second}; strings.HasPrefix(s.Broker, "amqp:") {
 		c.Router.Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: delays}
@@ -118,7 +124,7 @@ func (s scenario) addHandlers(app *service.App, first, second service.Topic[even
 	}
 	record := func(ctx context.Context, e event) error {
 		crash(ctx, e)
-		_, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ($1)", e.N)
+		_, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ("+strconv.Itoa(e.N)+")")
 		return err
 	}
 

@@ -1,6 +1,7 @@
 package crashes
 
 import (
+	"cmp"
 	"syscall"
 	"testing"
 	"time"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -52,8 +54,10 @@ func TestEachKindOfHandlerCountsCrashes(t *testing.T) {
 
 // run restarts the service after each crash, until all messages are done.
 func (s scenario) run(t *testing.T, mostDeaths int) {
-	s.Database, s.Topic = testkit.NewPostgresDatabase(t), testkit.Name(t)
-	db := testkit.Pool(t, "pgx", s.Database)
+	s.Driver = cmp.Or(s.Driver, "pgx")
+	s.Database = testinbox.NewSource(t, s.Driver)
+	s.Topic = testkit.Name(t)
+	db := testkit.Pool(t, s.Driver, s.Database)
 	testkit.Exec(t, db, "CREATE TABLE effects (n INTEGER)")
 	count := func(query string) int { return testkit.Count(t, db, query) }
 

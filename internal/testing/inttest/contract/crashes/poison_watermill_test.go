@@ -11,19 +11,28 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-func init() { addWatermillHandler = onStockAMQP }
+func init() { addWatermillHandler = onAMQP }
 
-func onStockAMQP(app *service.App, s scenario, fn func(context.Context, event) error) {
+func onAMQP(app *service.App, s scenario, fn func(context.Context, event) error) {
 	c := wmamqp.NewDurableQueueConfig(s.PubSub)
 	c.Publish.ConfirmDelivery = true
 	publisher, err := wmamqp.NewPublisher(c, nil)
 	check(err)
 	app.Publisher("events", publisher)
 
-	subscriber, err := wmamqp.NewSubscriber(c, nil)
+	var subscriber interface {
+		message.Subscriber
+		message.SubscribeInitializer
+	}
+	if s.DropIn {
+		subscriber, err = sekaliamqp.NewSubscriber(c, nil)
+	} else {
+		subscriber, err = wmamqp.NewSubscriber(c, nil)
+	}
 	check(err)
 	check(subscriber.SubscribeInitialize(s.Topic))
 	router, err := app.NewRouter(message.RouterConfig{}, nil)
@@ -39,4 +48,10 @@ func onStockAMQP(app *service.App, s scenario, fn func(context.Context, event) e
 func TestOneMessageCrashesAWatermillApplication(t *testing.T) {
 	t.Parallel()
 	scenario{Broker: service.Watermill, PubSub: testkit.NewVirtualHost(t), Messages: 40, Poison: []int{20}}.run(t, 6)
+}
+
+// Here only redeliveries are marked.
+func TestOneMessageCrashesAnApplicationOnSekaliAMQP(t *testing.T) {
+	t.Parallel()
+	scenario{Broker: service.Watermill, PubSub: testkit.NewVirtualHost(t), DropIn: true, Messages: 40, Poison: []int{20}}.run(t, 6)
 }
