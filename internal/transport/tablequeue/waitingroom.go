@@ -17,8 +17,9 @@ const (
 	// longestWait counts from a message's arrival, so the waits within a lane do not add up. It is far below the time
 	// after which a broker takes a message back.
 	longestWait = 5 * time.Second
-	// lookEvery is the pause between the queries that all waiting arrivals share.
-	lookEvery = 20 * time.Millisecond
+	// All waiting arrivals share one query. The pause after it grows with their number, as its cost does.
+	lookPause    = 15 * time.Millisecond
+	pausePerLane = 100 * time.Microsecond
 	// Waiting arrivals may fill waitingShare of their transport's window, and have waitingBytes.
 	waitingShare = 3.0 / 4
 	waitingBytes = 16 << 20
@@ -79,7 +80,6 @@ func (r *waitingRoom) wait(ctx context.Context, lane queued.LaneID, place pump.P
 
 	for staying.Err() == nil && backoff.Sleep(staying, time.Until(r.nextLook)) == nil {
 		r.look(ctx) // the deadline must not interrupt a query, which would cost its connection
-		r.nextLook = time.Now().Add(lookEvery)
 	}
 }
 
@@ -95,6 +95,7 @@ func (r *waitingRoom) look(ctx context.Context) {
 		lanes[i] = a.lane
 	}
 	draining, err := r.queue.Draining(ctx, lanes)
+	r.nextLook = time.Now().Add(lookPause + time.Duration(len(lanes))*pausePerLane)
 
 	var staying []*arrival
 	for _, a := range arrivals {
