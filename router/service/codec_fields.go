@@ -17,6 +17,8 @@ type shape struct {
 	fields []field
 	byName map[string]int
 	custom bool // it has UnmarshalJSON
+
+	fitsEnvelope bool // it has a field for each member by which a well-known envelope is recognised
 }
 
 type field struct {
@@ -45,6 +47,12 @@ func shapeOf(t reflect.Type) *shape {
 			s.fields[i].optional = false
 		}
 	}
+
+	members := make([]member, len(s.fields))
+	for i, f := range s.fields {
+		members[i].name = f.name
+	}
+	s.fitsEnvelope = envelopeOf(members) != nil
 	shapes.Store(t, s)
 
 	return s
@@ -101,6 +109,17 @@ func (s *shape) find(name string) int {
 	}
 
 	return slices.IndexFunc(s.fields, func(f field) bool { return strings.EqualFold(f.name, name) })
+}
+
+// hasEveryMember reports whether text is an object whose members are all spelled exactly as fields are.
+func (s *shape) hasEveryMember(text []byte) bool {
+	for quoted := range identity.Members(text) {
+		if _, known := s.byName[string(quoted[1:len(quoted)-1])]; !known {
+			return false
+		}
+	}
+
+	return text[0] == '{'
 }
 
 // isZero takes a struct, or a pointer to one.

@@ -30,6 +30,11 @@ func inspect(text []byte, v reflect.Value, pointer string, failed bool) doubt {
 		return doubt{}
 	}
 
+	// A member that fills a field is never searched, so such a body can be doubtful only as a well-known envelope.
+	if !failed && !s.fitsEnvelope && s.hasEveryMember(text) {
+		return doubt{}
+	}
+
 	top := newSurvey(s, v, text, pointer, failed)
 	if top.modelsEnvelope() {
 		return doubt{}
