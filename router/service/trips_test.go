@@ -42,7 +42,7 @@ func TestTimedCountsOfAMessage(t *testing.T) {
 		t.Run(driver, func(t *testing.T) {
 			r := newTripsRig(t, driver, false)
 			if driver == "mysql" && !testkit.IsMariaDB(t) { // one statement in a request, and none cached
-				want = wanted{trips: 6, ordered: 10, withEvent: 8, goroutines: 1, allocations: 225}
+				want = wanted{trips: 5, ordered: 9, withEvent: 7, goroutines: 1, allocations: 225}
 			}
 			if hasRaceDetector() {
 				want.allocations = math.MaxInt // sync.Pool then drops items at random

@@ -28,14 +28,15 @@
 // The claim is the first write of the transaction, and only the error "duplicate entry" means that its key exists. The
 // claim also sets a savepoint, which the store releases before COMMIT. If the savepoint is gone, a deadlock, DDL or the
 // handler has ended the transaction, and nothing is committed. Autocommit is off while a handler runs, so what the
-// handler sends after such an end is rolled back, too.
+// handler sends after such an end is rolled back, too. On MySQL, the release costs a round trip, so the store leaves it
+// out if it has seen every statement succeed, and none of them can end a transaction.
 //
 // A message usually costs these round trips, besides the handler's:
 //
 //	               any pool   DSN with autocommit=0 and Isolation
 //	MariaDB        2          2
-//	MySQL, busy    4          4
-//	MySQL, quiet   7          5
+//	MySQL, busy    3          3
+//	MySQL, quiet   6          4
 //
 // A busy inbox has more than ten messages a second, and a pool that is not full. On MariaDB, connections also keep the
 // handler's statements prepared.

@@ -68,22 +68,6 @@ func (b *busyInbox) handOn() {
 	})
 }
 
-func TestAMessageOnAHandedOnConnectionTakesSixRoundTrips(t *testing.T) {
-	t.Parallel()
-	b := newBusyInbox(t, variant{})
-	const want = 6 // savepoint, claim, two for the handler's statement, proof and COMMIT
-
-	samples := make([]int, 48) // a new loan adds to some
-	for i := range samples {
-		before := b.proxy.Trips()
-		b.process(addToItem, 1)
-		samples[i] = b.proxy.Trips() - before
-	}
-	if got := testkit.LowerQuartile(samples); got != want {
-		t.Errorf("%d round trips, want %d: %v", got, want, samples)
-	}
-}
-
 // In a chained transaction, the savepoint precedes the claim.
 func TestAHandlerCannotRollBackItsClaim(t *testing.T) {
 	t.Parallel()

@@ -11,8 +11,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
-// mysqlShortcuts send each statement by itself. They save round trips only on a connection that is handed on, which
-// keeps its settings, and begins the next transaction with its COMMIT.
+// mysqlShortcuts send each statement by itself. They save the proof of a run whose statements have all succeeded. A
+// connection that is handed on also keeps its settings, and begins the next transaction with its COMMIT.
 //
 // They keep no statement prepared: MySQL would convert its arguments to the types of earlier executions. See ADR 8.
 func (c *claimer) mysqlShortcuts() *sqlstore.Shortcuts {

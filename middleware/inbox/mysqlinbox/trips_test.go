@@ -24,8 +24,8 @@ func TestRoundTrips(t *testing.T) {
 	for i, want := range []struct{ writes, argument, nothing, duplicate, failed int }{
 		{3, 3, 2, 4, 2}, // settings, BEGIN, claim and savepoint; the handler's statement; proof, COMMIT and settings
 		{3, 3, 2, 4, 2},
-		{8, 9, 6, 7, 6}, // MySQL sends each by itself
-		{6, 7, 4, 5, 4}, // with DSN and autocommit=0, there are no settings
+		{7, 8, 6, 7, 6}, // MySQL sends each by itself, and no proof after statements that have succeeded
+		{5, 6, 4, 5, 4}, // with DSN and autocommit=0, there are no settings
 	} {
 		v := variants[i]
 		t.Run(v.name, func(t *testing.T) {
@@ -36,6 +36,10 @@ func TestRoundTrips(t *testing.T) {
 				proxy, proxied := proxyTo(t, direct)
 				// These are the counts without handing on, which changes them for MySQL's statements.
 				noShortcuts := v.plain && sqldb.HandOnForced(openDB(t, direct))
+				if noShortcuts { // a transaction of the driver needs the proof after any statement
+					want.writes++
+					want.argument++
+				}
 				box, db := v.open(t, proxied, mysqlinbox.Config{Config: inbox.Config{NoShortcuts: noShortcuts}})
 				db.SetMaxOpenConns(1)
 				if err := box.Register(t.Context(), inbox.Consumer{Name: v.name, Service: "shop"}); err != nil {

@@ -30,6 +30,7 @@ type session struct {
 	stalePlan bool // a prepared statement may be older than its table
 	committed bool
 	handle    handle
+	replies   replies // complete only on a shortcut with ProvesApart
 }
 
 // Handle implements driver.Session.
@@ -63,8 +64,7 @@ func (s *session) Commit(ctx context.Context) error {
 	if tx := s.handle.Join().Tx(); tx.Repeats() {
 		failed = tx.Aborted()
 	}
-	commitProves := s.shortcut != nil && !s.shortcut.shortcuts.ProvesApart
-	if s.handle.mayHaveEnded || s.store.d.ProvesAlways && s.handle.used && failed == nil && !commitProves {
+	if s.handle.mayHaveEnded || failed == nil && s.commitCouldMissRollback() {
 		if err := s.prove(ctx); err != nil {
 			return errors.Join(failed, err)
 		}
@@ -105,6 +105,21 @@ func (s *session) Commit(ctx context.Context) error {
 	}
 	s.broken = true
 	return Because(s.ctx, fmt.Errorf("%w: %w", driver.ErrUnknownCommit, err))
+}
+
+// commitCouldMissRollback reports whether the server may have rolled the transaction back after an error that the
+// handle has not seen, and COMMIT would still succeed.
+func (s *session) commitCouldMissRollback() bool {
+	sc := s.shortcut
+	switch {
+	case !s.store.d.ProvesAlways || !s.handle.used:
+		return false
+	case sc == nil:
+		return true
+	case !sc.shortcuts.ProvesApart: // the proof travels with COMMIT
+		return false
+	}
+	return !sc.Plain() || !s.replies.allSucceeded()
 }
 
 // Rollback implements driver.Session.

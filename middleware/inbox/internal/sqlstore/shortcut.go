@@ -146,15 +146,24 @@ func (c *shortcutConn) CheckNamedValue(v *driversql.NamedValue) error {
 
 func (c *shortcutConn) PrepareContext(ctx context.Context, query string) (driversql.Stmt, error) {
 	c.sc.reuseOf(query)
-	return c.raw.PrepareContext(ctx, query)
+	stmt, err := c.raw.PrepareContext(ctx, query)
+	if !c.sc.shortcuts.ProvesApart {
+		return stmt, err
+	}
+	return c.sc.session.replies.watchStmt(stmt, err)
 }
 
 func (c *shortcutConn) ExecContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Result, error) {
-	return send(ctx, c.sc, query, args, c.raw.ExecContext, c.sc.execKept)
+	result, err := send(ctx, c.sc, query, args, c.raw.ExecContext, c.sc.execKept)
+	return result, c.sc.session.replies.note(err)
 }
 
 func (c *shortcutConn) QueryContext(ctx context.Context, query string, args []driversql.NamedValue) (driversql.Rows, error) {
-	return send(ctx, c.sc, query, args, c.raw.QueryContext, c.sc.queryKept)
+	rows, err := send(ctx, c.sc, query, args, c.raw.QueryContext, c.sc.queryKept)
+	if !c.sc.shortcuts.ProvesApart {
+		return rows, err
+	}
+	return c.sc.session.replies.watchRows(rows, err)
 }
 
 // Commit implements driversql.Tx. The transaction holds the locks of its tables, so the guards see what its statements saw.

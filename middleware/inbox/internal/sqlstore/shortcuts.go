@@ -34,7 +34,8 @@ type Shortcuts struct {
 
 	// The next two fields are for a server that takes one statement in each request.
 
-	// ProvesApart: Commit sends no proof, so the session calls Backend.Prove first.
+	// ProvesApart: Commit sends no proof. The session calls Backend.Prove first, unless all statements were plain and
+	// have succeeded, see replies.
 	ProvesApart bool
 	// Restore undoes the settings of Claim before the pool gets the connection. Defaults to "": the other texts do that.
 	Restore string
