@@ -29,7 +29,8 @@ type Config struct {
 	Topology *rabbit.Topology
 	// Concurrency is the number of messages of one queue that are handled at once. With more
 	// than one, messages overtake each other. It is lowered to the number of connections that
-	// the inbox's pool allows. Defaults to 32.
+	// the inbox's pool allows. On RabbitMQ, 1 also means a prefetch of 1, so each message waits
+	// for the broker: a Prefetch of rabbit.ReadAhead is faster. Defaults to 32.
 	Concurrency int
 	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
 	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.

@@ -59,7 +59,9 @@
 //	                           a second. Its service starts and is ready. Quorum queues ignore the flag.
 //	Consume.NoLocal            Ignored, as RabbitMQ does.
 //	Consume.Qos                Only PrefetchCount applies, and 0 means 20. With a Concurrency above 1, it is at least
-//	                           four times that. Router.Prefetch of the service replaces it.
+//	                           four times that. Router.Prefetch of the service replaces it. Watermill's presets set 1:
+//	                           each message then waits for the broker, which can cost a fast handler a third of its
+//	                           rate. Set 20, unless a requeued message must keep its place or jobs are slow.
 //
 // Subscribe refuses a stream, and a queue without a name.
 package sekaliamqp
