@@ -179,7 +179,7 @@ func TestAProxyNamesViewersAndOperators(t *testing.T) {
 	viewer := v.with("Remote-User: Zoë", "Remote-Groups: staff,on call later,bob")
 	for _, page := range []string{"", "letters", "letter?id=1", "queue?name=orders.stock"} {
 		viewer.sees(page, http.StatusOK, "Zoë · viewer", `!method="post" action="send"`, `!name="why"`, `!name="pick"`, `!name="option"`,
-			`!name="anyway"`)
+			`!name="anyway"`, `!data-select-all`)
 	}
 	for _, change := range []string{
 		"send", "resume", "cancel", "consumer", "set", "edit", "collect", "refused", "resolve", "release", "release-all", "replay",
