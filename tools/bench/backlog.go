@@ -19,8 +19,9 @@ import (
 const (
 	backlogKeys    = 100
 	backlogRecords = 500
-	// otherKey has no stored records. Its delay shows what the backlog costs the rest of the topic.
-	otherKey = backlogKeys
+	// otherKeys follow the backlogKeys, and have no stored records. Their delay shows what the backlog costs the rest of
+	// the topic. Together, they get a record in every fifth trafficTick.
+	otherKeys = 10
 	// trafficShare is the traffic during a backlog, as a share of the live rate.
 	trafficShare = 0.6
 	trafficTick  = 20 * time.Millisecond
@@ -48,9 +49,9 @@ type backlogTrial struct {
 	publish  func(records []backlogRecord)
 
 	sent   int
-	ofKey  [otherKey + 1]int // the records that each key has sent
+	ofKey  [backlogKeys + otherKeys]int // the records that each key has sent
 	mu     sync.Mutex
-	delays []time.Duration // of otherKey
+	delays []time.Duration // of the otherKeys
 }
 
 func measureBacklog(ctx context.Context, t *tool, name, path, database string) {
@@ -86,6 +87,7 @@ func measureBacklog(ctx context.Context, t *tool, name, path, database string) {
 	b.kill()
 	b.start(ctx)
 	b.drain(ctx, name+", after a kill", trafficShare*live)
+	t.add(name+", after a kill: live", b.liveRate(ctx, 3*backlogRecords), "/s")
 
 	t.add("messages", float64(b.sent), "")
 	misordered := b.count("SELECT sum(misordered) FROM books")
@@ -145,7 +147,7 @@ func (b *backlogTrial) start(ctx context.Context) {
 		}
 	}()
 
-	b.publish([]backlogRecord{b.next(otherKey)})
+	b.publish([]backlogRecord{b.next(backlogKeys)})
 	b.await(ctx, "the instance consumes", func() bool { return len(b.takeDelays()) > 0 })
 }
 
@@ -227,7 +229,7 @@ func (b *backlogTrial) drain(ctx context.Context, name string, rate float64) {
 			b.publish(records)
 			continue
 		}
-		b.publish(append(records, b.next(otherKey)))
+		b.publish(append(records, b.next(backlogKeys+tick/5%otherKeys)))
 
 		stored := b.stored()
 		mostStored = max(mostStored, stored)

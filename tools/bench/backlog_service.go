@@ -37,7 +37,7 @@ type backlogSettings struct {
 }
 
 // serveBacklog is the service of a backlogTrial. It prints 0 when it has started, and then the delay of each record of
-// otherKey. It runs until it is killed.
+// the otherKeys. It runs until it is killed.
 func serveBacklog(ctx context.Context, t *tool) {
 	var settings backlogSettings
 	t.must(json.NewDecoder(os.Stdin).Decode(&settings))
@@ -97,7 +97,7 @@ func (h *backlogHandler) handle(ctx context.Context, r backlogRecord) error {
 	if _, err := h.svc.DB().ExecContext(ctx, h.statement, r.Earlier, r.Key); err != nil {
 		return err
 	}
-	if r.Key == otherKey {
+	if r.Key >= backlogKeys {
 		return printDelay(time.Since(r.Sent))
 	}
 
