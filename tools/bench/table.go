@@ -48,7 +48,7 @@ func (r *report) addPeerTable() {
 
 		lines = append(lines, []string{
 			path.title,
-			farRatio, r.pairCell(far, "rate", "%.0f"), r.pairCell(far, "round trips", "%.1f"),
+			farRatio, r.pairCell(far, "rate", "%.0f"), r.pairCell(far, "round trips", "%.2g"),
 			localRatio, r.pairCell(local, "rate", "%.0f"), r.pairCell(local, clientTime, "%.0f"), r.pairCell(local, totalTime, "%.0f"),
 		})
 	}
