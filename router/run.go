@@ -78,7 +78,7 @@ func (r *Router) Run(ctx context.Context) error {
 			r.ledger.Watch(ctx, r.inbox.Service())
 		}
 		stopRelay = r.relay(ctx, closeRouter)
-		r.history.Watch(r, r.stalls)
+		r.history.Watch(r, func() []history.Stall { return r.stallsUnlessStopping(ctx) })
 		r.firstHeartbeat(ctx)
 		if r.plan.Prepared != nil {
 			r.plan.Prepared()
@@ -191,6 +191,16 @@ func (c consumer) ended() error {
 	default:
 		return nil
 	}
+}
+
+// stallsUnlessStopping looks for the stop again afterwards, because a stop that begins meanwhile ends the consumers, which is no stall.
+// run is the context of Run.
+func (r *Router) stallsUnlessStopping(run context.Context) []history.Stall {
+	all := r.stalls()
+	if r.closing.Load() || run.Err() != nil {
+		return nil
+	}
+	return all
 }
 
 // stalls is Ready for the log and for operators. The inboxes watch their handlers themselves.
