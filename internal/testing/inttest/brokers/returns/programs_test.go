@@ -38,7 +38,11 @@ func (s *shop) tryStart(p program) instance {
 	var running sync.WaitGroup
 	running.Go(func() {
 		defer db.Close()
-		ended <- p(ctx, s, db, func(ready func() error) { started <- ready })
+		err := p(ctx, s, db, func(ready func() error) { started <- ready })
+		if err != nil && ctx.Err() == nil {
+			s.Logf("the program has ended by itself: %v", err)
+		}
+		ended <- err
 	})
 
 	i := instance{stop: func() { cancel(); running.Wait() }}
