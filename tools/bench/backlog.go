@@ -240,11 +240,13 @@ func (b *backlogTrial) drain(ctx context.Context, name string, rate float64) {
 			levelAfter = time.Since(began)
 		}
 	}
+	if emptyAfter > 0 {
+		b.t.add(name+": table empty after", emptyAfter.Seconds(), "s")
+	}
 	if levelAfter == 0 { // no fault, because other work on the machine can cause it
 		b.t.add(name+": NOT LEVEL after a minute, still stored", float64(b.stored()), "records")
 		b.t.add(name+": NOT LEVEL after a minute, not run", float64(b.behind()), "records")
 	} else {
-		b.t.add(name+": table empty after", emptyAfter.Seconds(), "s")
 		b.t.add(name+": level after", levelAfter.Seconds(), "s")
 	}
 
