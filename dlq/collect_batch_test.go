@@ -95,7 +95,7 @@ func TestABatchWaitsForItsDatabaseInOrderAndRenewsLettersAtTheirLimit(t *testing
 	for _, key := range []string{"c", "at its limit", "b", "a"} {
 		d, _ := letter.FromContext(r.died(key, "body").Context())
 		d.Keeper = renewingKeeper{renewed: &renewed}
-		d.Until = running
+		d.Until = running //nolint:fatcontext // each message gets the same context, and none is derived
 		if key == "at its limit" {
 			d.Redelivered = true
 			d.Headers["x-delivery-count"] = int64(21)

@@ -74,13 +74,14 @@ func onlyOne(ids int, noun string) error {
 
 // reportGaps says how many of the typed IDs were skipped, because their range has gaps. It fails if those are all.
 func (a *app) reportGaps(gaps, typed int, noun string, list advice.Command) error {
-	switch {
-	case gaps == 0:
-	case gaps == typed:
-		return failf("no %s has an id in this range: see %s", noun, list)
-	default:
-		a.stderr.Linef("sekali: skipped %s of the range that no %s has", plural(gaps, "id"), noun)
+	if gaps == 0 {
+		return nil
 	}
+	if gaps == typed {
+		return failf("no %s has an id in this range: see %s", noun, list)
+	}
+
+	a.stderr.Linef("sekali: skipped %s of the range that no %s has", plural(gaps, "id"), noun)
 
 	return nil
 }

@@ -30,7 +30,7 @@ func TestStatusWithoutConsumersSaysThatItHasCheckedNoQueue(t *testing.T) {
 
 func TestEraseNamesWhatItHasDeleted(t *testing.T) {
 	t.Parallel()
-	everywhere(t, func(t *testing.T, s *shop) {
+	everywhere(t, func(_ *testing.T, s *shop) {
 		s.call("migrate", "outbox", "--apply").wants(exitDone)
 		for _, key := range []string{"order-1", "order-2"} {
 			s.setTimer("review-"+key, message.NewMessage(key, nil))

@@ -18,7 +18,7 @@ import (
 // wantRows counts the rows of a table, which can have a condition.
 func (s *shop) wantRows(from string, want int) {
 	s.t.Helper()
-	if n := int(testkit.Count(s.t, s.db, "SELECT count(*) FROM "+from)); n != want {
+	if n := testkit.Count(s.t, s.db, "SELECT count(*) FROM "+from); n != want {
 		s.t.Errorf("%d rows in %s, want %d", n, from, want)
 	}
 }
@@ -34,7 +34,7 @@ func (s *shop) warnsOfEmptyResult(words string, args ...string) {
 
 func TestErasingAKeyWithAStrayCharacterIsNoSuccess(t *testing.T) {
 	t.Parallel()
-	everywhere(t, func(t *testing.T, s *shop) {
+	everywhere(t, func(_ *testing.T, s *shop) {
 		s.register("stock")
 		s.collects("stock", "order-17")
 		for _, key := range []string{"order-17\r", "\ufefforder-17", "order-17\u00a0", "order\u200b-17", " order-17", `"order-17"`} {
@@ -152,7 +152,7 @@ func TestABareQueueIsInTheConsumersVirtualHost(t *testing.T) {
 
 func TestChangesTakeListsAndRangesOfIDs(t *testing.T) {
 	t.Parallel()
-	everywhere(t, func(t *testing.T, s *shop) {
+	everywhere(t, func(_ *testing.T, s *shop) {
 		s.register("stock")
 		for i := range 5 {
 			s.collects("stock", fmt.Sprint("order-", i+1))
@@ -179,7 +179,7 @@ func TestChangesTakeListsAndRangesOfIDs(t *testing.T) {
 
 func TestATimersNameStandsForItsID(t *testing.T) {
 	t.Parallel()
-	everywhere(t, func(t *testing.T, s *shop) {
+	everywhere(t, func(_ *testing.T, s *shop) {
 		s.storeWaiting("4711")
 		for i, name := range []string{"twice", "twice", "order:17", "2-3", "1"} {
 			s.setTimer(name, message.NewMessage(fmt.Sprint("timer-", i), nil))

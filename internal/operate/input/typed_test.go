@@ -48,7 +48,7 @@ func TestIDsAsPeopleTypeThem(t *testing.T) {
 func TestStrayCharactersAreNamed(t *testing.T) {
 	for typed, words := range map[string]string{
 		"order-17\r": "carriage return", "\ufefforder-17": "byte order mark", "order-17\u00a0": "no-break space",
-		"order\u200b-17": "zero-width space", "\u200eorder-17": "U+200E", " order-17": "a space", "order-17,": "comma",
+		"order\u200b-17": "zero-width space", "\u200eorder-17": "U+200E", "\x20order-17": "a space", "order-17,": "comma",
 		`"order-17"`: "quotation marks", "“order-17”": "quotation marks", "'order-17'\r": "carriage return",
 	} {
 		if got := OddName("--key", typed); !strings.Contains(got, words) || !strings.Contains(got, `if you mean "order-17"`) {
@@ -56,7 +56,7 @@ func TestStrayCharactersAreNamed(t *testing.T) {
 		}
 	}
 
-	for _, typed := range []string{"order-17", "two words", "pesanan-ü-注文", "o'neil", "a,b", `"`} {
+	for _, typed := range []string{"order-17", "two words", "pesanan-ü-\u6ce8\u6587", "o'neil", "a,b", `"`} {
 		if got := OddName("--key", typed); got != "" {
 			t.Errorf("%q: got %q", typed, got)
 		}

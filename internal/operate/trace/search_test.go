@@ -46,7 +46,7 @@ func TestAWholeWordIsToldFromAnAccident(t *testing.T) {
 		{"1234", `{"order":"order-1234"}`, "word"},
 		{"1234", `{"orders":[1233,1234,1235]}`, "word"},
 		{"1234", `{"note":"order\n1234"}`, "word"},
-		{"1234", "订单1234已付款", "word"},
+		{"1234", "\u8ba2\u53551234\u5df2\u4ed8\u6b3e", "word"},
 		{"1234", "12345, and then 1234.", "word"},
 		{"1234", zipped(order), "word"},
 		{"1234", `{"order":12345}`, "part"},
