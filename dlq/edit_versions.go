@@ -86,7 +86,7 @@ func lastKeyAt(c *registered, l *Letter, past []pastVersion) string {
 	return ""
 }
 
-// compare compares the content of this version with that of a claim.
+// compare compares the content of this version with the content that a claim has recorded.
 func (v pastVersion) compare(r inbox.Record) (same, unknown bool) {
 	result := identity.Compare(identity.Prints{Fingerprint: r.Fingerprint, Content: r.Content}, v.prints)
 

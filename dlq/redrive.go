@@ -337,7 +337,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 	return p, nil
 }
 
-// timeRemover takes the times out of the reasons of verdicts, so that one sentence stands for many letters.
+// timeRemover takes the times out of the reasons of verdicts, so that letters with the same reason share a sentence.
 func timeRemover() *strings.Replacer {
 	anyTime := errorkind.Plain(stamp(time.Time{}), "") // all times have this shape
 

@@ -33,7 +33,7 @@ at once. On ActiveMQ and Artemis, --until-empty also ends when no message comes 
 --timeout. On Kafka, it collects only from <DLQ>.unstorable. For a service with StoredRetries,
 it also takes the letters that wait in its database.
 
-The letters go into the table of --db, or else into that of their consumer. They get
+The letters go into the table of --db, or else into their consumer's table. They get
 their ids in the order of the queue, and a redrive sends them in that order. If --db is
 an empty database or a new SQLite file, and you give no inbox, it creates the tables.
 

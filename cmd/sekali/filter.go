@@ -77,7 +77,8 @@ func (f *filter) read(ids []string, states ...dlq.State) (err error) {
 			return err
 		}
 	}
-	if f.States = states; len(f.states) == 1 && strings.EqualFold(input.Clean(f.states[0]), "all") {
+	f.States = states
+	if len(f.states) == 1 && strings.EqualFold(input.Clean(f.states[0]), "all") {
 		f.States = dlq.States()
 	} else if len(f.states) > 0 {
 		if f.States, err = allOf("--state", f.states, dlq.States()); err != nil {

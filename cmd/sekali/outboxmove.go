@@ -56,7 +56,7 @@ It never sends anything itself: the relay does.`,
 		}
 
 		if n == 0 {
-			a.warnTyped(advice.Textf("no unsent message has exactly the topic %q: compare it with those of %s and %s",
+			a.warnTyped(advice.Textf("no unsent message has exactly the topic %q: compare it with the topics in %s and %s",
 				from, advice.TimersList, advice.OutboxList))
 		}
 		a.out.Object(map[string]any{"done": "moved", "messages": n}, func() {

@@ -27,7 +27,7 @@ type total struct {
 }
 
 // totals of a run or a plan. after says what became of the letters that were sent, or what to do about them. moves are
-// those of the plan, if there was one.
+// the plan's Moves, if there was a plan.
 func totals(c dlq.Counts, moves []dlq.Move, sent string, after advice.Text) []total {
 	all := []total{
 		{c.Sent, sent, after},

@@ -18,8 +18,8 @@ import (
 //
 // So a restored consumer that has processed a lost event is protected like an intact one. The step counters guards its
 // topics, and the step compare decides the withheld events. But it also needs its events during the replay, in their
-// order, and some lost events come back late or never, as those of timers and HTTP requests do. So it gets every event
-// that shows no sign of being a second version, see mayHaveFirstVersion. With repeatable handlers, that is all of them.
+// order, and some lost events come back late or never, such as the events of timers and HTTP requests. So it gets every
+// event that shows no sign of being a second version, see mayHaveFirstVersion. With repeatable handlers, few are left.
 
 // newerBackup is what a restored consumer has processed, and another restored database has yet to repeat.
 type newerBackup struct {
