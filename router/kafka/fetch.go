@@ -133,7 +133,7 @@ func (s *subscription) entryOf(r *kgo.Record) entry {
 func (s *subscription) push(p *partition, e entry, r *kgo.Record) {
 	r.Value = bytes.Clone(r.Value) // or one waiting record would keep its whole answer in memory
 
-	settlement := new(inbound.Settlement)
+	settlement := &inbound.Settlement{FirstDelivery: s.window.isFirstDelivery(p, e.offset)}
 	s.feed.Push(pump.Item{
 		NoAckDeadline: true,
 		Window:        s.window.limit.records,

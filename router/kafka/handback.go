@@ -36,11 +36,11 @@ func (f survey) handedBack() bool {
 // followHandBack obeys the operator's request in a row. end must have been read after the partition has started: nothing
 // records how far a killed owner had come, but it cannot have passed the end of the log.
 func (s *subscription) followHandBack(p *partition, requested bool, end int64) {
-	p.earlier = min(p.earlier, end)
+	earlier := s.window.boundEarlierOwners(p, end)
 
 	switch handing := p.handBackAt != noLimit; {
 	case requested && !handing:
-		p.handBackAt = s.window.limitAt(p, p.earlier)
+		p.handBackAt = s.window.limitAt(p, earlier)
 	case handing && !requested:
 		s.stopFetching() // the reader has passed over records
 		s.fetching = nil
@@ -65,7 +65,7 @@ func (f survey) stableEnds(ctx context.Context) map[int32]int64 {
 func (s *subscription) noteStableEnd(row offsets.Position, stable map[int32]int64) {
 	end, known := stable[row.Partition]
 	if p := s.reading[row.Partition]; p != nil && known {
-		p.earlier = min(p.earlier, end)
+		s.window.boundEarlierOwners(p, end)
 	}
 }
 

@@ -56,10 +56,10 @@ type partition struct {
 	// subscription.stepping guards these fields.
 	row        offsets.Position // as it is stored
 	committed  int64
-	earlier    int64 // no earlier owner has started a record from here on
 	handBackAt int64 // the position that completes a hand-back, or noLimit
 
 	// window.mu guards these fields.
+	earlier   int64            // no earlier owner has started a record from here on
 	fetched   int64            // follows the reader's last record
 	limit     int64            // no record from here on is admitted
 	open      map[int64]bool   // the offsets that were admitted, and not acked
@@ -81,6 +81,24 @@ func newPartition(assigned context.Context, row offsets.Position) *partition {
 	p.stopping, p.stop = context.WithCancel(assigned)
 
 	return p
+}
+
+// boundEarlierOwners notes an end of the log that was read after the partition came to this process. It returns the
+// lowest such end.
+func (w *window) boundEarlierOwners(p *partition, end int64) int64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	p.earlier = min(p.earlier, end)
+
+	return p.earlier
+}
+
+// isFirstDelivery reports whether a record is known to be newer than all that the partition's earlier owners have read.
+func (w *window) isFirstDelivery(p *partition, offset int64) bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	return offset >= p.earlier
 }
 
 // entry is what the window knows about a record.

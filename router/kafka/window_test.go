@@ -57,3 +57,19 @@ func TestTheWindowIsBounded(t *testing.T) {
 		})
 	}
 }
+
+func TestARecordIsAFirstDeliveryOnlyBeyondAnEndThatThisOwnerHasRead(t *testing.T) {
+	var w window
+	p := newPartition(t.Context(), offsets.Position{})
+	if w.isFirstDelivery(p, 1000) {
+		t.Error("a record is a first delivery before any end of the log is known")
+	}
+
+	w.boundEarlierOwners(p, 10)
+	w.boundEarlierOwners(p, 50)
+	for offset, want := range map[int64]bool{9: false, 10: true, 49: true} {
+		if got := w.isFirstDelivery(p, offset); got != want {
+			t.Errorf("offset %d is a first delivery: %v, want %v", offset, got, want)
+		}
+	}
+}

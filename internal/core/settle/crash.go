@@ -105,6 +105,10 @@ func (s *Settler) suspects(ctx context.Context, f wire.Facts) bool {
 	if origin != nil && !origin.CameBack() {
 		return s.ledger.WaryOfCopies()
 	}
+	// Kafka has no flag either, but a record that was produced after its partition came here has run nowhere else.
+	if in.Settlement != nil && in.Settlement.FirstDelivery {
+		return s.ledger.WaryOfCopies()
+	}
 	return s.ledger.Wary()
 }
 

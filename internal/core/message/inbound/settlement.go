@@ -12,6 +12,8 @@ type Settlement struct {
 	// Claimed is true if a committed claim would skip another delivery. RabbitMQ's subscriber has no Settlement,
 	// and reads letter.Passage.Claimed.
 	Claimed atomic.Bool
+	// FirstDelivery is true if a transport without a redelivery flag knows that no other process has had the message.
+	FirstDelivery bool
 	// Due is the time of the next attempt if a retry runs early, as a probe. Otherwise it is zero.
 	Due time.Time
 	// BlocksAll reports that stored messages wait behind this message, while no new message waits for a run. It is nil
