@@ -5,11 +5,15 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
+
+// removalTimeout is short, because a shutdown waits for it if Kafka is unavailable.
+const removalTimeout = time.Second
 
 // groupMember is what Kafka tells about one member of a group.
 type groupMember struct {
@@ -25,6 +29,28 @@ func (m groupMember) reads(topic string) bool { return slices.Contains(m.topics,
 
 // hasDefaultID proves that the member is this transport. Another ID proves nothing, because users can set their own.
 func (m groupMember) hasDefaultID() bool { return strings.HasPrefix(m.clientID, "sekali-") }
+
+// removeMember leaves a group for a member whose own client could not. That client waits for the answer to its join,
+// which takes until the session of a killed member ends. The abandoned member would then hold up the group for one more
+// session timeout. That is also all that a failure here costs.
+func (b *Broker) removeMember(group, memberID string) {
+	if memberID == "" {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), removalTimeout)
+	defer cancel()
+	c, err := b.shared.Get(ctx)
+	if err != nil {
+		return
+	}
+
+	request := kmsg.NewPtrLeaveGroupRequest()
+	request.Group = group
+	request.MemberID = memberID
+	request.Members = []kmsg.LeaveGroupRequestMember{{MemberID: memberID}}
+	_, _ = request.RequestWith(ctx, c.client)
+}
 
 func countMembers(ctx context.Context, client *kgo.Client, group string) (int, error) {
 	members, err := describeMembers(ctx, client, group)

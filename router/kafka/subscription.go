@@ -193,8 +193,12 @@ func (s *subscription) attend(ctx context.Context, ticks <-chan time.Time) error
 	s.window.awaitEmpty() // the feed limits this by its CloseTimeout
 	s.release(member, all)
 
+	memberID, _ := member.GroupMetadata()
 	defer time.AfterFunc(lastWrite, kill).Stop()
 	member.Close()
+	if alive.Err() != nil {
+		s.broker.removeMember(s.group, memberID)
+	}
 
 	return nil
 }
