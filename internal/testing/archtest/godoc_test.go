@@ -14,12 +14,12 @@ import (
 	"testing"
 )
 
-func TestEachPublicPackageSaysWhomItIsFor(t *testing.T) {
-	audience := regexp.MustCompile(`is for (every user|teams that keep their router or loop|implementers)`)
-	for name, p := range packageDocs(t) {
-		first, _, _ := strings.Cut(p.Doc, "\n\n")
-		if isPublic(name) && !audience.MatchString(strings.ReplaceAll(first, "\n", " ")) {
-			t.Errorf("%s: the first paragraph of the package comment must match %q", name, audience)
+func TestTheRootCommentListsEachPublicPackage(t *testing.T) {
+	all := packageDocs(t)
+	for name := range all {
+		link := "[" + path.Join(module, name) + "]"
+		if name != "." && isPublic(name) && !strings.Contains(all["."].Doc, link) {
+			t.Errorf("doc.go lacks %s: add it to the group of those who need it", link)
 		}
 	}
 }

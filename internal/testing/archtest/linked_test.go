@@ -149,8 +149,9 @@ func matches(rules []string, name string) bool {
 	})
 }
 
+// isFree also counts the root package, which has only the index of the packages.
 func isFree(name string) bool {
-	return slices.ContainsFunc(free, func(prefix string) bool { return strings.HasPrefix(name+"/", prefix) })
+	return name == module || slices.ContainsFunc(free, func(prefix string) bool { return strings.HasPrefix(name+"/", prefix) })
 }
 
 func isPublic(name string) bool {

@@ -11,10 +11,11 @@ import (
 	"testing"
 )
 
-// The first program of the README is an Example of package service, which the compiler checks.
+// The whole program in the README is an Example of package service, which the compiler checks.
 func TestREADMEProgramIsTheExample(t *testing.T) {
-	_, rest, _ := strings.Cut(read(t, "README.md"), "```go\n")
-	program, _, _ := strings.Cut(rest, "```")
+	const clause = "package main\n"
+	_, rest, _ := strings.Cut(read(t, "README.md"), "```go\n"+clause)
+	program, _, _ := strings.Cut(clause+rest, "```")
 	head, body, _ := strings.Cut(read(t, "router/service/example_test.go"), "func Example() {")
 	head = head[:strings.LastIndex(strings.TrimSpace(head), "\n")+1] // without the comment of the Example
 	want := strings.Replace(head, "package service_test", "package main", 1) + "func main() {" + body

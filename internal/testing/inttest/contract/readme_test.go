@@ -119,12 +119,13 @@ func compareStock(t *testing.T, shop, loop *rig) {
 	}
 }
 
-// buildREADME compiles the README's first program, with other text in a few places.
+// buildREADME compiles the README's whole program, with other text in a few places.
 func buildREADME(t *testing.T, changes map[string]string) string {
 	page, err := os.ReadFile("../../../../README.md")
 	testkit.Must(t, err)
-	_, source, _ := strings.Cut(string(page), "```go\n")
-	source, _, _ = strings.Cut(source, "```")
+	const clause = "package main\n"
+	_, source, _ := strings.Cut(string(page), "```go\n"+clause)
+	source, _, _ = strings.Cut(clause+source, "```")
 
 	for from, to := range changes {
 		if n := strings.Count(source, from); n != 1 {
