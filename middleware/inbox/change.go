@@ -157,7 +157,8 @@ func pauseTakes(c Config) time.Duration {
 }
 
 // Rename gives a consumer another name. Its row and all its claims move in one
-// transaction. The old name becomes a former name. The new name must be free.
+// transaction. The old name becomes a former name. The new name must be free. The consumer keeps its horizon, the time
+// before which a missing claim proves nothing.
 //
 // Pause the consumer first (Change), for as long as a run that began before can take:
 // 3 min 25 s with the defaults, or 15 s, LockWait, and three times Deadline. A claim that

@@ -14,7 +14,8 @@ var (
 	// ErrConflict means that the key was processed before with other content.
 	ErrConflict = errors.New(errortext.Conflict)
 	// ErrSplit means that the claim was committed without all of its writes, because a
-	// handler ended the transaction itself.
+	// handler ended the transaction itself. In a batch, all claims are then marked as split. In a batch, and in a
+	// transaction without a claim, Sekali also takes a RESET ALL inside a DO block for the end of the transaction.
 	ErrSplit = errors.New(errortext.Split)
 	// ErrNotRegistered means that the consumer has no row in the registry.
 	ErrNotRegistered = driver.ErrNotRegistered

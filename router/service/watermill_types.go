@@ -32,7 +32,38 @@ type TypeMarshaler interface {
 // into other fields. Both releases need the declaration, so deploy it before you add a type, see
 // docs/operations/changing-consumers.md. If no release has declared a type, the handler gets its messages as usual.
 //
-// [App.Run] reports wrong arguments. DeclareTypes panics if Run was called already.
+// [App.Run] reports wrong arguments. DeclareTypes panics if Run was called already. The start and "sekali status" name each
+// event group that has no declaration.
+//
+// # Which messages wait for another release
+//
+// These rules also apply to the handlers of [Handle], which need no declaration. Instances count as one release if they have
+// the same handlers and Go types. An instance lets a message wait in four cases:
+//
+//   - It has no handler for the message's type, and another release has one. [Options.IgnoreOtherTypes] makes no difference.
+//   - It cannot decode the body or finds no key in it, and another release decodes that type into other Go fields.
+//   - It skips tombstones, and another release sets [Options.Tombstones].
+//   - It has no Watermill handler on the topic of a stored retry, and another release has one with the same Consumer.
+//
+// If no other release can help, the message becomes a dead letter or is ignored at once. Without delayed retries, a message
+// that would wait becomes a dead letter at once, too.
+//
+// # How long they wait
+//
+// A waiting message is retried about every 5 s, or after the first of your Delays if that is shorter. It keeps its place in
+// its lane, and the waits count neither as attempts nor for the circuit breaker. The limit depends on the other release:
+//
+//   - While it runs, a message waits for up to 15 minutes, and then becomes a dead letter.
+//   - If it is newer and was killed, messages wait until 15 minutes after its last heartbeat.
+//   - If it is newer and has shut down, as in a rollback, messages wait for 30 s. Until 15 minutes after the shutdown, they
+//     then become dead letters even with IgnoreOtherTypes. Deploy the new release again, and redrive them.
+//   - If it is older, and has shut down or been silent for 30 s, it no longer counts.
+//
+// A message that has waited, or has failed in a handler, is never ignored. So a deploy that removes the handler of a type can
+// leave dead letters, which you can discard.
+//
+// If a new handler's queue may have missed events because they were sent before it existed, the start and "sekali status"
+// say so.
 func DeclareTypes[T any](app *App, handler string, marshaler TypeMarshaler, types ...T) {
 	if app.life.Load() != nil {
 		panic(fmt.Sprintf("declare the types of %q: Run was called already: declare them before", handler))

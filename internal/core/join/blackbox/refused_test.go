@@ -9,7 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// The table under "Ignored errors" in docs/design/limits.md has these cases.
+// The comment of inbox.Inbox.DB lists these cases, under "Ignored errors".
 func TestAnIgnoredWriteOnAnEndedContextFailsTheRunUnlessPackageSQLHidesIt(t *testing.T) {
 	on(t, []string{"lib/pq", "pgx/stdlib", "mariadb", "sqlite"}, options{}, func(r *rig) {
 		const write = "INSERT INTO facts VALUES (1)"
