@@ -59,7 +59,15 @@ type entry struct {
 // counts only for the first registration.
 //
 // A SQL store accepts another key rule if the consumer has never stored a key, and no instance of it runs.
-// Register waits up to 3 s to find that out.
+// Register waits up to 3 s to find that out. All of the following must be true:
+//
+//   - The consumer has no claim, call, held message or ordered group, and no purge has moved its horizon.
+//   - None of its claims was forgotten or reported as lost, and no operator has accepted a rule for it.
+//   - No instance runs it. A killed instance counts as running until it has missed three heartbeats.
+//   - Its first registration has recorded the column first_horizon of sekali_consumers.
+//
+// The audit log records the change. If an instance with the old rule still runs but sent no heartbeat, it stops
+// within 10 s.
 //
 // Call it before the first message of the consumer. Do refuses a consumer that this
 // process did not register.

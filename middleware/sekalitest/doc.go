@@ -1,7 +1,8 @@
 // Package sekalitest tests that one handler is idempotent, by cutting its database connection and redelivering its
-// message. It is for teams that keep their router or loop. Programs on package
-// [github.com/sekali-mq/sekali/router/service] use [github.com/sekali-mq/sekali/router/service/servicetest] instead,
-// and import this package only for [Counter].
+// message. Use it if you add Sekali's middleware or inbox to a router or consumer loop yourself.
+//
+// If your program calls service.Open, test it with [github.com/sekali-mq/sekali/router/service/servicetest]. You then
+// need only [Counter] from this package, to count the requests that a fake server receives.
 //
 // # Use without package service
 //

@@ -70,6 +70,31 @@ type App struct {
 // Open opens the inbox, the outbox, the calls and the dead letters in db. broker is [InProcess], or the URL of RabbitMQ
 // (amqp), of ActiveMQ (stomp, see package activemq), or of a transport that the program imports, such as package
 // artemis or kafka. Open does not connect to it yet.
+//
+// # Copies of a database
+//
+// The first start with a [Config.Environment] marks the database with that name, and a copy keeps the mark. Open checks
+// the mark before it uses any broker. On a database that is marked "production":
+//
+//   - A service with the same Environment starts, as it must after a restore.
+//   - A service with another Environment is refused, whatever its Name is.
+//   - A service without an Environment is refused if its Name has had one before. Otherwise it starts with a warning,
+//     because it may be a second service on production's database. On a copy, it then sends the waiting events.
+//
+// The mark is in row 0 of the table sekali_outbox_relay, so a copy has none if it lacks that row, or is older than the
+// first marked start. Programs without package service ignore the mark, and so do releases that have no Environment.
+// "sekali outbox relay --environment" checks it as Open does. Redrives, replays and recoveries from the CLI do not: they
+// use the broker that you give them.
+//
+// If a copy has no mark, or "sekali environment" has changed it, the start depends on the copy's broker:
+//
+//   - A Watermill application, or a service without consumers, starts on any broker.
+//   - On RabbitMQ, the service starts if the virtual host has the same name as in production.
+//   - On another virtual host, or another kind of broker, the start is refused. The error has the command that moves
+//     the consumer.
+//   - On production's Kafka cluster with another group, the start is refused if production has read further than the
+//     copy. Otherwise the service starts with a warning.
+//   - On another Kafka cluster, the partitions stop with topic-recreated until you run "sekali offsets accept".
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
 	return open(ctx, db, chooseByURL(broker, c.StoredRetries), c)
 }
@@ -146,6 +171,10 @@ func (a *App) Close() error {
 
 // DB returns the pool for your repositories. With the context of a handler or of InTx, their statements and
 // transactions join that transaction, see [inbox.Inbox.DB]. With pgxinbox, every statement fails and names the alternative.
+//
+// A running handler holds one connection of the pool that you gave to Open, and an idle handler holds none. A handler that
+// uses [inbox.OnPool] needs a second connection, and so does each watermill-sql subscription on the same pool. Keep that
+// pool's SetMaxOpenConns above the number of such handlers that run at once, or they wait for each other.
 func (a *App) DB() *sql.DB { return a.db }
 
 // InTx runs fn in one transaction, for HTTP handlers and jobs. With fn's context, repositories and

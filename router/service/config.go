@@ -36,10 +36,12 @@ type Config struct {
 	// Migrate creates or upgrades Sekali's tables. Defaults to false: they must exist.
 	Migrate bool
 	// Keep is the retention of claims, at least a Day. A duplicate that comes later takes effect again, see
-	// docs/operations/retention.md. Defaults to none: nothing is deleted, and the log says that the tables grow.
+	// docs/operations/production.md#retention. Defaults to none: nothing is deleted, and the log says that the tables grow.
 	Keep time.Duration
 	// KeepSent keeps sent messages for so long, and makes their replay safe after a restore or the loss of a broker, see
-	// [outbox.Config.KeepSent] and docs/operations/recovery.md. Set it in every service. Defaults to none: such messages are lost.
+	// [outbox.Config.KeepSent] and docs/operations/recovery.md. Set it in every service. The messages are kept with their
+	// bodies. Default event IDs and call keys are then derived from the handled message's claim, so a handler that runs
+	// again publishes duplicates, which its consumers skip. Defaults to none: such messages are lost.
 	KeepSent time.Duration
 	// Hooks see every outcome, for metrics and traces. Defaults to none.
 	Hooks inbox.Hooks

@@ -1,8 +1,9 @@
-// Package service runs idempotent message consumers and HTTP endpoints on one broker and one SQL database. It is for
-// every user, and is where a program starts with Sekali: it has typed handlers, a transactional inbox and outbox,
-// timers, calls to other services, retries and dead letters.
+// Package service runs idempotent message consumers and HTTP endpoints on one broker and one SQL database. Start here,
+// whether you write a new service or convert an existing one: [Open] it, add handlers with [Handle], and call [App.Run].
 //
-// It works with RabbitMQ, ActiveMQ, Artemis, Kafka and Watermill's Pub/Subs, on PostgreSQL, MySQL, MariaDB and SQLite.
+// A service has typed handlers, a transactional inbox and outbox, timers, calls to other services, retries and dead
+// letters. It works with RabbitMQ, ActiveMQ, Artemis, Kafka and Watermill's Pub/Subs, on PostgreSQL, MySQL, MariaDB and
+// SQLite.
 //
 // # Guarantee
 //

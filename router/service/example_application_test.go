@@ -155,7 +155,8 @@ func (c Checkout) Place(ctx context.Context, o Order) error {
 	})
 }
 
-// A use case gets its transaction and its topic as funcs, so a unit test needs no database.
+// A use case gets its transaction and its topic as funcs, so a unit test needs no database. The mock rolls nothing back:
+// test rollbacks, duplicates and crashes with package servicetest.
 func ExampleTopic_Publish_mock() {
 	app, cleanUp := openDemo()
 	defer cleanUp()

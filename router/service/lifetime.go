@@ -85,7 +85,8 @@ func (a *App) endIfFailed(err error) error {
 //
 // If the broker is unavailable, Start succeeds, and the service connects later. Meanwhile endpoints and InTx work, their
 // events wait in the outbox, and [App.Ready] has the cause. A broker that is silent counts as unavailable after 5 s,
-// or after half of the time that ctx has left.
+// or after half of the time that ctx has left. Watermill's own Pub/Subs may fail before Start, because their
+// constructors connect.
 //
 // A refused login or a configuration error fails Start. If it shows only later, as when the broker is back, the service
 // ends: it logs an error, and Ready, Stop and [App.Wait] return the cause.
@@ -132,6 +133,14 @@ func (a *App) Start(ctx context.Context) error {
 //
 // Events that are committed and due are sent first, within Router.CloseTimeout and the deadline of ctx. A warning counts
 // those that stay in the outbox, unless the relay of another instance takes them over.
+//
+// At a stop, running handlers can finish within Router.CloseTimeout, and all other messages return to their queues. Then
+// the instance writes its last heartbeat, and its relay sends the last events.
+//
+// One deadline, 1.25 s after CloseTimeout, covers all of this. It matters if the database or the broker neither answers nor
+// fails. Run, Stop and a following Close then wait no longer, and a warning names the unfinished step. The effect is the
+// same as after a crash: the broker redelivers unacknowledged messages, and another instance takes the relay over. A stock
+// Watermill publisher or subscriber that you close yourself has its own timeouts.
 func (a *App) Stop(ctx context.Context) error {
 	l := a.life.Load()
 	if l == nil {

@@ -31,14 +31,18 @@ type onceConsumers struct {
 //	false, nil   another call has committed, so fn was not needed
 //	false, err   the error of fn or of the database; call Once again, which is safe also after an unknown commit
 //
+// In a job, take the key from the time at which the job was due, and not from the clock, so that all instances agree.
+// In a gRPC method, build the key from the caller and the request's ID. The error of fn is returned as it is, with its
+// gRPC status.
+//
 // While another call runs fn for the key, Once waits for its outcome, or until ctx ends. After a deadlock or a
 // serialization failure, fn runs again: for 10 s or 20 runs, whichever is longer. The store's Deadline limits each run.
 //
 // During a recovery from a restore, Once returns an error and does not run fn, which would see the backup's data.
 // The recovery needs the service to run, so do not let such an error prevent its start.
 //
-// Operators see the consumer "once:" + name. Its keys are purged after Config.Keep, by a process of the service that has
-// called Run or Start. Once cannot run inside a handler or InTx.
+// Operators see the consumer "once:" + name, and can pause it. Its keys are purged after Config.Keep, by a process of the
+// service that has called Run or Start. Once cannot run inside a handler or InTx.
 func (a *App) Once(ctx context.Context, name, key string, fn func(ctx context.Context) error) (ran bool, err error) {
 	claim := inbox.Claim{Consumer: identity.OncePrefix + name, Key: key}
 	switch {

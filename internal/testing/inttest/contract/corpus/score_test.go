@@ -51,7 +51,7 @@ func TestBrokenHandlersAreCaught(t *testing.T) {
 }
 
 // refused has the handlers that are labelled correct and that the kit refuses, with words of its report. It cannot
-// tell them from mistakes, see Limits in docs/reference/testing.md.
+// tell them from mistakes, see the comment of servicetest.Service.Deliver.
 var refused = map[string]string{
 	"idempotent registration": "writes to tags outside of the message's transaction",
 	"logged failure":          "ignores the error of a statement",
