@@ -1,8 +1,7 @@
 // Package dlq keeps dead letters in a table, finds out which of them were processed after all, and redrives the others
-// to the queues they died in. It is for teams that keep their router or loop, and for tools that work on dead letters.
-// Most programs reach it through package [github.com/sekali-mq/sekali/router/service], which collects the letters and
-// returns the table from App.Letters. Operators use "sekali dlq", or the web console of package
-// [github.com/sekali-mq/sekali/dlq/console].
+// to the queues they died in. You need it to work on dead letters from Go code, or to collect them on your own router.
+// Package [github.com/sekali-mq/sekali/router/service] collects the letters by itself, and returns the table from
+// App.Letters. Operators use "sekali dlq", or the web console of package [github.com/sekali-mq/sekali/dlq/console].
 //
 // Reading a RabbitMQ queue changes it: that uses up delivery limits and changes the order. So a collector moves each
 // dead letter into the table, with its body, properties and typed headers. [Letters] is that table.
@@ -39,6 +38,60 @@
 // Without [RetainConfig.Only], it also purges the consumers of other services. Set [RetainConfig.Uncollected] if dead
 // letters can still be in their queues. If you call [inbox.Inbox.Purge] instead, set its option Stay to
 // [Letters.Needs].
+//
+// # Collecting
+//
+// Collect only from dead letter queues: a message that came through a TTL delay queue looks like one that has expired.
+// Sekali does not see the messages that another tool takes from a dead letter queue.
+//
+// A service warns when it stores a letter of another service, and at each start while such a letter waits.
+//
+// Letters get their IDs in the order of their queue. Several collectors on one queue can swap neighbours, and a letter that
+// could not be stored loses its place.
+//
+// Copies of a letter are merged if their keys and fingerprints are equal, so reformatted JSON is a second letter. An
+// identical letter without a key is marked as a possible copy, and is redriven only by its ID. Copies that differ in a
+// header go unnoticed, so inspect letters without a key before you send them. Only the service can compute the keys of a
+// "func:" rule, so under such a rule the letters that the broker itself has dead-lettered have no key.
+//
+// If the database rejects a letter, the collector logs the error and moves the letter to the queue "<dlq>.unstorable". On
+// Artemis and Kafka, that queue is in the table sekali_queued. An outage, a timeout or a conflict is not a rejection.
+//
+// # What a redrive sends
+//
+// A redriven message keeps its message ID, key and headers, and its count of attempts is reset. It loses its expiration, and
+// on RabbitMQ also x-death, CC, BCC and its user ID. The headers sekali-exchange and sekali-routing-key have its original
+// route.
+//
+// Only one run at a time sends to a queue. After a crash, the run's queues stay reserved for up to a minute. If a crash or a
+// lost confirm leaves it unknown whether a letter was sent, the letter is sent again only if it has a key and a consumer
+// with Sekali, which can skip the copy. An operator decides about the other letters.
+//
+// A consumer without Sekali on RabbitMQ gets the letter with its original routing key: the redrive publishes to the default
+// exchange, with the queue in the header BCC. That would also deliver to a queue that has the routing key as its name. So
+// the redrive asks the broker for such a queue before each batch, and RabbitMQ logs a not_found error for each key. The
+// letter arrives with its queue's name as the routing key if such a queue exists, if the user may not ask, or if no header
+// records the original key. The plan then says so. A queue that is declared between the question and the batch can still get
+// copies.
+//
+// # Changed letters
+//
+// A letter that was edited or sent under a new key makes a claim that a resend of the original does not match. The resend
+// becomes a letter that names the first letter. It is recognised by hashes of the original key and content, which outlast an
+// erased or purged letter until the claim of the redriven message is purged. The hashes are only in the table that had the
+// first letter, so keep one table for each consumer. If the original had no key, an equal message is [Unknown], and the CLI
+// asks before it sends it. If an edit has changed a letter's key, so that the earlier key stays unclaimed, the CLI names the
+// letter and asks before it sends it.
+//
+// [RedriveConfig.AsNew] leaves a letter its key while that key has no claim. Under a new key, the message would be processed
+// now, and again when its producer resends it or a replay finds it missing. If letters with different contents wait under
+// such a key, only the first is sent. Repeat the redrive when that letter is processed.
+//
+// After a letter has moved to another queue, the claims of every consumer and key that it has had still count for its
+// verdict, even claims that are made later. No purge deletes them while the letter is open. If you moved a letter to the new
+// queue of its consumer before "sekali inbox accept-queue", repeat the edit to restore its verdict. A letter that was edited
+// twice is [Processed] if a claim fits only the version in between, but a redrive leaves it open, because that edit may have
+// been a mistake.
 //
 // # Failure modes
 //

@@ -55,6 +55,9 @@ const retention = 30 * 24 * time.Hour
 // It also deletes old letters that are resolved or discarded. Call it once a day.
 // An error at one consumer does not keep it from the others.
 //
+// If a letter was sent under another key, the claim of its first key stays as long as the new claim, so that a resend is
+// still recognised. An existing MySQL table whose processed_at is in local time retains its claims 13 hours longer.
+//
 // A letter that is collected while its claim is being deleted gets the verdict "unknown".
 func (l *Letters) Retain(ctx context.Context, c RetainConfig) (r Retained, err error) {
 	defer explainf(&err, "retain")

@@ -20,9 +20,7 @@ func TestTheRunbookQuotesItsSessions(t *testing.T) {
 
 	quotes := readSessions(t, "../../docs/operations/runbook.md")
 	maps.Copy(quotes, readSessions(t, "../../docs/operations/changing-consumers.md"))
-	for _, page := range []string{
-		"operations/dead-letters.md", "operations/migrations.md", "operations/recovery.md", "reference/recovery.md",
-	} {
+	for _, page := range []string{"operations/dead-letters.md", "operations/production.md", "operations/recovery.md"} {
 		for heading, steps := range readSessions(t, "../../docs/"+page) {
 			if sessions[heading] != nil || slices.ContainsFunc(steps, func(s sessionStep) bool { return len(s.output) > 0 }) {
 				quotes[heading] = steps

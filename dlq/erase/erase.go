@@ -1,6 +1,6 @@
 // Package erase deletes what Sekali's tables store of one message and of the messages that it caused, as for a request
-// under the GDPR. It is for every user who must delete personal data, and does for programs what "sekali erase" does. A
-// program on package [github.com/sekali-mq/sekali/router/service] gets the arguments from its App:
+// under the GDPR. You need it if your own code handles such requests; operators run "sekali erase" instead. A program
+// on package [github.com/sekali-mq/sekali/router/service] gets the arguments from its App:
 //
 //	done, err := erase.Message(ctx, app.Letters(), "order-4711", note, erase.Service{
 //		Name: "shop", Outbox: app.Outbox(), Calls: app.Calls(), Order: app.Order(),
@@ -9,8 +9,18 @@
 // For the stored responses of HTTP endpoints, also set [Service.Responses] to the result of [endpoint.Open]. Without
 // package service, the other values come from the Open functions of their packages, too.
 //
-// Claims stay, so later copies of the message are still skipped. Messages in the broker's queues are not reached, so
-// collect dead letters first.
+// # What stays
+//
+// Claims stay, so later copies of the message are still skipped. Of a dead letter that was edited or sent as new, the key
+// and the hashes that recognise a resend stay too. Messages in the broker's queues are not reached, so collect dead letters
+// first.
+//
+// A lane's name is not a key, and customers may share a lane. For such a name, "sekali erase" only lists the keys of the
+// lane's stored messages and dead letters. Messages that only share the correlation ID stay as well, with one exception: an
+// unsent message that records no cause is erased.
+//
+// With KeepSent, the producer's copy is found by its event_id or its causes, never by its body. If the consumer uses another
+// key, erase the event_id, too.
 //
 // See the [runbook].
 //

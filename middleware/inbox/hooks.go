@@ -110,6 +110,25 @@ type Event struct {
 
 // Cause says in one word why a message was not processed, or why a consumer is paused. It is empty
 // if there is nothing to explain. Metrics can use it as a label: Outcome.Causes has all words.
+//
+//	handler         the handler returned an error, or panicked; as the cause of a pause, its last messages
+//	                all became dead letters, or 5 new calls in a row failed
+//	rejected        the handler returned Permanent, or the database will never accept the data
+//	no_key          the message has no idempotency key
+//	conflict        the key was processed before with other content
+//	split           the handler ended the transaction of its claim
+//	uncertain_call  it is not known whether a call took effect
+//	busy            another copy of the message was running
+//	undone          the database rolled the transaction back, as after a deadlock
+//	lost_commit     the answer to a commit was lost; the next run finds out whether it succeeded
+//	database        the database is unavailable, or is being recovered after a restore
+//	configuration   a configuration error, such as a missing table
+//	operator        an operator paused the consumer
+//	shutdown        the process was shutting down
+//	redelivered     a duplicate: the broker delivered the same copy again
+//	copy            a duplicate: the producer or an operator sent the message again
+//
+// In mode Observe, "would_be_duplicate" and "would_be_conflict" mark a processed message that Enforce would skip or refuse.
 func (e Event) Cause() string {
 	switch {
 	case e.Outcome == Duplicate && e.Redelivered:

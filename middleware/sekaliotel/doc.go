@@ -1,7 +1,6 @@
 // Package sekaliotel connects Sekali to OpenTelemetry, with metrics, and with traces that lead from the producer
-// through all services. It is for every user of OpenTelemetry. Most programs use package
-// [github.com/sekali-mq/sekali/router/service], and pass the result of [New] to
-// [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice.Instrument].
+// through all services. To instrument a program on package [github.com/sekali-mq/sekali/router/service], pass the
+// result of [New] to [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice.Instrument].
 //
 // The context of a handler then has a span. Statements and requests that get this context are its children, if their
 // client is instrumented (otelpgx, otelsql, otelhttp). The relay's publish and the next consumer follow in the same
@@ -10,7 +9,7 @@
 //
 // The metrics have the names and labels of package sekaliprom, in the style of OpenTelemetry: sekali.claim.wait in
 // place of sekali_claim_wait_seconds. [Telemetry.Outbox], [Telemetry.Calls], [Telemetry.Order], [Telemetry.Ready] and
-// [Telemetry.Health] add the gauges.
+// [Telemetry.Health] add the gauges. Series start at 0 when their consumer registers, except for the histograms.
 //
 // # Use without package service
 //

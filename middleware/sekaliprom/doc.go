@@ -1,5 +1,5 @@
-// Package sekaliprom exports Sekali's metrics to Prometheus. It is for every user of Prometheus. Most programs give its
-// hooks to package [github.com/sekali-mq/sekali/router/service]:
+// Package sekaliprom exports Sekali's metrics to Prometheus. To have a service's metrics scraped, give the hooks to
+// package [github.com/sekali-mq/sekali/router/service]:
 //
 //	metrics := sekaliprom.New()
 //	app, err := service.Open(ctx, database, brokerURL, service.Config{Name: "shop", Hooks: metrics.Hooks()})
@@ -13,6 +13,9 @@
 // All names begin with sekali_. The label consumer is the name of a consumer, and cause is one of the words of
 // [inbox.Outcome.Causes], so the number of series is bounded. The series of Metrics exist with 0 as soon as their
 // consumer is registered, so alerts see the first event.
+//
+// sekali_delayed_total also counts the retries that wait in the database, and sekali_outbox_aside also counts the messages
+// that a recovery withholds. In sekali_handler_seconds, the messages of a batch share one value.
 //
 // # Use without package service
 //

@@ -10,7 +10,26 @@ import (
 )
 
 // Health returns the queue depths, open dead letters and problems of a *service.App or a *console.Handler. Scrapes
-// share a reading for some seconds. What cannot be read has no series, and is reported in sekali_problems.
+// share a reading, which is at most a minute old. What cannot be read has no series, and is reported in sekali_problems.
+// "sekali console" exports the same gauges. These need more explanation than their help texts give:
+//
+//   - sekali_healthy has the scope "system" or "service". It is 1 if there is a consumer, an endpoint or a running relay,
+//     everything was read, and there is no problem. With service.Watermill or pubsub.InDatabase, it is 1 even if Sekali
+//     cannot count the backlog. With pubsub.InTopics, it is 0 without a broker.Counter, because dead letters may wait
+//     unseen.
+//   - A series of sekali_problems ends with its problem. The label part names the server that is unreachable, or the
+//     background job that fails.
+//   - sekali_queue_waiting is the metric for an autoscaler. It adds to the queue's depth the messages in the table
+//     sekali_queued that are due, or wait behind an earlier message of their lane. From 50,000 rows on, that table is summed
+//     up only every 30 s.
+//   - sekali_queue_delay_seconds is the wait of the oldest of those stored messages, if that is longer than a new message's
+//     wait.
+//   - sekali_queue_dead_letters has the state "collected" for letters in a table, and "uncollected" for letters in the
+//     broker. A shared dead letter queue is counted for its first consumer. A letter's age counts from its first failure.
+//   - sekali_queue_messages_per_second has the outcomes "processed" and "duplicate" for messages, and "failed" for attempts.
+//   - The gauges of uncertain calls and of ordered groups have a series only while there are any.
+//
+// Beyond 50 queues without a consumer, the rest share the label "(other queues)".
 func Health(app interface {
 	Gauges(ctx context.Context) []gauges.Sample
 },

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// The thresholds of Problems. docs/reference/operations.md summarises the rules. After an hour, counts are kept by the
+// The thresholds of Problems. The comment of cmd/sekali summarises the rules. After an hour, counts are kept by the
 // quarter hour, so a short burst then weighs less.
 const (
 	// FailingShare of the latest messages must have failed, and FailingMessages of them at least.

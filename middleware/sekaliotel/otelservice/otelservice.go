@@ -1,5 +1,5 @@
 // Package otelservice adds OpenTelemetry traces and metrics to a program on package
-// [github.com/sekali-mq/sekali/router/service]. It is for every user of OpenTelemetry:
+// [github.com/sekali-mq/sekali/router/service]. Wrap the Config that you give to service.Open:
 //
 //	telemetry, err := sekaliotel.New(sekaliotel.Config{})
 //	...
