@@ -32,7 +32,8 @@ func (a *app) offsetsSet() *cobra.Command {
 		Short: "Set positions, to reprocess a topic or change clusters",
 		Long: `Sets all positions of a paused consumer. It first reads the records in between
 from --broker, and counts those that run again, are skipped by their claims,
-or are passed unread. Repeats and losses each need their flag.
+or are passed unread. Repeats and losses each need their flag. It cannot run a
+KeyFunc, so it counts all records of such a consumer as running again.
 
 With --rebuild, it deletes all claims and ordering positions of the consumer,
 so every record runs again, with its events and calls. It never changes your

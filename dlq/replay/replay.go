@@ -1,24 +1,3 @@
-// Package replay finds the messages that a producer has sent and a consumer does not have, as after a restore from a
-// backup or the loss of a queue, and sends them again. It is for every user who automates recovery. Most programs only
-// set Config.KeepSent of package [github.com/sekali-mq/sekali/router/service], and leave the rest to "sekali
-// reconcile", "sekali replay" and "sekali recover". [Reconcile], [Replay] and [Recover] do the same for programs.
-//
-// # Guarantee
-//
-// A replay sends only to the queue of the consumer that lacks a message, and the consumer skips what it has processed.
-// If a replay could double an effect, as after a purge of the claims, it sends nothing and returns [ErrRefused].
-//
-// # Use without package service
-//
-// Create the tables with [Migrate], and set [outbox.Config.KeepSent] in every producer and consumer. Only messages that
-// were kept since then can be replayed.
-//
-//	services := []replay.Service{{Name: "orders", DB: ordersDB}, {Name: "stock", DB: stockDB, Inbox: stockInbox}}
-//	results, err := replay.Reconcile(ctx, replay.Config{Broker: b}, nil, services...)
-//
-// See the [guide].
-//
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/recovery.md
 package replay
 
 import (

@@ -28,6 +28,15 @@ var (
 
 // Broker is a service's access to ActiveMQ. It has one connection for events, one for retries and dead letters, and
 // one for each subscription. Each reconnects by itself.
+//
+// With [Config.Groups], an instance runs up to Concurrency message groups at once, and at most 32. A batch has at most one
+// message of each group. ActiveMQ remembers the consumers of 1,024 groups for each queue. For more groups, set
+// <simpleMessageGroupMapFactory/> in the queue's policy.
+//
+// A group waits for a failed message only while that message is retried in memory (InPlace), as after a deadlock or a
+// short RetryAfter. A delayed retry or a redrive runs outside the group, possibly beside another of the group's messages.
+// The exception is an event that Sekali has published with an explicit JMSXGroupID header: it returns to the end of its
+// group, unless the handler has a selector.
 type Broker struct {
 	location
 

@@ -59,6 +59,22 @@ type Broker struct {
 }
 
 // New checks the URL and the configuration. It does not connect yet.
+//
+//	kafka://a:9092,b:9092?start=oldest
+//	kafka+ssl://user:password@a:9093/eu?sasl=scram-sha-512&cacertfile=/etc/kafka/ca.pem
+//	kafka+ssl://a:9093?certfile=shop.pem&keyfile=shop.key
+//	kafka+ssl://a:9093?sasl=oauthbearer&token_file=/run/secrets/kafka
+//
+// The path names the cluster in the database, where it must never change. It is needed only if two clusters share a
+// database. A host that does not answer delays the first connection by about a second.
+//
+// With sasl=oauthbearer, token_file names a file that has only the access token. The file is read for each login, and
+// again before the broker ends a session. Sekali fetches no tokens, so let an agent replace the file, by renaming, before
+// its token expires. After an expiry, a running service waits for the next token. The parameter sasl_extensions adds
+// extensions to the login, as in logicalCluster=lkc-1,identityPoolId=pool-2.
+//
+// For AWS IAM or Kerberos, set [Config.ClientOptions], and pass the broker to service.OpenOn. The CLI cannot log in that
+// way, because it has only the URL.
 func New(url string, c Config) (*Broker, error) {
 	c.Logger = secret.Logger(c.Logger)
 

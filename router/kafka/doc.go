@@ -1,23 +1,95 @@
-// Package kafka is the transport for Apache Kafka, on franz-go. It is for every user of that broker.
-// Most programs only import it, and pass a kafka:// URL to service.Open:
+// Package kafka connects a service to Apache Kafka, through franz-go. Import it if your service reads or publishes Kafka
+// topics, and pass a kafka:// URL to service.Open. The [guide] has the usual case, and the parameters of the URL.
 //
 //	import _ "github.com/sekali-mq/sekali/router/kafka"
 //
 // # Guarantee
 //
-// An event counts as sent only after all in-sync replicas have it. The records of one partition run side by side, in
-// order for each record key. Positions, retries and dead letters are in the service's database, so a consumer needs
-// only the rights to read its topic and its group.
+// An event counts as sent only after all in-sync replicas have it. The records of one partition run side by side, in order
+// for each record key. Positions, retries and dead letters are in the service's database, so a consumer needs only the
+// rights to read its topic and its group.
 //
-// # URLs
+// # Rebalances
 //
-//	kafka://a:9092,b:9092?start=oldest
-//	kafka+ssl://user:password@a:9093/eu?sasl=scram-sha-512&cacertfile=/etc/kafka/ca.pem
-//	kafka+ssl://a:9093?certfile=shop.pem&keyfile=shop.key
-//	kafka+ssl://a:9093?sasl=oauthbearer&token_file=/run/secrets/kafka
+// A record that was skipped or became a dead letter has no claim that would stop it from running again. Even so, no
+// finished record runs again after a graceful stop or a rebalance, provided that the database has the current migrations.
+// After a crash, records without a claim from about the last second run again. A rebalance waits 15 seconds for running
+// handlers, and a record whose handler takes longer also runs again.
 //
-// The path names the cluster in the database, where it must never change; it is needed only if two clusters share a
-// database. The [reference] lists the parameters.
+// # Buffering and hot keys
 //
-// [reference]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/kafka.md
+// An instance buffers up to 2,048 unfinished records of a topic, or Prefetch records if that is more, and about 32 MiB. Up
+// to three hot or stuck keys can fall behind without delaying the other keys, unless Concurrency is 1 or OrderBy is set.
+// More such keys fill the buffer, and all keys then wait for them. A batch has at most one record of each key.
+//
+// # Lag
+//
+// The lag counts the offsets from the oldest unfinished record to the first open transaction. It can include transaction
+// markers and aborted records, but these alone do not count as a backlog. A record that waits in the database counts twice
+// in the backlog until the partition's position has passed it.
+//
+// In the JSON of "sekali status", backlog includes the records that are stored in the database, and broker.waiting is the
+// lag alone. The field stored_age_seconds says how long the oldest stored record has waited, and the web console's Delay
+// is at least that long.
+//
+// # Headers and replies
+//
+// Key rules, service.Header and dead letters see the headers sekali_record_key, sekali_record_partition,
+// sekali_record_offset and sekali_record_time, also after a retry or redrive. [MetadataKey] and the constants beside it
+// document the formats.
+//
+// A handler replies to Spring Kafka as on other brokers: the header amqp-reply-to has the request's kafka_replyTopic. The
+// reply echoes kafka_correlationId, and goes to kafka_replyPartition if the request names one. A reply never creates its
+// topic.
+//
+// # Publishing
+//
+// An event's record key is Topic.RecordKey, or else Topic.Group, or else null. Its headers are sent unchanged, including
+// binary values. If Kafka does not take an event, the outbox acts by the reason:
+//
+//   - If its partition has no leader or too few replicas, the event waits, and so do the later events of its topic.
+//   - If its topic is missing, the event waits for UnroutableWait, and is then set aside. A topic stays missing with
+//     NoDeclare or ConsumerDeclares, or without the right to create it.
+//   - If the event is too large, is forbidden, or lacks the key that a compacted topic needs, it is set aside, and later
+//     events overtake it.
+//
+// # Tombstones and null values
+//
+// A record with a key and a null value is usually a tombstone. A skipped tombstone counts as processed, and the log says
+// how many were skipped. A batch handler gets a tombstone alone.
+//
+// A tombstone has its own idempotency key, so it may repeat the headers of the record that it deletes. That key combines
+// the record key with the first of these that exists: the header event_id, the headers of a key rule without a func, a
+// CloudEvent's source and ID, or the record's position.
+//
+// The CloudEvents SDK for Java also sends an event without data as a null value. So a record's type decides what it is:
+//
+//   - If the type's handler has the option Tombstones, the record is a tombstone.
+//   - If the type's handler takes struct{}, the record is an event, which the key rule deduplicates. A batch handler gets
+//     it alone.
+//   - With any other type, the record is a tombstone, and the log has one warning for each type.
+//   - A record without a type, or from PublishTombstone, is a tombstone.
+//   - A record from watermill-kafka is an event with an empty payload.
+//
+// For an event without data, the key rule must find the key in the headers, as the default rule does. A tombstone that
+// repeats the headers of such an event counts as its duplicate. On a Watermill router, set Tombstones, and check the type
+// in the handler.
+//
+// # Sharing a group with an old consumer
+//
+// The [procedures] replace a consumer without Sekali, and return to it. With start=group:NAME, the service waits while a
+// member of the old group reads the topic. If that group's offsets move later, the partition stops with the reason
+// old-group-moved. This check lasts as long as the URL names the group.
+//
+// In a hand-back, a consumer first finishes its fetched records. It also finishes the backlog that each partition had when
+// it was assigned, because a killed instance may have started those records.
+//
+// If the old consumer returns without a hand-back, Kafka refuses it until the service's last instance has ended, unless it
+// has the assignor cooperative-sticky. If Kafka admits it, the service stops reading each topic in which it notices that
+// member, and "sekali status" says why. With group=NAME, an instance takes up to 5 seconds to finish its fetched records
+// whenever it gives a partition up. So the old consumer repeats records only after a kill, or if there was a backlog or a
+// slow handler.
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/kafka.md
+// [procedures]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/kafka.md
 package kafka

@@ -10,7 +10,7 @@
         <authorizationEntries>
           <authorizationEntry queue=">" read="users" write="users" admin="users"/>
           <authorizationEntry topic=">" read="users" write="users" admin="users"/>
-          <!-- The user shop has exactly the rights in docs/reference/activemq.md. -->
+          <!-- The user shop has exactly the rights in docs/guides/jms.md. -->
           <authorizationEntry queue="reads.>" read="shop" write="shop" admin="shop"/>
           <authorizationEntry queue="Consumer.shop.VirtualTopic.>" read="shop" write="shop" admin="shop"/>
           <authorizationEntry queue="writes.*" write="shop" admin="shop"/>

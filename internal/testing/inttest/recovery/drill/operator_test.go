@@ -82,9 +82,8 @@ func (s *shop) operator(args ...string) *command {
 	}
 	page, err := os.ReadFile("../../../../../docs/operations/recovery.md")
 	testkit.Must(s.t, err)
-	rare, err := os.ReadFile("../../../../../docs/reference/recovery.md")
-	testkit.Must(s.t, err)
-	if !slices.Contains(strings.Split(string(page)+string(rare), "\n"), line) {
+	isCommand := func(text string) bool { return strings.TrimSpace(text) == line } // a numbered step indents its command
+	if !slices.ContainsFunc(strings.Split(string(page), "\n"), isCommand) {
 		s.t.Errorf("docs/operations/recovery.md lacks the line: %s", line)
 	}
 
