@@ -70,9 +70,9 @@ IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/de
 TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
 	awk '$$2 == "/dev/shm" { runs = $$4 !~ /noexec/ } END { if (runs) print "TMPDIR=/dev/shm" }' /proc/mounts 2>/dev/null))
 
-# The packages in which architecture.md names the test of an invariant.
-INVARIANTS = $(or $(shell grep -E '^\| I[0-9]+ \|' docs/design/architecture.md | grep -oE '`[a-z0-9/]+`:' | tr -d '`:'), \
-	$(error docs/design/architecture.md has no table of the invariants' tests))
+# The packages that have the quick tests of the invariants.
+INVARIANTS = $(or $(shell awk '/^I[0-9]+ / { print $$2 }' internal/testing/archtest/invariants.txt), \
+	$(error internal/testing/archtest/invariants.txt names no tests))
 
 # What "make test" covers. Most of its time goes into compiling and linking, so each package counts.
 FIRST_CHECK = $(addprefix ./,internal/testing/sim dlq $(addprefix middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \

@@ -6,4 +6,48 @@
 //   - publish.go sends delayed retries and dead letters.
 //   - breaker.go has the circuit breaker that pauses a consumer, and call.go its rules for calls to other services.
 //   - batch.go forms batches, and batch_split.go finds the messages that made one fail.
+//
+// A failed batch is divided until its messages run alone, so retries and dead letters are implemented only for single
+// messages. The pure function Policy.decide chooses the action after a run. The circuit breaker, ordering and recovery add
+// their own rules.
+//
+// # The path of a message
+//
+// A broker.Delivery says how a message arrived, and a txn.Tx is the transaction that handles it. The path imports nothing of
+// internal/operate or internal/restore, and a delivery sees a recovery only through recovery.Gate. Read its code in this
+// order:
+//
+//   - In router/direct.go and middleware/stack.go, a delivery enters the stack.
+//   - This package has the loop for one delivery, and what follows each run.
+//   - middleware/inbox/do.go has the five steps of the transaction, and failure.go beside it classifies their errors. Key
+//     aliases (alias.go) replace the insert of step 2, and batches (batch.go) also replace step 1. Config.Already
+//     (already.go) and hidden claims (hide.go) wrap step 3.
+//   - pgxinbox/session.go, or session.go and shortcut.go in inbox/internal/sqlstore, begin, claim and commit. If the reply
+//     to a COMMIT is lost, the claim of the retry waits for the old transaction.
+//   - statements.go and class.go in inbox/internal/postgres have the SQL, and the classes of errors.
+//   - queue.go, middleware.go and codec_topic.go in router/service run inside the claim: they dispatch by type, call the
+//     middleware, and decode.
+//   - workers.go and answers.go in router/rabbit send the ack.
+//
+// # Delivery limits
+//
+// RabbitMQ's quorum queues drop a message that has been returned too often. pause.go and dlq/collect_wait.go keep waiting
+// messages below that limit, with watcher.go, suspension.go and renewal.go in router/rabbit. A suspension closes the
+// consumer's channel, and a renewal replaces a message with a confirmed copy. Each cause of a return has its protection:
+//
+//   - After a failed write, the dead letter collector repeats the write, and then suspends or renews.
+//   - At a stop, the collector stores its prefetched letters. It renews a letter with any delivery count instead of
+//     returning it, because RabbitMQ 4.3 keeps the count that the message had when it died.
+//   - The broker returns a delivery that crosses a cancel. So the collector withholds its acks, and cancels only when its
+//     prefetch is full or the queue is empty.
+//   - An operator's command that peeks at a queue renews the messages that are near their limit.
+//   - A prefetch that narrows for a suspected crash renews the prefetched messages. One that narrows for slow handlers keeps
+//     the redelivered messages.
+//   - While a recovery holds the consumer, a message near its limit is deferred, so that restarts do not drop it.
+//   - On Artemis and ActiveMQ, a nack stays in the process, and the service collects what the broker gives up.
+//
+// A suspended consumer probes the database to learn when it can work again. The probe writes a heartbeat and no claim,
+// because a Begin hook may need a message's tenant. Closing the channel returns the messages in their order, also on
+// RabbitMQ 3, where only a nack sends a message to the back. In an outage, the channel is closed without waiting for a
+// statement that hangs, as a lost connection would do. ADR 35 has the reasons.
 package settle

@@ -2,4 +2,15 @@
 // seams between them, and the modules that a user of each public package links.
 //
 // Other tests check the pages: their code is in an Example, and their links, commands and tests exist.
+//
+// # Packages outside their layer
+//
+// The formats outboxrow and numbering store whole messages, so they belong to the delivery layer. internal/compat has the
+// code that follows older releases and Watermill. internal/secret and internal/gauges cannot move, because released versions
+// of the modules sekaliprom and sekaliotel import them.
+//
+// # Lists
+//
+// invariants.txt names the quick tests of each invariant. assumptions.md lists the private details and error texts of other
+// software on which Sekali depends, and what Sekali infers where nothing is declared.
 package archtest

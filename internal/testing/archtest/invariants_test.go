@@ -11,9 +11,11 @@ import (
 	"testing"
 )
 
+// invariantTests names the quick tests of each invariant. The Makefile reads it, too.
+const invariantTests = "internal/testing/archtest/invariants.txt"
+
 var (
 	statedInvariant = regexp.MustCompile(`(?m)^- \*\*(I\d+)\*\*`)
-	invariantRow    = regexp.MustCompile(`(?m)^\| (I\d+) \|(.*)\|$`)
 
 	// skipsQuickRun sees only a test's own body, not its helpers.
 	skipsQuickRun = regexp.MustCompile(`\bt\.Skip|testing\.Short|testkit\.(FullOnly|ActiveMQ|Artemis|Kafka|\w*PgBouncer)|Promtool`)
@@ -27,23 +29,27 @@ func TestEachInvariantHasAQuickTest(t *testing.T) {
 		stated = append(stated, found[1])
 	}
 
-	for _, row := range invariantRow.FindAllStringSubmatch(page, -1) {
-		invariant := row[1]
-		tested = append(tested, invariant)
+	for line := range strings.Lines(read(t, invariantTests)) {
+		fields := strings.Fields(line)
+		if len(fields) == 0 || strings.HasPrefix(line, "#") {
+			continue
+		}
+		if len(fields) < 3 || !strings.HasPrefix(line, fields[0]+" ") {
+			t.Fatalf("%s: %q must begin with an invariant, a package and a test", invariantTests, line)
+		}
 
-		cell := strings.NewReplacer("`", "", " ", "").Replace(row[2])
-		for group := range strings.SplitSeq(cell, ";") {
-			dir, names, _ := strings.Cut(group, ":")
-			for name := range strings.SplitSeq(names, ",") {
-				if err := checkQuickTest(t, dir, name); err != nil {
-					t.Errorf("%s names the test %q in %q: %v", invariant, name, dir, err)
-				}
+		invariant, dir := fields[0], fields[1]
+		tested = append(tested, invariant)
+		for _, name := range fields[2:] {
+			if err := checkQuickTest(t, dir, name); err != nil {
+				t.Errorf("%s names the test %q in %q: %v", invariant, name, dir, err)
 			}
 		}
 	}
+	tested = slices.Compact(tested)
 
 	if len(stated) == 0 || !slices.Equal(stated, tested) {
-		t.Errorf("the page states %v, and names tests for %v: give each invariant one row", stated, tested)
+		t.Errorf("the page states %v, and %s has tests for %v: give each invariant a line", stated, invariantTests, tested)
 	}
 }
 
