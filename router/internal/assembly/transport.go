@@ -1,5 +1,8 @@
 // Package assembly is the seam between a service and what it runs on. An opener gets a [Service] and returns a
 // [Transport]: a broker with settings. Package service builds its router from these, whichever opener it has chosen.
+//
+// Package servicetest passes its own opener to service.OpenOn, and shares [StandIn] with service.InProcess. So package
+// service does not know that it is tested, and imports nothing from internal/testing.
 package assembly
 
 import (

@@ -1,5 +1,13 @@
 // Package traits describes how transports differ, so that no other code asks for a broker's name. A consumer records the
 // traits of its transport, because the operators' tools often have no connection to the broker.
+//
+// The traits are in sekali_consumers.broker_traits, with a hash of the consumer's topology. They lapse when an older
+// instance rewrites the topology. [Presume] maps a broker's name to traits where none are stored, as for older rows and for
+// consumers on RabbitMQ. The traits that other modules need are in broker.Capabilities.
+//
+// An older instance can change the transport and keep the topology, as from package pubsub to package kafka. So the tools
+// look for stored positions if either the traits or the name suggest them. In stored queue names, a broker's name takes the
+// place of RabbitMQ's virtual host, so all brokers share one format.
 package traits
 
 import (
