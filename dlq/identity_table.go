@@ -11,7 +11,12 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// identitiesTable has a row for each sending.
+// identitiesTable has a row for each sending of a changed letter: hashes of the key and content that arrived, and the key and
+// content hashes that are sent. The rows connect the versions of one event, see ADR 32.
+//
+// Until a version has a claim, every letter of the event is sent under the key of the latest row, so one claim decides between
+// them. An unedited copy waits while the letter of that row is open, because that letter may have a correction. A letter without
+// a row, as from an older release, stands for its own last redrive, and gets its row before it is deleted.
 var identitiesTable = sqldb.TableSpec{
 	Name: "sekali_letter_identities", Defaulted: "id",
 	Inserted: "letter_id, collected_at, consumer_name, arrived_key, arrived_bucket, arrived_fingerprint, arrived_content, " +

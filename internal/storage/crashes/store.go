@@ -1,5 +1,24 @@
 // Package crashes counts the processes that died while they ran a message. A process stores a mark before it runs a
 // suspect, and deletes the mark afterwards, so each death leaves one. Package settle decides what the marks mean.
+//
+// # Suspects
+//
+// A suspect is a delivery that the broker flags as redelivered, a retry after a wait, or any message within a minute after a
+// mark was found. If a transport flags no redeliveries, the instances also watch each other through marks, and after a death
+// every message is a suspect.
+//
+// Two kinds of message are exempt from that last rule. One is a first delivery of sekaliamqp, unless Sekali has published it
+// again, which drops the flag. The other is a Kafka record beyond an end of the log that the partition's present owner has
+// read, because no earlier owner can have fetched it.
+//
+// # Durability
+//
+// A first mark only makes its message run alone after the next crash, so it need not be durable. It is written without
+// BEGIN, so that a pooler cannot split it, and a silent client holds no lock. If the write meets another process's mark or
+// an error, a transaction repeats it.
+//
+// The marks of messages that run alone can make a dead letter, so they are always stored and deleted in a durable
+// transaction. They outlast the dead letter, because a crashing service often sends copies. ADR 29 has the other reasons.
 package crashes
 
 import (

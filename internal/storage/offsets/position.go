@@ -3,6 +3,25 @@
 //
 // The owner of a partition and operators both change a row by compare-and-set. The owner reads its rows every few
 // seconds, so an operator's decision needs no connection to Kafka.
+//
+// # Positions
+//
+// Once a second, a partition's owner stores the offset of its first unfinished record, and then commits exactly that offset
+// to the group. Every five seconds, it compares the row with Kafka. If the group is behind, or has no offset, the row
+// counts. Any other contradiction stops the partition, which is a state of the row. The metadata of each commit says where
+// the queue began, so a restore to a time before the first start is noticed, too.
+//
+// The row records a leader epoch, which reveals a truncated log. After a truncation, "sekali offsets accept" continues at
+// the point of truncation, or at the position if that is lower.
+//
+// # Finished records above the position
+//
+// A record above the position can finish without a claim, as a skipped record or a dead letter does. The column settled
+// describes such records, so that neither the next owner nor a recovery delivers them again. It lists the exceptions, with
+// two or three bytes for each unfinished record in memory. It is in the position's row, so a restore sets both back
+// together.
+//
+// A hot or stuck key is fetched at its own pace. The position waits for that key, so a new owner fetches more records again.
 package offsets
 
 import (

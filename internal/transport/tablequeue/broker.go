@@ -1,4 +1,49 @@
 // Package tablequeue gives a transport private queues in the service's database. Package sqlqueue is its public face.
+//
+// Retries, redrives and dead letters are rows of sekali_queued, and a subscription merges the rows of its queue with the
+// broker's messages. A process leases rows, and renews the lease while it works. One poll covers all queues of a process, so
+// the number of connections follows the running work, not the number of handlers. ADR 30 has the reasons.
+//
+// # Lanes
+//
+// A lane is the messages that share an ordering key. A broker gives a lane to one process at a time, and a retry is stored
+// before its ack. So one lookup that begins after a message's arrival, together with the process's own writes, shows whether
+// its lane has rows (lanes.go).
+//
+// A backlog must end while messages keep coming, but a lease and a delete for each row would cost more than most handlers.
+// So one lease covers a page of rows (page.go), the arrivals of a blocked lane are stored together, and a draining lane
+// stores fewer rows than it finishes (pace.go). Retries that block their lanes run early after an outage (prober.go), or a
+// key could wait for an hour.
+//
+// With many lanes, each has too few arrivals to share a transaction. So the arrivals of a draining lane wait in memory, and
+// lend their worker to other lanes (waitingroom.go). That wait is bounded in time, and by a share of the prefetch. It needs
+// a transport that gives a lane to one process, and that delivers a known number of messages without an ack.
+//
+// # Redrives
+//
+// The redrives of a key have a second lane, which never runs beside the live one. Live messages leave no trace in the table,
+// so on Kafka only the owner of the partition takes a redrive. Artemis and Watermill's subscribers do not name a lane's
+// owner, so there each transaction locks its lane (lock.go). A batch locks its whole queue.
+//
+// # Holds
+//
+// With HoldLanes, a lane waits behind its dead letter (holds.go). A hold is a row at the front of the lane. It has no
+// message and is never due, so every release keeps the lane blocked, and none can run the row. It names its letter by ID,
+// which survives edits and renames.
+//
+// The service polls its holds against the states of the letters, so it does not matter which tool or release changed a
+// letter. A sent letter is done when its redrive has left the table, because a skipped message has no claim. The rules are
+// in internal/storage/queued/holds_open.go.
+//
+// # RabbitMQ
+//
+// stored.go and stored_subscriber.go in router/rabbit connect RabbitMQ to the table. A row keeps the typed headers, the
+// properties, the exchange and the routing key, so a retry has the key and the fingerprint of its first delivery.
+// keylanes.go reads a message's lane, and router/rabbit/turn.go decides which instance reads a queue with lanes.
+// router/service/stored_return.go has the way back to retry queues.
+//
+// A consumer with lanes never nacks a message and never changes its prefetch, because a quorum queue would then return
+// messages in another order. At its end, it closes its channel first, and then releases its lease.
 package tablequeue
 
 import (
