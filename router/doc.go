@@ -1,7 +1,6 @@
-// Package router runs Watermill handlers as idempotent consumers, with retries and dead letters. It is for teams that
-// keep their router or loop. Most programs reach it through package [github.com/sekali-mq/sekali/router/service], which
-// adds typed handlers, and also runs the collector of dead letters and the purge of old claims. Use it directly if your
-// handlers take a *message.Message and you want to connect these parts yourself.
+// Package router runs Watermill handlers as idempotent consumers, with retries and dead letters. Use it directly if your
+// handlers take a *message.Message, and you want to run the collector of dead letters and the purge of old claims yourself.
+// Most programs use package [github.com/sekali-mq/sekali/router/service] instead, which runs both, and adds typed handlers.
 //
 // # Guarantee
 //
@@ -28,6 +27,13 @@
 //   - [Router.HandleCall] is for a request to another service. It needs [Config.Calls], and the outbox for its answers.
 //   - [Router.HandleBatch] is for many messages in one transaction.
 //
+// [Router.Configure] sets the key rule or the ordering of one handler, and [Router.Ready] reports readiness. Add tracing
+// middleware and CQRS processors to [Router.Watermill], and give the processors subscribers from [Router.Subscriber].
+// [Config.Topics] tells the relay which topics are queues, and which are exchanges.
+//
+// With NewOn, wrap Artemis, Kafka or a Pub/Sub with InDatabase in sqlqueue.Open, so that it has delayed retries. On other
+// brokers, set Config.Outbox. Run Letters.Serve of package dlq, so that the CLI can redrive.
+//
 // A Router leaves dead letters in their queues, and deletes no claims. Package [github.com/sekali-mq/sekali/dlq] does
 // both.
 //
@@ -39,6 +45,35 @@
 //	database unavailable                    messages wait
 //	fewer connections than handlers         Concurrency is lowered to what the pool allows, which is logged
 //	name used by another queue or service   Run returns an error
+//
+// # Messages that crash the process
+//
+// A router counts the crashes of each message in the table sekali_crashes. Before it runs a message that may have crashed a
+// process, it stores a mark there, and it deletes the mark afterwards. So each crash leaves a mark behind. A message with such
+// a mark runs alone, and it becomes a dead letter once three processes have died while it ran alone. With the unmarked first
+// run and one marked run beside other messages, that makes five crashes, or four if the first run was marked.
+//
+// A message that must run alone waits at most 30 s for the other handlers to finish, and new messages wait as long for it. That
+// limit doubles with each further crash beside other messages, up to 8 minutes. A message that an ordered consumer has held
+// back for its predecessor can take two more crashes. If PostgreSQL crashes or fails over together with the service, it can
+// lose the mark of the second crash, and the message then takes one more.
+//
+// Which messages are marked depends on whether the broker flags redeliveries:
+//
+//   - Sekali's transports for RabbitMQ and ActiveMQ Classic, and sekaliamqp, have that flag. They mark first deliveries only
+//     for a minute after they have found the mark of another process. On sekaliamqp, that lasts up to 15 minutes if the marked
+//     message ran alone.
+//   - On other brokers and in Watermill applications, the instances watch each other in the database every 3 s. They mark
+//     every message that has no such flag for 15 minutes after a crash, and for up to 35 s after they start beside a running
+//     instance. On Kafka, this ends with the records that are produced about 5 s after their partition has moved.
+//
+// Concurrent messages share the cost of a mark. On PostgreSQL, a mark takes one round trip, which does not wait for the disk.
+// It takes one commit on MariaDB (in one round trip) and on MySQL (in two), and one more commit deletes 32 marks there. A mark
+// takes a transaction of several statements in these cases:
+//
+//   - the message runs alone;
+//   - on SQLite, with a wrapped driver, with NoShortcuts, or behind Pgpool-II;
+//   - on MySQL and MariaDB with Galera, a proxy that shares connections, a pool of one connection, or autocommit=0.
 //
 // See the guides for [Watermill] and [RabbitMQ].
 //

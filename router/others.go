@@ -21,8 +21,8 @@ import (
 //		return svc.Subscriber(rabbit.PubSub(p.HandlerName))
 //	}
 //
-// Config.Topics must publish to the same exchanges, for instance with rabbit.PubSub(service); docs/reference/watermill.md
-// links to an example with commands in queues beside them. Add the handlers before Run.
+// Config.Topics must publish to the same exchanges, for instance with rabbit.PubSub(service). Add the handlers before Run.
+// The repository's internal/testing/inttest/brokers/cqrs/example_test.go has commands in queues beside such events.
 func (r *Router) Subscriber(t rabbit.Topics) (message.Subscriber, error) {
 	if r.ran.Load() {
 		return nil, errors.New("subscriber: Run was called already: add all handlers before")

@@ -1,5 +1,6 @@
-// Package broker is the interface between Sekali and a message broker. It is for implementers of a transport for a
-// broker that has no Watermill Pub/Sub. The [guide] covers the brokers that work already.
+// Package broker is the interface between Sekali and a message broker. You need it to write a transport for a broker that
+// has no Watermill Pub/Sub, or to trace or measure a transport with a [Wrapper]. The [guide] covers the brokers that work
+// already.
 //
 // # Writing a transport
 //

@@ -2,6 +2,15 @@ package broker
 
 // Wrapper is a Broker around another one, such as one that adds tracing. With Unwrap, it keeps the optional interfaces of
 // the inner broker, and may override them. It must not change the names of the broker or its queues.
+//
+// To write one, embed the Broker, override some of its methods, and add Unwrap, as in the Example. Pass the wrapper to
+// service.OpenOn. Keep the results of Name and Queue, and the context of each message. To override an optional interface,
+// such as [Counter], find the inner implementation with [As].
+//
+// On RabbitMQ, wrap rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{}}), which declares queues as
+// service.Open does. Its retries go through [Delayer], not through the two publishers.
+//
+// Retries that wait in the database bypass the transport and its wrapper. To see them, wrap the result of sqlqueue.Open.
 type Wrapper interface {
 	// Unwrap returns the inner broker, or nil to hide it on purpose.
 	Unwrap() Broker

@@ -1,6 +1,6 @@
-// Package pubsub runs Sekali on a Watermill Pub/Sub, such as NATS JetStream or watermill-sql. It is for every
-// user of such a broker. It makes a [broker.Broker] of the Pub/Sub, which most programs pass to OpenOn of package
-// [github.com/sekali-mq/sekali/router/service].
+// Package pubsub runs Sekali on a Watermill Pub/Sub, such as NATS JetStream or watermill-sql. You need it if Sekali has no
+// transport of its own for your broker. It makes a [broker.Broker] of the Pub/Sub, which most programs pass to OpenOn of
+// package [github.com/sekali-mq/sekali/router/service].
 //
 //	b, err := pubsub.New(publisher, newSubscriber, pubsub.Config{Name: "nats", Service: "shop"})
 //	...
@@ -22,6 +22,13 @@
 // Most Pub/Subs need settings for that, which this package cannot see. Package
 // [github.com/sekali-mq/sekali/middleware/broker/brokertest] checks them.
 //
+// [New] only warns of a publisher that does not wait for confirms. On watermill-amqp, set Publish.ConfirmDelivery, and wrap
+// the marshaler in rabbit.TextHeaders. Configure the servers, too: NATS needs "sync_interval: always", and without
+// min.insync.replicas=2, Kafka can lose a message together with one broker.
+//
+// The adapter cannot count waiting messages, so the purge does not wait for uncollected dead letters. The Example of
+// [PrivateName] adds a Count method, which gives both.
+//
 // # Topics
 //
 // A service reads each topic in a consumer group of its own. Its retries and dead letters must not reach other
@@ -31,6 +38,65 @@
 //	orders.stock       events                 orders
 //	orders.stock       retries and redrives   PrivateName("orders.stock")
 //	orders.stock.dlq   dead letters           PrivateName("orders.stock.dlq")
+//
+// So the service reads "orders" in the group sekali-orders-stock-HASH, its retries have a topic of that name, and its dead
+// letters have sekali-orders-stock-dlq-HASH. Letters that the database refuses go to sekali-stock-dlq-unstorable-HASH.
+// These names keep the last 21 characters of the queue. The recipes create the topics.
+//
+// A retry has 11 headers or more, and an error text of up to 4 kB. SQS takes only 10 attributes, and Google Cloud Pub/Sub
+// 1,024 bytes in a value, so use [InDatabase] there. A service that has run with private topics first deploys
+// [MovingToDatabase], until they are empty.
+//
+// To move a hand-wired router with private topics of its own to a recipe, first drain those topics, because their names
+// change. Rename its consumer to the new queue, such as "orders.stock", or it starts without its claims. In the recipe, use
+// the old group in place of Subscription.Group for the shared topic: a new group rereads the whole topic, including events
+// whose claims were purged.
+//
+// # NATS JetStream
+//
+// A topic is a subject without wildcards. The recipe uses the stream that has the subject, or creates one, and refuses a
+// stream in memory or with interest retention. It creates the durable consumer before it subscribes, because nats.go
+// deletes a consumer of its own making at a clean shutdown, together with its position.
+//
+// A message that a stopped instance had taken is redelivered after 10 s. Without Watermill's UUID, a message's ID is its
+// Nats-Msg-Id. TrackMsgId is safe with this package, but unnecessary.
+//
+// # watermill-sql
+//
+// The recipe keeps each topic in the PostgreSQL table watermill_TOPIC, and all positions in sekali_positions. The tables
+// grow, so delete rows by created_at when all services have read them.
+//
+// A service handles one message of a topic at a time, on all instances together, but a retry can run beside it. After a
+// crash, up to 100 messages are redelivered and skipped. Subscribers read nothing newer than the server's oldest writing
+// transaction, in any database, so one long transaction delays all topics.
+//
+// # watermill-kafka
+//
+// The recipe handles one record of a partition at a time, lets a retry be overtaken, and does not notice records that were
+// deleted unread. It creates missing topics with four partitions. An instance that cannot reach the database keeps its
+// partitions blocked, so stop that instance.
+//
+// # Google Cloud Pub/Sub
+//
+// If you publish with ordering keys, set EnableMessageOrderingAutoResumePublishOnError beside EnableMessageOrdering in
+// watermill-googlecloud's PublisherConfig. Otherwise, after one failed publish, Google's client refuses every message of
+// that ordering key until the process restarts, and the topic's later events wait behind them.
+//
+// The headers that grow with a chain of events stay below Google's 1,024 bytes. Your own values, such as event_id,
+// correlation_id and baggage, are sent unchanged.
+//
+// # Redis Streams
+//
+// Redis Streams has no recipe: run watermill-redisstream on App.NewRouter of package service. Redis can lose messages in a
+// failover, or in a restart without "appendonly yes". Streams grow, so trim them with XTRIM and MINID. Do not use Maxlens,
+// which also deletes unread messages.
+//
+// The subscriber handles one message at a time, so add instances for concurrency. Another instance takes a message over
+// after MaxIdleTime, by default a minute. If the first handler was only slow, the copy is skipped.
+//
+// The subscriber stops at the first message that Watermill did not write. If you have other producers, wrap its
+// Unmarshaller, and return the values as a message without a UUID in place of an error. That message has no key, so it
+// becomes a dead letter.
 //
 // See the [guide].
 //

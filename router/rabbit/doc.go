@@ -1,6 +1,6 @@
-// Package rabbit is the transport for RabbitMQ (AMQP 0-9-1), on github.com/rabbitmq/amqp091-go. It is for teams that
-// keep their router or loop. Most programs reach it through package [github.com/sekali-mq/sekali/router/service], by
-// passing an amqp:// URL to service.Open, and import it only for [Topics] and [Topology].
+// Package rabbit is the transport for RabbitMQ (AMQP 0-9-1), on github.com/rabbitmq/amqp091-go. Use it directly to add
+// Sekali to your own consume loop, or to a Watermill router that you wire by hand. Most programs pass an amqp:// URL to
+// Open of package [github.com/sekali-mq/sekali/router/service], and import this package only for [Topics] and [Topology].
 //
 // # Guarantee
 //
@@ -38,8 +38,85 @@
 //	a message fails during an alarm   it waits unacknowledged for its retry or dead letter; the others go on
 //	queue is a stream                 refused at start, because a stream cannot requeue a message
 //
+// [Subscriber] describes the prefetch, pauses and lanes. [DefaultMarshaler] describes headers and properties, including
+// those of retries, dead letters and replies.
+//
+// # Memory and disk alarms
+//
+// When RabbitMQ is short of memory or disk, it blocks all publishers. Nothing is lost, and a service resumes by itself. Its
+// consumers have a connection of their own, so they keep draining their queues, which helps to end the alarm. Events wait
+// in the outbox. The log has one error for each blocked connection, and Ready fails after 12 s.
+//
+// Without StoredRetries, a failed message stays unacknowledged, because its retry or dead letter cannot be published. It
+// frees its worker, its OrderBy lane and its share of the prefetch, so other messages continue. An instance buffers up to
+// 5,000 such messages or 64 MB for each queue. After that, the queue waits for the alarm to end. A shutdown requeues them.
+//
+// # Deleted queues, exchanges and bindings
+//
+// Consumers check and repair their topology every 8 s. The messages of a deleted queue are lost, and until the repair, the
+// service also misses events that another service's queue takes. With NoDeclare, nothing is repaired. Ready then names a
+// deleted queue or exchange, which takes 12 s for the consumer's own queue, but it does not notice a deleted binding.
+//
+// RabbitMQ 3 can stop delivering to the consumer of a queue that is deleted and at once declared again. Sekali's guard
+// against that can cause two harmless lines in the broker's log. One is "invalid arg 'x-cancel-on-ha-failover'", for a
+// quorum queue that Sekali has not declared. The other is the warning of 3.13 that global_qos is deprecated: keep it
+// permitted, although Sekali does not use it on RabbitMQ 4. [Handle] and [HandleBatch] lack this guard, so restart them
+// after you replace their queue.
+//
+// # Priorities
+//
+// Set the metadata amqp-priority, in a service with Topic.Metadata or service.WithHeader. Prefetched messages are not
+// reordered.
+//
+// Quorum queues ignore priorities before RabbitMQ 4.0. There, give urgent messages their own topic, or declare a classic
+// queue with x-max-priority before the service first starts. From 4.0 to 4.2, quorum queues deliver two messages with a
+// priority above 4 for each other message, and 4.3 has strict priorities.
+//
+// # Permissions
+//
+// The manual has the usual [permissions] of a service and of operators. These are the exceptions:
+//
+//   - From RabbitMQ 4.2.6 on, looking at a queue (a passive declaration) needs a permission on that queue. Services and the
+//     CLI both do that. 4.2.6 and 4.3.0 accept only configure, and 4.2.7 and 4.3.1 accept any permission.
+//   - If a service may not look at a dead letter queue or a retry queue, it assumes that the queue exists.
+//   - A router without a Topology needs write on amq.default.
+//   - Collecting from a retry queue or an .unstorable queue, and "sekali reconcile --peek 10", need read on that queue.
+//
+// With retry queues but without write on amq.default, a failed message can become neither a retry nor a dead letter. After
+// about 3 s it frees its worker and stays unacknowledged, as during a memory alarm. Other messages continue, and the log and
+// Ready name the missing permission. A message also frees its worker if its dead letter queue is full or missing.
+//
+// # Coming from watermill-amqp
+//
+// Under App.NewRouter of package service, use package sekaliamqp. A router that is wired by hand migrates in two releases.
+// Old and new instances can share queues, and each release can be rolled back.
+//
+// The first release adds deduplication. Wrap the marshaler of every subscriber in [TextHeaders], because retry queues add
+// headers that are not strings. If the second release will follow, give every publisher and subscriber [DefaultMarshaler]
+// instead, so that both releases read the same keys. If you used MessageUUIDHeaderKey, CorrelatingMarshaler or
+// PostprocessPublishing, wrap DefaultMarshaler to do the same.
+//
+// Then declare a durable QUEUE.dlq, and add the stack with the queue's name as both Consumer and Queue. Publish dead
+// letters with a [Publisher], because watermill-amqp reports success if the queue is missing, even with Mandatory.
+//
+// The second release adds delayed retries and concurrency. Switch to router.New, with a [Topology] for the retry queues:
+//
+//	NewDurableQueueConfig               Topics: Queues()
+//	NewDurablePubSubConfig, suffix s    PubSub(s); if s is empty or has a "_", let its Queue return the old name
+//	NewDurableTopicConfig(url, ex, q)   TopicExchange(ex, ""); let its Queue return q
+//	TLSConfig, AmqpConfig               Connection.TLS, Connection.External
+//	Qos.PrefetchCount                   Concurrency and Prefetch
+//	Consume.Exclusive                   x-single-active-consumer on the queue
+//
+// Reconnect, ConfirmDelivery and Mandatory are always on, so Publish fails if no queue takes the message, unless you set
+// AllowUnroutable. Non-durable queues, NoRequeueOnNack, Transactional and ChannelPoolSize have no equivalent.
+//
+// Your queues stay as they are. A classic queue has no delivery limit to stop a message that crashes its consumer.
+// router.New counts such crashes itself, but on your own router, consider a quorum queue.
+//
 // See the guides for [RabbitMQ], for [a Watermill router] and for [a plain AMQP loop].
 //
+// [permissions]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/permissions.md
 // [RabbitMQ]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
 // [a Watermill router]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/watermill.md
 // [a plain AMQP loop]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/amqp.md

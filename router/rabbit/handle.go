@@ -153,6 +153,26 @@ func (c HandleConfig) topology() *Topology {
 // A loop cannot continue on a channel that amqp091-go's Config.Recovery has reopened, because its old delivery tags
 // would settle other messages. Handle leaves the deliveries of such a channel unsettled, and closes it. The loop
 // then ends as it does without Recovery: consume again on a new channel.
+//
+// # Queues and retries
+//
+// Call your own QueueDeclare before Handle, or it can fail with 406 PRECONDITION_FAILED. If the loop's queue or binding is
+// deleted later, you must declare it again. If operators declare the queues, set HandleConfig.Delayer from [NewDelayer],
+// whose Check detects missing retry queues. Otherwise there are no delayed retries.
+//
+// # Concurrency and prefetch
+//
+// Match the size of the database pool to the number of goroutines, and set a prefetch a few times as large with ch.Qos.
+// Without a limit, each restart returns the whole backlog, and "sekali status" cannot count it.
+//
+// The channel is yours, so the loop keeps its prefetched messages during a pause or a database outage. If the broker's
+// consumer timeout ends your consumer meanwhile, the returned func returns only when work can resume.
+//
+// # More features
+//
+// [HandleBatch] replaces the loop for batches, but cannot isolate a message that crashes the process. For ordering, set
+// HandleConfig.Order, from the By of order.Open. For calls, pass the result of calls.Ledger.Inbox as the inbox. For traces,
+// wrap fn with Handle or HandleBatch of package sekaliotel.
 func Handle(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ctx context.Context, d amqp.Delivery) error) (func(amqp.Delivery), error) {
 	l, err := newLoop(ctx, b, c, fn == nil)
 	if err != nil {

@@ -57,6 +57,36 @@ type Marshaler interface {
 //
 // Sent metadata become headers. Left out are the Metadata names, headers that belong to one
 // delivery (such as x-death), and names that begin with "sekali-".
+//
+// DefaultMarshaler needs no [TextHeaders]. Unlike watermill-amqp's marshalers, it also reads the AMQP message ID, which
+// then precedes the UUID as the idempotency key. So do not switch to or from it once you have claims.
+//
+// # Retries and dead letters
+//
+// A retry or redrive keeps the properties of the first delivery. But it is persistent, never expires, and has its user ID
+// in the unverified header sekali-user-id. It comes through the default exchange, and Sekali's subscribers restore the
+// first exchange and routing key from headers. A consumer without Sekali sees an empty exchange.
+//
+// A dead letter is the original message, without x-death and CC, plus the headers below. Any tool can move it back to its
+// queue: its attempts then start again, and it is still deduplicated.
+//
+//	sekali-reason                                            why it was given up; retries have sekali-last-error
+//	sekali-queue, sekali-exchange, sekali-routing-key        where it came from
+//	sekali-consumer, sekali-letter-key, sekali-fingerprint   its consumer, its key, and what identifies its content
+//	sekali-attempt, sekali-first-failure                     how often it has failed, and since when
+//	sekali-claimed-at                                        when the last attempt had the claim
+//	sekali-died-at, sekali-history                           when it was given up, and its earlier queues
+//	sekali-dropped                                           headers that did not fit into the frame
+//
+// # Replies
+//
+// In a service, a message to the request's amqp-reply-to is a reply. Its amqp-correlation-id is the request's correlation
+// ID, or else the request's message ID, unless you set one. The address is read as the first of these that exists: a queue,
+// Spring's "exchange/routingKey", or a topic. If the requester has left, a reply to a server-named queue or to direct
+// reply-to is dropped, and any other reply is unroutable.
+//
+// The answer of a call is a reply if its topic is the reply address. To reach another address, publish in the handler. An
+// answer from Find or from an operator does not go there.
 type DefaultMarshaler struct{}
 
 var _ Marshaler = DefaultMarshaler{}

@@ -97,11 +97,63 @@ type SubscriberConfig struct {
 // During an operator's pause, it stops at the first message, and returns all that it has prefetched. That needs the
 // configure permission, and a queue that was declared without a delayed retry and without a delivery limit below 10.
 //
+// It leaves a second after that message, and all messages return to their places. A service that starts paused declares and
+// binds its queues, but takes no delivery. So exempt paused consumers from alerts on a queue without consumers. The
+// subscription learns a queue's arguments by declaring it, which can put "inequivalent arg" into the broker's log. It never
+// sees policies.
+//
+// A paused subscription stays on a queue that is transient, auto-delete or has x-expires, because the broker could delete
+// it. In these cases, it keeps its messages until one has waited for 10 minutes:
+//
+//   - The user lacks the configure permission, so the queue's arguments are unknown. In an outage, this does not apply to
+//     an application with service.Config.Lane.
+//   - x-delivery-limit is below 10, so a few instances could use it up.
+//   - The messages would lose their order, because the queue has a delayed retry, or because an ordered consumer runs
+//     messages alone after two returns.
+//   - In an outage, it has already left this queue in the last 10 minutes, and holds returned messages. A flapping database
+//     must not use up the delivery limit, so it keeps them until those 10 minutes are over.
+//   - In an outage, it is the only consumer of a quorum queue without a single active consumer. No one would take over, and
+//     a policy could let the queue expire. It leaves as soon as another instance consumes.
+//
+// A database that has become read-only is an outage, too, but a slow handler is not. If all connections of the pool are in
+// use, the instance waits for the inbox's Deadline + 5 s before it assumes an outage. A small pool, such as pgxpool's
+// default of 4 connections, is usually full in an outage. If a quorum queue has no consumer a few seconds after an instance
+// has left it, as when all instances have lost the database, the instance takes the messages again, and keeps them for 10
+// minutes.
+//
+// The subscription leaves without waiting for a handler whose statement hangs. That message then also runs on another
+// instance, and its claim lets only one run commit. It does wait for the handler, at most until the Deadline, if the
+// message has had 10 returns, or if a consumer without lanes keeps the order of a queue that is classic or has a single
+// active consumer.
+//
+// If an instance loses its broker, RabbitMQ returns its messages when the heartbeats stop, after about 30 s. The database
+// keeps the locks of a silent instance for Deadline + 2 s. So after either loss, the other instances have all the work
+// within two minutes.
+//
+// A message with 10 returns is republished to the end of its queue before it waits or returns again, so that no delivery
+// limit drops it. That changes the order, and logs a warning. [Handle] and "sekali reconcile --peek 10" do the same.
+//
+// # Lanes
+//
+// In a service, an instance reads a queue with Options.Lane only if RabbitMQ counts no consumer on it, and the instance
+// gets a lease in the table sekali_turns. The other instances are ready, and run stored retries. A frozen instance keeps
+// the queue until RabbitMQ misses its heartbeats, after about 30 s. If a consumer without Lane was there first, all
+// instances stand by, and report that after a minute, in the log and in "sekali status".
+//
+// Each message of such a queue costs one more round trip to the database. The prefetch is always 128, whatever
+// Router.Prefetch says, because a quorum queue reorders returned messages after the prefetch was lowered. The start warns
+// of queue arguments that change the order, if it has the configure permission to read them.
+//
 // # Dead letters
 //
 // From RabbitMQ 4.3 on, one return can drop a dead letter. So the collector of package dlq still gets prefetched letters
 // for 2 s after the subscription has stopped. A letter that it does not store, and that has a delivery count, is
 // republished to its queue instead of being returned.
+//
+// Republishing needs the write permission on amq.default. The collectors of a service, the CLI and the web console work in
+// this way, but a collector on watermill-amqp does not. A kill or a lost connection can still drop the letters that a
+// collector holds: one in a service, and up to ten in the CLI. So a service's start and "sekali dlq collect" print the
+// policy that removes the queue's limit. They cannot see whether you have applied it.
 //
 // # Prefetch
 //
@@ -113,6 +165,15 @@ type SubscriberConfig struct {
 // Any prefetch starts at 1, to isolate a message that crashes the process, and shrinks for large messages. Each change
 // replaces the consumer. On RabbitMQ 3.10, that can crash a classic queue with x-single-active-consumer. With OrderBy or
 // a Concurrency of 1, the prefetch is fixed, unless it is [ReadAhead].
+//
+// At a Concurrency of 32, the prefetch widens when handlers commit 512 messages in a second, and narrows again below 128.
+// Each change can pass a queue with a single active consumer to another instance while handlers still run. So on such a
+// queue, set OrderBy, a Concurrency of 1, or Options.Lane of the service.
+//
+// With a Concurrency of 1 in service.Config, the prefetch is ReadAhead. A prefetch of 1 is slower, but keeps the order even
+// if a message is requeued. If a policy limits deliveries to fewer than 3, or to fewer than 8 with ReadAhead, set Prefetch
+// yourself. A crash counts against every prefetched message, and before RabbitMQ 4.3, so does a return when the prefetch
+// narrows.
 //
 // # Acknowledgements
 //

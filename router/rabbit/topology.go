@@ -25,6 +25,20 @@ import (
 //	orders.dlq         quorum, no delivery limit: readers that crash cannot lose dead letters
 //	orders.retry.5s    quorum, for each step: waits that long, then back to orders, at least once
 //
+// Operators who declare these queues themselves make them durable, with x-queue-type "quorum" and these arguments:
+//
+//	orders              x-delivery-limit 20, x-dead-letter-routing-key "orders.dlq"
+//	orders.dlq          x-delivery-limit -1, but omit that before RabbitMQ 4.0
+//	orders.retry.STEP   x-message-ttl with the step in milliseconds, x-dead-letter-routing-key "orders"
+//	all but the .dlq    also x-dead-letter-exchange "", x-dead-letter-strategy "at-least-once", x-overflow "reject-publish"
+//
+// Fewer RetrySteps need fewer queues. The last step repeats, so with 10 s and 10 min, 12 attempts span about 90 minutes.
+// After you remove a step, delete its queue once it is empty and no old instance runs.
+//
+// A service with StoredRetries declares only "orders", with x-queue-type "quorum", x-overflow "reject-publish" and, from
+// RabbitMQ 4.0 on, x-delivery-limit -1. If the handler has a Lane, it adds x-single-active-consumer. The service also
+// collects "orders.dlq" if that queue exists at its start, and it may read it.
+//
 // Dead letters go through the default exchange, so no exchange or binding can be missing.
 // Queues and exchanges that exist are never changed. If a queue has other arguments, that is logged once. What is
 // deleted while a consumer runs is declared again within about 10 s, and so is its binding.

@@ -1,5 +1,5 @@
-// Package sekaliamqp has Sekali's publisher and subscriber for a Watermill application on RabbitMQ. It
-// is for teams that keep their router or loop.
+// Package sekaliamqp replaces the publisher and subscriber of watermill-amqp. Use it when you convert a Watermill
+// application on RabbitMQ: it adds concurrency, lanes, pipelined confirms and a counted backlog.
 //
 // Both take the application's amqp.Config of watermill-amqp v3:
 //
@@ -15,6 +15,16 @@
 // backlog to sekali status, and a lost broker to App.Ready. Pauses and database outages do not use up the delivery limit
 // of a quorum queue. A subscriber decorator must pass on the context of Subscribe, and should derive each message's
 // context from the one that it had.
+//
+// A handler can also have Options.Lane, in service.Config.Handlers. One instance at a time then reads its queue, so the
+// order holds with several instances.
+//
+// A message that the marshaler cannot read becomes a dead letter with the raw delivery. Its redrive asks the marshaler
+// again, and then publishes the delivery to the end of its queue, behind later messages of its lane. That needs the write
+// permission on the default exchange.
+//
+// Each publisher and subscriber has its own connection. If the broker limits connections, give several handlers one
+// subscriber.
 //
 // On any other router, the subscriber delivers one message at a time. A nacked message returns to its queue after a
 // backoff of 100 ms to 5 s. Close, or the end of Subscribe's context, cancels the context of a delivered message at once,
@@ -36,6 +46,30 @@
 //
 // The limits are in https://github.com/sekali-mq/sekali/blob/main/docs/guides/outbox.md. A decorator in front of the
 // publisher must pass on the context of each message, or the message counts as sent at once.
+//
+// # If you keep watermill-amqp
+//
+// A service also runs on watermill-amqp. It then handles one message of a handler at a time, waits one round trip for each
+// event's confirm, and cannot count the backlog. A lost broker shows in "sekali status", but does not make the instance
+// unready. Change three settings:
+//
+//	config.Marshaler = rabbit.TextHeaders(config.Marshaler)
+//	config.Publish.ConfirmDelivery = true
+//	config.Publish.ChannelPoolSize = 64
+//
+// On RabbitMQ 4, a quorum queue by default drops a message at its 21st return, and watermill-amqp can reach that limit in
+// two ways. First, it nacks a message in a loop if its marshaler fails, and Sekali never sees that message. Both stock
+// marshalers fail on the header x-delivery-count, which each redelivery has, and rabbit.TextHeaders prevents that. Let a
+// marshaler of your own leave other errors to the handler, where they make a dead letter.
+//
+// Second, watermill-amqp prefetches while its consumer is paused, and each stop returns those messages once or twice. So
+// about ten restarts during a pause can drop them. A start during a database outage returns none, because service.Open
+// fails first. Give the queue a dead letter exchange, or raise its limit:
+//
+//	rabbitmqctl set_policy orders '^orders$' '{"delivery-limit": 10000}' --apply-to quorum_queues
+//
+// Only one policy applies to a queue, so add the key to an existing policy if you have one. The service still stops a
+// message that crashes it.
 //
 // # Configuration
 //

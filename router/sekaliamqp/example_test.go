@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
+// A Watermill application after its conversion. Its handler takes an item from the stock, and publishes an event.
 func Example() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
@@ -36,13 +37,14 @@ func Example() {
 
 func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermill.LoggerAdapter) error {
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
-		Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 8, Lane: service.NoLane,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day, Lane: service.NoLane,
 	})
 	if err != nil {
 		return err
 	}
 	defer app.Close()
 
+	config.Publish.Mandatory = true
 	publisher, err := sekaliamqp.NewPublisher(config, logger) // in place of amqp.NewPublisher
 	if err != nil {
 		return err
@@ -51,15 +53,20 @@ func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermi
 	if err != nil {
 		return err
 	}
-
-	router, err := app.NewRouter(message.RouterConfig{}, logger)
+	router, err := app.NewRouter(message.RouterConfig{}, logger) // in place of message.NewRouter
 	if err != nil {
 		return err
 	}
-	router.AddHandler("reserve", "orders", subscriber, "reserved", publisher, func(msg *message.Message) ([]*message.Message, error) {
-		_, err := app.DB().ExecContext(msg.Context(), "UPDATE stock SET n = n - 1")
-		return []*message.Message{message.NewMessage(watermill.NewUUID(), msg.Payload)}, err
+
+	events := app.Publisher("events", publisher) // for your buses
+	router.AddConsumerHandler("stock", "orders", subscriber, func(msg *message.Message) error {
+		if _, err := app.DB().ExecContext(msg.Context(), "UPDATE stock SET n = n - 1"); err != nil {
+			return err
+		}
+		event := message.NewMessage(watermill.NewUUID(), msg.Payload)
+		event.SetContext(msg.Context())
+		return events.Publish("reserved", event)
 	})
 
-	return app.Run(ctx)
+	return app.Run(ctx) // in place of router.Run
 }

@@ -18,7 +18,8 @@ import (
 // queue: its relay passes each message to the handlers that would get it on RabbitMQ, one at a time. A message without
 // a handler is set aside in the outbox. Settings that RabbitMQ refuses cause a warning, and fail a test of package
 // servicetest. A Selector is ignored. Each consumer has the name of its topic, even with Router.Stack.Consumer, so it
-// would not find the claims of production: give it a database of its own.
+// would not find the claims of production: give it a database of its own. It serves one service. It accepts
+// amqp-expiration, but no event expires.
 const InProcess = "in-process"
 
 // opener opens a transport without connecting to it. If it fails, nothing is left to close.

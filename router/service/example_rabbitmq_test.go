@@ -11,13 +11,13 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// On RabbitMQ with PubSub, each topic is a fanout exchange, and this service has a queue of its own for it.
+// On RabbitMQ with StoredRetries, each topic is one queue, and retries and dead letters wait in the database.
 func ExampleOpen_rabbitMQ() {
 	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
 	db := pginbox.Database(pool, pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{
-		Name: "stock", Concurrency: 1, StoredRetries: true, Migrate: true, PubSub: true,
+		Name: "stock", Concurrency: 1, StoredRetries: true, Migrate: true,
 	})
 	if err != nil {
 		log.Fatal(err)

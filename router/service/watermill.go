@@ -17,6 +17,59 @@ import (
 
 // Watermill in place of the broker's URL runs a service on the subscribers and publishers of a Watermill application, see
 // [App.NewRouter] and docs/guides/watermill.md. Retries and dead letters wait in the database. Concurrency defaults to 1.
+//
+// # Checks at the start
+//
+// [App.Run] inspects the router's middleware, subscribers and publishers, and returns all refusals together before it
+// subscribes. Each refusal and warning names its handlers, the reason and the fix. It refuses a subscriber that provably
+// loses messages or gives each instance its own subscription, and a stock publisher without confirms. It warns of doubtful
+// settings, and asks for Lane or Concurrency where the conversion would change the order or the concurrency.
+//
+// "sekali status" repeats the warnings about lost messages. A setting that loses messages in a normal deploy is the problem
+// may_lose, and one that loses them after an accident is a notice. Neither makes an instance unready.
+//
+// The checks read private fields, also through the fields of decorators. Behind a decorator with several targets, a refusal
+// becomes a warning. They cannot see the following cases, so check them yourself:
+//
+//   - Pub/Subs other than those for AMQP, Kafka, NATS, Redis and SQL. On SQS and Google Cloud, only the order or the
+//     concurrency is checked. A subscriber needs a durable queue or group that all instances share, and a publisher must
+//     wait for the broker's confirm.
+//   - A Pub/Sub inside a closure, map or slice.
+//   - Queue or group names that differ between instances.
+//   - Stock middleware that your own functions call.
+//   - A deduplicating decorator between a bus and [App.Publisher], which can drop the event of a retry.
+//
+// # New groups and queues
+//
+// Two handlers of one topic need a queue or group each. If they do the same job, they may instead share a queue or group,
+// and one HandlerConfig.Consumer.
+//
+// Depending on its settings, a new group replays the topic's history, or skips the traffic before its first start. No claim
+// protects those old messages. So hold the producers, let the old reader catch up, and stop it. Then create the new group
+// or queue for each topic, let the producers go on, and deploy. This creates it:
+//
+//	RabbitMQ        delete the old queue, unless another handler keeps it; call SubscribeInitialize with the new config
+//	Kafka           kafka-consumer-groups.sh --bootstrap-server HOST --group GROUP --topic TOPIC
+//	                --reset-offsets --to-latest --execute
+//	Redis           XGROUP CREATE TOPIC GROUP $ MKSTREAM
+//	JetStream       create the durable consumer with DeliverNewPolicy
+//	watermill-sql   copy the old group's row in the table of offsets
+//
+// If you cannot hold the producers, create the new group or queue first, under a new name, and stop the old reader once it
+// has passed that point. Nothing is lost, but the messages in between run twice.
+//
+// # Notes on Pub/Subs
+//
+// On JetStream, create the durable consumer first, and subscribe with nats.Bind and nats.ManualAck. If nats.go has created
+// the consumer, a clean shutdown of that instance deletes it, and its position.
+//
+// Sekali's tests do not run on Amazon SQS, which allows ten attributes for a message. Watermill's UUID takes one, and the
+// outbox adds four or five, besides trace headers and those of KeepSent. An event with more stays in the outbox. To make
+// room, let your marshaler omit the attributes that begin with "sekali_cause", but keep event_id. "sekali explain" and
+// "sekali recover" then lack the chain of causes. On a FIFO queue, let Config.Lane return the value from which you make the
+// message group ID.
+//
+// The comment of package pubsub has notes on Redis Streams, and on the ordering keys of Google Cloud Pub/Sub.
 const Watermill = mill.Name
 
 // HandlerConfig configures one handler of [App.NewRouter], in Config.Handlers. The zero value works.
@@ -39,6 +92,49 @@ var errNoHost = errors.New("the service has a broker of its own: pass service.Wa
 //
 // A handler's name is stored with its claims. Of all instances, only one handles a message, so a handler that fills a
 // cache or feeds browsers belongs on another router.
+//
+// Add all handlers before the start, because RunHandlers cannot add one later. After a refused start, the router's Running
+// blocks, so use [App.Start] to wait for the start. A handler runs one message at a time by default, but a call runs up to
+// 100 if its subscriber delivers as many.
+//
+// # Middleware
+//
+// Middleware runs inside the transaction and ends before the commit, whether you add it to the router or to one handler.
+// CorrelationID, Recoverer and Timeout work as before, and InstantAck is harmless, because the ack follows the commit.
+// Throttle holds a database connection while it waits. Each rejection by CircuitBreaker, RandomFail or RandomPanic counts
+// as an attempt, so it can end in a dead letter.
+//
+// Retry and DelayOnError have no effect, and neither has ShouldRetry: set Delays and MaxAttempts in Config.Router.Stack.
+// Retry's OnRetriesExhausted runs after each failed attempt, as middleware outside of Retry does, so neither sees only
+// final failures.
+//
+// The start refuses Deduplicator and its PublisherDecorator, Duplicator, IgnoreErrors, PoisonQueue, PoisonQueueWithFilter,
+// watermill-sql's DelayedRequeuer, and retry.Middleware(fn) as the handler's function.
+//
+// Your own middleware must derive its context from msg.Context(), call the handler at most once, and wait for it. Otherwise
+// the attempt fails. If the middleware hides the handler's error or calls Nack, the attempt is rolled back and retried. If
+// it returns nil without calling the handler, the message counts as processed, but a retry or redrive becomes a dead
+// letter. So middleware that calls the handler later can lose a message, which the log then names.
+//
+// # Retries and lanes
+//
+// Retries and redrives come from the database, so they lack the context values of the subscriber. They keep those that
+// Config.Lane has read, if the value is a string, []byte, bool, int, int32, int64, uint64 or time.Time, and its context key
+// is a number, a string or an empty struct. The replay of a disaster recovery has none of these values.
+//
+// Every instance runs stored retries, also the standby of a single active or exclusive consumer. With [NoLane], two
+// messages of such a queue can therefore run at once. To prevent that, let Config.Lane return one key for all messages.
+//
+// # CQRS types that share a key
+//
+// With a Key such as an order's ID, several event types have one key. They never count as copies of each other, even with
+// FingerprintBy. A type that the processor ignores is skipped without a claim. A second type that an event group handles
+// becomes a dead letter with the verdict "conflict", so join the header "name" to the key.
+//
+// Only a run shows whether a type is ignored. So after a conflict of types, the processor gets the message once, with a
+// cancelled context, in a transaction that is rolled back. An ignored type can still become such a letter if a middleware
+// uses its transaction, if the handler has Call or Order, or if an earlier release has claimed it. A marshaler of your own
+// must put the type into a usual header, such as "name".
 func (a *App) NewRouter(c message.RouterConfig, logger watermill.LoggerAdapter) (*message.Router, error) {
 	switch {
 	case a.transport.Host == nil:
@@ -61,6 +157,16 @@ func (a *App) NewRouter(c message.RouterConfig, logger watermill.LoggerAdapter) 
 //
 // A message with the context of a handler or of [App.InTx] is sent after the commit. Outside of these, a message with
 // [AllowPool] in its context is sent at once. Any other is refused: if it came from a handler, each attempt would send one.
+//
+// A handler's events gain the metadata event_id, correlation_id, sekali_cause_consumer and sekali_cause_key. Later events
+// of a chain also gain sekali_cause_path. [Topic.Publish] and PublishAt use the only publisher, or else the one named
+// "default".
+//
+// A stored message waits for an instance that has its publisher. So a process that only serves routes needs neither Run nor
+// Start, if the process of the consumers has a publisher of the same name.
+//
+// Once an event has failed for five minutes with an unknown error, the relay tries later events. If the broker takes two of
+// them, the failing event is set aside, see "sekali outbox list".
 //
 // [App.Run] reports wrong arguments. Publisher panics if Run was called already.
 func (a *App) Publisher(name string, p message.Publisher) message.Publisher {

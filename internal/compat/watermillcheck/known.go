@@ -28,7 +28,7 @@ var neededFields = map[string][]string{
 
 // checkFields warns if the other checks are blind for a stock type.
 func checkFields(r reporter, v reflect.Value) {
-	const fix = "use the version in Sekali's go.mod, or compare its settings with " + advice.Manual + "reference/watermill-middleware.md"
+	const fix = "use the version in Sekali's go.mod, or check its settings yourself, see " + advice.Manual + "guides/watermill.md#exceptions"
 
 	kind := stockType(v)
 	missing := slices.DeleteFunc(slices.Clone(neededFields[kind]), func(name string) bool { return hasField(v.Type(), name) })

@@ -1,5 +1,6 @@
 // Package brokertest is the conformance suite for transports, and for a Watermill Pub/Sub behind package router/pubsub.
-// It is for implementers. Call [Run] from a test, on a real broker:
+// Use it to check that a transport of your own, or a Pub/Sub with your settings, loses no messages. Call [Run] from a test,
+// on a real broker:
 //
 //	func TestConformance(t *testing.T) {
 //		c := brokertest.Config{Address: brokertest.ParentAddress(), AckTimeout: time.Second}

@@ -1,7 +1,6 @@
-// Package redisinbox keeps claims in Redis, for work that is not critical, such as notifications. It is for teams that
-// keep their router or loop, and cannot promise that a message takes effect once. Package
-// [github.com/sekali-mq/sekali/router/service], which most programs use, does not take this store: orders and payments
-// need their claims in the SQL database of their writes.
+// Package redisinbox keeps claims in Redis. Use it on a Watermill router without an SQL database, for work that may
+// occasionally run twice, such as notifications. Package [github.com/sekali-mq/sekali/router/service], which most programs
+// use, does not take this store: orders and payments need their claims in the SQL database of their writes.
 //
 // # Guarantee
 //

@@ -18,8 +18,8 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// runGuide is the program of docs/guides/watermill.md.
-func runGuide(ctx context.Context, db *sql.DB, config amqp.Config, logger watermill.LoggerAdapter) error {
+// runShop is the program of docs/guides/watermill.md, and a copy of the Example of package sekaliamqp.
+func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermill.LoggerAdapter) error {
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day, Lane: service.NoLane,
 	})
@@ -79,7 +79,7 @@ func TestTheProgramOfTheWatermillGuideStartsWithoutAWarning(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	ended := make(chan error, 1)
-	go func() { ended <- runGuide(ctx, db, config, watermill.NewSlogLogger(nil)) }()
+	go func() { ended <- runShop(ctx, db, config, watermill.NewSlogLogger(nil)) }()
 
 	logged.Line(t, "the service runs")
 	atStart := logged.String()

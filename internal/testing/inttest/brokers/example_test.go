@@ -9,7 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// The settings of docs/reference/watermill-middleware.md let watermill-amqp read a quorum queue's redelivery.
+// The settings in the comment of package sekaliamqp let watermill-amqp read a quorum queue's redelivery.
 func Example_watermillAMQP() {
 	config := amqp.NewDurableQueueConfig("amqp://localhost")
 	config.Marshaler = rabbit.TextHeaders(config.Marshaler)

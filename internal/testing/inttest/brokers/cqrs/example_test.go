@@ -13,7 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// The example of docs/reference/watermill.md#cqrs-processors. Commands go to queues, and events to fanout exchanges. The
+// CQRS processors on router.New. Commands go to queues, and events to fanout exchanges. The
 // queues have the names that watermill-amqp gives them, unless a handler's name has an underscore: see rabbit.Topics.
 
 func newRouter(brokerURL string, box *inbox.Inbox, out *outbox.Outbox) (*router.Router, error) {

@@ -80,24 +80,24 @@ func (h habit) run(w *world, named, want string) {
 	}
 }
 
-const docs = "../../../../../docs/"
+const guide = "../../../../../docs/guides/watermill.md"
 
-// section returns a page, and the table under one of its headings.
-func section(t *testing.T, path, heading string) (page, table string) {
-	text, err := os.ReadFile(docs + path)
+// section returns a page, and the first lines under one of its headings that match a pattern.
+func section(t *testing.T, path, heading, lines string) (page, found string) {
+	text, err := os.ReadFile(path)
 	testkit.Must(t, err)
-	_, rest, _ := strings.Cut(string(text), "## "+heading+"\n")
-	table = regexp.MustCompile(`(?m)(^\|.*\n)+`).FindString(rest)
-	if table == "" {
-		t.Fatalf("%s has no table under %q", path, heading)
+	_, rest, _ := strings.Cut(string(text), "# "+heading+"\n")
+	found = regexp.MustCompile(`(?m)(^` + lines + `.*\n)+`).FindString(rest)
+	if found == "" {
+		t.Fatalf("%s has no list or table under %q", path, heading)
 	}
 
-	return string(text), table
+	return string(text), found
 }
 
 func TestDocsListWhatNoStartCanSee(t *testing.T) {
-	_, list := section(t, "guides/watermill.md", "1. Search your code")
-	entries := strings.Split(strings.TrimSpace(list), "\n")[2:]
+	_, list := section(t, guide, "2. Search your code", `[- ] `)
+	entries := strings.Split(list, "\n- ")
 	if len(entries) > 10 {
 		t.Errorf("the list has %d entries, want at most 10", len(entries))
 	}
@@ -113,8 +113,8 @@ func TestDocsListWhatNoStartCanSee(t *testing.T) {
 }
 
 func TestDocsHaveTheTableOfHabits(t *testing.T) {
-	const path = "reference/watermill-middleware.md"
-	page, got := section(t, path, "Comparison with plain Watermill")
+	const path = "habits.md"
+	page, got := section(t, path, "Comparison with plain Watermill", `\|`)
 
 	var want strings.Builder
 	want.WriteString("| habit | tested on | result | fix |\n| --- | --- | --- | --- |\n")
@@ -129,7 +129,7 @@ func TestDocsHaveTheTableOfHabits(t *testing.T) {
 	}
 
 	if os.Getenv("SEKALI_DOCS") == "write" {
-		testkit.Must(t, os.WriteFile(docs+path, []byte(strings.Replace(page, got, want.String(), 1)), 0o600))
+		testkit.Must(t, os.WriteFile(path, []byte(strings.Replace(page, got, want.String(), 1)), 0o600))
 	} else if got != want.String() {
 		t.Errorf("%s is outdated: run this test with SEKALI_DOCS=write", path)
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// withPoisonTopic is the recipe of the reference.
+// withPoisonTopic is a copy of the recipe in the Example App_NewRouter_poisonTopic of package service.
 func withPoisonTopic(events message.Publisher, topic string, handle message.NoPublishHandlerFunc) message.NoPublishHandlerFunc {
 	return func(msg *message.Message) error {
 		ctx := msg.Context()

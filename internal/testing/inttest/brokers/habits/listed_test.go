@@ -76,11 +76,11 @@ var listedHabits = []habit{
 	},
 	{
 		name: "`requestreply` returns an error", on: withoutSQL, wire: repliesWithError, want: "not yet",
-		listed: "`requestreply`", unfixed: "timeout", fix: "[`AckCommandErrors`](#request-and-reply)",
+		listed: "`requestreply`", unfixed: "timeout", fix: "`AckCommandErrors`",
 	},
 	{
 		name: "a handler waits for a reply", on: withoutSQL, wire: awaitsReply, want: "ok",
-		listed: "`requestreply`", unfixed: "timeout", fix: "[a call](#request-and-reply)",
+		listed: "`requestreply`", unfixed: "timeout", fix: "a call",
 	},
 	{
 		name: "a handler is added after the start", wire: addsLate, want: "a",

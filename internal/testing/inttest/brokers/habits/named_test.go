@@ -43,11 +43,11 @@ var namedHabits = []habit{
 	},
 	{
 		name: "a subscriber has no group or durable queue", on: withoutSQL, wire: withoutGroup, want: "old during end",
-		named: "the old reader's last handled message", fix: "[a new group](#new-groups-and-queues)",
+		named: "the old reader's last handled message", fix: "a new group",
 	},
 	{
 		name: "two handlers share a queue or group", wire: sharedGroup, want: "old during end",
-		named: "compete for one queue", fix: "[a new group](#new-groups-and-queues), or one `Consumer`",
+		named: "compete for one queue", fix: "a new group, or one `Consumer`",
 		improved: "old during during end end",
 	},
 	{
@@ -69,7 +69,7 @@ var namedHabits = []habit{
 	},
 	{
 		name: "a service reads the topic of `PoisonQueue`", wire: poisonReader, want: "a: not yet",
-		named: "publish an event after the last attempt", fix: "[an event](#an-event-after-the-last-attempt)",
+		named: "publish an event after the last attempt", fix: "an event after the last attempt",
 	},
 	{
 		name: "`Deduplicator` drops equal bodies", wire: deduplicates, want: `{"id":1} {"id":2}`,

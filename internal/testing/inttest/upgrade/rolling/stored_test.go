@@ -42,7 +42,7 @@ func TestAServiceSwitchesToStoredRetriesAndBack(t *testing.T) {
 	t.Run("no-lane-postgres", func(t *testing.T) { switchAndGoBack(newDepot(t, databases[1], ""), v) })
 }
 
-// switchAndGoBack follows docs/reference/rabbitmq.md. Each deploy replaces two instances, one after the other.
+// switchAndGoBack follows docs/guides/rabbitmq.md. Each deploy replaces two instances, one after the other.
 func switchAndGoBack(d *depot, v depotVersions) {
 	d.stage("old leaves retries in its retry queue, and dead letters")
 	running := []*instance{d.start(v.old)}

@@ -16,7 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// pubSub is what docs/reference/watermill.md prescribes for a broker.
+// pubSub is what the comment of package middleware prescribes for a broker.
 type pubSub struct {
 	prefix          string
 	consumer, queue string   // of the stock
