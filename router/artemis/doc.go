@@ -82,5 +82,25 @@
 // handler has a selector, or if the address has default-group-buckets. It never changes an existing queue, such as one
 // that the broker has created for a first event.
 //
+// # Permissions
+//
+// The page on [permissions] lists a service's rights. A test runs a service and the CLI with exactly those rights.
+// With them, the answers of management arrive through the multicast address activemq.management.sekali. Create that address
+// if auto-create-addresses is off.
+//
+// The right manage allows every management operation. Sekali calls listQueues, getBindingNames, getAddressSettingsAsJSON,
+// countMessages and, unless NoDeclare is set, createQueue. It also calls getNodeID and getUptimeMillis. If
+// management-message-rbac refuses these last two, Sekali counts only one node, and reports every queue that has gone as
+// deleted.
+//
+// Without the rights on activemq.management.#, queues, groups, retries, dead letters and replies to queues still work. But:
+//
+//   - Reading a topic needs an existing queue and NoDeclare.
+//   - An event for a topic waits and is then set aside, because no queue is known to take it.
+//   - Depths, unread queues and unread nodes are unknown.
+//   - An address with the policy DROP is not noticed, and loses events when it is full.
+//   - The broker creates a missing queue if the user has createDurableQueue, even with NoDeclare or for a reply.
+//
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/artemis.md
+// [permissions]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/permissions.md#artemis
 package artemis
