@@ -92,6 +92,43 @@ func (c StackConfig) withDefaults() (StackConfig, error) {
 // It settles every message itself: it acknowledges after the commit, or when the broker
 // has confirmed the retry or dead letter. Add no retry, poison queue or recoverer of your
 // own inside of it. Outside of it, they see no error.
+//
+// Packages router and service use a Stack for each handler, so the following rules hold for them, too.
+//
+// # Retries that cost no attempt
+//
+// A retry after a deadlock, or because a copy of the message is running elsewhere, is a wait, which does not count towards
+// MaxAttempts. After 30 waits in a row, or about a day, the message becomes a dead letter.
+//
+// A panic that carries or follows a database error (a conflict, a deadlock, a lock timeout or a lost connection), as from
+// sqlx's MustExec, counts as that database error. That also holds behind Watermill's Recoverer, and for endpoints and
+// App.Once, whose callers then see no panic.
+//
+// # A database that lacks resources
+//
+// A statement or commit can fail because the database is out of disk space, memory or connections, or because a table is
+// full. The error does not say whether the message is the cause, so the consumer looks at what other messages have done
+// since this message last failed:
+//
+//   - If none has committed, the consumer pauses. After InPlace, the message frees its worker and waits for a retry, which
+//     costs no attempt.
+//   - If some have committed, and others lack a resource too, the message waits for a retry, which costs no attempt.
+//   - If some have committed, and none has lacked a resource for a minute, the message uses an attempt, as after any error.
+//
+// For at least ten minutes, each of these waits lasts at most 30 s, so all messages are done within a minute of the repair.
+// Later waits grow to an hour. The message becomes a dead letter after 30 waits, or about seven hours. If no retry delay is
+// 30 s or less, the message keeps its worker for 8 minutes. Without retry queues, it then becomes a dead letter.
+//
+// MySQL and MariaDB may wait for disk space instead of failing. The run then exceeds its Deadline, which costs an attempt.
+//
+// # Circuit breaker
+//
+// The breaker opens after 20 dead letters in a row. Messages that do not fit the consumer are usually a producer's mistake,
+// so they open it only after 1,000 dead letters in a row. These are the messages with:
+//
+//   - a type without a handler, or a missing or unreadable type;
+//   - a body that the topic's codec, the Marshaler of sekaliamqp, or the marshaler of DeclareTypes cannot decode;
+//   - a body that is not JSON, if the handler decodes it and returns the error of encoding/json.
 type Stack struct {
 	linkedSettler
 

@@ -23,6 +23,34 @@ import (
 // a response with Retry-After, the next attempt waits so long.
 //
 // If the key cannot be stored, the request is not sent. That costs no attempt, and does not open the circuit breaker.
+//
+// # Clients and SDKs
+//
+//   - If the client signs its key, give it [Key].
+//   - If it drops the context, make the client in the handler, with [Transport.For].
+//   - If it cannot use Transport, send Key yourself. Or set Config.StableKey, and send a key that is the same in every
+//     attempt.
+//   - If it makes a second request, give that request a [Step], or a key of its own.
+//   - If it logs in or searches by POST, use [Harmless].
+//   - If it retries by itself, you need do nothing. Without Remembers or MayRepeat, Transport refuses to repeat a POST after
+//     a lost response or a 5xx, and a GET after a lost response. PUT and DELETE can repeat.
+//   - If it causes an effect by GET, and the handler makes other requests, give that GET a Step. Otherwise they share a key.
+//
+// # Keys of a retry
+//
+// With Remembers, each request is compared with the requests of earlier attempts. Headers are not compared. The first rule
+// that matches applies:
+//
+//  1. A request that has [Key], or its own key with StableKey, is sent with that key.
+//  2. A request that equals an earlier one in method, URL and body gets the earlier key.
+//  3. A request to the endpoint (method, host and path) of an earlier one gets the earlier key if it has the same Step, or
+//     with OneRequest.
+//  4. A request that follows after all earlier requests were sent again gets a key of its own.
+//  5. A request with a new Step gets a key of its own, unless an earlier request to its endpoint had no Step.
+//  6. Any other request is not sent. A search then decides, or the call is uncertain.
+//
+// A request that equals an earlier one, but has another Step or declared key, is not sent until the earlier request was sent
+// again. Where you declare nothing, Sekali infers a few facts, see docs/design/adr/0017-declared-facts.md.
 type Transport struct {
 	// Base makes the requests. A transport that sets keys or retries goes around this one. Defaults to
 	// http.DefaultTransport, or to a copy of it that keeps no connections.

@@ -1,6 +1,6 @@
-// Package order handles the messages of a group, such as the events of one order, in the order of their sequence
-// numbers. It is for every user who needs message ordering. Most programs reach it through Topic.Group and
-// Options.Order of package [github.com/sekali-mq/sekali/router/service], and import it for [Config].
+// Package order handles the messages of a group, such as the events of one order, in the order of their sequence numbers.
+// You need it if events must be applied in order although they can reach the queue out of order, or several instances share
+// the queue. Turn it on with Topic.Group and Options.Order of package [github.com/sekali-mq/sekali/router/service].
 //
 // # Guarantee
 //
@@ -16,6 +16,37 @@
 //
 // A failed message holds up only its own group, until its retry or redrive succeeds, or an operator skips its number. A
 // gap never times out.
+//
+// # Early messages
+//
+// Holding an early message costs no attempt. If the same instance is just handling its predecessor, the message first waits
+// for up to 100 ms. On RabbitMQ, the first few such messages of a group free their workers meanwhile.
+//
+// If [Config.MaxHeld] messages are held already, an early message is retried later, which costs no attempt either. It
+// becomes a dead letter after 30 such waits, or at once if there are no delayed retries.
+//
+// # Reused and invalid numbers
+//
+// The outbox names its counter in the header sekali_counter, so that a consumer notices a counter that was replaced, or set
+// back by a restore.
+//
+//   - A message that the handler skips with inbox.Skip uses up its number. So does a duplicate with a new number, which has
+//     no effect.
+//   - A message with a used number and a counter, which is no duplicate, shows that the counter was set back. It becomes a
+//     dead letter, and its group is stopped.
+//   - The group goes on if that message was replayed or redriven, or is known to be older than the horizon, before which
+//     claims were purged. The message still becomes a dead letter. So does a message whose number was skipped, unless it is
+//     a duplicate.
+//   - A message with a used number and no counter becomes a dead letter, and its group goes on. A group that has had only
+//     messages without a counter is stopped when a message with a counter repeats a number.
+//   - Without [Config.FromZero], a message with number 0 becomes a dead letter. Its group waits, or is stopped if number 1
+//     was applied.
+//
+// # Shared counters
+//
+// Services in one database share the counters of a stream, even if each has its own outbox Owner. If two of them use one
+// topic name for different consumers, give each its own Stream. Otherwise set Stream to the topic's name, which keeps the
+// counters and ends the warning about sharing.
 //
 // # Use without package service
 //

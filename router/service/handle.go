@@ -52,6 +52,25 @@ type Options struct {
 	Lane string
 	// HoldLanes makes the later messages of a key wait behind its dead letter, until a redrive succeeds or the letter is
 	// discarded. Other keys go on. It needs Lane, Kafka's keys, Artemis's groups or Config.Lane, see docs/guides/ordering.md.
+	//
+	// The later messages are stored in the database, without a limit, and no command runs one of them ahead of the letter.
+	// The lane goes on waiting while the letter is parked or edited, and while its redrive fails or is retried. If the
+	// letter is merged into another letter of its event, the lane waits for that letter. "sekali status" reports the letter
+	// at once, and the lane after MaxDelay, even if the letter is parked.
+	//
+	// The lane opens when a redrive succeeds or is skipped, or when the letter is discarded or erased. A discard or an
+	// erasure also drops the stored copies of the message, but a copy that arrives later runs. A corrected resend runs at
+	// its own place in the lane, so edit the letter to keep the order. No lane opens during a disaster recovery.
+	//
+	// A lane belongs to one consumer, so the same key goes on in another topic. A letter holds nothing if its message has no
+	// lane, if it is from before this option, or if it is a copy of a processed message, such as an edited letter. A crash
+	// or a failed write can make a message a letter again before the redrive of its first letter has run. Redrive that
+	// second letter too, which only resolves it.
+	//
+	// An instance without this option opens every lane, at its start and then every 30 s, and leaves the letters as they
+	// are. So lanes hold only once all instances have it. Remove it before a rollback to a release that lacks it, see
+	// docs/upgrading.md.
+	//
 	// Defaults to false: later messages pass a dead letter.
 	HoldLanes bool
 	// MaxDelay is how long messages may wait in the queue before "sekali status" calls the consumer behind. A negative
@@ -95,6 +114,19 @@ func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) e
 // each message ends batching. fn gets a request alone, so that it can reply.
 //
 // After a shutdown, RabbitMQ can redeliver a few hundred acknowledged messages, which are skipped.
+//
+// A message that cannot succeed in a batch runs alone, with the same fn and the usual retries. Up to 32 such messages run at
+// once, or one if the service's Concurrency is 1. Retried messages always run alone, and so do all messages in observe mode
+// or with Already.
+//
+//   - If fn returns inbox.Failures, the named messages run alone, and the others together.
+//   - If fn returns [RetryAfter], the messages in Failures, or else all messages, use an attempt, wait, and then run alone.
+//   - After another error, a panic or a timeout, the batch is split until the failing part has at most 8 messages, which run
+//     alone.
+//   - After a deadlock or a serialization failure, the batch is tried three times, and then split.
+//   - If the connection or the reply to COMMIT is lost, the messages run alone, and the committed ones are skipped.
+//   - If fn ends the transaction itself, all messages become dead letters.
+//   - If a message crashes the process, the messages of its batch run alone after two crashes.
 func HandleBatch[T any](app *App, topic Topic[T], fn func(ctx context.Context, values []T) error, o Options) {
 	r := route{queue: app.newQueue(topic.Name)}
 	r.Batch = r.queue.handleBatch

@@ -1,7 +1,19 @@
 // Package registry is a recipe: codecs for Avro, Protocol Buffers and JSON Schema in the wire format of Confluent's schema
 // registry. Copy this file and the file of your format. See the [guide].
 //
-// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/schema-registry.md
+// The Avro codec reads any schema that resolves to yours, including its references. The Protobuf codec reads the message
+// with the full name of your generated type. The JSON codec does not validate a value against its schema. None of them reads
+// a schema ID from a header. The recipe is tested on Kafka, with franz-go's mock of the registry.
+//
+// # Failures
+//
+// An instance asks the registry once for each schema, so records with a schema that it has read before still run while the
+// registry is unavailable. For any other schema, the consumer pauses while the registry is unavailable or refuses the login.
+//
+// A record becomes a dead letter if the registry does not know its ID, if it lacks the prefix with the ID, if it has another
+// format or type, or if its schema is incompatible.
+//
+// [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/codecs.md#schema-registries
 package registry
 
 import (

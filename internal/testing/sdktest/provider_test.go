@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// rules are what a provider documents about repeated requests. See docs/reference/providers.md.
+// rules are what a provider documents about repeated requests. See docs/guides/calls.md#payment-providers.
 type rules struct {
 	header       string
 	remembers    time.Duration

@@ -1,5 +1,5 @@
-// Package protobuf reads and writes message bodies as Protocol Buffers. It is for every user with such messages. Its
-// [Codec] is for the topics of package [github.com/sekali-mq/sekali/router/service]:
+// Package protobuf lets handlers read and publish message bodies as Protocol Buffers. Set its [Codec] on a topic of package
+// [github.com/sekali-mq/sekali/router/service]:
 //
 //	var paid = service.Topic[*shop.Order]{Name: "orders.paid", Codec: protobuf.Codec[*shop.Order]{}}
 //

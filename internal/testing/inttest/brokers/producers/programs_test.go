@@ -16,42 +16,38 @@ var long bool
 
 const lamp = `{"item":"lamp"}`
 
-// Each program of the page runs as it stands there.
-func TestProgramsOfThePage(t *testing.T) {
+// Each complete program in examples/producers runs unchanged.
+func TestExamplePrograms(t *testing.T) {
 	testkit.FullOnly(t)
-	page, err := os.ReadFile("../../../../../docs/guides/producers.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	node := client{
 		check: "command -v node npm", packages: "nodejs npm", downloads: "packages from npm", long: true,
-		prepare: "cp $PAGE/package*.json . && npm ci --no-audit --no-fund", run: "node producer.mjs", file: "producer.mjs",
+		prepare: "cp $TESTDATA/package*.json . && npm ci --no-audit --no-fund", run: "node producer.mjs", file: "producer.mjs",
 	}
 	java := client{
 		check: "command -v javac && ls $JARS/amqp-client.jar", packages: "default-jdk-headless librabbitmq-client-java", long: true,
 		prepare: "javac -cp $JARS/amqp-client.jar Producer.java", run: "java -cp .:$JARS/amqp-client.jar:$JARS/slf4j-api.jar:$JARS/slf4j-nop.jar Producer", file: "Producer.java",
 	}
 	for _, p := range []struct {
-		section, key, body string
+		example, key, body string
 		client             client
 	}{
-		{"Python (pika)", "order-1", lamp, client{
+		{"producer.py", "order-1", lamp, client{
 			check: "/usr/bin/python3 -c 'import pika'", packages: "python3-pika", run: "/usr/bin/python3 producer.py", file: "producer.py",
 		}},
-		{"Node (amqplib)", "order-1", lamp, node},
-		{"Java (RabbitMQ client)", "order-1", lamp, java},
-		{"CloudEvents", "/shop|order-1", "", node},
+		{"producer.mjs", "order-1", lamp, node},
+		{"Producer.java", "order-1", lamp, java},
+		{"cloudevent.mjs", "/shop|order-1", "", node},
 	} {
-		t.Run(p.section, func(t *testing.T) {
+		t.Run(p.example, func(t *testing.T) {
 			if p.client.long && !long {
 				t.Skip("runs with the build tag long")
 			}
-			_, section, _ := strings.Cut(string(page), "\n## "+p.section+"\n")
-			_, program, _ := strings.Cut(section, "\n```")
-			_, program, _ = strings.Cut(program, "\n") // without the name of the language
-			program, _, _ = strings.Cut(program, "\n```")
+			program, err := os.ReadFile("../../../../../examples/producers/" + p.example)
+			if err != nil {
+				t.Fatal(err)
+			}
 			w := newWorld(t, testkit.NewVirtualHost(t))
-			send := p.client.install(w, program)
+			send := p.client.install(w, string(program))
 			w.twice(p.key, p.body, send)
 		})
 	}
@@ -83,7 +79,7 @@ func (c client) install(w *world, program string) func() {
 		defer cancel()
 		cmd := exec.CommandContext(ctx, "sh", "-ec", command)
 		cmd.Dir = folder
-		cmd.Env = append(os.Environ(), "RABBITMQ_URL="+w.broker, "PAGE="+filepath.Join(here, "testdata"), "JARS=/usr/share/java")
+		cmd.Env = append(os.Environ(), "RABBITMQ_URL="+w.broker, "TESTDATA="+filepath.Join(here, "testdata"), "JARS=/usr/share/java")
 		out, err := cmd.CombinedOutput()
 		if err != nil {
 			w.Logf("%s: %v\n%s", command, err, out)

@@ -20,7 +20,7 @@ import (
 // patience limits how long a test waits. Nothing should take that long.
 const patience = 2 * time.Minute
 
-// queue is where the programs of the page send to.
+// queue is where the example programs send to.
 const queue = "orders"
 
 // world has a consumer with default settings, and a database of its own.
