@@ -30,6 +30,25 @@ func rolesPage(t *testing.T, heading string) string {
 	return code
 }
 
+var operatorTables = regexp.MustCompile(`GRANT SELECT, INSERT, UPDATE, DELETE ON ([\w,\s]+) TO sekali_operator;`)
+
+// mysqlGrants returns the page's code for MySQL. As the page says, it repeats the GRANT for each table that operators get
+// on PostgreSQL.
+func mysqlGrants(t *testing.T) string {
+	t.Helper()
+	found := operatorTables.FindStringSubmatch(rolesPage(t, "PostgreSQL"))
+	if found == nil {
+		t.Fatal("docs/reference/permissions.md grants sekali_operator no tables on PostgreSQL")
+	}
+
+	var code strings.Builder
+	code.WriteString(rolesPage(t, "MySQL and MariaDB"))
+	for table := range strings.SplitSeq(found[1], ",") {
+		code.WriteString("GRANT SELECT ON shop." + strings.TrimSpace(table) + " TO sekali_reader;\n")
+	}
+	return code.String()
+}
+
 // as returns a caller with the rights of a role of docs/reference/permissions.md. Roles belong to the whole server, so
 // each test gives them a name of its own, which is also the password.
 func (d *desk) as(role string) caller {
@@ -41,7 +60,7 @@ func (d *desk) as(role string) caller {
 		if err != nil {
 			d.t.Fatal(err)
 		}
-		code, drop = strings.ReplaceAll(rolesPage(d.t, "MySQL and MariaDB"), "shop.", c.DBName+"."), "DROP USER "+name
+		code, drop = strings.ReplaceAll(mysqlGrants(d.t), "shop.", c.DBName+"."), "DROP USER "+name
 		if role == "sekali_operator" { // as the page says
 			code = strings.NewReplacer("sekali_reader", role, "GRANT SELECT", "GRANT SELECT, INSERT, UPDATE, DELETE").Replace(code)
 		}

@@ -41,6 +41,31 @@ func (f *flow) handlerEnds() { f.running.Add(-1) }
 //
 // With 1, the consumer's transactions never overlap. With more, a handler that can lose updates is reported at its first
 // message. Without a call, it is reported only after two messages have overlapped.
+//
+// Packages service and router log "neither Concurrency nor Isolation is set" at their start. A Concurrency for each handler
+// also ends that warning, and so does any Isolation. Batches, calls and endpoints do not count for it. There is no such
+// warning on SQLite or Redis, or if the pool's default is SERIALIZABLE.
+//
+// A run can lose updates if it writes, reads a table without a lock, and a transaction of the same service can change what
+// it read meanwhile. Each handler, message type and route is reported once in each process, and again if a later run adds a
+// table. A run is reported if it reads a column and writes it back with no lock on that table, even under another lock. It
+// is also reported if it counts, searches or takes a maximum and then inserts, or if it updates or else inserts. A run is
+// not reported if:
+//
+//   - it reads after FOR UPDATE, FOR SHARE, LOCK TABLE, an advisory lock or its own UPDATE of the table, even if that locked
+//     no row;
+//   - it writes only if a column that it sets is unchanged, as with a version;
+//   - it reads only tables or columns that the service never writes;
+//   - it reads a table whose writer uses nothing that this run writes, such as a price list;
+//   - it is SERIALIZABLE, runs on SQLite, or has a level that you have declared. A declared REPEATABLE READ on MySQL and
+//     MariaDB is still reported, because it allows lost updates.
+//
+// These transactions count as concurrent writers:
+//
+//   - A message of the same queue counts above a Concurrency of 1, unless the queue has an Order or OrderBy.
+//   - Another queue, an endpoint, Once, InTx, and a write on the joining pool outside of runs always count. Seed data that
+//     is written before the start does not.
+//   - Another instance of the service counts, unless the queue has an Order. It is noticed within 20 s of its start.
 func (b *Inbox) SetConcurrency(consumer string, n int, inLanes bool) {
 	f := &b.learnedOf(consumer).flow
 	if int64(n) > f.declared.Load() {

@@ -51,7 +51,7 @@ func Tx(ctx context.Context) (DBTX, error) {
 
 // Stmt returns a statement for the transaction that holds the claim. stmt was prepared before, on the *sql.DB of the
 // inbox. This saves the server the work to parse and plan it for each message. Most statements
-// are kept prepared without it, see docs/reference/databases.md.
+// are kept prepared without it, see [Config.NoShortcuts].
 func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
 	handle := txn.Use(ctx)
 	if h, ok := handle.(driver.SQLHandle); ok {

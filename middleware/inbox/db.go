@@ -28,6 +28,35 @@ var ErrNoTransaction = driver.ErrNoTransaction
 // limits only the statements that join no transaction.
 //
 // If c.Strict refuses a statement in the handler's own goroutine, the run fails even if the error is ignored.
+//
+// docs/reference/joining-pools.md lists the differences from a plain pool. These further rules apply inside a run:
+//
+//   - On MySQL and MariaDB, a CALL or EXECUTE in a ReadOnly transaction runs, and fails the run if it has written a row.
+//     MySQL also counts the rows of its internal temporary tables.
+//   - A repository's Commit also ends the settings and ON COMMIT tables that a DO block made. The name of a setting must be
+//     a literal or an argument. After a failed statement, the error of Commit is not the driver's own.
+//   - Events belong to the run, like writes. So that a Rollback does not undo one, publish after the repository has
+//     returned, or put both into InTx.
+//   - A goroutine's read waits a tenth of LockWait for the uncommitted rows of another goroutine. If it then sees these
+//     rows, their transaction may only commit. Goroutines also take turns at a temporary table of one name.
+//   - Prepare prepares on the server only inside BeginTx, where lib/pq's COPY works.
+//
+// # Ignored errors
+//
+// If a statement fails and the handler returns nil, the run fails. But database/sql refuses some calls before any driver
+// sees them. If the handler ignores such an error, the claim and the other writes commit without that statement. With
+// every database/sql driver, these calls are:
+//
+//   - a statement with an ended context, on this pool or on one of its *sql.Tx or *sql.Stmt
+//   - BeginTx, Conn or PrepareContext with an ended context
+//   - a statement on a finished *sql.Tx, or on a closed *sql.Conn or *sql.Stmt
+//   - a statement with an invalid name in sql.Named
+//
+// A write with an ended context does fail the run on [Tx], on a *sql.Conn of this pool, and on pgxinbox.DB. In a transaction
+// of pgxinbox.DB, it fails the run unless the handler rolls that transaction back.
+//
+// On MySQL, MariaDB and SQLite, most errors of the server, such as a duplicate key or a syntax error, roll back only their
+// own statement. If the handler ignores one, the rest commits.
 func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
 	store, ok := b.store.(driver.Joiner)
 	switch {
@@ -77,8 +106,9 @@ func Raw(ctx context.Context, conn *sql.Conn, fn func(driverConn any) error) err
 // InTx neither deduplicates nor retries. As with Do, only Config.Deadline ends the context of fn once it runs.
 //
 // Inside a transaction of this inbox, InTx is a savepoint: an error of fn undoes its writes and messages, and a success
-// commits with the outer transaction. Several goroutines take turns. A deadlock, a serialization failure, a lost
-// connection or a panic fails the outer transaction, whatever its handler returns.
+// commits with the outer transaction. Several goroutines take turns. A deadlock, a serialization failure, a lock
+// timeout, a lost connection or a panic fails the outer transaction, whatever its handler returns. Inside a run of this
+// inbox, InTx refuses a context from [OnPool].
 func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) error {
 	return b.InTxAt(ctx, sql.LevelDefault, fn)
 }
@@ -87,6 +117,11 @@ func (b *Inbox) InTx(ctx context.Context, fn func(ctx context.Context) error) er
 // two, be ready to call it again after an error of class Transient. SQLite is always serializable.
 //
 // A savepoint has the level of its outer transaction. That transaction fails if it cannot have the level.
+//
+// The same holds for a repository's BeginTx that names a level. A lower level than the run has lowers nothing. A higher
+// level is refused if it exceeds the store's Isolation, or the pool's default if Isolation is not set. Otherwise, BeginTx
+// follows the rules in the package comment, and InTxAt raises the consumer to Isolation, or to SERIALIZABLE if Isolation is
+// not set. Inside the InTx of a job, a higher level is always refused.
 func (b *Inbox) InTxAt(ctx context.Context, level sql.IsolationLevel, fn func(ctx context.Context) error) error {
 	switch level {
 	case sql.LevelDefault, sql.LevelReadCommitted, sql.LevelRepeatableRead, sql.LevelSerializable:

@@ -1,7 +1,7 @@
 // Package inbox is a transactional inbox: it deduplicates messages by inserting a row, the claim, in the transaction of
-// their handler. It is for teams that keep their router or loop. Most programs reach it through package
-// [github.com/sekali-mq/sekali/router/service], and import it for what a handler can return ([Permanent], [RetryAfter],
-// [Skip], [Failures]), and for [Savepoint], [AllowPool] and [Hooks].
+// their handler. A program on package [github.com/sekali-mq/sekali/router/service] imports it for what a handler can return
+// ([Permanent], [RetryAfter], [Skip], [Failures]), and for [Savepoint], [AllowPool] and [Hooks]. You need the rest only if
+// you run a Watermill router or a consumer loop yourself.
 //
 // # Guarantee
 //
@@ -55,6 +55,89 @@
 //   - [Inbox.Owner], to find two handlers with one consumer name, and [Inbox.MaxConnections], to limit the concurrency.
 //   - [Inbox.Ready] for a readiness probe, and [Inbox.Ended] at shutdown.
 //
+// # Isolation levels
+//
+// A run is one execution of a handler, in one transaction. Idempotent endpoints and Once count as handlers here, and the
+// handler of a call has no transaction. The first of these rules that matches gives the isolation level of a transaction:
+//
+//   - SQLite is always SERIALIZABLE.
+//   - [Inbox.InTxAt], called outside a transaction, has the level that you pass.
+//   - A batch handler has READ COMMITTED if all of its statements are content with that level. A statement is content if it
+//     bypasses the joining pool (through [Tx], [SQLTx] or pgxinbox.Tx), or is in a BeginTx that names READ COMMITTED.
+//   - If the store's Config has an Isolation, that is the level.
+//   - If the pool's default is READ COMMITTED or weaker, the level is READ COMMITTED.
+//   - [Inbox.InTx], called outside a transaction, has the pool's default on PostgreSQL. On MySQL and MariaDB it has READ
+//     COMMITTED, and logs a warning where a handler would get more.
+//   - A handler has READ COMMITTED if all of its statements are content with that level.
+//   - If the pool's default is SERIALIZABLE, that is the level.
+//   - If the pool's default is REPEATABLE READ, the level depends on the statements: see packages pginbox and mysqlinbox.
+//
+// Under the last two rules, and for batches with an Isolation, a consumer begins at READ COMMITTED. At the first statement
+// that needs more, Sekali rolls back, logs "this consumer now runs at ...", and repeats the run. All handlers of that
+// consumer then have the raised level until the process ends. A pool's REPEATABLE READ can become SERIALIZABLE, because the
+// snapshot of a run can be older than the locks that its repositories take.
+//
+// Open reads the pool's default, so restart the service after you change it. The log line "the service runs" has the level
+// of a plain statement on the joining pool.
+//
+// While SERIALIZABLE transactions conflict, Sekali opens fewer of them at once, so one consumer keeps most of its rate even
+// on a hot row. Each further instance or endpoint that writes that row adds repeats.
+//
+// # Timeouts
+//
+// Sekali waits this long for the database:
+//
+//	a handler's BEGIN                 5 s; with pgxinbox, LockWait + 2 s if that is longer, and Deadline for a batch
+//	a handler's transaction           Deadline
+//	the outbox relay's transaction    8 s, doubling up to 2 min
+//	a call's transaction              10 s
+//	a collector's transaction         30 s
+//	a redrive's transaction           1 min, or its Lease if that is longer
+//	a transaction on sekali_queued    1 min
+//	other transactions                at most 1 h, except for migrations and renames
+//
+// If an instance is frozen or cut off, the server ends its transactions, and so frees their locks. It ends a handler's
+// transaction after a silence of Deadline + 2 s, a migration after 15 s, and the others after at most 1 min, with two
+// exceptions that the [limits] name. If the session has a shorter idle_in_transaction_session_timeout or wait_timeout, that
+// stays. On MySQL and MariaDB, setting this limit and restoring it takes two round trips. A wait_timeout in the DSN that is
+// as short saves them.
+//
+// # Migrations and changes to the tables
+//
+// If nothing is due, Migrate sends no DDL and takes no lock. Otherwise, migrations run one at a time. After 2 s, a migration
+// that waits for another logs "waiting for the migration lock", with the number of the database session that has the lock.
+// If the process of that session has fallen silent, the server ends the session after 15 s, and handlers that waited for its
+// table go on. If "sekali migrate --apply" fails for a lock or a privilege, end the transaction that has the lock or grant
+// the privilege, and repeat the command. A service refuses tables that, according to sekali_schema, need a later release.
+//
+// A script from "sekali migrate --print" can run again on the tables that it has made, as after "goose reset". The
+// exceptions are an upgrade on SQLite and the upgrade from version 1: for these, drop the development database instead.
+//
+// Open refuses a table with an extra column that needs a value, and any trigger on the table of claims. If a table becomes
+// unwritable, consumers pause until it is repaired. If a constraint or a trigger refuses only some messages, those messages
+// become dead letters.
+//
+// The tables sekali_history and sekali_instances are the history, which gives "sekali status" and the web console the rates,
+// errors and stalls of services. They are optional, and running instances use them within 10 s of their migration. Instances
+// delete their old rows, so these tables need no purge. The text of a stall can contain a message's key. It is deleted when
+// the stall ends, or between 15 minutes and about a day after its instance was killed. Without the column notices, a risk of
+// lost updates is only in the log.
+//
+// # Missing privileges
+//
+// The page on [permissions] has the grants. A service that lacks some of them behaves as follows:
+//
+//   - Without privileges on sekali_history and sekali_instances, it runs and logs one warning, and its history is unknown.
+//     In a rolling deploy, its messages then do not wait for the new release.
+//   - Without all four privileges on sekali_crashes, which only services use, it logs one warning and does not count
+//     crashes.
+//   - Without the columns worked_at and outages of sekali_consumers, it logs one warning, and its purge does not see
+//     outages.
+//   - If it may not read its environment from sekali_outbox_relay, it does not start.
+//
+// Once the table sekali_sent exists, every outbox relay of that database needs privileges on it, and so do "sekali explain"
+// and "sekali erase".
+//
 // # Retention and administration
 //
 // Without package service, nothing deletes old claims: call [Inbox.Purge] daily for each consumer. A copy whose claim
@@ -73,5 +156,7 @@
 //
 // [idempotency keys]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/keys.md
 // [databases]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/databases.md
-// [retention]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/retention.md
+// [retention]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/production.md#retention
+// [limits]: https://github.com/sekali-mq/sekali/blob/main/docs/design/limits.md
+// [permissions]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/permissions.md
 package inbox

@@ -15,6 +15,21 @@ func Fingerprint(content []byte) []byte { return identity.Fingerprint(content) }
 
 // Fingerprints returns Claim.Fingerprint and Claim.Content for a loop of your own. With both, JSON is compared by
 // value, and a message of another type is a Conflict.
+//
+// Sekali's own consumers compare messages in the same way, also on Redis, where each claim has a second key for it:
+//
+//   - A JSON object or array is compared by value, up to 1,000 levels deep. Member order, spacing, escapes, UTF-16, gzip and
+//     zlib do not matter, but raw deflate or another charset does. 1.50 equals 1.5, and no number is rounded.
+//   - Other bodies are compared as bytes, after gzip or a UTF-8 byte order mark is removed. Text that was sent to RabbitMQ
+//     over AMQP 1.0 counts as bytes even if it is JSON, and differs from the same bytes sent as binary.
+//   - Types are compared if both messages have one: in the AMQP property, in the CloudEvents attribute, or in the header
+//     type, event_type, event-type, eventType, name, __TypeId__ or JMSType.
+//   - A fingerprint of your own is compared by its result. The headers type, name and __TypeId__ are then ignored, unless
+//     TypeFrom names them or the handler is a CQRS processor. Exact copies of messages from before you set the fingerprint
+//     remain duplicates.
+//
+// If the table of claims lacks the column content_print, only the bytes of the body are compared. Migrate adds that column.
+// For a customised table it does not, and Open logs the statement that adds it.
 func Fingerprints(m Message) (body, content []byte) {
 	return Fingerprint(m.Body()), identity.ContentPrint(m, false)
 }

@@ -42,6 +42,20 @@ func (r Reading) Context(ctx context.Context) context.Context {
 
 // ReadKey returns the key of a message as Sekali's consumers read it. Unlike with Key.Of, it does not depend on
 // compression, text encoding or the type of a number. Errors are those of Key.Of, and [ErrUnreadable].
+//
+// docs/reference/messages.md#encodings lists the forms that yield the same key. A [KeyFunc] gets the original message
+// instead. These rules apply beyond that list:
+//
+//   - A JSON body may contain NaN and Infinity.
+//   - In a charset other than UTF-8, UTF-16, ISO-8859-1 and Windows-1252, the key must be ASCII, or come from
+//     service.Topic.KeyBy.
+//   - Of the bodies of AMQP 1.0, a JMS MapMessage or StreamMessage is read only on Artemis.
+//   - The attributes of a CloudEvent may also be headers without a prefix, beside a header specversion. If its producer
+//     uses AMQP 1.0, a CloudEvent in headers needs RabbitMQ 4 or later.
+//   - A body that is corrupt, expands beyond 16 MiB, or is nested deeper than 10,000 levels becomes a dead letter.
+//   - If the body has another format, or a header is misspelled, such as eventId, that source of the rule is ignored, with
+//     one warning.
+//   - A rule does not enter JSON that is inside a string. Use service.Topic.KeyBy for that.
 func ReadKey(rule Key, m Message) (found Reading, err error) {
 	if call, ok := rule.(callKey); ok {
 		rule = call.Key

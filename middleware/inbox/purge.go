@@ -25,7 +25,7 @@ const (
 // PurgeOptions of one run.
 type PurgeOptions struct {
 	// Keep is the retention: younger claims stay. It must be longer than any copy of a
-	// message can take to arrive, see docs/operations/retention.md. Required.
+	// message can take to arrive, see docs/operations/production.md#retention. Required.
 	Keep time.Duration
 	// Until limits the cut-off further: claims from then on stay, whatever Keep says.
 	// Defaults to no limit.
@@ -89,9 +89,27 @@ type Purged struct {
 // The stored responses of an HTTP endpoint are deleted after their claims. On PostgreSQL, a claim that UPDATE or
 // VACUUM FULL moves during the scan may stay until the next purge.
 //
-// Duplicates wait in the queue while a consumer is paused, and while it has no working instance for more than an hour.
-// So Purge counts Keep back from the beginning of such a time, until the queue was seen empty or the consumer has worked
-// for another Keep.
+// Duplicates wait in the queue while a consumer is paused, and while it has no working instance for more than an hour: the
+// service is down, its circuit breaker is open, or it cannot reach its broker or database. So Purge counts Keep back from
+// the beginning of such a time, and so do the purge of a service, "sekali inbox purge" and dlq.Letters.Retain. After the
+// consumer has returned, this ends when a service or a router.Router has seen the queue empty, which needs a transport that
+// counts the queue. It also ends when the consumer has worked for another Keep. Until then, the table grows to about twice
+// its usual size. The exceptions are:
+//
+//   - An outage of at most an hour does not count, and neither does so short a pause once it has ended.
+//   - For a consumer that runs on a schedule, the times between its runs are outages. Only ten are remembered, so its claims
+//     still expire.
+//   - For a consumer that will not return, set IgnoreOutages, or retire it.
+//   - With a store of your own, or an inbox whose schema is older than version 8, Purge considers only a pause that still
+//     lasts.
+//   - Redis has no purge, so its claims expire during an outage, too.
+//
+// When a service starts, it purges only the consumers that have had no complete purge for 12 hours, or whose Keep has become
+// shorter. It counts Keep back from the oldest message that waits in its database, or is unread on Kafka. So with
+// start=oldest on a topic of 60 days, a Keep of 30 days retains 90 days of claims until the service has caught up.
+//
+// On PostgreSQL, autovacuum must keep up with the purge. MySQL and SQLite reuse the freed space without shrinking their
+// files.
 //
 // A copy of a message whose claim was deleted runs again. The horizon says so: before
 // it, the absence of a claim proves nothing.

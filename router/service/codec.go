@@ -9,6 +9,19 @@ import (
 //
 // A codec that cannot reach something, such as its schema registry, returns [RetryAfter] with any delay. The consumer then
 // pauses, counts no attempt, and tries again every few seconds.
+//
+// The default codec reads JSON, and never unwraps an envelope. It treats unusual bodies as follows:
+//
+//   - If the fields of a struct, or of a slice of structs, are in an envelope up to four levels deep, the message becomes a
+//     dead letter. For a struct, the error names the codec to use. If those fields may be optional, or may belong to another
+//     object, the codec only warns once. If it mistakes a member for an envelope, give your type a field for that member, or
+//     use [JSONAt] with "".
+//   - It warns once if the body has no field of the type, or has order_id for a field orderId.
+//   - The body null, or a body in another format, becomes a dead letter.
+//   - A body that is not UTF-8 is decoded by the charset in its content type or content encoding. Valid UTF-8 stays as it
+//     is, whatever its label.
+//   - Invalid text, NaN or Infinity makes a dead letter if it would reach the value.
+//   - 17.0 is accepted for an integer.
 type Codec[T any] interface {
 	Encode(v T) ([]byte, error)
 	Decode(body []byte) (T, error)

@@ -19,6 +19,25 @@ import (
 //
 // Publishing writes the value at the pointer, and the topic's Type at a TypeFrom such as "json:/pattern". If a consumer
 // needs more of its envelope, publish a type that has those fields. JSONAt panics if the pointer is malformed.
+//
+// A producer's envelope can ask for more than running a handler. This is what happens then:
+//
+//   - Celery: a task with countdown or eta waits as a retry, which uses one attempt. If expires is in the past, the task
+//     becomes a dead letter, which a redrive runs. Further arguments beside "/0/0", and a link_error, cause one warning.
+//     Positional arguments beside "/1", and a chain, chord or link, make a dead letter. Your timeout applies in place of a
+//     task's time limit, and no result is stored for a caller that waits.
+//   - MassTransit: a requestId with a responseAddress causes one warning, and no response is sent. No Fault is sent to a
+//     faultAddress: a failure becomes a dead letter.
+//   - Spring, NestJS and NServiceBus: if the message has a reply address, the handler must reply, in the requester's format.
+//   - Spring, MassTransit and NServiceBus: the broker applies a delay or a time to live. Retries never expire.
+//   - MassTransit and NServiceBus: of a claim check (MessageData, DataBus), the handler gets only the reference.
+//   - Spring: a batch of BatchingRabbitTemplate becomes a dead letter.
+//   - Debezium: with the pointer "/after", a delete or a truncate becomes a dead letter.
+//   - CloudEvents: an event with dataref in place of data becomes a dead letter. Other extensions, such as expirytime or
+//     sequence, are ignored, as the specification allows.
+//
+// With the pointer "", the handler gets the whole envelope and decides for itself. Only Celery's headers eta and expires
+// still apply.
 func JSONAt[T any](pointer string) Codec[T] {
 	path, err := identity.ParsePointer(pointer)
 	if err != nil {

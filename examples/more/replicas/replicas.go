@@ -1,4 +1,25 @@
 // Package replicas has the recipes for read replicas, on database/sql, pgx and GORM.
+//
+// Open Sekali on the primary, and let read-only routes ask for the replica with [AllowStale]. Handlers, batches, idempotent
+// endpoints, Once and InTx stay in their transaction, even with that context. Do not use AllowStale in a call, which has no
+// transaction: the replica may not yet have the order that the call charges.
+//
+// Give your repositories [SQL] or [PGX] as an interface, such as sqlc's DBTX. BeginTx and prepared statements use the
+// primary.
+//
+// With GORM, leave dbresolver's Sources empty, and wrap each replica in [SQL], as [OpenGORM] does. A handler's reads then
+// stay in its transaction, even with the clause dbresolver.Read.
+//
+// # What goes wrong without a recipe
+//
+// Suppose that three orders each take one piece from a stock of 10, with one retry and one duplicate:
+//
+//	configuration                                                                  stock  sales
+//	a recipe of this package                                                       7      3
+//	reads go to a lagging replica, as with a plain pool in dbresolver's Replicas   9      3
+//	writes go to a plain pool, as with dbresolver's Sources                        6      4
+//
+// The recipes and this table are tested on PostgreSQL, also with a paused streaming standby.
 package replicas
 
 import (

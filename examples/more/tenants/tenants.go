@@ -1,4 +1,35 @@
 // Package tenants has the recipes for row-level security, on database/sql, pgx and GORM.
+//
+// Create the policy of policy.sql. No policy binds a superuser or a role with BYPASSRLS, and only FORCE binds the table's
+// owner. Put no policy on Sekali's tables.
+//
+// Make a [SetTenant] with [OnSQL], [OnPGX] or [OnGORM]. The examples below name it set. Call it outside of a repository's
+// own transaction, whose Commit would end the setting.
+//
+// # Handlers and batches
+//
+//	config := service.Config{Name: "shop", Concurrency: 1, Propagate: []string{"Tenant"}}
+//	...
+//	service.Handle(app, orders, reserve, service.Options{Key: "join(header:Tenant, json:/id)", Middleware: set})
+//
+// Propagate passes the header on to the events that a handler publishes, and gives each batch the messages of one tenant.
+// Without it, the middleware refuses each batch, and the batch's messages run one by one.
+//
+// # Endpoints
+//
+// Your authentication names the tenant with service.WithHeader(ctx, "Tenant", name). Set the tenant inside the idempotent
+// middleware, which begins the transaction. If a tenant has several users, add the user to Caller.
+//
+//	caller := func(r *http.Request) string { return service.Header(r.Context(), "Tenant") }
+//	handler := app.Idempotent(endpoint.Config{Caller: caller})(set.HTTP(placeOrder))
+//
+// # GET routes, jobs and calls
+//
+// These have no transaction, so begin one around their statements. Once takes the same function, and a key with the tenant.
+//
+//	return app.InTx(ctx, func(ctx context.Context) error { return set.Run(ctx, work) })
+//
+// Config.Middleware also wraps calls, so put set there only if the service makes no calls.
 package tenants
 
 import (

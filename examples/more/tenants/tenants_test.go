@@ -20,7 +20,7 @@ import (
 )
 
 func TestTheGuideHasThePolicy(t *testing.T) {
-	page, err := os.ReadFile("../../../docs/guides/row-level-security.md")
+	page, err := os.ReadFile("../../../docs/guides/databases.md")
 	testkit.Must(t, err)
 	testkit.Says(t, string(page), policy)
 }

@@ -8,6 +8,29 @@
 //
 // An alias can equal the key of another event, for instance if both order numbers and message IDs are counters. So a
 // claim records the source of its key (Origin). If the alias came first, the other event takes a Spare.
+//
+// # An example
+//
+// Earlier releases could not read some encodings. With the rule "json:/id, message-id", they gave a gzipped body its message
+// ID as the key. Suppose that these messages arrive in order:
+//
+//	message                              key  alias  result
+//	gzipped {"id":1}, message ID 2       1    2      runs
+//	plain {"id":2}                       2    none   runs, and is claimed as sekali-alias:...:spare
+//	no id, message ID 2, other content   2    none   a conflict
+//
+// The second message runs because its 2 comes from the body. The third is a conflict because its 2 is a message ID, like the
+// alias.
+//
+// # Costs and limits
+//
+//   - A message with an alias runs outside of batches. It takes four rows: both keys, and two links named sekali-alias:...
+//   - If an earlier release gets the second message of the example, it makes it a dead letter, or skips it if its content is
+//     equal.
+//   - If the second message is a call, it waits while the first call is unfinished.
+//   - Without the column content_print, only the order of the example is recognised, and only if the bodies differ.
+//   - If an earlier release claimed a message ID without its CloudEvents source, a message with that ID becomes a dead
+//     letter, because it may be a copy or another event.
 package keyalias
 
 import (

@@ -4,5 +4,5 @@
 // and lets the goroutines of a handler take turns. [Words] reads the text of a statement for it.
 //
 // Both joining pools are adapters around a Join. Its rule is that a repository gets a result that a plain pool could
-// give, or that the run fails and names the cause. docs/reference/databases.md lists the intended exceptions.
+// give, or that the run fails and names the cause. docs/reference/joining-pools.md lists the intended exceptions.
 package join

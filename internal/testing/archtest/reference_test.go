@@ -125,7 +125,7 @@ func fieldRow(field *ast.Field) string {
 }
 
 func TestTablesReferenceHasEveryTable(t *testing.T) {
-	page := read(t, "docs/reference/tables.md")
+	_, page, _ := strings.Cut(read(t, "docs/reference/messages.md"), "\n## Tables\n")
 	create := regexp.MustCompile(`CREATE TABLE IF NOT EXISTS (\w+)`)
 
 	for _, name := range files(t, ".sql") {
@@ -134,7 +134,7 @@ func TestTablesReferenceHasEveryTable(t *testing.T) {
 		}
 		for _, found := range create.FindAllStringSubmatch(read(t, name), -1) {
 			if !strings.Contains(page, "`"+found[1]+"`") {
-				t.Errorf("docs/reference/tables.md does not name %s of %s", found[1], name)
+				t.Errorf("docs/reference/messages.md#tables does not name %s of %s", found[1], name)
 			}
 		}
 	}

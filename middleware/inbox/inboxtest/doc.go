@@ -1,5 +1,5 @@
-// Package inboxtest is the conformance suite for stores: it checks that a [driver.Store] keeps its promises. It is for
-// implementers. To test the handlers of a program on package [github.com/sekali-mq/sekali/router/service], use
+// Package inboxtest is the conformance suite for stores: it checks that a [driver.Store] keeps its promises. You need it
+// only if you write a store. To test the handlers of a program on package [github.com/sekali-mq/sekali/router/service], use
 // [github.com/sekali-mq/sekali/router/service/servicetest].
 //
 // Every store runs the suite against a real database:

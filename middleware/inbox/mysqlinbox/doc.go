@@ -1,6 +1,5 @@
-// Package mysqlinbox is the store for MySQL and MariaDB, through github.com/go-sql-driver/mysql. It is for every user
-// of these databases. Most programs only pass the result of [Database] to package
-// [github.com/sekali-mq/sekali/router/service]:
+// Package mysqlinbox is the store for MySQL and MariaDB, through github.com/go-sql-driver/mysql. If your handlers write to
+// one of these databases, pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
 //
 //	dsn, err := mysqlinbox.DSN("shop:secret@tcp(db:3306)/shop", mysqlinbox.Config{})
 //	...
@@ -31,6 +30,8 @@
 // handler sends after such an end is rolled back, too. On MySQL, the release costs a round trip, so the store leaves it
 // out if it has seen every statement succeed, and none of them can end a transaction.
 //
+// # Round trips
+//
 // A message usually costs these round trips, besides the handler's:
 //
 //	               any pool   DSN with autocommit=0 and Isolation
@@ -40,6 +41,34 @@
 //
 // A busy inbox has more than ten messages a second, and a pool that is not full. On MariaDB, connections also keep the
 // handler's statements prepared.
+//
+// With the driver's own transactions, a message costs 6 round trips on MariaDB. On MySQL it costs 7, or 5 with autocommit=0
+// and a wait_timeout, see [DSN]. The comment of [inbox.Config.NoShortcuts] says when Sekali uses them, and which statements
+// it caches.
+//
+// MariaDB prepares a cached statement again after a migration. An inbox uses at most half of max_prepared_stmt_count,
+// including up to eight statements of its own on each connection. If MariaDB reaches that limit, consumers pause. With
+// interpolateParams=true, only the statements that the driver would prepare are cached.
+//
+// On MySQL, nothing is cached, because a reused statement can change its arguments there, see the [decision record]. A
+// message with one statement that has arguments takes 5 round trips in a busy service, and 8 in a quiet one or on a full
+// pool. The driver's option interpolateParams=true saves one for each such statement. Each busy connection also takes four
+// round trips a second to pass through the pool. A run takes one more, to verify its transaction before COMMIT, if a
+// statement has failed or could change the session.
+//
+// # Isolation level and locks
+//
+// Package [inbox] has the general rules. If the pool's default is REPEATABLE READ and [Config.Isolation] is not set, a
+// consumer runs at READ COMMITTED until a repository relies on gap locks or on a snapshot. Then it is raised to
+// SERIALIZABLE, with a warning. That keeps the gap locks that protect check-then-insert, but plain reads then lock, too.
+// These statements raise the level:
+//
+//   - a locking read, also in a function or a visible trigger, a write with a subquery, and a CALL;
+//   - within one BeginTx, a second read, and an insert into a table after an update or a delete in that table.
+//
+// Set Isolation to READ COMMITTED if your repositories are correct at that level. Also set it on Percona XtraDB Cluster,
+// whose strict mode refuses SERIALIZABLE, and if handlers write to MyISAM tables, which cannot roll back the run that a
+// raise repeats.
 //
 // LockWait counts in whole seconds. On MySQL it also limits the lock waits of the handler's statements, and on MariaDB
 // it does so only in a pool that was opened with [DSN].
@@ -66,6 +95,7 @@
 //
 // See the [guide], and the [limits] for errors that a handler can hide.
 //
+// [decision record]: https://github.com/sekali-mq/sekali/blob/main/docs/design/adr/0008-transactions-of-the-driver.md
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/databases.md
 // [limits]: https://github.com/sekali-mq/sekali/blob/main/docs/design/limits.md
 package mysqlinbox

@@ -1,6 +1,6 @@
-// Package pgxinbox is the store for PostgreSQL through pgx itself (github.com/jackc/pgx/v5). It is for every user with
-// a pgxpool.Pool. Most programs pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service],
-// and give their repositories that of [DB]:
+// Package pgxinbox is the store for PostgreSQL through pgx itself (github.com/jackc/pgx/v5). If your repositories use a
+// pgxpool.Pool, pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service], and give the
+// repositories the result of [DB]:
 //
 //	pool, err := pgxpool.New(ctx, url)
 //	...
@@ -8,8 +8,10 @@
 //	...
 //	orders := NewOrders(pgxinbox.DB(pool, inbox.DBConfig{Strict: true})) // in place of app.DB()
 //
-// [Tx] returns the handler's transaction itself, as a pgx.Tx. The tables are those of package pginbox, so both stores
-// can work on one database at the same time.
+// [Tx] takes the place of inbox.Tx, and returns the handler's transaction itself, as a pgx.Tx. A pool from pgxpool.New2
+// works like one from the older constructors. The tables are those of package pginbox, so both stores can work on one
+// database at the same time. What the comment of pginbox says about isolation levels, poolers, schemas and Citus also
+// applies to this store.
 //
 // # Guarantee
 //
@@ -32,6 +34,9 @@
 // The claim is the first write of the transaction: INSERT ... ON CONFLICT DO NOTHING. A message costs two round trips
 // besides the handler's: BEGIN with the claim, and COMMIT. A duplicate costs three. The writes of [Queue] and a
 // handler's outbox messages are pipelined with COMMIT. Tracers of pgx do not see BEGIN and the claim.
+//
+// With NoShortcuts, and behind Pgpool-II, the store uses pgx's own transactions. A message then costs three round trips, or
+// four if it has queued writes.
 //
 // All exec modes of pgx work, but only the default mode prepares the claim. Behind a pooler that does not keep prepared
 // statements, add default_query_exec_mode=cache_describe to the URL.

@@ -1,5 +1,5 @@
-// Package sqliteinbox is the store for SQLite, through modernc.org/sqlite, which needs no cgo. It is for every user of
-// SQLite. Most programs only pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
+// Package sqliteinbox is the store for SQLite, through modernc.org/sqlite, which needs no cgo. If your handlers write to
+// SQLite, pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
 //
 //	db, err := sql.Open("sqlite", sqliteinbox.DSN("shop.db"))
 //	...

@@ -61,4 +61,18 @@
 //
 // To add a feature, add a line to dimensions, read its value where the service is built, and extend model if the
 // feature changes the effects.
+//
+// # What the silent faults and the storm of lanes check
+//
+// In progress/silent-*, a proxy cuts the instance off from its database, its broker or both, inside a transaction and under
+// traffic. These scenarios have the README's settings in "make test-contract" and "make test-mysql", and .ci/run has one
+// with shortened timers. On RabbitMQ, the other instance must have all the work within two minutes, and the books must be
+// right. With PostgreSQL, that is checked for service.Open with and without StoredRetries and Options.Lane,
+// middleware.NewStack, and sekaliamqp with and without lanes. With MySQL, it is checked for service.Open. On Kafka and
+// Artemis, with PostgreSQL, the books must be right after 90 s of silence. That the returned messages keep their order is
+// tested on RabbitMQ 3.10 and 4.2, on quorum and classic queues.
+//
+// The storm of lanes adds duplicates and failures, and has two instances with Options.Lane and a concurrency of 8. Each
+// account must have its effects once and in order. The storm runs on a queue of Sekali's, and on classic and quorum queues
+// without a single active consumer. It has also passed on single nodes of RabbitMQ 3.10.8 and 4.3.6.
 package contract

@@ -21,7 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-var sizes = flag.Bool("sizes", false, "measure the sizes of rows for docs/operations/retention.md")
+var sizes = flag.Bool("sizes", false, "measure the sizes of rows for docs/operations/production.md")
 
 type order struct {
 	ID, Text string

@@ -37,7 +37,7 @@ type citusCluster struct {
 func citusVariable(t *testing.T, name string) string {
 	value := os.Getenv(name)
 	if value == "" {
-		t.Skipf("%s is not set, see docs/reference/versions.md", name)
+		t.Skipf("%s is not set, see doc.go", name)
 	}
 	return value
 }

@@ -8,7 +8,7 @@ import (
 // A difference is an intended exception to the specification.
 type difference struct {
 	name     string
-	sentence string // for docs/reference/databases.md
+	sentence string // for docs/reference/joining-pools.md
 	// allow rewrites the program that the plain pool runs, so that it has this difference and no other. seen is what
 	// the program saw on the joining pool; the plain run checks all of it.
 	allow func(p *program, d dialect, seen map[int]string)
@@ -20,12 +20,12 @@ type difference struct {
 
 const snapshotDifference = "Time and snapshot"
 
-// differences is the one list of them. The table in docs/reference/databases.md is generated from it.
+// differences is the one list of them. The table in docs/reference/joining-pools.md is generated from it.
 var differences = []difference{{
 	name: "Visibility and locks",
-	sentence: "Other connections see nothing, and row, advisory and session locks are not released, until the run commits. " +
-		"Notify others through the [outbox](../guides/outbox.md); equal `NOTIFY` payloads arrive once. " +
-		"**A lock outside the database, such as a mutex, is released before the commit**: lock a row instead.",
+	sentence: "Other connections see no writes until the run commits, and its row, advisory and session locks last until then. " +
+		"Notify others through the [outbox](../guides/outbox.md). Equal `NOTIFY` payloads arrive once. " +
+		"**A mutex is released before the commit**, so lock a row instead.",
 	// Another pool sees the ledger as it was before the run, and a session lock as held once it was taken.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		locked := false
@@ -50,9 +50,10 @@ var differences = []difference{{
 	example:  func(g *generator) { g.localOutside(pool()) },
 }, {
 	name: "One goroutine, two transactions",
-	sentence: "A statement, `db.Conn` or second transaction of the same goroutine sees the uncommitted writes of its open transaction, " +
-		"and shares its locks. That transaction sees their writes at any isolation level. A goroutine that it waits for " +
-		"can read its uncommitted writes, too, and it may then only commit. A warning is logged.",
+	sentence: "While a goroutine has a transaction open, it can also send statements on the pool, on a `db.Conn` or in a second " +
+		"transaction. These are not isolated from the open transaction: both sides see each other's uncommitted writes, " +
+		"and share their locks. Another goroutine that the transaction waits for can read the transaction's writes, too. " +
+		"After such a read, the transaction may only commit. A warning is logged.",
 	allow: shareWithinGoroutine,
 	example: func(g *generator) {
 		g.transaction(pool(), func(tx *scope) { g.add(tx); g.read(pool()); g.add(pool()) })
@@ -75,8 +76,9 @@ var differences = []difference{{
 	},
 	example: func(g *generator) { g.choices = []int{1}; g.deferredConstraint(pool()) },
 }, {
-	name:     snapshotDifference,
-	sentence: "`now()`, `xmin` and, above READ COMMITTED, the snapshot date from the claim, not from the repository's `BeginTx`.",
+	name: snapshotDifference,
+	sentence: "`now()` and `xmin` date from the start of the run, not from the repository's `BeginTx`. " +
+		"Above READ COMMITTED, so does the snapshot.",
 	// The clock stands still. For the snapshot, see snapshotAtClaim.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		p.each(func(s *step) {
@@ -102,8 +104,8 @@ var differences = []difference{{
 	},
 }, {
 	name: "Hidden state",
-	sentence: "Sekali does not see what a stored function or procedure sets or locks, nor the locks and cursors of a `DO` block, " +
-		"nor an `ON COMMIT` table that was created outside of runs. A repository's `Commit` does not end these.",
+	sentence: "A repository's `Commit` does not end what Sekali cannot see: the settings and locks of a stored function or " +
+		"procedure, the locks and cursors of a `DO` block, and `ON COMMIT` tables that were created outside of runs.",
 	// The function's setting becomes one of the session. Locks in functions and such tables are not drawn.
 	allow: func(p *program, _ dialect, _ map[int]string) {
 		p.makeLasting(func(s *step) bool { return s.inFunction })

@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -166,27 +165,5 @@ func TestEachIntendedDifferenceExists(t *testing.T) {
 				t.Errorf("driver %q, %s: no warning was logged", driver, d.name)
 			}
 		}
-	}
-}
-
-func TestTheDocsListTheIntendedDifferences(t *testing.T) {
-	const page, header = "../../../../../docs/reference/databases.md", "| difference from a plain pool | what happens |\n| --- | --- |\n"
-	var table strings.Builder
-	table.WriteString(header)
-	for _, d := range differences {
-		fmt.Fprintf(&table, "| %s | %s |\n", d.name, d.sentence)
-	}
-
-	text := string(must(os.ReadFile(page)))
-	_, section, _ := strings.Cut(text, "\n## The joining pool\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	found := regexp.MustCompile(regexp.QuoteMeta(header) + `(\|.*\n)*`).FindString(section)
-	switch {
-	case found == "":
-		t.Errorf("the section \"The joining pool\" of %s has no table that begins with:\n%s", page, header)
-	case os.Getenv("SEKALI_DOCS") == "write":
-		must(0, os.WriteFile(page, []byte(strings.Replace(text, found, table.String(), 1)), 0o644))
-	case found != table.String():
-		t.Errorf("%s is out of date: run SEKALI_DOCS=write go -C internal/testing/inttest test ./databases/joining -run Docs", page)
 	}
 }
