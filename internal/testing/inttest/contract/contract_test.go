@@ -34,7 +34,7 @@ var promises = []promise{
 			"With package `service`, a message that only the new release understands " +
 			"[waits for it](../operations/changing-consumers.md#add-a-type-or-change-a-body). " +
 			"On watermill-amqp, about ten restarts of a paused consumer can lose messages, unless you " +
-			"[raise its quorum queue's delivery limit](watermill-middleware.md#quorum-queues).",
+			"[raise its quorum queue's delivery limit](../guides/watermill.md#exceptions).",
 		scenarios: []scenario{
 			{name: "copies", play: copiesAndFailures},
 			{name: "kills", play: killsAndDeploys},
@@ -47,8 +47,8 @@ var promises = []promise{
 		name: "loop", title: "the loop's order",
 		text: "With a concurrency of 1, one instance and no failure, messages take effect in the order of the queue or " +
 			"partition, also across a graceful restart. " +
-			"On some paths, a [long pause](operations.md#long-pauses) or " +
-			"[ten restarts during a pause](rabbitmq.md#delivery-limits) can change that order.",
+			"On some paths, a [long pause](../guides/rabbitmq.md#long-pauses) or " +
+			"[ten restarts during a pause](../guides/rabbitmq.md#delivery-limits) can change that order.",
 		scenarios: []scenario{
 			{name: "backlog", play: loopWithBacklog, onePartition: true},
 			{name: "restart", play: loopWithRestart, onePartition: true},
@@ -82,7 +82,7 @@ var promises = []promise{
 		text: "While messages keep coming, the backlog ends after a failure, a burst of bad messages, and an outage of the " +
 			"database or of something that the handler needs. " +
 			"On RabbitMQ with Sekali's subscriber, if one of two instances " +
-			"[loses its database or its broker](rabbitmq.md#outages), the other has all the work within two minutes.",
+			"[loses its database or its broker](../guides/rabbitmq.md#long-pauses), the other has all the work within two minutes.",
 		scenarios: []scenario{
 			{name: "failure", play: progressAfterFailure},
 			{name: "bad-messages", play: progressAfterBadMessages},

@@ -32,11 +32,11 @@ Sekali acknowledges a message without an effect if it is a duplicate, or if you 
 
 | case | what you see | what prevents it |
 | --- | --- | --- |
-| A Kafka [tombstone](kafka.md#tombstones) is skipped. | a count in the log | ´Tombstones´ |
-| The broker drops a message at a [delivery limit](rabbitmq.md#delivery-limits), a TTL, a length limit or its retention. | on RabbitMQ, ´sekali inbox check --management URL´ names the setting | a dead letter exchange; a longer retention |
+| A Kafka [tombstone](../guides/kafka.md#tombstones) is skipped. | a count in the log | ´Tombstones´ |
+| The broker drops a message at a [delivery limit](../guides/rabbitmq.md#delivery-limits), a TTL, a length limit or its retention. | on RabbitMQ, ´sekali inbox check --management URL´ names the setting | a dead letter exchange; a longer retention |
 | Someone deletes or purges a queue. | an error in the log if a consumer notices the deletion; with ´KeepSent´, a problem | ´KeepSent´, to [send the events again](../operations/recovery.md#a-lost-broker) |
-| On RabbitMQ 4.3, a collector is killed while it holds letters that died of a delivery limit. | its start names the policy | [no limit](rabbitmq.md#dead-letter-queues) on the dead letter queue |
-| A [Watermill component](watermill-middleware.md) of the application acknowledges early, or drops a message. | for known components, a refused start, or a problem or notice in ´status´ | the fix in that message |
+| On RabbitMQ 4.3, a collector is killed while it holds letters that died of a delivery limit. | its start names the policy | [no limit](../guides/rabbitmq.md#dead-letter-queues) on the dead letter queue |
+| A [Watermill component](../guides/watermill.md) of the application acknowledges early, or drops a message. | for known components, a refused start, or a problem or notice in ´status´ | the fix in that message |
 | ActiveMQ's own dead lettering drops a message that STOMP cannot read. | an error in the log | the broker's default dead letter strategy |
 
 A committed event stays in the database until the broker has confirmed it, except in these cases:
@@ -45,8 +45,8 @@ A committed event stays in the database until the broker has confirmed it, excep
 | --- | --- | --- |
 | No queue takes it, and you have set ´AllowUnroutable´. | with ´sekaliamqp´, a metric | |
 | Its [topic has no reader](../guides/outbox.md#topics-without-a-reader) on ´sekaliamqp´, and newer events displace it. | a notice that counts them | ´Publish.Mandatory´ |
-| It is a [reply](rabbitmq.md#replies) to a temporary queue, and the requester has left. | the requester's timeout | a durable reply queue |
-| A [stock publisher](watermill-middleware.md#publishers) reports success too early, or for an event that no queue takes. | a notice; only a warning in the log with ´router/pubsub´ | the fix in that message |
+| It is a [reply](../guides/rabbitmq.md#request-and-reply) to a temporary queue, and the requester has left. | the requester's timeout | a durable reply queue |
+| A [stock publisher](../guides/watermill.md#exceptions) reports success too early, or for an event that no queue takes. | a notice; only a warning in the log with ´router/pubsub´ | the fix in that message |
 | A decorator in front of ´sekaliamqp´ discards its context, and no queue takes it. | a warning in the log | ´Publish.Mandatory´ |
 | One reader's queue is missing while another queue takes the event, so the broker confirms it. | with ´KeepSent´, a problem | ´KeepSent´; [start readers first](../guides/rabbitmq.md#start-order) |
 `
