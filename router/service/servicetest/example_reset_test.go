@@ -47,7 +47,7 @@ func startFresh(t *testing.T, db *sql.DB, broker string, config service.Config, 
 // and no two of them run in parallel. Replace goose_db_version with the table of your migration tool.
 func Example_resetTheDatabase() {
 	var (
-		t           *testing.T
+		t           = new(testing.T) // of your test
 		db          *sql.DB
 		config      service.Config     // as in production
 		addHandlers func(*service.App) // as your main does
