@@ -140,7 +140,7 @@ func (s *shop) pause() {
 	r, status := s.status(jobs.Name)
 	truthful := r.waiting == "?"
 	if s.server.flags != nil { // RabbitMQ leaves out what the process holds
-		waiting, _ := strconv.Atoi(r.waiting)
+		waiting, _ := strconv.Atoi(strings.TrimSuffix(r.waiting, "+")) // "at least", if the process may hold messages
 		truthful = backlog-held <= waiting && waiting <= len(ids)
 	}
 	if status != 3 || r.state != "paused" || !truthful {

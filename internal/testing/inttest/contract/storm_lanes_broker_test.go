@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -48,13 +49,21 @@ func evalOnSharedBroker(t *testing.T, expression string) {
 // suspend stops the process of one queue, which for a quorum queue is its leader. The broker keeps all connections and
 // consumers, and the queue gets their requests when it is resumed.
 func (b controlledBroker) suspend(t *testing.T, url, queue string) (resume func()) {
+	b.evalOnQueue(t, url, queue, "ok = sys:suspend(Pid)")
+	return func() { b.evalOnQueue(t, url, queue, "ok = sys:resume(Pid)") }
+}
+
+// suspendFor lets the broker time the suspension. On a busy machine, a second rabbitmqctl takes seconds to start. An
+// instance that has wrongly begun to consume would give up meanwhile, and its mistake would not show.
+func (b controlledBroker) suspendFor(t *testing.T, url, queue string, d time.Duration) {
+	b.evalOnQueue(t, url, queue, fmt.Sprintf("ok = sys:suspend(Pid), timer:sleep(%d), ok = sys:resume(Pid)", d.Milliseconds()))
+}
+
+// evalOnQueue runs Erlang code in which Pid is the process of a queue.
+func (b controlledBroker) evalOnQueue(t *testing.T, url, queue, code string) {
 	uri, err := amqp.ParseURI(url)
 	testkit.Must(t, err)
-	call := func(function string) {
-		const form = `{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<%q>>, queue, <<%q>>)), ok = sys:%s(amqqueue:get_pid(Q)).`
-		b.eval(t, fmt.Sprintf(form, uri.Vhost, queue, function))
-	}
 
-	call("suspend")
-	return func() { call("resume") }
+	const form = `{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<%q>>, queue, <<%q>>)), Pid = amqqueue:get_pid(Q), %s.`
+	b.eval(t, fmt.Sprintf(form, uri.Vhost, queue, code))
 }

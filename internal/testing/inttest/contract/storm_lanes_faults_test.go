@@ -108,9 +108,7 @@ func (s *laneStorm) outageBeyondTurn(_ *instance, sendLater func()) {
 
 // stall makes a quorum queue count no consumer although it has one. A classic queue does not answer at all.
 func (s *laneStorm) stall(_ *instance, sendLater func()) {
-	resume := s.broker.suspend(s.t, s.server.address, s.jobsQueue)
-	s.tempt()
-	resume()
+	s.broker.suspendFor(s.t, s.server.address, s.jobsQueue, temptation)
 
 	sendLater()
 	s.tempt()
