@@ -173,12 +173,15 @@ func TestARecoveryThatIsKilledOrRepeatedChangesNothingMore(t *testing.T) {
 	s.restore("stock", backup)
 
 	command := []string{"recover", "stock", "--why", restoredWhy, "--yes"}
-	for _, step := range []string{"check", "hold", "drain", "counters", "start", "replay", "resume", "catch-up"} {
+	steps := []string{"check", "hold", "drain", "counters", "start", "replay", "resume", "catch-up"}
+	for i, step := range steps {
 		if step == "replay" {
 			s.start("stock")
 		}
 		p := s.sekali(command...)
-		p.until(step, func() bool { return strings.Contains("\n"+p.Out.String(), "\n"+step+" ") || !p.Alive() })
+		// The previous command may have finished this step before its kill arrived. This one then begins with a later step.
+		isPrinted := func(name string) bool { return strings.Contains("\n"+p.Out.String(), "\n"+name+" ") }
+		p.until(step, func() bool { return slices.ContainsFunc(steps[i:], isPrinted) || !p.Alive() })
 		p.Kill()
 	}
 	s.sekali(command...).exits(0)
