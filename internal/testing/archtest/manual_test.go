@@ -47,3 +47,44 @@ func TestEachCitedPageOfTheManualExists(t *testing.T) {
 		}
 	}
 }
+
+// releasedCitations are the pages and anchors that released programs print. Their URLs lead to the main branch, so they must
+// stay, if only as a pointer.
+var releasedCitations = []string{
+	"design/limits.md",
+	"guides/adopting.md",
+	"guides/adopting.md#concurrency",
+	"guides/batches.md",
+	"guides/concepts.md",
+	"guides/databases.md#row-locks-on-mysql-and-mariadb",
+	"guides/http.md",
+	"guides/row-level-security.md",
+	"guides/schema-registry.md",
+	"guides/testing.md#a-copy-of-production",
+	"guides/testing.md#reset-the-database",
+	"guides/watermill.md",
+	"operations/changing-consumers.md",
+	"operations/cli.md",
+	"operations/cli.md#named-systems",
+	"operations/kafka.md",
+	"operations/kafka.md#change-clusters",
+	"operations/kafka.md#rebuild-a-projection",
+	"operations/kafka.md#roll-back",
+	"operations/recovery.md",
+	"operations/runbook.md",
+	"operations/runbook.md#outbox-messages-are-not-sent",
+	"operations/runbook.md#resolve-an-uncertain-call",
+	"operations/runbook.md#resolve-conflict-split-and-unknown-letters",
+	"operations/runbook.md#unblock-an-ordered-group",
+	"reference/activemq.md",
+	"reference/brokers.md",
+	"reference/permissions.md",
+	"reference/watermill.md",
+	"upgrading.md",
+}
+
+func TestThePagesThatReleasesCiteStay(t *testing.T) {
+	for _, target := range releasedCitations {
+		leads(t, "a released program", "docs", target)
+	}
+}
