@@ -192,6 +192,12 @@ func (d *Delivery) unmarkRun(next decision) {
 		defer s.share() // after the mark is gone, because the next run may crash the process
 	}
 
+	// A redelivery that waits without a run, as an interrupted call does, cannot crash with its mark. If the crash has also
+	// interrupted the relay, an unflagged copy comes first, and would crash each process without leaving a mark.
+	if next.action == delay && !s.handled && inbound.From(d.ctx).Redelivered {
+		d.ledger.ExpectCopies()
+	}
+
 	leaves := next.action == ack || next.action == delay && s.handled && s.how != refuseRun
 	if leaves && s.how != runShared && (s.handled || d.position == nil) { // a held message is acknowledged, too
 		d.ledger.Clear(s.subject)

@@ -162,6 +162,27 @@ func TestCopiesAreRefusedButEachRedriveHasAFreshCount(t *testing.T) {
 	})
 }
 
+func TestACopyIsMarkedAfterARedeliveryHasWaitedWithoutARun(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, table := counting(t, "")
+		runs := s.once
+		s.once = func(context.Context, *inbox.Claim, Message, Handler) (inbox.Outcome, error) {
+			return inbox.Failed, errUndone
+		}
+		s.redeliver(t.Context(), "k", func() error { return nil })
+
+		s.once = runs
+		var marks []crashes.Mark
+		s.Delivery(t.Context(), "c", keyed{&delivered{}, "k"}, func(context.Context) error {
+			marks, _ = table.state()
+			return nil
+		}).Settle()
+		if len(marks) != 1 {
+			t.Errorf("the copy runs with the marks %v, want one", marks)
+		}
+	})
+}
+
 func TestFirstDeliveriesCostNothingAndSuspectsShareTransactions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, table := counting(t, "")

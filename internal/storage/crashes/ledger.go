@@ -42,7 +42,7 @@ type Ledger struct {
 	wake     chan struct{}
 
 	wary     atomic.Bool               // see Watch
-	metMark  atomic.Pointer[time.Time] // when MarkFirst last found a mark
+	metMark  atomic.Pointer[time.Time] // when MarkFirst last found a mark, or ExpectCopies was called
 	metAlone atomic.Pointer[time.Time] // when it last found the mark of a run alone
 
 	mu   sync.Mutex

@@ -26,6 +26,12 @@ func (l *Ledger) WaryOfCopies() bool {
 	return isWithin(l.metMark.Load(), waryAfterMark) || l.wary.Load() && isWithin(l.metAlone.Load(), waryAfterDeath)
 }
 
+// ExpectCopies has the effect of a mark that was found: first deliveries are suspects for a while.
+func (l *Ledger) ExpectCopies() {
+	now := time.Now()
+	l.metMark.Store(&now)
+}
+
 func isWithin(event *time.Time, span time.Duration) bool {
 	return event != nil && time.Since(*event) < span
 }

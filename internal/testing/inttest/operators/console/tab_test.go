@@ -97,7 +97,8 @@ func (b *tab) fill(field, text string) {
 // check clicks the box of the row or label with this text.
 func (b *tab) check(text string) {
 	b.Helper()
-	b.do("check "+text, chromedp.Click(fmt.Sprintf(`//*[self::li or self::label][contains(., "%s")]/input`, text)))
+	// A click aims at coordinates, and misses if the page moves meanwhile. The space bar goes to the box itself.
+	b.do("check "+text, chromedp.SendKeys(fmt.Sprintf(`//*[self::li or self::label][contains(., "%s")]/input`, text), " "))
 }
 
 // fits checks that the page needs no horizontal scrolling on a phone and on a desktop, and takes pictures.
