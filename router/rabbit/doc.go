@@ -39,7 +39,7 @@
 //	queue is a stream                 refused at start, because a stream cannot requeue a message
 //
 // [Subscriber] describes the prefetch, pauses and lanes. [DefaultMarshaler] describes headers and properties, including
-// those of retries, dead letters and replies.
+// the headers of retries, dead letters and replies.
 //
 // # Memory and disk alarms
 //

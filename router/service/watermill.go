@@ -64,7 +64,7 @@ import (
 // the consumer, a clean shutdown of that instance deletes it, and its position.
 //
 // Sekali's tests do not run on Amazon SQS, which allows ten attributes for a message. Watermill's UUID takes one, and the
-// outbox adds four or five, besides trace headers and those of KeepSent. An event with more stays in the outbox. To make
+// outbox adds four or five, besides the headers for traces and KeepSent. An event with more stays in the outbox. To make
 // room, let your marshaler omit the attributes that begin with "sekali_cause", but keep event_id. "sekali explain" and
 // "sekali recover" then lack the chain of causes. On a FIFO queue, let Config.Lane return the value from which you make the
 // message group ID.

@@ -43,7 +43,7 @@ type Ledger struct {
 
 	wary     atomic.Bool               // see Watch
 	metMark  atomic.Pointer[time.Time] // when MarkFirst last found a mark, or ExpectCopies was called
-	metAlone atomic.Pointer[time.Time] // when it last found the mark of a run alone
+	metAlone atomic.Pointer[time.Time] // when MarkFirst last found the mark of a run alone
 
 	mu   sync.Mutex
 	next *round

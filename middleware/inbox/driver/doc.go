@@ -1,4 +1,4 @@
-// Package driver has the interfaces that a store implements, as database/sql/driver has those of a database driver. You need
+// Package driver has the interfaces that a store implements, as database/sql/driver does for database drivers. You need
 // it only to write a store for another database. Other programs pass one of Sekali's stores to package
 // [github.com/sekali-mq/sekali/router/service]. This package also defines types that package
 // [github.com/sekali-mq/sekali/middleware/inbox] has aliases of, such as [Claim], [Consumer] and [DBConfig].

@@ -9,7 +9,7 @@
 //	orders := NewOrders(pgxinbox.DB(pool, inbox.DBConfig{Strict: true})) // in place of app.DB()
 //
 // [Tx] takes the place of inbox.Tx, and returns the handler's transaction itself, as a pgx.Tx. A pool from pgxpool.New2
-// works like one from the older constructors. The tables are those of package pginbox, so both stores can work on one
+// works like a pool from pgxpool.New. This store uses the same tables as package pginbox, so both can work on one
 // database at the same time. What the comment of pginbox says about isolation levels, poolers, schemas and Citus also
 // applies to this store.
 //
