@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -139,15 +138,9 @@ func newRig(t testing.TB, d database, c dlq.Config) *rig {
 	return r
 }
 
-// register a consumer, and wait until its horizon is in the past: an attempt in the same millisecond
-// proves nothing.
 func (r *rig) register(c inbox.Consumer) {
 	r.Helper()
 	r.must(r.box.Register(r.Context(), c))
-	now := r.clock()
-	for start := now; !now.After(start); now = r.clock() {
-		runtime.Gosched()
-	}
 }
 
 // reopen opens the letters again, as a new process does.

@@ -2,6 +2,7 @@ package dlq_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -102,6 +103,20 @@ func TestAnAbsentClaimFromBeforeTheHorizonProvesNothing(t *testing.T) {
 		}
 		r.verdict(l.ID, dlq.Unknown, "may be purged")
 	})
+}
+
+// SQLite counts milliseconds, and a new consumer with a waiting queue needs less than one to fail for the first time.
+func TestALetterFromRightAfterTheFirstRegistrationIsNew(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, unsafeSQLite, dlq.Config{AllowLossOnCrash: true})
+
+	for i := range 50 {
+		name := fmt.Sprintf("stock-%d", i)
+		r.register(inbox.Consumer{Name: name, Queue: name, KeyRule: inbox.DefaultKey.String()})
+		died := r.died("first", "x", map[string]any{wire.HeaderConsumer: name, wire.HeaderQueue: name})
+
+		r.verdict(r.store(died).ID, dlq.New, "never processed")
+	}
 }
 
 // A claim of another consumer with the same name would resolve a letter that was never processed.
