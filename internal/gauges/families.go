@@ -28,7 +28,7 @@ var (
 
 	OutboxWaiting = &Family{"sekali.system.outbox.waiting", "", "Messages that are not sent yet.", ofService}
 	OutboxAge     = &Family{"sekali.system.outbox.age", seconds, "Age of the oldest unsent message.", ofService}
-	OutboxAside   = &Family{"sekali.system.outbox.aside", "", "Messages that the broker refused.", ofService}
+	OutboxAside   = &Family{"sekali.system.outbox.aside", "", "Messages that the broker refused or a recovery withholds.", ofService}
 	OutboxDropped = &Family{"sekali.system.outbox.dropped", "", "Events without a reader that were dropped so far.", ofService}
 	Uncertain     = &Family{"sekali.system.uncertain_calls", "", "Calls that an operator has to resolve.", ofConsumer}
 	OrderGroups   = &Family{"sekali.system.order.waiting_groups", "", "Groups that wait for a number.", ofConsumer}

@@ -24,7 +24,7 @@ func (m *metrics) make(meter metric.Meter) error {
 	var errs [8]error
 	seconds := metric.WithExplicitBucketBoundaries(0.001, 0.004, 0.016, 0.064, 0.256, 1.024, 4.096, 16.384, 65.536)
 	m.messages, errs[0] = meter.Int64Counter("sekali.messages", metric.WithDescription("Runs of messages, by outcome."))
-	m.delayed, errs[1] = meter.Int64Counter("sekali.delayed", metric.WithDescription("Messages that were put into a retry queue."))
+	m.delayed, errs[1] = meter.Int64Counter("sekali.delayed", metric.WithDescription("Messages that were stored for a later attempt, in a retry queue or the database."))
 	m.deadLetters, errs[2] = meter.Int64Counter("sekali.dead_letters", metric.WithDescription("Messages that became dead letters."))
 	m.purged, errs[3] = meter.Int64Counter("sekali.purged_claims", metric.WithDescription("Claims that purges of this process deleted."))
 	m.wait, errs[4] = meter.Float64Histogram("sekali.claim.wait", seconds, metric.WithUnit("s"), metric.WithDescription("Time before the handler: for other copies, a connection, and the claim."))
@@ -119,7 +119,7 @@ func (t *Telemetry) Outbox(o interface {
 	errs[1] = err
 	age, err := t.meter.Float64ObservableGauge("sekali.outbox.age", metric.WithUnit("s"), metric.WithDescription("Age of the oldest message that is not sent yet."))
 	errs[2] = err
-	aside, err := t.meter.Int64ObservableGauge("sekali.outbox.aside", metric.WithDescription("Messages that the broker refused, and that wait for an operator."))
+	aside, err := t.meter.Int64ObservableGauge("sekali.outbox.aside", metric.WithDescription("Messages that the broker refused or a recovery withholds."))
 	errs[3] = err
 	_, errs[4] = t.meter.RegisterCallback(isolated("the outbox", func(ctx context.Context, to metric.Observer) error {
 		to.ObserveInt64(sent, o.Sent())

@@ -14,8 +14,7 @@
 // [inbox.Outcome.Causes], so the number of series is bounded. The series of Metrics exist with 0 as soon as their
 // consumer is registered, so alerts see the first event.
 //
-// sekali_delayed_total also counts the retries that wait in the database, and sekali_outbox_aside also counts the messages
-// that a recovery withholds. In sekali_handler_seconds, the messages of a batch share one value.
+// In sekali_handler_seconds, the messages of a batch share one value.
 //
 // # Use without package service
 //
