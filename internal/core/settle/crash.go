@@ -102,11 +102,10 @@ func (s *Settler) suspects(ctx context.Context, f wire.Facts) bool {
 	// The ledger watches the instances of every Watermill application, because most subscribers have no redelivery flag.
 	// sekaliamqp passes RabbitMQ's flag on, so its first deliveries need no mark. That does not hold for a message that
 	// Sekali has published again, as near a delivery limit: the copy has lost the flag.
-	if origin != nil && !origin.CameBack() {
-		return s.ledger.WaryOfCopies()
-	}
+	firstByFlag := origin != nil && !origin.CameBack()
 	// Kafka has no flag either, but a record that was produced after its partition came here has run nowhere else.
-	if in.Settlement != nil && in.Settlement.FirstDelivery {
+	firstByOffset := in.Settlement != nil && in.Settlement.FirstDelivery
+	if firstByFlag || firstByOffset {
 		return s.ledger.WaryOfCopies()
 	}
 	return s.ledger.Wary()

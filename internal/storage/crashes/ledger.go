@@ -42,7 +42,7 @@ type Ledger struct {
 	wake     chan struct{}
 
 	wary     atomic.Bool               // see Watch
-	metMark  atomic.Pointer[time.Time] // when MarkFirst last found a mark, or ExpectCopies was called
+	metMark  atomic.Pointer[time.Time] // see ExpectCopies
 	metAlone atomic.Pointer[time.Time] // when MarkFirst last found the mark of a run alone
 
 	mu   sync.Mutex
@@ -134,11 +134,10 @@ func (l *Ledger) MarkFirst(ctx context.Context, subjects ...string) map[string][
 		return nil
 	}
 
-	now := time.Now()
-	l.metMark.Store(&now)
+	l.ExpectCopies()
 	for _, subject := range subjects {
 		if slices.ContainsFunc(found[subject], func(m Mark) bool { return m.Alone }) {
-			l.metAlone.Store(&now)
+			l.metAlone.Store(new(time.Now()))
 		}
 	}
 	return found

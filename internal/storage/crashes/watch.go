@@ -26,10 +26,9 @@ func (l *Ledger) WaryOfCopies() bool {
 	return isWithin(l.metMark.Load(), waryAfterMark) || l.wary.Load() && isWithin(l.metAlone.Load(), waryAfterDeath)
 }
 
-// ExpectCopies has the effect of a mark that was found: first deliveries are suspects for a while.
+// ExpectCopies makes first deliveries suspects for a while, after a sign that a process has died during a run.
 func (l *Ledger) ExpectCopies() {
-	now := time.Now()
-	l.metMark.Store(&now)
+	l.metMark.Store(new(time.Now()))
 }
 
 func isWithin(event *time.Time, span time.Duration) bool {
