@@ -14,6 +14,7 @@ func TestTestedRecipesAreThoseOfTheExamples(t *testing.T) {
 		{"func withPoisonTopic(", "router/service/example_poisontopic_test.go", "brokers/habits/example_poison_test.go"},
 		{"func allowPool(", "router/service/example_plainrouter_test.go", "upgrade/move/example_plain_test.go"},
 		{"func (idle) Subscribe(", "router/service/example_drain_test.go", "upgrade/move/example_plain_test.go"},
+		{"const emptyTables", "router/service/servicetest/example_reset_test.go", "databases/example_reset_test.go"},
 	} {
 		code := func(file string) string {
 			_, rest, found := strings.Cut(read(t, file), "\n"+c.declaration)

@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"database/sql"
 	"errors"
-	"os"
 	"strings"
 	"testing"
 
@@ -86,25 +85,6 @@ func (s *testedShop) startAsItIs(t *testing.T, broker string) (*service.App, err
 	s.addHandlers(app)
 
 	return app, app.Start(t.Context())
-}
-
-func TestThePublicResetRecipeIsTheTestedOne(t *testing.T) {
-	t.Parallel()
-	recipe := func(file string) string {
-		text, err := os.ReadFile(file)
-		testkit.Must(t, err)
-		_, rest, begins := strings.Cut(string(text), "\nconst emptyTables")
-		code, _, ends := strings.Cut(rest, "\n}\n")
-		if !begins || !ends {
-			t.Fatalf("%s lacks the recipe", file)
-		}
-		return code
-	}
-
-	const public = "../../../../router/service/servicetest/example_reset_test.go"
-	if want := recipe("example_reset_test.go"); recipe(public) != want {
-		t.Errorf("copy this recipe into %s:\nconst emptyTables%s\n}", public, want)
-	}
 }
 
 func TestTheResetRecipeOnRabbitMQ(t *testing.T) {
