@@ -146,12 +146,27 @@ func TestAStopLeavesTheBacklogToALiveLeader(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	draining(t, func(k *keeping) {
+		publishing, fail := make(chan struct{}), make(chan struct{})
 		leader := k.instance()
-		leader.before = func() error { return errFailed }
+		leader.before = sync.OnceValue(func() error {
+			close(publishing)
+			<-fail
+			return errFailed
+		})
 		leader.lead()
 		k.write(k.outbox, "orders", "event", nil)
 
-		k.stopAtOnce()
+		// The lease expires by the database's real clock. So its renewal becomes due while no relay runs a statement.
+		<-publishing
+		const renewalIsDue = 2 * time.Second
+		<-time.After(renewalIsDue)
+
+		var stopping sync.WaitGroup
+		stopping.Go(k.stopAtOnce)
+		synctest.Wait() // it has read the lease
+		close(fail)
+
+		stopping.Wait()
 		k.wantSentSilently(0)
 	})
 }
