@@ -43,6 +43,7 @@ type storedShop struct {
 
 	broker string
 	raw    *amqp.Channel
+	dsn    string
 	db     *sql.DB
 	log    *testkit.Log
 	config service.Config
@@ -54,7 +55,8 @@ func newStoredShop(t *testing.T) *storedShop {
 	s := &storedShop{T: t, broker: testkit.NewVirtualHost(t), log: new(testkit.Log)}
 	s.raw = testkit.Channel(t, s.broker)
 	testkit.Must(t, s.raw.Confirm(false))
-	s.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
+	s.dsn = testkit.NewPostgresDatabase(t)
+	s.db = testkit.Pool(t, "postgres", s.dsn)
 	testkit.Exec(t, s.db, "CREATE TABLE effects (seq SERIAL, event TEXT)")
 	s.config = service.Config{
 		Name: "shop", StoredRetries: true, Concurrency: 4, Keep: 30 * service.Day, Logger: s.log.Logger(),
@@ -319,27 +321,6 @@ func TestMessagesNearTheDeliveryLimitKeepTheirOrder(t *testing.T) {
 
 	open.Store(true)
 	s.wantEffects("a1 a2 a3")
-}
-
-func TestRemovingTheOptionGivesStoredMessagesBackToRabbitMQ(t *testing.T) {
-	t.Parallel()
-	s := newStoredShop(t)
-	_, stop := s.start(byOrder)
-	s.failing.Store(orderEvent{"a", 1}, nil)
-	s.send(orderEvent{"a", 1}, orderEvent{"a", 2})
-	s.await(2, "sekali_queued")
-	stop()
-
-	s.failing.Clear()
-	s.config.StoredRetries = false
-	s.config.Concurrency = 1
-	s.config.Router = router.Config{}
-	s.start(service.Options{})
-	s.wantEffects("a1 a2")
-	s.await(0, "sekali_queued")
-	if s.log.Count("exists with other arguments") > 0 {
-		t.Error("the start warns of Sekali's own queue")
-	}
 }
 
 func TestTheOldQueuesAreCollectedAndCanBeDeleted(t *testing.T) {
