@@ -248,8 +248,8 @@ func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdi
 		"two messages, or for a corrected version of one"
 }
 
-// unclaimed judges a letter that has no claim. If it was surely not processed before a time
-// after the horizon, no purge can have deleted its claim.
+// unclaimed judges a letter that has no claim. If it was surely not processed before the horizon, no purge can have deleted
+// its claim. An attempt at the horizon itself proves that, because a purge deletes only older claims.
 func (l *Letter) unclaimed(r inbox.Record, now time.Time) (Verdict, string) {
 	_, unprocessed := l.claim()
 	switch {
@@ -260,7 +260,7 @@ func (l *Letter) unclaimed(r inbox.Record, now time.Time) (Verdict, string) {
 			"attempt that rules this out"
 	case unprocessed.After(now):
 		return Unknown, "no claim, but its last attempt was at " + stamp(unprocessed) + ", which is in the future: someone changed its headers"
-	case unprocessed.After(r.Horizon):
+	case !unprocessed.Before(r.Horizon):
 		return New, "it was never processed: its key has no claim, and no purge can have deleted one"
 	}
 	return Unknown, "no claim, but it may have been processed: claims from before " + stamp(r.Horizon) +

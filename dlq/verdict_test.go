@@ -2,7 +2,6 @@ package dlq_test
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -105,18 +104,47 @@ func TestAnAbsentClaimFromBeforeTheHorizonProvesNothing(t *testing.T) {
 	})
 }
 
-// SQLite counts milliseconds, and a new consumer with a waiting queue needs less than one to fail for the first time.
-func TestALetterFromRightAfterTheFirstRegistrationIsNew(t *testing.T) {
+// SQLite counts milliseconds, and a new consumer can fail for the first time within the one of its registration.
+func TestAnAttemptAtTheHorizonProvesThatALetterIsNew(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, unsafeSQLite, dlq.Config{AllowLossOnCrash: true})
+	each(t, func(r *rig) {
+		horizon := r.claim("any").Horizon
+		attemptAt := func(at time.Time) map[string]any {
+			return map[string]any{wire.HeaderClaimedAt: at.Format(time.RFC3339Nano)}
+		}
 
-	for i := range 50 {
-		name := fmt.Sprintf("stock-%d", i)
-		r.register(inbox.Consumer{Name: name, Queue: name, KeyRule: inbox.DefaultKey.String()})
-		died := r.died("first", "x", map[string]any{wire.HeaderConsumer: name, wire.HeaderQueue: name})
+		same := r.store(r.died("same", "x", attemptAt(horizon)))
+		r.verdict(same.ID, dlq.New, "never processed")
 
-		r.verdict(r.store(died).ID, dlq.New, "never processed")
+		earlier := r.store(r.died("earlier", "x", attemptAt(horizon.Add(-time.Millisecond))))
+		r.verdict(earlier.ID, dlq.Unknown, "may be purged")
+	})
+}
+
+// Otherwise a letter whose attempt was at the horizon could look new after its work was done.
+func TestAPurgeKeepsAClaimThatWasMadeAtTheHorizon(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	r.process("older", "x")
+	r.awaitTick()
+	r.process("kept", "x")
+	r.awaitTick()
+	madeAt := r.claim("kept").ProcessedAt
+
+	purged, err := r.box.Purge(r.Context(), queue, inbox.PurgeOptions{Keep: time.Nanosecond, Until: madeAt, Pause: -1})
+	r.must(err)
+	if purged.Deleted != 1 || !purged.Horizon.Equal(madeAt) || !r.claim("kept").Found {
+		t.Errorf("%+v, want the horizon %s, and only the older claim deleted", purged, madeAt)
 	}
+}
+
+// claim looks up a key of the rig's consumer.
+func (r *rig) claim(key string) inbox.Record {
+	r.Helper()
+	records, err := r.box.Lookup(r.Context(), inbox.Claim{Consumer: queue, Key: key})
+	r.must(err)
+
+	return records[0]
 }
 
 // A claim of another consumer with the same name would resolve a letter that was never processed.

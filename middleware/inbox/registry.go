@@ -171,16 +171,7 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consum
 	if host != "" {
 		b.warnSecondName(ctx, rows, c)
 	}
-	row, err := b.listing.Register(ctx, c)
-	if err != nil {
-		return row, err
-	}
-
-	// The new row's horizon is now, and only an attempt after the horizon proves that a dead letter was never processed.
-	// So the first message must not fall into the same tick of the database's clock.
-	time.Sleep(clockUnit)
-
-	return row, nil
+	return b.listing.Register(ctx, c)
 }
 
 // movedOrNew is the advice for a name that belongs to another queue.

@@ -76,7 +76,7 @@ func Unproven(ctx context.Context, s *system.System, database, consumer string, 
 			if err != nil {
 				return 0, err
 			}
-			if !l.ClaimedAt.After(horizon) {
+			if l.ClaimedAt.Before(horizon) {
 				n++
 			}
 		}
