@@ -7,12 +7,10 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -272,7 +270,7 @@ type Plan struct {
 
 	// Queues that letters would be sent to, with their number.
 	Queues map[string]int64 `json:"queues"`
-	// Why letters stay, with their number. The reasons are without keys, numbers and times.
+	// Why letters stay, with their number. The reasons are without keys, numbers and times, but names stay whole.
 	Why map[string]int64 `json:"why"`
 	// Repeats are the IDs of the letters that would be sent although their event can then take effect a second time. With
 	// AsNew, they are processed, split or published again after a restore, or their call is uncertain.
@@ -293,7 +291,6 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		return p, err
 	}
 	p = Plan{Queues: map[string]int64{}, Why: map[string]int64{}}
-	timeless := timeRemover()
 	f := c.Filter
 	if len(f.States) == 0 {
 		f.States = []State{Waiting, Sending}
@@ -323,7 +320,7 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 				p.Sent++
 				p.Queues[letter.Queue]++
 			case stay, park:
-				p.Why[timeless.Replace(errorkind.Plain(s.why, letter.Key))]++
+				p.Why[sharedReason(s.why, letter.Key)]++
 			case resolve:
 			}
 		}
@@ -335,15 +332,4 @@ func (l *Letters) Plan(ctx context.Context, c RedriveConfig) (p Plan, err error)
 		}
 	}
 	return p, nil
-}
-
-// timeRemover takes the times out of the reasons of verdicts, so that letters with the same reason share a sentence.
-func timeRemover() *strings.Replacer {
-	anyTime := errorkind.Plain(stamp(time.Time{}), "") // all times have this shape
-
-	return strings.NewReplacer(
-		"was at "+anyTime+", which is", "is",
-		anyTime+" (the horizon)", "the horizon",
-		" at "+anyTime, "",
-		anyTime, "a certain time")
 }
