@@ -31,6 +31,8 @@ const (
 
 	// readyLine in a pod's log stands for its readiness probe.
 	readyLine = "pod is ready"
+	// joinedLine in an old pod's log says that it is a member of the group, which can be long after its readiness.
+	joinedLine = "pod has joined"
 )
 
 // settings are the same for all pods. One group reads all topics.
@@ -84,7 +86,11 @@ func runSarama(ctx context.Context, s settings) error {
 
 type printer struct{}
 
-func (printer) Setup(sarama.ConsumerGroupSession) error   { return nil }
+func (printer) Setup(sarama.ConsumerGroupSession) error {
+	log.Print(joinedLine)
+	return nil
+}
+
 func (printer) Cleanup(sarama.ConsumerGroupSession) error { return nil }
 
 func (printer) ConsumeClaim(session sarama.ConsumerGroupSession, claim sarama.ConsumerGroupClaim) error {

@@ -48,6 +48,7 @@ func TestAConsumerIsReplacedRolledBackAndReplacedAgain(t *testing.T) {
 }
 
 func (w *world) takeOver() {
+	w.awaitOldMembers()
 	before := w.count("effects WHERE who = 'new'")
 	w.rollOut(sekaliRole.Command, func() {
 		w.awaitStatus("waits to take over")
@@ -108,6 +109,7 @@ func (w *world) undoWithoutTheSteps(old program, admitted bool) {
 	w.awaitReader("old")
 	w.awaitStatus("2 consumers not running")
 
+	w.awaitOldMembers()
 	w.rollOut(sekaliRole.Command, func() { w.awaitStatus("without a hand-back") })
 	w.await("sekali_offsets WHERE stopped = 'group-ahead'", w.count("sekali_offsets WHERE next_offset > 0"))
 	w.awaitStatus("If another consumer has handled them")

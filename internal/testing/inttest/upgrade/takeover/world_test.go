@@ -152,6 +152,14 @@ func (w *world) startPod(p program) {
 	w.pods = append(w.pods, pod)
 }
 
+// awaitOldMembers returns when all pods, which must be old consumers, have joined the group. Sekali cannot see one before.
+func (w *world) awaitOldMembers() {
+	w.t.Helper()
+	for _, pod := range w.pods {
+		pod.Until(w.t, "its join", func() bool { return pod.Log.Count(joinedLine) > 0 })
+	}
+}
+
 func (w *world) endOldestPod(signal syscall.Signal) {
 	w.t.Helper()
 	testkit.Must(w.t, w.pods[0].Signal(signal))

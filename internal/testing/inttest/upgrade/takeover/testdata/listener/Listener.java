@@ -1,6 +1,9 @@
 package sekali;
 
+import java.util.Collection;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.listener.ContainerProperties;
@@ -16,6 +19,15 @@ public class Listener {
 
         var properties = new ContainerProperties(args[3].split(","));
         properties.setMessageListener((MessageListener<String, String>) record -> System.out.println(record.value()));
+        properties.setConsumerRebalanceListener(new ConsumerRebalanceListener() {
+            @Override
+            public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+                System.err.println("pod has joined");
+            }
+
+            @Override
+            public void onPartitionsRevoked(Collection<TopicPartition> partitions) {}
+        });
         properties.setShutdownTimeout(120_000);
         var container = new KafkaMessageListenerContainer<>(consumers, properties);
         Runtime.getRuntime().addShutdownHook(new Thread(container::stop));
