@@ -64,10 +64,11 @@ func TestDatabaseStoppedUnderLoad(t *testing.T) {
 			r.says(r.logged("consumer paused"), "the database accepts no work", "resumes by itself")
 			close(noticed)
 			r.must(<-sent)
-			before, began := e.total(), time.Now()
+			// Only failed runs are probes: the backlog may be processed before the count is taken.
+			before, began := e.of(inbox.Failed), time.Now()
 			server.Start()
 			r.logged("consumer resumed")
-			if probes := e.total() - before; probes > 20+int(time.Since(began).Seconds()) {
+			if probes := e.of(inbox.Failed) - before; probes > 20+int(time.Since(began).Seconds()) {
 				t.Errorf("%d probes while the server started", probes)
 			}
 			r.eventually("the queue is empty", func() bool { return r.ready(queue) == 0 })
