@@ -98,11 +98,11 @@ func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	m.send(newProducer.ToTopics(), m.topic, 14)
 	app = m.onTransport(m.url)
 	stop = testkit.Run(t, app.Run, nil)
-	var accepted int
-	testkit.Until(t, "accepted offsets", func() bool {
-		accepted += m.acceptOffsets()
-		return accepted > 0 && app.Ready() == nil
-	})
+	m.log.Line(t, "cannot read all of the topic", "is stopped at offset") // before that, only some stops may be stored
+	if m.acceptOffsets() == 0 {
+		t.Fatal("there were no offsets to accept")
+	}
+	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
 	m.await("effects", 14)
 	stop()
 
