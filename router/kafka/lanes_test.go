@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -41,12 +42,22 @@ func TestAKeyWaitsForItsRetryAndOtherKeysDoNot(t *testing.T) {
 	a.expect("paid", "shipped")
 }
 
+// A batch has the records that came during the one before. So each batch here lasts until enough have come: otherwise
+// their size would show only whether the scheduler prefers the reader or the handler.
 func TestBatchesFillFromOnePartition(t *testing.T) {
 	t.Parallel()
 	testkit.FullOnly(t)
+	const total, nextBatch = 2000, 200
+
+	var arrived, batches, handled atomic.Int64
 	_, url := fakeWith(t, "orders")
-	a := openRecordApp(t, url)
-	records := make([]*kgo.Record, 2000)
+	a := openRecordApp(t, url, func(c *service.Config) {
+		c.Router.Stack.BatchBy = func(*message.Message) string {
+			arrived.Add(1)
+			return ""
+		}
+	})
+	records := make([]*kgo.Record, total)
 	for i := range records {
 		id := []byte(strconv.Itoa(i))
 		records[i] = &kgo.Record{Topic: "orders", Key: id, Value: id, Headers: []kgo.RecordHeader{{Key: "event_id", Value: id}}}
@@ -54,15 +65,19 @@ func TestBatchesFillFromOnePartition(t *testing.T) {
 	client := kafkakit.Client(t, url, kgo.RecordPartitioner(kgo.ManualPartitioner()))
 	testkit.Must(t, client.ProduceSync(t.Context(), records...).FirstErr())
 
-	var batches, values atomic.Int64
 	service.HandleBatch(a.App, service.Topic[int]{Name: "orders"}, func(_ context.Context, all []int) error {
+		wanted := min(handled.Load()+int64(len(all))+nextBatch, total)
+		if !testkit.Poll(testkit.Patience, func() bool { return arrived.Load() >= wanted }) {
+			t.Errorf("%d records have come by the end of a batch, want %d", arrived.Load(), wanted)
+		}
+
 		batches.Add(1)
-		values.Add(int64(len(all)))
+		handled.Add(int64(len(all)))
 		return nil
 	}, service.Options{})
 	a.run()
 
-	testkit.Until(t, "all records", func() bool { return values.Load() >= 2000 })
+	testkit.Until(t, "all records", func() bool { return handled.Load() >= total })
 	if t.Log(batches.Load(), "batches"); batches.Load() > 100 {
 		t.Error("the batches are too small")
 	}

@@ -39,7 +39,7 @@ type recordApp struct {
 	seen chan string
 }
 
-func openRecordApp(t *testing.T, url string) *recordApp {
+func openRecordApp(t *testing.T, url string, changes ...func(*service.Config)) *recordApp {
 	pool := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
 	a := &recordApp{t: t, url: url, db: sqliteinbox.Database(pool, sqliteinbox.Config{}), seen: make(chan string, 100)}
 
@@ -47,6 +47,9 @@ func openRecordApp(t *testing.T, url string) *recordApp {
 	c.Router.Stack.Delays, c.Router.Stack.InPlace = []time.Duration{time.Millisecond}, time.Nanosecond
 	c.Router.Stack.Fingerprint = func(msg *message.Message) []byte {
 		return inbox.Fingerprint(fmt.Append(nil, msg.Metadata, msg.Payload))
+	}
+	for _, change := range changes {
+		change(&c)
 	}
 
 	var err error
