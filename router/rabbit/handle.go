@@ -284,7 +284,6 @@ type plain struct {
 	parking  *parking
 	spot     spot
 	detached chan struct{} // see Detached
-	waitsFor letter.Probe  // nil unless the delivery has waited for a paused consumer
 }
 
 var (
@@ -410,7 +409,7 @@ func (p *plain) Settle(ack bool) {
 
 	// The user's loop consumes again as soon as Handle's func returns, and each further timeout would count as a return.
 	if p.answers == nil && errors.Is(context.Cause(p.message.Context), errAckTimeout) {
-		p.awaitWorkable(p.waitsFor)
+		p.awaitWorkable(p.settler.Probe(p.config.Consumer))
 	}
 }
 

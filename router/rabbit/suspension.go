@@ -137,8 +137,6 @@ func (*plain) HandledBy(letter.Handler) {}
 // WaitsFor implements letter.Keeper. The loop's consumer is the user's, so only the consumer timeout ends it. Before
 // RabbitMQ 4.3, that closes the channel, see plain.Settle. Later versions cancel the consumer, and the wait is here.
 func (p *plain) WaitsFor(consumer letter.Consumer) {
-	p.waitsFor = consumer.Probe
-
 	ch, _ := p.d.Acknowledger.(*amqp.Channel)
 	if _, cancelled := p.cancelled.Load(consumerID{ch, p.d.ConsumerTag}); cancelled {
 		p.awaitWorkable(consumer.Probe)

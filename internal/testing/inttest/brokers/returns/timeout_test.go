@@ -8,9 +8,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-func TestNobodyConsumesAgainAfterAConsumerTimeoutDuringAnOutage(t *testing.T) {
+// The broker's consumer timeout is 3 s here, and also applies to the healthy steps.
+func TestTimedNobodyConsumesAgainAfterAConsumerTimeout(t *testing.T) {
 	testkit.FullOnly(t)
-	t.Parallel()
 	broker := testkit.NewVirtualHost(t)
 	closesChannel := versionOf(t, broker) < "4.3"
 	if closesChannel { // these versions check the timeout only once a minute
@@ -18,13 +18,17 @@ func TestNobodyConsumesAgainAfterAConsumerTimeoutDuringAnOutage(t *testing.T) {
 		server.Ctl("eval", "application:set_env([{rabbit, [{consumer_timeout, 3000}, {channel_tick_interval, 500}]}]).")
 		broker = server.URL()
 	}
+	start := func(t *testing.T, p program) *shop {
+		_, err := testkit.Channel(t, broker).QueueDelete(orders, false, false, false) // another case may leave copies
+		testkit.Must(t, err)
+		s := newShopAt(t, broker, amqp.Table{"x-consumer-timeout": 3000})
+		s.start(p)
+		return s
+	}
 
 	for name, p := range map[string]program{"service": asService, "loop": asLoop} {
-		t.Run(name, func(t *testing.T) {
-			_, err := testkit.Channel(t, broker).QueueDelete(orders, false, false, false) // the other case may leave copies
-			testkit.Must(t, err)
-			s := newShopAt(t, broker, amqp.Table{"x-consumer-timeout": 3000})
-			s.start(p)
+		t.Run(name+" in an outage", func(t *testing.T) {
+			s := start(t, p)
 			end := outage(s)
 			s.send(orders, few)
 
@@ -39,6 +43,31 @@ func TestNobodyConsumesAgainAfterAConsumerTimeoutDuringAnOutage(t *testing.T) {
 			s.wantOrder()
 		})
 	}
+
+	t.Run("loop whose delivery has not met the pause", func(t *testing.T) {
+		if !closesChannel {
+			t.Skip("the timeout of this version does not end a running handler")
+		}
+		s := start(t, asLoop)
+		lock, err := s.books.BeginTx(t.Context(), nil)
+		s.must(err)
+		_, err = lock.Exec("LOCK TABLE effects")
+		s.must(err)
+		s.send(orders, few)
+		testkit.Until(t, "the handler waits for the table", func() bool {
+			return testkit.Count(t, s.books, "SELECT count(*) FROM pg_locks WHERE relation = 'effects'::regclass AND NOT granted") > 0
+		})
+		end := pause(s)
+
+		// The handler ends at its lock timeout, when the inbox no longer relies on the row that it read before the pause.
+		s.log.Line(t, "the channel of the consume loop was closed")
+		s.log.Line(t, "not consuming until")
+		s.wantReturns(0)
+		s.must(lock.Rollback())
+		end()
+		s.wantAll(orders, few)
+		s.wantOrder()
+	})
 }
 
 // sendUntilAllAreBack waits until no consumer has a message, and returns how many were sent by then. RabbitMQ 4.3.6 can
