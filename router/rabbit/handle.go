@@ -163,7 +163,8 @@ func (c HandleConfig) topology() *Topology {
 // # Concurrency and prefetch
 //
 // Match the size of the database pool to the number of goroutines, and set a prefetch a few times as large with ch.Qos.
-// Without a limit, each restart returns the whole backlog, and "sekali status" cannot count it.
+// That leaves room for the failed messages that stay unacknowledged during a broker alarm. Without a limit, each
+// restart returns the whole backlog, and "sekali status" cannot count it.
 //
 // The channel is yours, so the loop keeps its prefetched messages during a pause or a database outage. If the broker's
 // consumer timeout ends your consumer meanwhile, the returned func returns only when work can resume.
