@@ -164,7 +164,7 @@ func (s *subscription) consume(ses *session) (lost bool) {
 	ses.keepsQueueAlive = s.keepsQueueAlive
 	s.keepsQueueAlive = false
 	go s.probe(ses)
-	go s.watch(ses)
+	go newWatcher(s, ses).watch()
 
 	for {
 		select {

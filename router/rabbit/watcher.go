@@ -25,6 +25,10 @@ type watcher struct {
 	subscription *subscription
 	session      *session
 
+	// Copies of package letter's limits, because a watcher can outlive its subscriber and a test that changes them.
+	leaveAfter   time.Duration
+	suspendAfter time.Duration
+
 	oldest      uint64    // the lowest unsettled delivery tag, or 0
 	oldestSince time.Time // when it became the lowest
 	askedAt     time.Time // when the database was last asked
@@ -34,11 +38,14 @@ type watcher struct {
 	warned           once.Set[string] // by the reason to stay in an outage
 }
 
+func newWatcher(s *subscription, ses *session) *watcher {
+	return &watcher{subscription: s, session: ses, leaveAfter: letter.LeaveAfter, suspendAfter: letter.SuspendAfter}
+}
+
 // watch returns when the session ends.
-func (s *subscription) watch(ses *session) {
-	w := watcher{subscription: s, session: ses}
-	for backoff.Sleep(ses.until, watchEvery) == nil {
-		w.look(s.consumer.Load())
+func (w *watcher) watch() {
+	for backoff.Sleep(w.session.until, watchEvery) == nil {
+		w.look(w.subscription.consumer.Load())
 	}
 }
 
@@ -54,16 +61,16 @@ func (w *watcher) look(consumer *letter.Consumer) {
 	mayBeBlocked := pause != nil || consumer.Pause == nil
 
 	// Most deliveries are settled before askAfter, so a consumer that works sends no request for the watcher.
-	askAfter := letter.LeaveAfter / 6
+	askAfter := w.leaveAfter / 6
 	mayBeLost := consumer.AwaitDatabase != nil && waited >= askAfter && time.Since(w.askedAt) >= askAfter
 
 	switch {
 	case byOperator && !w.keepsDuringPause:
 		w.leaveForOperator(consumer.Probe)
-	case mayBeBlocked && waited >= letter.SuspendAfter:
+	case mayBeBlocked && waited >= w.suspendAfter:
 		w.leaveLate()
 	case mayBeLost && !byOperator:
-		err := consumer.AwaitDatabase(w.session.until, letter.LeaveAfter-askAfter)
+		err := consumer.AwaitDatabase(w.session.until, w.leaveAfter-askAfter)
 		w.askedAt = time.Now()
 		if err != nil && w.session.until.Err() == nil {
 			w.leaveEarly(err)
@@ -125,7 +132,7 @@ func (w *watcher) leaveEarly(lost error) {
 	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", lost)
 	s.leftAt.Store(new(time.Now()))
 	if w.declared.mayBeQuorum() && s.turn == nil { // a turn needs the database
-		w.session.needsReaderUntil = w.oldestSince.Add(letter.SuspendAfter)
+		w.session.needsReaderUntil = w.oldestSince.Add(w.suspendAfter)
 	}
 	if w.mustAwaitRuns() {
 		w.session.suspend(errSuspended)
@@ -142,7 +149,7 @@ func (w *watcher) reasonToStay() string {
 		return alone
 	}
 	holdsReturned := w.session.lastReturned.Load() >= w.oldest
-	if leftAt := s.leftAt.Load(); holdsReturned && leftAt != nil && time.Since(*leftAt) < letter.SuspendAfter {
+	if leftAt := s.leftAt.Load(); holdsReturned && leftAt != nil && time.Since(*leftAt) < w.suspendAfter {
 		return "they were returned recently, and each return can count towards a delivery limit"
 	}
 	if w.wouldReorder() {
