@@ -46,19 +46,21 @@ func TestJMSStormLosesAndDoublesNothing(t *testing.T) {
 	kinds := append([]kind{{"artemis-exclusive", startExclusiveArtemis}}, jmsBrokers...)
 	eachBroker(t, kinds, func(t *testing.T, server *server) {
 		s := newJMSStorm(t, server)
-		s.run()
+		s.runKills()
+		s.runRedrive()
 		s.checkJobs()
 	})
 }
 
-// The control: the storm's faults are enough to double effects.
+// The control: the storm's kills are enough to double effects. It has no redrive, because without claims each late copy
+// of a broken job is one more dead letter, so nothing shows that the last one has arrived.
 func TestJMSStormDoublesEffectsWithoutClaims(t *testing.T) {
 	eachBroker(t, jmsBrokers, func(t *testing.T, server *server) {
 		s := newJMSStorm(t, server)
 		s.settings.WithoutClaims = true
-		s.run()
+		s.runKills()
 
-		doubled := s.count("effects WHERE handler = $1", jobs.Name) - len(s.effects(jobs.Name))
+		doubled := s.count("(SELECT id FROM effects WHERE handler = $1 GROUP BY id HAVING count(*) > 1) e", jobs.Name)
 		t.Logf("%d effects are doubled", doubled)
 		if doubled == 0 {
 			t.Error("the storm proves nothing: it doubles no effect without claims")
@@ -66,7 +68,7 @@ func TestJMSStormDoublesEffectsWithoutClaims(t *testing.T) {
 	})
 }
 
-func (s jmsStorm) run() {
+func (s jmsStorm) runKills() {
 	s.startAll()
 	for round := range jmsRounds {
 		s.settle("the instances have caught up", func() bool { return len(s.effects(jobs.Name)) >= s.sound()-jmsRound })
@@ -79,7 +81,9 @@ func (s jmsStorm) run() {
 		}
 	}
 	s.step("the kills")
+}
 
+func (s jmsStorm) runRedrive() {
 	s.settle("all broken jobs are dead letters", func() bool {
 		return s.count("sekali_dead_letters") >= s.broken && len(s.effects(done.Name)) >= s.sound()
 	})
