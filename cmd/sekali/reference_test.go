@@ -43,16 +43,22 @@ func TestCLIReferenceIsCurrent(t *testing.T) {
 // writeReference describes a command and its visible subcommands.
 func writeReference(page *strings.Builder, c *cobra.Command) {
 	fit(c)
+	if strings.HasPrefix(c.CommandPath(), "sekali completion ") {
+		_, c.Long, _ = strings.Cut(c.Long, "\n\n") // Cobra's first paragraph repeats the summary
+	}
+
 	fmt.Fprintf(page, "\n## `%s`\n\n%s.\n", strings.TrimSuffix(c.UseLine(), " [flags]"), c.Short)
 	fmt.Fprintf(page, "\n```text\n%s\n```\n", strings.Trim(c.Long+"\n\n"+c.Example, "\n"))
 
-	if c.HasAvailableLocalFlags() {
-		page.WriteString("\n| flag | default | meaning |\n| --- | --- | --- |\n")
-		c.LocalFlags().VisitAll(func(f *pflag.Flag) {
-			if !f.Hidden {
-				page.WriteString(referenceRow(f))
-			}
-		})
+	flags := c.LocalFlags()
+	if filtersLetters(c) {
+		flags = writeFilterLink(page, flags)
+	}
+	writeFlags(page, flags)
+
+	if c.CommandPath() == "sekali dlq" {
+		page.WriteString("\n### Filters\n\nA letter must match every filter that you give.\n")
+		writeFlags(page, letterFilters())
 	}
 
 	for _, sub := range c.Commands() {
@@ -60,6 +66,64 @@ func writeReference(page *strings.Builder, c *cobra.Command) {
 			writeReference(page, sub)
 		}
 	}
+}
+
+// letterFilters returns the flags that choose dead letters. The page explains them once, for all commands.
+func letterFilters() *pflag.FlagSet {
+	var (
+		c cobra.Command
+		f filter
+	)
+	f.register(&c, 0)
+	f.registerText(&c)
+
+	return c.Flags()
+}
+
+func filtersLetters(c *cobra.Command) bool {
+	return strings.HasPrefix(c.CommandPath(), "sekali dlq ") && c.Flag("kind") != nil
+}
+
+// writeFilterLink says which of the letterFilters are among a command's flags. It returns the flags that still need a row: the
+// command's own, and the filters to which it gives another meaning or default.
+func writeFilterLink(page *strings.Builder, flags *pflag.FlagSet) *pflag.FlagSet {
+	filters := letterFilters()
+
+	var missing []string
+	filters.VisitAll(func(f *pflag.Flag) {
+		if flags.Lookup(f.Name) == nil {
+			missing = append(missing, "`--"+f.Name+"`")
+		}
+	})
+
+	page.WriteString("\nIt takes the [filters](#filters)")
+	if len(missing) > 0 {
+		page.WriteString(", except " + strings.Join(missing, ", "))
+	}
+	page.WriteString(".\n")
+
+	rest := pflag.NewFlagSet("", pflag.ContinueOnError)
+	flags.VisitAll(func(f *pflag.Flag) {
+		common := filters.Lookup(f.Name)
+		if common == nil || referenceRow(common) != referenceRow(f) {
+			rest.AddFlag(f)
+		}
+	})
+
+	return rest
+}
+
+func writeFlags(page *strings.Builder, flags *pflag.FlagSet) {
+	if !flags.HasAvailableFlags() {
+		return
+	}
+
+	page.WriteString("\n| flag | default | meaning |\n| --- | --- | --- |\n")
+	flags.VisitAll(func(f *pflag.Flag) {
+		if !f.Hidden {
+			page.WriteString(referenceRow(f))
+		}
+	})
 }
 
 func referenceRow(f *pflag.Flag) string {
