@@ -152,7 +152,7 @@
 // backlog for 45 s.
 //
 // "status" cannot tell which of the broker's consumers is whose, so it may blame a killed instance for another program that
-// reads the same queue. With a stock Watermill subscriber, or with a Stack or rabbit.Handle and no broker URL, it cannot
+// reads the same queue. With one of Watermill's subscribers, or with a Stack or rabbit.Handle and no broker URL, it cannot
 // see whether an instance is connected, so an instance that is cut off can go unreported once another one has started. If
 // you run your own router, call the inbox's Ended when it ends. Otherwise a scale-down looks like a kill, and is a problem
 // for 90 s.

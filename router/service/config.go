@@ -64,7 +64,7 @@ type Config struct {
 	Lane func(msg *message.Message) string
 	// SendLane names the outgoing events of a [Watermill] application that must stay in order, such as by their partition
 	// key. The relay sends up to 16 lanes side by side. It gets the stored event, without its handler's context, and "" is a
-	// lane like any other. Defaults to none: all events leave in order, through a stock publisher one at a time.
+	// lane like any other. Defaults to none: all events leave in order, one at a time through Watermill's publishers.
 	SendLane func(topic string, msg *message.Message) string
 	// Propagate names headers, such as a tenant's, that follow from a message to all messages that its handler causes,
 	// see [Header] and [WithHeader]. They are no part of a key. Defaults to none.
