@@ -22,8 +22,9 @@ import (
 //
 // [App.Run] inspects the router's middleware, subscribers and publishers, and returns all refusals together before it
 // subscribes. Each refusal and warning names its handlers, the reason and the fix. It refuses a subscriber that provably
-// loses messages or gives each instance its own subscription, and a Watermill publisher without confirms. It warns of doubtful
-// settings, and asks for Lane or Concurrency where the conversion would change the order or the concurrency.
+// loses messages or gives each instance its own subscription, and one of Watermill's own publishers without confirms. It
+// warns of doubtful settings, and asks for Lane or Concurrency where the conversion would change the order or the
+// concurrency.
 //
 // "sekali status" repeats the warnings about lost messages. A setting that loses messages in a normal deploy is the problem
 // may_lose, and one that loses them after an accident is a notice. Neither makes an instance unready.
