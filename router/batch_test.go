@@ -90,11 +90,26 @@ func TestBatchesTakeEffectOnce(t *testing.T) {
 	var sizes []int
 	messages := testkit.Size(300, 2000)
 	r.declare(queue)
-	r.flood(messages, 2) // first, or a quick consumer would get them one by one
-	stop := r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
+	r.flood(messages, 2)
+
+	var arrived atomic.Int64
+	config := router.Config{Topology: quick(), Logger: r.log.Logger(), CloseTimeout: patience}
+	config.Stack.BatchBy = func(*message.Message) string {
+		arrived.Add(1)
+		return ""
+	}
+	svc, err := router.New(r.broker, r.box("test", 4, &e), config)
+	r.must(err)
+	r.must(svc.HandleBatch(queue, func(ctx context.Context, msgs []*message.Message) error {
+		// A batch has the messages that came during the one before, so a slow broker would keep all batches small.
+		if !testkit.Poll(patience, func() bool { return arrived.Load() >= 100 }) {
+			t.Errorf("only %d messages came during the first batch", arrived.Load())
+		}
+
 		sizes = append(sizes, len(msgs))
 		return effects(ctx, msgs)
-	})
+	}))
+	stop := r.run(svc)
 	r.reaches("settled copies", 2*messages, func() int { return settled(&e) })
 	stop()
 	r.effects(messages)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -39,13 +40,29 @@ func TestPlainConsumerHandlesBatches(t *testing.T) {
 	r.must(err)
 
 	var handled atomic.Int64
+	var written sync.Map // by message ID
 	run := func(until int) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		sizes := []int{0}
-		consume, err := rabbit.HandleBatch(ctx, box, rabbit.HandleConfig{Queue: q, Letters: r.publisher(rabbit.PublisherConfig{})}, func(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
+		var arrived atomic.Int64 // without the copies of written messages, which no batch counts
+		key := inbox.KeyFunc("body", func(m inbox.Message) (string, error) {
+			id := string(m.Body())
+			if _, isCopy := written.Load(id); !isCopy {
+				arrived.Add(1)
+			}
+			return id, nil
+		})
+		config := rabbit.HandleConfig{Queue: q, Key: key, Letters: r.publisher(rabbit.PublisherConfig{})}
+		consume, err := rabbit.HandleBatch(ctx, box, config, func(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
+			// A batch has the messages that came during the one before, so a slow broker would keep all batches small.
+			if !testkit.Poll(testkit.Patience, func() bool { return arrived.Load() >= 100 }) {
+				t.Errorf("only %d messages came during the first batch", arrived.Load())
+			}
+
 			sizes = append(sizes, len(ds))
 			for i, d := range ds {
+				written.Store(d.MessageId, true)
 				if c, ok := inbox.Current(each[i]); !ok || c.Key != d.MessageId {
 					t.Errorf("message %q has the claim %v", d.MessageId, c)
 				}

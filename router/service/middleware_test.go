@@ -178,10 +178,19 @@ func TestABatchNeverMixesTenantsOrTypes(t *testing.T) {
 			e := openEffects(t, testkit.NewVirtualHost(t), service.Config{
 				Router: fewQueues(), Propagate: []string{"tenant"}, Middleware: []service.Middleware{middleware},
 			})
-			var largest atomic.Int64
+			var arrived, largest atomic.Int64
 			var tenants sync.Map // by transaction
 			for _, topic := range []service.Topic[Order]{orderPaid, orderCancelled} {
+				key := topic.KeyBy("id", func(o Order) string {
+					arrived.Add(1)
+					return o.ID
+				})
 				service.HandleBatch(e.App, topic, func(ctx context.Context, all []Order) error {
+					// Only messages that come during a batch can share the next one.
+					if name == "own" && !testkit.Poll(testkit.Patience, func() bool { return arrived.Load() >= 50 }) {
+						t.Errorf("only %d messages came during the first batch", arrived.Load())
+					}
+
 					largest.Store(max(largest.Load(), int64(len(all))))
 					if first, _ := tenants.LoadOrStore(txn.From(ctx), service.Header(ctx, "tenant")); first != service.Header(ctx, "tenant") {
 						t.Errorf("one transaction has the tenants %q and %q", first, service.Header(ctx, "tenant"))
@@ -192,7 +201,7 @@ func TestABatchNeverMixesTenantsOrTypes(t *testing.T) {
 						failures[i] = errors.Join(outcomeOf(o), e.write(ctx, topic.Type, service.Header(ctx, "tenant"), o.ID, trail(ctx)))
 					}
 					return failures
-				}, service.Options{})
+				}, service.Options{KeyFunc: key})
 			}
 			start(t, e.App)
 
