@@ -48,7 +48,15 @@ func joined(names []string) (s string) {
 // batches runs a service with a batch handler.
 func (r *rig) batches(b *inbox.Inbox, h middleware.BatchHandler) (stop func()) {
 	r.Helper()
-	svc, err := router.New(r.broker, b, router.Config{Topology: quick(), Logger: r.log.Logger(), CloseTimeout: patience})
+	return r.batchesBy(b, nil, h)
+}
+
+// batchesBy is batches with a func for the stack's BatchBy.
+func (r *rig) batchesBy(b *inbox.Inbox, by func(*message.Message) string, h middleware.BatchHandler) (stop func()) {
+	r.Helper()
+	config := router.Config{Topology: quick(), Logger: r.log.Logger(), CloseTimeout: patience}
+	config.Stack.BatchBy = by
+	svc, err := router.New(r.broker, b, config)
 	r.must(err)
 	r.must(svc.HandleBatch(queue, h))
 	return r.run(svc)
@@ -93,14 +101,11 @@ func TestBatchesTakeEffectOnce(t *testing.T) {
 	r.flood(messages, 2)
 
 	var arrived atomic.Int64
-	config := router.Config{Topology: quick(), Logger: r.log.Logger(), CloseTimeout: patience}
-	config.Stack.BatchBy = func(*message.Message) string {
+	countArrival := func(*message.Message) string {
 		arrived.Add(1)
 		return ""
 	}
-	svc, err := router.New(r.broker, r.box("test", 4, &e), config)
-	r.must(err)
-	r.must(svc.HandleBatch(queue, func(ctx context.Context, msgs []*message.Message) error {
+	stop := r.batchesBy(r.box("test", 4, &e), countArrival, func(ctx context.Context, msgs []*message.Message) error {
 		// A batch has the messages that came during the one before, so a slow broker would keep all batches small.
 		if !testkit.Poll(patience, func() bool { return arrived.Load() >= 100 }) {
 			t.Errorf("only %d messages came during the first batch", arrived.Load())
@@ -108,8 +113,7 @@ func TestBatchesTakeEffectOnce(t *testing.T) {
 
 		sizes = append(sizes, len(msgs))
 		return effects(ctx, msgs)
-	}))
-	stop := r.run(svc)
+	})
 	r.reaches("settled copies", 2*messages, func() int { return settled(&e) })
 	stop()
 	r.effects(messages)
