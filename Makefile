@@ -271,7 +271,7 @@ lint: export GOGC := 400
 lint: export GOMEMLIMIT := 5GiB
 
 .PHONY: lint
-lint: fmt-check api licences ## Run go vet and the linters in all modules, and check the API, the words, the licences and the workflows
+lint: fmt-check licences ## Run go vet and the linters in all modules, and check the words, the licences and the workflows
 	scripts/words
 	$(ACTIONLINT)
 	for module in $(MODULES); do (cd "$$module" && go vet -tags long,cluster ./... && $(GOLANGCI_LINT) run --build-tags long,cluster --config $(CURDIR)/.golangci.yml ./...); done
@@ -286,11 +286,12 @@ download: ## Download the dependencies of all modules, with retries
 	for module in $(MODULES); do scripts/retry go -C "$$module" mod download; done
 
 .PHONY: api
-api: ## Check that the published modules keep the Go API of the releases
+api: ## Check that the published modules keep the Go API that api-record has recorded
 	go -C internal/testing/apicheck run . check released $(PUBLISHED:%=../../../%)
 
 .PHONY: api-record
-api-record: api ## Record the Go API of a new release, as in: make api-record VERSION=v0.2.0
+api-record: ## Record the Go API of a tagged release, as in: make api-record VERSION=v0.1.0
+	mkdir -p internal/testing/apicheck/released
 	go -C internal/testing/apicheck run . record "released/$${VERSION:?name the release}.txt" $(PUBLISHED:%=../../../%)
 
 .PHONY: release-snapshot

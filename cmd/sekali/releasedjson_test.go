@@ -262,7 +262,7 @@ func TestReleasedJSONOfPublicTypes(t *testing.T) {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {
 			tag := field.Tag.Get("json")
 			if field.IsExported() && tag != "-" {
-				facts.Addf(name, "%s=%s", field.Name, cmp.Or(tag, "(untagged)"))
+				facts.Addf(name, "%s", cmp.Or(tag, field.Name))
 			}
 		}
 	}

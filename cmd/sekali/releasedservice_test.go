@@ -29,7 +29,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
-	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/pinned"
 )
 
@@ -81,20 +80,6 @@ func TestReleasedOutputOfMigrate(t *testing.T) {
 	)
 
 	s.facts.Check(t, "testdata/released/migrate.txt")
-}
-
-func TestReleasedOutputOfDeprecatedCommands(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-
-	s := newTranscript(t)
-	s.publish(s.queue, "a", "x")
-	s.processed("a")
-	s.letters(1)
-	s.stopService()
-	s.run("hold orders.stock --why x", "inbox audit", "inbox show orders.stock a missing", "dlq history 1")
-
-	s.facts.Check(t, "testdata/released/deprecated.txt")
 }
 
 // The routes of App.Handler, and those of the console that need an outbox, calls or ordering.

@@ -7,19 +7,18 @@ import (
 	"go/types"
 	"os"
 	"slices"
-	"strings"
 
 	"golang.org/x/exp/apidiff"
 	"golang.org/x/tools/txtar"
 )
 
 // breaks lists the incompatible changes since a baseline. Internal types that the API exposes are compared, too.
-func breaks(name string, moves *strings.Replacer, current *build) ([]string, error) {
+func breaks(name string, current *build) ([]string, error) {
 	text, err := os.ReadFile(name) //nolint:gosec // the developer names it
 	if err != nil {
 		return nil, err
 	}
-	archive := txtar.Parse([]byte(moves.Replace(string(text))))
+	archive := txtar.Parse(text)
 	released := &baseline{files: archive.Files, dependencies: current, checked: map[string]*types.Package{}}
 
 	var found []string

@@ -4,8 +4,7 @@
 //	apicheck record BASELINE_FILE MODULE_FOLDER...
 //
 // A baseline is the API of one release as Go declarations. Unlike the compiler's export data, every later Go version
-// reads it, and it needs no git history. golang.org/x/exp/apidiff decides what is a break. The file "moved" beside
-// the baselines lists the internal packages whose paths have changed.
+// reads it, and it needs no git history. golang.org/x/exp/apidiff decides what is a break.
 package main
 
 import (
@@ -62,17 +61,12 @@ func check(folder string, current *build) error {
 		return err
 	}
 	if len(names) == 0 {
-		return fmt.Errorf("folder %q has no baseline: restore it from git", folder)
-	}
-
-	moves, err := readMoves(filepath.Join(folder, "moved"))
-	if err != nil {
-		return err
+		return fmt.Errorf("folder %q has no baseline: record one with make api-record", folder)
 	}
 
 	var errs []error
 	for _, name := range names {
-		found, err := breaks(name, moves, current)
+		found, err := breaks(name, current)
 		if err != nil {
 			errs = append(errs, fmt.Errorf("compare with %s: %w", name, err))
 		}

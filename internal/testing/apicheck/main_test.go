@@ -170,29 +170,6 @@ func TestOnlyInternalsThatUsersCanReachAreKept(t *testing.T) {
 	}
 }
 
-func TestAMovedInternalPackageIsStillCompared(t *testing.T) {
-	folder, moved := recorded(t), strings.ReplaceAll(release, "internal/wire", "internal/format/wire")
-	check := func(source, moves string) error {
-		if err := os.WriteFile(filepath.Join(folder, "moved"), []byte(moves), 0o600); err != nil {
-			t.Fatal(err)
-		}
-		return runOn(t, source, "check", folder)
-	}
-
-	const move = "example.com/shop/internal/wire example.com/shop/internal/format/wire\n"
-	if err := check(moved, move); err != nil {
-		t.Error(err)
-	}
-	for want, err := range map[string]error{
-		"Depth.Waiting: changed": check(strings.Replace(moved, "Waiting int", "Waiting int64", 1), move),
-		"of an internal package": check(release, "example.com/shop/extra example.com/shop/more\n"),
-	} {
-		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("got %v, want %q", err, want)
-		}
-	}
-}
-
 func TestBaselineIsRequiredAndNeverReplaced(t *testing.T) {
 	if err := runOn(t, release, "check", t.TempDir()); err == nil || !strings.Contains(err.Error(), "no baseline") {
 		t.Errorf("check without a baseline: %v", err)

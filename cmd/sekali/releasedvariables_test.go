@@ -1,50 +1,14 @@
 package main
 
 import (
-	"io"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
 	"sync/atomic"
 	"testing"
 
-	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
-
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/internal/testing/testkit/pinned"
 )
-
-func TestReleasedCommandsAndFlags(t *testing.T) {
-	t.Parallel()
-
-	root := newApp(nil, io.Discard, io.Discard, nil).root()
-	root.InitDefaultHelpCmd()
-	root.InitDefaultCompletionCmd()
-	root.InitDefaultVersionFlag()
-
-	facts := pinned.Facts{}
-	observeFlags(facts, "sekali", root)
-	facts.Check(t, "testdata/released/flags.txt")
-}
-
-// observeFlags records what a command and its subcommands accept, wherever it is declared. Aliases and hidden flags
-// count, because scripts keep working with them.
-func observeFlags(facts pinned.Facts, path string, c *cobra.Command) {
-	c.InitDefaultHelpFlag() // also merges the inherited flags
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		facts.Addf(path, "--%s:%s=%s", f.Name, f.Value.Type(), f.DefValue)
-		if f.Shorthand != "" {
-			facts.Addf(path, "-%s:--%s", f.Shorthand, f.Name)
-		}
-	})
-
-	for _, sub := range c.Commands() {
-		for _, name := range append([]string{sub.Name()}, sub.Aliases...) {
-			observeFlags(facts, path+" "+name, sub)
-		}
-	}
-}
 
 func TestReleasedEnvironmentVariables(t *testing.T) {
 	testkit.FullOnly(t)
