@@ -32,9 +32,10 @@ func (r *run) hiddenFailure() error {
 
 // rejectsData reports whether a constraint or a trigger may have failed the statement: a valid reason to skip.
 func (r *run) rejectsData(err error) bool {
+	class := r.inbox.Class(err)
 	code := sqldb.SQLState(err)
-	if code == "" { // only PostgreSQL aborts a transaction with every failed statement
-		return false
+	if code == "" { // a violated key fails the transaction only on PostgreSQL, so only invalid data is left
+		return class == driver.Permanent
 	}
 
 	// Timeouts, invalid SQL and internal errors have the class Plain, as a unique violation has.
@@ -44,6 +45,5 @@ func (r *run) rejectsData(err error) bool {
 		}
 	}
 
-	class := r.inbox.Class(err)
 	return class == driver.Plain || class == driver.Permanent
 }

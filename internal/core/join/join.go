@@ -284,10 +284,15 @@ func (j *Join) admit(ctx context.Context, by *Sender, s *statement) error {
 	if err := cmp.Or(s.refused, j.checkLastID(by, s)); err != nil {
 		return err
 	}
-	if err := j.checkUsable(t); err != nil {
+	if err := j.checkUsable(t); err != nil && !j.undoesOwnFailure(t, s) {
 		return err
 	}
 	return j.checkIsolation(t, s)
+}
+
+// undoesOwnFailure reports whether a repository rolls back to a savepoint after an error of its own statement.
+func (j *Join) undoesOwnFailure(t *Nested, s *statement) bool {
+	return !j.postgres() && t != nil && j.last == t && s.undoes && !j.conn.Streaming()
 }
 
 // checkUsable reports what keeps t, or the pool, from the connection that they would have to themselves.

@@ -34,6 +34,7 @@ func (c *claimer) backend() *sqlstore.Backend {
 		Prove:        prove,
 		ProvesAlways: true,
 		AbortsTx:     abortsTx,
+		MayIgnore:    isAnswer,
 		OneResult:    true,
 		WaitTimeout:  c.waitTimeout,
 

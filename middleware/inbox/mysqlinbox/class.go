@@ -2,6 +2,7 @@ package mysqlinbox
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/go-sql-driver/mysql"
@@ -118,9 +119,25 @@ func muddled(err error) bool {
 	return errors.Is(err, mysql.ErrBusyBuffer) || errors.Is(err, mysql.ErrPktSync) || errors.Is(err, mysql.ErrPktSyncMul)
 }
 
-// abortsTx reports whether nothing may be committed after this error. After some of them the
-// server has rolled the transaction back. After the others it has rolled back only the statement,
-// but a handler that ignores the error would commit without that write.
+// answers are the errors with which the server says that a valid statement contradicts the stored data.
+var answers = []uint16{
+	duplicateEntry, 1022, 1169, 1586, 1761, 1762, 1859, // duplicate key
+	1216, 1217, 1451, 1452, // foreign key
+	3819, 4025, 1369, // CHECK, also of a view
+	1329,       // a stored program has found no row
+	1643, 1644, // SIGNAL
+}
+
+// isAnswer reports whether a handler may go on after this error, as with "insert, or else update". The SQLSTATE of a
+// duplicate key does not tell, because NOT NULL and an ambiguous column have the same one.
+func isAnswer(err error) bool {
+	const userDefined = "45" // a SIGNAL with a number of its own
+	n, state := sqldb.MySQLCode(err)
+	return !abortsTx(err) && (slices.Contains(answers, n) || strings.HasPrefix(state, userDefined))
+}
+
+// abortsTx reports whether no savepoint may undo this error. After some of them the server has rolled the transaction
+// back. After the others it has rolled back only the statement, but the cause is not the message.
 func abortsTx(err error) bool {
 	const interrupted = "70"
 	c := class(err)

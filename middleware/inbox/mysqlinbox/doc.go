@@ -78,7 +78,8 @@
 //	another copy runs for longer than LockWait       the message waits (inbox.Later)
 //	DDL locks the table of claims                    the message waits, too
 //	deadlock, lock wait timeout, snapshot conflict   the whole transaction is retried
-//	the handler ignores such an error                nothing is committed, within the limits below
+//	a handler ignores a key, CHECK or SIGNAL error   the rest commits
+//	it ignores any other error                       nothing is committed, within the limits below
 //	the server is unavailable or read-only           the consumer pauses
 //	it lacks disk space, memory or connections       the consumer pauses
 //	the reply to COMMIT is lost                      the retry finds the claim if the commit succeeded

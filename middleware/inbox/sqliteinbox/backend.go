@@ -44,6 +44,7 @@ func backend(q *queue, inMemory bool) *sqlstore.Backend {
 		ProvesAlways: true,
 		Isolation:    sql.LevelSerializable,
 		AbortsTx:     abortsTx,
+		MayIgnore:    isAnswer,
 		Enter:        q.enter,
 		Pin:          func(_ context.Context, c *sql.Conn) (func(bool) bool, error) { return pin(c, inMemory) },
 

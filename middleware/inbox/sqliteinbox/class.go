@@ -61,6 +61,17 @@ func busy(err error) bool {
 	return p == sqlite3.SQLITE_BUSY || p == sqlite3.SQLITE_LOCKED
 }
 
+// isAnswer reports whether a handler may go on after this error, as with "insert, or else update": a valid statement
+// contradicts the stored data, or a trigger has refused it.
+func isAnswer(err error) bool {
+	switch code(err) {
+	case sqlite3.SQLITE_CONSTRAINT_UNIQUE, sqlite3.SQLITE_CONSTRAINT_PRIMARYKEY, sqlite3.SQLITE_CONSTRAINT_ROWID,
+		sqlite3.SQLITE_CONSTRAINT_FOREIGNKEY, sqlite3.SQLITE_CONSTRAINT_CHECK, sqlite3.SQLITE_CONSTRAINT_TRIGGER:
+		return true
+	}
+	return false
+}
+
 // abortsTx reports whether SQLite has undone the whole transaction, or may have. Other errors undo only
 // their statement.
 func abortsTx(err error) bool {

@@ -34,7 +34,8 @@
 // # Failure modes
 //
 //	another process writes for longer than LockWait   the message waits (inbox.Later)
-//	the handler ignores an error                      nothing is committed if the error ended the transaction
+//	a handler ignores a key, CHECK or RAISE error     the rest commits, unless the error ended the transaction
+//	it ignores any other error                        nothing is committed
 //	disk full, I/O error                              the consumer pauses
 //	a table is missing, or a setting is unsafe        Open returns an error that names the fix
 //

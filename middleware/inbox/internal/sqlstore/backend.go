@@ -31,11 +31,15 @@ type Backend struct {
 	// ProvesAlways: a handler can miss an error that ends the transaction, and COMMIT would not report it. So every
 	// commit needs the proof, not only after statements that Words does not know. Shortcuts.ProvesApart has an exception.
 	ProvesAlways bool
-	// Recovers: ROLLBACK TO SAVEPOINT makes the transaction healthy again after any error.
-	// Otherwise nothing more is sent after an error for which AbortsTx is true.
+	// Recovers: ROLLBACK TO SAVEPOINT makes the transaction healthy again after any error. Otherwise it does so only
+	// after an error for which AbortsTx is false.
 	Recovers bool
-	// AbortsTx reports whether nothing may be committed after this error of a statement.
+	// AbortsTx reports whether this error of a statement may have ended the whole transaction, or must end it.
 	AbortsTx func(err error) bool
+	// MayIgnore reports whether this error of a statement can be a business answer, such as a duplicate key, so that the
+	// run may go on and commit. After any other error, only ROLLBACK TO SAVEPOINT is sent. Defaults to nil: the database
+	// itself refuses to commit after any error.
+	MayIgnore func(err error) bool
 	// OneResult: a statement must not be sent while a result is open.
 	OneResult bool
 	// WatchesTx: the driver cancels a running statement when the context of its transaction ends.

@@ -34,11 +34,13 @@ type handle struct {
 
 	mu           sync.Mutex
 	failed       error       // the first error that was not undone
+	undoable     bool        // the database has rolled back only the statement of failed
 	used         bool        // the handler used the transaction
 	mayHaveEnded bool        // the handler may have ended the transaction
 	rows         []*sql.Rows // that may be open
 	row          *sql.Row    // the last one, likewise
-	cancels      []func()    // of results
+	cancels      []func()    // of results, and of relay
+	relay        *sql.Tx     // see PrepareContext
 }
 
 // close makes the handle unusable, and closes results. An open one would block the
@@ -57,9 +59,7 @@ func (h *handle) close() {
 		_ = rows.Close()
 	}
 	h.unread()
-	if h.row != nil {
-		_ = h.row.Scan() // there is no other way to close it
-	}
+	h.closeRow()
 	for _, cancel := range h.cancels {
 		cancel()
 	}
@@ -72,15 +72,16 @@ func (h *handle) enter(query string) (v join.Verdict, err error) {
 	defer h.mu.Unlock()
 	d := h.session.store.d
 	v = d.Words.Classify(query)
+	blocked := h.isBlocked()
 	switch {
 	case h.closed:
 		err = errLate
 		h.session.store.rules.ReportLate(err, query)
 	case v.Refused != nil:
 		err = v.Refused
-	case d.OneResult && h.unread():
+	case blocked:
 		err = errUnread
-	case h.failed != nil && (!d.Recovers || !v.Undoes):
+	case h.failed != nil && (!v.Undoes || !h.recovers()):
 		err = fmt.Errorf("not sent, because the transaction failed before: %w", h.failed)
 	}
 	if err != nil {
@@ -94,6 +95,58 @@ func (h *handle) enter(query string) (v join.Verdict, err error) {
 	return v, nil
 }
 
+// isBlocked reports whether an open result keeps the connection from taking a statement. It first notes the errors of
+// earlier results, so that they count before that statement.
+func (h *handle) isBlocked() bool {
+	d := h.session.store.d
+	open := h.unread()
+	if !d.OneResult {
+		return false
+	}
+
+	if d.MayIgnore != nil && h.closeRow() { // COMMIT would not report the error of that row
+		return true
+	}
+	return open
+}
+
+// closeRow closes the last result of QueryRow, and reports whether that has discarded a row which no one had scanned.
+// It notes an error that only Scan returns, as MariaDB's does for INSERT ... RETURNING.
+func (h *handle) closeRow() (discarded bool) {
+	row := h.row
+	if row == nil {
+		return false
+	}
+	h.row = nil
+
+	// Only Scan closes a row. From then on, Scan returns the error of the result, or ErrNoRows if it had none.
+	first := row.Scan()
+	err := row.Scan()
+	if errors.Is(err, sql.ErrNoRows) {
+		return !errors.Is(first, sql.ErrNoRows)
+	}
+	if row.Err() == nil && !Cancelled(err) { // sent has seen the error of Err
+		h.noteError(err)
+	}
+	return false
+}
+
+// noteError keeps the run from committing after the error of a statement, unless the handler may ignore it.
+func (h *handle) noteError(err error) {
+	d := h.session.store.d
+	switch {
+	case d.MayIgnore != nil && d.MayIgnore(err):
+	case h.failed == nil:
+		h.failed = err
+		h.undoable = !d.AbortsTx(err)
+	case d.AbortsTx(err):
+		h.undoable = false
+	}
+}
+
+// recovers reports whether ROLLBACK TO SAVEPOINT undoes h.failed.
+func (h *handle) recovers() bool { return h.session.store.d.Recovers || h.undoable }
+
 // unread reports whether a result is still open. Of the others, it notes the error that came while
 // the handler read them.
 func (h *handle) unread() bool {
@@ -101,8 +154,8 @@ func (h *handle) unread() bool {
 		if _, err := rows.Columns(); err == nil {
 			return false
 		}
-		if err := rows.Err(); err != nil && h.failed == nil && !Cancelled(err) && h.session.store.d.AbortsTx(err) {
-			h.failed = err
+		if err := rows.Err(); err != nil && !Cancelled(err) {
+			h.noteError(err)
 		}
 		return true
 	})
@@ -113,20 +166,21 @@ func (h *handle) unread() bool {
 func (h *handle) sent(v join.Verdict, err error) error {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	d := h.session.store.d
-	if err != nil && sqldb.IsStalePlan(err) {
+	if err == nil {
+		if v.Undoes && h.recovers() {
+			h.failed = nil
+			h.undoable = false
+		}
+		return nil
+	}
+
+	if sqldb.IsStalePlan(err) {
 		h.session.broken, h.session.stalePlan = true, true
 	}
-	switch {
-	case err == nil:
-		if v.Undoes && d.Recovers {
-			h.failed = nil
-		}
-	case !d.AbortsTx(err):
-	case h.failed == nil:
-		h.failed = err
-	default:
-		return fmt.Errorf("%w (and then: %w)", h.failed, err)
+	earlier := h.failed
+	h.noteError(err)
+	if earlier != nil {
+		return fmt.Errorf("%w (and then: %w)", earlier, err)
 	}
 	return err
 }
@@ -253,18 +307,6 @@ func tryValues(args []any) {
 		}
 		_, _ = v.Value()
 	}
-}
-
-// PrepareContext implements driver.DBTX. The store sees no errors of the prepared statement; the
-// answer to COMMIT, or the proof, shows them.
-func (h *handle) PrepareContext(ctx context.Context, query string) (*sql.Stmt, error) {
-	v, err := h.enter(query)
-	if err != nil {
-		return nil, err
-	}
-	defer h.calls.RUnlock()
-	stmt, err := h.session.tx.PrepareContext(h.limitResult(ctx), query)
-	return stmt, h.sent(v, err)
 }
 
 // statement is the driver.Stmt of a handler.

@@ -38,6 +38,8 @@ func (r *request) sendTo(ctx context.Context, db driver.DBTX) (err error) {
 // joinStmt is a statement of a joinConn. Inside of BeginTx it is prepared on the server, as COPY of lib/pq needs.
 // Elsewhere it is sent as text, because each execution may belong to another connection.
 type joinStmt struct {
+	contextStmt
+
 	conn  *joinConn
 	query string
 
@@ -60,7 +62,7 @@ func (c *joinConn) PrepareContext(ctx context.Context, query string) (_ driversq
 	case c.inner != nil:
 		j := c.inner.joined
 		err = j.sendAs(ctx, c, join.Statement{SQL: "SELECT 1"}, func(string) (err error) { // preparing changes nothing
-			s.prepared, err = j.handle.PrepareContext(ctx, j.handle.session.store.rules.Rewrite(query))
+			s.prepared, err = j.handle.prepare(ctx, j.handle.session.store.rules.Rewrite(query))
 			return err
 		})
 	}
@@ -87,14 +89,21 @@ func (s *joinStmt) Close() error {
 	return j.handle.sent(join.Verdict{}, s.prepared.Close())
 }
 
+// contextStmt has the methods of driversql.Stmt that a statement with ExecContext and QueryContext does not need.
+type contextStmt struct{}
+
 // NumInput implements driversql.Stmt.
-func (*joinStmt) NumInput() int { return -1 }
+func (contextStmt) NumInput() int { return -1 }
 
 // Exec implements driversql.Stmt. Package sql calls ExecContext instead.
-func (*joinStmt) Exec([]driversql.Value) (driversql.Result, error) { return nil, errors.ErrUnsupported }
+func (contextStmt) Exec([]driversql.Value) (driversql.Result, error) {
+	return nil, errors.ErrUnsupported
+}
 
 // Query implements driversql.Stmt. Package sql calls QueryContext instead.
-func (*joinStmt) Query([]driversql.Value) (driversql.Rows, error) { return nil, errors.ErrUnsupported }
+func (contextStmt) Query([]driversql.Value) (driversql.Rows, error) {
+	return nil, errors.ErrUnsupported
+}
 
 // ExecContext implements driversql.StmtExecContext.
 func (s *joinStmt) ExecContext(ctx context.Context, args []driversql.NamedValue) (driversql.Result, error) {
@@ -116,14 +125,21 @@ func (s *joinStmt) QueryContext(ctx context.Context, args []driversql.NamedValue
 }
 
 func (s *joinStmt) request(args []driversql.NamedValue) *request {
-	r := &request{query: s.query, args: make([]any, len(args))}
+	r := &request{query: s.query, args: plainArgs(args)}
 	if s.plain == s.conn.plain && s.inner == s.conn.inner {
 		r.prepared = s.prepared
 	}
-	for i, arg := range args {
-		if r.args[i] = arg.Value; arg.Name != "" {
-			r.args[i] = sql.Named(arg.Name, arg.Value)
+	return r
+}
+
+// plainArgs returns the arguments as the user has passed them to package sql.
+func plainArgs(named []driversql.NamedValue) []any {
+	args := make([]any, len(named))
+	for i, arg := range named {
+		args[i] = arg.Value
+		if arg.Name != "" {
+			args[i] = sql.Named(arg.Name, arg.Value)
 		}
 	}
-	return r
+	return args
 }
