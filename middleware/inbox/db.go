@@ -18,8 +18,8 @@ type DBConfig = driver.DBConfig
 var ErrNoTransaction = driver.ErrNoTransaction
 
 // DB returns a *sql.DB for your repositories. A statement with the context of a handler or of InTx joins that
-// transaction, and BeginTx is a savepoint in it: others see nothing before the claim is committed. All other
-// statements go to the pool of the inbox, unless c.Strict refuses them.
+// transaction, and BeginTx is a savepoint in it: others see nothing before the claim is committed. c must
+// choose what happens to all other statements: Strict refuses them, and Lenient sends them to the pool of the inbox.
 //
 // The run fails if it leaves a transaction open, or if a Rollback would undo writes that are not its own.
 //
@@ -55,8 +55,9 @@ var ErrNoTransaction = driver.ErrNoTransaction
 // A write with an ended context does fail the run on [Tx], on a *sql.Conn of this pool, and on pgxinbox.DB. In a transaction
 // of pgxinbox.DB, it fails the run unless the handler rolls that transaction back.
 //
-// On MySQL, MariaDB and SQLite, most errors of the server, such as a duplicate key or a syntax error, roll back only their
-// own statement. If the handler ignores one, the rest commits.
+// On MySQL, MariaDB and SQLite, a handler may go on after an error that can be a business answer: a duplicate key, a
+// foreign key, a CHECK, or the refusal of a trigger or procedure. To go on after any other error, roll back a
+// transaction around the statement.
 func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
 	store, ok := b.store.(driver.Joiner)
 	switch {
@@ -65,6 +66,9 @@ func (b *Inbox) DB(c DBConfig) (*sql.DB, error) {
 			"pginbox, mysqlinbox or sqliteinbox (for native pgx, use pgxinbox.DB)")
 	case c.MaxBuffer < 0:
 		return nil, driver.ConfigErrorf("Inbox.DB", "MaxBuffer is %d: must not be negative", c.MaxBuffer)
+	}
+	if err := join.CheckChoice(c); err != nil {
+		return nil, driver.ConfigErrorf("Inbox.DB", "%w", err)
 	}
 
 	c.MaxBuffer = cmp.Or(c.MaxBuffer, 16<<20)

@@ -111,7 +111,7 @@ func TestAPanicHasTheClassOfItsSQLError(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, store string) {
 		_, box := testinbox.New(t, store)
 		testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock"}))
-		db, _ := box.DB(inbox.DBConfig{})
+		db, _ := box.DB(inbox.DBConfig{Lenient: true})
 		if db != nil {
 			defer db.Close()
 		}

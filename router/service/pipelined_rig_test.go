@@ -45,7 +45,7 @@ func openPipelined(t *testing.T, database, via string, c service.Config) *pipeli
 
 	c.Name, c.Keep, c.Logger = "shop", 7*service.Day, new(testkit.Log).Logger()
 	p.App = open(t, pgxinbox.Database(pool, pgxinbox.Config{}), service.InProcess, c)
-	p.pool = pgxinbox.DB(pool, inbox.DBConfig{})
+	p.pool = pgxinbox.DB(pool, inbox.DBConfig{Lenient: true})
 	testkit.Must(t, p.Inbox().Register(t.Context(), inbox.Consumer{Name: "c"}))
 	testkit.Exec(t, p.db, "CREATE TABLE stock AS SELECT 0 AS n")
 	testkit.Exec(t, p.db, "ALTER TABLE sekali_outbox ADD CHECK (payload <> 'bad')")

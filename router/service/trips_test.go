@@ -150,7 +150,7 @@ func openOnDriver(t *testing.T, driver, source, broker string, c service.Config)
 		pool, err := pgxpool.New(t.Context(), source)
 		testkit.Must(t, err)
 		t.Cleanup(pool.Close)
-		joining := pgxinbox.DB(pool, inbox.DBConfig{})
+		joining := pgxinbox.DB(pool, inbox.DBConfig{Lenient: true})
 
 		return open(t, pgxinbox.Database(pool, pgxinbox.Config{}), broker, c), func(ctx context.Context, query string, arg any) error {
 			_, err := joining.Exec(ctx, query, arg)

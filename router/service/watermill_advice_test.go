@@ -94,7 +94,7 @@ func TestTheAdviceForARepositorysIsolationWorks(t *testing.T) {
 		t.Cleanup(pool.Close)
 		check(t, "set Isolation: pgx.RepeatableRead in pgxinbox.Config", pgxinbox.Database(pool, pgxinbox.Config{}),
 			pgxinbox.Database(pool, pgxinbox.Config{Isolation: pgx.RepeatableRead}), func(ctx context.Context, _ *service.App) error {
-				joined := pgxinbox.DB(pool, inbox.DBConfig{})
+				joined := pgxinbox.DB(pool, inbox.DBConfig{Lenient: true})
 				return pgx.BeginTxFunc(ctx, joined, pgx.TxOptions{IsoLevel: pgx.RepeatableRead}, func(pgx.Tx) error { return nil })
 			})
 	})

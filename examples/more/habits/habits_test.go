@@ -40,7 +40,7 @@ func TestHabitsAreRightOrRefused(t *testing.T) {
 }
 
 func (h habit) test(t *testing.T, pool *sql.DB, box *inbox.Inbox) {
-	lenient := must(box.DB(inbox.DBConfig{}))
+	lenient := must(box.DB(inbox.DBConfig{Lenient: true}))
 	defer lenient.Close()
 	strict := must(box.DB(inbox.DBConfig{Strict: true, StatementSavepoints: true}))
 	defer strict.Close()

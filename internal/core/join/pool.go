@@ -26,6 +26,17 @@ type Pool struct {
 	warned sync.Once // a once.Set would keep the released pgxinbox.Pool from being comparable
 }
 
+// CheckChoice refuses a configuration that does not say what happens to a statement without a transaction. No default
+// is right: Strict would fail the routes that share the pool, and Lenient lets a retry repeat a handler's write.
+func CheckChoice(c driver.DBConfig) error {
+	if c.Strict != c.Lenient {
+		return nil
+	}
+	return errors.New("choose what happens to a statement whose context has no transaction: " +
+		"inbox.DBConfig{Strict: true} refuses it, so routes and jobs must pass inbox.AllowPool(ctx); " +
+		"inbox.DBConfig{Lenient: true} runs it, so a handler that drops its context writes again with each retry")
+}
+
 var errEndedContext = errors.New("the context is from a handler that has returned: finish all writes inside the handler")
 
 // Find returns the Join of the innermost transaction on this database, or nil.

@@ -104,7 +104,7 @@ func (h *history) start(db *sql.DB) {
 		h.box, err = testinbox.Inbox(h.t, h.driver, db, config)
 	}
 	h.must(err)
-	h.joining, err = h.box.DB(inbox.DBConfig{})
+	h.joining, err = h.box.DB(inbox.DBConfig{Lenient: true})
 	h.must(err)
 	h.t.Cleanup(func() { h.must(h.joining.Close()) })
 	h.ledger, err = calls.Open(ctx, db)

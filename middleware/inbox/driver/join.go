@@ -7,11 +7,14 @@ import (
 	"time"
 )
 
-// DBConfig configures the pool that Inbox.DB returns.
+// DBConfig configures the pool that Inbox.DB returns. It must have either Strict or Lenient.
 type DBConfig struct {
 	// Strict refuses a statement unless its context comes from a handler, Inbox.InTx, inbox.AllowPool or inbox.OnPool.
-	// This catches calls such as db.Exec, which have no context. Defaults to false: they are committed apart from the claim.
+	// This catches a handler that drops its context, as db.Exec does. Defaults to false.
 	Strict bool
+	// Lenient runs such a statement on the plain pool, so that routes and jobs need no inbox.AllowPool. If a handler drops
+	// its context, its write commits apart from the claim, and again with each retry. Defaults to false.
+	Lenient bool
 	// StatementSavepoints lets code go on after a failed write outside of BeginTx, such as a duplicate key. Only
 	// PostgreSQL needs it, and it costs two round trips per write there. Defaults to false: the run fails.
 	StatementSavepoints bool

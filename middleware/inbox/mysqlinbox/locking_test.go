@@ -41,7 +41,7 @@ func newTheatre(t *testing.T, v variant, level sql.IsolationLevel, seatKey strin
 		"CREATE TABLE bookings (seat INT, "+seatKey+" (seat))")
 
 	var err error
-	th.joined, err = th.box.DB(inbox.DBConfig{})
+	th.joined, err = th.box.DB(inbox.DBConfig{Lenient: true})
 	testkit.Must(t, err)
 	t.Cleanup(func() { th.joined.Close() })
 

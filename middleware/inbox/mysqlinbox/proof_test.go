@@ -46,7 +46,7 @@ func sends(statement string, args ...any) func(context.Context) error {
 func TestOnlyARunWithAnErrorSpendsARoundTripOnTheProof(t *testing.T) {
 	t.Parallel()
 	b := newBusyInbox(t, variant{})
-	joining, err := b.DB(inbox.DBConfig{})
+	joining, err := b.DB(inbox.DBConfig{Lenient: true})
 	testkit.Must(t, err)
 	defer joining.Close()
 	const own, proof = 3, 1 // savepoint, claim and COMMIT

@@ -223,7 +223,7 @@ func sessionsBeforeSetGlobal(t *testing.T, admin *sql.DB, dsn string) {
 		box, err := mysqlinbox.Open(t.Context(), db, mysqlinbox.Config{})
 		testkit.Must(t, err)
 		register(t, box)
-		joined, err := box.DB(inbox.DBConfig{})
+		joined, err := box.DB(inbox.DBConfig{Lenient: true})
 		testkit.Must(t, err)
 
 		var locked error

@@ -69,7 +69,7 @@ func TestTheJoiningPoolScansAsPgxDoes(t *testing.T) {
 	}
 
 	for _, buffer := range []int{0, 1} { // with 1, all rows but the first are streamed
-		joined, err := box.DB(inbox.DBConfig{MaxBuffer: buffer})
+		joined, err := box.DB(inbox.DBConfig{Lenient: true, MaxBuffer: buffer})
 		if err != nil {
 			t.Fatal(err)
 		}

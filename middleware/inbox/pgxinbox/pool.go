@@ -23,13 +23,17 @@ type Pool struct {
 //
 // With the context of a handler or of [inbox.Inbox.InTx], statements run in that transaction, one at a time, and
 // Begin makes a savepoint. Others see nothing before the handler has returned: notify them through the outbox.
-// Outside of handlers, statements run on pool, unless c.Strict refuses them. Transactions of several goroutines take
-// turns. [inbox.AllowPool] lifts c.Strict outside of handlers. A handler whose inbox has another pool must use
-// [inbox.OnPool].
+// Transactions of several goroutines take turns. A handler whose inbox has another pool must use [inbox.OnPool].
+//
+// c must choose what happens to a statement whose context has no transaction, or DB panics. Strict refuses the
+// statement, unless the context comes from [inbox.AllowPool]. Lenient runs it on pool.
 //
 // The run fails if a transaction is left open, or if its Rollback would undo a write that was made outside of it.
 // Results are read into memory, so a loop over rows may write. Read more than c.MaxBuffer through [Tx].
 func DB(pool *pgxpool.Pool, c inbox.DBConfig) *Pool {
+	if err := join.CheckChoice(c); err != nil {
+		panic("pgxinbox.DB: " + err.Error())
+	}
 	if c.MaxBuffer <= 0 {
 		c.MaxBuffer = defaultMaxBuffer
 	}

@@ -169,7 +169,7 @@ var asOnAPool = map[string]struct {
 func TestPoolHasTheEffectsOfARealPoolOnce(t *testing.T) {
 	b := newBench(t, inbox.Config{})
 	for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeCacheStatement, pgx.QueryExecModeSimpleProtocol} {
-		outside := pgxinbox.DB(connect(t, b.url, mode, 2), inbox.DBConfig{})
+		outside := pgxinbox.DB(connect(t, b.url, mode, 2), inbox.DBConfig{Lenient: true})
 		b.pool = connect(t, b.url, mode, 1) // a second connection would never come
 		b.open(inbox.Config{LockWait: 20 * time.Second})
 		db := pgxinbox.DB(b.pool, inbox.DBConfig{Strict: true, StatementSavepoints: true})
@@ -207,7 +207,7 @@ func sending(statement string) repository {
 func TestPoolFailsTheRunThatItCannotServe(t *testing.T) {
 	b := newBench(t, inbox.Config{})
 	b.exec("CREATE FUNCTION audit() RETURNS void LANGUAGE sql AS $$" + insert("audit") + "$$")
-	db := pgxinbox.DB(b.pool, inbox.DBConfig{MaxBuffer: 1000})
+	db := pgxinbox.DB(b.pool, inbox.DBConfig{Lenient: true, MaxBuffer: 1000})
 
 	for i, c := range []struct {
 		fix string
@@ -275,7 +275,7 @@ func TestPoolFollowsTheContext(t *testing.T) {
 		}
 	}
 
-	other := pgxinbox.DB(connect(t, b.url, modes[0], 1), inbox.DBConfig{})
+	other := pgxinbox.DB(connect(t, b.url, modes[0], 1), inbox.DBConfig{Lenient: true})
 	late := make(chan context.Context, 1)
 	b.box.InTx(ctx, func(ctx context.Context) error {
 		late <- context.WithoutCancel(ctx)

@@ -230,7 +230,7 @@ func randomHandler(seed uint64, db *pgxinbox.Pool, write func(context.Context, s
 func TestQueueCommitsWhatExecWould(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, inbox.Config{})
-	db := pgxinbox.DB(b.pool, inbox.DBConfig{})
+	db := pgxinbox.DB(b.pool, inbox.DBConfig{Lenient: true})
 	exec := func(ctx context.Context, sql string, args ...any) error {
 		tx, _ := pgxinbox.Tx(ctx)
 		_, err := tx.Exec(ctx, sql, args...)

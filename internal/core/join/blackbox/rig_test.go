@@ -135,7 +135,7 @@ func (r *rig) open(o options) {
 		return
 	}
 
-	r.joined = must(r.box.DB(inbox.DBConfig{}))
+	r.joined = must(r.box.DB(inbox.DBConfig{Lenient: true}))
 	r.Cleanup(func() { r.joined.Close() })
 	r.sender = sqlSender(r.joined)
 	r.begin = func(ctx context.Context) (transaction, error) {
@@ -161,7 +161,7 @@ func (r *rig) openPostgres(level string) inbox.Database {
 
 	pool := must(pgxpool.New(r.Context(), url+"&pool_max_conns=8"))
 	r.Cleanup(pool.Close)
-	joined := pgxinbox.DB(pool, inbox.DBConfig{})
+	joined := pgxinbox.DB(pool, inbox.DBConfig{Lenient: true})
 	r.sender = pgxSender(joined)
 	r.begin = func(ctx context.Context) (transaction, error) {
 		tx, err := joined.Begin(ctx)

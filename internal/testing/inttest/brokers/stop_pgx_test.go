@@ -41,7 +41,7 @@ func TestAStopAbortsThePgxTransactionsOnASilentDatabase(t *testing.T) {
 	service.Handle(app, service.Topic[int]{Name: "orders"}, func(ctx context.Context, _ int) error {
 		proxy.BlackHole()
 		terminate()
-		_, err := pgxinbox.DB(pool, inbox.DBConfig{}).Exec(ctx, "SELECT 1")
+		_, err := pgxinbox.DB(pool, inbox.DBConfig{Lenient: true}).Exec(ctx, "SELECT 1")
 		once.Do(func() { failed <- err })
 		return err
 	}, service.Options{})

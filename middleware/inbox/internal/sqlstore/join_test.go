@@ -145,7 +145,7 @@ var joinCases = map[string]func(t *testing.T, s shop){
 	"Begin without a context is refused, also without Strict": func(t *testing.T, s shop) {
 		s.pool.SetMaxOpenConns(2)
 		defer s.pool.SetMaxOpenConns(1)
-		db := must(s.box.DB(inbox.DBConfig{}))
+		db := must(s.box.DB(inbox.DBConfig{Lenient: true}))
 		defer db.Close()
 		s.expect(t, s.do(t, func(ctx context.Context) error {
 			tx := must(db.Begin())
@@ -224,7 +224,7 @@ func TestJoinRepeatsTheWholeRunAfterADeadlock(t *testing.T) {
 func TestJoinOnNativePgxHasOnlyInTx(t *testing.T) {
 	testkit.FullOnly(t)
 	s := openShop(t, "pgx")
-	s.expect(t, errOf(s.box.DB(inbox.DBConfig{})), "pginbox", 0, 0)
+	s.expect(t, errOf(s.box.DB(inbox.DBConfig{Lenient: true})), "pginbox", 0, 0)
 	s.expect(t, s.box.InTx(t.Context(), func(ctx context.Context) error {
 		return s.out.Publish("sold", message.NewMessageWithContext(ctx, "", nil))
 	}), "", 0, 1)

@@ -177,7 +177,7 @@ func (d database) open(t *testing.T, c inbox.Config) *shop {
 	}
 	pool := must(pgxpool.New(t.Context(), d.dsn+"&pool_max_conns=1"))
 	t.Cleanup(pool.Close)
-	s := &shop{database: d, t: t, send: sendPgx(pgxinbox.DB(pool, inbox.DBConfig{}).Query)}
+	s := &shop{database: d, t: t, send: sendPgx(pgxinbox.DB(pool, inbox.DBConfig{Lenient: true}).Query)}
 	s.box = must(pgxinbox.Open(t.Context(), pool, pgxinbox.Config{Config: quiet(c), AllowLossOnCrash: true}))
 	testkit.Must(t, s.box.Register(t.Context(), inbox.Consumer{Name: "shop"}))
 	return s
@@ -191,7 +191,7 @@ func (d database) openOn(t *testing.T, pool *sql.DB, c inbox.Config) *shop {
 		s.box = must(pginbox.Open(t.Context(), pool, pginbox.Config{Config: quiet(c), AllowLossOnCrash: true}))
 	}
 	pool.SetMaxOpenConns(1)
-	s.joined = must(s.box.DB(inbox.DBConfig{}))
+	s.joined = must(s.box.DB(inbox.DBConfig{Lenient: true}))
 	t.Cleanup(func() { s.joined.Close() })
 	s.send = d.sendSQL(s.joined)
 	testkit.Must(t, s.box.Register(t.Context(), inbox.Consumer{Name: "shop"}))

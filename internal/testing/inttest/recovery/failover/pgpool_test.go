@@ -69,14 +69,14 @@ func openRepository(t *testing.T, driver, url string) (*inbox.Inbox, repository)
 		testkit.Must(t, pgxinbox.Migrate(ctx, pool, config))
 		box, err := pgxinbox.Open(ctx, pool, config)
 		testkit.Must(t, err)
-		return box, pgxRepository(pgxinbox.DB(pool, inbox.DBConfig{}))
+		return box, pgxRepository(pgxinbox.DB(pool, inbox.DBConfig{Lenient: true}))
 	}
 
 	pool, config := testkit.Pool(t, driver, url), pginbox.Config{Config: c, Table: driver + ".claims"}
 	testkit.Must(t, pginbox.Migrate(ctx, pool, config))
 	box, err := pginbox.Open(ctx, pool, config)
 	testkit.Must(t, err)
-	db, err := box.DB(inbox.DBConfig{})
+	db, err := box.DB(inbox.DBConfig{Lenient: true})
 	testkit.Must(t, err)
 	t.Cleanup(func() { db.Close() })
 	return box, sqlRepository(db)
