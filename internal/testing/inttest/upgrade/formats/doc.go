@@ -1,6 +1,6 @@
 // Package formats tests that the data of earlier releases opens whole, and that their work continues: format 1
-// (7a9ae20), format 2 (e3ebfa9), format 3 (dcf7982), format 4 (41204895), format 5 (39ef692b), format 6 (bc2cf063)
-// and format 7 (37dab8ea).
+// (7a9ae20), format 2 (e3ebfa9), format 3 (dcf7982), format 4 (41204895), format 5 (39ef692b), format 6 (bc2cf063),
+// format 7 (37dab8ea) and format 8 (b0b24ad7).
 //
 // The program in testdata/writer, built at each release, left three files for each database in testdata/<release>:
 //
@@ -13,13 +13,21 @@
 // Since format 5, the folder "lanes" has a recording of the program in shop/format5, after crashes. Its file of queues
 // has the records and commits of a Kafka fake. Since format 6, "takeover" has the same program after it has replaced
 // another consumer, with edited letters, and "watermill" has the application in shop/format6. Since format 7, "holds"
-// has the application in shop/format7, after an operator has changed its letters, retries and timers.
+// has the application in shop/format7, after an operator has changed its letters, retries and timers. Since format 8,
+// three folders have the programs in shop/format8: "stored" has stored retries, a held lane and the leases of a killed
+// instance, "aliases" has claims and a call with key aliases, and "aside" has events that no queue took.
 //
 // The tests need only these files. Never edit them: if a test fails, users have data that the change cannot read.
-// To extend the scenario, change the writer and record again. That needs the git history, pg_dump and sqlite3:
+//
+// # Record a release
+//
+// Extend the writer by all that the release stores for the first time, and run it before the API changes again. That
+// needs the git history, pg_dump and sqlite3:
 //
 //	eval "$(scripts/services up && scripts/services env)"
-//	internal/testing/inttest/upgrade/formats/testdata/record 7a9ae20 e3ebfa9 dcf7982 41204895 39ef692b bc2cf063 37dab8ea
+//	internal/testing/inttest/upgrade/formats/testdata/record COMMIT
 //
 // The name of the release is the writer's build tag, with which a file leaves out the releases that lack its API.
+// The programs in shop follow the API of the checkout. So to record an earlier release again, start from the commit that
+// added its folder.
 package formats

@@ -101,7 +101,8 @@ func continueRecovery(t *testing.T, r recording) {
 
 	c, service := s.Services()
 	restore := replay.Recovery{Restored: []string{"shop"}, At: restoredAt(t, d), Wait: time.Minute}
-	if r.release == recovering6 || r.release == recovering7 { // they have a mark that an operator must accept
+	hasMarkToAccept := slices.Contains([]string{recovering6, recovering7, recovering8}, r.release)
+	if hasMarkToAccept {
 		log := new(testkit.Log)
 		c.Logger = log.Logger()
 		if replay.Recover(t.Context(), c, restore, shop.Note, service) == nil {

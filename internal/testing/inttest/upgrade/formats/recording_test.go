@@ -36,6 +36,7 @@ const (
 	release5 = "39ef692b"
 	release6 = "bc2cf063"
 	release7 = "37dab8ea"
+	release8 = "b0b24ad7"
 
 	// The recordings of the program in shop/format3.
 	service3 = release3 + "/service"
@@ -45,6 +46,7 @@ const (
 	recovering4 = release4 + "/recovering"
 	recovering6 = release6 + "/recovering"
 	recovering7 = release7 + "/recovering"
+	recovering8 = release8 + "/recovering"
 	// The recording of the program in shop/format5.
 	lanes5 = release5 + "/lanes"
 	// The recordings of the programs in shop/format6.
@@ -52,9 +54,18 @@ const (
 	takeover6  = release6 + "/takeover"
 	// The recording of the program in shop/format7.
 	holds7 = release7 + "/holds"
+	// The recordings of the programs in shop/format8.
+	stored8  = release8 + "/stored"
+	aliases8 = release8 + "/aliases"
+	aside8   = release8 + "/aside"
 )
 
-var releases = []string{release1, release2, release3, release4, release5, release6, release7}
+var releases = []string{release1, release2, release3, release4, release5, release6, release7, release8}
+
+// backdatedFolders are the recordings whose times are moved into the past, see backdate.
+var backdatedFolders = []string{
+	"kept", "recovering", "lanes", "watermill", "takeover", "holds", "stored", "aliases", "aside",
+}
 
 // recording is what one release left on one database.
 type recording struct {
@@ -68,7 +79,7 @@ func eachRecording(t *testing.T, release string, test func(t *testing.T, r recor
 	for _, driver := range testkit.Sample(t, shop.Drivers...) {
 		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
 			t.Parallel()
-			backdated := slices.Contains([]string{"kept", "recovering", "lanes", "watermill", "takeover", "holds"}, path.Base(release))
+			backdated := slices.Contains(backdatedFolders, path.Base(release))
 			test(t, recording{release: release, driver: driver, backdated: backdated})
 		})
 	}

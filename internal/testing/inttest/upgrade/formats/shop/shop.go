@@ -1,5 +1,5 @@
-// Package shop is the service whose data is recorded. It is compiled at each release and at HEAD, so it uses only
-// names that all of them have.
+// Package shop is the service whose data is recorded. The writer runs it at a release, and the tests continue its
+// work in the checkout.
 package shop
 
 import (

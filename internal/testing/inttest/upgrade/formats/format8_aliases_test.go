@@ -1,0 +1,52 @@
+package formats
+
+import (
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format8"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// These tests look only at what a message does, never at the rows of aliases. So they also hold for a migration that
+// replaces those rows.
+
+func TestCopiesFindTheClaimsWithAliasesOfFormat8(t *testing.T) {
+	afterMigrate(t, aliases8, func(t *testing.T, r recording, base *shop.Shop) {
+		s := format8.OpenTill(t, base)
+		r.compareView(t, s.View())
+		stop := s.Run()
+
+		want(t, "both keys", s.Sell(format8.GzippedSale("both", "alias of both")), inbox.Duplicate)
+		want(t, "both keys, sent with a new message ID", s.Sell(format8.GzippedSale("both", "new")), inbox.Duplicate)
+		want(t, "only the old key", s.Sell(format8.GzippedSale("old", "only key of old")), inbox.Duplicate)
+		want(t, "a spare row", s.Sell(format8.PlainSale("spare")), inbox.Duplicate)
+		want(t, "the alias that made the spare necessary", s.Sell(format8.GzippedSale("first", "spare")), inbox.Duplicate)
+
+		// A claim that stayed under the alias would keep the message from running.
+		_, err := s.App.Inbox().Forget(t.Context(), inbox.Claim{Consumer: format8.Sales, Key: "forgotten"}, shop.Note)
+		shop.Must(t, err)
+		want(t, "both keys, forgotten", s.Sell(format8.GzippedSale("forgotten", "alias of forgotten")), inbox.Processed)
+		stop()
+
+		want(t, "effects", s.Applied(), []string{"both", "first", "forgotten", "forgotten", "old", "spare"})
+	})
+}
+
+func TestRetriesAndACallUnderItsAliasOfFormat8Continue(t *testing.T) {
+	afterMigrate(t, aliases8, func(t *testing.T, r recording, base *shop.Shop) {
+		s := format8.OpenTill(t, base)
+		sentKey := s.Column(t, "SELECT sent_key FROM requests")[0]
+
+		s.Repaired = true
+		r.loadServiceQueues(t, base)
+		stop := s.Run()
+		s.AwaitRows(1, "SELECT id FROM applied WHERE id = 'retried'")
+		shop.Await(t, "the answer of the open call", func() bool { return s.Depth(format8.Receipts) > 0 })
+		stop()
+
+		want(t, "keys of the requests", s.Column(t, "SELECT sent_key FROM requests"), []string{sentKey, sentKey})
+		want(t, "answers", takeBodies(base, format8.Receipts), []string{`{"id":"open"}`})
+		want(t, "dead letters", s.Column(t, "SELECT message_key FROM sekali_dead_letters"), nil)
+	})
+}
