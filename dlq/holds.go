@@ -31,7 +31,8 @@ func (l *Letters) storeNow(ctx context.Context, dead *message.Message) (id int64
 	return d.ID, nil
 }
 
-// storeAndJudge reports whether the letter's event has taken effect, as when it is a late copy of an edited letter.
+// storeAndJudge reports whether the letter's key has been processed, as when it is a conflict, or a late copy of an edited
+// letter. Its lane then lacks no event.
 func (l *Letters) storeAndJudge(ctx context.Context, d *death) (done bool, err error) {
 	all, err := l.consumers(ctx)
 	if err != nil {
@@ -50,9 +51,9 @@ func (l *Letters) storeAndJudge(ctx context.Context, d *death) (done bool, err e
 	if err != nil {
 		return false, fmt.Errorf("look for its claim: %w", err)
 	}
-	_, done = proven(stored[0], judged[0])
+	verdict := judged[0].Verdict
 
-	return done, nil
+	return verdict == Processed || verdict == Conflict, nil
 }
 
 // hasHold implements letter.Holds.Has. A hold is always in the database of its letter.

@@ -13,8 +13,20 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
+// WholeQueue as Options.Lane makes all messages of the queue one lane. They run one at a time and in order, and wait behind
+// each other's retries, on any number of instances. They pass a dead letter, which would otherwise stop the queue.
+const WholeQueue = "(whole queue)"
+
+// OneLane as Config.Lane keeps the order in which each handler's subscriber delivers, as a plain Watermill router does:
+// later messages wait behind a retry. As with [WholeQueue], they pass a dead letter.
+func OneLane(*message.Message) string { return WholeQueue }
+
 func (q *queue) parseLane() (err error) {
 	if q.options.Lane == "" {
+		return nil
+	}
+	if q.options.Lane == WholeQueue {
+		q.lane = inbox.KeyFunc("whole-queue", func(inbox.Message) (string, error) { return WholeQueue, nil })
 		return nil
 	}
 	if q.lane, err = inbox.ParseKey(q.options.Lane); err != nil {

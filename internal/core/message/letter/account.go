@@ -45,8 +45,8 @@ type Preview struct {
 // Previews returns the previews of letters by their IDs.
 type Previews func(ctx context.Context, ids []int64) (map[int64]Preview, error)
 
-// Store makes a letter of a message at once, and returns its ID. The ID is 0 if a claim proves that the letter's event has
-// taken effect. The message's delivery names the dead letter queue. An error has a broker.Result.
+// Store makes a letter of a message at once, and returns its ID. The ID is 0 if a claim proves that the letter's key has
+// been processed. The message's delivery names the dead letter queue. An error has a broker.Result.
 type Store func(ctx context.Context, dead *message.Message) (id int64, err error)
 
 // Holds serves the lanes that wait for their dead letters.
