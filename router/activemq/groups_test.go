@@ -29,7 +29,7 @@ func TestAGroupKeepsItsOrderAcrossInstancesWhileOthersRun(t *testing.T) {
 		java.SendAll("queue://"+queue, sent)
 
 		c := broker.SubscriberConfig{Concurrency: 8}
-		first := connect(t, on.url+"?groups=true", activemq.Config{})
+		first := connect(t, on.url, activemq.Config{})
 		messages, err := trySubscribe(t, first, queue, c)
 		testkit.Must(t, err)
 		next := func() *message.Message { // leaves a0 unacknowledged
@@ -54,7 +54,7 @@ func TestAGroupKeepsItsOrderAcrossInstancesWhileOthersRun(t *testing.T) {
 		expect("no group")
 		waitForCount(t, first, queue, length)
 
-		next = subscribe(t, connect(t, on.url, activemq.Config{Groups: true}), queue, c)
+		next = subscribe(t, connect(t, on.url, activemq.Config{}), queue, c)
 		testkit.Must(t, first.Close())
 		for n := range length {
 			expect(fmt.Sprint("a", n))
@@ -62,9 +62,9 @@ func TestAGroupKeepsItsOrderAcrossInstancesWhileOthersRun(t *testing.T) {
 	})
 }
 
-func TestTheGroupOfAnEventIsItsJMSXGroupIDOnlyWithTheOption(t *testing.T) {
+func TestTheGroupOfAnEventIsItsJMSXGroupIDUnlessGroupsAreOff(t *testing.T) {
 	onBothVersions(t, func(t *testing.T, on server) {
-		for parameters, want := range map[string]any{"": nil, "?groups=true": "lamp"} {
+		for parameters, want := range map[string]any{"": "lamp", "?groups=false": nil} {
 			s := shopOn(t, on, parameters, service.Config{})
 			s.start()
 			item, other := func(o order) string { return o.Item }, func(order) string { return "other" }
