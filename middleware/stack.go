@@ -275,6 +275,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 		steps = d.Steps()
 	}
 	described := settle.Describe(s.virtualHost(ctx), queue, topic, steps)
+	described.MayBeTopic = handler != "" && queueOf(ctx) == ""
 	if d, ok := PublisherAs[settle.Describer](s.letters); ok {
 		name, all := d.Describe(queue) // topic replaces the first one
 		described.Broker, described.OtherDeadLetterQueues, described.Default = name, all[min(1, len(all)):], false

@@ -24,7 +24,7 @@ func openShop() (*service.App, *sql.DB, func()) {
 	check(err)
 
 	app, err := service.Open(context.Background(), sqliteinbox.Database(db, sqliteinbox.Config{}), service.InProcess,
-		service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 1})
+		service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day})
 	check(err)
 
 	return app, db, func() { check(errors.Join(app.Close(), db.Close(), os.RemoveAll(dir))) }

@@ -78,14 +78,25 @@ func (b *Inbox) checkOwnRow(ctx context.Context, registered, row Consumer) error
 		"(was it renamed?): deploy with the name that is in use: %w", row.Queue, row.Service, ErrNotRegistered)
 }
 
-// warnSecondName warns about a new name for a queue of RabbitMQ, as after a change of the name without Rename. With other
+// checkSecondName refuses a new name for a queue of RabbitMQ, as after a change of the name without Rename. With other
 // brokers, Queue can be a topic that has a consumer group for each name.
-func (b *Inbox) warnSecondName(ctx context.Context, rows []Consumer, c Consumer) {
+func (b *Inbox) checkSecondName(ctx context.Context, rows []Consumer, c Consumer, q QueueInfo) error {
 	i := slices.IndexFunc(rows, func(row Consumer) bool { return row.Queue == c.Queue && row.Service == c.Service })
-	if i >= 0 {
+	if i < 0 || q.VirtualHost == "" {
+		return nil
+	}
+
+	other := rows[i].Name
+	if q.MayBeTopic {
 		b.config.Logger.WarnContext(ctx, "the queue has another consumer, whose claims this one does not see: if only "+
 			"the name has changed, without sekali inbox rename, stop the other consumer, and run the command",
-			"consumer", c.Name, "other", rows[i].Name, "queue", c.Queue,
-			"command", advice.InboxCopyClaims.With(rows[i].Name, c.Name).Why().String())
+			"consumer", c.Name, "other", other, "queue", c.Queue,
+			"command", advice.InboxCopyClaims.With(other, c.Name).Why().String())
+
+		return nil
 	}
+
+	return driver.ConfigErrorf(fmt.Sprintf("register consumer %q", c.Name), "consumer %q has the claims of queue %q, so "+
+		"this one would run duplicates: keep that name, or pause that consumer, and run: %s", other, c.Queue,
+		suggest("rename", other, c.Name))
 }

@@ -150,12 +150,15 @@ func TestARenameDoesNotBelieveStoppedWhileHeartbeatsArrive(t *testing.T) {
 	r.want(r.rename("stock", "warehouse"), "")
 }
 
-func TestASecondNameForAQueueIsWarnedAbout(t *testing.T) {
+func TestASecondNameForAQueueIsRefused(t *testing.T) {
 	r, rabbit := newRegistryRig(t), inbox.QueueInfo{VirtualHost: "/"}
 	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "a", Queue: "q"}, rabbit), "")
-	r.want(r.Register(t.Context(), inbox.Consumer{Name: "of a topic", Queue: "q"}), "")
+	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "sekali inbox rename 'a' 'b'")
+
+	r.want(r.Register(t.Context(), inbox.Consumer{Name: "of another broker", Queue: "q"}), "")
 	r.warned()
 
+	rabbit.MayBeTopic = true
 	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "")
 	r.warned("sekali inbox rename", "other=a", "sekali inbox copy-claims a ")
 }

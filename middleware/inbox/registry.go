@@ -90,7 +90,7 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	if c.Service == "" {
 		return driver.ConfigErrorf(op, "Service is empty: set it in the inbox.Config, for instance to \"shop\", and keep it the same in all releases")
 	}
-	row, err := b.registered(ctx, c, q.VirtualHost)
+	row, err := b.registered(ctx, c, q)
 	if err != nil {
 		return b.registerError(op, err)
 	}
@@ -145,7 +145,7 @@ func (b *Inbox) registerError(op string, err error) error {
 // registered returns the row of a consumer, and inserts it if there is none. It does
 // not insert over an existing row, which would wait for a rename or purge that has
 // the row locked.
-func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consumer, error) {
+func (b *Inbox) registered(ctx context.Context, c Consumer, q QueueInfo) (Consumer, error) {
 	rows, err := b.listing.Refresh(ctx, c.Name)
 	if err != nil {
 		return Consumer{}, err
@@ -168,8 +168,8 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, host string) (Consum
 	if err := b.checkAdoption(ctx, c); err != nil {
 		return Consumer{}, err
 	}
-	if host != "" {
-		b.warnSecondName(ctx, rows, c)
+	if err := b.checkSecondName(ctx, rows, c, q); err != nil {
+		return Consumer{}, err
 	}
 	return b.listing.Register(ctx, c)
 }

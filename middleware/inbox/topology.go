@@ -13,6 +13,9 @@ import (
 type QueueInfo struct {
 	// VirtualHost of RabbitMQ. The consumer's name is then refused to queues of other hosts. Defaults to none.
 	VirtualHost string
+	// MayBeTopic says that the subscriber hides its queue, so Consumer.Queue may be a topic with a queue for each
+	// consumer. Defaults to false: with a VirtualHost, the queue is refused to a second consumer of the service.
+	MayBeTopic bool
 	// DeadLetterQueue is where the operators' tools count its dead letters. Defaults to none: nothing is recorded.
 	DeadLetterQueue string
 	// OtherDeadLetterQueues are those to which the broker itself moves messages. Defaults to none.

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -20,7 +19,7 @@ import (
 
 // checkOtherServices refuses to leave a topic's claims behind under a former Name. That looks like a second service
 // in the database, so a second one must be declared.
-func (a *App) checkOtherServices(ctx context.Context, known registry, added []route) error {
+func (a *App) checkOtherServices(known registry, added []route) error {
 	var errs []error
 	seen := map[string]bool{a.config.Name: true}
 	for _, r := range added {
@@ -30,66 +29,56 @@ func (a *App) checkOtherServices(ctx context.Context, known registry, added []ro
 			}
 
 			seen[c.Service] = true
-			errs = append(errs, a.refuseIfStrict(ctx, fmt.Errorf("service %[1]q has read topic %[2]q in this database, and "+
+			errs = append(errs, fmt.Errorf("run: service %[1]q has read topic %[2]q in this database, and "+
 				"service %[3]q would not recognise duplicates of its messages: if they are one service, set Name back to %[1]q; "+
-				"if they are two, add %[1]q to Alongside in service.Config", c.Service, r.Topic, a.config.Name)))
+				"if they are two, add %[1]q to Alongside in service.Config", c.Service, r.Topic, a.config.Name))
 		}
 	}
 
 	return errors.Join(errs...)
 }
 
-// checkFormerQueues refuses to leave a topic's claims behind, in the consumer that it had on another broker, or before
-// PubSub or Topics changed. A queue's name is its consumer's. Where a move looks like the exchange of one handler for
-// another, it warns.
-func (a *App) checkFormerQueues(ctx context.Context, known registry, added []route) error {
-	own := slices.DeleteFunc(slices.Clone(known.consumers), func(c inbox.Consumer) bool {
-		return c.Service != a.config.Name || c.Queue == "" // an endpoint has no queue
-	})
-	current := port.TraitsOf(a.broker)
-	sameKind := func(c inbox.Consumer) bool { return known.traitsOf(c).VirtualHosts == current.VirtualHosts }
-	hasRunHere := slices.ContainsFunc(own, sameKind)
-
-	var errs []error
-	var unread, stranded []string
-	for _, c := range own {
-		if a.handles(c) || slices.Contains(a.config.Alongside, c.Name) {
+// checkFormerQueues refuses to leave claims behind in a consumer that has no handler any more. A queue's name is its
+// consumer's, so that happens after a change of the topic, the broker, PubSub or Topics. A renamed topic looks like the
+// exchange of one handler for another, so that exchange must be declared.
+func (a *App) checkFormerQueues(known registry, added []route) error {
+	var moves []error
+	var unhandled []string
+	for _, c := range known.consumers {
+		isOurs := c.Service == a.config.Name && c.Queue != "" // an endpoint has no queue
+		if !isOurs || a.handles(c) || slices.Contains(a.config.Alongside, c.Name) {
 			continue
 		}
 
 		if !known.retired.Has(c.Name) {
-			unread = append(unread, c.Name)
-			if !hasRunHere && !c.Paused() {
-				stranded = append(stranded, c.Name)
-			}
+			unhandled = append(unhandled, c.Name)
 		}
 		for _, r := range added {
-			if queue := a.broker.Queue(r.Topic); (a.strict() || !sameKind(c)) && a.mayReplace(known, c, r.Topic) {
-				errs = append(errs, fmt.Errorf("run: topic %q has the new queue %q, whose consumer would not recognise duplicates of the "+
-					"messages of %q: drain the old queue, pause its consumer, and run: %s (if both queues stay in use, add %[3]q to "+
-					"Alongside in service.Config instead)", r.Topic, queue, c.Name,
-					shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(c.Name), shell.Quote(queue))))
+			if !a.mayReplace(known, c, r.Topic) {
+				continue
 			}
+
+			queue := a.broker.Queue(r.Topic)
+			moves = append(moves, fmt.Errorf("run: topic %q has the new queue %q, whose consumer would not recognise "+
+				"duplicates of the messages of %q: drain the old queue, pause its consumer, and run: %s (if both queues "+
+				"stay in use, add %[3]q to Alongside in service.Config instead)",
+				r.Topic, queue, c.Name, renameCommand(c.Name, queue)))
 		}
 	}
-
-	switch {
-	case len(errs) > 0:
-		return errors.Join(errs...)
-	case len(stranded) > 0:
-		return fmt.Errorf("run: the new queues %q would not recognise duplicates of the messages of %q, which this service has read "+
-			"on another broker: for each that moves, drain its queue, pause its consumer, and run: sekali inbox rename OLD NEW "+
-			`--why "new queue"; for each that does not, run: sekali pause OLD --why "not moving", and resume it after `+
-			"this start if it is still in use", a.queuesOf(added), stranded)
-	case len(unread) > 0:
-		repair := advice.InboxCopyClaims.With(onlyOr(unread, "OLD"), onlyOr(a.queuesOf(added), "NEW")).Why()
-		a.config.Logger.WarnContext(ctx, "new consumers start without claims, and others of this service have no handler here: "+
-			"if a new queue replaces one of theirs, duplicates of earlier messages run again; in that case run the command "+
-			"before producers switch to the new queue",
-			"new", a.queuesOf(added), "others", unread, "command", repair.String())
+	if len(moves) > 0 || len(unhandled) == 0 {
+		return errors.Join(moves...)
 	}
 
-	return nil
+	queues := a.queuesOf(added)
+
+	return fmt.Errorf("run: the new queues %q would not recognise duplicates of the messages of %q, which have no handler "+
+		"here: if a new queue replaces one of these, drain the old one, pause its consumer, and run: %s (if none does, "+
+		"add %[2]q to Alongside in service.Config instead, or retire each removed one with sekali inbox retire)",
+		queues, unhandled, renameCommand(onlyOr(unhandled, "OLD"), onlyOr(queues, "NEW")))
+}
+
+func renameCommand(from, to string) string {
+	return shell.Command("sekali inbox rename", `--why "new queue"`, shell.Quote(from), shell.Quote(to))
 }
 
 // onlyOr returns the only name, or else the placeholder.

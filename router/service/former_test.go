@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -85,6 +84,7 @@ func (o oneQueue) Queue(string) string { return o.queue }
 
 func TestAMoveWithinAnArtemisAddressDoesNotForgetTheClaims(t *testing.T) {
 	t.Parallel()
+	const unrelated = "if none does" // the refusal that does not claim a move
 	type reader struct{ broker, service, topic, queue string }
 	multicast := reader{"artemis:eu", "stock", "orders", "orders::stock.orders"}
 	anycast := reader{"artemis:eu", "stock", "orders", "orders"}
@@ -98,8 +98,8 @@ func TestAMoveWithinAnArtemisAddressDoesNotForgetTheClaims(t *testing.T) {
 		"to queue":        {multicast, reader{"artemis:eu", "stock", "queue://orders", "orders"}, "sekali inbox rename"},
 		"to topic":        {anycast, reader{"artemis:eu", "stock", "topic://orders", multicast.queue}, "sekali inbox rename"},
 		"to Kafka":        {multicast, reader{"kafka", "stock", "orders", "orders.stock"}, "sekali inbox rename"},
-		"another address": {multicast, reader{"artemis:eu", "stock", "bills", "bills::stock.bills"}, ""},
-		"not on Artemis":  {reader{"other", "stock", "a::b", "a::b"}, reader{"other", "stock", "a::c", "a::c"}, ""},
+		"another address": {multicast, reader{"artemis:eu", "stock", "bills", "bills::stock.bills"}, unrelated},
+		"not on Artemis":  {reader{"other", "stock", "a::b", "a::b"}, reader{"other", "stock", "a::c", "a::c"}, unrelated},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -114,10 +114,6 @@ func TestAMoveWithinAnArtemisAddressDoesNotForgetTheClaims(t *testing.T) {
 			}
 
 			start(t, appOf(c.from))()
-			if c.refusal == "" {
-				start(t, appOf(c.to))()
-				return
-			}
 			mentions(t, refusalOf(t, appOf(c.to)), c.refusal)
 		})
 	}
@@ -181,48 +177,58 @@ func TestAMoveFromQueuesOfTopicsIsRefused(t *testing.T) {
 	}
 }
 
-func TestANewConsumerBesideAnUnreadOneWarns(t *testing.T) {
+func TestANewConsumerBesideAnUnreadOneMustBeDeclared(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	const warning = "duplicates of earlier messages run again"
-	db, url := sqlite(t), testkit.NewVirtualHost(t)
-	starts := func(url string, c service.Config, topics ...string) *testkit.Log {
-		log := new(testkit.Log)
-		c.Logger = log.Logger()
-		start(t, shopOn(t, db, url, c, topics...))()
-		return log
-	}
-	says := func(log *testkit.Log, times int, parts ...string) {
-		t.Helper()
-		if log.Count(warning) != times || slices.ContainsFunc(parts, func(p string) bool { return log.Count(p) == 0 }) {
-			t.Errorf("want %d warnings with %q in: %s", times, parts, log)
-		}
-	}
+	db := sqlite(t)
+	url := testkit.NewVirtualHost(t)
+	start(t, shopOn(t, db, url, ownQueueNames(), "a"))()
+	start(t, shopOn(t, db, url, ownQueueNames(), "a", "b"))()
 
-	says(starts(url, ownQueueNames(), "a"), 0)
-	says(starts(url, ownQueueNames(), "a", "b"), 0)
-	says(starts(url, ownQueueNames(), "a", "c"), 1, "q-B") // an unrelated handler replaces one
-	says(starts(url, ownQueueNames(), "a", "c"), 0)
-	says(starts(url, withTopics(rabbit.TopicExchange("events", "shop")), "a"), 1, "q-A", "shop.a@events")
+	renamed := refusalOf(t, shopOn(t, db, url, ownQueueNames(), "a", "c"))
+	mentions(t, renamed, "would not recognise duplicates", "sekali inbox rename 'q-B' 'q-C'", "Alongside")
+
+	declared := ownQueueNames()
+	declared.Alongside = []string{"q-B"}
+	start(t, shopOn(t, db, url, declared, "a", "c"))()
+	start(t, shopOn(t, db, url, ownQueueNames(), "a", "c"))() // only the first start of a consumer needs it
+}
+
+func TestOnRabbitMQAnotherNameOrQueueOfAServiceIsRefused(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	db := sqlite(t)
+	url := testkit.NewVirtualHost(t)
+	start(t, shopOn(t, db, url, withTopics(rabbit.TopicExchange("events", "shop")), "a"))()
+
+	moved := shopOn(t, db, url, withTopics(rabbit.TopicExchange("sales", "shop")), "a")
+	mentions(t, refusalOf(t, moved), "sekali inbox rename 'shop.a@events' 'shop.a@sales'")
+
+	c := withTopics(rabbit.TopicExchange("events", "store"))
+	c.Name = "store"
+	c.Logger = new(testkit.Log).Logger()
+	renamed := open(t, db, url, c)
+	service.Handle(renamed, service.Topic[Order]{Name: "a"}, ignore, service.Options{})
+	mentions(t, refusalOf(t, renamed), `set Name back to "shop"`)
 }
 
 func TestAMoveFromQueuesOfUnknownTopicsMustBeDeclared(t *testing.T) {
 	t.Parallel()
 	db, url, moves, added := sqlite(t), testkit.ActiveMQURL(t), testkit.Name(t), testkit.Name(t)
 	start(t, shopOn(t, db, testkit.NewVirtualHost(t), ownQueueNames(), "a", "b"))()
+	var c service.Config
 	refused := func(parts ...string) {
 		t.Helper()
-		mentions(t, refusalOf(t, shopOn(t, db, url, service.Config{}, moves, added)), parts...)
+		mentions(t, refusalOf(t, shopOn(t, db, url, c, moves, added)), parts...)
 	}
-	refused(`["q-A" "q-B"]`, moves, "sekali inbox rename", "sekali pause")
+	refused(`["q-A" "q-B"]`, moves, "sekali inbox rename", "Alongside")
 
 	box, note := shopOn(t, db, url, service.Config{}).Inbox(), inbox.Note{Who: "ada", Why: "moving", Stopped: true}
 	_, err := box.Rename(t.Context(), "q-A", moves, note)
 	testkit.Must(t, err)
 	refused(`["q-B"]`)
 
-	_, err = box.Change(t.Context(), "q-B", inbox.Change{Paused: new(true)}, note)
-	testkit.Must(t, err)
+	c.Alongside = []string{"q-B"}
 	refused("accept-queue '" + moves)
 }
 

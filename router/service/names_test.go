@@ -76,19 +76,6 @@ func TestAnotherNameIsRefusedUnlessItIsASecondService(t *testing.T) {
 	}
 }
 
-func TestAProgramForTheLastReleaseOnlyWarnsOfAnotherName(t *testing.T) {
-	t.Parallel()
-	db, url := sqlite(t), testkit.NewVirtualHost(t)
-	for warnings, name := range []string{"stock", "mail"} {
-		c := withTopics(rabbit.PubSub(name))
-		c.Name = name
-		app, log := serviceOn(t, db, url, c, "orders")
-		if start(t, app)(); log.Count("set Name back") != warnings {
-			t.Errorf("want %d warnings in: %s", warnings, log)
-		}
-	}
-}
-
 func TestOtherTopicsAreRefusedUnlessBothQueuesStay(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
@@ -127,13 +114,14 @@ func TestAnotherNameDoesNotForgetTheKeysOfRequests(t *testing.T) {
 
 func TestAHandlerThatIsAddedAfterTheAdoptionDoesNotObserve(t *testing.T) {
 	t.Parallel()
-	for name, pubSub := range map[string]bool{"refused": true, "a program for the last release warns": false} {
+	for name, pubSub := range map[string]bool{"with PubSub": true, "without PubSub": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			const fix = "remove Router.Stack.Mode"
 			db, url := sqlite(t), testkit.NewVirtualHost(t)
+			var alongside []string
 			in := func(mode inbox.Mode, topics ...string) (*service.App, *testkit.Log) {
-				c := service.Config{Name: "shop", PubSub: pubSub, Router: fewQueues()}
+				c := service.Config{Name: "shop", PubSub: pubSub, Alongside: alongside, Router: fewQueues()}
 				c.Router.Stack.Mode = mode
 				return serviceOn(t, db, url, c, topics...)
 			}
@@ -156,12 +144,14 @@ func TestAHandlerThatIsAddedAfterTheAdoptionDoesNotObserve(t *testing.T) {
 			}
 			starts(inbox.Observe, "a", "b", "c")
 
-			if app, log := in(inbox.Observe, "a", "b", "c", "d"); pubSub {
-				wantRefusedStart(t, app, fix)
-			} else if start(t, app)(); log.Count(fix) != 1 {
-				t.Errorf("want a warning in: %s", log)
+			app, _ := in(inbox.Observe, "a", "b", "c", "d")
+			wantRefusedStart(t, app, fix)
+
+			consumers, err = starts(inbox.Enforce, "a", "b", "c", "d").Consumers(t.Context())
+			testkit.Must(t, err)
+			for _, c := range consumers {
+				alongside = append(alongside, c.Name)
 			}
-			starts(inbox.Enforce, "a", "b", "c", "d")
 			starts(inbox.Observe, "e") // with an Open of its own
 		})
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -60,12 +59,12 @@ func (a *App) checkNewConsumers(ctx context.Context) error {
 		return errors.Join(a.checkFormerHandlers(ctx, known, added), a.checkMode(ctx, known, added))
 	}
 
-	moved := a.checkFormerQueues(ctx, known, added)
+	moved := a.checkFormerQueues(known, added)
 	if moved != nil {
 		moved = fmt.Errorf("%w. %s", moved, advice.OnCopy)
 	}
 
-	return errors.Join(a.checkOtherServices(ctx, known, added), moved, a.checkMode(ctx, known, added))
+	return errors.Join(a.checkOtherServices(known, added), moved, a.checkMode(ctx, known, added))
 }
 
 // hasRead reports whether c has a queue of this broker, or had it until an operator accepted another one.
@@ -113,25 +112,6 @@ func (a *App) handles(c inbox.Consumer) bool {
 	return slices.ContainsFunc(a.routes, func(r route) bool { return a.broker.Queue(r.Topic) == c.Name })
 }
 
-// strict reports whether a start can be refused that may be meant. Programs for dcf7982 must keep starting, and they
-// have neither PubSub, KeepSent nor another broker than RabbitMQ.
-func (a *App) strict() bool {
-	declarer, declares := broker.As[traits.Declarer](a.broker) // a presumed trait must not turn a refusal off
-	virtualHosts := declares && declarer.Traits().VirtualHosts
-
-	return !virtualHosts || a.config.PubSub || a.config.Outbox.KeepSent > 0
-}
-
-// refuseIfStrict returns err, or logs it for a program that must keep starting.
-func (a *App) refuseIfStrict(ctx context.Context, err error) error {
-	if a.strict() {
-		return fmt.Errorf("run: %w", err)
-	}
-
-	a.config.Logger.WarnContext(ctx, "a new consumer may run duplicates", "err", err)
-	return nil
-}
-
 // checkMode refuses Observe to new consumers once an operator has ended the adoption of the others.
 func (a *App) checkMode(ctx context.Context, known registry, added []route) error {
 	own := slices.DeleteFunc(slices.Clone(known.consumers), func(c inbox.Consumer) bool { return !a.handles(c) })
@@ -149,9 +129,9 @@ func (a *App) checkMode(ctx context.Context, known registry, added []route) erro
 		return nil
 	}
 
-	return a.refuseIfStrict(ctx, fmt.Errorf("the new consumers %q would only observe, and so run duplicates, although the others "+
+	return fmt.Errorf("run: the new consumers %q would only observe, and so run duplicates, although the others "+
 		"were switched to enforce: remove Router.Stack.Mode from service.Config; if they must observe, give them "+
-		"a service.Open of their own, with the same Name", a.queuesOf(added)))
+		"a service.Open of their own, with the same Name and the others in Alongside", a.queuesOf(added))
 }
 
 func (a *App) queuesOf(routes []route) (queues []string) {
