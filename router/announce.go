@@ -7,13 +7,10 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // announce says what runs, once every handler has its subscription. Package service has more to say in the same line.
 func (r *Router) announce() {
-	startup.WarnOfDefaultConcurrency(r.config.Logger, r.inbox, r.concurrentByDefault())
-
 	var consumers []string
 	for _, h := range r.handlers {
 		queue := r.broker.Queue(h.topic)
@@ -42,23 +39,4 @@ func (r *Router) announce() {
 		return
 	}
 	r.config.Logger.Info("the service runs", "service", r.inbox.Service(), "queues", queues, "isolation", inboxlink.Of(r.inbox).Isolation)
-}
-
-// concurrentByDefault returns the queues whose transactions overlap although the user has not asked for that.
-func (r *Router) concurrentByDefault() (queues []string) {
-	if r.concurrencyDeclared || r.config.Concurrency == 1 {
-		return nil
-	}
-
-	for _, h := range r.handlers {
-		isCall := h.inbox != r.inbox
-		if h.batch == nil && !isCall && h.config.Concurrency == 0 {
-			queues = append(queues, r.broker.Queue(h.topic))
-		}
-	}
-
-	r.others.mu.Lock()
-	defer r.others.mu.Unlock()
-
-	return append(queues, slices.Sorted(maps.Keys(r.others.stacks))...)
 }

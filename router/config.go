@@ -2,7 +2,6 @@ package router
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -27,16 +26,16 @@ type Config struct {
 	// Topology declares queues, dead letter queues and retry queues that are missing. Defaults
 	// to nil: nothing is declared, but package service sets one unless it has NoDeclare.
 	Topology *rabbit.Topology
-	// Concurrency is the number of messages of one queue that are handled at once. With more
-	// than one, messages overtake each other. It is lowered to the number of connections that
-	// the inbox's pool allows. On RabbitMQ, 1 also means a prefetch of 1, so each message waits
-	// for the broker: a Prefetch of rabbit.ReadAhead is faster. Defaults to 32.
+	// Concurrency is the number of messages of one queue that are handled at once. With more than one, messages overtake
+	// each other. It is lowered to the number of connections that the inbox's pool allows. Defaults to 1, which is one
+	// loop for each queue.
 	Concurrency int
 	// Prefetch is the number of unacknowledged messages that the broker sends for one queue, at
 	// least Concurrency. Raise it with OrderBy, so that one busy lane leaves work for the others.
-	// It does not apply to HandleBatch and HandleCall. Defaults to a multiple of Concurrency: on RabbitMQ
-	// 1.25, up to 4 while handlers are fast, and 20 messages if service.Config.Concurrency is 1; on ActiveMQ 2;
-	// on Artemis 4, at least 32 messages; on Kafka 4, at least 2,048 records.
+	// It does not apply to HandleBatch and HandleCall. On RabbitMQ, a prefetch of 1 keeps a requeued message in its
+	// place, but each message waits for the broker. Defaults to a multiple of Concurrency: on ActiveMQ 2; on Artemis 4,
+	// at least 32 messages; on Kafka 4, at least 2,048 records; on RabbitMQ 1.25, up to 4 while handlers are fast, and
+	// rabbit.ReadAhead if Concurrency is not set or service.Config.Concurrency is 1.
 	Prefetch int
 	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
 	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox retries them
@@ -77,10 +76,7 @@ func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	if _, ok := c.Stack.Delayer.(middleware.Outbox); ok && c.AllowUnroutable {
 		err = errors.Join(err, errors.New("AllowUnroutable could drop retries that wait in the outbox: unset Stack.Delayer"))
 	}
-	lowered := slog.LevelWarn
-	if c.Concurrency == 0 { // the limit of the pool is then the user's only choice
-		c.Concurrency, lowered = startup.DefaultConcurrency, slog.LevelInfo
-	}
+	c.Concurrency = cmp.Or(c.Concurrency, 1)
 	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
 	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
 	c.CloseTimeout = cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout)
@@ -94,7 +90,7 @@ func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	if b == nil {
 		err = errors.Join(err, errors.New("inbox is nil: open one first, for instance with pginbox.Open"))
 	} else if n := b.MaxConnections(); n > 0 && n < c.Concurrency {
-		c.Logger.Log(context.Background(), lowered, "concurrency lowered to the connections of the pool: "+
+		c.Logger.Warn("concurrency lowered to the connections of the pool: "+
 			"for more, raise db.SetMaxOpenConns and db.SetMaxIdleConns, or MaxConns of a pgxpool",
 			"concurrency", c.Concurrency, "connections", n, "effective", n)
 		c.Concurrency = n

@@ -26,7 +26,7 @@ func ExampleNew() {
 	var ctx context.Context
 	var handle message.NoPublishHandlerFunc
 	_ = func() error {
-		svc, err := router.New(brokerURL, box, router.Config{Concurrency: 1, Topology: &rabbit.Topology{}})
+		svc, err := router.New(brokerURL, box, router.Config{Topology: &rabbit.Topology{}})
 		if err != nil {
 			return err
 		}
@@ -58,7 +58,7 @@ func ExampleConfig_orderBy() {
 func ExampleConfig_topics() {
 	topics := rabbit.TopicExchange("events", "")
 	topics.Queue = func(string) string { return "stock" }
-	svc, err := router.New(brokerURL, box, router.Config{Topics: topics, Concurrency: 1})
+	svc, err := router.New(brokerURL, box, router.Config{Topics: topics})
 	_, _ = svc, err
 }
 

@@ -32,7 +32,7 @@ func Example() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	svc, err := router.New("amqp://localhost", box, router.Config{Concurrency: 1, Topology: &rabbit.Topology{}})
+	svc, err := router.New("amqp://localhost", box, router.Config{Topology: &rabbit.Topology{}})
 	if err != nil {
 		log.Fatal(err)
 	}

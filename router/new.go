@@ -24,7 +24,7 @@ import (
 // New returns a router on RabbitMQ. It checks the configuration, and its errors name the fields. It does not connect
 // yet.
 func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
-	declared := c.Concurrency != 0
+	chosen := c.Concurrency
 	c, err := c.withDefaults(b)
 	if c.Topics.Queue == nil {
 		c.Topics = rabbit.Queues()
@@ -36,13 +36,13 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 		return nil, fmt.Errorf("new router: %w", err)
 	}
 
-	r := &Router{config: c, inbox: b, concurrencyDeclared: declared}
+	r := &Router{config: c, inbox: b}
 	r.rabbit, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{
 		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
 		Window: dropin.RelayWindow,
 	})
 	if err == nil {
-		err = r.init(r.rabbit)
+		err = r.init(r.rabbit, chosen)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("new router: %w", errors.Join(err, conn.Close()))
@@ -54,7 +54,7 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 // NewOn is New for any broker. Close the broker after Run has returned. Unless it is a broker.Delayer, retries wait in
 // Config.Outbox.
 func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
-	declared := c.Concurrency != 0
+	chosen := c.Concurrency
 	c, err := c.withDefaults(b)
 	if c.Topology != nil || c.AllowUnroutable || !reflect.ValueOf(c.Topics).IsZero() || !reflect.ValueOf(c.Connection).IsZero() {
 		err = errors.Join(err, errors.New("Topics, Topology, AllowUnroutable and Connection apply only to an AMQP URL: "+
@@ -67,9 +67,9 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 		err = errors.Join(err, errors.New("this broker has no queues for retries: pass the result of sqlqueue.Open"))
 	}
 
-	r := &Router{config: c, inbox: b, concurrencyDeclared: declared}
+	r := &Router{config: c, inbox: b}
 	if err == nil {
-		err = r.init(on)
+		err = r.init(on, chosen)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("new router: %w", err)
@@ -81,8 +81,9 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 	return r, nil
 }
 
-// init puts the router on a broker.
-func (r *Router) init(on broker.Broker) (err error) {
+// init puts the router on a broker. chosen is the user's Concurrency: if it is 0, the transport picks the prefetch that
+// suits one loop.
+func (r *Router) init(on broker.Broker, chosen int) (err error) {
 	c := r.config
 	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
 	r.history = inboxlink.Of(r.inbox).History
@@ -98,7 +99,7 @@ func (r *Router) init(on broker.Broker) (err error) {
 	}
 	r.router.AddMiddleware(r.others.outermost)
 
-	r.sub, err = r.subscriber(c.Concurrency, c.Prefetch, c.OrderBy)
+	r.sub, err = r.subscriber(min(chosen, c.Concurrency), c.Prefetch, c.OrderBy)
 
 	return err
 }

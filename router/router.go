@@ -37,8 +37,6 @@ type Router struct {
 	closedAt time.Time       // when the shutdown began
 	lifetime context.Context // ends when Run returns
 
-	concurrencyDeclared bool // config.Concurrency is the user's choice
-
 	history   *history.Recorder  // of the inbox
 	leftovers *history.Leftovers // of the broker
 	link      *recovery.Link     // of the outbox, or nil

@@ -55,7 +55,7 @@ func run(path string) error {
 	defer db.Close()
 
 	app, err := service.Open(ctx, sqliteinbox.Database(db, sqliteinbox.Config{}), service.InProcess, service.Config{
-		Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {
 		return err

@@ -112,7 +112,7 @@ func (s shard) run(ctx context.Context, broker string, logger *slog.Logger) erro
 	}
 
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, service.Config{
-		Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day, Logger: logger,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day, Logger: logger,
 		Router: router.Config{Topics: rabbit.TopicExchange("orders", "shop")},
 	})
 	if err != nil {

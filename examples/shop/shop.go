@@ -51,7 +51,7 @@ const tenantHeader = "Tenant"
 
 func config() service.Config {
 	return service.Config{
-		Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 		Propagate:  []string{tenantHeader},
 		Middleware: []service.Middleware{service.MiddlewareFunc(requireTenant)},
 		Hooks:      inbox.Hooks{Done: logDuplicate},

@@ -17,7 +17,7 @@ func Example() {
 	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
 	db := pginbox.Database(pool, pginbox.Config{})
 
-	app, err := service.Open(ctx, db, "stomp://stock:secret@localhost:61613", service.Config{Name: "stock", Concurrency: 1, Migrate: true})
+	app, err := service.Open(ctx, db, "stomp://stock:secret@localhost:61613", service.Config{Name: "stock", Migrate: true})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func ExampleNew() {
 	}
 	defer func() { _ = b.Close() }()
 
-	app, err := service.OpenOn(ctx, db, b, service.Config{Name: "stock", Concurrency: 1})
+	app, err := service.OpenOn(ctx, db, b, service.Config{Name: "stock"})
 	if err != nil {
 		log.Fatal(err)
 	}

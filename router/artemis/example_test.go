@@ -18,7 +18,7 @@ func Example() {
 	db := pginbox.Database(pool, pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "artemis://stock:secret@localhost:61616", service.Config{
-		Name: "stock", Concurrency: 1, Migrate: true,
+		Name: "stock", Migrate: true,
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -39,7 +39,7 @@ func ExampleNew() {
 	}
 	defer func() { _ = b.Close() }()
 
-	app, err := service.OpenOn(ctx, db, b, service.Config{Name: "stock", Concurrency: 1})
+	app, err := service.OpenOn(ctx, db, b, service.Config{Name: "stock"})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -21,7 +21,7 @@ func Example() {
 	db := pginbox.Database(pool, pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "kafka://kafka1:9092,kafka2:9092?start=oldest", service.Config{
-		Name: "stock", Concurrency: 1, Migrate: true,
+		Name: "stock", Migrate: true,
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -54,7 +54,7 @@ func ExampleNew() {
 	}
 	defer func() { _ = b.Close() }()
 
-	app, err := service.OpenOn(ctx, db, b, service.Config{Name: "stock", Concurrency: 1})
+	app, err := service.OpenOn(ctx, db, b, service.Config{Name: "stock"})
 	if err != nil {
 		log.Fatal(err)
 	}

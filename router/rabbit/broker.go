@@ -1,6 +1,7 @@
 package rabbit
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -54,7 +55,7 @@ func (b *Broker) DeadLetterQueues(queue string) []string {
 	return []string{DeadLetterQueue(queue)}
 }
 
-// Subscriber returns a *Subscriber.
+// Subscriber returns a *Subscriber. For topics, its Prefetch defaults to [ReadAhead] if Concurrency is not set.
 func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	sub, err := b.newSubscriber(c)
 	if err != nil {
@@ -71,6 +72,9 @@ func (b *Broker) newSubscriber(c broker.SubscriberConfig) (*Subscriber, error) {
 	}
 	if !c.Queues {
 		config.Topics, config.Topology = b.publisher.config.Topics, b.publisher.config.Topology
+	}
+	if !c.Queues && c.Concurrency == 0 {
+		config.Prefetch = cmp.Or(c.Prefetch, ReadAhead)
 	}
 
 	sub, err := NewSubscriber(b.Connection, config)

@@ -170,7 +170,7 @@ type SubscriberConfig struct {
 // Each change can pass a queue with a single active consumer to another instance while handlers still run. So on such a
 // queue, set OrderBy, a Concurrency of 1, or Options.Lane of the service.
 //
-// With a Concurrency of 1 in service.Config, the prefetch is ReadAhead. A prefetch of 1 is slower, but keeps the order even
+// By default, a service and a router have the prefetch ReadAhead. A prefetch of 1 is slower, but keeps the order even
 // if a message is requeued. If a policy limits deliveries to fewer than 3, or to fewer than 8 with ReadAhead, set Prefetch
 // yourself. A crash counts against every prefetched message, and before RabbitMQ 4.3, so does a return when the prefetch
 // narrows.

@@ -28,15 +28,14 @@ type Config struct {
 	// its copies, Open then refuses every other value, and this service without one. Take it from your deployment, see
 	// docs/guides/checklist.md. Defaults to none: a service on a copy runs production's waiting events, timers and calls.
 	Environment string
-	// Concurrency is the number of messages of each queue that an instance handles at once. Begin with 1, which is one
-	// loop for each queue. With more, a handler that reads a row and saves it can lose updates, see
-	// docs/guides/adopting.md. It does not apply to HandleCall, and Options.Concurrency overrides it. Defaults to 32,
-	// with a warning at the start unless the store has an Isolation; with [Watermill], to 1.
+	// Concurrency is the number of messages of each queue that an instance handles at once. With more than one, messages
+	// overtake each other unless they share a lane, see docs/guides/ordering.md. It does not apply to HandleCall, and
+	// Options.Concurrency overrides it. Defaults to 1, which is one loop for each queue.
 	Concurrency int
 	// Migrate creates or upgrades Sekali's tables. Defaults to false: they must exist.
 	Migrate bool
 	// Keep is the retention of claims, at least a Day. A duplicate that comes later takes effect again, see
-	// docs/operations/production.md#retention. Defaults to none: nothing is deleted, and the log says that the tables grow.
+	// docs/operations/production.md#retention. Defaults to none: nothing is deleted, so the tables grow.
 	Keep time.Duration
 	// KeepSent keeps sent messages for so long, and makes their replay safe after a restore or the loss of a broker, see
 	// [outbox.Config.KeepSent] and docs/operations/recovery.md. Set it in every service. The messages are kept with their
@@ -51,7 +50,7 @@ type Config struct {
 	// package pubsub.
 	PubSub bool
 	// Alongside names the other services in this database that read one of this service's topics. It can also name
-	// consumers of this service that read the topic from another queue, and hand-written ones with rows in the table of
+	// consumers of this service that have no handler in this program, and hand-written ones with rows in the table of
 	// claims. Defaults to none: Run takes them for a former Name or queue, whose claims a new consumer would lack.
 	Alongside []string
 	// Middleware wraps every handler, batch and call. The first one is the outermost. Defaults to none.

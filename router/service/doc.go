@@ -19,7 +19,7 @@
 // # Smallest use
 //
 //	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
-//		Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day,
+//		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 //	})
 //	if err != nil {
 //		return err

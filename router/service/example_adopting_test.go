@@ -10,7 +10,7 @@ import (
 
 // takeOver continues a hand-written consumer under the name that its rows have.
 func takeOver() service.Config {
-	config := service.Config{Name: "shop", Migrate: true, Concurrency: 1}
+	config := service.Config{Name: "shop", Migrate: true}
 	config.Router.Stack.Consumer = "stock-service" // the consumer_name of your rows
 	return config
 }

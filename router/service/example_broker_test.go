@@ -19,7 +19,7 @@ func ExampleOpenOn() {
 	defer b.Close()
 
 	outcomes := make(chan inbox.Outcome, 2)
-	config := service.Config{Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day}
+	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
 	config.Hooks.Done = func(_ context.Context, e inbox.Event) { outcomes <- e.Outcome }
 	app, err := service.OpenOn(ctx, sqliteinbox.Database(shop.db, sqliteinbox.Config{}), b, config)
 	check(err)

@@ -43,7 +43,7 @@ func ExampleMiddleware() {
 		fmt.Printf("handled %s for %s, error: %v\n", in.Topic, service.Header(ctx, "Tenant"), err)
 		return err
 	})
-	config := service.Config{Name: "shop", Concurrency: 1, Middleware: []service.Middleware{logging}, Propagate: []string{"Tenant"}}
+	config := service.Config{Name: "shop", Middleware: []service.Middleware{logging}, Propagate: []string{"Tenant"}}
 	slowly := service.Options{Middleware: service.FromWatermill(middleware.NewThrottle(10, time.Second).Middleware)}
 	app, shop := openShop(config) // service.Open, on SQLite and service.InProcess
 	defer shop.close()
@@ -215,7 +215,7 @@ func ExampleConfig_adopting() {
 		return already, err
 	}
 
-	config := service.Config{Name: "shop", Concurrency: 1}
+	config := service.Config{Name: "shop"}
 	config.Router.Stack.Mode = inbox.Observe
 	config.Hooks.Done = func(_ context.Context, e inbox.Event) {
 		if e.WouldBe != e.Outcome {

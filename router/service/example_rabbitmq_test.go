@@ -17,7 +17,7 @@ func ExampleOpen_rabbitMQ() {
 	db := pginbox.Database(pool, pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{
-		Name: "stock", Concurrency: 1, StoredRetries: true, Migrate: true,
+		Name: "stock", StoredRetries: true, Migrate: true,
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -27,7 +27,7 @@ func ExampleOpen_rabbitMQ() {
 
 // All topics are routing keys of the topic exchange "events". A handler's topic may be a pattern, such as "orders.*".
 func ExampleConfig_topicExchange() {
-	config := service.Config{Name: "stock", Concurrency: 1, Router: router.Config{Topics: rabbit.TopicExchange("events", "stock")}}
+	config := service.Config{Name: "stock", Router: router.Config{Topics: rabbit.TopicExchange("events", "stock")}}
 	app, shop := openShop(config) // service.Open, on SQLite and service.InProcess
 	defer shop.close()
 
@@ -42,7 +42,7 @@ func ExampleConfig_topicExchange() {
 
 // The existing queue "stock" is bound with two routing keys, and each key has its own handler.
 func ExampleTopic_routingKeys() {
-	app, shop := openShop(service.Config{Name: "stock", Concurrency: 1, StoredRetries: true, NoDeclare: true})
+	app, shop := openShop(service.Config{Name: "stock", StoredRetries: true, NoDeclare: true})
 	defer shop.close()
 	reserve := printing[OrderEvent]("reserve")
 	ship := printing[OrderEvent]("ship")

@@ -11,7 +11,7 @@ import (
 
 // The service creates and upgrades its own tables, and recognises duplicates for 30 days.
 func ExampleConfig_retention() {
-	config := service.Config{Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day}
+	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
 	purged := make(chan int64, 1)
 	config.Hooks.Purged = func(_ context.Context, e inbox.Event) { purged <- e.Purged.Deleted }
 	app, shop := openShop(config) // service.Open, on SQLite and service.InProcess

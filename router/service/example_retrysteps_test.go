@@ -10,7 +10,7 @@ import (
 
 // On RabbitMQ without StoredRetries, each backoff delay has a retry queue, so fewer delays need fewer queues.
 func ExampleConfig_fewerQueues() {
-	config := service.Config{Name: "stock", Concurrency: 1}
+	config := service.Config{Name: "stock"}
 	config.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{10 * time.Second, 10 * time.Minute}}
 
 	for _, delay := range config.Router.Topology.RetrySteps {
@@ -23,7 +23,7 @@ func ExampleConfig_fewerQueues() {
 
 // With StoredRetries, a dead letter queue is needed only for the messages that RabbitMQ itself gives up, such as expired ones.
 func ExampleConfig_deadLetterQueue() {
-	config := service.Config{Name: "stock", Concurrency: 1, StoredRetries: true}
+	config := service.Config{Name: "stock", StoredRetries: true}
 	config.Router.Topology = &rabbit.Topology{DeadLetterQueue: rabbit.DeadLetterQueue}
 
 	fmt.Println(config.Router.Topology.DeadLetterQueue("orders"))

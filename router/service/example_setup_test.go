@@ -22,7 +22,7 @@ import (
 )
 
 // shopConfig is for the Examples that need no setting of their own.
-var shopConfig = service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 1}
+var shopConfig = service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
 
 // demo is what surrounds the service of an Example: its SQLite file, and its producers.
 type demo struct {

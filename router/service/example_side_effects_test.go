@@ -84,7 +84,7 @@ func ExampleOpen_pgx() {
 		log.Fatal(err)
 	}
 
-	app, err := service.Open(ctx, pgxinbox.Database(pool, pgxinbox.Config{}), "amqp://localhost", service.Config{Name: "shop", Concurrency: 1})
+	app, err := service.Open(ctx, pgxinbox.Database(pool, pgxinbox.Config{}), "amqp://localhost", service.Config{Name: "shop"})
 	if err != nil {
 		log.Fatal(err)
 	}

@@ -37,7 +37,7 @@ type Options struct {
 	// MaxAttempts before a message becomes a dead letter. Defaults to 12.
 	MaxAttempts int
 	// Concurrency is the number of messages that one instance handles at once. A batch handler cannot have one.
-	// On RabbitMQ, 1 also means a prefetch of 1, unless service.Config.Concurrency is 1. A requeued message then keeps
+	// On RabbitMQ, 1 also means a prefetch of 1, unless service.Config sets Concurrency: 1. A requeued message then keeps
 	// its place, but each message waits for the broker, which can cost a fast handler a third of its rate. To prefetch
 	// 20, set Router.Prefetch of service.Config to rabbit.ReadAhead.
 	// Defaults to the Concurrency of service.Config, or 100 messages with HandleCall.

@@ -27,6 +27,7 @@ func TestThePrefetchOfAHandlerThatRunsOneMessageAtATime(t *testing.T) {
 		options  service.Options
 		prefetch int
 	}{
+		"nothing":                {prefetch: 20},
 		"Config":                 {config: service.Config{Concurrency: 1}, prefetch: 20},
 		"Options":                {options: alone, prefetch: 1},
 		"Options with ReadAhead": {config: service.Config{Router: router.Config{Prefetch: rabbit.ReadAhead}}, options: alone, prefetch: 20},

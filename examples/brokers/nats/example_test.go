@@ -25,7 +25,7 @@ func ExampleOpen() {
 		}
 		defer b.Close()
 
-		app, err := service.OpenOn(ctx, pginbox.Database(db, pginbox.Config{}), b, service.Config{Name: "stock", Concurrency: 1, Migrate: true})
+		app, err := service.OpenOn(ctx, pginbox.Database(db, pginbox.Config{}), b, service.Config{Name: "stock", Migrate: true})
 		if err != nil {
 			return err
 		}

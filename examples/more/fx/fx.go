@@ -23,7 +23,7 @@ var placed = service.Topic[Order]{Name: "orders.placed"}
 var Module = fx.Module("shop", fx.Provide(newService), fx.Invoke(addHandlers))
 
 func newService(lc fx.Lifecycle, exit fx.Shutdowner, db *sql.DB, broker BrokerURL) (*service.App, error) {
-	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 1}
+	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
 	app, err := service.Open(context.Background(), pginbox.Database(db, pginbox.Config{}), string(broker), config)
 	if err != nil {
 		return nil, err

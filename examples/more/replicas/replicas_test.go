@@ -109,7 +109,7 @@ type shop struct {
 
 func openShop(t *testing.T, db inbox.Database, item string) *shop {
 	s := &shop{item: item}
-	config := service.Config{Name: item, Concurrency: 1, Migrate: true, Logger: new(testkit.Log).Logger()}
+	config := service.Config{Name: item, Migrate: true, Logger: new(testkit.Log).Logger()}
 	config.Router.Stack.Delays = []time.Duration{time.Millisecond}
 	config.Hooks.Done = func(_ context.Context, e inbox.Event) { s.runs.Write([]byte(e.Outcome.String())) }
 

@@ -8,7 +8,7 @@
 //
 // # Handlers and batches
 //
-//	config := service.Config{Name: "shop", Concurrency: 1, Propagate: []string{"Tenant"}}
+//	config := service.Config{Name: "shop", Propagate: []string{"Tenant"}}
 //	...
 //	service.Handle(app, orders, reserve, service.Options{Key: "join(header:Tenant, json:/id)", Middleware: set})
 //

@@ -28,7 +28,7 @@ func TestTheGuideHasThePolicy(t *testing.T) {
 func TestEachTenantChangesOnlyItsRows(t *testing.T) {
 	at := newSite(t)
 	onRabbit := variant{rabbit: testkit.NewVirtualHost(t)}
-	config := service.Config{Name: "shop", Concurrency: 1, Propagate: []string{"Tenant"}}
+	config := service.Config{Name: "shop", Propagate: []string{"Tenant"}}
 
 	for _, library := range []string{"sql", "pgx", "gorm"} {
 		t.Run(library+"/handlers", func(t *testing.T) { handlers(at.open(t, library, config, variant{})) })

@@ -84,9 +84,6 @@ func (s *StandIn) checkRoute(r Route) error {
 	return r.AddTo(s.dryRun)
 }
 
-// SetConcurrency replaces the concurrency of production, for a transport whose default differs from RabbitMQ's.
-func (s *StandIn) SetConcurrency(n int) { s.production.Concurrency = n }
-
 // Adapt removes the settings of routes that do not apply in this process, and gives calls time to finish.
 func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
 	s.declareConcurrency(routes)
@@ -105,14 +102,8 @@ func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
 // declareConcurrency tells the inbox the concurrency of production. A handler that would lose updates there is then
 // reported here, too.
 func (s *StandIn) declareConcurrency(routes []*Route) {
-	var undeclared []string
 	for _, r := range routes {
-		declared := cmp.Or(r.Config.Concurrency, s.production.Concurrency)
-		if declared == 0 && r.Single != nil {
-			undeclared = append(undeclared, r.Topic)
-		}
-		s.service.Inbox.SetConcurrency(r.Topic, cmp.Or(declared, startup.DefaultConcurrency), s.production.OrderBy != nil)
+		concurrency := cmp.Or(r.Config.Concurrency, s.production.Concurrency, 1)
+		s.service.Inbox.SetConcurrency(r.Topic, concurrency, s.production.OrderBy != nil)
 	}
-
-	startup.WarnOfDefaultConcurrency(s.service.Router.Logger, s.service.Inbox, undeclared)
 }

@@ -8,11 +8,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 )
 
-// These are the defaults of router.Config, which a service without a broker imitates.
-const (
-	DefaultConcurrency  = 32
-	DefaultCloseTimeout = 25 * time.Second
-)
+// DefaultCloseTimeout is the default of router.Config, which a service without a broker imitates.
+const DefaultCloseTimeout = 25 * time.Second
 
 // LastEvents is how long the relay may send after handlers that have used up CloseTimeout.
 const LastEvents = time.Second

@@ -48,7 +48,6 @@ func (a *application) prepare(standIn *assembly.StandIn, c *router.Config, route
 	if err := a.check(routes); err != nil {
 		return fmt.Errorf("in production, this service would not start: %w", err)
 	}
-	standIn.SetConcurrency(a.production.Router.Concurrency)
 	standIn.Adapt(c, routes)
 
 	for _, r := range routes {

@@ -18,7 +18,7 @@ import (
 func Example_serviceMetrics() {
 	run := func(ctx context.Context, database inbox.Database, brokerURL string) error {
 		metrics := sekaliprom.New()
-		app, err := service.Open(ctx, database, brokerURL, service.Config{Name: "shop", Concurrency: 1, Hooks: metrics.Hooks()})
+		app, err := service.Open(ctx, database, brokerURL, service.Config{Name: "shop", Hooks: metrics.Hooks()})
 		if err != nil {
 			return err
 		}
@@ -38,7 +38,7 @@ func Example_serviceTraces() {
 		if err != nil {
 			return err
 		}
-		app, err := service.Open(ctx, database, brokerURL, otelservice.Instrument(telemetry, service.Config{Name: "shop", Concurrency: 1}))
+		app, err := service.Open(ctx, database, brokerURL, otelservice.Instrument(telemetry, service.Config{Name: "shop"}))
 		if err != nil {
 			return err
 		}
