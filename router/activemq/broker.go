@@ -29,7 +29,7 @@ var (
 // Broker is a service's access to ActiveMQ. It has one connection for events, one for retries and dead letters, and
 // one for each subscription. Each reconnects by itself.
 //
-// An instance runs up to Concurrency message groups at once, and at most 32. A batch has at most one
+// With [Config.Groups], an instance runs up to Concurrency message groups at once, and at most 32. A batch has at most one
 // message of each group. ActiveMQ remembers the consumers of 1,024 groups for each queue. For more groups, set
 // <simpleMessageGroupMapFactory/> in the queue's policy.
 //

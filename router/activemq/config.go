@@ -25,6 +25,10 @@ type Config struct {
 	// PubSub makes every topic a virtual topic, so that each service gets every event. The broker needs its
 	// statisticsBrokerPlugin. Defaults to false: only topics that begin with "VirtualTopic." are, and others are queues.
 	PubSub bool
+	// Groups handles the messages of each JMSXGroupID in order at any concurrency, and while instances start and stop. It
+	// also sends Topic.Group as the JMSXGroupID. Later messages overtake a delayed retry. Defaults to false, unless the URL
+	// has the parameter groups=true.
+	Groups bool
 	// TLS for stomp+ssl URLs. The URL's files override it. Defaults to the system's certificate authorities.
 	TLS *tls.Config
 	// Timeout limits connecting to a node, and how long it may send no heartbeat. Defaults to 15 s.
@@ -98,6 +102,7 @@ func parseURL(list string, c Config) (l location, err error) {
 		n.Address = net.JoinHostPort(u.Hostname(), cmp.Or(u.Port(), port))
 		l = location{s, append(l.nodes, n)}
 	}
+	l.groups = l.groups || c.Groups
 
 	return l, nil
 }
@@ -109,7 +114,7 @@ func settingsOf(u *url.URL) (settings, error) {
 	}
 
 	query, err := url.ParseQuery(u.RawQuery)
-	dlq, groups := cmp.Or(query.Get("dlq"), "ActiveMQ.DLQ"), cmp.Or(query.Get("groups"), "true")
+	dlq, groups := cmp.Or(query.Get("dlq"), "ActiveMQ.DLQ"), cmp.Or(query.Get("groups"), "false")
 	query.Del("dlq")
 	query.Del("groups")
 	files, filesErr := login.TakeTLS(query)
@@ -121,7 +126,7 @@ func settingsOf(u *url.URL) (settings, error) {
 	case len(query) > 0:
 		return settings{}, login.UnknownParameters(query, "dlq, groups")
 	case groups != "true" && groups != "false":
-		return settings{}, errors.New("the parameter groups is not valid: write true or false")
+		return settings{}, errors.New("the parameter groups is not valid: write groups=true")
 	case checkName(strings.Replace(dlq, "*", "queue", 1)) != nil:
 		return settings{}, fmt.Errorf("dlq is %q: name one queue, or each one's as in DLQ.*, or write none", dlq)
 	case checkName(name) != nil:

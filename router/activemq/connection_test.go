@@ -30,7 +30,7 @@ func TestNewRefusesWithTheFixAndWithoutThePassword(t *testing.T) {
 		{url: "stomp://u:secret#1@mq", says: "percent-encode"},
 		{url: "stomp://u:1/secret@mq", says: "percent-encode"},
 		{url: "stomp://u:secret@mq?timeout=1", says: "only dlq"},
-		{url: "stomp://u:secret@mq?groups=yes", says: "true or false"},
+		{url: "stomp://u:secret@mq?groups=yes", says: "groups=true"},
 		{url: "stomp://u:secret@mq?dlq=DLQ.>", says: "DLQ.*"},
 		{url: "stomp://u:secret@a/x,stomp://u:secret@b/y", says: "make those equal"},
 		{url: "stomp://u:secret@mq", says: "stomp+ssl://", config: activemq.Config{TLS: &tls.Config{MinVersion: tls.VersionTLS13}}},

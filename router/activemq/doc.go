@@ -18,8 +18,7 @@
 // if two brokers share a database.
 //
 // The parameter dlq says where the broker itself puts dead letters: in one queue (ActiveMQ.DLQ, the default), in one for
-// each queue (* is that queue's name), or nowhere (none). With groups=false, the messages of a JMSXGroupID run
-// concurrently, and events are sent without their groups.
+// each queue (* is that queue's name), or nowhere (none). The parameter groups=true sets [Config.Groups].
 //
 // For the other settings of [Config], such as the heartbeat timeout or the size limit, create the broker yourself:
 //
@@ -56,7 +55,7 @@
 //   - Properties arrive as text headers, and headers are sent as string properties. A property that is null, or has the
 //     text "null", is absent.
 //   - A handler cannot see JMSXGroupID. An event is sent with the group in its header JMSXGroupID, or else with
-//     Topic.RecordKey, or else with Topic.Group.
+//     Topic.RecordKey. With [Config.Groups], Topic.Group serves if there is neither.
 //   - Headers whose names STOMP reserves, and values with NUL or over 10 kB, travel URL-encoded in the property
 //     sekali_packed_0. A handler sees the original headers.
 //

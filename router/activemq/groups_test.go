@@ -29,7 +29,7 @@ func TestAGroupKeepsItsOrderAcrossInstancesWhileOthersRun(t *testing.T) {
 		java.SendAll("queue://"+queue, sent)
 
 		c := broker.SubscriberConfig{Concurrency: 8}
-		first := connect(t, on.url, activemq.Config{})
+		first := connect(t, on.url+"?groups=true", activemq.Config{})
 		messages, err := trySubscribe(t, first, queue, c)
 		testkit.Must(t, err)
 		next := func() *message.Message { // leaves a0 unacknowledged
@@ -54,7 +54,7 @@ func TestAGroupKeepsItsOrderAcrossInstancesWhileOthersRun(t *testing.T) {
 		expect("no group")
 		waitForCount(t, first, queue, length)
 
-		next = subscribe(t, connect(t, on.url, activemq.Config{}), queue, c)
+		next = subscribe(t, connect(t, on.url, activemq.Config{Groups: true}), queue, c)
 		testkit.Must(t, first.Close())
 		for n := range length {
 			expect(fmt.Sprint("a", n))
@@ -62,23 +62,26 @@ func TestAGroupKeepsItsOrderAcrossInstancesWhileOthersRun(t *testing.T) {
 	})
 }
 
-func TestTheGroupOfAnEventIsItsJMSXGroupIDUnlessGroupsAreOff(t *testing.T) {
+func TestTheRecordKeyOfAnEventIsItsJMSXGroupID(t *testing.T) {
 	onBothVersions(t, func(t *testing.T, on server) {
-		for parameters, want := range map[string]any{"": "lamp", "?groups=false": nil} {
+		for parameters, ofGroup := range map[string]any{"": nil, "?groups=true": "other"} {
 			s := shopOn(t, on, parameters, service.Config{})
 			s.start()
-			item, other := func(o order) string { return o.Item }, func(order) string { return "other" }
-			for _, topic := range []service.Topic[order]{
-				{Name: s.name, Group: item}, {Name: s.name, Group: other, RecordKey: item},
-			} {
+			expect := func(topic service.Topic[order], want any) {
+				t.Helper()
 				testkit.Must(t, s.InTx(t.Context(), func(ctx context.Context) error {
 					return topic.Publish(ctx, s.App, order{Item: "lamp"})
 				}))
 
 				if got, ok := s.java.Receive("queue://"+s.name, "", patience); !ok || got.Properties["JMSXGroupID"] != want {
-					t.Errorf("with %q, Java got %+v", parameters, got)
+					t.Errorf("with %q, Java got %+v, want the group %v", parameters, got, want)
 				}
 			}
+
+			item := func(o order) string { return o.Item }
+			other := func(order) string { return "other" }
+			expect(service.Topic[order]{Name: s.name, Group: other, RecordKey: item}, "lamp")
+			expect(service.Topic[order]{Name: s.name, Group: other}, ofGroup)
 		}
 	})
 }

@@ -24,7 +24,7 @@ func TestABacklogDrainsOverASlowLink(t *testing.T) {
 		testkit.Must(t, publish(t, producer, queue, message.NewMessage(strconv.Itoa(n), make([]byte, size))))
 	}
 
-	b := connect(t, testkit.SlowLink(t, address, perSecond*size), activemq.Config{Timeout: 5 * time.Second})
+	b := connect(t, testkit.SlowLink(t, address, perSecond*size)+"?groups=true", activemq.Config{Timeout: 5 * time.Second})
 	next := subscribe(t, b, queue, broker.SubscriberConfig{Concurrency: 32})
 	for seen := map[string]bool{}; len(seen) < messages; {
 		seen[next().UUID] = true

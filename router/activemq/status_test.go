@@ -55,7 +55,7 @@ func (on server) limited() server {
 
 func TestTheDocumentedRightsAreEnough(t *testing.T) {
 	onBothVersions(t, func(t *testing.T, on server) {
-		s := shopOn(t, on.limited(), "", service.Config{})
+		s := shopOn(t, on.limited(), "?groups=true", service.Config{})
 		in, out, virtual := "reads."+s.name, "writes."+s.name, "VirtualTopic.writes."+s.name
 		var fixed atomic.Bool
 		service.Handle(s.App, service.Topic[order]{Name: in}, func(ctx context.Context, o order) error {
