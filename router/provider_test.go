@@ -97,7 +97,7 @@ func TestProviderIsSearchedBeforeADeadLetter(t *testing.T) {
 		}
 		return found, err
 	}
-	config := calls.Config{Timeout: 20 * time.Millisecond, Remembers: time.Hour, Find: find, Rate: 200}
+	config := calls.Config{Timeout: 20 * time.Millisecond, Remembers: time.Hour, Find: find, FindAfter: time.Millisecond, Rate: 200}
 	s.run(s.calling(4, config, func(msg *message.Message) error {
 		err := errors.New("500 for " + calls.Key(msg.Context()))
 		if string(msg.Payload) == "panics" {

@@ -56,8 +56,9 @@ type Config struct {
 	// payment. Transport never replaces it. Defaults to false: Remembers and Find count only for keys of Key and
 	// Transport.
 	StableKey bool
-	// FindAfter is how long the search of the service can lag behind. Find is called so long after Timeout.
-	// Defaults to 0: it finds an effect at once.
+	// FindAfter is how long the search of the service can lag behind. Find is called so long after Timeout. If the
+	// service finds an effect at once, set time.Millisecond. Required with Find or FindBy, unless MayRepeat is set.
+	// Defaults to 0.
 	FindAfter time.Duration
 	// Rate limits the calls per second of this handler in this process. Waiting costs no attempt, and nothing of
 	// Timeout. Defaults to 0: no limit.
@@ -80,8 +81,8 @@ type Config struct {
 	// FindBy takes the place of Find if the service can be searched by a reference in the incoming message, such as an
 	// order number. Every request of the call must carry that reference, and no other call. It needs no keys, so it
 	// also decides calls that a restore of the database has lost. With KeepSent, its answer has the event ID of the
-	// handler's answer of the same type, so the two must have equal fingerprints, or consumers see a conflict. FindAfter
-	// applies to it. It does not work with a bare Inbox.Do, which has no message. Defaults to nil.
+	// handler's answer of the same type, so the two must have equal fingerprints, or consumers see a conflict. It needs
+	// FindAfter. It does not work with a bare Inbox.Do, which has no message. Defaults to nil.
 	FindBy func(ctx context.Context, request *message.Message) (*message.Message, error)
 	// StableReference declares that FindBy's reference is the same when the handler that publishes the message runs again.
 	// An order number from that handler's input is stable, and so is service.NewID; a random ID, a sequence or the time
@@ -106,6 +107,10 @@ func (c Config) withDefaults() (Config, error) {
 		return c, fmt.Errorf("FindAfter is %s, Rate %v: must be 0 or more", c.FindAfter, c.Rate)
 	case c.Find != nil && c.FindBy != nil:
 		return c, errors.New("both Find and FindBy are set: keep FindBy, which decides all calls that Find does")
+	case c.searches() && c.FindAfter == 0 && !c.MayRepeat:
+		return c, errors.New("Find and FindBy need FindAfter, because a search that lags would repeat a call that took " +
+			"effect: set it to the longest lag of the provider's search, or to time.Millisecond if there is none; " +
+			"if a second effect is acceptable, set MayRepeat instead")
 	case !headerName.MatchString(c.Header):
 		return c, fmt.Errorf("Header is %q: give only the name, such as %q", c.Header, defaultHeader)
 	case c.Remembers > 0 && c.Remembers <= c.Timeout:
@@ -148,11 +153,6 @@ func (l *Ledger) Inbox(b *inbox.Inbox, outbox message.Publisher, answers string,
 	}
 	if err != nil {
 		return nil, driver.ConfigErrorf("inbox for calls", "%w", err)
-	}
-
-	if c.searches() && c.FindAfter == 0 && !c.MayRepeat {
-		c.Logger.Warn("Find is believed right after Timeout, so a search that lags repeats a call that took effect: " +
-			"set FindAfter to the longest lag of the search, or to time.Millisecond if it has none")
 	}
 
 	m := &caller{ledger: l, config: c, outbox: outbox, link: outboxlink.Of(outbox).Recovery, answers: answers}

@@ -1,12 +1,13 @@
 package calls_test
 
 import (
-	"bytes"
-	"log/slog"
+	"context"
+	"fmt"
 	"net/http"
-	"strings"
 	"testing"
 	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
@@ -31,16 +32,21 @@ func TestPayPalGetsItsHeaderByDefault(t *testing.T) {
 	}
 }
 
-func TestFindWithoutSettlingTimeIsReported(t *testing.T) {
+func TestASearchNeedsFindAfterUnlessTheCallMayRepeat(t *testing.T) {
 	r := newRig(t, "sqlite", courier.Config{})
-	for _, lag := range []time.Duration{0, time.Second} {
-		var log bytes.Buffer
-		c := calls.Config{Find: findsNothing, FindAfter: lag, Logger: slog.New(slog.NewTextHandler(&log, nil))}
+	byReference := func(context.Context, *message.Message) (*message.Message, error) { return nil, nil }
+
+	for _, c := range []calls.Config{{Find: findsNothing}, {FindBy: byReference}} {
 		_, err := r.ledger.Inbox(r.box, r.outbox, answers, c)
+		testkit.Says(t, fmt.Sprint(err), "need FindAfter", "MayRepeat")
+
+		lagging := c
+		lagging.FindAfter = time.Second
+		_, err = r.ledger.Inbox(r.box, r.outbox, answers, lagging)
 		testkit.Must(t, err)
 
-		if strings.Contains(log.String(), "set FindAfter") != (lag == 0) {
-			t.Errorf("FindAfter %s: log %q", lag, &log)
-		}
+		c.MayRepeat = true
+		_, err = r.ledger.Inbox(r.box, r.outbox, answers, c)
+		testkit.Must(t, err)
 	}
 }

@@ -46,7 +46,8 @@
 // is done once its answer is published.
 //
 // After an unknown outcome, the next attempt waits until [Config.Timeout] has passed. With only MayRepeat, a retry after an
-// error does not wait for that. The header Retry-After delays the next attempt by up to 24 hours.
+// error does not wait for that. The header Retry-After delays the next attempt by up to 24 hours, as [inbox.RetryAfter]
+// does.
 //
 // The circuit breaker of a process opens when five new calls in a row return an error, and then probes with one message at a
 // time. The wait between probes grows to 5 s, or to a minute if each failed probe leaves an uncertain call.

@@ -72,6 +72,9 @@ func (r *rig) process(c calls.Config) *inbox.Inbox {
 	if c.Timeout == 0 {
 		c.Timeout = testkit.Patience
 	}
+	if c.Find != nil && c.FindAfter == 0 && !c.MayRepeat {
+		c.FindAfter = time.Nanosecond // the providers of these tests find an effect at once
+	}
 	c.Logger = slog.New(slog.DiscardHandler)
 	box, err := r.ledger.Inbox(r.box, r.outbox, answers, c)
 	testkit.Must(r, err)

@@ -95,14 +95,14 @@ func TestRightCalls(t *testing.T) {
 	})
 	t.Run("a service that can be searched", func(t *testing.T) {
 		c := newCourier(t)
-		config := calls.Config{Find: func(context.Context, string) (*message.Message, error) {
+		config := calls.Config{FindAfter: time.Millisecond, Find: func(context.Context, string) (*message.Message, error) {
 			return message.NewMessage(watermill.NewUUID(), []byte("label")), nil
 		}}
 		sekalitest.OnceCall(t, sqlite(t), order(), config, right(c), &c.booked)
 	})
 	t.Run("a service that can be searched by a reference", func(t *testing.T) {
 		c, sent := newCourier(t), order()
-		config := calls.Config{FindBy: func(_ context.Context, request *message.Message) (*message.Message, error) {
+		config := calls.Config{FindAfter: time.Millisecond, FindBy: func(_ context.Context, request *message.Message) (*message.Message, error) {
 			if !bytes.Equal(request.Payload, sent.Payload) {
 				return nil, nil
 			}
@@ -155,7 +155,7 @@ func TestMistakesInCalls(t *testing.T) {
 				return answer, err
 			}
 		}, "calls_test.go:,writes to log outside of the message's transaction,return the answer as a message"},
-		"a search that finds nothing": {calls.Config{Find: func(context.Context, string) (*message.Message, error) { return nil, nil }}, func(c *courier, _ *sql.DB) message.HandlerFunc {
+		"a search that finds nothing": {calls.Config{FindAfter: time.Millisecond, Find: func(context.Context, string) (*message.Message, error) { return nil, nil }}, func(c *courier, _ *sql.DB) message.HandlerFunc {
 			return func(msg *message.Message) ([]*message.Message, error) { return c.book(msg.Context(), sendsKeys, "") }
 		}, "becomes uncertain,it must find each request"},
 		"a call that no Counter sees": {remembers, func(*courier, *sql.DB) message.HandlerFunc {

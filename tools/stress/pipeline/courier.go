@@ -30,7 +30,7 @@ var couriers = map[string]promise{
 		return calls.Config{Timeout: callTimeout, Remembers: time.Hour, OnlyTransport: true}
 	}},
 	"search": {courier.Config{Takes: takes, Search: true}, func(c courier.Client) calls.Config {
-		return calls.Config{Timeout: callTimeout, Find: c.Find}
+		return calls.Config{Timeout: callTimeout, Find: c.Find, FindAfter: time.Millisecond}
 	}},
 	"nothing": {courier.Config{Takes: takes}, func(courier.Client) calls.Config {
 		return calls.Config{Timeout: callTimeout}

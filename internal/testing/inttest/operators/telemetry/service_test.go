@@ -52,7 +52,7 @@ func traceAService(t *testing.T, broker string) {
 		return "", errors.New("the response is lost")
 	}, calls.Config{Timeout: 100 * time.Millisecond, Find: func(ctx context.Context, _ string) (*message.Message, error) {
 		return booked.Message(ctx, "found")
-	}}, service.Options{})
+	}, FindAfter: time.Millisecond}, service.Options{})
 
 	var inHandler atomic.Value
 	service.HandleBatch(app, booked, func(ctx context.Context, _ []string) error {

@@ -150,7 +150,7 @@ func (p *program) requestCharge(ctx context.Context, e event) error {
 func (p *program) chargeConfig() calls.Config {
 	return calls.Config{
 		Timeout: 5 * time.Second, Remembers: service.Day, OnlyTransport: true, FindBy: service.FindBy(charges, charged, p.find),
-		StableReference: true,
+		FindAfter: time.Millisecond, StableReference: true,
 	}
 }
 

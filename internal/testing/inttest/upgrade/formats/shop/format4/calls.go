@@ -25,7 +25,7 @@ func (s *Service) addCalls() {
 		"one-request":    {OneRequest: true, Remembers: format2.Century},
 		"may-repeat":     {MayRepeat: true},
 		"only-transport": {OnlyTransport: true},
-		"find-by":        {FindBy: service.FindBy(service.Topic[Event]{Name: "find-by"}, Events, found)},
+		"find-by":        {FindBy: service.FindBy(service.Topic[Event]{Name: "find-by"}, Events, found), FindAfter: time.Millisecond},
 	}
 
 	for _, queue := range Calls {
