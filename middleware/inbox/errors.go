@@ -54,9 +54,13 @@ type retryAfterError struct {
 func (r *retryAfterError) Error() string { return r.err.Error() }
 func (r *retryAfterError) Unwrap() error { return r.err }
 
-// RetryAfter marks an error of a handler that should be retried after d. The number
-// of attempts stays limited. If neither an immediate nor a delayed retry can wait
-// that long, the message becomes a dead letter whose reason says so. Nil stays nil.
+// RetryAfter marks an error of a handler that should be retried after d. Other messages go on meanwhile. Nil stays nil.
+//
+// It sets the next delay, but never shortens the time before the message becomes a dead letter. If short delays have
+// used up MaxAttempts early, further attempts follow with the consumer's own delays, or with d if that is longer.
+//
+// A consumer without a delayed retry waits in place, for at least its backoff. If it cannot wait that long, the message
+// becomes a dead letter whose reason says so.
 //
 // The retry comes early only if a retry queue refuses the message, or if a wait in place loses its connection or has
 // more than 5 s left at a shutdown.

@@ -16,9 +16,12 @@ const (
 	retryLimit = 2 * time.Second
 )
 
+// briefHint is the longest wait of inbox.RetryAfter for which a message keeps its worker, if it could be delayed.
+const briefHint = 10 * time.Millisecond
+
 // Policy limits how often and how long a message is tried.
 type Policy struct {
-	// MaxAttempts of a handler over all deliveries of a message.
+	// MaxAttempts of a handler over all deliveries of a message. Short hints can add attempts, see afterFailure.
 	MaxAttempts int
 	// InPlace limits the time of retries while the delivery is unsettled, because other
 	// messages may wait behind it.
@@ -63,6 +66,7 @@ type decision struct {
 	attempt  bool          // the run counts as an attempt
 	reason   error         // of everything but ack
 	mayProbe bool          // the delayed retry may run early
+	unspent  time.Duration // wire.Facts.Unspent after this attempt
 
 	bypassesBreaker bool // it says nothing about the handler, so it neither opens nor closes the circuit breaker
 	tripsBreaker    bool // the message leaves, but the consumer pauses
@@ -79,6 +83,7 @@ type runResult struct {
 	err      error
 	attempts int           // this one included, over all deliveries
 	waits    int           // delayed waits in a row, over all deliveries
+	unspent  time.Duration // see wire.Facts.Unspent
 	spent    time.Duration // in place
 	backoff  time.Duration // before the next run in place
 	final    bool          // the handler cannot run again on this goroutine
@@ -151,39 +156,71 @@ func (p Policy) whileTripped(r runResult, next decision) decision {
 }
 
 // afterFailure retries a failed attempt in place or with a delay, or gives up.
+//
+// A hint of inbox.RetryAfter sets the next delay. Twelve hints of a second would thus use up in eleven seconds the
+// attempts that are meant to outlast three hours. So a message keeps the time that its hints have saved. If some is left
+// after the last attempt, the message goes through the delays again until that time is spent.
 func (p Policy) afterFailure(r runResult, class driver.Class) decision {
-	next := decision{attempt: true, wait: r.backoff, reason: r.err}
 	limit := p.MaxAttempts
 	if class == driver.Unknown {
 		limit++ // the commit may have succeeded, which the next claim finds out
 	}
-	wait, wanted := inbox.RetryDelay(r.err)
-	if wanted {
-		next.wait = wait
-	}
-	// After a lost connection the next claim shows at once whether the database is unavailable.
-	// Other errors go to a retry queue, because they would make other messages wait.
-	lost := class == driver.Unknown || class == driver.Down
-	soon := wanted || len(p.Delays) == 0 || lost
-	inPlace := r.spent+next.wait <= p.InPlace || lost && len(p.Delays) == 0
+	hasTimeLeft := len(p.Delays) > 0 && r.unspent > 0 && r.attempts < 2*p.MaxAttempts-1
+
 	switch {
 	case r.trial && class == driver.Plain:
-		next.action = deadLetter
-	case r.attempts >= limit:
-		next.action, next.reason = deadLetter, fmt.Errorf("gave up after %s: %w", attempts(r.attempts), r.err)
-	case soon && !r.final && inPlace:
+		return decision{action: deadLetter, attempt: true, reason: r.err}
+	case r.attempts >= limit && !hasTimeLeft:
+		reason := fmt.Errorf("gave up after %s: %w", attempts(r.attempts), r.err)
+		return decision{action: deadLetter, attempt: true, reason: reason}
+	case len(p.Delays) == 0:
+		return p.retryInPlace(r, class)
+	}
+	return p.retryWithDelay(r, class)
+}
+
+// losesConnection reports a class after which the next claim shows at once whether the database is unavailable.
+func losesConnection(class driver.Class) bool { return class == driver.Unknown || class == driver.Down }
+
+// retryWithDelay frees the worker, so that other messages go on. It retries in place only after a lost connection, and
+// once for a hint that is shorter than storing a retry would take.
+func (p Policy) retryWithDelay(r runResult, class driver.Class) decision {
+	next := decision{action: delay, attempt: true, reason: r.err, unspent: r.unspent}
+	hint, hinted := inbox.RetryDelay(r.err)
+	fitsInPlace := func(wait time.Duration) bool { return !r.final && r.spent+wait <= p.InPlace }
+
+	switch {
+	case !hinted && losesConnection(class) && fitsInPlace(r.backoff):
 		next.action = retry
-	case len(p.Delays) > 0:
-		next.action = delay
-		if !wanted {
-			next.wait = p.step(r.attempts)
+		next.wait = r.backoff
+	case r.attempts >= p.MaxAttempts && r.unspent > 0:
+		next.wait = max(hint, p.step(r.attempts-p.MaxAttempts+1))
+		next.unspent = max(0, r.unspent-next.wait)
+	case hinted:
+		next.wait = hint
+		next.unspent = max(0, r.unspent+p.step(r.attempts)-hint)
+		if r.attempts == 1 && hint <= briefHint && fitsInPlace(hint) {
+			next.action = retry
 		}
-	case wanted:
-		next.action, next.reason = deadLetter, fmt.Errorf("the handler wanted a retry after %s, and there is no delayed retry: %w", wait, r.err)
-	case r.final:
-		next.action = deadLetter
 	default:
-		next.action, next.reason = deadLetter, fmt.Errorf("gave up after %s in %s, and there is no delayed retry: %w", attempts(r.attempts), r.spent.Round(time.Millisecond), r.err)
+		next.wait = p.step(r.attempts)
+	}
+	return next
+}
+
+// retryInPlace decides for a consumer that has no delayed retry. A hint can only lengthen its backoff.
+func (p Policy) retryInPlace(r runResult, class driver.Class) decision {
+	hint, hinted := inbox.RetryDelay(r.err)
+	next := decision{action: deadLetter, attempt: true, wait: max(hint, r.backoff), reason: r.err}
+
+	switch {
+	case !r.final && (r.spent+next.wait <= p.InPlace || losesConnection(class)):
+		next.action = retry
+	case hinted:
+		next.reason = fmt.Errorf("the handler wanted a retry after %s, and there is no delayed retry: %w", hint, r.err)
+	case !r.final:
+		next.reason = fmt.Errorf("gave up after %s in %s, and there is no delayed retry: %w",
+			attempts(r.attempts), r.spent.Round(time.Millisecond), r.err)
 	}
 	return next
 }

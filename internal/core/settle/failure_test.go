@@ -40,7 +40,7 @@ func TestAFailingMessageWaitsWithoutItsWorker(t *testing.T) {
 	}{
 		"an error of the handler": {errBroken, 0},
 		"a long RetryAfter":       {inbox.RetryAfter(errBroken, time.Minute), 0},
-		"a short RetryAfter":      {inbox.RetryAfter(errBroken, time.Second), policy.InPlace},
+		"a short RetryAfter":      {inbox.RetryAfter(errBroken, time.Second), 0},
 		"a rollback":              {errUndone, policy.InPlace},
 	} {
 		synctest.Test(t, func(t *testing.T) {

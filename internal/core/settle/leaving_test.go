@@ -275,8 +275,8 @@ func TestTheRetryOfABatchReplacesADeliveryOnlyIfItIsConfirmed(t *testing.T) {
 		"confirmed":                   {wait: time.Hour, failures: publishTries - 1, want: []string{copied, acked}},
 		"refused":                     {wait: time.Hour, failures: publishTries},
 		"shutdown during the publish": {wait: time.Hour, failures: 1, stops: true, want: []string{returned}},
-		"short wait":                  {wait: time.Second},
-		"shutdown during a wait":      {wait: time.Second, stops: true, want: []string{returned}},
+		"short wait":                  {wait: briefHint},
+		"shutdown during a wait":      {wait: briefHint, stops: true, want: []string{returned}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, shutDown := context.WithCancel(t.Context())

@@ -76,6 +76,7 @@ func (d *Delivery) waitAfterBatch(asked *inbox.Error) (settled bool) {
 	d.claim = asked.Claim
 	d.count(inbox.Failed, asked, next)
 	d.facts.Attempts, d.facts.Waits = 1, 0
+	d.facts.Unspent = next.unspent
 	if d.facts.FirstFailure.IsZero() {
 		d.facts.FirstFailure = time.Now()
 	}

@@ -113,6 +113,7 @@ func (s *Settler) store(ctx context.Context, m Message, counts wire.Facts) (stor
 	f := wire.Unchanged(m)
 	if counts.Attempts+counts.Waits > 0 { // it may have failed in place
 		f.Attempts, f.Waits, f.FirstFailure = counts.Attempts, counts.Waits, counts.FirstFailure
+		f.Unspent = counts.Unspent
 	}
 	err := deferrable.Defer(context.WithoutCancel(ctx), f)
 	if err != nil {

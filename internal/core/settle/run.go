@@ -136,6 +136,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	}
 	r.noCodec = d.awaitsCodec(err)
 	r.trial = d.facts.Trial
+	r.unspent = d.facts.Unspent
 	r.alone = d.successesBefore > 0 && d.failsAlone(err)
 	d.noteShortage(&r)
 	next := d.config.Policy.decide(r)
@@ -177,6 +178,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		return next
 	case next.attempt:
 		d.facts.Attempts, d.facts.Waits = d.facts.Attempts+1, 0
+		d.facts.Unspent = next.unspent
 	case next.action == delay && d.earlyBy() <= 0:
 		d.facts.Waits++
 	}

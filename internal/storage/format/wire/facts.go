@@ -19,6 +19,9 @@ type Facts struct {
 	FirstFailure time.Time
 	// NotBefore is the earliest time of the next attempt. Zero if the handler asked for none.
 	NotBefore time.Time
+	// Unspent is by how much the waits that the handler asked for were shorter than the consumer's delays. The message
+	// gets that time after its last attempt. A dead letter does not keep it.
+	Unspent time.Duration
 	// AwaitsRelease is when the message first waited for another release of its service. Zero if it never has. A dead
 	// letter does not keep it.
 	AwaitsRelease time.Time
@@ -50,7 +53,7 @@ type Facts struct {
 func (f Facts) Write(headers map[string]string) {
 	for _, name := range []string{
 		HeaderAttempt, HeaderWaits, HeaderFirstFailure, HeaderLastError, HeaderReason, HeaderConsumer, HeaderLetterKey, HeaderFingerprint, HeaderClaimedAt, HeaderDiedAt,
-		HeaderNotBefore, HeaderAwaitsRelease,
+		HeaderNotBefore, HeaderAwaitsRelease, HeaderUnspent,
 	} {
 		delete(headers, name)
 	}
@@ -68,6 +71,9 @@ func (f Facts) Write(headers map[string]string) {
 	headers[HeaderQueue], headers[HeaderExchange], headers[HeaderRoutingKey] = f.Queue, f.Exchange, f.RoutingKey
 	if f.Reason == nil {
 		setTime(headers, HeaderAwaitsRelease, f.AwaitsRelease)
+		if f.Unspent > 0 {
+			headers[HeaderUnspent] = f.Unspent.String()
+		}
 		return
 	}
 	headers[HeaderReason] = Reason(f.Reason)
@@ -99,7 +105,7 @@ type HeaderReader interface {
 }
 
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
-// FirstFailure, ClaimedAt, AwaitsRelease and Redriven. A message with a reason is a dead letter that someone put
+// Unspent, FirstFailure, ClaimedAt, AwaitsRelease and Redriven. A message with a reason is a dead letter that someone put
 // back by other means. It starts again with no attempts, or its old ones would make it a
 // dead letter at once.
 func Before(m HeaderReader) (f Facts) {
@@ -113,6 +119,7 @@ func Before(m HeaderReader) (f Facts) {
 	f.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(m, HeaderFirstFailure))
 	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
 	f.AwaitsRelease, _ = time.Parse(time.RFC3339Nano, header(m, HeaderAwaitsRelease))
+	f.Unspent, _ = time.ParseDuration(header(m, HeaderUnspent))
 	return f
 }
 

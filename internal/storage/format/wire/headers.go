@@ -17,6 +17,8 @@ const (
 	HeaderFirstFailure = Prefix + "first-failure"
 	// HeaderNotBefore is the earliest time of the next attempt, RFC 3339 in UTC. See inbox.RetryAfter.
 	HeaderNotBefore = Prefix + "not-before"
+	// HeaderUnspent is Facts.Unspent, such as "1m30s".
+	HeaderUnspent = Prefix + "unspent"
 	// HeaderAwaitsRelease is when the message first waited for another release of its service, RFC 3339 in UTC.
 	HeaderAwaitsRelease = Prefix + "awaits-release"
 	// HeaderDiedAt is when the message became a dead letter, RFC 3339 in UTC.
