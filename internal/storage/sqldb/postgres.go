@@ -20,7 +20,8 @@ var Postgres = &Dialect{
 	at:     "(TIMESTAMPTZ 'epoch' + (%s)::bigint * INTERVAL '1 microsecond')",
 	text:   "convert_to(%s::text, 'UTF8')",
 	settings: `SELECT 'SET LOCAL search_path = ' || s.name || '; SET LOCAL client_encoding = ''UTF8''; SET LOCAL jit = off; SET LOCAL synchronous_commit = ' ||
-			replace(current_setting('synchronous_commit'), 'off', 'on'), s.name || '.', CASE current_setting('fsync') WHEN 'off' THEN 'fsync is off' ELSE '' END,
+			replace(replace(current_setting('synchronous_commit'), 'off', 'on'), 'local', 'on'),
+			s.name || '.', CASE current_setting('fsync') WHEN 'off' THEN 'fsync is off' ELSE '' END,
 			to_regclass('our_table') IS NOT NULL
 			FROM (SELECT coalesce((SELECT quote_ident(nspname) FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid WHERE c.oid = to_regclass('our_table')), 'public') AS name) s`,
 

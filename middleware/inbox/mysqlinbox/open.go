@@ -33,6 +33,7 @@ type Config struct {
 	Isolation sql.IsolationLevel
 	// AllowLossOnCrash accepts a server that can lose commits in a crash, although their messages
 	// were acknowledged: innodb_flush_log_at_trx_commit is 0 or 2, or the binary log is on and sync_binlog is not 1.
+	// It also accepts semi-synchronous replication with the wait point AFTER_COMMIT, where a failover can lose them.
 	// Defaults to false: Open refuses such a server.
 	AllowLossOnCrash bool
 }
@@ -137,10 +138,6 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 	if !v.on("autocommit") && !c.AllowReadOnly {
 		c.Logger.WarnContext(ctx, "autocommit is off on this pool, so your own writes outside a transaction can be lost: "+
 			"set autocommit=1 in the data source name, unless only Sekali uses the pool")
-	}
-	if name := v.earlyWaitPoint(); name != "" && !c.AllowLossOnCrash && !c.AllowReadOnly {
-		c.Logger.WarnContext(ctx, "a failover can lose the work of an acknowledged message, because its copy sees the claim "+
-			"before a replica has it: SET GLOBAL "+name+" = 'AFTER_SYNC', or set AllowLossOnCrash")
 	}
 	if cl.local {
 		c.Logger.WarnContext(ctx, "column processed_at of "+t.Claims+" has the time zone of other sessions in its old rows: their ages can be wrong by hours, so a purge keeps them longer")

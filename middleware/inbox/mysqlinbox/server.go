@@ -92,6 +92,10 @@ func (v variables) check(c Config) error {
 	if !c.AllowLossOnCrash && binlog && v["sync_binlog"] != "1" {
 		lossy("sync_binlog")
 	}
+	if name := v.earlyWaitPoint(); name != "" && !c.AllowLossOnCrash {
+		errs = append(errs, advice.Errorf("%s is AFTER_COMMIT, so a failover can undo commits whose messages were "+
+			"acknowledged: SET GLOBAL %s = 'AFTER_SYNC', or %s", name, name, advice.AllowLoss("AllowLossOnCrash")))
+	}
 
 	return errors.Join(errs...)
 }

@@ -125,7 +125,10 @@ func TestCommitIsSynchronous(t *testing.T) {
 			session string
 			lossy   bool
 			want    string
-		}{{"off", false, "on"}, {"off", true, "off"}, {"remote_apply", false, "remote_apply"}, {"local", false, "local"}} {
+		}{
+			{"off", false, "on"}, {"off", true, "off"}, {"local", false, "on"}, {"local", true, "local"},
+			{"remote_apply", false, "remote_apply"},
+		} {
 			box := boxOn(t, name, url+"&synchronous_commit="+c.session, pginbox.Config{AllowLossOnCrash: c.lossy})
 			shows := func(ctx context.Context) error {
 				tx, err := inbox.Tx(ctx)

@@ -35,7 +35,6 @@ func TestOnAServerOfItsOwn(t *testing.T) {
 		t.Run("faults/"+name, func(t *testing.T) { underFaults(t, server, name) })
 	}
 	t.Run("synchronous replication", func(t *testing.T) { synchronousReplication(t, server) })
-	t.Run("local commits", func(t *testing.T) { localCommits(t, server) })
 	t.Run("fsync off", func(t *testing.T) { fsyncOff(t, server) })
 	t.Run("standby", func(t *testing.T) { standby(t, server) })
 }

@@ -88,13 +88,13 @@ const minVersion = 130000
 func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error) {
 	var commit SyncCommit
 	var version int
-	var standby, readOnly, synchronous, citus bool
+	var standby, readOnly, citus bool
 	var server, fsync, isolation string
 	if err := tx.QueryRowContext(ctx, `SELECT current_setting('server_version_num')::int, pg_is_in_recovery(),
 		current_setting('default_transaction_read_only') = 'on', current_setting('server_encoding'),
-		current_setting('fsync'), current_setting('synchronous_commit'), current_setting('synchronous_standby_names') <> '',
+		current_setting('fsync'), current_setting('synchronous_commit'),
 		current_setting('default_transaction_isolation'), to_regclass('pg_catalog.pg_dist_partition') IS NOT NULL`,
-	).Scan(&version, &standby, &readOnly, &server, &fsync, &commit, &synchronous, &isolation, &citus); err != nil {
+	).Scan(&version, &standby, &readOnly, &server, &fsync, &commit, &isolation, &citus); err != nil {
 		return Server{}, err
 	}
 	var errs []error
@@ -124,11 +124,8 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error
 	switch {
 	case o.AllowLossOnCrash:
 		commit = ""
-	case commit == "off":
+	case commit == "off", commit == "local": // local would not wait for a synchronous standby
 		commit = "on"
-	case commit == "local" && synchronous && !o.AllowReadOnly:
-		o.Logger.WarnContext(ctx, "synchronous_commit is local, so messages are acknowledged before a synchronous standby has "+
-			"their work, and a failover can lose it: set it to on, or set AllowLossOnCrash")
 	}
 	return Server{Commit: commit, Isolation: join.ParseLevel(isolation), citus: citus}, nil
 }
