@@ -9,7 +9,6 @@ import (
 	"log"
 	"net/http"
 	netmail "net/mail"
-	"time"
 
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -24,8 +23,7 @@ type status struct {
 
 func (s *shop) routes() http.Handler {
 	once := s.app.Idempotent(service.EndpointConfig{
-		Caller:       func(r *http.Request) string { return tenant(r.Context()) },
-		FinishWithin: 30 * time.Second,
+		Caller: func(r *http.Request) string { return tenant(r.Context()) },
 	})
 
 	mux := http.NewServeMux()

@@ -13,8 +13,6 @@ import (
 const maxAbandoned = 100
 
 var (
-	errAbandoned = errors.New("the client left, and its retries may time out, too: " +
-		"set FinishWithin in endpoint.Config to let the handler finish")
 	errAbandonedKeyless = errors.New("the client left, and had sent no idempotency key")
 	errAbandonedEarly   = errors.New("the client left while the request waited for a database connection or its key")
 	errAbandonedTooLong = errors.New("the client left, and the handler did not end within FinishWithin of " +
@@ -31,7 +29,7 @@ func clientLeft(ctx context.Context) bool {
 // outliveClient gives the request a context that lasts FinishWithin longer than its client, and keeps its deadline.
 func (x *exchange) outliveClient() (release func()) {
 	client := x.r.Context()
-	if x.FinishWithin == 0 || x.claim.Key == "" || client.Err() != nil {
+	if x.claim.Key == "" || client.Err() != nil {
 		return func() {}
 	}
 
@@ -83,11 +81,9 @@ func (x *exchange) whyEnded() error {
 	switch ctx := x.r.Context(); {
 	case !clientLeft(ctx):
 		return fmt.Errorf("the request ended before the commit: %w", context.Cause(ctx))
-	case !x.started.Load():
-		return errAbandonedEarly
-	case x.claim.Key == "":
+	case x.started.Load() && x.claim.Key == "":
 		return errAbandonedKeyless
-	default:
-		return errAbandoned
+	default: // the context of a started request with a key ends with a cause, see outliveClient
+		return errAbandonedEarly
 	}
 }

@@ -24,8 +24,8 @@ type Config struct {
 	// keys. Services that share a database must set it. Defaults to the name of the service, followed by ".http".
 	Name string
 	// FinishWithin is how long a running handler may go on after its client has left, so that the retry gets its
-	// response. Set it above the time of your slowest handler. It covers 100 requests at once, and only requests with a
-	// key. Deadlines still roll back. Defaults to 0: a handler that is slower than its client's timeout never commits.
+	// response. Raise it if a handler can take longer. It covers 100 requests at once, and only requests with a
+	// key. Deadlines still roll back. Defaults to 1 min, as the inbox's Deadline does.
 	FinishWithin time.Duration
 	// Key is the rule for the idempotency key, such as "header:Webhook-Id" or "json:/id", see docs/guides/keys.md.
 	// Defaults to the header Idempotency-Key.
@@ -80,6 +80,7 @@ func (c Config) withDefaults(service string) (Config, error) {
 	}
 	errs = append(errs, err)
 
+	c.FinishWithin = cmp.Or(c.FinishWithin, time.Minute)
 	c.Name = cmp.Or(c.Name, identity.EndpointName(service))
 	c.MaxBody, c.MaxResponse = cmp.Or(c.MaxBody, defaultLimit), cmp.Or(c.MaxResponse, defaultLimit)
 	c.Logger = secret.Logger(c.Logger)

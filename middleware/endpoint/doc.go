@@ -33,7 +33,7 @@
 //
 // # Client timeouts
 //
-// [Config.FinishWithin] lets a handler finish after its client has left. A cancellation without a cause counts as a client
+// A handler goes on for [Config.FinishWithin] after its client has left. A cancellation without a cause counts as a client
 // that left. These requests roll back nevertheless:
 //
 //   - A request that passes the deadline of its context or the inbox's Deadline, or that the server cancels with a cause.
@@ -59,7 +59,7 @@
 //
 //	responses, err := endpoint.Open(ctx, db) // after endpoint.Migrate
 //	...
-//	idempotent, err := responses.Middleware(ctx, box, endpoint.Config{Caller: accountID, FinishWithin: 30 * time.Second})
+//	idempotent, err := responses.Middleware(ctx, box, endpoint.Config{Caller: accountID})
 //	...
 //	mux.Handle("POST /orders", authenticate(idempotent(createOrder)))
 //

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"time"
 
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 )
@@ -18,7 +17,7 @@ func ExampleStore_Middleware() {
 
 	responses, err := endpoint.Open(ctx, db)
 	check(err)
-	config := endpoint.Config{Caller: accountID, FinishWithin: 30 * time.Second}
+	config := endpoint.Config{Caller: accountID}
 	idempotent, err := responses.Middleware(ctx, box, config)
 	check(err)
 

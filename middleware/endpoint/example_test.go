@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"time"
 
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -47,7 +46,7 @@ func Example() {
 	shop := Shop{app: app, orders: orderTable{app.DB()}}
 
 	mux := http.NewServeMux()
-	idempotent := app.Idempotent(service.EndpointConfig{Caller: accountID, FinishWithin: 30 * time.Second})
+	idempotent := app.Idempotent(service.EndpointConfig{Caller: accountID})
 	mux.Handle("POST /orders", authenticate(idempotent(http.HandlerFunc(shop.Create))))
 
 	fmt.Println(postOrder(mux, "k-1", `{"id":"o-1","item":"lamp"}`).Code)

@@ -22,7 +22,7 @@ func TestARequestWhoseClientLeftEndsInTime(t *testing.T) {
 		failure                      string
 	}{
 		"finishes":  {"k", 9 * s, time.Hour, 5 * s, nil, ""},
-		"no option": {"k", 0, time.Hour, s, nil, "set FinishWithin"},
+		"no option": {"k", 0, time.Hour, 5 * s, nil, ""},
 		"no key":    {"", 9 * s, time.Hour, s, nil, "no idempotency key"},
 		"too long":  {"k", 2 * s, time.Hour, 3 * s, nil, "did not end within FinishWithin"},
 		"deadline":  {"k", 9 * s, 2 * s, 2 * s, nil, "deadline exceeded"},

@@ -214,7 +214,7 @@ func redirectIsFollowed(t *testing.T, r *rig) {
 
 func abandonedRequestCommits(t *testing.T, r *rig) {
 	ctx, leave := context.WithCancel(t.Context())
-	h := r.serve(endpoint.Config{FinishWithin: time.Hour}, func(w http.ResponseWriter, req *http.Request) {
+	h := r.serve(endpoint.Config{}, func(w http.ResponseWriter, req *http.Request) {
 		leave()
 		testkit.Must(t, r.joined(req.Context(), "INSERT INTO effects VALUES ('desk')"))
 		r.created(w, req)
@@ -225,18 +225,19 @@ func abandonedRequestCommits(t *testing.T, r *rig) {
 }
 
 func requestEnds(t *testing.T, r *rig) {
-	ctx, cancel := context.WithCancel(t.Context())
+	shutdown := errors.New("the server shuts down")
+	ctx, cancel := context.WithCancelCause(t.Context())
 	h := r.serve(endpoint.Config{}, func(w http.ResponseWriter, req *http.Request) {
 		r.created(w, req)
-		cancel()
+		cancel(shutdown)
 		<-req.Context().Done()
 	})
 	wantProblem(t, send(h, request("k", "{}").WithContext(ctx)), 503)
 
-	ctx, cancel = context.WithCancel(t.Context())
-	h = r.serve(endpoint.Config{}, func(http.ResponseWriter, *http.Request) { cancel() }) // it does not wait
-	wantProblem(t, send(h, request("k", "{}").WithContext(ctx)), 503)
-	r.logged("set FinishWithin")
+	ctx, cancel = context.WithCancelCause(t.Context())
+	h = r.serve(endpoint.Config{Optional: true}, func(http.ResponseWriter, *http.Request) { cancel(nil) }) // it does not wait
+	wantProblem(t, send(h, request("", "{}").WithContext(ctx)), 503)
+	r.logged("no idempotency key")
 	r.has(0, 0)
 }
 

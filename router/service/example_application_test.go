@@ -81,7 +81,7 @@ func ExampleAllowPool() {
 			next.ServeHTTP(w, r.WithContext(service.AllowPool(r.Context())))
 		})
 	}
-	api := allowPool(app.Idempotent(service.EndpointConfig{Caller: accountID, FinishWithin: 30 * time.Second})(mux))
+	api := allowPool(app.Idempotent(service.EndpointConfig{Caller: accountID})(mux))
 
 	for _, method := range []string{"POST", "POST", "POST", "GET"} {
 		w, r := httptest.NewRecorder(), httptest.NewRequest(method, "/lamps", http.NoBody)

@@ -49,8 +49,7 @@ func openShop(t *testing.T) *shop {
 	t.Cleanup(func() { s.app.Close() })
 
 	s.idempotent = s.app.Idempotent(service.EndpointConfig{
-		Caller:       func(r *http.Request) string { return fmt.Sprint(r.Context().Value(accountKey{})) },
-		FinishWithin: 30 * time.Second,
+		Caller: func(r *http.Request) string { return fmt.Sprint(r.Context().Value(accountKey{})) },
 	})
 	return s
 }

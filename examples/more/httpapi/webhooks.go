@@ -20,10 +20,9 @@ import (
 // HeaderWebhook adds a webhook whose sender names each event in a header.
 func HeaderWebhook(app *service.App, mux *http.ServeMux, secret []byte, delivered http.Handler) {
 	once := app.Idempotent(service.EndpointConfig{
-		Caller:       func(*http.Request) string { return "courier" },
-		Key:          "header:Webhook-Id",
-		Fingerprint:  func(*http.Request, []byte) []byte { return nil }, // the ID alone decides
-		FinishWithin: 30 * time.Second,
+		Caller:      func(*http.Request) string { return "courier" },
+		Key:         "header:Webhook-Id",
+		Fingerprint: func(*http.Request, []byte) []byte { return nil }, // the ID alone decides
 	})
 	mux.Handle("POST /webhooks/courier", signed(secret, once(delivered)))
 }
@@ -42,7 +41,6 @@ func BodyWebhook(app *service.App, mux *http.ServeMux, secret []byte, paid http.
 			}
 			return []byte(event.Cents)
 		},
-		FinishWithin: 30 * time.Second,
 	})
 	mux.Handle("POST /webhooks/bank", signed(secret, once(paid)))
 }

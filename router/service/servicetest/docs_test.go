@@ -67,8 +67,7 @@ func setUp(app *service.App, _ *sql.DB) http.Handler {
 	}, service.Options{})
 
 	return app.Idempotent(endpoint.Config{
-		Caller:       func(*http.Request) string { return "ann" },
-		FinishWithin: 30 * time.Second,
+		Caller: func(*http.Request) string { return "ann" },
 	})(placeOrder(func(ctx context.Context, o Order) error {
 		return placed.Publish(ctx, app, o)
 	}))
