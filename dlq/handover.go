@@ -7,11 +7,13 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
@@ -53,11 +55,16 @@ type server struct {
 	check   sqldb.IdleCheck
 	foreign map[string]bool // the runs of other brokers or services
 	failed  bool            // the last step
+
+	environment *environment.Watch // nil until a run is offered, and without an outbox
 }
 
 // step takes the runs that are offered.
 func (s *server) step(ctx context.Context) jobs.Result {
 	offered, err := s.letters.offered(ctx, &s.check, s.queues)
+	if err == nil && len(offered) > 0 {
+		offered, err = s.notWithheld(ctx, offered)
+	}
 	for _, id := range offered {
 		if s.foreign[id] {
 			continue
@@ -80,6 +87,27 @@ func (s *server) step(ctx context.Context) jobs.Result {
 	s.failed = err != nil
 
 	return jobs.Result{Err: err}
+}
+
+// notWithheld leaves out the runs that were begun on the original of a copied database.
+func (s *server) notWithheld(ctx context.Context, runs []string) ([]string, error) {
+	if s.environment == nil {
+		db, err := s.letters.db.Beside(ctx, "sekali_outbox_relay")
+		if errors.Is(err, sqldb.ErrNoTable) || sqldb.IsDenied(err) {
+			return runs, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		s.environment = environment.NewWatch(db, slog.New(slog.DiscardHandler)) // the outbox logs the same
+	}
+
+	state, err := s.environment.State(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	return slices.DeleteFunc(runs, func(id string) bool { return slices.Contains(state.Redrives, id) }), nil
 }
 
 // offered returns the runs that wait for an instance with one of these queues.

@@ -39,7 +39,8 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 
 	return table.Prepare(ctx, queue, tablequeue.Consumer{
 		Numbered: c.Order != nil, FormerNames: row.FormerNames, Key: c.Key, CheckCommits: r.link.CheckCommits,
-		Batches: slices.ContainsFunc(r.handlers, func(h handler) bool { return h.batch != nil && r.broker.Queue(h.topic) == queue }),
+		Batches:  slices.ContainsFunc(r.handlers, func(h handler) bool { return h.batch != nil && r.broker.Queue(h.topic) == queue }),
+		Withheld: r.link.WithheldOnCopy,
 		Recovering: func(ctx context.Context) bool {
 			restore, err := r.link.Restore(ctx)
 			return err == nil && restore.Phase != recovery.Done // the consumer asks again before each run

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,18 +17,24 @@ import (
 
 func (a *app) environmentCommand() *cobra.Command {
 	c := &cobra.Command{
-		Use:   "environment [NAME | --clear]",
-		Short: "Show or change the environment that a database belongs to",
-		Long: `Shows the environment that services have stored from their Config.Environment, and
-counts the work that waits in the database. A service of another environment does not
-start on this database, or on a copy of it.
+		Use:   "environment [--original | --discard | NAME | --clear]",
+		Short: "Decide about the work in a copied database, or change its environment",
+		Long: `Shows whether the database may be a copy, the environment that services have
+stored from their Config.Environment, and the work that waits in it.
 
-With NAME or --clear, it changes that mark, which needs --why and a confirmation. The
-services that can start afterwards run all waiting work, including payments and emails.
-To prevent that on a copy, empty Sekali's tables instead.
+On a copy, services withhold the events, timers, retries and redrives that were
+waiting before. A restored dump, pg_upgrade and a logical move look like a copy,
+too. Decide before or after the start; running services obey within seconds:
+  --original  it replaces the original: the work runs, with payments and emails
+  --discard   it is a copy: the work is deleted
 
-It never deletes a message, and never stops a running instance.`,
+A service with another Config.Environment does not start on the database. NAME
+and --clear change that mark. They never delete a message or stop an instance.
+
+Each change needs --why and a confirmation.`,
 		Example: `  sekali environment
+  sekali environment --original --why "upgraded to PostgreSQL 18"
+  sekali environment --discard --why "a copy for the load test"
   sekali environment staging --why "a copy for the load test"`,
 		Args: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -37,21 +44,24 @@ It never deletes a message, and never stops a running instance.`,
 		},
 	}
 	clears := c.Flags().Bool("clear", false, "remove the mark; the next start with an Environment stores a new one")
+	original := c.Flags().Bool("original", false, "let the withheld work run, because this database replaces the original")
+	discards := c.Flags().Bool("discard", false, "delete the withheld work, because this database is a copy")
 	c.RunE = func(c *cobra.Command, args []string) error {
+		changes := slices.DeleteFunc([]bool{*original, *discards, *clears, len(args) > 0}, func(given bool) bool { return !given })
 		switch {
-		case *clears && len(args) > 0:
-			return usagef("NAME and --clear: choose one")
+		case len(changes) > 1:
+			return usagef("--original, --discard, NAME and --clear: choose one")
+		case *original:
+			return a.decideWithheld(c.Context(), environment.Original)
+		case *discards:
+			return a.decideWithheld(c.Context(), environment.Discard)
 		case *clears:
 			return a.changeEnvironment(c.Context(), "")
 		case len(args) > 0:
 			return a.changeEnvironment(c.Context(), args[0])
 		}
 
-		found, err := a.readEnvironment(c.Context())
-		if err == nil {
-			a.printEnvironment(found)
-		}
-		return err
+		return a.showEnvironment(c.Context())
 	}
 
 	return c
@@ -62,6 +72,7 @@ type markedDatabase struct {
 	outbox  *openOutbox
 	mark    environment.Mark
 	waiting environment.Waiting
+	finding environment.Finding
 }
 
 func outboxDB(o *openOutbox) *sqldb.DB { return outboxlink.Of(o.table).Recovery.Outbox }
@@ -75,8 +86,52 @@ func (a *app) readEnvironment(ctx context.Context) (d markedDatabase, err error)
 	if err == nil {
 		d.waiting, err = environment.CountWaiting(ctx, outboxDB(d.outbox))
 	}
+	if err == nil {
+		d.finding, err = environment.Inspect(ctx, outboxDB(d.outbox))
+	}
 
 	return d, d.outbox.source.Explain(err)
+}
+
+func (a *app) decideWithheld(ctx context.Context, decision environment.Decision) error {
+	note, err := a.note()
+	if err != nil {
+		return err
+	}
+	d, err := a.readEnvironment(ctx)
+	if err != nil {
+		return err
+	}
+
+	// With nothing withheld, --original still has an effect: it accepts a new server before the services start on it.
+	question := fmt.Sprintf("This declares %s to be the original, so its services run all waiting work, including payments "+
+		"and emails: %s", d.outbox.source, d.waiting.Summary())
+	if decision == environment.Discard {
+		if !d.finding.NeedsDecision() {
+			a.stderr.Linef("sekali: nothing is withheld, so nothing was deleted. A snapshot shows as a copy only " +
+				"after its service has started.")
+			a.printEnvironment(d)
+			return nil
+		}
+		question = fmt.Sprintf("This deletes the withheld work of %s for good: %s", d.outbox.source, d.finding.Work.Summary())
+	}
+	if err := a.confirm(ctx, question); err != nil {
+		return err
+	}
+	if err := environment.Decide(ctx, outboxDB(d.outbox), d.finding, decision, note); err != nil {
+		return d.outbox.source.Explain(err)
+	}
+
+	return a.showEnvironment(ctx)
+}
+
+func (a *app) showEnvironment(ctx context.Context) error {
+	d, err := a.readEnvironment(ctx)
+	if err == nil {
+		a.printEnvironment(d)
+	}
+
+	return err
 }
 
 func (a *app) changeEnvironment(ctx context.Context, to string) error {
@@ -93,7 +148,7 @@ func (a *app) changeEnvironment(ctx context.Context, to string) error {
 	}
 
 	if from := d.mark.Name; from != to {
-		question := fmt.Sprintf("This changes the environment of %s from %s to %s. The services that start then run what waits: %s",
+		question := fmt.Sprintf("This changes the environment of %s from %s to %s. Its services can then start, and run what waits, unless they withhold it: %s",
 			d.outbox.source, cmp.Or(from, "none"), cmp.Or(to, "none"), describeWaiting(d.waiting))
 		if err := a.confirm(ctx, question); err != nil {
 			return err
@@ -108,15 +163,25 @@ func (a *app) changeEnvironment(ctx context.Context, to string) error {
 }
 
 func (a *app) printEnvironment(d markedDatabase) {
+	var undecided *environment.Finding
+	if d.finding.NeedsDecision() {
+		undecided = &d.finding
+	}
+
 	a.out.Object(struct {
-		Environment string              `json:"environment"`
-		Services    []string            `json:"services,omitempty"`
-		Waiting     environment.Waiting `json:"waiting"`
-	}{d.mark.Name, d.mark.Services, d.waiting}, func() {
+		Environment string               `json:"environment"`
+		Services    []string             `json:"services,omitempty"`
+		Waiting     environment.Waiting  `json:"waiting"`
+		Copy        *environment.Finding `json:"copy,omitempty"`
+	}{d.mark.Name, d.mark.Services, d.waiting, undecided}, func() {
 		a.out.Fields(
 			"Environment", cmp.Or(d.mark.Name, "none"),
 			"Required of", cmp.Or(strings.Join(d.mark.Services, ", "), "no service"),
-			"Waiting", describeWaiting(d.waiting))
+			"Waiting", describeWaiting(d.waiting),
+			"Withheld", d.finding.Work.Summary())
+		if undecided != nil {
+			a.out.Linef("Decide: %s", undecided.Advice(""))
+		}
 	})
 }
 
@@ -127,18 +192,17 @@ func describeWaiting(w environment.Waiting) string {
 	}, ", ")
 }
 
-// declareRelayEnvironment treats "outbox relay" as one more service of the database.
+// relayService is the name under which "outbox relay" is stored, as one more service of the database.
+const relayService = "outbox relay"
+
+// declareRelayEnvironment stores --environment, and refuses a database of another environment.
 func (a *app) declareRelayEnvironment(ctx context.Context, o *openOutbox, name string) error {
-	const service = "outbox relay" // stored in the mark
-	mark, err := environment.Declare(ctx, outboxDB(o), service, name)
+	mark, err := environment.Declare(ctx, outboxDB(o), relayService, name)
 	switch {
 	case err != nil:
 		return o.source.Explain(err)
-	case mark.Refuses(service, name):
+	case mark.Refuses(relayService, name):
 		return mark.Refusal("--environment", name)
-	case mark.Name != name:
-		a.stderr.Linef("sekali: warning: the database belongs to the environment %q, and this relay would also send "+
-			"the events of a copy: set --environment from your deployment", mark.Name)
 	}
 
 	return nil

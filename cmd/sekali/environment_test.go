@@ -41,6 +41,7 @@ func TestTheEnvironmentChangesOnlyAfterACountAndAConfirmation(t *testing.T) {
 
 	s.call("environment", "staging").wants(exitUsage, "--why")
 	s.call("environment", "staging", "--clear").wants(exitUsage, "choose one")
+	s.call("environment", "--original", "--discard").wants(exitUsage, "choose one")
 	s.call("environment", "", "--why", "x", "--yes").wants(exitUsage, "empty")
 	s.call("environment", "$STAGE", "--why", "x", "--yes").wants(exitUsage, "ASCII")
 	s.call("environment", "staging", "--why", "x").wants(exitUsage, waiting, "--yes")
@@ -82,7 +83,7 @@ func TestTheRelayCommandRefusesAnotherEnvironment(t *testing.T) {
 	s.env = append(s.env, "SEKALI_AMQP_URL="+testkit.NewVirtualHost(t))
 	s.interruptAt = "until it is interrupted"
 
-	s.call("outbox", "relay").wants(exitDone, "warning", "set --environment")
+	s.call("outbox", "relay").wants(exitDone)
 	s.call("outbox", "relay", "--environment", "staging").wants(exitFailed, `"production", but --environment is "staging"`)
 	s.call("outbox", "relay", "--environment", "production").wants(exitDone)
 	s.call("outbox", "relay").wants(exitFailed, `--environment is ""`)

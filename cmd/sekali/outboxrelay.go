@@ -14,8 +14,10 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware"
@@ -88,6 +90,10 @@ It never loses a message: it deletes a row after the broker has stored the messa
 		registry := o.openInbox
 		if err := a.checkRelayBroker(c.Context(), &registry, b); err != nil {
 			return err
+		}
+		watch := outboxlink.Of(o.table).Recovery.Environment
+		if err := watch.Arrive(c.Context(), relayService, hostlist.Addresses(url)); err != nil {
+			return o.source.Explain(err)
 		}
 
 		var sent counter

@@ -27,6 +27,7 @@ before their services start. Its steps:
   drain     waits until ordered consumers have what the service had sent
   counters  raises its sequence numbers above those that consumers have seen
   start     waits until you have started the service
+  decision  waits for "sekali environment" if the database may be a copy
   moves     stops if messages of one of its former queues are missing
   replay    resends the messages that it has lost, while newer messages wait
   retries   waits while its retry queues may have events of the lost period

@@ -301,6 +301,13 @@ groups:
         annotations:
           summary: The recovery of {{ $labels.service }} has not ended, so its live messages wait
           description: '"sekali status" prints the command that continues it.'
+      - alert: SekaliDatabaseCopied
+        expr: kind:sekali_problems:max{kind="copied_database"}
+        for: 2m
+        labels: { severity: critical, source: health }
+        annotations:
+          summary: The database of {{ $labels.service }} may be a copy, so its waiting work is withheld
+          description: '"sekali environment" shows the work, and the commands that run or delete it.'
       - alert: SekaliMessagesMissing
         expr: kind:sekali_problems:max{kind="missing"}
         for: 2m

@@ -113,13 +113,18 @@ func (t *turn) header(name string) string { return numbering.Headers(t.message)(
 
 // runHeld settles the held message of a group whose turn has come. It returns nil if there is none.
 func (c *consumer) runHeld(ctx context.Context, carrier settle.Holdable, group string) (*turn, error) {
+	withheld, err := c.Recovery.WithheldOnCopy(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	row := heldRow{group: group}
-	err := c.db.Poll(ctx, func(q *sqldb.Tx) {
+	err = c.db.Poll(ctx, func(q *sqldb.Tx) {
 		key, name := sqldb.UTF8(group), sqldb.UTF8(c.Consumer)
 		q.One([]any{&row.id, &row.number, &row.raw}, "SELECT id, number, message FROM "+c.held+whereGroup+
 			" AND number = (SELECT done + 1 FROM "+c.groups+whereGroup+") LIMIT 1", name, key, name, key)
 	})
-	if err != nil || row.id == 0 {
+	if err != nil || row.id == 0 || row.id <= withheld.LastHeld {
 		return nil, err
 	}
 

@@ -58,6 +58,11 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 		return 0, err
 	}
 
+	withheld, err := c.Recovery.WithheldOnCopy(ctx)
+	if err != nil {
+		return 0, err
+	}
+
 	var groups []string
 	err = c.db.Poll(ctx, func(q *sqldb.Tx) {
 		if c.recount(q) == 0 {
@@ -68,15 +73,16 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 			groups = append(groups, "")
 			scan(&groups[len(groups)-1])
 		}, "SELECT h.group_key FROM (SELECT group_key, min(number) AS lowest FROM "+c.held+
-			" WHERE consumer = ? GROUP BY group_key) h WHERE h.lowest <= coalesce("+
+			" WHERE consumer = ? AND id > ? GROUP BY group_key) h WHERE h.lowest <= coalesce("+
 			"(SELECT CASE WHEN sweep_at <= now() THEN done + 1 ELSE -1 END FROM "+c.groups+
-			" g WHERE g.consumer = ? AND g.group_key = h.group_key), ?) LIMIT ?", name, name, c.first, sweepGroups)
+			" g WHERE g.consumer = ? AND g.group_key = h.group_key), ?) LIMIT ?",
+			name, withheld.LastHeld, name, c.first, sweepGroups)
 	})
 	if err != nil || len(groups) == 0 {
 		return 0, err
 	}
 
-	due, err := c.lease(ctx, groups)
+	due, err := c.lease(ctx, groups, withheld.LastHeld)
 	if err != nil {
 		return 0, err
 	}
@@ -90,8 +96,8 @@ func (c *consumer) recount(q *sqldb.Tx) (n int64) {
 	return n
 }
 
-// lease returns the due messages of those groups that no instance works on.
-func (c *consumer) lease(ctx context.Context, groups []string) (due []heldRow, err error) {
+// lease returns the due messages of those groups that no instance works on. It leaves out the rows up to lastWithheld.
+func (c *consumer) lease(ctx context.Context, groups []string, lastWithheld int64) (due []heldRow, err error) {
 	err = c.db.Write(ctx, func(q *sqldb.Tx) error {
 		due = nil
 		size := 0
@@ -110,8 +116,8 @@ func (c *consumer) lease(ctx context.Context, groups []string) (due []heldRow, e
 				row := heldRow{group: group}
 				scan(&row.id, &row.number, &row.raw)
 				due, size = append(due, row), size+len(row.raw)
-			}, "SELECT id, number, message FROM "+c.held+whereGroup+" AND number <= ? ORDER BY number DESC LIMIT 10",
-				c.Consumer, group, done+1)
+			}, "SELECT id, number, message FROM "+c.held+whereGroup+
+				" AND number <= ? AND id > ? ORDER BY number DESC LIMIT 10", c.Consumer, group, done+1, lastWithheld)
 		}
 		return nil
 	})

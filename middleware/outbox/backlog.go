@@ -2,7 +2,6 @@ package outbox
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
@@ -21,6 +20,7 @@ const (
 // part of it, so it ends although they keep publishing.
 type backlog struct {
 	outbox *Outbox
+	table  *table
 	own    relaylease.Holder
 
 	lastID int64     // its rows have no larger IDs
@@ -60,16 +60,14 @@ func (b *backlog) extend(ctx context.Context) {
 
 // refresh reads what is left. One statement reads both tables, so that it cannot miss a timer that moves between them.
 func (b *backlog) refresh(ctx context.Context) {
-	o := b.outbox
 	var firstID, lastID int64
 	var now, firstTimer time.Time
 	var lease leaseRow
 	b.err = b.read(ctx, func(q *sqldb.Tx) {
-		ids := "SELECT id FROM sekali_outbox WHERE id > 0" + o.owner.own() + " ORDER BY id"
+		ids := "SELECT id" + b.events() + " ORDER BY id"
 		q.One([]any{&firstID, &lastID, sqldb.Micros{Into: &now}, sqldb.Micros{Into: &firstTimer}},
 			"SELECT COALESCE(("+ids+" LIMIT 1), 0), COALESCE(("+ids+" DESC LIMIT 1), 0), "+q.Time("now()")+
-				", (SELECT "+q.Time("send_at")+" FROM sekali_outbox_later WHERE send_at <= now()"+o.owner.own()+
-				" ORDER BY sekali_outbox_later.send_at LIMIT 1)")
+				", (SELECT "+q.Time("send_at")+b.dueTimers()+" ORDER BY sekali_outbox_later.send_at LIMIT 1)")
 		lease = b.readLease(q)
 	})
 	if b.err != nil {
@@ -87,6 +85,13 @@ func (b *backlog) refresh(ctx context.Context) {
 	b.handedOver = lease.foreign && !lease.partial && !lease.until.Equal(b.lease.until)
 	b.lease = lease
 }
+
+// events and dueTimers continue a SELECT of the rows that this relay may send.
+func (b *backlog) events() string {
+	return " FROM sekali_outbox WHERE id > 0" + b.table.owner.own() + b.table.notWithheld.events
+}
+
+func (b *backlog) dueTimers() string { return " FROM sekali_outbox_later WHERE " + b.table.isDue() }
 
 func (b *backlog) readLease(q *sqldb.Tx) (lease leaseRow) {
 	var holder string
@@ -106,8 +111,7 @@ func (b *backlog) count(ctx context.Context) (n int64, err error) {
 	}
 
 	err = b.read(ctx, func(q *sqldb.Tx) {
-		q.One([]any{&n}, fmt.Sprintf("SELECT (SELECT count(*) FROM sekali_outbox WHERE id > 0%[1]s) + "+
-			"(SELECT count(*) FROM sekali_outbox_later WHERE send_at <= now()%[1]s)", b.outbox.owner.own()))
+		q.One([]any{&n}, "SELECT (SELECT count(*)"+b.events()+") + (SELECT count(*)"+b.dueTimers()+")")
 	})
 	return n, err
 }

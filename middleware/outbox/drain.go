@@ -48,7 +48,7 @@ func (r *relay) drain(ctx context.Context, stoppedAt time.Time) {
 	limit := time.AfterFunc(time.Until(cmp.Or(stop.Deadline, stoppedAt.Add(drainLimit))), giveUp)
 	defer limit.Stop()
 
-	d := drain{relay: r, backlog: backlog{outbox: r.outbox, own: r.holder}}
+	d := drain{relay: r, backlog: backlog{outbox: r.outbox, table: &r.table, own: r.holder}}
 	d.patience = time.AfterFunc(time.Until(stoppedAt.Add(drainPatience)), giveUp)
 	defer d.patience.Stop()
 

@@ -16,7 +16,7 @@ const dueEvery = time.Second
 type phaseFunc func(context.Context) (recovery.Phase, error)
 
 // isDue is a condition: the scheduled messages of this relay whose time has come.
-func (t *table) isDue() string { return "send_at <= now()" + t.owner.own() }
+func (t *table) isDue() string { return "send_at <= now()" + t.owner.own() + t.notWithheld.timers }
 
 // firstDue selects the id of the first scheduled message that meets a condition, or NULL.
 func (t *table) firstDue(where string) string {

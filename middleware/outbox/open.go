@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -202,6 +203,7 @@ func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) error {
 
 	o.link = &recovery.Link{
 		Keep: c.KeepSent, Owner: c.Owner, Database: o.name, Pool: db, Outbox: o.db, MySQL: o.db.MySQL(), Logger: c.Logger,
+		Environment: environment.NewWatch(o.db, c.Logger),
 	}
 	if o.link.On() {
 		return o.checkKeeps(ctx)

@@ -69,6 +69,11 @@ const (
 // second late. So can the messages of a transaction that was open for over 2 minutes, and those after the table's IDs
 // have restarted. A look for timers that keeps finding none waits 20 times as long as it took, up to 10 s.
 //
+// # Copies of the database
+//
+// On PostgreSQL and MySQL, the first Relay on a restored dump withholds the events and timers that were waiting in it, and
+// later events of the same topics, until an operator runs "sekali environment". See docs/operations/copies.md.
+//
 // # Full queues
 //
 // If a queue with reject-publish is full, the relay retries the oldest message of its topic. A message above the
@@ -179,6 +184,9 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	defer cancel()
 	restore, err := r.outbox.link.Restore(begun) // so that a process without messages learns of a recovery, too
 	if err != nil {
+		return 0, err
+	}
+	if err := r.followEnvironment(begun); err != nil {
 		return 0, err
 	}
 	leads, err := r.renew(begun)

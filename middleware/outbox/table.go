@@ -59,11 +59,16 @@ type table struct {
 	duePolls  backoff.Budget
 	busyAt    time.Time // when there last was a reason to expect messages
 	check     sqldb.IdleCheck
+
+	notWithheld notWithheld
 }
 
 // restart forgets everything, because another relay has sent messages.
 func (t *table) restart() {
-	*t = table{db: t.db, owner: t.owner, limit: cmp.Or(t.limit, firstRows), skipped: make(map[string]bool), late: make(map[int64]bool)}
+	*t = table{
+		db: t.db, owner: t.owner, notWithheld: t.notWithheld, limit: cmp.Or(t.limit, firstRows),
+		skipped: make(map[string]bool), late: make(map[int64]bool),
+	}
 	t.throttles, t.busyAt = make(throttles), time.Now()
 }
 
@@ -146,7 +151,7 @@ func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err err
 
 // sendable is a condition: the rows with larger ids than from, except those that wait.
 func (t *table) sendable(from int64, now time.Time) string {
-	where := fmt.Sprintf("id > %d", t.throttles.rewind(from, now)) + t.owner.own()
+	where := fmt.Sprintf("id > %d", t.throttles.rewind(from, now)) + t.owner.own() + t.notWithheld.events
 	if paused := slices.AppendSeq(t.throttles.paused(now), maps.Keys(t.skipped)); len(paused) > 0 {
 		where += " AND topic NOT IN ('" + strings.Join(slices.Sorted(slices.Values(paused)), "', '") + "')"
 	}

@@ -73,20 +73,21 @@ type App struct {
 //
 // # Copies of a database
 //
-// The first start with a [Config.Environment] marks the database with that name, and a copy keeps the mark. Open checks
+// On PostgreSQL and MySQL, Open records which database, database server and broker the service uses. If the record shows
+// that the database is a copy, the service starts, but withholds the work that was waiting in it until an operator runs
+// "sekali environment". docs/operations/copies.md has the rules.
+//
+// The first start with a [Config.Environment] also marks the database with that name, and a copy keeps the mark. Open checks
 // the mark before it uses any broker. On a database that is marked "production":
 //
 //   - A service with the same Environment starts, as it must after a restore.
 //   - A service with another Environment is refused, whatever its Name is.
-//   - A service without an Environment is refused if its Name has had one before. Otherwise it starts with a warning,
-//     because it may be a second service on production's database. On a copy, it then sends the waiting events.
+//   - A service without an Environment is refused if its Name has had one before. Otherwise it starts, because it may be a
+//     second service on production's database.
 //
-// The mark is in row 0 of the table sekali_outbox_relay, so a copy has none if it lacks that row, or is older than the
-// first marked start. Programs without package service ignore the mark, and so do releases that have no Environment.
-// "sekali outbox relay --environment" checks it as Open does. Redrives, replays and recoveries from the CLI do not: they
-// use the broker that you give them.
+// Programs without package service ignore the mark. "sekali outbox relay --environment" checks it as Open does.
 //
-// If a copy has no mark, or "sekali environment" has changed it, the start depends on the copy's broker:
+// A copy also has the registry of production's consumers, so the start depends on the copy's broker:
 //
 //   - A Watermill application, or a service without consumers, starts on any broker.
 //   - On RabbitMQ, the service starts if the virtual host has the same name as in production.
@@ -126,6 +127,9 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 	}
 	if err == nil {
 		err = a.assemble(ctx, chosen.open)
+	}
+	if err == nil {
+		err = a.link.Environment.Arrive(ctx, a.config.Name, chosen.addresses)
 	}
 	if err == nil {
 		outboxlink.Of(a.outbox).Written.Store(new(outboxlink.TopicSet))

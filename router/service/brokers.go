@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
@@ -30,6 +31,8 @@ type choice struct {
 	open opener
 	// databaseQueues predicts broker.Capabilities.DatabaseQueues, because the tables are opened before the transport.
 	databaseQueues bool
+	// addresses tell the broker from that of another environment. They are empty if the service has no URL.
+	addresses []string
 }
 
 // chooseByURL chooses for [Open]. For a URL without a transport, the opener returns the error.
@@ -39,9 +42,9 @@ func chooseByURL(url string, storedRetries bool) choice {
 
 	switch {
 	case url == InProcess:
-		c = choice{open: openInProcess, databaseQueues: storedRetries}
+		return choice{open: openInProcess, databaseQueues: storedRetries, addresses: []string{InProcess}}
 	case url == Watermill:
-		c = choice{open: assembly.OpenWatermill, databaseQueues: true}
+		return choice{open: assembly.OpenWatermill, databaseQueues: true}
 	case err != nil:
 		c.open = func(assembly.Service) (assembly.Transport, error) { return assembly.Transport{}, err }
 	case registered != nil:
@@ -53,6 +56,7 @@ func chooseByURL(url string, storedRetries bool) choice {
 	default:
 		c.open = rabbitOpener(url)
 	}
+	c.addresses = hostlist.Addresses(url)
 
 	return c
 }

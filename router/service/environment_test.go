@@ -88,7 +88,9 @@ func TestAnotherServiceOfTheDatabaseStillStartsWithoutAnEnvironment(t *testing.T
 
 	log, err := openIn(t, db, "mail", "")
 	testkit.Must(t, err)
-	log.Line(t, "set Config.Environment", "environment=production")
+	if log.Count("nvironment") > 0 {
+		t.Errorf("it warns: %s", log)
+	}
 }
 
 func TestAnUnreadableEnvironmentRefusesTheStart(t *testing.T) {

@@ -67,6 +67,9 @@ func (a *App) returnRows(ctx context.Context, db *sqldb.DB) error {
 	if err != nil || !slices.Contains(empty, false) {
 		return err
 	}
+	if withheld, err := a.link.WithheldOnCopy(ctx); err != nil || withheld.LastQueued > 0 {
+		return err
+	}
 	recorded, err := a.inbox.Topologies(ctx)
 	if err != nil {
 		return err

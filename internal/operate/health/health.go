@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
@@ -89,6 +90,8 @@ type OutboxHealth struct {
 	Unrouted []string  `json:"unrouted,omitempty"` // topics that no queue takes yet
 	// Withheld is how many of Aside wait for a recovery's comparison. The broker has refused the others.
 	Withheld int64 `json:"withheld,omitempty"`
+	// Copy is nil unless the database may be a copy, and withholds work.
+	Copy *environment.Finding `json:"copy,omitempty"`
 	// Setbacks say why its relay cannot send.
 	Setbacks []history.Setback `json:"setbacks,omitempty"`
 	// Partial says that Waiting is a lower bound.
@@ -287,6 +290,15 @@ func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) 
 	}
 	if err := h.readAsideTopics(ctx, d, &o); err != nil {
 		return err
+	}
+	if d.Link != nil {
+		found, err := environment.Inspect(ctx, d.Link.Outbox)
+		if err != nil {
+			return err
+		}
+		if found.NeedsDecision() {
+			o.Copy = &found
+		}
 	}
 	if o.Relay, err = box.Target(ctx); err != nil {
 		return err

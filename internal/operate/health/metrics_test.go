@@ -182,6 +182,7 @@ func TestEachKindOfProblemHasOneAlertThatNamesItsCause(t *testing.T) {
 		problem.KindUnstorable:     "refused dead letters", problem.KindUncounted: "orders are not counted",
 		problem.KindOutboxStuck: "shop is stuck", problem.KindOutboxRefused: "refused messages of shop",
 		problem.KindUncertain: "stock has uncertain calls", problem.KindOrderGap: "stock wait for a missing number",
+		problem.KindCopy:       "database of shop may be a copy",
 		problem.KindRecovering: "recovery of shop", problem.KindMissing: "missing at stock", problem.KindUnreachable: "Unreachable: the broker",
 	}
 

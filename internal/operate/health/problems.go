@@ -124,6 +124,12 @@ func (h Health) isRead(p *problem.List) {
 
 // needsNobody states that nothing waits for a person.
 func (h Health) needsNobody(p *problem.List) {
+	for _, o := range h.Outboxes {
+		if o.Copy != nil {
+			p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindCopy, Database: o.Database},
+				"%s: %s", system.Named("outbox", o.Database), o.Copy.Advice(o.Database))
+		}
+	}
 	for _, q := range h.Queues {
 		if n := q.Dead(); n > 0 {
 			step := next("to see why they failed: %s", advice.DLQKinds)
@@ -227,6 +233,7 @@ func addStuck(p *problem.List, h Health, o OutboxHealth) {
 	inHandover := age < history.Every || o.followsShutdown && age <= MaxOutboxDelay
 	switch {
 	case o.Waiting == 0:
+	case o.Copy != nil: // needsNobody has the cause
 	case o.Relay == "" && runs && inHandover: // another instance is about to take over the relay
 	case o.Relay == "":
 		p.Addf(stuck, "%s: %s, and no relay runs%s", name, waiting, next("start its service, which sends them"))

@@ -65,6 +65,7 @@ const (
 	KindUncertain     Kind = "uncertain_calls"
 	KindOrderGap      Kind = "order_gap"
 	KindRecovering    Kind = "recovering"
+	KindCopy          Kind = "copied_database"
 	KindMissing       Kind = "missing"
 	KindUnreachable   Kind = "unreachable"
 )

@@ -66,6 +66,10 @@ func check(ctx context.Context, s step, in incident) (checked, error) {
 		adviseSequences(ctx, s, d, d.store.DB)
 	}
 
+	if err := announceDecision(ctx, s, in); err != nil {
+		return checked{}, err
+	}
+
 	isNew := func(d *database) bool { return d.restore.ID == 0 }
 	if !slices.ContainsFunc(restored, isNew) {
 		return result, nil

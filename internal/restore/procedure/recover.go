@@ -81,6 +81,9 @@ func recoverDatabases(ctx context.Context, out *output, in incident, facts check
 	if err := start(ctx, begin(stepStart), in); err != nil {
 		return err
 	}
+	if err := awaitDecision(ctx, begin(stepDecision), in); err != nil {
+		return err
+	}
 	if err := checkMoves(ctx, begin(stepMoves), in); err != nil {
 		return err
 	}
@@ -99,7 +102,10 @@ func recoverDatabases(ctx context.Context, out *output, in incident, facts check
 		return err
 	}
 
-	// All messages and timers run again.
+	// All messages and timers run again. A service without consumers may have started only now.
+	if err := awaitDecision(ctx, begin(stepDecision), in); err != nil {
+		return err
+	}
 	missing, err := catchUp(ctx, begin(stepCatchUp), in, facts.readers)
 	if err != nil {
 		return err
@@ -153,6 +159,9 @@ func recoverBroker(ctx context.Context, out *output, in incident) error {
 	if err := awaitQueues(ctx, begin(stepStart), in, plans); err != nil {
 		return err
 	}
+	if err := awaitDecision(ctx, begin(stepDecision), in); err != nil {
+		return err
+	}
 	if err := refillQueues(ctx, begin(stepReplay), in, plans); err != nil {
 		return err
 	}
@@ -171,8 +180,15 @@ func recoverKafkaOnly(ctx context.Context, out *output, in incident) error {
 	if err != nil || in.config.DryRun {
 		return err
 	}
+	if err := awaitDecision(ctx, begin(stepDecision), in); err != nil {
+		return err
+	}
 	failed, err := replayKafkaOnly(ctx, begin(stepReplay), in)
 	if err != nil {
+		return err
+	}
+	// A snapshot shows only when its service has started.
+	if err := awaitDecision(ctx, begin(stepDecision), in); err != nil {
 		return err
 	}
 	overtaken := listOvertaken(begin(stepOvertaken), in, nil, failed.overtakenEvents())

@@ -17,6 +17,7 @@ const (
 	stepDrain     = "drain"
 	stepCounters  = "counters"
 	stepStart     = "start"
+	stepDecision  = "decision"
 	stepMoves     = "moves"
 	stepReplay    = "replay"
 	stepRetries   = "retries"
@@ -38,8 +39,8 @@ const stepPublishers = "publishers"
 
 // skippable are the steps that --skip takes.
 var skippable = []string{
-	stepHold, stepDrain, stepStart, stepMoves, stepReplay, stepRetries, stepCompare, stepCatchUp, stepCalls,
-	stepLost, stepUnread, stepOvertaken, stepPublishers,
+	stepHold, stepDrain, stepStart, stepDecision, stepMoves, stepReplay, stepRetries, stepCompare, stepCatchUp,
+	stepCalls, stepLost, stepUnread, stepOvertaken, stepPublishers,
 }
 
 // waits reports whether --skip ends a wait of a skippable step. For the other steps, it accepts their problems.
@@ -143,7 +144,7 @@ const (
 // After the time of --wait, it prints the pending text as a problem, and returns ErrUnfinished.
 func (s step) await(ctx context.Context, risk string, poll func(context.Context) (pending advice.Text, err error)) error {
 	sayAt := time.Now().Add(sayFirst)
-	if s.name == stepStart { // it waits for the operator, who must be told at once
+	if s.name == stepStart || s.name == stepDecision { // they wait for the operator, who must be told at once
 		sayAt = time.Time{}
 	}
 	deadline := time.Now().Add(s.waitLimit)

@@ -1,15 +1,18 @@
 package environment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Waiting is the stored work of all services of a database, which a change of the mark hands to another environment.
+// Waiting counts stored work of all services of a database.
 type Waiting struct {
 	Events   int64 `json:"events"`
 	Timers   int64 `json:"timers"`
@@ -17,6 +20,24 @@ type Waiting struct {
 	Held     int64 `json:"held"`
 	Calls    int64 `json:"calls"`
 	Redrives int64 `json:"redrives"`
+}
+
+// Summary names the kinds of work that wait.
+func (w Waiting) Summary() string {
+	var parts []string
+	add := func(n int64, noun string) {
+		if n > 0 {
+			parts = append(parts, advice.Plural(n, noun))
+		}
+	}
+	add(w.Events, "unsent event")
+	add(w.Timers, "timer")
+	add(w.Queued, "queued message")
+	add(w.Held, "held message")
+	add(w.Calls, "unfinished call")
+	add(w.Redrives, "unfinished redrive")
+
+	return cmp.Or(strings.Join(parts, ", "), "nothing")
 }
 
 // CountWaiting returns an error if it cannot read a table that exists.

@@ -1,8 +1,3 @@
-// Package environment stores which environment, such as production, a database belongs to. Snapshots and dumps keep this
-// mark, so a service of another environment can refuse a copy.
-//
-// The mark is in row 0 of sekali_outbox_relay. Every service reads that row already, so it needs no new privilege.
-// Each db in this package is the outbox's.
 package environment
 
 import (
@@ -112,7 +107,7 @@ func (m Mark) Refusal(setting, value string) error {
 	}
 
 	return advice.Errorf("the database belongs to the environment %q, but %s is %q: correct that, or the database's URL. "+
-		"%s. To keep its waiting events, timers and calls, and let them run here: %s",
+		"%s. To keep its rows, and use it here: %s",
 		m.Name, setting, value, advice.OnCopy, change.Why())
 }
 

@@ -34,6 +34,8 @@ type Demand struct {
 	Share offsets.Share
 	// ReplayedOnly leaves live messages in the table during a recovery.
 	ReplayedOnly bool
+	// LastWithheld leaves the rows up to this ID in the table, on a copy of the database.
+	LastWithheld int64
 	// Cursor is read and advanced, unless it is nil.
 	Cursor *Cursor
 }
@@ -43,6 +45,10 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 	wanted := " AND id NOT IN ?" + h.inShare(d.Share)
 	if d.ReplayedOnly {
 		wanted += " AND instr(metadata, '" + wire.HeaderReplay + "=') > 0"
+	}
+	if d.LastWithheld > 0 {
+		h.putOffWithheld(q, d.LastWithheld)
+		wanted += fmt.Sprintf(" AND id > %d", d.LastWithheld)
 	}
 	held := append([]int64{0}, d.Held...)
 
@@ -60,6 +66,7 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 	if !d.ReplayedOnly {
 		pages = h.keepKeysApart(q, pages)
 		h.fill(q, pages, d)
+		endBeforeWithheld(pages, d.LastWithheld)
 	} else {
 		h.markBlocking(q, pages)
 	}

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -30,6 +31,8 @@ type Link struct {
 	Outbox *sqldb.DB // on the Pool
 	MySQL  bool      // which hides a table from a user without privileges on it
 	Logger *slog.Logger
+	// Environment says what a copy of the database withholds. It may be nil.
+	Environment *environment.Watch
 
 	store     atomic.Pointer[Store]
 	recorder  atomic.Pointer[history.Recorder]
@@ -42,6 +45,15 @@ type Link struct {
 
 // On reports whether the setting is on. l may be nil.
 func (l *Link) On() bool { return l != nil && l.Keep > 0 }
+
+// WithheldOnCopy is environment.Watch.State. l may be nil.
+func (l *Link) WithheldOnCopy(ctx context.Context) (environment.State, error) {
+	if l == nil {
+		return environment.State{}, nil
+	}
+
+	return l.Environment.State(ctx)
+}
 
 // ShowJobsIn shows the failures of the outbox's background jobs in the heartbeat of an instance. l may be nil.
 func (l *Link) ShowJobsIn(recorder *history.Recorder) {

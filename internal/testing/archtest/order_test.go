@@ -34,8 +34,9 @@ var messagePath = [][]string{
 	// Whole messages, and the rows that store them.
 	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
 	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
-	in("internal/storage", "environment", "offsets", "releases"),
+	in("internal/storage", "offsets", "releases"),
 	{"internal/storage/queued"},
+	{"internal/storage/environment"},
 	in("internal/storage", "format/numbering", "recovery"),
 
 	// One delivery, from its arrival to its ack.

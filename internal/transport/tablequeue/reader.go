@@ -205,7 +205,16 @@ func (r *reader) work(ctx context.Context) error {
 		return nil
 	}
 
-	return r.exchange(ctx, r.demand(ctx))
+	demand := r.demand(ctx)
+	if withheld := r.queue.consumer.Load().Withheld; withheld != nil {
+		state, err := withheld(ctx)
+		if err != nil {
+			return err
+		}
+		demand.LastWithheld = state.LastQueued
+	}
+
+	return r.exchange(ctx, demand)
 }
 
 func (r *reader) demand(ctx context.Context) queued.Demand {

@@ -210,11 +210,12 @@ func (s *shop) backUp(name string) database {
 	return backup
 }
 
-// restore kills a service, and gives it the backup. It returns the database that is lost.
+// restore kills a service, and gives it the backup as the original. It returns the database that is lost.
 func (s *shop) restore(name string, backup database) (lost *sql.DB) {
 	n := s.nodes[name]
 	n.Kill()
 	lost, n.db, n.Database, n.Second = n.db, backup.pool(s.t), backup, true
+	s.sekali("environment", "--in", name, "--original", "--why", restoredWhy, "--yes").exits(0)
 
 	return lost
 }

@@ -1,0 +1,146 @@
+package environment
+
+import (
+	"database/sql"
+	"log/slog"
+	"net/url"
+	"sync"
+	"testing"
+	"time"
+
+	_ "github.com/go-sql-driver/mysql"
+	_ "github.com/lib/pq"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+// newOutbox has the columns that this package uses, and one event.
+func newOutbox(t *testing.T, driver, dsn string) *sql.DB {
+	pool := testkit.Pool(t, driver, dsn)
+	testkit.Exec(t, pool,
+		"CREATE TABLE sekali_outbox (id BIGINT PRIMARY KEY, topic TEXT)",
+		"CREATE TABLE sekali_outbox_later (id BIGINT PRIMARY KEY)",
+		"CREATE TABLE sekali_outbox_relay (id INTEGER PRIMARY KEY, holder TEXT, target TEXT, until TIMESTAMP)",
+		"INSERT INTO sekali_outbox VALUES (1, 'charges')")
+
+	return pool
+}
+
+func newWatch(t *testing.T, pool *sql.DB) *Watch {
+	db, err := sqldb.Open(t.Context(), pool, "sekali_outbox")
+	testkit.Must(t, err)
+
+	return NewWatch(db, slog.New(slog.DiscardHandler))
+}
+
+// start returns the last event that a new instance withholds.
+func start(t *testing.T, pool *sql.DB, broker string) int64 {
+	w := newWatch(t, pool)
+	testkit.Must(t, w.Arrive(t.Context(), "billing", []string{broker}))
+	state, err := w.State(t.Context())
+	testkit.Must(t, err)
+
+	return state.LastEvent
+}
+
+// changeServer makes the record say that the service has run on another server.
+func changeServer(t *testing.T, pool *sql.DB) {
+	testkit.Must(t, newWatch(t, pool).db.Write(t.Context(), func(q *sqldb.Tx) error {
+		r, stored := selectRecord(q, "")
+		r.Services[0].Servers = []string{"elsewhere:1"}
+		r.Services[0].Started = ""
+		replaceRecord(q, stored, r)
+		return nil
+	}))
+}
+
+func onServers(t *testing.T, test func(t *testing.T, pool *sql.DB)) {
+	t.Parallel()
+	for driver, newDatabase := range map[string]func(testing.TB) string{
+		"postgres": testkit.NewPostgresDatabase, "mysql": testkit.NewMariaDBDatabase,
+	} {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			test(t, newOutbox(t, driver, newDatabase(t)))
+		})
+	}
+}
+
+func TestInstancesThatStartTogetherAgree(t *testing.T) {
+	onServers(t, func(t *testing.T, pool *sql.DB) {
+		startAll := func(broker string, want int64) {
+			var starts sync.WaitGroup
+			for range 4 {
+				starts.Go(func() {
+					if got := start(t, pool, broker); got != want {
+						t.Errorf("an instance in %s withholds the events up to %d, want %d", broker, got, want)
+					}
+				})
+			}
+			starts.Wait()
+		}
+
+		startAll("production", 0)
+		changeServer(t, pool)
+		startAll("staging", 1)
+		testkit.Exec(t, pool, "INSERT INTO sekali_outbox VALUES (2, 'mails')")
+		startAll("staging", 1)
+	})
+}
+
+func TestACopyWithoutWaitingWorkNeedsNoDecision(t *testing.T) {
+	onServers(t, func(t *testing.T, pool *sql.DB) {
+		start(t, pool, "production")
+		changeServer(t, pool)
+		testkit.Exec(t, pool, "DELETE FROM sekali_outbox")
+		start(t, pool, "staging")
+
+		testkit.Exec(t, pool, "INSERT INTO sekali_outbox VALUES (2, 'mails')")
+		if start(t, pool, "staging") != 0 {
+			t.Error("the second start withholds the copy's own event")
+		}
+	})
+}
+
+func TestAFailoverUnderARunningServiceIsRecorded(t *testing.T) {
+	onServers(t, func(t *testing.T, pool *sql.DB) {
+		running := newWatch(t, pool)
+		testkit.Must(t, running.Arrive(t.Context(), "billing", []string{"old broker"}))
+		changeServer(t, pool)
+		running.refreshAt = time.Now()
+		running.Refresh(t.Context())
+
+		if start(t, pool, "new broker") != 0 {
+			t.Error("a failover and a later move of the broker look like a copy")
+		}
+	})
+}
+
+func TestARoleGoesWithoutTheFactsThatItMayNotRead(t *testing.T) {
+	t.Parallel()
+	dsn := testkit.NewPostgresDatabase(t)
+	owner := newOutbox(t, "postgres", dsn)
+	start(t, owner, "production")
+
+	role := testkit.RoleName(t)
+	testkit.Exec(t, owner, "CREATE ROLE "+role+" LOGIN PASSWORD 'secret'", "GRANT ALL ON ALL TABLES IN SCHEMA public TO "+role)
+	t.Cleanup(func() { testkit.Exec(t, owner, "DROP OWNED BY "+role, "DROP ROLE "+role) })
+	u, err := url.Parse(dsn)
+	testkit.Must(t, err)
+	u.User = url.UserPassword(role, "secret")
+	limited := testkit.Pool(t, "postgres", u.String())
+
+	// These privileges belong to the test's own database.
+	for _, function := range []string{"pg_control_system()", "pg_postmaster_start_time()", "inet_server_addr()"} {
+		testkit.Exec(t, owner, "REVOKE ALL ON FUNCTION "+function+" FROM PUBLIC")
+		if start(t, limited, "production") != 0 || start(t, owner, "production") != 0 {
+			t.Errorf("without %s, the database looks like a copy", function)
+		}
+	}
+
+	testkit.Exec(t, owner, `UPDATE sekali_outbox_relay SET holder = replace(holder, '"database":"', '"database":"1')`)
+	if start(t, limited, "production") != 1 {
+		t.Error("the OID alone does not show a copy")
+	}
+}

@@ -1,0 +1,140 @@
+package environment
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// Withheld is the work that was waiting when a database turned out to be a copy. Its zero value withholds nothing.
+//
+// A call needs no entry. It is made only for a message, and that waits as an event, a timer or a retry.
+type Withheld struct {
+	// Reason says what shows that the database is a copy.
+	Reason string `json:"reason"`
+
+	// The rows up to these IDs are withheld, in sekali_outbox, sekali_outbox_later, sekali_queued and sekali_order_held.
+	LastEvent  int64 `json:"last_event,omitempty"`
+	LastTimer  int64 `json:"last_timer,omitempty"`
+	LastQueued int64 `json:"last_queued,omitempty"`
+	LastHeld   int64 `json:"last_held,omitempty"`
+	// Redrives has the IDs of the runs that a service would continue by itself.
+	Redrives []string `json:"redrives,omitempty"`
+}
+
+func (w *Withheld) isEmpty() bool {
+	return max(w.LastEvent, w.LastTimer, w.LastQueued, w.LastHeld) == 0 && len(w.Redrives) == 0
+}
+
+// isMessage leaves out the rows of sekali_queued that never run: uncollected dead letters, and the holds of lanes.
+const isMessage = "instr(metadata, '" + wire.HeaderReason + "=') = 0"
+
+// workTables are the tables in which work can wait. Each except outbox is nil if the database lacks it.
+type workTables struct {
+	outbox, queued, held, runs *sqldb.DB
+}
+
+func openWorkTables(ctx context.Context, db *sqldb.DB) (t workTables, err error) {
+	t.outbox = db
+	t.queued, err = openOptional(ctx, db, queued.Component, queued.Table)
+	if err == nil {
+		t.held, err = openOptional(ctx, db, "order", "sekali_order_held")
+	}
+	if err == nil {
+		t.runs, err = openOptional(ctx, db, "dlq", "sekali_runs")
+	}
+
+	return t, err
+}
+
+// workRows is one table whose rows are withheld up to an ID.
+type workRows struct {
+	table, condition string
+	last, count      *int64
+}
+
+func (r workRows) withheld() string { return fmt.Sprintf("id <= %d AND %s", *r.last, r.condition) }
+
+// rows pairs each table with its fields in w and n.
+func (t workTables) rows(w *Withheld, n *Waiting) []workRows {
+	const all = "1 = 1"
+
+	rows := []workRows{
+		{t.outbox.Schema + "sekali_outbox", all, &w.LastEvent, &n.Events},
+		{t.outbox.Schema + "sekali_outbox_later", all, &w.LastTimer, &n.Timers},
+	}
+	if t.queued != nil {
+		rows = append(rows, workRows{t.queued.Schema + queued.Table, isMessage, &w.LastQueued, &n.Queued})
+	}
+	if t.held != nil {
+		rows = append(rows, workRows{t.held.Schema + "sekali_order_held", all, &w.LastHeld, &n.Held})
+	}
+
+	return rows
+}
+
+// withholdAll describes all work that waits now. It returns nil if none does.
+func (t workTables) withholdAll(q *sqldb.Tx, reason string) *Withheld {
+	w := &Withheld{Reason: reason}
+	var lastIDs selection
+	for _, r := range t.rows(w, new(Waiting)) {
+		lastIDs.add(r.last, "(SELECT coalesce(max(id), 0) FROM "+r.table+" WHERE "+r.condition+")")
+	}
+	lastIDs.read(q)
+
+	if t.runs != nil {
+		w.Redrives = texts(q, "SELECT DISTINCT run_id FROM "+t.runs.Schema+"sekali_run_leases WHERE "+redriverow.IsDelegated)
+	}
+	if w.isEmpty() {
+		return nil
+	}
+
+	return w
+}
+
+// count counts the withheld work that is left. Handlers and operators may have cancelled some.
+func (t workTables) count(q *sqldb.Tx, w *Withheld) (n Waiting) {
+	var counts selection
+	for _, r := range t.rows(w, &n) {
+		counts.add(r.count, "(SELECT count(*) FROM "+r.table+" WHERE "+r.withheld()+")")
+	}
+	counts.read(q)
+
+	if t.runs != nil && len(w.Redrives) > 0 {
+		q.One([]any{&n.Redrives},
+			"SELECT count(*) FROM "+t.runs.Schema+"sekali_runs WHERE id IN ? AND state = 'running'", w.Redrives)
+	}
+
+	return n
+}
+
+// discard deletes the withheld rows, and cancels the withheld redrives.
+func (t workTables) discard(q *sqldb.Tx, w *Withheld) {
+	for _, r := range t.rows(w, new(Waiting)) {
+		q.Exec(q.DeleteByID(r.table) + r.withheld())
+	}
+	if t.queued != nil && w.LastQueued > 0 {
+		queued.Repair(t.queued, q)
+	}
+
+	if t.runs != nil && len(w.Redrives) > 0 {
+		q.Exec("DELETE FROM "+t.runs.Schema+"sekali_run_leases WHERE run_id IN ?", w.Redrives)
+		q.Exec("UPDATE "+t.runs.Schema+"sekali_runs SET state = 'cancelled', changed_at = now() "+
+			"WHERE id IN ? AND state = 'running'", w.Redrives)
+	}
+}
+
+// texts reads a result of one column.
+func texts(q *sqldb.Tx, query string, args ...any) (all []string) {
+	q.Each(func(scan func(...any)) {
+		var text string
+		scan(&text)
+		all = append(all, text)
+	}, query, args...)
+
+	return all
+}
