@@ -50,8 +50,7 @@ func (k *checker) routeDeadLetters(q queueInfo) string {
 		return policy
 	}
 
-	return fmt.Sprintf("create queue %q (Router.Topology with DeadLetterQueue: rabbit.DeadLetterQueue declares it), "+
-		"restart the service, which then collects it, and run: %s", name, policy)
+	return fmt.Sprintf("create queue %q, restart the service, which then collects it, and run: %s", name, policy)
 }
 
 // letters has the rules for a dead letter queue.

@@ -2,6 +2,7 @@ package rabbit
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -38,7 +39,7 @@ func (s *subscription) needs(ctx context.Context) (n *needs, err error) {
 		return n, nil
 	}
 
-	n.queues = t.letterQueues(s.queue)
+	n.queues = slices.DeleteFunc(t.letterQueues(s.queue), s.owner.conn.stored.isRefused)
 	n.declare = func(ctx context.Context) error { return t.declare(ctx, l, topics, s.topic, true) }
 	if n.exchange != "" {
 		n.key, err = l.declareExchange(ctx, topics, s.topic, true)

@@ -21,7 +21,7 @@ func (s *subscription) warnOfOrderRisks(ctx context.Context) {
 	if s.turn == nil {
 		if singleActive {
 			s.log.WarnContext(ctx, "the queue has a single active consumer, but every instance runs stored retries: "+
-				"if a retry must not run beside other messages, set Options.Lane")
+				"if a retry must not run beside other messages, set Options.Lane, to a rule or to service.WholeQueue")
 		}
 		return
 	}

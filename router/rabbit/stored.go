@@ -33,6 +33,7 @@ type storedBroker struct {
 	lanes     sync.Map // port.KeyLanes, by queue
 	consumers sync.Map // letter.Consumer, by topic
 	absent    sync.Map // the dead letter queues that the broker lacks or hides, as keys
+	refused   sync.Map // the dead letter queues that the broker has refused to declare, as keys
 }
 
 var (
@@ -121,7 +122,7 @@ func (b *storedBroker) InWireForm(queue string, msg *message.Message) (*message.
 	return formed, err
 }
 
-// addStoredArguments completes the arguments of a work queue that may have no dead letter exchange.
+// addStoredArguments completes the arguments of a work queue.
 func addStoredArguments(args amqp.Table, hasLanes bool) {
 	args["x-overflow"] = "reject-publish" // otherwise a length limit, which a policy can add, drops the oldest messages
 	if hasLanes {
@@ -129,20 +130,60 @@ func addStoredArguments(args amqp.Table, hasLanes bool) {
 	}
 }
 
-// hasOwnForm reports whether Sekali has declared an existing queue for other values of StoredRetries or Lane. Those queues
-// lose nothing, so a service can change both without a warning.
+// doesWithout reports whether a work queue is used without the dead letter queue whose declaration has failed with err.
+// A service with its dead letters in the database needs no permission beyond a work queue that exists already.
+func (l *link) doesWithout(ctx context.Context, deadLetterQueue, workQueue string, err error) bool {
+	stored := l.owner.stored
+	isRefusal := isCode(err, amqp.AccessRefused) || isCode(err, amqp.PreconditionFailed)
+	if stored == nil || deadLetterQueue == workQueue || !isRefusal {
+		return false
+	}
+	if _, err := l.declared(ctx, workQueue); err != nil {
+		return false
+	}
+
+	stored.refused.Store(deadLetterQueue, nil)
+	return true
+}
+
+// isRefused reports whether the broker has refused to declare a dead letter queue. b may be nil.
+func (b *storedBroker) isRefused(deadLetterQueue string) bool {
+	if b == nil {
+		return false
+	}
+	_, refused := b.refused.Load(deadLetterQueue)
+
+	return refused
+}
+
+// isOptional reports whether a dead letter queue may be missing, because this service has not declared it.
+func (b *storedBroker) isOptional(deadLetterQueue string) bool {
+	t := b.publisher.config.Topology
+	return t == nil || t.DeadLetterQueue("any") == "" || b.isRefused(deadLetterQueue)
+}
+
+// hasOwnForm reports whether Sekali has declared an existing queue, for other values of StoredRetries or Lane, or in a
+// release that gave it no dead letter queue. A service can change between these without a warning.
 func (l *link) hasOwnForm(ctx context.Context, q queue, server int) bool {
 	kind, _ := q.args["x-queue-type"].(string)
-	bare := Topology{QueueType: kind, DeliveryLimit: -1, DeadLetterQueue: none}
+	usual, _ := (&Topology{QueueType: kind}).withDefaults()
+	topologies := []*Topology{
+		{QueueType: kind, DeliveryLimit: -1, DeadLetterQueue: none},
+		{QueueType: kind, DeliveryLimit: -1, DeadLetterQueue: DeadLetterQueue},
+	}
 
 	var forms []amqp.Table
-	for _, hasLanes := range []bool{true, false} {
-		args := bare.queues(q.name, server)[0].args
-		addStoredArguments(args, hasLanes)
-		forms = append(forms, args)
+	if l.owner.stored != nil {
+		topologies = append(topologies, usual)
+	}
+	for _, t := range topologies {
+		for _, hasLanes := range []bool{true, false} {
+			args := t.queues(q.name, server)[0].args
+			addStoredArguments(args, hasLanes)
+			forms = append(forms, args)
+		}
 	}
 	if l.owner.stored != nil {
-		usual, _ := (&Topology{QueueType: kind}).withDefaults()
 		forms = append(forms, usual.queues(q.name, server)[0].args)
 	}
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -40,17 +41,11 @@ func (b *storedBroker) Subscriber(c broker.SubscriberConfig) (message.Subscriber
 		return nil, err
 	}
 	plain.stored = !c.Queues
-	plain.optional = c.Queues && !b.declaresLetterQueues()
 
 	s := &storedSubscriber{broker: b, config: c, plain: plain}
 	s.inLanes = pump.New(context.Background(), c, b.config.Logger, s.readLanes)
 
 	return s, nil
-}
-
-func (b *storedBroker) declaresLetterQueues() bool {
-	t := b.publisher.config.Topology
-	return t != nil && t.DeadLetterQueue("any") != ""
 }
 
 // SetHandler implements pump.Direct.
@@ -79,8 +74,15 @@ func (s *storedSubscriber) Subscribe(ctx context.Context, topic string) (<-chan 
 
 // subscribeToLetters returns errors.ErrUnsupported if only the table has the queue.
 func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string) (<-chan *message.Message, error) {
+	optional := s.broker.isOptional(queue)
+	s.plain.optional = optional
 	msgs, err := s.plain.Subscribe(ctx, queue)
-	if s.plain.optional && isAbsent(err) {
+	if !optional && isCode(err, amqp.AccessRefused) {
+		s.broker.config.Logger.WarnContext(ctx, "messages that the broker removes from their queue stay uncollected: "+
+			"grant the read permission on the dead letter queue", "queue", queue)
+		optional = true
+	}
+	if optional && isAbsent(err) {
 		s.broker.absent.Store(queue, nil)
 		return nil, fmt.Errorf("%w: %w", errors.ErrUnsupported, err)
 	}

@@ -112,14 +112,16 @@ type SubscriberConfig struct {
 //     messages alone after two returns.
 //   - In an outage, it has already left this queue in the last 10 minutes, and holds returned messages. A flapping database
 //     must not use up the delivery limit, so it keeps them until those 10 minutes are over.
-//   - In an outage, it is the only consumer of a quorum queue without a single active consumer. No one would take over, and
-//     a policy could let the queue expire. It leaves as soon as another instance consumes.
+//   - In an outage, it is the only consumer of a quorum queue without a single active consumer. No one would take over.
+//     It leaves as soon as another instance consumes.
 //
 // A database that has become read-only is an outage, too, but a slow handler is not. If all connections of the pool are in
 // use, the instance waits for the inbox's Deadline + 5 s before it assumes an outage. A small pool, such as pgxpool's
-// default of 4 connections, is usually full in an outage. If a quorum queue has no consumer a few seconds after an instance
-// has left it, as when all instances have lost the database, the instance takes the messages again, and keeps them for 10
-// minutes.
+// default of 4 connections, is usually full in an outage.
+//
+// A subscription that has left its queue keeps an expires policy from deleting it. Every 3 s, it joins a quorum queue for
+// a moment as a consumer without credit, which gets no message. From RabbitMQ 4 on, that takes one more connection for each
+// process, with AMQP 1.0 on the same port.
 //
 // The subscription leaves without waiting for a handler whose statement hangs. That message then also runs on another
 // instance, and its claim lets only one run commit. It does wait for the handler, at most until the Deadline, if the
@@ -190,8 +192,8 @@ type Subscriber struct {
 	ahead  bool // see ReadAhead
 
 	forLetters bool // a Broker has made it for dead letter queues
-	stored     bool // it is a part of a storedSubscriber for a topic
 	optional   bool // it is a part of one for dead letter queues, which need not exist
+	stored     bool // it is a part of a storedSubscriber for a topic
 
 	turnOf func(source string) port.Turn // nil unless its queues have key lanes
 

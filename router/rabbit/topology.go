@@ -35,9 +35,9 @@ import (
 // Fewer RetrySteps need fewer queues. The last step repeats, so with 10 s and 10 min, 12 attempts span about 90 minutes.
 // After you remove a step, delete its queue once it is empty and no old instance runs.
 //
-// A service with StoredRetries declares only "orders", with x-queue-type "quorum", x-overflow "reject-publish" and, from
-// RabbitMQ 4.0 on, x-delivery-limit -1. If the handler has a Lane, it adds x-single-active-consumer. The service also
-// collects "orders.dlq" if that queue exists at its start, and it may read it.
+// A service with StoredRetries declares no retry queues, and gives "orders" no delivery limit. If the handler has a Lane,
+// it adds x-single-active-consumer. If "orders" exists already, the service also runs without the permissions for
+// "orders.dlq". With NoDeclare, it collects that queue if it exists at the start, and the service may read it.
 //
 // Dead letters go through the default exchange, so no exchange or binding can be missing.
 // Queues and exchanges that exist are never changed. If a queue has other arguments, that is logged once. What is
@@ -54,7 +54,7 @@ type Topology struct {
 	// queues have none. Defaults to 20.
 	DeliveryLimit int
 	// DeadLetterQueue names the dead letter queue of a queue. Empty means none, which a
-	// service accepts only with StoredRetries. Defaults to the queue's name and ".dlq", and with StoredRetries to none.
+	// service accepts only with StoredRetries. Defaults to the queue's name and ".dlq".
 	DeadLetterQueue func(queue string) string
 	// RetrySteps are the delays that have a retry queue. An empty slice that is not nil means
 	// none. Defaults to DefaultRetrySteps: 5 s, 30 s, 2 min, 10 min and 1 h.
@@ -235,7 +235,7 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 				err = found
 			}
 		}
-		if err != nil {
+		if err != nil && !l.doesWithout(ctx, q.name, name, err) {
 			return fmt.Errorf("declare queue %q: %w", q.name, explainDenied(err))
 		}
 	}

@@ -72,9 +72,9 @@ type Config struct {
 	// Defaults to false: missing ones are declared.
 	NoDeclare bool
 	// StoredRetries keeps the retries, redrives and dead letters of a service on RabbitMQ in its database, as they are on
-	// Kafka, Artemis and [Watermill]. A topic then needs one queue, and on another team's queue only the permission to
+	// Kafka, Artemis and [Watermill]. A topic then needs no retry queues, and on another team's queue only the permission to
 	// read. Operators can find and run retries, and a handler can have Options.Lane. Set it in producers, too. Defaults to
-	// false: each topic also has a dead letter queue and five retry queues.
+	// false: each topic also has five retry queues.
 	StoredRetries bool
 	// DB configures App.DB. Open sets its Strict, unless Lenient is set. Defaults to the zero value.
 	DB inbox.DBConfig

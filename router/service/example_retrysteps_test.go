@@ -20,12 +20,3 @@ func ExampleConfig_fewerQueues() {
 	// orders.retry.10s
 	// orders.retry.10m
 }
-
-// With StoredRetries, a dead letter queue is needed only for the messages that RabbitMQ itself gives up, such as expired ones.
-func ExampleConfig_deadLetterQueue() {
-	config := service.Config{Name: "stock", StoredRetries: true}
-	config.Router.Topology = &rabbit.Topology{DeadLetterQueue: rabbit.DeadLetterQueue}
-
-	fmt.Println(config.Router.Topology.DeadLetterQueue("orders"))
-	// Output: orders.dlq
-}

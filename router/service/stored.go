@@ -40,8 +40,9 @@ func storedOpener(url string) opener {
 	}
 }
 
-// storedTopology returns t without retry queues, and without a dead letter queue unless t names one. A queue without one
-// gets no delivery limit, because the count of crashes makes a poison message a dead letter. Nil stays nil.
+// storedTopology returns t without retry queues. The dead letter queue stays, for what the broker removes by a TTL or a
+// limit. By default a queue gets no delivery limit, because the count of crashes makes a poison message a dead letter.
+// Nil stays nil.
 func storedTopology(t *rabbit.Topology) *rabbit.Topology {
 	if t == nil {
 		return nil
@@ -50,7 +51,6 @@ func storedTopology(t *rabbit.Topology) *rabbit.Topology {
 	own := *t
 	own.RetrySteps = []time.Duration{}
 	if own.DeadLetterQueue == nil && own.DeliveryLimit <= 0 {
-		own.DeadLetterQueue = func(string) string { return "" }
 		own.DeliveryLimit = -1
 	}
 
