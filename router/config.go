@@ -64,6 +64,10 @@ type Config struct {
 	Stack middleware.StackConfig
 	// Connection has the name, TLS and timeouts of the connection.
 	Connection rabbit.ConnectionConfig
+	// PassDeadLetters lets the later messages of a key or group run when one has become a dead letter. In a service, it
+	// is service.Options.PassDeadLetters for all handlers. Defaults to false: in a service they wait, and a router of
+	// [NewOn], which cannot make them wait, refuses a broker with such keys or groups.
+	PassDeadLetters bool
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 }

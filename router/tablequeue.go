@@ -9,10 +9,12 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // prepareTable describes a registered consumer to a broker whose private queues are in the database.
@@ -20,6 +22,9 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 	table := tablequeue.Of(r.broker)
 	if table == nil {
 		return nil
+	}
+	if err := r.checkHolds(table, queue, c); err != nil {
+		return err
 	}
 
 	all, err := inboxlink.Of(r.inbox).Registry.Consumers(ctx)
@@ -46,6 +51,18 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 			return err == nil && restore.Phase != recovery.Done // the consumer asks again before each run
 		},
 	})
+}
+
+// checkHolds refuses lanes that would pass their dead letters, unless the user has declared that. Only a service has the
+// table of dead letters, for which a lane waits.
+func (r *Router) checkHolds(table *tablequeue.Broker, queue string, c middleware.StackConfig) error {
+	hasLanes := port.CapabilitiesOf(table).LaneMetadata != "" && c.Order == nil
+	if !hasLanes || r.config.PassDeadLetters || startup.PlanOf(r).HoldsLanes {
+		return nil
+	}
+
+	return driver.ConfigErrorf("start", "on queue %q, the later messages of a key or group would pass its dead letter: "+
+		"to let them wait, use service.OpenOn; to let them pass, set Config.PassDeadLetters", queue)
 }
 
 // checkTableOwner refuses a queue in the database that another service reads.

@@ -20,7 +20,6 @@ func TestOperatorsSeeAHeldLaneAndCannotPassItsLetter(t *testing.T) {
 	t.Parallel()
 	a := newMillApp(t, places[0].dsn(t), service.Config{
 		Name: "stock", Lane: func(*message.Message) string { return "ada" },
-		Handlers: map[string]service.HandlerConfig{"stock": {Options: service.Options{HoldLanes: true}}},
 	})
 	pubSub := newGoChannel()
 	events := a.Publisher("events", pubSub)

@@ -65,7 +65,6 @@ func TestStatusDoesNotOfferRetriesAsTheRemedyForAHeldLane(t *testing.T) {
 	t.Parallel()
 	a := newMillApp(t, places[0].dsn(t), service.Config{
 		Name: "stock", Lane: func(m *message.Message) string { return "order-" + string(m.Payload[:1]) },
-		Handlers: map[string]service.HandlerConfig{"stock": {Options: service.Options{HoldLanes: true}}},
 	})
 	pubSub := newGoChannel()
 	events := a.Publisher("events", pubSub)

@@ -80,7 +80,6 @@ func TestOneCommandSaysWhyAStoredOrderWaits(t *testing.T) {
 func TestAServiceWithStoredRetriesSendsItsRedrives(t *testing.T) {
 	t.Parallel()
 	onBothBrokers(t, func(l *laneShop, c caller) {
-		l.options.HoldLanes = true
 		l.start()
 		l.block(errNoItem)
 
@@ -114,7 +113,6 @@ func TestAnEditOrADiscardOpensAStoredLane(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	onBothBrokers(t, func(l *laneShop, c caller) {
-		l.options.HoldLanes = true
 		l.start()
 		l.block(errNoItem)
 
@@ -265,7 +263,6 @@ func TestStatusCountsWhatIsLeftInOldRetryQueues(t *testing.T) {
 func TestTheRowsOfAServiceMoveToItsNewVirtualHost(t *testing.T) {
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[0]), testkit.NewVirtualHost(t))
-	l.options.HoldLanes = true
 	stop := l.start()
 	l.block(errNoItem)
 	stop()
@@ -313,13 +310,12 @@ func TestCheckWantsOneQueueOfAServiceWithStoredRetries(t *testing.T) {
 	})
 	foreign.start()
 	check(foreign).wants(exitLeft, "3 faults", "drops messages after 1h0m0s", "delivery limit of 50", "max-length of 1000",
-		`create queue "orders.dlq"`, "DeadLetterQueue: rabbit.DeadLetterQueue", `"dead-letter-routing-key":"orders.dlq"`)
+		`create queue "orders.dlq"`, `"dead-letter-routing-key":"orders.dlq"`)
 }
 
 func TestEraseReachesStoredMessagesAndTheNamesOfTheirLanes(t *testing.T) {
 	t.Parallel()
 	onBothBrokers(t, func(l *laneShop, c caller) {
-		l.options.HoldLanes = true
 		stop := l.start()
 		l.block(errNoItem)
 		stop()

@@ -133,7 +133,6 @@ func TestARestoredLaneWaitsBehindItsFailingMessageWhileTheOthersGoOn(t *testing.
 func TestARestoredLaneIsHeldByItsDeadLetterAgain(t *testing.T) {
 	testkit.FullOnly(t)
 	onEachStored(t, func(t *testing.T, r *storedRig) {
-		r.options.HoldLanes = true
 		r.failWith("a1", service.Permanent(errors.New("no such article")))
 		r.start()
 		r.send("a1", "a2", "b1")

@@ -31,9 +31,8 @@ func ExampleOptions_lane() {
 
 	events := service.Topic[OrderEvent]{Name: "orders"}
 	service.Handle(app, events, apply, service.Options{
-		Key:       "join(json:/order, json:/state)", // identifies one event
-		Lane:      "json:/order",                    // the events with one value stay in order
-		HoldLanes: true,                             // also behind a dead letter
+		Key:  "join(json:/order, json:/state)", // identifies one event
+		Lane: "json:/order",                    // the events with one value stay in order
 	})
 
 	shop.deliver("orders", "e-1", `{"order":"1234","state":"placed"}`)

@@ -45,34 +45,30 @@ type Options struct {
 	// Order handles the messages of each group in the order of their numbers, see package order.
 	// Only Handle can have one. Defaults to none.
 	Order *order.Config
-	// Lane is a rule in the syntax of Key, such as "json:/order". The messages with one value run one at a time and in the
-	// order of their queue, also through retries, deploys and crashes, while other values run concurrently. One instance at
-	// a time then reads the queue. A message in which the rule finds nothing becomes a dead letter. It needs RabbitMQ, with
-	// Config.StoredRetries or package sekaliamqp, see docs/guides/ordering.md. Defaults to none.
+	// Lane is a rule in the syntax of Key, such as "json:/order", or [WholeQueue]. The messages with one value run one at a
+	// time and in the order of their queue, also through retries, dead letters, deploys and crashes, while other values go
+	// on. One instance at a time then reads the queue. A message in which the rule finds nothing becomes a dead letter. It
+	// needs RabbitMQ, with Config.StoredRetries or package sekaliamqp, see docs/guides/ordering.md. Defaults to none.
 	Lane string
-	// HoldLanes makes the later messages of a key wait behind its dead letter, until a redrive succeeds or the letter is
-	// discarded. Other keys go on. It needs Lane, Kafka's keys, Artemis's groups or Config.Lane, see docs/guides/ordering.md.
+	// PassDeadLetters lets the later messages of a lane run when one has become a dead letter. A redrive then runs the
+	// letter after them. Setting it opens the lanes that wait already, and leaves their letters as they are.
 	//
-	// The later messages are stored in the database, without a limit, and no command runs one of them ahead of the letter.
-	// The lane goes on waiting while the letter is parked or edited, and while its redrive fails or is retried. If the
-	// letter is merged into another letter of its event, the lane waits for that letter. "sekali status" reports the letter
-	// at once, and the lane after MaxDelay, even if the letter is parked.
+	// Without it, the later messages are stored in the database, without a limit, and no command runs one of them ahead of
+	// the letter. Other lanes go on. The lane goes on waiting while the letter is parked or edited, and while its redrive
+	// fails or is retried. If the letter is merged into another letter of its event, the lane waits for that letter.
+	// "sekali status" reports the letter at once, and the lane after MaxDelay, even if the letter is parked.
 	//
 	// The lane opens when a redrive succeeds or is skipped, or when the letter is discarded or erased. A discard or an
 	// erasure also drops the stored copies of the message, but a copy that arrives later runs. A corrected resend runs at
 	// its own place in the lane, so edit the letter to keep the order. No lane opens during a disaster recovery.
 	//
-	// A lane belongs to one consumer, so the same key goes on in another topic. A letter holds nothing if its message has no
-	// lane, if it is from before this option, or if it is a copy of a processed message, such as an edited letter. A crash
-	// or a failed write can make a message a letter again before the redrive of its first letter has run. Redrive that
-	// second letter too, which only resolves it.
+	// A lane belongs to one consumer, so the same key goes on in another topic. A letter holds nothing if its key was
+	// processed, as with a conflict, if it is a tombstone that no handler takes, if its lane is [WholeQueue], or if the
+	// broker has made it, as when a TTL ends. A crash or a failed write can make a message a letter again before the redrive
+	// of its first letter has run. Redrive that second letter too, which only resolves it.
 	//
-	// An instance without this option opens every lane, at its start and then every 30 s, and leaves the letters as they
-	// are. So lanes hold only once all instances have it. Remove it before a rollback to a release that lacks it, see
-	// docs/upgrading.md.
-	//
-	// Defaults to false: later messages pass a dead letter.
-	HoldLanes bool
+	// Defaults to false: a lane waits behind its dead letter, see docs/guides/ordering.md.
+	PassDeadLetters bool
 	// MaxDelay is how long messages may wait in the queue before "sekali status" calls the consumer behind. A negative
 	// value allows any backlog. Defaults to 5 min, and with a Selector to any backlog.
 	MaxDelay time.Duration
@@ -288,8 +284,8 @@ func (a *App) checkRoute(r route, o Options, isNil bool) error {
 		return errors.New("batches and calls cannot have an Order: use Handle")
 	case o.Order != nil && o.Lane != "":
 		return errors.New("with Order, the messages' numbers keep their order already: remove Lane")
-	case o.Order != nil && o.HoldLanes:
-		return errors.New("with Order, later messages wait for a dead letter already: remove HoldLanes")
+	case o.Order != nil && o.PassDeadLetters:
+		return errors.New("with Order, a group needs every number, so it waits for a dead letter: remove PassDeadLetters")
 	case o.Order != nil:
 		return a.orderErr
 	}

@@ -2,10 +2,11 @@ package service
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -15,42 +16,64 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-func (r route) holdsLanes() bool { return r.queue.options.HoldLanes }
+// holdsLanes reports whether the messages of a route have lanes that wait behind their dead letters. A consumer with
+// numbers stops its groups itself.
+func (a *App) holdsLanes(r route) bool {
+	o := r.queue.options
+	passes := o.PassDeadLetters || a.config.Router.PassDeadLetters
+	if passes || o.Order != nil || a.transport.NoHolds {
+		return false
+	}
 
-// holdLanes applies Options.HoldLanes.
+	return a.hasLanes(r)
+}
+
+// hasLanes reports whether a rule, the application or the broker gives the messages of a route their lanes.
+func (a *App) hasLanes(r route) bool {
+	table := tablequeue.Of(a.broker)
+	_, knowsNoKeys := broker.As[port.TableUser](a.broker)
+
+	switch {
+	case table == nil:
+		return false
+	case r.queue.lane != nil:
+		return true
+	case a.transport.Host != nil:
+		return a.config.Lane != nil && !isNoLane(a.config.Lane)
+	}
+
+	return !knowsNoKeys && port.CapabilitiesOf(table).LaneMetadata != ""
+}
+
+// holdLanes makes the lanes of all routes wait behind their dead letters.
 func (a *App) holdLanes(ctx context.Context) error {
 	for _, r := range a.routes {
-		if !r.holdsLanes() {
+		if !a.holdsLanes(r) {
 			continue
 		}
-		if err := a.holdLanesOf(ctx, r); err != nil {
-			return fmt.Errorf("handle %q: %w", r.Topic, err)
+
+		queue := a.broker.Queue(r.Topic)
+		err := tablequeue.Of(a.broker).Hold(ctx, queue, tablequeue.Holds{
+			DeadLetterQueue: a.deadLetterQueues(queue)[0],
+			Store:           letter.HoldsOf(a.letters).Store,
+			Exempt:          r.queue.holdsNothing,
+		})
+		if err != nil {
+			return fmt.Errorf("handle %q: its lanes cannot wait behind a dead letter, which they do unless you set "+
+				"Options.PassDeadLetters: %w", r.Topic, err)
 		}
 	}
 
 	return nil
 }
 
-func (a *App) holdLanesOf(ctx context.Context, r route) error {
-	queue, table := a.broker.Queue(r.Topic), tablequeue.Of(a.broker)
-	_, knowsNoKeys := broker.As[port.TableUser](a.broker)
-	hasRule := r.queue.lane != nil
+// holdsNothing reports whether a lane goes on past a dead letter. One letter must not stop a whole queue. And a tombstone
+// that no handler takes shows a missing declaration, which would otherwise stop every key that was ever deleted.
+func (q *queue) holdsNothing(lane string, dead *message.Message) bool {
+	m := viewOf(dead)
+	isTombstone := letter.IsTombstone(m) && !letter.IsEmptyEvent(keyByType{queue: q}, m)
 
-	switch {
-	case !hasRule && a.hostsRouter() && (a.config.Lane == nil || isNoLane(a.config.Lane)):
-		return errors.New("HoldLanes needs the key of each message: set Config.Lane to a func that returns it, " +
-			"or on sekaliamqp, set Options.Lane")
-	case a.transport.NoHolds:
-		return nil
-	case !hasRule && knowsNoKeys:
-		return errors.New("HoldLanes needs the key of each message: set Options.Lane and Config.StoredRetries; " +
-			"or number the messages, and set Options.Order, which also waits for a dead letter")
-	case table == nil || port.CapabilitiesOf(table).LaneMetadata == "":
-		return errors.New("HoldLanes needs Kafka's record keys or Artemis's message groups, and this transport has " +
-			"neither: number the messages, and set Options.Order, which also waits for a dead letter")
-	}
-
-	return table.HoldLanes(ctx, queue, a.deadLetterQueues(queue)[0], letter.HoldsOf(a.letters).Store)
+	return lane == WholeQueue || isTombstone && q.tombstones == nil
 }
 
 // openLanes starts the job that lets held lanes go on.
@@ -61,7 +84,7 @@ func (a *App) openLanes(work *jobs.Runner) {
 	}
 
 	kind := jobs.LeftoverHolds
-	if slices.ContainsFunc(a.routes, route.holdsLanes) {
+	if slices.ContainsFunc(a.routes, a.holdsLanes) {
 		kind = jobs.HeldLanes
 	}
 

@@ -12,7 +12,7 @@ import (
 // The next try to write the hold no longer finds a waiting letter, so it stores a second one. The lane waits for that.
 func TestALaneWhoseLetterWasRedrivenBeforeItsHoldOpensWhenTheCopyIsResolved(t *testing.T) {
 	t.Parallel()
-	p := startProjection(t, sqlite(t), holdLanes)
+	p := startProjection(t, sqlite(t), service.Options{})
 	testkit.Exec(t, p.pool, "CREATE TRIGGER no_holds BEFORE INSERT ON sekali_queued WHEN NEW.held_for = 1 "+
 		"BEGIN SELECT RAISE(ABORT, 'the hold cannot be written'); END")
 

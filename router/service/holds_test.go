@@ -38,6 +38,12 @@ func firstLetter(msg *message.Message) string { return msg.UUID[:1] }
 func newProjection(t *testing.T, db inbox.Database, o service.Options) *projection {
 	t.Helper()
 	c := service.Config{Lane: firstLetter, Handlers: map[string]service.HandlerConfig{"project": {Options: o}}}
+
+	return newProjectionOn(t, db, c)
+}
+
+func newProjectionOn(t *testing.T, db inbox.Database, c service.Config) *projection {
+	t.Helper()
 	p := &projection{application: newApplication(t, db, c)}
 	p.pubSub = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, nil)
 	p.router.AddConsumerHandler("project", "changes", p.pubSub, p.apply)
@@ -147,15 +153,13 @@ func (p *projection) redriveAll(f dlq.Filter) dlq.Run {
 	return run
 }
 
-var holdLanes = service.Options{HoldLanes: true}
-
 func TestAHeldLaneWaitsUntilItsLetterIsDone(t *testing.T) {
 	t.Parallel()
 	for name, open := range testkit.SampleMap(t, untunedStores) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx := t.Context()
-			p := startProjection(t, open(t), holdLanes)
+			p := startProjection(t, open(t), service.Options{})
 			p.change("a1", "a2!", "a2!", "a3", "b1!", "b2", "b1!", "b3!", "b4", "c1!", "c2", "d1", "d2")
 			p.await("d1 d2")
 
@@ -187,7 +191,7 @@ func TestAHeldLaneWaitsUntilItsLetterIsDone(t *testing.T) {
 
 func TestAHeldLaneWaitsWhileTheRedriveIsRetried(t *testing.T) {
 	t.Parallel()
-	p := startProjection(t, sqlite(t), holdLanes)
+	p := startProjection(t, sqlite(t), service.Options{})
 	p.change("a1!", "a2")
 
 	p.treatBadAs(service.RetryAfter(errors.New("the warehouse opens later"), service.Day))
@@ -208,7 +212,7 @@ func TestAHoldFollowsALetterThatIsMergedIntoItsCopy(t *testing.T) {
 	t.Parallel()
 	db := sqlite(t)
 	ctx := t.Context()
-	p := startProjection(t, db, holdLanes)
+	p := startProjection(t, db, service.Options{})
 	p.change("a1!")
 	p.discard("a1!")
 	until(t, "the lane is open", func() bool { return count(t, p.pool, "sekali_queued") == 0 })
@@ -225,7 +229,7 @@ func TestAHoldFollowsALetterThatIsMergedIntoItsCopy(t *testing.T) {
 		t.Fatal("the newer letter was not merged into the older letter")
 	}
 
-	p = startProjection(t, db, holdLanes)
+	p = startProjection(t, db, service.Options{})
 	p.wantHeld("a", "")
 	p.treatBadAs(nil)
 	p.redrive("a1!")
@@ -236,7 +240,7 @@ func TestAHoldFollowsALetterThatIsMergedIntoItsCopy(t *testing.T) {
 func TestACopyThatFailsAfterAnEditHoldsTheLaneUntilARedriveResolvesIt(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	p := startProjection(t, sqlite(t), holdLanes)
+	p := startProjection(t, sqlite(t), service.Options{})
 	p.change("a1!", "a1!", "a2")
 	_, err := p.Letters().Edit(ctx, dlq.Filter{Key: "a1!"}, dlq.Edit{Body: []byte("a1")}, byAda)
 	testkit.Must(t, err)
@@ -259,7 +263,7 @@ func TestACopyThatFailsAfterAnEditHoldsTheLaneUntilARedriveResolvesIt(t *testing
 
 func TestAMessageWithTheKeyOfADiscardedLetterIsNoCopy(t *testing.T) {
 	t.Parallel()
-	p := startProjection(t, sqlite(t), holdLanes)
+	p := startProjection(t, sqlite(t), service.Options{})
 	p.change("a1!")
 	testkit.Must(t, p.pubSub.Publish("changes", message.NewMessage("a1!", []byte("a1"))))
 
@@ -267,14 +271,14 @@ func TestAMessageWithTheKeyOfADiscardedLetterIsNoCopy(t *testing.T) {
 	p.await("a1")
 }
 
-func TestRemovingHoldLanesOpensEveryLane(t *testing.T) {
+func TestPassDeadLettersOpensEveryLane(t *testing.T) {
 	t.Parallel()
 	db := sqlite(t)
-	p := startProjection(t, db, holdLanes)
+	p := startProjection(t, db, service.Options{})
 	p.change("a1!", "a2", "a3", "b1!")
 	p.stop()
 
-	p = startProjection(t, db, service.Options{})
+	p = startProjection(t, db, service.Options{PassDeadLetters: true})
 	p.await("a2 a3")
 	until(t, "the table is empty", func() bool { return count(t, p.pool, "sekali_queued") == 0 })
 	if n := count(t, p.pool, "sekali_dead_letters WHERE state = 'waiting'"); n != 2 {
@@ -282,29 +286,50 @@ func TestRemovingHoldLanesOpensEveryLane(t *testing.T) {
 	}
 }
 
-func TestHoldLanesIsRefusedWhereItCannotWork(t *testing.T) {
+func TestAConflictHoldsNothing(t *testing.T) {
 	t.Parallel()
-	refusal := func(app *service.App, o service.Options) error {
+	p := startProjection(t, sqlite(t), service.Options{})
+	p.change("a1")
+	testkit.Must(t, p.pubSub.Publish("changes", message.NewMessage("a1", []byte("a1 with a new timestamp"))))
+	p.change("a2")
+
+	p.await("a1 a2")
+	if n := count(t, p.pool, "sekali_dead_letters WHERE state = 'waiting'"); n != 1 {
+		t.Errorf("%d letters wait, want the conflict", n)
+	}
+}
+
+func TestOneLaneWaitsBehindARetryAndPassesADeadLetter(t *testing.T) {
+	t.Parallel()
+	p := newProjectionOn(t, sqlite(t), service.Config{Lane: service.OneLane})
+	p.stop = start(t, p.App)
+	p.change("a1!", "a2")
+	p.await("a2")
+
+	p.treatBadAs(service.RetryAfter(errors.New("the warehouse opens later"), service.Day))
+	p.change("a3!", "b1")
+	if n := count(t, p.pool, "sekali_queued WHERE behind = 1"); n != 1 || p.applied("b") != "" {
+		t.Errorf("%d messages wait behind the retry, and lane b has %q; want b1 to wait", n, p.applied("b"))
+	}
+}
+
+func TestALaneThatCannotWaitBehindADeadLetterIsRefused(t *testing.T) {
+	t.Parallel()
+	startWith := func(o service.Options) error {
+		db := sqlite(t)
+		newProjection(t, db, o)
+		testkit.Exec(t, db.Pool, "ALTER TABLE sekali_queued DROP COLUMN held_print")
+
+		grouped := memorybroker.New(memorybroker.Faults{Groups: true}).Connect("shop")
+		app, err := service.OpenOn(t.Context(), db, grouped, service.Config{Name: "shop", Logger: slog.New(slog.DiscardHandler)})
+		testkit.Must(t, err)
+		t.Cleanup(func() { app.Close() })
 		service.Handle(app, service.Topic[Order]{Name: "orders"}, ignore, o)
+
 		return app.Start(t.Context())
 	}
-	inProcess := func() *service.App { return open(t, sqlite(t), service.InProcess, service.Config{Name: "shop"}) }
 
-	mentions(t, refusal(inProcess(), holdLanes), "set Options.Lane and Config.StoredRetries", "Options.Order")
-	mentions(t, refusal(inProcess(), service.Options{HoldLanes: true, Order: &service.OrderConfig{}}), "remove HoldLanes")
-
-	a := newApplication(t, sqlite(t), service.Config{
-		Lane: service.NoLane, Handlers: map[string]service.HandlerConfig{"project": {Options: holdLanes}},
-	})
-	a.router.AddConsumerHandler("project", "changes", a.pubSub, a.write)
-	mentions(t, a.Start(t.Context()), "set Config.Lane")
-
-	db := sqlite(t)
-	newProjection(t, db, holdLanes)
-	testkit.Exec(t, db.Pool, "ALTER TABLE sekali_queued DROP COLUMN held_print")
-	grouped := memorybroker.New(memorybroker.Faults{Groups: true}).Connect("shop")
-	unmigrated, err := service.OpenOn(t.Context(), db, grouped, service.Config{Name: "shop", Logger: slog.New(slog.DiscardHandler)})
-	testkit.Must(t, err)
-	t.Cleanup(func() { unmigrated.Close() })
-	mentions(t, refusal(unmigrated, holdLanes), "sekali migrate queues --apply")
+	mentions(t, startWith(service.Options{}), "sekali migrate queues --apply", "Options.PassDeadLetters")
+	mentions(t, startWith(service.Options{PassDeadLetters: true, Order: &service.OrderConfig{}}), "remove PassDeadLetters")
+	testkit.Must(t, startWith(service.Options{PassDeadLetters: true}))
 }

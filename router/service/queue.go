@@ -81,8 +81,8 @@ func (q *queue) add(h *handler, o Options) error {
 		return errors.New("its handlers share a queue: give them the same MaxDelay")
 	case o.Lane != shared.Lane:
 		return errors.New("its handlers share a queue: give them the same Lane, which can name several sources")
-	case o.HoldLanes != shared.HoldLanes:
-		return errors.New("its handlers share a queue: give them the same HoldLanes")
+	case o.PassDeadLetters != shared.PassDeadLetters:
+		return errors.New("its handlers share a queue: give them the same PassDeadLetters")
 	case !sameOrder || o.MaxAttempts != shared.MaxAttempts || o.Concurrency != shared.Concurrency ||
 		o.IgnoreOtherTypes != shared.IgnoreOtherTypes:
 		return errors.New("its handlers share a queue: give them the same Order, MaxAttempts, Concurrency and IgnoreOtherTypes")

@@ -70,6 +70,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		Shutdown:         l.shutdown,
 		Started:          func(queues string) { subscribed <- queues },
 		Direct:           true, // users cannot reach Watermill's router; their middleware runs inside the claim
+		HoldsLanes:       true,
 		GuardedHandlers:  a.hostsRouter(),
 		Processors:       a.processorQueues(),
 		Dispatchers:      a.dispatchers(),

@@ -20,9 +20,7 @@ func TestAHeldLaneOnRabbitMQWaitsUntilItsLetterIsDone(t *testing.T) {
 	t.Parallel()
 	s := newStoredShop(t)
 	s.config.Router.Stack.Delays = []time.Duration{time.Millisecond}
-	options := byOrder
-	options.HoldLanes = true
-	app, _ := s.start(options)
+	app, _ := s.start(byOrder)
 
 	s.failing.Store(orderEvent{"a", 1}, nil)
 	s.send(orderEvent{"a", 1}, orderEvent{"a", 2})
@@ -37,7 +35,7 @@ func TestAHeldLaneOnRabbitMQWaitsUntilItsLetterIsDone(t *testing.T) {
 		t.Fatalf("%d letters are discarded: %v", n, err)
 	}
 	s.wantEffects("b1 a2 a3")
-	s.wantQueues("orders")
+	s.wantQueues("orders", "orders.dlq")
 }
 
 // onRouter returns a service whose Watermill handler has a lane for each order.

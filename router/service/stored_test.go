@@ -145,7 +145,7 @@ func (s *storedShop) wantQueues(want ...string) {
 	}
 }
 
-func TestStoredRetriesNeedOneQueueAndNoWarning(t *testing.T) {
+func TestStoredRetriesNeedNoRetryQueuesAndNoWarning(t *testing.T) {
 	t.Parallel()
 	s := newStoredShop(t)
 	producer := s.open()
@@ -157,7 +157,7 @@ func TestStoredRetriesNeedOneQueueAndNoWarning(t *testing.T) {
 
 	s.start(byOrder)
 	s.wantEffects("a1")
-	s.wantQueues("orders")
+	s.wantQueues("orders", "orders.dlq")
 	if s.log.Count("level=WARN")+s.log.Count("level=ERROR") > 0 {
 		t.Error("the start warns")
 	}
@@ -177,7 +177,7 @@ func TestAProducerWithoutTheOptionAddsNoQueues(t *testing.T) {
 	}))
 
 	s.wantEffects("a1")
-	s.wantQueues("orders")
+	s.wantQueues("orders", "orders.dlq")
 }
 
 func TestARetryAndAMessageBehindItArriveAsTheyWereSent(t *testing.T) {
@@ -333,10 +333,14 @@ func TestTheOldQueuesAreCollectedAndCanBeDeleted(t *testing.T) {
 	stop()
 
 	s.config = stored
-	app, _ := s.start(byOrder)
+	_, stop = s.start(byOrder)
 	if s.log.Count("exists with other arguments") > 0 {
 		t.Error("the start warns of Sekali's own queue")
 	}
+	stop()
+
+	s.config.NoDeclare = true
+	app, _ := s.start(byOrder)
 	death := amqp.Table{"queue": "orders", "reason": "delivery_limit", "count": int64(1), "time": time.Now()}
 	s.publish("", "orders.dlq", amqp.Publishing{MessageId: "old", Headers: amqp.Table{"x-death": []any{death}}})
 	s.await(1, "sekali_dead_letters")
@@ -396,12 +400,11 @@ func TestLaneIsRefusedWithTheNameOfWhatWorks(t *testing.T) {
 		stored  bool
 		options service.Options
 	}{
-		"set Config.StoredRetries":                  {"amqp://127.0.0.1:1/", false, byOrder},
-		"only in the database":                      {service.InProcess, false, byOrder},
-		"set Options.Order":                         {"stomp://127.0.0.1:1", false, byOrder},
-		"set Options.Lane and Config.StoredRetries": {"amqp://127.0.0.1:1/", true, service.Options{HoldLanes: true}},
-		"remove Lane":                               {service.InProcess, true, numbered},
-		"Lane: ":                                    {service.InProcess, true, service.Options{Lane: "order"}},
+		"set Config.StoredRetries": {"amqp://127.0.0.1:1/", false, byOrder},
+		"only in the database":     {service.InProcess, false, byOrder},
+		"set Options.Order":        {"stomp://127.0.0.1:1", false, byOrder},
+		"remove Lane":              {service.InProcess, true, numbered},
+		"Lane: ":                   {service.InProcess, true, service.Options{Lane: "order"}},
 	} {
 		app := open(t, sqlite(t), c.broker, service.Config{Name: "shop", StoredRetries: c.stored, Logger: new(testkit.Log).Logger()})
 		service.Handle(app, orderEvents, func(context.Context, orderEvent) error { return nil }, c.options)

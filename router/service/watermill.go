@@ -124,7 +124,7 @@ var errNoHost = errors.New("the service has a broker of its own: pass service.Wa
 // is a number, a string or an empty struct. The replay of a disaster recovery has none of these values.
 //
 // Every instance runs stored retries, also the standby of a single active or exclusive consumer. With [NoLane], two
-// messages of such a queue can therefore run at once. To prevent that, let Config.Lane return one key for all messages.
+// messages of such a queue can therefore run at once. To prevent that, set Config.Lane to [OneLane].
 //
 // # CQRS types that share a key
 //

@@ -21,6 +21,6 @@ func (a *App) reportStandbyRetries(ctx context.Context) {
 	if len(consumers) > 0 {
 		a.config.Logger.WarnContext(ctx, "a queue has a single active or an exclusive consumer, but with NoLane, a standby "+
 			"instance runs retries beside the active one: if its messages must run one at a time, "+
-			"set Config.Lane to a function that returns the same key for all of them", "consumers", consumers)
+			"set Config.Lane to service.OneLane", "consumers", consumers)
 	}
 }

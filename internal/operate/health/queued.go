@@ -173,7 +173,7 @@ func (h Health) addTableQueues(p *problem.List) {
 		switch about, limit := q.Problem(problem.InConsumer, problem.KindBehind), cmp.Or(q.Delay.Limit, DefaultMaxDelay); {
 		case limit < 0 || q.Down() || q.State == dlq.Retired || q.Delay.Behind && !q.Delay.OfStored:
 		case t.Blocked > limit && t.held.Lanes > 0:
-			p.Addf(about, "%s: dead letters hold up %s, because the handler has HoldLanes; lane %q waits behind dead "+
+			p.Addf(about, "%s: dead letters hold up %s; lane %q waits behind dead "+
 				"letter %d. Redrive or discard each letter, also if it is parked: %s",
 				q.Label(), queues.AtLeast(t.held.Lanes, "lane", t.held.Partial), t.held.Lane, t.held.Letter,
 				advice.DLQList.Flag("--queue", q.Name).Flag("--state", "waiting,parked"))

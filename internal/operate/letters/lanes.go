@@ -61,7 +61,7 @@ func warnLanes(ctx context.Context, s *system.System, p *Preflight, f dlq.Filter
 			continue
 		}
 		p.Warnings = append(p.Warnings, advice.Textf("in queue %q, later messages of their keys may have passed these "+
-			"letters: check that they still apply; with HoldLanes, a key waits behind its dead letter", t.Queue))
+			"letters: check that they still apply", t.Queue))
 
 		instances := t.status.Processes
 		if t.Depth != nil {

@@ -1,8 +1,8 @@
 package letters
 
 // On RabbitMQ, an operator's process publishes the redrives itself, unless the consumer has Config.StoredRetries. Such a
-// service writes them to its table: its user may lack the permission to publish, and with HoldLanes, a copy that is
-// still in the broker would let its lane go on too early.
+// service writes them to its table: its user may lack the permission to publish, and a copy that is still in the
+// broker would let its held lane go on too early.
 
 import (
 	"cmp"

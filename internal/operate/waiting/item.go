@@ -67,7 +67,7 @@ type Retry struct {
 	BlocksMore bool
 	// Front is the message that a retry in the state Behind waits for. It is nil if that has just finished.
 	Front *Retry
-	// Letter is set in place of Front if the retry waits behind a dead letter, because its handler has HoldLanes.
+	// Letter is set in place of Front if the retry waits behind a dead letter.
 	Letter *Ref
 
 	failed bool // see outboxrow.HasFailed

@@ -40,7 +40,7 @@ var (
 	HeldLanes = &Kind{
 		Name: "the opening of lanes", Every: time.Second, StopWait: untilDeadline, Part: history.HeldLanes, FailureLasts: history.Soon,
 	}
-	// LeftoverHolds is HeldLanes in a service without that option. In the deploy that removes it, old instances still add holds.
+	// LeftoverHolds is HeldLanes in a service that holds no lanes. In the deploy that ends its holds, old instances add more.
 	LeftoverHolds = &Kind{
 		Name: "the opening of lanes", Every: 30 * time.Second, StopWait: untilDeadline,
 		Part: history.HeldLanes, FailureLasts: history.Soon,

@@ -95,7 +95,7 @@ func TestARetryBlocksItsLaneOrIsNotConfirmed(t *testing.T) {
 func (r *rig) holdLanes(id int64, err error) {
 	testkit.Exec(r.t, r.direct, "CREATE TABLE IF NOT EXISTS sekali_dead_letters (id INTEGER)")
 	store := func(context.Context, *message.Message) (int64, error) { return id, err }
-	testkit.Must(r.t, r.HoldLanes(r.t.Context(), queue, queue+".dlq", store))
+	testkit.Must(r.t, r.Hold(r.t.Context(), queue, tablequeue.Holds{DeadLetterQueue: queue + ".dlq", Store: store}))
 }
 
 // deadLetter publishes the dead letter of a message in lane "a".

@@ -27,7 +27,7 @@
 //
 // # Holds
 //
-// With HoldLanes, a lane waits behind its dead letter (holds.go). A hold is a row at the front of the lane. It has no
+// In a service, a lane waits behind its dead letter (holds.go). A hold is a row at the front of the lane. It has no
 // message and is never due, so every release keeps the lane blocked, and none can run the row. It names its letter by ID,
 // which survives edits and renames.
 //

@@ -13,30 +13,38 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// holding is what a queue needs whose lanes wait for their dead letters.
-type holding struct {
-	deadLetterQueue string
-	store           letter.Store
-	letters         queued.Letters
+// Holds says how the lanes of a queue wait for their dead letters.
+type Holds struct {
+	// DeadLetterQueue is where the consumer publishes its dead letters.
+	DeadLetterQueue string
+	// Store must write to the table's database.
+	Store letter.Store
+	// Exempt reports whether a lane goes on past a dead letter. It may be nil.
+	Exempt func(lane string, dead *message.Message) bool
 }
 
-// HoldLanes makes each lane of a queue wait for its dead letters. store must write to the table's database. Call it
-// before Subscribe, and call OpenLanes regularly.
-func (b *Broker) HoldLanes(ctx context.Context, name, deadLetterQueue string, store letter.Store) error {
+// holding is what a queue needs whose lanes wait for their dead letters.
+type holding struct {
+	Holds
+
+	letters queued.Letters
+}
+
+// Hold makes each lane of a queue wait for its dead letters. Call it before Subscribe, and call OpenLanes regularly.
+func (b *Broker) Hold(ctx context.Context, name string, h Holds) error {
 	u := b.queue(name)
 	if !u.CanHold() {
-		return advice.Errorf("HoldLanes needs new columns in table %s: set Migrate in service.Config, or run: %s",
+		return advice.Errorf("table %s lacks columns: set Migrate in service.Config, or run: %s",
 			queued.Table, advice.Migrate.With(queued.Component).Flags("--apply"))
 	}
 	letters, err := b.db.Beside(ctx, queued.LettersTable)
 	if err != nil {
-		return fmt.Errorf("find the table of dead letters: %w", err)
+		return fmt.Errorf("find the table of dead letters beside table %s: %w", queued.Table, err)
 	}
 
 	u.holding.Store(&holding{
-		deadLetterQueue: deadLetterQueue,
-		store:           store,
-		letters:         queued.Letters{Schema: letters.Schema, Uncollected: b.queue(deadLetterQueue).Queue},
+		Holds:   h,
+		letters: queued.Letters{Schema: letters.Schema, Uncollected: b.queue(h.DeadLetterQueue).Queue},
 	})
 
 	return nil
@@ -50,7 +58,11 @@ func (b *Broker) holderOf(to string, msg *message.Message) *queue {
 	}
 
 	u := b.queue(d.Queue)
-	if h := u.holding.Load(); h == nil || h.deadLetterQueue != to {
+	h := u.holding.Load()
+	if h == nil || h.DeadLetterQueue != to {
+		return nil
+	}
+	if h.Exempt != nil && h.Exempt(queued.Row{Message: msg, Lane: d.Lane}.LiveLane(), msg) {
 		return nil
 	}
 
@@ -64,18 +76,18 @@ func (b *Broker) putAndHold(ctx context.Context, u *queue, dead *message.Message
 	lane := queued.Row{Message: dead, Lane: d.Lane}.LiveLane()
 	defer u.lanes.add(queued.LiveLaneID(lane)) // also after an error, because the commit may have succeeded
 
-	row, err := b.copyFor(h.deadLetterQueue, dead)
+	row, err := b.copyFor(h.DeadLetterQueue, dead)
 	if err != nil {
 		return err
 	}
 	collected := row.Message.Copy()
-	broker.SetDelivery(collected, broker.Delivery{Broker: b.Name(), Queue: h.deadLetterQueue})
+	broker.SetDelivery(collected, broker.Delivery{Broker: b.Name(), Queue: h.DeadLetterQueue})
 	if row.AMQP != nil {
 		letter.Attach(collected.Context(), *row.AMQP)
 	}
 
 	return b.put(ctx, u, 0, func() error {
-		id, err := h.store(ctx, collected)
+		id, err := h.Store(ctx, collected)
 		if err != nil || id == 0 {
 			return err
 		}
@@ -84,7 +96,7 @@ func (b *Broker) putAndHold(ctx context.Context, u *queue, dead *message.Message
 	})
 }
 
-// OpenLanes ends the holds of some queues whose letters no longer wait. In a queue without HoldLanes, it ends all holds.
+// OpenLanes ends the holds of some queues whose letters no longer wait. In a queue without Hold, it ends all holds.
 func (b *Broker) OpenLanes(ctx context.Context, names []string) error {
 	queues := make([]queued.Queue, len(names))
 	for i, name := range names {
@@ -114,8 +126,8 @@ func (b *Broker) openLanes(ctx context.Context, u *queue) (err error) {
 	if h := u.holding.Load(); h != nil {
 		opened, err = u.OpenLanes(ctx, h.letters)
 	} else if opened, err = u.OpenAllLanes(ctx); opened > 0 {
-		b.logger.WarnContext(ctx, "the handler has no HoldLanes, so waiting messages now pass their keys' dead letters",
-			"queue", u.name, "lanes", opened)
+		b.logger.WarnContext(ctx, "the handler has PassDeadLetters or no lanes, so waiting messages now pass their keys' "+
+			"dead letters", "queue", u.name, "lanes", opened)
 	}
 	if opened > 0 {
 		u.signal()

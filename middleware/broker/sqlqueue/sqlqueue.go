@@ -7,7 +7,7 @@
 //
 //	b, err := sqlqueue.Open(ctx, db, transport, sqlqueue.Config{})
 //	...
-//	svc, err := router.NewOn(b, box, router.Config{})
+//	svc, err := router.NewOn(b, box, router.Config{PassDeadLetters: true})
 //
 // # Order
 //

@@ -83,7 +83,7 @@ type Transport struct {
 	RelayDelivers bool
 	// NoRedrives leaves the redrives that the CLI hands over unsent.
 	NoRedrives bool
-	// NoHolds accepts StoredRetries, Options.Lane and HoldLanes without a table. It is for a broker that stands in for one
+	// NoHolds accepts StoredRetries and Options.Lane without a table. It is for a broker that stands in for one
 	// with lanes.
 	NoHolds bool
 	// NoCrashCount turns off the search for messages that crash the process.

@@ -25,6 +25,8 @@ type Plan struct {
 	Direct bool
 	// GuardedHandlers says that each handler keeps its own middleware from repeating it, or hiding its error.
 	GuardedHandlers bool
+	// HoldsLanes says that the owner lets lanes wait behind their dead letters, which a router cannot do itself.
+	HoldsLanes bool
 	// Processors are the queues whose handlers are Watermill's CQRS processors.
 	Processors []string
 	// Dispatchers say, by queue, which messages only another release of the service may handle. Defaults to none.

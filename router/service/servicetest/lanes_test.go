@@ -75,7 +75,7 @@ func TestAReadAndAWriteAreSafeOnlyWithinALane(t *testing.T) {
 			t.Parallel()
 			setUp := func(app *service.App, _ *sql.DB) http.Handler {
 				reserve := func(ctx context.Context, _ Order) error { return readThenWrite("")(ctx, app.DB()) }
-				service.Handle(app, placed, reserve, service.Options{Lane: c.lane, HoldLanes: c.lane != ""})
+				service.Handle(app, placed, reserve, service.Options{Lane: c.lane})
 				return nil
 			}
 			shop := servicetest.New(t, testkit.Postgres(t), pginbox.Database, schema, storedConfig, setUp)

@@ -58,7 +58,6 @@ func TestACorrectWatermillApplicationPasses(t *testing.T) {
 	c := service.Config{
 		Handlers: map[string]service.HandlerConfig{
 			"announce": {Consumer: "reserve"},
-			"idle":     {Options: service.Options{HoldLanes: true}}, // the kit's broker has no lanes
 		},
 		Lane: func(msg *message.Message) string { return msg.Metadata["customer"] },
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -70,8 +71,14 @@ func (p *program) optionsOf(r route) (o service.Options) {
 	if p.laneRule != "" {
 		setField(&o, "Lane", p.laneRule)
 	}
-	if p.HoldLanes {
-		setField(&o, "HoldLanes", true)
+
+	return p.withPassing(o)
+}
+
+// withPassing applies the setting PassDeadLetters. A release without that option passes dead letters anyway.
+func (p *program) withPassing(o service.Options) service.Options {
+	if field := reflect.ValueOf(&o).Elem().FieldByName("PassDeadLetters"); field.IsValid() {
+		field.SetBool(p.PassDeadLetters)
 	}
 
 	return o

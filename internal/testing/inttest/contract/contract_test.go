@@ -57,15 +57,15 @@ var promises = []promise{
 	{
 		name: "lane", title: "a lane's order",
 		text: "The messages of one key run one at a time and in order, through retries and deploys, so a repository may " +
-			"read a row and save it. Later messages pass a dead letter, unless the consumer has numbers or " +
-			"[`HoldLanes`](../guides/ordering.md#wait-behind-a-dead-letter). A redrive runs a key's letters in order.",
+			"read a row and save it. Later messages " +
+			"[wait behind a dead letter](../guides/ordering.md#wait-behind-a-dead-letter), too. A redrive runs a key's letters in order.",
 		scenarios: []scenario{
 			{name: "retries", play: laneWithRetries},
 			{name: "redrive", play: laneWithRedrive},
 			{name: "busy-redrive", play: busyLaneWithRedrive},
 			{name: "shared-redrive", play: busyLaneWithRedriveOnTwo},
 			{name: "held", play: heldLane},
-			{name: "hold-removed", play: heldLaneWithoutOption},
+			{name: "hold-removed", play: heldLaneThenPassing},
 			{name: "numbers", play: numberedLane},
 		},
 	},

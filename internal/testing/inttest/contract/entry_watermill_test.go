@@ -53,7 +53,7 @@ func watermillOn(name string) entry {
 		c := p.serviceConfig()
 		c.Router.Topology = nil
 		c.Lane = s.lane
-		if booking := p.routes()[0]; p.Numbered || p.HoldLanes || p.laneRule != "" {
+		if booking := p.routes()[0]; p.Numbered || p.PassDeadLetters || p.laneRule != "" {
 			c.Handlers = map[string]service.HandlerConfig{booking.topic: {Options: p.optionsOf(booking)}}
 		}
 

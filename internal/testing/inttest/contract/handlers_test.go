@@ -72,7 +72,7 @@ var handlersOf = map[string]func(p *program){
 
 func (p *program) pipelines() {
 	ordered := service.Options{Order: &order.Config{}}
-	service.Handle(p.app, jobs, p.work(jobs, done), service.Options{})
+	service.Handle(p.app, jobs, p.work(jobs, done), p.withPassing(service.Options{}))
 	service.Handle(p.app, changes, p.work(changes, changed), ordered)
 	service.Handle(p.app, changed, func(ctx context.Context, j job) error { return p.write(ctx, changed, j) }, ordered)
 	p.record(done)

@@ -51,8 +51,8 @@ type settings struct {
 	Locks bool `json:"locks"`
 	// Numbered turns on the ordering of jobs by their numbers.
 	Numbered bool `json:"numbered"`
-	// HoldLanes makes an account's jobs wait behind its dead letter.
-	HoldLanes bool `json:"hold_lanes"`
+	// PassDeadLetters lets an account's jobs pass its dead letter.
+	PassDeadLetters bool `json:"pass_dead_letters"`
 	// Release gives the jobs a handler for each type.
 	Release release `json:"release"`
 	// IgnoreOtherTypes acknowledges the jobs of a type that the Release does not know.

@@ -74,7 +74,8 @@ func (b *bank) deployNewRelease(begin, proceed func()) {
 		promised = anyOrder
 		b.settings.Locks = true
 	}
-	b.settings.MaxAttempts = 1 // a wait that cost an attempt would leave a letter
+	b.settings.MaxAttempts = 1        // a wait that cost an attempt would leave a letter
+	b.settings.PassDeadLetters = true // the letters of offerToOneRelease stay
 	b.settings.Release = oldRelease
 	old := b.start()
 	letters := b.offerToOneRelease()

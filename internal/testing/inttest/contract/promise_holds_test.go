@@ -71,7 +71,6 @@ func (b *bank) replace(in *instance) {
 // heldLane gives three accounts a dead letter. One is edited, one is discarded, and one is redriven after a fix.
 func heldLane(b *bank) {
 	cliPath(b.t) // a trapped message cannot wait for the compiler
-	b.settings.HoldLanes = true
 	b.start()
 	b.start()
 	b.keepSending()
@@ -119,11 +118,10 @@ func heldLane(b *bank) {
 	b.finish(keyOrder)
 }
 
-// heldLaneWithoutOption removes HoldLanes in a rolling deploy, during which an old instance still holds lanes.
-func heldLaneWithoutOption(b *bank) {
-	b.settings.HoldLanes = true
+// heldLaneThenPassing sets PassDeadLetters in a rolling deploy, during which an old instance still holds lanes.
+func heldLaneThenPassing(b *bank) {
 	old := []*instance{b.start(), b.start()}
-	b.settings.HoldLanes = false
+	b.settings.PassDeadLetters = true
 
 	var letters []job
 	for i, in := range old {

@@ -98,6 +98,7 @@ func (b *bank) leaveLetters() (letters []job) {
 }
 
 func laneWithRedrive(b *bank) {
+	b.settings.PassDeadLetters = true // otherwise a key has one letter at a time
 	b.start()
 	b.start()
 
@@ -108,6 +109,7 @@ func laneWithRedrive(b *bank) {
 
 // busyLaneWithRedrive redrives the letters of a key that keeps getting jobs.
 func busyLaneWithRedrive(b *bank) {
+	b.settings.PassDeadLetters = true
 	b.start()
 	letters := b.leaveLetters()
 
@@ -129,6 +131,7 @@ func busyLaneWithRedrive(b *bank) {
 }
 
 func busyLaneWithRedriveOnTwo(b *bank) {
+	b.settings.PassDeadLetters = true
 	b.start()
 	busyLaneWithRedrive(b)
 }

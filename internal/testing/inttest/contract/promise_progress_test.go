@@ -87,6 +87,7 @@ func progressAfterFailure(b *bank) {
 // it, so until the first good job has run, the producer sends one for each failure instead.
 func progressAfterBadMessages(b *bank) {
 	const bad, opensBreaker = 30, 20
+	b.settings.PassDeadLetters = true // the bad and the good jobs share three accounts
 	promised := b.startForProgress()
 
 	burst := b.traffic(bad, "abc")

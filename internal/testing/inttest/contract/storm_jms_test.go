@@ -38,6 +38,7 @@ type jmsStorm struct{ *storm }
 func newJMSStorm(t *testing.T, server *server) jmsStorm {
 	s := jmsStorm{newStorm(t, server, 3)}
 	s.verify = s.checkJobs
+	s.settings.PassDeadLetters = true // each group has many broken jobs
 
 	return s
 }
@@ -122,8 +123,8 @@ func (s jmsStorm) planJobs(round int) (all []outgoing) {
 	return all
 }
 
-// misordered counts the jobs that took effect after a later job of their group. A dead letter releases its group, so
-// broken jobs do not count.
+// misordered counts the jobs that took effect after a later job of their group. In these storms, a dead letter
+// releases its group, so broken jobs do not count.
 func (s *storm) misordered() int {
 	broken := pq.StringArray{} // nil would be NULL, and match no row
 	for _, j := range s.jobs {

@@ -66,7 +66,6 @@ func editedLetter(b *sweptBank) {
 // laneBehindLetter has a message that waits behind a dead letter of its account, while another account goes on. A path
 // without lanes holds it by its number.
 func laneBehindLetter(b *sweptBank) {
-	b.settings.HoldLanes = b.server.lanes
 	b.settings.Numbered = !b.server.lanes
 	b.begin()
 

@@ -161,6 +161,6 @@ func (s scenario) addHandlers(app *service.App, first, second service.Topic[even
 			return record(ctx, e)
 		}, service.Options{})
 	default:
-		service.Handle(app, first, record, service.Options{})
+		service.Handle(app, first, record, service.Options{PassDeadLetters: true}) // on Kafka, records wait behind the poison
 	}
 }

@@ -31,7 +31,7 @@ func withGroups(t *testing.T, db inbox.Database, fail func(v string) error) (r *
 			return err
 		}
 		return r.record(ctx, v)
-	}, service.Options{MaxAttempts: 2, Key: "message-id"})
+	}, service.Options{MaxAttempts: 2, Key: "message-id", PassDeadLetters: true})
 	t.Cleanup(r.start())
 
 	return r, func(values ...string) {
@@ -52,7 +52,7 @@ func failFirst(v string) error {
 	return nil
 }
 
-func TestADeadLetterReleasesItsGroup(t *testing.T) {
+func TestWithPassDeadLettersALetterReleasesItsGroup(t *testing.T) {
 	onEachDialect(t, true, func(t *testing.T, db inbox.Database) {
 		r, send := withGroups(t, db, failFirst)
 		send("a1", "a2", "a1", "a3", "b1") // the copy of a1 must not block a3 a second time

@@ -25,7 +25,7 @@ func TestOldAndNewShareHeldLanes(t *testing.T) {
 	t.Run("rollback-artemis-postgres", func(t *testing.T) { handOverHolds(newBank(t, artemisQueue, postgres), head, old) })
 }
 
-// handOverHolds lets one build hold lanes, and the other open them. Both set HoldLanes.
+// handOverHolds lets one build hold lanes, and the other open them.
 func handOverHolds(b *bank, first, second build) {
 	b.stage(first.name + " holds lanes")
 	b.leaveHolds(first)
@@ -72,7 +72,7 @@ func (b *bank) finishHeld(last *instance) {
 	b.audit()
 }
 
-// Format 6 is the last release without HoldLanes. The rollback skips the deploy that removes HoldLanes.
+// Format 6 is the last release without holds. The rollback skips the deploy that sets PassDeadLetters.
 func TestARollbackKeepsHeldLanesUntilANewInstanceOpensThem(t *testing.T) {
 	t.Parallel()
 	old := build{"old", release.Build(t, release.Format6, "bank")}
@@ -107,7 +107,7 @@ func rollBackHolds(b *bank, old, head build, oldCLI string) {
 		b.t.Fatalf("the held accounts have %d entries and %d holds; want one each", b.heldEntries(), b.count(holds))
 	}
 
-	b.stage("one new instance without the option opens them, and old finishes alone")
+	b.stage("one new instance with PassDeadLetters opens them, and old finishes alone")
 	opener := b.start(head)
 	b.until("the end of the holds", func() bool { return b.count(holds) == 0 })
 	b.stop(opener)

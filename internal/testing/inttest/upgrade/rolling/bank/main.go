@@ -40,7 +40,7 @@ var (
 	brokerURL = flag.String("broker", "", "URL of Kafka or Artemis")
 	topic     = flag.String("topic", "", "topic of the entries")
 	migrate   = flag.Bool("migrate", false, "set Migrate")
-	hold      = flag.Bool("hold", false, "set HoldLanes")
+	hold      = flag.Bool("hold", false, "let lanes wait behind their dead letters")
 	redrive   = flag.Bool("redrive", false, "redrive all dead letters and exit")
 )
 
@@ -95,8 +95,10 @@ func run(ctx context.Context) error {
 
 	handler := func(ctx context.Context, e entry) error { return book(ctx, app.DB(), e) }
 	var options service.Options
-	if *hold { // a release lacks the field
-		reflect.ValueOf(&options).Elem().FieldByName("HoldLanes").SetBool(true)
+	for name, value := range map[string]bool{"HoldLanes": *hold, "PassDeadLetters": !*hold} { // a release has at most one
+		if field := reflect.ValueOf(&options).Elem().FieldByName(name); field.IsValid() {
+			field.SetBool(value)
+		}
 	}
 	service.Handle(app, service.Topic[entry]{Name: *topic}, handler, options)
 	if err := app.Start(ctx); err != nil {

@@ -65,7 +65,7 @@ func Open(t testing.TB, d shop.Database, brokerURL string) *Service {
 func (s *Service) Run(topics ...string) (stop func()) {
 	s.t.Helper()
 	for _, topic := range topics {
-		service.Handle(s.App, service.Topic[Event]{Name: topic}, s.apply, service.Options{Tombstones: true})
+		service.Handle(s.App, service.Topic[Event]{Name: topic}, s.apply, shop.WithHolds(service.Options{Tombstones: true}, false))
 	}
 
 	ctx, cancel := context.WithCancel(s.t.Context())

@@ -49,7 +49,9 @@ func Open(t testing.TB, d shop.Database, idleKey string) *Service {
 		Lane:     func(msg *message.Message) string { return msg.Metadata["account"] },
 		Handlers: map[string]service.HandlerConfig{Idle: {Options: service.Options{Key: idleKey}}},
 		Logger:   slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
-		Router:   router.Config{Stack: middleware.StackConfig{InPlace: time.Millisecond}, StartTimeout: shop.StartTimeout},
+		Router: shop.WithHolds(router.Config{
+			Stack: middleware.StackConfig{InPlace: time.Millisecond}, StartTimeout: shop.StartTimeout,
+		}, false),
 	})
 	shop.Must(t, err)
 	t.Cleanup(func() { app.Close() })

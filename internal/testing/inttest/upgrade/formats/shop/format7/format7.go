@@ -1,4 +1,4 @@
-// Package format7 is a Watermill application with HoldLanes and an Environment. It stores what only format 7 has: holds,
+// Package format7 is a Watermill application with held lanes and an Environment. It stores what only format 7 has: holds,
 // the context values of lanes, the environment, the topics and purges of consumers, and the claims of a CQRS processor.
 package format7
 
@@ -56,8 +56,8 @@ func Open(t testing.TB, d shop.Database) *Service {
 	app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, service.Config{
 		Name: "shop", Environment: Environment, Keep: Keep, Lane: laneOf,
 		Handlers: map[string]service.HandlerConfig{
-			Stock:   {Options: service.Options{HoldLanes: true}},
-			Billing: {Options: billingOptions},
+			Stock:   {Options: shop.WithHolds(service.Options{}, true)},
+			Billing: {Options: shop.WithHolds(billingOptions, false)},
 		},
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		Router: router.Config{Stack: middleware.StackConfig{InPlace: time.Millisecond}, StartTimeout: shop.StartTimeout},

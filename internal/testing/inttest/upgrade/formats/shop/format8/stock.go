@@ -48,7 +48,7 @@ func OpenStock(t testing.TB, base *shop.Shop, types ...string) *Stock {
 
 	for _, name := range types {
 		topic := service.Topic[Move]{Name: Moves, Type: name}
-		service.Handle(s.App, topic, s.apply, service.Options{Lane: "json:/account", HoldLanes: true})
+		service.Handle(s.App, topic, s.apply, shop.WithHolds(service.Options{Lane: "json:/account"}, true))
 	}
 
 	return s
