@@ -25,7 +25,7 @@ var mishaps = [][]fault{
 }
 
 // unreliable gives every tenth order a mishap.
-func unreliable(_, order string, n int) fault {
+func unreliable(order string, n int) fault {
 	var number int
 	fmt.Sscanf(order, "order-%d", &number)
 

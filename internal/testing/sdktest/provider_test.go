@@ -36,7 +36,6 @@ const (
 	closeBefore fault = "connection closed before the charge"
 	closeAfter  fault = "connection closed after the charge"
 	cutBody     fault = "half an answer"
-	hangBefore  fault = "silence before the charge"
 	hangAfter   fault = "silence after the charge"
 	failBefore  fault = "500 before the charge"
 	failAfter   fault = "500 after the charge"
@@ -45,9 +44,9 @@ const (
 )
 
 // script chooses the fault of an order's nth request, counted from 0 since the script was set.
-type script func(build, order string, n int) fault
+type script func(order string, n int) fault
 
-func healthy(string, string, int) fault { return none }
+func healthy(string, int) fault { return none }
 
 type result struct {
 	status      int
@@ -94,24 +93,24 @@ func (p *provider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, `{"data": [%s]}`, p.search(r.URL.Query().Get("query")))
 	default:
 		order := orderPattern.FindString(r.URL.Path + " " + string(body))
-		f, res := p.receive(r.Header.Get("Build"), order, r.Header.Get(p.header), string(body))
+		f, res := p.receive(order, r.Header.Get(p.header), string(body))
 		respond(w, r, f, res)
 	}
 }
 
-func (p *provider) receive(build, order, key, body string) (fault, result) {
+func (p *provider) receive(order, key, body string) (fault, result) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	f := p.script(build, order, p.requests[order])
+	f := p.script(order, p.requests[order])
 	p.requests[order]++
 	p.faults[f]++
-	p.history[order] = append(p.history[order], fmt.Sprintf("%s, key %q: %s", build, key, f))
+	p.history[order] = append(p.history[order], fmt.Sprintf("key %q: %s", key, f))
 
 	earlier := p.saved[key]
 	known := key != "" && time.Since(earlier.at) < p.remembers
 	switch {
-	case f == closeBefore, f == hangBefore:
+	case f == closeBefore:
 		return f, result{}
 	case f == limited: // the rate limiter does not look at keys
 		return f, result{status: http.StatusTooManyRequests}
@@ -148,7 +147,7 @@ func paymentID(order string) string { return "payment-of-" + order }
 // respond writes JSON that all three SDKs can read.
 func respond(w http.ResponseWriter, r *http.Request, f fault, res result) {
 	switch f {
-	case hangBefore, hangAfter:
+	case hangAfter:
 		<-r.Context().Done()
 		panic(http.ErrAbortHandler)
 	case closeBefore, closeAfter:

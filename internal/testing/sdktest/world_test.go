@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"net/http/httptest"
 	"os/exec"
-	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -57,8 +56,8 @@ func newWorld(t *testing.T, sdk string) *world {
 }
 
 // start runs an instance, waits until the queue has a consumer, and returns what sends it SIGKILL.
-func (w *world) start(executable string, flags ...string) (kill func()) {
-	p := process.Start(w.t, exec.Command(executable, slices.Concat(w.flags, flags)...))
+func (w *world) start(executable string) (kill func()) {
+	p := process.Start(w.t, exec.Command(executable, w.flags...))
 	kill = sync.OnceFunc(func() {
 		p.Kill()
 		if p.Cmd.ProcessState.Exited() {
@@ -89,11 +88,9 @@ func (w *world) order(n int) {
 	}
 }
 
-func (w *world) publish(orders ...string) {
-	for _, order := range orders {
-		msg := amqp.Publishing{Headers: amqp.Table{"event_id": order}, Body: []byte(order)}
-		w.must(w.channel.PublishWithContext(w.t.Context(), "", "charges", false, false, msg))
-	}
+func (w *world) publish(order string) {
+	msg := amqp.Publishing{Headers: amqp.Table{"event_id": order}, Body: []byte(order)}
+	w.must(w.channel.PublishWithContext(w.t.Context(), "", "charges", false, false, msg))
 }
 
 // until fails at the first double charge.

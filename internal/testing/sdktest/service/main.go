@@ -1,7 +1,6 @@
 //go:build long
 
 // Service charges each order of the queue "charges" with an SDK, and publishes the payment's ID to "answers".
-// With the build tag released, it uses only the API of release e3ebfa9.
 package main
 
 import (
@@ -31,7 +30,6 @@ var (
 	dsn      = flag.String("dsn", "", "URL of PostgreSQL")
 	broker   = flag.String("broker", "", "AMQP URL")
 	provider = flag.String("provider", "", "host and port of the local provider")
-	migrate  = flag.Bool("migrate", true, "call Migrate at the start")
 )
 
 func main() {
@@ -48,7 +46,8 @@ func run(ctx context.Context) error {
 
 	sdk := integrations[*sdkName]()
 	sdk.config.Timeout = 3 * time.Second
-	err = svc.HandleCall("charges", "answers", declare(sdk.config), func(msg *message.Message) ([]*message.Message, error) {
+	sdk.config.OnlyTransport = true
+	err = svc.HandleCall("charges", "answers", sdk.config, func(msg *message.Message) ([]*message.Message, error) {
 		id, err := sdk.charge(msg.Context(), string(msg.Payload))
 		if err != nil {
 			return nil, err
@@ -70,11 +69,9 @@ func open(ctx context.Context) (*router.Router, error) {
 	db.SetMaxOpenConns(10)
 	db.SetMaxIdleConns(10)
 
-	if *migrate {
-		err := errors.Join(pginbox.Migrate(ctx, db, pginbox.Config{}), outbox.Migrate(ctx, db), calls.Migrate(ctx, db))
-		if err != nil {
-			return nil, err
-		}
+	err = errors.Join(pginbox.Migrate(ctx, db, pginbox.Config{}), outbox.Migrate(ctx, db), calls.Migrate(ctx, db))
+	if err != nil {
+		return nil, err
 	}
 
 	box, boxErr := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})

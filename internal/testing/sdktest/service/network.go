@@ -16,7 +16,7 @@ import (
 )
 
 // transport is the only way of the SDKs to the network. It keeps connections, and uses no proxy.
-var transport = calls.Transport{Base: signed{&http.Transport{DialContext: dialProvider, MaxIdleConnsPerHost: 16}}}
+var transport = calls.Transport{Base: &http.Transport{DialContext: dialProvider, MaxIdleConnsPerHost: 16}}
 
 func dialProvider(ctx context.Context, network, address string) (net.Conn, error) {
 	host, _, err := net.SplitHostPort(address)
@@ -36,13 +36,4 @@ func (l localMidtrans) Call(
 ) *midtrans.Error {
 	url = providerURL() + strings.TrimPrefix(url, midtrans.Sandbox.BaseUrl())
 	return l.HttpClient.Call(method, url, key, options, body, result)
-}
-
-// signed tells the provider which build is calling.
-type signed struct{ base http.RoundTripper }
-
-func (s signed) RoundTrip(req *http.Request) (*http.Response, error) {
-	req = req.Clone(req.Context())
-	req.Header.Set("Build", build)
-	return s.base.RoundTrip(req)
 }

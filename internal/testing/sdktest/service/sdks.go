@@ -24,8 +24,7 @@ type integration struct {
 }
 
 var integrations = map[string]func() integration{
-	"stripe":      func() integration { return withStripe(false) },
-	"stripe-key":  func() integration { return withStripe(true) },
+	"stripe":      withStripe,
 	"stripe-find": withStripeSearch,
 	"paypal":      withPayPal,
 	"midtrans":    func() integration { return integration{calls.Config{Remembers: 5 * time.Minute}, chargeMidtrans} },
@@ -47,16 +46,13 @@ func stripeClient() *stripe.Client {
 	})))
 }
 
-// withStripe leaves the SDK's retries on. Without passKey, the SDK makes a random key in each attempt.
-func withStripe(passKey bool) integration {
+// withStripe leaves the SDK's retries on. The SDK makes a random key in each attempt.
+func withStripe() integration {
 	client := stripeClient()
 
 	return integration{calls.Config{Remembers: 24 * time.Hour}, func(ctx context.Context, order string) (string, error) {
 		params := &stripe.PaymentIntentCreateParams{
 			Amount: stripe.Int64(1000), Currency: stripe.String("usd"), Confirm: new(true), Description: &order,
-		}
-		if passKey {
-			params.SetIdempotencyKey(calls.Key(ctx))
 		}
 		params.AddMetadata("call", calls.Key(ctx))
 
@@ -69,7 +65,8 @@ func withStripe(passKey bool) integration {
 }
 
 func withStripeSearch() integration {
-	client, config := stripeClient(), stripeFindConfig
+	client := stripeClient()
+	config := calls.Config{Remembers: 24 * time.Hour, FindAfter: 3 * time.Second}
 
 	config.Find = func(ctx context.Context, key string) (*message.Message, error) {
 		query := stripe.SearchParams{Query: "metadata['call']:'" + key + "'"}
@@ -81,7 +78,7 @@ func withStripeSearch() integration {
 		}
 		return nil, nil
 	}
-	return integration{config, withStripe(false).charge}
+	return integration{config, withStripe().charge}
 }
 
 // withPayPal fetches its OAuth token inside the first call.
@@ -89,8 +86,9 @@ func withPayPal() integration {
 	client := &paypal.Client{
 		Client: &http.Client{Transport: transport}, ClientID: "local", Secret: "local", APIBase: providerURL(),
 	}
+	config := calls.Config{Remembers: 6 * time.Hour, Header: "PayPal-Request-Id"}
 
-	return integration{payPalConfig, func(ctx context.Context, order string) (string, error) {
+	return integration{config, func(ctx context.Context, order string) (string, error) {
 		capture, err := client.CaptureOrder(ctx, order, paypal.CaptureOrderRequest{})
 		if refusal, ok := errors.AsType[*paypal.ErrorResponse](err); ok {
 			return "", classify(refusal.Response.StatusCode, err)
@@ -103,7 +101,7 @@ func withPayPal() integration {
 func chargeMidtrans(ctx context.Context, order string) (string, error) {
 	client := coreapi.Client{ServerKey: "local", Env: midtrans.Sandbox}
 	client.HttpClient = localMidtrans{&midtrans.HttpClientImplementation{
-		HttpClient: &http.Client{Transport: midtransTransport(ctx)},
+		HttpClient: &http.Client{Transport: transport.For(ctx)},
 		Logger:     &midtrans.LoggerImplementation{LogLevel: midtrans.NoLogging},
 	}}
 

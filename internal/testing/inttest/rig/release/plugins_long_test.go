@@ -12,15 +12,9 @@ import (
 
 // "go get" of the root module does not upgrade a program's plug-in modules, and they import internal packages.
 func TestReleasedPluginsCompileWithTheCheckout(t *testing.T) {
-	for _, v := range []Version{Format4, Format5, Format6, Format7} {
-		t.Run(v.Short(), func(t *testing.T) { compilePlugins(t, v) })
-	}
-}
-
-func compilePlugins(t *testing.T, v Version) {
 	checkout, err := source(t.Context(), Checkout)
 	testkit.Must(t, err)
-	released, err := source(t.Context(), v)
+	released, err := source(t.Context(), Previous)
 	testkit.Must(t, err)
 
 	for _, plugin := range []string{"sekaliprom", "sekaliotel"} {

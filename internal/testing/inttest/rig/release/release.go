@@ -19,35 +19,19 @@ import (
 type Version string
 
 const (
-	// Format2 is the release that wrote storage format 2.
-	Format2 Version = "e3ebfa916f43e3770fffaf8ac31c2acae6375a4b"
-	// Format3 is the release that wrote storage format 3.
-	Format3 Version = "dcf79826d98873f1acb211629259689c8a418f29"
-	// Format4 is the release that wrote storage format 4.
-	Format4 Version = "412048956cd7844e810bf3f1b82695b80b307e32"
-	// Format5 is the release that wrote storage format 5.
-	Format5 Version = "39ef692bc7109f87e5da2e00193ca4bd85167463"
-	// Format6 is the release that wrote storage format 6.
-	Format6 Version = "bc2cf06311be3791f44345d9eabcd832f70608ab"
-	// Format7 is the release that wrote storage format 7.
-	Format7 Version = "37dab8ea98be1c123a0e64e95f4b03131317e0dd"
+	// Previous is the last release, and the only one from which a rolling deploy is supported. It wrote storage format 8.
+	Previous Version = "b0b24ad7085d5e669d205bf26d250d9aac014c76"
 	// Checkout is the working tree, with its uncommitted changes.
 	Checkout Version = "checkout"
 )
 
 // Short returns the name by which the docs know a release.
-func (v Version) Short() string {
-	if v == Format2 || v == Format3 { // git abbreviated to seven digits then
-		return string(v[:7])
-	}
-	return string(v[:8])
-}
+func (v Version) Short() string { return string(v[:8]) }
 
 const module = "github.com/sekali-mq/sekali"
 
 // Build compiles the main package in the folder program against v, and returns the path of the executable. As a
 // user's program, it is a module of its own: it can import the public packages of v, and the dependencies of v.
-// Against Format2 and Format3, it has the build tag "format2" or "format3".
 func Build(t testing.TB, v Version, program string) string {
 	t.Helper()
 
@@ -99,8 +83,7 @@ func build(ctx context.Context, v Version, program, dir string) (string, error) 
 	}
 
 	executable := filepath.Join(dir, "program")
-	tags := "-tags=" + map[Version]string{Format2: "format2", Format3: "format3"}[v]
-	_, err = run(ctx, dir, "go", "build", "-buildvcs=false", tags, "-o", executable)
+	_, err = run(ctx, dir, "go", "build", "-buildvcs=false", "-o", executable)
 	return executable, err
 }
 

@@ -22,31 +22,8 @@ func (s *store) wantOfRelease(program string, want inbox.Outcome, key string, ev
 	}
 }
 
-func TestOldInstancesStillSeeConflicts(t *testing.T) {
-	program := release.Build(t, release.Format2, "testdata/old")
-
-	everyStore(t, func(s *store) {
-		s.want(inbox.Processed, "new", paid)
-		s.wantOfRelease(program, inbox.Duplicate, "new", paid)
-		s.wantOfRelease(program, inbox.Conflict, "new", changed)
-
-		s.wantOfRelease(program, inbox.Processed, "old", paid)
-		s.wantAsReleased("old")
-	})
-}
-
-func TestContentPrintsAreSharedWithFormat3(t *testing.T) { sharePrints(t, release.Format3) }
-
-func TestContentPrintsAreSharedWithFormat4(t *testing.T) { sharePrints(t, release.Format4) }
-
-func TestContentPrintsAreSharedWithFormat5(t *testing.T) { sharePrints(t, release.Format5) }
-
-func TestContentPrintsAreSharedWithFormat6(t *testing.T) { sharePrints(t, release.Format6) }
-
-func TestContentPrintsAreSharedWithFormat7(t *testing.T) { sharePrints(t, release.Format7) }
-
-func sharePrints(t *testing.T, v release.Version) {
-	program := release.Build(t, v, "testdata/old")
+func TestContentPrintsAreSharedWithTheRelease(t *testing.T) {
+	program := release.Build(t, release.Previous, "testdata/old")
 
 	everyStore(t, func(s *store) {
 		s.want(inbox.Processed, "new", paid)

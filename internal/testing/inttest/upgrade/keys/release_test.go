@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -18,15 +17,7 @@ import (
 )
 
 func TestNoFormRunsTwiceBesideTheRelease(t *testing.T) {
-	for _, v := range []release.Version{
-		release.Format2, release.Format3, release.Format4, release.Format5, release.Format6, release.Format7,
-	} {
-		t.Run(v.Short(), func(t *testing.T) { besideRelease(t, v) })
-	}
-}
-
-func besideRelease(t *testing.T, v release.Version) {
-	url, program := testkit.NewPostgresDatabase(t), release.Build(t, v, "testdata/consumer")
+	url, program := testkit.NewPostgresDatabase(t), release.Build(t, release.Previous, "testdata/consumer")
 	released := func(want string, all ...sent) {
 		t.Helper()
 		input, err := json.Marshal(all) //nolint:musttag // the fields have Go's names
@@ -51,14 +42,12 @@ func besideRelease(t *testing.T, v release.Version) {
 		for _, s := range up {
 			r.ran(0, r.send(s))
 		}
-		if v == release.Format2 {
-			r.refused(keyalias.ErrAmbiguous, r.send(knative("/north", tables)))
-		} else { // each build reads the links of the other
-			r.ran(0, r.send(knative("/north", tables)))
-			r.ran(1, r.send(knative("/south", tables)))
-			released("duplicate", knative("/south", tables))
-			released("ran", knative("/east", tables))
-		}
+
+		// Each build reads the links of the other.
+		r.ran(0, r.send(knative("/north", tables)))
+		r.ran(1, r.send(knative("/south", tables)))
+		released("duplicate", knative("/south", tables))
+		released("ran", knative("/east", tables))
 
 		for _, s := range down {
 			r.ran(1, r.send(s))

@@ -19,9 +19,9 @@ func TestAStackMovesToAServiceAndBack(t *testing.T) {
 	checkout := release.BuildInModule(t, release.Checkout, shop, "long")
 	cli := release.BuildInModule(t, release.Checkout, "github.com/sekali-mq/sekali/cmd/sekali", "")
 
-	stacks := map[release.Version]string{release.Checkout: checkout}
-	for _, version := range []release.Version{release.Format5, release.Format6, release.Format7} {
-		stacks[version] = release.BuildInModule(t, version, shop, "long,released")
+	stacks := map[release.Version]string{
+		release.Checkout: checkout,
+		release.Previous: release.BuildInModule(t, release.Previous, shop, "long,released"),
 	}
 
 	for version, stack := range stacks {

@@ -3,19 +3,13 @@
 package rolling
 
 import (
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 	"sync"
-
-	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
 )
 
-const (
-	countLetters      = "SELECT COUNT(DISTINCT message_key) FROM sekali_dead_letters WHERE consumer_name <> 'charges'"
-	countWaitingCalls = "SELECT COUNT(*) FROM sekali_dead_letters WHERE consumer_name = 'charges' AND state = 'waiting' AND redrives = 0"
-)
+const countLetters = "SELECT COUNT(DISTINCT message_key) FROM sekali_dead_letters WHERE consumer_name <> 'charges'"
 
 type effect struct{ order, step string }
 
@@ -146,10 +140,8 @@ func (w *world) awaitKept(orders []string) {
 	}
 }
 
-// auditKeeping wants no tables without KeepSent. If both builds have it, all messages are kept. If only the new build
-// has it, its relay also keeps the old build's messages, the old build alone keeps none, and the old relay was named.
-// The orders are those of the time when every new instance had KeepSent, and of the time after the last one stopped.
-func (w *world) auditKeeping(besideNew, oldOnly []string) {
+// auditKeeping wants no tables without KeepSent. With it, the relays of both builds must have kept all messages.
+func (w *world) auditKeeping() {
 	if !w.keeps {
 		if _, err := w.db.Exec("SELECT COUNT(*) FROM sekali_sent"); err == nil {
 			w.t.Error("sekali_sent exists without KeepSent")
@@ -160,55 +152,15 @@ func (w *world) auditKeeping(besideNew, oldOnly []string) {
 	warned := slices.ContainsFunc(w.instances, func(in *instance) bool {
 		return strings.Contains(in.Log.String(), "without keeping them")
 	})
-	if w.sinceFormat4() {
-		if warned {
-			w.t.Error("an instance has warned of a relay that keeps all messages")
-		}
-		w.awaitKept(w.orders)
-		return
+	if warned {
+		w.t.Error("an instance has warned of a relay that keeps all messages")
 	}
-
-	const countKept = "SELECT COUNT(*) FROM sekali_sent WHERE payload IN ('%s') AND metadata LIKE '%%%s%%'"
-	relayed := 0
-	for e, by := range w.effects {
-		if by.writer == "old" && by.relay == "new" && slices.Contains(besideNew, e.order) {
-			if relayed++; w.count(fmt.Sprintf(countKept, e.order, "step="+e.step)) == 0 {
-				w.t.Errorf("the new relay has not kept %v of the old build", e)
-			}
-		}
-	}
-	if n := w.count(fmt.Sprintf(countKept, strings.Join(oldOnly, "', '"), "")); n > 0 {
-		w.t.Errorf("%d messages of the old build alone were kept", n)
-	}
-	if relayed == 0 || len(oldOnly) == 0 {
-		w.t.Errorf("too little to check: %d relayed messages, %d orders of the old build alone", relayed, len(oldOnly))
-	}
-	if !warned {
-		w.t.Error("no instance has warned of the old relay")
-	}
+	w.awaitKept(w.orders)
 }
 
-// auditRefusedCalls allows only those dead letters of calls that e3ebfa9 made because it could not repeat them, and
-// that one redrive settled.
-func (w *world) auditRefusedCalls(old build) {
-	var logs strings.Builder
-	for _, in := range w.instances {
-		if in.build == old {
-			logs.WriteString(in.Log.String())
-		}
+// auditCallLetters wants each build to have repeated the open calls of the other.
+func (w *world) auditCallLetters() {
+	if n := w.count("SELECT COUNT(*) FROM sekali_dead_letters WHERE consumer_name = 'charges'"); n > 0 {
+		w.t.Errorf("%d calls became dead letters", n)
 	}
-
-	rows, err := w.db.Query("SELECT message_key, redrives FROM sekali_dead_letters WHERE consumer_name = 'charges'")
-	w.must(err)
-	defer rows.Close()
-	for rows.Next() {
-		var key string
-		var redrives int
-		w.must(rows.Scan(&key, &redrives))
-		refusal := fmt.Sprintf(`charges/\"%s\": it is not known whether the call took effect`, key)
-		if refused := strings.Contains(logs.String(), refusal); !refused || redrives > 1 || w.from != release.Format2 {
-			w.t.Errorf("call %s became a dead letter; refused by the old build: %t, redrives: %d", key, refused, redrives)
-		}
-	}
-	w.must(rows.Err())
 }

@@ -20,20 +20,20 @@ import (
 )
 
 func TestWatermillAMQPAndOurPairShareQueueAndClaims(t *testing.T) {
-	deployPairBeside(t, release.Format6, "")
+	deployPairBeside(t, "")
 }
 
 func TestOldAndNewPairShareQueueAndClaims(t *testing.T) {
-	deployPairBeside(t, release.Format7, "pair")
+	deployPairBeside(t, "pair")
 }
 
-// deployPairBeside replaces a release's build by the checkout on package sekaliamqp, and rolls back. The build tags
+// deployPairBeside replaces the release's build by the checkout on package sekaliamqp, and rolls back. The build tags
 // choose the Pub/Sub of the release's build.
-func deployPairBeside(t *testing.T, from release.Version, tags string) {
+func deployPairBeside(t *testing.T, tags string) {
 	t.Chdir("../..")
 	const program = "./upgrade/rolling/converted"
 	programs := map[string]string{
-		"old": release.BuildInModule(t, from, program, tags),
+		"old": release.BuildInModule(t, release.Previous, program, tags),
 		"new": release.BuildInModule(t, release.Checkout, program, "pair"),
 	}
 

@@ -1,4 +1,4 @@
-// Package rolling upgrades a service from each release since e3ebfa9 to the checkout and rolls it back, under load,
+// Package rolling upgrades a service from the previous release to the checkout and rolls it back, under load,
 // with duplicates and crashes. No effect may be lost, doubled or out of order. It needs the build tag "long".
 //
 // The program in service runs on RabbitMQ. The program in bank shares stored lanes on Kafka and Artemis.

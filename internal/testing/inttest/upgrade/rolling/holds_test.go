@@ -3,18 +3,16 @@
 package rolling
 
 import (
-	"os/exec"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
-	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 const holds = "SELECT count(*) FROM sekali_queued WHERE held_for IS NOT NULL"
 
 func TestOldAndNewShareHeldLanes(t *testing.T) {
 	t.Parallel()
-	old := build{"old", release.Build(t, release.Format7, "bank")}
+	old := build{"old", release.Build(t, release.Previous, "bank")}
 	head := build{"new", release.Build(t, release.Checkout, "bank")}
 	postgres := databases[1]
 	mariaDB := databases[2]
@@ -70,46 +68,4 @@ func (b *bank) finishHeld(last *instance) {
 	})
 	b.stop(last)
 	b.audit()
-}
-
-// Format 6 is the last release without holds. The rollback skips the deploy that sets PassDeadLetters.
-func TestARollbackKeepsHeldLanesUntilANewInstanceOpensThem(t *testing.T) {
-	t.Parallel()
-	old := build{"old", release.Build(t, release.Format6, "bank")}
-	head := build{"new", release.Build(t, release.Checkout, "bank")}
-	oldCLI := release.CLI(t, release.Format6)
-
-	t.Run("kafka-postgres", func(t *testing.T) { rollBackHolds(newBank(t, kafkaTopic, databases[1]), old, head, oldCLI) })
-	t.Run("kafka-mariadb", func(t *testing.T) { rollBackHolds(newBank(t, kafkaTopic, databases[2]), old, head, "") })
-	t.Run("artemis-postgres", func(t *testing.T) { rollBackHolds(newBank(t, artemisQueue, databases[1]), old, head, oldCLI) })
-}
-
-// rollBackHolds runs "inbox retry-now" if it gets the CLI.
-func rollBackHolds(b *bank, old, head build, oldCLI string) {
-	b.stage("new holds lanes")
-	b.leaveHolds(head)
-
-	b.stage("old keeps them, and redrives their letters")
-	oldInstance := b.start(old, "-migrate")
-	if oldCLI != "" {
-		consumer := b.column("SELECT name FROM sekali_consumers")[0]
-		retryNow := exec.Command(oldCLI, "inbox", "retry-now", consumer, "--why", "test")
-		retryNow.Env = []string{"SEKALI_INBOX=" + b.dsn, "SEKALI_WHO=ada"}
-		out, _ := retryNow.CombinedOutput()
-		testkit.Says(b.t, string(out), "no retry of "+consumer+" waits")
-	}
-	b.redrive(old)
-	later := b.total() + 20*accounts
-	b.until("the letters' entries, and later entries of other accounts", func() bool {
-		return b.heldEntries() >= frozenAccounts && b.count("SELECT count(*) FROM entries") > later
-	})
-	if b.heldEntries() != frozenAccounts || b.count(holds) != frozenAccounts {
-		b.t.Fatalf("the held accounts have %d entries and %d holds; want one each", b.heldEntries(), b.count(holds))
-	}
-
-	b.stage("one new instance with PassDeadLetters opens them, and old finishes alone")
-	opener := b.start(head)
-	b.until("the end of the holds", func() bool { return b.count(holds) == 0 })
-	b.stop(opener)
-	b.finishHeld(oldInstance)
 }

@@ -20,17 +20,7 @@ const (
 
 func TestOldAndNewShareBlockedLanes(t *testing.T) {
 	t.Parallel()
-	eachOldBank(t, shareLanesOnEachBroker)
-}
-
-// eachOldBank runs a test with each release that stores lanes.
-func eachOldBank(t *testing.T, test func(t *testing.T, old build)) {
-	for _, from := range []release.Version{release.Format7, release.Format6, release.Format5} {
-		t.Run(from.Short(), func(t *testing.T) { test(t, build{"old", release.Build(t, from, "bank")}) })
-	}
-}
-
-func shareLanesOnEachBroker(t *testing.T, old build) {
+	old := build{"old", release.Build(t, release.Previous, "bank")}
 	head := build{"new", release.Build(t, release.Checkout, "bank")}
 	postgres := databases[1]
 	mariaDB := databases[2]

@@ -7,12 +7,13 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
 )
 
 // The released instance has newer records in memory, which must not run before the older ones.
-func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) { eachOldBank(t, rebuildProjection) }
-
-func rebuildProjection(t *testing.T, old build) {
+func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) {
+	old := build{"old", release.Build(t, release.Previous, "bank")}
 	mariaDB := databases[2]
 	b := newBank(t, kafkaTopic, mariaDB)
 	cli := filepath.Join(t.TempDir(), "sekali")

@@ -30,51 +30,26 @@ var databases = []database{
 func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 	t.Parallel()
 	testkit.RabbitMQ(t)
+	old := build{"old", release.Build(t, release.Previous, "service")}
 	head := build{"new", release.Build(t, release.Checkout, "service")}
 
-	for _, c := range []struct {
-		from      release.Version
-		wiring    string
-		databases []database
-	}{
-		{release.Format7, "service", databases},
-		{release.Format7, "router", databases[:1]},
-		{release.Format6, "service", databases},
-		{release.Format6, "router", databases[:1]},
-		{release.Format5, "service", databases},
-		{release.Format5, "router", databases[:1]},
-		{release.Format4, "service", databases},
-		{release.Format4, "router", databases[:1]},
-		{release.Format3, "service", databases},
-		{release.Format3, "router", databases[:1]},
-		{release.Format2, "router", databases},
-	} {
-		t.Run(c.from.Short()+"-"+c.wiring, func(t *testing.T) {
-			t.Parallel()
-			old := build{"old", release.Build(t, c.from, "service")}
-			for _, d := range c.databases {
-				t.Run(d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, c.from, c.wiring, d), old, head) })
-			}
-		})
+	for _, d := range databases {
+		t.Run("service-"+d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, "service", d), old, head) })
 	}
+	t.Run("router-pq", func(t *testing.T) { upgradeAndRollBack(newWorld(t, "router", databases[0]), old, head) })
 }
 
 func TestUpgradeAndRollbackWithKeepSent(t *testing.T) {
 	t.Parallel()
 	testkit.RabbitMQ(t)
+	old := build{"old", release.Build(t, release.Previous, "service")}
 	head := build{"new", release.Build(t, release.Checkout, "service")}
 
-	for _, from := range []release.Version{release.Format7, release.Format6, release.Format5, release.Format4, release.Format3} {
-		t.Run(from.Short(), func(t *testing.T) {
-			t.Parallel()
-			old := build{"old", release.Build(t, from, "service")}
-			for _, d := range databases[1:3] {
-				t.Run(d.name, func(t *testing.T) {
-					w := newWorld(t, from, "service", d)
-					w.keeps = true
-					upgradeAndRollBack(w, old, head)
-				})
-			}
+	for _, d := range databases[1:3] {
+		t.Run(d.name, func(t *testing.T) {
+			w := newWorld(t, "service", d)
+			w.keeps = true
+			upgradeAndRollBack(w, old, head)
 		})
 	}
 }
@@ -91,9 +66,6 @@ func upgradeAndRollBack(w *world, old, head build) {
 
 	w.stage("new beside old, on the old tables")
 	w.crash(w.launch(head, nil), "before the call") // its first one, so the row does not say that the handler uses keys
-	if w.from == release.Format2 {
-		w.until("the old build to refuse that call", func() bool { return w.count(countWaitingCalls) > 0 })
-	}
 	w.crash(w.start(head), "before the commit")
 	w.interrupt(head)
 	unmigrated := w.start(head)
@@ -116,7 +88,7 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.awaitWork(head)
 	w.takeOver(head)
 	w.crash(w.start(head, "-migrate"), "before the ack")
-	w.finish(head, w.orders) // e3ebfa9 would refuse the calls that this crash interrupted
+	w.finish(w.orders)
 	w.awaitKept(w.orders[earlier:])
 	w.leaveUnfinished()
 
@@ -130,15 +102,14 @@ func upgradeAndRollBack(w *world, old, head build) {
 
 	w.stage("old only, on the new tables")
 	w.stop(lastNew)
-	rolledBack := len(w.orders)
 	w.takeOver(old)
 
 	w.stage("drain")
 	w.drain(lastOld)
 	w.run(head, "-migrate", "-redrive") // a second upgrade is possible, and finds every letter processed
 	w.audit()
-	w.auditRefusedCalls(old)
-	w.auditKeeping(w.orders[earlier:rolledBack], w.orders[rolledBack:])
+	w.auditCallLetters()
+	w.auditKeeping()
 }
 
 // interrupt leaves the other build half a call, and an ordered message whose handler has run.
@@ -152,7 +123,7 @@ func (w *world) interrupt(b build) {
 // exchangeRequests gives each build a new HTTP request, and a retry of all earlier ones. A retry must get the response
 // of the build that ran the handler.
 func (w *world) exchangeRequests(builds ...build) {
-	if !w.ordered || !w.sinceFormat4() {
+	if !w.ordered {
 		return
 	}
 
@@ -205,7 +176,7 @@ func (w *world) takeOver(b build) {
 	orders := w.orders
 	w.run(b, "-redrive")
 	w.exec("UPDATE sekali_outbox_later SET send_at = created_at WHERE name LIKE 'timer%'") // a day passes
-	w.finish(b, orders)
+	w.finish(orders)
 
 	w.forgetReports()
 	for _, id := range orders {
@@ -216,14 +187,9 @@ func (w *world) takeOver(b build) {
 	}
 }
 
-// finish waits for the effects of orders. It redrives refused calls whose letters are collected late.
-func (w *world) finish(b build, orders []string) {
-	w.until("the effects of all earlier orders", func() bool {
-		if w.count(countWaitingCalls) > 0 {
-			w.run(b, "-redrive")
-		}
-		return len(w.missing(orders)) == 0
-	})
+// finish waits for the effects of orders.
+func (w *world) finish(orders []string) {
+	w.until("the effects of all earlier orders", func() bool { return len(w.missing(orders)) == 0 })
 }
 
 // awaitWork waits until each build has committed each step, and has written each kind of message. If there are two

@@ -33,8 +33,8 @@ func TestAServiceSwitchesToStoredRetriesAndBack(t *testing.T) {
 	testkit.RabbitMQ(t)
 	head := release.Build(t, release.Checkout, "depot")
 	v := depotVersions{
-		old: build{"old", release.Build(t, release.Format7, "depot")}, stored: build{"stored", head}, plain: build{"plain", head},
-		oldCLI: release.CLI(t, release.Format7), newCLI: release.CLI(t, release.Checkout),
+		old: build{"old", release.Build(t, release.Previous, "depot")}, stored: build{"stored", head}, plain: build{"plain", head},
+		oldCLI: release.CLI(t, release.Previous), newCLI: release.CLI(t, release.Checkout),
 	}
 
 	t.Run("lane-postgres", func(t *testing.T) { switchAndGoBack(newDepot(t, databases[1], "json:/account"), v) })

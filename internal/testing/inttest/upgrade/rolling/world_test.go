@@ -13,7 +13,6 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 )
@@ -35,10 +34,9 @@ type world struct {
 	channel  *amqp.Channel
 	provider provider
 
-	from     release.Version
 	database database
 	ordered  bool     // the wiring has ordering, and calls with two requests
-	keeps    bool     // instances set KeepSent: all if sinceFormat4, or else the instances of the checkout that migrate
+	keeps    bool     // instances set KeepSent
 	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
 	charges  []string // of each order
 
@@ -55,11 +53,11 @@ type world struct {
 }
 
 // newWorld makes the test parallel.
-func newWorld(t *testing.T, from release.Version, wiring string, d database) *world {
+func newWorld(t *testing.T, wiring string, d database) *world {
 	testkit.Heavy(t)
 	dsn := d.create(t)
 	w := &world{
-		began: time.Now(), db: testinbox.Open(t, d.driver, dsn), from: from, database: d, ordered: wiring == "service",
+		began: time.Now(), db: testinbox.Open(t, d.driver, dsn), database: d, ordered: wiring == "service",
 		steps: []string{"ordered", "shipped", "reminded", "charged"}, charges: []string{"price"},
 	}
 	w.fleet = &fleet{t: t, arguments: w.flagsOf, await: w.until}
@@ -87,14 +85,11 @@ func (w *world) flagsOf(b build, flags []string) []string {
 		fixes = min(fixes, 1)
 	}
 	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(fixes)})
-	if w.keeps && (w.sinceFormat4() || b.name == "new" && slices.Contains(flags, "-migrate")) {
+	if w.keeps {
 		args = append(args, "-keep")
 	}
 	return args
 }
-
-// sinceFormat4 reports whether the old build has KeepSent and HTTP endpoints.
-func (w *world) sinceFormat4() bool { return w.from != release.Format2 && w.from != release.Format3 }
 
 // schemaOf returns the schema versions that a build gives a new database.
 func (w *world) schemaOf(b build) string {

@@ -1,5 +1,3 @@
-//go:build !format2 && !format3
-
 package main
 
 import (
@@ -11,8 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/router/service"
 )
-
-func init() { addEndpoint = idempotentEndpoint }
 
 // idempotentEndpoint adds an endpoint that answers with the name of the build that ran its handler.
 func idempotentEndpoint(app *service.App) (request func(key string)) {

@@ -1,5 +1,5 @@
-// Service is the program that the rolling upgrade test builds against each release and against the checkout.
-// It must use only their common API; the build tags format2 and format3 leave out what e3ebfa9 and dcf7982 lack.
+// Service is the program that the rolling upgrade test builds against the previous release and against the checkout.
+// It must use only their common API.
 //
 // It reports to the test on standard output. A line on standard input names a point at which it kills itself, and
 // the end of standard input stops it gracefully.
@@ -14,7 +14,6 @@ import (
 	"log"
 	"log/slog"
 	"os"
-	"reflect"
 	"sync"
 	"time"
 
@@ -38,8 +37,8 @@ var (
 	provider = flag.String("provider", "", "URL of the payment provider")
 	fixes    = flag.Int("fixes", 0, "orders that need a later fix than this fail")
 	migrate  = flag.Bool("migrate", false, "call Migrate at the start")
-	keep     = flag.Bool("keep", false, "set KeepSent, which exists since format 4")
-	requests = flag.String("requests", "", "idempotency keys of HTTP requests to serve when it is ready, since format 4")
+	keep     = flag.Bool("keep", false, "set KeepSent")
+	requests = flag.String("requests", "", "idempotency keys of HTTP requests to serve when it is ready")
 	redrive  = flag.Bool("redrive", false, "redrive all dead letters and exit")
 )
 
@@ -56,8 +55,7 @@ type shop struct {
 	serve   func(ctx context.Context) error
 }
 
-// wirings has those that the release offers.
-var wirings = map[string]func(context.Context) (*shop, error){"router": openRouter}
+var wirings = map[string]func(context.Context) (*shop, error){"router": openRouter, "service": openService}
 
 var crashPoints sync.Map
 
@@ -135,7 +133,7 @@ func routerConfig() router.Config {
 func outboxConfig() outbox.Config {
 	c := outbox.Config{Hooks: outbox.Hooks{Publish: relayed}}
 	if *keep {
-		reflect.ValueOf(&c).Elem().FieldByName("KeepSent").SetInt(int64(time.Hour))
+		c.KeepSent = time.Hour
 	}
 	return c
 }

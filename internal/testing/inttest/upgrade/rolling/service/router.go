@@ -25,7 +25,7 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// openRouter wires the shop with package router, which all releases have.
+// openRouter wires the shop with package router.
 func openRouter(ctx context.Context) (*shop, error) {
 	db, box, err := openInbox(ctx, inbox.Config{Service: "shop", Hooks: inbox.Hooks{Done: done}})
 	if err != nil {

@@ -1,5 +1,3 @@
-//go:build !format2
-
 package main
 
 import (
@@ -24,12 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-func init() { wirings["service"] = openService }
-
-// addEndpoint returns a func that makes a request, and reports the response. It is nil before format 4.
-var addEndpoint func(app *service.App) (request func(key string))
-
-// openService wires the shop with package service, and adds what format 2 lacks: ordering, steps and an SDK's keys.
+// openService wires the shop with package service, and adds ordering, steps and an SDK's keys.
 func openService(ctx context.Context) (*shop, error) {
 	db, err := database(ctx)
 	if err != nil {
@@ -61,7 +54,7 @@ func openService(ctx context.Context) (*shop, error) {
 
 	var request func(key string)
 	if *requests != "" {
-		request = addEndpoint(app)
+		request = idempotentEndpoint(app)
 	}
 
 	s.serve = func(ctx context.Context) error {
