@@ -23,7 +23,7 @@ func TestCopiesFindTheClaimsWithAliasesOfFormat8(t *testing.T) {
 		want(t, "a spare row", s.Sell(format8.PlainSale("spare")), inbox.Duplicate)
 		want(t, "the alias that made the spare necessary", s.Sell(format8.GzippedSale("first", "spare")), inbox.Duplicate)
 
-		// A claim that stayed under the alias would keep the message from running.
+		// The claim under the alias must not pass for one that has only the old key.
 		_, err := s.App.Inbox().Forget(t.Context(), inbox.Claim{Consumer: format8.Sales, Key: "forgotten"}, shop.Note)
 		shop.Must(t, err)
 		want(t, "both keys, forgotten", s.Sell(format8.GzippedSale("forgotten", "alias of forgotten")), inbox.Processed)

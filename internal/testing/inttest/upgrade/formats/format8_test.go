@@ -65,7 +65,9 @@ func TestStoredRetriesAndHeldLanesOfFormat8Continue(t *testing.T) {
 func checkPurgeAfterOutage(t *testing.T, s *format8.Stock) {
 	purged, err := s.Inbox.Purge(t.Context(), format8.Moves, inbox.PurgeOptions{Keep: service.Day})
 	shop.Must(t, err)
-	want(t, "purged claims", purged.Deleted, 0)
+	if purged.Deleted > 0 {
+		t.Fatalf("the purge has deleted %d claims from before the outage", purged.Deleted)
+	}
 }
 
 // checkTurn wants the recorded lease to exclude others for as long as it lasts.
