@@ -160,7 +160,7 @@ test-race: cc ## Run the full matrix with the race detector
 test-contract: ## Check each guarantee on each broker and entry point
 test-sweep: ## Strike each request of the sweep's stories with each fault
 test-storms: ## Kill whole systems of several services
-test-releases: ## Upgrade from each release, roll back, and install a tagged copy
+test-releases: ## Read the data of each release, upgrade from the last one, roll back, and install a tagged copy
 test-recovery: ## Restore databases and brokers, and recover
 test-repositories: ## Compare repositories on joining pools with plain pools
 test-delivery: cc ## Run the message path at large sizes with the race detector
