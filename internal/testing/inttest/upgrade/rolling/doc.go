@@ -3,5 +3,6 @@
 //
 // The program in service runs on RabbitMQ. The program in bank shares stored lanes on Kafka and Artemis.
 // The program in converted moves from watermill-amqp to package sekaliamqp, and back. It also upgrades on sekaliamqp.
-// The program in depot turns StoredRetries on, and goes back to the release in two deploys.
+// The program in depot turns StoredRetries on, and goes back to the release in two deploys. It also upgrades with
+// stored retries and lanes.
 package rolling

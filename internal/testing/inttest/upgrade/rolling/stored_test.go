@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os/exec"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -96,6 +97,47 @@ func switchAndGoBack(d *depot, v depotVersions) {
 	d.auditArrivals()
 }
 
+func TestOldAndNewShareStoredRetriesAndLanes(t *testing.T) {
+	t.Parallel()
+	testkit.RabbitMQ(t)
+	old := build{"stored-old", release.Build(t, release.Previous, "depot")}
+	head := build{"stored-new", release.Build(t, release.Checkout, "depot")}
+
+	t.Run("postgres", func(t *testing.T) { handOverRetries(newDepot(t, databases[1], "json:/account"), old, head) })
+	t.Run("mariadb", func(t *testing.T) { handOverRetries(newDepot(t, databases[2], "json:/account"), old, head) })
+}
+
+// handOverRetries lets each build finish the blocked lanes of the other.
+func handOverRetries(d *depot, old, head build) {
+	running := []*instance{d.start(old)}
+	d.must(d.channel.QueueBind(depotQueue, "entry.#", "amq.topic", false, nil))
+	running = append(running, d.start(old))
+	d.loaded = true
+	d.awaitWork(old)
+
+	for _, next := range []build{head, old} {
+		d.stage("the deploy of " + next.name + ", while lanes wait behind retries")
+		retries := d.fail("frozen", 0, 1)
+		d.awaitStored(retries)
+		running = d.deploy(running, next)
+		d.thaw(retries, next)
+	}
+
+	d.stage("drain")
+	d.loaded = false
+	d.until("all entries, and an empty table", func() bool {
+		return d.count("SELECT count(*) FROM entries") >= d.total() && d.count(storedEntries) == 0
+	})
+	for _, in := range running {
+		d.stop(in)
+	}
+
+	d.auditArrivals()
+	if n := d.count("SELECT count(*) FROM entries WHERE previous <> number - 1"); n > 0 {
+		d.t.Errorf("%d entries ran out of order", n)
+	}
+}
+
 // depot is one deployment of the program in the folder depot. It has the producer of a bank.
 type depot struct {
 	*bank
@@ -117,7 +159,7 @@ func newDepot(t *testing.T, on database, lane string) *depot {
 	}
 	d.fleet = &fleet{t: t, await: d.until, arguments: func(of build, _ []string) []string {
 		flags := []string{"-build", of.name, "-driver", on.driver, "-dsn", dsn, "-broker", d.broker}
-		if of.name == "stored" {
+		if strings.HasPrefix(of.name, "stored") {
 			flags = append(flags, "-stored", "-lane", lane)
 		}
 		return flags
@@ -273,6 +315,6 @@ func (d *depot) auditArrivals() {
 		d.t.Errorf("%d dead letters; want %d", n, len(d.letters))
 	}
 	if n := d.count("SELECT count(*) FROM sekali_queued"); n > 0 {
-		d.t.Errorf("%d rows are left in the table, which the release never reads", n)
+		d.t.Errorf("%d rows are left in the table", n)
 	}
 }

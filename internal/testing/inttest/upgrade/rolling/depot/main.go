@@ -12,7 +12,6 @@ import (
 	"log"
 	"log/slog"
 	"os"
-	"reflect"
 	"strings"
 	"sync"
 	"time"
@@ -72,9 +71,9 @@ func run(ctx context.Context) error {
 	config := service.Config{Name: "depot", Concurrency: 4, Migrate: true, Keep: 30 * service.Day}
 	config.Router.Stack.InPlace = time.Millisecond
 	options := service.Options{KeyFunc: inbox.KeyFunc("id", keyOf), MaxAttempts: 1000}
-	if *stored { // a release lacks the fields
-		reflect.ValueOf(&config).Elem().FieldByName("StoredRetries").SetBool(true)
-		reflect.ValueOf(&options).Elem().FieldByName("Lane").SetString(*lane)
+	if *stored {
+		config.StoredRetries = true
+		options.Lane = *lane
 	}
 
 	app, err := service.Open(ctx, db, *brokerURL, config)
