@@ -213,7 +213,7 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err := r.prepareTable(ctx, queue, c); err != nil {
 		return nil, err
 	}
-	box.SetConcurrency(cmp.Or(c.Consumer, queue), r.concurrency(queue), r.config.OrderBy != nil)
+	box.SetConcurrency(cmp.Or(c.Consumer, queue), r.concurrency(queue))
 	return stack, stack.StartOrder(r.lifetime, queue)
 }
 

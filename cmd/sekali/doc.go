@@ -121,8 +121,8 @@
 //   - "waiting" is the problem stalled, with "planned" in its JSON. "handing-back" and "handed-back" are the problem paused,
 //     with "hand_back" in its JSON.
 //   - "unused" is an endpoint without a process and without recent requests, or a job of Once between its runs.
-//   - A notice, such as a risk of lost updates, lasts until its instance ends. Neither a notice nor a consumer in observe
-//     mode is a problem, so they do not change the exit status.
+//   - A notice lasts until its instance ends. Neither a notice nor a consumer in observe mode is a problem, so they do
+//     not change the exit status.
 //   - A consumer without Sekali has a row only while one of its letters is in the table.
 //
 // # Status: silent instances

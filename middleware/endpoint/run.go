@@ -78,7 +78,6 @@ func (x *exchange) call(ctx context.Context) (err error) {
 	current := &run{exchange: x}
 	x.attempt = attempt{}
 	x.response, err = current.record(ctx)
-	txn.From(ctx).Handler = current.pattern
 	if x.first == nil {
 		x.first = current
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -32,6 +33,8 @@ type attempt struct {
 	isolation sql.IsolationLevel
 	// hide is what a run that may have found its own claim asks of the next run.
 	hide hideRequest
+	// precautions are the locks that a run whose read was stale asks the next run to take earlier.
+	precautions join.Precautions
 
 	began    time.Time
 	measured measures // of the latest run
@@ -50,6 +53,9 @@ func (a *attempt) newRun() *run {
 	if earlier := a.latest; earlier != nil {
 		r = new(run)
 		r.tx.Repeated = earlier.tx.Repeated || earlier.tx.Repeats() // the store then takes no shortcuts
+		if earlier.joined != nil {
+			a.precautions = earlier.joined.Precautions()
+		}
 	}
 
 	r.attempt = a

@@ -107,7 +107,9 @@ func Raw(ctx context.Context, conn *sql.Conn, fn func(driverConn any) error) err
 // context of fn as they do in a message handler. An error of fn rolls the transaction back, and is returned as it is,
 // unless it hides the failure of a queued write or of a Savepoint.
 //
-// InTx neither deduplicates nor retries. As with Do, only Config.Deadline ends the context of fn once it runs.
+// InTx neither deduplicates nor retries. If another transaction has changed what fn read without a lock and then writes,
+// that write returns an error of class Transient: call InTx again. As with Do, only Config.Deadline ends the context of
+// fn once it runs.
 //
 // Inside a transaction of this inbox, InTx is a savepoint: an error of fn undoes its writes and messages, and a success
 // commits with the outer transaction. Several goroutines take turns. A deadlock, a serialization failure, a lock

@@ -55,6 +55,20 @@
 //   - [Inbox.Owner], to find two handlers with one consumer name, and [Inbox.MaxConnections], to limit the concurrency.
 //   - [Inbox.Ready] for a readiness probe, and [Inbox.Ended] at shutdown.
 //
+// # Concurrent writers
+//
+// Unless the store's Config has an Isolation, a transaction on PostgreSQL, MySQL or MariaDB does not overwrite a change that
+// it has not seen. Before it writes a table that it has read without a lock, it reads again under a lock, and is rolled back
+// if the result differs. [Inbox.Do] then runs the handler again, and [Inbox.InTx] returns an error of class Transient. A read
+// needs that check if the transaction then updates a column that it has read, or deletes or inserts rows. So does an UPDATE or
+// DELETE that finds no row before an INSERT, and a read after an INSERT. A read needs no check if:
+//
+//   - the transaction has locked rows of that table with FOR UPDATE or FOR SHARE, even if that found no row;
+//   - it has taken another lock, or has only updated the table, and does not replace a column that it has read;
+//   - it writes only if a column that it sets is unchanged, as with a version.
+//
+// The [limits] have the conflicts that the text of a statement does not show.
+//
 // # Isolation levels
 //
 // A run is one execution of a handler, in one transaction. Idempotent endpoints and Once count as handlers here, and the
@@ -120,8 +134,8 @@
 // The tables sekali_history and sekali_instances are the history, which gives "sekali status" and the web console the rates,
 // errors and stalls of services. They are optional, and running instances use them within 10 s of their migration. Instances
 // delete their old rows, so these tables need no purge. The text of a stall can contain a message's key. It is deleted when
-// the stall ends, or between 15 minutes and about a day after its instance was killed. Without the column notices, a risk of
-// lost updates is only in the log.
+// the stall ends, or between 15 minutes and about a day after its instance was killed. Without the column notices, a notice
+// is only in the log.
 //
 // # Missing privileges
 //

@@ -25,9 +25,6 @@ func (r *run) handle(fn handler) error {
 
 // callHandler calls fn, and measures its time.
 func (r *run) callHandler(fn handler) error {
-	r.plan.flow.handlerStarts()
-	defer r.plan.flow.handlerEnds()
-
 	r.measured.called = time.Now()
 	err := r.callRecovering(fn)
 	r.measured.took = time.Since(r.measured.called)

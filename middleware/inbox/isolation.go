@@ -76,8 +76,7 @@ func (r *run) warnIfRaised() {
 		return
 	}
 
-	_, readCommitted := rules.Declarations()
-	fix := "set " + readCommitted + " in the store's Config"
+	fix := "set " + rules.ReadCommittedDeclaration() + " in the store's Config"
 	if rules.LocksGaps() {
 		fix = advice.DeclareForRowLocks
 	}

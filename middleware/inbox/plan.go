@@ -23,8 +23,6 @@ type plan struct {
 
 	// claimWait limits the wait for a copy whose handler may be running. Zero means Config.LockWait.
 	claimWait time.Duration
-	// alwaysOverlaps is true if handlers run side by side, whatever SetConcurrency was told.
-	alwaysOverlaps bool
 	// expectsReusedKeys is true if a reused key is the client's mistake, and so no failure of the consumer.
 	expectsReusedKeys bool
 

@@ -22,7 +22,6 @@ func (p *plan) serveRequests(c Config) {
 	p.do = doRequest
 	p.realCause = (*run).checkStatus
 	p.claimWait = min(requestWait, c.LockWait)
-	p.alwaysOverlaps = true
 	p.expectsReusedKeys = true
 }
 

@@ -61,6 +61,7 @@ func (r *run) begin(claim claimFunc) (found finding, err error) {
 	r.tx.Handle = r.session.Handle()
 	if native, ok := r.tx.Handle.(join.Native); ok {
 		r.joined = native.Join()
+		r.joined.Follow(r.precautions, r.inbox.sharing.table.Name)
 		r.tx.Joined = r.joined
 	}
 	return found, nil
@@ -100,6 +101,7 @@ func (r *run) release() {
 //
 //   - A repository needs a higher isolation level, see Raise. Levels only rise.
 //   - A shortcut of the store has failed, see txn.Tx.Repeat. The attempt's later runs take no shortcuts.
+//   - Another transaction has changed what the handler read without a lock. Package join limits these repeats.
 //   - The handler may have found its own claim, see hide.go. The next run hides it. If that was a trial, a third run
 //     may show it again, and the consumer then gets no further trial.
 //

@@ -61,9 +61,8 @@
 // attempts and the ordering. [Middleware] wraps handlers, and [Header] reads a header of the message.
 //
 // Build your repositories on [App.DB] (with pgx, on pgxinbox.DB), and pass them the handler's context. Their statements
-// then join the transaction. Begin with a [Config.Concurrency] of 1, which is one loop for each queue and instance.
-// With more, or beside another writer, a repository that reads a row and writes it back needs a lock or SERIALIZABLE.
-// The log warns of one that has neither.
+// then join the transaction. If another transaction changes a row between a repository's read and its save, the handler
+// runs again.
 //
 // The handler's error decides what happens to the message:
 //

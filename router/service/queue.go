@@ -239,7 +239,6 @@ func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (b
 	if tx := txn.From(ctx); tx != nil { // a call has none
 		tx.AllowIdle()
 		tx.Handler = h.Type
-		tx.Ordered = tx.Ordered || q.lane != nil
 	}
 
 	if len(h.middleware) == 0 {

@@ -2,9 +2,11 @@ package repositories
 
 import (
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
+	"sync"
 	"testing"
 
 	"gorm.io/gorm"
@@ -18,7 +20,7 @@ import (
 
 const lamp = "lamp"
 
-// These repositories are right in one loop. Those whose name begins with "safe" are right at any concurrency.
+// These repositories are right in one loop. Only those whose name begins with "safe" would be right without protection.
 var (
 	onGORM = map[string]func(db *gorm.DB) error{
 		"write back": func(db *gorm.DB) error {
@@ -98,50 +100,69 @@ var (
 	}
 )
 
-func TestARepositoryThatCanLoseUpdatesIsReported(t *testing.T) {
+func TestTwoInstancesKeepTheBooksOfOneLoop(t *testing.T) {
 	db, _ := newDatabase(t)
-	testkit.Exec(t, db, "INSERT INTO stock VALUES ('lamp', 1000)")
-
+	handlers := map[string]func(ctx context.Context, db *sql.DB) error{}
 	for name, apply := range onGORM {
-		checkWarning(t, db, "GORM "+name, name[:4] != "safe", func(ctx context.Context, db *sql.DB) error {
+		handlers["GORM "+name] = func(ctx context.Context, db *sql.DB) error {
 			g, err := NewGORM(db)
 			if err != nil {
 				return err
 			}
 			return g.db.WithContext(ctx).Transaction(apply)
-		})
+		}
 	}
 	for name, apply := range onSQLC {
-		checkWarning(t, db, "sqlc "+name, name[:4] != "safe", func(ctx context.Context, db *sql.DB) error {
-			return apply(ctx, shopdb.New(db))
-		})
+		handlers["sqlc "+name] = func(ctx context.Context, db *sql.DB) error { return apply(ctx, shopdb.New(db)) }
+	}
+
+	var services [2]struct {
+		box  *inbox.Inbox
+		pool *sql.DB
+	}
+	for i := range services {
+		s := &services[i]
+		var err error
+		s.box, err = pginbox.Open(t.Context(), db, pginbox.Config{Config: inbox.Config{Service: "books"}})
+		testkit.Must(t, err)
+		s.pool, err = s.box.DB(inbox.DBConfig{Strict: true})
+		testkit.Must(t, err)
+		testkit.Must(t, s.box.Register(t.Context(), inbox.Consumer{Name: "books"}))
+		defer s.box.Ended(t.Context(), "books")
+	}
+
+	for name, handler := range handlers {
+		// The stock runs out, so "check then add" has a limit to keep.
+		const messages, stock = 12, 5
+		books := func(workers int) string {
+			testkit.Exec(t, db, "DELETE FROM sales", "DELETE FROM stock", fmt.Sprintf("INSERT INTO stock VALUES ('lamp', %d)", stock))
+			var all sync.WaitGroup
+			for worker := range workers {
+				s := services[worker%len(services)]
+				all.Go(func() {
+					for range messages / workers {
+						claim := inbox.Claim{Consumer: "books", Key: rand.Text()}
+						_, err := s.box.Do(t.Context(), claim, func(ctx context.Context) error { return handler(ctx, s.pool) })
+						if err != nil {
+							t.Errorf("%s: %v", name, err)
+						}
+					}
+				})
+			}
+			all.Wait()
+			return readBooks(t, db)
+		}
+
+		want := books(1)
+		if got := books(4); got != want {
+			t.Errorf("%s: the books are %q, and after one loop %q", name, got, want)
+		}
 	}
 }
 
-// checkWarning runs one message on each queue: on one with the default concurrency, on one loop, and on two loops.
-func checkWarning(t *testing.T, db *sql.DB, name string, unsafe bool, apply func(context.Context, *sql.DB) error) {
-	t.Helper()
-	for i, queues := range [][]int{{32}, {1}, {1, 1}} {
-		var log testkit.Log
-		config := inbox.Config{Service: fmt.Sprint(name, i), Logger: log.Logger()}
-		box, err := pginbox.Open(t.Context(), db, pginbox.Config{Config: config})
-		testkit.Must(t, err)
-		joining, err := box.DB(inbox.DBConfig{Strict: true})
-		testkit.Must(t, err)
-
-		for n, concurrency := range queues {
-			consumer := fmt.Sprint(name, i, n)
-			testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer}))
-			box.SetConcurrency(consumer, concurrency, false)
-			_, err := box.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: "1"}, func(ctx context.Context) error {
-				return apply(ctx, joining)
-			})
-			testkit.Must(t, err)
-			defer box.Ended(t.Context(), consumer)
-		}
-
-		if oneLoop := i == 1; log.Count("updates can be lost") > 0 != (unsafe && !oneLoop) {
-			t.Errorf("%s, with the concurrencies %v, logged:\n%s", name, queues, &log)
-		}
-	}
+// readBooks returns the stock, and the order of each sale.
+func readBooks(t *testing.T, db *sql.DB) (books string) {
+	const query = "SELECT concat((SELECT n FROM stock), ': ', (SELECT string_agg(order_id::text, ' ' ORDER BY order_id) FROM sales))"
+	testkit.Must(t, db.QueryRowContext(t.Context(), query).Scan(&books))
+	return books
 }

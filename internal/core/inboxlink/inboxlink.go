@@ -25,8 +25,6 @@ type Parts struct {
 	Crashes crashes.Store
 	// Isolation names the isolation level that repositories get, for the log.
 	Isolation string
-	// MissingIsolation is the code that makes the store SERIALIZABLE, or "" if the store needs no declaration.
-	MissingIsolation string
 	// PauseTakes is how long a handler can still commit after its consumer was paused.
 	PauseTakes time.Duration
 	// Handlers has the name of the first Watermill handler of each Subscription in this process.

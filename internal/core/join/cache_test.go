@@ -9,7 +9,8 @@ import (
 func TestACachedTextIsReadLikeANewOne(t *testing.T) {
 	for _, query := range []string{"SELECT set_config($1, $2, true)", "SELECT 1 # ; DELETE FROM t", "SET a = 1; UPDATE t SET n = $1", ""} {
 		for _, w := range []*Words{postgres, mySQL} {
-			first, second := Statement{query, []any{"app.tenant"}}, Statement{query, []any{"app.user"}}
+			first := Statement{SQL: query, Args: []any{"app.tenant"}}
+			second := Statement{SQL: query, Args: []any{"app.user"}}
 			got := []statement{w.read(first), w.read(second)}
 			if want := []statement{w.parse(first), w.parse(second)}; fmt.Sprint(got) != fmt.Sprint(want) {
 				t.Errorf("%q: got %+v, want %+v", query, got, want)

@@ -73,22 +73,6 @@ func (r *Rules) IsolationName() string {
 // Level implements txn.Joined.
 func (j *Join) Level() Level { return j.level }
 
-// Isolated reports whether the transaction is SERIALIZABLE, or has a level that its user has chosen. j may be nil.
-func (j *Join) Isolated() bool {
-	if j == nil || j.rules.SeemsSafe(j.level) {
-		return false
-	}
-
-	chosen := j.level == j.rules.Isolation.Declared || !j.tx.Repeatable && j.tx.Isolation != sql.LevelDefault
-	return chosen || j.level == sql.LevelSerializable
-}
-
-// SeemsSafe reports whether users choose a level against lost updates, although it allows them. At REPEATABLE READ,
-// InnoDB lets a transaction overwrite a row that has changed since it was read.
-func (r *Rules) SeemsSafe(level Level) bool {
-	return level == sql.LevelRepeatableRead && r.Words.Dialect == sqldb.MySQL
-}
-
 // LocksGaps reports whether the database is MySQL or MariaDB. Above READ COMMITTED, their locks also cover missing rows,
 // and at SERIALIZABLE, plain reads lock.
 func (r *Rules) LocksGaps() bool { return r.Words.Dialect == sqldb.MySQL }
@@ -96,10 +80,10 @@ func (r *Rules) LocksGaps() bool { return r.Words.Dialect == sqldb.MySQL }
 // ExceededBy reports whether a level is higher than the declared level, and than the pool's default.
 func (i Isolation) ExceededBy(level Level) bool { return level > max(i.Declared, i.Pool) }
 
-// Declarations returns the code with which a user of this store declares the two usual levels.
-func (r *Rules) Declarations() (serializable, readCommitted string) {
+// ReadCommittedDeclaration returns the code with which a user of this store declares READ COMMITTED.
+func (r *Rules) ReadCommittedDeclaration() string {
 	prefix, _ := r.spelling()
-	return r.declaration(sql.LevelSerializable), "Isolation: " + prefix + "ReadCommitted"
+	return "Isolation: " + prefix + "ReadCommitted"
 }
 
 // declaration returns the code that declares at least a level above READ COMMITTED.
@@ -122,20 +106,6 @@ func (r *Rules) spelling() (prefix, store string) {
 		return "sql.Level", "mysqlinbox"
 	}
 	return "sql.Level", "pginbox"
-}
-
-// MissingIsolation returns the code that makes the store SERIALIZABLE. It returns "" if a level is declared, if
-// repositories get SERIALIZABLE anyway, or if r is nil.
-func (r *Rules) MissingIsolation() string {
-	if r == nil || r.Isolation.Declared != sql.LevelDefault {
-		return ""
-	}
-	if r.Words.Dialect == sqldb.SQLite || r.Isolation.Pool == sql.LevelSerializable {
-		return ""
-	}
-
-	serializable, _ := r.Declarations()
-	return serializable
 }
 
 // checkLevel refuses a level that a repository names and cannot get. Raising the run for it would be unsafe: its

@@ -19,7 +19,6 @@ import (
 type Rules struct {
 	// Database is the plain pool.
 	Database any
-	Strays   *Strays   // of Database
 	Refusals *Refusals // of Database
 	Words    *Words
 	Class    func(err error) driver.Class
@@ -27,6 +26,8 @@ type Rules struct {
 	State     func(err error) string
 	Isolation Isolation
 
+	methods methods
+	lessons lessons
 	locking atomic.Pointer[lockingObjects]
 	emptied sync.Map // the temporary tables with ON COMMIT DELETE ROWS: their spelling, by their name
 }
@@ -47,6 +48,8 @@ type Conn interface {
 	Control(statements ...string) error
 	// Strings returns the only column of a query.
 	Strings(query string, args ...any) ([]string, error)
+	// Record sends a statement, and fills in its Result. With counted it sends the statement with Exec.
+	Record(ctx context.Context, s Statement, counted bool) error
 	// Final is Strings after the handler has returned. It closes the handle, and with flush sends what that has
 	// queued. It returns nothing if the transaction has failed, also through this query.
 	Final(query string, flush bool) []string
@@ -58,7 +61,7 @@ type Conn interface {
 
 // Join runs the statements and transactions of repositories in the transaction of one run. The caller of its methods
 // holds the lock that Init got. They release it while they wait for another goroutine. The methods of txn.Joined, and
-// Accesses, CheckSnapshot, Isolated and Rules, are called without the lock.
+// Accesses, CheckSnapshot, Follow, Precautions and Rules, are called without the lock.
 type Join struct {
 	tx    *txn.Tx
 	conn  Conn
@@ -84,6 +87,8 @@ type Join struct {
 	hidden   map[string]bool // see lookUp; nil until needed
 	accesses []*Access       // see observe
 	accessMu sync.Mutex      // also guards accesses, so that reading them waits for no statement
+
+	protection protection // against lost updates
 }
 
 // Init prepares j for the session that ctx began. wait limits how long a goroutine waits for another.
@@ -165,6 +170,10 @@ type Statement struct {
 	// SQL is the text to send. Send may change it.
 	SQL  string
 	Args []any
+	// ResultUnused reports that the user never sees the result, and so cannot rely on it.
+	ResultUnused bool
+	// Result is set by Protect if the sender must record the result.
+	Result *Result
 }
 
 // Send calls send, which runs the statements in one go.
@@ -202,7 +211,15 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 		return j.Refuse(err)
 	}
 
-	err := j.withSettings(t, func() error { return j.run(by.Pool, t, &s, send) })
+	err := j.withSettings(t, func() error {
+		for _, one := range batch {
+			j.NoteSavepoint(one.SQL)
+		}
+		if err := j.Protect(ctx, batch); err != nil {
+			return err
+		}
+		return j.run(by.Pool, t, &s, send)
+	})
 	switch {
 	case err == nil:
 		return nil
@@ -398,6 +415,9 @@ func (j *Join) Admit(ctx context.Context, queries ...string) {
 // Note is Admit without the wait, for an Executor.
 func (j *Join) Note(queries ...string) {
 	j.Expire()
+	for _, query := range queries {
+		j.NoteSavepoint(query)
+	}
 	if j.inserter != nil && slices.ContainsFunc(queries, j.rules.Words.isInsert) {
 		j.inserter = nil
 	}

@@ -34,8 +34,9 @@ var readOnce = regexp.MustCompile(`\b(now|today|tomorrow|yesterday)\b|\d\D+\d|\d
 // session as it is, and the server evaluates them at each execution. But one may take a lock, and on another database
 // its name may be a user's function.
 var sessionNeutral = map[*sqldb.Dialect]map[string]bool{
-	sqldb.Postgres: setOf(`clock_timestamp convert_from pg_advisory_xact_lock strpos textin textout`),
-	sqldb.MySQL:    setOf(`index instr timestampadd timestampdiff utc_timestamp`),
+	sqldb.Postgres: setOf(`clock_timestamp convert_from pg_advisory_xact_lock pg_try_advisory_xact_lock
+		strpos textin textout`),
+	sqldb.MySQL: setOf(`index instr timestampadd timestampdiff utc_timestamp`),
 }
 
 // inspects reports whether a query is one with which a Join only reads the catalog or the server's counters.

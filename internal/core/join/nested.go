@@ -62,6 +62,7 @@ func (j *Join) Begin(ctx, lifetime context.Context, o sql.TxOptions) (*Nested, e
 
 	j.begun++
 	t.savepoint, t.before = "SAVEPOINT sekali_join_"+strconv.Itoa(j.begun), j.writes
+	j.NoteSavepoint(t.savepoint)
 	if err := j.conn.Control(t.savepoint); err != nil {
 		return nil, err
 	}
@@ -184,6 +185,9 @@ func (t *Nested) undo() error {
 	}
 	j.writes = t.before
 	j.locks.undone(t)
+	for _, statement := range statements {
+		j.NoteSavepoint(statement)
+	}
 	return j.Fail(j.conn.Control(statements...))
 }
 

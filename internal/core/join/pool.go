@@ -15,10 +15,9 @@ import (
 type Pool struct {
 	driver.DBConfig
 
-	// Database, Words, Strays and Refusals are as in Rules.
+	// Database, Words and Refusals are as in Rules.
 	Database any
 	Words    *Words
-	Strays   *Strays
 	Refusals *Refusals
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
@@ -68,15 +67,11 @@ func (p *Pool) joinIn(innermost *txn.Tx) *Join {
 
 // Outside is told of the statements that join no transaction. The zero value needs to know of none.
 type Outside struct {
-	pool     *Pool // nil unless its Strays are wanted
 	bypassed *Join // the run that the statements stay out of, because of Scope.OnPool
 }
 
 // Outside returns the listener for the statements of ctx.
 func (p *Pool) Outside(ctx context.Context) (o Outside) {
-	if p.Strays.wanted.Load() {
-		o.pool = p
-	}
 	if s := txn.ScopeOf(ctx); s.OnPool && s.Tx != nil {
 		o.bypassed = p.joinIn(s.Tx)
 	} else if s.OnPool { // the handler of a request may use a context from outside of the middleware
@@ -88,14 +83,10 @@ func (p *Pool) Outside(ctx context.Context) (o Outside) {
 const writesOnPool = "a write with OnPool(ctx) commits by itself, and again whenever the handler runs again: " +
 	"unless that is meant, use AllowPool(ctx), which joins the transaction if there is one"
 
-// Note records the writes of a text, and warns once of one that a running handler sends past its transaction.
+// Note warns once of a write that a running handler sends past its transaction.
 func (o Outside) Note(query string) {
 	if j := o.bypassed; j != nil && j.tx.Open() && j.rules.Words.Writes(Statement{SQL: query}) {
 		j.tx.Owner.Warn(writesOnPool)
-	} else if o.pool != nil && j == nil {
-		for _, a := range o.pool.Words.Accesses(query) {
-			o.pool.Strays.add(a)
-		}
 	}
 }
 

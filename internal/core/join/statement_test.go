@@ -59,7 +59,7 @@ func TestTheTextShowsTheSettings(t *testing.T) {
 		"DO $$ BEGIN UPDATE t SET a = 1; RAISE NOTICE 'SET LOCAL a.b = 1'; END $$":    "[]",
 	} {
 		var got []assignment
-		for _, p := range postgres.read(Statement{query, []any{"c.d"}}).parts {
+		for _, p := range postgres.read(Statement{SQL: query, Args: []any{"c.d"}}).parts {
 			got = append(got, p.assignments()...)
 		}
 		if fmt.Sprint(got) != want {

@@ -9,7 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
-	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
 
@@ -49,8 +48,7 @@ func (h *Health) addNotices(database string, in history.Instance) {
 	}
 }
 
-// DistinctNotices returns the Notices for people. Consumers with the same notice share one, whose Consumer lists them,
-// and each fix for lost updates is given once.
+// DistinctNotices returns the Notices for people. Consumers with the same notice share one, whose Consumer lists them.
 func (h Health) DistinctNotices() (distinct []Notice) {
 	for _, n := range h.Notices {
 		i := slices.IndexFunc(distinct, func(known Notice) bool {
@@ -61,16 +59,6 @@ func (h Health) DistinctNotices() (distinct []Notice) {
 			distinct = append(distinct, n)
 		} else {
 			distinct[i].Consumer += ", " + n.Consumer
-		}
-	}
-
-	firstWith := make(map[string]string) // the subject of the first notice with a fix
-	for i, n := range distinct {
-		text := errortext.Notice(n.Text)
-		if first, known := firstWith[text.Fix()]; known {
-			distinct[i].Text = text.WithFix("follow the notice for " + first)
-		} else if text.Fix() != "" {
-			firstWith[text.Fix()] = cmp.Or(n.Consumer, n.Service)
 		}
 	}
 

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"context"
 	"encoding/json"
 	"slices"
 	"time"
@@ -31,13 +30,4 @@ func (r *Recorder) encodeNotices() (text []byte) {
 		text, _ = json.Marshal(r.notices) //nolint:errchkjson // they have only texts
 	}
 	return text
-}
-
-// OtherInstance returns the process of another running instance of this service that has sent a heartbeat within a
-// period, or "".
-func (r *Recorder) OtherInstance(ctx context.Context, within time.Duration) (string, error) {
-	if r.store == nil {
-		return "", errNoStore
-	}
-	return r.store.OtherInstance(ctx, r.instance, within)
 }

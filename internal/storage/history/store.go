@@ -26,9 +26,6 @@ type Store interface {
 	UpdateHistory(ctx context.Context, consumers []string, edit func(now time.Time, rows []Row) InstanceRow) error
 	// SweepHistory deletes the rows that no instance has written for a day, and those of a service's former instances.
 	SweepHistory(ctx context.Context, service string) error
-	// OtherInstance returns the process of another instance of the same service that runs, and has written its row
-	// within a period. It returns "" if there is none.
-	OtherInstance(ctx context.Context, own InstanceRow, within time.Duration) (string, error)
 	// ReadHistory returns all rows.
 	ReadHistory(ctx context.Context) (Stored, error)
 }

@@ -66,6 +66,11 @@ func waitsInPostgres(ctx context.Context, d *database) (bool, error) {
 // waitsInInnoDB reads the engine's status, because the tables of information_schema are stale while they are polled. A
 // user without the privilege PROCESS sees no wait.
 func waitsInInnoDB(ctx context.Context, d *database) (bool, error) {
+	const namedLocks = "SELECT id FROM information_schema.processlist WHERE db = DATABASE() AND state = 'User lock'"
+	if found, err := d.query(ctx, namedLocks); err == nil && len(found.rows) > 0 {
+		return true, nil
+	}
+
 	found, denied := d.query(ctx, "SHOW ENGINE INNODB STATUS")
 	if denied != nil || len(found.rows) == 0 {
 		return false, context.Cause(ctx)

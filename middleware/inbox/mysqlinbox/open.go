@@ -28,7 +28,8 @@ type Config struct {
 	Table string
 	// Isolation of the claim's transaction: sql.LevelReadCommitted, LevelRepeatableRead or
 	// LevelSerializable. With the last two, a handler also locks the gaps between rows, and the claims
-	// and writes of others wait for it. Defaults to READ COMMITTED, and to SERIALIZABLE for a consumer whose
+	// and writes of others wait for it. The first turns off the checks against lost updates, see
+	// package inbox. Defaults to READ COMMITTED, and to SERIALIZABLE for a consumer whose
 	// repositories on Inbox.DB rely on a stronger default of the pool: see docs/guides/databases.md.
 	Isolation sql.IsolationLevel
 	// AllowLossOnCrash accepts a server that can lose commits in a crash, although their messages

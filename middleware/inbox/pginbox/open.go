@@ -24,8 +24,9 @@ type Config struct {
 	Table string
 	// Isolation of the claim's transaction: sql.LevelReadCommitted, LevelRepeatableRead or
 	// LevelSerializable. With the last two, a copy that comes while the first one runs gets a
-	// serialization failure, and runs again. Defaults to READ COMMITTED, and for repositories on
-	// Inbox.DB and for InTx to the default of the pool, if that is stronger.
+	// serialization failure, and runs again. Any level turns off the checks against lost updates,
+	// see package inbox. Defaults to READ COMMITTED, and for repositories on Inbox.DB and for InTx to the
+	// default of the pool, if that is stronger.
 	Isolation sql.IsolationLevel
 	// AllowLossOnCrash accepts a server with fsync off, and leaves synchronous_commit as the
 	// session has it. A crash of the server can then undo commits whose messages were

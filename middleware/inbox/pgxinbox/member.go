@@ -82,6 +82,7 @@ func (m member) Exec(ctx context.Context, sql string, args ...any) (tag pgconn.C
 	batch := []join.Statement{{SQL: sql, Args: args}}
 	err = m.run(ctx, batch, func(conn *pgx.Conn) (err error) {
 		tag, err = conn.Exec(ctx, batch[0].SQL, args...)
+		count(batch[0].Result, tag, err)
 		return err
 	})
 	return tag, err
@@ -93,7 +94,7 @@ func (m member) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, e
 	err := m.run(ctx, batch, func(conn *pgx.Conn) (err error) {
 		room := m.pool.MaxBuffer
 		rows, _ := conn.Query(ctx, batch[0].SQL, args...) // they have the error
-		result, err = m.session.buffer(rows, &room)
+		result, err = m.session.buffer(recording(rows, batch[0].Result), &room)
 		return err
 	})
 	if err != nil {
@@ -119,7 +120,7 @@ func (m member) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 		var own pgx.Batch // the user's callbacks run later, without the lock
 		for _, q := range batch {
 			own.Queue(q.SQL, q.Args...).Query(func(rows pgx.Rows) error {
-				result, err := m.session.buffer(rows, &room)
+				result, err := m.session.buffer(recording(rows, q.Result), &room)
 				if err == nil {
 					all.results = append(all.results, result)
 				}

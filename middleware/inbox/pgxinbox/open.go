@@ -28,8 +28,9 @@ type Config struct {
 	Table string
 	// Isolation of the claim's transaction: pgx.ReadCommitted, pgx.RepeatableRead or
 	// pgx.Serializable. With the last two, a copy that comes while the first one runs gets a
-	// serialization failure, and runs again. Defaults to pgx.ReadCommitted, and for repositories on
-	// [DB] and for InTx to the default of the pool, if that is stronger.
+	// serialization failure, and runs again. Any level turns off the checks against lost updates,
+	// see package inbox. Defaults to pgx.ReadCommitted, and for repositories on [DB] and for InTx to the
+	// default of the pool, if that is stronger.
 	Isolation pgx.TxIsoLevel
 	// AllowLossOnCrash accepts a server with fsync off, and leaves synchronous_commit as the
 	// session has it. A crash of the server can then undo commits whose messages were

@@ -38,7 +38,7 @@ func DB(pool *pgxpool.Pool, c inbox.DBConfig) *Pool {
 		c.MaxBuffer = defaultMaxBuffer
 	}
 	return &Pool{pool: pool, shared: join.Pool{
-		DBConfig: c, Database: pool, Words: &postgres.Words, Strays: join.StraysOf(pool), Refusals: join.RefusalsOf(pool),
+		DBConfig: c, Database: pool, Words: &postgres.Words, Refusals: join.RefusalsOf(pool),
 	}}
 }
 

@@ -86,6 +86,10 @@ func (h *handle) queue(ctx context.Context, w txn.Pending) (queued bool, err err
 		return false, nil
 	}
 
+	if err := h.protect(ctx, []join.Statement{{SQL: w.SQL, Args: w.Args, ResultUnused: true}}); err != nil {
+		return false, err
+	}
+
 	if s.queued = append(s.queued, w); len(s.queued) >= maxQueued || s.longIdle() {
 		return true, s.flush()
 	}

@@ -223,6 +223,9 @@ func (s *session) Check(ctx context.Context) error {
 	if s.failed != nil {
 		return s.failed
 	}
+	if err := s.join.Err(); err != nil {
+		return err
+	}
 	return s.prove(ctx)
 }
 

@@ -64,7 +64,7 @@ func newStore(pool *pgxpool.Pool, t sqlstore.Table, c Config, server postgres.Se
 		size: int(config.MaxConns), Admin: newAdmin(pool, t, commit, !c.NoShortcuts), pool: pool, table: t, commit: commit,
 		texts: texts, id: string(c.Isolation) + ";" + texts[textClaim], shortcuts: !c.NoShortcuts, twoPhase: server.TwoPhase,
 		rules: &join.Rules{
-			Database: pool, Strays: join.StraysOf(pool), Refusals: join.RefusalsOf(pool),
+			Database: pool, Refusals: join.RefusalsOf(pool),
 			Words: &postgres.Words, Class: postgres.Class, State: sqldb.SQLState,
 			Isolation: join.Isolation{Declared: levels[c.Isolation], Pool: server.Isolation},
 		},

@@ -12,6 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -171,7 +172,13 @@ func (h *handle) Exec(ctx context.Context, sql string, args ...any) (pgconn.Comm
 	}
 	defer h.session.mu.Unlock()
 	h.session.rewriters(args)
+	batch := []join.Statement{{SQL: sql, Args: args}}
+	if err := h.protect(ctx, batch); err != nil {
+		return pgconn.CommandTag{}, err
+	}
+
 	tag, err := h.session.conn.Exec(sqlstore.Unwatched(ctx, h.session.ctx), sql, args...)
+	count(batch[0].Result, tag, err)
 	if err != nil && ctx.Err() != nil && !errors.Is(err, ctx.Err()) { // the alarm has closed the socket
 		err = fmt.Errorf("%w: %w", ctx.Err(), err)
 	}
@@ -192,9 +199,14 @@ func (h *handle) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, 
 	}
 	defer h.session.mu.Unlock()
 	h.session.rewriters(args)
+	batch := []join.Statement{{SQL: sql, Args: args}}
+	if err := h.protect(ctx, batch); err != nil {
+		return failedRows(err), err
+	}
+
 	rows, err := h.session.conn.Conn().Query(ctx, sql, args...)
 	h.session.rows = rows
-	return rows, h.session.sent(undoes, err)
+	return recording(rows, batch[0].Result), h.session.sent(undoes, err)
 }
 
 // failedRows have only an error.
@@ -240,9 +252,15 @@ func (h *handle) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
 		return pgx.FailedBatchResults(b, err)
 	}
 	defer h.session.mu.Unlock()
-	for _, q := range b.QueuedQueries {
+	batch := make([]join.Statement, len(b.QueuedQueries))
+	for i, q := range b.QueuedQueries {
 		h.session.rewriters(q.Arguments)
+		batch[i] = join.Statement{SQL: q.SQL, Args: q.Arguments}
 	}
+	if err := h.protect(ctx, batch); err != nil { // their results stay unknown, so later runs lock before them
+		return pgx.FailedBatchResults(b, err)
+	}
+
 	conn := h.session.conn.Conn()
 	results := conn.SendBatch(ctx, b)
 	h.session.results, h.session.undoes = results, undoes
@@ -258,6 +276,10 @@ func (h *handle) CopyFrom(ctx context.Context, table pgx.Identifier, columns []s
 		return 0, err
 	}
 	defer h.session.mu.Unlock()
+	if err := h.protect(ctx, []join.Statement{{SQL: "COPY " + table.Sanitize()}}); err != nil {
+		return 0, err
+	}
+
 	n, err := h.session.conn.Conn().CopyFrom(ctx, table, columns, source{src, &h.session.joined})
 	return n, h.session.sent(false, err)
 }
@@ -281,6 +303,7 @@ func (h *handle) Begin(ctx context.Context) (pgx.Tx, error) {
 	defer s.mu.Unlock()
 	s.saved = true
 	nested := &handle{session: s, outer: h, name: "sekali_" + strconv.FormatInt(s.savepoints.Add(1), 10)}
+	s.join.NoteSavepoint("SAVEPOINT " + nested.name)
 	if _, err := s.conn.Exec(ctx, "SAVEPOINT "+nested.name); err != nil {
 		return nil, s.sent(false, err)
 	}

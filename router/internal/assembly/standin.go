@@ -86,8 +86,6 @@ func (s *StandIn) checkRoute(r Route) error {
 
 // Adapt removes the settings of routes that do not apply in this process, and gives calls time to finish.
 func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
-	s.declareConcurrency(routes)
-
 	for _, r := range routes {
 		r.Config.Concurrency = 0
 		r.Config.Selector = "" // no other application shares a queue here
@@ -96,14 +94,5 @@ func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
 			needed := cmp.Or(r.CallConfig.Timeout, calls.DefaultTimeout) + time.Second
 			c.CloseTimeout = max(cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout), needed)
 		}
-	}
-}
-
-// declareConcurrency tells the inbox the concurrency of production. A handler that would lose updates there is then
-// reported here, too.
-func (s *StandIn) declareConcurrency(routes []*Route) {
-	for _, r := range routes {
-		concurrency := cmp.Or(r.Config.Concurrency, s.production.Concurrency, 1)
-		s.service.Inbox.SetConcurrency(r.Topic, concurrency, s.production.OrderBy != nil)
 	}
 }

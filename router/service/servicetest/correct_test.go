@@ -37,6 +37,19 @@ func TestLockedUpdatesPass(t *testing.T) {
 	}
 }
 
+func TestAReadAndItsSavePassWithDefaultSettings(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	for _, store := range testkit.Sample(t, "postgres", "mariadb") {
+		t.Run(store, func(t *testing.T) {
+			t.Parallel()
+			shop := on(t, store, reserving(readThenWrite("")))
+			shop.Deliver(t, twoOrders()...)
+			wantStock(t, shop, 8)
+		})
+	}
+}
+
 func TestACallThatMayRepeatPasses(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()

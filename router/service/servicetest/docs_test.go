@@ -167,7 +167,7 @@ func TestDocsShowTheReportOfARace(t *testing.T) {
 		if err := yourMigrations(t.Context(), db); err != nil {
 			t.Fatal(err)
 		}
-		return pginbox.Database(db, c)
+		return declaredPostgres(db, c)
 	}
 	shop := servicetest.New(t, testkit.Postgres(t), store, "", config, reserving(readThenWrite("")))
 

@@ -78,7 +78,7 @@ func TestAReadAndAWriteAreSafeOnlyWithinALane(t *testing.T) {
 				service.Handle(app, placed, reserve, service.Options{Lane: c.lane})
 				return nil
 			}
-			shop := servicetest.New(t, testkit.Postgres(t), pginbox.Database, schema, storedConfig, setUp)
+			shop := servicetest.New(t, testkit.Postgres(t), declaredPostgres, schema, storedConfig, setUp)
 
 			if c.loses {
 				mentions(t, reported(t, shop, twoOrders()...), "reads without a lock")
@@ -93,7 +93,7 @@ func TestAReadAndAWriteAreSafeOnlyWithinALane(t *testing.T) {
 func TestALaneIsKeptOnAWatermillRouter(t *testing.T) {
 	t.Parallel()
 	c := service.Config{Name: "shop", Handlers: map[string]service.HandlerConfig{"reserve": {Options: byItem}}}
-	shop := servicetest.New(t, testkit.Postgres(t), pginbox.Database, schema, c, func(app *service.App, _ *sql.DB) http.Handler {
+	shop := servicetest.New(t, testkit.Postgres(t), declaredPostgres, schema, c, func(app *service.App, _ *sql.DB) http.Handler {
 		r, err := app.NewRouter(message.RouterConfig{}, nil)
 		testkit.Must(t, err)
 		r.AddConsumerHandler("reserve", placed.Name, offline{}, func(msg *message.Message) error {

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -27,7 +28,11 @@ import (
 
 func TestNativePgx(t *testing.T) {
 	t.Parallel()
-	shop := servicetest.NewPool(t, pgxpool.New, testkit.Postgres(t), pgxinbox.Database, schema, config,
+	declared := func(pool *pgxpool.Pool, c pgxinbox.Config) inbox.Database {
+		c.Isolation = pgx.ReadCommitted
+		return pgxinbox.Database(pool, c)
+	}
+	shop := servicetest.NewPool(t, pgxpool.New, testkit.Postgres(t), declared, schema, config,
 		func(app *service.App, pool *pgxpool.Pool) http.Handler {
 			db := pgxinbox.DB(pool, inbox.DBConfig{Strict: true})
 			service.Handle(app, paid, func(ctx context.Context, o Order) error {
@@ -73,7 +78,7 @@ func TestABatchMustNotDependOnItsSize(t *testing.T) {
 
 func TestACheckBeforeAnInsertIsFoundBetweenRequests(t *testing.T) {
 	t.Parallel()
-	shop := on(t, "postgres", func(app *service.App, _ *sql.DB) http.Handler {
+	shop := servicetest.New(t, testkit.Postgres(t), declaredPostgres, schema, config, func(app *service.App, _ *sql.DB) http.Handler {
 		once := app.Idempotent(endpoint.Config{Caller: func(*http.Request) string { return "ann" }})
 		return once(placeOrder(func(ctx context.Context, o Order) error {
 			var n int

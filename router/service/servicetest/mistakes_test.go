@@ -22,7 +22,8 @@ import (
 // PostgreSQL is in TestDocsShowTheReportOfARace.
 func TestALostUpdateIsFoundOnMariaDB(t *testing.T) {
 	t.Parallel()
-	got := reported(t, on(t, "mariadb", reserving(readThenWrite(""))), twoOrders()...)
+	shop := servicetest.New(t, testkit.MariaDB(t), declaredMariaDB, schema, config, reserving(readThenWrite("")))
+	got := reported(t, shop, twoOrders()...)
 	mentions(t, got, lineOf(t, "the read"), "reads without a lock", "FOR UPDATE", "n=9", "n=8", "sql.LevelReadCommitted", "unique key")
 }
 

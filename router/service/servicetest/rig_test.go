@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -31,6 +32,18 @@ func on(t *testing.T, store string, setUp setUpFunc, effects ...*sekalitest.Coun
 		return servicetest.New(t, testkit.MariaDB(t), mysqlinbox.Database, schema, config, setUp, effects...)
 	}
 	return servicetest.New(t, "sqlite", sqliteinbox.Database, schema, config, setUp, effects...)
+}
+
+// declaredPostgres declares READ COMMITTED, so that nothing protects a handler that reads without a lock and then writes.
+func declaredPostgres(db *sql.DB, c pginbox.Config) inbox.Database {
+	c.Isolation = sql.LevelReadCommitted
+	return pginbox.Database(db, c)
+}
+
+// declaredMariaDB is declaredPostgres for MariaDB.
+func declaredMariaDB(db *sql.DB, c mysqlinbox.Config) inbox.Database {
+	c.Isolation = sql.LevelReadCommitted
+	return mysqlinbox.Database(db, c)
 }
 
 type reserveFunc = func(ctx context.Context, db *sql.DB) error

@@ -41,6 +41,7 @@ type handle struct {
 	row          *sql.Row    // the last one, likewise
 	cancels      []func()    // of results, and of relay
 	relay        *sql.Tx     // see PrepareContext
+	results      results
 }
 
 // close makes the handle unusable, and closes results. An open one would block the
@@ -60,6 +61,7 @@ func (h *handle) close() {
 	}
 	h.unread()
 	h.closeRow()
+	h.results.close()
 	for _, cancel := range h.cancels {
 		cancel()
 	}
@@ -208,21 +210,18 @@ func (h *handle) limitResult(ctx context.Context) context.Context {
 
 // ExecContext implements driver.DBTX.
 func (h *handle) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
-	defer h.joined.lockFor(ctx, query).Unlock()
-	return h.exec(ctx, nil, query, args)
+	return h.userExec(ctx, nil, query, args)
 }
 
 // QueryContext implements driver.DBTX.
 func (h *handle) QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error) {
-	defer h.joined.lockFor(ctx, query).Unlock()
-	return h.query(ctx, nil, query, args)
+	return h.userQuery(ctx, nil, query, args)
 }
 
 // QueryRowContext implements driver.DBTX. Scan returns the error of a refused statement,
 // as for all errors of a *sql.Row.
 func (h *handle) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
-	defer h.joined.lockFor(ctx, query).Unlock()
-	return h.queryRow(ctx, nil, query, args)
+	return h.userQueryRow(ctx, nil, query, args)
 }
 
 func (h *handle) exec(ctx context.Context, stmt *sql.Stmt, query string, args []any) (res sql.Result, err error) {
@@ -334,20 +333,17 @@ func (h *handle) Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) 
 
 // ExecContext implements driver.Stmt.
 func (s *statement) ExecContext(ctx context.Context, args ...any) (sql.Result, error) {
-	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
-	return s.handle.exec(ctx, s.stmt, s.query, args)
+	return s.handle.userExec(ctx, s.stmt, s.query, args)
 }
 
 // QueryContext implements driver.Stmt.
 func (s *statement) QueryContext(ctx context.Context, args ...any) (*sql.Rows, error) {
-	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
-	return s.handle.query(ctx, s.stmt, s.query, args)
+	return s.handle.userQuery(ctx, s.stmt, s.query, args)
 }
 
 // QueryRowContext implements driver.Stmt.
 func (s *statement) QueryRowContext(ctx context.Context, args ...any) *sql.Row {
-	defer s.handle.joined.lockFor(ctx, s.query).Unlock()
-	return s.handle.queryRow(ctx, s.stmt, s.query, args)
+	return s.handle.userQueryRow(ctx, s.stmt, s.query, args)
 }
 
 // SQLTx is for inbox.SQLTx.

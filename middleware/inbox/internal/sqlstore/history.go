@@ -128,17 +128,6 @@ func (a *Admin) putNotices(ctx context.Context, tx *sql.Tx, in history.InstanceR
 	return err
 }
 
-// OtherInstance implements history.Store.
-func (a *Admin) OtherInstance(ctx context.Context, own history.InstanceRow, within time.Duration) (process string, err error) {
-	err = a.read(ctx, "look for other instances", func(ctx context.Context, tx *sql.Tx) error {
-		b := a.d.Bind()
-		statement := "SELECT " + a.d.Text("process") + " FROM " + a.t.Instances + " WHERE service = " + b.Text(own.Service) +
-			" AND id <> " + b.Text(own.ID) + " AND NOT ended AND NOT " + a.silentFor(b, within) + " LIMIT 1"
-		return Each(ctx, tx, statement, b.Args, func(rows *sql.Rows) error { return rows.Scan(&process) })
-	})
-	return process, err
-}
-
 // lockHistory returns the rows of consumers. All instances lock them in the same order.
 func (a *Admin) lockHistory(ctx context.Context, tx *sql.Tx, consumers []string) (rows []history.Row, err error) {
 	for part := range slices.Chunk(consumers, historyStep) {

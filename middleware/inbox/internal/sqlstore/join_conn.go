@@ -22,7 +22,7 @@ var _ driver.Joiner = (*Store)(nil)
 func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB {
 	pool := &joinPool{
 		Pool: join.Pool{
-			DBConfig: c, Database: s.db, Words: &s.d.Words, Strays: s.rules.Strays, Refusals: s.rules.Refusals, Logger: log,
+			DBConfig: c, Database: s.db, Words: &s.d.Words, Refusals: s.rules.Refusals, Logger: log,
 		},
 		db: s.db,
 	}

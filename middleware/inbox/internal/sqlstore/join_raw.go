@@ -26,8 +26,8 @@ func (c useInboxRaw) RawContext(ctx context.Context, fn func(driverConn any) err
 		return c.borrow(ctx, func() error { return c.borrowed.Raw(fn) })
 	}
 
-	return j.sendAs(ctx, c.joinConn, join.Statement{SQL: "raw"}, func(query string) error { // it may write anything
-		v, err := j.handle.enter(query)
+	return j.sendAs(ctx, c.joinConn, join.Statement{SQL: "raw"}, func(s join.Statement) error { // it may write anything
+		v, err := j.handle.enter(s.SQL)
 		if err != nil {
 			return err
 		}

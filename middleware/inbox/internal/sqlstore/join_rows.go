@@ -6,6 +6,8 @@ import (
 	driversql "database/sql/driver"
 	"io"
 	"reflect"
+
+	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
 // joinRows is a result that can be read ahead, which frees the connection for other statements.
@@ -16,6 +18,7 @@ type joinRows struct {
 	conn    *sql.Conn         // that source came from
 	source  *sql.Rows         // nil after its end
 	targets []any             // for source.Scan, one for each column
+	result  *join.Result      // gets each row; may be nil
 }
 
 // fetched is a row, or the beginning of another result set.
@@ -46,6 +49,7 @@ func (r *joinRows) readAhead(limit int) error {
 			if err := r.source.Scan(r.targets...); err != nil {
 				return err
 			}
+			r.result.AddValues(values)
 			r.ahead = append(r.ahead, fetched{values: values})
 			limit -= rowSize(values)
 		case r.source.NextResultSet():
@@ -55,7 +59,11 @@ func (r *joinRows) readAhead(limit int) error {
 			}
 			r.ahead, r.targets = append(r.ahead, fetched{columns: columns}), make([]any, len(columns))
 		default:
-			return cmp.Or(r.source.Err(), r.Close())
+			err := cmp.Or(r.source.Err(), r.closeSource())
+			if err == nil {
+				r.result.Finish()
+			}
+			return err
 		}
 	}
 	return nil
@@ -107,8 +115,17 @@ func (r *joinRows) NextResultSet() error {
 	return nil
 }
 
-// Close implements driversql.Rows.
+// Close implements driversql.Rows. A result that is recorded is read to its end first, as the driver would do anyway.
 func (r *joinRows) Close() error {
+	var err error
+	for r.result != nil && r.source != nil && err == nil {
+		err = r.readAhead(0)
+		r.ahead = nil
+	}
+	return cmp.Or(err, r.closeSource())
+}
+
+func (r *joinRows) closeSource() error {
 	if r.source == nil {
 		return nil
 	}

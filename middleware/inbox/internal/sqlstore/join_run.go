@@ -130,26 +130,43 @@ type lateRow func(dest ...any) error
 
 func (r lateRow) Scan(dest ...any) error { return r(dest...) }
 
-// lockFor admits a statement of inbox.Tx. The caller unlocks the result.
-func (j *joined) lockFor(ctx context.Context, query string) *sync.Mutex {
-	j.mu.Lock()
-	j.sent = true
-	j.join.Admit(ctx, query)
-	return &j.mu
+// Record implements join.Conn.
+func (j *joined) Record(ctx context.Context, s join.Statement, counted bool) error {
+	if counted {
+		result, err := j.handle.exec(ctx, nil, s.SQL, s.Args)
+		count(s.Result, result, err)
+		return err
+	}
+
+	rows := &joinRows{result: s.Result}
+	if err := rows.open(j.handle.query(ctx, nil, s.SQL, s.Args)); err != nil {
+		return errors.Join(err, rows.Close())
+	}
+	return j.handle.sent(join.Verdict{}, rows.Close())
+}
+
+// count records the result of an Exec that has succeeded.
+func count(into *join.Result, result sql.Result, err error) {
+	if into == nil || err != nil {
+		return
+	}
+	if affected, err := result.RowsAffected(); err == nil {
+		into.Count(affected)
+	}
 }
 
 // send runs a request of c in the transaction.
 func (j *joined) send(ctx context.Context, c *joinConn, r *request) error {
-	return j.sendAs(ctx, c, join.Statement{SQL: r.query, Args: r.args}, func(query string) error {
-		if query != r.query {
-			r.query, r.prepared = query, nil
+	return j.sendAs(ctx, c, join.Statement{SQL: r.query, Args: r.args}, func(s join.Statement) error {
+		if s.SQL != r.query {
+			r.query, r.prepared = s.SQL, nil
 		}
-		return j.run(ctx, r, c.pool.MaxBuffer)
+		return j.run(ctx, r, s.Result, c.pool.MaxBuffer)
 	})
 }
 
-// sendAs calls send with the text of a statement of c, once that may have the connection.
-func (j *joined) sendAs(ctx context.Context, c *joinConn, s join.Statement, send func(query string) error) error {
+// sendAs calls send with a statement of c as the Join has prepared it, once that may have the connection.
+func (j *joined) sendAs(ctx context.Context, c *joinConn, s join.Statement, send func(join.Statement) error) error {
 	by := c.senderIn(j)
 	if by.Tx = nil; c.inner != nil {
 		by.Tx = c.inner.nested
@@ -159,10 +176,10 @@ func (j *joined) sendAs(ctx context.Context, c *joinConn, s join.Statement, send
 	defer j.mu.Unlock()
 	j.sent = true
 	batch := []join.Statement{s}
-	return j.join.Send(ctx, by, batch, func() error { return send(batch[0].SQL) })
+	return j.join.Send(ctx, by, batch, func() error { return send(batch[0]) })
 }
 
-func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
+func (j *joined) run(ctx context.Context, r *request, result *join.Result, buffer int) (err error) {
 	defer func() {
 		if p := recover(); p != nil { // in package sql, it would block the repository's Rollback forever
 			err = j.join.Fail(fmt.Errorf("an argument of a statement panicked: %v", p))
@@ -172,9 +189,11 @@ func (j *joined) run(ctx context.Context, r *request, buffer int) (err error) {
 	h := j.handle
 	if r.rows == nil {
 		r.result, err = h.exec(ctx, r.prepared, r.query, r.args)
+		count(result, r.result, err)
 		return err
 	}
 
+	r.rows.result = result
 	r.rows.conn = h.session.sqlConn()
 	if err := r.rows.open(h.query(ctx, r.prepared, r.query, r.args)); err != nil {
 		return err

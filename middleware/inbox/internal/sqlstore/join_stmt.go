@@ -6,6 +6,7 @@ import (
 	"database/sql"
 	driversql "database/sql/driver"
 	"errors"
+	"regexp"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -48,6 +49,8 @@ type joinStmt struct {
 	inner    *innerTx
 }
 
+var isCopy = regexp.MustCompile(`(?i)^copy\b`)
+
 // Prepare implements driversql.Conn.
 func (c *joinConn) Prepare(query string) (driversql.Stmt, error) {
 	return c.PrepareContext(context.Background(), query)
@@ -61,7 +64,12 @@ func (c *joinConn) PrepareContext(ctx context.Context, query string) (_ driversq
 		s.prepared, err = c.plain.tx.PrepareContext(ctx, query)
 	case c.inner != nil:
 		j := c.inner.joined
-		err = j.sendAs(ctx, c, join.Statement{SQL: "SELECT 1"}, func(string) (err error) { // preparing changes nothing
+		err = j.sendAs(ctx, c, join.Statement{SQL: "SELECT 1"}, func(join.Statement) (err error) { // preparing changes nothing
+			if isCopy.MatchString(query) { // lib/pq begins it now, and then sends no other statement
+				if err := j.join.Protect(ctx, []join.Statement{{SQL: query}}); err != nil {
+					return err
+				}
+			}
 			s.prepared, err = j.handle.prepare(ctx, j.handle.session.store.rules.Rewrite(query))
 			return err
 		})

@@ -36,7 +36,7 @@ var (
 func New(db *sql.DB, d *Backend, t Table, levels join.Isolation) *Store {
 	admin := NewAdmin(func() (*sql.DB, func() error) { return db, func() error { return nil } }, d, t)
 	rules := &join.Rules{
-		Database: db, Strays: join.StraysOf(db), Refusals: join.RefusalsOf(db),
+		Database: db, Refusals: join.RefusalsOf(db),
 		Words: &d.Words, Class: d.Class, State: d.State, Isolation: levels,
 	}
 	return &Store{Admin: admin, db: db, rules: rules, spares: newSpares(db)}

@@ -42,9 +42,48 @@ func TestTheSettingsOfTheREADMEGiveTheResultOfOneLoop(t *testing.T) {
 		in := w.open(1, sql.LevelDefault).handle(queue, rightInOneLoop...).start()
 		w.compare(func(r repository, o order, _ int) { w.publish(queue, r, o) }, func() {})
 
-		if in.log.Count(warning) > 0 || w.runs.Load() != w.sent.Load() {
+		if w.runs.Load() != w.sent.Load() {
 			t.Errorf("%d runs for %d orders, log:\n%s", w.runs.Load(), w.sent.Load(), in.log)
 		}
+	}, libPQ, mariaDB)
+}
+
+func TestDefaultSettingsKeepTheBooksOnTwoInstancesTwoQueuesAnEndpointAndAJob(t *testing.T) {
+	each(t, func(t *testing.T, w *world) {
+		const returns = "returns"
+		open := func() *instance {
+			return w.open(0, sql.LevelDefault).handle(queue, rightInOneLoop...).handle(returns, rightInOneLoop...)
+		}
+		first := open().serve(rightInOneLoop...).start()
+		second := open().start()
+
+		var callers sync.WaitGroup
+		clients := make(chan struct{}, 2)
+		call := func(fn func()) {
+			callers.Go(func() {
+				clients <- struct{}{}
+				fn()
+				<-clients
+			})
+		}
+		w.compare(func(r repository, o order, i int) {
+			switch i % 8 {
+			case 0:
+				call(func() { first.post(r, o) })
+			case 1:
+				key, _ := w.encode(o)
+				call(func() {
+					_, err := second.Once(t.Context(), "job", key, func(ctx context.Context) error { return r.apply(ctx, second, o) })
+					if err != nil {
+						t.Errorf("Once: %v", err)
+					}
+				})
+			case 2, 3, 4:
+				w.publish(returns, r, o)
+			default:
+				w.publish(queue, r, o)
+			}
+		}, callers.Wait)
 	}, libPQ, mariaDB)
 }
 
@@ -54,7 +93,7 @@ func TestSerializableGivesASerialResultOnTwoInstancesAndAnEndpoint(t *testing.T)
 	each(t, func(t *testing.T, w *world) {
 		w.rivals = true
 		first := w.open(16, sql.LevelSerializable).handle(queue, rightInOneLoop...).serve(rightInOneLoop...).start()
-		second := w.open(16, sql.LevelSerializable).handle(queue, rightInOneLoop...).start()
+		w.open(16, sql.LevelSerializable).handle(queue, rightInOneLoop...).start()
 
 		var requests sync.WaitGroup
 		clients := make(chan struct{}, 4)
@@ -69,10 +108,6 @@ func TestSerializableGivesASerialResultOnTwoInstancesAndAnEndpoint(t *testing.T)
 				<-clients
 			})
 		}, requests.Wait)
-
-		if first.log.Count(warning)+second.log.Count(warning) > 0 {
-			t.Errorf("a declared level must end the warning:\n%s%s", first.log, second.log)
-		}
 	}, libPQ, mariaDB)
 }
 
@@ -97,7 +132,7 @@ func (w *world) heat(r repository) float64 {
 func TestConflictsOnAHotRowCostFewRuns(t *testing.T) {
 	testkit.FullOnly(t)
 	each(t, func(t *testing.T, w *world) {
-		w.open(0, sql.LevelSerializable).handle(queue, writeBack).start()
+		w.open(32, sql.LevelSerializable).handle(queue, writeBack).start()
 		if runs := w.heat(writeBack); runs > 1.4 {
 			t.Errorf("a message needs %.2f runs, want at most 1.4", runs)
 		}
@@ -120,7 +155,7 @@ func TestAConflictIsRepeatedWhateverTheHandlerMakesOfIt(t *testing.T) {
 	}
 
 	each(t, func(t *testing.T, w *world) {
-		w.open(0, sql.LevelSerializable).handle(queue, r).start()
+		w.open(32, sql.LevelSerializable).handle(queue, r).start()
 		if runs := w.heat(r); runs == 1 {
 			t.Error("no run has conflicted")
 		}
@@ -139,7 +174,7 @@ func TestARaisedLevelIsCheapAndNotSilent(t *testing.T) {
 	}, oneLessEach}
 
 	each(t, func(t *testing.T, w *world) {
-		in := w.open(0, sql.LevelDefault).handle(queue, r).start()
+		in := w.open(32, sql.LevelDefault).handle(queue, r).start()
 		if runs := w.heat(r); runs > 1.5 {
 			t.Errorf("a message needs %.2f runs, want at most 1.5", runs)
 		}

@@ -59,7 +59,7 @@ func oneLessEach(orders, limit int) int                       { return limit - o
 
 var writeBack = repository{"write_back", true, true, readThen(selectRow, saveOneLess), oneLessEach}
 
-// rightInOneLoop are the repositories that need one loop, or SERIALIZABLE.
+// rightInOneLoop are the repositories that lose updates if runs overlap without protection.
 var rightInOneLoop = []repository{
 	writeBack,
 	{"upsert", true, false, readThen(selectRow, func(in *instance, o order, n int) (string, []any) {
@@ -117,4 +117,18 @@ func (w *world) differences(r repository, o order, orders map[int]int) (n int) {
 	}
 	testkit.Must(w.t, rows.Err())
 	return n + len(missing)
+}
+
+// steps returns a repository that sends statements, each with the row for its arguments.
+func steps(name string, queries ...string) repository {
+	return repository{name: name, keyed: true, stocked: true, apply: func(ctx context.Context, in *instance, o order) (err error) {
+		for _, query := range queries {
+			if query = fmt.Sprintf(query, o.Table); err == nil && strings.HasPrefix(query, "SELECT") {
+				_, err = in.number(ctx, query, o.Row)
+			} else if err == nil {
+				err = in.exec(ctx, query, o.Row)
+			}
+		}
+		return err
+	}}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 	_ "github.com/jackc/pgx/v5/stdlib"
 	_ "github.com/lib/pq"
@@ -37,8 +38,7 @@ const (
 	pgxNative  = "pgxpool"
 	mariaDB    = "mysql"
 
-	queue   = "orders"
-	warning = "updates can be lost"
+	queue = "orders"
 )
 
 // each runs a test for each store, side by side.
@@ -167,7 +167,17 @@ func (w *world) lostToRivals(e inbox.Event) bool {
 	return w.rivals && ran && inbox.ClassOf(e.Err) == driver.Transient && time.Since(first.(time.Time)) > inPlace/2
 }
 
-func (in *instance) onSQL(db *sql.DB) {
+type sqlSender interface {
+	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
+	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
+}
+
+type pgxSender interface {
+	Exec(ctx context.Context, query string, args ...any) (pgconn.CommandTag, error)
+	QueryRow(ctx context.Context, query string, args ...any) pgx.Row
+}
+
+func (in *instance) onSQL(db sqlSender) {
 	in.exec = func(ctx context.Context, query string, args ...any) error {
 		_, err := db.ExecContext(ctx, in.bind(query), args...)
 		return err
@@ -180,7 +190,7 @@ func (in *instance) onSQL(db *sql.DB) {
 	}
 }
 
-func (in *instance) onPgx(db *pgxinbox.Pool) {
+func (in *instance) onPgx(db pgxSender) {
 	in.exec = func(ctx context.Context, query string, args ...any) error {
 		_, err := db.Exec(ctx, in.bind(query), args...)
 		return err

@@ -132,17 +132,17 @@ func TestRecurringFailuresOfFormat7AreReadable(t *testing.T) {
 		today, err := history.Read(t.Context(), inboxlink.Of(s.Inbox).History, history.Day)
 		shop.Must(t, err)
 
-		var stalls, fixes []string
+		var stalls, notices []string
 		for _, instance := range today.Instances {
 			for _, stall := range instance.Stalls {
 				stalls = append(stalls, fmt.Sprint(stall.Part, " recurs: ", stall.Recurs))
 			}
 			for _, notice := range instance.Notices {
-				fixes = append(fixes, errortext.Notice(notice.Text).Fix())
+				notices = append(notices, notice.Text)
 			}
 		}
 
 		want(t, "stalls", stalls, []string{string(history.Purge) + " recurs: true", string(history.Writes) + " recurs: true"})
-		want(t, "fixes of the notices", fixes, []string{"lock the row"})
+		want(t, "notices", notices, []string{"updates can be lost: no lock. To fix it, lock the row. Read: SELECT. Write: UPDATE"})
 	})
 }

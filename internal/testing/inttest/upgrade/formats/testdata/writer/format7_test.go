@@ -11,7 +11,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -103,7 +102,7 @@ func writeRecurringFailures(t *testing.T, s *format7.Service) {
 	r := recorderOf(s.App.Inbox())
 	r.Watch(t, func() []history.Stall { return nil })
 	t.Cleanup(func() { r.Unwatch(t) })
-	r.Notify(history.Notice{Consumer: format7.Stock, Text: errortext.LostUpdates("no lock", "lock the row", "SELECT", "UPDATE")})
+	r.Notify(history.Notice{Consumer: format7.Stock, Text: "updates can be lost: no lock. To fix it, lock the row. Read: SELECT. Write: UPDATE"})
 
 	var refused history.Recurrence
 	r.Track(history.Writes, &refused)

@@ -1,0 +1,82 @@
+package pgxinbox
+
+import (
+	"context"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/sekali-mq/sekali/internal/core/join"
+)
+
+// protect shows the Join the statements of Tx that are about to be sent. The caller holds the session's mu.
+func (h *handle) protect(ctx context.Context, batch []join.Statement) error {
+	if h.isOurs {
+		return nil
+	}
+
+	s := h.session
+	err := s.join.Protect(ctx, batch)
+	if err != nil {
+		s.failed = err // it wraps the failure of a statement that the Join has sent
+	}
+	return err
+}
+
+// Record implements join.Conn.
+func (s *session) Record(ctx context.Context, statement join.Statement, counted bool) error {
+	if _, err := s.admit(statement.SQL); err != nil {
+		return err
+	}
+
+	if counted {
+		tag, err := s.conn.Exec(ctx, statement.SQL, statement.Args...)
+		count(statement.Result, tag, err)
+		return s.sent(false, err)
+	}
+
+	rows, _ := s.conn.Conn().Query(ctx, statement.SQL, statement.Args...) // they have the error
+	recording(rows, statement.Result).Close()
+	return s.sent(false, rows.Err())
+}
+
+// count records the result of an Exec that has succeeded.
+func count(into *join.Result, tag pgconn.CommandTag, err error) {
+	if err == nil {
+		into.Count(tag.RowsAffected())
+	}
+}
+
+// recording returns rows that fill in a result while they are read. The result may be nil.
+func recording(rows pgx.Rows, result *join.Result) pgx.Rows {
+	if result == nil {
+		return rows
+	}
+	return recordedRows{rows, result}
+}
+
+type recordedRows struct {
+	pgx.Rows
+
+	result *join.Result
+}
+
+// Next implements pgx.Rows.
+func (r recordedRows) Next() bool {
+	if r.Rows.Next() {
+		r.result.AddRaw(r.RawValues())
+		return true
+	}
+	if r.Err() == nil {
+		r.result.Finish()
+	}
+	return false
+}
+
+// Close implements pgx.Rows. It reads the result to its end, as pgx would do anyway.
+func (r recordedRows) Close() {
+	for more := true; more; {
+		more = r.Next()
+	}
+	r.Rows.Close()
+}
