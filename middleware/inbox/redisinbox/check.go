@@ -38,8 +38,7 @@ func (s *store) check(ctx context.Context, log *slog.Logger) error {
 		return &driver.Error{Op: opOpen, Class: s.Class(err), Err: err}
 	}
 
-	s.warnEviction(ctx, log)
-	return nil
+	return s.checkEviction(ctx, log)
 }
 
 // checkCommands tries the commands of a claim. A user who can open claims and not commit them would run each
@@ -68,18 +67,22 @@ func (s *store) checkCommands(ctx context.Context, log *slog.Logger) error {
 	return nil
 }
 
-func (s *store) warnEviction(ctx context.Context, log *slog.Logger) {
+// checkEviction refuses a server that deletes keys when its memory is full. Claims expire, so the volatile policies
+// delete them, too.
+func (s *store) checkEviction(ctx context.Context, log *slog.Logger) error {
 	info, err := s.client.Info(ctx, "memory").Result()
 	policy := field(info, "maxmemory_policy")
 
 	switch {
-	case err != nil: // INFO is in the ACL category @dangerous
+	case err != nil, policy == "": // INFO is in the ACL category @dangerous
 		log.WarnContext(ctx, "cannot check whether Redis evicts claims: "+
 			"make sure that maxmemory-policy is noeviction, or allow INFO", "err", err)
 	case policy != "noeviction" && field(info, "maxmemory") != "0":
-		log.WarnContext(ctx, "Redis can delete claims when its memory is full, so that messages run again: "+
-			"set maxmemory-policy to noeviction", "policy", policy)
+		return driver.ConfigErrorf(opOpen, "with the maxmemory-policy %s, Redis deletes claims when its memory is full, so "+
+			"duplicates would run again: set maxmemory-policy to noeviction, or keep the claims on a Redis that is no cache", policy)
 	}
+
+	return nil
 }
 
 // denied reports whether an ACL or rename-command has taken a command away.

@@ -58,6 +58,22 @@ func TestPermissionsWorkOrAreRefused(t *testing.T) {
 	}
 }
 
+func TestARedisThatEvictsKeysIsRefused(t *testing.T) {
+	t.Parallel()
+	_, client, _ := rig(t, redisinbox.Config{}) // a server of this test's own
+	openWith := func(memory, policy string) error {
+		testkit.Must(t, client.ConfigSet(t.Context(), "maxmemory", memory).Err())
+		testkit.Must(t, client.ConfigSet(t.Context(), "maxmemory-policy", policy).Err())
+		_, err := redisinbox.Open(t.Context(), client, redisinbox.Config{Config: inbox.Config{Service: "shop"}})
+		return err
+	}
+
+	wantRefusal(t, openWith("100mb", "allkeys-lru"), "noeviction")
+	wantRefusal(t, openWith("100mb", "volatile-ttl"), "noeviction")
+	testkit.Must(t, openWith("100mb", "noeviction"))
+	testkit.Must(t, openWith("0", "allkeys-lru")) // without a limit, nothing is evicted
+}
+
 func TestClusterModeIsRefused(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()

@@ -6,8 +6,8 @@
 //
 // Copies of a handled message are skipped, and copies do not run at the same time. A message whose handler fails is
 // retried. But the claim is not in the transaction of your business writes, so a message runs again if its process dies
-// between the work and the claim's commit. It also runs again if Redis loses the claim in a failover, a restart or an
-// eviction, and after [Config.Keep]. So an email is normally sent once, and twice after such a failure.
+// between the work and the claim's commit. It also runs again if Redis loses the claim in a failover or a restart,
+// and after [Config.Keep]. So an email is normally sent once, and twice after such a failure.
 //
 // # Smallest use
 //
@@ -24,6 +24,7 @@
 //	Inbox.Rename                            returns an error
 //	Inbox.Purge                             returns an error: claims expire after Config.Keep
 //	Redis Cluster                           Open takes the client of one server, or of Sentinel
+//	a Redis that evicts keys                Open refuses it: set maxmemory-policy to noeviction
 //
 // # Failure modes
 //
