@@ -24,7 +24,7 @@
 // own retries and dead letters.
 //
 // On RabbitMQ, publisher.ToQueues() publishes the dead letters, and rabbit.NewDelayer needs the subscriber of package
-// rabbit. [Trust] adapts any other publisher. If Java producers send over AMQP 1.0, read the payload with rabbit.Body.
+// rabbit. [Trust] adapts other publishers. If Java producers send over AMQP 1.0, read the payload with rabbit.Body.
 //
 // To shut down, wait for the router, and then stop the outbox relay. Then close the subscriber, the publisher and the
 // connection, and call [inbox.Inbox.Ended].
@@ -72,10 +72,10 @@
 //	RandomPanic
 //	Recoverer, CircuitBreaker, Timeout      no effect          works
 //	DelayOnError                            no effect          no effect: use inbox.RetryAfter
-//	Retry                                   no effect          warning; repeated writes are rolled back, unless a
-//	                                                           Timeout is between the stack and Retry
+//	Retry                                   no effect          warning; repeated writes are rolled back; behind a
+//	                                                           Timeout, the circuit breaker opens
 //	PoisonQueue                             no effect          the circuit breaker opens
-//	IgnoreErrors                            no effect          warning
+//	IgnoreErrors                            no effect          the circuit breaker opens
 //	Duplicator                              works              the circuit breaker opens
 //	Deduplicator                            warning; Sekali's  warning; a dropped retry becomes a dead letter
 //	                                        subscriber requeues

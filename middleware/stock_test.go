@@ -41,6 +41,9 @@ func TestStockMiddlewareIsCorrectOrNamed(t *testing.T) {
 	deduplicator := func(h message.HandlerFunc) message.HandlerFunc {
 		return (&mill.Deduplicator{Repository: new(oneKey)}).Middleware(h)
 	}
+	timedRetry := func(h message.HandlerFunc) message.HandlerFunc {
+		return mill.Timeout(time.Minute)(mill.Retry{MaxRetries: 2}.Middleware(h))
+	}
 
 	for name, c := range map[string]struct {
 		middleware     message.HandlerMiddleware
@@ -51,13 +54,14 @@ func TestStockMiddlewareIsCorrectOrNamed(t *testing.T) {
 		"Deduplicator":   {deduplicator, result{"Deduplicator", 1, 0}, result{"Deduplicator", 0, 1}},
 		"DelayOnError":   {new(mill.DelayOnError).Middleware, correct, correct},
 		"Duplicator":     {mill.Duplicator, correct, result{"Duplicator", 0, 0}},
-		"IgnoreErrors":   {mill.NewIgnoreErrors([]error{broken}).Middleware, correct, result{"IgnoreErrors", 1, 0}},
+		"IgnoreErrors":   {mill.NewIgnoreErrors([]error{broken}).Middleware, correct, result{"IgnoreErrors", 0, 0}},
 		"InstantAck":     {mill.InstantAck, result{"InstantAck", 1, 0}, correct},
 		"PoisonQueue":    {poison, correct, result{"poison queue", 1, 0}},
 		"RandomFail":     {mill.RandomFail(0.01), correct, correct},
 		"RandomPanic":    {mill.RandomPanic(1e-9), correct, correct},
 		"Recoverer":      {mill.Recoverer, correct, correct},
 		"Retry":          {mill.Retry{MaxRetries: 2}.Middleware, correct, result{"Watermill's Retry", 1, 0}},
+		"Retry in time":  {timedRetry, correct, result{"could repeat writes", 0, 0}},
 		"Throttle":       {mill.NewThrottle(100, time.Second).Middleware, correct, correct},
 		"Timeout":        {mill.Timeout(time.Minute), correct, correct},
 	} {

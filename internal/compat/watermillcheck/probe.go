@@ -58,13 +58,19 @@ func (p *probeContext) Value(key any) any {
 	return p.Context.Value(key)
 }
 
+// hidesTries reports whether the transaction was used inside Retry, but its tries could not be counted. That happens if
+// middleware before Retry, such as Timeout, gives it another context.
+func (p *probeContext) hidesTries() bool {
+	return stock(p.seen.Load()).has(stockRetry) && p.used.Load() && !p.tried.Load()
+}
+
 // StopProbing leaves the middleware inside the claim unwatched. Call it before the first message.
 func (g *Guard) StopProbing() { g.probes.Store(maxProbes) }
 
 // probe runs the handler, and fails the run if middleware inside the claim has made its commit unsafe. Only the first
 // runs are probed, unless they found such middleware.
 func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {
-	const watched = stockRetry | stockDeduplicator | stockDuplicator | stockRequestReply
+	const watched = stockRetry | stockDeduplicator | stockDuplicator | stockIgnoreErrors | stockRequestReply
 	if g.probes.Load() >= maxProbes && !stock(g.inside.Load()).has(watched) {
 		return fn(msg)
 	}
@@ -89,6 +95,12 @@ func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) 
 	case inside.has(stockDuplicator):
 		return nil, driver.ConfigErrorf("handle",
 			"Watermill's Duplicator runs the handler twice in one transaction: add it before the stack")
+	case inside.has(stockIgnoreErrors):
+		return nil, driver.ConfigErrorf("handle", "Watermill's IgnoreErrors would commit the writes of a failed handler: "+
+			"remove it, and return nil to commit or inbox.Skip to roll back")
+	case p.hidesTries():
+		return nil, driver.ConfigErrorf("handle", "Watermill's Retry could repeat writes inside one transaction: "+
+			"remove it, or add it before Sekali's middleware")
 	case p.repeated.Load():
 		return nil, errors.New("rolled back, because Watermill's Retry kept the writes of a failed try: remove it")
 	case inside.has(stockDeduplicator) && again && !p.used.Load() && len(produced) == 0:
@@ -104,9 +116,6 @@ func (g *Guard) warnInside(ctx context.Context, inside stock, err error) {
 	}
 	if inside.has(stockDeduplicator) {
 		g.Warn(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
-	}
-	if inside.has(stockIgnoreErrors) {
-		g.Warn(ctx, "Watermill's IgnoreErrors commits the writes of a failed handler: return inbox.Skip instead")
 	}
 	if inside.has(stockRequestReply) && !inside.has(stockSavepoint) {
 		g.Warn(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
