@@ -3,6 +3,8 @@ package middleware
 import (
 	"context"
 	"fmt"
+	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -40,23 +42,42 @@ type Delayer interface {
 // Trust makes a Confirmed of any publisher. By that you promise that its Publish returns
 // nil only if the message is stored. With any other publisher, dead letters can be lost.
 //
+// Some of Watermill's own publishers are known to break that promise: watermill-amqp's, for which package sekaliamqp has
+// a replacement, Kafka's without sarama.WaitForAll, and core NATS. [NewStack] refuses them, and a relay or a redrive
+// sends nothing through them. The error names the fix.
+//
 // Retries, dead letters and redrives keep their UUID, so the broker must not drop a UUID that it knows. They are
 // refused on watermill-nats with TrackMsgId. Package router/pubsub works with it.
 func Trust(p message.Publisher) Confirmed {
+	warnings, refusal := watermillcheck.CheckPublisher(p, "the publisher of middleware.Trust")
+	for _, w := range warnings {
+		slog.Default().Warn(w.Text)
+	}
 	watermillcheck.WarnLossy(p)
-	return trusted{p, watermillcheck.DropsKnownIDs(p)}
+
+	t := trusted{Publisher: p, dropsKnownIDs: watermillcheck.DropsKnownIDs(p)}
+	if refusal != nil {
+		t.refusal = letter.HoldsTopicError{Err: broker.NotSent.Errorf("%w", refusal)} // so the messages wait for the fix
+	}
+
+	return t
 }
 
 type trusted struct {
 	message.Publisher
 
 	dropsKnownIDs bool
+	refusal       error // the result of each message, if the publisher is known to lose messages
 }
 
 var errDropsCopies = broker.Refused.Errorf("with TrackMsgId, JetStream drops retries, dead letters and redrives as " +
 	"duplicates: turn it off, or use the publisher through package router/pubsub")
 
 func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
+	if t.refusal != nil {
+		return slices.Repeat([]error{t.refusal}, len(msgs))
+	}
+
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
 		if cause := context.Cause(ctx); cause != nil {

@@ -129,6 +129,7 @@ func openReplica(t *testing.T, transport, dsn, broker string) *service.App {
 	config := service.Config{Name: "stock", Migrate: true, Keep: 30 * service.Day, Logger: silent.Logger}
 	if transport == "sekaliamqp" || transport == ownSubscriber {
 		broker = service.Watermill
+		config.Lane = service.NoLane
 	}
 	if transport != "Kafka" {
 		app, err := service.Open(t.Context(), db, broker, config)

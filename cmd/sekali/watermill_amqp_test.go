@@ -139,18 +139,6 @@ func TestTheRedriveOfAnUnreadableMessagePassesItsMarshaler(t *testing.T) {
 	a.wantEffects("a1")
 }
 
-func TestStatusReportsASettingThatLosesMessagesInADeploy(t *testing.T) {
-	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop", Lane: service.NoLane})
-	a.handle("mail", "orders", opened(t, wamqp.NewSubscriber, pubSubConfig(t)), a.write)
-	a.start()
-
-	c := a.operator()
-	c.statusWith("Status: 1 problem").wants(exitLeft, "rabbit.TextHeaders", `handler "mail"`)
-	testkit.Says(t, scrape(t, c.pages()), `kind="may_lose"`)
-	testkit.Must(t, a.Ready())
-}
-
 func TestStatusNamesTwoServicesThatShareAPublishersName(t *testing.T) {
 	t.Parallel()
 	dsn := places[0].dsn(t)
@@ -186,9 +174,7 @@ func TestStatusNamesAMiddlewareThatDropsMessages(t *testing.T) {
 func TestStatusNamesWhatLosesMessagesAroundAPlainStack(t *testing.T) {
 	t.Parallel()
 	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop"}) // for its inbox
-	config := pubSubConfig(t)
-	config.Publish.ConfirmDelivery = true
-	letters := middleware.Trust(opened(t, wamqp.NewPublisher, config))
+	letters := middleware.Trust(opened(t, sekaliamqp.NewPublisher, pubSubConfig(t)))
 	stack, err := middleware.NewStack(a.Inbox(), letters, middleware.StackConfig{Config: middleware.Config{Consumer: "mail"}})
 	testkit.Must(t, err)
 
@@ -199,5 +185,7 @@ func TestStatusNamesWhatLosesMessagesAroundAPlainStack(t *testing.T) {
 	testkit.Run(t, router.Run, nil)
 	testkit.Must(t, pubSub.Publish("orders", message.NewMessage("1", nil)))
 
-	a.operator().statusWith("InstantAck").wants(exitLeft, "no queue takes", "the publisher of dead letters")
+	c := a.operator()
+	c.statusWith("InstantAck").wants(exitLeft, "1 problem")
+	testkit.Says(t, scrape(t, c.pages()), `kind="may_lose"`)
 }

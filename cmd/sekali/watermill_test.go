@@ -45,6 +45,7 @@ func newMillApp(t *testing.T, dsn string, c service.Config) *millApp {
 	testkit.Exec(t, db, "CREATE TABLE IF NOT EXISTS effects (word text)")
 
 	c.Migrate = true
+	c.AllowLoss = service.LossOnRestart
 	c.Keep = 30 * service.Day
 	c.KeepSent = cmp.Or(c.KeepSent, service.Day)
 	c.Logger = silent.Logger

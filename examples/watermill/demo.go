@@ -38,8 +38,9 @@ func newDemo(db *sql.DB, producer message.Publisher) *demo {
 	return &demo{db: db, producer: producer, settled: make(chan struct{})}
 }
 
-// configure lets the demo see each outcome, and shortens the wait for the retry.
+// configure lets the demo see each outcome, shortens the wait for the retry, and accepts a Pub/Sub in memory.
 func (d *demo) configure(c *service.Config) {
+	c.AllowLoss = service.LossOnRestart
 	c.Hooks.Done = d.note
 	c.Router.Stack.Delays = []time.Duration{100 * time.Millisecond}
 }

@@ -114,12 +114,15 @@ func New(publisher message.Publisher, newSubscriber func(Subscription) (message.
 	if c.Name == "" || len(c.Name) > 255 {
 		errs = append(errs, errors.New(`Name is empty or has more than 255 bytes: name the broker, as in "kafka"`))
 	}
-	if err := errors.Join(append(errs, portable.CheckService(c.Service))...); err != nil {
+	warnings, lossy := watermillcheck.CheckPublisher(publisher, "publisher")
+	if err := errors.Join(append(errs, lossy, portable.CheckService(c.Service))...); err != nil {
 		return nil, fmt.Errorf("new pubsub broker: %w", err)
 	}
 
 	c.Logger = secret.Logger(c.Logger).With("broker", c.Name)
-	watermillcheck.WarnUnconfirmed(publisher, c.Logger)
+	for _, w := range warnings {
+		c.Logger.Warn(w.Text)
+	}
 
 	b := &Broker{config: c, outlet: outlet.New(publisher), newSubscriber: newSubscriber}
 	b.lifetime, b.end = context.WithCancel(context.Background())

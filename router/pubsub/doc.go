@@ -19,12 +19,12 @@
 //   - A group keeps its position while no subscriber runs.
 //   - A message that was not acknowledged is redelivered.
 //
-// Most Pub/Subs need settings for that, which this package cannot see. Package
-// [github.com/sekali-mq/sekali/middleware/broker/brokertest] checks them.
+// Most Pub/Subs need settings for that. This package refuses the settings of Watermill's Pub/Subs that are known to lose
+// messages, such as a publisher that does not wait for confirms, but it cannot see all of them. Package
+// [github.com/sekali-mq/sekali/middleware/broker/brokertest] checks the rules on your server.
 //
-// [New] only warns of a publisher that does not wait for confirms. On watermill-amqp, set Publish.ConfirmDelivery, and wrap
-// the marshaler in rabbit.TextHeaders. Configure the servers, too: NATS needs "sync_interval: always", and without
-// min.insync.replicas=2, Kafka can lose a message together with one broker.
+// Configure the servers, too: NATS needs "sync_interval: always", and without min.insync.replicas=2, Kafka can lose a
+// message together with one broker.
 //
 // The adapter cannot count waiting messages, so the purge does not wait for uncollected dead letters. The Example of
 // [PrivateName] adds a Count method, which gives both.

@@ -79,7 +79,7 @@ func (r *reader) subscribe(l *link) error {
 
 // check refuses a subscriber that is known to lose messages, and logs each warning once.
 func (b *Broker) check(s message.Subscriber, topic string) error {
-	warnings, err := watermillcheck.CheckMarshaler(s, topic)
+	warnings, err := watermillcheck.CheckSubscriber(s, topic)
 	if err != nil {
 		return broker.Refused.Errorf("%w", err)
 	}

@@ -1,6 +1,7 @@
 package sekaliamqp_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -107,15 +108,17 @@ func TestAServiceIsReadyWhileItWaitsForItsTurn(t *testing.T) {
 	s.awaitDepth("orders", 0)
 }
 
-func TestTheStartWarnsThatAQuorumQueueHasNoExclusiveReaderForLanes(t *testing.T) {
+func TestLanesAreRefusedOnAQuorumQueueWithAnExclusiveReader(t *testing.T) {
 	s := newShop(t)
 	s.config.Consume.Exclusive = true
 	s.config.Queue.Arguments = client.Table{"x-queue-type": "quorum"}
 	app := s.service(service.Config{Lane: func(*message.Message) string { return "all" }})
 	s.router(app).AddConsumerHandler("book", "orders", open(s, sekaliamqp.NewSubscriber), func(*message.Message) error { return nil })
-	s.must(app.Start(t.Context()))
 
-	_, err := s.raw.Consume("orders_my_shop", "", false, true, false, false, nil) // the broker admits a second one
-	s.must(err)
-	testkit.Says(t, s.log.String(), "spreads a lane's messages")
+	s.declare("orders")
+	for range 2 { // the broker admits a second one
+		_, err := s.raw.Consume("orders_my_shop", "", false, true, false, false, nil)
+		s.must(err)
+	}
+	testkit.Says(t, fmt.Sprint(app.Start(t.Context())), "spreads a lane's messages")
 }

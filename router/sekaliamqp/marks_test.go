@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -45,7 +46,7 @@ func TestWhichMessagesAreMarkedAfterAKill(t *testing.T) {
 				s.must(d.Nack(false, true))
 			}
 
-			var config service.Config
+			config := service.Config{Lane: service.NoLane}
 			if tt.lane {
 				config.StoredRetries = true
 				config.Handlers = map[string]service.HandlerConfig{"record": {Options: service.Options{Lane: "header:customer"}}}
@@ -57,6 +58,7 @@ func TestWhichMessagesAreMarkedAfterAKill(t *testing.T) {
 
 			var subscriber message.Subscriber
 			if tt.stock {
+				s.config.Marshaler = rabbit.TextHeaders(s.config.Marshaler)
 				subscriber = open(s, amqp.NewSubscriber)
 			} else {
 				subscriber = open(s, sekaliamqp.NewSubscriber)

@@ -132,6 +132,7 @@ func TestAPlainSubscriptionKeepsItsOrderThroughFailures(t *testing.T) {
 func TestEachHandlerHasItsConcurrencyBehindADecorator(t *testing.T) {
 	s := newShop(t)
 	app := s.service(service.Config{
+		Lane:        service.NoLane,
 		Concurrency: 3, Handlers: map[string]service.HandlerConfig{"wide": {Options: service.Options{Concurrency: 5}}},
 	})
 	router := s.router(app)

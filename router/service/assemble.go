@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -35,6 +36,7 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		Lane:        lane,
 		Unordered:   unordered,
 		SendLane:    c.SendLane,
+		AllowLoss:   watermillcheck.Loss(c.AllowLoss),
 
 		ConcurrencyOf: c.concurrencyOf,
 		HasKeyLanes:   c.hasKeyLanes,
@@ -52,6 +54,10 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 	if a.transport.Host == nil && (c.Handlers != nil || c.Lane != nil || c.SendLane != nil) {
 		return errors.New("SendLane, Handlers and Lane apply only to service.Watermill: remove them; to keep the order of " +
 			"a key, set Options.Lane on RabbitMQ, or Topic.RecordKey in the producer on Kafka and Artemis")
+	}
+
+	if a.transport.Host == nil && c.AllowLoss != 0 {
+		return errors.New("AllowLoss applies only to service.Watermill: remove it")
 	}
 
 	if port.CapabilitiesOf(a.broker).DatabaseQueues {

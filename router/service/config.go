@@ -59,12 +59,16 @@ type Config struct {
 	Handlers map[string]HandlerConfig
 	// Lane names the messages of [App.NewRouter] that must stay in order, such as by Kafka's record key. They wait behind
 	// each other's retries. "" means no lane. The strings, bytes, integers and times that it reads from the message's context
-	// are stored, so retries and redrives have them, too. Defaults to [NoLane], with a warning where that changes the order.
+	// are stored, so retries and redrives have them, too. Defaults to none: Run then refuses a subscriber that
+	// delivers in order, unless its handler has Options.Lane.
 	Lane func(msg *message.Message) string
 	// SendLane names the outgoing events of a [Watermill] application that must stay in order, such as by their partition
 	// key. The relay sends up to 16 lanes side by side. It gets the stored event, without its handler's context, and "" is a
 	// lane like any other. Defaults to none: all events leave in order, one at a time through Watermill's publishers.
 	SendLane func(topic string, msg *message.Message) string
+	// AllowLoss accepts what a Pub/Sub of a [Watermill] application is known to lose. Join several values of [Loss] with |.
+	// Defaults to none: Run refuses such a Pub/Sub, and names the fix.
+	AllowLoss Loss
 	// Propagate names headers, such as a tenant's, that follow from a message to all messages that its handler causes,
 	// see [Header] and [WithHeader]. They are no part of a key. Defaults to none.
 	Propagate []string

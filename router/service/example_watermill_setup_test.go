@@ -16,6 +16,7 @@ import (
 // openWatermill opens a converted Watermill application on the demo's database.
 func (d *demo) openWatermill(c service.Config) (*service.App, *message.Router) {
 	c.Name, c.Migrate, c.Lane = "shop", true, service.NoLane
+	c.AllowLoss = service.LossOnRestart // for the GoChannel
 	c.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 
 	var err error

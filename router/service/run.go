@@ -104,7 +104,6 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 func (a *App) reportRisks(ctx context.Context) {
 	a.reportStranded(ctx)
 	a.reportStandbyRetries(ctx)
-	a.reportUndeclaredGroups(ctx)
 	a.reportEarlyEvents(ctx)
 	a.reportForeignLetters(ctx)
 }

@@ -21,13 +21,14 @@ import (
 // # Checks at the start
 //
 // [App.Run] inspects the router's middleware, subscribers and publishers, and returns all refusals together before it
-// subscribes. Each refusal and warning names its handlers, the reason and the fix. It refuses a subscriber that provably
-// loses messages or gives each instance its own subscription, and one of Watermill's own publishers without confirms. It
-// warns of doubtful settings, and asks for Lane or Concurrency where the conversion would change the order or the
-// concurrency.
+// subscribes. Each refusal names its handlers, the reason and the fix. It refuses:
 //
-// "sekali status" repeats the warnings about lost messages. A setting that loses messages in a normal deploy is the problem
-// may_lose, and one that loses them after an accident is a notice. Neither makes an instance unready.
+//   - a subscriber or publisher that is known to lose messages, unless Config.AllowLoss accepts that [Loss];
+//   - a subscriber that gives each instance its own subscription;
+//   - a subscriber that delivers in order, until you choose a lane or [NoLane];
+//   - a CQRS event group without [DeclareTypes].
+//
+// A check that cannot tell gives a warning. "sekali status" repeats those about lost messages as notices.
 //
 // The checks read private fields, also through the fields of decorators. Behind a decorator with several targets, a refusal
 // becomes a warning. They cannot see the following cases, so check them yourself:
@@ -215,7 +216,7 @@ func (a *App) startHost(ctx context.Context, l *lifetime) error {
 		for _, h := range c.Handlers {
 			names = append(names, h.Name)
 		}
-		errs = append(errs, a.addConsumer(c))
+		errs = append(errs, a.checkEventGroups(c), a.addConsumer(c))
 	}
 	for _, name := range slices.Sorted(maps.Keys(configs)) {
 		if !slices.Contains(names, name) {

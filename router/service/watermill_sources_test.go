@@ -145,7 +145,7 @@ func TestTheStartNamesAConsumerGroupThatAHandlerHasLeft(t *testing.T) {
 func TestAWatermillApplicationStartsWithoutTheColumnForSources(t *testing.T) {
 	t.Parallel()
 	log := &testkit.Log{Level: slog.LevelWarn}
-	a := newApplication(t, sqlite(t), service.Config{Logger: log.Logger()})
+	a := newApplication(t, sqlite(t), service.Config{Lane: service.NoLane, Logger: log.Logger()})
 	testkit.Exec(t, a.pool, "ALTER TABLE sekali_consumers DROP COLUMN sources")
 	a.router.AddConsumerHandler("invoice", "orders", amqpSubscriber(t, "sekaliamqp", testkit.NewVirtualHost(t), "shop", nil), a.write)
 

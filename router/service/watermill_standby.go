@@ -6,7 +6,7 @@ import "context"
 // instance runs the retries in the database, and RabbitMQ does not tell an instance whether it is the active consumer.
 // A lane closes that gap, because its messages wait behind its retries on all instances.
 //
-// Without any Config.Lane, the start asks for one already.
+// Without any Config.Lane, the start is refused.
 func (a *App) reportStandbyRetries(ctx context.Context) {
 	if !isNoLane(a.config.Lane) {
 		return

@@ -34,6 +34,7 @@ type application struct {
 func newApplication(t *testing.T, db inbox.Database, c service.Config) *application {
 	t.Helper()
 	c.Name = "shop"
+	c.AllowLoss |= service.LossOnRestart
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
 	}
@@ -188,12 +189,14 @@ func TestWrongSettingsOfWatermillHandlersAreRefused(t *testing.T) {
 
 func TestThePublishersOfAWatermillServiceWithoutHandlersAreChecked(t *testing.T) {
 	t.Parallel()
-	var log testkit.Log
-	app := open(t, sqlite(t), service.Watermill, service.Config{Name: "shop", Logger: log.Logger()})
-	app.Publisher("events", gochannel.NewGoChannel(gochannel.Config{}, nil))
+	start := func(allowed service.Loss) error {
+		app := open(t, sqlite(t), service.Watermill, service.Config{Name: "shop", AllowLoss: allowed, Logger: new(testkit.Log).Logger()})
+		app.Publisher("events", gochannel.NewGoChannel(gochannel.Config{}, nil))
+		return app.Start(t.Context())
+	}
 
-	testkit.Must(t, app.Start(t.Context()))
-	testkit.Says(t, log.String(), "a GoChannel loses its messages")
+	mentions(t, start(service.LossUnrouted), "a GoChannel loses committed events", "service.LossOnRestart")
+	testkit.Must(t, start(service.LossOnRestart))
 }
 
 func TestAWatermillServiceIsNotReadyWithoutOneSubscriptionOfASharedConsumer(t *testing.T) {

@@ -2,7 +2,6 @@ package service
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"reflect"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
+	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -32,8 +32,8 @@ type TypeMarshaler interface {
 // into other fields. Both releases need the declaration, so deploy it before you add a type, see
 // docs/operations/changing-consumers.md. If no release has declared a type, the handler gets its messages as usual.
 //
-// [App.Run] reports wrong arguments. DeclareTypes panics if Run was called already. The start and "sekali status" name each
-// event group that has no declaration.
+// [App.Run] refuses wrong arguments, and each event group without a declaration. DeclareTypes panics if Run was called
+// already.
 //
 // # Which messages wait for another release
 //
@@ -108,23 +108,19 @@ func (a *App) declareTypes(handler string, marshaler TypeMarshaler, values []any
 	return nil
 }
 
-// reportUndeclaredGroups names the event groups whose types no other release can see. Whether a group ignores unknown
-// events is hidden in a closure, so it names them all.
-func (a *App) reportUndeclaredGroups(ctx context.Context) {
-	if !a.hostsRouter() {
-		return
-	}
-
-	var groups []string
-	for _, c := range a.hostedConsumers() {
-		if c.HasEventGroup() && a.declared[c.Name] == nil {
-			groups = append(groups, c.Name)
+// checkEventGroups refuses the event groups of a consumer whose types no other release can see. Whether a group ignores
+// unknown events is hidden in a closure, so it refuses them all.
+func (a *App) checkEventGroups(c *mill.Consumer) error {
+	var errs []error
+	for _, h := range c.Handlers {
+		if h.IsEventGroup() && a.declared[c.Name] == nil {
+			errs = append(errs, fmt.Errorf("handler %q is a CQRS event group, so a rolling deploy that adds a type could lose "+
+				"the events that old instances get: call service.DeclareTypes(app, %[1]q, marshaler, handlers...) with the "+
+				"group's marshaler and handlers", h.Name))
 		}
 	}
-	if len(groups) > 0 {
-		a.warnOperators(ctx, "a CQRS event group has not declared its types, so with AckOnUnknownEvent, a rolling deploy that "+
-			"adds a type loses the events that old instances get: call service.DeclareTypes, in an earlier deploy", groups)
-	}
+
+	return errors.Join(errs...)
 }
 
 // declaredTypes is what DeclareTypes has said about one consumer. A nil pointer stands for no declaration.

@@ -22,6 +22,8 @@ rm -f tools/bench/{storm,worker,manners,kafka_lanes*,backlog*}.go # no row needs
 [ -d router/sekaliamqp ] || rm tools/bench/{conversion,sekaliamqp}.go
 [ -d router/kafka ] || rm tools/bench/kafka*.go
 [ -e router/rabbit/marshaler_text.go ] || sed -i.bak -e '/rabbit[.]TextHeaders/d' -e '/router.rabbit"/d' tools/bench/watermill.go
+[ -e router/service/watermill_loss.go ] || sed -i.bak '/config[.]AllowLoss/d' tools/bench/watermill.go
+grep -qs 'func NoLane' router/service/*.go || sed -i.bak '/service[.]NoLane/d' tools/bench/watermill.go
 [ -d internal/transport/mill ] || rm tools/bench/watermill.go
 [ -d internal/core ] || sed -i.bak -E 's#(sekali/internal/)[a-z/]+/#\1#' tools/bench/*.go # its packages have no layers
 GOWORK=off go build -C tools/bench -buildvcs=false -o "$PWD/bench"

@@ -71,7 +71,7 @@ func updateAndAnswer(write repository) message.HandlerFunc {
 func runConverted(ctx context.Context, w work) error {
 	hosted := w
 	hosted.Broker = service.Watermill
-	svc, write, closeAll, err := app{event: true}.open(ctx, hosted)
+	svc, write, closeAll, err := app{event: true, adjust: asPlainWatermill}.open(ctx, hosted)
 	if err != nil {
 		return err
 	}

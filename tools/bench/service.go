@@ -39,6 +39,8 @@ type app struct {
 
 	retryQueues bool // on RabbitMQ, in place of StoredRetries
 
+	adjust func(*service.Config) // may be nil
+
 	waits     time.Duration      // in the handler, after its write
 	isolation sql.IsolationLevel // of a store on database/sql
 }
@@ -105,6 +107,9 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	config.Router.Prefetch = w.steadyPrefetch()
 	if a.event {
 		config.Outbox.Hooks.Publish = func([]string, []*message.Message) func([]error) { return w.countConfirms }
+	}
+	if a.adjust != nil {
+		a.adjust(&config)
 	}
 	if w.fails > 0 {
 		config.Logger = silent

@@ -81,12 +81,18 @@ func runWatermill(
 	return run(ctx)
 }
 
+// asPlainWatermill makes the choices that the start demands: no lane, and watermill-amqp on a quorum queue.
+func asPlainWatermill(config *service.Config) {
+	config.Lane = service.NoLane
+	config.AllowLoss = service.LossAtDeliveryLimit
+}
+
 // watermillService has the default key, which is the header event_id.
 func watermillService(open newSubscriber) func(context.Context, work) error {
 	return func(ctx context.Context, w work) error {
 		hosted := w
 		hosted.Broker = service.Watermill
-		svc, write, closeAll, err := app{}.open(ctx, hosted)
+		svc, write, closeAll, err := app{adjust: asPlainWatermill}.open(ctx, hosted)
 		if err != nil {
 			return err
 		}

@@ -12,9 +12,7 @@ func checkStockAMQP(r reporter, config reflect.Value, paused bool) {
 			"remove Consume.NoRequeueOnNack, the service keeps dead letters itself")
 	}
 	checkMarshaler(r, config)
-	if paused {
-		checkPausedQueue(r, config)
-	}
+	checkDeliveryLimit(r, config, paused)
 }
 
 // checkAMQP checks the queue of a subscriber that has an amqp.Config.

@@ -20,6 +20,8 @@ type Application struct {
 	HasLane, Unordered bool
 	// SendLanes is how many events the relay sends at once with Config.SendLane. It is 0 without that.
 	SendLanes int
+	// Allowed is service.Config.AllowLoss.
+	Allowed Loss
 }
 
 // Handler is a handler of an Application.
@@ -40,12 +42,12 @@ type Handler struct {
 
 // CheckPubSubs refuses the subscribers and publishers that provably lose or double effects, and warns of doubtful ones.
 func (a Application) CheckPubSubs() ([]Warning, error) {
-	var f findings
+	f := findings{inService: true, allowed: a.Allowed}
 	checkFields(reporter{to: &f, subject: "the router"}, at(reflect.ValueOf(a.Router)))
 
 	queues := make([]queue, len(a.Handlers))
 	for i, h := range a.Handlers {
-		queues[i] = a.checkSubscriber(&f, h)
+		queues[i] = a.checkSubscriber(reporter{to: &f, subject: fmt.Sprintf("handler %q", h.Name)}, h)
 		for j, earlier := range a.Handlers[:i] {
 			f.checkPair(earlier, h, queues[j].relationTo(queues[i]), queues[i].kind)
 		}
@@ -101,9 +103,7 @@ func checkPublisher(r reporter, v reflect.Value) {
 				"remove JetStream.TrackMsgId, the consumers deduplicate")
 		}
 	case "gochannel.GoChannel":
-		r.warnOf(Risk, "a GoChannel loses its messages when the process ends: outside of tests, publish to a durable Pub/Sub")
-	case deduplicatingPublisher:
-		r.refuse(dropsRepeatedPublish)
+		r.refuseLoss(LossOnRestart, "a GoChannel loses committed events when the process ends: publish to a durable Pub/Sub")
 	}
 }
 

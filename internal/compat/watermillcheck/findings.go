@@ -23,10 +23,10 @@ type Harm int
 const (
 	// Logged is a surprise for the developer.
 	Logged Harm = iota
-	// Risk is a loss of messages after an accident, such as a deleted queue. Operators get a notice.
+	// Risk is a loss of messages that a check cannot rule out. Operators get a notice.
 	Risk
-	// Loss is a loss of messages in a normal deploy or restart. Operators get a problem.
-	Loss
+	// Certain is a loss of messages that shows too late for a refusal, see Guard.warnAround. Operators get a problem.
+	Certain
 )
 
 // Show passes a warning to operators, unless it is only for the log.
@@ -39,11 +39,15 @@ func (w Warning) Show(to *history.Recorder) {
 	if len(w.Subjects) > 0 {
 		text += " (" + strings.Join(w.Subjects, ", ") + ")"
 	}
-	to.Notify(history.Notice{Text: text, Loses: w.Harm == Loss})
+	to.Notify(history.Notice{Text: text, Loses: w.Harm == Certain})
 }
 
 // findings has each text once, and each of its subjects once.
 type findings struct {
+	// inService says that the application has service.Config.AllowLoss, whose value is allowed.
+	inService bool
+	allowed   Loss
+
 	warnings []Warning
 	refusals []Warning
 }
@@ -70,15 +74,12 @@ func (r reporter) refuse(reason string) {
 		r.warnOf(Risk, reason)
 		return
 	}
-	r.to.refusals = r.add(r.to.refusals, Loss, reason)
+	r.to.refusals = r.add(r.to.refusals, Certain, reason)
 }
 
 func (r reporter) warn(reason string) { r.warnOf(Logged, reason) }
 
 func (r reporter) warnOf(harm Harm, reason string) {
-	if r.unsure {
-		harm = min(harm, Risk)
-	}
 	r.to.warnings = r.add(r.to.warnings, harm, reason)
 }
 

@@ -68,15 +68,18 @@ func (g *Guard) Call(fn message.HandlerFunc, msg *message.Message, again bool) (
 	return produced, err
 }
 
+// warnAround names the middleware around the claim that loses messages. A plain router has no start that could be
+// refused, and a refused message would be lost, too: InstantAck and FanOut have acknowledged it already, and the
+// Deduplicator would drop its redelivery.
 func (g *Guard) warnAround(ctx context.Context) {
 	if g.around.has(stockDeduplicator) {
-		g.warnOf(ctx, Loss, "Watermill's Deduplicator drops the retries of a failed message: remove it, the claim deduplicates")
+		g.warnOf(ctx, Certain, "Watermill's Deduplicator drops the retries of a failed message: remove it, the claim deduplicates")
 	}
 	if g.around.has(stockInstantAck) {
-		g.warnOf(ctx, Loss, "Watermill's InstantAck acknowledges before the commit, so messages can be lost: remove it")
+		g.warnOf(ctx, Certain, "Watermill's InstantAck acknowledges before the commit, so messages can be lost: remove it")
 	}
 	if message.SubscriberNameFromCtx(ctx) == "gochannel.FanOut" {
-		g.warnOf(ctx, Loss, "Watermill's FanOut acknowledges before the commit, so messages can be lost: "+
+		g.warnOf(ctx, Certain, "Watermill's FanOut acknowledges before the commit, so messages can be lost: "+
 			"give each handler a queue of its own")
 	}
 	if g.around.has(stockRouter) && message.HandlerNameFromCtx(ctx)+message.SubscribeTopicFromCtx(ctx) == "" {

@@ -6,35 +6,85 @@ import (
 	"strings"
 )
 
-const setLane = "set Config.Lane to a function that returns the key of the messages that must stay in order, " +
-	"or to service.NoLane"
+// The choices that a refusal offers. Each one passes all checks of the order for the subscribers that it is shown for.
+const (
+	orNoLane = "or, if the order does not matter, set Config.Lane to service.NoLane"
+	setLane  = "set Config.Lane to service.OneLane, or to a function that returns the key of the messages that must stay in order"
+	// setKeyLane is for a queue on RabbitMQ that all instances read.
+	setKeyLane = `give the handler Options.Lane in Config.Handlers, either service.WholeQueue or a rule such as "json:/order"`
+)
+
+// spreadingSubscribers give the messages of one key to any instance.
+var spreadingSubscribers = []string{"redisstream.Subscriber", "nats.Subscriber", "jetstream.Subscriber"}
 
 // neverRepeatsInOrder has the subscribers on which later messages overtake a nacked message without Sekali, too. FIFO
 // queues of SQS are known by their topic.
 var neverRepeatsInOrder = []string{"gochannel.GoChannel", "gochannel.FanOut", "nats.Subscriber", "jetstream.Subscriber", "sqs.Subscriber"}
 
-// checkOrder names the order that a subscriber gives a plain router, and that a service would lose or cannot keep.
+// checkOrder refuses a handler whose messages would lose the order that a plain router gave them, or that Config.Lane
+// asks for.
 func (a Application) checkOrder(r reporter, l layer, topic string) {
-	subscriber := l.value
-	kind := kindOf(subscriber)
-	isAMQP := kind == "amqp.Subscriber" || kind == ownSubscriber
+	switch {
+	case a.HasLane:
+		checkLanesStayTogether(r, l.value)
+	case !a.Unordered:
+		checkOvertaking(r, l, topic)
+	}
+}
+
+// checkOvertaking is for an application that has chosen neither a lane nor NoLane. On a plain router, a failed message
+// blocks the later ones. In a service it waits in the database, so they would overtake it.
+func checkOvertaking(r reporter, l layer, topic string) {
+	const overtake = "later messages would overtake the retry of a failed one: "
+
+	kind := kindOf(l.value)
 	isFIFO := kind == "sqs.Subscriber" && strings.HasSuffix(topic, ".fifo")
-	repeatsInOrder := isAMQP || isFIFO || kind == "sql.Subscriber" || kind == "redisstream.Subscriber"
-	undeclared := !a.HasLane && !a.Unordered
 
 	switch {
-	case undeclared && kind == "kafka.Subscriber":
+	case kind == "kafka.Subscriber":
 		r.refuse("later records of a key would overtake its retry: set Config.Lane to a function that returns the key " +
-			"from kafka.MessageKeyFromCtx(msg.Context()), or to service.NoLane")
-	case undeclared && repeatsInOrder:
-		r.warn("a failed message no longer blocks its queue, so later messages overtake its retry: " + setLane)
-	case undeclared && !l.decorates && !slices.Contains(neverRepeatsInOrder, kind):
-		r.warn("if the subscription delivers in order, as with Google Pub/Sub's ordering keys, later messages now overtake " +
-			"the retry of a failed one: " + setLane)
-	case isAMQP && a.HasLane && !hasOneReader(at(subscriber, "config")):
-		r.warn("RabbitMQ spreads a lane's messages over all instances, which reorders them: set Options.Lane for a handler " +
-			"on sekaliamqp, read a new queue with x-single-active-consumer, or set Config.Lane to service.NoLane; " + newQueueStart)
+			"from kafka.MessageKeyFromCtx(msg.Context()); " + orNoLane)
+	case isSharedAMQP(l.value):
+		r.refuse(overtake + keyLaneAdvice(l.value) + "; " + orNoLane)
+	case kind == "redisstream.Subscriber":
+		r.refuse(overtake + "if only one instance runs at a time, " + setLane + ", and add service.LossOfOrder to " +
+			"Config.AllowLoss; " + orNoLane)
+	case isAMQP(l.value), isFIFO, kind == "sql.Subscriber":
+		r.refuse(overtake + setLane + "; " + orNoLane)
+	case !l.decorates && !slices.Contains(neverRepeatsInOrder, kind):
+		r.warn("if the subscription delivers in order, as with Google Pub/Sub's ordering keys, " + overtake + setLane +
+			"; " + orNoLane)
 	}
+}
+
+// checkLanesStayTogether refuses Config.Lane where two instances can get the messages of one lane at the same time.
+func checkLanesStayTogether(r reporter, subscriber reflect.Value) {
+	const reorders = "the broker spreads a lane's messages over all instances, which reorders them: "
+
+	switch {
+	case isSharedAMQP(subscriber):
+		r.refuseLoss(LossOfOrder, reorders+keyLaneAdvice(subscriber)+"; "+orNoLane)
+	case slices.Contains(spreadingSubscribers, kindOf(subscriber)):
+		r.refuseLoss(LossOfOrder, reorders+"set Config.Lane to service.NoLane, and number the messages for Options.Order")
+	}
+}
+
+func keyLaneAdvice(subscriber reflect.Value) string {
+	if kindOf(subscriber) == ownSubscriber {
+		return setKeyLane
+	}
+
+	return "use sekaliamqp.NewSubscriber, which takes the same amqp.Config, and " + setKeyLane
+}
+
+func isAMQP(subscriber reflect.Value) bool {
+	kind := kindOf(subscriber)
+	return kind == stockAMQP || kind == ownSubscriber
+}
+
+// isSharedAMQP reports whether RabbitMQ divides the subscriber's messages between all instances.
+func isSharedAMQP(subscriber reflect.Value) bool {
+	return isAMQP(subscriber) && !hasOneReader(at(subscriber, "config"))
 }
 
 func hasOneReader(config reflect.Value) bool {

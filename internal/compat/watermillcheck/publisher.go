@@ -2,22 +2,17 @@ package watermillcheck
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
+	"reflect"
 	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
-// WarnLossy warns about a publisher that can return nil for a message that it has not stored.
+// WarnLossy warns about the publishers that [CheckPublisher] accepts, although they can drop a message.
 func WarnLossy(p message.Publisher) {
-	WarnUnconfirmed(p, slog.Default())
-
-	switch fmt.Sprintf("%T", p) {
-	case "*gochannel.GoChannel":
+	if stockType(at(reflect.ValueOf(p))) == "gochannel.GoChannel" {
 		warnGoChannel()
-	case "*middleware.deduplicatingPublisherDecorator":
-		slog.Default().Warn("Watermill's Deduplicator drops a message whose first publish failed: pass the publisher without it")
 	}
 	if DropsKnownIDs(p) {
 		slog.Default().Warn("with TrackMsgId, JetStream drops a message whose UUID it knows, even if the content differs: " +

@@ -1,10 +1,7 @@
 package watermillcheck
 
 import (
-	"cmp"
-	"fmt"
 	"reflect"
-	"strings"
 	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -16,20 +13,8 @@ import (
 const losesRedeliveries = "watermill-amqp's marshaler fails on a header that is no string, so a quorum queue loses " +
 	"each redelivered message: set config.Marshaler = rabbit.TextHeaders(config.Marshaler)"
 
-// CheckMarshaler checks only the marshaler of a watermill-amqp subscriber. Other subscribers pass.
-func CheckMarshaler(s message.Subscriber, topic string) ([]Warning, error) {
-	var f findings
-	for _, l := range layersOf(s) {
-		if stockType(l.value) == "amqp.Subscriber" {
-			checkMarshaler(reporter{to: &f, subject: fmt.Sprintf("topic %q", topic), unsure: l.optional}, at(l.value, "config"))
-		}
-	}
-
-	return f.result()
-}
-
-// checkMarshaler refuses a stock marshaler on a declared quorum queue. It warns on other queues, whose type the virtual
-// host may choose, and inside the application's own marshaler, which may convert the headers.
+// checkMarshaler refuses a stock marshaler unless the queue is declared with another type than quorum: the virtual host
+// chooses the type of an undeclared queue. Inside the application's own marshaler, which may convert the headers, it warns.
 func checkMarshaler(r reporter, config reflect.Value) {
 	marshaler := field(config, "Marshaler")
 	if marshaler.Kind() != reflect.Interface {
@@ -48,10 +33,8 @@ func checkMarshaler(r reporter, config reflect.Value) {
 		switch declared := queueType(config); {
 		case l.wrapped:
 			r.warnOf(Risk, losesRedeliveries)
-		case declared == "quorum":
+		case declared == "quorum", declared == "":
 			r.refuse(losesRedeliveries)
-		case declared == "":
-			r.warnOf(Loss, losesRedeliveries)
 		default:
 			r.warn(losesRedeliveries)
 		}
@@ -59,16 +42,26 @@ func checkMarshaler(r reporter, config reflect.Value) {
 	}
 }
 
-// checkPausedQueue warns if restarts may use up a delivery limit. watermill-amqp declares its queue in Subscribe, so a
-// paused consumer must subscribe, too.
-func checkPausedQueue(r reporter, config reflect.Value) {
-	mayBeQuorum := cmp.Or(queueType(config), "quorum") == "quorum"
-	unlimited := strings.HasPrefix(text(queueArgument(config, "x-delivery-limit")), "-")
-	deadLetters := queueArgument(config, "x-dead-letter-exchange").IsValid()
+// safeDeliveryLimit is more returns than the restarts during one pause can cause.
+const safeDeliveryLimit = 1000
 
-	if mayBeQuorum && !unlimited && !deadLetters {
-		r.warnOf(Loss, "each restart of a paused consumer returns watermill-amqp's prefetched messages, and a quorum queue "+
-			"loses them after 20 returns: give such a queue a dead letter exchange or a high delivery-limit")
+// checkDeliveryLimit refuses a quorum queue whose delivery limit restarts can use up. watermill-amqp declares its queue in
+// Subscribe, so a paused consumer must subscribe, too. The refusal does not wait for a pause, when it would stop the
+// service's other handlers. A queue of unknown type gets a warning during a pause.
+func checkDeliveryLimit(r reporter, config reflect.Value, paused bool) {
+	const reason = "each restart of a paused consumer returns watermill-amqp's prefetched messages, and a quorum queue " +
+		"drops them at its delivery-limit: use sekaliamqp.NewSubscriber, which takes the same amqp.Config"
+
+	limit := queueArgument(config, "x-delivery-limit")
+	hasSafeLimit := limit.CanInt() && (limit.Int() < 0 || limit.Int() >= safeDeliveryLimit)
+	if hasSafeLimit || queueArgument(config, "x-dead-letter-exchange").IsValid() {
+		return
+	}
+
+	declared := queueType(config)
+	if declared == "quorum" || declared == "" && paused {
+		r.unsure = r.unsure || declared == ""
+		r.refuseLoss(LossAtDeliveryLimit, reason)
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 )
 
 // queue says from where a handler gets its messages. The zero value is an unknown queue.
@@ -58,10 +60,21 @@ func perInstance(subscriber reflect.Value, fix string) string {
 		", or, if every instance needs each message, move the handler to a plain router; " + newGroupStart(stockType(subscriber))
 }
 
-func (a Application) checkSubscriber(f *findings, h Handler) queue {
+// CheckSubscriber refuses a stock subscriber, also behind decorators, that loses messages. It is for programs without
+// service.Watermill, whose handlers are promised no order.
+func CheckSubscriber(s message.Subscriber, topic string) ([]Warning, error) {
+	var f findings
+	h := Handler{Topic: topic, Subscriber: s, Concurrency: 1}
+	app := Application{Handlers: []Handler{h}, Unordered: true}
+	app.checkSubscriber(reporter{to: &f, subject: fmt.Sprintf("topic %q", topic)}, h)
+
+	return f.result()
+}
+
+func (a Application) checkSubscriber(r reporter, h Handler) queue {
 	var found queue
 	for _, l := range layersOf(h.Subscriber) {
-		r := reporter{to: f, subject: fmt.Sprintf("handler %q", h.Name), unsure: l.optional}
+		r.unsure = l.optional
 		kind := kindOf(l.value)
 		checkFields(r, l.value)
 		if !h.KeyLanes {
@@ -124,8 +137,8 @@ func checkNATS(r reporter, v reflect.Value) queue {
 		if isUnset(group) && !calculatesGroup {
 			r.refuse(perInstance(v, "use JetStream with QueueGroupPrefix and DurablePrefix"))
 		}
-		r.warnOf(Loss, "core NATS does not redeliver, so a crash or an outage loses messages: remove JetStream.Disabled; "+
-			newGroupStart(stockType(v)))
+		r.refuseLoss(LossOnRestart, "core NATS does not redeliver, so a restart or an outage loses messages: create a stream "+
+			"for the topic, remove JetStream.Disabled, and set JetStream.DurablePrefix")
 		return queue{server: address(at(v, "conn")), group: text(group), unsure: calculatesGroup}
 	}
 

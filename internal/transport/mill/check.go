@@ -22,7 +22,9 @@ type Settings struct {
 	HasKeyLanes func(consumer string) bool
 	// Paused has the consumers that an operator has paused.
 	Paused []string
-	// Operators get the warnings that mean a loss.
+	// Allowed has the losses that the application accepts.
+	Allowed watermillcheck.Loss
+	// Operators get the warnings that may mean a loss.
 	Operators *history.Recorder
 }
 
@@ -38,6 +40,7 @@ func (h *Host) Check(s Settings) error {
 	app := h.application()
 	app.HasLane = s.HasLane
 	app.Unordered = s.Unordered
+	app.Allowed = s.Allowed
 	if h.Publishers.Lane != nil {
 		app.SendLanes = lanesAtOnce
 	}

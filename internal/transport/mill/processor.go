@@ -16,10 +16,8 @@ func (h *Host) HasProcessor(consumer string) bool {
 	return c != nil && slices.ContainsFunc(c.Handlers, func(handler *Handler) bool { return h.processors[handler.Name] })
 }
 
-// HasEventGroup reports whether a handler of the consumer is a CQRS event group.
-func (c *Consumer) HasEventGroup() bool {
-	return slices.ContainsFunc(c.Handlers, func(h *Handler) bool { return watermillcheck.IsEventGroup(h.fn) })
-}
+// IsEventGroup reports whether the handler is a CQRS event group.
+func (h *Handler) IsEventGroup() bool { return watermillcheck.IsEventGroup(h.fn) }
 
 // offered is a context that equals no other.
 type offered struct{ context.Context }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -39,6 +40,8 @@ type Service struct {
 	Unordered bool
 	// SendLane is service.Config.SendLane.
 	SendLane func(topic string, msg *message.Message) string
+	// AllowLoss is service.Config.AllowLoss.
+	AllowLoss watermillcheck.Loss
 }
 
 // RouterOnRabbitMQ returns Router with the defaults that a service has on RabbitMQ.

@@ -14,52 +14,48 @@ import (
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/pubsub"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-func TestBothAdaptersNameTheAMQPSettingsThatLoseMessages(t *testing.T) {
+func TestBothAdaptersRefuseTheAMQPSubscribersThatLoseMessages(t *testing.T) {
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	type embedding struct{ wamqp.DefaultMarshaler }
+	unlimited := amqp091.Table{"x-queue-type": "quorum", "x-delivery-limit": -1}
 
 	for name, c := range map[string]struct {
-		marshaler              wamqp.Marshaler
-		untyped, transactional bool
-		refusal, warning       string
+		marshaler        wamqp.Marshaler
+		arguments        amqp091.Table
+		noRequeue        bool
+		refusal, warning string
 	}{
-		"default":       {marshaler: wamqp.DefaultMarshaler{}, refusal: "rabbit.TextHeaders"},
-		"correlating":   {marshaler: &wamqp.CorrelatingMarshaler{}, refusal: "rabbit.TextHeaders"},
-		"untyped":       {marshaler: wamqp.CorrelatingMarshaler{}, untyped: true, warning: "loses"},
-		"embedded":      {marshaler: embedding{}, warning: "loses"},
-		"wrapped":       {marshaler: rabbit.TextHeaders(embedding{})},
-		"transactional": {marshaler: rabbit.DefaultMarshaler{}, transactional: true, warning: "ConfirmDelivery"},
+		"default":     {marshaler: wamqp.DefaultMarshaler{}, arguments: unlimited, refusal: "rabbit.TextHeaders"},
+		"correlating": {marshaler: &wamqp.CorrelatingMarshaler{}, arguments: unlimited, refusal: "rabbit.TextHeaders"},
+		"untyped":     {marshaler: wamqp.CorrelatingMarshaler{}, refusal: "rabbit.TextHeaders"},
+		"embedded":    {marshaler: embedding{}, arguments: unlimited, warning: "loses"},
+		"wrapped":     {marshaler: rabbit.TextHeaders(embedding{}), arguments: unlimited},
+		"limited":     {marshaler: rabbit.DefaultMarshaler{}, arguments: amqp091.Table{"x-queue-type": "quorum"}, refusal: "delivery-limit"},
+		"no requeue":  {marshaler: rabbit.DefaultMarshaler{}, noRequeue: true, refusal: "NoRequeueOnNack"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			config := wamqp.NewDurableQueueConfig(url)
 			config.Marshaler = c.marshaler
-			config.Publish.Transactional = c.transactional
-			config.Publish.ConfirmDelivery = !c.transactional
-			config.Publish.ChannelPoolSize = 1
-			if !c.untyped {
-				config.Queue.Arguments = amqp091.Table{"x-queue-type": "quorum"}
-			}
-			publisher, err := wamqp.NewPublisher(config, watermill.NopLogger{})
+			config.Queue.Arguments = c.arguments
+			publisher, err := sekaliamqp.NewPublisher(config, nil)
 			testkit.Must(t, err)
+			config.Consume.NoRequeueOnNack = c.noRequeue
 			subscriber, err := wamqp.NewSubscriber(config, watermill.NopLogger{})
 			testkit.Must(t, err)
 
 			warnings, err := watermillcheck.Application{
-				Handlers:   []watermillcheck.Handler{{Subscriber: subscriber}},
-				Publishers: map[string]message.Publisher{"events": publisher},
-				Unordered:  true,
+				Handlers: []watermillcheck.Handler{{Subscriber: subscriber}}, Unordered: true,
 			}.CheckPubSubs()
-			last := len(warnings) - 1
-			testkit.Says(t, warnings[last].Text, "sekaliamqp.NewPublisher")
-			warnings = warnings[:last]
 			says(t, err, cmp.Or(c.refusal, "<nil>"))
 			testkit.Says(t, fmt.Sprint(warnings), cmp.Or(c.warning, "[]"))
 
@@ -74,11 +70,43 @@ func TestBothAdaptersNameTheAMQPSettingsThatLoseMessages(t *testing.T) {
 
 			_, err = adapted.Subscribe(t.Context(), name)
 			says(t, err, cmp.Or(c.refusal, "<nil>"))
-			testkit.Says(t, log.String(), c.warning, "sekaliamqp.NewPublisher")
-			if want := len(warnings) + 1; log.Count("level=WARN") != want {
-				t.Errorf("want %d warnings:\n%s", want, &log)
+			testkit.Says(t, log.String(), c.warning)
+			if log.Count("level=WARN") != len(warnings) {
+				t.Errorf("want %d warnings:\n%s", len(warnings), &log)
 			}
 		})
+	}
+}
+
+func TestEachEntryPointRefusesTheAMQPPublishersThatLoseMessages(t *testing.T) {
+	t.Parallel()
+	url := testkit.NewVirtualHost(t)
+
+	for refusal, publish := range map[string]wamqp.PublishConfig{
+		"set Publish.ConfirmDelivery in": {},
+		"with Publish.Transactional":     {Transactional: true},
+		"use sekaliamqp.NewPublisher":    {ConfirmDelivery: true},
+	} {
+		config := wamqp.NewDurableQueueConfig(url)
+		config.Publish.Transactional = publish.Transactional
+		config.Publish.ConfirmDelivery = publish.ConfirmDelivery
+		publisher, err := wamqp.NewPublisher(config, watermill.NopLogger{})
+		testkit.Must(t, err)
+		t.Cleanup(func() { _ = publisher.Close() })
+
+		_, err = watermillcheck.Application{Publishers: map[string]message.Publisher{"events": publisher}}.CheckPubSubs()
+		says(t, err, refusal)
+
+		unused := func(pubsub.Subscription) (message.Subscriber, error) { panic("unused") }
+		_, err = pubsub.New(publisher, unused, pubsub.Config{Name: "amqp", Service: "shop"})
+		says(t, err, refusal)
+
+		trusted := middleware.Trust(publisher)
+		err = trusted.PublishEach(t.Context(), "orders", message.NewMessage("1", nil))[0]
+		says(t, err, refusal)
+		if result := broker.ResultOf(err); result != broker.NotSent {
+			t.Errorf("the message is %v, but it must wait for the fix", result)
+		}
 	}
 }
 
@@ -108,15 +136,14 @@ func TestTheStartChecksTheChannelPool(t *testing.T) {
 			var log testkit.Log
 			db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
 			app, err := service.Open(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), service.Watermill, service.Config{
-				Name: "shop", Migrate: true, Keep: service.Day, SendLane: c.lane, Logger: log.Logger(),
+				Name: "shop", Migrate: true, Keep: service.Day, SendLane: c.lane, AllowLoss: service.LossUnrouted, Logger: log.Logger(),
 			})
 			testkit.Must(t, err)
 			defer app.Close()
 			app.Publisher("events", publisher)
 
 			says(t, app.Start(t.Context()), cmp.Or(c.refusal, "<nil>"))
-			others := log.Count("level=WARN") - log.Count("no queue takes")
-			if c.refusal == "" && (others != c.warnings || log.Count("ChannelPoolSize") != c.warnings) {
+			if c.refusal == "" && (log.Count("level=WARN") != c.warnings || log.Count("ChannelPoolSize") != c.warnings) {
 				t.Errorf("want %d warnings:\n%s", c.warnings, &log)
 			}
 		})

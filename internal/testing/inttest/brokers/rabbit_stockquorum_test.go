@@ -56,7 +56,7 @@ func newQuorumShop(t *testing.T, arguments amqp091.Table) *quorumShop {
 
 // open returns one instance, whose handler calls each before its write.
 func (s *quorumShop) open(each func()) *service.App {
-	c := service.Config{Name: "shop", Migrate: true, Keep: service.Day, Logger: s.log.Logger()}
+	c := service.Config{Name: "shop", Migrate: true, Keep: service.Day, Lane: service.NoLane, Logger: s.log.Logger()}
 	c.Router.Stack.Fingerprint = fingerprintWithMetadata
 	app, err := service.Open(s.t.Context(), sqliteinbox.Database(s.db, sqliteinbox.Config{}), service.Watermill, c)
 	testkit.Must(s.t, err)
@@ -130,6 +130,9 @@ func (s *quorumShop) finish(orders int) {
 	}
 }
 
+// ownMarshaler may convert headers, so the start cannot refuse the stock marshaler inside it.
+type ownMarshaler struct{ wamqp.Marshaler }
+
 func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *testing.T) {
 	t.Parallel()
 	for name, stock := range testkit.SampleMap(t, map[string]wamqp.Marshaler{
@@ -143,9 +146,14 @@ func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *tes
 				s := newQuorumShop(t, nil)
 				s.config.Consume.Qos.PrefetchCount = prefetch
 				s.config.Marshaler = stock
+				testkit.Says(t, fmt.Sprint(s.open(nil).Start(t.Context())), "rabbit.TextHeaders")
+
+				s.config.Marshaler = ownMarshaler{stock} // it gives the claims of a release that accepted the stock one
 				s.send(1, 20)
 				s.finish(20)
 
+				errorsBefore := s.log.Count("level=ERROR")
+				warningsBefore := s.log.Count("rabbit.TextHeaders")
 				s.config.Marshaler = rabbit.TextHeaders(stock)
 				s.send(21, 60)
 				s.send(1, 20) // the first deploy returns some of these copies
@@ -155,8 +163,9 @@ func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *tes
 				}
 				s.finish(200)
 
-				if s.log.Count("rabbit.TextHeaders") != 1 || s.log.Count("level=ERROR") > 0 || s.count("sekali_dead_letters") > 0 {
-					t.Errorf("want a warning only at the first start, and no conflict:\n%s", &s.log)
+				logged := s.log.Count("rabbit.TextHeaders") > warningsBefore || s.log.Count("level=ERROR") > errorsBefore
+				if logged || s.count("sekali_dead_letters") > 0 {
+					t.Errorf("want no warning and no conflict after the fix:\n%s", &s.log)
 				}
 			})
 		}

@@ -44,9 +44,14 @@ type stopRig struct {
 type stopProgram func(ctx context.Context, r *stopRig, db *sql.DB) error
 
 func (r *stopRig) open(ctx context.Context, db *sql.DB, broker string) (*service.App, error) {
-	return service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, service.Config{
+	config := service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day, Logger: r.log.Logger(), Router: router.Config{CloseTimeout: stopTimeout},
-	})
+	}
+	if broker == service.Watermill {
+		config.Lane = service.NoLane
+	}
+
+	return service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, config)
 }
 
 // work goes on when the servers have fallen silent.

@@ -52,7 +52,11 @@ func watermillOn(name string) entry {
 		s := stocks[name]
 		c := p.serviceConfig()
 		c.Router.Topology = nil
+		c.AllowLoss = s.loses
 		c.Lane = s.lane
+		if s.lane == nil {
+			c.Lane = service.NoLane
+		}
 		if booking := p.routes()[0]; p.Numbered || p.PassDeadLetters || p.laneRule != "" {
 			c.Handlers = map[string]service.HandlerConfig{booking.topic: {Options: p.optionsOf(booking)}}
 		}

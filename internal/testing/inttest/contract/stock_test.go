@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // stock is one of Watermill's own Pub/Subs, with confirmed publishing and durable groups.
@@ -27,6 +28,8 @@ type stock struct {
 	laneRule bool
 	// counts says that the subscriber reports its backlog.
 	counts bool
+	// loses is what the application must accept to keep this Pub/Sub.
+	loses service.Loss
 }
 
 // stocks gets the other Pub/Subs with the tag long, because their clients take long to compile.
@@ -44,6 +47,7 @@ var stockLogger = watermill.NewSlogLoggerWithLevelMapping(nil, map[slog.Level]sl
 
 func classicConfig(address string) wmamqp.Config {
 	c := wmamqp.NewDurablePubSubConfig(address, wmamqp.GenerateQueueNameTopicNameWithSuffix("bank"))
+	c.Marshaler = rabbit.TextHeaders(c.Marshaler)
 	c.Publish.ConfirmDelivery = true
 
 	return c
@@ -53,7 +57,6 @@ func classicConfig(address string) wmamqp.Config {
 func quorumConfig(address string) wmamqp.Config {
 	c := classicConfig(address)
 	c.Queue.Arguments = plainQuorum
-	c.Marshaler = rabbit.TextHeaders(c.Marshaler)
 
 	return c
 }
@@ -88,6 +91,7 @@ func pairForLaneRule() stock {
 
 func amqpStock(config func(address string) wmamqp.Config) stock {
 	return stock{
+		loses: service.LossUnrouted | service.LossAtDeliveryLimit,
 		provide: func(t *testing.T, sites ...site) string {
 			address := testkit.NewVirtualHost(t)
 			subscriber, err := wmamqp.NewSubscriber(config(address), stockLogger)

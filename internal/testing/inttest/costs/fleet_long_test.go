@@ -122,6 +122,9 @@ func (f *fleet) start() (stop func(), err error) {
 
 	config := service.Config{Name: "shop", Concurrency: 1, Migrate: true, Keep: 30 * service.Day, Logger: f.log.Logger()}
 	config.Router.Stack.Delays = []time.Duration{3 * time.Second}
+	if f.transport.url == service.Watermill {
+		config.Lane = service.NoLane
+	}
 	app, err := service.Open(f.Context(), pginbox.Database(db, pginbox.Config{}), f.transport.url, config)
 	if err != nil {
 		return nil, err

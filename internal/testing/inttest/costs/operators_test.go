@@ -194,6 +194,7 @@ func (d *desk) reopen() {
 		database = mysqlinbox.Database(d.pool, mysqlinbox.Config{})
 	}
 	config := service.Config{Name: "shop", Migrate: first, Keep: 30 * service.Day, KeepSent: service.Day, Logger: d.log.Logger()}
+	config.AllowLoss = service.LossOnRestart
 	config.Router.Stack.Delays = []time.Duration{time.Hour}
 
 	app, err := service.Open(d.Context(), database, service.Watermill, config)

@@ -72,7 +72,7 @@ func (s *shop) open() {
 	}
 	config := service.Config{
 		Name: "shop", Migrate: true, Keep: s.keep, Logger: s.log.Logger(),
-		Lane: func(msg *message.Message) string { return msg.UUID },
+		Lane: func(msg *message.Message) string { return msg.UUID }, AllowLoss: service.LossOnRestart,
 	}
 	config.Hooks.Purged = func(context.Context, inbox.Event) { s.purges.Add(1) }
 	config.Router.StartTimeout = s.startTimeout

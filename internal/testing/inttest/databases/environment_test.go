@@ -30,9 +30,11 @@ type biller struct {
 }
 
 func (b *biller) open(db inbox.Database, name, environment string) (*service.App, error) {
-	app, err := service.Open(b.t.Context(), db, b.broker, service.Config{
-		Name: name, Environment: environment, Migrate: true, Logger: slog.New(slog.DiscardHandler),
-	})
+	config := service.Config{Name: name, Environment: environment, Migrate: true, Logger: slog.New(slog.DiscardHandler)}
+	if b.broker == service.Watermill {
+		config.AllowLoss = service.LossOnRestart
+	}
+	app, err := service.Open(b.t.Context(), db, b.broker, config)
 	if err != nil {
 		return nil, err
 	}

@@ -99,7 +99,10 @@ func (d *depot) addGroup(more ...cqrs.GroupEventHandler) {
 		Marshaler: byStruct, AckOnUnknownEvent: true,
 	})
 	testkit.Must(d.t, err)
-	testkit.Must(d.t, p.AddHandlersGroup("group", append(more, cqrs.NewGroupEventHandler(d.packed))...))
+
+	handlers := append([]cqrs.GroupEventHandler{cqrs.NewGroupEventHandler(d.packed)}, more...)
+	service.DeclareTypes(d.App, "group", byStruct, handlers...)
+	testkit.Must(d.t, p.AddHandlersGroup("group", handlers...))
 }
 
 func (d *depot) addPlain(name string) {

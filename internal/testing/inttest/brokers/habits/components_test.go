@@ -23,6 +23,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // withoutSQL leaves out the Pub/Sub on which no event arrives while a handler runs.
@@ -89,10 +90,14 @@ func commandAndEvents(w *world) func() string {
 		},
 	})
 	testkit.Must(w.t, err)
-	testkit.Must(w.t, processor.AddHandlersGroup("view",
+	handlers := []cqrs.GroupEventHandler{
 		cqrs.NewGroupEventHandler(func(ctx context.Context, e *placed) error { return w.write(ctx, "placed:"+e.ID) }),
 		cqrs.NewGroupEventHandler(func(ctx context.Context, e *paid) error { return w.write(ctx, "paid:"+e.ID) }),
-	))
+	}
+	testkit.Must(w.t, processor.AddHandlersGroup("view", handlers...))
+	if w.mode != plain {
+		service.DeclareTypes(w.first().app, "view", cqrs.JSONMarshaler{}, handlers...)
+	}
 
 	return func() string {
 		testkit.Must(w.t, w.commandBus(w.producer).Send(w.t.Context(), place{"a"}))

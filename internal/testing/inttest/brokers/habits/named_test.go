@@ -23,11 +23,11 @@ var onRabbitMQ = []string{onAMQP, onPair}
 var namedHabits = []habit{
 	{
 		name: "a failed message runs before later ones", wire: keepsOrder, want: "placed! paid shipped",
-		named: "set Config.Lane", fix: "`Lane`",
+		named: "would overtake", fix: "`Lane`",
 	},
 	{
 		name: "two instances keep a key's order", on: onRabbitMQ, wire: twoInstances, want: "in order",
-		named: "x-single-active-consumer", fix: "a single active consumer",
+		named: "spreads a lane's messages", fix: "a single active consumer",
 	},
 	{
 		name: "`Retry` sets delays and attempts", wire: retriesSoon, want: "14 runs",
@@ -64,7 +64,7 @@ var namedHabits = []habit{
 	},
 	{
 		name: "an event precedes its queue", on: []string{onAMQP}, wire: earlyEvent, want: "end",
-		named: "no queue takes", unfixed: "end", fix: "`sekaliamqp`, with `Publish.Mandatory`",
+		named: "no queue takes", fix: "`sekaliamqp`",
 		improved: "early end",
 	},
 	{
@@ -275,7 +275,7 @@ func oneAtATime(w *world) func() string {
 }
 
 func earlyEvent(w *world) func() string {
-	w.expected = ""
+	w.config.AllowLoss = 0
 	if w.mode == fixed {
 		w.server = pair(w.server.address)
 	}

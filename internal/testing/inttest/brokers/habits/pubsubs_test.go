@@ -21,6 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 const (
@@ -36,6 +37,8 @@ type pubSub struct {
 	address    string
 	publisher  func(t *testing.T) message.Publisher
 	subscriber func(t *testing.T, r reading) message.Subscriber
+	// loses is what an application must accept to keep this Pub/Sub.
+	loses service.Loss
 	// create is nil if a topic needs no setup.
 	create func(t *testing.T, topic string)
 	// beginAtEnd does what the start advises for a new group.
@@ -51,7 +54,9 @@ type reading struct {
 
 var pubSubs = map[string]func(t *testing.T) pubSub{
 	onAMQP: func(t *testing.T) pubSub {
-		return rabbitMQ(testkit.NewVirtualHost(t), amqp.NewPublisher, amqp.NewSubscriber)
+		stock := rabbitMQ(testkit.NewVirtualHost(t), amqp.NewPublisher, amqp.NewSubscriber)
+		stock.loses = service.LossUnrouted
+		return stock
 	},
 	onPair:  func(t *testing.T) pubSub { return pair(testkit.NewVirtualHost(t)) },
 	onKafka: provideKafka,
@@ -188,6 +193,7 @@ func provideRedis(t *testing.T) pubSub {
 	}
 
 	return pubSub{
+		loses: service.LossOfOrder,
 		publisher: func(t *testing.T) message.Publisher {
 			p, err := redisstream.NewPublisher(redisstream.PublisherConfig{Client: client(t)}, nil)
 			return closeAtEnd(t, p, err)

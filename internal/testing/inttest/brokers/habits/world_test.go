@@ -48,8 +48,6 @@ type world struct {
 	pool     *sql.DB
 	producer message.Publisher
 	others   *message.Router // has the handlers of unconverted services
-	// expected is a warning that is no finding in this run.
-	expected string
 
 	instances []*instance
 	topics    sync.Map
@@ -65,10 +63,10 @@ type instance struct {
 
 func newWorld(t *testing.T, server pubSub, m mode) *world {
 	w := &world{t: t, mode: m, server: server, prefix: "t" + strings.ToLower(rand.Text()[:8])}
-	w.expected = "no queue takes" // each publisher of watermill-amqp gets it
 	w.config = service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day, Lane: service.NoLane, Concurrency: 1, Logger: w.log.Logger(),
 	}
+	w.config.AllowLoss = server.loses
 	w.config.Router.Stack.Delays = []time.Duration{100 * time.Millisecond}
 
 	w.pool = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
@@ -137,7 +135,7 @@ func (w *world) start() (findings string) {
 
 func (w *world) warnings() string {
 	lines := slices.DeleteFunc(strings.Split(w.log.String(), "\n"), func(line string) bool {
-		return !strings.Contains(line, "level=WARN") || w.expected != "" && strings.Contains(line, w.expected)
+		return !strings.Contains(line, "level=WARN")
 	})
 
 	return strings.Join(lines, "\n")

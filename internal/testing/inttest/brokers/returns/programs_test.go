@@ -99,7 +99,7 @@ func asService(ctx context.Context, s *shop, db *sql.DB, started func(func() err
 func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
 		Name: "shop", Concurrency: s.concurrency, Migrate: true, Keep: 30 * service.Day, Logger: s.log.Logger(),
-		Lane: func(*message.Message) string { return "all" },
+		Lane: func(*message.Message) string { return "all" }, AllowLoss: service.LossOfOrder,
 	})
 	if err != nil {
 		return err

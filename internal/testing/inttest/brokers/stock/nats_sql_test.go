@@ -13,6 +13,7 @@ import (
 	natsgo "github.com/nats-io/nats.go"
 
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
+	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -41,8 +42,10 @@ func TestTheStartChecksNATS(t *testing.T) {
 	for name, c := range map[string]startCase{
 		"ephemeral":      {subscribers: reading(sub("", config{}, natsgo.DeliverAll())), refusal: "DurablePrefix"},
 		"durable option": {subscribers: reading(sub("", config{}, natsgo.Durable("a")))},
-		"core":           {subscribers: reading(sub("", config{Disabled: true})), refusal: "QueueGroupPrefix", warning: "core"},
-		"core group":     {subscribers: reading(sub("a", config{Disabled: true})), warning: "core"},
+		"core":           {subscribers: reading(sub("", config{Disabled: true})), allowed: watermillcheck.LossOnRestart, refusal: "QueueGroupPrefix"},
+		"core group":     {subscribers: reading(sub("a", config{Disabled: true})), refusal: "core NATS"},
+		"core allowed":   {subscribers: reading(sub("a", config{Disabled: true})), allowed: watermillcheck.LossOnRestart},
+		"a lane":         {subscribers: reading(durable), hasLane: true, refusal: "service.LossOfOrder"},
 		"one group":      {subscribers: reading(durable, durable), refusal: "compete"},
 		"two groups":     {subscribers: reading(durable, sub("b", config{DurablePrefix: "b"}))},
 		"ephemeral pull": {subscribers: reading(pull(nil)), refusal: "GroupedConsumer"},

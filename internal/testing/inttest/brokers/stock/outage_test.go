@@ -21,14 +21,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 func openWatched(t *testing.T) *service.App {
 	db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
-	app, err := service.Open(t.Context(), pginbox.Database(db, pginbox.Config{}), service.Watermill,
-		service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Logger: new(testkit.Log).Logger()})
+	app, err := service.Open(t.Context(), pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
+		Name: "shop", Migrate: true, Lane: service.NoLane, AllowLoss: service.LossUnrouted, Logger: new(testkit.Log).Logger(),
+	})
 
 	return closeAtEnd(t, app, err)
 }
@@ -50,6 +52,7 @@ func TestALostRabbitMQIsAProblem(t *testing.T) {
 	proxy := faultproxy.New(t, u.Host)
 	u.Host = proxy.Addr()
 	config := amqp.NewDurableQueueConfig(u.String())
+	config.Marshaler = rabbit.TextHeaders(config.Marshaler)
 	config.Publish.ConfirmDelivery = true
 	logger := watermill.NopLogger{}
 
@@ -121,6 +124,7 @@ func TestOurSubscriberCountsItsBacklogBesideAStockOne(t *testing.T) {
 	t.Parallel()
 	address := testkit.NewVirtualHost(t)
 	config := amqp.NewDurableQueueConfig(address)
+	config.Marshaler = rabbit.TextHeaders(config.Marshaler)
 	app := openWatched(t)
 	router, err := app.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	testkit.Must(t, err)

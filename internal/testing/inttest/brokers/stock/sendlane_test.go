@@ -114,7 +114,8 @@ func newProducer(t testing.TB, stock proxied, lane func(string, *message.Message
 	t.Cleanup(func() { _ = stock.subscriber.Close() })
 	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
 	app, err := service.Open(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), service.Watermill, service.Config{
-		Name: "shop", Migrate: true, Keep: service.Day, SendLane: lane, Logger: new(testkit.Log).Logger(),
+		Name: "shop", Migrate: true, Keep: service.Day, SendLane: lane, AllowLoss: service.LossUnrouted,
+		Logger: new(testkit.Log).Logger(),
 	})
 	testkit.Must(t, err)
 	t.Cleanup(func() { _ = app.Close() })

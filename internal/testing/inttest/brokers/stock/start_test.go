@@ -54,7 +54,7 @@ func TestTheStartChecksAMQP(t *testing.T) {
 		"auto-delete":  {subscribers: reading(sub(func(c *amqp.Config) { c.Queue.AutoDelete = true })), refusal: "AutoDelete"},
 		"no requeue":   {subscribers: reading(sub(func(c *amqp.Config) { c.Consume.NoRequeueOnNack = true })), refusal: "NoRequeue"},
 		"only reader":  {subscribers: reading(sub(func(c *amqp.Config) { c.Consume.Exclusive = true }))},
-		"marshaler":    {subscribers: reading(sub(func(c *amqp.Config) { c.Marshaler = amqp.DefaultMarshaler{} })), warning: "rabbit."},
+		"marshaler":    {subscribers: reading(sub(func(c *amqp.Config) { c.Marshaler = amqp.DefaultMarshaler{} })), refusal: "rabbit."},
 		"one queue":    {subscribers: reading(plain, named(amqp.GenerateQueueNameTopicName)), refusal: "compete"},
 		"one suffix":   {subscribers: reading(suffixed, suffixed), refusal: "compete"},
 		"one constant": {subscribers: reading(constant, constant), refusal: "compete"},
@@ -64,9 +64,10 @@ func TestTheStartChecksAMQP(t *testing.T) {
 		"stream":       {subscribers: reading(stream, stream)},
 		"workers":      {subscribers: reading(plain, plain), consumer: "shop"},
 		"two queues":   {subscribers: reading(plain, suffixed), consumer: "shop", warning: "own Consumer"},
-		"no confirms":  {publisher: pub(false, false), refusal: "ConfirmDelivery", warning: "sekaliamqp.NewPublisher"},
-		"confirms":     {publisher: pub(true, false), warning: "sekaliamqp.NewPublisher"},
-		"transactions": {publisher: pub(false, true), warning: "ConfirmDelivery"},
+		"no confirms":  {publisher: pub(false, false), allowed: watermillcheck.LossUnrouted, refusal: "ConfirmDelivery"},
+		"confirms":     {publisher: pub(true, false), refusal: "sekaliamqp.NewPublisher"},
+		"unrouted":     {publisher: pub(true, false), allowed: watermillcheck.LossUnrouted},
+		"transactions": {publisher: pub(false, true), allowed: watermillcheck.LossUnrouted, refusal: "ConfirmDelivery"},
 	} {
 		t.Run(name, c.run)
 	}
@@ -102,7 +103,8 @@ func TestTheStartChecksKafka(t *testing.T) {
 		"one consumer": {subscribers: reading(sub("a"), sub("b")), consumer: "shop", refusal: "own copy"},
 		"hidden funcs": {subscribers: reading(sub("a"), sub("a")), consumer: "shop", fn: consumerFunc(), warning: "only one handles"},
 		"no acks":      {publisher: pub(sarama.NoResponse), refusal: "WaitForAll"},
-		"leader's ack": {publisher: pub(sarama.WaitForLocal), warning: "WaitForAll"},
+		"leader's ack": {publisher: pub(sarama.WaitForLocal), refusal: "WaitForAll"},
+		"failovers":    {publisher: pub(sarama.WaitForLocal), allowed: watermillcheck.LossOnFailover},
 		"all acks":     {publisher: pub(sarama.WaitForAll)},
 	} {
 		t.Run(name, c.run)
@@ -117,11 +119,14 @@ func TestTheStartChecksRedisAndGoChannel(t *testing.T) {
 	}
 
 	for name, c := range map[string]startCase{
-		"no group":   {subscribers: reading(sub("")), refusal: "ConsumerGroup"},
-		"said once":  {subscribers: reading(sub(""), sub("")), refusal: `handler "handler0", handler "handler1": each`},
-		"one group":  {subscribers: reading(sub("a"), sub("a")), refusal: "compete"},
-		"two groups": {subscribers: reading(sub("a"), sub("b"))},
-		"GoChannel":  {publisher: gochannel.NewGoChannel(gochannel.Config{}, nil), warning: "durable"},
+		"no group":     {subscribers: reading(sub("")), refusal: "ConsumerGroup"},
+		"said once":    {subscribers: reading(sub(""), sub("")), refusal: `handler "handler0", handler "handler1": each`},
+		"one group":    {subscribers: reading(sub("a"), sub("a")), refusal: "compete"},
+		"two groups":   {subscribers: reading(sub("a"), sub("b"))},
+		"GoChannel":    {publisher: gochannel.NewGoChannel(gochannel.Config{}, nil), refusal: "durable"},
+		"no lane":      {subscribers: reading(sub("a")), noLane: true, refusal: "service.LossOfOrder"},
+		"a lane":       {subscribers: reading(sub("a")), hasLane: true, refusal: "service.LossOfOrder"},
+		"one instance": {subscribers: reading(sub("a")), hasLane: true, allowed: watermillcheck.LossOfOrder},
 	} {
 		t.Run(name, c.run)
 	}
@@ -133,7 +138,8 @@ type startCase struct {
 	publisher        message.Publisher
 	consumer         string
 	fn               message.HandlerFunc
-	noLane           bool
+	noLane, hasLane  bool
+	allowed          watermillcheck.Loss
 	refusal, warning string
 }
 
@@ -148,7 +154,10 @@ func consumerFunc() message.HandlerFunc {
 func reading(subscribers ...message.Subscriber) []message.Subscriber { return subscribers }
 
 func (c startCase) run(t *testing.T) {
-	app := watermillcheck.Application{Unordered: !c.noLane, Publishers: map[string]message.Publisher{"bus": c.publisher}}
+	app := watermillcheck.Application{
+		HasLane: c.hasLane, Unordered: !c.noLane && !c.hasLane, Allowed: c.allowed,
+		Publishers: map[string]message.Publisher{"bus": c.publisher},
+	}
 	for i, s := range c.subscribers {
 		decorated, err := message.MessageTransformSubscriberDecorator(func(*message.Message) {})(s)
 		testkit.Must(t, err)

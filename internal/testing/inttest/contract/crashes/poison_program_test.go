@@ -75,6 +75,9 @@ func (s scenario) open() (*service.App, error) {
 		c.Router.Stack.Delays = delays
 	}
 	c.Router.Stack.InPlace = time.Millisecond // a call waits in a retry queue, as with a realistic Timeout
+	if s.Broker == service.Watermill {
+		c.Lane = service.NoLane
+	}
 	if s.Handler == "keyless" {
 		c.Router.Stack.Key, err = inbox.ParseKey("header:absent")
 		check(err)

@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -19,8 +20,8 @@ func init() { addWatermillHandler = onAMQP }
 
 func onAMQP(app *service.App, s scenario, fn func(context.Context, event) error) {
 	c := wmamqp.NewDurableQueueConfig(s.PubSub)
-	c.Publish.ConfirmDelivery = true
-	publisher, err := wmamqp.NewPublisher(c, nil)
+	c.Marshaler = rabbit.TextHeaders(c.Marshaler)
+	publisher, err := sekaliamqp.NewPublisher(c, nil)
 	check(err)
 	app.Publisher("events", publisher)
 

@@ -53,6 +53,7 @@ func addOrderKey(msg *message.Message) {
 }
 
 func (p *program) watermillConfig(c service.Config) service.Config {
+	c.AllowLoss = service.LossUnrouted | service.LossOfOrder
 	c.Lane = func(msg *message.Message) string {
 		key, _ := msg.Context().Value(orderKey{}).(string)
 		return key

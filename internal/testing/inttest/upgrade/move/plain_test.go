@@ -52,10 +52,8 @@ func TestAnApplicationConvertsStepByStepAndReturnsToPlainWatermill(t *testing.T)
 	last := w.deploy("idle", chain...) // step 1
 	replace(w.deploy("after"))         // step 2
 	w.awaitStatus("Left in shop: 3 retries, 2 letters, 0 events, 1 timer")
-	for line := range strings.Lines(last.log.String()) {
-		if !strings.Contains(line, "a message that no queue takes") { // true of the stock publisher in every instance
-			t.Errorf("the idle instance warns: %s", line)
-		}
+	if warnings := last.log.String(); warnings != "" {
+		t.Errorf("the idle instance warns: %s", warnings)
 	}
 
 	w.exec("DELETE FROM faults") // step 3
@@ -134,6 +132,7 @@ func (w *world) deploy(role string, converted ...string) *instance {
 
 	if len(converted) > 0 {
 		config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Lane: service.NoLane, Logger: in.log.Logger()}
+		config.AllowLoss = service.LossUnrouted
 		config.Router.Stack.Delays = []time.Duration{time.Hour}
 		in.app, err = service.Open(t.Context(), pginbox.Database(in.db, pginbox.Config{}), service.Watermill, config)
 		testkit.Must(t, err)

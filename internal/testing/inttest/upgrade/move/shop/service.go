@@ -19,6 +19,7 @@ func (s *shop) runService(ctx context.Context) error {
 		Name: "shop", Migrate: true, KeepSent: keepSent, Hooks: hooks, Handlers: make(map[string]service.HandlerConfig),
 		Lane: func(msg *message.Message) string { return msg.Metadata["lane"] },
 	}
+	c.AllowLoss = service.LossUnrouted | service.LossOfOrder
 	c.Router.Stack.Delays = delays
 	c.Router.Stack.InPlace = time.Nanosecond
 	for _, topic := range s.topics {

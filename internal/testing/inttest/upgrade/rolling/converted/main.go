@@ -1,5 +1,7 @@
-// Converted is a Watermill application on service.Watermill. It runs on watermill-amqp, or with the build tag "pair" on
-// package sekaliamqp. Its arguments are its name, the database, the broker and the marshaler.
+// Converted is a Watermill application on service.Watermill. It runs on watermill-amqp in the release of format 6,
+// or with the build tag "pair" on package sekaliamqp.
+//
+// Its arguments are its name, the database, the broker and the marshaler.
 package main
 
 import (
@@ -41,7 +43,7 @@ func run(ctx context.Context, name, dsn string, config amqp.Config) error {
 	defer db.Close()
 
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
-		Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 4,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 4, Lane: lane,
 	})
 	if err != nil {
 		return err

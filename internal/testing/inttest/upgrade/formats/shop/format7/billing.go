@@ -44,6 +44,7 @@ func (s *Service) addBilling(r *message.Router) {
 
 	paid := func(ctx context.Context, e *Paid) error { return s.addEffect(ctx, e.Order, "paid") }
 	refunded := func(ctx context.Context, e *Refunded) error { return s.addEffect(ctx, e.Order, "refunded") }
+	declareTypes(s.App)
 	shop.Must(s.t, processor.AddHandlersGroup(Billing, cqrs.NewGroupEventHandler(paid), cqrs.NewGroupEventHandler(refunded)))
 }
 

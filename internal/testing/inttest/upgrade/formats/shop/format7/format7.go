@@ -53,7 +53,7 @@ type Service struct {
 // Open starts on the tables as they are.
 func Open(t testing.TB, d shop.Database) *Service {
 	t.Helper()
-	app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, service.Config{
+	app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, shop.AllowingLoss(service.Config{
 		Name: "shop", Environment: Environment, Keep: Keep, Lane: laneOf,
 		Handlers: map[string]service.HandlerConfig{
 			Stock:   {Options: shop.WithHolds(service.Options{}, true)},
@@ -61,7 +61,7 @@ func Open(t testing.TB, d shop.Database) *Service {
 		},
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		Router: router.Config{Stack: middleware.StackConfig{InPlace: time.Millisecond}, StartTimeout: shop.StartTimeout},
-	})
+	}))
 	shop.Must(t, err)
 	t.Cleanup(func() { app.Close() })
 
