@@ -230,9 +230,10 @@ func TestAWatermillApplicationPurgesItsOldClaims(t *testing.T) {
 
 func TestTheFoundAnswerOfAWatermillCallGoesToItsHandlersPublisher(t *testing.T) {
 	t.Parallel()
-	call := &service.CallConfig{Timeout: 100 * time.Millisecond, Find: func(context.Context, string) (*message.Message, error) {
+	find := func(context.Context, string) (*message.Message, error) {
 		return message.NewMessage("", []byte("found")), nil
-	}}
+	}
+	call := &service.CallConfig{Timeout: 100 * time.Millisecond, Find: find, FindAfter: time.Millisecond}
 	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "billing", Handlers: map[string]service.HandlerConfig{"charge": {Call: call}}})
 	requests := newGoChannel()
 	answers := newGoChannel()

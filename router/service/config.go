@@ -80,7 +80,7 @@ type Config struct {
 	// read. Operators can find and run retries, and a handler can have Options.Lane. Set it in producers, too. Defaults to
 	// false: each topic also has five retry queues.
 	StoredRetries bool
-	// DB configures App.DB. Open sets its Strict, unless Lenient is set. Defaults to the zero value.
+	// DB configures App.DB. Open sets its Strict, unless Lenient is set here or there. Defaults to the zero value.
 	DB inbox.DBConfig
 	// Lenient lets App.DB run statements without a transaction in their context. If a handler drops its context, such a
 	// write can happen twice. Defaults to false: they are refused.
@@ -172,7 +172,8 @@ func (c Config) check(db inbox.Database) error {
 
 func (c Config) withDefaults() Config {
 	c.Logger = secret.Logger(c.Logger)
-	c.DB.Strict = c.DB.Strict || !c.Lenient
+	c.DB.Lenient = (c.Lenient || c.DB.Lenient) && !c.DB.Strict
+	c.DB.Strict = !c.DB.Lenient
 	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
 	c.Outbox.KeepSent = cmp.Or(c.KeepSent, c.Outbox.KeepSent)
 	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)

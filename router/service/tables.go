@@ -51,9 +51,7 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 
 	a.releases = releases.New(inboxlink.Of(a.inbox).History, a.isDatabaseDown)
 
-	joining := a.config.DB
-	joining.Lenient = !joining.Strict
-	if a.db, err = a.inbox.DB(joining); err != nil {
+	if a.db, err = a.inbox.DB(a.config.DB); err != nil {
 		a.db = sql.OpenDB(unusable{err}) // a service on native pgx does not need it
 	}
 	a.closers = append(a.closers, a.db)
