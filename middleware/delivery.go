@@ -60,6 +60,10 @@ type handler struct {
 // that its new instances made. Its own copies keep their UUID.
 func (h *handler) arrive(msg *message.Message, rule inbox.Key) {
 	h.guard.Arrive(msg)
+	// A service has noted the properties. A GoChannel can pass on the context of another handler's message.
+	if ctx := msg.Context(); queueOf(ctx) == "" && txn.From(ctx) == nil {
+		letter.NoteProperties(msg, letter.Hosted(ctx))
+	}
 	if len(msg.Payload) == 0 && msg.Metadata[wire.RecordTombstone] != "" {
 		msg.Payload = nil // the table of dead letters does not tell nil from empty
 		if letter.IsEmptyEvent(rule, &delivery{msg: msg}) {
@@ -274,6 +278,8 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	txn.Handling(msg.Context())
 	delete(msg.Metadata, watermillcheck.ReasonPoisoned) // of an earlier delivery
 	delete(msg.Metadata, wire.HeaderSendPublisher)      // a relay that is wired by hand forwards it
+	delete(msg.Metadata, wire.PropertyType)
+	delete(msg.Metadata, wire.PropertyMessageID)
 	return msg
 }
 

@@ -111,7 +111,7 @@ func (p publication) warnOfGuess(cause context.Context, msg *message.Message, he
 	copied := letter.HasIncoming(cause)
 	check := func(name string) {
 		_, has := msg.Metadata[name]
-		copied = copied && (has || wire.Ours(name) || wire.Broker(name))
+		copied = copied && (has || wire.Ours(name) || wire.Broker(name) || wire.IsProperty(name))
 	}
 
 	if metadata := inbound.From(cause).Metadata; metadata != nil {

@@ -19,7 +19,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
@@ -249,7 +248,7 @@ func (s *subscription) take(ses *session, d *amqp.Delivery) *item {
 	it.ctx.Context, it.cancel = context.WithCancel(s.handlers) //nolint:fatcontext // each message has a new one
 	it.msg.SetContext(&it.ctx)
 	if s.dropin != nil {
-		it.msg.SetContext(hosted.WithDelivery(it.ctx.Context, &it.ctx.Delivery))
+		it.msg.SetContext(letter.WithHosted(it.ctx.Context, &it.ctx.Delivery))
 	}
 	if s.owner.config.OrderBy != nil {
 		if err := protect(func() error { it.lane = s.owner.config.OrderBy(it.msg); return nil }); err != nil {

@@ -9,6 +9,9 @@
 // Exchanges, queues, messages, idempotency keys and fingerprints stay the same. So instances on either library can
 // share a queue, and a deploy can be rolled back.
 //
+// Two AMQP properties count even if the marshaler does not read them. Messages with one key and different types conflict.
+// And if the key rule finds no key in a message without a UUID, its source message-id is the property of that name.
+//
 // # In a service
 //
 // On the router of service.App.NewRouter, the subscriber takes Concurrency and Lane from service.Config. It reports its

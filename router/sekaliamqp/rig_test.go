@@ -3,6 +3,7 @@ package sekaliamqp_test
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"strconv"
 	"testing"
 	"time"
@@ -14,7 +15,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/pubsub"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -112,6 +115,20 @@ func (s *shop) router(app *service.App) *message.Router {
 	s.must(err)
 
 	return router
+}
+
+func (s *shop) rows(table string) int {
+	return testkit.Count(s, s.db, "SELECT count(*) FROM "+table)
+}
+
+// adapted returns a publisher behind package pubsub.
+func (s *shop) adapted(publisher message.Publisher) broker.Publisher {
+	noSubscriber := func(pubsub.Subscription) (message.Subscriber, error) { return nil, errors.ErrUnsupported }
+	b, err := pubsub.New(publisher, noSubscriber, pubsub.Config{Name: "amqp", Service: "shop", Logger: s.log.Logger()})
+	s.must(err)
+	s.Cleanup(func() { b.Close() })
+
+	return b.ToTopics()
 }
 
 func receive[T any](s *shop, from <-chan T) (got T) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // typeBytes is the length of one type in a content print.
@@ -23,7 +24,7 @@ var typeHeaders = [...]struct {
 	place byte
 	name  string
 }{
-	{1, typeProperty},
+	{1, typeProperty}, {1, wire.PropertyType},
 	{2, "cloudEvents:type"}, {2, "cloudEvents_type"}, {2, "ce-type"}, {2, "ce_type"},
 	{3, "type"},
 	{4, "event_type"}, {4, "event-type"}, {4, "eventType"},

@@ -25,7 +25,7 @@ type Settings struct {
 	// Consumer shows when the handler's consumer is paused. It may be zero.
 	Consumer letter.Consumer
 	// Unreadable takes the deliveries that the application's marshaler cannot read. They bypass its decorators, and have
-	// the context of WithDelivery. It is nil without a service.
+	// the context of letter.WithHosted. It is nil without a service.
 	Unreadable chan<- *message.Message
 }
 
@@ -114,18 +114,4 @@ func (c *Call) End() []Queue {
 	c.ended = true
 
 	return c.queues
-}
-
-type deliveryKey struct{}
-
-// WithDelivery adds the delivery behind a message. Key rules do not see it, so they read only what the application's
-// marshaler has made.
-func WithDelivery(ctx context.Context, d *letter.Delivery) context.Context {
-	return context.WithValue(ctx, deliveryKey{}, d)
-}
-
-// DeliveryOf returns the argument of WithDelivery, or nil.
-func DeliveryOf(ctx context.Context) *letter.Delivery {
-	d, _ := ctx.Value(deliveryKey{}).(*letter.Delivery)
-	return d
 }

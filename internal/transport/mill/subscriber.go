@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/intake"
@@ -41,7 +42,8 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 				itemOf := func(msg *message.Message) pump.Item {
 					item := b.item(name, h, b.withLane(msg, laneOf), msg)
 					if len(h.queues) > 0 { // a GoChannel can pass on the context of another delivery
-						item.Origin = hosted.DeliveryOf(msg.Context())
+						item.Origin = letter.Hosted(msg.Context())
+						letter.NoteProperties(item.Message, item.Origin)
 					}
 					if settings.Turn != nil { // otherwise, another instance may get the next message of a lane
 						item.Window = h.window(c.Concurrency)

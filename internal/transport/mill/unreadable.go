@@ -27,7 +27,7 @@ import (
 
 // standIn returns the item for a message of hosted.Settings.Unreadable.
 func standIn(consumer string, h *Handler, received *message.Message) pump.Item {
-	origin := hosted.DeliveryOf(received.Context())
+	origin := letter.Hosted(received.Context())
 	withoutBody := *origin
 	withoutBody.Body = nil
 	encoded, _ := letter.Held{Delivery: &withoutBody}.Encode() // it knows all types of AMQP, and requeue refuses a part

@@ -18,6 +18,11 @@ func ReadKey(rule inbox.Key, m inbox.Message) (inbox.Reading, error) {
 	}
 
 	found, err := inbox.ReadKey(rule, m)
+	if errors.Is(err, inbox.ErrNoKey) { // only then, because stored claims have the keys that the rule finds without this ID
+		if withID, ok := withPropertyID(m); ok {
+			found, err = inbox.ReadKey(rule, withID)
+		}
+	}
 	if err == nil && MayBeEmptyEvent(m) {
 		found.Alias = plainTombstoneKey(m)
 	}

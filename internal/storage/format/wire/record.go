@@ -54,9 +54,9 @@ const (
 // MetadataReplyTo is the reply address of a request on every broker.
 const MetadataReplyTo = "amqp-reply-to"
 
-// Derived reports whether the Kafka transport has added an entry of the metadata, which the producer has not sent.
+// Derived reports whether a transport has added an entry of the metadata, which the producer has not sent.
 func Derived(metadata map[string]string, name string) bool {
-	return OfRecord(name) ||
+	return OfRecord(name) || IsProperty(name) ||
 		name == MetadataReplyTo && metadata[RecordOffset] != "" && metadata[name] == metadata[SpringReplyTopic]
 }
 

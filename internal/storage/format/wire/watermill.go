@@ -14,6 +14,19 @@ const (
 	HeaderUnreadable = "unreadable-delivery-secret"
 )
 
+// The AMQP properties of a message that package sekaliamqp has received. The application's marshaler need not read them,
+// and its key rules and fingerprints do not expect them under the names of rabbit.DefaultMarshaler. Without Prefix, the
+// redrives of every release carry them along.
+const (
+	// PropertyType is the property type.
+	PropertyType = "sekali_amqp_type"
+	// PropertyMessageID is the property message-id of a message without a UUID.
+	PropertyMessageID = "sekali_amqp_message_id"
+)
+
+// IsProperty reports whether a name is PropertyType or PropertyMessageID.
+func IsProperty(name string) bool { return name == PropertyType || name == PropertyMessageID }
+
 // Application stands in place of a broker's name for a service on a Watermill application's Pub/Subs.
 const Application = "watermill"
 
