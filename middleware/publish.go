@@ -78,6 +78,10 @@ func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message
 		return slices.Repeat([]error{t.refusal}, len(msgs))
 	}
 
+	if errs := letter.RefuseUncommitted(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs); errs != nil {
+		return errs
+	}
+
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
 		if cause := context.Cause(ctx); cause != nil {

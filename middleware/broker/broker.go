@@ -42,6 +42,8 @@ type Broker interface {
 	//
 	// A handler may forward a message with its UUID. So the broker may drop an event as a duplicate only if topic,
 	// metadata and payload are the same, too.
+	//
+	// Sekali never calls it inside a transaction. The publishers of its own transports refuse such a call.
 	ToTopics() Publisher
 	// ToQueues returns the publisher for retries, dead letters and redrives. Its topics are the names of queues, and
 	// no other queue may get the message. The broker may drop one whose UUID it knows: Sekali gives each copy a new

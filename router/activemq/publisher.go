@@ -30,16 +30,33 @@ func (p publisher) sendsCopies() bool { return p.link == p.broker.queues }
 
 // PublishEach implements broker.Publisher.
 func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
-	return p.publish(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs)
+	topics := slices.Repeat([]string{topic}, len(msgs))
+	if errs := p.refuseUncommitted(ctx, topics, msgs); errs != nil {
+		return errs
+	}
+
+	return p.publish(ctx, topics, msgs)
 }
 
 // PublishTopics implements middleware.TopicsPublisher.
 func (p publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
+	if errs := p.refuseUncommitted(ctx, topics, msgs); errs != nil {
+		return errs
+	}
 	if !p.mayMix(ctx, topics) {
 		return port.PublishRuns(ctx, p, topics, msgs)
 	}
 
 	return p.publish(ctx, topics, msgs)
+}
+
+// refuseUncommitted returns nil unless events would leave before their commit.
+func (p publisher) refuseUncommitted(ctx context.Context, topics []string, msgs []*message.Message) []error {
+	if p.sendsCopies() {
+		return nil
+	}
+
+	return letter.RefuseUncommitted(ctx, topics, msgs)
 }
 
 // unanswered reports whether the connection has failed a message, so that later messages must not overtake it.

@@ -41,6 +41,10 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 // PublishTopics implements middleware.TopicsPublisher. All links share one session, so the broker routes the messages
 // in their order, also to a wildcard queue.
 func (p publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
+	if errs := letter.RefuseUncommitted(ctx, topics, msgs); errs != nil {
+		return errs
+	}
+
 	return port.InParts(ctx, topics, msgs, p.sendPart)
 }
 

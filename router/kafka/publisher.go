@@ -30,6 +30,10 @@ type publisher struct{ broker *Broker }
 
 // PublishEach implements broker.Publisher. Only a refused event is overtaken by later events of its record key.
 func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
+	if errs := letter.RefuseUncommitted(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs); errs != nil {
+		return errs
+	}
+
 	s := sending{broker: p.broker, topic: topic, create: !p.broker.config.NoDeclare}
 	events := make([]*event, len(msgs))
 	for i, msg := range msgs {

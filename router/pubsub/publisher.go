@@ -36,6 +36,8 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 	topic := name
 	if p.private {
 		topic = PrivateName(name)
+	} else if errs := letter.RefuseUncommitted(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs); errs != nil {
+		return errs
 	}
 
 	errs := make([]error, len(msgs))

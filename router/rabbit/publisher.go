@@ -44,6 +44,9 @@ type PublisherConfig struct {
 // error, all queues that the message was routed to have stored it. It is safe for
 // concurrent use.
 //
+// It sends nothing from inside a transaction of an inbox. If a context of the call has one, each message fails with an
+// error that names the outbox, and so does that transaction.
+//
 // Messages of one call arrive in order, unless one of them is refused. If the connection breaks with unconfirmed
 // messages, the rest of the call fails with ErrNotSent. Publish all failed messages again to keep their order.
 type Publisher struct {
@@ -91,7 +94,7 @@ type PublishError struct {
 	Topic string
 	// MessageUUID of the Watermill message.
 	MessageUUID string
-	// Err wraps one of the errors of this package.
+	// Err wraps one of the errors of this package, unless the message has the context of an open transaction.
 	Err error
 }
 
@@ -121,6 +124,10 @@ func (p *Publisher) PublishEach(ctx context.Context, topic string, msgs ...*mess
 // PublishTopics is PublishEach for messages of several topics: topics[i] is that of msgs[i]. The
 // messages are sent in their order.
 func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
+	if errs := p.refuseUncommitted(ctx, topics, msgs); errs != nil {
+		return errs
+	}
+
 	var errs []error
 	if len(msgs) > 0 && p.isLetter(ctx, topics[0], msgs[0]) { // a worker waits for it
 		p.wire.conn.letters.Begin()
@@ -130,6 +137,20 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 	errs = p.send(ctx, topics, msgs, false)
 	p.reroute(ctx, topics, msgs, errs)
 	p.redeclare(ctx, topics, msgs, errs)
+	return errs
+}
+
+// refuseUncommitted returns nil unless events would leave before their commit. ToQueues sends copies, not events.
+func (p *Publisher) refuseUncommitted(ctx context.Context, topics []string, msgs []*message.Message) []error {
+	if p.queues {
+		return nil
+	}
+
+	errs := letter.RefuseUncommitted(ctx, topics, msgs)
+	for i, err := range errs {
+		errs[i] = &PublishError{Topic: topics[i], MessageUUID: msgs[i].UUID, Err: err}
+	}
+
 	return errs
 }
 
