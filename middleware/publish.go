@@ -124,8 +124,5 @@ func (t trusted) publish(topic string, msg *message.Message) (err error) {
 		}
 	}()
 
-	marked := msg.Copy()
-	marked.SetContext(letter.RequireRoute(msg.Context()))
-
-	return t.Publish(topic, marked)
+	return t.Publish(topic, msg.CopyWithContext())
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// Config of a service. The zero value works if the queues and their dead letter queues exist. Topics, Topology,
-// AllowUnroutable and Connection are RabbitMQ's: NewOn refuses them.
+// Config of a service. The zero value works if the queues and their dead letter queues exist. Topics, Topology
+// and Connection are RabbitMQ's: NewOn refuses them.
 type Config struct {
 	// Topics maps the topics of Handle to queues. Defaults to rabbit.Queues(): the topic is the
 	// queue.
@@ -37,10 +37,6 @@ type Config struct {
 	// at least 32 messages; on Kafka 4, at least 2,048 records; on RabbitMQ 1.25, up to 4 while handlers are fast, and
 	// rabbit.ReadAhead if Concurrency is not set or service.Config.Concurrency is 1.
 	Prefetch int
-	// AllowUnroutable lets the broker drop messages of the Outbox and of Publisher for which no queue
-	// is bound. It never applies to retries and dead letters. Defaults to false: the outbox retries them
-	// for a while, and Publisher returns an error.
-	AllowUnroutable bool
 	// OrderBy names the lane of a message. Messages of one lane are handled one after the
 	// other. Defaults to nil: only Kafka's record keys and JMS message groups make lanes.
 	OrderBy func(msg *message.Message) string
@@ -76,9 +72,6 @@ func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	var err error
 	if c.Concurrency < 0 || c.CallConcurrency < 0 || c.StartTimeout < 0 || c.CloseTimeout < 0 {
 		err = fmt.Errorf("Concurrency is %d, CallConcurrency %d, StartTimeout %s, CloseTimeout %s: must not be negative", c.Concurrency, c.CallConcurrency, c.StartTimeout, c.CloseTimeout)
-	}
-	if _, ok := c.Stack.Delayer.(middleware.Outbox); ok && c.AllowUnroutable {
-		err = errors.Join(err, errors.New("AllowUnroutable could drop retries that wait in the outbox: unset Stack.Delayer"))
 	}
 	c.Concurrency = cmp.Or(c.Concurrency, 1)
 	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)

@@ -38,8 +38,7 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 
 	r := &Router{config: c, inbox: b}
 	r.rabbit, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{
-		Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
-		Window: dropin.RelayWindow,
+		Topics: c.Topics, Topology: c.Topology, Window: dropin.RelayWindow,
 	})
 	if err == nil {
 		err = r.init(r.rabbit, chosen)
@@ -56,8 +55,8 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 	chosen := c.Concurrency
 	c, err := c.withDefaults(b)
-	if c.Topology != nil || c.AllowUnroutable || !reflect.ValueOf(c.Topics).IsZero() || !reflect.ValueOf(c.Connection).IsZero() {
-		err = errors.Join(err, errors.New("Topics, Topology, AllowUnroutable and Connection apply only to an AMQP URL: "+
+	if c.Topology != nil || !reflect.ValueOf(c.Topics).IsZero() || !reflect.ValueOf(c.Connection).IsZero() {
+		err = errors.Join(err, errors.New("Topics, Topology and Connection apply only to an AMQP URL: "+
 			"remove them, and configure the broker itself"))
 	}
 	if on == nil {

@@ -137,23 +137,16 @@ func TestReplyAddresses(t *testing.T) {
 	}
 }
 
-func TestPrefetchAndAllowUnroutable(t *testing.T) {
+func TestPrefetch(t *testing.T) {
 	t.Parallel()
-	c := router.Config{Topics: rabbit.PubSub("s"), Concurrency: 1, Prefetch: 7, AllowUnroutable: true}
+	c := router.Config{Topics: rabbit.PubSub("s"), Concurrency: 1, Prefetch: 7}
 	release := make(chan struct{})
 	defer close(release)
 	s := newRig(t).sender(c, func(*outbox.Outbox, *message.Message) error { <-release; return nil })
 	s.run(s.svc)
 
-	s.must(s.outbox.In(s.db).Publish("nobody", message.NewMessage("", nil)))
-	s.sentAll(0)
-
 	for i := range 10 {
 		s.must(s.svc.Publisher().Publish(queue, message.NewMessage(fmt.Sprint(i), nil)))
 	}
 	s.eventually("7 prefetched messages", func() bool { return s.ready(queue+"_s") == 3 })
-
-	c.Stack.Delayer = s.outbox
-	_, err := router.New(s.broker, s.box("test", 2, new(events)), c)
-	s.says(fmt.Sprint(err), "unset Stack.Delayer")
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
-	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -88,8 +87,7 @@ func noOutbox(err error, place string) error {
 // page is how many messages are read or changed at once.
 const page = 100
 
-// eachAside returns the messages that were set aside, the oldest first. An empty topic means all that need an
-// operator: the events of topics without a reader would hide them.
+// eachAside returns the messages that were set aside, the oldest first. An empty topic means all.
 func eachAside(ctx context.Context, o *openOutbox, topic string) iter.Seq2[outbox.Aside, error] {
 	return func(yield func(outbox.Aside, error) bool) {
 		for after := int64(0); ; {
@@ -100,10 +98,7 @@ func eachAside(ctx context.Context, o *openOutbox, topic string) iter.Seq2[outbo
 			}
 			for _, m := range some {
 				after = m.ID
-				chosen := m.Topic == topic
-				if topic == "" {
-					chosen = !outboxrow.IsUnread(m.Reason)
-				}
+				chosen := topic == "" || m.Topic == topic
 				if chosen && !yield(m, nil) {
 					return
 				}
@@ -186,8 +181,6 @@ func (a *app) outboxList() *cobra.Command {
 each with its topic and the reason. Below, it says how many messages wait to be sent, how many timers
 are scheduled, and whether a relay runs. With --json, that is the last line, or one for each outbox.
 
-Events of a topic without a reader are only counted. To list them, give --topic.
-
 It never changes or sends a message.`,
 		Example: "  sekali outbox list\n  sekali outbox list --topic orders.shipped --limit 0",
 		Args:    noOperands,
@@ -230,37 +223,21 @@ It never changes or sends a message.`,
 			a.out.Linef("Next: %s\nFix the cause, then %s",
 				advice.OutboxShow.With("ID"), advice.OutboxRetry.With("ID"))
 		}
-		hasUnread, failed := a.unreadTopics(c.Context(), s, limit)
 		switch {
-		case rows > 0 || len(s.unread) > 0 || failed != nil:
+		case rows > 0 || len(s.unread) > 0:
 		case topic != "":
 			a.out.Linef("No message to this topic is set aside.")
 			a.warnOfTopic(c.Context(), s, topic)
-		case !hasUnread:
+		default:
 			a.out.Linef("No message is set aside.")
 		}
+		var failed error
 		for i := range s.all {
 			failed = errors.Join(failed, a.waiting(c.Context(), &s.all[i]))
 		}
 		return cmp.Or(s.lacking(a), failed)
 	}
 	return c
-}
-
-// unreadTopics prints at most limit topics without a reader for each outbox, and reports whether there are any.
-func (a *app) unreadTopics(ctx context.Context, s stores[*outbox.Outbox], limit int) (found bool, err error) {
-	for _, o := range s.all {
-		unread, err := outboxlink.Of(o.table).Unread(ctx)
-		if err != nil {
-			return found, o.source.Explain(err)
-		}
-		for _, text := range health.UnreadAdvice(unread, cmp.Or(max(limit, 0), len(unread.Topics))) {
-			a.out.Linef("Notice%s: %s", inTable(o.label), report.PrintableText(text))
-			found = true
-		}
-	}
-
-	return found, nil
 }
 
 func topicFlag(c *cobra.Command, topic *string) {

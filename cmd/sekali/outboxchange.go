@@ -68,7 +68,7 @@ type outboxChange struct {
 func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 	var all bool
 	var topic string
-	c.Flags().BoolVar(&all, "all", false, "all messages that were set aside, except for topics without a reader")
+	c.Flags().BoolVar(&all, "all", false, "all messages that were set aside")
 	topicFlag(c, &topic)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		named := len(args) > 0

@@ -26,7 +26,7 @@ import (
 )
 
 func (a *app) outboxRelay() *cobra.Command {
-	var pubSub, unroutable bool
+	var pubSub bool
 	var exchange, owner, environmentName string
 	var wait time.Duration
 	c := &cobra.Command{
@@ -41,19 +41,19 @@ what the services use. On RabbitMQ, exchanges and queues must exist. ActiveMQ an
 need --pubsub or --pubsub=false. On Kafka, it needs no flag, and creates missing topics. On other
 brokers, only a service can relay.
 
-It never loses a message: it deletes a row after the broker has stored the message.`,
+It deletes a row after the broker has stored the message. It drops a message only if no
+queue takes it, and its service has named the topic in outbox.Config.OptionalTopics.`,
 		Example: `  sekali outbox relay
   sekali outbox relay --topic-exchange events`,
 		Args: noOperands,
 	}
 	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is a fanout exchange, a virtual topic or a multicast address, as with PubSub")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")
-	c.Flags().BoolVar(&unroutable, "allow-unroutable", false, "drop messages for which no queue is bound, instead of setting them aside")
 	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long to retry a message that no queue takes, before it is set aside")
 	c.Flags().StringVar(&owner, "owner", "", "send the messages of the service with this `name` in outbox.Config.Owner")
 	c.Flags().StringVar(&environmentName, "environment", "", "store this `name`, and refuse a database of another environment, as Config.Environment does")
 	c.RunE = func(c *cobra.Command, _ []string) error {
-		config := rabbit.PublisherConfig{AllowUnroutable: unroutable}
+		var config rabbit.PublisherConfig
 		switch {
 		case pubSub && exchange != "":
 			return usagef("--pubsub and --topic-exchange: choose one")
@@ -70,14 +70,14 @@ It never loses a message: it deletes a row after the broker has stored the messa
 			return err
 		}
 		url, _ := a.brokerURL()
-		needsExchanges := exchange != "" || unroutable
+		needsExchanges := exchange != ""
 		switch on := scheme.Traits(url); {
 		case on.VirtualHosts, on.Scheme == "": // connecting explains an unknown scheme
 		case on.Log && needsExchanges:
-			return usagef("%s has only topics: give neither --topic-exchange nor --allow-unroutable", scheme.Product(url))
+			return usagef("%s has only topics: remove --topic-exchange", scheme.Product(url))
 		case !on.Log && (needsExchanges || !c.Flags().Changed("pubsub")):
-			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, "+
-				"and neither --topic-exchange nor --allow-unroutable", scheme.Product(url))
+			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, and no --topic-exchange",
+				scheme.Product(url))
 		}
 		if err := a.declareRelayEnvironment(c.Context(), o, environmentName); err != nil {
 			return err

@@ -62,30 +62,25 @@ func TestStatusLeadsToTheEventsThatNoQueueTook(t *testing.T) {
 		testkit.Until(t, queue+" has its events", func() bool { return testkit.Depth(t, ch, queue) == n })
 	}
 
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop", Outbox: outbox.Config{UnroutableWait: time.Millisecond}})
+	settings := outbox.Config{UnroutableWait: time.Millisecond, OptionalTopics: []string{"page views"}}
+	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop", Outbox: settings})
 	events := a.Publisher("events", opened(t, sekaliamqp.NewPublisher, config))
 	a.start()
 	c := a.operator()
 
 	a.send(events, "orders", "a0")
 	a.send(events, "page views", "v1 v2")
-	c.call("status").wants(exitDone, `"page views": 2 set aside, 0 dropped`, "Mandatory", "AllowUnroutable",
-		"sekali outbox retry --topic 'page views' ", "Healthy; 1 notice")
-	c.call("outbox", "list").wants(exitDone, `"page views": 2 set aside`)
-	c.call("outbox", "list", "--topic", "page views").wants(exitDone, "v1", "v2")
-	c.call("outbox", "discard", "--all", "--yes", "--why", "tidy").wants(exitDone, "No message was discarded")
-	testkit.Says(t, scrape(t, c.pages()), `sekali_system_outbox_aside{`, `sekali_system_outbox_dropped{`)
+	c.call("status").wants(exitDone, "Healthy")
+	c.call("outbox", "list").wants(exitDone, "No message is set aside")
 
 	_, err := ch.QueueDelete("orders_mail", false, false, false)
 	testkit.Must(t, err)
 	a.send(events, "orders", "a1 a2 a3")
 	problem := c.call("status").wants(exitLeft, "the broker refused 3 messages")
 
-	testkit.Must(t, errors.Join(reader.SubscribeInitialize("orders"), reader.SubscribeInitialize("page views")))
+	testkit.Must(t, reader.SubscribeInitialize("orders"))
 	c.call(problem.pasted("sekali outbox retry --topic orders")...).wants(exitDone, "3 messages retried")
 	awaitDepth("orders_mail", 3)
-	c.call("outbox", "retry", "--topic", "page views").wants(exitDone, "2 messages retried")
-	awaitDepth("page views_mail", 2)
 	a.awaitRows("sekali_outbox", 0)
 	if out := c.call("status").wants(exitDone, "Healthy").both; strings.Contains(out, "notice") {
 		t.Errorf("a notice is left:\n%s", out)
@@ -139,7 +134,7 @@ func TestTheRedriveOfAnUnreadableMessagePassesItsMarshaler(t *testing.T) {
 	a.wantEffects("a1")
 }
 
-func TestStatusNamesTwoServicesThatShareAPublishersName(t *testing.T) {
+func TestAnEventDoesNotLeaveThroughAnotherServicesPublisherOfTheSameName(t *testing.T) {
 	t.Parallel()
 	dsn := places[0].dsn(t)
 	shop := newMillApp(t, dsn, service.Config{Name: "shop"})
@@ -154,7 +149,8 @@ func TestStatusNamesTwoServicesThatShareAPublishersName(t *testing.T) {
 		return events.Publish("paid", message.NewMessageWithContext(ctx, "1", nil))
 	}))
 
-	shop.operator().statusWith(`events of service "billing" are sent through the publisher "events" of service "shop"`)
+	shop.awaitRows("sekali_outbox_aside", 1)
+	shop.operator().call("outbox", "show", "1").wants(exitDone, `service "billing" wrote it`, "Outbox.Owner", "Outbox.SharesWith")
 }
 
 func TestStatusNamesAMiddlewareThatDropsMessages(t *testing.T) {

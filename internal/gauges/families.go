@@ -29,7 +29,6 @@ var (
 	OutboxWaiting = &Family{"sekali.system.outbox.waiting", "", "Messages that are not sent yet.", ofService}
 	OutboxAge     = &Family{"sekali.system.outbox.age", seconds, "Age of the oldest unsent message.", ofService}
 	OutboxAside   = &Family{"sekali.system.outbox.aside", "", "Messages that the broker refused or a recovery withholds.", ofService}
-	OutboxDropped = &Family{"sekali.system.outbox.dropped", "", "Events without a reader that were dropped so far.", ofService}
 	Uncertain     = &Family{"sekali.system.uncertain_calls", "", "Calls that an operator has to resolve.", ofConsumer}
 	OrderGroups   = &Family{"sekali.system.order.waiting_groups", "", "Groups that wait for a number.", ofConsumer}
 	OrderHeld     = &Family{"sekali.system.order.held", "", "Messages that are held until their turn.", ofConsumer}
@@ -40,7 +39,6 @@ var (
 var Families = []*Family{
 	Healthy, Problems, Instances, QueueInstances, Waiting, Retrying, DeadLetters, DeadLetterAge, Rate,
 	OutboxWaiting, OutboxAge, OutboxAside, Uncertain, OrderGroups, OrderHeld, OrderAge, Delay, Unread, RequestRate,
-	OutboxDropped,
 }
 
 func with(labels []string, more ...string) []string { return slices.Concat(labels, more) }

@@ -16,8 +16,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Aside is a message that was set aside, because the broker refused it, because a recovery withholds it, or because
-// its topic has no reader.
+// Aside is a message that was set aside, because the broker refused it, because no queue took it in time, or because
+// a recovery withholds it.
 type Aside struct {
 	// ID for Retry and Discard.
 	ID int64
@@ -35,13 +35,6 @@ type Aside struct {
 // Aside returns messages that were set aside, the oldest first: at most limit, with larger ids than
 // after.
 func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, error) {
-	return o.asideWhere(ctx, o.owner.visible(), after, limit)
-}
-
-// needsOperator is a condition: the messages that are set aside and are a problem.
-func (o *Outbox) needsOperator() string { return "NOT (" + isUnread + ") AND " + o.owner.visible() }
-
-func (o *Outbox) asideWhere(ctx context.Context, condition string, after int64, limit int) ([]Aside, error) {
 	var all []Aside
 	err := o.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
@@ -51,7 +44,7 @@ func (o *Outbox) asideWhere(ctx context.Context, condition string, after int64, 
 			a.Topic, a.Message = r.message()
 			a.Reason = secret.Mask(decode(a.Reason))
 			all = append(all, a)
-		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE "+condition+" AND id > ? ORDER BY id LIMIT ?", after, limit)
+		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE "+o.owner.visible()+" AND id > ? ORDER BY id LIMIT ?", after, limit)
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read the messages that were set aside: %w", err)
@@ -59,11 +52,10 @@ func (o *Outbox) asideWhere(ctx context.Context, condition string, after int64, 
 	return all, nil
 }
 
-// CountAside returns how many messages are set aside and need an operator. It leaves out the events that a Watermill
-// application has published to a topic without a reader.
+// CountAside returns how many messages are set aside and need an operator.
 func (o *Outbox) CountAside(ctx context.Context) (n int64, err error) {
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
-		q.One([]any{&n}, "SELECT count(*) FROM sekali_outbox_aside WHERE "+o.needsOperator())
+		q.One([]any{&n}, "SELECT count(*) FROM sekali_outbox_aside WHERE "+o.owner.visible())
 	})
 	return n, err
 }
@@ -113,7 +105,7 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 				return fmt.Errorf("message %d: %w", id, ErrNotAside)
 			}
 			why := decode(a.reason)
-			if a.reason != outboxrow.WithheldReason && a.reason != outboxrow.UnreadReason {
+			if a.reason != outboxrow.WithheldReason {
 				why = "which the broker refused: " + why
 			}
 			list.add(q, n, action, decode(a.event), "to "+decode(a.topic)+", "+why)

@@ -163,15 +163,10 @@
 //
 // # Topics without a reader
 //
-// A Watermill application that publishes through sekaliamqp without Publish.Mandatory may have topics that no one reads. A
-// topic counts as unread if no queue has taken one of its messages within three days. Its messages wait up to 45 s for a
-// first queue, and are then set aside. A topic on a headers exchange or on a plug-in's exchange always counts as unread, and
-// does not wait, because some of its messages rightly match no queue.
-//
-// The relay keeps the newest 10,000 messages of an unread topic, and the newest 100,000 of all unread topics together. It
-// deletes the older ones after each 1,000 new ones. The commands list, retry and discard of "sekali outbox" include such
-// messages only with --topic. With [Config.AllowUnroutable], they are dropped at once, and counted in the metric
-// sekali_system_outbox_dropped, but not in "sekali status".
+// An event that no queue takes waits for [Config.UnroutableWait], and is then set aside for an operator. Only the events of
+// [Config.OptionalTopics] are dropped, at their first attempt. Each row records whether its writer has named its topic, so
+// "sekali outbox relay" and the relay of another service drop the same events. Retries and replayed messages are never
+// dropped, and neither is an event whose transport may not look up the queues.
 //
 // # Databases copied from a template
 //

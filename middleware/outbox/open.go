@@ -21,7 +21,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
-	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware"
@@ -53,10 +52,10 @@ type Config struct {
 	// SharesWith names services whose rows count as this one's: Cancel removes their timers, and the relay applies its
 	// own settings to their messages. After a rename, list the former name. Defaults to none.
 	SharesWith []string
-	// AllowUnroutable lets the relay of another service drop this one's messages if no queue is bound, provided that
-	// relay allows it, too. With service.Watermill, it also lets the service's own relay drop and count such events of a
-	// sekaliamqp publisher without Publish.Mandatory. Defaults to the setting of this outbox's own relay, once it runs.
-	AllowUnroutable bool
+	// OptionalTopics names the topics that may lack a reader. Their events are dropped if no queue takes them, even if a
+	// reader is only late. A name that ends in "*" covers all topics with that prefix. Defaults to none: each event
+	// waits for a queue, see UnroutableWait.
+	OptionalTopics []string
 	// AllowUnread names topics or queues whose messages may wait without a consumer, as for a nightly job. Services
 	// that share a relay need the same list. Defaults to none: sekali status reports such a queue after a minute.
 	AllowUnread []string
@@ -71,7 +70,7 @@ type Config struct {
 	// docs/operations/recovery.md.
 	//
 	// Of the writer's and the relay's setting, the longer counts; a relay of an older release keeps nothing. Delayed
-	// retries, replayed messages and replies to a reply address are not kept. Messages that AllowUnroutable drops are
+	// retries, replayed messages and replies to a reply address are not kept. Dropped events of OptionalTopics are
 	// kept, and those set aside once they are sent. If sekali_sent is missing or refuses rows, the relay stops after one
 	// page until it can keep that page. Defaults to 0: sent messages are not kept.
 	KeepSent time.Duration
@@ -102,6 +101,7 @@ type Outbox struct {
 	sends   outboxlink.Sends
 	written atomic.Pointer[outboxlink.TopicSet] // see outboxlink.Parts
 
+	optional outboxlink.OptionalTopics
 	rewiring outboxlink.Rewiring
 	progress stall.Meter            // of the relay
 	sender   atomic.Pointer[sender] // of the latest Relay; nil before the first
@@ -124,14 +124,6 @@ func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any
 	}
 }
 
-// noticeOnce logs a risk, and shows it in sekali status. text names its subject.
-func (o *Outbox) noticeOnce(ctx context.Context, text string) {
-	if o.warned.First([2]string{"", text}) {
-		o.config.Logger.WarnContext(ctx, "outbox: "+text)
-		o.link.Notify(history.Notice{Text: text})
-	}
-}
-
 var _ middleware.Outbox = (*Outbox)(nil)
 
 // Open returns the outbox in db, which is PostgreSQL, MySQL, MariaDB or SQLite. It must be the
@@ -144,6 +136,9 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	const op = "open outbox"
 	c.Logger = secret.Logger(c.Logger)
 	c.UnroutableWait = cmp.Or(c.UnroutableWait, unroutableWait)
+	if err := checkOptional(c.OptionalTopics); err != nil {
+		return nil, driver.ConfigErrorf(op, "%w", err)
+	}
 	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
@@ -161,6 +156,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	}
 	o := &Outbox{db: found, config: c, woken: make(chan struct{}, 1), maxPacket: math.MaxInt}
 	o.sends.Allowed = c.AllowUnread
+	o.optional = c.OptionalTopics
 	if err := o.checkWritable(ctx, op); err != nil {
 		return nil, err
 	}
@@ -189,7 +185,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		Recovery: o.link, Sends: &o.sends, Written: &o.written,
 		Rewiring: &o.rewiring, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
 		Bounded: &outboxlink.Bounded{Outbox: o, Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
-		Later:   laterRows{o}, Unread: o.unreadEvents, RefusedTopic: o.refusedTopic,
+		Later:   laterRows{o}, Optional: o.optional, RefusedTopic: o.refusedTopic,
 	})
 	return o, nil
 }

@@ -20,7 +20,7 @@ type Refused = letter.Refused
 // refused the messages for their size. It has the messages that CountAside counts.
 func (o *Outbox) Refused(ctx context.Context, after int64, limit int) (all []Refused, err error) {
 	for len(all) < limit {
-		found, err := o.asideWhere(ctx, o.needsOperator(), after, 1)
+		found, err := o.Aside(ctx, after, 1)
 		if err != nil || len(found) == 0 {
 			return all, err
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -86,7 +87,6 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r := &relay{outbox: o, lease: o.newLease(service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
 	r.unrouted = func() []string { return r.table.throttles.unrouted() }
 	r.blockers = make(blockers)
-	r.unread = newUnreadTopics(o)
 	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
 	r.table.restart()
@@ -173,8 +173,8 @@ type relay struct {
 	failover failover
 	expiry   expiry
 	unkept   unkeptTopics
-	unread   *unreadTopics
-	withheld bool // it has set messages aside for a recovery
+	dropped  once.Set[string] // the optional topics that the log has named
+	withheld bool             // it has set messages aside for a recovery
 }
 
 // step sends the next messages. It returns how long to wait before the next step.
@@ -265,6 +265,7 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		r.protect(func() { done = hook(topics, msgs) })
 	}
 	errs := port.PublishPage(publishing, r.target, topics, msgs)
+	r.dropOptional(ctx, page, topics, msgs, errs)
 	r.resendOvertaken(publishing, topics, msgs, errs)
 	needsRows := r.blockers.examine(publishing, pageResult{
 		target: r.target, logger: r.outbox.config.Logger, rows: page, topics: topics, msgs: msgs, errs: errs,
@@ -283,9 +284,9 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	// The table gets its own time: if a slow target has used up all of it, what was sent must still be deleted.
 	ctx, cancel = lasting(ctx)
 	defer cancel()
-	var sent, nacked, unrouted, optional, refused, left []*row
+	var sent, nacked, unrouted, refused, left []*row
 	taken := make(map[string]int64) // the last id by topic
-	var reasons, noRoutes, optionalRoutes []error
+	var reasons, noRoutes []error
 	var failed, full error
 	for i, err := range errs {
 		switch {
@@ -301,9 +302,6 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 			left = append(left, page[i])
 			r.causes.note(topics[i], err)
 			r.noteNoPublisher(ctx, page[i], err)
-		case optionalRoute(err) != nil:
-			optional = append(optional, page[i])
-			optionalRoutes = append(optionalRoutes, err)
 		case r.mayWait(err):
 			unrouted, noRoutes = append(unrouted, page[i]), append(noRoutes, err)
 		case broker.ResultOf(err) == broker.Refused, inbox.ClassOf(err) == driver.Permanent:
@@ -327,14 +325,10 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		r.failover.undeleted = sent
 		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)
 	}
-	r.recordRouted(ctx, sent)
 	if err := r.setAside(ctx, refused, reasons, "the broker refused messages"); err != nil {
 		return err
 	}
 	if err := r.awaitRoute(ctx, unrouted, noRoutes); err != nil {
-		return err
-	}
-	if err := r.settleOptional(ctx, optional, optionalRoutes); err != nil {
 		return err
 	}
 	switch {

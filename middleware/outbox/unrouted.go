@@ -41,10 +41,6 @@ func (o *Outbox) Unrouted(ctx context.Context) (topics []string, err error) {
 
 // mayWait reports whether a message that failed with err waits for a queue.
 func (r *relay) mayWait(err error) bool {
-	if optional := optionalRoute(err); optional != nil && !optional.ByTopic {
-		return false
-	}
-
 	return errors.Is(err, broker.ErrNoRoute) && inbox.ClassOf(err) != driver.Permanent && r.outbox.config.UnroutableWait > 0
 }
 

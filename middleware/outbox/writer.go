@@ -11,7 +11,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
@@ -19,23 +18,16 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 )
 
-// dropper is a target that can drop messages, as *rabbit.Publisher.
-type dropper interface{ AllowsUnroutable() bool }
-
 // sender is the service of a relay, and what its target tells of its settings.
 type sender struct {
 	service string
 	target  string
 	router  routed // nil if the target does not tell
-	drops   bool
 }
 
 func (o *Outbox) newSender(service string, target middleware.Confirmed) *sender {
 	s := &sender{service: cmp.Or(o.config.Service, service), target: string(nameOf(target))}
 	s.router, _ = middleware.PublisherAs[routed](target)
-	if d, ok := middleware.PublisherAs[dropper](target); ok {
-		s.drops = d.AllowsUnroutable()
-	}
 	return s
 }
 
@@ -74,15 +66,12 @@ func (o *Outbox) service(tx *txn.Tx) string {
 // a row says who wrote it, and with which settings.
 func (p publication) signature() string {
 	o := p.outbox
-	if o.owner.name != "" {
-		return ""
-	}
-
-	s, signature := o.sender.Load(), outboxrow.Signature{Service: o.service(p.tx)}
+	s := o.sender.Load()
+	signature := outboxrow.Signature{Service: o.service(p.tx)}
 	switch {
-	case o.config.AllowUnroutable, s != nil && s.drops:
-		signature.Unroutable = outboxrow.DropUnroutable
-	case s != nil && s.router != nil:
+	case o.optional.Has(p.topic):
+		signature.Unroutable = outboxrow.OptionalTopic
+	case o.owner.name == "" && s != nil && s.router != nil:
 		signature.Unroutable = outboxrow.KeepUnroutable
 	}
 	if signature.Service != "" && s != nil && s.router != nil {
@@ -101,30 +90,19 @@ func (o *Outbox) writtenBy(service string) (condition string, args []any) {
 	return "(instr(metadata, ?) = 0" + strings.Repeat(" OR instr(metadata, ?) > 0", len(args)-1) + ")", args
 }
 
-// respect keeps the settings of this relay from dropping or rerouting the message of another service. If it returns an
+// respect keeps the settings of this relay from rerouting the message of another service. If it returns an
 // error, the message must not be sent.
 func (r *relay) respect(ctx context.Context, w outboxrow.Signature, topic string, msg *message.Message) error {
 	o, s := r.outbox, r.sender
-	if s.drops && r.wrapped && letter.ResendOf(msg.Context()).Direct { // a wrapper may replace the context that says so
-		msg.Metadata.Set(wire.HeaderMandatory, "1")
-	}
-	if o.owner.name != "" || w.Service != "" && (w.Service == s.service || slices.Contains(o.config.SharesWith, w.Service)) {
-		return nil
-	}
-
-	other := w.Service != "" && s.service != ""
-	if s.drops && (w.Unroutable == outboxrow.KeepUnroutable || w.Unroutable == "" && other) {
-		msg.Metadata.Set(wire.HeaderMandatory, "1")
-	}
-	if !other {
+	bothNamed := w.Service != "" && s.service != ""
+	if o.owner.name != "" || !bothNamed || w.Service == s.service || slices.Contains(o.config.SharesWith, w.Service) {
 		return nil
 	}
 
 	if name := msg.Metadata[wire.HeaderSendPublisher]; r.hasPublisher(name) {
-		o.noticeOnce(ctx, fmt.Sprintf("events of service %q are sent through the publisher %q of service %q, and may reach the "+
-			"wrong exchange or none: give each service an Outbox.Owner, or, if both publishers are equal, list the other "+
-			"service in Outbox.SharesWith", w.Service, name, s.service))
-		return nil
+		return fmt.Errorf("service %q wrote it for its publisher %q, and the publisher of that name in the relay of %q may "+
+			"send it elsewhere: give each service an Outbox.Owner and call Adopt, or list %[1]q in Outbox.SharesWith if both "+
+			"publishers are equal; then retry it", w.Service, name, s.service)
 	}
 
 	o.warnOnce(ctx, w.Service, "outbox: this relay sends messages of another service, with its own hooks, marshaler and "+

@@ -117,7 +117,7 @@ func (c *client) findQueues(ctx context.Context, queues string) ([]statistics, e
 	found, err := c.statistics(ctx, queues)
 	switch {
 	case errors.Is(err, errors.ErrUnsupported):
-		return nil, fmt.Errorf("%w, as far as is known: %w", broker.ErrNoRoute, err)
+		return nil, fmt.Errorf("%w: %w", letter.ErrRouteUnknown, err)
 	case err != nil:
 		return nil, unsent(err)
 	case len(found) == 0:

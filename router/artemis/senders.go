@@ -10,6 +10,7 @@ import (
 
 	"github.com/Azure/go-amqp"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -135,7 +136,7 @@ func (c *connection) checkRoute(ctx context.Context, t target) error {
 	takes := func(q queueInfo) bool { return t.temporary || q.Routing == t.routing || t.isQueue(q) }
 	switch {
 	case errors.Is(err, errNoManage) && t.routing == multicast:
-		return fmt.Errorf("%w, as far as is known: %w", broker.ErrNoRoute, err)
+		return fmt.Errorf("%w: %w", letter.ErrRouteUnknown, err)
 	case errors.Is(err, errNoManage): // the broker itself refuses a message for a missing queue
 		return nil
 	case err != nil, slices.ContainsFunc(queues, takes), t.mayCreate && len(queues) == 0:

@@ -75,7 +75,7 @@ func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*messag
 // publish returns when ctx ends, even if the Pub/Sub does not.
 func (b *Broker) publish(ctx context.Context, topic string, msg *message.Message) error {
 	out := portable.Pack(msg)
-	out.SetContext(letter.RequireRoute(ctx))
+	out.SetContext(ctx)
 
 	return b.outlet.Send(ctx, func(target message.Publisher) error { return b.send(target, topic, out) })
 }

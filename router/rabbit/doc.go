@@ -108,8 +108,8 @@
 //	Qos.PrefetchCount                   Concurrency and Prefetch
 //	Consume.Exclusive                   x-single-active-consumer on the queue
 //
-// Reconnect, ConfirmDelivery and Mandatory are always on, so Publish fails if no queue takes the message, unless you set
-// AllowUnroutable. Non-durable queues, NoRequeueOnNack, Transactional and ChannelPoolSize have no equivalent.
+// Reconnect, ConfirmDelivery and Mandatory are always on, so Publish fails if no queue takes the message.
+// Non-durable queues, NoRequeueOnNack, Transactional and ChannelPoolSize have no equivalent.
 //
 // Your queues stay as they are. A classic queue has no delivery limit to stop a message that crashes its consumer.
 // router.New counts such crashes itself, but on your own router, consider a quorum queue.

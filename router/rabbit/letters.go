@@ -81,7 +81,7 @@ func (r *resender) send(ctx context.Context, i int, fallback bool) error {
 	return r.last
 }
 
-// marshalLetter keeps our headers. AllowUnroutable never applies.
+// marshalLetter keeps our headers.
 func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Message) (outgoing, error) {
 	msg = p.withFirstRoute(copyid.Plain(msg))
 	exchange, key := "", topic

@@ -13,7 +13,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
@@ -35,9 +34,6 @@ type PublisherConfig struct {
 	// Timeout limits how long a message waits to be sent, and then how long it waits to be
 	// confirmed. Defaults to 30 s.
 	Timeout time.Duration
-	// AllowUnroutable makes it no error if no queue is bound, for events that may have no consumer.
-	// It does not apply to ToQueues. Defaults to false.
-	AllowUnroutable bool
 }
 
 // Publisher publishes persistent, mandatory, confirmed messages, many at a time. Without an
@@ -228,8 +224,7 @@ func (p *Publisher) marshal(a recipient, to destination, msg *message.Message) (
 	out, err := prepareMessage(exchange, key, publishing)
 
 	// A server-named address ends with its client, and RabbitMQ 3 returns even a direct reply that it delivered.
-	mandatory := a.consumerDeclares || msg.Metadata.Get(wire.HeaderMandatory) != ""
-	out.optional = p.config.AllowUnroutable && !mandatory || to.direct && serverNamed(a.topic)
+	out.optional = to.direct && serverNamed(a.topic)
 	return out, err
 }
 

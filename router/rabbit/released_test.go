@@ -33,7 +33,7 @@ func TestLettersKeepTheirRouteAndMarshaler(t *testing.T) {
 
 	for body, c := range map[string]rabbit.PublisherConfig{
 		"body":     {Topics: rabbit.PubSub("s")},
-		"envelope": {Topics: rabbit.TopicExchange("amq.topic", "s"), Marshaler: enveloping{}, AllowUnroutable: true},
+		"envelope": {Topics: rabbit.TopicExchange("amq.topic", "s"), Marshaler: enveloping{}},
 	} {
 		pub := r.publisher(c)
 		for _, tt := range []struct{ header, topic, queue string }{

@@ -13,7 +13,3 @@ func (p *Publisher) Route(topic string) (exchange, routingKey string) {
 	})
 	return exchange, routingKey
 }
-
-// AllowsUnroutable reports whether the broker may drop messages for which no queue is bound. An outbox records it, so
-// that the relay of another service follows it.
-func (p *Publisher) AllowsUnroutable() bool { return p.config.AllowUnroutable && !p.queues }

@@ -186,7 +186,6 @@ func TestARetryThatNoQueueTakesIsAnErrorOfTheBroker(t *testing.T) {
 	full := amqp.Table{"x-max-length": 0, "x-overflow": "reject-publish"}
 	testkit.Declare(t, testkit.Channel(t, url), full, RetryQueue("full", time.Minute))
 	pub, _ := publisherAt(t, url, 1)
-	pub.config.AllowUnroutable = true // applies only to events
 	b := &Broker{Connection: pub.wire.conn, publisher: pub}
 
 	for queue, want := range map[string]error{"full": ErrRefused, "missing": ErrUnroutable} {

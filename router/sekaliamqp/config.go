@@ -48,6 +48,7 @@ func checkSubscriber(c amqp.Config) error {
 func adapt(c amqp.Config) amqp.Config {
 	c.Marshaler = rabbit.TextHeaders(c.Marshaler)
 	c.Publish.ConfirmDelivery = true
+	c.Publish.Mandatory = true
 	c.Publish.Transactional = false
 	c.Exchange.NoWait = false
 	c.Queue.NoWait = false

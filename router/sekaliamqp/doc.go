@@ -37,18 +37,13 @@
 //
 // # Events without a queue
 //
-// watermill-amqp silently drops an event for which no queue is bound. Here, Publish.Mandatory declares that every topic
-// of a publisher must have a reader:
+// watermill-amqp silently drops an event for which no queue is bound. Here, every message is mandatory. In a service, such
+// an event waits in the outbox, and is then set aside for an operator. A direct Publish returns an error that wraps
+// rabbit.ErrUnroutable.
 //
-//	sent                         with Publish.Mandatory          without it
-//	through a service's outbox   waits for a queue, and is       the same, if the topic had a reader within three
-//	                             then set aside for an operator  days; otherwise it is set aside without an alarm
-//	through middleware.Trust or  fails                           fails
-//	package router/pubsub
-//	at once, as with AllowPool   fails                           is dropped, and a warning names the topic
-//
-// The limits are in https://github.com/sekali-mq/sekali/blob/main/docs/guides/outbox.md. A decorator in front of the
-// publisher must pass on the context of each message, or the message counts as sent at once.
+// Name the topics that may lack a reader in Outbox.OptionalTopics of service.Config. Their events are dropped if no queue
+// takes them, also when App.Publisher sends them at once. That includes a topic on a headers exchange, if some of its events
+// rightly match no queue. See https://github.com/sekali-mq/sekali/blob/main/docs/guides/outbox.md.
 //
 // # If you keep watermill-amqp
 //
@@ -87,6 +82,7 @@
 //	                           inbox.RetryAfter is retried first. On another router, the message returns to its queue.
 //	NoWait, in each place      Ignored, so that the broker's refusal is reported.
 //	Publish.ConfirmDelivery    Always on.
+//	Publish.Mandatory          Always on.
 //	Publish.Transactional      Replaced by confirms. To send all messages or none, use the outbox.
 //	Publish.ChannelPoolSize    Ignored: one channel carries up to 256 unconfirmed messages.
 //	Publish.Immediate          Refused, as RabbitMQ does.

@@ -44,7 +44,6 @@ func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermi
 	}
 	defer app.Close()
 
-	config.Publish.Mandatory = true
 	publisher, err := sekaliamqp.NewPublisher(config, logger) // in place of amqp.NewPublisher
 	if err != nil {
 		return err

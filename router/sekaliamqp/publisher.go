@@ -13,7 +13,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	client "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/outlet"
 	"github.com/sekali-mq/sekali/middleware"
@@ -27,11 +26,10 @@ func init() {
 
 // Publisher takes the place of watermill-amqp's publisher. It is safe for concurrent use.
 type Publisher struct {
-	config   amqp.Config // package watermillcheck reads this field
-	conn     *connection
-	sender   *rabbit.Publisher
-	unrouted *unrouted
-	closed   atomic.Bool
+	config amqp.Config // package watermillcheck reads this field
+	conn   *connection
+	sender *rabbit.Publisher
+	closed atomic.Bool
 }
 
 var _ message.Publisher = (*Publisher)(nil)
@@ -46,7 +44,7 @@ func NewPublisher(config amqp.Config, logger watermill.LoggerAdapter) (*Publishe
 		return nil, fmt.Errorf("new publisher: %w", err)
 	}
 
-	p := &Publisher{config: adapt(config), conn: conn, unrouted: newUnrouted(config, conn.log)}
+	p := &Publisher{config: adapt(config), conn: conn}
 	c := rabbit.PublisherConfig{Topics: rabbit.Queues(), Marshaler: marshaler{inner: p.config.Marshaler}}
 	c.Topics.Exchange = config.Exchange.GenerateName
 	c.Topics.RoutingKey = config.Publish.GenerateRoutingKey
@@ -66,8 +64,10 @@ func (p *Publisher) declare(ch *client.Channel, topic string) error {
 }
 
 // Publish returns nil when the broker has confirmed all messages. During an outage, it waits for up to 30 s, or until
-// the deadline of the first message's context. Without Publish.Mandatory, it also returns nil for a message that no
-// queue takes, see the package's comment.
+// the deadline of the first message's context. If no queue takes a message, the error wraps rabbit.ErrUnroutable.
+//
+// A message whose context has an open transaction is refused, and fails that transaction. Publish it through the outbox,
+// with App.Publisher of package service.
 func (p *Publisher) Publish(topic string, msgs ...*message.Message) error {
 	if len(msgs) == 0 {
 		return nil
@@ -80,19 +80,15 @@ func (p *Publisher) Publish(topic string, msgs ...*message.Message) error {
 
 	limited, cancel := untilDeadline(ctx)
 	defer cancel()
-	errs := p.sender.PublishEach(limited, topic, msgs...)
-	if !letter.RequiresRoute(ctx) {
-		p.unrouted.drop(topic, errs)
-	}
 
-	return errors.Join(errs...)
+	return errors.Join(p.sender.PublishEach(limited, topic, msgs...)...)
 }
 
 // publishForRelay is Publish for the relay of a service, which has called it through a decorator.
 func (p *Publisher) publishForRelay(ctx context.Context, send *hosted.Send, topic string, msgs []*message.Message) error {
 	errs := pipeline{p}.PublishEach(ctx, topic, msgs...)
 	for i, err := range errs {
-		if p.unrouted.isOptional(err) {
+		if errors.Is(err, rabbit.ErrUnroutable) {
 			send.NoteUnrouted(err)
 			errs[i] = nil
 		}
@@ -136,7 +132,6 @@ func (p pipeline) PublishEach(ctx context.Context, topic string, msgs ...*messag
 func (p pipeline) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	errs := p.publisher.sender.PublishTopics(ctx, topics, msgs)
 	for i, err := range errs {
-		errs[i] = p.publisher.unrouted.forRelay(err)
 		if cause, ok := errors.AsType[marshalError](err); ok { // as an outage, it would hold its topic without a limit
 			errs[i] = cause
 		}

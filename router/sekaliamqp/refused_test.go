@@ -1,7 +1,6 @@
 package sekaliamqp_test
 
 import (
-	"cmp"
 	"errors"
 	"testing"
 
@@ -12,8 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 )
 
-// As in watermill-amqp, an event that no queue is bound for is dropped. Every other failure must reach the caller.
-func TestOnlyAnEventWithoutAQueueIsDropped(t *testing.T) {
+func TestEachFailureReachesTheCallerAndTheRelay(t *testing.T) {
 	s := newShop(t)
 	s.config.Queue.Arguments = client.Table{"x-max-length": 0, "x-overflow": "reject-publish"}
 	s.config.Marshaler = picky{}
@@ -29,7 +27,7 @@ func TestOnlyAnEventWithoutAQueueIsDropped(t *testing.T) {
 		message   int
 		want      error
 	}{
-		"no queue":         {publisher, "unread", 0, nil},
+		"no queue":         {publisher, "unread", 0, rabbit.ErrUnroutable},
 		"full queue":       {publisher, "full", 0, rabbit.ErrRefused},
 		"marshaler fails":  {publisher, "unread", 1, errSchema},
 		"closed publisher": {closed, "unread", 0, rabbit.ErrClosed},
@@ -38,13 +36,12 @@ func TestOnlyAnEventWithoutAQueueIsDropped(t *testing.T) {
 		if err := c.publisher.Publish(c.topic, one...); !errors.Is(err, c.want) {
 			t.Errorf("%s: Publish returned %v, want %v", name, err, c.want)
 		}
-		forRelay := cmp.Or(c.want, rabbit.ErrUnroutable) // it keeps the event
-		if err := outlet.New(c.publisher).SendAll(t.Context(), []string{c.topic}, one)[0]; !errors.Is(err, forRelay) {
-			t.Errorf("%s: the relay got %v, want %v", name, err, forRelay)
+		if err := outlet.New(c.publisher).SendAll(t.Context(), []string{c.topic}, one)[0]; !errors.Is(err, c.want) {
+			t.Errorf("%s: the relay got %v, want %v", name, err, c.want)
 		}
 	}
 
 	if err := publisher.Publish("unread", msgs...); !errors.Is(err, errSchema) {
-		t.Errorf("a dropped event hides the failure of the next one: %v", err)
+		t.Errorf("an event without a queue hides the failure of the next one: %v", err)
 	}
 }

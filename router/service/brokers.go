@@ -80,7 +80,7 @@ func rabbitOpener(url string) opener {
 		}
 
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-			Topics: c.Topics, Topology: c.Topology, AllowUnroutable: c.AllowUnroutable,
+			Topics: c.Topics, Topology: c.Topology,
 		})
 		if err != nil {
 			return assembly.Transport{}, errors.Join(err, conn.Close())

@@ -177,7 +177,6 @@ func (c Config) withDefaults() Config {
 	c.Outbox.Logger = cmp.Or(c.Outbox.Logger, c.Logger)
 	c.Outbox.KeepSent = cmp.Or(c.KeepSent, c.Outbox.KeepSent)
 	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)
-	c.Outbox.AllowUnroutable = c.Outbox.AllowUnroutable || c.Router.AllowUnroutable
 	c.Outbox.Hooks.Write = propagating(c.Propagate, c.Outbox.Hooks.Write)
 
 	r := &c.Router

@@ -170,7 +170,7 @@ func TestOurTablesCauseNoConflictsBetweenUnrelatedMessages(t *testing.T) {
 				t.Parallel()
 				o, db := &overlap{t: t}, database(t)
 				c := service.Config{Name: "shop", KeepSent: time.Hour, Router: fewQueues(), Logger: new(testkit.Log).Logger()}
-				c.Hooks.Done, c.Outbox.AllowUnroutable = o.done, true
+				c.Hooks.Done = o.done
 				feature(o, open(t, db, testkit.NewVirtualHost(t), c), db.Pool)
 			})
 		}

@@ -43,7 +43,10 @@ func TestARelayDropsOnlyWhatItsWriterAllows(t *testing.T) {
 	watch := &logWatch{text: "another service"}
 	named := func(name string, drops bool) *service.App {
 		c := service.Config{Name: name, Router: fewQueues(), Logger: slog.New(slog.NewTextHandler(watch, nil))}
-		c.Router.Topics, c.Router.AllowUnroutable = rabbit.PubSub(name), drops
+		c.Router.Topics = rabbit.PubSub(name)
+		if drops {
+			c.Outbox.OptionalTopics = []string{"*"}
+		}
 		c.Outbox.SharesWith, c.Outbox.UnroutableWait = []string{"former"}, time.Millisecond
 		return open(t, db, broker, c)
 	}

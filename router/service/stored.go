@@ -24,7 +24,7 @@ func storedOpener(url string) opener {
 			return assembly.Transport{}, err
 		}
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-			Topics: c.Topics, Topology: storedTopology(c.Topology), AllowUnroutable: c.AllowUnroutable, Window: dropin.RelayWindow,
+			Topics: c.Topics, Topology: storedTopology(c.Topology), Window: dropin.RelayWindow,
 		})
 		if err != nil {
 			return assembly.Transport{}, errors.Join(err, conn.Close())
@@ -33,7 +33,6 @@ func storedOpener(url string) opener {
 		// The broker has these settings now, and router.NewOn refuses them.
 		c.Topics = rabbit.Topics{}
 		c.Topology = nil
-		c.AllowUnroutable = false
 		c.Connection = rabbit.ConnectionConfig{}
 
 		return assembly.Transport{Broker: withDatabaseQueues(b), Owned: true, Router: c}, nil

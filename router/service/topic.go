@@ -55,8 +55,7 @@ type Topic[T any] struct {
 	// ConsumerDeclares leaves the topic's queue or exchange to its consumer, such as a Spring or Celery application.
 	// Publishing declares nothing, and events wait in the outbox, see outbox.Config.UnroutableWait. It applies to
 	// RabbitMQ, Kafka, and Artemis with the right "manage"; ActiveMQ's queues have no settings that could differ.
-	// Its events wait for their queue even with AllowUnroutable. For Spring's JSON converter, also name the class with Type
-	// and TypeFrom; Spring's default converter returns a byte[].
+	// For Spring's JSON converter, also name the class with Type and TypeFrom; Spring's default converter returns a byte[].
 	// Defaults to false: publishing declares what is missing.
 	ConsumerDeclares bool
 }

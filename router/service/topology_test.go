@@ -339,7 +339,6 @@ func TestAServiceMovesToAnotherVirtualHost(t *testing.T) {
 func TestEventsWaitForAQueueThatTheirConsumerDeclares(t *testing.T) {
 	t.Parallel()
 	url, c := testkit.NewVirtualHost(t), service.Config{}
-	c.Router.AllowUnroutable = true
 	between := betweenAttempts(t, &c)
 	e := openEffects(t, url, c)
 	start(t, e.App)

@@ -28,10 +28,10 @@ type Parts struct {
 	// Setbacks reads what holds up the running relays, in any process. It needs no migration, and is a few seconds
 	// behind. Relays of older releases report nothing.
 	Setbacks func(ctx context.Context) ([]history.Setback, error)
-	// Unread counts the events of topics without a reader. It is nil for an outbox that a user has implemented.
-	Unread func(ctx context.Context) (Unread, error)
+	// Optional names the topics that may lack a reader.
+	Optional OptionalTopics
 	// RefusedTopic returns the topic of the messages that the broker refused, or "" unless there is exactly one. It is
-	// nil if Unread is.
+	// nil for an outbox that a user has implemented.
 	RefusedTopic func(ctx context.Context) (string, error)
 	// Refusals has the refused writes of the outbox's pool.
 	Refusals *join.Refusals

@@ -100,11 +100,8 @@ type OutboxHealth struct {
 	Timers *outboxlink.Timers `json:"timers,omitempty"`
 	// Left is nil unless the database belongs to a Watermill application, and all its parts were read.
 	Left *Left `json:"left,omitempty"`
-	// Unread is nil if a wrapper hides it, or if no event has lacked a reader. Aside does not include its events.
-	Unread *outboxlink.Unread `json:"unread,omitempty"`
 
 	refusedTopic string // empty unless all refused messages have this topic
-	countsDrops  bool   // also if Unread is nil
 	// followsShutdown says that an instance, perhaps with the relay, has shut down a moment ago.
 	followsShutdown bool
 }
@@ -288,8 +285,10 @@ func (h *Health) readOutbox(ctx context.Context, d system.Database) (err error) 
 		}
 		o.Withheld = min(o.Withheld, o.Aside)
 	}
-	if err := h.readAsideTopics(ctx, d, &o); err != nil {
-		return err
+	if o.Aside > o.Withheld && d.RefusedTopic != nil {
+		if o.refusedTopic, err = d.RefusedTopic(ctx); err != nil {
+			return err
+		}
 	}
 	if d.Link != nil {
 		found, err := environment.Inspect(ctx, d.Link.Outbox)

@@ -75,9 +75,6 @@ func (h *Health) sumUpLeft(ctx context.Context, d system.Database) {
 
 func (h *Health) countLeft(o OutboxHealth) Left {
 	left := Left{Events: o.Waiting + o.Aside, Timers: o.Timers.Count, Partial: o.Partial || o.Timers.Partial}
-	if o.Unread != nil {
-		left.Events += o.Unread.Kept
-	}
 	for _, q := range h.Queues {
 		if q.Inbox == o.Database {
 			left.Letters += q.Letters

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/gauges"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -137,10 +136,6 @@ func (m *metrics) addDatabases() {
 		m.Add(gauges.OutboxWaiting, float64(o.Waiting), labels...)
 		m.Add(gauges.OutboxAge, age, labels...)
 		m.Add(gauges.OutboxAside, float64(o.Aside), labels...)
-		if o.countsDrops {
-			unread := cmp.Or(o.Unread, &outboxlink.Unread{})
-			m.Add(gauges.OutboxDropped, float64(unread.Dropped+unread.Allowed), labels...)
-		}
 	}
 	for _, u := range m.health.Uncertain {
 		m.Add(gauges.Uncertain, float64(u.Count), u.Database, m.service(u.Database, u.Consumer), u.Consumer)

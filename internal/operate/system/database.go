@@ -48,8 +48,7 @@ type Database struct {
 	Bounded *outboxlink.Bounded
 	// Setbacks returns what holds up the relays of Outbox.
 	Setbacks func(context.Context) ([]history.Setback, error)
-	// Unread and RefusedTopic are those of outboxlink.Parts.
-	Unread       func(context.Context) (outboxlink.Unread, error)
+	// RefusedTopic is outboxlink.Parts.RefusedTopic.
 	RefusedTopic func(context.Context) (string, error)
 	// Groups is set if Order is.
 	Groups numbering.Groups
@@ -71,7 +70,6 @@ func NewDatabase(stores Stores) Database {
 
 	parts := outboxlink.Of(box)
 	d.Setbacks = parts.Setbacks
-	d.Unread = parts.Unread
 	d.RefusedTopic = parts.RefusedTopic
 	d.Link = parts.Recovery
 	if parts.Bounded != nil && parts.Bounded.Outbox == box {

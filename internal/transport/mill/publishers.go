@@ -137,13 +137,29 @@ func (o *outboxed) Publish(topic string, msgs ...*message.Message) error {
 	case slices.ContainsFunc(msgs, hasTransaction): // the outbox refuses all if it is not the first message's transaction
 		return o.store(topic, msgs)
 	case !slices.ContainsFunc(msgs, needsTransaction):
-		return o.target.Publish(topic, msgs...)
+		return o.sendAtOnce(topic, msgs)
 	}
 
 	err := driver.ConfigErrorf("publish", "the message to %q has no transaction: call its SetContext, also inside your own bus. "+
 		"In a handler, pass msg.Context(); elsewhere, use app.InTx, or service.AllowPool(ctx) to send at once", topic)
 
 	return outboxlink.Of(o.all.outbox).Refusals.Refuse(o.all.logger, "App.Publisher", err)
+}
+
+// sendAtOnce bypasses the outbox. As the relay does, it drops the events of an optional topic that no queue takes.
+func (o *outboxed) sendAtOnce(topic string, msgs []*message.Message) error {
+	if !outboxlink.Of(o.all.outbox).Optional.Has(topic) {
+		return o.target.Publish(topic, msgs...)
+	}
+
+	for _, msg := range msgs { // one error for several messages could hide another failure
+		err := o.target.Publish(topic, msg)
+		if err != nil && !outboxlink.LacksReader(err) {
+			return err
+		}
+	}
+
+	return nil
 }
 
 func hasTransaction(msg *message.Message) bool {

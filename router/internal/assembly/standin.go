@@ -49,7 +49,6 @@ func (s *StandIn) Router() router.Config {
 	c.Topics = rabbit.Topics{}
 	c.Topology = nil
 	c.Connection = rabbit.ConnectionConfig{}
-	c.AllowUnroutable = false
 	c.Concurrency = 1
 
 	c.Stack.Consumer = ""

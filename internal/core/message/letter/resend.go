@@ -2,6 +2,7 @@ package letter
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -72,6 +73,10 @@ func Copy(consumed *message.Message) *message.Message {
 // ErrNoHandler marks an event that a broker within one process has no use for. It may be meant for another service, so
 // it is set aside without an error in the log.
 var ErrNoHandler = broker.Refused.Errorf("no handler in this process gets it")
+
+// ErrRouteUnknown marks an event for which a transport could not look up the queues. It waits as an event without a
+// queue does, but it is never dropped, because it may have a reader.
+var ErrRouteUnknown = fmt.Errorf("%w, as far as is known", broker.ErrNoRoute)
 
 // ErrNotBegun marks a message whose turn came after its context had ended. It says nothing about its topic.
 var ErrNotBegun = broker.NotSent.Errorf("the publish did not begin")

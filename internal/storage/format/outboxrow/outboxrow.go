@@ -24,7 +24,7 @@ const (
 	Service = wire.Prefix + "service"
 	// Route is a hash of the destination that the writer's relay would choose.
 	Route = wire.Prefix + "route"
-	// Drops says what the writer wants if no queue is bound: "drop" or "keep". It is absent if that is not known.
+	// Drops says what the writer wants if no queue is bound, see Unroutable. It is absent if that is not known.
 	Drops = wire.Prefix + "unroutable"
 	// Direct marks a replayed or deferred message, see letter.Resend.
 	Direct = wire.Prefix + "direct"

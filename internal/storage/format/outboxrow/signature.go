@@ -5,9 +5,11 @@ import "net/url"
 // Unroutable says what the writer of a row wants if no queue is bound. It is empty if that is not known.
 type Unroutable string
 
-// The values of Drops.
+// The values of Drops. Older releases also wrote "drop", for all topics of a service. That drops nothing here.
 const (
-	DropUnroutable Unroutable = "drop"
+	// OptionalTopic says that the writer has named the row's topic as one that may lack a reader.
+	OptionalTopic Unroutable = "optional"
+	// KeepUnroutable keeps the relay of an older release from dropping the row.
 	KeepUnroutable Unroutable = "keep"
 )
 
@@ -23,8 +25,8 @@ type Signature struct {
 // Encode returns the text to append to the encoded metadata of a row.
 func (s Signature) Encode() (text string) {
 	switch s.Unroutable { // constants need no allocation
-	case DropUnroutable:
-		text = "&" + Drops + "=" + string(DropUnroutable)
+	case OptionalTopic:
+		text = "&" + Drops + "=" + string(OptionalTopic)
 	case KeepUnroutable:
 		text = "&" + Drops + "=" + string(KeepUnroutable)
 	}

@@ -8,9 +8,9 @@ import (
 
 func TestTheStoredSignatureNeverChanges(t *testing.T) {
 	for text, s := range map[string]Signature{
-		"":                         {},
-		"&sekali-unroutable=drop":  {Unroutable: DropUnroutable},
-		"&sekali-service=a+%26+b&": {Service: "a & b"},
+		"":                            {},
+		"&sekali-unroutable=optional": {Unroutable: OptionalTopic},
+		"&sekali-service=a+%26+b&":    {Service: "a & b"},
 		"&sekali-unroutable=keep&sekali-route=2927b9e717d4&sekali-service=shop&": {
 			Service: "shop", Route: "2927b9e717d4", Unroutable: KeepUnroutable,
 		},

@@ -20,9 +20,6 @@ const MaxChainHeader = 1000
 // HeaderSendExpiration tells the marshaler that the sender chose this expiration, in milliseconds.
 const HeaderSendExpiration = Prefix + "send-expiration"
 
-// HeaderMandatory tells the publisher that AllowUnroutable does not apply to this message.
-const HeaderMandatory = Prefix + "mandatory"
-
 // HeaderConsumerDeclares tells the publisher to create nothing for a topic, and to return broker.ErrNoRoute while the
 // topic is missing. Its value is the topic, so it does not apply to a copy for another topic.
 const HeaderConsumerDeclares = Prefix + "consumer-declares"

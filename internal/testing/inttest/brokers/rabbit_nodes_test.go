@@ -106,7 +106,7 @@ func TestFailover(t *testing.T) {
 	t.Run("ChannelWithAnOverdueConfirmIsReplaced", func(t *testing.T) {
 		t.Parallel()
 		conn, proxy := throughProxy(t, "heartbeat=60", rabbit.ConnectionConfig{})
-		pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{AllowUnroutable: true})
+		pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{}})
 		testkit.Must(t, err)
 		defer pub.Close()
 		msg := message.NewMessage("1", nil)

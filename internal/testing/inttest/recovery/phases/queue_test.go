@@ -134,7 +134,8 @@ func TestAReplayWaitsForItsQueueAndTakesNoOtherRoute(t *testing.T) {
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	r := open(t, newDatabase(t, "sqlite"), onRabbitMQ(url), func(c *service.Config) {
-		c.Router.Topics, c.Router.AllowUnroutable = rabbit.TopicExchange("events", "shop"), true
+		c.Router.Topics = rabbit.TopicExchange("events", "shop")
+		c.Outbox.OptionalTopics = []string{"*"}
 	})
 	service.Handle(r.App, topic("#"), r.record, service.Options{})
 	r.start()
