@@ -16,7 +16,10 @@ import (
 //     dead letter. For a struct, the error names the codec to use. If those fields may be optional, or may belong to another
 //     object, the codec only warns once. If it mistakes a member for an envelope, give your type a field for that member, or
 //     use [JSONAt] with "".
-//   - It warns once if the body has no field of the type, or has order_id for a field orderId.
+//   - A misspelt member at any depth, such as order_id for a field orderId, makes a dead letter that names both spellings.
+//     A name may differ in its letter case. Other unknown members are ignored, and so is a misspelt one beside the right one.
+//   - A body that has no field of the type becomes a dead letter. So does {}, unless each field is a pointer or is omitted
+//     if empty.
 //   - The body null, or a body in another format, becomes a dead letter.
 //   - A body that is not UTF-8 is decoded by the charset in its content type or content encoding. Valid UTF-8 stays as it
 //     is, whatever its label.

@@ -46,8 +46,7 @@ func (t celeryTask) check(path []string) (warning string, err error) {
 		return "", t.checkTime()
 	}
 
-	warning, err = t.checkArguments(path)
-	if err := cmp.Or(err, t.checkWorkflow()); err != nil {
+	if err := cmp.Or(t.checkArguments(path), t.checkWorkflow()); err != nil {
 		return "", inbox.Permanent(fmt.Errorf(`%w, or read the whole body with the pointer ""`, err))
 	}
 	if isSet(t.workflow, "errbacks") {
@@ -57,23 +56,20 @@ func (t celeryTask) check(path []string) (warning string, err error) {
 	return warning, t.checkTime()
 }
 
-// checkArguments looks for arguments outside of path. A handler may read only the first argument on purpose, but a
-// handler of keyword arguments would get empty fields in place of positional ones.
-func (t celeryTask) checkArguments(path []string) (warning string, err error) {
+// checkArguments refuses a task with arguments outside of path, which the handler would not get.
+func (t celeryTask) checkArguments(path []string) error {
 	const lost = "the Celery task has %s arguments, which the pointer of service.JSONAt leaves out: %s"
 
-	switch positional := path[0] == "0" || path[0] == "args"; {
+	switch positional := path[0] == "0" || strings.EqualFold(path[0], "args"); {
 	case !positional && isSet(t.args):
-		return "", fmt.Errorf(lost, "positional", "pass only keyword arguments")
-	case positional && isSet(t.kwargs) && !isSet(t.args):
-		return "", fmt.Errorf(lost, "only keyword", "pass positional arguments")
+		return fmt.Errorf(lost, "positional", "pass only keyword arguments")
 	case positional && isSet(t.kwargs):
-		return fmt.Sprintf(lost, "keyword", "pass only positional arguments"), nil
+		return fmt.Errorf(lost, "keyword", "pass only positional arguments")
 	case positional && len(path) > 1 && valueAt(t.args, "1") != nil:
-		return fmt.Sprintf(lost, "further positional", "pass one argument"), nil
+		return fmt.Errorf(lost, "further positional", "pass one argument")
 	}
 
-	return "", nil
+	return nil
 }
 
 // checkWorkflow refuses a task whose worker has to start other tasks.

@@ -108,6 +108,11 @@ func (c CloudEvents[T]) read(body []byte, h headers) (v T, warning string, err e
 		}
 		h, absent = headers{rabbit.MetadataContentType: e.text("datacontenttype")}, body == nil
 		elsewhere = e.text("dataref") != ""
+		if absent && reflect.TypeFor[T]().Size() > 0 {
+			if err := e.checkSpelling(); err != nil {
+				return v, "", err
+			}
+		}
 	}
 
 	if t := reflect.TypeFor[T](); absent && t.Size() == 0 {
@@ -190,6 +195,19 @@ func parseEvent(body []byte, h headers) (structuredEvent, error) {
 	}
 
 	return e, nil
+}
+
+// checkSpelling fails if an event has its data under a name that the specification does not allow.
+func (e structuredEvent) checkSpelling() error {
+	for _, name := range [...]string{"data", "data_base64"} {
+		for _, m := range e {
+			if m.name != name && identity.Fold(m.name) == identity.Fold(name) && string(m.value) != "null" {
+				return fmt.Errorf("the CloudEvent has %.100q for %q: correct the producer", m.name, name)
+			}
+		}
+	}
+
+	return nil
 }
 
 // value returns nil for a member that is absent or null.

@@ -41,6 +41,7 @@ func (u *unwrapping) UnmarshalJSON(text []byte) error {
 
 func TestTheDefaultCodecRefusesEveryWrapper(t *testing.T) {
 	const two = `{"item":"lamp","count":2}`
+	const placed = "{" + attributes + `,"data":{"id":"o-1","subject":"Hello"}}`
 	asLine := as[line](nil)
 	checkReadings(t, slices.Concat(
 		wrapped("a matching id", `{"id":"e-1","type":"placed","payload":`+lampJSON+`}`, "/payload"),
@@ -55,6 +56,9 @@ func TestTheDefaultCodecRefusesEveryWrapper(t *testing.T) {
 				Tenant, Item string
 				Count        int
 			}](nil), refused: `("/data")`},
+			{name: "an optional attribute", body: placed, handler: as[struct{ Source, Subject string }](nil), refused: "CloudEvents"},
+			{name: "an ID in both", body: placed, handler: as[struct{ ID string }](nil), refused: "CloudEvents"},
+			{name: "one field in another object", body: `{"sku":"1","gift":{"item":"card"}}`, refused: `("/gift")`},
 			{name: "a pointer type", body: `{"data":` + lampJSON + `}`, handler: as[*Order](nil), refused: `JSONAt[*service_test.Order]("/data")`},
 			{name: "embedded fields", body: `{"data":` + lampJSON + `}`, handler: as[noted](nil), refused: `("/data")`},
 			{name: "UnmarshalJSON", body: `{"id":"e","data":` + lampJSON + `}`, handler: as[checked](nil), refused: `("/data")`},
@@ -82,17 +86,12 @@ func TestTheDefaultCodecReadsWhatMayBeRight(t *testing.T) {
 			Data Order
 		}](nil), gets: `{"Item":"","Data":` + lampJSON + `}`},
 		{name: "only attributes", body: placed, handler: as[struct{ ID, Source string }](nil), gets: `{"ID":"e-1","Source":"/shop"}`},
-		{name: "an optional attribute", body: placed, handler: as[struct{ Source, Subject string }](nil), gets: `{"Source":"/shop","Subject":""}`, warns: "CloudEvents"},
-		{name: "an ID in both", body: placed, handler: as[struct{ ID string }](nil), gets: `{"ID":"e-1"}`, warns: "CloudEvents"},
 		{name: "a type that unwraps", body: placed, handler: as[unwrapping](nil), gets: lampJSON},
 		{name: "a type without fields", body: placed, handler: as[struct{}](nil), gets: `{}`},
 		{name: "a map", body: `{"data":{"a":1}}`, handler: as[map[string]any](nil), gets: `{"data":{"a":1}}`},
 		{name: "a string of JSON", body: `"{\"a\":1}"`, handler: as(service.JSONAt[string]("")), gets: `"{\"a\":1}"`},
 		{name: "a list", body: `[` + lampJSON + `,{"id":"o-2"}]`, handler: as[[]Order](nil), gets: `[` + lampJSON + `,{"id":"o-2","item":""}]`},
 		{name: "the whole body, declared", body: placed, handler: at(""), gets: `{"id":"e-1","item":""}`},
-		{name: "no field", body: `{"sku":"lamp"}`, gets: `{"id":"","item":""}`, warns: "no field"},
-		{name: "an empty object", body: `{}`, gets: `{"id":"","item":""}`},
-		{name: "another spelling", body: `{"id":"1","order_id":"7"}`, handler: as[struct{ ID, OrderID string }](nil), gets: `{"ID":"1","OrderID":""}`, warns: "order_id"},
 	})
 }
 
@@ -120,10 +119,10 @@ func TestATopicWarnsOnce(t *testing.T) {
 	service.Handle(e.App, service.Topic[Order]{Name: "orders"}, e.writes("got"), service.Options{})
 	start(t, e.App)
 
-	e.raw("orders", `{"sku":"lamp"}`)
-	e.raw("orders", `{"article":"desk"}`)
+	e.raw("orders", `{"id":"1","gift":{"item":"card"}}`)
+	e.raw("orders", `{"id":"2","extra":{"item":"desk"}}`)
 
-	e.ends(0, "got ", "got ")
+	e.ends(0, "got 1", "got 2")
 	if n := strings.Count(log.String(), misread); n != 1 {
 		t.Errorf("%d warnings, want one:\n%s", n, log.String())
 	}

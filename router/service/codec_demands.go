@@ -2,7 +2,10 @@ package service
 
 import (
 	"bytes"
+	"encoding/json"
+	"errors"
 	"slices"
+	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -18,14 +21,15 @@ var demandingPayloads = []string{"args", "kwargs", "message", "after", "payload"
 
 // checkDemands looks at what a well-known envelope asks for besides the handling of its value. After an error, the
 // handler must not run, or not yet. After a warning, it may still be right.
-func (c jsonCodec[T]) checkDemands(msg *message.Message) (warning string, err error) {
+func (c jsonCodec[T]) checkDemands(msg *message.Message, v T) (warning string, err error) {
 	var path []string
 	if c.declared {
 		path = *c.path
 	}
 
 	h := headers(msg.Metadata)
-	if !hasCeleryHeaders(h) && (len(path) == 0 || !slices.Contains(demandingPayloads, path[0])) {
+	mayDemand := hasCeleryHeaders(h) || len(path) > 0 && slices.Contains(demandingPayloads, strings.ToLower(path[0]))
+	if !mayDemand && !bytes.Contains(msg.Payload, []byte(unavailableValue)) {
 		return "", nil
 	}
 
@@ -42,12 +46,27 @@ func (c jsonCodec[T]) checkDemands(msg *message.Message) (warning string, err er
 	case isSet(text, "responseAddress") && isSet(text, "requestId") && isSet(text, "messageType"):
 		return `a MassTransit request waits for a response: read its responseAddress with the pointer "", ` +
 			"or let the producer use Send or Publish", nil
-	case bytes.Contains(valueAt(text, path...), []byte(unavailableValue)):
-		return "Debezium sent " + unavailableValue + " for an unchanged column: keep the column's old value, " +
-			"or set REPLICA IDENTITY FULL on the table", nil
+	case isChangeEvent(text) && hasPlaceholder(v):
+		return "", unfit(errors.New("Debezium sent " + unavailableValue + " for an unchanged column: set REPLICA IDENTITY " +
+			"FULL on the table; or choose another unavailable.value.placeholder, and keep the old value in the handler"))
 	}
 
 	return "", nil
+}
+
+// isChangeEvent reports whether a body is Debezium's envelope, with or without its schema.
+func isChangeEvent(text []byte) bool {
+	if isSet(text, "schema") {
+		text = valueAt(text, "payload")
+	}
+
+	return isSet(text, "op") && isSet(text, "after")
+}
+
+// hasPlaceholder reports whether Debezium's placeholder has reached a value. A type need not have the large column.
+func hasPlaceholder(v any) bool {
+	text, err := json.Marshal(v)
+	return err == nil && bytes.Contains(text, []byte(unavailableValue))
 }
 
 // valueAt returns the value at a path in valid JSON, or nil. text may be nil.

@@ -45,8 +45,8 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 	checkReadings(t, []reading{
 		task("/1", `[["o-1", "lamp"], {}, `+celeryEmbed+`]`, "has positional arguments"),
 		task("/1", `[["o-1"], {"item": "lamp"}, `+celeryEmbed+`]`, "has positional arguments"),
-		warned("/0/0", `[[`+lampJSON+`], {"express": true}, `+celeryEmbed+`]`, "has keyword arguments"),
-		warned("/0/0", `[[`+lampJSON+`, 2], {}, `+celeryEmbed+`]`, "further positional"),
+		task("/0/0", `[[`+lampJSON+`], {"express": true}, `+celeryEmbed+`]`, "has keyword arguments"),
+		task("/0/0", `[[`+lampJSON+`, 2], {}, `+celeryEmbed+`]`, "further positional"),
 		task("/0/0", `[[`+lampJSON+`], { }, null]`, ""),
 		task("/1", with("chain", "["+celerySignature+"]"), "would never run"),
 		task("/1", with("chain", "[]"), ""), // the last task of a chain
@@ -82,8 +82,17 @@ func TestWhatAnEnvelopeAsksForIsNotIgnoredSilently(t *testing.T) {
 		},
 		{
 			name: "an unchanged large column", body: fmt.Sprintf(changeEvent, "null", toasted, "u"),
-			handler: at("/after"), gets: toasted, warns: "REPLICA IDENTITY FULL",
+			handler: at("/after"), refused: "REPLICA IDENTITY FULL",
 		},
+		{
+			name: "an unchanged large column in the whole change", body: fmt.Sprintf(changeEvent, "null", toasted, "u"),
+			handler: as(service.JSONAt[RowChange]("")), refused: "REPLICA IDENTITY FULL",
+		},
+		{
+			name: "an unchanged large column that is not read", body: fmt.Sprintf(changeEvent, "null", toasted, "u"),
+			handler: as(service.JSONAt[struct{ ID string }]("/after")), gets: `{"ID":"o-1"}`,
+		},
+		{name: "the placeholder outside of a change", body: toasted, gets: toasted},
 	})
 }
 

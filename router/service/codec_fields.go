@@ -13,10 +13,14 @@ import (
 
 // shape is a type as encoding/json sees it. Only structs have fields.
 type shape struct {
-	name   string // folded
-	fields []field
-	byName map[string]int
-	custom bool // it has UnmarshalJSON
+	kind         reflect.Type // without pointers
+	name         string       // folded
+	fields       []field
+	byName       map[string]int
+	byFoldedName map[string]int
+	element      reflect.Type // of a slice, array or map that may hold structs; otherwise nil
+	custom       bool         // it has UnmarshalJSON
+	allOptional  bool         // each field is a pointer, or omitted if empty
 
 	fitsEnvelope bool // it has a field for each member by which a well-known envelope is recognised
 }
@@ -24,8 +28,9 @@ type shape struct {
 type field struct {
 	name     string
 	index    []int
-	optional bool // a pointer or omitted if empty, in a type whose other fields are not
-	metadata bool // envelopes have members with this name
+	optional bool         // a pointer or omitted if empty, in a type whose other fields are not
+	nested   reflect.Type // the field's type if that may hold structs; otherwise nil
+	metadata bool         // envelopes have members with this name
 }
 
 var shapes sync.Map // by reflect.Type
@@ -38,11 +43,16 @@ func shapeOf(t reflect.Type) *shape {
 
 	inner := elem(t)
 	s := &shape{
-		name: fold(inner.Name()), byName: make(map[string]int),
+		kind: inner, name: identity.Fold(inner.Name()), byName: make(map[string]int), byFoldedName: make(map[string]int),
 		custom: reflect.PointerTo(inner).Implements(reflect.TypeFor[json.Unmarshaler]()),
 	}
 	s.add(inner)
-	if !slices.ContainsFunc(s.fields, func(f field) bool { return !f.optional }) {
+	if isContainer(inner) {
+		s.element = nestedType(inner.Elem())
+	}
+
+	s.allOptional = !slices.ContainsFunc(s.fields, func(f field) bool { return !f.optional })
+	if s.allOptional {
 		for i := range s.fields {
 			s.fields[i].optional = false
 		}
@@ -51,6 +61,7 @@ func shapeOf(t reflect.Type) *shape {
 	members := make([]member, len(s.fields))
 	for i, f := range s.fields {
 		members[i].name = f.name
+		s.byFoldedName[identity.Fold(f.name)] = i
 	}
 	s.fitsEnvelope = envelopeOf(members) != nil
 	shapes.Store(t, s)
@@ -81,7 +92,7 @@ func (s *shape) add(t reflect.Type) {
 			case !hidden && (embeds || f.IsExported()):
 				s.byName[name] = len(s.fields)
 				s.fields = append(s.fields, field{
-					name: name, index: f.Index, metadata: metadataNames[fold(name)],
+					name: name, index: f.Index, nested: nestedType(f.Type), metadata: metadataNames[identity.Fold(name)],
 					optional: f.Type.Kind() == reflect.Pointer || strings.Contains(options, "omit"),
 				})
 			}
@@ -100,6 +111,28 @@ func elem(t reflect.Type) reflect.Type {
 	}
 
 	return t
+}
+
+// indirect follows pointers. The result is invalid if one of them is nil.
+func indirect(v reflect.Value) reflect.Value {
+	for v.Kind() == reflect.Pointer {
+		v = v.Elem()
+	}
+
+	return v
+}
+
+func isContainer(t reflect.Type) bool {
+	return t.Kind() == reflect.Slice || t.Kind() == reflect.Array || t.Kind() == reflect.Map
+}
+
+// nestedType returns t if a value of it may hold structs, and otherwise nil.
+func nestedType(t reflect.Type) reflect.Type {
+	if inner := elem(t); inner.Kind() == reflect.Struct || isContainer(inner) {
+		return t
+	}
+
+	return nil
 }
 
 // find returns the field that a member fills, or -1.
@@ -124,25 +157,13 @@ func (s *shape) hasEveryMember(text []byte) bool {
 
 // isZero takes a struct, or a pointer to one.
 func (f field) isZero(v reflect.Value) bool {
-	for v.Kind() == reflect.Pointer {
-		v = v.Elem()
-	}
+	v = indirect(v)
 	if !v.IsValid() {
 		return true
 	}
 
 	value, err := v.FieldByIndexErr(f.index)
 	return err != nil || value.IsZero()
-}
-
-// fold removes letter case and separators from a name.
-func fold(name string) string {
-	return strings.Map(func(r rune) rune {
-		if strings.ContainsRune("_-.$@", r) {
-			return -1
-		}
-		return r
-	}, strings.ToLower(name))
 }
 
 // member of a JSON object.
@@ -154,8 +175,7 @@ type member struct {
 func membersOf(object []byte) []member {
 	members := make([]member, 0, 8)
 	for token, value := range identity.Members(object) {
-		name, _ := identity.Unquote(token)
-		members = append(members, member{name, value})
+		members = append(members, member{nameOf(token), value})
 	}
 
 	return members

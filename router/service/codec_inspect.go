@@ -139,26 +139,10 @@ func (s *survey) judge(p place) doubt {
 	case s.failed && len(s.members) == 0 && !s.custom:
 		return doubt{"it is no object: set the Codec to service.JSONAt with the pointer to the value, such as \"/0\" with a " +
 			"slice type for the arguments of a Celery task, or correct the producer", true}
-	case p.gained > 0, s.envelope != nil && p.named && p.matched >= s.filled && !s.custom:
+	case s.envelope != nil && p.named && !s.failed && (p.gained > 0 || p.matched >= s.filled && !s.custom):
+		return doubt{s.explain(p) + "; to read the envelope itself, give the type a field for its payload", true}
+	case p.gained > 0:
 		return doubt{text: s.explain(p) + "; if the value is right, give the type a field for that member"}
-	}
-
-	for _, m := range s.members {
-		if s.find(m.name) >= 0 {
-			continue
-		}
-
-		name := fold(m.name)
-		for i, f := range s.fields {
-			if s.origins[i] == missing && len(f.name) != len(m.name) && fold(f.name) == name {
-				return doubt{text: fmt.Sprintf("the field %q of %s stays empty, but the body has %.100q: correct the field's tag",
-					f.name, typeName(s.kind), m.name)}
-			}
-		}
-	}
-	if s.filled == 0 && !s.custom && len(s.members) > 0 {
-		return doubt{text: fmt.Sprintf("the body has no field of %s: correct the type or its tags; if that is right, set the "+
-			"Codec to %s", typeName(s.kind), codecFor(typeName(s.kind), ""))}
 	}
 
 	return doubt{}
@@ -180,7 +164,7 @@ func (s *survey) evident(p place) bool {
 	// Any other member may be a customer or an address, unless the rest of the body only describes it.
 	bare, announced := true, false
 	for _, m := range s.members {
-		if name := fold(m.name); m.name != p.member {
+		if name := identity.Fold(m.name); m.name != p.member {
 			bare = bare && metadataNames[name]
 			announced = announced || typeNames[name] && s.find(m.name) < 0
 		}
@@ -193,7 +177,7 @@ func (s *survey) evident(p place) bool {
 func (s *survey) emptyEnvelope() bool {
 	needs := s.filled == 0
 	for i, f := range s.fields {
-		if s.origins[i] != missing && fold(f.name) != "id" {
+		if s.origins[i] != missing && identity.Fold(f.name) != "id" {
 			return false
 		}
 		needs = needs || s.origins[i] == missing && !f.optional && !f.metadata

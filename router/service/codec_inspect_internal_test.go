@@ -29,3 +29,22 @@ func TestMembersThatFillFieldsAreInspectedWithoutCopies(t *testing.T) {
 		t.Errorf("%v allocations for four members, and %v for one", many, few)
 	}
 }
+
+func TestAWellSpeltBodyIsCheckedWithoutAllocations(t *testing.T) {
+	type order struct {
+		ID    string
+		Lines []struct {
+			UnitPrice int `json:"unit_price"`
+		}
+	}
+	text := []byte(`{"id":"o-1","unknown":{"a":1},"lines":[{"unit_price":1,"other":2},{"UNIT_PRICE":3}]}`)
+
+	allocations := testing.AllocsPerRun(100, func() {
+		if err := checkSpelling(text, reflect.TypeFor[order](), ""); err != nil {
+			t.Error(err)
+		}
+	})
+	if allocations > 0 {
+		t.Errorf("%v allocations", allocations)
+	}
+}

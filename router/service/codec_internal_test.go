@@ -53,3 +53,22 @@ func BenchmarkDecode(b *testing.B) {
 		})
 	}
 }
+
+func FuzzTheJSONCodec(f *testing.F) {
+	type node struct {
+		MyName string          `json:"my_name"`
+		List   [2][]*node      `json:"list"`
+		ByKey  map[string]node `json:"by_key"`
+	}
+	for _, body := range []string{
+		` [ {"myName":"a"} , null ] `, `[{"list":[[],[{"x":NaN}],[{}]],"by_key":{"\\":{}}}]`, `[{"list":null,"list":[]}]`,
+		`"[{}]"`, `[]`, "[{\"my\xffname\":1}]",
+	} {
+		f.Add([]byte(body))
+	}
+
+	f.Fuzz(func(_ *testing.T, body []byte) { // only a panic fails
+		_, _ = jsonCodec[[]node]{}.Decode(body)
+		_, _ = JSONAt[*node]("/0").Decode(body)
+	})
+}

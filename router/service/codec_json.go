@@ -14,8 +14,9 @@ import (
 )
 
 // JSONAt returns the codec for a value inside a JSON envelope, such as "/message" for MassTransit, see docs/guides/codecs.md.
-// The pointer (RFC 6901) may lead through strings that hold JSON, as text or base64. A message without a value there is
-// a dead letter. The pointer "" is the whole body, without the default codec's search for an envelope.
+// The pointer (RFC 6901) may lead through strings that hold JSON, as text or base64, and finds a name in any letter case.
+// A message without a value there is a dead letter. The pointer "" is the whole body, without the default codec's search
+// for an envelope. Misspelt and missing fields are refused as by the default [Codec].
 //
 // Publishing writes the value at the pointer, and the topic's Type at a TypeFrom such as "json:/pattern". If a consumer
 // needs more of its envelope, publish a type that has those fields. JSONAt panics if the pointer is malformed.
@@ -23,21 +24,22 @@ import (
 // A producer's envelope can ask for more than running a handler. This is what happens then:
 //
 //   - Celery: a task with countdown or eta waits as a retry, which uses one attempt. If expires is in the past, the task
-//     becomes a dead letter, which a redrive runs. Further arguments beside "/0/0", and a link_error, cause one warning.
-//     Positional arguments beside "/1", and a chain, chord or link, make a dead letter. Your timeout applies in place of a
-//     task's time limit, and no result is stored for a caller that waits.
+//     becomes a dead letter, which a redrive runs. Arguments outside of the pointer, and a chain, chord or link, make a
+//     dead letter. A link_error causes one warning. Your timeout applies in place of a task's time limit, and no result
+//     is stored for a caller that waits.
 //   - MassTransit: a requestId with a responseAddress causes one warning, and no response is sent. No Fault is sent to a
 //     faultAddress: a failure becomes a dead letter.
 //   - Spring, NestJS and NServiceBus: if the message has a reply address, the handler must reply, in the requester's format.
 //   - Spring, MassTransit and NServiceBus: the broker applies a delay or a time to live. Retries never expire.
 //   - MassTransit and NServiceBus: of a claim check (MessageData, DataBus), the handler gets only the reference.
 //   - Spring: a batch of BatchingRabbitTemplate becomes a dead letter.
-//   - Debezium: with the pointer "/after", a delete or a truncate becomes a dead letter.
+//   - Debezium: with the pointer "/after", a delete or a truncate becomes a dead letter. With any pointer, so does a change
+//     that would give the handler the placeholder for an unchanged large column.
 //   - CloudEvents: an event with dataref in place of data becomes a dead letter. Other extensions, such as expirytime or
 //     sequence, are ignored, as the specification allows.
 //
-// With the pointer "", the handler gets the whole envelope and decides for itself. Only Celery's headers eta and expires
-// still apply.
+// With the pointer "", the handler gets the whole envelope and decides for itself. Only Celery's headers eta and expires,
+// and the check for Debezium's placeholder, still apply.
 func JSONAt[T any](pointer string) Codec[T] {
 	path, err := identity.ParsePointer(pointer)
 	if err != nil {
@@ -84,8 +86,6 @@ func (c jsonCodec[T]) read(body []byte, h headers) (v T, warning string, err err
 			"delete, give service.JSONAt the pointer to the envelope, and the type its fields", c.pointer)
 	case string(text) == "null":
 		return v, "", errors.New("the body is null: " + noTombstones)
-	case c.declared && c.pointer == "":
-		return v, "", err
 	}
 
 	if c.pointer != "" && err == nil && string(text) == "{}" {
@@ -94,13 +94,27 @@ func (c jsonCodec[T]) read(body []byte, h headers) (v T, warning string, err err
 		}
 	}
 
-	d := inspect(text, reflect.ValueOf(&v).Elem(), c.pointer, err != nil)
+	value := reflect.ValueOf(&v).Elem()
+	var d doubt
+	if isWholeBody := c.declared && c.pointer == ""; !isWholeBody {
+		d = inspect(text, value, c.pointer, err != nil)
+	}
 	switch {
 	case d.refuse && err == nil:
 		return v, "", errors.New(d.text)
 	case d.refuse && !errors.Is(err, errLost):
 		return v, "", fmt.Errorf("%s (%w)", d.text, err)
 	case err != nil:
+		return v, "", err
+	}
+
+	if err := checkSpelling(text, value.Type(), c.pointer); err != nil {
+		return v, "", err
+	}
+	if err := checkAnyField(text, value); err != nil {
+		if d.text != "" {
+			return v, "", fmt.Errorf("%s (%w)", d.text, errNoField)
+		}
 		return v, "", err
 	}
 
@@ -138,7 +152,7 @@ func (c jsonCodec[T]) find(body []byte, h headers) ([]byte, error) {
 		}
 
 		var why string
-		if text, why = identity.Find(text, (*c.path)[i:i+1]); why != "" {
+		if text, _, why = identity.FindSpelled(text, (*c.path)[i:i+1], identity.AnyCase); why != "" {
 			return nil, fmt.Errorf("there is no value at %q (%s): correct the producer, or the pointer of service.JSONAt",
 				c.pointer, why)
 		}

@@ -77,7 +77,7 @@ func (s *survey) holdsPayload(name string, e *envelope, size int) bool {
 		return slices.Contains(e.payload, name)
 	}
 
-	name = fold(name)
+	name = identity.Fold(name)
 	return size == 1 || payloadNames[name] || name == s.name
 }
 

@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"reflect"
@@ -71,14 +72,15 @@ func (t Topic[T]) receive(app *App, msg *message.Message) (T, error) {
 	}
 
 	v, warning, err := t.read(msg)
-	if err != nil {
+	if err != nil && !errors.Is(err, errNoField) { // a Celery task may have its arguments elsewhere, which says more
 		return v, err
 	}
 	t.warnOnce(msg.Context(), app, "a handler may not get the value that was sent", warning)
 
 	if codec, ok := t.codec().(jsonCodec[T]); ok {
-		warning, err = codec.checkDemands(msg)
+		warning, unmet := codec.checkDemands(msg, v)
 		t.warnOnce(msg.Context(), app, "a message asks for something that Sekali does not do", warning)
+		err = cmp.Or(unmet, err)
 	}
 
 	return v, err

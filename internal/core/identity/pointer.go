@@ -42,7 +42,8 @@ func ParsePointer(pointer string) ([]string, error) {
 // Twice is the reason of Find for a path that is ambiguous.
 const Twice = "an object on the path has the name twice"
 
-const noMember = "the body has no such member"
+// NoMember is the reason of Find for a name that an object lacks.
+const NoMember = "the body has no such member"
 
 // Find returns the value at path, or why there is none.
 func Find(text []byte, path []string) (v []byte, why string) {
@@ -73,7 +74,7 @@ func findMember(object []byte, name string) (found []byte, why string) {
 		}
 	}
 	if found == nil {
-		return nil, noMember
+		return nil, NoMember
 	}
 	return found, ""
 }

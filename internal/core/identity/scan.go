@@ -65,7 +65,7 @@ func (s *Scan) Find(body []byte, path []string) (v []byte, why string) {
 		v = body[colon+1 : m.end]
 	}
 	if v == nil {
-		return nil, noMember
+		return nil, NoMember
 	}
 	return Find(v, path[1:])
 }
