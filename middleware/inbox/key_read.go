@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
-// ErrUnreadable means that a source of the key is there, but is damaged, ambiguous or too large. The next source is
+// ErrUnreadable means that a source of the key is there, but is damaged, ambiguous, misspelt or too large. The next source is
 // not tried, because it may differ between copies. It wraps ErrNoKey.
 var ErrUnreadable = fmt.Errorf("correct the producer, or put another source first in the key rule: %w", ErrNoKey)
 
@@ -24,6 +24,8 @@ type Reading struct {
 	Alias string
 	// Warning says that a source was passed over which may have been meant as the key. Log it once.
 	Warning string
+	// Spelling names both spellings if the key is from a member whose letter case differs from the rule.
+	Spelling string
 
 	sources keyalias.Keys // without its keys
 }
@@ -53,8 +55,12 @@ func (r Reading) Context(ctx context.Context) context.Context {
 //   - The attributes of a CloudEvent may also be headers without a prefix, beside a header specversion. If its producer
 //     uses AMQP 1.0, a CloudEvent in headers needs RabbitMQ 4 or later.
 //   - A body that is corrupt, expands beyond 16 MiB, or is nested deeper than 10,000 levels becomes a dead letter.
-//   - If the body has another format, or a header is misspelled, such as eventId, that source of the rule is ignored, with
-//     one warning.
+//   - A member is found in any letter case, as encoding/json finds it, and an exact name wins. But if a later source of
+//     the rule gives another key, under which the message may have a claim, the message is unreadable. So is one whose member
+//     has other separators, such as orderId for order_id.
+//   - The message ID never takes the place of an ID that the rule cannot use, such as a header eventId for event_id, an object,
+//     or the id of a CloudEvent without a source. Such a message is unreadable, because a resend may have a new message ID.
+//   - Before any other source, such an ID is ignored, with one warning. So is a body in another format.
 //   - A rule does not enter JSON that is inside a string. Use service.Topic.KeyBy for that.
 func ReadKey(rule Key, m Message) (found Reading, err error) {
 	if call, ok := rule.(callKey); ok {
@@ -67,6 +73,19 @@ func ReadKey(rule Key, m Message) (found Reading, err error) {
 	}
 
 	r := keyReader{m: m, declared: true}
+	found, err = r.storedReading(rule)
+	if r.difference != "" {
+		found, err = readMisspelt(rule, m, r.difference, found, err)
+	}
+	if err == nil && r.tookMessageID && r.unusedID != "" {
+		return Reading{}, fmt.Errorf("%s; if each resend keeps its message ID, remove that source from the rule: %w",
+			r.unusedID, ErrUnreadable)
+	}
+	return found, err
+}
+
+// storedReading returns the keys under which any release may have claimed the message.
+func (r *keyReader) storedReading(rule Key) (found Reading, err error) {
 	found, err = r.reading(rule)
 	if !r.decoded {
 		return found, err
@@ -74,7 +93,7 @@ func ReadKey(rule Key, m Message) (found Reading, err error) {
 
 	// Some releases ignored what the headers declare of the body, and their claims must be found. A message has room for
 	// one alias, so one that had two keys keeps them.
-	former, formerErr := (&keyReader{m: m}).reading(rule)
+	former, formerErr := (&keyReader{m: r.m}).reading(rule)
 	switch {
 	case errors.Is(formerErr, ErrNoKey), errors.Is(formerErr, Skip):
 		return found, err
@@ -130,7 +149,8 @@ func (r *keyReader) reading(rule Key) (found Reading, err error) {
 // keyReader reads one message.
 type keyReader struct {
 	m        Message
-	declared bool           // read the body in its declared charset, and as a section of AMQP 1.0
+	declared bool // read the body in its declared charset, and as a section of AMQP 1.0
+	spelling identity.Spelling
 	json     []byte         // the body, once it is known to be valid
 	scan     *identity.Scan // of json; may be nil
 
@@ -138,6 +158,10 @@ type keyReader struct {
 	converted bool // Key.Of may give another key
 	shared    bool // see keyalias.Keys
 	warning   string
+
+	difference    string // both spellings of the first member that only identity.AnySpelling finds
+	unusedID      string // why a value that seems to identify the message is not its key
+	tookMessageID bool
 
 	// lacksText says that a header was absent, and that the message gave an empty value for it, as Watermill's metadata
 	// does. Stored aliases and their origins depend on that.
@@ -161,6 +185,8 @@ func (r *keyReader) read(k Key) (string, error) {
 		return r.value(k, k.path)
 	case cloudEventsKey:
 		return r.event(k)
+	case messageIDKey:
+		r.tookMessageID = true
 	}
 	return k.Of(r.m)
 }
@@ -173,7 +199,7 @@ func (r *keyReader) first(keys []Key) (key string, source int, err error) {
 		if err == nil && isBlank(key) {
 			err = absentf("%s gives a blank key", k)
 		}
-		if !errors.Is(err, ErrNoKey) || errors.Is(err, Skip) || errors.Is(err, ErrUnreadable) {
+		if !isAbsent(err) {
 			return key, i + 1, err
 		}
 		whys = append(whys, whyAbsent(err))
@@ -201,6 +227,14 @@ func (r *keyReader) passOver(k Key, why string) error {
 	return &absent{source: k.String(), why: why}
 }
 
+// noteUnusedID records a value that seems to identify the message, and that its source cannot use. id is its text, if any.
+func (r *keyReader) noteUnusedID(id, why string) {
+	r.warning = cmp.Or(r.warning, why)
+	if id == "" || id != r.m.MessageID() {
+		r.unusedID = cmp.Or(r.unusedID, why)
+	}
+}
+
 func (r *keyReader) header(k headerKey) (string, error) {
 	text, err := r.headerText(k.name)
 	if text != "" || err != nil {
@@ -208,8 +242,12 @@ func (r *keyReader) header(k headerKey) (string, error) {
 	}
 
 	if names := identity.SimilarHeaders(r.m, k.name); len(names) > 0 {
-		return "", r.passOver(k, fmt.Sprintf("the message has %q instead; if that identifies the event, set the key rule %s",
-			names[0], headerKey{name: names[0]}))
+		similar := headerKey{name: names[0]}
+		why := fmt.Sprintf("the message has %q instead; if that identifies the event, set the key rule %s", similar.name, similar)
+		if id, err := similar.Of(r.m); err == nil {
+			r.noteUnusedID(id, k.String()+": "+why)
+		}
+		return "", r.passOver(k, why)
 	}
 	return k.Of(r.m) // for the reason
 }
@@ -237,7 +275,7 @@ func (r *keyReader) headerText(name string) (text string, err error) {
 
 	text, ok := HeaderText(v)
 	if !ok {
-		r.warning = cmp.Or(r.warning, fmt.Sprintf("header %q holds a %T: send a string or a number", name, v))
+		r.noteUnusedID("", fmt.Sprintf("header %q holds a %T: send a string or a number", name, v))
 	}
 	if isBlank(text) {
 		return "", nil
@@ -258,12 +296,13 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 		r.json, r.converted = text, r.converted || converted
 	}
 
-	text, isString, why := jsonScalar(r.scan.Find(r.json, path))
+	text, isString, why := jsonScalar(r.find(path))
 	switch why {
 	case "":
 	case identity.Twice, jsonBroken:
 		return "", fmt.Errorf("%s: %s: %w", k, why, ErrUnreadable)
 	case jsonObject, jsonArray, jsonBoolean, jsonNotFinite:
+		r.noteUnusedID("", k.String()+": "+why)
 		return "", r.passOver(k, why)
 	default:
 		return "", &absent{source: k.String(), why: why}
@@ -275,6 +314,22 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 	digits := identity.WholeNumber(text)
 	r.converted = r.converted || digits != text || k == Key(cloudEventsKey{}) // whose Of takes only strings
 	return digits, nil
+}
+
+// find returns the value at path in the reader's spelling. It notes a member that only another spelling would find.
+func (r *keyReader) find(path []string) (value []byte, why string) {
+	value, why = r.scan.Find(r.json, path)
+	if why != identity.NoMember {
+		return value, why
+	}
+	if r.spelling != identity.Exact {
+		value, _, why = identity.FindSpelled(r.json, path, r.spelling)
+		return value, why
+	}
+
+	_, difference, _ := identity.FindSpelled(r.json, path, identity.AnySpelling)
+	r.difference = cmp.Or(r.difference, difference)
+	return nil, why
 }
 
 // body returns the JSON text of the body, and whether Key.Of sees another one.
@@ -316,7 +371,11 @@ func (r *keyReader) event(k cloudEventsKey) (string, error) {
 	for i, name := range [...]string{"source", "id"} {
 		value, err := r.value(k, []string{name})
 		if missing, ok := errors.AsType[*absent](err); ok {
-			return "", r.passOver(k, name+" in the body: "+missing.why)
+			why := name + " in the body: " + missing.why
+			if id, err := r.value(k, []string{"id"}); err == nil {
+				r.noteUnusedID(id, k.String()+": "+why)
+			}
+			return "", r.passOver(k, why)
 		}
 		if err != nil {
 			return "", err
@@ -354,7 +413,7 @@ func (r *keyReader) attributes(prefix string) (string, error) {
 
 	source, err := r.headerText(prefix + "source")
 	if source == "" {
-		r.warning = cmp.Or(r.warning, "cloudevents: the producer must send "+prefix+"source with "+prefix+"id")
+		r.noteUnusedID(id, "cloudevents: the producer must send "+prefix+"source with "+prefix+"id")
 		return "", err
 	}
 

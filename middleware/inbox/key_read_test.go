@@ -95,6 +95,12 @@ func TestAnUnreadableSourceIsNotAbsent(t *testing.T) {
 		"surrogate":        {body: "\xff\xfe{\x00\x00\xd8"},
 		"decompress":       {body: compressions(`{"order":{"id":1}}`)[1][:20]},
 		"10000 levels":     {body: strings.Repeat("[", identity.MaxDepth+1)},
+		"NaN":              {body: `{"order":{"id":NaN}}`},
+		"an array":         {body: `{"order":{"id":[1]}}`},
+		"header:eventId":   {headers: map[string]any{"eventId": "7"}},
+		"holds a":          {headers: map[string]any{"event_id": []any{7}}},
+		"ce-source":        {headers: map[string]any{"ce-id": "7"}},
+		"source in the":    {headers: map[string]any{"content-type": "application/cloudevents+json"}, body: `{"id":"7"}`},
 		"different values": {headers: map[string]any{"EVENT_ID": 1, "Event_Id": 2}},
 	} {
 		if key, err := readBoth(t, m); !errors.Is(err, ErrUnreadable) || !strings.Contains(err.Error(), want) {
@@ -102,11 +108,9 @@ func TestAnUnreadableSourceIsNotAbsent(t *testing.T) {
 		}
 	}
 
-	for _, body := range []string{"<order/>", `{"order":{"id":NaN}}`, `{"order":{"id":[1]}}`} {
-		found, err := ReadKey(mustParse(t, "json:/order/id, message-id"), keyMsg{id: "m", body: body})
-		if found.Key != "m" || found.Warning == "" {
-			t.Errorf("%s: %+v, %v, want the message ID and a warning", body, found, err)
-		}
+	found, err := ReadKey(mustParse(t, "json:/order/id, message-id"), keyMsg{id: "m", body: "<order/>"})
+	if found.Key != "m" || found.Warning == "" {
+		t.Errorf("another format: %+v, %v, want the message ID and a warning", found, err)
 	}
 }
 

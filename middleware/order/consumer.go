@@ -1,6 +1,7 @@
 package order
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -83,7 +84,8 @@ func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
 func (c *consumer) turnOf(m settle.Holdable) *turn {
 	group, groupErr := inbox.ReadKey(c.group, m)
 	number, numberErr := inbox.ReadKey(c.number, m)
-	if groupErr != nil && numberErr != nil && group.Warning == "" && !errors.Is(groupErr, inbox.ErrUnreadable) {
+	unreadable := cmp.Or(onlyUnreadable(groupErr), onlyUnreadable(numberErr))
+	if groupErr != nil && numberErr != nil && group.Warning == "" && unreadable == nil {
 		return nil
 	}
 
@@ -103,10 +105,21 @@ func (c *consumer) turnOf(m settle.Holdable) *turn {
 		t.zero, t.invalid = true, fmt.Errorf("%w: its number in group %q is 0: set FromZero in order.Config, or count from 1",
 			settle.ErrUnordered, t.key)
 	}
+	if unreadable != nil {
+		t.invalid = fmt.Errorf("%w (%s)", t.invalid, letter.WhyUnreadable(unreadable))
+	}
 	if groupErr != nil || numberErr != nil {
 		t.invalid = identity.ExplainFraming(t.invalid, m.Body())
 	}
 	return t
+}
+
+// onlyUnreadable returns nil unless a rule has failed for a value that is there, such as a misspelt one.
+func onlyUnreadable(err error) error {
+	if errors.Is(err, inbox.ErrUnreadable) {
+		return err
+	}
+	return nil
 }
 
 func (t *turn) header(name string) string { return numbering.Headers(t.message)(name) }

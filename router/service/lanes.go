@@ -6,6 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
@@ -43,7 +44,12 @@ func (q *queue) checkLane(msg *message.Message) error {
 		return nil
 	}
 
-	if _, err := inbox.ReadKey(q.lane, viewOf(msg)); err != nil {
+	_, err := inbox.ReadKey(q.lane, viewOf(msg))
+	if errors.Is(err, inbox.ErrUnreadable) {
+		return unfit(fmt.Errorf("the message has no lane, because Options.Lane %q cannot read it: %s",
+			q.options.Lane, letter.WhyUnreadable(err)))
+	}
+	if err != nil {
 		return unfit(fmt.Errorf("the message has no lane, because Options.Lane %q finds no value in it: let the producer "+
 			`send one in a header or in JSON, or add a source to the rule, such as ", message-id" for messages that need no order`,
 			q.options.Lane))

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"strconv"
-	"strings"
 	"sync"
 	"testing"
 
@@ -126,12 +125,8 @@ func unreadable(r *rig) {
 	r.refused(inbox.ErrUnreadable, r.send(sent{ID: "m", Body: []byte(`{"order":{"id":1}`)}))
 
 	camel := map[string]string{"eventId": "7"}
-	r.ran(1, r.send(sent{"0", camel, nil}))
-	r.inBatches()
-	r.ran(2, r.send(sent{"1", camel, nil}), r.send(sent{"2", camel, nil}))
-	if strings.Count(r.log.String(), "set the key rule header:eventId") != 1 {
-		r.t.Errorf("want one warning with the rule, got %s", &r.log)
-	}
+	r.refused(inbox.ErrUnreadable, r.send(sent{"0", camel, nil}))
+	r.ran(1, r.send(sent{"7", camel, nil})) // the message ID is that ID
 }
 
 func forget(r *rig) {
