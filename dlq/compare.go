@@ -25,7 +25,7 @@ func (l *Letters) contents(ctx context.Context, letters []*Letter) (map[int64][]
 	contents := make(map[int64][]byte, len(letters))
 
 	return contents, l.eachLoaded(ctx, withBody, letters, func(one *Letter) error {
-		contents[one.ID] = one.prints().Content
+		contents[one.ID] = identity.AppendRoute(one.prints().Content, routeView{one})
 		return nil
 	})
 }
@@ -53,27 +53,52 @@ func (l *Letters) eachLoaded(ctx context.Context, p part, letters []*Letter, vis
 }
 
 // findOfType follows find, which returned the letter found. If that has another type than the envelope, it is no copy:
-// the message gets an identity that includes its type. Other identities stay those that older releases compute.
-func (q *tx) findOfType(found int64, identity string, envelope []byte) (int64, string) {
-	types := q.types(envelope)
-	if types == q.types(q.envelope(found, nil)) {
-		return found, identity
+// the message gets an identity that includes its type. The same goes for the route, which may be the consumer's type.
+// Other identities stay those that older releases compute.
+func (q *tx) findOfType(found int64, id string, envelope []byte) (int64, string) {
+	types, route := q.types(envelope)
+	otherTypes, otherRoute := q.types(q.envelope(found, nil))
+	if !bytes.Equal(types, otherTypes) {
+		id = digest(id, string(types))
+		found = q.find(id)
+		if found == 0 {
+			return 0, id
+		}
+		_, otherRoute = q.types(q.envelope(found, nil))
+	}
+	if !identity.RoutesDiffer(route, otherRoute) {
+		return found, id
 	}
 
-	identity = digest(identity, types)
-	return q.find(identity), identity
+	id = digest(id, string(route))
+	return q.find(id), id
 }
 
-func (q *tx) types(envelope []byte) string {
+// types returns the types and the route in an envelope, as a content print has them.
+func (q *tx) types(envelope []byte) (types, route []byte) {
 	if q.Err != nil {
-		return ""
+		return nil, nil
 	}
 
 	d := &death{Letter: Letter{amqp: true}} // other letters have no properties
 	if d.Message, q.Err = decodeMessage(envelope); q.Err != nil {
-		return ""
+		return nil, nil
 	}
-	return string(identity.AppendTypes(nil, view{d}))
+	return identity.AppendTypes(nil, view{d}), identity.AppendRoute(nil, routeView{&d.Letter})
+}
+
+// routeView shows the route of a letter's first delivery. A letter from RabbitMQ has it apart from the producer's headers.
+type routeView struct{ letter *Letter }
+
+// Header implements identity.Headers.
+func (v routeView) Header(name string) (any, bool) {
+	m := v.letter.Message
+	if text, ok := m.metadata()[name]; ok && v.letter.amqp {
+		return text, true
+	}
+
+	value, ok := m.Headers[name]
+	return value, ok
 }
 
 // envelope returns that of a letter as it is after the changes.

@@ -40,6 +40,7 @@ func (q *tx) pastVersions(l *Letter) (all []pastVersion) {
 		}
 
 		v := pastVersion{key: past.Key, queue: past.Queue, prints: past.prints()}
+		v.prints.Content = identity.AppendRoute(v.prints.Content, routeView{&past.Letter})
 		if len(all) == 0 || past.Message.header(wire.HeaderQueue) == past.Queue {
 			v.consumer = past.Message.consumerName()
 		}

@@ -46,9 +46,11 @@ type Config struct {
 	// ProcessUnclaimed runs the handler for messages without a key. Their effect happens
 	// once for each delivery. Defaults to false: such a message becomes a dead letter.
 	ProcessUnclaimed bool
-	// Tombstones runs the handler for the tombstones of package kafka, with a nil payload. Defaults to false: they are
-	// skipped.
+	// Tombstones runs the handler for the tombstones of package kafka, with a nil payload. Defaults to false: they
+	// become dead letters.
 	Tombstones bool
+	// IgnoreTombstones acknowledges tombstones without an effect. Defaults to false.
+	IgnoreTombstones bool
 	// Outbox keeps the messages that handlers return, see package outbox. Pass it to
 	// Watermill's AddHandler as the publisher, too. Defaults to nil: handlers cannot return
 	// messages.
@@ -65,6 +67,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	if c.Consumer != "" && c.ConsumerIsHandler {
 		errs = append(errs, errors.New("Consumer and ConsumerIsHandler: set only one of them"))
+	}
+	if c.Tombstones && c.IgnoreTombstones {
+		errs = append(errs, errors.New("Tombstones and IgnoreTombstones: set only one of them"))
 	}
 	if c.Queue != "" && c.Consumer == "" {
 		errs = append(errs, errors.New("Queue without Consumer: name the consumer, too"))
@@ -122,7 +127,8 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	}
 	log := secret.Logger(nil)
 	settler := settle.New(settle.Config{
-		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Tombstones: c.Tombstones,
+		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
+		Tombstones: c.Tombstones, IgnoreTombstones: c.IgnoreTombstones,
 		Recovery: outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler}, nil

@@ -169,7 +169,7 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	_, fixed := c.Delayer.(settle.Stepper)
 	s.settler = settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
-		Tombstones:     c.Tombstones,
+		Tombstones: c.Tombstones, IgnoreTombstones: c.IgnoreTombstones,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays, Probes: defaultDelays},
 		PublishTimeout: c.PublishTimeout, Recovery: outboxlink.OfConfigured(c.Outbox, c.Logger).Recovery, Logger: c.Logger,
 	})

@@ -2,6 +2,7 @@ package middleware_test
 
 import (
 	"context"
+	"fmt"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -10,6 +11,30 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
+
+func TestIdempotentFailsForATombstoneUnlessItIsIgnored(t *testing.T) {
+	w := newWorld(t)
+	handle := func(c middleware.Config) error {
+		c.Consumer = consumer
+		idempotent, err := middleware.NewIdempotent(w.box, c)
+		if err != nil {
+			return err
+		}
+
+		msg := message.NewMessage("1", nil)
+		msg.Metadata.Set("sekali_record_tombstone", "true")
+		_, err = idempotent.Middleware(func(*message.Message) ([]*message.Message, error) {
+			t.Error("the handler ran")
+			return nil, nil
+		})(msg)
+
+		return err
+	}
+
+	testkit.Says(t, fmt.Sprint(handle(middleware.Config{})), "set Tombstones", "IgnoreTombstones")
+	testkit.Says(t, fmt.Sprint(handle(middleware.Config{Tombstones: true, IgnoreTombstones: true})), "only one")
+	testkit.Must(t, handle(middleware.Config{IgnoreTombstones: true}))
+}
 
 func TestARecordWithANullValueStillMatchesItsReleasedKey(t *testing.T) {
 	for name, marker := range map[string]string{"tombstone": "sekali_record_tombstone", "event": "sekali_record_null"} {

@@ -38,6 +38,9 @@ type HandlerConfig struct {
 	Selector string
 	// Tombstones runs the handler for Kafka's tombstones, with a nil payload. Defaults to Config.Stack.Tombstones.
 	Tombstones bool
+	// IgnoreTombstones acknowledges them without an effect. With neither setting, they become dead letters. Defaults to
+	// Config.Stack.IgnoreTombstones.
+	IgnoreTombstones bool
 }
 
 // Fingerprinter is middleware.Config.Fingerprint for one handler.
@@ -55,6 +58,8 @@ func (r *Router) Configure(topic string, c HandlerConfig) error {
 		return fmt.Errorf("configure %q: the topic has no handler: call Handle first", topic)
 	case c.MaxAttempts < 0 || c.Concurrency < 0:
 		return fmt.Errorf("configure %q: MaxAttempts is %d, Concurrency %d: must not be negative", topic, c.MaxAttempts, c.Concurrency)
+	case c.Tombstones && c.IgnoreTombstones:
+		return fmt.Errorf("configure %q: Tombstones and IgnoreTombstones: set only one of them for a topic", topic)
 	case c.Concurrency > 0 && r.handlers[i].batch != nil:
 		return fmt.Errorf("configure %q: the batches of a queue run one after the other: remove Concurrency", topic)
 	case c.Selector != "" && !port.CapabilitiesOf(r.broker).Selectors:
@@ -130,7 +135,10 @@ func (r *Router) stackConfig(queue string) middleware.StackConfig {
 		}
 
 		c.MaxAttempts = cmp.Or(h.config.MaxAttempts, c.MaxAttempts)
-		c.Tombstones = c.Tombstones || h.config.Tombstones
+		if h.config.Tombstones || h.config.IgnoreTombstones {
+			c.Tombstones = h.config.Tombstones
+			c.IgnoreTombstones = h.config.IgnoreTombstones
+		}
 		c.Order = cmp.Or(h.config.Order, c.Order)
 		if h.config.Key != nil {
 			c.Key = h.config.Key

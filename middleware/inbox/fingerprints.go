@@ -24,6 +24,7 @@ func Fingerprint(content []byte) []byte { return identity.Fingerprint(content) }
 //     over AMQP 1.0 counts as bytes even if it is JSON, and differs from the same bytes sent as binary.
 //   - Types are compared if both messages have one: in the AMQP property, in the CloudEvents attribute, or in the header
 //     type, event_type, event-type, eventType, name, __TypeId__ or JMSType.
+//   - Package service also compares the type that TypeFrom finds, even in the routing key.
 //   - A fingerprint of your own is compared by its result. The headers type, name and __TypeId__ are then ignored, unless
 //     TypeFrom names them or the handler is a CQRS processor. Exact copies of messages from before you set the fingerprint
 //     remain duplicates.

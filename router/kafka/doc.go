@@ -55,8 +55,8 @@
 //
 // # Tombstones and null values
 //
-// A record with a key and a null value is usually a tombstone. A skipped tombstone counts as processed, and the log says
-// how many were skipped. A batch handler gets a tombstone alone.
+// A record with a key and a null value is usually a tombstone. It becomes a dead letter, unless the handler has the option
+// Tombstones or IgnoreTombstones. A batch handler gets a tombstone alone.
 //
 // A tombstone has its own idempotency key, so it may repeat the headers of the record that it deletes. That key combines
 // the record key with the first of these that exists: the header event_id, the headers of a key rule without a func, a
@@ -67,7 +67,7 @@
 //   - If the type's handler has the option Tombstones, the record is a tombstone.
 //   - If the type's handler takes struct{}, the record is an event, which the key rule deduplicates. A batch handler gets
 //     it alone.
-//   - With any other type, the record is a tombstone, and the log has one warning for each type.
+//   - With any other type, the record is a tombstone, and its dead letter or one warning names that type.
 //   - A record without a type, or from PublishTombstone, is a tombstone.
 //   - A record from watermill-kafka is an event with an empty payload.
 //

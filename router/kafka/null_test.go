@@ -95,6 +95,22 @@ func TestTombstonesStayApartFromEventsAndTheirResendsAreDuplicates(t *testing.T)
 	a.expect("placed  true")
 }
 
+func TestATombstoneIsALetterThatHoldsNoLaterRecordOfItsKey(t *testing.T) {
+	t.Parallel()
+	_, url := fakeWith(t, "orders")
+	a := openRecordApp(t, url)
+	a.event("placed", "1", nil)
+	a.event("placed", "2", []byte("2"))
+
+	service.Handle(a.App, placedEvents, reports[int](a, "placed"), service.Options{})
+	a.run()
+
+	a.expect("placed 2 false")
+	letter := a.onlyLetter()
+	testkit.Says(t, letter.Error, "IgnoreTombstones", `the type "placed"`, "Topic[struct{}]")
+	testkit.Says(t, letter.Key, "tombstone|k|")
+}
+
 func TestASkippedRecordWithATypeWarnsOnceAndNamesTheDeclaration(t *testing.T) {
 	t.Parallel()
 	testkit.FullOnly(t)
@@ -105,7 +121,7 @@ func TestASkippedRecordWithATypeWarnsOnceAndNamesTheDeclaration(t *testing.T) {
 	a.event("placed", "2", nil)
 	a.event("placed", "3", []byte("3"))
 
-	service.Handle(a.App, placedEvents, reports[int](a, "placed"), service.Options{})
+	service.Handle(a.App, placedEvents, reports[int](a, "placed"), service.Options{IgnoreTombstones: true})
 	a.run()
 
 	a.expect("placed 3 false")

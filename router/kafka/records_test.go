@@ -156,12 +156,11 @@ func TestAResendAndATombstoneAreSkippedAndARecordWithoutAKeyIsALetter(t *testing
 	service.HandleBatch(a.App, service.Topic[int]{Name: "orders"}, func(_ context.Context, all []int) error {
 		a.seen <- fmt.Sprint(all)
 		return nil
-	}, service.Options{})
+	}, service.Options{IgnoreTombstones: true})
 	a.run()
 
 	a.expect("[1]", "[3]")
 	testkit.Says(t, a.onlyLetter().Error, "Options.Key")
-	testkit.Says(t, a.log.String(), "tombstones are skipped", "skipped=1")
 }
 
 func TestAPublishedTombstoneHasItsPlaceInAnOrderedGroup(t *testing.T) {

@@ -76,8 +76,10 @@ type Options struct {
 	// needs ActiveMQ or Artemis, see docs/guides/jms.md. Defaults to none: all messages.
 	Selector string
 	// Tombstones runs the handler for Kafka's tombstones, too, with the zero value: check [Tombstone] first. One handler
-	// of a topic can have it. Defaults to false: they are skipped and counted.
+	// of a topic can have it. Defaults to false: they become dead letters.
 	Tombstones bool
+	// IgnoreTombstones acknowledges the topic's tombstones without an effect. Defaults to false.
+	IgnoreTombstones bool
 }
 
 // route is the consumer of one topic, with the queue that its func dispatches to.
@@ -229,7 +231,11 @@ func (a *App) callRoute(topic string, c calls.Config) route {
 }
 
 func (a *App) newQueue(topic string) *queue {
-	return &queue{topic: topic, propagate: a.config.Propagate, fallback: a.config.Router.Stack.Fingerprint, logger: a.config.Logger}
+	stack := a.config.Router.Stack
+	return &queue{
+		topic: topic, propagate: a.config.Propagate, logger: a.config.Logger,
+		fallback: stack.Fingerprint, ignoresTombstones: stack.IgnoreTombstones,
+	}
 }
 
 // add gives a handler to the queue of its topic, or records why it cannot.
@@ -311,12 +317,13 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 
 	r.Handlers = append(r.Handlers, &h.Handler)
 	r.Config.Tombstones = r.queue.tombstones != nil
+	r.Config.IgnoreTombstones = r.Config.IgnoreTombstones || o.IgnoreTombstones
 	r.Config.MaxDelay, r.Config.Selector = o.MaxDelay, o.Selector
 	r.Config.MaxAttempts, r.Config.Concurrency, r.Config.Key = o.MaxAttempts, o.Concurrency, h.key
 	if o.Order != nil {
 		r.Config.Order = a.order.By(*o.Order)
 	}
-	if r.queue.typed() || h.empty {
+	if r.queue.typed() || h.empty || h.typeFrom != nil {
 		r.Config.Key = keyByType{Key: cmp.Or(h.key, a.config.Router.Stack.Key, inbox.DefaultKey), queue: r.queue}
 	}
 	if h.fingerprint != nil || h.typeFrom != nil {

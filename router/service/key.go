@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -105,14 +106,20 @@ func (o Options) keyOf() (inbox.Key, error) {
 	return o.KeyFunc, inbox.CheckKey(o.KeyFunc)
 }
 
-// keyByType is the key rule of a queue whose handlers have types. Their rules have the same registered form.
+// keyByType is the key rule of a queue whose messages have types. Its handlers' rules have the same registered form.
 type keyByType struct {
 	inbox.Key
 
 	queue *queue
 }
 
-var _ identity.KeyChooser[inbox.Message, inbox.Key] = keyByType{}
+var (
+	_ identity.KeyChooser[inbox.Message, inbox.Key] = keyByType{}
+	_ letter.TypedRule                              = keyByType{}
+)
+
+// TypeFrom implements letter.TypedRule.
+func (k keyByType) TypeFrom() inbox.Key { return k.queue.handlers[0].typeFrom }
 
 // KeyFor implements identity.KeyChooser.
 func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
@@ -137,6 +144,28 @@ func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
 	return k.Key, nil
 }
 
+// typeBy is typeOf for a queue with a TypeFrom.
+func (q *queue) typeBy(rule inbox.Key, m inbox.Message) (string, error) {
+	found, err := inbox.ReadKey(rule, m)
+	if errors.Is(err, inbox.ErrUnreadable) {
+		return "", unfit(fmt.Errorf("read the type of the message from %s: it is damaged or ambiguous (%s): "+
+			"correct the producer", rule, letter.WhyUnreadable(err)))
+	}
+
+	// Stored claims of such a message were made by the handler for messages without a type. Another handler may have
+	// another KeyBy, and the type would change the fingerprint.
+	untyped := q.find("")
+	if found.Spelling == "" || untyped == nil {
+		return found.Key, nil
+	}
+	if q.find(found.Key) == untyped {
+		return "", nil
+	}
+
+	return "", unfit(fmt.Errorf("read the type of the message from %s: %s: use one spelling in TypeFrom and the body",
+		rule, found.Spelling))
+}
+
 var _ settle.Fingerprinter = (*queue)(nil)
 
 // Fingerprint implements router.Fingerprinter. The router calls TryFingerprint in its place.
@@ -145,7 +174,7 @@ func (q *queue) Fingerprint(msg *message.Message) []byte {
 	return fingerprint
 }
 
-// TryFingerprint implements settle.Fingerprinter. It covers the type, wherever that stands, and the content.
+// TryFingerprint implements settle.Fingerprinter. It covers the content, and the type unless that is in the route.
 func (q *queue) TryFingerprint(msg *message.Message) ([]byte, error) {
 	var h *handler
 	kind, err := q.typeOf(viewOf(msg))

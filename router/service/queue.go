@@ -29,6 +29,8 @@ type queue struct {
 	propagate  []string
 	fallback   func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
 
+	ignoresTombstones bool // a handler or Config.Router.Stack has IgnoreTombstones
+
 	// Only the consumers of a Watermill router have these two.
 	watermillTopics []string
 	declared        *declaredTypes // may be nil
@@ -60,6 +62,7 @@ func (q *queue) add(h *handler, o Options) error {
 		}
 		q.tombstones = h
 	}
+	q.ignoresTombstones = q.ignoresTombstones || o.IgnoreTombstones
 	if len(q.handlers) == 0 {
 		q.options, q.handlers = o, []*handler{h}
 		return q.parseLane()
@@ -106,13 +109,7 @@ func (q *queue) typed() bool { return len(q.handlers) > 1 || q.handlers[0].Type 
 // typeOf returns "" for a message without a type.
 func (q *queue) typeOf(m inbox.Message) (string, error) {
 	if rule := q.handlers[0].typeFrom; rule != nil {
-		found, err := inbox.ReadKey(rule, m)
-		if errors.Is(err, inbox.ErrUnreadable) {
-			return "", unfit(fmt.Errorf("read the type of the message from %s: it is damaged or ambiguous: "+
-				"correct the producer", rule))
-		}
-
-		return found.Key, nil
+		return q.typeBy(rule, m)
 	}
 
 	for _, h := range q.handlers {
@@ -135,10 +132,7 @@ func (q *queue) typeOf(m inbox.Message) (string, error) {
 // handlerFor returns inbox.Skip for a type that is ignored, and a permanent error for any other without a handler.
 func (q *queue) handlerFor(m inbox.Message) (*handler, error) {
 	if letter.IsTombstone(m) && !letter.IsEmptyEvent(keyByType{queue: q}, m) {
-		if q.tombstones == nil {
-			return nil, inbox.Skip
-		}
-		return q.tombstones, nil
+		return q.tombstoneHandler()
 	}
 	if !q.typed() {
 		return q.handlers[0], nil

@@ -129,7 +129,10 @@ func (d *dispatcher) Lacks(ctx context.Context, m inbox.Message) (settle.Lack, b
 
 // lacksForTombstone also covers an event without data, which looks like a tombstone until its type has a handler.
 func (d *dispatcher) lacksForTombstone(m inbox.Message) (settle.Lack, bool) {
-	lack := settle.Lack{Subjects: []releases.Subject{releases.Tombstones}, Fallback: settle.Skips}
+	lack := settle.Lack{Subjects: []releases.Subject{releases.Tombstones}, Fallback: settle.Refuses}
+	if d.ignoresTombstones {
+		lack.Fallback = settle.Skips
+	}
 	if kind, _ := d.typeOf(m); kind != "" && d.find(kind) == nil {
 		lack.Subjects = append(lack.Subjects, releases.Type(kind))
 	}

@@ -7,6 +7,7 @@ import (
 	"reflect"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -41,7 +42,17 @@ func (t Topic[T]) PublishTombstone(ctx context.Context, app *App, v T) error {
 // isEmpty reports whether the topic declares an empty body.
 func (Topic[T]) isEmpty() bool { return reflect.TypeFor[T]().Size() == 0 }
 
-var _ letter.TypedRule = keyByType{}
+// tombstoneHandler is handlerFor for a tombstone.
+func (q *queue) tombstoneHandler() (*handler, error) {
+	switch {
+	case q.tombstones != nil:
+		return q.tombstones, nil
+	case q.ignoresTombstones:
+		return nil, inbox.Skip
+	}
+
+	return nil, inbox.Permanent(settle.ErrTombstone)
+}
 
 // EmptyEvent implements letter.TypedRule.
 func (k keyByType) EmptyEvent(m inbox.Message) (kind string, declared bool) {

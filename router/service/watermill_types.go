@@ -42,7 +42,7 @@ type TypeMarshaler interface {
 //
 //   - It has no handler for the message's type, and another release has one. [Options.IgnoreOtherTypes] makes no difference.
 //   - It cannot decode the body or finds no key in it, and another release decodes that type into other Go fields.
-//   - It skips tombstones, and another release sets [Options.Tombstones].
+//   - It does not handle tombstones, and another release sets [Options.Tombstones].
 //   - It has no Watermill handler on the topic of a stored retry, and another release has one with the same Consumer.
 //
 // If no other release can help, the message becomes a dead letter or is ignored at once. Without delayed retries, a message

@@ -141,13 +141,17 @@ func (b *Batcher[M]) claim(ctx context.Context, consumer string, m M) (c inbox.C
 			ok = false
 		}
 	}()
+	if b.settler.refusesTombstone(m) {
+		return c, "", false
+	}
+
 	found, err := b.settler.key(ctx, consumer, m)
 	key := found.Key
 	if err != nil || found.Alias != "" { // DoBatch cannot claim an alias
 		return c, "", false
 	}
 
-	c, err = claimOf(consumer, key, m)
+	c, err = b.settler.claimOf(consumer, key, m)
 	if err != nil {
 		return c, "", false
 	}

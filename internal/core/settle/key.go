@@ -2,11 +2,11 @@ package settle
 
 import (
 	"context"
-	"fmt"
-	"strconv"
-	"strings"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -19,7 +19,7 @@ const maxKeyWarnings = 1000
 // key returns the key of the message. A key that an operator gave it for this
 // consumer comes before the rule.
 func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
-	if letter.IsTombstone(m) {
+	if letter.IsTombstone(m) && !s.refusesTombstone(m) {
 		s.warnEmptyEvent(ctx, consumer, m)
 		if !s.config.Tombstones {
 			return inbox.Reading{}, inbox.Skip
@@ -61,46 +61,26 @@ func (s *Settler) firstWarning(consumer, subject string) bool {
 	return s.keyWarned.FirstWithin(maxKeyWarnings, [2]string{consumer, subject})
 }
 
-// warnEmptyEvent warns once for each type of tombstone that may be an event, and does not reach that type's handler.
-func (s *Settler) warnEmptyEvent(ctx context.Context, consumer string, m Message) {
-	if !letter.MayBeEmptyEvent(m) {
-		return
-	}
-
-	var kind string
-	if typed, ok := s.config.Key.(letter.TypedRule); ok {
-		kind, _ = typed.EmptyEvent(m)
-	}
-	if kind == "" && !s.config.Tombstones {
-		kind = identity.TypeOf(m)
-	}
-
-	kind = fmt.Sprintf("%.200s", kind)
-	if kind != "" && s.firstWarning(consumer, "type "+kind) {
-		secret.Logger(s.config.Logger).WarnContext(ctx, "a record with a type and a null value counts as a tombstone: if it "+
-			"is an event without data, handle a service.Topic[struct{}] with this Type, or set Tombstones on a Watermill router",
-			"consumer", consumer, "type", kind)
-	}
-}
-
-// countTombstone counts a skipped message if it is a tombstone, and logs the count at 1, 10, 100 and so on.
-func (s *Settler) countTombstone(ctx context.Context, consumer string, m Message) {
-	if !letter.IsTombstone(m) {
-		return
-	}
-
-	if n := s.tombstones.Add(1); strings.TrimRight(strconv.FormatInt(n, 10), "0") == "1" {
-		secret.Logger(s.config.Logger).InfoContext(ctx, "tombstones are skipped: to handle them, set Options.Tombstones",
-			"consumer", consumer, "skipped", n)
-	}
-}
-
 // claimOf returns the claim of a message that has a key. After an error, the claim only names the message.
-func claimOf(consumer, key string, m Message) (inbox.Claim, error) {
+func (s *Settler) claimOf(consumer, key string, m Message) (inbox.Claim, error) {
 	fingerprint, err := m.Fingerprint()
 	c := inbox.Claim{Consumer: consumer, Key: key, Fingerprint: fingerprint}
-	if len(c.Fingerprint) > 0 {
-		c.Content = identity.ContentPrint(m, m.CustomFingerprint())
+	if len(c.Fingerprint) == 0 {
+		return c, err
+	}
+
+	c.Content = identity.ContentPrint(m, m.CustomFingerprint())
+	if rule := letter.TypeRuleOf(s.config.Key); rule != nil {
+		c.Content = identity.AppendRouteType(c.Content, metadataOf(m), rule.String())
 	}
 	return c, err
+}
+
+// metadataOf returns the headers by which a handler is chosen. Unlike m.Header, they have the true route even if the
+// producer has sent headers with its names.
+func metadataOf(m Message) identity.Headers {
+	if source, ok := m.(inbound.Source); ok {
+		return letter.ViewOf(&message.Message{Metadata: source.Received().Metadata})
+	}
+	return m
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/once"
@@ -29,8 +28,10 @@ type Config struct {
 	// ProcessUnclaimed runs the handler for messages without a key. Otherwise they
 	// become dead letters.
 	ProcessUnclaimed bool
-	// Tombstones runs the handler for Kafka's tombstones. Defaults to false: they are skipped.
+	// Tombstones runs the handler for Kafka's tombstones. Defaults to false.
 	Tombstones bool
+	// IgnoreTombstones skips them instead. Defaults to false: without Tombstones, they become dead letters.
+	IgnoreTombstones bool
 	// Ordered says that Bind will be called. Defaults to false.
 	Ordered bool
 	// Policy limits attempts and waits.
@@ -82,7 +83,6 @@ type Settler struct {
 	opaqueKey      bool                // tools cannot apply the key rule, see Note
 	onFirstDefault sync.Map            // names of consumers, see Register
 	keyWarned      once.Set[[2]string] // see readKey
-	tombstones     atomic.Int64        // skipped so far
 
 	mu       sync.Mutex
 	breakers map[string]*breaker
@@ -134,9 +134,12 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 	noKey := errors.Is(err, inbox.ErrNoKey)
 	switch {
 	case err == nil:
-		*claim, err = claimOf(claim.Consumer, key, m)
+		*claim, err = s.claimOf(claim.Consumer, key, m)
 		if err != nil {
 			return inbox.Failed, err
+		}
+		if s.refusesTombstone(m) { // with its key, the letter is safe to redrive
+			return inbox.Failed, s.tombstoneError(m)
 		}
 		if source, ok := m.(inbound.Source); ok {
 			ctx = inbound.WithSource(ctx, source)
@@ -146,7 +149,6 @@ func (s *Settler) Once(ctx context.Context, claim *inbox.Claim, m Message, handl
 		}
 		return s.config.Inbox.Do(found.Context(ctx), *claim, handle)
 	case errors.Is(err, inbox.Skip):
-		s.countTombstone(ctx, claim.Consumer, m)
 		return inbox.Unclaimed, nil
 	case errors.Is(err, txn.ErrCodecUnavailable): // the message may have a key, so it must not run without a claim
 	case noKey && s.config.ProcessUnclaimed && !errors.Is(err, inbox.ErrUnreadable), s.config.Inbox.Observes(claim.Consumer):

@@ -8,16 +8,12 @@ package queued
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"net/url"
 	"slices"
 	"strconv"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -52,19 +48,9 @@ func (u Queue) Hold(ctx context.Context, lane string, letterID int64, dead *mess
 		q.Exec("INSERT INTO "+Table+" ("+inserted+", held_for, held_key, held_print) "+
 			"VALUES (?, ?, ?, ?, 0, "+Never(q.Dialect)+", '', ?, ?, ?, now(), ?, ?, ?)",
 			u.broker, u.topic, LiveLaneID(lane), url.QueryEscape(lane), url.QueryEscape(label), holdMetadata,
-			[]byte{}, letterID, url.QueryEscape(dead.Metadata[wire.HeaderLetterKey]), printOf(dead))
+			[]byte{}, letterID, url.QueryEscape(dead.Metadata[wire.HeaderLetterKey]), u.printOf(dead))
 	})
 }
-
-// printOf is the same for two messages of one key if they are copies.
-func printOf(msg *message.Message) string {
-	types := sha256.Sum256(typesOf(msg))
-	sum := sha256.Sum256(slices.Concat(types[:], msg.Payload))
-
-	return hex.EncodeToString(sum[:])
-}
-
-func typesOf(msg *message.Message) []byte { return identity.AppendTypes(nil, letter.ViewOf(msg)) }
 
 // Holding reports which of some queues have holds. If none has, that takes one round trip.
 func Holding(ctx context.Context, db *sqldb.DB, queues []Queue) ([]bool, error) {
@@ -158,7 +144,7 @@ func (u Queue) dropCopies(q *sqldb.Tx, h hold) {
 		scan(&id, &metadata, &payload)
 
 		msg, stored := outboxrow.Message("", "", metadata, payload)
-		if stored.Get(outboxrow.RetryKey) == outboxrow.Decode(key) && printOf(msg) == wanted {
+		if stored.Get(outboxrow.RetryKey) == outboxrow.Decode(key) && u.printOf(msg) == wanted {
 			copies = append(copies, id)
 		}
 	}, "SELECT id, metadata, payload"+u.rows(byLane)+" AND behind = 1 AND lane = ? AND instr(metadata, ?) > 0",

@@ -105,7 +105,7 @@ func (u Queue) PutBehind(ctx context.Context, rows ...Row) (stored bool, err err
 		front := u.lockFront(q, rows[0].LaneID())
 		stored = front != 0
 		if stored {
-			u.insert(q, withoutCopiesOf(q, front, rows), behindFront)
+			u.insert(q, u.withoutCopiesOf(q, front, rows), behindFront)
 		}
 
 		return nil
@@ -115,14 +115,15 @@ func (u Queue) PutBehind(ctx context.Context, rows ...Row) (stored bool, err err
 }
 
 // withoutCopiesOf leaves out the rows that have the key, the type and the payload of a stored row.
-func withoutCopiesOf(q *sqldb.Tx, id int64, rows []Row) []Row {
+func (u Queue) withoutCopiesOf(q *sqldb.Tx, id int64, rows []Row) []Row {
 	var metadata string
 	q.One([]any{&metadata}, "SELECT metadata FROM "+Table+" WHERE id = ?", id)
 	front, stored := outboxrow.Message("", "", metadata, nil)
 
 	return slices.DeleteFunc(slices.Clone(rows), func(r Row) bool {
 		sameKey := r.Key != "" && stored.Get(outboxrow.RetryKey) == wire.StoredKey(r.Key)
-		return sameKey && bytes.Equal(typesOf(front), typesOf(r.Message)) &&
+		front.Payload = r.Message.Payload // for a type in the body; the query compares the stored payload
+		return sameKey && bytes.Equal(u.typesOf(front), u.typesOf(r.Message)) &&
 			q.One([]any{new(int64)}, "SELECT id FROM "+Table+" WHERE id = ? AND payload = ?", id, []byte(r.Message.Payload))
 	})
 }

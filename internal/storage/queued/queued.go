@@ -15,6 +15,7 @@ import (
 	"net/url"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 const (
@@ -49,12 +50,13 @@ func Open(ctx context.Context, pool *sql.DB, log *slog.Logger) (*sqldb.DB, error
 // Queue is one queue in the table.
 type Queue struct {
 	db            *sqldb.DB
-	broker, topic string // percent-encoded, so they are safe as SQL literals
+	broker, topic string    // percent-encoded, so they are safe as SQL literals
+	typeRule      inbox.Key // see WithTypeRule
 }
 
 // NewQueue returns a queue of the named broker.
 func NewQueue(db *sqldb.DB, broker, name string) Queue {
-	return Queue{db, url.QueryEscape(broker), url.QueryEscape(name)}
+	return Queue{db: db, broker: url.QueryEscape(broker), topic: url.QueryEscape(name)}
 }
 
 // The indexes of the table.

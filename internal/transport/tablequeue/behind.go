@@ -96,7 +96,7 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 	// If a shutdown interrupted the commit, the messages could be both stored and delivered again.
 	lasting, cancel := linger.Context(ctx, lastWrite)
 	defer cancel()
-	stored, err := u.PutBehind(lasting, rows...)
+	stored, err := u.withTypes().PutBehind(lasting, rows...)
 	if !stored {
 		followers.Settle(0)
 		return false, err

@@ -92,7 +92,7 @@ func (b *Broker) putAndHold(ctx context.Context, u *queue, dead *message.Message
 			return err
 		}
 
-		return u.Hold(ctx, lane, id, dead)
+		return u.withTypes().Hold(ctx, lane, id, row.Message)
 	})
 }
 
@@ -124,7 +124,7 @@ func (b *Broker) openLanes(ctx context.Context, u *queue) (err error) {
 
 	var opened int
 	if h := u.holding.Load(); h != nil {
-		opened, err = u.OpenLanes(ctx, h.letters)
+		opened, err = u.withTypes().OpenLanes(ctx, h.letters)
 	} else if opened, err = u.OpenAllLanes(ctx); opened > 0 {
 		b.logger.WarnContext(ctx, "the handler has PassDeadLetters or no lanes, so waiting messages now pass their keys' "+
 			"dead letters", "queue", u.name, "lanes", opened)

@@ -7,8 +7,14 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
+
+// withTypes returns the stored queue for operations that leave out the copies of a message.
+func (u *queue) withTypes() queued.Queue {
+	return u.WithTypeRule(letter.TypeRuleOf(u.consumer.Load().Key))
+}
 
 // keyOf returns the idempotency key by which operators find a stored message, or "". If the rule fails or panics, the
 // consumer reports that when the message runs. Only an unavailable codec is an error, since the key can be read later.

@@ -20,13 +20,6 @@ func MayBeEmptyEvent(m inbox.Message) bool {
 	return headerText(m, wire.RecordNull) != "" && len(m.Body()) == 0
 }
 
-// TypedRule is the key rule of a consumer whose handlers declare types.
-type TypedRule interface {
-	// EmptyEvent returns the type of a record with a null value, and whether that type's handler declares an empty
-	// body. The type is "" if there is none, or if its handler asks for tombstones.
-	EmptyEvent(m inbox.Message) (kind string, declared bool)
-}
-
 // IsEmptyEvent reports whether the consumer with this rule takes a record with a null value for an event.
 func IsEmptyEvent(rule inbox.Key, m inbox.Message) bool {
 	typed, ok := rule.(TypedRule)

@@ -32,7 +32,6 @@ Sekali acknowledges a message without an effect if it is a duplicate, or if you 
 
 | case | what you see | what prevents it |
 | --- | --- | --- |
-| A Kafka [tombstone](../guides/kafka.md#tombstones) is skipped. | a count in the log | ´Tombstones´ |
 | The broker drops a message at a [delivery limit](../guides/rabbitmq.md#delivery-limits), a TTL, a length limit or its retention. | on RabbitMQ, ´sekali inbox check --management URL´ names the setting | a dead letter exchange; a longer retention |
 | Someone deletes or purges a queue. | an error in the log if a consumer notices the deletion; with ´KeepSent´, a problem | ´KeepSent´, to [send the events again](../operations/recovery.md#a-lost-broker) |
 | On RabbitMQ 4.3, a collector is killed while it holds letters that died of a delivery limit. | its start names the policy | [no limit](../guides/rabbitmq.md#dead-letter-queues) on the dead letter queue |
