@@ -98,8 +98,11 @@ func (p publisher) frame(ctx context.Context, c *client, topic string, msg *mess
 	}
 	f.Header["destination"] = destination
 
-	group := cmp.Or(msg.Metadata[wire.HeaderSendKey], msg.Metadata[wire.HeaderGroup])
-	if p.broker.groups && !p.sendsCopies() && group != "" && stomp.Carries(jmsmeta.Group, group) {
+	group := msg.Metadata[wire.HeaderSendKey]
+	if p.broker.groups {
+		group = cmp.Or(group, msg.Metadata[wire.HeaderGroup])
+	}
+	if !p.sendsCopies() && group != "" && stomp.Carries(jmsmeta.Group, group) {
 		f.Header[jmsmeta.Group] = cmp.Or(f.Header[jmsmeta.Group], group)
 	}
 
