@@ -153,7 +153,7 @@ func TestARedriveAfterAForgottenKeyRuleRunsResendsOnce(t *testing.T) {
 
 func redriveResends(t *testing.T, rule string, corrected service.Options) {
 	s := newKafkaShop(t, 1, 0)
-	options := service.Options{Key: "header:misspelt"}
+	options := service.Options{Key: "header:misspelt", PassDeadLetters: true} // so the resends become letters, too
 	s.handle = func(app *service.App) { service.Handle(app, s.orders, s.store, options) }
 	s.start()
 	s.produce(s.orders.Name, 1, kafkaKeys)
@@ -297,6 +297,7 @@ func TestRecoverRefusesRecordsThatKafkaHasDeleted(t *testing.T) {
 func TestAPositionDoesNotPassLostCommits(t *testing.T) {
 	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
+	s.config.Concurrency = kafkaKeys
 	lost, lose := context.WithCancel(t.Context())
 	defer lose()
 	s.handle = func(app *service.App) {

@@ -358,6 +358,7 @@ func TestCollectTakesTheDeadLettersThatAStoppedServiceHasStored(t *testing.T) {
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[1]), testkit.NewVirtualHost(t))
 	l.readOnly(nil)
+	l.options.PassDeadLetters = true // otherwise a letter that cannot be stored stays in its lane, as a retry
 	stop := l.start()
 	c := l.withURL()
 	c.call("dlq", "collect", "orders.dlq", "--until-empty").wants(exitDone, "Collected 0 letters")

@@ -148,7 +148,7 @@ func (h Health) addTableQueues(p *problem.List) {
 			p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
 				"%s: table %s has %s for queue %q, and no running instance reads them, because none has Config.StoredRetries. "+
 					"Start an instance of this release: with the option it runs them, and without it moves them back to RabbitMQ",
-				h.Queues[at].Label(), queued.Table, queues.AtLeast(t.Rows, "message", t.Partial), t.Queue)
+				h.Queues[at].Label(), queued.Table, queues.AtLeast(t.Rows-t.Holds, "message", t.Partial), t.Queue)
 			continue
 		}
 
@@ -159,12 +159,12 @@ func (h Health) addTableQueues(p *problem.List) {
 				p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
 					"%s: its service no longer uses service.Watermill, so nothing reads its %s in table %s. When the old version "+
 						"has stopped, turn them into dead letters, which you can redrive: %s",
-					q.Label(), queues.AtLeast(t.Rows, "message", t.Partial), queued.Table, advice.InboxAcceptQueue.With(q.Consumer, q.Queue).Why())
+					q.Label(), queues.AtLeast(t.Rows-t.Holds, "message", t.Partial), queued.Table, advice.InboxAcceptQueue.With(q.Consumer, q.Queue).Why())
 			} else if t.Overdue > strandedAfter {
 				p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
 					"%s: table %s has %s for queue %q, which nothing reads: start the service that reads this queue on "+
 						"broker %q. A queue that ends with .dlq has dead letters, which that service collects",
-					t.database, queued.Table, queues.AtLeast(t.Rows, "message", t.Partial), t.Queue, t.Broker)
+					t.database, queued.Table, queues.AtLeast(t.Rows-t.Holds, "message", t.Partial), t.Queue, t.Broker)
 			}
 			continue
 		}
