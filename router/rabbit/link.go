@@ -41,6 +41,7 @@ type link struct {
 	outage    stall.Meter
 	upkeep    *upkeep
 	idle      chan *amqp.Channel // see onIdleChannel
+	visits    sharedVisitor
 
 	mu      sync.Mutex
 	started bool

@@ -37,10 +37,6 @@ type session struct {
 	sawNearLimit atomic.Bool   // see watcher.mustAwaitRuns
 	lastReturned atomic.Uint64 // the tag of the latest redelivery, or 0
 
-	// See subscription.staySuspended. The watcher sets needsReaderUntil before it calls suspend.
-	needsReaderUntil time.Time
-	keepsQueueAlive  bool
-
 	sawSuspect bool        // the queue had counted suspectReturns for one of its deliveries
 	sawLetter  atomic.Bool // see noteLetter
 }

@@ -74,9 +74,8 @@ func (s *storedSubscriber) Subscribe(ctx context.Context, topic string) (<-chan 
 
 // subscribeToLetters returns errors.ErrUnsupported if only the table has the queue.
 func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string) (<-chan *message.Message, error) {
-	optional := s.broker.isOptional(queue)
-	s.plain.optional = optional
 	msgs, err := s.plain.Subscribe(ctx, queue)
+	optional := s.broker.isOptional(queue)
 	if !optional && isCode(err, amqp.AccessRefused) {
 		s.broker.config.Logger.WarnContext(ctx, "messages that the broker removes from their queue stay uncollected: "+
 			"grant the read permission on the dead letter queue", "queue", queue)

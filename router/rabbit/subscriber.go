@@ -192,7 +192,6 @@ type Subscriber struct {
 	ahead  bool // see ReadAhead
 
 	forLetters bool // a Broker has made it for dead letter queues
-	optional   bool // it is a part of one for dead letter queues, which need not exist
 	stored     bool // it is a part of a storedSubscriber for a topic
 
 	turnOf func(source string) port.Turn // nil unless its queues have key lanes

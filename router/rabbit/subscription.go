@@ -73,8 +73,6 @@ type subscription struct {
 	firstPriority      *uint8 // see notePriority
 	warnedOfPriorities bool
 
-	keepsQueueAlive bool // its next session opens although the database is unavailable, see staySuspended
-
 	standby bool               // see standsBy
 	narrows bool               // see mustNarrow
 	idle    chan chan struct{} // see widenBeforeAck
@@ -129,7 +127,7 @@ func (s *subscription) run(ses *session) {
 
 	if ses == nil {
 		if !s.standby {
-			s.staySuspended(time.Time{})
+			s.staySuspended()
 		}
 		ses = s.reopen()
 	}
@@ -137,10 +135,9 @@ func (s *subscription) run(ses *session) {
 		switch {
 		case s.narrows:
 			s.narrow(ses)
-			s.keepsQueueAlive = ses.keepsQueueAlive // the narrow session replaces this one
 		case ses.suspended():
 			s.endSuspended(ses)
-			s.staySuspended(ses.needsReaderUntil)
+			s.staySuspended()
 		default:
 			s.log.Error("consumer lost, opening it again", "err", s.explain(s.whyLost(ses)))
 			s.sessions.Go(ses.end)
@@ -160,8 +157,6 @@ func (s *subscription) run(ses *session) {
 func (s *subscription) consume(ses *session) (lost bool) {
 	s.alive.Note(nil)
 	s.parking.nextConsumer()
-	ses.keepsQueueAlive = s.keepsQueueAlive
-	s.keepsQueueAlive = false
 	go s.probe(ses)
 	go newWatcher(s, ses).watch()
 
@@ -307,7 +302,7 @@ func (s *subscription) reopen() *session {
 		}
 		s.alive.Note(err)
 		switch {
-		case s.owner.optional && errors.Is(err, ErrNoQueue):
+		case s.isOptional() && errors.Is(err, ErrNoQueue):
 			s.log.Info("the dead letter queue was deleted, and dead letters wait only in the database")
 			s.alive.End(nil)
 			<-s.stopping.Done()
@@ -322,6 +317,12 @@ func (s *subscription) reopen() *session {
 	return nil
 }
 
+// isOptional reports whether it reads a dead letter queue that the service can do without.
+func (s *subscription) isOptional() bool {
+	stored := s.owner.conn.stored
+	return s.owner.forLetters && stored != nil && stored.isOptional(s.queue)
+}
+
 func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 	if _, err := s.owner.conn.consume.get(s.stopping); err != nil { // this wait has no limit
 		return nil, err
@@ -329,8 +330,8 @@ func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 	if s.turn != nil {
 		s.awaitUnread()
 	}
-	if !s.keepsQueueAlive && s.mustSuspend(s.stopping) {
-		s.staySuspended(time.Time{})
+	if s.mustSuspend(s.stopping) {
+		s.staySuspended()
 	}
 	if err := s.stopping.Err(); err != nil {
 		return nil, err

@@ -33,20 +33,25 @@ func (l *link) mustSuspend(ctx context.Context, queue string, probe letter.Probe
 	return err == nil && declared.mayLast()
 }
 
-// staySuspended returns when probe passes or ctx ends. Meanwhile it looks for the queue, which also keeps a classic
-// queue from expiring, and gives each result to found.
-func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Probe, found func(amqp.Queue, error)) {
+// staySuspended returns when probe passes or ctx ends. Meanwhile it keeps the queue from expiring, and gives the
+// result of each look for the queue to found.
+func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Probe, found func(error)) {
 	l.owner.config.Logger.InfoContext(ctx, "not consuming until the pause or the database outage ends: "+
-		"messages stay in the queue, unless a TTL or expires policy deletes them", "queue", queue)
+		"messages stay in the queue, unless their TTL ends", "queue", queue)
+
+	l.visits.join()
+	defer l.visits.leave()
 
 	var looking sync.WaitGroup
 	defer looking.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	looking.Go(func() {
+		guard := expiryGuard{link: l, queue: queue}
 		for backoff.Sleep(ctx, probeEvery) == nil {
 			if state, err := l.declared(ctx, queue); ctx.Err() == nil {
-				found(state, err)
+				found(err)
+				guard.afterLook(ctx, state, err)
 			}
 		}
 	})
@@ -104,25 +109,9 @@ func (s *subscription) mustSuspend(ctx context.Context) bool {
 }
 
 // staySuspended keeps Ready current, and declares a deleted queue again, as a consuming subscription does.
-//
-// A policy, which AMQP does not show, can let a queue without consumers expire. Looking for a classic queue prevents that,
-// but a quorum queue needs a consumer. So if the subscription has left one for other instances, and two looks in a row
-// find none before needsReaderUntil, the suspension ends early.
-func (s *subscription) staySuspended(needsReaderUntil time.Time) {
-	ctx, end := context.WithCancel(s.stopping)
-	defer end()
-
+func (s *subscription) staySuspended() {
 	s.alive.Note(nil)
-	wasUnread := false
-	s.owner.conn.consume.staySuspended(ctx, s.queue, s.consumer.Load().Probe, func(state amqp.Queue, err error) {
-		unread := err == nil && state.Consumers == 0
-		if unread && wasUnread && time.Now().Before(needsReaderUntil) {
-			s.log.Warn("this instance takes its messages again, because no other instance has taken them over")
-			s.keepsQueueAlive = true
-			end()
-		}
-		wasUnread = unread
-
+	s.owner.conn.consume.staySuspended(s.stopping, s.queue, s.consumer.Load().Probe, func(err error) {
 		if errors.Is(err, ErrNoQueue) {
 			s.log.Error("the queue was deleted or has expired: find lost messages with sekali reconcile")
 			err = s.owner.SubscribeInitialize(s.topic)
@@ -167,6 +156,6 @@ func (l *loop) noteCancels(ch *amqp.Channel, tags <-chan string) {
 func (l *loop) awaitWorkable(probe letter.Probe) {
 	link := l.letters.wire.conn.publish
 	if link.mustSuspend(l.ctx, l.config.Queue, probe) {
-		link.staySuspended(l.ctx, l.config.Queue, probe, func(amqp.Queue, error) {}) // the loop finds a missing queue itself
+		link.staySuspended(l.ctx, l.config.Queue, probe, func(error) {}) // the loop finds a missing queue itself
 	}
 }

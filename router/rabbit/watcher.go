@@ -13,9 +13,6 @@ import (
 // watchEvery is how often a watcher looks at its session. That asks no server.
 const watchEvery = time.Second
 
-// firstTag is the tag of a channel's first delivery.
-const firstTag = 1
-
 // watcher suspends a session whose consumer cannot work, so that its messages return to the queue.
 //
 // A delivery can wait in many places: for a worker, for its lane, in the circuit breaker, to store its retry, or in a
@@ -131,9 +128,6 @@ func (w *watcher) leaveEarly(lost error) {
 
 	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", lost)
 	s.leftAt.Store(new(time.Now()))
-	if w.declared.mayBeQuorum() && s.turn == nil { // a turn needs the database
-		w.session.needsReaderUntil = w.oldestSince.Add(w.suspendAfter)
-	}
 	if w.mustAwaitRuns() {
 		w.session.suspend(errSuspended)
 	} else {
@@ -143,11 +137,7 @@ func (w *watcher) leaveEarly(lost error) {
 
 // reasonToStay returns "" if giving the messages back is known to cost neither the queue, nor a message, nor their order.
 func (w *watcher) reasonToStay() string {
-	const alone = "no other instance consumes from the queue"
 	s := w.subscription
-	if w.session.keepsQueueAlive && w.oldest == firstTag { // it is still the same outage
-		return alone
-	}
 	holdsReturned := w.session.lastReturned.Load() >= w.oldest
 	if leftAt := s.leftAt.Load(); holdsReturned && leftAt != nil && time.Since(*leftAt) < w.suspendAfter {
 		return "they were returned recently, and each return can count towards a delivery limit"
@@ -167,8 +157,8 @@ func (w *watcher) reasonToStay() string {
 		return "the queue is not known to last without a consumer, and to keep returned messages in their places"
 	}
 
-	// The last consumer of a quorum queue would have to come back, see subscription.staySuspended. A queue with a single
-	// active consumer does not count those that wait, so there only leaving shows whether another instance takes over.
+	// The last consumer of a quorum queue would cost its messages a return, and no one would take them over. A queue with a
+	// single active consumer does not count those that wait, so its consumer always leaves.
 	if !declared.isSharedQuorum() || s.turn != nil { // a standby with key lanes is no consumer
 		return ""
 	}
@@ -177,7 +167,7 @@ func (w *watcher) reasonToStay() string {
 		return noAnswer
 	}
 	if queue.Consumers <= 1 {
-		return alone
+		return "no other instance consumes from the queue"
 	}
 	return ""
 }

@@ -1,10 +1,12 @@
 package testkit
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/binary"
 	"io"
 	"net"
+	"strings"
 	"sync/atomic"
 	"testing"
 )
@@ -86,7 +88,12 @@ func NewTap(t testing.TB, broker string) *Tap {
 func (tap *Tap) forward(client, broker net.Conn) {
 	const protocolHeader, frameHeader, methodFrame, qos, ack = 8, 7, 1, 60<<16 | 10, 60<<16 | 80
 
-	if _, err := io.CopyN(broker, client, protocolHeader); err != nil {
+	var header strings.Builder
+	if _, err := io.CopyN(io.MultiWriter(broker, &header), client, protocolHeader); err != nil {
+		return
+	}
+	if header.String() != "AMQP\x00\x00\x09\x01" {
+		_, _ = io.Copy(broker, client)
 		return
 	}
 	copyFrames(broker, client, func(frame []byte) bool {
@@ -115,7 +122,12 @@ func (tap *Tap) forward(client, broker net.Conn) {
 func (tap *Tap) answer(client, broker net.Conn) {
 	const frameHeader, methodFrame, deliver, declareOK = 7, 1, 60<<16 | 60, 50<<16 | 11
 
-	copyFrames(client, broker, func(frame []byte) bool {
+	from := bufio.NewReader(broker)
+	if first, _ := from.Peek(1); string(first) == "A" { // only AMQP 1.0 answers with a protocol header
+		_, _ = io.Copy(client, from)
+		return
+	}
+	copyFrames(client, from, func(frame []byte) bool {
 		if frame[0] == methodFrame && bytes.Contains(frame, []byte(missingQueue)) {
 			replaceFrame(client, frame, closeNodeDown)
 			return false

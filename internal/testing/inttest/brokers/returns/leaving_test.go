@@ -118,7 +118,7 @@ func TestAnInstanceKeepsItsMessagesWhereLeavingCouldLoseThem(t *testing.T) {
 	}{
 		"expiring queue":     {queue: amqp.Table{"x-queue-type": "classic", "x-expires": 600_000}},
 		"low delivery limit": {queue: amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 3}},
-		"last consumer":      {queue: quorum, alone: true}, // a policy could let its queue expire
+		"last consumer":      {queue: quorum, alone: true}, // no one would take its messages over
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -139,40 +139,59 @@ func TestAnInstanceKeepsItsMessagesWhereLeavingCouldLoseThem(t *testing.T) {
 	}
 }
 
+// outlastExpiry gives the work queue an expiry, and returns when a newer queue without a consumer has expired.
+func (s *shop) outlastExpiry() {
+	s.Helper()
+	testkit.SetPolicy(s.T, s.broker, "^(orders|unread)$", `{"expires": 12000}`)
+	for range 2 { // the broker looks at each queue on its own tick, so the first one may expire before the work queue would
+		testkit.Declare(s, s.raw, quorum, "unread")
+		testkit.Until(s, "a newer queue without a consumer has expired", func() bool {
+			return !slices.Contains(testkit.Queues(s.T, s.broker), "unread")
+		})
+	}
+}
+
 func TestAQuorumQueueDoesNotExpireAfterAllInstancesHaveLeft(t *testing.T) {
 	testkit.FullOnly(t)
 	leaveSoon(t)
 
 	for name, c := range map[string]struct {
-		queue amqp.Table
+		queue   amqp.Table
+		trouble trouble
 		// If another instance has had the messages meanwhile, they have come back twice. They then run alone, which costs one more return.
 		otherInstance bool
 		mostReturns   int
 	}{
-		"single active consumer/alone":     {queue: quorumSingle, mostReturns: few},
-		"single active consumer/both left": {queue: quorumSingle, otherInstance: true, mostReturns: 2 * few},
-		"shared/both left":                 {queue: quorum, otherInstance: true, mostReturns: 2 * few},
+		"single active consumer/alone":     {queue: quorumSingle, trouble: outage, mostReturns: few},
+		"single active consumer/both left": {queue: quorumSingle, trouble: outage, otherInstance: true, mostReturns: 2 * few},
+		"shared/both left":                 {queue: quorum, trouble: outage, otherInstance: true, mostReturns: 2 * few},
+		"shared/paused at the start":       {queue: quorum},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			s := newShop(t)
 			s.replaceQueue(c.queue)
-			s.start(asService)
-			end := s.holdDuring(outage)
-			testkit.SetPolicy(t, s.broker, "^(orders|unread)$", `{"expires": 12000}`)
+			first := s.start(asService)
+
+			var end func()
+			if c.trouble != nil {
+				end = s.holdDuring(c.trouble)
+			} else {
+				first.stop()
+				end = pause(s)
+				s.send(orders, few)
+				s.start(asService)
+			}
 			if c.otherInstance {
 				other, deliveries := s.standBy()
 				s.takeFew(deliveries)
 				s.must(other.Close())
 			}
+			s.log.Line(t, "not consuming until")
 
-			s.log.Line(t, "no other instance has taken them over")
-			testkit.Declare(t, s.raw, quorum, "unread")
-			testkit.Until(t, "a newer queue without a consumer has expired", func() bool {
-				return !slices.Contains(testkit.Queues(t, s.broker), "unread")
-			})
-			if s.queue(orders).Consumers == 0 {
-				t.Error("the instance has left the queue again")
+			s.outlastExpiry()
+			if got := s.queue(orders).Messages; got != few {
+				t.Errorf("the queue has %d of %d messages", got, few)
 			}
 
 			end()
