@@ -167,18 +167,17 @@ const mostRepeats = 5
 // repeat fails the run, and has it repeated at no cost of an attempt, if that is possible. what precedes the statement.
 func (j *Join) repeat(r *unlockedRead, what string) error {
 	p := &j.protection
-	remedy := "lock the rows with FOR UPDATE before the slow work, or write them in one statement"
-	if !j.tx.Repeatable {
-		remedy = "call InTx again, or read with FOR UPDATE"
-	}
-	err := &driver.Error{
-		Op: "join", Class: driver.Transient,
-		Err: fmt.Errorf("rolled back, because %s %q: %s", what, r.access.Text, remedy),
+	transient := func(format string) error {
+		return &driver.Error{Op: "join", Class: driver.Transient, Err: fmt.Errorf(format, what, r.access.Text)}
 	}
 
-	if !j.tx.Repeatable || p.precautions.repeats >= mostRepeats {
-		return j.Refuse(err)
+	switch {
+	case !j.tx.Repeatable:
+		return j.Refuse(transient("rolled back, because %s %q: call InTx again, or read with FOR UPDATE"))
+	case p.precautions.repeats >= mostRepeats:
+		return j.Refuse(transient("rolled back several times, at last because %s %q: " +
+			"read with FOR UPDATE, or write the rows in one statement"))
 	}
 	p.precautions.repeats++
-	return j.Fail(j.tx.Repeat(err))
+	return j.Fail(j.tx.Repeat(transient("the run is repeated, because %s %q")))
 }

@@ -58,9 +58,6 @@ func (d *Delivery) run(probe bool) (next decision) {
 	handle := func(ctx context.Context) error {
 		scope := txn.ScopeOf(ctx)
 		d.enter(scope)
-		if d.position != nil && scope.Tx != nil {
-			scope.Tx.Ordered = true
-		}
 		if probe && d.breaker.probeClaimed() {
 			probe = false
 		}

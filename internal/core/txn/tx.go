@@ -28,10 +28,8 @@ type Tx struct {
 	Origin string
 	// Batch is true if the transaction has the claims of a batch.
 	Batch bool
-	// Handler names the handler among those of its consumer: the type of the message, or the route of the request.
+	// Handler names the handler among those of its consumer: it is the type of the message, or "".
 	Handler string
-	// Ordered is true if the transaction holds the position of its message's group.
-	Ordered bool
 	// Trial is true if the run only finds out whether a CQRS processor ignores the message. It is always rolled back.
 	Trial bool
 	// Ignored is true once a CQRS processor has ignored the message because of its type.

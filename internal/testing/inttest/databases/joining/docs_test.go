@@ -47,7 +47,7 @@ function other than these. The comment of ~inbox.Config.NoShortcuts~ has the oth
 | where | functions |
 | --- | --- |
 | on both | ~abs~, ~array_agg~, ~avg~, ~cast~, ~coalesce~, ~concat~, ~count~, ~current_setting~, ~ifnull~, ~length~, ~lower~, ~max~, ~min~, ~now~, ~nullif~, ~replace~, ~round~, ~row_number~, ~sum~, ~unnest~, ~upper~ |
-| also on lib/pq | ~clock_timestamp~, ~convert_from~, ~pg_advisory_xact_lock~, ~strpos~, ~textin~, ~textout~ |
+| also on lib/pq | ~clock_timestamp~, ~convert_from~, ~pg_advisory_xact_lock~, ~pg_try_advisory_xact_lock~, ~strpos~, ~textin~, ~textout~ |
 | also on MariaDB | ~instr~, ~timestampadd~, ~timestampdiff~, ~utc_timestamp~ |
 `
 

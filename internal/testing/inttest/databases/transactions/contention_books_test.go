@@ -87,6 +87,43 @@ func TestDefaultSettingsKeepTheBooksOnTwoInstancesTwoQueuesAnEndpointAndAJob(t *
 	}, libPQ, mariaDB)
 }
 
+// Each new instance begins beside its predecessor, which is stopped while it has orders to handle.
+func TestDefaultSettingsKeepTheBooksThroughRollingDeploys(t *testing.T) {
+	testkit.FullOnly(t)
+	each(t, func(t *testing.T, w *world) {
+		const deploys, perStep = 3, 5
+
+		tables := make([]order, len(rightInOneLoop))
+		for i, r := range rightInOneLoop {
+			tables[i] = w.create(r, 1, deploys*perStep)
+		}
+		publish := func() {
+			for i, r := range rightInOneLoop {
+				for range perStep {
+					w.publish(queue, r, tables[i])
+				}
+			}
+		}
+
+		running := w.open(0, sql.LevelDefault).handle(queue, rightInOneLoop...).start()
+		for range deploys {
+			next := w.open(0, sql.LevelDefault).handle(queue, rightInOneLoop...).start()
+			publish()
+			w.settle()
+			publish()
+			running.stop()
+			running = next
+		}
+		w.settle()
+
+		for i, r := range rightInOneLoop {
+			if w.differences(r, tables[i], map[int]int{0: 2 * deploys * perStep}) > 0 {
+				t.Errorf("%s: the row differs from the loop's", r.name)
+			}
+		}
+	}, pgxNative, mariaDB)
+}
+
 // Each of the repositories has the same result in all serial orders.
 func TestSerializableGivesASerialResultOnTwoInstancesAndAnEndpoint(t *testing.T) {
 	testkit.FullOnly(t)

@@ -94,6 +94,7 @@ type instance struct {
 
 	log     *testkit.Log
 	handler http.Handler
+	stop    func() // set by start
 	// exec and number take ? for arguments. number returns 0 without a row.
 	exec   func(ctx context.Context, query string, args ...any) error
 	number func(ctx context.Context, query string, args ...any) (int, error)
@@ -236,7 +237,7 @@ func (in *instance) serve(all ...repository) *instance {
 }
 
 func (in *instance) start() *instance {
-	testkit.Run(in.t, in.Run, nil)
+	in.stop = testkit.Run(in.t, in.Run, nil)
 	testkit.Until(in.t, "the start", func() bool { return in.Ready() == nil })
 	return in
 }
