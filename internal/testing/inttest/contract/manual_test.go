@@ -42,11 +42,9 @@ A committed event stays in the database until the broker has confirmed it, excep
 
 | case | what you see | what prevents it |
 | --- | --- | --- |
-| No queue takes it, and you have set ´AllowUnroutable´. | with ´sekaliamqp´, a metric | |
-| Its [topic has no reader](../guides/outbox.md#topics-without-a-reader) on ´sekaliamqp´, and newer events displace it. | a notice that counts them | ´Publish.Mandatory´ |
+| No queue takes it, and its topic is in [´OptionalTopics´](../guides/outbox.md#topics-without-a-reader). | the log names the topic | removing the name |
 | It is a [reply](../guides/rabbitmq.md#request-and-reply) to a temporary queue, and the requester has left. | the requester's timeout | a durable reply queue |
 | [Watermill's own publisher](../guides/watermill.md#exceptions) reports success too early, or for an event that no queue takes. | a notice; only a warning in the log with ´router/pubsub´ | the fix in that message |
-| A decorator in front of ´sekaliamqp´ discards its context, and no queue takes it. | a warning in the log | ´Publish.Mandatory´ |
 | One reader's queue is missing while another queue takes the event, so the broker confirms it. | with ´KeepSent´, a problem | ´KeepSent´; [start readers first](../guides/rabbitmq.md#start-order) |
 `
 
