@@ -25,8 +25,8 @@ type Config struct {
 	// Name of the service. It owns the consumers, so keep it the same in all releases.
 	Name string
 	// Environment, such as "production", is stored in the database at the first start that names one. On that database and
-	// its copies, Open then refuses every other value, and this service without one. Take it from your deployment, see
-	// docs/guides/checklist.md. Defaults to none: a service on a copy runs production's waiting events, timers and calls.
+	// its copies, Open then refuses every other value, and this service without one. It is for the copies that Open cannot
+	// recognise by itself, see docs/operations/copies.md. Take it from your deployment. Defaults to none.
 	Environment string
 	// Concurrency is the number of messages of each queue that an instance handles at once. With more than one, messages
 	// overtake each other unless they share a lane, see docs/guides/ordering.md. It does not apply to HandleCall, and
