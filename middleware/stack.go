@@ -39,7 +39,7 @@ type StackConfig struct {
 	Delays []time.Duration
 	// MaxAttempts of a handler over all deliveries of a message. Waits do not count: a
 	// database that is unavailable or has rolled the transaction back, a copy that is running elsewhere, a
-	// shutdown. Defaults to 12.
+	// shutdown. Short delays of inbox.RetryAfter can add attempts. Defaults to 12.
 	MaxAttempts int
 	// InPlace limits the time of retries while the message is unsettled and others may wait
 	// behind it. Defaults to 5 s.
