@@ -2,6 +2,7 @@ package join
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -27,6 +28,10 @@ var refusals struct {
 
 // ErrIgnoredRefusal fails a run whose handler reports success after a refusal.
 var ErrIgnoredRefusal = fmt.Errorf("the handler ignored that a statement or a publish was refused: %w", driver.ErrNoTransaction)
+
+// ErrTestRefusal is the error with which a test kit fails a statement. It stands for a business answer that the handler
+// does not expect, such as a violated foreign key. So a store that would commit after such an answer commits after it, too.
+var ErrTestRefusal = errors.New("the test kit refused the statement")
 
 // refusalWarning is a key of refusalWarnings.
 type refusalWarning struct {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"database/sql/driver"
 	"errors"
+
+	joining "github.com/sekali-mq/sekali/internal/core/join"
 )
 
 // connector opens connections of the user's driver, with the wire in between. Unlike a proxy on the network,
@@ -81,7 +83,7 @@ func (c *conn) trip(statement string, fn func() error, undo func()) error {
 	case loseRequest:
 		return errCut
 	case refuse:
-		return errRefused
+		return joining.ErrTestRefusal
 	case pass, loseAnswer:
 	}
 	err := fn()

@@ -91,7 +91,7 @@ func (b *bench) fails() *finding {
 }
 
 // refuses tests that the handler does not ignore the error of a statement. PostgreSQL then refuses to go on
-// with the transaction, but other databases commit the rest.
+// with the transaction, but after a violated constraint, other databases commit the rest.
 func (b *bench) refuses(undisturbed *result) *finding {
 	if !b.database.goesOn {
 		return nil

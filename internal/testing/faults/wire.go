@@ -84,9 +84,6 @@ const (
 	refuse           // it fails, and the connection stays
 )
 
-// errRefused is the error of a statement that is refused.
-var errRefused = errors.New("the test kit refused the statement")
-
 // errCut is what a client gets when its connection is lost.
 var errCut = lost{errors.New("the test kit cut the connection")}
 

@@ -137,7 +137,7 @@ func (h *handle) closeRow() (discarded bool) {
 func (h *handle) noteError(err error) {
 	d := h.session.store.d
 	switch {
-	case d.MayIgnore != nil && d.MayIgnore(err):
+	case d.MayIgnore != nil && (d.MayIgnore(err) || errors.Is(err, join.ErrTestRefusal)):
 	case h.failed == nil:
 		h.failed = err
 		h.undoable = !d.AbortsTx(err)
