@@ -149,7 +149,7 @@ func TestAProducerReachesAHandlerWithItsOwnConcurrency(t *testing.T) {
 
 	producer := open(t, sqlite(t), broker, service.Config{Name: "web", Router: config})
 	start(t, producer)
-	send(t, producer, "placed", "{}", "{}")
+	send(t, producer, "placed", lampJSON, lampJSON)
 	until(t, "both handlers have met", func() bool { return count(t, db.Pool, "processed_messages") == 2 })
 }
 
