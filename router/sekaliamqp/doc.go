@@ -49,7 +49,8 @@
 //
 // A service also runs on watermill-amqp. It then handles one message of a handler at a time, waits one round trip for each
 // event's confirm, and cannot count the backlog. A lost broker shows in "sekali status", but does not make the instance
-// unready. Change three settings:
+// unready. Its publisher drops an event that no queue takes, so the start demands service.LossUnrouted in Config.AllowLoss.
+// Also change three settings:
 //
 //	config.Marshaler = rabbit.TextHeaders(config.Marshaler)
 //	config.Publish.ConfirmDelivery = true
@@ -66,8 +67,8 @@
 //
 //	rabbitmqctl set_policy orders '^orders$' '{"delivery-limit": 10000}' --apply-to quorum_queues
 //
-// Only one policy applies to a queue, so add the key to an existing policy if you have one. The service still stops a
-// message that crashes it.
+// Only one policy applies to a queue, so add the key to an existing policy if you have one. The start cannot see policies,
+// so also add service.LossAtDeliveryLimit to Config.AllowLoss. The service still stops a message that crashes it.
 //
 // # Configuration
 //

@@ -44,7 +44,7 @@ A committed event stays in the database until the broker has confirmed it, excep
 | --- | --- | --- |
 | No queue takes it, and its topic is in [´OptionalTopics´](../guides/outbox.md#topics-without-a-reader). | the log names the topic | removing the name |
 | It is a [reply](../guides/rabbitmq.md#request-and-reply) to a temporary queue, and the requester has left. | the requester's timeout | a durable reply queue |
-| [Watermill's own publisher](../guides/watermill.md#exceptions) reports success too early, or for an event that no queue takes. | a notice; only a warning in the log with ´router/pubsub´ | the fix in that message |
+| A Watermill application [accepts a loss](../guides/watermill.md#keep-a-pubsub-that-can-lose-messages) in ´AllowLoss´, or an unknown publisher reports success too early. | none | the fix that the start names without ´AllowLoss´ |
 | One reader's queue is missing while another queue takes the event, so the broker confirms it. | with ´KeepSent´, a problem | ´KeepSent´; [start readers first](../guides/rabbitmq.md#start-order) |
 `
 
