@@ -67,13 +67,6 @@ func (l *Link) Job(part history.Part, subject string) *history.Job {
 	return l.recorder.Load().Job(part, subject)
 }
 
-// Notify shows a notice of the outbox in the heartbeat. It does nothing before ShowJobsIn.
-func (l *Link) Notify(n history.Notice) {
-	if recorder := l.recorder.Load(); recorder != nil {
-		recorder.Notify(n)
-	}
-}
-
 // follows reports whether this process takes part in recoveries.
 func (l *Link) follows() bool { return l.On() && !l.InTest }
 
