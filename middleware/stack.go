@@ -154,16 +154,20 @@ func NewStack(b *inbox.Inbox, letters Confirmed, c StackConfig) (*Stack, error) 
 	if letters == nil {
 		err = errors.Join(err, errors.New("letters is nil: pass the publisher for dead letters (Trust adapts any message.Publisher)"))
 	}
-	if p, ok := PublisherAs[message.Publisher](letters); ok && watermillcheck.DropsKnownIDs(p) {
-		err = errors.Join(err, errDropsCopies)
+	var doubts []watermillcheck.Warning
+	if p, ok := PublisherAs[message.Publisher](letters); ok {
+		var lossy error
+		doubts, lossy = watermillcheck.CheckPublisher(p, "the publisher of dead letters")
+		err = errors.Join(err, lossy)
+		if watermillcheck.DropsKnownIDs(p) {
+			err = errors.Join(err, errDropsCopies)
+		}
 	}
 	if err != nil {
 		return nil, driver.ConfigErrorf("new stack", "%w", err)
 	}
-	if p, ok := PublisherAs[message.Publisher](letters); ok {
-		for _, w := range watermillcheck.Unconfirmed(p, "the publisher of dead letters") { // Trust has logged them
-			w.Show(inboxlink.Of(b).History)
-		}
+	for _, w := range doubts { // Trust has logged them
+		w.Show(inboxlink.Of(b).History)
 	}
 	s := &Stack{config: c, inbox: b, letters: letters}
 	_, fixed := c.Delayer.(settle.Stepper)

@@ -48,9 +48,3 @@ func checkConfirms(r reporter, publisher reflect.Value) {
 		r.refuse(dropsRepeatedPublish)
 	}
 }
-
-// Unconfirmed returns the warnings of CheckPublisher.
-func Unconfirmed(p message.Publisher, subject string) []Warning {
-	warnings, _ := CheckPublisher(p, subject)
-	return warnings
-}
