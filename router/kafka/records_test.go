@@ -130,7 +130,7 @@ func TestATombstoneKeepsItsOrderAndItsRecordThroughRetryAndRedrive(t *testing.T)
 			return errors.New("broken")
 		}
 		return nil
-	}, service.Options{Key: "header:id", Tombstones: true, MaxAttempts: 2})
+	}, service.Options{Key: "header:id", Tombstones: true, MaxAttempts: 2, PassDeadLetters: true})
 	a.run()
 	a.expect("1 at 1/0", "000ff at 1/1", "000ff at 1/1", "2 at 1/2")
 
@@ -156,7 +156,7 @@ func TestAResendAndATombstoneAreSkippedAndARecordWithoutAKeyIsALetter(t *testing
 	service.HandleBatch(a.App, service.Topic[int]{Name: "orders"}, func(_ context.Context, all []int) error {
 		a.seen <- fmt.Sprint(all)
 		return nil
-	}, service.Options{IgnoreTombstones: true})
+	}, service.Options{IgnoreTombstones: true, PassDeadLetters: true})
 	a.run()
 
 	a.expect("[1]", "[3]")
