@@ -18,6 +18,7 @@ func TestNeitherARestartNorARecoveryRepeatsARecordWithoutAClaim(t *testing.T) {
 	t.Parallel()
 	s := newKafkaShop(t, 1, service.Day)
 	s.config.Concurrency = kafkaKeys
+	s.config.Router.PassDeadLetters = true
 	refusals := map[int]error{
 		6: service.Skip,
 		7: service.Permanent(errors.New("no funds")),

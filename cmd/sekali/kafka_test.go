@@ -342,6 +342,7 @@ func TestTheCLIRelaysToKafka(t *testing.T) {
 func TestStatusLeadsToALetterThatTheDatabaseRefusedOnKafka(t *testing.T) {
 	t.Parallel()
 	s := newKafkaShop(t, 1, 0)
+	s.config.Router.PassDeadLetters = true // otherwise the record stays in its lane, as a retry
 	s.start()
 	testkit.Exec(t, s.db, "ALTER TABLE sekali_dead_letters ADD CONSTRAINT picky CHECK (queue = '')")
 	malformed := numbered(s.orders.Name, 1)

@@ -148,7 +148,7 @@ func TestAServiceChangesClustersByTheGuide(t *testing.T) {
 				return service.Skip
 			}
 			return s.store(ctx, n)
-		}, service.Options{Tombstones: true})
+		}, service.Options{Tombstones: true, PassDeadLetters: true})
 	}
 	s.start()
 	s.produceMixed(oldURL, 1, 300)

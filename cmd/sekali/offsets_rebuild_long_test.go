@@ -34,6 +34,7 @@ func TestAProjectionIsRebuiltByTheGuide(t *testing.T) {
 	s := newKafkaShop(t, 3, service.Day)
 	s.config.Concurrency = 8
 	s.config.Alongside = []string{"billing"}
+	s.config.Router.PassDeadLetters = true
 	var fixed atomic.Bool
 	bugs := map[int]error{7: service.Skip, 8: service.Permanent(errors.New("a bug"))}
 	s.handle = func(app *service.App) {

@@ -120,6 +120,7 @@ func TestRepeatsAndLossesNeedTheirFlags(t *testing.T) {
 	t.Parallel()
 	s := newKafkaShop(t, 1, 0)
 	s.useCluster(s.url)
+	s.config.Router.PassDeadLetters = true
 	plain := s.handle
 	failures := map[int]error{
 		8: service.Skip, 9: service.Permanent(errors.New("bad")), 10: service.RetryAfter(errors.New("busy"), time.Hour),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"reflect"
 	"regexp"
+	"strings"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -101,11 +102,12 @@ func declareAsTeam(t *testing.T, url string, at site, arguments amqp.Table) {
 	testkit.Must(t, ch.QueueBind(events, events, eventExchange, false, nil))
 }
 
-// checkTwoQueues fails the test if the broker has any queue besides those of the jobs and the events.
+// checkTwoQueues fails the test if the broker has any queue besides those of the jobs, the events and their dead letters.
 func checkTwoQueues(b *bank) {
 	b.t.Helper()
 	for _, queue := range testkit.Queues(b.t, b.server.address) {
-		if queue != b.queue(jobs.Name) && queue != b.queue(done.Name) {
+		owner := strings.TrimSuffix(queue, ".dlq")
+		if owner != b.queue(jobs.Name) && owner != b.queue(done.Name) {
 			b.t.Errorf("the broker has the further queue %s", queue)
 		}
 	}

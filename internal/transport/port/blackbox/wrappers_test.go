@@ -176,6 +176,26 @@ func TestARouterRefusesAWrapperThatHidesTheNeedForATable(t *testing.T) {
 	testkit.Says(t, fmt.Sprint(r.Run(t.Context())), "blackbox.embedding", "Unwrap() broker.Broker")
 }
 
+func TestARouterRefusesLanesThatWouldPassTheirDeadLetters(t *testing.T) {
+	t.Parallel()
+	db, box := testinbox.New(t, "sqlite")
+	testkit.Must(t, sqlqueue.Migrate(t.Context(), db))
+	grouped := memorybroker.New(memorybroker.Faults{Groups: true}).Connect("stock")
+	table, err := sqlqueue.Open(t.Context(), db, grouped, sqlqueue.Config{})
+	testkit.Must(t, err)
+	defer table.Close()
+	newRouter := func(passes bool) *router.Router {
+		r, err := router.NewOn(table, box, router.Config{PassDeadLetters: passes, Logger: slog.New(slog.DiscardHandler)})
+		testkit.Must(t, err)
+		testkit.Must(t, r.Handle("orders", func(*message.Message) error { return nil }))
+		return r
+	}
+
+	testkit.Says(t, fmt.Sprint(newRouter(false).Run(t.Context())), "service.OpenOn", "Config.PassDeadLetters")
+	declared := newRouter(true)
+	testkit.Run(t, declared.Run, declared.Watermill().Running())()
+}
+
 // countingDelays overrides Delay.
 type countingDelays struct {
 	broker.Broker
@@ -204,7 +224,7 @@ func TestRetriesWaitInTheTableBehindAWrapper(t *testing.T) {
 		if unwraps {
 			b = countingDelays{table, table.(broker.Delayer), &calls}
 		}
-		r, err := router.NewOn(b, box, router.Config{Logger: slog.New(slog.DiscardHandler)})
+		r, err := router.NewOn(b, box, router.Config{PassDeadLetters: true, Logger: slog.New(slog.DiscardHandler)})
 		testkit.Must(t, err)
 		testkit.Must(t, r.Handle("orders", func(*message.Message) error { return inbox.RetryAfter(errors.New("busy"), time.Hour) }))
 		stop := testkit.Run(t, r.Run, r.Watermill().Running())

@@ -40,7 +40,7 @@ type depot struct {
 
 func newDepot(t *testing.T, db *sql.DB, fingerprint *service.Fingerprint, handlers ...string) *depot {
 	c := service.Config{Name: "depot", Migrate: true, Logger: slog.New(slog.DiscardHandler)}
-	c.Lane = func(*message.Message) string { return "all" }
+	c.Lane = service.OneLane
 	c.Handlers = make(map[string]service.HandlerConfig)
 	for _, name := range handlers {
 		c.Handlers[name] = service.HandlerConfig{Options: service.Options{Key: "json:/ID", Fingerprint: fingerprint}}

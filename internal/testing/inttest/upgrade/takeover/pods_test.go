@@ -116,7 +116,7 @@ func runSekali(ctx context.Context, s settings) error {
 
 	for _, topic := range s.Topics {
 		handle := func(ctx context.Context, n int) error { return book(ctx, app, n) }
-		service.Handle(app, service.Topic[int]{Name: topic}, handle, service.Options{})
+		service.Handle(app, service.Topic[int]{Name: topic}, handle, service.Options{PassDeadLetters: true})
 	}
 	go func() {
 		if testkit.Poll(testkit.Patience, func() bool { return app.Ready() == nil }) {
