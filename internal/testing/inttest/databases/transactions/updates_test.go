@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"math"
 	"math/rand/v2"
 	"strconv"
 	"sync"
@@ -445,7 +446,7 @@ func TestOnlyAnUnprotectedReadCostsARoundTrip(t *testing.T) {
 		{[]string{readStock, save + " AND n = 5"}, 0, 0},
 		{[]string{"SELECT count(*) FROM sales", atomic}, 0, 0},
 		{[]string{readStock, save}, 1, 1},
-		{[]string{"SELECT count(*) FROM sales", sell}, 1, 2}, // a named lock must be released
+		{[]string{"SELECT count(*) FROM sales", sell}, 1, 3}, // a named lock must be released, and MySQL proves the commit
 	}
 
 	t.Parallel()
@@ -456,12 +457,13 @@ func TestOnlyAnUnprotectedReadCostsARoundTrip(t *testing.T) {
 				d, proxy := databaseFor(t, r.driver).proxied(t)
 				testkit.Exec(t, d.admin, "CREATE TABLE sales (n int)")
 				trips := func(c *clerk, statements []string) int {
-					for range warmUp {
+					fewest := math.MaxInt // a run that opens a connection or prepares a statement has more
+					for range 2 * warmUp {
+						before := proxy.RoundTrips()
 						c.process(c.script(statements...))
+						fewest = min(fewest, int(proxy.RoundTrips()-before))
 					}
-					before := proxy.RoundTrips()
-					c.process(c.script(statements...))
-					return int(proxy.RoundTrips() - before)
+					return fewest
 				}
 
 				protected := d.openClerk(t, r, sql.LevelDefault)
