@@ -15,6 +15,11 @@ import (
 // not tried, because it may differ between copies. It wraps ErrNoKey.
 var ErrUnreadable = fmt.Errorf("correct the producer, or put another source first in the key rule: %w", ErrNoKey)
 
+// unreadablef returns an error that wraps ErrUnreadable.
+func unreadablef(format string, args ...any) error {
+	return &identity.UnreadableError{Reason: fmt.Errorf(format, args...), Advice: ErrUnreadable}
+}
+
 // Reading is what [ReadKey] found in a message.
 type Reading struct {
 	// Key is the idempotency key.
@@ -78,8 +83,7 @@ func ReadKey(rule Key, m Message) (found Reading, err error) {
 		found, err = readMisspelt(rule, m, r.difference, found, err)
 	}
 	if err == nil && r.tookMessageID && r.unusedID != "" {
-		return Reading{}, fmt.Errorf("%s; if each resend keeps its message ID, remove that source from the rule: %w",
-			r.unusedID, ErrUnreadable)
+		return Reading{}, unreadablef("%s; if each resend keeps its message ID, remove that source from the rule", r.unusedID)
 	}
 	return found, err
 }
@@ -259,7 +263,7 @@ func (r *keyReader) headerText(name string) (text string, err error) {
 		givesEmpty := v != nil
 		var found bool
 		if v, found, err = identity.HeaderInAnyCase(r.m, name); err != nil {
-			return "", fmt.Errorf("%w: %w", err, ErrUnreadable)
+			return "", unreadablef("%w", err)
 		}
 		r.lacksText = r.lacksText || givesEmpty && !found
 	}
@@ -291,7 +295,7 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 			return "", r.passOver(k, err.Error())
 		}
 		if err != nil {
-			return "", fmt.Errorf("%s: %w: %w", k, err, ErrUnreadable)
+			return "", unreadablef("%s: %w", k, err)
 		}
 		r.json, r.converted = text, r.converted || converted
 	}
@@ -300,7 +304,7 @@ func (r *keyReader) value(k Key, path []string) (string, error) {
 	switch why {
 	case "":
 	case identity.Twice, jsonBroken:
-		return "", fmt.Errorf("%s: %s: %w", k, why, ErrUnreadable)
+		return "", unreadablef("%s: %s", k, why)
 	case jsonObject, jsonArray, jsonBoolean, jsonNotFinite:
 		r.noteUnusedID("", k.String()+": "+why)
 		return "", r.passOver(k, why)

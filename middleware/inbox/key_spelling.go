@@ -2,7 +2,6 @@ package inbox
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 )
@@ -31,7 +30,7 @@ func readMisspelt(rule Key, m Message, difference string, exact Reading, exactEr
 		}
 	}
 
-	return Reading{}, fmt.Errorf("%s: use one spelling in the rule and the body: %w", difference, ErrUnreadable)
+	return Reading{}, unreadablef("%s: use one spelling in the rule and the body", difference)
 }
 
 // isAbsent reports whether an error lets a rule try its next source.

@@ -1,13 +1,16 @@
 package letter
 
 import (
-	"strings"
+	"errors"
 
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/internal/core/identity"
 )
 
-// WhyUnreadable returns the reason of an inbox.ErrUnreadable without its advice about idempotency keys. That advice does
-// not fit the rules for types, lanes and groups.
+// WhyUnreadable returns the reason of an inbox.ErrUnreadable without its advice about idempotency keys.
 func WhyUnreadable(err error) string {
-	return strings.TrimSuffix(err.Error(), ": "+inbox.ErrUnreadable.Error())
+	if unreadable, ok := errors.AsType[*identity.UnreadableError](err); ok {
+		return unreadable.Reason.Error()
+	}
+
+	return err.Error()
 }
