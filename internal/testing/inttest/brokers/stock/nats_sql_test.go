@@ -68,7 +68,7 @@ func TestTheStartChecksSQL(t *testing.T) {
 	}
 
 	for name, c := range map[string]startCase{
-		"no lane":      {subscribers: reading(sub("")), noLane: true, warning: "Config.Lane"},
+		"no lane":      {subscribers: reading(sub("")), noLane: true, refusal: "Config.Lane"},
 		"one group":    {subscribers: reading(sub(""), sub("")), refusal: "compete"},
 		"two groups":   {subscribers: reading(sub("a"), sub("b"))},
 		"one consumer": {subscribers: reading(sub("a"), sub("b")), consumer: "shop", refusal: "own copy"},
