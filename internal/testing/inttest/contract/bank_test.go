@@ -38,9 +38,12 @@ func newBank(t *testing.T, p path, s scenario) *bank {
 	}
 	server := p.server(t, at)
 	server.name = p.name
+	server.stalls = server.stalls || p.bare // by default, a queue is one loop
 
 	b := &bank{rig: p.store.newRig(t, server, "bank", 300*time.Millisecond), numbers: map[string]int{}}
 	b.settings.Prefix = prefix
+	b.settings.Bare = p.bare
+	b.settings.README = p.bare
 	b.inSilence = p.inSilence
 	b.producer = server.open(t, "producer")
 	t.Cleanup(func() { b.producer.Close() })

@@ -116,11 +116,11 @@ var promises = []promise{
 
 var tryGaps = flag.Bool("gaps", false, "also run the scenarios that a path is declared to fail")
 
-// TestContract runs every scenario on the main paths, and with the tag long on all paths.
+// TestContract runs every scenario on the main paths and the bare ones, and with the tag long on all paths.
 func TestContract(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	all := testkit.Size(mainPaths, paths)
+	all := testkit.Size(slices.Concat(mainPaths, barePaths), paths)
 	if *against == "" { // that program is built without the tag long
 		all = slices.Concat(all, portPaths)
 	}

@@ -1,6 +1,6 @@
 // Package contract holds what Sekali promises on every path, which is an entry point on a broker. Each promise is a few
 // scenarios. They run one program as processes on PostgreSQL, and compare its books with a model. The program is this
-// package's test binary. CI runs all scenarios on mainPaths, and two on most other paths. The tag long has all scenarios on
+// package's test binary. CI runs all scenarios on mainPaths and barePaths, and two on most other paths. The tag long has all scenarios on
 // all paths, as PATH/PROMISE/SCENARIO. Run this command and the later ones in internal/testing/inttest, which is a module:
 //
 //	go test -tags long ./contract -run 'Contract/^kafka$/lane'

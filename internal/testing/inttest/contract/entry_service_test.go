@@ -63,6 +63,10 @@ func (p *program) openOn(ctx context.Context, b broker.Broker) (application, err
 }
 
 func (p *program) serviceConfig() service.Config {
+	if p.Bare {
+		return p.bareConfig()
+	}
+
 	return service.Config{
 		Name: p.Service, Concurrency: p.Concurrency, Migrate: true, Keep: 30 * service.Day, Propagate: []string{"Tenant"},
 		Router: p.routerConfig(), Hooks: p.hooks(), Outbox: p.outboxConfig(),

@@ -28,6 +28,7 @@ type path struct {
 
 	inSilence      outcome
 	withoutService bool // the program wires the parts itself
+	bare           bool // see settings.Bare
 }
 
 // tier is the cheapest run that has a path's quick scenarios.
@@ -62,6 +63,10 @@ type gap struct {
 const storedEntry = "`service.Open` with `StoredRetries` and `Options.Lane`"
 
 var paths = []path{
+	{
+		name: "bare", broker: "RabbitMQ", entry: "`service.Open` with only `Name` and `Migrate`", tier: longTier,
+		server: onRabbitMQ, enter: withoutLocks(serviceAtURL), bare: true, gaps: []gap{noLanes},
+	},
 	{
 		name: "stored", broker: "RabbitMQ", entry: storedEntry,
 		server: onStoredQueues, enter: withLaneRule(storedOnOwnQueues), check: checkTwoQueues, inSilence: takeover,
@@ -129,6 +134,11 @@ var paths = []path{
 	{
 		name: "watermill-sql", broker: "watermill-sql", entry: "`service.OpenOn`", tier: longTier,
 		server: onSQLRecipe, enter: enterSQLRecipe, gaps: []gap{noLanes, noDepths},
+	},
+	{
+		name: "mill-bare", broker: "`sekaliamqp`", entry: "`app.NewRouter` with only what the start demands", tier: longTier,
+		server: onStock("pair-bare"), enter: withoutLocks(watermillOn("pair-bare")), bare: true,
+		gaps: []gap{noLanes, sampledDepths},
 	},
 	{
 		name: "mill-pair", broker: "`sekaliamqp`, your own quorum queues", entry: "`app.NewRouter`", tier: fullTier,

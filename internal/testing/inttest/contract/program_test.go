@@ -44,6 +44,8 @@ type settings struct {
 	MaxAttempts int `json:"max_attempts"`
 	// README replaces Concurrency, MaxAttempts, Delay and the size of the pool by what the README's program has.
 	README bool `json:"readme"`
+	// Bare leaves every optional setting out of service.Config. It goes with README.
+	Bare bool `json:"bare"`
 	// Deadline and LeaveAfter shorten the inbox's Deadline and letter.LeaveAfter, unless they are zero.
 	Deadline   time.Duration `json:"deadline"`
 	LeaveAfter time.Duration `json:"leave_after"`

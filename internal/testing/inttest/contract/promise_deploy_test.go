@@ -78,7 +78,10 @@ func (b *bank) deployNewRelease(begin, proceed func()) {
 	b.settings.PassDeadLetters = true // the letters of offerToOneRelease stay
 	b.settings.Release = oldRelease
 	old := b.start()
-	letters := b.offerToOneRelease()
+	var letters int
+	if !b.settings.Bare { // with the default attempts, a CQRS group takes hours to give up
+		letters = b.offerToOneRelease()
+	}
 
 	b.settings.Release = newRelease
 	begin()

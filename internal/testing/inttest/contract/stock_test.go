@@ -37,6 +37,7 @@ var stocks = map[string]stock{
 	"amqp":        amqpStock(classicConfig),
 	"amqp-quorum": amqpStock(quorumConfig),
 	"pair":        ownPair(quorumConfig, nil),
+	"pair-bare":   ownPair(durableConfig, nil),
 	"pair-lanes":  ownPair(singleActiveConfig, func(msg *message.Message) string { return msg.Metadata[accountHeader] }),
 	"pair-rule":   pairForLaneRule(),
 }
@@ -45,8 +46,12 @@ const accountHeader = "account"
 
 var stockLogger = watermill.NewSlogLoggerWithLevelMapping(nil, map[slog.Level]slog.Level{slog.LevelInfo: slog.LevelDebug})
 
+func durableConfig(address string) wmamqp.Config {
+	return wmamqp.NewDurablePubSubConfig(address, wmamqp.GenerateQueueNameTopicNameWithSuffix("bank"))
+}
+
 func classicConfig(address string) wmamqp.Config {
-	c := wmamqp.NewDurablePubSubConfig(address, wmamqp.GenerateQueueNameTopicNameWithSuffix("bank"))
+	c := durableConfig(address)
 	c.Marshaler = rabbit.TextHeaders(c.Marshaler)
 	c.Publish.ConfirmDelivery = true
 
