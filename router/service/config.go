@@ -60,7 +60,7 @@ type Config struct {
 	// Lane names the messages of [App.NewRouter] that must stay in order, such as by Kafka's record key. They wait behind
 	// each other's retries. "" means no lane. The strings, bytes, integers and times that it reads from the message's context
 	// are stored, so retries and redrives have them, too. Defaults to none: Run then refuses a subscriber that
-	// delivers in order, unless its handler has Options.Lane.
+	// may deliver in order, unless its handler has Options.Lane.
 	Lane func(msg *message.Message) string
 	// SendLane names the outgoing events of a [Watermill] application that must stay in order, such as by their partition
 	// key. The relay sends up to 16 lanes side by side. It gets the stored event, without its handler's context, and "" is a

@@ -25,7 +25,7 @@ import (
 //
 //   - a subscriber or publisher that is known to lose messages, unless Config.AllowLoss accepts that [Loss];
 //   - a subscriber that gives each instance its own subscription;
-//   - a subscriber that delivers in order, until you choose a lane or [NoLane];
+//   - a subscriber that may deliver in order, until you choose a lane or [NoLane];
 //   - a CQRS event group without [DeclareTypes].
 //
 // A check that cannot tell gives a warning. "sekali status" repeats those about lost messages as notices.

@@ -34,7 +34,6 @@ func TestTheStartWarnsOfWhatItCannotSeeInto(t *testing.T) {
 		want string
 	}{
 		"a decorator that is a func": {Application{Publishers: map[string]message.Publisher{"events": publisherFunc(unordered.Publish)}}, "after the commit"},
-		"an unlisted subscriber":     {Application{Handlers: []Handler{{Subscriber: decorator{unlisted{}}}}}, "overtake"},
 		"with NoLane":                {Application{Handlers: []Handler{{Subscriber: unlisted{}}}, Unordered: true}, "[]"},
 		"without an order":           {Application{Handlers: []Handler{{Subscriber: decorator{unordered}}}}, "[]"},
 		"a stock router":             {Application{Router: message.NewDefaultRouter(nil)}, "[]"},
@@ -43,6 +42,16 @@ func TestTheStartWarnsOfWhatItCannotSeeInto(t *testing.T) {
 		if err != nil || len(warnings) > 1 || !strings.Contains(fmt.Sprint(warnings), c.want) {
 			t.Errorf("%s: got %v and %v, want %q", name, warnings, err, c.want)
 		}
+	}
+}
+
+func TestAnUnlistedSubscriberNeedsAChoiceOfOrder(t *testing.T) {
+	type decorator struct{ message.Subscriber }
+	app := Application{Handlers: []Handler{{Subscriber: decorator{unlisted{}}}}}
+
+	_, err := app.CheckPubSubs()
+	if text := fmt.Sprint(err); !strings.Contains(text, "service.OneLane") || !strings.Contains(text, "service.NoLane") {
+		t.Errorf("want a refusal with both choices, got %v", err)
 	}
 }
 

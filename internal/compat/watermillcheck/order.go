@@ -52,7 +52,7 @@ func checkOvertaking(r reporter, l layer, topic string) {
 	case isAMQP(l.value), isFIFO, kind == "sql.Subscriber":
 		r.refuse(overtake + setLane + "; " + orNoLane)
 	case !l.decorates && !slices.Contains(neverRepeatsInOrder, kind):
-		r.warn("if the subscription delivers in order, as with Google Pub/Sub's ordering keys, " + overtake + setLane +
+		r.refuse("if the subscription delivers in order, as with Google Pub/Sub's ordering keys, " + overtake + setLane +
 			"; " + orNoLane)
 	}
 }
@@ -74,7 +74,7 @@ func keyLaneAdvice(subscriber reflect.Value) string {
 		return setKeyLane
 	}
 
-	return "use sekaliamqp.NewSubscriber, which takes the same amqp.Config, and " + setKeyLane
+	return "use sekaliamqp.NewSubscriber (package router/sekaliamqp), which takes the same amqp.Config, and " + setKeyLane
 }
 
 func isAMQP(subscriber reflect.Value) bool {

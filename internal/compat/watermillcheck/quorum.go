@@ -11,7 +11,7 @@ import (
 )
 
 const losesRedeliveries = "watermill-amqp's marshaler fails on a header that is no string, so a quorum queue loses " +
-	"each redelivered message: set config.Marshaler = rabbit.TextHeaders(config.Marshaler)"
+	"each redelivered message: set config.Marshaler = rabbit.TextHeaders(config.Marshaler) (package router/rabbit)"
 
 // checkMarshaler refuses a stock marshaler unless the queue is declared with another type than quorum: the virtual host
 // chooses the type of an undeclared queue. Inside the application's own marshaler, which may convert the headers, it warns.
@@ -50,7 +50,8 @@ const safeDeliveryLimit = 1000
 // service's other handlers. A queue of unknown type gets a warning during a pause.
 func checkDeliveryLimit(r reporter, config reflect.Value, paused bool) {
 	const reason = "each restart of a paused consumer returns watermill-amqp's prefetched messages, and a quorum queue " +
-		"drops them at its delivery-limit: use sekaliamqp.NewSubscriber, which takes the same amqp.Config"
+		"drops them at its delivery-limit: use sekaliamqp.NewSubscriber (package router/sekaliamqp), which takes the " +
+		"same amqp.Config"
 
 	limit := queueArgument(config, "x-delivery-limit")
 	hasSafeLimit := limit.CanInt() && (limit.Int() < 0 || limit.Int() >= safeDeliveryLimit)
