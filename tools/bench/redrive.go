@@ -75,7 +75,7 @@ func redrive(ctx context.Context, t *tool) {
 
 	var fixed atomic.Bool
 	var again sync.Map
-	svc, err := router.New(broker, box, router.Config{Logger: silent})
+	svc, err := router.New(broker, box, router.Config{Concurrency: workers, Logger: silent})
 	t.must(err)
 	t.must(svc.Handle(redriveQueue, func(msg *message.Message) error {
 		e, err := decode(msg.Payload)

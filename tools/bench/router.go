@@ -20,7 +20,9 @@ func onRouter(batches bool) func(ctx context.Context, w work) error {
 		}
 		defer stop()
 
-		svc, err := router.New(w.Broker, box, router.Config{Prefetch: w.steadyPrefetch(), Logger: errorsOnly})
+		svc, err := router.New(w.Broker, box, router.Config{
+			Concurrency: w.concurrency(), Prefetch: w.steadyPrefetch(), Logger: errorsOnly,
+		})
 		if err != nil {
 			return err
 		}

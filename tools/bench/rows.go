@@ -117,7 +117,7 @@ func withDistant(local ...system) []system {
 }
 
 // systems are all rows and their peers. Other files add those that not every commit can build.
-var systems = slices.Concat(withDistant(pathsWithPeers...), furtherRows, writeBackRows())
+var systems = slices.Concat(withDistant(pathsWithPeers...), furtherRows, writeBackRows(), guardedRows())
 
 // pathsWithPeers are measured without latency and at 1 ms. The rows of package service have the README's settings.
 var pathsWithPeers = []system{
