@@ -41,8 +41,8 @@ what the services use. On RabbitMQ, exchanges and queues must exist. ActiveMQ an
 need --pubsub or --pubsub=false. On Kafka, it needs no flag, and creates missing topics. On other
 brokers, only a service can relay.
 
-It deletes a row after the broker has stored the message. It drops a message only if no
-queue takes it, and its service has named the topic in outbox.Config.OptionalTopics.`,
+It never deletes a row before the broker has stored the message, unless no queue
+takes it and its service has named the topic in outbox.Config.OptionalTopics.`,
 		Example: `  sekali outbox relay
   sekali outbox relay --topic-exchange events`,
 		Args: noOperands,

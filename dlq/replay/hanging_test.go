@@ -9,7 +9,9 @@ import (
 )
 
 func TestTheMessageOfAHangingHandlerIsNotMissing(t *testing.T) {
-	r := newRig(t, "postgres", uncounted).start()
+	r := newRig(t, "postgres", uncounted)
+	r.stock.config.Concurrency = 2 // so that a later message passes the hanging one
+	r.start()
 	r.pass(long)
 	defer r.blocks(func(order string) bool { return order == "order-00001" })()
 	r.place(1)

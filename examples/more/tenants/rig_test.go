@@ -92,8 +92,8 @@ func (at *site) open(t *testing.T, library string, config service.Config, v vari
 		config.Router.Stack.Delays = []time.Duration{time.Millisecond}
 	} else {
 		broker = v.rabbit
-		config.Name = "batches" // a service cannot change its broker
-		settings.MaxConns = 4   // the relay must send while a batch waits
+		config.Name = fmt.Sprint("batches", at.services) // a service cannot change its broker, or leave its queue
+		settings.MaxConns = 4                            // the relay must send while a batch waits
 		config.Router.Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}}
 	}
 	pool, err := pgxpool.NewWithConfig(t.Context(), settings)

@@ -102,8 +102,16 @@ func (s *stock) letters() int {
 
 var errBroken = errors.New("broken")
 
+// passingLetters is a service in which a few lanes can make many dead letters.
+func passingLetters() service.Config {
+	c := service.Config{Concurrency: 32}
+	c.Router.PassDeadLetters = true
+
+	return c
+}
+
 func TestGoodMessagesBehindABurstOfBadOnesTakeEffect(t *testing.T) {
-	var c service.Config
+	c := passingLetters()
 	c.Router.Stack.Delays = []time.Duration{time.Hour}
 	withStock(t, c, func(n int) error {
 		if n < 30 {
@@ -126,7 +134,7 @@ func TestTheBreakerSlowsABadDeploy(t *testing.T) {
 	for lanes, most := range map[int]int{3: 50, 100: 20} {
 		total := 0
 		for range deploys {
-			withStock(t, service.Config{}, func(int) error { return service.Permanent(errBroken) }, func(s *stock) {
+			withStock(t, passingLetters(), func(int) error { return service.Permanent(errBroken) }, func(s *stock) {
 				s.send(200, lanes)
 				s.after(time.Minute)
 

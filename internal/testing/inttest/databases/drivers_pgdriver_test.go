@@ -77,9 +77,14 @@ func TestPgdriverFailsARunThatIgnoredAnError(t *testing.T) {
 			return err
 		}
 
-		const want = "a statement failed and its error was not returned"
+		// The transaction sees the error of a query, and so knows its class. It does not see that of a prepared statement.
+		want, class := "a statement failed and its error was not returned", driver.Plain
+		if name == "Scan" {
+			want, class = "the handler ignored an error of its transaction", driver.Permanent
+		}
+
 		out, err := box.Do(t.Context(), stockClaim, handler)
-		if out != inbox.Failed || !strings.Contains(err.Error(), want) || inbox.ClassOf(err) != driver.Plain {
+		if out != inbox.Failed || !strings.Contains(err.Error(), want) || inbox.ClassOf(err) != class {
 			t.Errorf("%s: %s with %d claims: %v", name, out, count(t, db, "processed_messages"), err)
 		}
 		if err := box.InTx(t.Context(), handler); err == nil {

@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 type (
@@ -29,14 +30,24 @@ func (u unwrapping) Unwrap() middleware.Confirmed { return u.Confirmed }
 func TestWrappedPublishers(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	s := shop.Open(t, migrated(t, "sqlite"))
-	s.Connect("shop")
 
-	for name, pub := range map[string]middleware.Confirmed{
-		"plain": s.Publisher, "trusted": middleware.Trust(s.Publisher),
-		"unwrapping": unwrapping{middleware.Trust(s.Publisher)}, "embedding": embedding{s.Publisher},
+	// Each case has its own shop, because a queue has one consumer name.
+	open := func(t *testing.T) *shop.Shop {
+		s := shop.Open(t, migrated(t, "sqlite"))
+		s.Connect("shop")
+
+		return s
+	}
+
+	for name, wrap := range map[string]func(*rabbit.Publisher) middleware.Confirmed{
+		"plain":      func(p *rabbit.Publisher) middleware.Confirmed { return p },
+		"trusted":    func(p *rabbit.Publisher) middleware.Confirmed { return middleware.Trust(p) },
+		"unwrapping": func(p *rabbit.Publisher) middleware.Confirmed { return unwrapping{middleware.Trust(p)} },
+		"embedding":  func(p *rabbit.Publisher) middleware.Confirmed { return embedding{p} },
 	} {
 		t.Run(name, func(t *testing.T) {
+			s := open(t)
+			pub := wrap(s.Publisher)
 			var log strings.Builder
 			stack := newStack(t, s, pub, name, &log)
 			_, transparent := middleware.PublisherAs[middleware.TopicFinder](pub)
@@ -61,6 +72,7 @@ func TestWrappedPublishers(t *testing.T) {
 	}
 
 	t.Run("relay of an older release", func(t *testing.T) {
+		s := open(t)
 		_, err := s.DB.ExecContext(t.Context(), "INSERT INTO sekali_outbox_relay (id, holder, target, until) "+
 			"VALUES (1, 'old', 'another publisher', ?)", time.Now().Add(time.Second).UnixMilli())
 		must(t, err)
@@ -68,6 +80,7 @@ func TestWrappedPublishers(t *testing.T) {
 	})
 
 	t.Run("registered by an older release", func(t *testing.T) {
+		s := open(t)
 		var log strings.Builder
 		must(t, newStack(t, s, embedding{s.Publisher}, "old", &log).Register(t.Context(), shop.Orders))
 		must(t, newStack(t, s, middleware.Trust(s.Publisher), "old", &log).Register(t.Context(), shop.Orders))
