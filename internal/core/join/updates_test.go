@@ -31,7 +31,7 @@ func TestAWriteShowsWhetherItReliesOnARead(t *testing.T) {
 		{read + "UPDATE stock SET n = n - 1 WHERE id = $1", true, false},
 		{read + "DELETE FROM stock WHERE id = $1", true, false},
 		{read + "INSERT INTO stock VALUES ($1, $2)", true, false},
-		{"SELECT * FROM stock; UPDATE stock SET price = $1", true, true}, //nolint:unqueryvet // as GORM writes it
+		{"SELECT * FROM stock; UPDATE stock SET price = $1", true, true},
 
 		{read + "INSERT INTO sales VALUES ($1)", false, false},
 		{read + "UPDATE stock SET price = $2", false, false},

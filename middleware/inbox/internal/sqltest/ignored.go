@@ -163,7 +163,7 @@ func callsOn(name string, handle func(context.Context) (inbox.DBTX, error)) map[
 			if err != nil {
 				return err
 			}
-			defer stmt.Close()
+			defer func() { _ = stmt.Close() }()
 			return call(ctx, stmt)
 		}
 	}

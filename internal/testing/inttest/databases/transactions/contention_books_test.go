@@ -127,7 +127,7 @@ func TestDefaultSettingsKeepTheBooksThroughRollingDeploys(t *testing.T) {
 // Each of the repositories has the same result in all serial orders.
 func TestSerializableGivesASerialResultOnTwoInstancesAndAnEndpoint(t *testing.T) {
 	testkit.FullOnly(t)
-	each(t, func(t *testing.T, w *world) {
+	each(t, func(_ *testing.T, w *world) {
 		w.rivals = true
 		first := w.open(16, sql.LevelSerializable).handle(queue, rightInOneLoop...).serve(rightInOneLoop...).start()
 		w.open(16, sql.LevelSerializable).handle(queue, rightInOneLoop...).start()

@@ -127,7 +127,7 @@ func TestEachRowOfALoopIsChecked(t *testing.T) {
 }
 
 func TestAHandlerCannotHideThatItsReadWasStale(t *testing.T) {
-	eachRoute(t, func(t *testing.T, c *clerk) {
+	eachRoute(t, func(_ *testing.T, c *clerk) {
 		for _, disguise := range []error{nil, inbox.Skip, inbox.Permanent(errors.New("no"))} {
 			fresh := c.rival() // it has not learned to take the turn
 			save := fresh.addOne(readStock, c.once(restock))

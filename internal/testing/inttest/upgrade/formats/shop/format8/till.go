@@ -72,7 +72,7 @@ func PlainSale(id string) amqp.Publishing {
 // choose differently in each version of Go. So the body is one stored block, written by hand.
 func GzippedSale(id, alias string) amqp.Publishing {
 	p := PlainSale(id)
-	size := uint16(len(p.Body)) //nolint:gosec // a few bytes
+	size := uint16(len(p.Body))
 
 	const headerAndFinalBlock = "\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\xff\x01"
 	body := binary.LittleEndian.AppendUint16([]byte(headerAndFinalBlock), size)
