@@ -111,6 +111,9 @@ func letterIsRedrivenOnce(b *bank) {
 	b.redrive()
 	b.awaitAll(jobs.Name, deposit)
 	b.redrive()
+	if b.server.lanes { // a copy behind the letter's hold is dropped with the hold, and never reaches the claim
+		testkit.Until(b.t, "the lane is open", func() bool { return b.count("sekali_queued") == 0 })
+	}
 	b.resend(deposit)
 	b.finish(anyOrder)
 }
