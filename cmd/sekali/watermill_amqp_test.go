@@ -182,6 +182,6 @@ func TestStatusNamesWhatLosesMessagesAroundAPlainStack(t *testing.T) {
 	testkit.Must(t, pubSub.Publish("orders", message.NewMessage("1", nil)))
 
 	c := a.operator()
-	c.statusWith("InstantAck").wants(exitLeft, "1 problem")
+	c.statusWith("Status: 1 problem").wants(exitLeft, "InstantAck")
 	testkit.Says(t, scrape(t, c.pages()), `kind="may_lose"`)
 }
