@@ -46,5 +46,5 @@ func appendRoute(content []byte, m Headers, wanted func(name string) bool) []byt
 	return content
 }
 
-// RoutesDiffer compares two results of AppendRoute for nil. A part that one of them lacks may be equal.
+// RoutesDiffer compares two routes, each the result of AppendRoute(nil, m). It ignores a part that only one route has.
 func RoutesDiffer(a, b []byte) bool { return typesDiffer(a, b, false) }
