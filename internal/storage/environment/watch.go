@@ -206,7 +206,7 @@ func (w *Watch) poll(ctx context.Context) error {
 	err := w.db.Read(ctx, func(q *sqldb.Tx) {
 		r, _ = selectRecord(q, "")
 		if r.Withheld != nil {
-			topics = texts(q, "SELECT DISTINCT topic FROM sekali_outbox WHERE id <= ? ORDER BY topic", r.Withheld.LastEvent)
+			topics = sqldb.Column[string](q, "SELECT DISTINCT topic FROM sekali_outbox WHERE id <= ? ORDER BY topic", r.Withheld.LastEvent)
 		}
 	})
 	if err != nil {

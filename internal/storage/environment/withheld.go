@@ -87,7 +87,7 @@ func (t workTables) withholdAll(q *sqldb.Tx, reason string) *Withheld {
 	lastIDs.read(q)
 
 	if t.runs != nil {
-		w.Redrives = texts(q, "SELECT DISTINCT run_id FROM "+t.runs.Schema+"sekali_run_leases WHERE "+redriverow.IsDelegated)
+		w.Redrives = sqldb.Column[string](q, "SELECT DISTINCT run_id FROM "+t.runs.Schema+"sekali_run_leases WHERE "+redriverow.IsDelegated)
 	}
 	if w.isEmpty() {
 		return nil
@@ -126,15 +126,4 @@ func (t workTables) discard(q *sqldb.Tx, w *Withheld) {
 		q.Exec("UPDATE "+t.runs.Schema+"sekali_runs SET state = 'cancelled', changed_at = now() "+
 			"WHERE id IN ? AND state = 'running'", w.Redrives)
 	}
-}
-
-// texts reads a result of one column.
-func texts(q *sqldb.Tx, query string, args ...any) (all []string) {
-	q.Each(func(scan func(...any)) {
-		var text string
-		scan(&text)
-		all = append(all, text)
-	}, query, args...)
-
-	return all
 }

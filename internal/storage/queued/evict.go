@@ -13,7 +13,7 @@ func (u Queue) Evict(ctx context.Context, keep func(Row) error) (evicted int64, 
 	var ids []int64
 	err = u.db.Write(ctx, func(q *sqldb.Tx) error {
 		u.dropHolds(q)
-		ids = column[int64](q, "SELECT id"+u.rows(byLane)+" ORDER BY behind, id")
+		ids = sqldb.Column[int64](q, "SELECT id"+u.rows(byLane)+" ORDER BY behind, id")
 
 		return nil
 	})

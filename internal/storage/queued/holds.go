@@ -110,7 +110,7 @@ func WaitsFor(q *sqldb.Tx, lane string, letterID int64) bool {
 }
 
 func waitsIn(q *sqldb.Tx, topic, lane string, letterID int64) bool {
-	ids := column[int64](q, "SELECT id FROM "+hinted(q, byLane)+" WHERE topic = ? AND behind = 0 AND lane = ? AND "+IsHold(q.Dialect),
+	ids := sqldb.Column[int64](q, "SELECT id FROM "+hinted(q, byLane)+" WHERE topic = ? AND behind = 0 AND lane = ? AND "+IsHold(q.Dialect),
 		topic, LiveLaneID(lane))
 
 	return slices.ContainsFunc(ids, func(id int64) bool { return LetterOf(q, id) == letterID })

@@ -47,7 +47,7 @@ func (u Queue) occupied(q *sqldb.Tx, lanes []LaneID) []LaneID {
 		return nil
 	}
 
-	return column[LaneID](q, "SELECT lane"+u.frontsOf(lanes, "lane"))
+	return sqldb.Column[LaneID](q, "SELECT lane"+u.frontsOf(lanes, "lane"))
 }
 
 // frontsOf continues a SELECT of the front rows of some lanes, and ends inside its condition. columns lists all that
@@ -81,7 +81,7 @@ func (u Queue) HasNoLanes(ctx context.Context) bool {
 func (u Queue) Lanes(ctx context.Context, limit int) (lanes []LaneID, err error) {
 	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
 		q.PreferIndexes()
-		lanes = column[LaneID](q, "SELECT lane"+u.fronts()+" LIMIT ?", limit)
+		lanes = sqldb.Column[LaneID](q, "SELECT lane"+u.fronts()+" LIMIT ?", limit)
 	})
 
 	return lanes, err
@@ -111,7 +111,7 @@ func (u Queue) Head(ctx context.Context, lane LaneID, knownFront int64, limit in
 		h.Running = held && !h.Due
 		if h.Running && h.Front != knownFront {
 			q.PreferIndexes()
-			h.Next = column[int64](q, "SELECT id"+u.behind(lane.literal())+" LIMIT ?", limit)
+			h.Next = sqldb.Column[int64](q, "SELECT id"+u.behind(lane.literal())+" LIMIT ?", limit)
 		}
 	})
 
@@ -126,7 +126,7 @@ func (u Queue) Draining(ctx context.Context, lanes []LaneID) (map[LaneID]bool, e
 		q.PreferIndexes()
 		for some := range slices.Chunk(lanes, listedLanes) {
 			query := "SELECT lane" + u.frontsOf(some, "lane, due_at, holder") + " AND (due_at <= now() OR holder <> '')"
-			for _, lane := range column[LaneID](q, query) {
+			for _, lane := range sqldb.Column[LaneID](q, query) {
 				draining[lane] = true
 			}
 		}

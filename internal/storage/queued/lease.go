@@ -84,7 +84,7 @@ func (h Holder) finish(q *sqldb.Tx, pages []Page) {
 		return
 	}
 
-	held := column[int64](q, "SELECT id FROM "+h.table(byID)+" WHERE id IN ? AND holder = ? FOR UPDATE", frontIDs(pages), h.Name)
+	held := sqldb.Column[int64](q, "SELECT id FROM "+h.table(byID)+" WHERE id IN ? AND holder = ? FOR UPDATE", frontIDs(pages), h.Name)
 	ids := slices.Clone(held)
 	var fronts []Row
 	for _, p := range pages {

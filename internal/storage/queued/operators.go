@@ -63,7 +63,7 @@ func (u Queue) MoveToOutbox(q *sqldb.Tx) {
 	const columns = "event_id, topic, uuid, metadata, payload"
 
 	u.dropHolds(q)
-	ids := column[int64](q, "SELECT id"+u.rows(byLane)+" ORDER BY behind, id FOR UPDATE")
+	ids := sqldb.Column[int64](q, "SELECT id"+u.rows(byLane)+" ORDER BY behind, id FOR UPDATE")
 
 	for some := range slices.Chunk(ids, 1000) {
 		q.Exec("INSERT INTO sekali_outbox ("+columns+") SELECT "+columns+" FROM "+Table+" WHERE id IN ? ORDER BY behind, id", some)

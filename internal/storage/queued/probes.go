@@ -16,7 +16,7 @@ const (
 
 // blockedAfter returns the next lanes that have rows behind their fronts. It reads at most probeRows entries.
 func (u Queue) blockedAfter(q *sqldb.Tx, after LaneID) []LaneID {
-	lanes := column[LaneID](q,
+	lanes := sqldb.Column[LaneID](q,
 		"SELECT lane"+u.rows(byLane)+" AND behind = 1 AND lane > ? ORDER BY lane LIMIT ?", after, probeRows)
 
 	return slices.DeleteFunc(slices.Compact(lanes), func(lane LaneID) bool { return !isLiteral(string(lane)) })

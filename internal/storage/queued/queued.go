@@ -89,17 +89,6 @@ func (u Queue) rows(index string) string {
 	return " FROM " + u.table(index) + " WHERE " + u.Condition()
 }
 
-// column reads a result of one column.
-func column[T any](q *sqldb.Tx, text string, args ...any) (values []T) {
-	q.Each(func(scan func(...any)) {
-		var value T
-		scan(&value)
-		values = append(values, value)
-	}, text, args...)
-
-	return values
-}
-
 // HasVersion3 reports whether the table had the columns for probes and owners at Open.
 func (u Queue) HasVersion3() bool { return u.db.Catalog.Column(Table, "owner_part") }
 

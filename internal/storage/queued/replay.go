@@ -54,7 +54,7 @@ func (u Queue) Leaders(ctx context.Context) (all []Leader, err error) {
 func (u Queue) PutReplayFirst(ctx context.Context) error {
 	var lanes []LaneID
 	err := u.db.Read(ctx, func(q *sqldb.Tx) {
-		lanes = column[LaneID](q, "SELECT DISTINCT lane"+u.rows(byLane)+" AND lane > '' AND "+isLeader(q.Dialect))
+		lanes = sqldb.Column[LaneID](q, "SELECT DISTINCT lane"+u.rows(byLane)+" AND lane > '' AND "+isLeader(q.Dialect))
 	})
 
 	for _, lane := range lanes {
@@ -75,7 +75,7 @@ func (u Queue) moveLiveRowsLast(q *sqldb.Tx, lane LaneID) {
 
 	u.lockFront(q, lane) // new live rows wait for this transaction
 	live := u.rows(byLane) + " AND lane = " + lane.literal() + " AND NOT " + isLeader(q.Dialect)
-	for _, id := range column[int64](q, "SELECT id"+live+" ORDER BY behind, id FOR UPDATE") {
+	for _, id := range sqldb.Column[int64](q, "SELECT id"+live+" ORDER BY behind, id FOR UPDATE") {
 		q.Exec("INSERT INTO "+Table+" (behind, "+kept+") SELECT 1, "+kept+" FROM "+Table+" WHERE id = ?", id)
 		q.Exec("DELETE FROM "+Table+" WHERE id = ?", id)
 	}
@@ -92,7 +92,7 @@ func (u Queue) BlockedEvents(ctx context.Context, recovering bool) (ids map[stri
 		}
 
 		ids = make(map[string]bool)
-		for _, id := range column[string](q, "SELECT event_id"+u.rows(byLane)+" AND behind = 1 AND event_id <> '' AND ("+blocked+")") {
+		for _, id := range sqldb.Column[string](q, "SELECT event_id"+u.rows(byLane)+" AND behind = 1 AND event_id <> '' AND ("+blocked+")") {
 			ids[outboxrow.Decode(id)] = true
 		}
 	})

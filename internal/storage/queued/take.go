@@ -104,7 +104,7 @@ func (u Queue) markBlocking(q *sqldb.Tx, pages []Page) {
 		return
 	}
 
-	blocking := column[int64](q, "SELECT f.id FROM "+Table+" f WHERE f.id IN ? AND "+u.hasBehind("f.lane"), frontIDs(pages))
+	blocking := sqldb.Column[int64](q, "SELECT f.id FROM "+Table+" f WHERE f.id IN ? AND "+u.hasBehind("f.lane"), frontIDs(pages))
 
 	for i := range pages {
 		pages[i].Blocks = slices.Contains(blocking, pages[i].ID)

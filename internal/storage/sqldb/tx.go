@@ -192,3 +192,14 @@ type openTx interface {
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 }
+
+// Column reads a result of one column.
+func Column[T any](q *Tx, text string, args ...any) (values []T) {
+	q.Each(func(scan func(...any)) {
+		var value T
+		scan(&value)
+		values = append(values, value)
+	}, text, args...)
+
+	return values
+}
