@@ -50,7 +50,9 @@ func TestAMillionLettersAreCountedAtOnce(t *testing.T) {
 		default:
 			r.exec("ANALYZE")
 		}
-		page, err := console.New(r.letters, console.Config{})
+		page, err := console.New(r.letters, console.Config{
+			Authorize: func(*http.Request) (string, error) { return "vic", console.ErrViewer },
+		})
 		r.must(err)
 		defer page.Close()
 		views := map[string]func() error{

@@ -71,7 +71,7 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 	}
 	a.warnUnknown(sys.Unknown)
 
-	config := console.Config{Name: a.consoleName(), Logger: a.logger()}
+	config := console.Config{Name: a.consoleName(), Authorize: login.authorize, Logger: a.logger()}
 	if b != nil {
 		if err := b.connect(ctx); err != nil { // its port keeps trying
 			a.warnUnknown([]system.Unknown{{Kind: system.TheBroker, Err: err}})
@@ -127,7 +127,7 @@ func (a *app) consoleName() string {
 func serviceSends(s dlq.Status) bool { return !queues.TraitsOf(s).CopiesPassRabbitMQ() }
 
 // serve the console to those who log in, until ctx ends.
-func (a *app) serve(ctx context.Context, address string, l login, console func(visit.Visit) http.Handler) error {
+func (a *app) serve(ctx context.Context, address string, l *login, console func(visit.Visit) http.Handler) error {
 	listener, err := (&net.ListenConfig{}).Listen(ctx, "tcp", address)
 	if err != nil {
 		return failf("--listen: %w", err)

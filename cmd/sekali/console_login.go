@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/textfile"
 	"github.com/sekali-mq/sekali/internal/operate/input"
@@ -33,7 +35,8 @@ type login struct {
 var bearerToken = regexp.MustCompile(`^[A-Za-z0-9._~+/=-]{16,512}$`)
 
 // newLogin checks the flags of the console.
-func (a *app) newLogin(f consoleFlags) (l login, err error) {
+func (a *app) newLogin(f consoleFlags) (l *login, err error) {
+	l = new(login)
 	if l.proxy, err = f.proxy.checked(f.readOnly); err != nil {
 		return l, err
 	}
@@ -93,7 +96,7 @@ func publicURL(text string) (*url.URL, error) {
 }
 
 // link returns what users open. A secret that was given stays out of it, and so out of logs.
-func (l login) link(address string) string {
+func (l *login) link(address string) string {
 	link := "http://" + address + "/"
 	if l.public != nil {
 		link = l.public.String()
@@ -106,7 +109,7 @@ func (l login) link(address string) string {
 }
 
 // base is the console's path in a browser, or "" if that is not known.
-func (l login) base() string {
+func (l *login) base() string {
 	if l.public == nil {
 		return ""
 	}
@@ -114,8 +117,9 @@ func (l login) base() string {
 	return l.public.EscapedPath()
 }
 
-// guard passes the requests of those who have logged in to the handler that console returns for them.
-func (l login) guard(console func(visit.Visit) http.Handler) http.Handler {
+// guard passes the requests of those who have logged in to the handler that page returns. It tells the others
+// why they are refused, which the console itself does not.
+func (l *login) guard(page func(visit.Visit) http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// A + in a pasted link arrives as a blank.
 		if l.proxy.userHeader == "" && same(strings.ReplaceAll(r.URL.Query().Get("secret"), " ", "+"), l.secret) {
@@ -123,8 +127,7 @@ func (l login) guard(console func(visit.Visit) http.Handler) http.Handler {
 			return
 		}
 
-		v, err := l.visit(r)
-		if err != nil {
+		if _, err := l.authorize(r); isRefusal(err) {
 			http.Error(w, err.Error(), http.StatusForbidden)
 			return
 		}
@@ -132,34 +135,51 @@ func (l login) guard(console func(visit.Visit) http.Handler) http.Handler {
 			r = r.Clone(r.Context())
 			r.Host = l.public.Host // whatever the proxy made of it: forms must come from there
 		}
-		v.Base = l.base()
-		console(v).ServeHTTP(w, r)
+		page(visit.Visit{Base: l.base()}).ServeHTTP(w, r)
 	})
 }
 
-func (l login) visit(r *http.Request) (visit.Visit, error) {
+// authorize is the console's Config.Authorize.
+func (l *login) authorize(r *http.Request) (string, error) {
 	scheme, token, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	metrics := strings.HasSuffix(r.URL.Path, "/metrics")
 	if metrics && strings.EqualFold(scheme, "Bearer") && same(token, l.secret) {
-		return visit.Visit{}, nil
+		return guest, console.ErrViewer
 	}
 
-	v, err := visit.Visit{User: l.who}, error(nil)
-	if l.proxy.userHeader != "" {
-		v, err = l.proxy.visit(r, l.public)
-	} else if !slices.ContainsFunc(r.CookiesNamed(l.cookie), func(c *http.Cookie) bool { return same(c.Value, l.session()) }) {
-		err = advice.Errorf("open the link of %s, which ends with ?secret= and its secret", advice.Console)
-	}
-	if err != nil && metrics {
+	name, err := l.user(r)
+	if isRefusal(err) && metrics {
 		err = fmt.Errorf("%w. To scrape this page, send $SEKALI_CONSOLE_SECRET as a bearer token", err)
 	}
 
-	return v, err
+	return name, err
 }
+
+// guest is the name of a viewer who has only shown a secret.
+const guest = "guest"
+
+// user returns the person who has logged in, with console.ErrViewer for a viewer.
+func (l *login) user(r *http.Request) (string, error) {
+	if l.proxy.userHeader != "" {
+		return l.proxy.user(r, l.public)
+	}
+
+	isSession := func(c *http.Cookie) bool { return same(c.Value, l.session()) }
+	if !slices.ContainsFunc(r.CookiesNamed(l.cookie), isSession) {
+		return "", advice.Errorf("open the link of %s, which ends with ?secret= and its secret", advice.Console)
+	}
+	if l.who == "" {
+		return guest, console.ErrViewer
+	}
+
+	return l.who, nil
+}
+
+func isRefusal(err error) bool { return err != nil && !errors.Is(err, console.ErrViewer) }
 
 // remember trades the secret for a cookie. Without --url, the browser works out the cookie's path and the next page.
 // With SameSite=Strict, a link in a chat or a wiki would not log in.
-func (l login) remember(w http.ResponseWriter) {
+func (l *login) remember(w http.ResponseWriter) {
 	path := l.base()
 	if len(path) > 1 {
 		path = strings.TrimSuffix(path, "/")
@@ -174,6 +194,6 @@ func (l login) remember(w http.ResponseWriter) {
 }
 
 // session is the value of the cookie.
-func (l login) session() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(l.secret))) }
+func (l *login) session() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(l.secret))) }
 
 func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }

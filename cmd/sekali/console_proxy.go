@@ -13,8 +13,8 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/visit"
 )
 
 // proxyLogin believes the headers of an authenticating proxy.
@@ -73,16 +73,16 @@ func (p *proxyLogin) checked(readOnly bool) (proxyLogin, error) {
 	return c, nil
 }
 
-// visit returns the user that the proxy names. public can be nil.
-func (p *proxyLogin) visit(r *http.Request, public *url.URL) (v visit.Visit, err error) {
+// user returns the user that the proxy names, with console.ErrViewer for a viewer. public can be nil.
+func (p *proxyLogin) user(r *http.Request, public *url.URL) (string, error) {
 	from, _ := netip.ParseAddrPort(r.RemoteAddr)
 	peer := from.Addr().Unmap().WithZone("")
 	if !slices.ContainsFunc(p.peers, func(trusted netip.Prefix) bool { return trusted.Contains(peer) }) {
-		return v, advice.Errorf("open the console through its proxy. If %s is the proxy, give it to %s as "+
+		return "", advice.Errorf("open the console through its proxy. If %s is the proxy, give it to %s as "+
 			"--trusted-proxy", peer, advice.Console)
 	}
 	if host := (&url.URL{Host: r.Host}).Hostname(); !ownHost(host, public) {
-		return v, advice.Errorf("this console is not %q: give %s the --url that users open, and let the proxy pass "+
+		return "", advice.Errorf("this console is not %q: give %s the --url that users open, and let the proxy pass "+
 			"Host", host, advice.Console)
 	}
 
@@ -90,22 +90,26 @@ func (p *proxyLogin) visit(r *http.Request, public *url.URL) (v visit.Visit, err
 	users, groups := r.Header.Values(p.userHeader), r.Header.Values(p.groupsHeader)
 	switch {
 	case len(users) > 1:
-		return v, fmt.Errorf(repeated, p.userHeader)
+		return "", fmt.Errorf(repeated, p.userHeader)
 	case len(groups) > 1:
-		return v, fmt.Errorf(repeated, p.groupsHeader)
+		return "", fmt.Errorf(repeated, p.groupsHeader)
 	case len(users) == 0 || users[0] == "":
-		return v, fmt.Errorf("log in through the proxy, which must set header %s", p.userHeader)
+		return "", fmt.Errorf("log in through the proxy, which must set header %s", p.userHeader)
 	case !isUserName(users[0]):
-		return v, fmt.Errorf("header %s is not one user's name: let the proxy set it to a login name or an email "+
+		return "", fmt.Errorf("header %s is not one user's name: let the proxy set it to a login name or an email "+
 			"address", p.userHeader)
 	}
 
-	v = visit.Visit{User: users[0], Viewer: !slices.Contains(p.operators, users[0])}
+	if slices.Contains(p.operators, users[0]) {
+		return users[0], nil
+	}
 	for group := range strings.SplitSeq(strings.Join(groups, ""), ",") {
-		v.Viewer = v.Viewer && !slices.Contains(p.groups, strings.TrimSpace(group))
+		if slices.Contains(p.groups, strings.TrimSpace(group)) {
+			return users[0], nil
+		}
 	}
 
-	return v, nil
+	return users[0], console.ErrViewer
 }
 
 // ownHost stops DNS rebinding: a site whose name resolves to a trusted address could send any header from a browser

@@ -222,7 +222,7 @@ func TestOnlyATrustedPeerCanNameAUser(t *testing.T) {
 	testkit.Must(t, err)
 	for peer, trusted := range map[string]bool{"127.0.0.1": true, "::1": true, "::ffff:127.0.0.1": true, "127.0.0.6": false, "10.0.3.1": false} {
 		r := &http.Request{RemoteAddr: net.JoinHostPort(peer, "1"), Host: "localhost", Header: http.Header{"Remote-User": {"bob"}}}
-		if _, err := p.visit(r, nil); (err == nil) != trusted {
+		if _, err := p.user(r, nil); isRefusal(err) == trusted {
 			t.Errorf("by default, %s gets %v", peer, err)
 		}
 	}

@@ -21,40 +21,30 @@ type entry = visit.Entry
 func (h *Handler) forVisit(v visit.Visit) http.Handler {
 	own := *h
 	own.system, own.memory, own.base = cmp.Or(v.System, h.system), cmp.Or(v.Memory, h.memory), v.Base
-	if v.User != "" {
-		own.config.Authorize = func(*http.Request) (string, error) {
-			if v.Viewer {
-				return v.User, ErrViewer
-			}
-			return v.User, nil
-		}
+	if v.Authorize != nil {
+		own.config.Authorize = v.Authorize
 	}
 
 	return &own
 }
 
-// mayRead reports whether the request gets any answer.
-func (h *Handler) mayRead(r *http.Request) bool {
-	if h.config.AuthorizeRead == nil {
-		return true
+// admit asks Config.Authorize, once for the request. It returns a copy of the handler that remembers the answer, or
+// false if the request comes from neither an operator nor a viewer. Both need a name.
+func (h *Handler) admit(r *http.Request) (*Handler, bool) {
+	name, err := h.config.Authorize(r)
+	refused := err != nil && !errors.Is(err, ErrViewer)
+	if refused || strings.TrimSpace(name) == "" {
+		return nil, false
 	}
-	err := h.config.AuthorizeRead(r)
 
-	return err == nil || errors.Is(err, ErrViewer)
+	own := *h
+	own.config.Authorize = func(*http.Request) (string, error) { return name, err }
+
+	return &own, true
 }
 
 // operator returns who may make changes with this request. With ErrViewer, it returns the viewer's name.
-func (h *Handler) operator(r *http.Request) (string, error) {
-	if h.config.Authorize == nil {
-		return "", errors.New("this console is read-only: use the CLI, or a console that has operators")
-	}
-	name, err := h.config.Authorize(r)
-	if err == nil && strings.TrimSpace(name) == "" {
-		err = errors.New("your name is not known, and the audit log needs it: log in again")
-	}
-
-	return name, err
-}
+func (h *Handler) operator(r *http.Request) (string, error) { return h.config.Authorize(r) }
 
 // showsSecrets reports whether an operator has asked for a page without masks.
 func (h *Handler) showsSecrets(r *http.Request) bool {

@@ -7,9 +7,8 @@
 //
 // # Access
 //
-// The console changes nothing unless [Config.Authorize] is set. Dead letters hold customers' data, and everyone who
-// reaches the handler can read them, unless [Config.AuthorizeRead] refuses the request. A role applies to the whole
-// console. Collecting and reading are not recorded in the audit log.
+// [Config.Authorize] guards every route, also the metrics. An operator can make changes, and a viewer can only read. A
+// role applies to the whole console. Collecting and reading are not recorded in the audit log.
 //
 // Links are relative, so a proxy can add a prefix to the path. Without TLS, the proxy must pass the header Host or
 // X-Forwarded-Host, with the port.
@@ -52,7 +51,7 @@
 // # Use without package service
 //
 //	page, err := console.New(letters, console.Config{
-//		Broker: conn, Publisher: pub.ToQueues(), AuthorizeRead: loggedIn, Authorize: operator,
+//		Broker: conn, Publisher: pub.ToQueues(), Authorize: operator,
 //	})
 //	...
 //	defer page.Close()

@@ -38,13 +38,7 @@ func Example() {
 	}
 
 	// To count queues and to redrive, also set Broker to a rabbit.Connection, and Publisher to a rabbit.Publisher's ToQueues.
-	page, err := console.New(letters, console.Config{
-		Authorize: operator,
-		AuthorizeRead: func(r *http.Request) error {
-			_, err := operator(r)
-			return err
-		},
-	})
+	page, err := console.New(letters, console.Config{Authorize: operator})
 	check(err)
 	defer page.Close()
 	mux := http.NewServeMux()

@@ -12,6 +12,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
+var errConsoleOff = errors.New("the console is off: pass an authorize function to app.Handler")
+
 // Handler serves the web console below any path that ends with a slash, and a readiness probe at "ready" below it.
 //
 // authorize returns the name of the operator, or an error to refuse the request. It guards reading, too, because
@@ -24,18 +26,11 @@ func (a *App) Handler(authorize func(r *http.Request) (operator string, err erro
 			return
 		}
 		if authorize == nil {
-			http.Error(w, "the console is off: pass an authorize function to app.Handler", http.StatusForbidden)
+			http.Error(w, errConsoleOff.Error(), http.StatusForbidden)
 			return
 		}
 
-		user, err := authorize(r)
-		viewer := errors.Is(err, console.ErrViewer)
-		if err != nil && !viewer || user == "" {
-			http.Error(w, "log in as an operator", http.StatusForbidden)
-			return
-		}
-
-		visit.Console(a.console, visit.Visit{User: user, Viewer: viewer}).ServeHTTP(w, r)
+		visit.Console(a.console, visit.Visit{Authorize: authorize}).ServeHTTP(w, r)
 	})
 }
 
@@ -52,6 +47,7 @@ func (a *App) serveReady(w http.ResponseWriter) {
 func (a *App) openConsole() (err error) {
 	c := console.Config{Broker: port.DepthsOf(a.broker), Publisher: port.Queues(a.broker)}
 	c.Outboxes, c.Logger = []console.Outbox{a.outbox}, a.config.Logger
+	c.Authorize = func(*http.Request) (string, error) { return "", errConsoleOff } // each Handler brings its own
 	if a.ledger != nil {
 		c.Calls = []*calls.Ledger{a.ledger}
 	}

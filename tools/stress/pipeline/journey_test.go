@@ -177,7 +177,7 @@ func (s *brokenShop) orderAndCollect(ids ...int) {
 }
 
 func (s *brokenShop) search(key string) string {
-	var c console.Config
+	c := console.Config{Authorize: func(*http.Request) (string, error) { return "vic", console.ErrViewer }}
 	for _, service := range s.services {
 		c.Outboxes, c.Calls = append(c.Outboxes, service.Outbox), append(c.Calls, service.Calls)
 	}

@@ -1,12 +1,10 @@
 package console
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"regexp"
 	"strings"
@@ -15,7 +13,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -85,23 +82,15 @@ func TestWithoutConsentNothingChanges(t *testing.T) {
 	testkit.FullOnly(t)
 	s := newShop(t)
 	s.die(1, "broken", "{}", nil)
-	refusing, err := console.New(s.letters, console.Config{
-		Publisher: s.pub.ToQueues(), Logger: silent, Authorize: func(*http.Request) (string, error) { return "eve", errors.New("not on call") },
-	})
-	s.must(err)
-	t.Cleanup(func() { refusing.Close() })
-	server := httptest.NewServer(refusing)
-	t.Cleanup(server.Close)
-	for _, page := range []string{s.page("").URL, server.URL + "/"} {
-		for name, form := range forms {
-			if status, _ := s.post(page+name, form); status != http.StatusForbidden {
-				t.Errorf("%s: %d", name, status)
-			}
+	page := s.page("").URL
+	for name, form := range forms {
+		if status, _ := s.post(page+name, form); status != http.StatusForbidden {
+			t.Errorf("%s: %d", name, status)
 		}
-		for _, name := range []string{"", "letter?id=1"} {
-			if status, text := s.get(page + name); status != http.StatusOK || strings.Contains(text, `method="post"`) {
-				t.Errorf("%q: %d, with a form: %t", name, status, strings.Contains(text, `method="post"`))
-			}
+	}
+	for _, name := range []string{"", "letter?id=1"} {
+		if status, text := s.get(page + name); status != http.StatusOK || strings.Contains(text, `method="post"`) {
+			t.Errorf("%q: %d, with a form: %t", name, status, strings.Contains(text, `method="post"`))
 		}
 	}
 	s.unchanged()

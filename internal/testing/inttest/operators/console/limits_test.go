@@ -1,13 +1,9 @@
 package console
 
 import (
-	"errors"
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
-
-	"github.com/sekali-mq/sekali/dlq/console"
 )
 
 var nested = strings.Repeat("[", 9990) + strings.Repeat("]", 9990)
@@ -43,35 +39,6 @@ func TestLimitsAndRefusals(t *testing.T) {
 			status, text := s.post(page+c.path, c.form+"&database=shop&why=x")
 			if status < http.StatusBadRequest || !strings.Contains(text, c.says) {
 				t.Errorf("%.60s: %d, want a refusal with %q:\n%s", c.form, status, c.says, text)
-			}
-		}
-	})
-
-	t.Run("AuthorizeRead guards every route", func(t *testing.T) {
-		handler, err := console.New(s.letters, console.Config{
-			Authorize: func(*http.Request) (string, error) { return "ada", nil },
-			AuthorizeRead: func(r *http.Request) error {
-				if r.Header.Get("X-User") == "" {
-					return errors.New("not logged in")
-				}
-				return nil
-			},
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer handler.Close()
-
-		status := func(route, user string) int {
-			method, path, _ := strings.Cut(route, " ")
-			r, w := httptest.NewRequest(method, path, http.NoBody), httptest.NewRecorder()
-			r.Header.Set("X-User", user)
-			handler.ServeHTTP(w, r)
-			return w.Code
-		}
-		for _, route := range []string{"GET /", "GET /letter?id=1", "GET /letters", "GET /events", "GET /curve", "POST /set"} {
-			if anonymous, known := status(route, ""), status(route, "ada"); anonymous != http.StatusForbidden || known == anonymous {
-				t.Errorf("%s: %d without a login, and %d with one", route, anonymous, known)
 			}
 		}
 	})

@@ -93,7 +93,7 @@ func TestManyTabsShareOneReading(t *testing.T) {
 	testkit.FullOnly(t)
 	s := newShop(t)
 	broker := &countingBroker{Broker: s.conn}
-	handler, err := console.New(s.letters, console.Config{Broker: broker, Logger: silent})
+	handler, err := console.New(s.letters, console.Config{Authorize: asViewer, Broker: broker, Logger: silent})
 	s.must(err)
 	defer handler.Close()
 	get := func(ctx context.Context, path string) string {

@@ -180,10 +180,10 @@ func newFleet(t *testing.T, services map[string][]string) *fleet {
 		}
 	}
 
-	handler, err := console.New(f.letters, console.Config{Publisher: pub.ToQueues(), Logger: silent})
+	handler, err := console.New(f.letters, console.Config{Authorize: asOperator("ada"), Publisher: pub.ToQueues(), Logger: silent})
 	f.must(err)
 	t.Cleanup(func() { handler.Close() })
-	f.server = httptest.NewServer(visit.Console(handler, visit.Visit{System: sys, User: "ada"}))
+	f.server = httptest.NewServer(visit.Console(handler, visit.Visit{System: sys}))
 	t.Cleanup(f.server.Close)
 	f.url = f.server.URL + prefix
 

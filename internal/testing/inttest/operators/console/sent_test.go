@@ -20,7 +20,7 @@ func TestTheKeyPageShowsASentMessageUntilItIsErased(t *testing.T) {
 	s.must(recovery.Tables.Migrate(t.Context(), s.db))
 	testkit.Exec(t, s.db, "INSERT INTO sekali_sent VALUES (1, 'label-1', '%3Cb%3Eshipped', '', '', '', '', now(), now())")
 
-	h, err := console.New(s.letters, console.Config{Outboxes: []console.Outbox{s.outbox}, Logger: silent})
+	h, err := console.New(s.letters, console.Config{Authorize: asViewer, Outboxes: []console.Outbox{s.outbox}, Logger: silent})
 	s.must(err)
 	defer h.Close()
 	page := func() string {

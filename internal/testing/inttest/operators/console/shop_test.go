@@ -140,12 +140,19 @@ func (s *shop) count(states ...dlq.State) int64 {
 	return n
 }
 
+func asViewer(*http.Request) (string, error) { return "vic", console.ErrViewer }
+
+func asOperator(name string) func(*http.Request) (string, error) {
+	return func(*http.Request) (string, error) { return name, nil }
+}
+
 // page serves the page for an operator, who may only look if the name is empty.
 func (s *shop) page(operator string) *httptest.Server {
 	s.Helper()
 	c := console.Config{Broker: s.conn, Publisher: s.pub.ToQueues(), DeadLetters: s.sub, Calls: []*calls.Ledger{s.ledger}, Outboxes: []console.Outbox{s.outbox}, Logger: silent}
+	c.Authorize = asViewer
 	if operator != "" {
-		c.Authorize = func(*http.Request) (string, error) { return operator, nil }
+		c.Authorize = asOperator(operator)
 	}
 	handler, err := console.New(s.letters, c)
 	s.must(err)

@@ -182,7 +182,9 @@ func startLeakyService(t *testing.T) *leakyService {
 
 	s.letters, err = dlq.Open(t.Context(), s.db.Pool, dlq.Config{AllowLossOnCrash: true, Logger: s.log.Logger()})
 	testkit.Must(t, err)
-	s.viewer, err = console.New(s.letters, console.Config{})
+	s.viewer, err = console.New(s.letters, console.Config{
+		Authorize: func(*http.Request) (string, error) { return "vic", console.ErrViewer },
+	})
 	testkit.Must(t, err)
 	s.operator = s.app.Handler(func(*http.Request) (string, error) { return "ann", nil })
 
