@@ -1,11 +1,14 @@
 package dlq
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -17,16 +20,66 @@ type action struct {
 	id           int64 // 0 until a transaction that has written it was committed
 	what, detail string
 	note         Note
+	// subject tells the line from others with the same Note.ID. It defaults to detail, and must be equal in a repeat.
+	subject string
 }
 
 // act writes an action, or adds letters to it. It returns its id.
+//
+// With a Note.ID, the line is the action's claim. A repeat that changes further letters completes an interrupted
+// action, and adds them to its line. The repeat of any other action fails with sqldb.ErrRepeated.
 func (q *tx) act(a *action, letters int64) (id int64) {
-	if a.id == 0 {
-		return q.Insert("INSERT INTO sekali_letter_actions (at, who, why, action, letters, detail) VALUES (?, ?, ?, ?, ?, ?)",
-			now, clean(a.note.Who, maxText), clean(a.note.Why, maxText), a.what, letters, errorText(a.detail))
+	id = a.id
+	step := shown.Version(a.what, cmp.Or(a.subject, a.detail))
+	if a.note.ID != "" && q.Err == nil {
+		defer func() { q.Err = sqldb.ExplainActionID(q.Err) }()
 	}
-	q.Exec("UPDATE sekali_letter_actions SET letters = letters + ? WHERE id = ?", letters, a.id)
-	return a.id
+	if a.note.ID != "" && id == 0 && letters > 0 {
+		q.One([]any{&id}, "SELECT id FROM sekali_letter_actions WHERE action_id = ? AND action_step = ?", a.note.ID, step)
+	}
+	if id != 0 {
+		q.Exec("UPDATE sekali_letter_actions SET letters = letters + ? WHERE id = ?", letters, id)
+		return id
+	}
+
+	line := []field{
+		{"at", now},
+		{"who", clean(a.note.Who, maxText)},
+		{"why", clean(a.note.Why, maxText)},
+		{"action", a.what},
+		{"letters", letters},
+		{"detail", errorText(a.detail)},
+	}
+	if a.note.ID != "" {
+		line = append(line, field{"action_id", a.note.ID}, field{"action_step", step})
+	}
+	statement, args := insertion("sekali_letter_actions", line)
+
+	return q.Insert(statement, args...)
+}
+
+// ActionsOf returns what was done to letters with a Note.ID, oldest first. It does not read the inboxes.
+func (l *Letters) ActionsOf(ctx context.Context, id string) (all []inbox.Action, err error) {
+	defer explainf(&err, "read the audit log")
+	err = l.read(ctx, func(q *tx) { all = q.actions(" WHERE action_id = ? ORDER BY id", id) })
+
+	return all, sqldb.ExplainActionID(err)
+}
+
+// actions reads lines of the audit log. where is the rest of the SELECT.
+func (q *tx) actions(where string, args ...any) (all []inbox.Action) {
+	q.Each(func(scan func(...any)) {
+		var a inbox.Action
+		var letters int64
+		scan(sqldb.Micros{Into: &a.At}, &a.Who, &a.Why, &a.Action, &letters, &a.Detail)
+		a.Detail = secret.Mask(a.Detail)
+		if letters > 0 {
+			a.Detail = advice.Plural(letters, "letter") + ": " + a.Detail
+		}
+		all = append(all, a)
+	}, "SELECT "+q.Time("at")+", who, why, action, letters, detail FROM sekali_letter_actions"+where, args...)
+
+	return all
 }
 
 // Actions returns what operators did: with letters, and with the consumers and claims of all
@@ -36,19 +89,7 @@ func (l *Letters) Actions(ctx context.Context, limit int) (all []inbox.Action, e
 	if limit <= 0 {
 		limit = 100
 	}
-	err = l.read(ctx, func(q *tx) {
-		q.Each(func(scan func(...any)) {
-			var a inbox.Action
-			var letters int64
-			scan(sqldb.Micros{Into: &a.At}, &a.Who, &a.Why, &a.Action, &letters, &a.Detail)
-			if a.Detail = secret.Mask(a.Detail); letters == 1 {
-				a.Detail = "1 letter: " + a.Detail
-			} else if letters > 0 {
-				a.Detail = fmt.Sprintf("%d letters: %s", letters, a.Detail)
-			}
-			all = append(all, a)
-		}, "SELECT "+q.Time("at")+", who, why, action, letters, detail FROM sekali_letter_actions ORDER BY id DESC LIMIT ?", limit)
-	})
+	err = l.read(ctx, func(q *tx) { all = q.actions(" ORDER BY id DESC LIMIT ?", limit) })
 	if err != nil {
 		return nil, err
 	}

@@ -130,7 +130,7 @@ func (l *Letters) insertNew(q *tx, deaths []*death) {
 		rows = append(rows, l.markLinked(d.row(d.identity, 0)))
 		identities = append(identities, d.identity)
 	}
-	statement, args := insertion(rows...)
+	statement, args := insertion("sekali_dead_letters", rows...)
 	q.Exec(statement, args...)
 
 	ids := q.idsByIdentity(identities)

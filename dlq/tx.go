@@ -26,12 +26,12 @@ type field struct {
 
 // insert adds a letter and returns its id.
 func (q *tx) insert(fields []field) (id int64) {
-	statement, args := insertion(fields)
+	statement, args := insertion("sekali_dead_letters", fields)
 	return q.Insert(statement, args...)
 }
 
-// insertion returns the INSERT for letters that have the same columns.
-func insertion(rows ...[]field) (statement string, args []any) {
+// insertion returns the INSERT for rows that have the same columns.
+func insertion(table string, rows ...[]field) (statement string, args []any) {
 	var columns, values []string
 	for _, f := range rows[0] {
 		columns = append(columns, f.column)
@@ -43,7 +43,7 @@ func insertion(rows ...[]field) (statement string, args []any) {
 		}
 	}
 
-	return "INSERT INTO sekali_dead_letters (" + strings.Join(columns, ", ") + ") VALUES " + strings.Join(values, ", "), args
+	return "INSERT INTO " + table + " (" + strings.Join(columns, ", ") + ") VALUES " + strings.Join(values, ", "), args
 }
 
 // update changes fields of a letter.

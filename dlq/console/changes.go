@@ -2,32 +2,76 @@ package console
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
-	"strconv"
+	"net/url"
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/operate/action"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// changes by the last part of the path that a form is sent to. They return the next page.
-var changes = map[string]func(*Handler, *http.Request, dlq.Note) (next string, err error){
-	"send": (*Handler).send, "resume": (*Handler).resume, "cancel": (*Handler).cancelRun,
-	"consumer": (*Handler).changeConsumer, "set": (*Handler).setState, "edit": (*Handler).edit, "collect": (*Handler).collect,
-	"refused": (*Handler).changeRefused, "resolve": (*Handler).resolve, "release": (*Handler).releaseGroup,
-	"replay":      (*Handler).replay,
-	"release-all": (*Handler).releaseGroups,
-	"retry-run":   (*Handler).runRetry, "timer-run": (*Handler).runTimer, "timer-cancel": (*Handler).cancelTimer,
+// change is what a form does. It has either once and page, or steps.
+type change struct {
+	// once makes a change of one transaction, and returns the next page. It is not called for a repeat.
+	once func(*Handler, *http.Request, dlq.Note) (next string, err error)
+	// page returns the next page of a repeat.
+	page func(form url.Values) string
+
+	// steps makes a change of several transactions, and returns the next page. A repeat calls it again, with what is
+	// committed already: see action.Action.
+	steps func(h *Handler, r *http.Request, note dlq.Note, done action.Record) (next string, err error)
 }
 
-// change makes a change if the request is authorized and says why.
-func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Handler, *http.Request, dlq.Note) (string, error)) {
+// changes by the last part of the path that a form is sent to.
+var changes = map[string]change{
+	"send":   {once: (*Handler).send, page: fixed("redrives")},
+	"resume": {once: (*Handler).resume, page: sameRow("redrive")},
+	"cancel": {once: (*Handler).cancelRun, page: sameRow("redrive")},
+	"set":    {once: (*Handler).setState, page: fixed("letters")},
+	"edit":   {once: (*Handler).edit, page: sameRow("letter")},
+
+	"resolve": {once: (*Handler).resolve, page: fixed("calls")},
+	"refused": {once: (*Handler).changeRefused, page: fixed("outbox")},
+
+	"retry-run":    {once: (*Handler).runRetry, page: fixed("retries")},
+	"timer-run":    {once: (*Handler).runTimer, page: fixed("timers")},
+	"timer-cancel": {once: (*Handler).cancelTimer, page: fixed("timers")},
+
+	"release":     {once: (*Handler).releaseGroup, page: fixed("./")},
+	"release-all": {once: (*Handler).releaseGroups, page: fixed("./")},
+
+	"consumer": {once: (*Handler).changeConsumer, page: fixed("./")},
+	"collect":  {once: (*Handler).collect, page: fixed("./")},
+	"replay":   {once: (*Handler).replay, page: fixed("missing")},
+}
+
+// fixed is a change.page that does not depend on the form.
+func fixed(page string) func(url.Values) string {
+	return func(url.Values) string { return page }
+}
+
+// sameRow is a change.page that shows the row which the form names.
+func sameRow(page string) func(url.Values) string {
+	return func(form url.Values) string {
+		query := url.Values{"id": {form.Get("id")}}
+		if table := form.Get("in"); table != "" {
+			query.Set("in", table)
+		}
+		return page + "?" + query.Encode()
+	}
+}
+
+// change makes a change if the request is authorized, at most once, and leads to a page with its result.
+func (h *Handler) change(w http.ResponseWriter, r *http.Request, c change) {
 	who, err := h.operator(r)
 	if err != nil {
 		h.fail(w, r, http.StatusForbidden, unchanged(err))
@@ -38,79 +82,72 @@ func (h *Handler) change(w http.ResponseWriter, r *http.Request, change func(*Ha
 		h.fail(w, r, http.StatusBadRequest, err)
 		return
 	}
-	next, err := change(h, r, dlq.Note{Who: who, Why: strings.TrimSpace(r.PostFormValue("why"))})
-	if errors.Is(err, sqldb.ErrUnconfirmed) {
-		h.write(w, r, http.StatusConflict, unconfirmed(err))
-		return
+
+	// A browser abandons its first request at a double click, which must not stop the action halfway.
+	ctx, cancel := context.WithCancel(context.WithoutCancel(r.Context()))
+	defer cancel()
+	defer context.AfterFunc(h.ctx, cancel)()
+	r = r.WithContext(ctx)
+
+	note := dlq.Note{ID: actionID(r, who), Who: who, Why: strings.TrimSpace(r.PostFormValue("why"))}
+	var next string
+	apply := func(done action.Record) (err error) {
+		if c.steps != nil {
+			next, err = c.steps(h, r, note, done)
+		} else {
+			next, err = c.once(h, r, note)
+		}
+		return err
 	}
-	if _, down := errors.AsType[system.Unknown](err); down && errors.Is(err, errUnchanged) {
-		h.fail(w, r, http.StatusServiceUnavailable, err)
-		return
-	}
-	if errors.Is(err, waiting.ErrGone) {
-		h.write(w, r, http.StatusConflict, gone(r, err))
-		return
-	}
+	done, err := action.Action{ID: note.ID, Continues: c.steps != nil, Apply: apply}.Run(ctx, h.system)
 	if err != nil {
-		h.fail(w, r, http.StatusConflict, err)
+		h.writeFailure(w, r, done, err)
 		return
+	}
+
+	if next == "" {
+		next = c.page(r.PostForm)
+	}
+	if len(done) > 0 {
+		next = withResult(next, note.ID)
 	}
 	w.Header().Set("Location", next) // http.Redirect would need to know the path of the page
 	w.WriteHeader(http.StatusSeeOther)
 }
 
-// unconfirmed returns the page for a change of which it is not known whether the database has committed it.
-func unconfirmed(err error) view {
-	text := err.Error() + ". Before you repeat the action, go back and load that page again, or look into the Audit log."
-	return view{Name: "error", Title: "The change may have been made", Data: secret.Mask(text)}
+// actionID is equal for two submissions of one rendered form with the same choices. Another button or selection is
+// another action, also if the browser has kept the page. So is each request of a script that sends no ID.
+func actionID(r *http.Request, operator string) string {
+	choices := maps.Clone(r.PostForm)
+	choices.Del("why")
+	if choices.Get("action-id") == "" {
+		choices.Set("action-id", rand.Text())
+	}
+
+	return shown.Version(route(r), operator, choices.Encode())
 }
 
-// changeConsumer pauses or resumes a consumer.
-func (h *Handler) changeConsumer(r *http.Request, note dlq.Note) (string, error) {
-	box := h.system.Letters.Inbox(r.PostFormValue("inbox"))
-	if box == nil {
-		return "", errors.New("there is no such inbox, or its database is unavailable: load the page again")
-	}
-	pause := r.PostFormValue("do") == "pause"
-	if !pause && r.PostFormValue("do") != "resume" {
-		return "", errors.New("a consumer can be paused or resumed")
-	}
-	_, err := box.Change(r.Context(), r.PostFormValue("consumer"), inbox.Change{Paused: &pause}, note)
-	return "./", err
-}
+// writeFailure answers an action that has not completed. done is the part of it that is committed.
+func (h *Handler) writeFailure(w http.ResponseWriter, r *http.Request, done action.Record, err error) {
+	status := http.StatusConflict
+	title := failureTitles[status]
+	_, unavailable := errors.AsType[system.Unknown](err)
 
-// setState parks, discards or reopens letters.
-func (h *Handler) setState(r *http.Request, note dlq.Note) (string, error) {
-	all, page, err := h.chosen(r)
-	if err != nil {
-		return "", err
-	}
-	change := map[string]func(*dlq.Letters, context.Context, dlq.Filter, dlq.Note) (int64, error){
-		"park": (*dlq.Letters).Park, "discard": (*dlq.Letters).Discard, "reopen": (*dlq.Letters).Reopen,
-	}[r.PostFormValue("do")]
-	if change == nil {
-		return "", errors.New("letters can be parked, discarded or reopened")
-	}
-	if all[0].filter.Queue != "" {
-		return "", errors.New("a whole queue can only be redriven: to park or discard letters, select them, or choose one error on the overview")
+	switch {
+	case errors.Is(err, sqldb.ErrUnconfirmed):
+		title = "The change may have been made"
+		err = fmt.Errorf("%w. Reload this page to submit the form again: the action takes effect only once", err)
+	case len(done) > 0:
+		title = "Only a part of the action was done"
+	case unavailable && errors.Is(err, errUnchanged):
+		status = http.StatusServiceUnavailable
+		title = failureTitles[status]
+	case errors.Is(err, waiting.ErrGone):
+		h.write(w, r, status, gone(r, err))
+		return
+	case errors.Is(err, shown.ErrChanged):
+		title = "Nothing was done, because the page is out of date"
 	}
 
-	var changed, selected int64
-	for _, c := range all {
-		c.filter.UpTo, _ = strconv.ParseInt(r.PostFormValue("upto"), 10, 64) // the page did not show later ones
-		n, err := change(c.letters, r.Context(), c.filter, note)
-		if err != nil && changed > 0 {
-			err = fmt.Errorf("changed %s, but %s%w", plural(changed, "letter"), c.system.Prefix(), err)
-		}
-		if err != nil {
-			return "", err
-		}
-		changed, selected = changed+n, selected+int64(len(c.filter.IDs))
-	}
-	if r.PostForm.Has("pick") && changed < selected {
-		return "", fmt.Errorf("changed %d of %s: the state of the others does not allow it, so check them in the list",
-			changed, plural(selected, "letter"))
-	}
-
-	return page, nil
+	h.write(w, r, status, view{Name: "error", Title: title, Data: secret.Mask(err.Error()), Result: resultOf(done)})
 }

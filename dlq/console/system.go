@@ -114,7 +114,8 @@ func (h *Handler) forRequest(r *http.Request, route string) (*Handler, error) {
 	own, system := *h, *h.system
 	system.Timeout = brokerPatience
 	own.system = &system
-	if pages[route] == nil && changes[route] == nil && route != "events" {
+	_, isChange := changes[route]
+	if pages[route] == nil && !isChange && route != "events" {
 		return &own, nil
 	}
 

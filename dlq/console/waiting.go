@@ -1,6 +1,7 @@
 package console
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -21,8 +22,6 @@ type waitingList[T any] struct {
 	waiting.Page[T]
 	listForm
 
-	// Done is the action that has led to this page, or nil.
-	Done *waitingAction
 	// Unlisted are the consumers whose retries wait in RabbitMQ, where the search cannot find them.
 	Unlisted []string
 }
@@ -37,7 +36,7 @@ func (p *waitingList[T]) Filtered() bool { return p.First() != p.route+"?" }
 func listWaiting[T any](
 	form url.Values, name, title string, read func(waiting.Query) (waiting.Page[T], error), unlisted ...string,
 ) view {
-	p := &waitingList[T]{Done: takeAction(form), Unlisted: unlisted}
+	p := &waitingList[T]{Unlisted: unlisted}
 	p.listForm = listForm{Form: form, route: name}
 
 	mistake := singleValues(form)
@@ -56,40 +55,6 @@ func listWaiting[T any](
 }
 
 func typed(form url.Values, field string) string { return strings.TrimSpace(form.Get(field)) }
-
-// waitingAction is a change of a retry or a timer. The address of the next page carries it.
-type waitingAction struct {
-	// What is "run" or "cancel".
-	What string
-	Ref  waiting.Ref
-	// Key leads to the page of the message.
-	Key     string
-	Audited bool
-}
-
-// link returns the address of a list that reports the action.
-func (a waitingAction) link(list string) string {
-	query := url.Values{"did": {a.What}, "id": {a.Ref.String()}, "of": {a.Key}}
-	if !a.Audited {
-		query.Set("audited", "no")
-	}
-
-	return list + "?" + query.Encode()
-}
-
-// takeAction removes the fields that waitingAction.link has written, so that later pages do not repeat the report.
-func takeAction(form url.Values) *waitingAction {
-	ref, ok := waiting.ParseRef(form.Get("id"))
-	a := &waitingAction{What: form.Get("did"), Ref: ref, Key: form.Get("of"), Audited: !form.Has("audited")}
-	for _, name := range []string{"did", "id", "of", "audited"} {
-		form.Del(name)
-	}
-	if !ok || a.What == "" {
-		return nil
-	}
-
-	return a
-}
 
 // waitingMessage is what the pages of a retry and of a timer share.
 type waitingMessage struct {
@@ -166,26 +131,27 @@ func isRefusal(err error) bool {
 
 // changeWaiting applies a rule to the retry or timer of a form.
 func changeWaiting[T any](
-	r *http.Request, note dlq.Note, apply func(waiting.Ref) (waiting.Result[T], error),
-) (res waiting.Result[T], err error) {
+	h *Handler, r *http.Request, note dlq.Note,
+	rule func(context.Context, *system.System, waiting.Ref, dlq.Note) (waiting.Result[T], error),
+) error {
 	ref, err := parseRef(r.PostFormValue("id"))
 	if err != nil {
-		return res, unchanged(err)
+		return unchanged(err)
 	}
 	if note.Why == "" {
-		return res, dlq.ErrNoNote
+		return dlq.ErrNoNote
 	}
 
-	res, err = apply(ref)
+	res, err := rule(r.Context(), h.system, ref, note)
 	_, unavailable := errors.AsType[system.Unknown](err)
 	switch {
 	case isRefusal(err), unavailable:
-		return res, unchanged(err)
+		return unchanged(err)
 	case err != nil:
-		return res, err
+		return err
 	case !res.Changed:
-		return res, unchanged(fmt.Errorf("message %s is due or running already, and needs no action", ref))
+		return unchanged(fmt.Errorf("message %s is due or running already, and needs no action", ref))
 	}
 
-	return res, nil
+	return nil
 }

@@ -61,13 +61,5 @@ func (h *Handler) retry(ctx context.Context, r *http.Request) (view, error) {
 
 // runRetry ends the backoff of one retry.
 func (h *Handler) runRetry(r *http.Request, note dlq.Note) (string, error) {
-	res, err := changeWaiting(r, note, func(ref waiting.Ref) (waiting.Result[waiting.Retry], error) {
-		return waiting.RunRetry(r.Context(), h.system, ref, note)
-	})
-	if err != nil {
-		return "", err
-	}
-	done := waitingAction{What: "run", Ref: res.Before.Ref, Key: res.Before.Label(), Audited: res.Audited}
-
-	return done.link("retries"), nil
+	return "retries", changeWaiting(h, r, note, waiting.RunRetry)
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/names"
-	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 )
 
@@ -51,25 +50,10 @@ func (h *Handler) timer(ctx context.Context, r *http.Request) (view, error) {
 
 // runTimer makes one timer due.
 func (h *Handler) runTimer(r *http.Request, note dlq.Note) (string, error) {
-	return h.changeTimer(r, note, "run", waiting.RunTimer)
+	return "timers", changeWaiting(h, r, note, waiting.RunTimer)
 }
 
 // cancelTimer deletes one timer.
 func (h *Handler) cancelTimer(r *http.Request, note dlq.Note) (string, error) {
-	return h.changeTimer(r, note, "cancel", waiting.CancelTimer)
-}
-
-// timerRule is waiting.RunTimer or waiting.CancelTimer.
-type timerRule func(context.Context, *system.System, waiting.Ref, dlq.Note) (waiting.Result[waiting.Timer], error)
-
-func (h *Handler) changeTimer(r *http.Request, note dlq.Note, what string, rule timerRule) (string, error) {
-	res, err := changeWaiting(r, note, func(ref waiting.Ref) (waiting.Result[waiting.Timer], error) {
-		return rule(r.Context(), h.system, ref, note)
-	})
-	if err != nil {
-		return "", err
-	}
-	done := waitingAction{What: what, Ref: res.Before.Ref, Key: res.Before.EventID, Audited: res.Audited}
-
-	return done.link("timers"), nil
+	return "timers", changeWaiting(h, r, note, waiting.CancelTimer)
 }

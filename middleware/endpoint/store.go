@@ -162,7 +162,10 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (deleted in
 			deleted, err = result.RowsAffected()
 		}
 		if deleted > 0 {
-			q.Action(actions.Schema, n.Who, n.Why, "erase", "", forms[0], fmt.Sprintf("HTTP responses: %d", deleted))
+			q.Action(actions.Schema, inbox.Action{
+				ID: n.ID, Who: n.Who, Why: n.Why,
+				Action: "erase", Key: forms[0], Detail: fmt.Sprintf("HTTP responses: %d", deleted),
+			})
 		}
 		return err
 	})

@@ -87,7 +87,8 @@ type step struct {
 
 // take takes steps of different groups, with a few statements for all of them.
 func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inbox.Note) {
-	var fresh, changed, actions []any
+	var fresh, changed []any
+	var actions []inbox.Action
 	var stale []string
 	for _, st := range steps {
 		at, group := st.from, st.from.Group
@@ -101,7 +102,10 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 		}
 		stale = append(stale, at.notes...)
 		advance := audit.Advance{From: at.Next, To: st.last + 1}
-		actions = append(actions, n.Who, n.Why, st.action, consumer, group, advance.Detail())
+		actions = append(actions, inbox.Action{
+			ID: n.ID, Who: n.Who, Why: n.Why,
+			Action: st.action, Consumer: consumer, Key: group, Detail: advance.Detail(),
+		})
 	}
 
 	insert := func(into, row, end string, args []any) {
@@ -117,7 +121,7 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 
 	insert(into, row, "", fresh) // this fails if a first message has taken effect meanwhile
 	insert(into, row, replace, changed)
-	insert(registry+"sekali_actions (at, who, why, action, consumer, message_key, detail)", "(now(), ?, ?, ?, ?, ?, ?)", "", actions)
+	q.Action(registry, actions...)
 	if len(stale) > 0 {
 		q.Exec("DELETE FROM "+s.groups+" WHERE consumer = ? AND group_key IN ?", consumer, stale)
 	}
@@ -132,8 +136,10 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 	forms := wire.StoredForms(key)
 	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		if erased = q.Affected("DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
-			q.Action(registry, n.Who, n.Why, audit.ActionOrderErase, "", forms[0],
-				fmt.Sprintf("held messages: %d", erased))
+			q.Action(registry, inbox.Action{
+				ID: n.ID, Who: n.Who, Why: n.Why,
+				Action: audit.ActionOrderErase, Key: forms[0], Detail: fmt.Sprintf("held messages: %d", erased),
+			})
 		}
 		return nil
 	})

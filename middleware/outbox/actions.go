@@ -29,6 +29,9 @@ func (o *Outbox) actions(ctx context.Context) (actions, error) {
 // add a change to a message, in the transaction that makes it.
 func (a actions) add(q *sqldb.Tx, n inbox.Note, action, key, detail string) {
 	if a.exists {
-		q.Action(a.schema, n.Who, n.Why, action, "", inbox.StoredKey(key), detail)
+		q.Action(a.schema, inbox.Action{
+			ID: n.ID, Who: n.Who, Why: n.Why,
+			Action: action, Key: inbox.StoredKey(key), Detail: detail,
+		})
 	}
 }

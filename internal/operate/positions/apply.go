@@ -114,7 +114,10 @@ func (p *Plan) save(ctx context.Context, n inbox.Note) error {
 			if !offsets.Save(q, m.To) && q.Err == nil {
 				return errMoved
 			}
-			q.Action(log.Schema, n.Who, n.Why, ActionSet, p.subject.Consumer.Name, "", m.String())
+			q.Action(log.Schema, inbox.Action{
+				ID: n.ID, Who: n.Who, Why: n.Why,
+				Action: ActionSet, Consumer: p.subject.Consumer.Name, Detail: m.String(),
+			})
 		}
 
 		return nil

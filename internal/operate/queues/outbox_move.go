@@ -103,7 +103,10 @@ func readdress(
 		}
 
 		if hasLog && moved > 0 {
-			q.Action(log.Schema, n.Who, n.Why, "outbox move", "", "", fmt.Sprintf("%s -> %s: %s", from, to, advice.Plural(moved, "message")))
+			q.Action(log.Schema, inbox.Action{
+				ID: n.ID, Who: n.Who, Why: n.Why,
+				Action: "outbox move", Detail: fmt.Sprintf("%s -> %s: %s", from, to, advice.Plural(moved, "message")),
+			})
 		}
 		return nil
 	})

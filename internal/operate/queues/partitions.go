@@ -155,7 +155,10 @@ func (s Stop) Accept(ctx context.Context, d system.Database, n inbox.Note) error
 					p.Partition, advice.OffsetsList)
 				return refusal
 			}
-			q.Action(log.Schema, n.Who, n.Why, ActionAcceptOffset, p.Consumer.Name, "", p.Acceptance())
+			q.Action(log.Schema, inbox.Action{
+				ID: n.ID, Who: n.Who, Why: n.Why,
+				Action: ActionAcceptOffset, Consumer: p.Consumer.Name, Detail: p.Acceptance(),
+			})
 		}
 
 		return nil

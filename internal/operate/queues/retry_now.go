@@ -50,7 +50,10 @@ func RetryNow(
 			}
 		}
 		if due > 0 {
-			q.Action(log.Schema, n.Who, n.Why, "retry-now", c.Name, "", advice.Plural(due, "message"))
+			q.Action(log.Schema, inbox.Action{
+				ID: n.ID, Who: n.Who, Why: n.Why,
+				Action: "retry-now", Consumer: c.Name, Detail: advice.Plural(due, "message"),
+			})
 		}
 
 		return nil

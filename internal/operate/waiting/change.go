@@ -191,7 +191,10 @@ func (c change) write(ctx context.Context, t table, decide func(q *sqldb.Tx) err
 // record adds the change to the audit log, and reports whether the database has one.
 func (c change) record(q *sqldb.Tx, action, consumer, key, detail string) bool {
 	if c.log != nil {
-		q.Action(c.log.Schema, c.note.Who, c.note.Why, action, consumer, key, detail)
+		q.Action(c.log.Schema, inbox.Action{
+			ID: c.note.ID, Who: c.note.Who, Why: c.note.Why,
+			Action: action, Consumer: consumer, Key: key, Detail: detail,
+		})
 	}
 
 	return c.log != nil

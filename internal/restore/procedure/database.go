@@ -147,7 +147,10 @@ func (d *database) enter(ctx context.Context, phase recovery.Phase, action strin
 		}
 
 		if actions != nil {
-			q.Action(actions.Schema, note.Who, note.Why, action, "", "", "restore of "+times.Stamp(d.restore.At))
+			q.Action(actions.Schema, inbox.Action{
+				ID: note.ID, Who: note.Who, Why: note.Why,
+				Action: action, Detail: "restore of " + times.Stamp(d.restore.At),
+			})
 		}
 		stored = d.store.RestoreIn(q)
 		return nil

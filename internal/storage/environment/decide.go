@@ -145,7 +145,10 @@ func decide(ctx context.Context, db *sqldb.DB, seen Finding, decision Decision, 
 		replaceRecord(q, stored, r)
 
 		if log != nil {
-			q.Action(log.Schema, note.Who, note.Why, "environment", "", "", string(decision)+": "+seen.Work.Summary())
+			q.Action(log.Schema, inbox.Action{
+				ID: note.ID, Who: note.Who, Why: note.Why,
+				Action: "environment", Detail: string(decision) + ": " + seen.Work.Summary(),
+			})
 		}
 		return nil
 	})

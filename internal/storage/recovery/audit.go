@@ -33,7 +33,7 @@ func (a *Audit) Record(ctx context.Context, who, why, action, consumer, detail s
 
 // RecordIn adds an action in a transaction on the same database.
 func (a *Audit) RecordIn(q *sqldb.Tx, one driver.Action) {
-	q.Action(a.db.Schema, one.Who, one.Why, one.Action, one.Consumer, one.Key, one.Detail)
+	q.Action(a.db.Schema, one)
 }
 
 // Keys returns the keys of the actions of one kind since a time, for a consumer with these names.

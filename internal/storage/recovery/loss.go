@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // lossCheckEvery is below Notice, so a check is due whenever an outage has outdated the phase.
@@ -158,8 +159,10 @@ func (w *LossWatch) judge(ctx context.Context, missing []txn.Commit) (late []txn
 
 // record shows operators the loss. With KeepSent, it holds the services of the database.
 func (w *LossWatch) record(q *sqldb.Tx, store *Store, lost txn.Commit) {
-	q.Action(w.table.Schema, "sekali", "a committed claim is missing", audit.ActionLoss, lost.Consumer, "",
-		"processed at "+lost.ProcessedAt.UTC().Format(time.RFC3339Nano))
+	q.Action(w.table.Schema, driver.Action{
+		Who: "sekali", Why: "a committed claim is missing",
+		Action: audit.ActionLoss, Consumer: lost.Consumer, Detail: "processed at " + lost.ProcessedAt.UTC().Format(time.RFC3339Nano),
+	})
 
 	if w.link.On() {
 		var now time.Time

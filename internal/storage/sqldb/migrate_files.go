@@ -27,7 +27,7 @@ const BaseVersion = 2
 // forms, each ending in a semicolon at the end of a line:
 //
 //	CREATE TABLE IF NOT EXISTS name (...);
-//	CREATE INDEX [IF NOT EXISTS] name ON table (...);
+//	CREATE [UNIQUE] INDEX [IF NOT EXISTS] name ON table (...);
 //	ALTER TABLE name ADD COLUMN column type;
 //
 // Code must work without such an addition (see SchemaState.Catalog), and older releases must work with it.
@@ -79,7 +79,7 @@ type Step struct {
 var (
 	fileVersion = regexp.MustCompile(`^\d+_v(\d+)_`)
 	createTable = regexp.MustCompile(`^CREATE TABLE IF NOT EXISTS (\w+)`)
-	createIndex = regexp.MustCompile(`^CREATE INDEX (?:IF NOT EXISTS )?(\w+) ON (\w+) (.*)`)
+	createIndex = regexp.MustCompile(`^CREATE (?:UNIQUE )?INDEX (?:IF NOT EXISTS )?(\w+) ON (\w+) (.*)`)
 	addColumn   = regexp.MustCompile(`^ALTER TABLE (\w+) ADD COLUMN ((\w+) .*)`)
 	insertZero  = regexp.MustCompile(`^INSERT [A-Z ]*INTO (\w+) \(id,.* VALUES \(0,`)
 )

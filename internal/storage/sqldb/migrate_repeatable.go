@@ -21,7 +21,11 @@ func (s Migrations) additionOf(statement string) (addition, bool) {
 		return addition{object{m[1], "column", m[3]}, m[2]}, true
 	}
 	if m := createIndex.FindStringSubmatch(statement); m != nil && s.Dialect == MySQL {
-		return addition{object{m[2], "index", m[1]}, "KEY " + m[1] + " " + m[3]}, true
+		key := "KEY "
+		if strings.HasPrefix(statement, "CREATE UNIQUE ") {
+			key = "UNIQUE KEY "
+		}
+		return addition{object{m[2], "index", m[1]}, key + m[1] + " " + m[3]}, true
 	}
 
 	return addition{}, false

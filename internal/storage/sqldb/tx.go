@@ -91,6 +91,8 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
 	err = fn(q)
 	switch {
+	case errors.Is(q.Err, ErrRepeated), errors.Is(q.Err, ErrNoActionIDs):
+		return false, q.Err
 	case q.Err != nil:
 		return true, ExplainPooler(q.Err)
 	case err != nil:
@@ -173,12 +175,6 @@ func (q *Tx) Insert(text string, args ...any) (id int64) {
 		id, q.Err = res.LastInsertId()
 	}
 	return id
-}
-
-// Action adds a row to the list of changes that operators made. schema is where the list is, see DB.Schema.
-func (q *Tx) Action(schema, who, why, action, consumer, key, detail string) {
-	q.Exec("INSERT INTO "+schema+"sekali_actions (at, who, why, action, consumer, message_key, detail) VALUES (now(), ?, ?, ?, ?, ?, ?)",
-		who, why, action, consumer, key, detail)
 }
 
 // Within returns the transaction that is open on the connection of a migration step.

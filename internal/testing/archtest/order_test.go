@@ -16,6 +16,7 @@ var messagePath = [][]string{
 	{"internal/secret", "internal/gauges"},
 	in("internal/base", "jitter", "linger", "once", "shell", "stall", "textfile", "times"),
 	in("internal/base", "advice", "backoff"),
+	{"internal/base/shown"},
 	in("internal/storage/format", "callanswer", "errorkind", "errortext", "outage", "redriverow", "registryrow", "relaylease"),
 	in("internal/core/message", "copyid", "encodetrace", "inbound"),
 
@@ -57,7 +58,7 @@ var messagePath = [][]string{
 
 var operatorsRules = [][]string{
 	in("internal/operate", ".", "input", "problem", "system"),
-	in("internal/operate", "collect", "ledgers", "queues", "waiting"),
+	in("internal/operate", "action", "collect", "ledgers", "queues", "waiting"),
 	in("internal/operate", "claims", "groups", "names", "positions"),
 	{"internal/operate/letters", "internal/restore/reconcile"},
 	{"internal/operate/gaps", "internal/restore/replay"},

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Page is how many rows or groups one statement covers.
@@ -73,7 +74,10 @@ func (o Outbox) Raise(ctx context.Context, to map[string]int64, a *Action) error
 
 	return o.db.Write(ctx, func(q *sqldb.Tx) error {
 		if q.Exec("INSERT INTO "+o.db.Schema+Table+text, args...); actions != nil {
-			q.Action(actions.Schema, a.Who, a.Why, a.What, "", "", a.Detail)
+			q.Action(actions.Schema, driver.Action{
+				Who: a.Who, Why: a.Why,
+				Action: a.What, Detail: a.Detail,
+			})
 		}
 		return nil
 	})

@@ -13,20 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// record adds an action to the audit log.
-func (a *Admin) record(ctx context.Context, tx *sql.Tx, actions ...driver.Action) error {
-	for _, act := range actions {
-		_, err := a.exec(ctx, tx, func(b *sqldb.Binder) string {
-			return "INSERT INTO " + a.t.Actions + " (at, who, why, action, consumer, message_key, detail) VALUES (" + a.d.TimeOf(a.d.Now()) + ", " +
-				b.Text(act.Who) + ", " + b.Text(act.Why) + ", " + b.Text(act.Action) + ", " + b.Text(act.Consumer) + ", " + b.Text(act.Key) + ", " + b.Text(act.Detail) + ")"
-		})
-		if err != nil {
-			return fmt.Errorf("write the audit log: %w", err)
-		}
-	}
-	return nil
-}
-
 // Forget implements driver.Admin.
 func (a *Admin) Forget(ctx context.Context, c driver.Claim, act driver.Action) (ok bool, err error) {
 	err = a.write(ctx, "delete the claim", func(ctx context.Context, tx *sql.Tx) error {

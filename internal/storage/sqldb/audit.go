@@ -1,0 +1,77 @@
+package sqldb
+
+// An audit log's entry commits with its change, so it can also be the claim of the operator's action. An action has an
+// ID, and may write several entries, such as one for each call that it resolves. The unique index on action_id and
+// action_step refuses the same entry under the same ID, and so rolls back a change that is submitted twice.
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// ErrRepeated means that the audit log has this change under the same action ID. Nothing was changed a second time.
+var ErrRepeated = errors.New("this action has already been carried out")
+
+// ErrNoActionIDs means that an audit log lacks the columns for action IDs.
+var ErrNoActionIDs = advice.Errorf("the audit log cannot store the ID that makes an action safe to repeat: run %s",
+	advice.Migrate.Flags("--apply"))
+
+// ActionKeeper is a store whose audit log keeps action IDs.
+type ActionKeeper interface {
+	// ActionsOf returns the entries with this ID, oldest first.
+	ActionsOf(ctx context.Context, id string) ([]driver.Action, error)
+}
+
+// Action adds entries to an inbox's audit log. They must all have the same ID, or none. schema is where the log is, see
+// DB.Schema.
+func (q *Tx) Action(schema string, entries ...driver.Action) {
+	if len(entries) == 0 || q.Err != nil {
+		return
+	}
+
+	columns := "at, who, why, action, consumer, message_key, detail"
+	row := "now(), ?, ?, ?, ?, ?, ?"
+	claims := entries[0].ID != ""
+	if claims {
+		columns += ", action_id, action_step"
+		row += ", ?, ?"
+	}
+
+	var rows []string
+	var args []any
+	for _, e := range entries {
+		rows = append(rows, "("+row+")")
+		args = append(args, e.Who, e.Why, e.Action, e.Consumer, e.Key, e.Detail)
+		if claims {
+			args = append(args, e.ID, ActionStep(e))
+		}
+	}
+	q.Exec("INSERT INTO "+schema+"sekali_actions ("+columns+") VALUES "+strings.Join(rows, ", "), args...)
+	if claims {
+		q.Err = ExplainActionID(q.Err)
+	}
+}
+
+// ActionStep tells an entry from the other entries of its action.
+func ActionStep(e driver.Action) string { return shown.Version(e.Action, e.Consumer, e.Key, e.Detail) }
+
+// ExplainActionID returns ErrRepeated or ErrNoActionIDs in place of the error of a statement that has named the column
+// action_id. Other errors stay.
+func ExplainActionID(err error) error {
+	const sqliteUnique = 2067
+
+	sqlite, isSQLite := errors.AsType[sqliteError](err)
+	switch {
+	case HasCode(err, "23505", "1062"), isSQLite && sqlite.Code() == sqliteUnique:
+		return ErrRepeated
+	case HasCode(err, "42703", mysqlNoColumn), isSQLite && strings.Contains(err.Error(), "action_id"):
+		return ErrNoActionIDs
+	}
+
+	return err
+}
