@@ -42,6 +42,8 @@ type caller struct {
 	// asks: standard input is a terminal, on which someone types answers.
 	asks    bool
 	answers string
+	// typist replaces answers, unless it is nil.
+	typist io.Reader
 	// terminal: so is standard output.
 	terminal bool
 	// interruptAt is a text on standard error at which the command's context ends.
@@ -101,7 +103,7 @@ func (c caller) callContext(ctx context.Context, args ...string) result {
 	defer interrupt()
 	all := io.MultiWriter(&both, cmp.Or(c.progress, io.Discard))
 	stderr := io.MultiWriter(&errOut, all, &watcher{text: c.interruptAt, seen: interrupt})
-	a := newApp(strings.NewReader(c.answers), io.MultiWriter(&out, all), stderr, c.env)
+	a := newApp(cmp.Or[io.Reader](c.typist, strings.NewReader(c.answers)), io.MultiWriter(&out, all), stderr, c.env)
 	if c.asks {
 		a.canAsk = func() bool { return true }
 	}

@@ -19,9 +19,15 @@ const patience = Patience
 // the end of the test, also if a client is still connected. It skips the test when there is no server.
 func NewPostgresDatabase(t testing.TB) string {
 	t.Helper()
+	return CopyPostgresDatabase(t, "DEFAULT")
+}
+
+// CopyPostgresDatabase is NewPostgresDatabase with the content of another database, which must have no session.
+func CopyPostgresDatabase(t testing.TB, template string) string {
+	t.Helper()
 	server, name := Postgres(t), Name(t)
 	exec := onPostgres(t, server)
-	exec("CREATE DATABASE " + name)
+	exec("CREATE DATABASE " + name + " TEMPLATE " + template)
 	t.Cleanup(func() { exec("DROP DATABASE IF EXISTS " + name + " WITH (FORCE)") })
 	return databaseURL(t, server, name)
 }

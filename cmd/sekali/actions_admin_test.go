@@ -1,0 +1,3 @@
+package main
+
+func adminActions() []operatorAction { return nil }
