@@ -181,9 +181,9 @@ test-sweep: MODE := -count 1 -v -timeout 2h -run '^TestSweep$$' -whole
 test-delivery: MODE += $(RACE)
 test-million: MODE := -count 1 -v -run AMillion
 
-# Under -short, tests do without Java, PgBouncer, the browser and promtool.
+# Under -short, tests do without Java, PgBouncer, the browser, nginx and promtool.
 test-full test-race $(LONG_PARTS): SERVERS += pgbouncer activemq activemq6 artemis kafka
-test-full test-race $(LONG_PARTS): chromium prometheus
+test-full test-race $(LONG_PARTS): chromium nginx prometheus
 test-timed: SERVERS += activemq artemis kafka
 test-guarantees test-sweep: SERVERS := postgres rabbitmq
 
@@ -352,6 +352,12 @@ screenshot: chromium ## Take the README's picture of the web console, docs/image
 chromium:
 	@command -v "$${SEKALI_CHROMIUM:-chromium}" >/dev/null || scripts/install chromium || \
 		{ [ $$? = 69 ] && echo "the browser tests are skipped: install the package chromium, or set SEKALI_CHROMIUM to the path of Chrome"; }
+
+# The manual's login through a proxy is tested with nginx, and makes its secret with openssl.
+.PHONY: nginx
+nginx:
+	@{ PATH="$$PATH:/usr/sbin" command -v nginx && command -v openssl; } >/dev/null || scripts/install nginx openssl || \
+		{ [ $$? = 69 ] && echo "the test of the login through a proxy is skipped: install nginx and openssl"; }
 
 # The alerts are tested with promtool, which newer releases of Debian package separately.
 .PHONY: prometheus

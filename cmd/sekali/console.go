@@ -39,11 +39,12 @@ link. As a bearer token, it lets Prometheus scrape the page "metrics".
 
 For a team, put an authenticating proxy with TLS in front, and give --url and --user-header. Users
 are then viewers unless --operator or --operator-group names them, and the audit log has their names.
-Any client at a --trusted-proxy address can claim any name.
+The proxy proves itself with a secret of its own, in the header Sekali-Proxy-Secret. Give the console
+that secret in SEKALI_CONSOLE_PROXY_SECRET or --proxy-secret-file.
 
 A redrive that was begun in the console pauses when the console ends, and never loses or doubles a letter.`,
 		Example: "  sekali console\n  sekali console --listen 127.0.0.1:8080 --url https://example.com/sekali/ \\\n" +
-			"    --user-header Remote-User --operator ada",
+			"    --user-header Remote-User --proxy-secret-file proxy-secret --operator ada",
 		Args: noOperands,
 		RunE: func(c *cobra.Command, _ []string) error { return a.console(c.Context(), f) },
 	}

@@ -43,7 +43,10 @@ func (a *app) newLogin(f consoleFlags) (l *login, err error) {
 	if l.public, err = publicURL(f.url); err != nil {
 		return l, err
 	}
-	if l.secret, err = a.consoleSecret(f.secretFile); err != nil {
+	if l.secret, err = a.readSecret("SEKALI_CONSOLE_SECRET", "--secret-file", f.secretFile); err != nil {
+		return l, err
+	}
+	if l.proxy.secret, err = a.proxySecret(l.proxy, l.secret); err != nil {
 		return l, err
 	}
 	l.given, l.secret = l.secret != "", cmp.Or(l.secret, rand.Text())
@@ -54,18 +57,21 @@ func (a *app) newLogin(f consoleFlags) (l *login, err error) {
 	return l, err
 }
 
-// consoleSecret returns "" if none is given.
-func (a *app) consoleSecret(file string) (string, error) {
-	text, from := a.env["SEKALI_CONSOLE_SECRET"], "$SEKALI_CONSOLE_SECRET"
+// readSecret reads the file that a flag has named, or else an environment variable. It returns "" if neither is given.
+// No flag takes a secret itself, because every user of the machine can see a command line.
+func (a *app) readSecret(variable, flag, file string) (string, error) {
+	text := a.env[variable]
+	from := "$" + variable
 	if file != "" {
 		saved, err := input.ReadFile(file, a.stdin)
 		if err == nil {
 			saved, err = textfile.UTF8(saved)
 		}
 		if err != nil {
-			return "", usagef("--secret-file: %w", err)
+			return "", usagef("%s: %w", flag, err)
 		}
-		text, from = string(saved), "--secret-file"
+		text = string(saved)
+		from = flag
 	} else if text == "" {
 		return "", nil
 	}
@@ -196,4 +202,10 @@ func (l *login) remember(w http.ResponseWriter) {
 // session is the value of the cookie.
 func (l *login) session() string { return fmt.Sprintf("%x", sha256.Sum256([]byte(l.secret))) }
 
-func same(a, b string) bool { return subtle.ConstantTimeCompare([]byte(a), []byte(b)) == 1 }
+// same compares secrets in constant time. It compares their hashes, so that the time does not show a length either.
+func same(a, b string) bool {
+	hashOfA := sha256.Sum256([]byte(a))
+	hashOfB := sha256.Sum256([]byte(b))
+
+	return subtle.ConstantTimeCompare(hashOfA[:], hashOfB[:]) == 1
+}

@@ -17,16 +17,24 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 )
 
-// proxyLogin believes the headers of an authenticating proxy.
+// proxySecretHeader carries the secret that the proxy shares with the console.
+const proxySecretHeader = "Sekali-Proxy-Secret" //nolint:gosec // it is the name of a header
+
+// proxyLogin believes the headers of an authenticating proxy. An address does not prove that a request comes from the
+// proxy, since other processes on its host have the same one. So the proxy also sends a secret.
 type proxyLogin struct {
 	userHeader, groupsHeader   string
 	operators, groups, trusted []string
+	secretFile                 string
 
-	peers []netip.Prefix // trusted, parsed
+	peers  []netip.Prefix // trusted, parsed
+	secret string
 }
 
 func (p *proxyLogin) register(fs *pflag.FlagSet) {
 	fs.StringVar(&p.userHeader, "user-header", "", "log in through a proxy, which puts the user's name into this `header`")
+	fs.StringVar(&p.secretFile, "proxy-secret-file", "",
+		"a `file` with the secret that the proxy sends, instead of $SEKALI_CONSOLE_PROXY_SECRET")
 	fs.StringVar(&p.groupsHeader, "groups-header", "", "the `header` with the user's groups, separated by commas")
 	fs.StringArrayVar(&p.operators, "operator", nil, "the `name` of a user who may make changes; can be repeated")
 	fs.StringArrayVar(&p.groups, "operator-group", nil, "a `group` whose members may make changes; can be repeated")
@@ -40,7 +48,7 @@ var headerName = regexp.MustCompile(`^[A-Za-z0-9_-]*$`)
 func (p *proxyLogin) checked(readOnly bool) (proxyLogin, error) {
 	c, names := *p, slices.Concat(p.operators, p.groups)
 	switch {
-	case p.userHeader == "" && (p.groupsHeader != "" || len(names)+len(p.trusted) > 0):
+	case p.userHeader == "" && (p.groupsHeader != "" || p.secretFile != "" || len(names)+len(p.trusted) > 0):
 		return c, usagef("which header has the user's name? Give --user-header, such as X-Forwarded-Email or Remote-User")
 	case p.userHeader == "":
 		return c, nil
@@ -73,6 +81,29 @@ func (p *proxyLogin) checked(readOnly bool) (proxyLogin, error) {
 	return c, nil
 }
 
+// proxySecret reads the secret of a proxy login. It must differ from the console's secret, because Prometheus has that
+// one, and must not be able to name a user.
+func (a *app) proxySecret(p proxyLogin, consoleSecret string) (string, error) {
+	if p.userHeader == "" {
+		return "", nil
+	}
+
+	secret, err := a.readSecret("SEKALI_CONSOLE_PROXY_SECRET", "--proxy-secret-file", p.secretFile)
+	switch {
+	case err != nil:
+		return "", err
+	case secret == "":
+		return "", usagef("--user-header needs a secret that only the proxy knows: make one with openssl rand -hex 32, "+
+			"and give it in --proxy-secret-file or $SEKALI_CONSOLE_PROXY_SECRET. Let the proxy send it in header %s",
+			proxySecretHeader)
+	case secret == consoleSecret:
+		return "", usagef("the proxy's secret is also the bearer token of the metrics, so a scraper could claim any " +
+			"name: make another one with openssl rand -hex 32")
+	}
+
+	return secret, nil
+}
+
 // user returns the user that the proxy names, with console.ErrViewer for a viewer. public can be nil.
 func (p *proxyLogin) user(r *http.Request, public *url.URL) (string, error) {
 	from, _ := netip.ParseAddrPort(r.RemoteAddr)
@@ -84,6 +115,10 @@ func (p *proxyLogin) user(r *http.Request, public *url.URL) (string, error) {
 	if host := (&url.URL{Host: r.Host}).Hostname(); !ownHost(host, public) {
 		return "", advice.Errorf("this console is not %q: give %s the --url that users open, and let the proxy pass "+
 			"Host", host, advice.Console)
+	}
+	if sent := r.Header.Values(proxySecretHeader); len(sent) != 1 || !same(sent[0], p.secret) {
+		return "", fmt.Errorf("open the console through its proxy, which must set header %s to the proxy's secret",
+			proxySecretHeader)
 	}
 
 	const repeated = "header %s is repeated: the proxy must replace the one that a client sends"

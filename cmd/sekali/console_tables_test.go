@@ -29,9 +29,8 @@ func threeDatabases(t *testing.T) (all []*shop, c caller) {
 // asOperator starts a console behind a login.
 func (c caller) asOperator(name string) visitor {
 	c.t.Helper()
-	v, _ := c.console("--user-header", "Remote-User", "--operator", name)
 
-	return v.with("Remote-User: " + name)
+	return c.proxied("--user-header", "Remote-User", "--operator", name).with("Remote-User: " + name)
 }
 
 // found returns the first group of a pattern in a page.

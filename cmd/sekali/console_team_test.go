@@ -20,7 +20,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-const teamSecret = "one+secret/for=the-team"
+const (
+	teamSecret    = "one+secret/for=the-team"
+	secretOfProxy = "only-the-proxy-knows-this"
+)
 
 // visitor is a browser without a script.
 type visitor struct {
@@ -49,6 +52,14 @@ func (c caller) console(args ...string) (v visitor, link string) {
 	testkit.Must(c.t, err)
 
 	return visitor{t: c.t, client: &http.Client{Jar: jar}, base: "http://" + printed["listen"] + "/"}, printed["url"]
+}
+
+// proxied starts a console with a proxy's secret, and returns a visitor who sends that secret, as the proxy does.
+func (c caller) proxied(args ...string) visitor {
+	c.t.Helper()
+	v, _ := c.with("SEKALI_CONSOLE_PROXY_SECRET=" + secretOfProxy).console(args...)
+
+	return v.with("Sekali-Proxy-Secret: " + secretOfProxy)
 }
 
 func (v visitor) with(header ...string) visitor {
@@ -173,7 +184,7 @@ func TestAProxyNamesViewersAndOperators(t *testing.T) {
 	s := newShop(t, places[0])
 	s.register("orders.stock")
 	s.collects("orders.stock", "order-1")
-	v, _ := s.with("SEKALI_CONSOLE_SECRET="+teamSecret).console("--url", "https://ops.example.com/",
+	v := s.with("SEKALI_CONSOLE_SECRET="+teamSecret).proxied("--url", "https://ops.example.com/",
 		"--user-header", "remote-user", "--groups-header", "Remote-Groups", "--operator", "bob", "--operator-group", "on call")
 
 	viewer := v.with("Remote-User: Zoë", "Remote-Groups: staff,on call later,bob")
@@ -215,13 +226,14 @@ func TestAProxyNamesViewersAndOperators(t *testing.T) {
 func TestOnlyATrustedPeerCanNameAUser(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	v, _ := s.console("--user-header", "Remote-User", "--read-only", "--trusted-proxy", "10.0.3.0/24,::1")
+	v := s.proxied("--user-header", "Remote-User", "--read-only", "--trusted-proxy", "10.0.3.0/24,::1")
 	v.with("Remote-User: bob", "X-Forwarded-For: 10.0.3.1").sees("", http.StatusForbidden, "127.0.0.1", "--trusted-proxy")
 
-	p, err := (&proxyLogin{userHeader: "Remote-User"}).checked(true)
+	p, err := (&proxyLogin{userHeader: "Remote-User", secret: secretOfProxy}).checked(true)
 	testkit.Must(t, err)
 	for peer, trusted := range map[string]bool{"127.0.0.1": true, "::1": true, "::ffff:127.0.0.1": true, "127.0.0.6": false, "10.0.3.1": false} {
 		r := &http.Request{RemoteAddr: net.JoinHostPort(peer, "1"), Host: "localhost", Header: http.Header{"Remote-User": {"bob"}}}
+		r.Header.Set(proxySecretHeader, secretOfProxy)
 		if _, err := p.user(r, nil); isRefusal(err) == trusted {
 			t.Errorf("by default, %s gets %v", peer, err)
 		}
@@ -232,21 +244,49 @@ func TestLoginFlagsThatWouldBeIgnoredAreRefused(t *testing.T) {
 	t.Parallel()
 	c := caller{t: t, env: []string{"SEKALI_WHO=ada"}}
 	for args, fix := range map[string]string{
-		"--operator bob":                                              "--user-header",
-		"--trusted-proxy 10.0.0.0/8":                                  "--user-header",
-		"--user-header U":                                             "--read-only for no one",
-		"--user-header U: --read-only":                                "name of a header",
-		"--user-header U --operator bob --read-only":                  "leave it out",
-		"--user-header U --operator-group ops":                        "give both",
-		"--user-header U --groups-header G --operator-group cn=a,o=b": "repeat the flag",
-		"--user-header U --read-only --trusted-proxy nginx":           "IP address",
-		"--url /ops/sekali/":                                          "https://",
-		"--secret-file no-such-file":                                  "no-such-file",
-		"--read-only":                                                 "--inbox",
+		"--operator bob":                                               "--user-header",
+		"--trusted-proxy 10.0.0.0/8":                                   "--user-header",
+		"--user-header U":                                              "--read-only for no one",
+		"--user-header U: --read-only":                                 "name of a header",
+		"--user-header U --operator bob --read-only":                   "leave it out",
+		"--user-header U --operator-group ops":                         "give both",
+		"--user-header U --groups-header G --operator-group cn=a,o=b":  "repeat the flag",
+		"--user-header U --read-only --trusted-proxy nginx":            "IP address",
+		"--proxy-secret-file f":                                        "--user-header",
+		"--user-header U --read-only":                                  "--proxy-secret-file",
+		"--user-header U --read-only --proxy-secret-file no-such-file": "no-such-file",
+		"--url /ops/sekali/":                                           "https://",
+		"--secret-file no-such-file":                                   "no-such-file",
+		"--read-only":                                                  "--inbox",
 	} {
 		c.call(append([]string{"console"}, strings.Fields(args)...)...).wants(exitUsage, fix)
 	}
 	c.with("SEKALI_CONSOLE_SECRET=short").call("console").wants(exitUsage, "openssl rand")
+
+	for proxySecret, fix := range map[string]string{"too-short": "openssl rand", teamSecret: "make another one"} {
+		refused := c.with("SEKALI_CONSOLE_SECRET="+teamSecret).with("SEKALI_CONSOLE_PROXY_SECRET="+proxySecret).
+			call("console", "--user-header", "U", "--read-only").wants(exitUsage, fix)
+		if strings.Contains(refused.both, proxySecret) {
+			t.Errorf("it printed the secret: %s", refused.both)
+		}
+	}
+}
+
+func TestOnlyTheProxysSecretCanNameAUser(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	s.register("orders.stock")
+	v := s.with("SEKALI_CONSOLE_SECRET="+teamSecret).proxied("--user-header", "Remote-User", "--operator", "bob")
+	v.with("Remote-User: bob").sees("", http.StatusOK, "orders.stock", "!"+secretOfProxy)
+
+	v.header = []string{"Remote-User: bob"}
+	for _, secrets := range [][]string{nil, {""}, {teamSecret}, {secretOfProxy[1:]}, {secretOfProxy + "x"}, {"x", secretOfProxy}} {
+		other := v
+		for _, secret := range secrets {
+			other = other.with("Sekali-Proxy-Secret: " + secret)
+		}
+		other.sees("", http.StatusForbidden, "Sekali-Proxy-Secret", "!orders.stock", "!"+secretOfProxy)
+	}
 }
 
 func TestTheConsoleStartsWhileEverythingIsDown(t *testing.T) {
@@ -270,8 +310,8 @@ func TestTheConsoleStartsWhileEverythingIsDown(t *testing.T) {
 		}
 	})
 	later := s.dsn + ".link.db"
-	v, _ := caller{t: t, env: []string{"SEKALI_INBOX=" + later, "SEKALI_AMQP_URL=" + broker.String()}}.
-		console("--user-header", "Remote-User", "--operator", "bob")
+	v := caller{t: t, env: []string{"SEKALI_INBOX=" + later, "SEKALI_AMQP_URL=" + broker.String()}}.
+		proxied("--user-header", "Remote-User", "--operator", "bob")
 
 	bob := v.with("Remote-User: bob")
 	bob.sees("set id=1&do=park&why=x", http.StatusServiceUnavailable, "nothing was changed", "is unreachable")
