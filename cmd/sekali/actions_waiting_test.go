@@ -7,7 +7,7 @@ func waitingActions() []operatorAction {
 	return []operatorAction{
 		{
 			name: "timers cancel", command: "timers cancel 1",
-			prepare: timer, state: timers, done: "0", says: "Cancelled", audit: "timer cancel", entries: 1,
+			prepare: timer, state: timers, done: "0", says: "is cancelled", audit: "timer cancel", entries: 1,
 			meddle: colleagueRuns("timers cancel 1"), meddled: "0", notices: "no longer waits",
 		},
 		{
