@@ -19,9 +19,10 @@ var errAlive = errors.New("the message shows no sign of death")
 var deadLetterName = regexp.MustCompile(
 	`(?i)(^|[^a-z])((dlq|dead.?letters?)([^a-z]|$)|(dead|dlx|dlt|poison|unstorable)$)`)
 
-// failureHeaders are set on a message that was given up: by us, Watermill, Spring, MassTransit and NServiceBus.
+// failureHeaders are set on a message that was given up: by us, Watermill, Spring, MassTransit, NServiceBus and
+// Rebus.
 var failureHeaders = []string{
-	wire.HeaderReason, poisonReason, "x-exception-message", "MT-Reason", "NServiceBus.FailedQ",
+	wire.HeaderReason, poisonReason, "x-exception-message", "MT-Reason", "NServiceBus.FailedQ", "rbs2-source-queue",
 }
 
 // evident reports whether the message, the name of its queue or the configured origin says that it is dead.

@@ -5,10 +5,12 @@ import (
 	"strings"
 )
 
-// foreignError returns the exception that Spring AMQP, MassTransit or NServiceBus has recorded.
+// foreignError returns the exception that Spring AMQP, MassTransit, NServiceBus or Rebus has recorded.
 func (m *Message) foreignError() string {
-	return cmp.Or(
-		m.header("x-exception-message"), m.header("MT-Fault-Message"), m.header("NServiceBus.ExceptionInfo.Message"))
+	rebus, _, _ := strings.Cut(m.header("rbs2-error-details"), "\n") // the stack trace follows
+
+	return cmp.Or(m.header("x-exception-message"), m.header("MT-Fault-Message"),
+		m.header("NServiceBus.ExceptionInfo.Message"), strings.TrimSpace(rebus))
 }
 
 // foreignQueue returns where a message of these frameworks died, if that is certain. Spring records only the route,
@@ -21,5 +23,5 @@ func (m *Message) foreignQueue(source string) string {
 		return m.header("x-original-routingKey")
 	}
 
-	return m.header("NServiceBus.FailedQ")
+	return cmp.Or(m.header("NServiceBus.FailedQ"), m.header("rbs2-source-queue"))
 }

@@ -15,6 +15,7 @@ func TestOtherFrameworksSayWhyAndWhereAMessageDied(t *testing.T) {
 		"Spring, routed": {message.Metadata{"x-exception-message": "boom", "x-original-exchange": "e", "x-original-routingKey": "k"}, ""},
 		"MassTransit":    {message.Metadata{"MT-Fault-Message": "boom", "MT-Reason": "fault"}, "orders"},
 		"NServiceBus":    {message.Metadata{"NServiceBus.ExceptionInfo.Message": "boom", "NServiceBus.FailedQ": "q"}, "q"},
+		"Rebus":          {message.Metadata{"rbs2-error-details": "boom\r\n   at Shop.Handle()", "rbs2-source-queue": "q"}, "q"},
 	} {
 		msg := message.NewMessage("1", nil)
 		msg.Metadata = c.headers

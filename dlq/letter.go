@@ -38,7 +38,7 @@ type Reason string
 const (
 	// Failed: a consumer with Sekali gave it up.
 	Failed Reason = "failed"
-	// Poisoned: Watermill's PoisonQueue, Spring AMQP, MassTransit or NServiceBus gave it up.
+	// Poisoned: Watermill's PoisonQueue, Spring AMQP, MassTransit, NServiceBus or Rebus gave it up.
 	Poisoned Reason = "poisoned"
 	// Rejected by a consumer without requeue.
 	Rejected Reason = "rejected"
@@ -117,7 +117,7 @@ type Letter struct {
 	ClaimedAt time.Time `json:"claimed_at,omitzero"`
 	// CollectedAt is when it came into the table.
 	CollectedAt time.Time `json:"collected_at"`
-	// ChangedAt is when its state last changed.
+	// ChangedAt is when its state last changed, or when it was last edited.
 	ChangedAt time.Time `json:"changed_at"`
 	// Age since it died, when it was read. If that is not known, since CollectedAt.
 	Age time.Duration `json:"-"`

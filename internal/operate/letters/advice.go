@@ -102,6 +102,10 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		return advice.Textf("redrives leave it out; to allow a redrive again: %s", advice.DLQReopen.ID(id).Why())
 	case dlq.Waiting, dlq.Sending:
 	}
+	if l.Queue == "" {
+		return advice.Textf("its headers do not say in which queue it died, so no redrive can send it; give it the "+
+			"queue that its consumer reads: %s", advice.DLQEdit.ID(id).Flag("--to", "QUEUE").Why())
+	}
 	if waits := (Judged{l, j}).WaitsFor(); waits != 0 {
 		first := s.Ref("", waits)
 		return advice.Textf("letter %s has the same event, so act on that letter instead: see %s; if the event is not "+
