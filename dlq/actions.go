@@ -78,6 +78,7 @@ func (q *tx) actions(where string, args ...any) (all []inbox.Action) {
 		}
 		all = append(all, a)
 	}, "SELECT "+q.Time("at")+", who, why, action, letters, detail FROM sekali_letter_actions"+where, args...)
+	q.nameKinds(all)
 
 	return all
 }
