@@ -37,12 +37,13 @@ type Edit struct {
 var ErrChanged = errors.New("this letter has changed since you looked at it: look at it again, then edit it")
 
 // Edit changes letters that are Waiting, and returns how many it changed. Those that are Parked or Discarded must
-// be named by their ids or in Filter.States; afterwards they wait. Original returns a letter as it was.
+// be named by their ids or in Filter.States, and keep their state. Only the difference is applied: a letter that is
+// already as the edit would make it is not changed, and not counted. Original returns a letter as it was.
 //
 // A letter that follows its consumer to a new queue keeps its verdict. If its key or its consumer changes, nothing
 // proves that it was not processed: a redrive needs AcceptUnknown. A claim for the letter as it was before still makes
-// it Processed, see Judgement.ProcessedBy. If a letter only changes its queue, and an equal letter waits there, the two
-// are merged.
+// it Processed, see Judgement.ProcessedBy. If a waiting letter only changes its queue, and an equal letter waits
+// there, the two are merged.
 func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed int64, err error) {
 	defer explainf(&err, "edit letters")
 	if e.onlyMoves() && e.Queue == "" {
@@ -82,7 +83,7 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 			return changed, moves.err
 		}
 		done, line := false, int64(0)
-		err := l.write(ctx, func(q *tx) error {
+		err := l.write(ctx, func(q *tx) (err error) {
 			done = false
 			now := q.letters(withBody, " WHERE id = ? FOR UPDATE", found.ID)
 			if len(now) == 0 || !slices.Contains([]State{Waiting, Parked, Discarded}, now[0].State) || now[0].MergedInto != 0 {
@@ -91,8 +92,8 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 			if !e.ChangedAt.IsZero() && !now[0].ChangedAt.Equal(e.ChangedAt) {
 				return ErrChanged
 			}
-			done = true
-			if err := q.edit(now[0], e, n, to); err != nil {
+			done, err = q.edit(now[0], e.difference(now[0].Message), n, to)
+			if err != nil || !done {
 				return err
 			}
 			line = q.act(list, 1)
@@ -130,35 +131,46 @@ func (e Edit) String() string {
 // onlyMoves reports whether the message stays as it is.
 func (e Edit) onlyMoves() bool { return e.Body == nil && len(e.Headers)+len(e.Remove) == 0 }
 
-// edit changes one letter, and keeps what it was.
-func (q *tx) edit(l *Letter, e Edit, n Note, to editTarget) error {
+// edit changes one letter, and keeps what it was. It reports whether there was anything to change.
+func (q *tx) edit(l *Letter, e Edit, n Note, to editTarget) (changed bool, err error) {
 	before, err := l.Message.encode()
 	if err != nil {
-		return err
+		return false, err
 	}
 	d, err := l.edited(e, to, q.pastVersions(l))
 	if err != nil {
-		return err
+		return false, err
 	}
-	q.Exec("INSERT INTO sekali_letter_originals (letter_id, message_key, queue, envelope, body) VALUES (?, ?, ?, ?, ?)", l.ID, l.Key, l.Queue, before, notNil(l.Message.Body))
-	event := Event{Letter: l.ID, What: "edited", State: Waiting, Who: n.Who, Why: n.Why, Text: e.String()}
+	if e.onlyMoves() && (e.Queue == "" || d.hasPlaceOf(l)) {
+		return false, nil
+	}
+
+	q.Exec("INSERT INTO sekali_letter_originals (letter_id, message_key, queue, envelope, body) VALUES (?, ?, ?, ?, ?)",
+		l.ID, l.Key, l.Queue, before, notNil(l.Message.Body))
+	event := Event{Letter: l.ID, What: "edited", State: l.State, Who: n.Who, Why: n.Why, Text: e.String()}
 	fields := append(d.facts(), []field{
-		{"queue", d.Queue}, {"virtual_host", d.VirtualHost},
-		{"consumer_name", d.Consumer}, {"body_print", d.bodyPrint}, {"size", d.Size}, {"body", notNil(d.Message.Body)}, {"redrives", 0}, {"sent_key", ""},
+		{"queue", d.Queue}, {"virtual_host", d.VirtualHost}, {"consumer_name", d.Consumer}, {"body_print", d.bodyPrint},
+		{"size", d.Size}, {"body", notNil(d.Message.Body)}, {"redrives", 0}, {"sent_key", ""},
 	}...)
+
+	// Copies are merged only into a waiting letter, so another one has no identity until it is reopened.
 	identity := d.claimIdentity()
-	if identity == "" {
+	if identity == "" || l.State != Waiting {
 		fields = append(fields, field{"identity", nil})
 	}
-	if merged := q.wait(l.ID, identity, fields); merged != 0 {
+
+	if l.State != Waiting {
+		q.update(l.ID, append(fields, field{"changed_at", now}))
+	} else if merged := q.wait(l.ID, identity, fields); merged != 0 {
 		if !e.onlyMoves() {
-			return fmt.Errorf("%s already", mergedText(merged))
+			return false, fmt.Errorf("%s already", mergedText(merged))
 		}
 		event.State = Resolved
 		event.Text += ": " + mergedText(merged)
 	}
 	q.log(event)
-	return nil
+
+	return true, nil
 }
 
 func notNil(b []byte) []byte {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -26,18 +25,19 @@ func (a *app) dlqEdit() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "edit [ID...] --why TEXT",
 		Short: "Correct the body, headers or queue of letters",
-		Long: `Changes letters in the table. Afterwards they wait, and sekali dlq redrive sends
-them. The original stays beside the change: sekali dlq show ID --original.
+		Long: `Changes letters in the table, so that sekali dlq redrive sends them corrected. The
+original stays beside the change: sekali dlq show ID --original.
 
 With --to, the letters go to another queue, and belong to its consumer. Use this if
 a queue was replaced, or if a letter does not name its queue. For another virtual
 host, write the queue as in sekali inbox accept-queue: /HOST/QUEUE.
 
 Letters that are parked or discarded change only if you give their ids or --state.
-Afterwards they wait, too.
+They keep their state until sekali dlq reopen.
 
 If the old body is JSON and the new one is not, it asks, and a script needs --yes.
-JSON is stored as UTF-8 without a byte order mark. A body has at most 16 MiB.
+The body keeps its line ends, and JSON gets no byte order mark or UTF-16 that it did
+not have, whatever your editor has saved. A body has at most 16 MiB.
 
 It never sends anything. A letter that follows its consumer to a new queue keeps its
 verdict. With another key or consumer, it is "unknown": nothing proves that it was not
@@ -97,7 +97,7 @@ func (l *openLetters) registers(ctx context.Context, f dlq.Filter) bool {
 	return slices.ContainsFunc(all, func(s dlq.Status) bool { return s.Queue == wire.QueueName(f.VirtualHost, f.Queue) })
 }
 
-const rawUsage = "take the file byte by byte: do not check JSON, nor convert it to UTF-8"
+const rawUsage = "take the file byte by byte: do not check JSON, nor convert anything"
 
 func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note dlq.Note, raw bool) (err error) {
 	states := []dlq.State{dlq.Waiting}
@@ -129,7 +129,8 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 	}
 	a.out.Object(map[string]any{"done": "edited", "letters": n}, func() {
 		if n == 0 {
-			a.out.Linef("No letter was edited: only those that are waiting can be, and with their ids or --state those that are parked or discarded.")
+			a.out.Linef("No letter was edited: they are already as you ask, or in another state. Only waiting letters can " +
+				"be edited, and with their ids or --state those that are parked or discarded.")
 			return
 		}
 		a.out.Linef("%s edited.", plural(n, "letter"))
@@ -158,22 +159,20 @@ func (a *app) newBody(ctx context.Context, l *openLetters, f dlq.Filter, saved [
 		return nil, l.explain(err)
 	}
 
-	body, doubt := input.ParseBody(saved)
-	if doubt != nil {
-		body = saved
-	}
-	if len(body) != len(saved) {
-		a.stderr.Linef("sekali: the body is converted to UTF-8 without a byte order mark; --raw keeps its bytes")
+	file := input.ParseEdited(letter.Message.Body, saved)
+	if file.Adapted != "" {
+		a.stderr.Linef("sekali: the body %s; --raw takes the bytes of the file", file.Adapted)
 	}
 
-	if json.Valid(letter.Message.Body) && !json.Valid(body) {
-		broken := json.Unmarshal(body, new(json.RawMessage))
-		return body, a.confirm(ctx, fmt.Sprintf("The body of letter %s is JSON, and the new one is not (%s)", l.Ref("", letter.ID), broken))
+	ref := l.Ref("", letter.ID)
+	if broken := letters.BreaksJSON(letter.Message.Body, file.Body); broken != nil {
+		return file.Body, a.confirm(ctx, fmt.Sprintf("The body of letter %s is JSON, and the new one is not (%s)", ref, broken))
 	}
-	if doubt != nil {
-		return body, a.confirm(ctx, fmt.Sprintf("The new body of letter %s may be wrong (%s)", l.Ref("", letter.ID), doubt))
+	if file.Doubt != nil {
+		return file.Body, a.confirm(ctx, fmt.Sprintf("The new body of letter %s may be wrong (%s)", ref, file.Doubt))
 	}
-	return body, nil
+
+	return file.Body, nil
 }
 
 // original prints the message of a letter as it died.

@@ -162,7 +162,6 @@ func typedHeaders(text string) (map[string]string, error) {
 		}
 		lines = append(lines, line)
 	}
-	headers, _, err := headerChanges(nil, strings.Join(lines, "\n"))
 
-	return headers, err
+	return input.ParseHeaders(strings.Join(lines, "\n"))
 }

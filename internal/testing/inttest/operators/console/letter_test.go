@@ -103,7 +103,7 @@ func TestAnOperatorLooksForOneMessage(t *testing.T) {
 
 func TestAnOperatorCorrectsJSON(t *testing.T) {
 	s := newShop(t)
-	s.die(1, "broken", `{"a":"\u001b[2J","b":"`+"\x1b"+`"}`, nil)
+	s.die(1, "broken", `{"a":"\u001b[2J","b":"\u001b"}`, nil)
 	page := s.page("ada").URL
 	_, text := s.get(page + "letter?id=1")
 	version := versions.FindStringSubmatch(text)
