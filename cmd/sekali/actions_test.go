@@ -2,8 +2,6 @@ package main
 
 import (
 	"io"
-	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -97,7 +95,10 @@ func testTableIsComplete(t *testing.T) {
 		}
 	}
 
-	existing := append(commandPaths(newApp(nil, io.Discard, io.Discard, nil).root()), consoleRoutes(t)...)
+	existing := commandPaths(newApp(nil, io.Discard, io.Discard, nil).root())
+	for _, route := range consoleRoutes(t, "changes") {
+		existing = append(existing, "POST "+route)
+	}
 	for _, name := range existing {
 		if !slices.Contains(covered, name) {
 			t.Errorf("%q is neither in the table of actions nor a reading command", name)
@@ -120,19 +121,4 @@ func commandPaths(c *cobra.Command) (paths []string) {
 	}
 
 	return paths
-}
-
-// consoleRoutes reads the keys of the console's map of changes, which no other package can see.
-func consoleRoutes(t *testing.T) (routes []string) {
-	source, err := os.ReadFile("../../dlq/console/changes.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_, entries, _ := strings.Cut(string(source), "var changes = ")
-	entries, _, _ = strings.Cut(entries, "\n}\n")
-	for _, m := range regexp.MustCompile(`"([^"]+)":`).FindAllStringSubmatch(entries, -1) {
-		routes = append(routes, "POST "+m[1])
-	}
-
-	return routes
 }

@@ -18,7 +18,7 @@ var foreignTexts = []string{
 	"internal/core/identity/json.go", "internal/storage/sqldb/refusal.go", "middleware/inbox/key_first.go",
 	"router/artemis/errors.go", "router/rabbit/deletion.go", "router/rabbit/topology.go",
 	"internal/transport/login/errors.go", "internal/compat/watermillcheck/outage.go",
-	"router/kafka/errors.go",
+	"router/kafka/errors.go", "internal/storage/sqldb/audit.go",
 }
 
 // findsCauses locates an error's cause in the text of its wrapper, however either is worded.
