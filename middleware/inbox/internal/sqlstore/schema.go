@@ -10,6 +10,8 @@ import (
 // names of tables in the files of a store.
 var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 
+const actionClaimIndex = "sekali_actions_claim"
+
 // Migrations are a store's files, in its folder schema, for the names of t.
 func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
 	files := sqldb.EmbeddedFiles(schema, "schema")
@@ -25,7 +27,7 @@ func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
 			switch {
 			case name == DefaultTable:
 				return t.Claims
-			case t.Schema == "":
+			case t.Schema == "", name == actionClaimIndex: // an index is always in the schema of its table
 				return quote(name)
 			}
 			return quote(t.Schema) + "." + quote(name)

@@ -2,4 +2,4 @@
 -- NULL for a change without an ID.
 ALTER TABLE sekali_actions ADD COLUMN action_id VARBINARY(64);
 ALTER TABLE sekali_actions ADD COLUMN action_step VARBINARY(64);
-CREATE UNIQUE INDEX actions_claim ON sekali_actions (action_id, action_step);
+CREATE UNIQUE INDEX sekali_actions_claim ON sekali_actions (action_id, action_step);

@@ -2,4 +2,4 @@
 -- NULL for a change without an ID.
 ALTER TABLE sekali_actions ADD COLUMN action_id TEXT;
 ALTER TABLE sekali_actions ADD COLUMN action_step TEXT;
-CREATE UNIQUE INDEX IF NOT EXISTS actions_claim ON sekali_actions (action_id, action_step);
+CREATE UNIQUE INDEX IF NOT EXISTS sekali_actions_claim ON sekali_actions (action_id, action_step);

@@ -2,4 +2,4 @@
 -- NULL for a change without an ID.
 ALTER TABLE sekali_actions ADD COLUMN action_id VARCHAR(64) COLLATE "C";
 ALTER TABLE sekali_actions ADD COLUMN action_step VARCHAR(64) COLLATE "C";
-CREATE UNIQUE INDEX IF NOT EXISTS actions_claim ON sekali_actions (action_id, action_step);
+CREATE UNIQUE INDEX IF NOT EXISTS sekali_actions_claim ON sekali_actions (action_id, action_step);
