@@ -40,6 +40,11 @@ func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 	if state.Shadowed > 0 && s.mayCreate(ctx, db) { // otherwise the steps are denied, and Run accepts usable tables
 		return s.ShadowError()
 	}
+	if s.Dialect == SQLite {
+		if err := makeNewFilePrivate(ctx, db); err != nil {
+			return err
+		}
+	}
 
 	for _, wait := range lockWaits {
 		if err != nil {

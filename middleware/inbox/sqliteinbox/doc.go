@@ -12,6 +12,11 @@
 // [Config.AllowLossOnPowerFailure]. A database in memory needs that setting and db.SetMaxOpenConns(1), and suits only
 // tests.
 //
+// # Who can read the file
+//
+// A new database has the mode 0600, and so have its -wal and -shm files. To let another user run the CLI or a backup,
+// change the mode or the group while the service is stopped. A database that has tables keeps its mode.
+//
 // # Use without package service
 //
 //	err = sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{})

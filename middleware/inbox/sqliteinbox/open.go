@@ -35,7 +35,11 @@ type Config struct {
 
 // DSN returns a data source name for a file, with settings that Open accepts: WAL, a sync at every
 // commit, a wait of 10 s for other processes, and foreign keys.
+//
+// If the file does not exist, DSN creates it empty, with the mode 0600. SQLite would let every user read it.
 func DSN(path string) string {
+	sqldb.CreatePrivate(path)
+
 	q := url.Values{"_pragma": {"busy_timeout(10000)", "journal_mode(WAL)", "synchronous(FULL)", "foreign_keys(1)"}}
 	return (&url.URL{Scheme: "file", Opaque: (&url.URL{Path: path}).EscapedPath(), RawQuery: q.Encode()}).String()
 }
