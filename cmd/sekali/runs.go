@@ -161,6 +161,7 @@ use sekali dlq redrive --resume RUN.`,
 		Args:    cobra.MaximumNArgs(1),
 	}
 	c.Flags().IntVar(&limit, "limit", limit, "how many to list")
+	after := c.Flags().String("after", "", afterUsage)
 	c.RunE = func(c *cobra.Command, args []string) error {
 		if len(args) == 1 {
 			l, err := a.findRun(c.Context(), args[0])
@@ -174,16 +175,22 @@ use sekali dlq redrive --resume RUN.`,
 		if err != nil {
 			return err
 		}
-		runs, unread := l.Runs(c.Context(), limit)
+		page, err := l.RunsAfter(c.Context(), *after, limit)
+		if err != nil {
+			return usagef("--after %q: %s", *after, err)
+		}
+
 		table := a.out.Table("RUN", "BEGUN", "WHO", "SENT", "STATE")
-		for _, r := range runs {
+		for _, r := range page.Rows {
 			table.Row(r, r.ID, r.BegunAt, r.Who, r.Sent, r.State)
 			table.Notef("%s%s: %s; %s", cmp.Or(strings.Join(r.Queues, ", "), "no letters"), inTable(r.In), r.Why, state(r.Run))
 		}
-		if len(runs) > 0 || len(unread) == 0 {
+		if len(page.Rows) > 0 || len(page.Unread) == 0 {
 			table.End("There was no redrive yet.")
 		}
-		return a.lacking(l, unread)
+		a.offerNextPage(page.Next)
+
+		return a.lacking(l, page.Unread)
 	}
 	return c
 }

@@ -122,9 +122,19 @@ func (h *Handler) stopped(ctx context.Context, consumer string) (*dlq.Status, er
 	return nil, err
 }
 
-func (h *Handler) redrives(ctx context.Context, _ *http.Request) (view, error) {
-	runs, unread := h.system.Runs(ctx, shownRuns)
-	return h.partly(view{Name: "redrives", Title: "Redrives", Data: runs}, unread)
+func (h *Handler) redrives(ctx context.Context, r *http.Request) (view, error) {
+	page, err := h.system.RunsAfter(ctx, r.FormValue("after"), shownRuns)
+	if err != nil {
+		return noSuchPage, nil //nolint:nilerr // the page says it
+	}
+
+	return h.partly(view{Name: "redrives", Title: "Redrives", Data: page}, page.Unread)
+}
+
+// noSuchPage answers a link whose position in a list is damaged.
+var noSuchPage = view{
+	Name: "error", Status: http.StatusBadRequest, Title: "Which page?",
+	Data: "This link names no position in the list. Open the list again, and follow its links.",
 }
 
 func (h *Handler) redrive(ctx context.Context, r *http.Request) (view, error) {
@@ -139,7 +149,11 @@ func (h *Handler) redrive(ctx context.Context, r *http.Request) (view, error) {
 	return view{Name: "redrive", In: h.table, Title: "Redrive", Data: p, Refresh: p.State == dlq.Running && !p.Abandoned()}, nil
 }
 
-func (h *Handler) actions(ctx context.Context, _ *http.Request) (view, error) {
-	all, unread := h.system.Actions(ctx, shownActions)
-	return h.partly(view{Name: "actions", Title: "Audit log", Data: all}, unread)
+func (h *Handler) actions(ctx context.Context, r *http.Request) (view, error) {
+	page, err := h.system.ActionsAfter(ctx, r.FormValue("after"), shownActions)
+	if err != nil {
+		return noSuchPage, nil //nolint:nilerr // the page says it
+	}
+
+	return h.partly(view{Name: "actions", Title: "Audit log", Data: page}, page.Unread)
 }
