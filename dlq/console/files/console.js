@@ -80,7 +80,7 @@ function morph(old, fresh) {
     if (old.nodeValue !== fresh.nodeValue) old.nodeValue = fresh.nodeValue;
     return;
   }
-  if (old.isEqualNode(fresh)) return;
+  if (old.isEqualNode(fresh) || isActionID(old)) return;
 
   for (const { name } of [...old.attributes]) if (name !== "open" && !fresh.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
@@ -109,14 +109,21 @@ function morph(old, fresh) {
   }
 }
 
-// key says which nodes stand for the same thing. For a form, that is its action and its hidden fields: what was typed for
-// one consumer or number must never be sent for another. What holds a form needs a data-key.
+// key says which nodes stand for the same thing. For a form, that is its action and its hidden fields, which name rows and
+// their versions: what was typed for one must never be sent for another. What holds a form needs a data-key.
 function key(node) {
   if (node.nodeName === "FORM") {
-    const hidden = [...node.querySelectorAll("[type=hidden]")].map((field) => [field.name, field.value]);
-    return JSON.stringify([node.getAttribute("action"), hidden]);
+    const hidden = [...node.querySelectorAll("[type=hidden]")].filter((field) => !isActionID(field));
+    return JSON.stringify([node.getAttribute("action"), hidden.map((field) => [field.name, field.value])]);
   }
+  if (node.nodeName === "INPUT") return `INPUT ${node.type} ${node.name}`;
   return `${node.nodeName} ${node.dataset?.key ?? node.classList?.[0] ?? ""}`;
+}
+
+// Each rendering gives a form a new action ID. The form keeps its first one, because the two clicks of a double click are
+// one action even if a refresh comes between them.
+function isActionID(node) {
+  return node.nodeName === "INPUT" && node.name === "action-id";
 }
 
 // inUse reports whether a person has begun to fill in a form in this node.
