@@ -4,6 +4,7 @@ package main
 
 import (
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -15,11 +16,9 @@ func TestTheCLICreatesPrivateFiles(t *testing.T) {
 	testkit.Declare(t, testkit.Channel(t, url), nil, "orders.dead")
 	c := caller{t: t, env: []string{"SEKALI_AMQP_URL=" + url, "SEKALI_WHO=ada"}}
 
-	letters := filepath.Join(t.TempDir(), "letters.db")
-	c.call("dlq", "collect", "orders.dead", "--until-empty", "--db", letters).wants(exitDone)
-	wantPrivate(t, letters)
-
-	shop := filepath.Join(t.TempDir(), "shop.db")
-	c.call("migrate", "--inbox", "file:"+shop+"?_pragma=busy_timeout(10000)").wants(exitDone)
-	wantPrivate(t, shop)
+	for _, form := range []string{"PATH", "file:PATH?_pragma=busy_timeout(10000)&_pragma=journal_mode(WAL)&_pragma=synchronous(FULL)"} {
+		path := filepath.Join(t.TempDir(), "letters.db")
+		c.call("dlq", "collect", "orders.dead", "--until-empty", "--db", strings.Replace(form, "PATH", path, 1)).wants(exitDone)
+		wantPrivate(t, path)
+	}
 }
