@@ -30,10 +30,10 @@ const (
 	followEvery = 200 * time.Millisecond
 )
 
-// Serve sends the redrives that the CLI records because it has no connection to b. It takes only runs whose letters all
-// died in these queues of b, and looks for them once a second until ctx ends. Any number of instances may call it: if
-// one stops or dies, another continues its runs. Package service calls it. On RabbitMQ it returns at once,
-// unless the service has StoredRetries.
+// Serve sends the redrives that the CLI records because it has no connection to b. The CLI records one run for each
+// queue. Serve takes those of these queues of b, and looks for them once a second until ctx ends.
+// Any number of instances may call it: if one stops or dies, another continues its runs. Package service calls it. On
+// RabbitMQ it returns at once, unless the service has StoredRetries.
 func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
 	pub := port.Queues(b)
 	if port.TraitsOf(b).CopiesPassRabbitMQ() || len(queues) == 0 {
@@ -196,18 +196,23 @@ func (r *runner) offer(q *tx) {
 
 // follow reports the progress of a run that was delegated, and returns what its runner would.
 func (r *runner) follow(ctx context.Context, wait time.Duration) (Run, error) {
-	for attended, took := time.Now(), time.Duration(0); r.run.State == Running; {
+	attended := time.Now()
+	taken := false
+	var took time.Duration
+	for r.run.State == Running {
 		if r.config.Progress != nil {
 			r.config.Progress(r.run)
 		}
 		if backoff.Sleep(ctx, max(followEvery, 5*took)) != nil {
-			return r.interrupt(ctx)
+			return r.withdraw(ctx, context.Cause(ctx))
 		}
 
 		began := time.Now()
 		run, err := r.l.Run(ctx, r.run.ID)
 		if err == nil {
-			r.run, took = run, time.Since(began)
+			taken = taken || !run.Stale || run.Looked > r.run.Looked
+			r.run = run
+			took = time.Since(began)
 		}
 
 		switch {
@@ -215,38 +220,27 @@ func (r *runner) follow(ctx context.Context, wait time.Duration) (Run, error) {
 		case err == nil && !run.Stale:
 			attended = time.Now()
 		case time.Since(attended) < wait:
-		case err == nil:
-			return r.run, port.ErrNotTaken
-		default:
+		case err != nil:
 			return r.run, err
+		case taken:
+			return r.run, port.ErrNotTaken
+		default: // its handler may be gone for good
+			return r.withdraw(ctx, port.ErrNotTaken)
 		}
 	}
 
 	return r.run, r.run.cause()
 }
 
-// interrupt pauses the run, as the end of its context would if this process sent it.
-func (r *runner) interrupt(ctx context.Context) (Run, error) {
-	cause := context.Cause(ctx)
+// withdraw pauses the run, as cause would if this process sent it.
+func (r *runner) withdraw(ctx context.Context, cause error) (Run, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout)
 	defer cancel()
 
 	var run Run
-	err := r.l.write(ctx, func(q *tx) error {
-		q.Exec("DELETE FROM sekali_run_leases WHERE run_id = ?", r.run.ID)
-		runs := q.runs(" WHERE id = ? FOR UPDATE", r.run.ID)
-		if len(runs) == 0 {
-			return ErrNoRun
-		}
-
-		now := runs[0]
-		if now.run.State == Running {
-			now.run.State, now.run.Reason, now.run.Stale = Paused, errorText(cause.Error()), false
-		}
-		now.run.count(q)
-		run = now.run
-
-		return now.save(q)
+	err := r.l.write(ctx, func(q *tx) (err error) {
+		run, err = q.pauseRun(r.run.ID, cause)
+		return err
 	})
 	switch {
 	case err != nil:
@@ -258,12 +252,67 @@ func (r *runner) interrupt(ctx context.Context) (Run, error) {
 	return run, cause
 }
 
+// pauseRun pauses a run that was delegated, and frees its queues.
+func (q *tx) pauseRun(id string, cause error) (Run, error) {
+	q.Exec("DELETE FROM sekali_run_leases WHERE run_id = ?", id)
+	runs := q.runs(" WHERE id = ? FOR UPDATE", id)
+	if len(runs) == 0 {
+		return Run{}, ErrNoRun
+	}
+
+	r := runs[0]
+	if r.run.State == Running {
+		r.run.State = Paused
+		r.run.Reason = errorText(cause.Error())
+		r.run.Stale = false
+	}
+	r.run.count(q)
+
+	return r.run, r.save(q)
+}
+
+// displaceOffered pauses the other runs that wait for an instance with one of the queues of r. It leaves the instances
+// some time to take a run, and returns ErrBusy meanwhile.
+func (r *runner) displaceOffered(q *tx) error {
+	const others = " FROM sekali_run_leases WHERE queue IN ? AND run_id <> ? AND " + redriverow.IsDelegated
+
+	var queue, run string
+	if q.One([]any{&queue, &run}, "SELECT queue, run_id"+others+" AND until > ? LIMIT 1", r.run.Queues, r.run.ID, -delegatedLease) {
+		return fmt.Errorf("run %s sends to queue %q as soon as an instance of its service takes it: %w", run, queue, ErrBusy)
+	}
+
+	for _, id := range sqldb.Column[string](q.Tx, "SELECT DISTINCT run_id"+others, r.run.Queues, r.run.ID) {
+		if _, err := q.pauseRun(id, port.ErrNotTaken); err != nil && !errors.Is(err, ErrNoRun) {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// waitingRuns returns the IDs of the runs that wait for an instance, by queue.
+func (l *Letters) waitingRuns(ctx context.Context) (map[string]string, error) {
+	runs := make(map[string]string)
+	err := l.read(ctx, func(q *tx) {
+		q.Each(func(scan func(...any)) {
+			var queue, id string
+			scan(&queue, &id)
+			runs[queue] = id
+		}, "SELECT queue, run_id FROM sekali_run_leases WHERE until <= now() AND "+redriverow.IsDelegated)
+	})
+
+	return runs, err
+}
+
 // cause returns the error with which another process ended the run.
 func (r *Run) cause() error {
 	switch r.State {
 	case Cancelled:
 		return ErrCancelled
 	case Paused:
+		if r.Reason == port.ErrNotTaken.Error() {
+			return port.ErrNotTaken
+		}
 		return errortext.RunReason(r.Reason).Err(ErrPaused, port.ErrUnconfirmed)
 	default:
 		return nil

@@ -95,6 +95,8 @@ type Status struct {
 	Letters int64 `json:"letters"`
 	// Parked are those among them that no redrive sends.
 	Parked int64 `json:"parked,omitempty"`
+	// WaitingRun is the ID of a redrive of them that waits for an instance of their service, if there is one.
+	WaitingRun string `json:"waiting_run,omitempty"`
 	// DyingSince is the first failure among them, and LastDeath is when the last one died.
 	DyingSince time.Time `json:"dying_since,omitzero"`
 	LastDeath  time.Time `json:"last_death,omitzero"`
@@ -132,6 +134,12 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 	if err != nil {
 		return nil, err
 	}
+	var waitingRuns map[string]string
+	if len(kinds) > 0 {
+		if waitingRuns, err = l.waitingRuns(ctx); err != nil {
+			return nil, err
+		}
+	}
 	for _, k := range kinds {
 		queue := (&Letter{Queue: k.Queue, VirtualHost: k.virtualHost, amqp: k.amqp}).queueAmong(consumers)
 		i := slices.IndexFunc(all, func(s Status) bool { return s.Queue == queue })
@@ -145,6 +153,7 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 		s := &all[i]
 		s.BrokerName = cmp.Or(s.BrokerName, k.Broker)
 		s.Letters += k.Count
+		s.WaitingRun = waitingRuns[k.Queue]
 		s.Kinds = append(s.Kinds, k)
 		if s.Top == nil {
 			s.Top = &k // the largest comes first

@@ -13,7 +13,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/go-sql-driver/mysql"
+	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -414,7 +416,11 @@ func TestACopyWithholdsItsHeldMessagesAndRedrives(t *testing.T) {
 			m.awaitRows("sekali_order_held", 1)
 			m.awaitRows("sekali_dead_letters", 1)
 			m.stop(app)
-			m.call("dlq", "redrive", "1", "--why", "fixed", "--yes", "--timeout", "1s")
+			letters, err := dlq.Open(t.Context(), m.db, dlq.Config{Logger: silent.Logger})
+			testkit.Must(t, err)
+			uri, err := amqp.ParseURI(m.broker)
+			testkit.Must(t, err)
+			abandonRedrive(t, letters, uri.Vhost)
 			m.awaitRows("sekali_runs WHERE state = 'running'", 1)
 			m.copyDatabase()
 

@@ -213,7 +213,7 @@ func TestParkReopenAndDiscardLetters(t *testing.T) {
 	})
 }
 
-func TestARedriveIsRefusedBeforeAnythingIsSent(t *testing.T) {
+func TestTheLettersOfAMissingQueueStay(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
@@ -223,10 +223,12 @@ func TestARedriveIsRefusedBeforeAnythingIsSent(t *testing.T) {
 	d.until("it is in the DLQ", func() bool { return d.depth("ghost.dlq") == 1 })
 	d.collect("ghost.dlq", 1)
 	d.call("dlq", "redrive", "--why", "fixed").wants(exitUsage, "give --yes to do this in a script")
-	r := d.call("dlq", "redrive", "--yes", "--accept-unknown", "--why", "x").wants(exitFailed,
-		"nothing was sent", `queue "ghost" does not exist: create it, or leave its 1 letter out with --queue`)
-	if n := d.count("--state", "waiting"); n != 2 {
-		t.Errorf("%d letters wait, want both\n%s", n, r.errText)
+	const missing = `queue "ghost" does not exist: create it, or give its 1 letter another queue`
+	d.fix()
+	d.call("dlq", "redrive", "--yes", "--accept-unknown", "--why", "x").wants(exitLeft, "1 sent", missing)
+	r := d.call("dlq", "redrive", "--yes", "--accept-unknown", "--why", "x").wants(exitFailed, "nothing was sent", missing)
+	if n := d.count("--state", "waiting"); n != 1 {
+		t.Errorf("%d letters wait, want the one of the missing queue\n%s", n, r.errText)
 	}
 	d.call("dlq", "redrive", "--dry-run", "--accept-unknown", "--why", "x").wants(exitLeft, "missing", "would be refused")
 	// A queue without a consumer is not a fault, but worth a warning.

@@ -119,7 +119,22 @@ func (a *app) unattended(l *openLetters, run dlq.Run, err error) error {
 		a.out.Linef("Run %s: not finished, %s sent so far.", run.ID, plural(run.Sent, "letter"))
 	})
 
-	return leftf("no instance of the service on broker %[2]q has taken run %[1]s within %[3]s (--timeout). It stays recorded, "+
-		"and is sent as soon as one runs that handles all of these queues: %[4]q. %[5]s",
-		run.ID, run.Broker, a.flags.timeout, run.Queues, next)
+	return leftf("the instance that sent run %s has stopped, and no other has continued within %s (--timeout). The run "+
+		"continues as soon as one starts. %s", run.ID, a.flags.timeout, next)
+}
+
+// notTaken ends the command for a run that is paused because no instance has taken it.
+func (a *app) notTaken(l *openLetters, run dlq.Run) error {
+	a.out.Object(l.runOut(run), func() {
+		a.out.Linef("Run %s: paused, %s sent so far.", run.ID, plural(run.Sent, "letter"))
+	})
+
+	if len(run.Queues) > 1 { // an older release or another sender has begun it
+		return leftf("run %s is paused, because no instance handles all of its queues %q: begin a new redrive, which "+
+			"has a run for each queue", run.ID, run.Queues)
+	}
+
+	return leftf("run %s is paused, because no instance that handles queue %q has taken it within %s (--timeout), so its "+
+		"letters stay. Start one, then %s; if the handler was removed, discard the letters, or give them another queue",
+		run.ID, run.Queues[0], a.flags.timeout, advice.DLQRedrive.Flag("--resume", run.ID))
 }

@@ -60,14 +60,17 @@ func TestTimedARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 		letters, other := r.app.Letters(), &memory{name: "kafka"}
 		serving.Go(func() { letters.Serve(ctx, other, "stock") })
 
-		redrive := []string{"dlq", "redrive", "--queue", "stock", "--why", "fixed", "--json"}
-		run := r.call(append(redrive, "--timeout", "2500ms")...).
-			wants(exitLeft, `no instance of the service on broker "nats"`, "It stays recorded").line()
-		if run["state"] != "running" || run["stale"] != true || run["sent"] != 0.0 {
+		run := r.call("dlq", "redrive", "--queue", "stock", "--why", "fixed", "--json", "--timeout", "2500ms").
+			wants(exitLeft, `no instance that handles queue "stock" has taken it`, "--resume").line()
+		if run["state"] != "paused" || run["sent"] != 0.0 {
 			t.Errorf("%v", run)
 		}
-		r.call("dlq", "runs").wants(exitDone, "it waits for an instance of its service")
-		r.call(redrive...).wants(exitFailed, "as soon as an instance of its service takes it", "--cancel")
+
+		resumed := make(chan result, 1)
+		go func() { resumed <- r.callContext(ctx, "dlq", "redrive", "--resume", run["run"].(string)) }()
+		r.until("the run is offered again", func() bool {
+			return strings.Contains(r.call("dlq", "runs").out, "it waits for an instance of its service")
+		})
 
 		// All releases refuse to resume a run with the publisher of another host.
 		if _, err := letters.Resume(ctx, port.Queues(other), r.lastRun(), dlq.ResumeConfig{}); err == nil {
@@ -76,11 +79,7 @@ func TestTimedARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 
 		r.start()
 		r.hasHandled(2)
-		if resumed := r.call("dlq", "redrive", "--resume", run["run"].(string)); resumed.exit == exitDone {
-			resumed.wants(exitDone, "done")
-		} else { // the service was faster
-			resumed.wants(exitFailed, "it is done")
-		}
+		receive(t, "the command ends", resumed).wants(exitDone, "done")
 	})
 }
 
@@ -139,14 +138,15 @@ func TestAnOperatorStopsARedriveOfAService(t *testing.T) {
 	})
 }
 
-func TestLettersOfSeveralServicesAreRedrivenSeparately(t *testing.T) {
+func TestLettersOfSeveralServicesGetARunEach(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.publish(d.queue, "order-1", "x")
 	d.until("it is dead", func() bool { return d.depth(d.queue+".dlq") == 1 })
 	d.call("dlq", "collect", d.queue+".dlq", "--until-empty").wants(exitDone)
-	stock, mail := newBranch(d.shop, &memory{name: "nats"}, "stock", 1), newBranch(d.shop, &memory{name: "kafka"}, "mail", 1)
+	stock := newBranch(d.shop, &memory{name: "nats"}, "stock", 2)
+	mail := newBranch(d.shop, &memory{name: "kafka"}, "mail", 1)
 	stock.fixed.Store(true)
 	mail.fixed.Store(true)
 	d.fix()
@@ -155,14 +155,14 @@ func TestLettersOfSeveralServicesAreRedrivenSeparately(t *testing.T) {
 	noURL.call("dlq", "redrive", "1", "--why", "fixed").wants(exitUsage, "which broker? Give --amqp URL, or set SEKALI_AMQP_URL",
 		"Letters.Redrive")
 	noURL.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitUsage, "which broker?")
-	noURL.call("dlq", "redrive", "2", "3", "--why", "fixed").
-		wants(exitFailed, "nothing was sent", `--queue mail (service "mail" on broker "kafka"); --queue stock`)
 	caller{t: t}.call("dlq", "redrive", "2", "--db", d.dsn, "--why", "fixed").wants(exitFailed, "--inbox")
-
-	d.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitLeft, "1 sent")
-	d.call("dlq", "redrive", "--queue", "mail", "--why", "fixed").wants(exitDone, "1 sent")
+	noURL.call("dlq", "redrive", "2", "4", "--why", "fixed").wants(exitDone, "Queue stock:", "Queue mail:", "1 sent")
+	stock.hasHandled(1)
 	mail.hasHandled(1)
-	stock.hasHandled(0)
+
+	d.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitDone, "1 sent", "Queue "+d.queue+":", "Queue stock:")
+	d.processed("order-1")
+	stock.hasHandled(2)
 }
 
 func TestAHandOverNeedsNoRecordOfTheBrokerInTheRegistry(t *testing.T) {

@@ -128,6 +128,7 @@ type branch struct {
 	topic   service.Topic[string]
 	logger  *slog.Logger
 	more    func(*service.App) // adds handlers
+	others  []string           // the consumers that other workers of the service run
 	app     *service.App
 	pool    *sql.DB
 	stop    func() // the last instance
@@ -169,6 +170,7 @@ func (r *branch) start() {
 	}[r.place.name]
 	c := service.Config{Name: r.service, Migrate: true, Keep: 30 * service.Day, Logger: cmp.Or(r.logger, silent.Logger)}
 	c.Outbox.Owner = r.service
+	c.Alongside = r.others
 	app, err := service.OpenOn(t.Context(), db, r.broker, c)
 	testkit.Must(t, err)
 	service.Handle(app, r.topic, func(context.Context, string) error {

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -13,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
-// planned is the redrive of one table, before it begins.
+// planned is one run of a redrive, before it begins.
 type planned struct {
 	letters.Preflight
 
@@ -21,6 +22,7 @@ type planned struct {
 	system  *system.System
 	via     sender
 	config  dlq.RedriveConfig
+	queue   string // set if the redrive of the table has a run for each queue
 }
 
 // redrive makes a plan for each table, checks the queues, asks once, sends, and prints the results.
@@ -47,19 +49,7 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 		return err
 	}
 
-	var left error
-	for i, p := range plans {
-		done, err := a.send(ctx, p)
-		if left = cmp.Or(left, err); done {
-			continue
-		}
-		for _, rest := range plans[i+1:] {
-			a.stderr.Linef("sekali: %snot begun: a new redrive finds its %s again", rest.system.Prefix(), plural(rest.Plan.Looked, "letter"))
-		}
-		return err
-	}
-
-	return left
+	return a.sendAll(ctx, plans)
 }
 
 // planAll returns the plans of the tables that have chosen letters, or else one that is empty.
@@ -103,17 +93,17 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 		if n == 0 { // only the whole knows every consumer
 			whose = l
 		}
-		if p.via, err = a.sender(ctx, whose, c.Filter, f.dryRun); err != nil {
-			return nil, err
-		}
-		if err := a.plan(ctx, &p, collects && f.dryRun && (l.StandIn || c.Name == l.Name)); err != nil {
+		runs, err := a.planRuns(ctx, whose, p, f.dryRun, collects && f.dryRun && (l.StandIn || c.Name == l.Name))
+		if err != nil {
 			return nil, err
 		}
 
-		if p.Plan.Looked+p.Uncollected > 0 || len(c.Filter.IDs) > 0 || p.Incomplete {
-			plans = append(plans, p)
-		} else {
-			empty = append(empty, p)
+		for _, p := range runs {
+			if p.Plan.Looked+p.Uncollected > 0 || len(c.Filter.IDs) > 0 || p.Incomplete {
+				plans = append(plans, p)
+			} else {
+				empty = append(empty, p)
+			}
 		}
 	}
 	if len(plans) == 0 {
@@ -121,23 +111,6 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 	}
 
 	return plans, a.ifNothingPlanned(ctx, l, f.Filter, found, plans)
-}
-
-// collectForRamp is collectFirst, unless the letters are of a broker whose service collects and sends them.
-func (a *app) collectForRamp(ctx context.Context, l *openLetters, f dlq.Filter) error {
-	if url, _ := a.brokerURL(); url == "" {
-		return nil
-	}
-	via, err := a.sender(ctx, l, f, false)
-	if err != nil || via.broker == nil {
-		return err
-	}
-
-	if err := a.collectFirst(ctx, l, via.broker, f); err != nil {
-		return letters.NotSentError{Why: err}
-	}
-
-	return nil
 }
 
 func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error) {
@@ -189,7 +162,11 @@ func (a *app) approve(ctx context.Context, plans []planned, all bool) error {
 		if p.Repeats != "" {
 			repeats = append(repeats, p.Repeats)
 		}
-		tables = append(tables, letters.Choice{System: p.system, Found: p.Plan.Sent})
+		if last := len(tables) - 1; last >= 0 && tables[last].Name == p.system.Name {
+			tables[last].Found += p.Plan.Sent
+		} else {
+			tables = append(tables, letters.Choice{System: p.system, Found: p.Plan.Sent})
+		}
 	}
 	for _, p := range plans {
 		for _, warning := range p.Warnings {
@@ -216,7 +193,7 @@ func (a *app) approve(ctx context.Context, plans []planned, all bool) error {
 	return err
 }
 
-// send runs a plan. done reports that the run has ended by itself, also if letters stay.
+// send runs a plan. done reports that the next run may begin, also if letters stay.
 func (a *app) send(ctx context.Context, p planned) (done bool, err error) {
 	b := p.via.broker
 	if p.config.Ramp && b != nil {
@@ -236,9 +213,9 @@ func (a *app) send(ctx context.Context, p planned) (done bool, err error) {
 	run, err := p.letters.Letters.Redrive(ctx, p.via.publisher(), p.config)
 	end()
 
-	done = err == nil
+	done = err == nil || errors.Is(err, port.ErrNotTaken) || errors.Is(err, dlq.ErrBusy)
 	if err = a.ended(ctx, p.letters, run, p.Plan.Moves, err); err == nil && p.Incomplete {
-		err = leftf("some letters stay, see the warnings above")
+		err = errLettersStay
 	}
 
 	return done, err

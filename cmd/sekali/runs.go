@@ -247,7 +247,8 @@ func (a *app) fates(ctx context.Context, l *openLetters, id string) error {
 func resultTotals(run dlq.Run, unprovable []letters.Unprovable) []total {
 	all := []total{
 		{run.Processed, "processed", advice.Prose("their work is done")},
-		{run.Back, "came back", advice.Textf("Next: %s; fix the cause and redrive again", advice.DLQKinds)},
+		{run.Back, "came back", advice.Textf("Next: %s; fix the cause, then %s",
+			advice.DLQKinds, advice.DLQRedrive.Flag("--run", run.ID).Why())},
 		{run.Held, "held", advice.Textf("Next: %s", advice.OrderList)},
 	}
 	open := run.Open - run.Held

@@ -212,7 +212,7 @@ func (l *laneShop) offerRedrive(c caller) (run string) {
 	return run
 }
 
-func TestLettersThatNeedDifferentSendersAreRedrivenSeparately(t *testing.T) {
+func TestLettersThatNeedDifferentSendersGetARunEach(t *testing.T) {
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[1]), testkit.NewVirtualHost(t))
 	l.start()
@@ -223,10 +223,9 @@ func TestLettersThatNeedDifferentSendersAreRedrivenSeparately(t *testing.T) {
 	l.failing.Clear()
 	l.exec("UPDATE sekali_dead_letters SET queue = 'mail', kind = 'other' WHERE message_key = '8-placed'")
 
-	l.withURL().call("dlq", "redrive", "-y", "--why", "fixed").
-		wants(exitFailed, "nothing was sent", "--queue mail (sent with the URL of RabbitMQ)", `--queue orders (service "stock" on RabbitMQ`)
 	l.call("dlq", "redrive", "--queue", l.registered("mail"), "--why", "fixed").wants(exitUsage, "Give --amqp URL")
-	l.call("dlq", "redrive", "--queue", l.registered("orders"), "--why", "fixed").wants(exitDone, "1 sent")
+	l.withURL().call("dlq", "redrive", "-y", "--accept-unknown", "--why", "fixed").
+		wants(exitLeft, "1 sent", `1 letter of queue "mail" cannot be sent`, "does not exist")
 	l.wantHandled("7-placed")
 }
 

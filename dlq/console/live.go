@@ -46,6 +46,8 @@ type progress struct {
 
 	Kind    *dlq.Kind // of its letters; nil if they are gone
 	Waiting int64     // letters of this kind
+	// Rest is what it has left of its letters. It is read when the run has stopped.
+	Rest letters.Rest
 	// Consumer that they are sent to, if it does not run.
 	Consumer *dlq.Status
 	// Unregistered says that its letters have no known consumer, so no result will show.
@@ -75,8 +77,8 @@ func (p *progress) Cause() string {
 // Results returns how many letters have one.
 func (p *progress) Results() int64 { return p.Processed + p.Back }
 
-// Left returns how many letters of this kind wait, without those that came back.
-func (p *progress) Left() int64 { return max(0, p.Waiting-p.Back) }
+// Left returns how many letters wait, without those that came back.
+func (p *progress) Left() int64 { return max(0, cmp.Or(p.Rest.Count, p.Waiting)-p.Back) }
 
 // Part returns how much of the whole width belongs to n letters, in permille.
 func (p *progress) Part(n int64) int64 { return n * 1000 / max(1, p.Sent+p.Left()) }
@@ -113,6 +115,9 @@ func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
 	}
 	if run.State != dlq.Running || run.Stale {
 		if p.StillWaiting, err = letters.StillWaiting(ctx, h.system, run); err != nil {
+			return nil, err
+		}
+		if p.Rest, err = letters.RestOf(ctx, h.system, run); err != nil {
 			return nil, err
 		}
 		if p.Unprovable, err = letters.Unprovables(ctx, h.system, run); err != nil {

@@ -8,12 +8,13 @@ import (
 	"net/http"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 )
 
-// send begins a redrive in each table of the selection, if all of them pass their checks.
+// send begins the runs of a selection, if each of its tables has one that passes its checks.
 func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
 	all, _, err := h.chosen(r)
 	switch {
@@ -26,15 +27,25 @@ func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
 	}
 
 	var runs []plannedRedrive
+	var stay []advice.Text
 	for _, c := range all {
-		config, err := c.plan(r, c.filter, note)
+		some, others, err := letters.InRuns(r.Context(), c.system, c.filter, func(f dlq.Filter) (plannedRedrive, error) {
+			config, err := c.plan(r, f, note)
+			return plannedRedrive{c.Handler, config}, err
+		})
 		if err != nil {
 			return "", fmt.Errorf("%s%w", c.system.Prefix(), err)
 		}
-		runs = append(runs, plannedRedrive{c.Handler, config})
+		runs = append(runs, some...)
+		stay = append(stay, others...)
 	}
 
-	return beginAll(r, runs)
+	next, err := beginAll(r, runs)
+	if err == nil && len(stay) > 0 {
+		return "", fmt.Errorf("%s began, see the page Redrives, but %s", plural(len(runs), "redrive"), advice.Join(stay, "; "))
+	}
+
+	return next, err
 }
 
 // plannedRedrive has passed its checks.

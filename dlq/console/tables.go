@@ -152,12 +152,38 @@ func (h *Handler) picked(ctx context.Context, form url.Values) (all []choice, er
 	return all, nil
 }
 
-// chosen returns the letters that a form is about: one, the checked ones, or those of a kind or a queue. It also
-// returns the page that shows them.
+// restOf returns the letters that a run has left.
+func (h *Handler) restOf(ctx context.Context, table, id string) (choice, error) {
+	part, err := h.system.In(table)
+	if err != nil {
+		return choice{}, err
+	}
+	run, err := part.Letters.Run(ctx, id)
+	if err != nil {
+		return choice{}, err
+	}
+
+	rest, err := letters.RestOf(ctx, part, run)
+	if err != nil {
+		return choice{}, err
+	}
+	if rest.Filter == nil {
+		return choice{}, errors.New("the letters of this redrive have changed since the page was loaded: load it again")
+	}
+
+	return choice{h.in(part), *rest.Filter}, nil
+}
+
+// chosen returns the letters that a form is about: one, the checked ones, those of a kind or a queue, or those
+// that a run has left. It also returns the page that shows them.
 func (h *Handler) chosen(r *http.Request) (all []choice, page string, err error) {
 	form := r.PostForm
 	c := choice{filter: dlq.Filter{Kind: form.Get("kind"), Queue: form.Get("died-in")}}
 	switch {
+	case form.Has("rest-of"):
+		if c, err = h.restOf(r.Context(), form.Get("in"), form.Get("rest-of")); err == nil {
+			all, page = []choice{c}, c.link("redrive", "id", form.Get("rest-of"))
+		}
 	case c.filter.Kind != "":
 		if c.Handler, err = h.holding(r.Context(), form.Get("in"), c.filter); err == nil {
 			all, page = []choice{c}, c.link("kind", "id", c.filter.Kind)

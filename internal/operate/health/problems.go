@@ -136,6 +136,10 @@ func (h Health) needsNobody(p *problem.List) {
 			if q.MoveTo != "" {
 				step = advice.Textf("; %s", q.MoveAdvice())
 			}
+			if q.WaitingRun != "" {
+				cancel := next("start one, or end the redrive: %s", advice.DLQRedrive.Flag("--cancel", q.WaitingRun).Why())
+				step = advice.Textf(", and redrive %s waits for an instance of its service%s", q.WaitingRun, cancel)
+			}
 			p.Addf(q.Problem(problem.InLetters, problem.KindDeadLetters), "%s: %s%s", q.Label(), advice.Plural(n, "dead letter"), step)
 		}
 	}

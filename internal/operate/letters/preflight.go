@@ -205,12 +205,16 @@ func (p *Preflight) check(t Target, ramp bool) {
 		faultf("queue %q does not exist, and some letters still name it: %s", t.Queue, move)
 	case move != nil && unattended && !ramp:
 		warnf("queue %q has no consumer, so letters will wait there: %s", t.Queue, move)
+	case c.State == dlq.Retired && (t.Depth == nil || t.Depth.Consumers == 0):
+		faultf("consumer %q is retired, so nothing would process its letters: discard them, or give them another queue "+
+			"with %s", c.Consumer, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE").Why())
 	case mayBeTopic && t.Depth != nil && t.Depth.Missing:
 		faultf("there is no queue %q: %s", t.Queue, retarget)
 	case mayBeTopic && unattended && !ramp:
 		warnf("queue %q has no consumer, so letters will wait there. If no service reads it: %s", t.Queue, retarget)
 	case t.Depth != nil && t.Depth.Missing:
-		faultf("queue %q does not exist: create it, or leave its %s out with --queue", t.Queue, letters)
+		faultf("queue %q does not exist: create it, or give its %s another queue with %s",
+			t.Queue, letters, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE").Why())
 	case t.itself:
 		faultf("queue %q is itself a dead letter queue, and nothing says where its %s died: say where they belong "+
 			"with %s", t.Queue, letters, advice.DLQEdit.Flag("--to", "QUEUE"))
@@ -223,7 +227,7 @@ func (p *Preflight) check(t Target, ramp bool) {
 	case unattended && c.State != dlq.PausedByOperator && c.State != dlq.StoppedItself:
 		warnf("queue %q has no consumer: letters will wait there until its service reads it", t.Queue)
 	case c.Consumer != "" && c.State != dlq.Runs:
-		warnf("letters will wait in the queue, because consumer %q is %s: %s", c.Consumer, c.State, advice.Read(c.Why))
+		warnf("letters will wait, because consumer %q is %s: %s", c.Consumer, c.State, advice.Read(c.Why))
 	}
 }
 

@@ -4,14 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -62,48 +58,65 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 		return "", err
 	}
 
-	services := make(map[string][]string) // their queues
-	add := func(sender, queue string) { services[sender] = append(services[sender], "--queue "+shell.Word(queue)) }
-	var unregistered error
+	if !slices.ContainsFunc(kinds, func(k dlq.Kind) bool { return serviceOf(k, statuses, stored, own) != "" }) {
+		return "", nil
+	}
+	if slices.ContainsFunc(kinds, func(k dlq.Kind) bool { return k.Queue != kinds[0].Queue }) {
+		// An instance may serve only one of them. InRuns divides the letters.
+		return "", notSentf("a service sends the letters of each queue in a run of its own: choose one queue")
+	}
+
+	var brokers []string // they can have queues of one name
 	for _, k := range kinds {
-		if c, ok := stored[k.Queue]; ok && !ServiceSends(k.Broker) {
-			broker = c.host
-			add(fmt.Sprintf("service %q on RabbitMQ, in virtual host %q", c.service, c.host), k.Queue)
-			continue
-		}
+		brokers = append(brokers, serviceOf(k, statuses, stored, own))
+	}
+	brokers = slices.Compact(slices.Sorted(slices.Values(brokers)))
 
-		name := k.Queue
-		if k.Broker != "" {
-			name = wire.QueueName(k.Broker, k.Queue)
-		}
-		at := slices.IndexFunc(statuses, func(q dlq.Status) bool { return q.Queue == name })
-
-		switch broker = k.Broker; {
-		case !ServiceSends(broker) && own == "" && at >= 0 && statuses[at].BrokerName == port.Unnamed:
-			broker = port.Unnamed
-		case !ServiceSends(broker) && len(stored) > 0:
-			add("sent with the URL of RabbitMQ", k.Queue)
-			continue
-		case !ServiceSends(broker), broker == own:
-			return "", nil
-		case at < 0:
-			unregistered = notSentf("only its service can send to queue %q of broker %q, and no given inbox has its "+
-				"consumer: give that to %s with --inbox, or choose other letters", k.Queue, broker, advice.DLQRedrive)
-			continue
-		}
-
-		c, _, err := s.Letters.Inbox(statuses[at].Inbox).Consumer(ctx, statuses[at].Consumer)
-		if err != nil {
-			return "", err
-		}
-		add(fmt.Sprintf("service %q on broker %q", c.Service, broker), k.Queue)
+	first := kinds[0]
+	switch {
+	case brokers[0] == "": // the Preflight warns of the others
+		return "", nil
+	case len(brokers) > 1:
+		return "", notSentf("the brokers %q each have a queue %q: redrive their letters separately, by --kind",
+			brokers, first.Queue)
+	case ServiceSends(first.Broker) && statusOf(first, statuses) == nil:
+		return first.Broker, notSentf("only its service can send to queue %q of broker %q, and no given inbox has its "+
+			"consumer: give that to %s with --inbox, or choose other letters", first.Queue, first.Broker, advice.DLQRedrive)
 	}
 
-	if len(services) > 1 {
-		return "", severalServices(services)
+	return brokers[0], nil
+}
+
+// serviceOf returns the broker or virtual host whose service sends the letters of a kind, or "" if this process does.
+func serviceOf(k dlq.Kind, statuses []dlq.Status, stored map[string]storing, own string) string {
+	if ServiceSends(k.Broker) {
+		if k.Broker == own {
+			return ""
+		}
+		return k.Broker
+	}
+	if c, ok := stored[k.Queue]; ok {
+		return c.host
+	}
+	if status := statusOf(k, statuses); own == "" && status != nil && status.BrokerName == port.Unnamed {
+		return port.Unnamed
 	}
 
-	return broker, unregistered
+	return ""
+}
+
+// statusOf returns the status of the consumer of a kind on another broker than RabbitMQ, or nil.
+func statusOf(k dlq.Kind, statuses []dlq.Status) *dlq.Status {
+	name := k.Queue
+	if k.Broker != "" {
+		name = wire.QueueName(k.Broker, k.Queue)
+	}
+	at := slices.IndexFunc(statuses, func(q dlq.Status) bool { return q.Queue == name })
+	if at < 0 {
+		return nil
+	}
+
+	return &statuses[at]
 }
 
 // reserving widens a filter to the letters whose queues a run would reserve.
@@ -121,15 +134,4 @@ func chosenKinds(ctx context.Context, s *system.System, f dlq.Filter) ([]dlq.Kin
 	kinds, err := s.Letters.Kinds(ctx, reserving(f))
 
 	return slices.DeleteFunc(kinds, func(k dlq.Kind) bool { return k.Queue == "" }), err
-}
-
-func severalServices(services map[string][]string) error {
-	var choices []string
-	for _, service := range slices.Sorted(maps.Keys(services)) {
-		flags := slices.Compact(slices.Sorted(slices.Values(services[service])))
-		choices = append(choices, strings.Join(flags, " or ")+" ("+service+")")
-	}
-
-	return notSentf("each service sends its own letters, so redrive them separately, by --kind or by %s",
-		strings.Join(choices, "; "))
 }

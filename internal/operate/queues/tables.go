@@ -88,6 +88,7 @@ func (q *Queue) add(database string, own dlq.Status) {
 		q.Broker = own.Broker // its letters name further dead letter queues
 	}
 	q.MoveTo = cmp.Or(q.MoveTo, own.MoveTo)
+	q.WaitingRun = cmp.Or(q.WaitingRun, own.WaitingRun)
 	if own.Letters == 0 {
 		return
 	}

@@ -17,12 +17,14 @@ import (
 type Service struct {
 	// Broker is the name of the broker, or Unnamed.
 	Broker string
-	// Wait is how long the caller follows a run that no instance works on.
+	// Wait is how long the caller follows a run that no instance works on. If none has taken the run by then, the caller
+	// pauses it. A run that an instance has begun continues by itself, as soon as another instance starts.
 	Wait time.Duration
 }
 
-// ErrNotTaken means that a run is still recorded, and waits for an instance of its service.
-var ErrNotTaken = errors.New("no instance of its service works on it")
+// ErrNotTaken means that no instance has worked on a run for Service.Wait. The state of the run says whether it still
+// waits for one, or is paused with this reason.
+var ErrNotTaken = errors.New("no instance of its service has taken it")
 
 // ErrUnconfirmed means that a run is paused, because the broker has not answered for some of its letters.
 var ErrUnconfirmed = errors.New(errortext.RunUnconfirmed)

@@ -46,7 +46,7 @@ func TestAnOperatorTriesTenAndSendsTheRest(t *testing.T) {
 			before := s.handled.Load()
 			ada.press("Redrive 10 again")
 			ada.sees("10 processed")
-			ada.sees("290 letters with this error wait")
+			ada.sees("290 letters of this selection wait")
 			ada.shoot("tried")
 			if n := s.handled.Load() - before; n != 10 {
 				t.Errorf("%d messages were processed, want 10", n)
