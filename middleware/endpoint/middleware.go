@@ -31,7 +31,7 @@ type middleware struct {
 // # Requests
 //
 // A key is quoted, as in the IETF's draft "The Idempotency-Key HTTP Header Field", or bare, as Stripe's clients send
-// it: "a1" and a1 are one key. [Key] is the cause and the correlation ID of the request's events.
+// it: "a1" and a1 are one key. The request's events have a hash of [Key] as their cause and correlation ID.
 //
 // A retry must have the same method, path, query, media type and body. JSON is compared by value. The order of
 // differently named query and form fields does not count, nor do the boundary of a multipart body, other headers and

@@ -14,7 +14,7 @@ import (
 // path of causes, as consumer=key&consumer=key. The database reads all held messages for it.
 func (s *Store) Caused(ctx context.Context, key string) (causes map[string]string, err error) {
 	var texts []string
-	for _, form := range wire.StoredForms(key) {
+	for _, form := range wire.KeyForms(key) {
 		texts = append(texts, form, url.QueryEscape(form))
 	}
 

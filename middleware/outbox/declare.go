@@ -75,7 +75,7 @@ func passedTopics(source context.Context, id, next string) []string {
 // of consumers only suggest their topics, and the duplicate may be meant, so the ID stays.
 func (p publication) warnOfRound(cause context.Context, id string) {
 	for _, c := range wire.LineageOf(func(name string) string { return letter.Incoming(cause, name) }) {
-		if c.Key == inbox.StoredKey(id) && isNamedAfter(c.Consumer, p.topic, serviceSeparator(cause)) {
+		if wire.SameKey(c.Key, inbox.StoredKey(id)) && isNamedAfter(c.Consumer, p.topic, serviceSeparator(cause)) {
 			p.warn(cause, eventID, "outbox: an event_id returns to a consumer that has handled it, so the message is a "+
 				"duplicate there: if it is a new round, give it its own ID")
 		}

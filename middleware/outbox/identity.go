@@ -269,7 +269,8 @@ func (p publication) hooked(msg *message.Message) *message.Message {
 // outgoingMetadata returns the metadata of msg with its cause, and without what a copy has of its original's history.
 func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, msg *message.Message) url.Values {
 	metadata := make(url.Values, len(msg.Metadata))
-	for name, value := range letter.MarkReply(cause, topic, letter.Passed(cause, claim.Key)) {
+	causeKey := letter.CauseKey(cause, claim.Key)
+	for name, value := range letter.MarkReply(cause, topic, letter.Passed(cause, causeKey)) {
 		metadata.Set(name, value)
 	}
 
@@ -293,8 +294,8 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 	if claim.Consumer != "" {
 		metadata.Set(wire.HeaderCauseConsumer, claim.Consumer)
 	}
-	if claim.Key != "" {
-		metadata.Set(wire.HeaderCauseKey, claim.Key)
+	if causeKey != "" {
+		metadata.Set(wire.HeaderCauseKey, causeKey)
 	}
 	if earlier := wire.LineageOf(func(name string) string { return letter.Incoming(cause, name) }); len(earlier) > 0 {
 		metadata.Set(wire.HeaderCausePath, earlier.Header())

@@ -30,6 +30,7 @@ func TestWriting(t *testing.T) {
 			for name, test := range map[string]func(*rig){
 				"recurring message":   recurringMessageGetsNewIDs,
 				"id equal to the key": chosenIDStays,
+				"business keys":       businessKeysLeaveAsHashes,
 				"mode Observe":        observedDuplicateKeepsItsIDs,
 				"one id twice":        oneIDTwiceIsRefused,
 				"delay":               delayedMessageWaits,

@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
@@ -46,8 +47,8 @@ func TestOnlyCommittedMessagesAreSent(t *testing.T) {
 			t.Errorf("event ids %q and %q are not in the order of time", a, b)
 		}
 		r.empty()
-		if got[0].Headers["correlation_id"] != "done" {
-			t.Errorf("headers %v, want the key of the first message as the correlation id", got[0].Headers)
+		if got[0].Headers["correlation_id"] != wire.HashKey("done") {
+			t.Errorf("headers %v, want the hashed key of the first message as the correlation id", got[0].Headers)
 		}
 	})
 }

@@ -111,7 +111,7 @@ func (e *Erased) countLetters(ctx context.Context, s *system.System, t system.Ta
 // follow notes the keys from the erased message to one that it caused.
 func (e *Erased) follow(causes, key string) {
 	for _, c := range append(wire.ParseLineage(causes).From(e.Key), wire.Cause{Key: key}) {
-		if c.Key != "" && !slices.Contains(wire.StoredForms(e.Key), c.Key) {
+		if c.Key != "" && !slices.Contains(wire.KeyForms(e.Key), c.Key) {
 			e.Caused = append(e.Caused, c.Key)
 		}
 	}

@@ -210,7 +210,7 @@ func (e *Explanation) readLedger(ctx context.Context, d system.Database) {
 		}
 		for _, call := range found {
 			e.Calls = append(e.Calls, Call{call, d.Name})
-			e.Journey.steps[key].addCall(Call{call, d.Name})
+			e.Journey.find(key).addCall(Call{call, d.Name})
 		}
 	}
 }
@@ -232,7 +232,7 @@ func (e *Explanation) readInbox(ctx context.Context, d system.Database, key stri
 		return err
 	}
 
-	forms := wire.StoredForms(key)
+	forms := wire.KeyForms(key)
 	actions, err := d.Inbox.Actions(ctx, searchedActions)
 	for _, action := range actions {
 		if slices.Contains(forms, action.Key) {

@@ -56,7 +56,7 @@ func (e *Explanation) readOrder(ctx context.Context, d system.Database, key stri
 			if !slices.ContainsFunc(e.Gaps, same) {
 				e.Gaps = append(e.Gaps, g)
 			}
-			if step := e.Journey.steps[f.Key]; step != nil {
+			if step := e.Journey.find(f.Key); step != nil {
 				step.Facts = append(step.Facts, Fact{
 					What: "held", Where: g.Consumer, Text: "held, its group waits for " + g.Missing(), At: g.Since,
 					Database: d.Name, Stuck: time.Since(g.Since) > groups.MaxGapAge,

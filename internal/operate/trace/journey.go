@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -23,11 +22,12 @@ type Journey struct {
 	// Cut: there are more messages than it shows.
 	Cut bool
 
-	steps map[string]*Step // by key
+	steps map[string]*Step // by the hash of the key, because causes may have only that
 }
 
 // Step is one message of a journey.
 type Step struct {
+	// Key is a hash if only the headers of later messages name the step.
 	Key string `json:"key"`
 	// Cause is the key of the step before, and By the consumer that handled it.
 	Cause string `json:"cause,omitempty"`
@@ -77,17 +77,20 @@ func (j *Journey) reach(causes, key string) (step *Step) {
 }
 
 func (j *Journey) step(cause *Step, s Step) *Step {
-	if known := j.steps[s.Key]; known != nil {
+	if known := j.find(s.Key); known != nil {
+		if wire.IsKeyHash(known.Key) {
+			known.Key = s.Key
+		}
 		return known
 	}
 
 	if s.Key != "" {
-		j.steps[s.Key] = &s
+		j.steps[wire.HashKey(s.Key)] = &s
 	}
 	if cause == nil {
 		j.Roots = append(j.Roots, &s)
 	} else {
-		s.Cause, cause.Next = cause.Key, append(cause.Next, &s)
+		cause.Next = append(cause.Next, &s)
 	}
 
 	return &s
@@ -126,13 +129,23 @@ func (j *Journey) addUnsent(u Unsent) {
 	step.Facts = append(step.Facts, f)
 }
 
-func (j *Journey) keys() []string { return slices.Sorted(maps.Keys(j.steps)) }
+// find returns the step of a stored or hashed key, or nil.
+func (j *Journey) find(key string) *Step { return j.steps[wire.HashKey(key)] }
+
+func (j *Journey) keys() (keys []string) {
+	for _, s := range j.steps {
+		keys = append(keys, s.Key)
+	}
+	slices.Sort(keys)
+
+	return keys
+}
 
 func (j *Journey) readClaims(ctx context.Context, d system.Database, consumers []string) error {
 	var claims []inbox.Claim
 	for _, consumer := range consumers {
-		for key := range j.steps {
-			claims = append(claims, inbox.Claim{Consumer: consumer, Key: key})
+		for _, s := range j.steps {
+			claims = append(claims, inbox.Claim{Consumer: consumer, Key: s.Key})
 		}
 	}
 
@@ -143,7 +156,7 @@ func (j *Journey) readClaims(ctx context.Context, d system.Database, consumers [
 		}
 		for i, r := range records {
 			if r.Found {
-				j.steps[chunk[i].Key].addClaim(Claim{r, d.Name})
+				j.find(chunk[i].Key).addClaim(Claim{r, d.Name})
 			}
 		}
 	}
@@ -172,6 +185,9 @@ func (s *Step) addCall(c Call) {
 func (j *Journey) finish() {
 	for _, s := range j.steps {
 		slices.SortStableFunc(s.Facts, func(a, b Fact) int { return a.At.Compare(b.At) })
+		for _, next := range s.Next {
+			next.Cause = s.Key
+		}
 	}
 	j.Roots = slices.DeleteFunc(j.Roots, func(s *Step) bool { return len(s.Facts) == 0 })
 }

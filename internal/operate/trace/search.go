@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 const (
@@ -154,7 +155,9 @@ func (e *Explanation) searchText(ctx context.Context, s *system.System, full boo
 	}
 	search.readTables(ctx, tables)
 
+	hashed := wire.HashKey(wire.StoredForms(e.Chain)[0])
 	for _, action := range e.otherActions {
+		action.Detail = strings.ReplaceAll(action.Detail, hashed, e.Chain) // as for the cause of a cancelled timer
 		if !search.term.In(action.Key) && !search.term.In(action.Detail) { // masking is slow
 			continue
 		}

@@ -85,7 +85,7 @@ func (e *Explanation) markUnclaimed() {
 	}
 
 	for i, m := range e.Sent {
-		step := e.Journey.steps[wire.StoredForms(m.EventID)[0]]
+		step := e.Journey.find(wire.StoredForms(m.EventID)[0])
 		if step == nil || slices.ContainsFunc(step.Facts, arrived) {
 			continue
 		}

@@ -24,7 +24,7 @@ type target struct {
 	lanes *keyLanes
 	// inFlight are sent, and neither handled nor overtaken.
 	inFlight []*reconcile.Kept
-	// heldKeys are the keys of an ordered consumer's held messages. It is nil until they are read.
+	// heldKeys are the hashed keys of an ordered consumer's held messages. It is nil until they are read.
 	heldKeys map[string]bool
 }
 
@@ -45,7 +45,7 @@ func newTracker(failed *failures) *tracker {
 // setExpected notes whether a message's claim is still to come, under each name that its consumer has had.
 func (t *tracker) setExpected(plan *replay.Plan, m *reconcile.Kept, expected bool) {
 	for _, name := range plan.Names {
-		hash := maphash.Comparable(t.seed, wire.Cause{Consumer: name, Key: m.Key})
+		hash := maphash.Comparable(t.seed, wire.Cause{Consumer: name, Key: wire.HashKey(m.Key)})
 		if expected {
 			t.expected[hash] = true
 		} else {
@@ -56,6 +56,7 @@ func (t *tracker) setExpected(plan *replay.Plan, m *reconcile.Kept, expected boo
 
 // expects reports whether a claim is still to come, from the replay or from a held message.
 func (t *tracker) expects(c wire.Cause) bool {
+	c.Key = wire.HashKey(c.Key)
 	holds := func(to *target) bool { return to.heldKeys[c.Key] && slices.Contains(to.Names, c.Consumer) }
 
 	return t.expected[maphash.Comparable(t.seed, c)] || slices.ContainsFunc(t.targets, holds)
@@ -113,7 +114,7 @@ func (t *target) readHeld(ctx context.Context) (inTurn int, err error) {
 	t.heldKeys = make(map[string]bool, len(rows))
 	lowest := make(map[string]int64) // held number, by group
 	for _, h := range rows {
-		t.heldKeys[h.Key] = true
+		t.heldKeys[wire.HashKey(h.Key)] = true
 		if n, ok := lowest[h.Group]; !ok || h.Number < n {
 			lowest[h.Group] = h.Number
 		}

@@ -36,7 +36,7 @@ func address(m *reconcile.Kept, to *target) addressed {
 
 // claims reports whether a cause is the message's own claim.
 func (m addressed) claims(c wire.Cause) bool {
-	return c.Key == m.Key && slices.Contains(m.to.Names, c.Consumer)
+	return slices.Contains(m.to.Names, c.Consumer) && wire.SameKey(c.Key, m.Key)
 }
 
 // lane returns "" if the message may run beside any other.

@@ -76,7 +76,7 @@ func Mentions(key string) (condition string, args []any) {
 	condition, args = "event_id = ?", []any{url.QueryEscape(key)}
 
 	texts := []string{key}
-	for _, form := range wire.StoredForms(key) {
+	for _, form := range wire.KeyForms(key) {
 		texts = append(texts, form, url.QueryEscape(form)) // a path of causes is encoded twice
 	}
 	for _, text := range slices.Compact(texts) {

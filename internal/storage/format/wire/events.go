@@ -3,8 +3,8 @@ package wire
 // Headers that the outbox gives the messages of a handler. They lack Prefix, because they belong to the event: every
 // marshaler, retry and redrive keeps them.
 const (
-	// HeaderCauseConsumer and HeaderCauseKey name the claim whose handler published the message. The key is in
-	// stored form.
+	// HeaderCauseConsumer and HeaderCauseKey name the claim whose handler published the message. The key is
+	// hashed, see HashKey, unless it is the event_id of the handled message, or an older release wrote it.
 	HeaderCauseConsumer = "sekali_cause_consumer"
 	HeaderCauseKey      = "sekali_cause_key"
 	// HeaderCausePath has the causes before that one, see Lineage.

@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"crypto/sha256"
 	"encoding/hex"
 	"strings"
 	"unicode/utf8"
@@ -37,8 +36,7 @@ func StoredKey(key string) string {
 	if len(key) <= driver.MaxKeyBytes && PlainText(key) && !strings.HasPrefix(key, hashPrefix) {
 		return key
 	}
-	sum := sha256.Sum256([]byte(key))
-	return hashPrefix + hex.EncodeToString(sum[:])
+	return hashOf(key)
 }
 
 // PlainText reports whether s is UTF-8 without control characters.

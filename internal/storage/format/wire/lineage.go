@@ -11,7 +11,8 @@ import (
 // maxCauses limits a lineage, because a timer that schedules itself never ends.
 const maxCauses = 16
 
-// Cause is a claim whose handler published a message. The zero value stands for causes that were left out.
+// Cause is a claim whose handler published a message. Its key may be hashed, so compare it with SameKey or IsKey. The zero
+// value stands for causes that were left out.
 type Cause struct{ Consumer, Key string }
 
 // Lineage is the causes of a message, the earliest first. A message carries it, so finished steps need no record.
@@ -40,7 +41,8 @@ func ParseLineage(text string) (l Lineage) {
 
 // add appends a valid cause. A lineage that gets too long loses its middle.
 func (l Lineage) add(c Cause) Lineage {
-	if len(c.Consumer) > driver.MaxConsumerBytes || c.Key == "" || StoredForms(c.Key)[0] != c.Key {
+	validKey := c.Key != "" && (IsKeyHash(c.Key) || StoredForms(c.Key)[0] == c.Key)
+	if len(c.Consumer) > driver.MaxConsumerBytes || !validKey {
 		return l
 	}
 	if len(l) == maxCauses {
@@ -111,8 +113,8 @@ func (l Lineage) From(key string) Lineage {
 	return nil
 }
 
-// IsKey reports whether a stored key is the one that an operator typed, also after it was redriven as new.
+// IsKey reports whether a stored or hashed key is the one that an operator typed, also after it was redriven as new.
 func IsKey(stored, typed string) bool {
-	forms := StoredForms(typed)
+	forms := KeyForms(typed)
 	return typed != "" && (slices.Contains(forms, stored) || slices.Contains(forms, BaseKey(stored)))
 }
