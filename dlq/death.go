@@ -189,7 +189,7 @@ func (d *death) assign(all []registered) {
 			d.NoKey = errorText(fmt.Sprintf("key rule %q: %v", c.KeyRule, err))
 		}
 	}
-	d.Shape = errorkind.Error(d.Error, d.Key)
+	d.Shape = errorkind.Cause(d.Error, d.Key, m.Body)
 	d.Kind = d.kind()
 	d.identity = d.identify()
 }

@@ -13,9 +13,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// Kind is a group of letters that died alike: they have one queue, reason and error. IDs, numbers, email addresses, URL
-// paths and quoted values in the error are ignored, but table and constraint names count. A stored letter keeps its kind
-// after an upgrade.
+// Kind is a group of letters that died alike: they have one queue, reason and cause, as far as the error shows. HTTP
+// statuses, error codes, the place of a panic, and table and constraint names count. IDs, other numbers, email addresses,
+// URL paths, quoted values, the strings of a JSON body, and the name after "no such item" or "unknown item" are ignored. A
+// stored letter keeps its kind after an upgrade.
 type Kind struct {
 	// ID for Filter.Kind.
 	ID string `json:"kind"`
@@ -25,7 +26,7 @@ type Kind struct {
 	Broker string `json:"broker,omitempty"`
 	// Reason in one word.
 	Reason Reason `json:"reason"`
-	// Shape of their error: without ids, numbers, addresses and quoted values.
+	// Shape of their error: without what is ignored.
 	Shape string `json:"shape"`
 	// Count of letters.
 	Count int64 `json:"count"`
@@ -34,8 +35,7 @@ type Kind struct {
 	Last  time.Time `json:"last"`
 	// Example is the ID of the newest letter.
 	Example int64 `json:"example"`
-	// Error is the whole error of the newest letter, without secrets. The others can have different numbers, such as
-	// another HTTP status.
+	// Error is the whole error of the newest letter, without secrets.
 	Error string `json:"error,omitempty"`
 
 	virtualHost string

@@ -100,8 +100,11 @@ type Letter struct {
 	FingerprintGuessed bool `json:"fingerprint_guessed,omitempty"`
 	// Reason in one word.
 	Reason Reason `json:"reason"`
-	// Error of the handler.
+	// Error of the handler, in its last attempt. The error of a panic ends with the function, file and line.
 	Error string `json:"error,omitempty"`
+	// FirstError is the error of its first attempt, also before any redrive, if that has another cause than Error. Get and
+	// Peek read it.
+	FirstError string `json:"first_error,omitempty"`
 	// Kind is the group of letters that died alike, see Kinds.
 	Kind string `json:"kind"`
 	// Shape is the error without ids and numbers.

@@ -46,6 +46,7 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 			return
 		}
 		l.Message.Body = body
+		l.readFirstError()
 	}, "SELECT "+strings.Join(columns, ", ")+" FROM sekali_dead_letters"+where, args...)
 	return letters
 }

@@ -4,26 +4,39 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
-// joinStoredKind gives d the kind that older releases compute, as long as letters of that kind wait. So an upgrade
-// splits no kind, and the ids that operators have noted stay right.
+// joinStoredKind gives d the kind that an older release computes, as long as letters of that kind wait. So an upgrade
+// splits no kind, and the ids that operators have noted stay right. Those releases gave one kind to several statuses and
+// panics, so d joins only if it has the codes and the place of the kind's oldest letter.
 func (q *tx) joinStoredKind(d *death) {
-	old := d.Letter
-	if old.Shape = errorkind.Plain(d.Error, d.Key); old.Shape == d.Shape {
-		return
-	}
+	const oldest = "SELECT error_text FROM sekali_dead_letters WHERE state = ? AND kind = ? ORDER BY failed_since LIMIT 1"
 
-	hostless := old // format 1 has no virtual hosts
-	hostless.VirtualHost = ""
-	for _, kind := range slices.Compact([]string{old.kind(), hostless.kind()}) {
-		const first = "SELECT id FROM sekali_dead_letters WHERE state = ? AND kind = ? ORDER BY failed_since LIMIT 1"
-		if q.One([]any{new(int64)}, first, Waiting, kind) {
-			d.Shape, d.Kind = old.Shape, old.kind()
-			return
+	for _, shape := range slices.Compact([]string{errorkind.Plain(d.Error, d.Key), errorkind.Error(d.Error, d.Key)}) {
+		if shape == d.Shape {
+			continue
+		}
+		old := d.Letter
+		old.Shape = shape
+		hostless := old // format 1 has no virtual hosts
+		hostless.VirtualHost = ""
+
+		for _, kind := range slices.Compact([]string{old.kind(), hostless.kind()}) {
+			var text string
+			if q.One([]any{&text}, oldest, Waiting, kind) && codesAndPlace(text) == codesAndPlace(d.Error) {
+				d.Shape = old.Shape
+				d.Kind = old.kind()
+				return
+			}
 		}
 	}
+}
+
+func codesAndPlace(text string) string {
+	rest, place := errortext.Failure(text).CutPlace()
+	return errorkind.Faults(rest) + place
 }
 
 // masked returns a stored error and its shape without secrets, which older releases stored. The kind stays.
@@ -31,5 +44,5 @@ func masked(text, stored, key string) (maskedText, maskedShape string) {
 	if maskedText = wire.MaskReason(text); maskedText == text {
 		return text, stored
 	}
-	return maskedText, errorkind.Error(maskedText, key)
+	return maskedText, errorkind.Cause(maskedText, key, nil)
 }

@@ -39,3 +39,75 @@ func TestDataIsNoPartOfAKindButCausesAre(t *testing.T) {
 		}
 	}
 }
+
+func TestAKindIsOneCause(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	const nilPointer = "handler panicked: runtime error: invalid memory address or nil pointer dereference"
+	kinds := [][]string{
+		{"the courier answered 503 for order 7", "the courier answered 503 for order 8"},
+		{"the courier answered 422 for order 7"},
+		{nilPointer + " (in main.step1, shop.go:12)"},
+		{nilPointer + " (in main.step2, shop.go:19)"},
+		{"no such item apple", "no such item pear"},
+		{"Ada Lovelace is blocked", "Dewi is blocked"},
+		{"no such table stock"},
+		{"no such table prices"},
+	}
+
+	seen := make(map[string]int)
+	for i, reasons := range kinds {
+		for n, reason := range reasons {
+			body := `{"order": {"buyers": ["Ada Lovelace", "Dewi"]}}`
+			l := r.store(r.died(fmt.Sprint("k-", i, n), body, map[string]any{wire.HeaderReason: reason}))
+			if other, known := seen[l.Kind]; known && other != i || !known && n > 0 {
+				t.Errorf("%q has the wrong kind, with the shape %q", reason, l.Shape)
+			}
+			seen[l.Kind] = i
+		}
+	}
+}
+
+func TestALetterJoinsAStoredKindOnlyWithItsStatus(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	die := func(key, reason string) *dlq.Letter {
+		return r.store(r.died(key, "x", map[string]any{wire.HeaderReason: reason}))
+	}
+
+	// Earlier releases gave each status the kind of this number.
+	stored := die("k-1", "the courier answered 7")
+	_, err := r.db.Exec("UPDATE sekali_dead_letters SET error_text = 'the courier answered 503'")
+	r.must(err)
+
+	if l := die("k-2", "the courier answered 503"); l.Kind != stored.Kind {
+		t.Errorf("the same status has the new kind %s", l.Shape)
+	}
+	if l := die("k-3", "the courier answered 422"); l.Kind == stored.Kind {
+		t.Error("another status has joined the stored kind")
+	}
+}
+
+func TestALetterKeepsItsFirstErrorThroughRedrives(t *testing.T) {
+	t.Parallel()
+	const booked, away = "the courier may have booked it", "the courier is unavailable"
+	r := newRig(t, databases[3], dlq.Config{})
+	for key, first := range map[string]map[string]any{
+		"in a header":  {wire.HeaderReason: away, wire.HeaderFirstError: booked},
+		"as its error": {wire.HeaderReason: booked},
+	} {
+		id := r.store(r.died(key, "x", first)).ID
+		for range 2 {
+			r.redrive(dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{id}}, Rate: -1})
+			r.store(r.again(r.pub.take()[0], key))
+			if l := r.get(id); l.FirstError != booked || l.Error == booked {
+				t.Errorf("%s: the first error is %q, the last %q", key, l.FirstError, l.Error)
+			}
+		}
+	}
+
+	alike := map[string]any{wire.HeaderReason: "gave up after 3 attempts: no answer in 31s", wire.HeaderFirstError: "no answer in 30s"}
+	if l := r.get(r.store(r.died("alike", "x", alike)).ID); l.FirstError != "" {
+		t.Errorf("one cause is shown twice: %q", l.FirstError)
+	}
+}

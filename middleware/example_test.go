@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"strings"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -112,6 +113,7 @@ func ExampleStack() {
 		}
 		fmt.Printf("%s: attempts %d, effects %d\n", h.name, attempts[h.name], effects)
 		if reason, ok := letters[h.name]; ok {
+			reason, _, _ = strings.Cut(reason, " (in ") // the place of a panic follows
 			fmt.Printf("  dead letter: %s\n", reason)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -120,7 +121,7 @@ func (t trusted) PublishEach(ctx context.Context, topic string, msgs ...*message
 func (t trusted) publish(topic string, msg *message.Message) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
-			err = fmt.Errorf("publisher panicked: %v", v)
+			err = errortext.Panic("publisher panicked", v)
 		}
 	}()
 

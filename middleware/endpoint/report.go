@@ -2,11 +2,11 @@ package endpoint
 
 import (
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -26,7 +26,7 @@ func (x *exchange) serveAndCount() {
 			return
 		}
 		if v := recover(); v != nil {
-			x.countFailure(fmt.Errorf("the handler panicked: %v", v))
+			x.countFailure(errortext.Panic("the handler panicked", v))
 			panic(v)
 		}
 		x.countFailure(errors.New("the handler left its goroutine"))

@@ -71,6 +71,7 @@ type Marshaler interface {
 // queue: its attempts then start again, and it is still deduplicated.
 //
 //	sekali-reason                                            why it was given up; retries have sekali-last-error
+//	sekali-first-error                                       why its first attempt failed, if that was another error
 //	sekali-queue, sekali-exchange, sekali-routing-key        where it came from
 //	sekali-consumer, sekali-letter-key, sekali-fingerprint   its consumer, its key, and what identifies its content
 //	sekali-attempt, sekali-first-failure                     how often it has failed, and since when

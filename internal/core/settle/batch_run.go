@@ -3,12 +3,12 @@ package settle
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -37,7 +37,7 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 		defer close(ended)
 		defer func() {
 			if v := recover(); v != nil {
-				err = aborted(fmt.Errorf("handler panicked: %v", v))
+				err = aborted(errortext.Panic("handler panicked", v))
 			}
 		}()
 		done, err = b.settler.config.Inbox.DoBatch(noValues{batch[0].ctx}, consumer, claims, func(ctx context.Context, claimed []int) error {

@@ -77,6 +77,7 @@ func (d *Delivery) waitAfterBatch(asked *inbox.Error) (settled bool) {
 	d.count(inbox.Failed, asked, next)
 	d.facts.Attempts, d.facts.Waits = 1, 0
 	d.facts.Unspent = next.unspent
+	d.facts.NoteError(asked)
 	if d.facts.FirstFailure.IsZero() {
 		d.facts.FirstFailure = time.Now()
 	}

@@ -114,6 +114,7 @@ func (s *Settler) store(ctx context.Context, m Message, counts wire.Facts) (stor
 	if counts.Attempts+counts.Waits > 0 { // it may have failed in place
 		f.Attempts, f.Waits, f.FirstFailure = counts.Attempts, counts.Waits, counts.FirstFailure
 		f.Unspent = counts.Unspent
+		f.FirstError = counts.FirstError
 	}
 	err := deferrable.Defer(context.WithoutCancel(ctx), f)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -33,7 +34,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 	defer func() {
 		if v := recover(); v != nil { // nil for a Goexit, which propagates
 			d.log().Error("handler panicked", "attempt", d.facts.Attempts+1, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
-			next = d.decide(inbox.Failed, fmt.Errorf("handler panicked: %v", v), false)
+			next = d.decide(inbox.Failed, errortext.Panic("handler panicked", v), false)
 		}
 		if probe {
 			d.breaker.endProbe(next.closesBreaker())
@@ -176,6 +177,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	case next.attempt:
 		d.facts.Attempts, d.facts.Waits = d.facts.Attempts+1, 0
 		d.facts.Unspent = next.unspent
+		d.facts.NoteError(err)
 	case next.action == delay && d.earlyBy() <= 0:
 		d.facts.Waits++
 	}

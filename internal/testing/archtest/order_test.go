@@ -17,7 +17,8 @@ var messagePath = [][]string{
 	in("internal/base", "jitter", "linger", "once", "shell", "stall", "textfile", "times"),
 	in("internal/base", "advice", "backoff"),
 	{"internal/base/shown"},
-	in("internal/storage/format", "callanswer", "errorkind", "errortext", "outage", "redriverow", "registryrow", "relaylease"),
+	in("internal/storage/format", "callanswer", "errortext", "outage", "redriverow", "registryrow", "relaylease"),
+	{"internal/storage/format/errorkind"},
 	in("internal/core/message", "copyid", "encodetrace", "inbound"),
 
 	// The interfaces of stores and brokers, and storage.

@@ -50,9 +50,22 @@ const maxExample = 1000
 // durations, the IDs of calls, the manual's URLs, and the fixes of codecs. No stored ID depends on the result, so these
 // rules may change. It is empty without a code, unless the shape may cut a command.
 func WithCodes(text, key string) string {
+	hidden := hide(codes, text, key)
+	mayCutCommand := len(text) > maxShape && strings.Contains(text, "sekali ")
+	if hidden == text && !mayCutCommand {
+		return ""
+	}
+
+	masked := withoutIDs(withoutValues(hidden), key, utf8.UTFMax*maxExample)
+
+	return Shorten(shift(masked, hiddenBy, 0), maxExample)
+}
+
+// hide shifts what the groups of a pattern match, so that the rules of Error keep it.
+func hide(pattern *regexp.Regexp, text, key string) string {
 	var hidden strings.Builder
 	end := 0
-	for _, m := range codes.FindAllStringSubmatchIndex(text, -1) {
+	for _, m := range pattern.FindAllStringSubmatchIndex(text, -1) {
 		for i := 2; i < len(m); i += 2 {
 			from, to := m[i], m[i+1]
 			if from < 0 || inKey(text, key, from, to) {
@@ -62,14 +75,8 @@ func WithCodes(text, key string) string {
 			end = to
 		}
 	}
-	mayCutCommand := len(text) > maxShape && strings.Contains(text, "sekali ")
-	if end == 0 && !mayCutCommand {
-		return ""
-	}
 
-	masked := withoutIDs(withoutValues(hidden.String()+text[end:]), key, utf8.UTFMax*maxExample)
-
-	return Shorten(shift(masked, hiddenBy, 0), maxExample)
+	return hidden.String() + text[end:]
 }
 
 // Faults returns the statuses and error codes in an error, or in a result of WithCodes.

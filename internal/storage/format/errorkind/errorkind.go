@@ -1,4 +1,5 @@
-// Package errorkind groups errors by what they have in common. Shapes are stored, so their rules must not change.
+// Package errorkind groups errors by what they have in common. The results of Error and Plain are stored and computed
+// again, so their rules must not change.
 package errorkind
 
 import (

@@ -56,6 +56,11 @@ var handled = regexp.MustCompile(`^(gave up after [^:]+: )?handle [^ "]+/"(?:[^"
 // WithoutClaim returns the failure without the consumer and the key, which the middleware puts before an error.
 func (f Failure) WithoutClaim() string { return handled.ReplaceAllString(string(f), "$1") }
 
+var gaveUp = regexp.MustCompile(`^gave up after [^:]+: `)
+
+// OfHandler returns the failure as the handler has returned it: WithoutClaim, and without "gave up after".
+func (f Failure) OfHandler() string { return gaveUp.ReplaceAllString(f.WithoutClaim(), "") }
+
 // Immediate reports whether the failure is a handler's error as its run has returned it. A consumer that has used up
 // its retries puts "gave up after" before that.
 func (f Failure) Immediate() bool {

@@ -1,10 +1,12 @@
 package wire
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"maps"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -35,6 +37,8 @@ type Facts struct {
 
 	// ClaimedAt is when an attempt last inserted the claim, by the database's clock.
 	ClaimedAt time.Time
+	// FirstError says why the first attempt failed. It may say more than the last one, such as that a request was sent.
+	FirstError string
 	// LastError says why a retry is necessary. Nil for a dead letter.
 	LastError error
 	// Reason why the message is a dead letter. Nil for a retry, which has none of the
@@ -53,7 +57,7 @@ type Facts struct {
 func (f Facts) Write(headers map[string]string) {
 	for _, name := range []string{
 		HeaderAttempt, HeaderWaits, HeaderFirstFailure, HeaderLastError, HeaderReason, HeaderConsumer, HeaderLetterKey, HeaderFingerprint, HeaderClaimedAt, HeaderDiedAt,
-		HeaderNotBefore, HeaderAwaitsRelease, HeaderUnspent,
+		HeaderNotBefore, HeaderAwaitsRelease, HeaderUnspent, HeaderFirstError,
 	} {
 		delete(headers, name)
 	}
@@ -68,6 +72,9 @@ func (f Facts) Write(headers map[string]string) {
 	if f.LastError != nil {
 		headers[HeaderLastError] = Reason(f.LastError)
 	}
+	if last := Reason(cmp.Or(f.Reason, f.LastError)); !strings.Contains(last, f.FirstError) {
+		headers[HeaderFirstError] = FirstError(f.FirstError)
+	}
 	headers[HeaderQueue], headers[HeaderExchange], headers[HeaderRoutingKey] = f.Queue, f.Exchange, f.RoutingKey
 	if f.Reason == nil {
 		setTime(headers, HeaderAwaitsRelease, f.AwaitsRelease)
@@ -81,6 +88,13 @@ func (f Facts) Write(headers map[string]string) {
 	set(headers, HeaderConsumer, f.Consumer)
 	set(headers, HeaderLetterKey, f.Key)
 	set(headers, HeaderFingerprint, hex.EncodeToString(f.Fingerprint))
+}
+
+// NoteError takes the error of a failed attempt, and keeps it if it is the first.
+func (f *Facts) NoteError(err error) {
+	if f.FirstError == "" {
+		f.FirstError = Reason(err)
+	}
 }
 
 func set(headers map[string]string, name, value string) {
@@ -105,8 +119,8 @@ type HeaderReader interface {
 }
 
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
-// Unspent, FirstFailure, ClaimedAt, AwaitsRelease and Redriven. A message with a reason is a dead letter that someone put
-// back by other means. It starts again with no attempts, or its old ones would make it a
+// Unspent, FirstFailure, FirstError, ClaimedAt, AwaitsRelease and Redriven. A message with a reason is a dead letter that
+// someone put back by other means. It starts again with no attempts, or its old ones would make it a
 // dead letter at once.
 func Before(m HeaderReader) (f Facts) {
 	f.Redriven = header(m, HeaderRedrive) != ""
@@ -117,6 +131,9 @@ func Before(m HeaderReader) (f Facts) {
 	}
 	f.Attempts, f.Waits = count(attempts), count(header(m, HeaderWaits))
 	f.FirstFailure, _ = time.Parse(time.RFC3339Nano, header(m, HeaderFirstFailure))
+	if f.Attempts > 0 { // the error of a wait is no attempt's
+		f.FirstError = cmp.Or(header(m, HeaderFirstError), header(m, HeaderLastError))
+	}
 	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
 	f.AwaitsRelease, _ = time.Parse(time.RFC3339Nano, header(m, HeaderAwaitsRelease))
 	f.Unspent, _ = time.ParseDuration(header(m, HeaderUnspent))

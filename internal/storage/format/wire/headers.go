@@ -38,6 +38,9 @@ const (
 	HeaderFingerprint = Prefix + "fingerprint"
 	// HeaderLastError says why the last attempt of a retried message failed.
 	HeaderLastError = Prefix + "last-error"
+	// HeaderFirstError says why the first attempt failed, in at most MaxChainHeader bytes. It is absent if HeaderLastError
+	// or HeaderReason has the same error.
+	HeaderFirstError = Prefix + "first-error"
 	// HeaderReason says why the message is a dead letter, see Reason.
 	HeaderReason = Prefix + "reason"
 
