@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -34,7 +35,7 @@ type Edit struct {
 }
 
 // ErrChanged means that somebody else has changed the letter.
-var ErrChanged = errors.New("this letter has changed since you looked at it: look at it again, then edit it")
+var ErrChanged = shown.Changedf("this letter has changed since you looked at it: look at it again, then edit it")
 
 // Edit changes letters that are Waiting, and returns how many it changed. Those that are Parked or Discarded must
 // be named by their ids or in Filter.States, and keep their state. Only the difference is applied: a letter that is
@@ -87,6 +88,9 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 			done = false
 			now := q.letters(withBody, " WHERE id = ? FOR UPDATE", found.ID)
 			if len(now) == 0 || !slices.Contains([]State{Waiting, Parked, Discarded}, now[0].State) || now[0].MergedInto != 0 {
+				return nil
+			}
+			if !f.AsOf.IsZero() && now[0].ChangedAt.After(f.AsOf) {
 				return nil
 			}
 			if !e.ChangedAt.IsZero() && !now[0].ChangedAt.Equal(e.ChangedAt) {

@@ -35,7 +35,7 @@ type Filter struct {
 	Error string
 	// Key in its original or its stored form. Letters whose key was changed by AsNew or Edit are found by the old one, too.
 	Key string
-	// MinAge and MaxAge since they died. For a redrive, they count from its begin.
+	// MinAge and MaxAge since they died. They count from AsOf, or else for a redrive from its begin.
 	MinAge, MaxAge time.Duration
 	// Headers that they must have, with these values. Integers are in decimal.
 	Headers map[string]string
@@ -46,8 +46,15 @@ type Filter struct {
 	// UpTo is the highest ID. With it, a change does not meet letters that came into the table after an
 	// operator has looked. Defaults to no limit.
 	UpTo int64
+	// AsOf is when an operator has looked, by the clock of the letters' database. Letters that have changed since are
+	// left out, and ages count from then. Select sets it. Defaults to no limit.
+	AsOf time.Time `json:",omitzero"`
 	// Limit of letters. Defaults to no limit.
 	Limit int
+
+	// keepsRekeyed lets Verdicts pass a letter that an interrupted run has left in Sending under a key of its making. The
+	// letter has the verdict of that key, so the filter that chose it would not find it again.
+	keepsRekeyed bool
 }
 
 // maxIDs limits Filter.IDs: each statement contains all of them.
@@ -76,7 +83,9 @@ func (f Filter) checkChoice() error {
 		return errors.New("MinAge and MaxAge must not be negative")
 	}
 
-	lists := Filter{IDs: f.IDs, States: f.States, Headers: f.Headers, Verdicts: f.Verdicts, UpTo: f.UpTo, Limit: f.Limit}
+	lists := Filter{
+		IDs: f.IDs, States: f.States, Headers: f.Headers, Verdicts: f.Verdicts, UpTo: f.UpTo, AsOf: f.AsOf, Limit: f.Limit,
+	}
 	if len(f.IDs)+len(f.States)+len(f.Headers)+len(f.Verdicts) == 0 && reflect.DeepEqual(f, lists) {
 		return ErrNoFilter
 	}
@@ -114,9 +123,19 @@ func (f Filter) where(states ...State) (text string, args []any) {
 		args = append(args, forms, wire.RedrivePrefix(f.Key), forms)
 	}
 	and(f.Error != "", "instr(error_text, ?) > 0", f.Error)
-	and(f.MinAge > 0, "dead_since <= ?", -f.MinAge)
-	and(f.MaxAge > 0, "dead_since >= ?", -f.MaxAge)
+	and(!f.AsOf.IsZero(), "changed_at <= ?", f.AsOf)
+	and(f.MinAge > 0, "dead_since <= ?", f.ago(f.MinAge))
+	and(f.MaxAge > 0, "dead_since >= ?", f.ago(f.MaxAge))
 	return text, args
+}
+
+// ago returns the time that lies so long before AsOf, or else before now, as an argument of a statement.
+func (f Filter) ago(age time.Duration) any {
+	if f.AsOf.IsZero() {
+		return -age
+	}
+
+	return f.AsOf.Add(-age)
 }
 
 // needs returns the part of the letters that match looks at.

@@ -157,13 +157,13 @@ func (r *runner) resend(ctx context.Context) error {
 
 // next reads a batch of about size letters. The run has then looked at its letters up to last.
 func (r *runner) next(ctx context.Context, size int) (page []*Letter, last int64, more bool, err error) {
-	f, end := r.config.Filter, r.bound
+	f, end := r.config.chosen(), r.bound
 	again := r.last < r.newest
 	if again { // the filter may not match them any more
 		f, end = Filter{Run: r.run.ID, States: []State{Waiting}}, r.newest
 	}
 	for _, age := range []*time.Duration{&f.MinAge, &f.MaxAge} { // they count from the begin of the run
-		if *age > 0 {
+		if *age > 0 && f.AsOf.IsZero() {
 			*age += r.age + time.Since(r.begun)
 		}
 	}
@@ -306,7 +306,7 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 		ids := make(map[State][]int64)
 		var givenUp []int64 // that this run has sent
 		for i, l := range page {
-			s := r.config.decide(l, judged[i])
+			s := r.config.decideAsPlanned(l, judged[i])
 			if l.changed(locked[l.ID]) { // what was decided may be wrong now
 				s.do = stay
 			}
@@ -373,6 +373,8 @@ func (r *runner) end(ctx context.Context, cause error) error {
 	r.run.State, r.run.Reason = Done, ""
 	if cause != nil {
 		r.run.State, r.run.Reason = Paused, errorText(cause.Error())
+	} else {
+		r.run.LeftOut = max(0, r.config.Planned-r.run.Looked)
 	}
 	if errors.Is(ctx.Err(), context.Canceled) && (errors.Is(cause, context.Canceled) || errors.Is(cause, context.Cause(ctx))) {
 		r.run.Reason = errorText(context.Cause(ctx).Error()) // wherever it was interrupted

@@ -173,7 +173,7 @@ func (tr *trial) twice() {
 	if tr.page == "" {
 		tr.wantSuccess(tr.run(tr.shop.caller, nil))
 		again := tr.run(tr.shop.caller, nil)
-		if strings.Contains(again.text, tr.says) {
+		if tr.says != "" && strings.Contains(again.text, tr.says) {
 			tr.t.Errorf("the repeat says %q, too:\n%s", tr.says, again.text)
 		}
 		tr.wantDoneOnce(again)

@@ -109,7 +109,7 @@ func TestUncertainCalls(t *testing.T) {
 		}
 		d.call("calls", "resolve", ids["a"], "--made", file, "--why", "the courier has it").wants(exitDone, "Resolved call", "collected 2 letters from courier.book.dlq", "Run ")
 		d.call("explain", "b").wants(exitDone, "ask the other service whether its call took effect")
-		d.call("dlq", "redrive", "--key", "b", "--as-new", "--dry-run").wants(exitDone, "1 letter can take effect a second time")
+		d.call("dlq", "redrive", "--key", "b", "--verdict", "new", "--as-new", "--dry-run").wants(exitDone, "1 letter can take effect a second time")
 		d.until("the answer is published", func() bool { return d.depth("courier.answered") == 1 })
 		d.call("calls", "resolve", ids["b"], "--not-made", "--why", "the courier found nothing").wants(exitDone, "Resolved call", "Run ")
 		d.until("the call is made again", func() bool { return d.depth("courier.answered") == 2 })

@@ -190,7 +190,7 @@ func TestARedriveThatTheConsoleHandsOverKeepsItsOperatorsName(t *testing.T) {
 	r.fixed.Store(true)
 
 	v := c.asOperator("bob")
-	v.sees("send died-in=mail&why=fixed", http.StatusOK, "by bob")
+	v.sees(v.form("queue?name=mail", "Redrive all", "why=fixed"), http.StatusOK, "by bob")
 	r.hasHandled(1)
 	v.sees("letter?id=1&in=mail", http.StatusOK, "by bob: fixed")
 	v.sees("actions", http.StatusOK, "<td>bob</td>")

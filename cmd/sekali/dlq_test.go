@@ -162,13 +162,13 @@ func TestARedriveAsNewSaysWhyALetterStays(t *testing.T) {
 	d.until("they are in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 2 })
 	d.collect("orders.stock.dlq", 2)
 
-	asNew := []string{"dlq", "redrive", "--key", "order-1", "--as-new", "--why", "both are wanted"}
+	asNew := []string{"dlq", "redrive", "--key", "order-1", "--as-new", "--verdict", "new,unknown,conflict", "--why", "both are wanted"}
 	d.call(asNew...).wants(exitLeft, "1 letter left out: an earlier letter has its key", "1 sent")
 	d.processed("order-1")
 	d.call(asNew...).wants(exitDone, "1 sent")
 }
 
-func TestARedriveAsNewAsksAboutProcessedLetters(t *testing.T) {
+func TestARedriveAsNewTakesProcessedLettersOnlyIfTheyAreNamed(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.fix()
@@ -180,14 +180,19 @@ func TestARedriveAsNewAsksAboutProcessedLetters(t *testing.T) {
 
 	const named = "1 letter can take effect a second time (1)"
 	asNew := []string{"dlq", "redrive", "--queue", "orders.stock", "--as-new", "--why", "one conflict"}
-	d.call(append(asNew, "--dry-run")...).wants(exitDone, named, "--verdict conflict")
+	const onlyConflicts = "--as-new takes only conflicts, so it leaves out 1 letter"
+	d.call(asNew...).wants(exitDone, onlyConflicts, "No chosen letter waits")
+	d.call(append(asNew, "1")...).wants(exitLeft, onlyConflicts)
 	d.call(append(asNew, "1", "--verdict", "conflict")...).wants(exitDone, "No chosen letter waits", "sekali dlq show 1")
 
+	asNew = append(asNew, "--verdict", "processed")
+	d.call(append(asNew, "--dry-run")...).wants(exitDone, named)
 	d.asks = true
 	d.answers = "n\n"
 	d.call(asNew...).wants(exitFailed, named+". Continue?", "nothing was done")
 	d.asks = false
 	d.call(asNew...).wants(exitDone, named, "1 sent")
+	d.call("actions").wants(exitDone, "overrides deduplication")
 	d.call("dlq", "redrive", "1", "--why", "again").wants(exitDone, "letter 1 is", "already", "sekali dlq show 1")
 }
 
@@ -200,7 +205,7 @@ func TestParkReopenAndDiscardLetters(t *testing.T) {
 		first := itoa(d.call("dlq", "list", "--oldest", "--limit", "1", "--json").line()["id"])
 		d.call("dlq", "park", first, "--why", "asked the shop").wants(exitDone, "1 letter parked", "Next:")
 		d.fix()
-		d.call("dlq", "redrive", "--yes", "--why", "fixed").wants(exitDone, "sent")
+		d.call("dlq", "redrive", "--all", "--yes", "--why", "fixed").wants(exitDone, "sent")
 		if n := d.count("--state", "parked"); n != 1 {
 			t.Errorf("%d letters are parked", n)
 		}
@@ -209,7 +214,7 @@ func TestParkReopenAndDiscardLetters(t *testing.T) {
 		d.call("dlq", "discard", first, "--why", "again").wants(exitDone, "No letter was discarded")
 		d.call("dlq", "show", first).wants(exitDone, "discarded", "ada", "test order", "sekali dlq reopen "+first)
 		d.call("dlq", "reopen", first, "--why", "no test").wants(exitDone)
-		d.call("dlq", "park", "--why", "all of it").wants(exitUsage, "This parks 1 letter: all that there are: give --yes")
+		d.call("dlq", "park", "--all", "--why", "all of it").wants(exitUsage, "This parks 1 letter: all that there are: give --yes")
 	})
 }
 
@@ -222,11 +227,11 @@ func TestTheLettersOfAMissingQueueStay(t *testing.T) {
 	d.publish("ghost.dlq", "x", "y")
 	d.until("it is in the DLQ", func() bool { return d.depth("ghost.dlq") == 1 })
 	d.collect("ghost.dlq", 1)
-	d.call("dlq", "redrive", "--why", "fixed").wants(exitUsage, "give --yes to do this in a script")
+	d.call("dlq", "redrive", "--all", "--why", "fixed").wants(exitUsage, "give --yes to do this in a script")
 	const missing = `queue "ghost" does not exist: create it, or give its 1 letter another queue`
 	d.fix()
-	d.call("dlq", "redrive", "--yes", "--accept-unknown", "--why", "x").wants(exitLeft, "1 sent", missing)
-	r := d.call("dlq", "redrive", "--yes", "--accept-unknown", "--why", "x").wants(exitFailed, "nothing was sent", missing)
+	d.call("dlq", "redrive", "--all", "--yes", "--accept-unknown", "--why", "x").wants(exitLeft, "1 sent", missing)
+	r := d.call("dlq", "redrive", "--all", "--yes", "--accept-unknown", "--why", "x").wants(exitFailed, "nothing was sent", missing)
 	if n := d.count("--state", "waiting"); n != 1 {
 		t.Errorf("%d letters wait, want the one of the missing queue\n%s", n, r.errText)
 	}
@@ -246,9 +251,9 @@ func TestAskingBeforeAllLettersAreSent(t *testing.T) {
 	d.letters(2)
 	d.fix()
 	d.asks, d.answers = true, "\n"
-	d.call("dlq", "redrive", "--why", "fixed").wants(exitFailed, "This sends 2 letters", "[y/N]", "nothing was done")
+	d.call("dlq", "redrive", "--all", "--why", "fixed").wants(exitFailed, "This sends 2 letters", "[y/N]", "nothing was done")
 	d.answers = "yes\n"
-	d.call("dlq", "redrive", "--why", "fixed").wants(exitDone, "sent")
+	d.call("dlq", "redrive", "--all", "--why", "fixed").wants(exitDone, "sent")
 	d.processed("order-1", "order-2")
 }
 
@@ -264,7 +269,7 @@ func TestPurgeKeepsClaimsThatLettersNeed(t *testing.T) {
 	d.collect("orders.stock.dlq", 1)
 	d.exec(d.place.aged)
 	d.call("inbox", "purge", "orders.stock", "--keep", "24h", "--why", "monthly").wants(exitDone, "Deleted 0 claims", "Kept for open dead letters: 1")
-	d.call("dlq", "redrive", "--yes", "--why", "fixed").wants(exitDone, "resolved: processed already")
+	d.call("dlq", "redrive", "--all", "--yes", "--why", "fixed").wants(exitDone, "resolved: processed already")
 	d.call("inbox", "purge", "orders.stock", "--keep", "24h", "--why", "monthly").wants(exitDone, "Deleted 1 claim")
 }
 

@@ -42,7 +42,8 @@ not have, whatever your editor has saved. A body has at most 16 MiB.
 It never sends anything. A letter that follows its consumer to a new queue keeps its
 verdict. With another key or consumer, it is "unknown": nothing proves that it was not
 processed. Check that, then redrive it with --accept-unknown. If a claim shows that it
-was processed as it was before, it stays "processed", and only --as-new sends it.`,
+was processed as it was before, it stays "processed", and only
+--verdict processed --as-new sends it.`,
 		Example: `  sekali dlq show 4711 --body > order.json
   sekali dlq edit 4711 --body order.json --why "the price was missing, ticket 881"
   sekali dlq edit --queue orders.stock --to orders.stock.v2 --why "the queue was replaced"`,
@@ -67,6 +68,9 @@ was processed as it was before, it stays "processed", and only --as-new sends it
 		}
 		note, err := a.note()
 		if err != nil {
+			return err
+		}
+		if err := f.requireChoice(); err != nil {
 			return err
 		}
 		if body != "" {
@@ -121,8 +125,13 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 	if err := a.sure(c.Context(), n, !f.chooses(), "This changes "+plural(n, "letter")+shares(all)+" ("+e.String()+")"); err != nil {
 		return err
 	}
+	if err := a.confirmChoices(c.Context(), l, all); err != nil {
+		return err
+	}
 	_, end := a.stderr.Progress("editing " + plural(n, "letter"))
-	n, err = l.changeEach(all, func(one letters.Choice) (int64, error) { return one.Letters.Edit(c.Context(), one.Filter, e, note) })
+	n, leftOut, err := l.changeShown(c.Context(), all, func(one letters.Choice) (int64, error) {
+		return one.Letters.Edit(c.Context(), one.Filter, e, note)
+	})
 	end()
 	if err != nil {
 		return err
@@ -144,7 +153,7 @@ func (a *app) edit(c *cobra.Command, l *openLetters, f filter, e dlq.Edit, note 
 			a.out.Linef("Next: %s", advice.DLQRedrive.Flags("--dry-run"))
 		}
 	})
-	return nil
+	return a.endChange(leftOut, nil)
 }
 
 // newBody returns the body that a saved file means for the chosen letter. It asks if the letter is JSON, and the file

@@ -25,7 +25,7 @@ func TestAProcessedLetterRunsAtAnotherConsumerOnlyAsNew(t *testing.T) {
 		t.Fatalf("%d messages were sent", n)
 	}
 
-	d.call("dlq", "redrive", "1", "--as-new", "--yes", "--why", "other work").wants(exitDone, "1 sent", "second time")
+	d.call("dlq", "redrive", "1", "--verdict", "processed", "--as-new", "--yes", "--why", "other work").wants(exitDone, "1 sent", "second time")
 	d.until("the letter is in the new queue", func() bool { return d.depth("stock") == 1 })
 }
 

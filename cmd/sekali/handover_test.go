@@ -41,7 +41,7 @@ func TestAServiceOnABrokerWithoutANameSendsRedrives(t *testing.T) {
 	r := newBranch(newShop(t, places[0]), &memory{}, "stock", 1)
 	r.fixed.Store(true)
 	r.exec("INSERT INTO processed_messages (consumer_name, message_key) SELECT consumer_name, message_key FROM sekali_dead_letters")
-	r.call("dlq", "redrive", "1", "--as-new", "--why", "fixed").wants(exitDone, "1 sent")
+	r.call("dlq", "redrive", "1", "--verdict", "processed", "--as-new", "--why", "fixed").wants(exitDone, "1 sent")
 	r.hasHandled(1)
 	r.call("dlq", "show", "1").wants(exitDone, "#redrive-")
 }
@@ -154,13 +154,13 @@ func TestLettersOfSeveralServicesGetARunEach(t *testing.T) {
 
 	noURL.call("dlq", "redrive", "1", "--why", "fixed").wants(exitUsage, "which broker? Give --amqp URL, or set SEKALI_AMQP_URL",
 		"Letters.Redrive")
-	noURL.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitUsage, "which broker?")
+	noURL.call("dlq", "redrive", "--all", "-y", "--why", "fixed").wants(exitUsage, "which broker?")
 	caller{t: t}.call("dlq", "redrive", "2", "--db", d.dsn, "--why", "fixed").wants(exitFailed, "--inbox")
 	noURL.call("dlq", "redrive", "2", "4", "--why", "fixed").wants(exitDone, "Queue stock:", "Queue mail:", "1 sent")
 	stock.hasHandled(1)
 	mail.hasHandled(1)
 
-	d.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitDone, "1 sent", "Queue "+d.queue+":", "Queue stock:")
+	d.call("dlq", "redrive", "--all", "-y", "--why", "fixed").wants(exitDone, "1 sent", "Queue "+d.queue+":", "Queue stock:")
 	d.processed("order-1")
 	stock.hasHandled(2)
 }

@@ -407,7 +407,7 @@ func TestRecoverDoesNotTakeRedrivesAfterTheBackupForLostEvents(t *testing.T) {
 	s.backUp()
 
 	redrive := func() {
-		s.call("dlq", "redrive", "--accept-unknown", "--why", "thawed", "--yes").wants(exitDone)
+		s.call("dlq", "redrive", "--all", "--accept-unknown", "--why", "thawed", "--yes").wants(exitDone)
 		s.awaitCount(2, "SELECT count(*) FROM effects")
 	}
 	fixed.Store(true)

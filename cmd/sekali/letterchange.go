@@ -33,6 +33,9 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		if err != nil {
 			return err
 		}
+		if err := f.requireChoice(); err != nil {
+			return err
+		}
 		l, err := a.letters(c.Context())
 		if err != nil {
 			return err
@@ -44,6 +47,9 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		if err := a.sure(c.Context(), n, !f.chooses(), "This "+change.verb+" "+plural(n, "letter")+shares(all)); err != nil {
 			return err
 		}
+		if err := a.confirmChoices(c.Context(), l, all); err != nil {
+			return err
+		}
 		var named []string
 		if n <= namedLetters {
 			if named, err = chosenIDs(c.Context(), all, change.from); err != nil {
@@ -52,7 +58,7 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		}
 		var skips []advice.Command
 		_, end := a.stderr.Progress(plural(n, "letter"))
-		n, err = l.changeEach(all, func(one letters.Choice) (int64, error) {
+		n, leftOut, err := l.changeShown(c.Context(), all, func(one letters.Choice) (int64, error) {
 			if change.done == string(dlq.Discarded) {
 				more, err := a.skipsFor(c.Context(), l.part(one.System), one.Within(change.from...))
 				if skips = append(skips, more...); err != nil {
@@ -84,7 +90,7 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 				a.out.Linef("Next: %s. %s", change.next, undoOf(named))
 			}
 		})
-		return a.offerSkips(skips)
+		return a.endChange(leftOut, a.offerSkips(skips))
 	}
 	return c
 }
@@ -229,11 +235,11 @@ It never deletes letters that are waiting, sending, sent or parked.`,
 			return err
 		}
 		var n int64
-		for _, one := range all {
-			old, err := one.Letters.Old(c.Context(), keep)
-			if n += old; err != nil {
-				return l.part(one.System).explain(err)
+		for i := range all {
+			if err := all[i].ShowFinished(c.Context(), keep); err != nil {
+				return l.part(all[i].System).explain(err)
 			}
+			n += all[i].Found
 		}
 		if n > 0 {
 			if err := a.confirmKeep(c.Context(), keep); err != nil {
@@ -244,13 +250,18 @@ It never deletes letters that are waiting, sending, sent or parked.`,
 			}
 		}
 		_, end := a.stderr.Progress("deleting letters")
-		n, err = l.changeEach(all, func(one letters.Choice) (int64, error) { return one.Letters.Purge(c.Context(), keep, note) })
+		n, leftOut, err := l.changeShown(c.Context(), all, func(one letters.Choice) (int64, error) {
+			return one.Letters.PurgeBefore(c.Context(), one.Filter.AsOf, note)
+		})
 		end()
 		if err != nil {
 			return err
 		}
 		a.out.Object(map[string]int64{"deleted": n}, func() { a.out.Linef("Deleted %s.", plural(n, "letter")) })
-		return nil
+		if !a.canAsk() { // a service's own retention may have deleted the others
+			return nil
+		}
+		return a.endChange(leftOut, nil)
 	}
 	return c
 }

@@ -63,7 +63,7 @@ func TestAChangeOfMoreThanTenLettersAsks(t *testing.T) {
 	d.letters(11)
 	d.fix()
 	ids := strings.Fields("1 2 3 4 5 6 7 8 9 10 11")
-	for _, change := range []string{"park", "discard", "redrive", "edit --set-header a=b", "redrive --as-new"} {
+	for _, change := range []string{"park", "discard", "redrive", "edit --set-header a=b", "redrive --as-new --verdict new"} {
 		args := append(append([]string{"dlq"}, strings.Fields(change)...), "--why", "x")
 		d.call(append(args, ids...)...).wants(exitUsage, "11 letters", "give --yes")
 		d.call(append(args, "--queue", d.queue)...).wants(exitUsage, "11 letters", "give --yes")

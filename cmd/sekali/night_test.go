@@ -100,7 +100,7 @@ func TestARedriveNeedsAReasonAndADryRunNone(t *testing.T) {
 	d := newDesk(t, places[0])
 	d.letters(1)
 	d.call("dlq", "redrive", "1").wants(exitUsage, "say why")
-	d.call("dlq", "redrive", "1", "--as-new", "--dry-run").wants(exitDone, "would be sent")
+	d.call("dlq", "redrive", "1", "--verdict", "new", "--as-new", "--dry-run").wants(exitDone, "would be sent")
 }
 
 func TestCollectingSaysHowManyCopiesWereMerged(t *testing.T) {
@@ -270,7 +270,7 @@ func TestAQuestionSaysWhatFollowsInNumbers(t *testing.T) {
 	d.call("inbox", "purge", d.queue, "--keep", "1d", "--why", "x").wants(exitFailed, "This deletes 1 claim of orders.stock, older than 1d00h. If another copy of one of these messages comes, it runs again. Continue?")
 	d.call("inbox", "horizon", d.queue, "now", "--why", "x").wants(exitFailed, "2 dead letters were not processed")
 	d.call("inbox", "rename", d.queue, "x", "--why", "x").wants(exitFailed, "with 1 claim.")
-	d.call("dlq", "discard", "--why", "x").wants(exitFailed, "This discards 2 letters: all that there are. Continue?")
+	d.call("dlq", "discard", "--all", "--why", "x").wants(exitFailed, "This discards 2 letters: all that there are. Continue?")
 	if !d.claimed(d.queue, "old") || d.count("--state", "waiting") != 2 {
 		t.Error("something was changed after a no")
 	}

@@ -140,7 +140,8 @@ func TestTheConsoleOfTheCLIHandsRedrivesOver(t *testing.T) {
 		t.Error(text)
 	}
 
-	if text := shows(base+"send", url.Values{"died-in": {"stock"}, "why": {"fixed"}}); !strings.Contains(text, "data-live") {
+	shown := found(t, shows(base+"queue?name=stock", nil), shownField)
+	if text := shows(base+"send", url.Values{"died-in": {"stock"}, "shown": {shown}, "why": {"fixed"}}); !strings.Contains(text, "data-live") {
 		t.Error(text)
 	}
 	r.hasHandled(2)

@@ -41,7 +41,7 @@ func TestATeamWithoutSekaliGetsItsLettersBackInOrder(t *testing.T) {
 
 			for _, r := range []result{
 				collected, list, team.call("dlq", "show", "1"), team.call("dlq", "redrive", "--queue", "orders", "--dry-run"),
-				team.redrive("--dry-run", "--ramp"), team.redrive("--dry-run", "--as-new"), team.call("status"),
+				team.redrive("--dry-run", "--ramp"), team.redrive("--dry-run", "--as-new", "--verdict", "unknown"), team.call("status"),
 			} {
 				if strings.Contains(r.both, "inbox") {
 					t.Errorf("sekali %v speaks of inboxes:\n%s", r.args, r.both)
@@ -134,8 +134,9 @@ func TestTheConsoleCollectsAndRedrivesForATeamWithoutSekali(t *testing.T) {
 		}
 	}
 
-	console.post("send", "died-in=orders&why=fixed", http.StatusConflict, "may have been processed")
-	console.post("send", "died-in=orders&why=fixed&option=accept-unknown", http.StatusOK)
+	form := "died-in=orders&why=fixed&shown=" + found(t, queue, shownField)
+	console.post("send", form, http.StatusConflict, "may have been processed")
+	console.post("send", form+"&option=accept-unknown", http.StatusOK)
 	team.expect(true, keys...)
 }
 

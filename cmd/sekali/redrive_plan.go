@@ -22,12 +22,16 @@ type planned struct {
 	system  *system.System
 	via     sender
 	config  dlq.RedriveConfig
-	queue   string // set if the redrive of the table has a run for each queue
+	shown   letters.Choice // its Filter is that of config
+	queue   string         // set if the redrive of the table has a run for each queue
 }
 
 // redrive makes a plan for each table, checks the queues, asks once, sends, and prints the results.
 func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 	if err := f.readConfig(a); err != nil {
+		return err
+	}
+	if err := f.requireChoice(); err != nil && !f.dryRun {
 		return err
 	}
 	l, err := a.letters(ctx)
@@ -49,7 +53,55 @@ func (a *app) redrive(ctx context.Context, f redriveFlags) error {
 		return err
 	}
 
+	for i := range plans {
+		if err := a.confirmPlan(ctx, &plans[i]); err != nil {
+			return err
+		}
+	}
+
 	return a.sendAll(ctx, plans)
+}
+
+// confirmPlan binds a run to the plan to which the operator has agreed, and names the letters that have changed since.
+func (a *app) confirmPlan(ctx context.Context, p *planned) (err error) {
+	p.config.Planned = p.Plan.Looked
+	if !a.canAsk() {
+		return nil
+	}
+
+	if err := p.shown.Confirm(ctx); err != nil {
+		return letters.NotSentError{Why: p.letters.explain(err)}
+	}
+	p.config.Remark = p.shown.LeftOut(p.shown.Found - p.shown.Unchanged)
+	if p.config.Remark != "" {
+		a.stderr.Linef("sekali: %s", p.config.Remark)
+	}
+	p.config, err = letters.AsPlanned(p.config, p.Plan)
+
+	return err
+}
+
+// keepConflicts limits --as-new without --verdict to conflicts, and says how many chosen letters that leaves out.
+func (a *app) keepConflicts(ctx context.Context, all []letters.Choice) (others int64, err error) {
+	for i := range all {
+		c := &all[i]
+		f := c.Within(letters.Sendable...)
+		f.Limit = 0
+		f.Verdicts = slices.DeleteFunc(dlq.Verdicts(), func(v dlq.Verdict) bool { return v == dlq.Conflict })
+		n, err := c.Letters.Count(ctx, f)
+		if err != nil {
+			return 0, err
+		}
+		others += n
+		c.Filter.Verdicts = []dlq.Verdict{dlq.Conflict}
+	}
+
+	if others > 0 {
+		a.stderr.Linef("sekali: warning: --as-new takes only conflicts, so it leaves out %s: to take others, "+
+			"name their verdict with --verdict", plural(others, "letter"))
+	}
+
+	return others, nil
 }
 
 // planAll returns the plans of the tables that have chosen letters, or else one that is empty.
@@ -66,6 +118,13 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 	if collects && !f.dryRun {
 		if err := a.collectForRamp(ctx, l, all[0].Filter); err != nil {
 			return nil, err
+		}
+	}
+
+	var otherVerdicts int64
+	if f.config.AsNew && len(f.Verdicts) == 0 {
+		if otherVerdicts, err = a.keepConflicts(ctx, all); err != nil {
+			return nil, l.explain(err)
 		}
 	}
 
@@ -89,6 +148,9 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 	for _, c := range found {
 		p := planned{letters: l.part(c.System), config: f.config}
 		p.config.Filter = c.Filter
+		if f.Limit > 0 { // plan finds the last letter within the limit, when it knows the virtual host
+			p.config.Filter.UpTo = 0
+		}
 		whose := p.letters
 		if n == 0 { // only the whole knows every consumer
 			whose = l
@@ -109,6 +171,9 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 	if len(plans) == 0 {
 		plans = empty[:1]
 	}
+	if otherVerdicts > 0 && len(f.refs) > 0 { // the operator has named letters that stay
+		plans[0].Incomplete = true
+	}
 
 	return plans, a.ifNothingPlanned(ctx, l, f.Filter, found, plans)
 }
@@ -116,6 +181,12 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error) {
 	p.config.Filter.VirtualHost = p.via.host() // the publisher reaches no other queues
 	p.system = p.via.of(a.redriveSystem(ctx, p.letters, p.via.broker))
+	p.shown = letters.Choice{System: p.system, Filter: p.config.Filter}
+	if err := p.shown.Show(ctx, letters.Sendable...); err != nil {
+		return p.letters.explain(err)
+	}
+	p.config.Filter = p.shown.Filter
+
 	preflight := letters.Check
 	if collecting {
 		preflight = letters.CheckCollecting

@@ -84,14 +84,14 @@ func TestARedriveOfAllLettersReachesEachWorker(t *testing.T) {
 
 		const stay = `2 letters of queue "legacy" cannot be sent: consumer "legacy" is retired`
 		s.call("dlq", "redrive", "--dry-run").wants(exitDone, "2 would be sent", "orders", "mail", "legacy", "retired")
-		s.call("dlq", "redrive", "--limit", "3", "-y", "--why", "fixed").wants(exitLeft, stay, "1 sent").lacks("mail")
+		s.call("dlq", "redrive", "--all", "--limit", "3", "-y", "--why", "fixed").wants(exitLeft, stay, "1 sent").lacks("mail")
 		workers[1].hasHandled(1)
 
-		s.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitLeft, stay, "Queue orders:", "1 sent", "Queue mail:", "2 sent")
+		s.call("dlq", "redrive", "--all", "-y", "--why", "fixed").wants(exitLeft, stay, "Queue orders:", "1 sent", "Queue mail:", "2 sent")
 		workers[1].hasHandled(2)
 		workers[2].hasHandled(2)
 
-		s.call("dlq", "redrive", "-y", "--why", "fixed").wants(exitFailed, "nothing was sent", "is retired")
+		s.call("dlq", "redrive", "--all", "-y", "--why", "fixed").wants(exitFailed, "nothing was sent", "is retired")
 		s.call("dlq", "runs").wants(exitDone).lacks("legacy", "running")
 	})
 }
@@ -128,7 +128,7 @@ func TestTimedTheLettersOfARemovedHandlerStay(t *testing.T) {
 	workers := newWorkers(s, "legacy", "orders")
 	workers[0].stop()
 
-	s.call("dlq", "redrive", "-y", "--why", "fixed", "--timeout", "2500ms").
+	s.call("dlq", "redrive", "--all", "-y", "--why", "fixed", "--timeout", "2500ms").
 		wants(exitLeft, "2 sent", `no instance that handles queue "legacy" has taken it`, "--resume")
 	workers[1].hasHandled(2)
 	s.call("dlq", "runs").wants(exitDone, "paused").lacks("running")

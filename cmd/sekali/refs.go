@@ -172,23 +172,6 @@ func shares(all []letters.Choice) string {
 	return " (" + strings.Join(parts, ", ") + ")"
 }
 
-// changeEach changes one table after the other, and returns the sum. An error says what was done before it.
-func (l *openLetters) changeEach(
-	all []letters.Choice, change func(letters.Choice) (int64, error),
-) (sum int64, err error) {
-	for _, c := range all {
-		n, err := change(c)
-		if sum += n; err != nil && !l.Several() {
-			return sum, l.explain(err)
-		} else if err != nil {
-			return sum, failf("%s%w; %s changed before, and the same command finds the rest",
-				c.Prefix(), l.part(c.System).explain(err), plural(sum, "letter"))
-		}
-	}
-
-	return sum, nil
-}
-
 // known is called when a filter has found nothing. It returns an error if a name in the filter, or an id of a choice, is
 // in no table, and lists the names that are. It only warns of a key, since a script may rely on the empty result.
 func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters.Choice) error {

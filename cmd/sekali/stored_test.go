@@ -224,7 +224,7 @@ func TestLettersThatNeedDifferentSendersGetARunEach(t *testing.T) {
 	l.exec("UPDATE sekali_dead_letters SET queue = 'mail', kind = 'other' WHERE message_key = '8-placed'")
 
 	l.call("dlq", "redrive", "--queue", l.registered("mail"), "--why", "fixed").wants(exitUsage, "Give --amqp URL")
-	l.withURL().call("dlq", "redrive", "-y", "--accept-unknown", "--why", "fixed").
+	l.withURL().call("dlq", "redrive", "--all", "-y", "--accept-unknown", "--why", "fixed").
 		wants(exitLeft, "1 sent", `1 letter of queue "mail" cannot be sent`, "does not exist")
 	l.wantHandled("7-placed")
 }

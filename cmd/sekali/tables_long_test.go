@@ -63,8 +63,8 @@ func TestEveryCommandCoversThreeDatabases(t *testing.T) {
 	c.typed("dlq show post:2").wants(exitUsage, "there are: billing, mail, stock")
 	c.typed("dlq list --queue typo").wants(exitFailed, "orders.billing, orders.mail, orders.stock")
 
-	c.typed("dlq park --why x --limit 23").wants(exitUsage, "23 letters (1 in billing, 21 in mail, 1 in stock)")
-	c.typed("dlq park --why x --limit 3 --yes").wants(exitDone, "3 letters parked")
+	c.typed("dlq park --all --why x --limit 23").wants(exitUsage, "23 letters (1 in billing, 21 in mail, 1 in stock)")
+	c.typed("dlq park --all --why x --limit 3 --yes").wants(exitDone, "3 letters parked")
 	c.counts("--state parked --in mail", 2)
 	c.typed("dlq reopen --state parked --why x").wants(exitDone, "3 letters reopened")
 	c.typed("dlq edit mail:3 stock:1 --set-header a=b --why x").wants(exitDone, "2 letters edited")
@@ -76,12 +76,12 @@ func TestEveryCommandCoversThreeDatabases(t *testing.T) {
 	for _, d := range desks {
 		d.fix()
 	}
-	c.typed("dlq redrive --why x").wants(exitUsage, "21 letters (1 in billing, 19 in mail, 1 in stock)")
-	first := c.typed("dlq redrive --limit 5 --yes --json --why x").wants(exitDone)
+	c.typed("dlq redrive --all --why x").wants(exitUsage, "21 letters (1 in billing, 19 in mail, 1 in stock)")
+	first := c.typed("dlq redrive --all --limit 5 --yes --json --why x").wants(exitDone)
 	if sent := first.field("sent"); !slices.Equal(sent, []string{"1", "4"}) {
 		t.Errorf("the runs sent %v", sent)
 	}
-	c.typed("dlq redrive --ramp --yes --why x").wants(exitDone, "in mail", "in stock")
+	c.typed("dlq redrive --all --ramp --yes --why x").wants(exitDone, "in mail", "in stock")
 	c.counts("", 0)
 	for i := range 20 {
 		if key := fmt.Sprint("order-", i+1); i != 1 {

@@ -43,9 +43,9 @@ func TestAPlainIDMeansTheLetterOfTheSharedTable(t *testing.T) {
 	if ids := c.typed("dlq list --json").wants(exitDone).field("id"); !slices.Equal(ids, []string{"1", "mail:2", "mail:1", "stock:1"}) {
 		t.Errorf("a script that passes on these ids would change other letters: %v", ids)
 	}
-	c.typed("dlq redrive --as-new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
-	c.typed("dlq redrive shared:1 --as-new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
-	c.typed("--in mail dlq redrive mail:1 --as-new --dry-run").wants(exitFailed, "mail:1 and shared:1", "processed twice")
+	c.typed("dlq redrive --as-new --verdict new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
+	c.typed("dlq redrive shared:1 --as-new --verdict new --dry-run").wants(exitFailed, "shared:1 and mail:1", "processed twice")
+	c.typed("--in mail dlq redrive mail:1 --as-new --verdict new --dry-run").wants(exitFailed, "mail:1 and shared:1", "processed twice")
 	c.typed("--in shared dlq redrive --as-new --dry-run").wants(exitUsage, "leave out --in", "shared:7")
 	c.asOperator("ada").sees("send pick=mail:1&option=as-new&why=x", http.StatusConflict, "mail:1 and shared:1")
 	c.typed("--in mail dlq park 1 --why x").wants(exitDone, "1 is taken for shared:1")
@@ -66,7 +66,7 @@ func TestADatabaseThatIsNotReadIsNeverEmpty(t *testing.T) {
 	hidden.exec("ALTER TABLE sekali_dead_letters RENAME COLUMN envelope TO other")
 
 	gone := stock.with("SEKALI_INBOX_MAIL=" + filepath.Join(t.TempDir(), "gone.db"))
-	lines := []string{"dlq count --fail-over 0", "dlq list", "dlq kinds", "dlq runs", "actions", "dlq discard --why x",
+	lines := []string{"dlq count --fail-over 0", "dlq list", "dlq kinds", "dlq runs", "actions", "dlq discard --all --why x",
 		"inbox purge orders.stock --keep 30d --why x"}
 	for c, lines := range map[*caller][]string{
 		&gone: append(lines, "calls list", "outbox list", "order list"),

@@ -33,10 +33,10 @@ type change struct {
 
 // changes by the last part of the path that a form is sent to.
 var changes = map[string]change{
-	"send":   {once: (*Handler).send, page: fixed("redrives")},
-	"resume": {once: (*Handler).resume, page: sameRow("redrive")},
+	"send":   {steps: (*Handler).send},
+	"resume": {steps: (*Handler).resume},
 	"cancel": {once: (*Handler).cancelRun, page: sameRow("redrive")},
-	"set":    {once: (*Handler).setState, page: fixed("letters")},
+	"set":    {steps: (*Handler).setState},
 	"edit":   {once: (*Handler).edit, page: sameRow("letter")},
 
 	"resolve": {once: (*Handler).resolve, page: fixed("calls")},

@@ -65,9 +65,6 @@ func parseForm(r *http.Request) error {
 	if len(choices) > 1 {
 		return fmt.Errorf("the form has the fields %q: send one of them", choices)
 	}
-	if n, err := strconv.ParseInt(form.Get("upto"), 10, 64); form.Has("upto") && (err != nil || n <= 0) {
-		return errors.New(`field "upto" is not the id of a letter: load the page again`)
-	}
 
 	return nil
 }

@@ -5,13 +5,16 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"strconv"
+	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/operate/action"
 )
 
-// setState parks, discards or reopens letters.
-func (h *Handler) setState(r *http.Request, note dlq.Note) (string, error) {
+// setState parks, discards or reopens the letters that are still as they were shown. A repeat finds only those that the
+// earlier submissions have not reached.
+func (h *Handler) setState(r *http.Request, note dlq.Note, _ action.Record) (string, error) {
 	all, page, err := h.chosen(r)
 	if err != nil {
 		return "", err
@@ -27,21 +30,45 @@ func (h *Handler) setState(r *http.Request, note dlq.Note) (string, error) {
 	}
 
 	var changed, selected int64
+	var leftOut []string
 	for _, c := range all {
-		c.filter.UpTo, _ = strconv.ParseInt(r.PostFormValue("upto"), 10, 64) // the page did not show later ones
-		n, err := change(c.letters, r.Context(), c.filter, note)
-		if err != nil && changed > 0 {
-			err = fmt.Errorf("changed %s, but %s%w", plural(changed, "letter"), c.system.Prefix(), err)
+		still, err := c.stillShown(r, open...)
+		if err == nil && still.Unchanged > 0 {
+			_, err = change(c.letters, r.Context(), still.Filter, note)
+		}
+		var result dlq.Result
+		if err == nil {
+			result, err = c.letters.ResultOf(r.Context(), note.ID)
 		}
 		if err != nil {
-			return "", err
+			return "", afterOtherTables(c, changed, err)
 		}
-		changed, selected = changed+n, selected+int64(len(c.filter.IDs))
+
+		changed += result.Letters
+		selected += int64(len(c.filter.IDs))
+		if n := still.Overtaken(r.Context(), result.Letters); n > 0 {
+			leftOut = append(leftOut, still.LeftOut(n))
+		}
 	}
-	if r.PostForm.Has("pick") && changed < selected {
+
+	switch {
+	case len(leftOut) > 0 && changed == 0:
+		return "", shown.Changedf("%s", strings.Join(leftOut, "; "))
+	case len(leftOut) > 0:
+		return "", fmt.Errorf("changed %s, but %s", plural(changed, "letter"), strings.Join(leftOut, "; "))
+	case changed < selected:
 		return "", fmt.Errorf("changed %d of %s: the state of the others does not allow it, so check them in the list",
 			changed, plural(selected, "letter"))
 	}
 
 	return page, nil
+}
+
+// afterOtherTables adds to the error of one table how many letters were changed in the tables before it.
+func afterOtherTables(c choice, changed int64, err error) error {
+	if changed == 0 {
+		return err
+	}
+
+	return fmt.Errorf("changed %s, but %s%w", plural(changed, "letter"), c.system.Prefix(), err)
 }

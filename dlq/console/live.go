@@ -48,6 +48,8 @@ type progress struct {
 	Waiting int64     // letters of this kind
 	// Rest is what it has left of its letters. It is read when the run has stopped.
 	Rest letters.Rest
+	// ShownRest binds the form that redrives the Rest.
+	ShownRest string
 	// Consumer that they are sent to, if it does not run.
 	Consumer *dlq.Status
 	// Unregistered says that its letters have no known consumer, so no result will show.
@@ -119,6 +121,14 @@ func (h *Handler) progress(ctx context.Context, id string) (*progress, error) {
 		}
 		if p.Rest, err = letters.RestOf(ctx, h.system, run); err != nil {
 			return nil, err
+		}
+		if p.Rest.Filter != nil {
+			rest, err := h.selectShown(ctx, *p.Rest.Filter)
+			if err != nil {
+				return nil, err
+			}
+			p.Rest.Count = rest.Found
+			p.ShownRest = rest.Token()
 		}
 		if p.Unprovable, err = letters.Unprovables(ctx, h.system, run); err != nil {
 			return nil, err

@@ -37,6 +37,8 @@ type kindPage struct {
 
 	Letters []letters.Listed
 	Partly  bool // the plan is for the first letters only
+	// ShownOpen and ShownSendable bind the forms that change the letters, and that redrive them.
+	ShownOpen, ShownSendable string
 
 	table string
 }
@@ -52,6 +54,18 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
+	all, err := h.selectShown(ctx, dlq.Filter{Kind: f.Kind}, open...)
+	if err != nil {
+		return view{}, err
+	}
+	sendable, err := h.selectShown(ctx, all.Filter, letters.Sendable...)
+	if err != nil {
+		return view{}, err
+	}
+	p.ShownOpen = all.Token()
+	p.ShownSendable = sendable.Token()
+
+	f = all.Within(open...)
 	kinds, err := h.letters.Kinds(ctx, f)
 	if err != nil {
 		return view{}, err
@@ -69,7 +83,7 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 		return view{}, err
 	}
 	p.Partly = p.Count > planned
-	p.Preflight, err = h.offeredPlan(ctx, dlq.Filter{Kind: p.ID})
+	p.Preflight, err = h.offeredPlan(ctx, sendable.Filter)
 	return view{Name: "kind", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
 }
 
@@ -88,7 +102,8 @@ type queuePage struct {
 
 	Queue  string
 	Count  int64
-	Partly bool // the plan is for the first letters only
+	Shown  string // binds the form
+	Partly bool   // the plan is for the first letters only
 }
 
 // queue answers: what happens if I send all dead letters of a queue back?
@@ -102,11 +117,14 @@ func (h *Handler) queue(ctx context.Context, r *http.Request) (_ view, err error
 	if h, err = h.holding(ctx, r.FormValue("in"), f); err != nil {
 		return view{}, err
 	}
-	if p.Count, err = h.letters.Count(ctx, f); err != nil {
+	all, err := h.selectShown(ctx, f)
+	if err != nil {
 		return view{}, err
 	}
+	p.Count = all.Found
+	p.Shown = all.Token()
 	p.Partly = p.Count > planned
-	p.Preflight, err = h.offeredPlan(ctx, f)
+	p.Preflight, err = h.offeredPlan(ctx, all.Filter)
 
 	return view{Name: "queue", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
 }

@@ -6,70 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/action"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 )
-
-// send begins the runs of a selection, if each of its tables has one that passes its checks.
-func (h *Handler) send(r *http.Request, note dlq.Note) (string, error) {
-	all, _, err := h.chosen(r)
-	switch {
-	case err != nil:
-		return "", err
-	case note.Why == "":
-		return "", dlq.ErrNoNote
-	case len(all) > 1 && r.PostFormValue("option") != "": // two tables can have copies of one message
-		return "", errors.New("nothing was sent: to override a verdict, select the letters of one database at a time")
-	}
-
-	var runs []plannedRedrive
-	var stay []advice.Text
-	for _, c := range all {
-		some, others, err := letters.InRuns(r.Context(), c.system, c.filter, func(f dlq.Filter) (plannedRedrive, error) {
-			config, err := c.plan(r, f, note)
-			return plannedRedrive{c.Handler, config}, err
-		})
-		if err != nil {
-			return "", fmt.Errorf("%s%w", c.system.Prefix(), err)
-		}
-		runs = append(runs, some...)
-		stay = append(stay, others...)
-	}
-
-	next, err := beginAll(r, runs)
-	if err == nil && len(stay) > 0 {
-		return "", fmt.Errorf("%s began, see the page Redrives, but %s", plural(len(runs), "redrive"), advice.Join(stay, "; "))
-	}
-
-	return next, err
-}
-
-// plannedRedrive has passed its checks.
-type plannedRedrive struct {
-	*Handler
-
-	redrive dlq.RedriveConfig
-}
-
-// beginAll returns the page of the run, or the list if there are several.
-func beginAll(r *http.Request, all []plannedRedrive) (next string, err error) {
-	for i, p := range all {
-		switch next, err = p.redriveWith(r, p.redrive); {
-		case err != nil && i > 0:
-			return "", fmt.Errorf("%s began, see the page Redrives, but %s%w", plural(i, "redrive"), p.system.Prefix(), err)
-		case err != nil:
-			return "", err
-		case i > 0:
-			next = "redrives"
-		}
-	}
-
-	return next, nil
-}
 
 // plan checks the redrive of a form. Where an inbox can prove the result, it begins with ten letters.
 func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.RedriveConfig, error) {
@@ -99,11 +44,6 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 		if err != nil {
 			return c, err
 		}
-		// An exception overrides the verdict, so it holds only for the letter that the operator saw.
-		if option != "" && r.PostForm.Has("seen") && r.PostFormValue("seen") != version(l) {
-			return c, fmt.Errorf("nothing was sent: letter %d has changed since the page was loaded: load it again", l.ID)
-		}
-
 		js, err := h.letters.Judge(r.Context(), l)
 		if err != nil {
 			return c, err
@@ -114,6 +54,11 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 		if err := (letters.Choice{System: h.system, Filter: f}).CheckAsNew(r.Context()); err != nil {
 			return c, err
 		}
+		if r.PostFormValue("anyway") == "" {
+			return c, errors.New("nothing was sent: as a new message, this event may be processed a second time. " +
+				"To allow that, go back and tick the box")
+		}
+		c.Filter.Verdicts = []dlq.Verdict{dlq.Conflict} // no page offers it for another verdict
 	}
 	checked, err := h.preflight(r.Context(), c)
 	if err := cmp.Or(err, checked.Refusal()); err != nil {
@@ -125,6 +70,13 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 	if r.PostForm.Has("pick") && checked.Plan.Looked < int64(len(f.IDs)) {
 		return c, fmt.Errorf("nothing was sent: only %d of the %s can be redriven here. Select waiting letters of this "+
 			"virtual host, and reopen parked ones first", checked.Plan.Looked, plural(len(f.IDs), "selected letter"))
+	}
+
+	if c.Filter.Limit == 0 {
+		c.Planned = checked.Plan.Looked
+	}
+	if checked.Plan.Looked < planned { // otherwise the plan is only for the first letters
+		return letters.AsPlanned(c, checked.Plan)
 	}
 
 	return c, nil
@@ -171,10 +123,12 @@ func (h *Handler) redriveWith(r *http.Request, c dlq.RedriveConfig) (string, err
 	})
 }
 
-func (h *Handler) resume(r *http.Request, note dlq.Note) (string, error) {
+// resume continues a run from the pause that the page has shown.
+func (h *Handler) resume(r *http.Request, note dlq.Note, _ action.Record) (string, error) {
 	if note.Why == "" {
 		return "", dlq.ErrNoNote
 	}
+	note.Version = r.PostFormValue("shown")
 	h, err := h.ofRun(r.Context(), r)
 	if err == nil {
 		err = h.system.Partial()
@@ -183,18 +137,33 @@ func (h *Handler) resume(r *http.Request, note dlq.Note) (string, error) {
 		return "", fmt.Errorf("%w, and redrive %s was not resumed", unchanged(err), r.PostFormValue("id"))
 	}
 
-	id := r.PostFormValue("id")
-	run, err := h.letters.Run(r.Context(), id)
+	run, err := h.letters.Run(r.Context(), r.PostFormValue("id"))
 	if err != nil {
 		return "", err
 	}
+
+	return h.resumeOnce(r, run, note)
+}
+
+// resumeOnce resumes a run. If the action has begun or resumed it before, that happens only if its process has died.
+func (h *Handler) resumeOnce(r *http.Request, run dlq.Run, note dlq.Note) (string, error) {
 	pub, err := h.publisherOfRun(r.Context(), run)
 	if err != nil {
 		return "", err
 	}
-	return h.begin(r, pub, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
-		return h.letters.Resume(ctx, pub, id, dlq.ResumeConfig{Note: note, DeadLetters: h.config.DeadLetters, Progress: progress})
+	page, err := h.begin(r, pub, func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error) {
+		c := dlq.ResumeConfig{Note: note, DeadLetters: h.config.DeadLetters, Progress: progress}
+		return h.letters.Resume(ctx, pub, run.ID, c)
 	})
+
+	if errors.Is(err, sqldb.ErrRepeated) || errors.Is(err, dlq.ErrBusy) {
+		own, _ := h.letters.ResultOf(r.Context(), note.ID) // without it, the refusal stands
+		if slices.ContainsFunc(own.Runs, func(o dlq.Run) bool { return o.ID == run.ID }) {
+			return h.link("redrive", "id", run.ID), nil
+		}
+	}
+
+	return page, err
 }
 
 // begin starts a redrive, which continues after the request. It returns the page of the run.
@@ -221,7 +190,7 @@ func (h *Handler) begin(r *http.Request, pub middleware.Confirmed,
 	err := h.start(func() {
 		run, err := redrive(h.ctx, func(run dlq.Run) { say(begun{id: run.ID}) })
 		say(begun{run.ID, err})
-		if err != nil && !errors.Is(err, dlq.ErrPaused) && !errors.Is(err, dlq.ErrBusy) {
+		if err != nil && run.ID != "" && !errors.Is(err, dlq.ErrPaused) { // without a run, the page shows the error
 			h.config.Logger.Warn("a redrive of the web console has ended with an error", "run", run.ID, "err", err)
 		}
 	})
@@ -255,6 +224,9 @@ func (h *Handler) cancelRun(r *http.Request, note dlq.Note) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%w, and redrive %s was not cancelled", unchanged(err), r.PostFormValue("id"))
 	}
-	run, err := h.letters.Cancel(r.Context(), r.PostFormValue("id"), note)
-	return h.link("redrive", "id", run.ID), err
+	note.Version = r.PostFormValue("shown")
+	id := r.PostFormValue("id")
+	_, err = h.letters.Cancel(r.Context(), id, note)
+
+	return h.link("redrive", "id", id), err
 }

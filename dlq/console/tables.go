@@ -122,6 +122,10 @@ type choice struct {
 	*Handler
 
 	filter dlq.Filter
+	// picks has the text with which the form names each checked letter.
+	picks map[int64]string
+	// isGone says that no filter chooses the rest of a run any more.
+	isGone bool
 }
 
 // picked groups the checked letters by table.
@@ -142,10 +146,11 @@ func (h *Handler) picked(ctx context.Context, form url.Values) (all []choice, er
 
 		i := slices.IndexFunc(all, func(c choice) bool { return c.table == one.table })
 		if i < 0 {
-			i, all = len(all), append(all, choice{Handler: one})
+			i, all = len(all), append(all, choice{Handler: one, picks: make(map[int64]string)})
 		}
 		if !slices.Contains(all[i].filter.IDs, id) {
 			all[i].filter.IDs = append(all[i].filter.IDs, id)
+			all[i].picks[id] = ref
 		}
 	}
 
@@ -168,10 +173,10 @@ func (h *Handler) restOf(ctx context.Context, table, id string) (choice, error) 
 		return choice{}, err
 	}
 	if rest.Filter == nil {
-		return choice{}, errors.New("the letters of this redrive have changed since the page was loaded: load it again")
+		return choice{Handler: h.in(part), isGone: true}, nil
 	}
 
-	return choice{h.in(part), *rest.Filter}, nil
+	return choice{Handler: h.in(part), filter: *rest.Filter}, nil
 }
 
 // chosen returns the letters that a form is about: one, the checked ones, those of a kind or a queue, or those

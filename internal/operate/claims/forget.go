@@ -15,7 +15,7 @@ import (
 func PlanForget(ctx context.Context, d system.Database, c inbox.Consumer, key string) (inbox.Record, error) {
 	if ledgers.MakesCalls(c) {
 		return inbox.Record{}, system.Refusef("%s calls another service, and forgetting a claim does not repeat its "+
-			"call: to call again, redrive the dead letter with --as-new, or send the message with a new event_id",
+			"call: to call again, redrive the dead letter with --as-new and its --verdict, or send the message with a new event_id",
 			c.Name)
 	}
 

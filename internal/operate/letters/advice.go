@@ -163,7 +163,8 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		}
 		if j.ProcessedBy != "" {
 			return advice.Textf("%s has processed the message that this letter had before an edit. If that was the same "+
-				"work, close the letter without sending it: %s; to run it nevertheless, give --as-new instead of --trust-key",
+				"work, close the letter without sending it: %s; to run it nevertheless, give --verdict processed --as-new "+
+				"instead of --trust-key",
 				j.ProcessedBy, advice.DLQRedrive.ID(id).Flags("--trust-key").Why())
 		}
 		return advice.Textf("its key was processed; if the producer never reuses a key for other content, close the "+

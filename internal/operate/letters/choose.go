@@ -2,7 +2,6 @@ package letters
 
 import (
 	"context"
-	"fmt"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -14,10 +13,15 @@ type Choice struct {
 	// System is the part of the table, see In.
 	*system.System
 
-	// Filter leaves out letters that come after Bound.
+	// Filter leaves out letters that have come or changed since Show.
 	Filter dlq.Filter
-	// Found is the number of letters, as of Bound.
-	Found int64
+	// Found is the number of letters that were shown, and Unchanged how many of them are still as shown.
+	Found, Unchanged int64
+
+	states  []dlq.State // unless the Filter names others
+	version string      // of the dlq.Selection
+	changed []string    // describes some letters that have changed
+	ids     []int64     // of the dlq.Selection
 }
 
 // Choose returns a Choice of f for each table. It refuses while one cannot be read.
@@ -29,9 +33,8 @@ func Choose(s *system.System, f dlq.Filter) (all []Choice, err error) {
 	return all, system.Incomplete(s.Unread())
 }
 
-// Bound counts the letters of the choices, which are in these states unless a Filter names others. It keeps later
-// letters out, and spends the limit on the tables in their order. It returns the choices that have letters or ids, or
-// else the first: an operation on that checks its arguments.
+// Bound calls Show for each choice, and spends the limit on the tables in their order. It returns the choices that have
+// letters or ids, or else the first: an operation on that checks its arguments.
 func Bound(ctx context.Context, all []Choice, states ...dlq.State) (found []Choice, sum int64, err error) {
 	limit := all[0].Filter.Limit
 	for i := range all {
@@ -39,12 +42,9 @@ func Bound(ctx context.Context, all []Choice, states ...dlq.State) (found []Choi
 		if limit > 0 && sum >= int64(limit) {
 			break
 		}
-		if err := c.limit(ctx, limit-int(sum)); err != nil {
+		c.Filter.Limit = max(limit-int(sum), 0)
+		if err := c.Show(ctx, states...); err != nil {
 			return nil, 0, err
-		}
-
-		if c.Found, err = c.Letters.Count(ctx, c.Within(states...)); err != nil {
-			return nil, 0, fmt.Errorf("%s%w", c.Prefix(), err)
 		}
 		if sum += c.Found; c.Found > 0 || len(c.Filter.IDs) > 0 {
 			found = append(found, *c)
@@ -61,19 +61,6 @@ func Bound(ctx context.Context, all []Choice, states ...dlq.State) (found []Choi
 	}
 
 	return found, sum, nil
-}
-
-// limit keeps out the letters that die while an operator reads a question, and sets what is left of a limit.
-func (c *Choice) limit(ctx context.Context, left int) error {
-	c.Filter.Limit = max(left, 0)
-	for newest, err := range c.Letters.Each(ctx, dlq.Filter{Limit: 1}, dlq.NewestFirst) {
-		if err != nil {
-			return fmt.Errorf("%s%w", c.Prefix(), err)
-		}
-		c.Filter.UpTo = newest.ID
-	}
-
-	return nil
 }
 
 // Within returns the Filter with these states, unless it names others.

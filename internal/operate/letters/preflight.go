@@ -116,7 +116,7 @@ func preflight(
 	if err := p.warnFinished(ctx, s, c.Filter.IDs); err != nil {
 		return p, err
 	}
-	p.warnRepeats(s, c)
+	p.warnRepeats(s)
 	if c.AsNew && len(plan.Repeats) > 0 {
 		if err := p.checkNotMade(ctx, s, c.Filter); err != nil {
 			return p, err
@@ -217,7 +217,7 @@ func (p *Preflight) check(t Target, ramp bool) {
 			t.Queue, letters, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE").Why())
 	case t.itself:
 		faultf("queue %q is itself a dead letter queue, and nothing says where its %s died: say where they belong "+
-			"with %s", t.Queue, letters, advice.DLQEdit.Flag("--to", "QUEUE"))
+			"with %s", t.Queue, letters, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE"))
 	case ramp && c.State == dlq.PausedByOperator:
 		faultf("consumer %q is paused, so a ramp gets no results: first %s",
 			c.Consumer, advice.Resume.With(c.Consumer).Why())

@@ -17,7 +17,7 @@ import (
 const namedRepeats = 20
 
 // warnRepeats sets Repeats.
-func (p *Preflight) warnRepeats(s *system.System, c dlq.RedriveConfig) {
+func (p *Preflight) warnRepeats(s *system.System) {
 	all := p.Plan.Repeats
 	if len(all) == 0 {
 		return
@@ -32,12 +32,7 @@ func (p *Preflight) warnRepeats(s *system.System, c dlq.RedriveConfig) {
 	}
 	p.Repeats = fmt.Sprintf("%s can take effect a second time (%s)", advice.Plural(len(all), "letter"), strings.Join(refs, ", "))
 
-	warning := advice.Textf("%s: see %s", p.Repeats, advice.DLQShow.ID(refs[0]))
-	if c.AsNew && len(c.Filter.Verdicts) == 0 {
-		warning = advice.Textf("%s: --as-new also repeats processed letters and uncertain calls. "+
-			"To send only conflicts, add --verdict conflict", p.Repeats)
-	}
-	p.Warnings = append(p.Warnings, warning)
+	p.Warnings = append(p.Warnings, advice.Textf("%s: see %s", p.Repeats, advice.DLQShow.ID(refs[0])))
 }
 
 // checkNotMade refuses a letter that died as an uncertain call, which has since been resolved as not made. AsNew goes by

@@ -136,13 +136,9 @@ func TestALetterThatDiesAfterThePageWasShownIsNotDiscarded(t *testing.T) {
 	kinds, err := s.letters.Kinds(t.Context(), dlq.Filter{})
 	s.must(err)
 	page := s.page("ada").URL
-	_, text := s.get(page + "kind?id=" + kinds[0].ID)
-	upTo := regexp.MustCompile(`name="upto" value="(\d+)"`).FindStringSubmatch(text)
-	if upTo == nil {
-		t.Fatalf("the page does not say what it shows:\n%s", text)
-	}
+	shown := s.shownOn(page + "kind?id=" + kinds[0].ID)
 	s.die(1, "broken", "{}", nil)
-	if status, text := s.post(page+"set", url.Values{"do": {"discard"}, "kind": {kinds[0].ID}, "upto": {upTo[1]}, "why": {"a test order"}}.Encode()); status != http.StatusOK {
+	if status, text := s.post(page+"set", url.Values{"do": {"discard"}, "kind": {kinds[0].ID}, "shown": {shown}, "why": {"a test order"}}.Encode()); status != http.StatusOK {
 		t.Fatal(status, text)
 	}
 	if discarded, waiting := s.count(dlq.Discarded), s.count(dlq.Waiting); discarded != 1 || waiting != 1 {

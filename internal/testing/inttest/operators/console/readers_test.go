@@ -23,12 +23,13 @@ func TestAThousandReadersThatNeverReadDoNoHarm(t *testing.T) {
 	page := s.page("ada").URL
 	kinds, err := s.letters.Kinds(t.Context(), dlq.Filter{})
 	s.must(err)
-	if status, text := s.post(page+"send", "why=x&kind="+kinds[0].ID); status != http.StatusOK {
+	form := func() string { return "why=x&kind=" + kinds[0].ID + "&shown=" + s.shownOn(page+"kind?id="+kinds[0].ID) }
+	if status, text := s.post(page+"send", form()); status != http.StatusOK {
 		t.Fatal(status, text)
 	}
 	runs, err := s.letters.Runs(t.Context(), 1)
 	s.must(err)
-	if status, text := s.post(s.page("bob").URL+"send", "why=x&kind="+kinds[0].ID); status != http.StatusConflict || !strings.Contains(text, "of ada sends to queue") {
+	if status, text := s.post(s.page("bob").URL+"send", form()); status != http.StatusConflict || !strings.Contains(text, "of ada sends to queue") {
 		t.Errorf("a second operator gets %d:\n%s", status, text)
 	}
 	address, err := url.Parse(page)

@@ -1,0 +1,55 @@
+package console
+
+// A form about letters says what its page has shown. The field "shown" has the letters.Choice.Token of a group, or the
+// version of one letter. A list has a field "shown-" + pick for each row.
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+)
+
+// selectShown binds a filter to the letters that it has now, for a page.
+func (h *Handler) selectShown(ctx context.Context, f dlq.Filter, states ...dlq.State) (letters.Choice, error) {
+	c := letters.Choice{System: h.system, Filter: f}
+	err := c.Show(ctx, states...)
+
+	return c, err
+}
+
+// stillShown returns the letters of a choice that are as the form's page has shown them. The letters of a group were
+// counted in these states.
+func (c choice) stillShown(r *http.Request, states ...dlq.State) (letters.Choice, error) {
+	form := r.PostForm
+	if form.Has("id") || form.Has("pick") {
+		return c.shownRows(r)
+	}
+
+	group := letters.Choice{System: c.system, Filter: c.filter}
+	if err := group.Recall(form.Get("shown"), states...); err != nil || c.isGone {
+		return group, err
+	}
+	err := group.Confirm(r.Context())
+
+	return group, err
+}
+
+func (c choice) shownRows(r *http.Request) (letters.Choice, error) {
+	form := r.PostForm
+	isScript := !form.Has("action-id") && !form.Has("shown") // it names letters like the CLI, and has seen no page
+	if isScript {
+		return c.selectShown(r.Context(), c.filter)
+	}
+
+	versions := make(map[int64]string)
+	for _, id := range c.filter.IDs {
+		versions[id] = form.Get("shown")
+		if pick, isPicked := c.picks[id]; isPicked {
+			versions[id] = form.Get("shown-" + pick)
+		}
+	}
+
+	return letters.ChooseRows(r.Context(), c.system, versions)
+}

@@ -1,0 +1,101 @@
+package dlq
+
+import (
+	"context"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// The names of the lines in the audit log with which an operator sets a run going. Their detail begins with "run ID".
+const (
+	actionRedrive = "redrive"
+	actionResume  = "resume redrive"
+)
+
+// underWay is the Version of a run that continues without an operator.
+const underWay = "under-way"
+
+// Version identifies the pause or the interruption of a run. With it as Note.Version, Resume and Cancel refuse a run
+// that someone else has continued since, also if it has paused again.
+func (r Run) Version() string {
+	if r.State == Running && (!r.Stale || r.Delegated) {
+		return underWay
+	}
+
+	return shown.Version(r.ChangedAt)
+}
+
+// checkVersion refuses a run that is not as it was shown. An empty version accepts any.
+func (r Run) checkVersion(version string) error {
+	if version == "" || version == r.Version() {
+		return nil
+	}
+
+	state := string(r.State)
+	if r.State == Paused && version != underWay {
+		state = "paused again"
+	}
+	if r.Reason != "" {
+		state += " (" + r.Reason + ")"
+	}
+
+	return shown.Changedf("run %s has changed since it was shown: it is %s", r.ID, state)
+}
+
+// Result is what was done to letters with one Note.ID.
+type Result struct {
+	// Letters that were parked, discarded, reopened, edited or purged.
+	Letters int64
+	// Runs that were begun or resumed, the oldest first, without their Fates.
+	Runs []Run
+}
+
+// ResultOf returns what was done with a Note.ID, so that the repeat of an interrupted action can take the other steps.
+func (l *Letters) ResultOf(ctx context.Context, id string) (result Result, err error) {
+	defer explainf(&err, "read the audit log")
+	err = l.read(ctx, func(q *tx) { result = q.resultOf(id) })
+
+	return result, sqldb.ExplainActionID(err)
+}
+
+func (q *tx) resultOf(id string) (result Result) {
+	var runs []string
+	q.Each(func(scan func(...any)) {
+		var what, detail string
+		var letters int64
+		scan(&what, &letters, &detail)
+		result.Letters += letters
+		if what == actionRedrive || what == actionResume {
+			run, _, _ := strings.Cut(strings.TrimPrefix(detail, "run "), ":")
+			runs = append(runs, run)
+		}
+	}, "SELECT action, letters, detail FROM sekali_letter_actions WHERE action_id = ?", id)
+
+	if len(runs) > 0 {
+		for _, r := range q.runs(" WHERE id IN ? ORDER BY begun_at, id", runs) {
+			r.run.Fates = Fates{}
+			result.Runs = append(result.Runs, r.run)
+		}
+	}
+
+	return result
+}
+
+// hasStarted reports whether the action with a Note.ID has begun or resumed a run.
+func (q *tx) hasStarted(id, run string) bool {
+	if id == "" {
+		return false
+	}
+
+	started := q.resultOf(id).Runs
+	q.Err = sqldb.ExplainActionID(q.Err)
+	for _, r := range started {
+		if r.ID == run {
+			return true
+		}
+	}
+
+	return false
+}
