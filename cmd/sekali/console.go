@@ -83,6 +83,7 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 		}
 		defer func() { _ = sub.Close() }()
 		config.Broker, config.Publisher, config.DeadLetters = port.DepthsOf(b.port), port.Queues(b.port), sub
+		sys.ProbeBroker = b.connect
 		if !b.sendsCopies() {
 			config.Publisher = port.Service{}
 		}

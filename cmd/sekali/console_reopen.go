@@ -65,6 +65,7 @@ func (a *app) reopen(ctx context.Context, current *atomic.Pointer[servedSystem])
 		try.stderr = report.NewStderr(io.Discard, strings.Clone) // or each try would repeat the warnings
 		if s, err := try.consoleSystem(ctx); err == nil && hasMore(s, before) {
 			s.Broker = before.Broker
+			s.ProbeBroker = before.ProbeBroker
 			current.Store(&servedSystem{system: s})
 			a.opened = append(a.opened, try.opened...) // redrives may still use the old pools
 			continue

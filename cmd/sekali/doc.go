@@ -72,6 +72,8 @@
 // The page on [observability] lists the kinds of problems. These are their finer rules:
 //
 //   - absent also means that no process serves an endpoint that had requests within an hour.
+//   - silent also means that a consumer has left its queue without a shutdown, and that its database is read-only or a
+//     password has expired.
 //   - stalled also means that a handler has run for twice its Deadline, that the broker blocks the instance, or on Kafka
 //     that an ACL is lost or a partition is stopped.
 //   - restarting lasts while the service is down, or has died within the last 2 minutes.
@@ -79,7 +81,8 @@
 //     for a retry, the consumer is failing; with 5 of 400, it is not. At least 3 messages must fail, unless one has been
 //     retried for 5 minutes. A failed HTTP request or an error reply of requestreply counts as a failed message. The problem
 //     ends a minute after the last failure if nothing waits for a retry. For an endpoint without further requests, that
-//     takes about 5 minutes.
+//     takes about 5 minutes. A consumer that is paused, absent or silent is not failing. The problem names the most
+//     frequent error that still occurs, or else says when its error was last seen.
 //   - refused_writes concerns refusals outside of a handler's run, and ends with the instance. The instance stays ready.
 //   - behind compares Options.MaxDelay with the queue's depth divided by the consumer's rate, and with the time for which
 //     rows of sekali_queued have been due or behind a retry. A negative MaxDelay exempts the queue from behind and from
@@ -115,7 +118,8 @@
 //
 //   - Rates of "?" mean that there is no history, as with old tables, old instances or Redis. Stalls then go unseen, and 10
 //     waiting retries count as failing.
-//   - In an error, "#" replaces IDs and numbers, except for error codes and durations.
+//   - In an error, "#" replaces IDs, numbers and quoted values. Error codes and durations stay, and so do the topics, types
+//     and fields that Sekali's own errors name.
 //   - The queues of another virtual host show "?". Run "status" once for each virtual host.
 //   - The headline is "No known problems" instead of "Healthy" if something could not be read.
 //   - "waiting" is the problem stalled, with "planned" in its JSON. "handing-back" and "handed-back" are the problem paused,

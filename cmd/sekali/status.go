@@ -95,6 +95,7 @@ func (a *app) fullFlag(c *cobra.Command, usage string) (isSet func() bool) {
 func (a *app) statusOnce(ctx context.Context, read health.Reader) error {
 	system, err := a.statusSystem(ctx)
 	if err != nil {
+		a.warnUnknown(a.brokerBesides(ctx, err))
 		return err
 	}
 
@@ -135,6 +136,18 @@ func (a *app) statusSystem(ctx context.Context) (*system.System, error) {
 	}
 
 	return sys, nil
+}
+
+// brokerBesides takes the error of statusSystem, and returns the broker if that is unreachable, too.
+func (a *app) brokerBesides(ctx context.Context, cause error) []system.Unknown {
+	if e, ok := errors.AsType[*exitError](cause); ok && e.code == exitUsage {
+		return nil
+	}
+	if _, err := a.queues(ctx); err != nil && ctx.Err() == nil {
+		return []system.Unknown{{Kind: system.TheBroker, Err: err}}
+	}
+
+	return nil
 }
 
 // status prints the health of a system.

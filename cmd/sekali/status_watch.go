@@ -55,7 +55,7 @@ func (a *app) watchStatus(ctx context.Context, read health.Reader, interval time
 			h = read(ctx, sys.Reachable(ctx), &memory, history.Hour)
 		} else {
 			masked := advice.Errorf("%s", source.Sentence(err).Mask(a.secrets.Hide))
-			h.Unknown = []system.Unknown{{Kind: system.TheSystem, Err: masked}}
+			h.Unknown = append([]system.Unknown{{Kind: system.TheSystem, Err: masked}}, a.brokerBesides(ctx, err)...)
 		}
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // an interrupt is how a watch ends

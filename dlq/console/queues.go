@@ -269,6 +269,10 @@ func newRow(q queues.Queue, problems []problem.Problem) queueRow {
 			row.Badge, row.Tone = string(p.Kind), string(p.Kind)
 		}
 	}
+	if q.State == dlq.PausedByOperator && row.urgency < paused { // whatever else is wrong, it waits for a resume
+		row.Badge = string(q.State)
+		row.Tone = string(q.State)
+	}
 	if shown := q.ShownState(); shown != q.KnownState() {
 		row.Badge = string(shown)
 	}

@@ -49,11 +49,27 @@ func newSystem(l *dlq.Letters, c Config) *system.System {
 
 	s := system.New(l, brokerPatience)
 	s.Broker, s.Embedded = c.Broker, true
+	s.ProbeBroker = probeOf(c.Broker)
 	for _, one := range stores {
 		s.AddDatabase(one)
 	}
 
 	return s
+}
+
+// readier is a connection that knows whether its broker is available, as a rabbit.Connection does.
+type readier interface{ Ready() error }
+
+// probeOf returns nil for a broker that can only count.
+func probeOf(b dlq.Broker) func(context.Context) error {
+	if transport, ok := port.CountedBy(b); ok {
+		return func(context.Context) error { return port.Stall(transport) }
+	}
+	if conn, ok := b.(readier); ok {
+		return func(context.Context) error { return conn.Ready() }
+	}
+
+	return nil
 }
 
 // preflight checks a redrive by its first letters, because a person waits.

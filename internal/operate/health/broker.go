@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -30,6 +31,21 @@ func countOnce(s *system.System, memory *Memory) dlq.Broker {
 	}
 
 	return &countedOnce{Broker: s.TimedBroker(), memory: memory}
+}
+
+// probeBroker finds out whether the broker is unavailable, too, if a database is. Only the databases know the names of
+// the queues, so without them nothing else asks the broker.
+func (h *Health) probeBroker(ctx context.Context, s *system.System) {
+	counted := slices.ContainsFunc(h.Queues, func(q queues.Queue) bool { return q.Broker != nil })
+	if s.ProbeBroker == nil || len(h.Unknown) == 0 || counted || h.Lacks(system.TheBroker, "") {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+	if err := s.ProbeBroker(ctx); err != nil {
+		h.Unknown = append(h.Unknown, system.Unknown{Kind: system.TheBroker, Err: err})
+	}
 }
 
 func once[T any](answers *sync.Map, name string, ask func() (T, error)) (T, error) {

@@ -29,7 +29,7 @@ func (h *Health) explainExits(database string, r history.Report) {
 			ranSince := q.Processes > 0 || q.Since.After(in.Seen)
 			if own && q.State == dlq.Absent && !missing && !ranSince {
 				h.Queues[i].Why = why
-				h.Queues[i].Exited = isLast
+				h.Queues[i].Diagnosed = isLast
 				shown = true
 			}
 		}

@@ -68,6 +68,7 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		if q.Inbox != d.Name || q.Consumer == "" {
 			continue
 		}
+		q.Unended = lastIsUnended(processes, q.Consumer)
 		if readingErr == nil && h.mayUseTable(*q) {
 			q.Reading, readingErr = readings.Of(ctx, q.Status, registered[q.Consumer].Service)
 		}

@@ -17,6 +17,10 @@ func nextWhileDown(q queues.Queue) advice.Text {
 		return advice.Textf("; it reads queue %q now, so move the messages that still wait here to that queue", q.MoveTo)
 	}
 
+	if hasLeftItsQueue(q) {
+		return next("an instance has just sent a heartbeat, so look in its log why it does not read the queue")
+	}
+
 	switch q.State {
 	case dlq.PausedByOperator:
 		resume := next("its messages wait until you run %s", advice.Resume.With(q.Consumer).Why())

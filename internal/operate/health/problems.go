@@ -44,7 +44,8 @@ func (h Health) runs(p *problem.List) {
 		case q.HandBack != nil && q.HandBack.Done: // it need not run
 		case q.Down():
 			cause := nextWhileDown(q)
-			if stalls > 0 && q.State == dlq.Absent || q.State == dlq.StoppedItself || q.State == dlq.Silent && q.Broker != nil {
+			stalled := stalls > 0 && q.State == dlq.Absent
+			if q.Diagnosed || stalled || q.State == dlq.StoppedItself || q.State == dlq.Silent && q.Broker != nil {
 				cause = advice.Read(": " + errortext.Failure(q.Why).WithoutStack())
 			}
 			p.Addf(q.Problem(problem.InConsumer, problem.Kind(q.State)), "%s: the consumer is %s%s", q.Label(), q.State, cause)
@@ -82,13 +83,13 @@ func (h Health) succeeds(p *problem.List) {
 	for _, q := range h.Queues {
 		if q.Failing != nil {
 			p.Addf(q.Problem(problem.InConsumer, problem.KindFailing), "%s: %s: %s",
-				q.Label(), q.Failing, advice.Read(causeOf(q)))
+				q.Label(), q.Failing, advice.Read(causeOf(q, h.At)))
 		}
 	}
 	for _, e := range h.Endpoints {
 		if e.Failing != nil {
 			p.Addf(e.Problem(problem.InConsumer, problem.KindFailing), "%s: %d of %s failed: %s",
-				e.Name, e.Failing.Failed, advice.Plural(e.Failing.Of, "request"), advice.Read(causeOf(e)))
+				e.Name, e.Failing.Failed, advice.Plural(e.Failing.Of, "request"), advice.Read(causeOf(e, h.At)))
 		}
 	}
 	h.addRecurring(p)
@@ -184,35 +185,6 @@ func oldestStall(q queues.Queue) (oldest history.Stall, instances int) {
 	return oldest, instances
 }
 
-// MainError returns the most frequent error of a queue's failed messages, or nil. The stored retries have it, unless
-// most failed messages are not among them.
-func MainError(q queues.Queue) *history.Failure {
-	fewWait := q.Failing != nil && q.Failing.Failed > 2*q.Retries.Count
-	if len(q.Retries.Errors) > 0 && (!fewWait || q.LastError == nil) {
-		return &q.Retries.Errors[0]
-	}
-	if q.LastError == nil || q.History == nil {
-		return q.LastError
-	}
-
-	most := q.LastError
-	for _, f := range q.History.Errors {
-		if f.Count > most.Count && q.LastError.Last.Sub(f.Last) <= RecentWindow {
-			most = &f
-		}
-	}
-
-	return most
-}
-
-func causeOf(q queues.Queue) string {
-	if f := MainError(q); f != nil {
-		return f.Shown()
-	}
-
-	return "the log of its service has the error"
-}
-
 // addInstance adds the stalls that no queue and no outbox shows.
 func addInstance(p *problem.List, h Health, in queues.Instance) {
 	for _, stall := range in.Stalls {
@@ -239,6 +211,9 @@ func addStuck(p *problem.List, h Health, o OutboxHealth) {
 	case o.Waiting == 0:
 	case o.Copy != nil: // needsNobody has the cause
 	case o.Relay == "" && runs && inHandover: // another instance is about to take over the relay
+	case o.Relay == "" && runs:
+		p.Addf(stuck, "%s: %s, and no relay runs%s", name, waiting,
+			next("an instance of its service has just sent a heartbeat, so look for the cause in its log"))
 	case o.Relay == "":
 		p.Addf(stuck, "%s: %s, and no relay runs%s", name, waiting, next("start its service, which sends them"))
 	case age > MaxOutboxDelay, age > MaxSetback && o.Cause() != "":

@@ -73,3 +73,43 @@ func TestAnExitExplainsOnlyConsumersThatHaveNotRunSince(t *testing.T) {
 		t.Errorf("other consumers have the cause %q, and the notices are %v", wrong, h.Notices)
 	}
 }
+
+func TestAnErrorThatHasEndedDoesNotHideOneThatGoesOn(t *testing.T) {
+	now := time.Now()
+	ended := history.Failure{Text: "the bank is down", Count: 900, Last: now.Add(-4 * time.Minute)}
+	for count, want := range map[int64]string{
+		FailingMessages: "failed: no such item",
+		1:               "failed: the bank is down (last seen at " + utc(ended.Last) + ")",
+	} {
+		errs := []history.Failure{{Text: "no such item", Count: count, Last: now}, ended}
+		for _, retries := range []queues.Retries{{}, {Count: 900, Errors: errs[1:]}} {
+			q := runningQueue("stock")
+			q.History = &history.Consumer{Errors: errs}
+			q.LastError = &errs[0]
+			q.Failing = &queues.Failing{Failed: 900, Of: 1000}
+			q.Retries = retries
+
+			testkit.Says(t, fmt.Sprint(Health{At: now, Queues: []queues.Queue{q}}.Problems()), want)
+		}
+	}
+}
+
+func TestOnlyAConsumerThatTriesIsFailing(t *testing.T) {
+	for state, want := range map[dlq.ConsumerState]string{
+		dlq.Runs:             "1 consumer failing",
+		dlq.StoppedItself:    "1 consumer not running, 1 consumer failing",
+		dlq.PausedByOperator: "1 consumer not running",
+		dlq.Absent:           "1 consumer not running",
+		dlq.Silent:           "1 consumer not running",
+	} {
+		q := runningQueue("stock")
+		q.State = state
+		q.Failing = &queues.Failing{Failed: 3, Of: 3}
+		h := Health{Queues: []queues.Queue{q}}
+		h.excuseStandstills()
+
+		if got := h.Headline(); got != want {
+			t.Errorf("%s: got %q, want %q", state, got, want)
+		}
+	}
+}

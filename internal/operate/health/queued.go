@@ -185,7 +185,7 @@ func (h Health) addTableQueues(p *problem.List) {
 			q.Failing = nil // only the errors of its retries hold up lanes
 			p.Addf(about, "%s: retries hold up %s of their lanes, the oldest for %s: %s. After you have fixed that: %s",
 				q.Label(), queues.AtLeast(t.Behind, "later message", t.Partial), t.Blocked.Round(time.Second),
-				advice.Read(causeOf(q)), advice.InboxRetryNow.With(q.Consumer).Why())
+				advice.Read(causeOf(q, h.At)), advice.InboxRetryNow.With(q.Consumer).Why())
 		case t.Overdue > limit:
 			p.Addf(about, "%s: retries or redrives have been due for %s: add instances, or raise Concurrency",
 				q.Label(), t.Overdue.Round(time.Second))

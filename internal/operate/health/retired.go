@@ -97,7 +97,7 @@ func (h Health) looksRemoved(q queues.Queue) bool {
 	connected := q.Broker != nil && q.Broker.Consumers > 0 && !h.hasSuccessor(q)
 	crashes := slices.ContainsFunc(h.Restarts, func(r Restarts) bool { return r.Database == q.Inbox && r.Service == q.Service })
 
-	return down && !connected && !crashes && !q.Exited && q.HandBack == nil && len(q.Stops) == 0
+	return down && !connected && !crashes && !q.Diagnosed && q.HandBack == nil && len(q.Stops) == 0
 }
 
 // hasRunningSibling reports whether the service of a queue reads another queue.

@@ -1,11 +1,13 @@
 package health
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -14,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 const (
@@ -71,6 +74,7 @@ func (h *Health) addRestarts(database string, r history.Report) {
 		for i, q := range h.Queues {
 			if q.Inbox == database && q.Service == service && q.State == dlq.Absent && (q.Broker == nil || !q.Broker.Missing) {
 				h.Queues[i].Why = "its service has died " + advice.Plural(found.Count, "time")
+				h.Queues[i].Diagnosed = true
 			}
 		}
 	}
@@ -94,8 +98,37 @@ func isStarting(r history.Report, service string, consuming map[string][]queues.
 	})
 }
 
-// explainAbsence gives the cause to the absent consumers of instances that run, but cannot reach the broker.
+// lastIsUnended reports whether the process of a consumer that has written last has recorded no shutdown.
+func lastIsUnended(processes []inbox.Process, consumer string) (unended bool) {
+	var last time.Time
+	for _, p := range processes {
+		if p.Ended {
+			p.Seen = p.Since
+		}
+		if p.Consumer == consumer && p.Seen.After(last) {
+			last = p.Seen
+			unended = !p.Ended
+		}
+	}
+
+	return unended
+}
+
+// hasLeftItsQueue reports that a consumer is absent from an existing queue, although an instance of it sends heartbeats.
+func hasLeftItsQueue(q queues.Queue) bool {
+	return q.State == dlq.Absent && len(q.Instances) > 0 && q.Broker != nil && !q.Broker.Missing
+}
+
+// explainAbsence concerns the absent consumers of instances that run. An instance reports that it cannot reach the
+// broker only after stall.After, and until then only its log has the cause.
 func (h *Health) explainAbsence() {
+	for i, q := range h.Queues {
+		if _, stalls := oldestStall(q); hasLeftItsQueue(q) && stalls == 0 && !q.Diagnosed && q.HandBack == nil {
+			h.Queues[i].Why = "no process is connected to the queue, although an instance has just sent a heartbeat: " +
+				"its log says whether it has lost the broker or its database, or has died since"
+		}
+	}
+
 	for _, in := range h.Instances {
 		at := slices.IndexFunc(in.Stalls, func(s history.Stall) bool { return s.Part == history.Broker })
 		for i, q := range h.Queues {
@@ -105,32 +138,54 @@ func (h *Health) explainAbsence() {
 				cause, _, _ := strings.Cut(in.Stalls[at].Text, "\n") // the other lines repeat it for each queue
 				h.Queues[i].Why = cause + ". To check the broker from here: " + advice.InboxCheck.String()
 				h.Queues[i].Since = in.Stalls[at].Since
+				h.Queues[i].Diagnosed = true
 			}
 		}
 	}
 }
 
-// explainSilence says why consumers that are connected to the broker send no heartbeat.
+// explainSilence says why consumers send no heartbeat. One that cannot write stays connected to the broker at first.
+// When its circuit breaker opens, it leaves its queue and cannot record why, so it looks like one that was killed.
 func (h *Health) explainSilence(ctx context.Context, d system.Database) {
-	var why string
-	for i, q := range h.Queues {
-		if q.Inbox != d.Name || q.State != dlq.Silent || q.Broker == nil || q.Broker.Consumers == 0 {
+	known := sync.OnceValue(func() string { return writeObstacle(ctx, d) })
+	obstacle := func() string { return cmp.Or(known(), likelyObstacles(d)) }
+
+	for i := range h.Queues {
+		q := &h.Queues[i]
+		if q.Inbox != d.Name {
 			continue
 		}
-		if len(q.Instances) == 0 && q.TakenOver {
-			h.Queues[i].Why = "its Kafka group has members, but no instance sends a heartbeat. If the old consumer " +
+
+		connected := q.State == dlq.Silent && q.Broker != nil && q.Broker.Consumers > 0
+		switch {
+		case connected && len(q.Instances) == 0 && q.TakenOver:
+			q.Why = "its Kafka group has members, but no instance sends a heartbeat. If the old consumer " +
 				"has returned without a hand-back, it never gets the stored retries and dead letters: see " +
-				advice.Manual + "operations/kafka.md#roll-back for that. Otherwise " + writeObstacle(ctx, d)
-			continue
+				advice.Manual + "operations/kafka.md#roll-back for that. Otherwise " + obstacle()
+		case connected:
+			q.Why = "connected to the broker, but cannot write to its database: " + obstacle()
+		case h.mayBeCutOff(*q) && known() != "":
+			q.State = dlq.Silent
+			q.Why = "it has recorded no shutdown, and may be unable to write to its database: " + known()
+			q.Diagnosed = true
 		}
-		if why == "" {
-			why = "connected to the broker, but cannot write to its database: " + writeObstacle(ctx, d)
-		}
-		h.Queues[i].Why = why
 	}
 }
 
-// writeObstacle returns the cause, as far as an operator's connection shows it.
+// mayBeCutOff reports that a consumer has vanished without a known cause, and that its service has not written since. An
+// operator may read from a replica, so a later heartbeat counts for more than a server that is read-only.
+func (h *Health) mayBeCutOff(q queues.Queue) bool {
+	vanished := (q.State == dlq.Absent || q.State == dlq.Silent) && q.Down() && q.Unended
+	_, stalls := oldestStall(q)
+	explained := q.Diagnosed || stalls > 0 || q.HandBack != nil || q.MoveTo != "" || q.Broker != nil && q.Broker.Missing
+	writtenSince := slices.ContainsFunc(h.Instances, func(in queues.Instance) bool {
+		return in.Database == q.Inbox && in.Service == q.Service && in.Seen.Sub(q.Since) > overdue
+	})
+
+	return vanished && !explained && !writtenSince
+}
+
+// writeObstacle returns why a service cannot write, as far as an operator's connection shows it, or "".
 func writeObstacle(ctx context.Context, d system.Database) string {
 	var readOnly bool
 	var expired string
@@ -151,7 +206,14 @@ func writeObstacle(ctx context.Context, d system.Database) string {
 	case expired != "":
 		return fmt.Sprintf("the password of %s has expired: if that is the service's user, renew it with ALTER ROLE",
 			strings.ToValidUTF8(expired, "?"))
-	case d.Link != nil && d.Link.Outbox.Dialect == sqldb.SQLite:
+	}
+
+	return ""
+}
+
+// likelyObstacles lists the causes that an operator's connection does not show.
+func likelyObstacles(d system.Database) string {
+	if d.Link != nil && d.Link.Outbox.Dialect == sqldb.SQLite {
 		return "its log says why. A handler that hangs may hold SQLite's write lock, or the process may be frozen"
 	}
 

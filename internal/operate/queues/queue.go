@@ -62,8 +62,10 @@ type Queue struct {
 	MayRetire bool `json:"-"`
 	// MayBeRenamed says that the consumer may retire, while its service reads other queues.
 	MayBeRenamed bool `json:"-"`
-	// Exited says that the last instance of its service has ended with an error, which Why has.
-	Exited bool `json:"-"`
+	// Unended says that the last process of its consumer has recorded no shutdown: it runs, is cut off, or was killed.
+	Unended bool `json:"-"`
+	// Diagnosed says that Why has the cause for which its consumer does not run, and not only where to look for it.
+	Diagnosed bool `json:"-"`
 	// Idle says that it looks Untouched at this moment.
 	Idle bool `json:"-"`
 	// Unheard says that a client is connected to the queue, but no process of the consumer sends heartbeats.

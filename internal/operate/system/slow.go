@@ -42,7 +42,13 @@ func MarkSlow(err error, probe func(context.Context) error) error {
 // IsSlow reports whether err has a SlowError.
 func IsSlow(err error) bool { return errors.As(err, new(SlowError)) }
 
+// timedOut reports whether a server may have been slow. A client that reconnects also ends with a timeout, and adds why
+// its last try has failed, such as a refused connection.
 func timedOut(err error) bool {
+	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" && !failed.Timeout() {
+		return false
+	}
+
 	const queryCancelled = "57014" // PostgreSQL's statement_timeout, and lib/pq's answer to a deadline
 	network, ok := errors.AsType[net.Error](err)
 

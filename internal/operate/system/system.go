@@ -1,6 +1,7 @@
 package system
 
 import (
+	"context"
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -25,6 +26,8 @@ type System struct {
 	Databases []Database
 	// Broker is nil if none was named.
 	Broker dlq.Broker
+	// ProbeBroker returns why Broker is unavailable, without the name of a queue. It can be nil.
+	ProbeBroker func(context.Context) error
 	// Transport is the broker that Broker counts, if its messages can be read.
 	Transport broker.Broker
 	// Host names the virtual host or broker that is meant while Broker is nil, if any.

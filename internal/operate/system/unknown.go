@@ -48,7 +48,7 @@ func (u Unknown) What() string { return strings.TrimSpace(string(u.Kind) + " " +
 
 func (u Unknown) Error() string {
 	cause := secret.Mask(u.Err.Error())
-	unprobed := u.Kind == LettersTable || u.Kind == OwnLetters || u.Kind == TheRegistry || u.Kind == TheBroker
+	unprobed := u.Kind == LettersTable || u.Kind == OwnLetters || u.Kind == TheRegistry
 	what := u.What()
 	if u.Kind == PartInbox {
 		what = Named(string(u.Kind), u.Name)
@@ -57,6 +57,8 @@ func (u Unknown) Error() string {
 	switch {
 	case IsSlow(u.Err):
 		return what + " was too slow: " + cause
+	case u.Kind == TheBroker && timedOut(u.Err):
+		return what + " did not answer in time: " + cause + "; check that it runs, and the network to it"
 	case unprobed && timedOut(u.Err):
 		return what + " did not answer in time: " + cause + "; if its server is up, look for locks and load there"
 	}

@@ -38,6 +38,7 @@ var codes = regexp.MustCompile(strings.Join([]string{
 	// The fixes that codecs name. Only the quotes are kept, so numbers and addresses in a pointer are still replaced.
 	`(?:service\.JSONAt\[\S+\]\(|no value at |the (?:value|object) at |the pointer )(")(?:/[\w/]*)?(")`,
 	`(",string"|to "json"|such as "/0"|"application/json; charset=ISO-8859-1")`,
+	declaredNames,
 }, "|"))
 
 // While Error runs, the digits, quotes and slashes of codes are moved by hiddenBy, to private-use runes.
@@ -47,8 +48,10 @@ const hiddenBy = '\uE000'
 const maxExample = 1000
 
 // WithCodes is Error, but keeps HTTP statuses, the error codes of databases and brokers, private addresses, ports,
-// durations, the IDs of calls, the manual's URLs, and the fixes of codecs. No stored ID depends on the result, so these
-// rules may change. It is empty without a code, unless the shape may cut a command.
+// durations, the IDs of calls, the manual's URLs, the fixes of codecs, and declaredNames. No stored ID depends on the
+// result, so these rules may change.
+//
+// It is empty without a code, unless the shape may cut a command.
 func WithCodes(text, key string) string {
 	hidden := hide(codes, text, key)
 	mayCutCommand := len(text) > maxShape && strings.Contains(text, "sekali ")
