@@ -161,7 +161,8 @@ func TestErrorRepliesCountAsFailures(t *testing.T) {
 		testkit.Must(t, pubSub.Publish("commands", command))
 	}
 	a.awaitRows("processed_messages", 30)
-	stop() // which writes the counts
+	a.operator().awaitProblem("messages failed: replied with an error: no such column")
+	stop() // which writes the last counts
 
 	report, err := history.Read(t.Context(), inboxlink.Of(a.Inbox()).History, history.Hour)
 	testkit.Must(t, err)
@@ -172,7 +173,6 @@ func TestErrorRepliesCountAsFailures(t *testing.T) {
 	if want := (history.Counts{Processed: 5, Failed: 25, FirstFailed: 25}); sum != want {
 		t.Errorf("the counts are %+v, want %+v", sum, want)
 	}
-	a.operator().call("status").wants(exitLeft, "messages failed: replied with an error: no such column")
 }
 
 // loggingApp is a Watermill application with one handler, whose log the test reads.

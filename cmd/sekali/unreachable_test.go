@@ -65,7 +65,7 @@ func TestTheConsoleFollowsADatabaseThatComesAndGoes(t *testing.T) {
 		form := url.Values{"inbox": {"stock"}, "consumer": {"orders.stock"}, "do": {do}, "why": {"x"}, "id": {"1"}}
 		for page, want := range map[string]string{
 			read(client.Get(printed["url"])):             "orders.stock",        //nolint:bodyclose // read closes it
-			read(client.Get(base + "actions")):           "The latest changes",  //nolint:bodyclose // read closes it
+			read(client.Get(base + "actions")):           "the newest first",    //nolint:bodyclose // read closes it
 			read(client.PostForm(base+"consumer", form)): "orders.stock",        //nolint:bodyclose // read closes it
 			read(client.PostForm(base+"send", form)):     "nothing was changed", //nolint:bodyclose // read closes it
 		} {

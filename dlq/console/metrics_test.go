@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"net/http"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -51,7 +52,8 @@ func newExporter(t *testing.T) (*Handler, *gatedBroker) {
 	testkit.Must(t, err)
 
 	broker := &gatedBroker{gate: make(chan struct{})}
-	h, err := New(letters, Config{Broker: broker})
+	viewer := func(*http.Request) (string, error) { return "vic", ErrViewer }
+	h, err := New(letters, Config{Authorize: viewer, Broker: broker})
 	testkit.Must(t, err)
 	t.Cleanup(func() { h.Close() })
 
