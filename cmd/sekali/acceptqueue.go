@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -92,18 +93,28 @@ changes claims, and moves no messages on the broker.`,
 		if err != nil {
 			return err
 		}
-		if err := a.checkLeftovers(queues.FindLeftovers(ctx, s, o.name, before, move), leave); err != nil {
+		left := queues.FindLeftovers(ctx, s, o.name, before, move)
+		if err := a.checkLeftovers(left, leave); err != nil {
 			return err
 		}
 		if err := a.ask(ctx, fmt.Sprintf("%s will take messages from queue %q instead of %q", before.Name, queue, before.Queue)); err != nil {
 			return err
+		}
+		if a.canAsk() && !a.flags.yes {
+			if err := queues.ConfirmMove(ctx, s, o.name, before, move, left); err != nil {
+				return err
+			}
 		}
 
 		moved, err := queues.MoveRetries(ctx, s, o.name, before, move, note) // first, so that a failed command can run again
 		if err != nil {
 			return err
 		}
-		after, err := o.box.Change(ctx, before.Name, inbox.Change{Queue: &queue}, note)
+		after, err := o.changeQueue(ctx, before, queue, note)
+		if err != nil && moved > 0 {
+			return fmt.Errorf("%s moved to the new queue, so run this command again: %w",
+				plural(moved, "message"), o.source.Explain(err))
+		}
 		if err != nil {
 			return o.source.Explain(err)
 		}
@@ -120,6 +131,12 @@ changes claims, and moves no messages on the broker.`,
 	return c
 }
 
+// changeQueue registers another queue, unless the consumer's row has changed since it was read.
+func (o openInbox) changeQueue(ctx context.Context, c inbox.Consumer, queue string, n inbox.Note) (inbox.Consumer, error) {
+	n.Version = inboxlink.ConsumerVersion(c)
+	return o.box.Change(ctx, c.Name, inbox.Change{Queue: &queue}, n)
+}
+
 // rewire accepts a move between a middleware.Stack and service.Watermill, or finishes it.
 func (a *app) rewire(ctx context.Context, o openInbox, c inbox.Consumer, r queues.Rewiring, note inbox.Note) error {
 	s, err := a.systemWithBroker(ctx, nil)
@@ -131,7 +148,7 @@ func (a *app) rewire(ctx context.Context, o openInbox, c inbox.Consumer, r queue
 	}
 
 	if c.Queue != r.To {
-		c, err = o.box.Change(ctx, c.Name, inbox.Change{Queue: &r.To}, note)
+		c, err = o.changeQueue(ctx, c, r.To, note)
 		if err != nil {
 			return o.source.Explain(err)
 		}

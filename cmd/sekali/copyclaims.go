@@ -59,9 +59,9 @@ func (a *app) copyClaims(ctx context.Context, fromName, toName string) error {
 	if err := a.confirm(ctx, fmt.Sprintf("%s will skip every message that %s has processed", to.Name, from.Name)); err != nil {
 		return err
 	}
-	copied, err := claims.Copy(ctx, d, from.Name, to.Name, note)
+	copied, err := claims.Copy(ctx, d, from, to, note)
 	if err != nil {
-		return err
+		return failIfRefused(err)
 	}
 
 	a.out.Object(claimsGivenOut{o.name, from.Name, to.Name, copied}, func() {

@@ -267,7 +267,7 @@ func TestAQuestionSaysWhatFollowsInNumbers(t *testing.T) {
 	d.processed("old")
 	d.exec(d.place.aged)
 	d.asks, d.answers = true, "n\n"
-	d.call("inbox", "purge", d.queue, "--keep", "1d", "--why", "x").wants(exitFailed, "This deletes 1 claim of orders.stock, older than 1d00h. If another copy of one of these messages comes, it runs again. Continue?")
+	d.call("inbox", "purge", d.queue, "--keep", "1d", "--why", "x").wants(exitFailed, "This deletes 1 claim of orders.stock, older than 1d00h (before ", "). If another copy of one of these messages comes, it runs again. Continue?")
 	d.call("inbox", "horizon", d.queue, "now", "--why", "x").wants(exitFailed, "2 dead letters were not processed")
 	d.call("inbox", "rename", d.queue, "x", "--why", "x").wants(exitFailed, "with 1 claim.")
 	d.call("dlq", "discard", "--all", "--why", "x").wants(exitFailed, "This discards 2 letters: all that there are. Continue?")

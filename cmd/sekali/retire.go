@@ -63,6 +63,11 @@ func (a *app) retire(ctx context.Context, name string, leave bool) error {
 	if err := a.ask(ctx, "This retires "+name+", and keeps its claims"); err != nil {
 		return err
 	}
+	if a.canAsk() && !a.flags.yes {
+		if err := plan.Confirm(ctx); err != nil {
+			return err
+		}
+	}
 	if err := plan.Apply(ctx, note); err != nil {
 		return err
 	}

@@ -5,18 +5,32 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 )
 
-// forget deletes a claim together with the other key of its message. The links go last, so it can be repeated after
-// an error.
-func (b *Inbox) forget(ctx context.Context, c Claim, a Action) (found bool, err error) {
+// forget deletes a claim together with the other key of its message. That takes a transaction for each row. The other
+// key goes first, so an operator still finds the claim after an error, and can forget it again.
+func (b *Inbox) forget(ctx context.Context, c Claim, n Note) (found bool, err error) {
+	records, err := b.store.Lookup(ctx, []Claim{c})
+	if err != nil {
+		return false, err
+	}
+	if err := inboxlink.CheckClaim(records[0], n.Version); err != nil {
+		return false, err
+	}
+
 	rows, err := b.linked(ctx, c)
 	if err != nil {
 		return false, err
 	}
 
 	for _, row := range rows {
+		a := n.action(audit.ActionForget, c.Consumer, "")
 		a.Key = row.Key
+		if row.Key == c.Key {
+			a.Version = n.Version
+		}
 		ok, err := b.store.Forget(ctx, row, a)
 		if err != nil {
 			return false, err
@@ -54,7 +68,7 @@ func (b *Inbox) linked(ctx context.Context, c Claim) ([]Claim, error) {
 	case origin.Source != 0 && origin == identity.OriginOf(rows[1].Content): // likewise, although an earlier release linked it
 	case rows[3].Found: // another message finds its claim through it
 	default:
-		return []Claim{c, other, keyalias.LinkOf(other), keyalias.LinkOf(c)}, nil
+		return []Claim{other, keyalias.LinkOf(other), c, keyalias.LinkOf(c)}, nil
 	}
 	return own, nil
 }

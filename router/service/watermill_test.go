@@ -145,7 +145,9 @@ func TestARenamedWatermillHandlerNeedsItsFormerName(t *testing.T) {
 
 	later := release("audit", service.Config{Alongside: []string{"mail"}})
 	store := inboxlink.Of(later.Inbox()).Store.(sqldb.RetirementStore)
-	testkit.Must(t, store.Retire(t.Context(), inbox.Action{Consumer: "invoice"}))
+	invoice, _, err := later.Inbox().Consumer(t.Context(), "invoice")
+	testkit.Must(t, err)
+	testkit.Must(t, store.Retire(t.Context(), invoice, inbox.Action{Consumer: "invoice"}))
 	deliver(later, "1")
 	deliver(release("invoice", service.Config{}), "1", "2", "3")
 

@@ -2,8 +2,10 @@ package claims
 
 import (
 	"context"
+	"errors"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -54,16 +56,23 @@ func CheckCopy(ctx context.Context, d system.Database, from, to inbox.Consumer) 
 	return nil
 }
 
-// Copy gives a consumer the claims of another that it lacks.
-func Copy(ctx context.Context, d system.Database, from, to string, n inbox.Note) (int64, error) {
+// Copy gives a consumer the claims of another that it lacks. It repeats CheckCopy, because an instance may have started
+// while the operator was asked.
+func Copy(ctx context.Context, d system.Database, from, to inbox.Consumer, n inbox.Note) (int64, error) {
+	if err := CheckCopy(ctx, d, from, to); err != nil {
+		return 0, err
+	}
 	store, ok := inboxlink.Of(d.Inbox).Store.(sqldb.ClaimCopier)
 	if !ok {
 		return 0, system.Refusef("the store of inbox %s cannot copy claims", d.Name)
 	}
 
-	detail := audit.Change{From: from, To: to}.Detail()
-	action := inbox.Action{Who: n.Who, Why: n.Why, Action: audit.ActionCopyClaims, Consumer: to, Detail: detail}
-	copied, err := store.CopyClaims(ctx, from, action)
+	detail := audit.Change{From: from.Name, To: to.Name}.Detail()
+	action := inbox.Action{Who: n.Who, Why: n.Why, Action: audit.ActionCopyClaims, Consumer: to.Name, Detail: detail}
+	copied, err := store.CopyClaims(ctx, from, to, action)
+	if errors.Is(err, shown.ErrChanged) {
+		return 0, system.Refusef("%w", err)
+	}
 	if err != nil {
 		return 0, advice.Errorf("%w: it is safe to repeat the command", d.Explained(err))
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -34,8 +35,10 @@ func PlanForget(ctx context.Context, d system.Database, c inbox.Consumer, key st
 	return records[0], nil
 }
 
-// Forget deletes the claim that PlanForget has found.
-func Forget(ctx context.Context, d system.Database, claim inbox.Claim, note inbox.Note) error {
+// Forget deletes the claim that PlanForget has found, unless the message has run again since.
+func Forget(ctx context.Context, d system.Database, planned inbox.Record, note inbox.Note) error {
+	claim := planned.Claim
+	note.Version = inboxlink.ClaimVersion(planned)
 	deleted, err := d.Inbox.Forget(ctx, claim, note)
 	if err != nil {
 		return d.Explained(err)

@@ -112,6 +112,9 @@ type inboxFacts struct {
 func (in inboxFacts) complete(q *queues.Queue, c inbox.Consumer, span history.Span) {
 	q.Service, q.Instances = c.Service, in.running[c.Name]
 	q.Observes = c.Mode == inbox.Observe && !registryrow.ParseKeyRule(c.KeyRule).MakesCalls // calls ignore the mode
+	if c.Paused() && c.PausedSince.Equal(q.Since) {                                         // the status has read the row earlier
+		q.PauseVersion = inboxlink.ConsumerVersion(c)
+	}
 	if !in.known || len(q.Instances) > 0 && !slices.ContainsFunc(q.Instances, recorded) {
 		q.Failing = failing(nil, q.Retries)
 		return

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -26,6 +27,7 @@ type Retirement struct {
 	// Notes say what becomes of its queue and its pause.
 	Notes []advice.Text
 
+	system   *system.System
 	database system.Database
 	consumer inbox.Consumer
 }
@@ -53,7 +55,7 @@ func PlanRetirement(ctx context.Context, s *system.System, database string, c in
 
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
-	r := &Retirement{database: s.Databases[at], consumer: c}
+	r := &Retirement{system: s, database: s.Databases[at], consumer: c}
 	if c.Queue != "" {
 		r.Left = append(h.leftOnBroker(q), queues.UnsentTo(ctx, s, database, c)...)
 		r.Notes = append(r.Notes, h.fateOfQueue(q))
@@ -191,8 +193,25 @@ func (r *Retirement) Check(leaveBehind bool) error {
 	return system.Refusef("not retired, because %s. If that work is not needed, add --leave-behind", advice.Join(r.Left, "; "))
 }
 
-// Apply retires the consumer, and writes what is Left to the audit log. It needs no lock: the heartbeat of an instance
-// that has started since the plan ends the retirement.
+// Confirm plans again after the operator's answer, and refuses if the consumer has work of a kind that was not shown.
+// A backlog that was shown may have grown, because producers can keep sending.
+func (r *Retirement) Confirm(ctx context.Context) error {
+	now, err := PlanRetirement(ctx, r.system, r.database.Name, r.consumer)
+	switch {
+	case err != nil:
+		return err
+	case now.Done:
+		return shown.Changedf("another operator has retired %s meanwhile", r.consumer.Name)
+	case len(now.Left) > len(r.Left):
+		return shown.Changedf("not retired, because more work would be left than was shown: %s", advice.Join(now.Left, "; "))
+	}
+	r.Left = now.Left
+
+	return nil
+}
+
+// Apply retires the consumer, and writes what is Left to the audit log. It needs no lock against instances: the
+// heartbeat of one that has started since the plan ends the retirement.
 func (r *Retirement) Apply(ctx context.Context, n inbox.Note) error {
 	store, ok := inboxlink.Of(r.database.Inbox).Store.(sqldb.RetirementStore)
 	if !ok {
@@ -204,5 +223,5 @@ func (r *Retirement) Apply(ctx context.Context, n inbox.Note) error {
 		action.Detail = secret.Mask("left behind: " + advice.Join(r.Left, "; ").String())
 	}
 
-	return r.database.Explained(store.Retire(ctx, action))
+	return r.database.Explained(store.Retire(ctx, r.consumer, action))
 }

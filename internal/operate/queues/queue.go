@@ -49,6 +49,8 @@ type Queue struct {
 	Untouched bool
 	// Observes says that its consumer is in mode observe, and so runs duplicates. That is no Problem: it may be meant.
 	Observes bool
+	// PauseVersion is the version of its consumer's row with the pause that Since and Why describe, see package shown.
+	PauseVersion string `json:"-"`
 
 	// Stops are its stopped partitions.
 	Stops []Stop `json:"-"`

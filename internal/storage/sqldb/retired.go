@@ -12,6 +12,6 @@ import (
 type RetirementStore interface {
 	// Retirements returns when each retired consumer was retired. It returns none before the migration.
 	Retirements(ctx context.Context) (map[string]time.Time, error)
-	// Retire retires the action's consumer, and adds the action to the audit log in the same transaction.
-	Retire(ctx context.Context, action driver.Action) error
+	// Retire retires a consumer whose row is still c, and adds the action to the audit log in the same transaction.
+	Retire(ctx context.Context, c driver.Consumer, action driver.Action) error
 }

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -222,4 +224,41 @@ func pausing(h *test) {
 	}
 	h.wantOn(h.open(inbox.Config{}, 0), inbox.Processed, h.claim("k"), func(context.Context) error { return nil })
 	h.wantActions("pause", "pause", "resume")
+}
+
+// staleChanges checks that a note with the version of a row changes only that row: a resume ends no later pause, and
+// the claim of a later run is not forgotten.
+func staleChanges(h *test) {
+	change := func(paused bool, n inbox.Note) (inbox.Consumer, error) {
+		return h.box.Change(h.ctx, h.consumer, inbox.Change{Paused: &paused}, n)
+	}
+	c := h.claim("k")
+	c.Fingerprint = inbox.Fingerprint([]byte("first"))
+	h.want(inbox.Processed, c, h.write("k"))
+	records, err := h.box.Lookup(h.ctx, stored(c))
+	h.must(err)
+	stale := note
+	stale.Version = inboxlink.ClaimVersion(records[0])
+
+	if ok, err := h.box.Forget(h.ctx, stored(c), stale); !ok || err != nil {
+		h.Fatalf("forget the claim that was seen: %v, %v", ok, err)
+	}
+	c.Fingerprint = inbox.Fingerprint([]byte("second"))
+	h.want(inbox.Processed, c, h.write("k"))
+	if ok, err := h.box.Forget(h.ctx, stored(c), stale); ok || !errors.Is(err, shown.ErrChanged) {
+		h.Errorf("forget the claim of a later run: %v, %v", ok, err)
+	}
+	h.want(inbox.Duplicate, c, h.never)
+
+	first, err := change(true, note)
+	h.must(err)
+	stale.Version = inboxlink.ConsumerVersion(first)
+	_, err = change(false, stale)
+	h.must(err)
+	_, err = change(true, inbox.Note{Who: "bob", Why: "a repair"})
+	h.must(err)
+	if _, err = change(false, stale); !errors.Is(err, shown.ErrChanged) || !strings.Contains(err.Error(), "by bob") {
+		h.Errorf("resume after a later pause: %v", err)
+	}
+	h.wantActions("forget", "pause", "resume", "pause")
 }

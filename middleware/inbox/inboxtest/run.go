@@ -159,6 +159,7 @@ var operations = []property{
 	{"Forgetting", forgetting, nil},
 	{"Changes", changes, nil},
 	{"Pausing", pausing, nil},
+	{"StaleChanges", staleChanges, nil},
 	{"Renaming", renaming, nil},
 	{"PurgeDeletesWhatIsOld", purgeDeletesWhatIsOld, cannotAge},
 	{"PurgeKeepsWhatMustStay", purgeKeepsWhatMustStay, cannotAge},

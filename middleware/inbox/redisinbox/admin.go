@@ -15,6 +15,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -309,6 +310,9 @@ func (s *store) Forget(ctx context.Context, c driver.Claim, a driver.Action) (ok
 	}
 	r, err := decode(c, value, now)
 	if err != nil || !r.Found {
+		return false, err
+	}
+	if err := inboxlink.CheckClaim(r, a.Version); err != nil {
 		return false, err
 	}
 	a.Detail = fmt.Sprintf("processed at %s, fingerprint %s", r.ProcessedAt.Format(time.RFC3339Nano), hex.EncodeToString(r.Fingerprint))

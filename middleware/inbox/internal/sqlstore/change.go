@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -16,10 +17,21 @@ import (
 // Forget implements driver.Admin.
 func (a *Admin) Forget(ctx context.Context, c driver.Claim, act driver.Action) (ok bool, err error) {
 	err = a.write(ctx, "delete the claim", func(ctx context.Context, tx *sql.Tx) error {
+		if act.Version != "" { // only then, because PostgreSQL locks only with the privilege UPDATE
+			b := a.d.Bind()
+			lock := "SELECT 1 FROM " + a.t.Claims + " WHERE " + claimIs(b, c) + a.d.ForUpdate
+			if found, err := exists(ctx, tx, lock, b.Args); err != nil || !found {
+				return err
+			}
+		}
 		records, err := a.lookup(ctx, tx, []driver.Claim{c})
 		if err != nil {
 			return err
 		}
+		if err := inboxlink.CheckClaim(records[0], act.Version); err != nil {
+			return err
+		}
+
 		n, err := a.exec(ctx, tx, func(b *sqldb.Binder) string { return "DELETE FROM " + a.t.Claims + " WHERE " + claimIs(b, c) })
 		if err != nil || n == 0 {
 			return err
@@ -107,6 +119,19 @@ func (a *Admin) edit(ctx context.Context, tx *sql.Tx, name string, edit driver.E
 		return row, err
 	}
 	return row, a.record(ctx, tx, actions...)
+}
+
+// lockAsShown locks a consumer's row, and refuses it if it differs from the row that the operator saw.
+func (a *Admin) lockAsShown(ctx context.Context, tx *sql.Tx, seen driver.Consumer) error {
+	row, ok, err := a.lock(ctx, tx, seen.Name, a.d.ForUpdate)
+	if err != nil {
+		return err
+	}
+	if !ok {
+		return driver.ErrNotRegistered
+	}
+
+	return inboxlink.CheckConsumer(row, inboxlink.ConsumerVersion(seen))
 }
 
 // lock locks a consumer's row and reads it. With TryForUpdate, it returns errLocked

@@ -11,7 +11,7 @@ import (
 var _ sqldb.ClaimCopier = (*Admin)(nil)
 
 // CopyClaims implements sqldb.ClaimCopier. If a handler claims one of the keys meanwhile, it fails, and copies nothing.
-func (a *Admin) CopyClaims(ctx context.Context, from string, action driver.Action) (copied int64, err error) {
+func (a *Admin) CopyClaims(ctx context.Context, from, to driver.Consumer, action driver.Action) (copied int64, err error) {
 	columns := "message_key, processed_at"
 	if a.t.Fingerprint {
 		columns += ", fingerprint"
@@ -23,12 +23,18 @@ func (a *Admin) CopyClaims(ctx context.Context, from string, action driver.Actio
 	err = a.writeWithin(ctx, "copy the claims", sqldb.NoTimeout, func(ctx context.Context, tx *sql.Tx) error {
 		copied, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "INSERT INTO " + a.t.Claims + " (consumer_name, " + columns + ")" +
-				" SELECT " + b.Text(action.Consumer) + ", " + columns + " FROM " + a.t.Claims + " p" +
-				" WHERE p.consumer_name = " + b.Text(from) + " AND NOT EXISTS (SELECT 1 FROM " + a.t.Claims + " own" +
-				" WHERE own.consumer_name = " + b.Text(action.Consumer) + " AND own.message_key = p.message_key)"
+				" SELECT " + b.Text(to.Name) + ", " + columns + " FROM " + a.t.Claims + " p" +
+				" WHERE p.consumer_name = " + b.Text(from.Name) + " AND NOT EXISTS (SELECT 1 FROM " + a.t.Claims + " own" +
+				" WHERE own.consumer_name = " + b.Text(to.Name) + " AND own.message_key = p.message_key)"
 		})
 		if err != nil {
 			return err
+		}
+
+		for _, seen := range []driver.Consumer{from, to} { // last, because the copy may take minutes
+			if err := a.lockAsShown(ctx, tx, seen); err != nil {
+				return err
+			}
 		}
 
 		return a.record(ctx, tx, action)
