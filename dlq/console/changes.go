@@ -51,7 +51,7 @@ var changes = map[string]change{
 
 	"consumer": {once: (*Handler).changeConsumer, page: fixed("./")},
 	"collect":  {once: (*Handler).collect, page: fixed("./")},
-	"replay":   {once: (*Handler).replay, page: fixed("missing")},
+	"replay":   {steps: (*Handler).replay},
 }
 
 // fixed is a change.page that does not depend on the form.

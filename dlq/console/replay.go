@@ -5,16 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/url"
 	"slices"
 	"strings"
 	"time"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
-	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/secret"
 )
 
@@ -29,7 +26,7 @@ type replayPage struct {
 
 	Missing    []reconcile.MissingMessage
 	Since      string // as it was typed
-	Began      string // the consumer of a replay that was just begun
+	From       string // Since as an absolute time, for the form of a replay
 	Reconciled int
 	Unusable   string // why nothing can be compared
 }
@@ -53,7 +50,10 @@ func (h *Handler) reconcile(ctx context.Context, r *http.Request) (view, error) 
 	}
 	sel.Newest = reconciled
 
-	p := replayPage{Since: r.FormValue("since"), Began: r.FormValue("began"), Reconciled: reconciled}
+	p := replayPage{Since: r.FormValue("since"), Reconciled: reconciled}
+	if !sel.Since.IsZero() {
+		p.From = sel.Since.UTC().Format(time.RFC3339Nano)
+	}
 	if err = h.checkPaired(); err == nil {
 		p.Reconciliation, err = reconcile.Run(ctx, h.system, sel, func(m reconcile.MissingMessage) error {
 			if len(p.Missing) < shownMissing {
@@ -77,44 +77,4 @@ func (h *Handler) checkPaired() error {
 	}
 
 	return nil
-}
-
-// replay answers when the checks have passed. The replay continues after the request.
-func (h *Handler) replay(r *http.Request, note dlq.Note) (string, error) {
-	sel, err := periodOf(r)
-	sel.Database, sel.Consumer = r.PostFormValue("database"), r.PostFormValue("consumer")
-	switch {
-	case err != nil:
-		return "", err
-	case h.system.Partial() != nil:
-		return "", unchanged(h.system.Partial())
-	case note.Why == "":
-		return "", dlq.ErrNoNote
-	case sel.Consumer == "":
-		return "", errors.New("choose a consumer")
-	}
-
-	checked := make(chan error, 2)
-	c := replay.Config{Note: note, Intact: r.PostFormValue("intact") != ""}
-	c.Confirm = func(replay.Replayed) error {
-		checked <- nil
-		return nil
-	}
-
-	err = h.start(func() {
-		_, err := replay.Run(h.ctx, h.system, sel, c)
-		if checked <- err; err != nil && !errors.Is(err, replay.ErrRefused) {
-			h.config.Logger.Warn("a replay of the web console has stopped: start it again", "consumer", sel.Consumer, "err", err)
-		}
-	})
-	if err != nil {
-		return "", err
-	}
-
-	select {
-	case err := <-checked:
-		return "missing?" + url.Values{"since": {r.PostFormValue("since")}, "began": {sel.Consumer}}.Encode(), err
-	case <-r.Context().Done():
-		return "", r.Context().Err()
-	}
 }

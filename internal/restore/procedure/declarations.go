@@ -35,7 +35,7 @@ func recordKeyRuleTimes(ctx context.Context, in incident) error {
 	note := in.config.Note
 	for _, c := range consumers {
 		detail := audit.KeyRuleTimes(in.config.KeyRuleChanges[c.Consumer]).Detail()
-		if err := c.Site.Audit.Record(ctx, note.Who, note.Why, audit.ActionKeyRuleTimes, c.Consumer, detail); err != nil {
+		if err := c.Site.Audit.Record(ctx, note, audit.ActionKeyRuleTimes, c.Consumer, detail); err != nil {
 			return c.Site.Unreachable(system.PartDatabase, err)
 		}
 	}
@@ -54,7 +54,7 @@ func recordStableReferences(ctx context.Context, in incident) error {
 	for _, c := range callers {
 		site := c.Site
 		detail := "restore of " + times.Stamp(site.Restore.At)
-		if err := site.Audit.Record(ctx, note.Who, note.Why, audit.ActionStableReference, c.Consumer, detail); err != nil {
+		if err := site.Audit.Record(ctx, note, audit.ActionStableReference, c.Consumer, detail); err != nil {
 			return site.Unreachable(system.PartDatabase, err)
 		}
 		if err := site.Store.SetMark(ctx, site.Restore.ID, recovery.Stable, c.Consumer); err != nil {

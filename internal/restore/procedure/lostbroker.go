@@ -43,7 +43,10 @@ func checkBroker(ctx context.Context, s step, in incident) ([]*replay.Plan, find
 	s.printf(Warning, "Only messages that the given databases keep can be replayed. Those of other producers are lost, "+
 		"with their retries and uncollected dead letters: have them sent again, with the same IDs.")
 
-	return result.Plans, found, in.config.confirm("Replay " + messages + " to consumers whose databases were not restored")
+	question := "Replay " + messages + " to consumers whose databases were not restored, " +
+		"and all that are lost until their queues exist again"
+
+	return result.Plans, found, in.config.confirm(question)
 }
 
 // wasInBroker is false for a retry in the consumer's database, and for the messages behind it. A copy would run before the

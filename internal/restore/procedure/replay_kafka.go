@@ -124,7 +124,7 @@ func recordOffsets(ctx context.Context, log *recovery.Audit, cursors []*cursor, 
 
 		detail := cmp.Or(c.loss, fmt.Sprintf("partition %d of topic %q, offsets %d to %d",
 			c.Position.Partition, c.Topic, c.Next, c.Found.End-1))
-		if err := log.Record(ctx, note.Who, note.Why, audit.ActionReread, c.Consumer.Name, detail); err != nil {
+		if err := log.Record(ctx, note, audit.ActionReread, c.Consumer.Name, detail); err != nil {
 			return err
 		}
 	}

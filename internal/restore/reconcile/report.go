@@ -107,6 +107,8 @@ type Producer struct {
 	Database string `json:"producer"`
 	// Oldest is how far back they reach. It is zero if there are none.
 	Oldest time.Time `json:"kept_since,omitzero"`
+	// Last is the ID of the newest message that was compared.
+	Last int64 `json:"-"`
 	// Unread are its topics that no known consumer reads. They are looked for only if all consumers are chosen.
 	Unread []string `json:"unread_topics,omitempty"`
 }

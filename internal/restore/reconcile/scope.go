@@ -265,7 +265,7 @@ func (at *Site) open(ctx context.Context) (all []recovery.Subscription, err erro
 // Producers says how far the kept messages reach, and which of them no one reads.
 func (sc *Scope) Producers(ctx context.Context) (all []Producer) {
 	for _, p := range sc.producers {
-		report := Producer{Database: p.name, Oldest: p.Oldest}
+		report := Producer{Database: p.name, Oldest: p.Oldest, Last: p.Last}
 		if sc.sel.Database == "" && sc.sel.Consumer == "" && sc.sel.Newest == 0 {
 			topics, err := p.site.Store.Topics(ctx, sc.sel.Since)
 			if err != nil {

@@ -91,6 +91,8 @@ func (r *Plan) consider(m *reconcile.Kept) error {
 			r.oldest = m.LocalAt
 		}
 		r.newest = m.LocalAt
+		producer := m.Producer().Name
+		r.lastPlanned[producer] = max(r.lastPlanned[producer], m.ID)
 	case r.leavesOut(m, why):
 		r.risks[why].leftOut++
 	default:

@@ -29,16 +29,9 @@ type sender struct {
 
 var errEnough = errors.New("no more pages are wanted")
 
-// pages looks the messages up once more, so none is sent that was handled since the plan. handled gets the messages that
-// are accounted for, and may be nil.
-func (r *Plan) pages(ctx context.Context, handled func(*reconcile.Kept)) iter.Seq2[[]*reconcile.Kept, error] {
-	needless := func(m *reconcile.Kept) bool {
-		if handled != nil && m.State.Accounted() {
-			handled(m)
-		}
-		return !r.sends(m)
-	}
-
+// pages looks the messages up once more, so none is sent that was handled since the plan. It leaves out the messages
+// that are needless.
+func (r *Plan) pages(ctx context.Context, needless func(*reconcile.Kept) bool) iter.Seq2[[]*reconcile.Kept, error] {
 	return func(yield func([]*reconcile.Kept, error) bool) {
 		err := r.WalkRest(ctx, func(page []*reconcile.Kept) error {
 			page = slices.DeleteFunc(page, needless)
@@ -105,7 +98,8 @@ func sendAll(ctx context.Context, replays []*Plan, pace *Pace) (err error) {
 			return fmt.Errorf("replay to %q: %w", r.Consumer, err)
 		}
 
-		next, stop := iter.Pull2(r.pages(ctx, nil))
+		needless := func(m *reconcile.Kept) bool { return !r.lastPlanned.Include(m) || !r.sends(m) }
+		next, stop := iter.Pull2(r.pages(ctx, needless))
 		defer func() { stop(); err = r.end(ctx, err) }()
 		all = append(all, &sender{Plan: r, next: next})
 		last = times.Later(last, r.newest)

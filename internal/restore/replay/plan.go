@@ -21,7 +21,14 @@ type Plan struct {
 	risks          [riskKinds]risky
 	begun          time.Time // by the consumer's clock
 	oldest, newest time.Time // of the planned messages
+	lastPlanned    Bounds
 }
+
+// Bounds has the highest ID of a kept message for each producer, by the name of its database.
+type Bounds map[string]int64
+
+// Include reports whether a message is not newer than the bound of its producer.
+func (b Bounds) Include(m *reconcile.Kept) bool { return m.ID <= b[m.Producer().Name] }
 
 // EmptyPlan returns a plan without messages, for SendUnchecked. The consumer must have a subscription.
 func EmptyPlan(c *reconcile.Comparison) *Plan { return &Plan{Comparison: c} }

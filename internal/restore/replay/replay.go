@@ -24,6 +24,8 @@ var ErrRefused = errors.New("nothing was replayed")
 type Config struct {
 	// Note is required, except for a dry run.
 	Note inbox.Note
+	// Continues says that the audit log has the beginning of this replay already, under the ID of Note.
+	Continues bool
 	// DryRun checks and counts, and sends nothing.
 	DryRun bool
 	// OnlyMissing leaves out the messages that may still be queued, or wait for a retry.
@@ -96,8 +98,8 @@ func (r Replayed) NeedsDeclaration() bool {
 	})
 }
 
-// Run sends the chosen consumers what they have not accounted for, in the order of sending. It has no state: to
-// resume it, call it again. A refusal wraps ErrRefused, and comes with the plan.
+// Run sends the chosen consumers what they have not accounted for, in the order of sending, and nothing that is newer than
+// its plan. It has no state: to resume it, call it again. A refusal wraps ErrRefused, and comes with the plan.
 func Run(ctx context.Context, s *system.System, sel reconcile.Selection, c Config) (Replayed, error) {
 	switch {
 	case !c.DryRun && (strings.TrimSpace(c.Note.Who) == "" || strings.TrimSpace(c.Note.Why) == ""):
@@ -136,7 +138,7 @@ func planAll(ctx context.Context, s *system.System, sc *reconcile.Scope, config 
 		if config.Assumed != nil {
 			c.Site.Restore = *config.Assumed
 		}
-		one := &Plan{Comparison: c, system: s, config: config}
+		one := &Plan{Comparison: c, system: s, config: config, lastPlanned: make(Bounds)}
 		if err := c.Compare(ctx, one.consider); err != nil {
 			if ctx.Err() != nil {
 				return r, context.Cause(ctx)

@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 const (
@@ -82,8 +83,19 @@ func (r *Plan) begin(ctx context.Context) (err error) {
 	if r.begun, err = r.Site.Inbox.Clock(ctx); err != nil {
 		return r.Site.Explained(err)
 	}
+	if r.config.Continues {
+		return nil
+	}
 
 	return r.record(ctx, audit.ActionReplay, r.describe())
+}
+
+// unfinished ends the last entry of a replay that has not sent all.
+const unfinished = ", then it was interrupted or failed"
+
+// Finished reports whether an entry of the audit log is the end of a replay that has sent all.
+func Finished(entry inbox.Action) bool {
+	return entry.Action == audit.ActionReplayEnd && !strings.HasSuffix(entry.Detail, unfinished)
 }
 
 // end records the result, and returns the error that ended the replay.
@@ -94,7 +106,7 @@ func (r *Plan) end(ctx context.Context, err error) error {
 
 	detail := fmt.Sprintf("%d of %d sent", r.replayed, r.Planned)
 	if err != nil {
-		detail += ", then it was interrupted or failed"
+		detail += unfinished
 	}
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
 	defer cancel()
@@ -103,7 +115,7 @@ func (r *Plan) end(ctx context.Context, err error) error {
 }
 
 func (r *Plan) record(ctx context.Context, action, detail string) error {
-	if err := r.Site.Audit.Record(ctx, r.config.Note.Who, r.config.Note.Why, action, r.Consumer, detail); err != nil {
+	if err := r.Site.Audit.Record(ctx, r.config.Note, action, r.Consumer, detail); err != nil {
 		return fmt.Errorf("write the audit log: %w", r.Site.Explained(err))
 	}
 

@@ -24,7 +24,13 @@ func (p *Pace) Sent() int64 { return p.sent }
 // Stream opens the plan's stream, which must be closed. Each message is looked up again when it is read. If the consumer
 // has accounted for it by then, it goes to handled instead.
 func (r *Plan) Stream(ctx context.Context, pace *Pace, handled func(*reconcile.Kept)) *Stream {
-	next, stop := iter.Pull2(r.pages(ctx, handled))
+	needless := func(m *reconcile.Kept) bool {
+		if handled != nil && m.State.Accounted() {
+			handled(m)
+		}
+		return !r.sends(m)
+	}
+	next, stop := iter.Pull2(r.pages(ctx, needless))
 	pace.total += r.Planned
 
 	return &Stream{sender: sender{Plan: r, next: next}, pace: pace, stop: stop}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -24,9 +25,9 @@ func OpenAudit(ctx context.Context, pool *sql.DB) (*Audit, error) {
 }
 
 // Record adds an action.
-func (a *Audit) Record(ctx context.Context, who, why, action, consumer, detail string) error {
+func (a *Audit) Record(ctx context.Context, n inbox.Note, action, consumer, detail string) error {
 	return a.db.Write(ctx, func(q *sqldb.Tx) error {
-		a.RecordIn(q, driver.Action{Who: who, Why: why, Action: action, Consumer: consumer, Detail: detail})
+		a.RecordIn(q, driver.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: action, Consumer: consumer, Detail: detail})
 		return nil
 	})
 }
