@@ -122,7 +122,16 @@ func (a *app) decideWithheld(ctx context.Context, decision environment.Decision)
 		return d.outbox.source.Explain(err)
 	}
 
-	return a.showEnvironment(ctx)
+	if decision == environment.Discard {
+		a.out.Linef("Deleted the withheld work.")
+	} else if d.finding.NeedsDecision() {
+		a.out.Linef("Released the withheld work.")
+	}
+	if err := a.showEnvironment(ctx); err != nil {
+		return fmt.Errorf("the decision is stored, but the new state cannot be read: %w", err)
+	}
+
+	return nil
 }
 
 func (a *app) showEnvironment(ctx context.Context) error {
@@ -156,6 +165,7 @@ func (a *app) changeEnvironment(ctx context.Context, to string) error {
 		if d.mark, err = environment.Change(ctx, outboxDB(d.outbox), from, to, note); err != nil {
 			return d.outbox.source.Explain(err)
 		}
+		a.out.Linef("Changed the environment from %s to %s.", cmp.Or(from, "none"), cmp.Or(to, "none"))
 	}
 
 	a.printEnvironment(d)

@@ -85,6 +85,11 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err := a.final(ctx, would.Count(), false, "This deletes "+report.Printable(would.String())); err != nil {
 		return err
 	}
+	if would.Count() > 0 && a.canAsk() && !a.flags.yes {
+		if err := trace.ConfirmErase(ctx, system, would); err != nil {
+			return l.explain(failIfRefused(err))
+		}
+	}
 	done, err := trace.Erase(ctx, system, would, note)
 	if err != nil {
 		return l.explain(err)
@@ -141,6 +146,8 @@ func (a *app) printErased(done trace.Erased) {
 		}
 	case done.Answers > 0:
 		a.out.Linef("Erased %s: %s.", key, answers)
+	case slices.ContainsFunc(done.Unknown, func(u system.Unknown) bool { return errors.Is(u, sqldb.ErrUnconfirmed) }):
+		a.out.Linef("No database has confirmed that it erased the key %s.", key)
 	default:
 		a.out.Linef("Nothing was erased for the key %s.", key)
 	}

@@ -58,15 +58,21 @@ func (a *app) setHandBack(ctx context.Context, name string, on bool) error {
 	if err != nil {
 		return err
 	}
-	if err := queues.SetHandBack(ctx, d, all, consumer.Name, on, note); err != nil {
+	changed, err := queues.SetHandBack(ctx, d, all, consumer.Name, on, note)
+	if err != nil {
 		return err
 	}
 
 	a.out.Object(handBackOut{o.name, consumer.Name, on}, func() {
-		if on {
+		switch {
+		case changed && on:
 			a.out.Linef("Requested: %s stops reading. Do not start the old consumer yet.", consumer.Name)
-		} else {
+		case changed:
 			a.out.Linef("Requested: %s reads again when the old consumer has left.", consumer.Name)
+		case on:
+			a.out.Linef("The hand-back of %s was requested before.", consumer.Name)
+		default:
+			a.out.Linef("%s has no hand-back to end.", consumer.Name)
 		}
 	})
 	if consumer.Paused() {

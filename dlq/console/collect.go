@@ -8,6 +8,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
@@ -25,8 +27,11 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 	if err != nil {
 		return "", unchanged(err)
 	}
-	if len(all) == 0 || f.Queue == "" || h.config.DeadLetters == nil {
+	if f.Queue == "" || h.config.DeadLetters == nil {
 		return "", cmp.Or(unchanged(h.system.Partial()), errors.New("there is nothing to collect: load the overview again"))
+	}
+	if len(all) == 0 { // as after the first half of a double click; the overview shows where the letters are
+		return "./", unchanged(h.system.Partial())
 	}
 	part, err := collect.Table(r.Context(), h.system, all[0].Broker.DeadLetterQueue, "")
 	if err == nil {
@@ -39,7 +44,13 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
 	defer cancel()
 	store := letter.CollectorOf(part.Letters)(letter.Collecting{Unstorable: h.config.Publisher})
-	c := drain.Config{Store: store, BatchSize: collect.BatchSize}
+	var unstored error // the loop ends at a failure of the store, but does not return it
+	c := drain.Config{BatchSize: collect.BatchSize}
+	c.Store = func(batch []*message.Message) []error {
+		results := store(batch)
+		unstored = cmp.Or(unstored, cmp.Or(results...))
+		return results
+	}
 	if !queues.TraitsOf(all[0]).ExactQueues {
 		c.Patience = collectFor / 4
 	}
@@ -48,8 +59,14 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 	for _, s := range all {
 		queue := s.Broker.DeadLetterQueue
 		c.Empty = h.system.Empty(queue)
-		if err := drain.Run(ctx, h.config.DeadLetters, queue, c); err != nil || ctx.Err() != nil {
-			return "./", err
+		if err := drain.Run(ctx, h.config.DeadLetters, queue, c); err != nil {
+			return "", err
+		}
+		if unstored != nil && !errors.Is(unstored, ctx.Err()) {
+			return "", fmt.Errorf("not all letters were collected, and the others stay in %s: %w", queue, unstored)
+		}
+		if ctx.Err() != nil { // the overview shows what is left
+			return "./", nil
 		}
 		if c.Patience > 0 {
 			if empty, err := c.Empty(ctx); err == nil && !empty {

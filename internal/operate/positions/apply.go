@@ -9,6 +9,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -26,7 +28,7 @@ const (
 	ownersPoll = 250 * time.Millisecond
 )
 
-var errMoved = errors.New("a position has changed meanwhile")
+var errMoved = shown.Changedf("a position has changed since it was shown, so none was set: run the command again")
 
 // Check returns the Refusals as one system.RefusalError, or nil.
 func (p *Plan) Check() error {
@@ -46,6 +48,9 @@ func (p *Plan) Apply(ctx context.Context, n inbox.Note) error {
 	if err := p.Check(); err != nil {
 		return err
 	}
+	if err := p.checkAsShown(ctx); err != nil {
+		return err
+	}
 	if !p.Request.Rebuild {
 		return p.save(ctx, n)
 	}
@@ -56,6 +61,32 @@ func (p *Plan) Apply(ctx context.Context, n inbox.Note) error {
 	}
 	if err != nil {
 		return fmt.Errorf("%w. Claims may be deleted already: keep the consumer paused until this command succeeds", err)
+	}
+
+	return nil
+}
+
+// checkAsShown refuses a plan whose consumer or positions have changed. The transaction that saves the positions compares
+// them again, but by then a rebuild has deleted the claims.
+func (p *Plan) checkAsShown(ctx context.Context) error {
+	d := p.subject.Database
+	consumer, _, err := d.Inbox.Consumer(ctx, p.subject.Consumer.Name)
+	if err != nil {
+		return d.Explained(err)
+	}
+	if err := inboxlink.CheckConsumer(consumer, inboxlink.ConsumerVersion(p.subject.Consumer)); err != nil {
+		return system.Refusef("%w", err)
+	}
+
+	rows, err := p.readRows(ctx)
+	if err != nil {
+		return err
+	}
+	for _, row := range rows {
+		moved := func(m Move) bool { return m.From.Partition == row.Partition && m.From.Version != row.Version }
+		if slices.ContainsFunc(p.Moves, moved) {
+			return system.Refusef("%w", errMoved)
+		}
 	}
 
 	return nil
@@ -123,7 +154,7 @@ func (p *Plan) save(ctx context.Context, n inbox.Note) error {
 		return nil
 	})
 	if errors.Is(err, errMoved) {
-		return system.Refusef("%w, so none was set: run the command again", errMoved)
+		return system.Refusef("%w", errMoved)
 	}
 
 	return d.Explained(err)

@@ -184,10 +184,10 @@ func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) 
 		}
 	}
 
-	if done.Letters == 0 || len(done.Unknown) > 0 { // a letter that was not reached must keep its hold
+	if len(done.Unknown) > 0 { // a letter that was not reached must keep its hold
 		return done, nil
 	}
-	for _, d := range s.Databases {
+	for _, d := range s.Databases { // also without letters, because an interrupted run may have erased them
 		if err := done.eraseHolds(ctx, d); err != nil {
 			done.Unknown = system.AppendUnknown(done.Unknown, d.Unreachable(system.PartDatabase, err))
 		}

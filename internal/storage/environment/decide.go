@@ -2,10 +2,10 @@ package environment
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -134,7 +134,7 @@ func decide(ctx context.Context, db *sqldb.DB, seen Finding, decision Decision, 
 	return db.Write(ctx, func(q *sqldb.Tx) error {
 		r, stored := selectRecord(q, " FOR UPDATE")
 		if stored != seen.stored {
-			return errors.New("a service has just started, or another operator has decided: check that, and repeat the command")
+			return shown.Changedf("a service has just started, or another operator has decided: check that, and repeat the command")
 		}
 
 		if decision == Discard && seen.withheld != nil {
@@ -142,6 +142,9 @@ func decide(ctx context.Context, db *sqldb.DB, seen Finding, decision Decision, 
 		}
 		r.Withheld = nil
 		r.moveTo(here)
+		if r.encode() == stored { // the decision is a repeat
+			return nil
+		}
 		replaceRecord(q, stored, r)
 
 		if log != nil {

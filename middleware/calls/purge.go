@@ -1,0 +1,93 @@
+package calls
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/times"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// purgePage is how many rows one statement of Purge deletes.
+const purgePage = 1000
+
+// Purge forgets calls whose answer was committed longer ago than keep. All others stay. A call is made again
+// if a copy of its message comes after both its row and its claim were purged.
+func (l *Ledger) Purge(ctx context.Context, keep time.Duration) (deleted int64, err error) {
+	if err := checkKeep(keep); err != nil {
+		return 0, err
+	}
+
+	return l.purge(ctx, -keep, func(*sqldb.Tx) {})
+}
+
+// PurgeWithNote is Purge with an entry in the audit log, which commits with the first deleted rows.
+func (l *Ledger) PurgeWithNote(ctx context.Context, keep time.Duration, n inbox.Note) (deleted int64, err error) {
+	if err := checkKeep(keep); err != nil {
+		return 0, err
+	}
+
+	return l.purgeAudited(ctx, -keep, "older than "+keep.String(), n)
+}
+
+// PurgeBefore is PurgeWithNote for the calls whose answer was committed before a time, by the database's clock. Use it if
+// a person confirms the purge, so that the calls which grow old meanwhile stay.
+func (l *Ledger) PurgeBefore(ctx context.Context, cutoff time.Time, n inbox.Note) (deleted int64, err error) {
+	return l.purgeAudited(ctx, cutoff, "done before "+times.Stamp(cutoff), n)
+}
+
+func checkKeep(keep time.Duration) error {
+	if keep <= 0 {
+		return driver.ConfigErrorf("purge calls", "keep is %s: must be positive", keep)
+	}
+
+	return nil
+}
+
+func (l *Ledger) purgeAudited(ctx context.Context, cutoff any, detail string, n inbox.Note) (deleted int64, err error) {
+	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
+		return 0, driver.ConfigErrorf("purge calls", "the note is empty: say who makes this change, and why")
+	}
+	list, err := l.db.Beside(ctx, "sekali_actions")
+	if err != nil {
+		return 0, fmt.Errorf("purge calls: find the audit log: %w", err)
+	}
+
+	return l.purge(ctx, cutoff, func(q *sqldb.Tx) {
+		q.Action(list.Schema, inbox.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: "calls purge", Detail: detail})
+	})
+}
+
+// purge takes a time as its cutoff, or a duration for the time that far from now, as all statements of sqldb do.
+func (l *Ledger) purge(ctx context.Context, cutoff any, record func(*sqldb.Tx)) (deleted int64, err error) {
+	for after := int64(0); ; {
+		var ids []int64
+		err := l.db.Write(ctx, func(q *sqldb.Tx) error {
+			ids = nil
+			q.Each(func(scan func(into ...any)) {
+				var id int64
+				scan(&id)
+				ids = append(ids, id)
+			}, "SELECT id FROM sekali_calls WHERE id > ? AND state = 'done' AND until_at < ? ORDER BY id LIMIT ?",
+				after, cutoff, purgePage)
+			if len(ids) > 0 {
+				q.Exec(q.DeleteByID("sekali_calls")+"id IN ?", ids)
+				if after == 0 {
+					record(q)
+				}
+			}
+			return nil
+		})
+		if err != nil {
+			return deleted, fmt.Errorf("purge calls: %w", err)
+		}
+		if deleted += int64(len(ids)); len(ids) < purgePage {
+			return deleted, nil
+		}
+		after = ids[len(ids)-1]
+	}
+}
