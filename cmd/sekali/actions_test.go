@@ -32,8 +32,12 @@ type operatorAction struct {
 	// audit is the name of the action in the audit log, and entries their number. It is empty if none is written.
 	audit   string
 	entries int
-	// rerunIsLogged says that a command which is run again adds an entry, because its first write is the entry.
+	// rerunIsLogged says that a command which is run again adds entries, because it writes them whatever is left to do.
 	rerunIsLogged bool
+	// migrates says that the command reports the state of the schema, so its repeat says the same.
+	migrates bool
+	// needsServer leaves out SQLite.
+	needsServer bool
 
 	// meddle is what a colleague does between the page and the click, or between the question and its answer. Only a
 	// command that asks no question goes without it.
@@ -71,13 +75,19 @@ func TestEachActionDoesWhatWasShownOnce(t *testing.T) {
 
 	for _, p := range actionPlaces(t) {
 		for _, a := range allActions() {
+			if a.needsServer && p.name == "SQLite" {
+				continue
+			}
+
 			t.Run(a.name+"/"+p.name, func(t *testing.T) {
 				t.Parallel()
 				t.Run("twice", func(t *testing.T) { newTrial(t, p, a).twice() })
 				if a.meddle != nil {
 					t.Run("changed meanwhile", func(t *testing.T) { newTrial(t, p, a).changedMeanwhile() })
 				}
-				if p.name != "SQLite" { // it has no connection to cut
+
+				// SQLite has no connection to cut, and MariaDB changes a schema without a COMMIT.
+				if p.name == "PostgreSQL" || p.name == "MariaDB" && !a.migrates {
 					interruptEachWrite(t, p, a)
 				}
 			})

@@ -163,7 +163,11 @@ func (tr *trial) wantDoneOnce(last outcome) {
 	}
 
 	added := tr.auditEntries() - tr.logged
-	if added != tr.entries && (!tr.rerunIsLogged || added != 2*tr.entries) {
+	most := tr.entries
+	if tr.rerunIsLogged {
+		most *= 2
+	}
+	if added < tr.entries || added > most {
 		tr.t.Errorf("the audit log has %d entries %q, want %d:\n%s", added, tr.audit, tr.entries, last.text)
 	}
 }
@@ -172,8 +176,9 @@ func (tr *trial) wantDoneOnce(last outcome) {
 func (tr *trial) twice() {
 	if tr.page == "" {
 		tr.wantSuccess(tr.run(tr.shop.caller, nil))
+		tr.settled()
 		again := tr.run(tr.shop.caller, nil)
-		if tr.says != "" && strings.Contains(again.text, tr.says) {
+		if tr.says != "" && strings.Contains(again.text, tr.says) && !tr.migrates {
 			tr.t.Errorf("the repeat says %q, too:\n%s", tr.says, again.text)
 		}
 		tr.wantDoneOnce(again)

@@ -17,11 +17,12 @@ type backup struct {
 	store *recovery.Store
 }
 
-func newBackup(t *testing.T, p place) backup {
-	s := newShop(t, p)
+func newBackup(t *testing.T, p place) backup { return asBackup(newShop(t, p)) }
+
+func asBackup(s *shop) backup {
 	s.call("migrate", "outbox", "order", "replay", "--apply").wants(exitDone)
-	store, err := recovery.Open(t.Context(), s.db, silent.Logger)
-	testkit.Must(t, err)
+	store, err := recovery.Open(s.t.Context(), s.db, silent.Logger)
+	testkit.Must(s.t, err)
 
 	return backup{s, store}
 }
@@ -39,8 +40,8 @@ func (b backup) hasSent(ago, keep time.Duration) {
 
 // consumed makes it the database of a consumer, as it was some time ago.
 func (b backup) consumed(ago time.Duration) {
-	b.write("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode, horizon) "+
-		"VALUES ('orders.stock', 'shop', 'orders.stock', 'header:event_id', 'enforce', ?)", -ago-time.Hour)
+	b.write("INSERT INTO sekali_consumers (name, service, queue, key_rule, mode, former_names, horizon) "+
+		"VALUES ('orders.stock', 'shop', 'orders.stock', 'header:event_id', 'enforce', '[]', ?)", -ago-time.Hour)
 	b.write("INSERT INTO sekali_subscriptions (consumer, topic, broker, outbox_owner, first_horizon, derives_since) " +
 		"SELECT 'orders.stock', 'orders', '', '', horizon, horizon FROM sekali_consumers")
 	b.write("INSERT INTO sekali_processes (consumer, process, stopped, since, seen) "+
