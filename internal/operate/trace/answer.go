@@ -34,7 +34,7 @@ func (e *Explanation) Decided() bool {
 func (e *Explanation) NamesOthers() bool {
 	isKey := func(key string) bool { return key == e.Chain || wire.IsKey(key, e.Chain) }
 	hasOwn := slices.ContainsFunc(e.Claims, func(c Claim) bool { return c.Found }) ||
-		slices.ContainsFunc(e.Journey.keys(), func(key string) bool { return isKey(key) && len(e.Journey.steps[key].Facts) > 0 }) ||
+		slices.ContainsFunc(e.Journey.keys(), func(key string) bool { return isKey(key) && len(e.Journey.find(key).Facts) > 0 }) ||
 		len(e.Calls)+len(e.Actions) > 0
 
 	return !hasOwn && (e.Known() || len(e.Search.Words) > 0)
