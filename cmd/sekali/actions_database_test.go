@@ -149,7 +149,9 @@ func TestTheConsoleReplaysOnlyWhatItsPageHasCompared(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
 	lacksMessages(s)
-	v := logIn(s.caller)
+	orders := newBackup(t, places[0])
+	orders.keeps("e3")
+	v := logIn(s.with("SEKALI_INBOX_ORDERS=" + orders.dsn))
 
 	if page := v.sees("missing?began=orders.stock", http.StatusOK); strings.Contains(page, `class="notice`) {
 		t.Errorf("the address has made a notice:\n%s", page)
@@ -157,9 +159,16 @@ func TestTheConsoleReplaysOnlyWhatItsPageHasCompared(t *testing.T) {
 	if form := v.form("missing?since=2h+ago", "Replay", ""); strings.Contains(form, "ago") {
 		t.Errorf("the form has a relative time: %s", form)
 	}
-	v.sees(v.form("missing", "Replay", "last=50001+stock"), http.StatusConflict, "also lacks older messages")
-	v.sees(v.form("missing", "Replay", "last=0+stock"), http.StatusConflict, "lacks none of the messages")
+	v.sees(v.form("missing", "Replay", "last=stock%3D50001"), http.StatusConflict, "also lacks older messages")
+	v.sees(v.form("missing", "Replay", "last=stock%3D0"), http.StatusConflict, "lacks none of the messages")
 	s.wantRows("sekali_outbox", 0)
+
+	form := v.form("missing", "Replay", "intact=yes")
+	orders.keeps("e4")
+	v.sees(form, http.StatusOK, resultNotice, "3 messages")
+	testkit.Until(t, "the replay has ended", func() bool {
+		return s.rows("SELECT detail FROM sekali_actions WHERE action = 'replay-end'") == "3 of 3 sent"
+	})
 }
 
 func recoverActions() []operatorAction {

@@ -58,7 +58,7 @@ func TestAChangeWithoutAnAnswerMayHaveBeenMade(t *testing.T) {
 
 			v, link := cutOff.console()
 			v.open(strings.TrimPrefix(link, v.base))
-			for _, form := range []string{"timer-cancel id=2", "set id=1&do=discard", v.form("./", "Resume", "")} {
+			for _, form := range []string{"timer-cancel id=2", "set id=1&do=discard", v.form("./", "Resume", "why=x")} {
 				proxy.arm(cut{commit: 1})
 				v.sees(form+"&why=x", http.StatusOK, resultNotice) // the console finds the action's claim
 			}

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -29,6 +31,16 @@ type replayPage struct {
 	From       string // Since as an absolute time, for the form of a replay
 	Reconciled int
 	Unusable   string // why nothing can be compared
+}
+
+// Last has the ID of the newest compared message of each producer, as in "orders=812&stock=40".
+func (p replayPage) Last() string {
+	ids := make(url.Values)
+	for _, producer := range p.Producers {
+		ids.Set(producer.Database, strconv.FormatInt(producer.Last, 10))
+	}
+
+	return ids.Encode()
 }
 
 // periodOf returns the selection with the beginning that a form names.

@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -57,7 +56,7 @@ func (h *Handler) replay(r *http.Request, note dlq.Note, done action.Record) (st
 	}
 
 	c := replay.Config{Note: note, Continues: len(done) > 0, Intact: r.PostFormValue("intact") != ""}
-	if err := limitToShown(&c, r.PostForm["last"], sel.Consumer); err != nil {
+	if err := limitToShown(&c, r.PostFormValue("last"), sel.Consumer); err != nil {
 		return "", err
 	}
 
@@ -77,20 +76,24 @@ func (h *Handler) replay(r *http.Request, note dlq.Note, done action.Record) (st
 	}
 }
 
-// limitToShown limits a replay to the messages that the page has compared. last has the newest one of each producer, as
-// "ID DATABASE". A script sends none, because it was shown nothing.
-func limitToShown(c *replay.Config, last []string, consumer string) error {
-	if len(last) == 0 {
+// limitToShown limits a replay to the messages that the page has compared. last is the result of replayPage.Last. A script
+// sends none, because it was shown nothing.
+func limitToShown(c *replay.Config, last, consumer string) error {
+	if last == "" {
 		return nil
+	}
+	invalid := fmt.Errorf("the form's field last is %q: load the page again", last)
+	ids, err := url.ParseQuery(last)
+	if err != nil {
+		return invalid
 	}
 
 	newest := make(replay.Bounds)
 	beforePage := make(replay.Bounds)
-	for _, field := range last {
-		number, producer, _ := strings.Cut(field, " ")
-		id, err := strconv.ParseInt(number, 10, 64)
+	for producer := range ids {
+		id, err := strconv.ParseInt(ids.Get(producer), 10, 64)
 		if err != nil {
-			return fmt.Errorf("the form's field last is %q: load the page again", field)
+			return invalid
 		}
 		newest[producer] = id
 		beforePage[producer] = id - reconciled
