@@ -22,13 +22,20 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 var (
 	reservations = service.Topic[string]{Name: "reservations"}
 	reminders    = service.Topic[string]{Name: "reminders"}
+	orderChanges = service.Topic[orderChange]{Name: "orders.changes"}
 )
+
+type orderChange struct {
+	Order   string `json:"order"`
+	Version int    `json:"version"`
+}
 
 // warehouse is a running service whose retries wait in its database for an hour. Its reservations fail until it is fixed.
 type warehouse struct {
@@ -46,7 +53,7 @@ func newWarehouse(t *testing.T, failure string) *warehouse {
 	w.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
 	testkit.Exec(t, w.db, "CREATE TABLE effects (what text)")
 
-	c := service.Config{Name: "shop", Migrate: true, Logger: silent}
+	c := service.Config{Name: "shop", Migrate: true, KeepSent: service.Day, Logger: silent}
 	c.Router.Stack.Delays = []time.Duration{time.Hour}
 	app, err := service.OpenOn(t.Context(), pginbox.Database(w.db, pginbox.Config{}), w.transport, c)
 	w.must(err)
@@ -62,6 +69,8 @@ func newWarehouse(t *testing.T, failure string) *warehouse {
 	service.Handle(app, reminders, func(ctx context.Context, order string) error {
 		return w.record(ctx, "reminded "+order)
 	}, service.Options{})
+	service.Handle(app, orderChanges, func(context.Context, orderChange) error { return nil },
+		service.Options{Order: &order.Config{Group: "json:/order", Number: "json:/version"}})
 	testkit.Run(t, app.Run, nil)
 	testkit.Until(t, "it is ready", func() bool { return app.Ready() == nil })
 
