@@ -97,12 +97,18 @@ func TestARefreshKeepsAFormInUse(t *testing.T) {
 	s.do("scroll", chromedp.Evaluate[chromedp.Void](`window.marked = true; scrollTo(0, 60); window.field = document.activeElement`))
 	const kept = `field === document.activeElement && field.value === "wrong pri" && field.checkVisibility() && scrollY > 0`
 
+	// Each rendering has another action ID, which alone makes no form out of date.
+	s.do("note the ID", chromedp.Evaluate[chromedp.Void](`window.id = field.form.elements["action-id"].value;
+		window.read = document.querySelector("[data-refresh]").dataset.read`))
+	s.hurry("it is refreshed", `document.querySelector("[data-refresh]").dataset.read !== read`)
+	s.is("the form has its ID", kept+` && field.form.elements["action-id"].value === id && !document.querySelector("[data-outdated]")`)
+
 	// Someone else pauses it. The text must neither vanish, nor become the reason to resume.
 	if status, text := s.post(s.url+"consumer", "do=pause&inbox=shop&consumer="+queue+"&why=ticket"); status != http.StatusOK {
 		s.Fatal(status, text)
 	}
 	s.hurry("it is paused", shows("by ada: ticket"))
-	s.is("the form is as it was", kept+` && field.form.querySelector("button").value === "pause"`)
+	s.is("the form is as it was", kept+` && field.form.querySelector("[name=do]").value === "pause"`)
 	s.is("the new form is empty", `document.querySelector("[value=resume]").form.why.value === ""`)
 
 	s.press("Resume")
