@@ -89,6 +89,9 @@ func (v visitor) open(line string) (status int, at, page string) {
 	defer res.Body.Close()
 	body, err := io.ReadAll(res.Body)
 	testkit.Must(v.t, err)
+	if fault := testkit.FormatFault(string(body)); fault != "" {
+		v.t.Errorf("%s shows a wrong verb or argument of package fmt: %s", line, fault)
+	}
 
 	return res.StatusCode, res.Request.URL.RequestURI(), string(body)
 }

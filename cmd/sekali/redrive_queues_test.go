@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,7 +43,7 @@ func (r *branch) kill(topic service.Topic[string], n int) {
 	before := r.count(dlq.Waiting)
 	testkit.Must(r.t, r.app.InTx(r.t.Context(), func(ctx context.Context) (err error) {
 		for i := range n {
-			err = errors.Join(err, topic.Publish(ctx, r.app, fmt.Sprint("order-", i)))
+			err = errors.Join(err, topic.Publish(ctx, r.app, fmt.Sprint("order-", before+int64(i))))
 		}
 		return err
 	}))
@@ -104,7 +105,8 @@ func TestEachConsoleRedrivesTheLettersOfSeveralWorkers(t *testing.T) {
 
 	for i, v := range workers[1].consoles() {
 		picks := fmt.Sprintf("pick=%d&pick=%d&pick=%d", 1+i, 3+i, 5+i)
-		v.sees("send "+picks+"&why=fixed", http.StatusOK, "orders", "mail")
+		v.sees(v.form("letters", "Redrive selected", picks), http.StatusConflict,
+			"2 redrives began", "queue=orders", "queue=mail", "1 letter of queue &#34;legacy&#34; cannot be sent", "is retired")
 		workers[1].hasHandled(int64(1 + i))
 		workers[2].hasHandled(int64(1 + i))
 		workers[1].until("the runs have ended", func() bool { return !strings.Contains(s.call("dlq", "runs").out, "running") })
@@ -134,12 +136,56 @@ func TestTimedTheLettersOfARemovedHandlerStay(t *testing.T) {
 	s.call("dlq", "runs").wants(exitDone, "paused").lacks("running")
 }
 
+// The console of a service sends by itself, in a ramp. Its first ten letters would never get a result here.
+func TestARemovedHandlerHoldsUpNoOtherQueueOfARamp(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	workers := newWorkers(s, "legacy", "orders")
+	legacy, orders := workers[0], workers[1]
+	legacy.fixed.Store(false)
+	legacy.kill(legacy.topic, 10)
+	orders.fixed.Store(false)
+	orders.kill(orders.topic, 3)
+	orders.fixed.Store(true)
+	orders.heard()
+	legacy.stop()
+
+	v := orders.consoles()[1]
+	list := v.sees(v.form("letters", "Redrive selected", "pick=*"), http.StatusOK, "<h1>Redrives")
+	orders.hasHandled(5)
+
+	waiting := found(t, list, `href="(redrive\?id=[\w-]+)"[^\n]*>legacy `)
+	orders.until("the page says why the other run waits", func() bool {
+		return strings.Contains(v.sees(waiting, http.StatusOK), "legacy is absent")
+	})
+}
+
+func TestAMissingQueueOfRabbitMQKeepsOnlyItsOwnLetters(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	url := testkit.NewVirtualHost(t)
+	s.env = append(s.env, "SEKALI_AMQP_URL="+url)
+	testkit.Declare(t, testkit.Channel(t, url), nil, "orders")
+	for _, queue := range []string{"legacy", "orders"} {
+		s.register(queue)
+		s.collects(queue, "order-1")
+	}
+
+	s.call("dlq", "redrive", "--all", "-y", "--why", "fixed").wants(exitLeft, "1 sent", `queue "legacy" does not exist`)
+	if got := s.rows("SELECT queue, state FROM sekali_dead_letters ORDER BY id"); got != "legacy waiting, orders sent" {
+		t.Errorf("the letters are: %s", got)
+	}
+}
+
 func TestARunThatNoInstanceTakesIsReportedAndGivesWay(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		workers := newWorkers(s, "orders", "mail")
 		run := abandonRedrive(t, workers[0].app.Letters(), "nats") // no worker has both queues
 		s.call("status").wants(exitLeft, "redrive "+run+" waits for an instance", "--cancel "+run)
+		for _, v := range workers[0].consoles() {
+			v.sees("", http.StatusOK, "redrive "+run+" waits for an instance")
+		}
 
 		longAgo := "'2020-01-01 00:00:00'"
 		if s.place.name == "SQLite" {
@@ -153,28 +199,56 @@ func TestARunThatNoInstanceTakesIsReportedAndGivesWay(t *testing.T) {
 	})
 }
 
-func TestThePageOfARunRedrivesLettersThatFailedWithAnotherError(t *testing.T) {
-	t.Parallel()
-	r := &branch{shop: newShop(t, places[0]), broker: &memory{name: "nats"}, service: "stock"}
+// changingFault is a service with 13 letters of one kind and an unrelated one. They now fail with another error.
+type changingFault struct {
+	*branch
+
+	kind string
+	text atomic.Pointer[string] // of the handler's error, or nil
+}
+
+func newChangingFault(t *testing.T) *changingFault {
+	r := &changingFault{branch: &branch{shop: newShop(t, places[0]), broker: &memory{name: "nats"}, service: "stock"}}
 	r.topic.Name = "stock"
 	orders := service.Topic[string]{Name: "orders"}
-	var failure sync.Map
 	r.more = func(app *service.App) {
 		service.Handle(app, orders, func(context.Context, string) error {
-			if text, fails := failure.Load("text"); fails {
-				return inbox.Permanent(fmt.Errorf("%s", text))
+			if text := r.text.Load(); text != nil {
+				return inbox.Permanent(errors.New(*text))
 			}
 			r.handled.Add(1)
 			return nil
 		}, service.Options{})
 	}
 	r.start()
-	failure.Store("text", "an unrelated fault")
+	r.text.Store(new("an unrelated fault"))
 	r.kill(orders, 1)
-	failure.Store("text", "the price is missing")
+	r.text.Store(new("the price is missing"))
 	r.kill(orders, 13)
 	r.heard()
 
+	letter, err := r.app.Letters().Get(t.Context(), 2)
+	testkit.Must(t, err)
+	r.kind = letter.Kind
+	r.text.Store(new("the tax is missing"))
+
+	return r
+}
+
+func TestAResumeSendsLettersThatFailedWithAnotherError(t *testing.T) {
+	t.Parallel()
+	r := newChangingFault(t)
+	paused := r.call("dlq", "redrive", "--kind", r.kind, "--ramp", "-y", "--why", "fixed", "--json").
+		wants(exitLeft, "the tax is missing", "--resume").line()
+
+	r.text.Store(nil)
+	r.call("dlq", "redrive", "--resume", paused["run"].(string), "--why", "fixed").wants(exitDone, "13 processed")
+	r.hasHandled(13)
+}
+
+func TestThePageOfARunRedrivesLettersThatFailedWithAnotherError(t *testing.T) {
+	t.Parallel()
+	r := newChangingFault(t)
 	v := r.consoles()[1]
 	press := func(page, button string) (next string) {
 		t.Helper()
@@ -183,14 +257,11 @@ func TestThePageOfARunRedrivesLettersThatFailedWithAnotherError(t *testing.T) {
 		v.sees("events?id="+id, http.StatusOK, "event: done")
 		return v.sees("redrive?id="+id, http.StatusOK)
 	}
-	letter, err := r.app.Letters().Get(t.Context(), 2)
-	testkit.Must(t, err)
 
-	failure.Store("text", "the tax is missing")
-	page := press(v.sees("kind?id="+letter.Kind, http.StatusOK), "")
+	page := press(v.sees("kind?id="+r.kind, http.StatusOK), "")
 	testkit.Says(t, page, "Paused", "10 failed again", "13 letters of this selection wait")
 
-	failure.Clear()
+	r.text.Store(nil)
 	page = press(page, "try=ten")
 	testkit.Says(t, page, "10 processed", "3 letters of this selection wait")
 	if strings.Contains(page, "<h1>Done") {

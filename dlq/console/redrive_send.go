@@ -188,7 +188,7 @@ func (s *sending) start() (page string, err error) {
 	case runs == 0:
 		return "", shown.Changedf("nothing was sent: %s", advice.Join(s.stay, "; "))
 	case len(s.stay) > 0:
-		return "", fmt.Errorf("%s began, see the page Redrives, but %s", plural(runs, "redrive"), advice.Join(s.stay, "; "))
+		return "", advice.Errorf("%s began, see the page Redrives, but %s", plural(runs, "redrive"), advice.Join(s.stay, "; "))
 	case runs > 1:
 		return "redrives", nil
 	}

@@ -181,8 +181,24 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 		p.Targets = append(p.Targets, t)
 		p.check(t, ramp)
 	}
+	if ramp {
+		p.checkSharedRamp()
+	}
 
 	return nil
+}
+
+// checkSharedRamp refuses one ramp for a running consumer and an absent one. It would wait for results of the absent
+// consumer, and hold up the letters of the other. InRuns then gives each queue a run.
+func (p *Preflight) checkSharedRamp() {
+	runs := slices.ContainsFunc(p.Targets, func(t Target) bool { return t.status.State == dlq.Runs })
+	absent := slices.IndexFunc(p.Targets, func(t Target) bool {
+		return t.status.State == dlq.Absent || t.status.State == dlq.Silent
+	})
+	if runs && absent >= 0 && len(p.Faults) == 0 {
+		p.Faults = append(p.Faults, advice.Textf("no instance reads queue %q, so a ramp of several queues would wait for "+
+			"it: redrive them one at a time", p.Targets[absent].Queue))
+	}
 }
 
 func isInVirtualHost(s dlq.Status) bool { return queues.TraitsOf(s).VirtualHosts }
