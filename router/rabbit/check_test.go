@@ -132,7 +132,30 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 	r.declare(rabbit.DeadLetterQueue(queue), with(amqp.Table{"x-delivery-limit": int64(3)}))
 	found = r.check(queue, true)
 	r.has(found, queue, rabbit.Fault, "delivery limit of 3", "no dead-letter exchange", "set_policy")
-	r.has(found, rabbit.DeadLetterQueue(queue), rabbit.Fault, "crashed with it 4 times", "declare it without x-delivery-limit")
+	r.has(found, rabbit.DeadLetterQueue(queue), rabbit.Fault, "crashed with it 4 times", "argument x-delivery-limit", "declare it with")
+}
+
+func TestCheckNamesTheSourceOfASetting(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	dlq := rabbit.DeadLetterQueue("orders")
+	r.declare("orders", amqp.Table{"x-queue-type": "quorum", "x-max-length": int64(10)})
+	r.declare(dlq, amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": int64(1_000_000_000), "x-message-ttl": int64(90_000)})
+	r.put("/api/policies/"+r.vhost()+"/team",
+		`{"pattern": "dlq$", "apply-to": "queues", "definition": {"delivery-limit": 5, "message-ttl": 60000}}`)
+	r.put("/api/operator-policies/"+r.vhost()+"/caps",
+		`{"pattern": "^orders", "apply-to": "queues", "definition": {"expires": 3600000}}`)
+
+	var found rabbit.Findings
+	r.eventually("the policies are in force", func() bool {
+		found = r.check("orders", true)
+		return strings.Contains(fmt.Sprint(found), "6 times") && strings.Count(fmt.Sprint(found), "not used for") == 2
+	})
+	r.has(found, "orders", rabbit.Fault, "max-length of 10 (set by the queue's argument x-max-length)", `'{"overflow":"reject-publish"}'`)
+	r.has(found, "orders", rabbit.Fault, `remove expires from operator policy "caps"`)
+	r.has(found, dlq, rabbit.Fault, `remove expires from operator policy "caps"`)
+	r.has(found, dlq, rabbit.Fault, `6 times (set by policy "team"): rabbitmqctl set_policy`)
+	r.has(found, dlq, rabbit.Fault, `1m0s (set by policy "team")`, `from policy "team"`, "declare it without x-message-ttl")
 }
 
 func TestCheckFollowsDeadLetters(t *testing.T) {

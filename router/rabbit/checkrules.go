@@ -2,13 +2,8 @@ package rabbit
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
-	"maps"
-	"regexp"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/base/shell"
 )
 
 // unlimited is a delivery limit that no message reaches, for brokers that have no word for
@@ -20,7 +15,8 @@ func (k *checker) work(q queueInfo) {
 	_, routed := q.text("dead-letter-exchange")
 	toDLQ := k.routeDeadLetters(q)
 	if n, ok := q.deliveryLimit(); ok && q.Type == "quorum" && !routed {
-		k.add(q.Name, Fault, fmt.Sprintf("drops a message at its delivery limit of %d, because it has no dead-letter exchange: %s", n, toDLQ))
+		k.add(q.Name, Fault, fmt.Sprintf("drops a message at its delivery limit of %d%s, because it has no dead-letter exchange: %s",
+			n, q.setBy("delivery-limit", n), toDLQ))
 	}
 	if q.Type == "classic" {
 		k.add(q.Name, Remark, "is a classic queue, which counts no deliveries: a message that kills its reader comes back forever; use a quorum queue with another name")
@@ -30,7 +26,8 @@ func (k *checker) work(q queueInfo) {
 			"consume with OrderBy or a Concurrency of 1, or use a quorum queue")
 	}
 	if n, ok := q.number("message-ttl"); ok && !routed {
-		k.add(q.Name, Fault, fmt.Sprintf("drops messages after %s, because it has no dead-letter exchange: %s", time.Duration(n)*time.Millisecond, toDLQ))
+		k.add(q.Name, Fault, fmt.Sprintf("drops messages after %s%s, because it has no dead-letter exchange: %s",
+			time.Duration(n)*time.Millisecond, q.setBy("message-ttl", n), toDLQ))
 	}
 	if q.Type == "quorum" && q.delaysReturns() {
 		k.add(q.Name, Remark, q.delayedRetryAdvice())
@@ -38,7 +35,8 @@ func (k *checker) work(q queueInfo) {
 	k.overflow(q)
 	strategy, _ := q.text("dead-letter-strategy")
 	if strategy == "at-least-once" && q.dropsHead() {
-		k.add(q.Name, Remark, "can lose dead letters, because the strategy at-least-once needs the overflow reject-publish: "+q.policy(map[string]any{"overflow": "reject-publish"}))
+		k.add(q.Name, Remark, "can lose dead letters, because the strategy at-least-once"+
+			q.setBy("dead-letter-strategy", strategy)+" needs the overflow reject-publish: "+q.rejectingPublishes())
 	}
 }
 
@@ -56,33 +54,17 @@ func (k *checker) routeDeadLetters(q queueInfo) string {
 // letters has the rules for a dead letter queue.
 func (k *checker) letters(q queueInfo) {
 	if n, ok := q.deliveryLimit(); ok && q.Type == "quorum" && n < unlimited {
-		loss := "loses a dead letter when its readers have crashed with it " + times(n)
+		loss := "loses a dead letter when its readers have crashed with it " + times(n) + q.setBy("delivery-limit", n)
 		if q.keepsCounts {
 			loss += ", or once if it died of a delivery limit"
 		}
 		k.add(q.Name, Fault, loss+": "+q.withoutLimit())
 	}
 	if n, ok := q.number("message-ttl"); ok {
-		k.add(q.Name, Fault, fmt.Sprintf("drops dead letters after %s: %s", time.Duration(n)*time.Millisecond, q.without("message-ttl")))
+		k.add(q.Name, Fault, fmt.Sprintf("drops dead letters after %s%s: %s",
+			time.Duration(n)*time.Millisecond, q.setBy("message-ttl", n), q.without("message-ttl")))
 	}
 	k.overflow(q)
-}
-
-// withoutLimit says how to remove the delivery limit.
-func (q *queueInfo) withoutLimit() string {
-	if _, fixed := q.Arguments["x-delivery-limit"]; fixed {
-		fix := "the limit is an argument of the queue, which no policy changes: " +
-			"when the queue is empty, delete it and declare it without x-delivery-limit"
-		if q.server >= 4 {
-			fix += " or with -1"
-		}
-		return fix
-	}
-
-	if q.server >= 4 {
-		return q.policy(map[string]any{"delivery-limit": -1})
-	}
-	return q.policy(map[string]any{"delivery-limit": unlimited})
 }
 
 func times(n int64) string {
@@ -98,7 +80,8 @@ func (k *checker) retry(q queueInfo, step time.Duration) {
 	case !ok:
 		k.add(q.Name, Fault, fmt.Sprintf("has no TTL, so messages stay in it: when it is empty, delete it and declare it with x-message-ttl %d", step.Milliseconds()))
 	case n != step.Milliseconds():
-		k.add(q.Name, Remark, fmt.Sprintf("delays by %s, not by %s as its name says: see the policy %s", time.Duration(n)*time.Millisecond, step, cmp.Or(q.Policy, "or the arguments of the queue")))
+		k.add(q.Name, Remark, fmt.Sprintf("delays by %s, not by %s as its name says: change its TTL%s",
+			time.Duration(n)*time.Millisecond, step, q.setBy("message-ttl", n)))
 	}
 	exchange, routed := q.text("dead-letter-exchange")
 	key, _ := q.text("dead-letter-routing-key")
@@ -116,11 +99,13 @@ func (k *checker) overflow(q queueInfo) {
 	for _, limit := range []string{"max-length", "max-length-bytes"} {
 		n, ok := q.number(limit)
 		if ok && q.dropsHead() {
-			k.add(q.Name, Fault, fmt.Sprintf("drops its oldest messages beyond a %s of %d, although they are confirmed: %s", limit, n, q.policy(map[string]any{"overflow": "reject-publish"})))
+			k.add(q.Name, Fault, fmt.Sprintf("drops its oldest messages beyond a %s of %d%s, although they are confirmed: %s",
+				limit, n, q.setBy(limit, n), q.rejectingPublishes()))
 		}
 	}
 	if n, ok := q.number("expires"); ok {
-		k.add(q.Name, Fault, fmt.Sprintf("is deleted with its messages if it is not used for %s: %s", time.Duration(n)*time.Millisecond, q.without("expires")))
+		k.add(q.Name, Fault, fmt.Sprintf("is deleted with its messages if it is not used for %s%s: %s",
+			time.Duration(n)*time.Millisecond, q.setBy("expires", n), q.without("expires")))
 	}
 }
 
@@ -130,11 +115,16 @@ type queueInfo struct {
 	Type      string        `json:"type"`
 	Policy    string        `json:"policy"`
 	Arguments queueSettings `json:"arguments"`
+	// OperatorPolicy applies beside Policy. For most settings that both have, the stricter value counts.
+	OperatorPolicy string `json:"operator_policy"`
 	// Policies has the result of policy and operator policy.
 	Policies queueSettings `json:"effective_policy_definition"`
 	// DeadLettering counts dead letters that have not arrived yet (quorum queues, at least
 	// once).
 	DeadLettering int64 `json:"messages_dlx"`
+
+	// The definitions of Policy and OperatorPolicy. They are nil unless the queue has both, and the user may read them.
+	definition, operatorDefinition queueSettings
 
 	server      int  // major version
 	keepsCounts bool // see version.keepsCounts
@@ -176,6 +166,9 @@ func (q *queueInfo) number(name string) (int64, bool) {
 }
 
 func whole(v any) (int64, bool) {
+	if n, ok := v.(int64); ok { // from AMQP
+		return n, true
+	}
 	f, ok := v.(float64)
 	return int64(f), ok
 }
@@ -196,26 +189,4 @@ func (q *queueInfo) deliveryLimit() (int64, bool) {
 		n = max(a, p)
 	}
 	return n, n >= 0
-}
-
-// policy returns the command that adds settings to the present policies. Of several
-// policies, only the one with the highest priority counts.
-func (q *queueInfo) policy(add map[string]any) string {
-	all := make(map[string]any, len(q.Policies)+len(add))
-	maps.Copy(all, q.Policies)
-	maps.Copy(all, add)
-	definition, err := json.Marshal(all)
-	if err != nil {
-		return "set a policy" // cannot happen, because it came from JSON
-	}
-	return shell.Command("rabbitmqctl set_policy -p "+shell.Quote(q.vhost)+" --priority 100 --apply-to queues", "",
-		shell.Quote(q.Name), shell.Quote("^"+regexp.QuoteMeta(q.Name)+"$"), shell.Quote(string(definition)))
-}
-
-// without says how to remove a setting.
-func (q *queueInfo) without(name string) string {
-	if _, ok := q.Arguments["x-"+name]; ok {
-		return "when it is empty, delete the queue and declare it without x-" + name
-	}
-	return fmt.Sprintf("remove %s from policy %q, or give the queue a policy of its own", name, q.Policy)
 }

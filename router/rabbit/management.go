@@ -102,11 +102,17 @@ func (m *management) queue(ctx context.Context, name string) (queueInfo, error) 
 	if err == nil && m.server.major >= 4 { // the policies in the statistics are some seconds old
 		var now queueInfo
 		if err = m.get(ctx, m.queuePath(name)+"?disable_stats=true", &now); now.Policies != nil {
-			q.Policy, q.Policies = now.Policy, now.Policies
+			q.Policy = now.Policy
+			q.OperatorPolicy = now.OperatorPolicy
+			q.Policies = now.Policies
 		}
 	}
 	if errors.Is(err, errNotThere) {
 		return q, fmt.Errorf("%w at %s does not know queue %q of virtual host %q: does it belong to another broker?", ErrManagement, m.base, name, m.vhost)
+	}
+	if q.Policy != "" && q.OperatorPolicy != "" { // only their definitions show which one has a setting
+		q.definition = m.definition(ctx, policiesPath, q.Policy)
+		q.operatorDefinition = m.definition(ctx, operatorPoliciesPath, q.OperatorPolicy)
 	}
 	q.server = m.server.major
 	q.keepsCounts = m.server.keepsCounts()
@@ -117,13 +123,40 @@ func (m *management) queuePath(name string) string {
 	return "/api/queues/" + url.PathEscape(m.vhost) + "/" + url.PathEscape(name)
 }
 
-// mayHavePolicy is false only if it is certain that no policy matches the queue. Not every user may list policies.
-func (m *management) mayHavePolicy(ctx context.Context, queue string) bool {
-	for _, path := range []string{"/api/policies/", "/api/operator-policies/"} {
-		var policies []struct {
-			Pattern string `json:"pattern"`
+const (
+	policiesPath         = "/api/policies/"
+	operatorPoliciesPath = "/api/operator-policies/"
+)
+
+// policyInfo is the management API's description of a policy or an operator policy.
+type policyInfo struct {
+	Name       string        `json:"name"`
+	Pattern    string        `json:"pattern"`
+	Definition queueSettings `json:"definition"`
+}
+
+// policies lists one kind of policies. Not every user may do that.
+func (m *management) policies(ctx context.Context, path string) (all []policyInfo, err error) {
+	err = m.get(ctx, path+url.PathEscape(m.vhost), &all)
+	return all, err
+}
+
+// definition returns the settings of a policy, or nil if they cannot be read.
+func (m *management) definition(ctx context.Context, path, name string) queueSettings {
+	policies, _ := m.policies(ctx, path)
+	for _, p := range policies {
+		if p.Name == name {
+			return p.Definition
 		}
-		if m.get(ctx, path+url.PathEscape(m.vhost), &policies) != nil {
+	}
+	return nil
+}
+
+// mayHavePolicy is false only if it is certain that no policy matches the queue.
+func (m *management) mayHavePolicy(ctx context.Context, queue string) bool {
+	for _, path := range []string{policiesPath, operatorPoliciesPath} {
+		policies, err := m.policies(ctx, path)
+		if err != nil {
 			return true
 		}
 
