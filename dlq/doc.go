@@ -67,12 +67,10 @@
 // lost confirm leaves it unknown whether a letter was sent, the letter is sent again only if it has a key and a consumer
 // with Sekali, which can skip the copy. An operator decides about the other letters.
 //
-// A consumer without Sekali on RabbitMQ gets the letter with its original routing key: the redrive publishes to the default
-// exchange, with the queue in the header BCC. That would also deliver to a queue that has the routing key as its name. So
-// the redrive asks the broker for such a queue before each batch, and RabbitMQ logs a not_found error for each key. The
-// letter arrives with its queue's name as the routing key if such a queue exists, if the user may not ask, or if no header
-// records the original key. The plan then says so. A queue that is declared between the question and the batch can still get
-// copies.
+// A consumer without Sekali on RabbitMQ gets the letter with its original routing key, from the fanout exchange
+// QUEUE.sekali-redrive. Only its queue is bound to that exchange, so it can also retry by publishing to the delivery's
+// exchange and routing key. The redrive declares the exchange, and the broker deletes it together with the queue. If no header
+// records the original key, the letter arrives with its queue's name as the key, and the plan says so.
 //
 // # Changed letters
 //

@@ -24,14 +24,15 @@ type plainTeam struct {
 	caller
 
 	url     string
+	dsn     string
 	channel *amqp.Channel
 	orders  <-chan amqp.Delivery // the team's loop
 }
 
 func newPlainTeam(t *testing.T, p place, queueType string) *plainTeam {
 	t.Helper()
-	team := &plainTeam{url: testkit.NewVirtualHost(t)}
-	team.caller = caller{t: t, env: []string{"SEKALI_AMQP_URL=" + team.url, "SEKALI_DB=" + p.dsn(t), "SEKALI_WHO=ada"}}
+	team := &plainTeam{url: testkit.NewVirtualHost(t), dsn: p.dsn(t)}
+	team.caller = caller{t: t, env: []string{"SEKALI_AMQP_URL=" + team.url, "SEKALI_DB=" + team.dsn, "SEKALI_WHO=ada"}}
 	ch := testkit.Channel(t, team.url)
 	team.channel = ch
 

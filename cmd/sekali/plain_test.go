@@ -75,38 +75,82 @@ func TestALetterKeepsItsRoutingKeyThroughASecondDeath(t *testing.T) {
 	team.awaitDepth("blind", 0)
 }
 
-func TestThePlanNamesRoutingKeysThatCannotBeKept(t *testing.T) {
+func TestARedriveKeepsItsRoutingKeyAlsoIfAQueueHasThatName(t *testing.T) {
+	t.Parallel()
+	team := newPlainTeam(t, places[0], "quorum")
+	testkit.Declare(t, team.channel, nil, "order.paid")
+	team.fail(nil, "order.paid")
+	team.collect(1)
+
+	team.redrive().wants(exitDone).lacks("routing key")
+	team.expect(true, "order.paid")
+	team.awaitDepth("order.paid", 0)
+}
+
+func TestThePlanNamesLettersWhoseRoutingKeyIsUnknown(t *testing.T) {
+	t.Parallel()
+	team := newPlainTeam(t, places[0], "classic")
+	testkit.Must(t, team.channel.Publish("", "orders.dead", false, false, amqp.Publishing{MessageId: plainID(0)}))
+	team.awaitDepth("orders.dead", 1)
+	team.call("dlq", "collect", "orders.dead", "--until-empty", "--died-in", "orders").wants(exitDone)
+
+	const warning = `1 letter will arrive with the routing key "orders", because no header records`
+	team.redrive("--dry-run").wants(exitDone, warning)
+	console := team.console()
+	console.get("queue?name=orders", warning)
+	console.get("letter?id=1", warning)
+	console.post("send", "pick=1&why=x&option=accept-unknown", http.StatusConflict, warning)
+
+	team.redrive().wants(exitDone, warning)
+	team.expect(true, "orders")
+}
+
+func TestAConsumerCanRetryARedriveByItsExchangeAndRoutingKey(t *testing.T) {
 	t.Parallel()
 	for _, queueType := range []string{"classic", "quorum"} {
 		t.Run(queueType, func(t *testing.T) {
 			t.Parallel()
 			team := newPlainTeam(t, places[0], queueType)
-			team.fail(nil, "order.paid", "order.cancelled", "order.shipped", "order.late")
-			team.collect(4)
-			testkit.Declare(t, team.channel, nil, "order.paid")
-			_, err := team.channel.QueueDeclare("order.shipped", false, false, true, false, nil)
-			testkit.Must(t, err)
+			team.fail(nil, "order.paid")
+			team.collect(1)
+			team.redrive().wants(exitDone)
 
-			warnings := []string{
-				`1 letter will arrive with the routing key "orders" instead of "order.paid", because another queue has the key as its name`,
-				`1 letter will arrive with the routing key "orders" instead of "order.shipped", because the broker does not say`,
-			}
-			if plan := team.redrive("--dry-run").wants(exitDone, warnings...); strings.Contains(plan.both, "order.late") {
-				t.Errorf("the plan names a key that is safe:\n%s", plan.both)
-			}
-			console := team.console()
-			console.get("queue?name=orders", warnings...)
-			console.get("letter?id=1", warnings[0])
-			console.post("send", "pick=1&pick=2&why=x&option=accept-unknown", http.StatusConflict, warnings[0])
+			d := <-team.orders
+			retry := amqp.Publishing{MessageId: d.MessageId, Headers: d.Headers, Body: d.Body}
+			testkit.Must(t, team.channel.Publish(d.Exchange, d.RoutingKey, false, false, retry))
+			testkit.Must(t, d.Ack(false))
 
-			testkit.Declare(t, team.channel, nil, "order.late")
-			team.redrive().wants(exitDone, `"order.late", "order.paid"`)
-			team.expect(true, "orders", "order.cancelled", "orders", "orders")
-			for _, other := range []string{"order.paid", "order.shipped", "order.late"} {
-				team.awaitDepth(other, 0)
-			}
+			team.expect(true, "order.paid")
+			team.awaitDepth("audit", 1) // the first delivery
 		})
 	}
+}
+
+func TestTheManualsOperatorMayRedriveToAConsumerWithoutSekali(t *testing.T) {
+	t.Parallel()
+	team := newPlainTeam(t, places[0], "classic")
+	team.fail(nil, "order.paid")
+	team.collect(1)
+
+	page := strings.ReplaceAll(rolesPage(t, "RabbitMQ"), `orders\.stock`, "orders")
+	_, operator, _ := strings.Cut(page, "add_user sekali_operator")
+	granted := permissions.FindStringSubmatch(operator)
+	team.redrive("--amqp", testkit.NewUser(t, team.url, granted[2], granted[3], granted[4])).wants(exitDone)
+	team.expect(true, "order.paid")
+}
+
+func TestASecondDeathReachesOnlyTheDeadLetterQueueOfItsRoutingKey(t *testing.T) {
+	t.Parallel()
+	team := newPlainTeam(t, places[0], "classic")
+	testkit.Declare(t, team.channel, nil, "other.dead")
+	testkit.Must(t, team.channel.QueueBind("other.dead", "orders", "dlx", false, nil))
+	team.fail(nil, "order.paid")
+	team.collect(1)
+
+	team.redrive().wants(exitDone)
+	team.expect(false, "order.paid")
+	team.collect(1)
+	team.call("dlq", "collect", "other.dead", "--until-empty").wants(exitDone, "Collected 0 letters")
 }
 
 func TestTheConsoleCollectsAndRedrivesForATeamWithoutSekali(t *testing.T) {

@@ -35,7 +35,7 @@ func prepareMessage(exchange, key string, p amqp.Publishing) (outgoing, error) {
 		return outgoing{}, err
 	}
 	p.Headers = table
-	size := frameOverhead + n + brokerRoom(key, table)
+	size := frameOverhead + n + brokerRoom(exchange+key, table)
 	for _, s := range []struct{ name, value string }{
 		{"exchange", exchange}, {"routing key", key},
 		{"content-type", p.ContentType}, {"content-encoding", p.ContentEncoding}, {"correlation-id", p.CorrelationId},
@@ -52,15 +52,12 @@ func prepareMessage(exchange, key string, p amqp.Publishing) (outgoing, error) {
 
 // brokerRoom is the space that a retry, dead letter or redrive leaves for the broker's headers. The broker adds them
 // even beyond the size of a frame, and then no consumer can read the message or those behind it. There is room for
-// two deaths (expiry and delivery limit), which name a queue six times.
-func brokerRoom(queue string, headers amqp.Table) int {
+// two deaths (expiry and delivery limit), which name a queue or its route six times.
+func brokerRoom(route string, headers amqp.Table) int {
 	if headers[wire.HeaderQueue] == nil && headers[wire.HeaderRedrive] == nil {
 		return 0
 	}
-	if bcc, _ := headers[wire.HeaderBCC].([]any); len(bcc) == 1 { // the routing key is not the queue, see withRoutingKey
-		queue += fmt.Sprint(bcc[0])
-	}
-	return 768 + 6*len(queue)
+	return 768 + 6*len(route)
 }
 
 // checkName refuses a name that AMQP cannot carry. The client would close the connection.
@@ -109,7 +106,7 @@ func (o *outgoing) lighter(step int) (lighter outgoing, ok bool) {
 func dropLargest(headers amqp.Table) bool {
 	name, most := "", -1
 	for h, v := range headers {
-		if _, n, err := toWire(amqp.Table{h: v}); err == nil && n > most && !wire.Ours(h) && h != wire.HeaderBCC {
+		if _, n, err := toWire(amqp.Table{h: v}); err == nil && n > most && !wire.Ours(h) {
 			name, most = h, n
 		}
 	}

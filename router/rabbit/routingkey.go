@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -14,105 +12,68 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
-// A consumer without Sekali often chooses its work by the routing key, and would drop a redrive that has the queue's name
-// in its place. So such a redrive keeps its first key where that is safe, see wire.Keeping.
+// A consumer without Sekali relies on the route of a delivery in two ways. It may choose its work by the routing key, and
+// it may retry by publishing to the delivery's exchange and routing key. The default exchange serves only one of them:
+// the queue's name as the key hides the first key, and the first key alone leads to no queue. The first exchange would
+// deliver to all its queues again.
 //
-// The broker is asked anew for each call, because a queue with the key's name can be declared at any time. The message
-// stays mandatory: if its queue is missing, no queue takes it, and the broker returns it.
+// So such a redrive keeps its first key, and goes through a fanout exchange to which only its queue is bound. That
+// exchange must outlast the redrive for the consumer's retries, so the broker deletes it only together with the queue.
 
-// keyChecksAtOnce limits the channels on which one call asks about routing keys.
-const keyChecksAtOnce = 8
-
-// firstRoutingKey returns the key that a redrive should keep.
-func firstRoutingKey(msg *message.Message) (key string, wanted bool) {
-	key, known := msg.Metadata[wire.HeaderRoutingKey]
-	return key, known && letter.ResendOf(msg.Context()).KeepRoutingKey
-}
-
-// keepRoutingKeys gives the redrives among the marshaled messages their first routing keys. If the broker cannot be
-// asked, no message is sent, so that none passes another one.
+// keepRoutingKeys gives the redrives among the marshaled messages their first routing keys. If a queue's exchange cannot
+// be prepared, its later messages are not sent either, so that none passes another one.
 func (p *Publisher) keepRoutingKeys(ctx context.Context, msgs []*message.Message, out []outgoing, errs []error) {
-	var redrives []int
-	doubtful := make(map[string]bool)
+	prepared := make(map[string]error) // by queue; only for this call, because a queue can be deleted at any time
 	for i, msg := range msgs {
-		key, wanted := firstRoutingKey(msg)
-		if !wanted || errs[i] != nil || out[i].exchange != "" {
+		if errs[i] != nil || out[i].exchange != "" {
 			continue
 		}
-		redrives = append(redrives, i)
-		if wire.KeepingOf(out[i].key, key) == wire.KeyNeedsCheck {
-			doubtful[key] = true
-		}
-	}
-	if len(redrives) == 0 {
-		return
-	}
+		queue := out[i].key
+		key, known := msg.Metadata[wire.HeaderRoutingKey]
+		keeps := known && key != queue && letter.ResendOf(msg.Context()).KeepRoutingKey
 
-	unused, err := p.unusedQueueNames(ctx, doubtful)
-	if err != nil {
-		for i := range errs {
-			if errs[i] == nil {
-				errs[i] = fmt.Errorf("%w: check the routing keys: %w", ErrNotSent, err)
-			}
+		if _, tried := prepared[queue]; keeps && !tried {
+			prepared[queue] = p.prepareRedriveExchange(ctx, queue)
 		}
-		return
-	}
-
-	for _, i := range redrives {
-		key, _ := firstRoutingKey(msgs[i])
-		keeping := wire.KeepingOf(out[i].key, key)
-		if keeping == wire.KeyIsSafe || keeping == wire.KeyNeedsCheck && unused[key] {
-			out[i], errs[i] = out[i].withRoutingKey(key)
+		errs[i] = prepared[queue]
+		if keeps && errs[i] == nil {
+			out[i], errs[i] = prepareMessage(wire.RedriveExchange(queue), key, out[i].Publishing)
 		}
 	}
 }
 
-// unusedQueueNames returns the names of which the broker says that no queue has them. Any other answer, such as that the
-// queue is exclusive or hidden from this user, means that a queue may have the name.
-func (p *Publisher) unusedQueueNames(ctx context.Context, names map[string]bool) (map[string]bool, error) {
+// prepareRedriveExchange declares and binds a queue's redrive exchange. A user who may not do that can still use one that
+// an administrator has made: if it lacks its binding, the broker returns the messages.
+func (p *Publisher) prepareRedriveExchange(ctx context.Context, queue string) error {
 	ctx, cancel := context.WithTimeout(ctx, p.config.Timeout)
 	defer cancel()
 
-	var mu sync.Mutex
-	var unanswered error
-	unused := make(map[string]bool)
-
-	var checks sync.WaitGroup
-	slots := make(chan struct{}, keyChecksAtOnce)
 	link := p.wire.conn.publish
-	for name := range names {
-		slots <- struct{}{}
-		checks.Go(func() {
-			defer func() { <-slots }()
-			_, err := link.declaredOn(ctx, name, link.onIdleChannel)
-
-			mu.Lock()
-			defer mu.Unlock()
-			unused[name] = errors.Is(err, ErrNoQueue)
-			if !isAnswerAboutQueue(err) {
-				unanswered = err
-			}
-		})
-	}
-	checks.Wait()
-
-	return unused, unanswered
-}
-
-// isAnswerAboutQueue reports whether the result of a passive declaration is the broker's, and no broken connection.
-func isAnswerAboutQueue(err error) bool {
-	if err == nil || errors.Is(err, ErrNoQueue) || errors.Is(err, errUnavailable) {
-		return true
+	exchange := wire.RedriveExchange(queue)
+	if _, err := link.declaredOn(ctx, queue, link.onIdleChannel); errors.Is(err, ErrNoQueue) {
+		return fmt.Errorf("%w: %w", ErrUnroutable, err) // an exchange that was never bound would stay forever
 	}
 
-	return isCode(err, amqp.AccessRefused) || isCode(err, amqp.ResourceLocked) || isCode(err, amqp.PreconditionFailed)
-}
+	err := link.onIdleChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+		const durable, autoDelete = true, true
+		if err := ch.ExchangeDeclare(exchange, amqp.ExchangeFanout, durable, autoDelete, false, false, nil); err != nil {
+			return err
+		}
+		return ch.QueueBind(queue, "", exchange, false, nil)
+	})
+	denied := isCode(err, amqp.AccessRefused)
+	switch {
+	case err == nil, denied && link.findExchange(ctx, exchange) == nil:
+		return nil
+	case denied:
+		return fmt.Errorf("%w: %w: a redrive needs exchange %q to keep its routing key. Give the user configure, write and "+
+			"read on it and write on the queue, or create it as a durable auto-delete fanout exchange, bound to queue %q",
+			ErrRefused, err, exchange, queue)
+	case isCode(err, amqp.PreconditionFailed):
+		return fmt.Errorf("%w: %w: delete exchange %q, so that the next redrive declares it", ErrRefused, err, exchange)
+	case isCode(err, amqp.ResourceLocked):
+		return fmt.Errorf("%w: %w: an exclusive queue cannot be bound to exchange %q", ErrRefused, err, exchange)
+	}
 
-// withRoutingKey returns a message for a queue under another routing key.
-func (o *outgoing) withRoutingKey(key string) (outgoing, error) {
-	publishing := o.Publishing
-	publishing.Headers = maps.Clone(publishing.Headers)
-	publishing.Headers[wire.HeaderBCC] = []any{o.key}
-
-	return prepareMessage("", key, publishing)
+	return fmt.Errorf("%w: declare exchange %q: %w", ErrNotSent, exchange, err)
 }

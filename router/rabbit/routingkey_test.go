@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -15,6 +16,53 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
+func redriveWithKey(t *testing.T, id int, key string) *message.Message {
+	t.Helper()
+	msg := message.NewMessageWithContext(letter.Resend{KeepRoutingKey: true}.In(t.Context()), "", []byte("same"))
+	msg.Metadata[wire.HeaderRedrive] = fmt.Sprint(id)
+	msg.Metadata[wire.HeaderRoutingKey] = key
+
+	return msg
+}
+
+func TestAUserWhoMayNotDeclareRedrivesThroughAnExistingExchange(t *testing.T) {
+	t.Parallel()
+	const exchange = "orders.sekali-redrive"
+	vhost := testkit.NewVirtualHost(t)
+	ch := testkit.Channel(t, vhost)
+	testkit.Declare(t, ch, nil, "orders")
+	conn, err := rabbit.NewConnection(testkit.NewUser(t, vhost, "^$", `^amq\.default$|^orders($|\.)`, "^$"), rabbit.ConnectionConfig{})
+	testkit.Must(t, err)
+	defer conn.Close()
+	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
+	testkit.Must(t, err)
+	defer pub.Close()
+	redrive := func(want error) {
+		t.Helper()
+		err := pub.ToQueues().PublishEach(t.Context(), "orders", redriveWithKey(t, 1, "order.paid"))[0]
+		if !errors.Is(err, want) {
+			t.Fatalf("got %v, want %v", err, want)
+		}
+	}
+
+	redrive(rabbit.ErrRefused)
+	testkit.Must(t, ch.ExchangeDeclare(exchange, amqp.ExchangeFanout, true, true, false, false, nil))
+	redrive(rabbit.ErrUnroutable)
+	testkit.Must(t, ch.QueueBind("orders", "", exchange, false, nil))
+	redrive(nil)
+	if d := testkit.Take(t, ch, "orders"); d.Exchange != exchange || d.RoutingKey != "order.paid" {
+		t.Errorf("it came from exchange %q with the routing key %q", d.Exchange, d.RoutingKey)
+	}
+}
+
+func TestTheRedriveExchangeOfALongNameFitsAMQP(t *testing.T) {
+	t.Parallel()
+	long := strings.Repeat("q", 254)
+	if a, b := wire.RedriveExchange(long+"a"), wire.RedriveExchange(long+"b"); a == b || len(a) > 255 {
+		t.Errorf("got %q and %q", a, b)
+	}
+}
+
 func TestRedrivesWithTheirFirstKeyAreRefusedIfTheirQueueIsMissing(t *testing.T) {
 	t.Parallel()
 	conn, err := rabbit.NewConnection(testkit.NewVirtualHost(t), rabbit.ConnectionConfig{})
@@ -24,12 +72,9 @@ func TestRedrivesWithTheirFirstKeyAreRefusedIfTheirQueueIsMissing(t *testing.T) 
 	testkit.Must(t, err)
 	defer pub.Close()
 
-	var alike []*message.Message // only their headers tell the returned messages apart
+	var alike []*message.Message
 	for i := range 20 {
-		msg := message.NewMessageWithContext(letter.Resend{KeepRoutingKey: true}.In(t.Context()), "", []byte("same"))
-		msg.Metadata[wire.HeaderRedrive] = fmt.Sprint(i + 1)
-		msg.Metadata[wire.HeaderRoutingKey] = "order.paid"
-		alike = append(alike, msg)
+		alike = append(alike, redriveWithKey(t, i+1, "order.paid"))
 	}
 	for i, err := range pub.ToQueues().PublishEach(t.Context(), "orders", alike...) {
 		if !errors.Is(err, rabbit.ErrUnroutable) {

@@ -51,15 +51,6 @@ const (
 	closeNodeDown  = "\x00\x14\x00\x28\x01\x94" + string(rune(len(nodeDownReason))) + nodeDownReason + "\x00\x32\x00\x0a"
 )
 
-// HiddenQueue is a queue at which no client of a Tap may look. Not all versions of RabbitMQ check the permissions for a
-// passive declaration, so the Tap replaces the answer that this queue is missing with 403 ACCESS_REFUSED.
-const HiddenQueue = "hidden-by-the-tap"
-
-const (
-	hiddenReason = "ACCESS_REFUSED - access to queue '" + HiddenQueue + "' refused"
-	closeHidden  = "\x00\x14\x00\x28\x01\x93" + string(rune(len(hiddenReason))) + hiddenReason + "\x00\x32\x00\x0a"
-)
-
 // replaceFrame writes a frame with the type and channel of original, and another payload.
 func replaceFrame(to io.Writer, original []byte, payload string) {
 	const typeAndChannel, frameEnd = 3, 0xce
@@ -130,10 +121,6 @@ func (tap *Tap) answer(client, broker net.Conn) {
 	copyFrames(client, from, func(frame []byte) bool {
 		if frame[0] == methodFrame && bytes.Contains(frame, []byte(missingQueue)) {
 			replaceFrame(client, frame, closeNodeDown)
-			return false
-		}
-		if frame[0] == methodFrame && bytes.Contains(frame, []byte("no queue '"+HiddenQueue)) {
-			replaceFrame(client, frame, closeHidden)
 			return false
 		}
 		if body := frame[frameHeader:]; frame[0] == methodFrame && binary.BigEndian.Uint32(body) == deliver {

@@ -27,7 +27,7 @@ type Resend struct {
 	// MayProbe lets a delayed retry run early if it holds up its lane.
 	MayProbe bool
 	// KeepRoutingKey says that the consumer has no Sekali, which would restore the first routing key from a header. So
-	// the message should arrive with that key, if the publisher can do that safely. See wire.KeepingOf.
+	// the message must arrive with that key. See wire.RedriveExchange.
 	KeepRoutingKey bool
 }
 
