@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -29,6 +30,31 @@ func TestPeekTellsRequeuedMessagesFromLostOnes(t *testing.T) {
 
 			r.stock.start()
 			r.ranOnce(kept, []string{delivered[0], delivered[3]}, live)
+		})
+	}
+}
+
+func TestAPeekKeepsTheOrderOfTheQueue(t *testing.T) {
+	for name, on := range map[string]func(*testing.T) connect{"rabbitmq": onRabbitMQ, "activemq": onActiveMQ} {
+		t.Run(name, func(t *testing.T) {
+			r := newRig(t, "sqlite", on).start()
+			r.process(1)
+			r.stock.stop()
+			placed := r.place(30)
+
+			for _, n := range []int{20, 3, 30, 30} {
+				r.awaitQueue(broker.Count{Waiting: len(placed)})
+				head, err := port.Peek(t.Context(), r.config.Broker, r.config.Broker.Queue(r.topic.Name), n)
+				testkit.Must(t, err)
+
+				var got []string
+				for _, metadata := range head {
+					got = append(got, metadata["event_id"])
+				}
+				if !slices.Equal(got, placed[:n]) {
+					t.Fatalf("a peek at %d messages has read %v, want %v", n, got, placed[:n])
+				}
+			}
 		})
 	}
 }

@@ -80,7 +80,7 @@ func (b *Broker) ToTopics() broker.Publisher { return publisher{b, b.topics} }
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
 func (b *Broker) As(target any) bool {
 	own := traits.Set{OpaqueMessages: true, Scheme: "stomp"}
-	return port.Provide(target, own, unreadProbe{b}, &b.leftovers)
+	return port.Provide(target, own, unreadProbe{b}, peeker{b}, &b.leftovers)
 }
 
 // Capabilities implements broker.Capable.

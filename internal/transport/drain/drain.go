@@ -95,7 +95,7 @@ func (l *loop) subscribe(ctx context.Context, sub message.Subscriber, queue stri
 
 	l.stop = stop
 	var worker, watcher sync.WaitGroup
-	worker.Go(func() { l.work(messages) })
+	worker.Go(func() { l.work(ctx, messages) })
 
 	var failure error
 	if l.Empty != nil {
@@ -145,11 +145,23 @@ func (l *loop) next() *loop {
 	return next
 }
 
-func (l *loop) work(messages <-chan *message.Message) {
+func (l *loop) work(ctx context.Context, messages <-chan *message.Message) {
+	var outage error
 	for first := range messages {
 		batch := l.gather(first, messages)
+		if outage != nil && ctx.Err() != nil {
+			for _, msg := range batch {
+				l.settle(msg, outage)
+			}
+			continue
+		}
+
+		outage = nil
 		for i, err := range l.Store(batch) {
 			l.settle(batch[i], err)
+			if errors.Is(err, ErrOutage) {
+				outage = err
+			}
 		}
 	}
 }
@@ -183,11 +195,11 @@ func (l *loop) settle(msg *message.Message, storeErr error) {
 		return
 	}
 
-	msg.Nack()
 	l.failed.Store(true)
 	if l.Empty != nil {
-		l.stop()
+		l.stop() // before the nack, or the subscriber could deliver the message again
 	}
+	msg.Nack()
 }
 
 // forbidWaits ends the context of a message. The collector then tries once, and does not wait for its database.

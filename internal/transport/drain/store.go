@@ -1,6 +1,14 @@
 package drain
 
-import "github.com/ThreeDotsLabs/watermill/message"
+import (
+	"errors"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+)
+
+// ErrOutage marks a result of a Store that is not due to its message. If the loop ends with it, the Store gets no later
+// message, because that would overtake the one that has failed.
+var ErrOutage = errors.New("the database fails")
 
 // A Store keeps messages in their order, and returns a result for each. The loop acks a message whose result is nil, and
 // nacks the others. A Store may ack a message earlier, if it has to wait for a later one.

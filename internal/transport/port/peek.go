@@ -13,7 +13,7 @@ import (
 // peekPatience ends a Peek at a queue that has fewer messages than were counted, as when some have expired.
 const peekPatience = 5 * time.Second
 
-// peeker is a broker whose subscriber would deliver requeued messages one by one.
+// peeker is a broker whose subscriber would change the order of a queue.
 type peeker interface {
 	Peek(ctx context.Context, queue string, n int) ([]message.Metadata, error)
 }

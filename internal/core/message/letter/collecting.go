@@ -14,6 +14,9 @@ type Collecting struct {
 	Confirm    func(queue string) bool
 	// Unregistered is told of each stored letter that died in a queue without a registered consumer. It may be nil.
 	Unregistered func(diedIn string)
+	// Concurrent says that the subscriber delivers several letters at once, so later ones would overtake a nacked one.
+	// The collector then repeats a failed write on every transport, unless the letter's context has ended.
+	Concurrent bool
 }
 
 // ConfirmedPublisher is middleware.Confirmed, which belongs to a higher layer.
