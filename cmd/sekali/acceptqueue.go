@@ -35,7 +35,8 @@ if it replaces the old one, or if that moved to another name or virtual host.
 
 On RabbitMQ, a bare QUEUE is in the consumer's present virtual host. For another one, write
 /HOST/QUEUE, and /%2F/QUEUE for the host "/". On other brokers, always write /BROKER/QUEUE.
-The error of the service shows the right form.
+The error of the service shows the right form. After such an error, it accepts only the queue
+that the service has asked for. Otherwise it refuses a queue that the given RabbitMQ lacks.
 
 It refuses to leave messages behind: timers and other unsent ones to the old topic in
 the given outboxes, and those in the old queue and its retry queues unless the old
@@ -68,6 +69,9 @@ changes claims, and moves no messages on the broker.`,
 		queue, leavesBroker, err := queues.NextQueue(ctx, o.box, before, args[1])
 		if err != nil {
 			return o.source.Explain(err)
+		}
+		if err := a.checkNextQueue(ctx, o, before, queue); err != nil {
+			return err
 		}
 		switch r, found, err := queues.FindRewiring(ctx, o.box, before, queue); {
 		case err != nil:

@@ -122,6 +122,7 @@ func TestStatusDoesNotDenyTheRetriesOfAFormerQueue(t *testing.T) {
 	d.until("they wait", func() bool { return d.depth(d.queue+".retry.1h") == 5 })
 	stop()
 
+	d.declare("v2")
 	d.call("inbox", "accept-queue", d.queue, d.registered("v2"), "--leave-behind", "--why", "x").wants(exitDone)
 	_, err := d.start("v2")
 	testkit.Must(t, err)
@@ -172,6 +173,7 @@ func TestAMoveToAnotherVirtualHostCountsInTheOldOne(t *testing.T) {
 		return r
 	}
 	host := path.Base(newURL)
+	testkit.Declare(t, testkit.Channel(t, newURL), nil, d.queue)
 
 	if r := accept(host, "--broker", newURL).wants(exitDone); strings.Contains(r.both, "warning") {
 		t.Error(r.both)

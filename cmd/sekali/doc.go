@@ -50,11 +50,12 @@
 //   - A change with --text covers 10,000 letters in each table, or more with --limit. It warns if the text matches inside a
 //     longer word, and at a terminal it asks first.
 //
-// If a filter names an unknown consumer, the command exits with status 1, and prints the known names and the nearest one.
-// "sekali dlq" does the same for an unknown queue or kind. Any other unknown queue, topic, lane, timer name or key gives
-// status 0 and a warning on standard error, also with --json. The letters and retries of a Watermill handler are stored
-// under the handler's name, which the message gives if you use the broker's name for the queue. Letters of an old poison
-// queue belong to no consumer, so --consumer warns of them, and names the flags that select them.
+// If a filter names an unknown consumer, queue or kind, the command exits with status 1, and prints the known names and the
+// nearest one. So it does for an unknown topic that is within two letters of a known one. Any other unknown topic, lane,
+// timer name or key may just have no messages now, so it gives status 0 and a warning on standard error, also with --json.
+// The letters and retries of a Watermill handler are stored under the handler's name, which the message gives if you use
+// the broker's name for the queue. Letters of an old poison queue belong to no consumer, so --consumer warns of them, and
+// names the flags that select them.
 //
 // # Output
 //

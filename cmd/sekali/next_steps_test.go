@@ -30,6 +30,7 @@ func TestLettersOfAFormerQueueAreToBeMoved(t *testing.T) {
 	d.letters(2)
 	d.stop()
 	d.fix()
+	d.declare("orders.v2")
 	d.call("inbox", "accept-queue", d.queue, d.registered("orders.v2"), "--why", "renamed").wants(exitDone)
 	_, err := d.start("orders.v2")
 	testkit.Must(t, err)

@@ -92,7 +92,9 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 			return err
 		}
 		if n == 0 {
-			a.warnOfTopic(c.Context(), s, topic)
+			if err := a.checkTopic(c.Context(), s, topic); err != nil {
+				return err
+			}
 		}
 		if err := ch.ask(c.Context(), n, all, ch.question+plural(n, "message")); err != nil {
 			return err

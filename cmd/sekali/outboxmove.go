@@ -56,6 +56,9 @@ It never sends anything itself: the relay does.`,
 		}
 
 		if n == 0 {
+			if err := a.refuseMistypedTopic(ctx, "topic", from, to); err != nil {
+				return err
+			}
 			a.warnTyped(advice.Textf("no unsent message has exactly the topic %q: compare it with the topics in %s and %s",
 				from, advice.TimersList, advice.OutboxList))
 		}

@@ -10,6 +10,7 @@ import (
 func (d *desk) rename(deleted ...string) {
 	d.t.Helper()
 	d.stop()
+	d.declare("orders.v2")
 	d.call("inbox", "accept-queue", d.queue, d.registered("orders.v2"), "--why", "renamed").wants(exitDone)
 	_, err := d.start("orders.v2")
 	testkit.Must(d.t, err)

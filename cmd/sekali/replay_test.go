@@ -154,6 +154,7 @@ func TestReconcileNamesTheCommandThatRepairsALoss(t *testing.T) {
 
 	k.call("reconcile", "nobody").wants(exitFailed, "no consumer", keepingQueue)
 	k.call("reconcile", "--topic", "placed").wants(exitUsage, "name it")
+	k.call("reconcile", keepingQueue, "--topic", "palced").wants(exitFailed, "no kept message has the topic", "Did you mean")
 	k.call("reconcile", "--since", "lately").wants(exitUsage, "not a time")
 	k.call("replay").wants(exitUsage, "--why")
 	k.call("replay", "--why", "restored").wants(exitUsage, "12 messages", "--yes")

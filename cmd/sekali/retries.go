@@ -116,7 +116,8 @@ func (a *app) listRetries(ctx context.Context, q waiting.RetryQuery) error {
 	if q.Consumer+q.Queue+q.Lane+q.Key+q.Text != "" {
 		none = "No stored retry matches."
 	}
-	rows, err := listWaiting(a, q.Query, table, none, read, func(r waiting.Retry) {
+	mistyped := func() advice.Text { return names.UnknownInRetries(ctx, s, typed, names.Flag) }
+	rows, err := listWaiting(a, q.Query, table, none, mistyped, read, func(r waiting.Retry) {
 		table.Row(newRetryOut(r), r.Ref, r.State, r.Due, r.Queue, r.Label())
 		a.noteRetry(table, r)
 	})

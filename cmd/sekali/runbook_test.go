@@ -212,7 +212,7 @@ var situations = map[string]func(d *desk){
 		d.box.Ended(d.t.Context(), orderedConsumer) // or it reports itself after two seconds
 	},
 	"Change a key rule":       func(d *desk) { d.stop() },
-	"Replace or move a queue": func(*desk) {},
+	"Replace or move a queue": func(d *desk) { d.declare("orders.stock.v2") },
 	"Retire a consumer":       func(d *desk) { d.stop() },
 	"Rename a consumer":       func(*desk) {},
 	"Purge old claims and dead letters": func(d *desk) {

@@ -344,6 +344,9 @@ func TestAStoppedServiceKeepsItsStoredMessagesThroughOperations(t *testing.T) {
 		stop()
 
 		c.call("inbox", "retire", "orders", "--why", "gone", "--leave-behind").wants(exitFailed, "run its handler until this is finished")
+		if l.raw != nil {
+			testkit.Declare(l.t, l.raw, nil, "sales")
+		}
 		c.call("inbox", "accept-queue", "orders", l.registered("sales"), "--why", "renamed", "--leave-behind").wants(exitDone, "2 ")
 		listed := c.call("retries", "list", "--consumer", "orders", "--json").wants(exitDone).lines()
 		if len(listed) != 2 || listed[1]["queue"] != "sales" || listed[1]["state"] != "behind" {

@@ -88,7 +88,8 @@ func (a *app) listTimers(ctx context.Context, q waiting.TimerQuery) error {
 	if q.Name+q.Topic+q.Key+q.Text != "" {
 		none = "No timer matches."
 	}
-	rows, err := listWaiting(a, q.Query, table, none, read, func(t waiting.Timer) {
+	mistyped := func() advice.Text { return names.MistypedTopic(ctx, s, "--topic", typed.Topic) }
+	rows, err := listWaiting(a, q.Query, table, none, mistyped, read, func(t waiting.Timer) {
 		table.Row(newTimerOut(t), t.Ref, t.State, t.Due, t.Topic, t.Name)
 	})
 	if rows > 0 {

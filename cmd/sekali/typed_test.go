@@ -64,23 +64,35 @@ func TestAFilterThatCanMatchNothingSaysSo(t *testing.T) {
 	s.storeWaiting("4711")
 
 	for line, words := range map[string]string{
-		"retries list --queue stok":                  `billing, stock. Did you mean "stock"?`,
-		"retries list --queue /nats/billing":         `Did you mean "billing"?`,
-		"retries list --lane 4712":                   `Did you mean "4711"?`,
-		"retries list --key placed":                  "exactly this key",
-		"timers list --name pay-4712":                `Did you mean "pay-4711"?`,
-		"timers list --topic order.expired":          `Did you mean "orders.expired"?`,
-		"timers list --key 4711\r":                   "carriage return",
-		"outbox list --topic x":                      "no set-aside message",
-		"outbox retry --topic x":                     "no set-aside message",
-		"outbox move order.expired late --why x":     "no unsent message has exactly the topic",
-		"dlq list --key order-1":                     "no letter has exactly this key",
-		"dlq list --text order-17\r":                 "carriage return",
-		"dlq count --key order-17 --state parked":    "the table has 1 letter with this key",
-		"dlq discard --key \ufefforder-17 --why x":   "byte order mark",
-		"dlq redrive --key order-17\u200b --dry-run": "zero-width space",
+		"retries list --lane 4712":                         `Did you mean "4711"?`,
+		"retries list --key placed":                        "exactly this key",
+		"timers list --name pay-4712":                      `Did you mean "pay-4711"?`,
+		"timers list --key 4711\r":                         "carriage return",
+		"timers list --topic mails":                        `others have: orders.expired`,
+		"outbox move mails late --why x":                   "no unsent message has exactly the topic",
+		"outbox move order.expired orders.expired --why x": "no unsent message has exactly the topic",
+		"outbox list --topic orders.expired":               "no set-aside message",
+		"outbox list --topic orders.expired2":              "no set-aside message",
+		"outbox list --topic x":                            "no set-aside message",
+		"outbox retry --topic x":                           "no set-aside message",
+		"dlq list --key order-1":                           "no letter has exactly this key",
+		"dlq list --text order-17\r":                       "carriage return",
+		"dlq count --key order-17 --state parked":          "the table has 1 letter with this key",
+		"dlq discard --key \ufefforder-17 --why x":         "byte order mark",
+		"dlq redrive --key order-17\u200b --dry-run":       "zero-width space",
 	} {
 		s.warnsOfEmptyResult(words, strings.Split(line, " ")...)
+	}
+	for line, words := range map[string]string{
+		"retries list --queue stok":                    `"stok": there is no such name; there are: billing, stock. Did you mean "stock"?`,
+		"retries list --queue /nats/billing":           `Did you mean "billing"?`,
+		"timers list --topic order.expired":            `Did you mean "orders.expired"?`,
+		"outbox list --topic order.expired":            `Did you mean "orders.expired"?`,
+		"outbox retry --topic order.expired":           `Did you mean "orders.expired"?`,
+		"outbox discard --topic order.expired --why x": `Did you mean "orders.expired"?`,
+		"outbox move order.expired late --why x":       `Did you mean "orders.expired"?`,
+	} {
+		s.call(strings.Fields(line)...).wants(exitFailed, words).lacks("No ")
 	}
 	for _, line := range []string{"dlq list --key x", "dlq kinds --error x", "dlq list --state parked"} {
 		s.call(strings.Fields(line)...).wants(exitDone, "No dead letter matches").lacks("in the table")
@@ -110,7 +122,7 @@ func TestTheNamesOfAWatermillApplicationLeadToItsMessages(t *testing.T) {
 	sources := map[string][]sqldb.Source{c.Name: {{Topic: "orders", Queue: "orders_stock"}}}
 	testkit.Must(t, inboxlink.Of(s.box).Store.(sqldb.TopicStore).SetSources(t.Context(), sources))
 
-	s.warnsOfEmptyResult(`give --queue "reserve"`, "retries", "list", "--queue", "orders_stock")
+	s.call("retries", "list", "--queue", "orders_stock").wants(exitFailed, `give --queue "reserve"`)
 	s.call("dlq", "list", "--queue", "orders_stock").wants(exitFailed, `give --queue "reserve"`)
 
 	letters, err := dlq.Open(t.Context(), s.db, dlq.Config{

@@ -89,9 +89,9 @@ func waitingFlags(c *cobra.Command, q *waiting.Query) {
 }
 
 // listWaiting prints up to q.Limit rows. It continues partial pages until they have taken as long as --timeout. none is
-// printed only if it is certain that there is no row.
+// printed only if it is certain that there is no row, and mistyped finds no wrong name in the query.
 func listWaiting[T any](
-	a *app, q waiting.Query, table *report.Table, none string,
+	a *app, q waiting.Query, table *report.Table, none string, mistyped func() advice.Text,
 	read func(waiting.Query) (waiting.Page[T], error), row func(T),
 ) (rows int, err error) {
 	if q.Limit < 0 {
@@ -130,7 +130,13 @@ func listWaiting[T any](
 		more = page.Next != "" && (limit == 0 || rows < limit) && searched < a.flags.timeout
 	}
 
-	if rows > 0 || len(unread) == 0 && page.Next == "" {
+	isEmpty := rows == 0 && len(unread) == 0 && page.Next == ""
+	if isEmpty {
+		if mistake := mistyped(); mistake != nil {
+			return 0, failf("%s", mistake)
+		}
+	}
+	if rows > 0 || isEmpty {
 		table.End(none)
 	}
 

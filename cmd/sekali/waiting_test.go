@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
+	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -186,7 +187,7 @@ func TestAnUnfinishedSearchFailsAndSaysHowToContinue(t *testing.T) {
 		pages++
 		return waiting.Page[waiting.Timer]{Partial: true, Next: fmt.Sprint("page", pages)}, nil
 	}
-	_, err := listWaiting(a, waiting.Query{Limit: 1}, a.out.Table("ID"), "No timer", endless, nil)
+	_, err := listWaiting(a, waiting.Query{Limit: 1}, a.out.Table("ID"), "No timer", func() advice.Text { return nil }, endless, nil)
 	if !strings.Contains(fmt.Sprint(err), "continue with --after page3") || printed.Len() > 0 {
 		t.Errorf("got %v after %q", err, &printed)
 	}

@@ -32,6 +32,7 @@ func (h *Handler) retries(ctx context.Context, r *http.Request) (view, error) {
 
 	v := listWaiting(form, "retries", "Retries", read, unlisted...)
 	if foundNothing[waiting.Retry](v) {
+		v.warn(names.UnknownInRetries(ctx, h.system, query, names.Field))
 		v.warn(names.EmptyRetries(ctx, h.system, query, names.Field)...)
 	}
 

@@ -98,12 +98,12 @@ func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) erro
 	case row.Service != c.Service:
 		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: if it is the same service, set Name in service.Config or Service in the inbox.Config to the old name; otherwise give this consumer another name", row.Service, c.Service)
 	case wire.OfApplication(row.Queue) != wire.OfApplication(c.Queue):
-		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: to move between a middleware.Stack and "+
+		return driver.ConfigErrorf(op, "%w: to move between a middleware.Stack and "+
 			"service.Watermill, follow "+advice.Manual+"reference/watermill.md and run: %s",
-			identity.ErrOtherQueue, row.Queue, c.Queue,
+			identity.OtherQueue(row.Queue, c.Queue),
 			suggest("accept-queue", c.Name, c.Queue))
 	case row.Queue != c.Queue:
-		return driver.ConfigErrorf(op, "%w %q, and this is queue %q: "+movedOrNew, identity.ErrOtherQueue, row.Queue, c.Queue,
+		return driver.ConfigErrorf(op, "%w: "+movedOrNew, identity.OtherQueue(row.Queue, c.Queue),
 			suggest("accept-queue", c.Name, queueOperand(row.Queue, c.Queue)))
 	}
 	if err := b.checkHost(ctx, op, row, q.VirtualHost); err != nil {

@@ -10,34 +10,54 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
 )
 
-// EmptyRetries returns the reasons to doubt that a query has rightly found no retry. A registered queue or consumer
-// that has no retries is no such reason.
-func EmptyRetries(ctx context.Context, s *system.System, q waiting.RetryQuery, label Label) (hints []advice.Text) {
-	if q.After != "" || q.Queue+q.Consumer+q.Lane+q.Key == "" {
+// UnknownInRetries returns a sentence if a query that has found no retry names an unknown queue or consumer. Otherwise,
+// or if it cannot tell, it returns nil.
+func UnknownInRetries(ctx context.Context, s *system.System, q waiting.RetryQuery, label Label) advice.Text {
+	if q.Queue+q.Consumer == "" {
 		return nil
 	}
 	registered, err := readRegistry(ctx, s)
 	if err != nil {
-		return []advice.Text{advice.Textf("the names were not checked: %s", err)}
+		return nil
+	}
+	if q.Consumer != "" && !slices.Contains(registered.consumers(), q.Consumer) {
+		return unknown(label("consumer"), q.Consumer, registered.consumers())
 	}
 
-	page, _ := waiting.ListRetries(ctx, s, waiting.RetryQuery{Query: waiting.Query{Limit: waiting.MaxLimit}}) // it has no position
 	queues := registered.queues()
-	var lanes []string
-	for _, r := range page.Items {
+	if q.Queue == "" || slices.Contains(queues, q.Queue) || registered.hasPrinted(q.Queue) {
+		return nil
+	}
+	if len(firstRetries(ctx, s, q.Queue)) > 0 { // they can outlast their consumer
+		return nil
+	}
+	for _, r := range firstRetries(ctx, s, "") {
 		queues = append(queues, r.Queue)
+	}
+
+	return registered.unknownQueue(label, q.Queue, queues)
+}
+
+// firstRetries returns one page of the retries of a queue. An empty queue means all.
+func firstRetries(ctx context.Context, s *system.System, queue string) []waiting.Retry {
+	q := waiting.RetryQuery{Queue: queue, Query: waiting.Query{Limit: waiting.MaxLimit}}
+	page, _ := waiting.ListRetries(ctx, s, q) // it has no position
+
+	return page.Items
+}
+
+// EmptyRetries returns the reasons to doubt the lane or key of a query that has found no retry.
+func EmptyRetries(ctx context.Context, s *system.System, q waiting.RetryQuery, label Label) []advice.Text {
+	if q.After != "" || q.Lane+q.Key == "" {
+		return nil
+	}
+
+	var lanes []string
+	for _, r := range firstRetries(ctx, s, "") {
 		lanes = append(lanes, r.Lane)
 	}
 
-	if q.Queue != "" && !slices.Contains(queues, q.Queue) && !registered.hasPrinted(q.Queue) {
-		hints = append(hints, registered.unknownQueue(label, q.Queue, queues))
-	}
-	if q.Consumer != "" && !slices.Contains(registered.consumers(), q.Consumer) {
-		hints = append(hints, unknown(label("consumer"), q.Consumer, registered.consumers()))
-	}
-	hints = append(hints, Absent(label("lane"), q.Lane, "stored retry", lanes)...)
-
-	return append(hints, missedWaitingKey(q.Query, label)...)
+	return append(Absent(label("lane"), q.Lane, "stored retry", lanes), missedWaitingKey(q.Query, label)...)
 }
 
 // EmptyTimers returns the reasons to doubt that a query has rightly found no timer.

@@ -205,6 +205,28 @@ func readers(
 	return own, others
 }
 
+// KnownTopics returns the topics of unsent messages, and the topics or patterns that consumers read. They are not
+// complete if a database has not answered.
+func KnownTopics(ctx context.Context, s *system.System) (known []string, complete bool) {
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+
+	var unread Leftovers
+	_, known = readers(ctx, s, "", inbox.Consumer{}, &unread)
+	for _, d := range s.Databases {
+		if d.Outbox == nil {
+			continue
+		}
+		pending, err := PendingIn(ctx, d.Link)
+		if err != nil {
+			unread.unchecked(err)
+		}
+		known = slices.AppendSeq(known, maps.Keys(pending))
+	}
+
+	return known, len(s.Unknown)+len(unread.Warnings) == 0
+}
+
 // topics are names or patterns.
 type topics []string
 

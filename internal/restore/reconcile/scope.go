@@ -96,6 +96,9 @@ func Open(ctx context.Context, s *system.System, sel Selection) (*Scope, error) 
 		return nil, fmt.Errorf("consumer %q is in the databases %q and %q: choose one with --in",
 			sel.Consumer, sc.Comparisons[0].Database, sc.Comparisons[1].Database)
 	}
+	if err := sc.checkTopics(ctx); err != nil {
+		return nil, err
+	}
 
 	return sc, nil
 }

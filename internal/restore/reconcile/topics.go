@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -26,6 +27,32 @@ func (t KeptTopic) String() string {
 	}
 
 	return fmt.Sprintf("%q from %s on %q", t.Topic, t.Producer, t.Broker)
+}
+
+// checkTopics refuses a selected topic that is a typo of a kept one. Nothing would be compared, so nothing would be missing.
+func (sc *Scope) checkTopics(ctx context.Context) error {
+	if len(sc.sel.Topics) == 0 || len(sc.Unread) > 0 {
+		return nil
+	}
+
+	var kept []string
+	for _, p := range sc.producers {
+		topics, err := p.site.Store.Topics(ctx, time.Time{})
+		if err != nil {
+			return p.site.Unreachable(system.PartDatabase, err)
+		}
+		for _, t := range topics {
+			kept = append(kept, t.Topic)
+		}
+	}
+
+	for _, typed := range sc.sel.Topics {
+		if !slices.Contains(kept, typed) && input.IsTypo(typed, kept) {
+			return fmt.Errorf("no kept message has the topic %q; there are: %s", typed, input.Choices(typed, kept))
+		}
+	}
+
+	return nil
 }
 
 // TopicsUntil returns the topics that had messages before a time.
