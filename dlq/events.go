@@ -42,7 +42,7 @@ func (l *Letters) History(ctx context.Context, id int64) (events []Event, err er
 	return events, err
 }
 
-// Event is one line of a letter's history. Lines are only ever added.
+// Event is one line of a letter's history. Only an erase changes a line.
 type Event struct {
 	// Letter that it is about.
 	Letter int64 `json:"letter"`

@@ -27,7 +27,11 @@ func (a *app) eraseCommand() *cobra.Command {
 		Long: `Deletes what is stored of the message with this key, and of the messages that it caused
 in every given database: dead letters in every state with their history, timers, unsent and held messages,
 retries in the database, messages that KeepSent has kept, and answers that operators gave to calls.
-It cannot be undone. The audit log keeps the key, your name and the reason.
+It cannot be undone.
+
+The audit logs get a hash in place of the key. Earlier entries about the message lose their reasons and
+the texts of their filters. The entry of the erase keeps your name and reason, so give a ticket, and no name.
+The recent errors that sekali status shows are cleared for all consumers, because they can name a customer.
 
 KEY is the key of one message, not a name or an address. For a person's data:
   1. Run sekali explain TEXT --full for each text that identifies them, such as
@@ -159,6 +163,9 @@ func (a *app) printErased(done trace.Erased) {
 		a.out.Linef("Its claims stay, so no copy takes effect again at %s.", strings.Join(done.Processed, ", "))
 	} else {
 		a.out.Linef("No claim is known: if another copy comes, it may be processed.")
+	}
+	if len(done.Unknown) == 0 {
+		a.out.Linef("The audit logs have only a hash of the key, and the recent errors of all consumers are cleared.")
 	}
 	a.out.Linef("This command never erases messages in the broker, or data in your own tables.")
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -44,7 +45,7 @@ func TestErasingAKeyKeepsItsClaim(t *testing.T) {
 		d.asks = false
 
 		d.call("explain", "order-1").wants(exitDone, "processed at", "erase", "ticket 881")
-		d.call("actions").wants(exitDone, "ada", "1 letter: key=order-1", "order-1 unsent messages: 1")
+		d.call("actions").wants(exitDone, "ada", "1 letter: key="+wire.HashKey("order-1"), "unsent messages: 1").lacks("order-1")
 		d.call("outbox", "list").wants(exitDone, "Waiting to be sent: 1 message")
 		if n := d.count(); n != 1 {
 			t.Errorf("%d letters are left, want that of order-2", n)

@@ -15,6 +15,11 @@
 // and the hashes that recognise a resend stay too. Messages in the broker's queues are not reached, so collect dead letters
 // first.
 //
+// The audit logs and the redrive runs get a hash in place of the key. Those of their entries that are about the message also
+// lose the operator's reason, and the texts of filters and edits. A reason that was given for several letters goes with
+// the last of them. The note of the erase itself stays, so it should name a ticket, and no person. The errors in the
+// history of all consumers are cleared, and their counts stay.
+//
 // A lane's name is not a key, and customers may share a lane. For such a name, "sekali erase" only lists the keys of the
 // lane's stored messages and dead letters. Messages that only share the correlation ID stay as well, with one exception: an
 // unsent message that records no cause is erased.

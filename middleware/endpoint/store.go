@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -162,10 +163,10 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (deleted in
 			deleted, err = result.RowsAffected()
 		}
 		if deleted > 0 {
-			q.Action(actions.Schema, inbox.Action{
+			q.Action(actions.Schema, erasure.Of(key).Entry(inbox.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
-				Action: "erase", Key: forms[0], Detail: fmt.Sprintf("HTTP responses: %d", deleted),
-			})
+				Action: erasure.Action, Key: forms[0], Detail: fmt.Sprintf("HTTP responses: %d", deleted),
+			}))
 		}
 		return err
 	})

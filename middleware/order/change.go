@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -136,10 +137,10 @@ func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int
 	forms := wire.StoredForms(key)
 	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		if erased = q.Affected("DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
-			q.Action(registry, inbox.Action{
+			q.Action(registry, erasure.Of(key).Entry(inbox.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: audit.ActionOrderErase, Key: forms[0], Detail: fmt.Sprintf("held messages: %d", erased),
-			})
+			}))
 		}
 		return nil
 	})

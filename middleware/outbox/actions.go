@@ -28,10 +28,11 @@ func (o *Outbox) actions(ctx context.Context) (actions, error) {
 
 // add a change to a message, in the transaction that makes it.
 func (a actions) add(q *sqldb.Tx, n inbox.Note, action, key, detail string) {
+	a.record(q, inbox.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: action, Key: inbox.StoredKey(key), Detail: detail})
+}
+
+func (a actions) record(q *sqldb.Tx, entry inbox.Action) {
 	if a.exists {
-		q.Action(a.schema, inbox.Action{
-			ID: n.ID, Who: n.Who, Why: n.Why,
-			Action: action, Key: inbox.StoredKey(key), Detail: detail,
-		})
+		q.Action(a.schema, entry)
 	}
 }

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -15,7 +17,7 @@ import (
 
 // Erase deletes the messages that Unsent returns for a key, event_id or correlation_id. They are not sent any more. It
 // also deletes those that KeepSent has kept, and counts them. It reads the whole outbox, and all kept messages. n is for
-// the list of changes beside the inbox, which keeps the key.
+// the list of changes beside the inbox, which keeps a hash of the key.
 func (o *Outbox) Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
 	return o.erase(ctx, key, n, true)
 }
@@ -34,6 +36,13 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 	if err != nil {
 		return 0, err
 	}
+	record := func(q *sqldb.Tx, detail string) {
+		list.record(q, erasure.Of(key).Entry(inbox.Action{
+			ID: n.ID, Who: n.Who, Why: n.Why,
+			Action: erasure.Action, Key: wire.StoredForms(key)[0], Detail: detail,
+		}))
+	}
+
 	tables, err := queued.After(ctx, o.db, "sekali_outbox_aside", "sekali_outbox_later", "sekali_outbox", "sekali_outbox_aside")
 	if err != nil {
 		return 0, fmt.Errorf("erase messages that are not sent: %w", err)
@@ -57,7 +66,7 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 		if deleted > 0 && slices.Contains(tables, queued.Table) {
 			queued.Repair(o.db, q)
 		}
-		list.add(q, n, "erase", key, fmt.Sprintf("unsent messages: %d", deleted))
+		record(q, fmt.Sprintf("unsent messages: %d", deleted))
 		return nil
 	})
 	if err != nil {
@@ -66,7 +75,7 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 
 	// They come last: a row that the relay has moved since it was read above is among them now.
 	sent, err := o.eraseSent(ctx, key, correlated, func(q *sqldb.Tx, count int64) {
-		list.add(q, n, "erase", key, fmt.Sprintf("sent messages: %d", count))
+		record(q, fmt.Sprintf("sent messages: %d", count))
 	})
 	if err != nil {
 		err = fmt.Errorf("erase sent messages: %w", err)

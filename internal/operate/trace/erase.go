@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -166,6 +167,12 @@ func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) 
 	done = plan
 	done.Unsent, done.Sent, done.Held, done.Responses = 0, 0, 0, 0
 	done.kinds = storedKinds{}
+
+	// The records go first, while the messages that lead to the caused keys exist.
+	keys := erasure.Of(plan.Key, plan.Caused...)
+	note.Why = keys.Hide(note.Why)
+	done.eraseRecords(ctx, s, keys)
+
 	for i, d := range s.Databases {
 		err := errors.Join(done.erase(ctx, d, plan.planned[i], note), done.eraseHeld(ctx, d, note), done.eraseResponses(ctx, d, note))
 		if err != nil {

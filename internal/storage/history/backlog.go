@@ -58,6 +58,8 @@ type storedBacklog struct {
 	Since time.Time `json:"since,omitzero"`
 	// Peaks has the Points of each of spans, by minutes since 1970.
 	Peaks [len(spans)]map[int64]int64 `json:"peaks"`
+	// ErasedAt is when the row's errors were last erased. It is here because only this part of a row can take a new field.
+	ErasedAt time.Time `json:"erased_at,omitzero"`
 }
 
 // Sample adds a count to the next heartbeat.

@@ -42,7 +42,9 @@ func (r *record) add(c Consumer, skew time.Duration, now time.Time) {
 
 	for _, f := range c.Errors {
 		f.First, f.Last = f.First.Add(skew).UTC(), f.Last.Add(skew).UTC()
-		r.errors = addFailure(r.errors, f)
+		if f.Last.After(r.backlog.ErasedAt) {
+			r.errors = addFailure(r.errors, f)
+		}
 	}
 	r.errors = r.over(Day, now).Errors
 }
@@ -102,7 +104,7 @@ func (r *record) encode(consumer string) Row {
 			before = minute
 		}
 	}
-	if !r.backlog.At.IsZero() {
+	if !r.backlog.At.IsZero() || !r.backlog.ErasedAt.IsZero() {
 		backlog, _ := json.Marshal(r.backlog) //nolint:errchkjson // likewise
 		row.Buckets = append(row.Buckets, backlog...)
 	}

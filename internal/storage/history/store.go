@@ -22,7 +22,7 @@ const (
 // Store is a store of an inbox that keeps the history. Its times are those of the database's clock.
 type Store interface {
 	// UpdateHistory locks the rows of the consumers, and creates those that are missing. edit changes them in place,
-	// and returns the row of an instance. All are written in one transaction.
+	// and returns the row of an instance, or a zero one for none. All are written in one transaction.
 	UpdateHistory(ctx context.Context, consumers []string, edit func(now time.Time, rows []Row) InstanceRow) error
 	// SweepHistory deletes the rows that no instance has written for a day, and those of a service's former instances.
 	SweepHistory(ctx context.Context, service string) error

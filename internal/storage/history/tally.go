@@ -44,7 +44,7 @@ func (t *Tally) Count(c Counts) {
 }
 
 // Fail counts a failed attempt of the message with this key, which may be its first. Only the shape and the codes of its
-// error are kept: an erase could not find a customer's data here.
+// error are kept. They can still have a name without quotes, see EraseErrors.
 func (t *Tally) Fail(key string, first bool, cause string, err error) {
 	if e, ok := err.(*driver.Error); ok && e.Err != nil { //nolint:errorlint // only the outermost repeats the claim
 		err = e.Err

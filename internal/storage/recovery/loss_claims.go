@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -103,7 +104,7 @@ func (w *LossWatch) unexplained(q *sqldb.Tx, store *Store, missing []txn.Commit)
 		scan(&a.Action, &a.Consumer, &a.Key, &a.Detail, sqldb.Micros{Into: &a.At})
 		former, renamed := audit.FormerName(a)
 		left = slices.DeleteFunc(left, func(c txn.Commit) bool {
-			removed := renamed && c.Consumer == former || c.Consumer == a.Consumer && c.Key == a.Key
+			removed := renamed && c.Consumer == former || c.Consumer == a.Consumer && wire.SameKey(c.Key, a.Key)
 			return removed && c.ProcessedAt.Before(a.At.Add(clockSlack))
 		})
 	}, "SELECT action, "+q.Text("consumer")+", "+q.Text("message_key")+", "+q.Text("detail")+", "+q.Time("at")+

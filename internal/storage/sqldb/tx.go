@@ -177,8 +177,8 @@ func (q *Tx) Insert(text string, args ...any) (id int64) {
 	return id
 }
 
-// Within returns the transaction that is open on the connection of a migration step.
-func (d *Dialect) Within(ctx context.Context, conn *sql.Conn) *Tx {
+// Within returns the transaction that is open on a *sql.Tx, or on the connection of a migration step.
+func (d *Dialect) Within(ctx context.Context, conn openTx) *Tx {
 	return &Tx{Dialect: d, ctx: ctx, sql: conn}
 }
 

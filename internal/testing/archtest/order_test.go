@@ -24,7 +24,7 @@ var messagePath = [][]string{
 	// The interfaces of stores and brokers, and storage.
 	{"middleware/inbox/driver", "middleware/broker"},
 	in("internal/storage", "sqldb", "crashes", "history", "format/audit", "format/traits", "format/wire"),
-	{"internal/storage/jobs"},
+	in("internal/storage", "format/erasure", "jobs"),
 
 	// One transaction with its claim.
 	in("internal/core", "txn", "identity"),

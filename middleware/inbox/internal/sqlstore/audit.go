@@ -10,7 +10,10 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var _ sqldb.ActionKeeper = (*Admin)(nil)
+var (
+	_ sqldb.ActionKeeper = (*Admin)(nil)
+	_ sqldb.ActionEditor = (*Admin)(nil)
+)
 
 // record adds actions to the audit log. If they have an ID, that claims them: see sqldb.ErrRepeated.
 func (a *Admin) record(ctx context.Context, tx *sql.Tx, actions ...driver.Action) error {
@@ -50,4 +53,14 @@ func (a *Admin) ActionsOf(ctx context.Context, id string) ([]driver.Action, erro
 	actions, err := a.actions(ctx, where+" ORDER BY id", b.Args...)
 
 	return actions, sqldb.ExplainActionID(err)
+}
+
+// EditActions implements sqldb.ActionEditor.
+func (a *Admin) EditActions(ctx context.Context, edit func(driver.Action) driver.Action) error {
+	return a.write(ctx, "erase from the audit log", func(ctx context.Context, tx *sql.Tx) error {
+		q := a.d.Within(ctx, tx)
+		q.EditActions(a.t.Actions, edit)
+
+		return q.Err
+	})
 }
