@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -45,7 +46,7 @@ func TestErasedLettersLeaveNothingBehindButTheClaim(t *testing.T) {
 			}
 		}
 		actions, err := r.letters.Actions(r.Context(), 1)
-		if r.must(err); actions[0].Action != "erase" || actions[0].Who != note.Who || !strings.Contains(actions[0].Detail, "2 letters: key=ada") {
+		if r.must(err); actions[0].Action != "erase" || actions[0].Who != note.Who || !strings.Contains(actions[0].Detail, "2 letters: key="+wire.HashKey("ada")) {
 			r.Errorf("%+v", actions)
 		}
 		records, err := r.box.Lookup(r.Context(), inbox.Claim{Consumer: queue, Key: "ada"})

@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/erase"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
@@ -46,7 +47,7 @@ func TestOperatingAnHTTPEndpoint(t *testing.T) {
 		s.asks, s.answers = true, "y\n"
 		s.call("erase", "alice/a", "--why", "ticket 7").wants(exitDone, "This deletes", "1 HTTP response", "again at shop.http")
 		s.asks = false
-		s.call("actions").wants(exitDone, "alice/a HTTP responses: 1")
+		s.call("actions").wants(exitDone, wire.HashKey("alice/a"), "responses: 1").lacks("alice/a")
 		post("a", http.StatusGone)
 
 		letters, err := dlq.Open(t.Context(), s.db, dlq.Config{})

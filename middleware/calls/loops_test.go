@@ -2,6 +2,7 @@ package calls_test
 
 import (
 	"context"
+	"net/url"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill"
@@ -9,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware"
@@ -50,7 +52,8 @@ func TestPlainWatermill(t *testing.T) {
 	r.labels("1", 1, 1)
 	var metadata string
 	testkit.Must(t, r.db.QueryRow("SELECT metadata FROM sekali_outbox").Scan(&metadata))
-	if metadata != "correlation_id=chain&sekali_cause_consumer=book&sekali_cause_key=1&sekali-service=shop&" {
+	cause := url.QueryEscape(wire.HashKey("1"))
+	if metadata != "correlation_id=chain&sekali_cause_consumer=book&sekali_cause_key="+cause+"&sekali-service=shop&" {
 		t.Errorf("the answer has the metadata %q", metadata)
 	}
 }

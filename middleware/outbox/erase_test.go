@@ -99,7 +99,9 @@ func TestNothingChangesWithoutItsLine(t *testing.T) {
 		}
 		actions, err := r.box.Actions(r.Context(), 10)
 		testkit.Must(r, err)
-		for i, want := range []inbox.Action{{Action: "erase", Key: "b"}, {Action: "outbox discard", Key: "b"}, {Action: "outbox retry", Key: "a"}} {
+		for i, want := range []inbox.Action{
+			{Action: "erase", Key: wire.HashKey("b")}, {Action: "outbox discard", Key: "b"}, {Action: "outbox retry", Key: "a"},
+		} {
 			if a := actions[i]; a.Action != want.Action || a.Key != want.Key || a.Who != note.Who {
 				r.Errorf("action %d is %+v, want %+v", i, a, want)
 			}
