@@ -236,7 +236,9 @@ func staleChanges(h *test) {
 	c.Fingerprint = inbox.Fingerprint([]byte("first"))
 	h.want(inbox.Processed, c, h.write("k"))
 	records, err := h.box.Lookup(h.ctx, stored(c))
-	h.must(err)
+	if err != nil {
+		h.Fatal(err)
+	}
 	stale := note
 	stale.Version = inboxlink.ClaimVersion(records[0])
 
@@ -251,12 +253,18 @@ func staleChanges(h *test) {
 	h.want(inbox.Duplicate, c, h.never)
 
 	first, err := change(true, note)
-	h.must(err)
+	if err != nil {
+		h.Fatal(err)
+	}
 	stale.Version = inboxlink.ConsumerVersion(first)
 	_, err = change(false, stale)
-	h.must(err)
+	if err != nil {
+		h.Fatal(err)
+	}
 	_, err = change(true, inbox.Note{Who: "bob", Why: "a repair"})
-	h.must(err)
+	if err != nil {
+		h.Fatal(err)
+	}
 	if _, err = change(false, stale); !errors.Is(err, shown.ErrChanged) || !strings.Contains(err.Error(), "by bob") {
 		h.Errorf("resume after a later pause: %v", err)
 	}

@@ -14,9 +14,8 @@ import (
 
 func TestAKeyIsErasedFromTheAuditLog(t *testing.T) {
 	ctx := t.Context()
-	box := newDatabase(t).Open(t, inbox.Config{}, 2)
-	_, err := box.Register(ctx, inbox.Consumer{Name: "stock"})
-	testkit.Must(t, err)
+	box := newDatabase(t).Open(t, inbox.Config{Service: "shop"}, 2)
+	testkit.Must(t, box.Register(ctx, inbox.Consumer{Name: "stock"}))
 	for _, key := range []string{"erased", "other", "last"} {
 		claim := inbox.Claim{Consumer: "stock", Key: key}
 		_, err := box.Do(ctx, claim, func(context.Context) error { return nil })
