@@ -268,5 +268,9 @@ func staleChanges(h *test) {
 	if _, err = change(false, stale); !errors.Is(err, shown.ErrChanged) || !strings.Contains(err.Error(), "by bob") {
 		h.Errorf("resume after a later pause: %v", err)
 	}
-	h.wantActions("forget", "pause", "resume", "pause")
+	row, _, err := h.box.Consumer(h.ctx, h.consumer)
+	h.must(err)
+	if row.PausedBy != "bob" {
+		h.Errorf("the later pause has ended: %+v", row)
+	}
 }
