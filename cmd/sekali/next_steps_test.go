@@ -76,7 +76,7 @@ func TestATextInsideALongerWordIsPointedOut(t *testing.T) {
 	wantsProse(t, call("dlq list --text u-4410 --whole-word --limit 2").wants(exitDone).both,
 		"key-1", "key-3", "!key-2", "!key-4", "!longer word")
 	call("dlq list --whole-word").wants(exitUsage, "needs --text")
-	call("dlq discard --whole-word --why x --yes").wants(exitUsage, "needs --text")
+	call("dlq discard --all --whole-word --why x --yes").wants(exitUsage, "needs --text")
 
 	console := d.browser()
 	wantsProse(t, console.get("letters?text=u-4410"), warning, "Whole words only", "key-2")

@@ -5,7 +5,9 @@ package console
 
 import (
 	"context"
+	"errors"
 	"net/http"
+	"strconv"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -23,6 +25,10 @@ func (h *Handler) selectShown(ctx context.Context, f dlq.Filter, states ...dlq.S
 // counted in these states.
 func (c choice) stillShown(r *http.Request, states ...dlq.State) (letters.Choice, error) {
 	form := r.PostForm
+	isScript := !form.Has("action-id") && !form.Has("shown")
+	if isScript && !c.isGone {
+		return c.selectForScript(r, states)
+	}
 	if form.Has("id") || form.Has("pick") {
 		return c.shownRows(r)
 	}
@@ -36,13 +42,25 @@ func (c choice) stillShown(r *http.Request, states ...dlq.State) (letters.Choice
 	return group, err
 }
 
-func (c choice) shownRows(r *http.Request) (letters.Choice, error) {
-	form := r.PostForm
-	isScript := !form.Has("action-id") && !form.Has("shown") // it names letters like the CLI, and has seen no page
-	if isScript {
-		return c.selectShown(r.Context(), c.filter)
+// selectForScript chooses letters as the CLI does with --yes, because a script has seen no page. The field "upto" can
+// give their highest ID.
+func (c choice) selectForScript(r *http.Request, states []dlq.State) (letters.Choice, error) {
+	if r.PostForm.Has("upto") {
+		upTo, err := strconv.ParseInt(r.PostFormValue("upto"), 10, 64)
+		if err != nil || upTo <= 0 {
+			return letters.Choice{}, errors.New(`field "upto" is not the id of a letter`)
+		}
+		c.filter.UpTo = upTo
+	}
+	if len(c.filter.IDs) > 0 { // the change says which of them are in a wrong state
+		states = nil
 	}
 
+	return c.selectShown(r.Context(), c.filter, states...)
+}
+
+func (c choice) shownRows(r *http.Request) (letters.Choice, error) {
+	form := r.PostForm
 	versions := make(map[int64]string)
 	for _, id := range c.filter.IDs {
 		versions[id] = form.Get("shown")

@@ -71,8 +71,9 @@
 //   - If you add MayRepeat, a redrive sends the calls that are uncertain. Instances without it can still make calls
 //     uncertain.
 //   - A finished call that was purged can recur once its claim is purged, too. With KeepSent, it recurs under the same key.
-//   - A new event_id repeats a call on purpose, and so does a redrive with --as-new of a finished or uncertain call. If the
-//     call has had no effect, --as-new keeps the key of its message, so a resend is a duplicate.
+//   - A new event_id repeats a call on purpose, and so does a redrive of a finished or uncertain call with --as-new and
+//     the letter's --verdict. If the call has had no effect, --as-new keeps the key of its message, so a resend is a
+//     duplicate.
 //
 // # Payment providers
 //

@@ -20,7 +20,8 @@ func TestNoPartOfAFormIsIgnored(t *testing.T) {
 	for _, c := range []struct{ path, form, says string }{
 		{"set", "do=discard&id=1&id=2", "several values"},
 		{"set", discardKind + "&id=2", "a kind and an id"},
-		{"set", discardKind, "does not say which letters were shown"},
+		{"set", discardKind + "&upto=", "not the id of a letter"},
+		{"set", discardKind + "&action-id=x", "does not say which letters were shown"},
 		{"consumer", "do=&inbox=shop&consumer=" + queue, "paused or resumed"},
 	} {
 		status, text := s.post(page+c.path, c.form+"&why=x")
