@@ -20,7 +20,8 @@ import (
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// courier starts a service that calls a courier. The first answer for each order is lost. It counts the calls.
+// courier starts a service that calls a courier. The first answer for each order is lost, and for the order "unlucky"
+// also the second. It counts the calls.
 func (d *desk) courier() (made func(order string) int) {
 	d.t.Helper()
 	d.call("outbox", "migrate").wants(exitDone)
@@ -48,7 +49,8 @@ func (d *desk) courier() (made func(order string) int) {
 		mu.Lock()
 		defer mu.Unlock()
 		order := msg.Metadata.Get("event_id")
-		if requests[order]++; requests[order] == 1 {
+		requests[order]++
+		if requests[order] == 1 || (order == "unlucky" && requests[order] == 2) {
 			return nil, errors.New("connection reset by peer")
 		}
 		return []*message.Message{message.NewMessage("", []byte("label of "+order))}, nil

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,7 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -42,8 +43,10 @@ sends their dead letters back. Letters that are not in the table are collected f
   --not-made   The call did nothing. The service makes it again, with a new key.
                This is refused while its last request can still take effect.
 
-If you say --not-made and the call did take effect, it happens twice. It never
-changes a call that is not uncertain.`,
+If you say --not-made and the call did take effect, it happens twice. If the command
+is interrupted, run it again: it sends the letters that are left.
+
+It never changes a call that is not uncertain, or that was made again while it asked.`,
 		Example: `  sekali calls resolve 12 --made label.json --why "the courier has label 4711"
   sekali calls resolve 13 14 --made 'labels/{id}.json' --why "the courier's list"
   sekali calls resolve --consumer courier.book --not-made --why "it got nothing"`,
@@ -75,136 +78,117 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 		return err
 	}
 	f.consumer = a.consumerName(ctx, f.consumer)
-	o, chosen, err := a.chooseCalls(ctx, ids, f.consumer)
+	chosen, err := a.chooseCalls(ctx, ids, f.consumer)
 	if err != nil {
 		return err
 	}
-	all, err := a.resolutions(f, chosen)
+	all, err := a.resolutions(ctx, f, chosen, note)
 	if err != nil {
 		return err
 	}
-
-	ask, question := a.ask, "This makes "+plural(len(all), "call")+" again"
-	if f.made != "" {
-		question = "This publishes the answer of " + plural(len(all), "call")
-	}
-	if f.notMade && slices.ContainsFunc(chosen, func(c calls.Call) bool { return c.Forgotten }) {
-		a.stderr.Linef("sekali: a restore has made calls uncertain, and they may have been made with other keys: " +
-			"--not-made is right only for those that the other service cannot find by their content")
-	}
-	if f.consumer != "" || len(all) > few {
-		ask = a.confirm
-	}
-	if err := ask(ctx, question); err != nil {
+	if err := a.askToResolve(ctx, f, all); err != nil {
 		return err
 	}
 	a.flags.yes = true // the answer also holds for their letters
 
+	o := chosen.in
 	resolved, err := ledgers.ResolveCalls(ctx, o.table, all, note)
 	for _, r := range resolved {
-		out := map[string]any{"call": r.Call.ID, "resolved": r.String()}
-		if o.label != "" {
-			out["in"] = o.label
-		}
-		a.out.Object(out, func() { a.out.Linef("Resolved call %s: %s.", system.Ref(o.label, r.Call.ID), r) })
+		a.sayResolved(o, r)
 	}
 	switch {
-	case len(resolved) == 0:
+	case len(resolved) == 0, errors.Is(err, sqldb.ErrUnconfirmed):
 		return o.source.Explain(err)
 	case err != nil:
 		a.stderr.Linef("sekali: %s", o.source.Explain(err))
 		err = leftf("only %d of %d calls were resolved: see %s", len(resolved), len(all), advice.CallsList)
 	}
 
-	if err := a.sendBack(ctx, o, resolved, note); err != nil {
-		return err
-	}
-	return err
+	return cmp.Or(a.sendBack(ctx, o, resolved, note), err)
 }
 
-// chooseCalls returns the calls with these ids, or else the uncertain ones of a consumer. They must be of one ledger,
-// because the files of their answers are named by their numbers.
-func (a *app) chooseCalls(ctx context.Context, ids []string, consumer string) (o *openCalls, all []calls.Call, err error) {
-	s, err := a.calls(ctx)
-	if err != nil {
-		return nil, nil, err
+func (a *app) askToResolve(ctx context.Context, f resolveFlags, all []ledgers.Resolution) error {
+	question := "This makes " + plural(len(all), "call") + " again"
+	if f.made != "" {
+		question = "This publishes the answer of " + plural(len(all), "call")
 	}
-	add := func(c foundCall) error {
-		if o != nil && o.name != c.in.name {
-			return usagef("these are calls of %s and of %s: resolve them separately, with --in NAME", o.name, c.in.name)
-		}
-		if o = c.in; len(all) <= ledgers.MaxCalls && !slices.ContainsFunc(all, func(old calls.Call) bool { return old.ID == c.row.ID }) {
-			all = append(all, c.row)
-		}
-		return nil
+	if earlier := len(all) - len(slices.DeleteFunc(slices.Clone(all), isEarlier)); earlier > 0 {
+		question += fmt.Sprintf(" (%d resolved before: only letters that are still unsent are sent)", earlier)
+	}
+	if f.notMade && slices.ContainsFunc(all, func(r ledgers.Resolution) bool { return r.Call.Forgotten }) {
+		a.stderr.Linef("sekali: a restore has made calls uncertain, and they may have been made with other keys: " +
+			"--not-made is right only for those that the other service cannot find by their content")
 	}
 
-	refs, err := parseRefs("call", advice.CallsList, ids...)
-	if err != nil {
-		return nil, nil, err
-	}
-	var gaps int
-	for _, r := range refs {
-		call, err := findCall(ctx, s, r)
-		if err == nil && r.inRange && call.row.State != "uncertain" { // most calls between two uncertain ones are done
-			gaps++
-			continue
-		}
-		if err == nil {
-			err = add(call)
-		}
-		if err != nil {
-			return nil, nil, err
-		}
-	}
-	if len(ids) > 0 {
-		return o, all, a.reportGaps(gaps, len(refs), "uncertain call", advice.CallsList)
+	if f.consumer != "" || len(all) > few {
+		return a.confirm(ctx, question)
 	}
 
-	var consumers []string
-	opened, err := s.toChange(a)
-	for _, in := range opened {
-		for call, err := range ledgers.EachCall(ctx, in.table, "uncertain") {
-			consumers = append(consumers, call.Consumer)
-			if err == nil && call.Consumer == consumer {
-				err = add(foundCall{&in, call})
-			}
-			if err != nil {
-				return nil, nil, in.source.Explain(err)
-			}
-		}
+	return a.ask(ctx, question)
+}
+
+func isEarlier(r ledgers.Resolution) bool { return r.Earlier }
+
+func (a *app) sayResolved(o *openCalls, r ledgers.Resolution) {
+	out := map[string]any{"call": r.Call.ID, "resolved": r.String()}
+	if o.label != "" {
+		out["in"] = o.label
 	}
-	if err == nil && len(all) == 0 {
-		err = failf("consumer %q has no uncertain call: see %s. Consumers that have one: %s",
-			consumer, advice.CallsList, input.Choices(consumer, consumers))
+	format := "Resolved call %s: %s."
+	if r.Earlier {
+		out["earlier"] = true
+		format = "Call %s was resolved before: %s."
 	}
-	return o, all, err
+
+	a.out.Object(out, func() { a.out.Linef(format, system.Ref(o.label, r.Call.ID), r) })
 }
 
 // resolutions reads and checks all answers, before any call changes.
-func (a *app) resolutions(f resolveFlags, chosen []calls.Call) ([]ledgers.Resolution, error) {
+func (a *app) resolutions(
+	ctx context.Context, f resolveFlags, chosen callChoice, note inbox.Note,
+) (all []ledgers.Resolution, err error) {
 	metadata, err := headerPairs("--set-header", f.headers)
 	if err != nil {
 		return nil, err
 	}
 
-	all, size := make([]ledgers.Resolution, len(chosen)), 0
-	for i, call := range chosen {
-		all[i] = ledgers.Resolution{Call: call, Made: f.made != "", Metadata: metadata}
-		if f.notMade {
+	var size int
+	answers := make(map[string][]byte) // by file, because standard input can be read only once
+	for i, call := range slices.Concat(chosen.named, chosen.perhaps) {
+		isNamed := i < len(chosen.named)
+		r := ledgers.Resolution{Call: call, Made: f.made != "", Metadata: metadata}
+		file := strings.ReplaceAll(f.made, idMark, number(call.ID))
+		if _, isRead := answers[file]; r.Made && !isRead {
+			answer, err := a.answer(file, f.raw)
+			if err != nil && isNamed {
+				return nil, failf("read the answer in %q: %w", file, err)
+			}
+			if err != nil { // so this command has not resolved the call
+				continue
+			}
+			answers[file] = answer
+		}
+		r.Answer = answers[file]
+
+		r.Earlier, err = ledgers.IsEarlier(ctx, chosen.in.table, r, note)
+		if err != nil {
+			return nil, chosen.in.source.Explain(err)
+		}
+		if !isNamed && !r.Earlier {
 			continue
 		}
 
-		name := strings.ReplaceAll(f.made, idMark, number(call.ID))
-		if all[i].Answer, err = a.answer(name, f.raw); err != nil {
-			return nil, failf("read the answer in %q: %w", name, err)
-		}
-		switch size += len(all[i].Answer); {
-		case size > 0 && len(chosen) > 1 && name == f.made:
+		all = append(all, r)
+		size += len(r.Answer)
+		switch {
+		case size > 0 && len(all) > 1 && file == f.made:
 			return nil, usagef("%s: give each its own file, as in --made 'answers/%s.json'", ledgers.ErrSharedAnswer, idMark)
 		case size > input.MaxFile:
 			return nil, failf("together, the answers are larger than 16 MiB: resolve fewer calls at once")
 		}
+	}
+	if len(all) == 0 {
+		return nil, chosen.ifNone
 	}
 
 	return all, ledgers.CheckResolutions(all)
@@ -230,12 +214,12 @@ func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ledgers.Res
 		return err
 	}
 	own := l.Of(o.name)
-	found, missing, err := ledgers.RedrivesOfCalls(ctx, own, resolved, note)
-	if url, _ := a.brokerURL(); err == nil && len(missing) > 0 && url != "" && len(own.Tables()) > 0 {
-		if err := a.collectOfCalls(ctx, l, missing); err != nil {
+	found, letterless, err := ledgers.RedrivesOfCalls(ctx, own, resolved, note)
+	if url, _ := a.brokerURL(); err == nil && len(letterless) > 0 && url != "" && len(own.Tables()) > 0 {
+		if err := a.collectOfCalls(ctx, l, letterless); err != nil {
 			return err
 		}
-		found, missing, err = ledgers.RedrivesOfCalls(ctx, own, resolved, note)
+		found, letterless, err = ledgers.RedrivesOfCalls(ctx, own, resolved, note)
 	}
 	if err != nil {
 		return l.explain(err)
@@ -243,7 +227,11 @@ func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ledgers.Res
 
 	var f redriveFlags
 	for _, one := range found {
-		f.config, f.States = one.Config, one.Config.Filter.States
+		if err := one.Reopen(ctx); err != nil {
+			return l.explain(err)
+		}
+		f.config = one.Config
+		f.States = one.Config.Filter.States
 		for _, id := range one.Config.Filter.IDs {
 			f.refs = append(f.refs, ref{in: one.Name, id: id})
 		}
@@ -251,18 +239,23 @@ func (a *app) sendBack(ctx context.Context, o *openCalls, resolved []ledgers.Res
 	if len(f.refs) > 0 {
 		err = a.redrive(ctx, f)
 	}
-	for _, call := range missing {
-		a.stderr.Linef("sekali: call %s: its dead letter is not in the table: collect its dead letter queue (%s), "+
-			"or let its service do that, then: %s",
-			system.Ref(o.label, call.ID), advice.DLQCollect, advice.DLQRedrive.KeyFlag(call.Key).Why())
+	for _, call := range letterless {
+		a.stderr.Linef("sekali: call %s: %s", system.Ref(o.label, call.ID), call.Advice())
 	}
-	if err == nil && len(missing) > 0 {
-		return leftf("%s not sent, see above", plural(len(missing), "letter"))
+
+	decidedNow := slices.DeleteFunc(slices.Clone(resolved), isEarlier)
+	switch {
+	case err == nil && len(letterless) > 0:
+		return leftf("%s not sent, see above", plural(len(letterless), "letter"))
+	case len(f.refs)+len(decidedNow) == 0:
+		return failf("call %s is not uncertain, and no letter is left to send: nothing was done",
+			system.Ref(o.label, resolved[0].Call.ID))
 	}
+
 	return err
 }
 
-func (a *app) collectOfCalls(ctx context.Context, l *openLetters, all []calls.Call) error {
+func (a *app) collectOfCalls(ctx context.Context, l *openLetters, all []ledgers.Letterless) error {
 	b, err := a.broker(ctx)
 	if err != nil {
 		return err

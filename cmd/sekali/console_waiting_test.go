@@ -35,8 +35,9 @@ func TestTheConsoleTellsTheTimersOfSeveralDatabasesApart(t *testing.T) {
 	v.sees("timer?id=mail:1", http.StatusOK, "of-mail", "!of-stock", `name="id" value="mail:1"`)
 	v.sees("timer-cancel id=1&why=x", http.StatusConflict, "nothing was changed", "several databases")
 
-	v.sees("timer-cancel id=mail:1&why=paid", http.StatusOK, "Timer mail:1 was cancelled", "of-stock", "!of-mail")
-	v.sees("timer-run id=stock:1&why=asked", http.StatusOK, "Timer stock:1 was made due")
+	v.sees("timer-cancel id=mail:1&why=paid", http.StatusOK, resultNotice, "timer cancel", "timer?id=stock%3a1",
+		"!timer?id=mail%3a1")
+	v.sees("timer-run id=stock:1&why=asked", http.StatusOK, resultNotice, "timer run", "of-stock")
 	apps["stock"].awaitRows("effects", 1)
 	apps["mail"].awaitRows("sekali_outbox_later", 0)
 	apps["mail"].wantEffects("")

@@ -17,7 +17,7 @@ import (
 
 func (a *app) orderRelease() *cobra.Command {
 	var dryRun bool
-	sel := gaps.Selection{MinAge: gaps.DefaultAge}
+	sel := gaps.Selection{MinAge: groups.ShortGap}
 	c := &cobra.Command{
 		Use:   "release CONSUMER --why TEXT",
 		Short: "Give up the missing numbers of all groups of a consumer",
@@ -27,7 +27,7 @@ becomes a dead letter. With several gaps, it waits for the consumer to catch up.
 
 It never passes a number whose message is an open dead letter, is in the outbox
 of a given database, or is kept and newer than the consumer's horizon. It lists
-those groups, with what to do.
+those groups, with what to do. Gaps that open while it asks stay, too.
 Name the producers' databases and the broker, so that it can look there.
 
 With --stopped, it resumes each stopped group at the first of its dead letters.
@@ -61,6 +61,7 @@ It exits with status 0 if no group is left waiting, and otherwise with 3.`,
 			if err := a.final(ctx, n, false, "This moves "+plural(n, "group")+" of "+sel.Consumer); err != nil {
 				return err
 			}
+			sel.Shown = done.Planned
 			done, err = gaps.Release(ctx, s, sel, false, note)
 		}
 		if err == nil || len(done.Consumers) > 0 {

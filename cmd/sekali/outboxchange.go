@@ -3,11 +3,14 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -99,15 +102,8 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 		if err := ch.ask(c.Context(), n, all, ch.question+plural(n, "message")); err != nil {
 			return err
 		}
-		for _, o := range s.all {
-			for ids := range slices.Chunk(chosen[o.name], page) {
-				if err := ch.change(o.table, c.Context(), note, ids...); errors.Is(err, outbox.ErrNotAside) {
-					return failf("another operator has just changed one of these messages: see %s, and try again",
-						advice.OutboxList)
-				} else if err != nil {
-					return o.source.Explain(err)
-				}
-			}
+		if err := ch.apply(c.Context(), s, chosen, note); err != nil {
+			return err
 		}
 		a.out.Object(map[string]any{"done": ch.done, "messages": n}, func() {
 			if n == 0 {
@@ -124,11 +120,51 @@ func (a *app) changeOutbox(c *cobra.Command, ch outboxChange) *cobra.Command {
 	return c
 }
 
-// chooseAside returns the ids of the named messages, or of all to a topic, by the name of their database.
+// shownAside is a message that was set aside, with the version that the operator was asked about.
+type shownAside struct {
+	id      int64
+	version string
+}
+
+func newShownAside(m outbox.Aside) shownAside {
+	return shownAside{m.ID, outboxrow.AsideVersion(m.Topic, m.RefusedAt)}
+}
+
+// apply changes a page of messages in each transaction. An error says how many the earlier pages had.
+func (ch outboxChange) apply(ctx context.Context, s stores[*outbox.Outbox], chosen map[string][]shownAside, note inbox.Note) error {
+	var changed int
+	for _, o := range s.all {
+		for some := range slices.Chunk(chosen[o.name], page) {
+			var ids []int64
+			var versions []string
+			for _, m := range some {
+				ids = append(ids, m.id)
+				versions = append(versions, m.version)
+			}
+			note.Version = outboxrow.JoinVersions(versions)
+
+			err := ch.change(o.table, ctx, note, ids...)
+			switch {
+			case errors.Is(err, outbox.ErrNotAside), errors.Is(err, shown.ErrChanged):
+				return failf("%w: another operator has just changed it. %s %s: see %s, and try again",
+					err, plural(changed, "message"), ch.done, advice.OutboxList)
+			case err != nil && changed > 0:
+				return fmt.Errorf("%s %s, but then: %w", plural(changed, "message"), ch.done, o.source.Explain(err))
+			case err != nil:
+				return o.source.Explain(err)
+			}
+			changed += len(some)
+		}
+	}
+
+	return nil
+}
+
+// chooseAside returns the named messages, or all to a topic, by the name of their database.
 func (a *app) chooseAside(
 	ctx context.Context, s stores[*outbox.Outbox], refs []ref, topic string,
-) (chosen map[string][]int64, n int64, err error) {
-	chosen = make(map[string][]int64)
+) (chosen map[string][]shownAside, n int64, err error) {
+	chosen = make(map[string][]shownAside)
 	var gaps int
 	for _, r := range refs {
 		o, m, err := findAside(ctx, s, r)
@@ -137,8 +173,9 @@ func (a *app) chooseAside(
 		}
 		if o == nil {
 			gaps++
-		} else if !slices.Contains(chosen[o.name], m.ID) {
-			chosen[o.name], n = append(chosen[o.name], m.ID), n+1
+		} else if !slices.ContainsFunc(chosen[o.name], func(old shownAside) bool { return old.id == m.ID }) {
+			chosen[o.name] = append(chosen[o.name], newShownAside(m))
+			n++
 		}
 	}
 	if len(refs) > 0 {
@@ -151,7 +188,8 @@ func (a *app) chooseAside(
 			if err != nil {
 				return nil, 0, err
 			}
-			chosen[o.name], n = append(chosen[o.name], m.ID), n+1
+			chosen[o.name] = append(chosen[o.name], newShownAside(m))
+			n++
 		}
 	}
 	return chosen, n, err

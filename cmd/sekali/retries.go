@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -212,7 +213,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 	}
 	detail := a.showFlags(c, &bodyOnly)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		chosen, err := a.chooseRetries(c.Context(), args)
+		chosen, err := a.chooseRetries(c.Context(), args, "")
 		if err != nil {
 			return err
 		}
@@ -278,7 +279,7 @@ func (a *app) runRetries(ctx context.Context, operands []string) error {
 	if err != nil {
 		return err
 	}
-	chosen, err := a.chooseRetries(ctx, operands)
+	chosen, err := a.chooseRetries(ctx, operands, audit.ActionRetryRun)
 	if err != nil {
 		return err
 	}
@@ -297,7 +298,10 @@ func (a *app) runRetries(ctx context.Context, operands []string) error {
 		return err
 	}
 
-	return changeChosen(a, all, func(r waiting.Retry) error { return a.runRetry(ctx, chosen.System, r.Ref, note) })
+	return changeChosen(a, all, func(r waiting.Retry) error {
+		note.Version = r.Version()
+		return a.runRetry(ctx, chosen.System, r.Ref, note)
+	})
 }
 
 func (a *app) runRetry(ctx context.Context, s *system.System, ref waiting.Ref, note inbox.Note) error {

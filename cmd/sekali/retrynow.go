@@ -33,18 +33,29 @@ It never changes timers, running retries, or Celery tasks that wait for their et
 		if err != nil {
 			return err
 		}
-		if err := a.ask(ctx, "each waiting retry of "+consumer.Name+" will use an attempt now"); err != nil {
-			return err
-		}
 
 		s := new(system.System)
 		a.addDatabase(ctx, s, o)
-		due, err := queues.RetryNow(ctx, s, o.name, consumer, note)
+		backoffs, err := queues.FindBackoffs(ctx, s, o.name, consumer)
+		if err != nil {
+			return err
+		}
+		if backoffs.Count == 0 {
+			return noRetryWaits(ctx, o, consumer.Name)
+		}
+		if err := a.ask(ctx, plural(backoffs.Count, "waiting message")+" of "+consumer.Name+" will use an attempt now"); err != nil {
+			return err
+		}
+
+		due, err := backoffs.End(ctx, note)
 		if err != nil {
 			return err
 		}
 		if due == 0 {
-			return noRetryWaits(ctx, o, consumer.Name)
+			return failf("the retries have changed since they were shown: they are due, or have run. See %s", advice.RetriesList)
+		}
+		if due < backoffs.Count {
+			a.stderr.Linef("sekali: left out %s that became due or ran meanwhile", plural(backoffs.Count-due, "message"))
 		}
 
 		a.out.Object(map[string]any{"inbox": o.name, "consumer": consumer.Name, "due": due}, func() {

@@ -230,17 +230,17 @@ func (a *app) message(m *dlq.Message, all advice.Command) {
 	a.bodyPart(m.Body, all)
 }
 
-// shown is how much of a body is printed among other things.
-const shown = 2000
+// shownBytes is how much of a body is printed among other things.
+const shownBytes = 2000
 
 // bodyPart prints the beginning of a body, and which command prints all of it.
 func (a *app) bodyPart(b []byte, all advice.Command) {
 	a.out.Linef("\nBody (%s)", plural(len(b), "byte"))
-	if len(b) <= shown {
+	if len(b) <= shownBytes {
 		a.out.Verbatim(body(b))
 		return
 	}
-	a.out.Verbatim(body(beginning(b, shown)))
+	a.out.Verbatim(body(beginning(b, shownBytes)))
 	a.out.Linef("... (all of it: %s)", all)
 }
 

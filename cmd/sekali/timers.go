@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -115,7 +116,7 @@ pipe byte by byte, and on a terminal without control characters.`,
 	}
 	detail := a.showFlags(c, &bodyOnly)
 	c.RunE = func(c *cobra.Command, args []string) error {
-		chosen, err := a.chooseTimers(c.Context(), args)
+		chosen, err := a.chooseTimers(c.Context(), args, "")
 		if err != nil {
 			return err
 		}
@@ -171,7 +172,7 @@ It refuses during a recovery, and exits with status 1 if a timer no longer waits
 
 It never sends anything itself: the relay does.`,
 		Example: `  sekali timers run 12 --why "the customer has withdrawn the order"`,
-	}, timerChange{"This sends %s now", waiting.Timer.CanRun, waiting.RunTimer, a.sayTimerDue})
+	}, timerChange{audit.ActionTimerRun, "This sends %s now", waiting.Timer.CanRun, waiting.RunTimer, a.sayTimerDue})
 }
 
 func (a *app) sayTimerDue(res waiting.Result[waiting.Timer]) {
@@ -199,7 +200,7 @@ It never deletes a retry, or another timer with the same name. It refuses a time
 in an ordered group, because the group's consumers would wait for that number.`,
 		Example: `  sekali timers cancel 12 --why "the order was paid by bank transfer"
   sekali timers cancel pay-order-4711 --why "the order was withdrawn"`,
-	}, timerChange{"This deletes %s", waiting.Timer.CanCancel, waiting.CancelTimer, a.sayTimerCancelled})
+	}, timerChange{audit.ActionTimerCancel, "This deletes %s", waiting.Timer.CanCancel, waiting.CancelTimer, a.sayTimerCancelled})
 }
 
 func (a *app) sayTimerCancelled(res waiting.Result[waiting.Timer]) {
@@ -210,6 +211,7 @@ func (a *app) sayTimerCancelled(res waiting.Result[waiting.Timer]) {
 
 // timerChange is a command that changes timers.
 type timerChange struct {
+	action   string                   // in the audit log
 	question string                   // has a verb for the timer's description
 	possible func(waiting.Timer) bool // the command asks only about these timers
 	change   func(context.Context, *system.System, waiting.Ref, inbox.Note) (waiting.Result[waiting.Timer], error)
@@ -224,7 +226,7 @@ func (a *app) changeTimers(c *cobra.Command, ch timerChange) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		chosen, err := a.chooseTimers(ctx, args)
+		chosen, err := a.chooseTimers(ctx, args, ch.action)
 		if err != nil {
 			return err
 		}
@@ -245,6 +247,7 @@ func (a *app) changeTimers(c *cobra.Command, ch timerChange) *cobra.Command {
 		}
 
 		return changeChosen(a, all, func(t waiting.Timer) error {
+			note.Version = t.Version()
 			res, err := ch.change(ctx, chosen.System, t.Ref, note)
 			if err == nil {
 				ch.say(res)

@@ -22,11 +22,15 @@ type waitingChoice struct {
 	aliases map[string]string // of the databases
 	noun    string
 	list    advice.Command // that prints the IDs
+	action  string         // the command's change in the audit log, or "" if it only reads
 }
 
+// skippedAsDone lets the repeat of an interrupted command go on to its other operands.
+const skippedAsDone = "sekali: skipped %s %s: it no longer waits, and the audit log has its %q"
+
 // chooseRetries opens the system, and reads IDs and ranges.
-func (a *app) chooseRetries(ctx context.Context, operands []string) (c waitingChoice, err error) {
-	c = waitingChoice{noun: "retry", list: advice.RetriesList}
+func (a *app) chooseRetries(ctx context.Context, operands []string, action string) (c waitingChoice, err error) {
+	c = waitingChoice{noun: "retry", list: advice.RetriesList, action: action}
 	c.ids, err = parseIDs(c.noun, c.list, operands...)
 	if err != nil {
 		return c, err
@@ -37,15 +41,20 @@ func (a *app) chooseRetries(ctx context.Context, operands []string) (c waitingCh
 }
 
 // chooseTimers opens the system, and reads IDs, ranges and names.
-func (a *app) chooseTimers(ctx context.Context, operands []string) (c waitingChoice, err error) {
-	c = waitingChoice{noun: "timer", list: advice.TimersList}
+func (a *app) chooseTimers(ctx context.Context, operands []string, action string) (c waitingChoice, err error) {
+	c = waitingChoice{noun: "timer", list: advice.TimersList, action: action}
 	c.System, c.aliases, err = a.waitingSystem(ctx)
 	if err != nil {
 		return c, err
 	}
 
-	for _, operand := range operands {
+	for i, operand := range operands {
 		ids, doubt, err := waiting.TimerIDs(ctx, c.System, operand)
+		mayBeDone := errors.Is(err, waiting.ErrNoTimerName) && (len(c.ids) > 0 || i < len(operands)-1)
+		if mayBeDone && waiting.WasNameChanged(ctx, c.System, operand, action) {
+			a.stderr.Linef(skippedAsDone, c.noun, operand, action)
+			continue
+		}
 		if errors.Is(err, waiting.ErrNoTimerName) {
 			a.warnTyped(names.EmptyTimers(ctx, c.System, waiting.TimerQuery{Name: operand}, names.Field)...)
 		}
@@ -74,14 +83,14 @@ func (c waitingChoice) only() (waiting.Ref, error) {
 }
 
 // openChosen reads all chosen retries or timers, so that a wrong ID stops a command before it changes any of them.
-// It skips the gaps of ranges, and returns at least one.
+// It skips the gaps of ranges and what the same command has changed before, and returns at least one.
 func openChosen[T any](
 	ctx context.Context, a *app, c waitingChoice,
 	open func(context.Context, *system.System, waiting.Ref, waiting.Detail) (T, error),
 ) (all []T, err error) {
 	var opened []waiting.Ref
 	var gaps int
-	for _, id := range c.ids {
+	for i, id := range c.ids {
 		ref := c.ref(id)
 		if slices.Contains(opened, ref) {
 			continue
@@ -90,6 +99,11 @@ func openChosen[T any](
 		one, err := open(ctx, c.System, ref, waiting.Detail{})
 		if errors.Is(err, waiting.ErrGone) && id.InRange {
 			gaps++
+			continue
+		}
+		mayBeDone := errors.Is(err, waiting.ErrGone) && (len(all) > 0 || i < len(c.ids)-1)
+		if mayBeDone && waiting.WasChanged(ctx, c.System, ref, c.action) {
+			a.stderr.Linef(skippedAsDone, c.noun, ref, c.action)
 			continue
 		}
 		if err != nil {

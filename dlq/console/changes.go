@@ -39,7 +39,7 @@ var changes = map[string]change{
 	"set":    {steps: (*Handler).setState},
 	"edit":   {once: (*Handler).edit, page: sameRow("letter")},
 
-	"resolve": {once: (*Handler).resolve, page: fixed("calls")},
+	"resolve": {steps: (*Handler).resolve},
 	"refused": {once: (*Handler).changeRefused, page: fixed("outbox")},
 
 	"retry-run":    {once: (*Handler).runRetry, page: fixed("retries")},
@@ -47,7 +47,7 @@ var changes = map[string]change{
 	"timer-cancel": {once: (*Handler).cancelTimer, page: fixed("timers")},
 
 	"release":     {once: (*Handler).releaseGroup, page: fixed("./")},
-	"release-all": {once: (*Handler).releaseGroups, page: fixed("./")},
+	"release-all": {steps: (*Handler).releaseGroups},
 
 	"consumer": {once: (*Handler).changeConsumer, page: fixed("./")},
 	"collect":  {once: (*Handler).collect, page: fixed("./")},

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 )
 
 // database returns the one that a form names.
@@ -63,6 +65,12 @@ func (h *Handler) changeRefused(r *http.Request, note dlq.Note) (string, error) 
 	if err != nil {
 		return "", err
 	}
+
+	var versions []string
+	for _, id := range ids {
+		versions = append(versions, r.PostFormValue(fmt.Sprint("seen-", id)))
+	}
+	note.Version = outboxrow.JoinVersions(versions)
 
 	box := d.Admin
 	switch do := r.PostFormValue("do"); {

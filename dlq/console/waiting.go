@@ -142,6 +142,7 @@ func changeWaiting[T any](
 		return dlq.ErrNoNote
 	}
 
+	note.Version = r.PostFormValue("seen")
 	res, err := rule(r.Context(), h.system, ref, note)
 	_, unavailable := errors.AsType[system.Unknown](err)
 	switch {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -46,6 +47,9 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 
 	return s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		at := s.lock(q, consumer, []string{group})[0]
+		if err := at.checkVersion(n.Version); err != nil && q.Err == nil {
+			return err
+		}
 		action := audit.ActionOrderStart
 		if single {
 			action = audit.ActionOrderSkip
@@ -66,6 +70,23 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 		s.take(q, registry, consumer, []step{{at.position, last, action}}, n)
 		return nil
 	})
+}
+
+// checkVersion refuses a group that is not as the operator saw it. An empty version accepts any.
+func (at locked) checkVersion(version string) error {
+	now := Progress{Next: at.Next, Failed: at.Failed, Stopped: at.Stopped}
+	if version == "" || version == now.Version() {
+		return nil
+	}
+
+	state := fmt.Sprintf("waits for number %d", now.Next)
+	if now.Stopped {
+		state = fmt.Sprintf("is stopped at number %d", now.Next)
+	} else if now.Failed {
+		state += ", whose message has come and failed"
+	}
+
+	return shown.Changedf("%w: the group has changed since it was shown: it %s", ErrRefused, state)
 }
 
 // check refuses to mark all numbers up to last as done.

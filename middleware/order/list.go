@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -86,6 +87,10 @@ type Progress struct {
 	// dead letters until Start.
 	Stopped bool
 }
+
+// Version identifies the progress. With it as Note.Version, Skip and Start refuse a group that has moved, failed or
+// stopped since.
+func (p Progress) Version() string { return shown.Version(p.Next, p.Failed, p.Stopped) }
 
 // Progress returns where a group stands, also if it holds no message.
 func (s *Store) Progress(ctx context.Context, consumer, group string) (p Progress, err error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
@@ -91,24 +92,32 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 		return err
 	}
 	return o.db.Write(ctx, func(q *sqldb.Tx) error {
-		type aside struct{ event, topic, reason string }
+		type aside struct {
+			event, topic, reason string
+			refusedAt            time.Time
+		}
 		found := make(map[int64]aside)
 		q.Each(func(scan func(into ...any)) {
 			var id int64
 			var a aside
-			scan(&id, &a.event, &a.topic, &a.reason)
+			scan(&id, &a.event, &a.topic, &a.reason, sqldb.Micros{Into: &a.refusedAt})
 			found[id] = a
-		}, "SELECT id, event_id, topic, reason FROM sekali_outbox_aside WHERE id IN ? AND "+o.owner.visible()+" FOR UPDATE", ids)
-		for _, id := range ids {
+		}, "SELECT id, event_id, topic, reason, "+q.Time("refused_at")+" FROM sekali_outbox_aside WHERE id IN ? AND "+
+			o.owner.visible()+" FOR UPDATE", ids)
+		versions := outboxrow.SplitVersions(n.Version, len(ids))
+		for i, id := range ids {
 			a, ok := found[id]
 			if q.Err == nil && !ok {
 				return fmt.Errorf("message %d: %w", id, ErrNotAside)
+			}
+			if ok && versions[i] != "" && versions[i] != outboxrow.AsideVersion(decode(a.topic), a.refusedAt) {
+				return shown.Changedf("message %d has changed since it was shown: it goes to %q", id, decode(a.topic))
 			}
 			why := decode(a.reason)
 			if a.reason != outboxrow.WithheldReason {
 				why = "which the broker refused: " + why
 			}
-			list.add(q, n, action, decode(a.event), "to "+decode(a.topic)+", "+why)
+			list.add(q, n, action, decode(a.event), fmt.Sprintf("message %d to %s, %s", id, decode(a.topic), why))
 		}
 		before(q)
 		q.Exec(q.DeleteByID("sekali_outbox_aside")+"id IN ?", ids)

@@ -18,8 +18,6 @@ import (
 )
 
 const (
-	// DefaultAge is for Selection.MinAge under live traffic, where short gaps are normal.
-	DefaultAge = time.Minute
 	// releasePatience is how long a release waits while no group moves. A sweep comes at least every 5 s.
 	releasePatience = 10 * time.Second
 	releasePoll     = 200 * time.Millisecond
@@ -37,12 +35,16 @@ type Selection struct {
 	Anyway bool
 	// Patience is how long to wait for a consumer to reach a group's next gap. Defaults to 10 s.
 	Patience time.Duration
+	// Shown limits the release of one consumer to what an operator has agreed to. Defaults to nil: no limit.
+	Shown Shown
 }
 
 // Released is the result of Release, for the consumers that have waiting or stopped groups.
 type Released struct {
 	DryRun    bool
 	Consumers []ReleasedGroups
+	// Planned has the moves that were intended. That of a dry run is the Selection.Shown of the release.
+	Planned Shown
 }
 
 // ReleasedGroups are those of one consumer.
@@ -68,6 +70,8 @@ type LeftGroups struct {
 	Why advice.Text `json:"why"`
 	// Doubt reports that Selection.Anyway releases them.
 	Doubt bool `json:"doubt,omitempty"`
+	// Unshown reports that the groups wait at a number that Selection.Shown does not have.
+	Unshown bool `json:"-"`
 	// Group and Number are an example.
 	Group  string `json:"group"`
 	Number int64  `json:"number"`
@@ -98,7 +102,7 @@ func (r Released) Total() (moved, left int64) {
 func Release(
 	ctx context.Context, s *system.System, sel Selection, dryRun bool, note inbox.Note,
 ) (Released, error) {
-	all := Released{DryRun: dryRun}
+	all := Released{DryRun: dryRun, Planned: Shown{}}
 	if !dryRun && (strings.TrimSpace(note.Who) == "" || strings.TrimSpace(note.Why) == "") {
 		return all, dlq.ErrNoNote
 	}
@@ -123,6 +127,7 @@ func Release(
 			}
 
 			r := &release{System: s, Ordered: o, sel: sel, dryRun: dryRun, note: note, unknown: slices.Clone(s.Unknown)}
+			r.planned = all.Planned
 			r.report = ReleasedGroups{Database: d.Name, Consumer: o.Row.Name}
 			found = true
 			err = r.run(ctx)
@@ -156,6 +161,7 @@ type release struct {
 	broker  groups.InBroker
 	unknown []system.Unknown
 	report  ReleasedGroups
+	planned Shown
 }
 
 func (r *release) run(ctx context.Context) error {
@@ -170,14 +176,18 @@ func (r *release) run(ctx context.Context) error {
 		if g.Stopped {
 			var next int64
 			next, g.then = r.resumeAt(g)
+			r.sel.Shown.limitResume(g, next)
 			if g.then.text == nil {
 				resumes = append(resumes, numbering.Move{From: g.Position, To: next})
+				r.planned[groupID(name)] = shownGroup{next: g.Next, resume: &next}
 			}
 			continue
 		}
 
 		r.plan(g)
+		r.sel.Shown.limitGaps(g)
 		if len(g.gaps) > 0 {
+			r.planned[groupID(name)] = shownGroup{next: g.Next, gaps: slices.Clone(g.gaps)}
 			open = append(open, g)
 		}
 	}
@@ -295,10 +305,15 @@ func (r *release) watch(ctx context.Context, open []*waitingGroup) (progressed b
 }
 
 func (r *release) leave(g *waitingGroup, why obstacle) {
-	i := slices.IndexFunc(r.report.Left, func(l LeftGroups) bool { return l.Why.String() == why.text.String() })
+	unshown := !r.sel.Shown.concerns(g.Group, why.number)
+	i := slices.IndexFunc(r.report.Left, func(l LeftGroups) bool {
+		return l.Why.String() == why.text.String() && l.Unshown == unshown
+	})
 	if i < 0 {
 		i = len(r.report.Left)
-		r.report.Left = append(r.report.Left, LeftGroups{Why: why.text, Doubt: why.doubt, Group: g.Group, Number: why.number})
+		r.report.Left = append(r.report.Left, LeftGroups{
+			Why: why.text, Doubt: why.doubt, Unshown: unshown, Group: g.Group, Number: why.number,
+		})
 	}
 	r.report.Left[i].Groups++
 }

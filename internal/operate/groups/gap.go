@@ -10,8 +10,12 @@ import (
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
-// MaxGapAge is how long a group may wait before it is a problem. Short gaps are normal.
-const MaxGapAge = 5 * time.Minute
+const (
+	// ShortGap is how long a gap is normal under live traffic, so that a release leaves it.
+	ShortGap = time.Minute
+	// MaxGapAge is how long a group may wait before it is a problem.
+	MaxGapAge = 5 * time.Minute
+)
 
 // Gap is a group of an ordered consumer that waits for a number.
 type Gap struct {

@@ -3,6 +3,7 @@ package health
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -12,8 +13,12 @@ import (
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
-// shownGaps is how many groups of each consumer a status names.
-const shownGaps = 5
+const (
+	// shownGaps is how many groups of each consumer a status names.
+	shownGaps = 5
+	// maxStuck limits the groups that one form of the web console releases.
+	maxStuck = 1000
+)
 
 // WaitingGroups of one consumer.
 type WaitingGroups struct {
@@ -23,6 +28,8 @@ type WaitingGroups struct {
 	Held     int64        `json:"held"`
 	Since    time.Time    `json:"since"`
 	Oldest   []groups.Gap `json:"oldest"`
+	// Stuck are the oldest groups that have lacked a number for long enough to be released.
+	Stuck []groups.Gap `json:"-"`
 }
 
 func (w WaitingGroups) String() string {
@@ -36,13 +43,21 @@ func (h *Health) readOrder(ctx context.Context, d system.Database) error {
 
 	all, err := d.Order.Stats(ctx)
 	for _, s := range all {
-		oldest, err := groups.Gaps(ctx, d, order.Filter{Consumer: s.Consumer, Limit: shownGaps})
+		oldest, err := groups.Gaps(ctx, d, order.Filter{Consumer: s.Consumer, Limit: maxStuck})
 		if err != nil {
 			return err
 		}
-		if len(oldest) > 0 {
-			h.Order = append(h.Order, WaitingGroups{d.Name, s.Consumer, s.Groups, s.Held, s.Since, oldest})
+		if len(oldest) == 0 {
+			continue
 		}
+
+		stuck := slices.DeleteFunc(slices.Clone(oldest), func(g groups.Gap) bool {
+			return g.Due() || time.Since(g.Since) < groups.ShortGap
+		})
+		h.Order = append(h.Order, WaitingGroups{
+			Database: d.Name, Consumer: s.Consumer, Groups: s.Groups, Held: s.Held, Since: s.Since,
+			Oldest: oldest[:min(len(oldest), shownGaps)], Stuck: stuck,
+		})
 	}
 
 	return err

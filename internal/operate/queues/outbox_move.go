@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -59,24 +60,55 @@ func PendingIn(ctx context.Context, link *recovery.Link) (map[string]Pending, er
 	return all, err
 }
 
-// MoveTopic gives the unsent messages of a topic another one. They keep their IDs, times and names.
-func MoveTopic(ctx context.Context, link *recovery.Link, from, to string, n inbox.Note) (moved int64, err error) {
+// Unsent are the messages that an outbox had for a topic at one moment.
+type Unsent struct {
+	Count int64
+
+	link  *recovery.Link
+	topic string
+	asOf  time.Time // by the database's clock
+}
+
+// FindUnsent counts the messages of a topic.
+func FindUnsent(ctx context.Context, link *recovery.Link, topic string) (Unsent, error) {
+	if link == nil {
+		return Unsent{}, system.ErrOutboxWrapped
+	}
+
+	u := Unsent{link: link, topic: topic}
+	err := link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+		for _, table := range unsentTables {
+			var n int64
+			q.One([]any{&n, sqldb.Micros{Into: &u.asOf}},
+				"SELECT count(*), "+q.Time("now()")+" FROM "+table+" WHERE topic = ? AND "+toATopic, url.QueryEscape(topic))
+			u.Count += n
+		}
+	})
+
+	return u, err
+}
+
+// Move gives the messages another topic, unless they are sent by now. They keep their IDs, times and names.
+func (u Unsent) Move(ctx context.Context, to string, n inbox.Note) (moved int64, err error) {
 	// The writer's hash of the old destination would make a shared relay refuse the row. The first value counts.
 	const route = "&" + outboxrow.Route + "="
 
-	return readdress(ctx, link, toATopic, from, to, [2]string{route, route + route}, n)
+	return readdress(ctx, u.link, u.topic, to, [2]string{route, route + route}, n, toATopic+" AND created_at <= ?", u.asOf)
 }
 
-// moveQueue is MoveTopic for the messages that are addressed to a queue.
+// moveQueue is Unsent.Move for all messages that are addressed to a queue.
 func moveQueue(ctx context.Context, link *recovery.Link, from, to string, n inbox.Note) (moved int64, err error) {
 	const header = wire.HeaderQueue + "="
 
-	return readdress(ctx, link, toAQueue, from, to, [2]string{header + url.QueryEscape(from), header + url.QueryEscape(to)}, n)
+	replace := [2]string{header + url.QueryEscape(from), header + url.QueryEscape(to)}
+
+	return readdress(ctx, link, from, to, replace, n, toAQueue)
 }
 
-// readdress changes the topic of some rows, and replaces a text in their metadata. It adds that to the audit log.
+// readdress changes the topic of the rows that meet the condition which, and replaces a text in their metadata. It adds
+// that to the audit log.
 func readdress(
-	ctx context.Context, link *recovery.Link, which, from, to string, replace [2]string, n inbox.Note,
+	ctx context.Context, link *recovery.Link, from, to string, replace [2]string, n inbox.Note, which string, args ...any,
 ) (moved int64, err error) {
 	if link == nil {
 		return 0, system.ErrOutboxWrapped
@@ -87,11 +119,12 @@ func readdress(
 		return 0, err
 	}
 
+	args = append([]any{url.QueryEscape(to), replace[0], replace[1], url.QueryEscape(from)}, args...)
 	err = link.Outbox.Write(ctx, func(q *sqldb.Tx) error {
 		moved = 0
 		for _, table := range unsentTables {
 			result := q.Exec("UPDATE "+table+" SET topic = ?, metadata = replace(metadata, ?, ?) WHERE topic = ? AND "+which,
-				url.QueryEscape(to), replace[0], replace[1], url.QueryEscape(from))
+				args...)
 			if q.Err != nil {
 				return nil //nolint:nilerr // Write reports it, or tries again
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
@@ -63,6 +64,10 @@ func RunRetry(ctx context.Context, s *system.System, ref Ref, n inbox.Note) (res
 		res = Result[Retry]{Before: r, Changed: r.CanRun()}
 		if !res.Changed {
 			return r.refusal()
+		}
+		if !c.wasShown(r.Version()) {
+			return changedf("retry %s has changed since it was shown: it is in queue %q, and due at %s",
+				ref, r.Queue, r.Due.Format(time.RFC3339))
 		}
 
 		if ref.InOutbox {
@@ -131,6 +136,11 @@ func changeTimer(
 		}
 
 		t := c.newTimer(row, nil)
+		if !c.wasShown(t.Version()) {
+			return changedf("timer %s has changed since it was shown: it goes to %q, and is due at %s",
+				ref, t.Topic, t.Due.Format(time.RFC3339))
+		}
+
 		res = Result[Timer]{Before: t}
 		res.Changed, err = apply(q, c.database, row, t)
 		if res.Changed {
@@ -170,6 +180,15 @@ func beginChange(ctx context.Context, s *system.System, ref Ref, n inbox.Note) (
 	c.log, err = c.table(ctx, "inbox", "sekali_actions")
 
 	return c, c.Explained(err)
+}
+
+// wasShown reports whether the operator saw this version of the row. A note without a version accepts any.
+func (c change) wasShown(version string) bool {
+	return c.note.Version == "" || c.note.Version == version
+}
+
+func changedf(format string, args ...any) error {
+	return system.Refusef("%w", shown.Changedf(format, args...))
 }
 
 // write runs decide while the row is locked. decide reads the row in a statement of its own, because a statement that

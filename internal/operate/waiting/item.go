@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -76,6 +77,11 @@ type Retry struct {
 // Label returns the text by which an operator knows the message.
 func (r Retry) Label() string { return cmp.Or(r.Key, r.EventID, r.UUID) }
 
+// Version identifies the retry as an operator sees it, see package shown.
+func (r Retry) Version() string {
+	return shown.Version(r.EventID, r.Stored, r.Queue, r.Attempts, r.Due, r.CanRun())
+}
+
 // Timer is a message that a service has scheduled.
 type Timer struct {
 	Message
@@ -90,6 +96,11 @@ type Timer struct {
 
 	numbered    bool // consumers with ordering wait for it
 	correlation string
+}
+
+// Version identifies the timer as an operator sees it, see package shown.
+func (t Timer) Version() string {
+	return shown.Version(t.EventID, t.Stored, t.Name, t.Topic, t.Due, t.State == Recovering)
 }
 
 // Detail says how much of a message is opened.

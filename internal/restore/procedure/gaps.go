@@ -103,6 +103,7 @@ func releaseConsumer(ctx context.Context, s step, in incident, sel gaps.Selectio
 		what := fmt.Sprintf("%s of %s continue without messages that no database has", advice.Plural(n, "group"), sel.Consumer)
 		agreed := in.config.Release != nil && in.config.Release("Let "+what+", which cannot be undone")
 		if agreed {
+			sel.Shown = result.Planned
 			if result, err = gaps.Release(ctx, in.system, sel, !dryRun, in.config.Note); err != nil {
 				return err
 			}

@@ -105,6 +105,14 @@ func Blocker(q *sqldb.Tx, id int64) (b Blocked) {
 
 // MakeDue ends the wait of the front rows that meet a condition. The due time of a held row is its lease, and stays.
 func (u Queue) MakeDue(q *sqldb.Tx, condition string) int64 {
-	return q.Affected("UPDATE "+Table+" SET due_at = now() WHERE topic = ? AND broker = ? AND due_at > now() "+
-		"AND holder = '' AND "+condition, u.topic, u.broker)
+	return q.Affected("UPDATE "+Table+" SET due_at = now()"+whereNotDue+condition, u.topic, u.broker)
+}
+
+const whereNotDue = " WHERE topic = ? AND broker = ? AND due_at > now() AND holder = '' AND "
+
+// CountNotDue returns the number and the highest ID of the rows that MakeDue would change.
+func (u Queue) CountNotDue(q *sqldb.Tx, condition string) (n, lastID int64) {
+	q.One([]any{&n, &lastID}, "SELECT count(*), coalesce(MAX(id), 0) FROM "+Table+whereNotDue+condition, u.topic, u.broker)
+
+	return n, lastID
 }

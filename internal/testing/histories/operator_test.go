@@ -275,10 +275,11 @@ func (h *history) resolveCalls() {
 			h.stepf("call not made", "%s", call.Key)
 		}
 
-		config, _, err := ledgers.RedriveOfCalls(ctx, h.system, resolved, note)
+		redrives, _, err := ledgers.RedrivesOfCalls(ctx, h.system, resolved, note)
 		h.must(err)
-		if len(config.Filter.IDs) > 0 {
-			h.redrive(config, unasked)
+		for _, r := range redrives {
+			h.must(r.Reopen(ctx))
+			h.redrive(r.Config, unasked)
 		}
 	}
 }

@@ -174,10 +174,10 @@ func TestAnOperatorRunsARetryAndCancelsATimer(t *testing.T) {
 
 	w.fixed.Store(true)
 	b.press("Run now")
-	b.sees("was made due")
+	b.sees("retry run")
 	w.await("effects WHERE what = 'reserved order-4711'", 1)
 	w.await("sekali_queued", 1)
-	b.click("Follow this message")
+	b.click("reserve-1") // the result links to its key
 	b.sees("retry run")
 	b.fits("waiting-key")
 	b.do("open the retry again", chromedp.Navigate(retry))
@@ -195,7 +195,7 @@ func TestAnOperatorRunsARetryAndCancelsATimer(t *testing.T) {
 	b.unfold("Cancel the timer")
 	b.fits("timer")
 	b.press("Cancel permanently")
-	b.sees("was cancelled")
+	b.sees("timer cancel")
 	b.fits("timer-cancelled")
 
 	// The other timer fires while its page is open. The cancelled timer was due first, so it would have fired, too.
@@ -313,7 +313,7 @@ func TestTimersHavePagesAndRunEarly(t *testing.T) {
 	w.page("timer?id=x", http.StatusNotFound, "open the message from its list")
 
 	_, page := w.post(w.url+"timer-run", "id=1&why=the+customer+has+asked")
-	testkit.Says(t, page, "Timer 1 was made due")
+	testkit.Says(t, page, "timer run", "timer 1 named")
 	w.await("effects WHERE what = 'reminded order-0'", 1)
 	_, page = w.post(w.url+"timer-run", "id=1&why=a+second+click")
 	testkit.Says(t, page, "nothing was changed", "no longer waits")
