@@ -127,6 +127,7 @@ func TestReleasedOutputOfInboxCommands(t *testing.T) {
 	t.Parallel()
 
 	s := newTranscript(t)
+	s.declare("orders.v2") // as the refused start of a new version does
 	for _, key := range []string{"old", "a", "b", "split"} {
 		s.publish(s.queue, key, "x")
 	}
