@@ -60,8 +60,8 @@ func orderActions() []operatorAction {
 			s.register("ordered")
 			s.exec("INSERT INTO sekali_order_groups (consumer, group_key, done, sweep_at) VALUES ('ordered', 'a', 5, " + s.longAgo() + ")")
 		},
-		state:   stateOf("SELECT count(*) FROM sekali_outbox_numbers"),
-		done:    "1", audit: "order-advance", entries: 1,
+		state: stateOf("SELECT count(*) FROM sekali_outbox_numbers"),
+		done:  "1", audit: "order-advance", entries: 1,
 	}
 
 	return []operatorAction{

@@ -104,7 +104,12 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 		err = leftf("only %d of %d calls were resolved: see %s", len(resolved), len(all), advice.CallsList)
 	}
 
-	return cmp.Or(a.sendBack(ctx, o, resolved, note), err)
+	unsent := a.sendBack(ctx, o, resolved, note)
+	if exit, ok := errors.AsType[*exitError](unsent); ok && exit.code == exitUsage { // that status says that nothing was done
+		unsent = failf("%w. The decision is stored: to send its letters, run this command again", exit.error)
+	}
+
+	return cmp.Or(unsent, err)
 }
 
 func (a *app) askToResolve(ctx context.Context, f resolveFlags, all []ledgers.Resolution) error {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -30,7 +31,7 @@ func (a *app) sayHowToCheck(c *cobra.Command, err error) {
 	if !errors.Is(err, sqldb.ErrUnconfirmed) {
 		return
 	}
-	if c.Name() == "migrate" || c.Name() == "erase" || c.Name() == "purge" || c.Name() == "collect" {
+	if slices.Contains([]string{"migrate", "erase", "purge", "collect", "resolve"}, c.Name()) {
 		a.stderr.Linef("Next: run the same command again. That is safe, and it does only what is left.")
 		return
 	}

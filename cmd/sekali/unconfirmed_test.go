@@ -22,6 +22,8 @@ func TestAChangeWithoutAnAnswerMayHaveBeenMade(t *testing.T) {
 			s.collects("stock", "order-2")
 			s.storeWaiting("4711")
 			s.setTimer("second", message.NewMessage("second", nil))
+			s.storeWaiting("4712") // for retry-now
+			s.exec("DELETE FROM sekali_outbox_later WHERE name = 'pay-4712'")
 
 			proxy := newCommitCutter(t, s.dsn)
 			cutOff := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + proxy.dsn, "SEKALI_WHO=ada"}}
