@@ -13,6 +13,12 @@
 // Links are relative, so a proxy can add a prefix to the path. Without TLS, the proxy must pass the header Host or
 // X-Forwarded-Host, with the port.
 //
+// # Changes
+//
+// A form carries what its page has shown, and an ID that the audit log stores together with the change. So it takes
+// only rows that are still as shown, and takes effect once, also if it is sent to two consoles. A change continues if the
+// browser leaves. It needs the current schema of the audit logs, so run "sekali migrate --apply" after an upgrade.
+//
 // # Links to pages
 //
 // Your own tools can link to these paths below the console's address:
