@@ -269,7 +269,9 @@ func staleChanges(h *test) {
 		h.Errorf("resume after a later pause: %v", err)
 	}
 	row, _, err := h.box.Consumer(h.ctx, h.consumer)
-	h.must(err)
+	if err != nil {
+		h.Fatal(err)
+	}
 	if row.PausedBy != "bob" {
 		h.Errorf("the later pause has ended: %+v", row)
 	}
