@@ -21,6 +21,7 @@ type command struct {
 	id         int64
 	config     dlq.RedriveConfig // its Filter also serves a reopen
 	edit       dlq.Edit
+	bodyFile   string
 }
 
 func (h *history) next(l letters.Judged) advice.Text {
@@ -35,7 +36,9 @@ func (h *history) suggestions(l letters.Judged) (all []command) {
 			all = append(all, h.parse(strings.TrimRight(line, ".,;:)")))
 		}
 	}
-	return all
+
+	// A new body is only for a message that is wrong, which repair decides.
+	return slices.DeleteFunc(all, func(c command) bool { return c.bodyFile != "" })
 }
 
 // parse fails the test at a command or flag that the operator does not know. No key in a history has a blank.
@@ -62,6 +65,7 @@ func (h *history) parse(line string) command {
 		flags.Func("verdict", "", appendTo(&c.config.Filter.Verdicts))
 	case "dlq edit":
 		flags.StringVar(&c.edit.Queue, "to", "", "")
+		flags.StringVar(&c.bodyFile, "body", "", "")
 		c.edit.Headers = make(map[string]string)
 		flags.Func("set-header", "", func(pair string) error {
 			name, value, _ := strings.Cut(pair, "=")
@@ -112,7 +116,7 @@ func (h *history) run(c command, shown []int64) {
 			h.edit("suggested move", c.id, c.edit)
 		}
 	case "dlq redrive":
-		h.redrive(c.config, unasked)
+		h.redrive(c.config)
 	}
 }
 
@@ -139,10 +143,12 @@ func (h *history) follow(id int64, shown []int64) {
 	h.logf("look at %s", describeLetter(l))
 
 	var act func()
-	offer, exception := letters.Offer(l)
-	if offer != "" && h.oneIn(3) {
-		h.tick()
-		act = func() { h.press(l, offer, exception) }
+	if offer, _ := letters.Offer(l); offer != "" && h.oneIn(3) {
+		button := h.fillOffer(l)
+		if button == nil {
+			h.t.Fatalf("the page of letter %d lacks the button %q", id, offer)
+		}
+		act = func() { h.click(button) }
 	} else {
 		commands := h.choose(l, h.suggestions(l))
 		if len(commands) == 0 {
@@ -156,6 +162,9 @@ func (h *history) follow(id int64, shown []int64) {
 	}
 
 	h.postponed = append(h.postponed, act)
+	if h.oneIn(4) {
+		h.meanwhile(func() { h.follow(id, nil) })
+	}
 	if h.settling || !h.oneIn(5) {
 		act()
 	}
@@ -208,25 +217,9 @@ func (h *history) restoreKeys(f dlq.Filter) (found bool) {
 	return found
 }
 
-// press clicks the button on the page of a letter. The console refuses an exception if the letter has changed since.
-func (h *history) press(seen letters.Judged, offer, exception string) {
-	c := h.parse("dlq redrive " + strconv.FormatInt(seen.ID, 10))
-	if exception != "" {
-		c = h.parse(c.line + " --" + exception)
-	}
-
-	now := h.get(seen.ID)
-	if now == nil || exception != "" && !now.ChangedAt.Equal(seen.ChangedAt) {
-		h.logf("the page of letter %d is out of date", seen.ID)
-		return
-	}
-	h.stepf("button", "%q on letter %d", offer, seen.ID)
-	h.redrive(c.config, asked)
-}
-
 func (h *history) runPostponed() {
 	if len(h.postponed) > 0 {
-		h.stepf("late", "an earlier suggestion")
+		h.stepf("late", "an earlier suggestion or page")
 		pick(h, h.postponed)()
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -84,10 +85,14 @@ var (
 		"effect", "failure", "invalid", "conflict", "resend", "reformatted resend", "duplicate", "duplicate of a redrive",
 		"edit body", "edit type", "edit key", "sent", "sent with --as-new", "resolved", "--as-new on new",
 		"--as-new on conflict", "--as-new on the queue", "discard", "park", "reopen", "erase", "purge", "retain",
-		string(beforePublish), string(afterPublish), "resume", "command", "button", "late",
+		string(beforePublish), string(afterPublish), "resume", "command", "late",
 		"rename", "accept-queue", "move", "early move", "wrong move", "move back", "suggested move",
+		"meanwhile", "overtaken", "POST send", "POST set", "POST edit", "sent by the console", "refused form", "repeated form",
+		"redrive at a terminal", "park at a terminal", "discard at a terminal", "reopen at a terminal",
 	}
-	callKinds = []string{string(lostRequest), string(lostAnswer), "call made", "call not made"}
+	callKinds = []string{
+		string(lostRequest), string(lostAnswer), "call made", "call not made", "call overtaken", "POST resolve",
+	}
 )
 
 func (c tally) require(t *testing.T, consumer string, kinds []string) {
@@ -120,11 +125,16 @@ type history struct {
 	queue   []*message.Message
 	charges []charge
 
-	postponed []func() // suggestions that the operator has seen, and may run at any time
-	crashed   []string // runs that can be resumed
-	rekeyed   []int64  // letters whose key was edited
-	edits     int
-	settling  bool // nothing fails any more, and the operator gives nothing up
+	steps     []func() // from which it draws
+	note      dlq.Note // of the operator who works now
+	openPlans int      // that wait for their confirmation
+
+	postponed  []func() // suggestions and pages that an operator has seen, and may act on at any time
+	crashed    []string // runs that can be resumed
+	rekeyed    []int64  // letters whose key was edited
+	edits      int
+	stepsTaken int
+	settling   bool // nothing fails any more, and the operator gives nothing up
 }
 
 func newHistory(t *testing.T, driver string, seed int) *history {
@@ -133,6 +143,7 @@ func newHistory(t *testing.T, driver string, seed int) *history {
 	if seed%2 == 1 {
 		h.consumer = callConsumer
 	}
+	h.note = dlq.Note{Who: "ada", Why: "test"}
 	h.name = h.consumer
 	h.queueName = h.consumer
 	if seed%4 >= 2 {
@@ -149,9 +160,9 @@ func newHistory(t *testing.T, driver string, seed int) *history {
 
 func (h *history) play() {
 	h.drawEvents()
-	steps := h.drawMix()
-	for range drawnSteps {
-		pick(h, steps)()
+	h.steps = h.drawMix()
+	for h.stepsTaken < drawnSteps {
+		h.anyStep()
 	}
 	h.settle()
 
@@ -164,15 +175,22 @@ func (h *history) play() {
 	h.settle()
 }
 
+func (h *history) anyStep() {
+	h.stepsTaken++
+	pick(h, h.steps)()
+}
+
 // drawMix returns steps, each as often as its weight. Each history lacks some kinds, so that the others meet more often.
 func (h *history) drawMix() []func() {
 	times := func(weight int, step func()) []func() { return slices.Repeat([]func(){step}, weight) }
 	mix := slices.Concat(times(12, h.deliverAny), times(4, h.resend), times(7, h.followAny), times(2, h.changeFault))
 	optional := [][]func(){
 		times(3, h.editBody), times(2, h.editType), times(2, h.editKey), times(2, h.redrivePlainly),
-		times(3, h.redriveAsNew), times(1, h.redriveQueueAsNew), times(3, h.runPostponed), times(1, h.resume),
+		times(3, h.redriveAsNew), times(1, h.redriveQueueAsNew), times(3, h.runPostponed), times(3, h.resume),
 		times(1, h.discardAny), times(1, h.parkAny), times(1, h.reopenAny), times(1, h.eraseAny),
-		times(1, h.purge), times(1, h.retain), times(1, h.resolveCalls), times(2, h.rename), times(1, h.moveByMistake),
+		times(1, h.purge), times(1, h.retain), times(2, h.resolveCalls), times(2, h.rename), times(1, h.moveByMistake),
+		times(2, h.workOnLetter), times(2, h.workOnGroup), times(2, h.workOnList), times(2, h.workOnCall),
+		times(1, h.workOnRun), times(2, h.redriveQueueAtTerminal), times(1, h.changeQueueAtTerminal),
 	}
 	for _, steps := range optional {
 		if !h.oneIn(3) {

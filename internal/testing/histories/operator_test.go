@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -15,7 +16,6 @@ import (
 )
 
 var (
-	note     = dlq.Note{Who: "ada", Why: "test"}
 	editable = []dlq.State{dlq.Waiting, dlq.Parked, dlq.Discarded}
 	sendable = []dlq.State{dlq.Waiting, dlq.Sending}
 )
@@ -76,7 +76,7 @@ func (h *history) openLetters() (open []letters.Judged) {
 
 // edit accepts one refusal: another waiting letter has the edited message already.
 func (h *history) edit(kind string, id int64, e dlq.Edit) {
-	changed, err := h.letters.Edit(h.ctx(), byID(id), e, note)
+	changed, err := h.letters.Edit(h.ctx(), byID(id), e, h.note)
 	if err != nil && strings.HasSuffix(err.Error(), " already") {
 		h.logf("%s is refused: %v", kind, err)
 		return
@@ -172,7 +172,7 @@ func (h *history) discardAny() {
 }
 
 func (h *history) discard(id int64) {
-	changed, err := h.letters.Discard(h.ctx(), byID(id), note)
+	changed, err := h.letters.Discard(h.ctx(), byID(id), h.note)
 	h.must(err)
 	if changed == 0 {
 		return
@@ -190,7 +190,7 @@ func (h *history) parkAny() {
 		return
 	}
 
-	changed, err := h.letters.Park(h.ctx(), byID(l.ID), note)
+	changed, err := h.letters.Park(h.ctx(), byID(l.ID), h.note)
 	h.must(err)
 	if changed > 0 {
 		h.stepf("park", "letter %d", l.ID)
@@ -204,7 +204,7 @@ func (h *history) reopenAny() {
 }
 
 func (h *history) reopen(f dlq.Filter) {
-	changed, err := h.letters.Reopen(h.ctx(), f, note)
+	changed, err := h.letters.Reopen(h.ctx(), f, h.note)
 	h.must(err)
 	if changed > 0 {
 		h.stepf("reopen", "%v", f)
@@ -224,7 +224,7 @@ func (h *history) eraseAny() {
 	if key == "" { // it was moved to a queue without a consumer
 		return
 	}
-	_, err := h.letters.Erase(h.ctx(), key, note)
+	_, err := h.letters.Erase(h.ctx(), key, h.note)
 	h.must(err)
 
 	left := h.ids(dlq.States()...)
@@ -238,7 +238,7 @@ func (h *history) eraseAny() {
 
 func (h *history) purge() {
 	h.tick()
-	deleted, err := h.letters.Purge(h.ctx(), 0, note)
+	deleted, err := h.letters.Purge(h.ctx(), 0, h.note)
 	h.must(err)
 	if deleted > 0 {
 		h.stepf("purge", "%d letters", deleted)
@@ -259,28 +259,47 @@ func (h *history) retain() {
 	}
 }
 
-// resolveCalls asks the provider about each uncertain call. Like the CLI, it then sends the call's letters.
-func (h *history) resolveCalls() {
-	ctx := h.ctx()
-	uncertain, err := h.ledger.List(ctx, calls.Filter{State: "uncertain"})
+func (h *history) uncertainCalls() []calls.Call {
+	all, err := h.ledger.List(h.ctx(), calls.Filter{State: "uncertain"})
 	h.must(err)
+	return all
+}
 
-	for _, call := range uncertain {
-		made := slices.ContainsFunc(h.charges, func(c charge) bool { return c.callKey == call.CallKey })
-		resolved, err := ledgers.ResolveCalls(ctx, h.ledger, []ledgers.Resolution{{Call: call, Made: made}}, note)
-		h.must(err)
-		if made {
-			h.stepf("call made", "%s", call.Key)
-		} else {
-			h.stepf("call not made", "%s", call.Key)
-		}
+// wasMade asks the provider.
+func (h *history) wasMade(call calls.Call) bool {
+	return slices.ContainsFunc(h.charges, func(c charge) bool { return c.callKey == call.CallKey })
+}
 
-		redrives, _, err := ledgers.RedrivesOfCalls(ctx, h.system, resolved, note)
-		h.must(err)
-		for _, r := range redrives {
-			h.must(r.Reopen(ctx))
-			h.redrive(r.Config, unasked)
-		}
+// resolveCalls runs "calls resolve" for each call in the list of uncertain ones, which ages meanwhile.
+func (h *history) resolveCalls() {
+	for _, call := range h.uncertainCalls() {
+		decision := ledgers.Resolution{Call: call, Made: h.wasMade(call)}
+		h.logf("%s is asked whether to resolve call %d: %s", h.note.Who, call.ID, decision)
+		h.meanwhile(h.resolveCalls)
+		h.resolve(decision)
+	}
+}
+
+// resolve records a decision, and sends the call's letters.
+func (h *history) resolve(decision ledgers.Resolution) {
+	ctx := h.ctx()
+	resolved, err := ledgers.ResolveCalls(ctx, h.ledger, []ledgers.Resolution{decision}, h.note)
+	if errors.Is(err, shown.ErrChanged) {
+		h.stepf("call overtaken", "%v", err)
+		return
+	}
+	h.must(err)
+	if decision.Made {
+		h.stepf("call made", "%s", decision.Call.Key)
+	} else {
+		h.stepf("call not made", "%s", decision.Call.Key)
+	}
+
+	redrives, _, err := ledgers.RedrivesOfCalls(ctx, h.system, resolved, h.note)
+	h.must(err)
+	for _, r := range redrives {
+		h.must(r.Reopen(ctx))
+		h.redrive(r.Config)
 	}
 }
 

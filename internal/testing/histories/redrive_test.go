@@ -1,7 +1,6 @@
 package histories
 
 import (
-	"encoding/json"
 	"errors"
 	"slices"
 
@@ -10,14 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-)
-
-// prompt says whether a redrive can ask about letters that would take effect again. The operator answers no.
-type prompt bool
-
-const (
-	asked   prompt = true  // a terminal, or the web console
-	unasked prompt = false // a script
 )
 
 // crash is the point at which a redrive ends without storing its results.
@@ -30,7 +21,7 @@ const (
 
 func (h *history) redrivePlainly() {
 	if l := h.anyLetter(sendable...); l != nil {
-		h.redrive(dlq.RedriveConfig{Filter: pick(h, []dlq.Filter{byID(l.ID), {Queue: h.queueName}})}, unasked)
+		h.redrive(dlq.RedriveConfig{Filter: pick(h, []dlq.Filter{byID(l.ID), {Queue: h.queueName}})})
 	}
 }
 
@@ -45,7 +36,7 @@ func (h *history) redriveAsNew() {
 	}
 
 	h.stepf("--as-new on "+string(judged.Verdict), "%s", describeLetter(judged))
-	h.redrive(dlq.RedriveConfig{Filter: byID(l.ID), AsNew: true}, unasked)
+	h.redrive(dlq.RedriveConfig{Filter: byID(l.ID), AsNew: true})
 }
 
 // redriveQueueAsNew is meant for a conflict. The operator relies on a question about the queue's processed letters.
@@ -58,17 +49,23 @@ func (h *history) redriveQueueAsNew() {
 	}
 
 	h.stepf("--as-new on the queue", "%d letters", len(all))
-	h.redrive(dlq.RedriveConfig{Filter: dlq.Filter{Queue: h.queueName}, AsNew: true}, asked)
+	h.redriveAtTerminal(dlq.RedriveConfig{Filter: dlq.Filter{Queue: h.queueName}, AsNew: true}, h.redriveQueueAsNew)
 }
 
-// redrive makes the checks of the CLI and the web console, and then sends.
-func (h *history) redrive(c dlq.RedriveConfig, p prompt) {
-	if p == unasked && h.restoreKeys(c.Filter) { // otherwise the question must warn of the earlier key
+// redrive is the CLI in a script, where no question can warn of a letter's earlier key.
+func (h *history) redrive(c dlq.RedriveConfig) {
+	if h.restoreKeys(c.Filter) {
 		return
 	}
+	if _, ok := h.plan(c); ok {
+		h.send(c)
+	}
+}
+
+// plan makes the checks of the CLI, and reports whether they allow the redrive.
+func (h *history) plan(c dlq.RedriveConfig) (_ dlq.Plan, ok bool) {
 	ctx := h.ctx()
-	c.Note = note
-	c.Rate = -1
+	c.Note = h.note
 	h.logf("redrive %v", c.Filter)
 
 	var refusal error
@@ -80,28 +77,21 @@ func (h *history) redrive(c dlq.RedriveConfig, p prompt) {
 	refusal = errors.Join(refusal, checked.Refusal())
 	if errors.Is(refusal, letters.ErrNotSent) {
 		h.logf("  %v", refusal)
-		return
+		return dlq.Plan{}, false
 	}
 	h.must(refusal)
-	if p == asked && h.namesRepeats(checked.Plan) {
-		h.stepf("declined", "the plan names repeats")
-		return
-	}
+	return checked.Plan, true
+}
+
+func (h *history) send(c dlq.RedriveConfig) {
+	c.Note = h.note
+	c.Rate = -1
 
 	var id string
 	c.Progress = func(run dlq.Run) { id = run.ID }
 	if h.crashes(c) {
 		h.crashed = append(h.crashed, id)
 	}
-}
-
-// namesRepeats reads a plan as a script does, so that this test also runs against releases without the field.
-func (h *history) namesRepeats(plan dlq.Plan) bool {
-	encoded, err := json.Marshal(plan)
-	h.must(err)
-	var fields map[string]json.RawMessage
-	h.must(json.Unmarshal(encoded, &fields))
-	return !slices.Contains([]string{"", "null", "0", "[]", "{}"}, string(fields["repeats"]))
 }
 
 // crashes runs a redrive, and reports whether it crashed.
@@ -145,10 +135,11 @@ func (h *history) resume() {
 	if len(h.crashed) == 0 || h.restoreKeys(dlq.Filter{}) {
 		return
 	}
-	id := h.crashed[0]
-	h.crashed = h.crashed[1:]
+	i := h.random.IntN(len(h.crashed))
+	id := h.crashed[i]
+	h.crashed = slices.Delete(h.crashed, i, i+1)
 
-	h.logf("the oldest crashed redrive continues")
+	h.logf("a crashed redrive continues")
 	pub := publisher(func(m *message.Message) { h.enqueue("resume", m) })
 	_, err := h.letters.Resume(h.ctx(), pub, id, dlq.ResumeConfig{})
 	if errors.Is(err, port.ErrUnconfirmed) { // the verdict on a letter has changed, so the run may not send it

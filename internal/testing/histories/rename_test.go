@@ -27,14 +27,14 @@ func (h *history) rename() {
 
 	if newName {
 		h.stepf("rename", "%s becomes %s", h.name, fresh)
-		stopped := dlq.Note{Who: note.Who, Why: note.Why, Stopped: true}
+		stopped := dlq.Note{Who: h.note.Who, Why: h.note.Why, Stopped: true}
 		_, err := h.ledger.Rename(h.ctx(), h.box, h.name, fresh, stopped)
 		h.must(err)
 		h.name = fresh
 	}
 	if newQueue {
 		h.stepf("accept-queue", "%s replaces %s", fresh, oldQueue)
-		_, err := h.box.Change(h.ctx(), h.name, inbox.Change{Queue: &fresh}, note)
+		_, err := h.box.Change(h.ctx(), h.name, inbox.Change{Queue: &fresh}, h.note)
 		h.must(err)
 		h.queueName = fresh
 	}
@@ -48,7 +48,7 @@ func (h *history) rename() {
 // moveLetters is "dlq edit --queue FROM --to TO --state waiting,parked", as in the manual.
 func (h *history) moveLetters(kind, from, to string) {
 	f := dlq.Filter{Queue: from, States: []dlq.State{dlq.Waiting, dlq.Parked}}
-	changed, err := h.letters.Edit(h.ctx(), f, dlq.Edit{Queue: to}, note)
+	changed, err := h.letters.Edit(h.ctx(), f, dlq.Edit{Queue: to}, h.note)
 	h.must(err)
 	if changed > 0 {
 		h.stepf(kind, "%d letters from %s to %s", changed, from, to)

@@ -80,7 +80,7 @@ func (h *history) drawEvents() {
 }
 
 func (h *history) drawFault() fault {
-	if h.consumer == callConsumer && h.oneIn(4) {
+	if h.consumer == callConsumer && h.oneIn(3) {
 		return pick(h, []fault{lostRequest, lostAnswer})
 	}
 	return pick(h, []fault{healthy, failing})
