@@ -58,6 +58,9 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 		// It needs no new key, and a resend would run it again under the unused one.
 		s.repeats = true
 		s.given = cmp.Or(s.given, l.missingKey(j))
+	case c.AsNew && s.given != "" && j.Verdict == Conflict:
+		s.why = "an interrupted redrive may have sent it under a key that it must keep: park and reopen it first"
+		return s
 	case c.AsNew && s.given == "" && !j.keepsKey && !isCopy:
 		if j.Inbox == "" || l.Consumer == "" {
 			s.why = "only a registered consumer reads a new key: " + j.Why

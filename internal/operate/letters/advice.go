@@ -116,6 +116,10 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		return advice.Textf("if it is a resend of letter %s: %s; if it is another event, give it a key of its own with an edit",
 			s.Ref("", j.FirstLetter), advice.DLQDiscard.ID(id).Why())
 	}
+	if l.State == dlq.Sending && j.Verdict == dlq.Conflict { // no run may change the key under which it is on its way
+		return advice.Textf("a redrive was interrupted while it sent this letter; let it wait again, and then look at "+
+			"its verdict: %s", advice.DLQReopen.ID(id).Flag("--state", "sending").Why())
+	}
 	if j.MoveTo != "" && l.State == dlq.Waiting {
 		return advice.Textf("its consumer reads queue %q now; give the letter to that consumer, and then look at its "+
 			"verdict again: %s", j.MoveTo, advice.DLQEdit.ID(id).Flag("--to", j.MoveTo).Why())

@@ -68,3 +68,18 @@ func TestAnEditedFileChangesOnlyItsOwnLinesOfADiscardedLetter(t *testing.T) {
 		t.Errorf("the letter is %s", state)
 	}
 }
+
+// The letter keeps the key under which it may be in its queue, so --as-new cannot take it.
+func TestTheAdviceFreesAConflictThatARedriveHasLeftSending(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	s.register("orders")
+	s.collects("orders", "order-1")
+	s.exec("UPDATE sekali_dead_letters SET state = 'sending', sent_key = 'order-1', sent_at = changed_at")
+	s.process("orders", "order-1")
+
+	s.call("dlq", "redrive", "1", "--as-new", "--dry-run", "--why", "a test").wants(exitDone, "reopen it first")
+	s.call("dlq", "show", "1").wants(exitDone, "conflict", "sekali dlq reopen 1 --state sending").lacks("--as-new")
+	s.call("dlq", "reopen", "1", "--state", "sending", "--why", "a test").wants(exitDone)
+	s.call("dlq", "redrive", "1", "--as-new", "--dry-run", "--why", "a test").wants(exitDone, "1 would be sent")
+}
