@@ -2,6 +2,7 @@ package dlq
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
@@ -13,6 +14,17 @@ const (
 	actionRedrive = "redrive"
 	actionResume  = "resume redrive"
 )
+
+// auditEntry returns the line in the audit log that begins a run.
+func (c RedriveConfig) auditEntry(run string) *action {
+	subject := c.Filter.String()
+	facts := slices.DeleteFunc([]string{subject, c.overrideText(), c.Remark}, func(s string) bool { return s == "" })
+	if len(c.Filter.IDs) > 0 { // a repeat may name the same letters without their queue
+		subject = shown.Version(c.Filter.IDs)
+	}
+
+	return &action{what: actionRedrive, note: c.Note, detail: "run " + run + ": " + strings.Join(facts, "; "), subject: subject}
+}
 
 // underWay is the Version of a run that continues without an operator.
 const underWay = "under-way"

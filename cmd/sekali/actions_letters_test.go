@@ -9,7 +9,7 @@ import (
 const shownField = `name="shown" value="([\w-]+)"`
 
 func letterActions() []operatorAction {
-	return slices.Concat(stateActions(), editActions(), redriveActions(), runActions())
+	return slices.Concat(stateActions(), editActions(), redriveActions(), dividedActions(), runActions())
 }
 
 // threeLetters stores letters of one kind, and lets a colleague run commands on them.

@@ -29,10 +29,11 @@ func fixedService(s *shop) {
 	colleagueRuns("dlq park 1")(s)
 }
 
+const unsentLetters = "SELECT id, state FROM sekali_dead_letters WHERE state NOT IN ('sent', 'resolved') ORDER BY id"
+
 // redriven lists the letters that were not sent, and counts the runs of the handler.
 func redriven(s *shop) string {
-	left := s.rows("SELECT id, state FROM sekali_dead_letters WHERE state NOT IN ('sent', 'resolved') ORDER BY id")
-	return fmt.Sprintf("%s; %d handled", left, branchOf(s).handled.Load())
+	return fmt.Sprintf("%s; %d handled", s.rows(unsentLetters), branchOf(s).handled.Load())
 }
 
 // awaitRuns waits until the service has ended all runs, and has handled what they sent.
@@ -118,6 +119,31 @@ func redriveActions() []operatorAction {
 		meddle:  colleagueRuns("dlq edit 2 --set-header a=b"),
 		meddled: "1 parked, 2 waiting, 3 waiting; 0 handled", notices: "letter 2 has changed",
 	})
+}
+
+// dividedActions redrive the letters of two workers, which takes a run for each queue.
+func dividedActions() []operatorAction {
+	rows := []operatorAction{
+		{name: "dlq redrive: queues", command: "dlq redrive --all --timeout 8s", says: "Queue mail:"},
+		{
+			name: "POST send: queues", page: "letters", button: "Redrive selected", typed: "pick=*",
+			says: "id=3 4", audit: "redrive", entries: 2,
+		},
+	}
+	for i := range rows {
+		a := &rows[i]
+		a.prepare = func(s *shop) { newWorkers(s, "orders", "mail") }
+		a.state = func(s *shop) string {
+			return s.rows(unsentLetters) + "; " + s.rows("SELECT count(*) FROM processed_messages") + " processed"
+		}
+		a.settle = awaitRuns
+		a.done = "; 4 processed"
+		a.meddle = colleagueRuns("dlq edit 3 --set-header a=b")
+		a.meddled = "3 waiting; 3 processed"
+		a.notices = "letter 3 has changed"
+	}
+
+	return rows
 }
 
 func runActions() []operatorAction {
