@@ -78,6 +78,7 @@ func troubledWarehouse(t *testing.T) (console string) {
 	early := message.NewMessage("change-3", []byte(`{"order":"order-4711","version":3}`))
 	w.must(w.transport.ToTopics().PublishEach(t.Context(), orderChanges.Name, early)[0])
 	w.await("sekali_order_held", 1)
+	testkit.Exec(t, w.db, "UPDATE sekali_order_held SET held_at = held_at - interval '1 hour'")
 
 	w.must(w.app.InTx(t.Context(), func(ctx context.Context) error { return reminders.Publish(ctx, w.app, "order-4712") }))
 	w.await("effects", 1)
@@ -169,7 +170,9 @@ func sortOfPage(link string) string {
 // pressEnterOn fills in the forms of a page, so that the browser finds them valid, and presses Enter in each field. Then
 // it presses each button. That shows that Enter could have submitted the form, and its POST arrives after any of Enter.
 func (e *enterer) pressEnterOn(page string) {
-	e.do("open "+page, chromedp.Navigate(page))
+	testkit.Until(e, page+" is open", func() bool { // chromedp can mistake the end of the last POST for that of this load
+		return chromedp.Do(e.ctx, chromedp.Navigate(page)) == nil
+	})
 	forms := evaluate[int](e.tab, `document.querySelectorAll("details").forEach((details) => details.open = true);
 		window.forms = `+changingForms+`; forms.length`)
 
