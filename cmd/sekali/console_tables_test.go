@@ -158,13 +158,14 @@ func TestTheConsoleCollectsAndRedrivesInEachDatabase(t *testing.T) {
 	v := c.with("SEKALI_AMQP_URL=" + broker).asOperator("bob")
 	for i, d := range desks {
 		d.until("it is a dead letter", func() bool { return d.depth(d.queue+".dlq") == 1 })
-		queue := found(t, v.sees("", http.StatusOK), `action="collect"><input type="hidden" name="queue" value="([^"]*`+d.queue+`)"`)
+		queue := found(t, v.sees("", http.StatusOK), `action="collect">.*?name="queue" value="([^"]*`+d.queue+`)"`)
 		v.sees("collect queue="+url.QueryEscape(queue), http.StatusOK)
 		v.sees("letter?id=1&in="+threeNames[i], http.StatusOK, "from "+d.queue+".dlq")
 		d.fix()
 	}
 
 	_, run, _ := v.open(submit(t, v.sees("queue?name=orders.mail", http.StatusOK, "1 would be sent"), "send", "why=fixed"))
+	run, _, _ = strings.Cut(run, "&done=")
 	if run = strings.TrimPrefix(run, "/redrive"); !strings.HasSuffix(run, "&in=mail") {
 		t.Fatalf("the redrive is at %s", run)
 	}
