@@ -32,38 +32,63 @@ func (p *plainTeam) expire(n int) {
 	p.awaitDepth("orders.dead", n)
 }
 
-func TestLettersGetTheirIDsInOrderAfterAFailedWrite(t *testing.T) {
+// failWrites lets so many writes of letters fail, and returns the database.
+func (p *plainTeam) failWrites(failures int) *sql.DB {
+	p.t.Helper()
+	p.collect(0)
+	db, err := sql.Open("pgx", p.dsn)
+	testkit.Must(p.t, err)
+	p.t.Cleanup(func() { _ = db.Close() })
+	_, err = db.ExecContext(p.t.Context(), fmt.Sprintf(failWrites, failures))
+	testkit.Must(p.t, err)
+
+	return db
+}
+
+// wantInOrder checks that n letters have their IDs in the order in which they died.
+func (p *plainTeam) wantInOrder(n int) {
+	p.t.Helper()
+	var got, want []string
+	for i, row := range p.call("dlq", "list", "--oldest", "--limit", "0", "--json").wants(exitDone).lines() {
+		got = append(got, fmt.Sprint(row["message_id"]))
+		want = append(want, plainID(i))
+	}
+	if len(got) != n || !slices.Equal(got, want) {
+		p.t.Errorf("the letters are %v", got)
+	}
+}
+
+func TestRejectedLettersKeepTheirOrderThroughAFailedWrite(t *testing.T) {
+	t.Parallel()
+	const n = 60
+	team := newPlainTeam(t, places[1], "quorum")
+	team.failWrites(18) // it outlasts the five tries each of two batches and of one letter, and the probe
+
+	team.fail(nil, slices.Repeat([]string{"order.created"}, n)...)
+	team.collect(n)
+	team.wantInOrder(n)
+}
+
+func TestLettersGetTheirIDsInOrderAfterAnOutage(t *testing.T) {
 	t.Parallel()
 	const n = 60
 	for _, queueType := range []string{"classic", "quorum"} {
 		// After a short outage, the database would take the prefetched letters again.
-		for _, failures := range []int{2, 6, math.MaxInt32} {
+		for _, failures := range []int{18, math.MaxInt32} {
 			t.Run(fmt.Sprint(queueType, failures), func(t *testing.T) {
 				t.Parallel()
 				team := newPlainTeam(t, places[1], queueType)
-				team.collect(0)
-				db, err := sql.Open("pgx", team.dsn)
-				testkit.Must(t, err)
-				defer db.Close()
-				_, err = db.ExecContext(t.Context(), fmt.Sprintf(failWrites, failures))
-				testkit.Must(t, err)
+				db := team.failWrites(failures)
 
 				team.expire(n)
 				team.call("dlq", "collect", "orders.dead", "--until-empty")
 				left := n - testkit.Count(t, db, "SELECT count(*) FROM sekali_dead_letters")
 				team.awaitDepth("orders.dead", left)
 
-				_, err = db.ExecContext(t.Context(), "DROP TRIGGER fail ON sekali_dead_letters")
+				_, err := db.ExecContext(t.Context(), "DROP TRIGGER fail ON sekali_dead_letters")
 				testkit.Must(t, err)
 				team.collect(left)
-				var got, want []string
-				for i, row := range team.call("dlq", "list", "--oldest", "--limit", "0", "--json").wants(exitDone).lines() {
-					got = append(got, fmt.Sprint(row["message_id"]))
-					want = append(want, plainID(i))
-				}
-				if len(got) != n || !slices.Equal(got, want) {
-					t.Errorf("the letters are %v", got)
-				}
+				team.wantInOrder(n)
 			})
 		}
 	}

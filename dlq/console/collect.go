@@ -43,7 +43,9 @@ func (h *Handler) collect(r *http.Request, _ dlq.Note) (string, error) {
 
 	ctx, cancel := context.WithTimeout(r.Context(), collectFor)
 	defer cancel()
-	store := letter.CollectorOf(part.Letters)(letter.Collecting{Unstorable: h.config.Publisher})
+	store := letter.CollectorOf(part.Letters)(letter.Collecting{
+		Unstorable: h.config.Publisher, Concurrent: true, Hurried: true,
+	})
 	var unstored error // the loop ends at a failure of the store, but does not return it
 	c := drain.Config{BatchSize: collect.BatchSize}
 	c.Store = func(batch []*message.Message) []error {

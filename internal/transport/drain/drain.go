@@ -170,9 +170,6 @@ func (l *loop) work(ctx context.Context, messages <-chan *message.Message) {
 func (l *loop) gather(msg *message.Message, messages <-chan *message.Message) (batch []*message.Message) {
 	for open := true; open; {
 		l.taken.Add(1)
-		if l.Empty != nil {
-			forbidWaits(msg)
-		}
 		batch = append(batch, msg)
 		if len(batch) >= l.BatchSize {
 			break
@@ -200,13 +197,6 @@ func (l *loop) settle(msg *message.Message, storeErr error) {
 		l.stop() // before the nack, or the subscriber could deliver the message again
 	}
 	msg.Nack()
-}
-
-// forbidWaits ends the context of a message. The collector then tries once, and does not wait for its database.
-func forbidWaits(msg *message.Message) {
-	ctx, cancel := context.WithCancel(msg.Context())
-	cancel()
-	msg.SetContext(ctx)
 }
 
 // stopWhenEmpty waits once more after the queue was empty, because messages can be on their way.

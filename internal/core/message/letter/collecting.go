@@ -17,6 +17,8 @@ type Collecting struct {
 	// Concurrent says that the subscriber delivers several letters at once, so later ones would overtake a nacked one.
 	// The collector then repeats a failed write on every transport, unless the letter's context has ended.
 	Concurrent bool
+	// Hurried says that a person waits for the end. The collector then repeats a failed write only for some seconds.
+	Hurried bool
 }
 
 // ConfirmedPublisher is middleware.Confirmed, which belongs to a higher layer.
