@@ -98,7 +98,7 @@ func (b *tab) fill(field, text string) {
 func (b *tab) check(text string) {
 	b.Helper()
 	// A click aims at coordinates, and misses if the page moves meanwhile. The space bar goes to the box itself.
-	b.do("check "+text, chromedp.SendKeys(fmt.Sprintf(`//*[self::li or self::label][contains(., "%s")]/input`, text), " "))
+	b.do("check "+text, chromedp.SendKeys(fmt.Sprintf(`//*[self::li or self::label][contains(., "%s")]/input[not(@type="hidden")]`, text), " "))
 }
 
 // fits checks that the page needs no horizontal scrolling on a phone and on a desktop, and takes pictures.
