@@ -27,7 +27,7 @@ func TestAnEditKeepsTheStateOfALetter(t *testing.T) {
 			}
 		}
 		if run := r.redrive(all()); run.Sent != 0 {
-			r.Fatalf("a redrive sent %d letters that nobody has reopened", run.Sent)
+			r.Fatalf("a redrive sent %d letters that no one has reopened", run.Sent)
 		}
 
 		_, err = r.letters.Reopen(r.Context(), byID(parked), note)

@@ -39,7 +39,7 @@ func bobRuns(commands ...string) func(*shop) {
 }
 
 func pauseActions() []operatorAction {
-	pausedBy := stateOf("SELECT coalesce(nullif(paused_by, ''), 'nobody') FROM sekali_consumers")
+	pausedBy := stateOf("SELECT coalesce(nullif(paused_by, ''), 'no one') FROM sekali_consumers")
 	pause := operatorAction{
 		name: "pause", command: "pause stock", prepare: hasConsumer,
 		state: pausedBy, done: "ada", says: "Paused stock", audit: "pause", entries: 1,
@@ -47,7 +47,7 @@ func pauseActions() []operatorAction {
 	resume := operatorAction{
 		name: "resume", command: "resume stock",
 		prepare: func(s *shop) { hasConsumer(s); colleagueRuns("pause stock --who eve")(s) },
-		state:   pausedBy, done: "nobody", says: "Resumed stock", audit: "resume", entries: 1,
+		state:   pausedBy, done: "no one", says: "Resumed stock", audit: "resume", entries: 1,
 		meddle: bobRuns("resume stock", "pause stock"), meddled: "bob", notices: "by bob (a colleague)",
 	}
 

@@ -44,7 +44,7 @@ func TestTheManualsNginxLetsOnlyOperatorsAct(t *testing.T) {
 		}
 	}
 
-	// Whoever has no password, or bypasses the proxy, reads nothing.
+	// A client without a password, or one that bypasses the proxy, reads nothing.
 	bypass := direct.with("Remote-User: ada")
 	for _, request := range everything {
 		front.with("Remote-User: ada").sees(request, http.StatusUnauthorized, "!orders.stock")

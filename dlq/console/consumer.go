@@ -41,7 +41,7 @@ func (h *Handler) changeConsumer(r *http.Request, note dlq.Note) (string, error)
 }
 
 // versionToChange returns the version of a consumer that a form may pause or resume. The form for a resume names the pause
-// that it ends. The form for a pause names nothing, because no other change of the consumer may stand in its way.
+// that it ends. The form for a pause names nothing, because no other change of the consumer may prevent it.
 func versionToChange(form url.Values, row inbox.Consumer, pause bool) (string, error) {
 	switch {
 	case pause && row.Paused():

@@ -26,7 +26,7 @@ var toLF = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 // Typed returns the value of a form's field as its user saw it, with LF between the lines.
 func Typed(returned string) string { return toLF.Replace(returned) }
 
-// Untouched reports whether a field has come back as a browser returns it if nobody changes it.
+// Untouched reports whether a field has come back as a browser returns it if no one changes it.
 func Untouched(stored, returned string) bool { return Typed(stored) == Typed(returned) }
 
 var errTooManyLines = errors.New("its lines have different ends, and the changes are too far apart to tell which line " +

@@ -70,7 +70,7 @@ func EditedHeaders(m *dlq.Message, returned string) (set map[string]string, remo
 	return set, remove, nil
 }
 
-// EditedBody returns the body that a form's text field means, or nil if nobody has changed the field.
+// EditedBody returns the body that a form's text field means, or nil if no one has changed the field.
 func EditedBody(m *dlq.Message, returned string) ([]byte, error) {
 	if !input.FitsField(m.Body) {
 		return nil, errors.New("the body is not text in UTF-8, so a form cannot change it")

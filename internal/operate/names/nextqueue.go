@@ -3,8 +3,8 @@ package names
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -21,5 +21,5 @@ func AskedQueues(ctx context.Context, box *inbox.Inbox, c inbox.Consumer) []stri
 		}
 	}
 
-	return identity.AskedQueues(latest.Text, c.Queue)
+	return errortext.AskedQueues(latest.Text, c.Queue)
 }

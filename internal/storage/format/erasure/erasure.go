@@ -1,8 +1,8 @@
 // Package erasure takes an erased message out of the records that outlast it.
 //
 // An audit log must still say who did what and when, so its entries are not deleted. They get the hash of the key in
-// place of the key. An entry about the message also loses what operators have typed, because nobody can tell whether a
-// reason names the customer. The columns that claim an action stay as they are, so a repeated form does not act again.
+// place of the key. An entry about the message also loses what operators have typed, because any
+// reason may name the customer. The columns that claim an action stay as they are, so a repeated form does not act again.
 package erasure
 
 import (

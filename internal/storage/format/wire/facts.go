@@ -120,7 +120,7 @@ type HeaderReader interface {
 
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
 // Unspent, FirstFailure, FirstError, ClaimedAt, AwaitsRelease and Redriven. A message with a reason is a dead letter that
-// someone put back by other means. It starts again with no attempts, or its old ones would make it a
+// someone has requeued by other means. It starts again with no attempts, or its old ones would make it a
 // dead letter at once.
 func Before(m HeaderReader) (f Facts) {
 	f.Redriven = header(m, HeaderRedrive) != ""
