@@ -123,7 +123,7 @@ func (s *shop) columnsWith(words ...string) []string {
 
 	found := make(map[string]bool)
 	for _, table := range tables {
-		s.eachValue("SELECT * FROM "+table, func(column, value string) {
+		s.eachValue("SELECT * FROM "+table, func(column, value string) { //nolint:unqueryvet // a new column must be searched, too
 			if slices.ContainsFunc(words, func(word string) bool { return strings.Contains(value, word) }) {
 				found[table+"."+column] = true
 			}

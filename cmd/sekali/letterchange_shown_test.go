@@ -25,7 +25,7 @@ func TestALetterThatGetsTheChosenVerdictDuringTheQuestionIsNotTaken(t *testing.T
 	s := newShop(t, places[0])
 	s.register("orders")
 	var keys []string
-	for _, letter := range strings.Split("abcdefghijklm", "") {
+	for letter := range strings.SplitSeq("abcdefghijklm", "") {
 		s.collects("orders", letter)
 		keys = append(keys, letter)
 	}

@@ -43,7 +43,7 @@ func (a *app) planRuns(ctx context.Context, whose *openLetters, table planned, d
 	// The command waits for a missing instance until --timeout, which must not delay the other queues.
 	attended := slices.DeleteFunc(slices.Clone(runs), planned.LacksInstance)
 	unattended := slices.DeleteFunc(runs, func(p planned) bool { return !p.LacksInstance() })
-	runs = append(attended, unattended...)
+	runs = slices.Concat(attended, unattended)
 
 	last := &runs[len(runs)-1]
 	last.Warnings = append(last.Warnings, stay...)

@@ -54,11 +54,11 @@ func (c *Choice) ShowFinished(ctx context.Context, keep time.Duration) error {
 	return c.Show(ctx, dlq.Resolved, dlq.Discarded)
 }
 
-const tokenFormat = "%d-%d-%d-%s"
+const shownLayout = "%d-%d-%d-%s"
 
 // Token returns what Show has found, for a form. The form must name the Filter's conditions itself.
 func (c Choice) Token() string {
-	return fmt.Sprintf(tokenFormat, c.Filter.UpTo, c.Filter.AsOf.UnixMicro(), c.Found, c.version)
+	return fmt.Sprintf(shownLayout, c.Filter.UpTo, c.Filter.AsOf.UnixMicro(), c.Found, c.version)
 }
 
 // ErrNotShown refuses a form that does not say what the operator saw.
@@ -67,7 +67,7 @@ var ErrNotShown = errors.New("the form does not say which letters were shown: lo
 // Recall binds the Choice as Show did when it made the Token. No letter counts as Unchanged until Confirm.
 func (c *Choice) Recall(token string, states ...dlq.State) error {
 	var asOf int64
-	_, err := fmt.Sscanf(token, tokenFormat, &c.Filter.UpTo, &asOf, &c.Found, &c.version)
+	_, err := fmt.Sscanf(token, shownLayout, &c.Filter.UpTo, &asOf, &c.Found, &c.version)
 	if err != nil || c.Filter.UpTo <= 0 || asOf <= 0 || c.Found < 0 {
 		return ErrNotShown
 	}

@@ -27,7 +27,7 @@ func CreatePrivate(path string) {
 
 	creating.Lock()
 	defer creating.Unlock()
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, privateMode) //nolint:gosec // the user names it
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, privateMode)
 	if err == nil {
 		_ = file.Close()
 	}
