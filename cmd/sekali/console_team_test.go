@@ -154,10 +154,12 @@ func TestTheConsoleWorksBehindAProxyWithAPrefix(t *testing.T) {
 		if v = v.with("Origin: " + front.URL); !c.withURL {
 			v.sees(pause, http.StatusForbidden, "--url")
 			v.with("X-Forwarded-Host: "+front.Listener.Addr().String()).sees(pause, http.StatusOK, "paused")
+			colleagueRuns("resume orders.stock")(s)
 			continue
 		}
 
 		v.sees(pause, http.StatusOK, "paused")
+		colleagueRuns("resume orders.stock")(s)
 		if !strings.HasPrefix(link, v.base+"?secret=") {
 			t.Errorf("%s: the link is %s", c.name, link)
 		}

@@ -33,13 +33,13 @@ func TestASummaryDoesNotGiveOneLettersErrorToAll(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[0])
 	dead := d.queue + ".dlq"
-	for i, status := range []string{"503", "504"} {
-		headers := amqp.Table{wire.HeaderQueue: d.queue, wire.HeaderReason: "receipts: " + status, "event_id": int32(i)}
-		testkit.Must(t, d.channel.Publish("", dead, false, false, amqp.Publishing{Headers: headers, Body: []byte(status)}))
+	for i, shelf := range []string{"7", "8"} {
+		headers := amqp.Table{wire.HeaderQueue: d.queue, wire.HeaderReason: "empty shelf " + shelf, "event_id": int32(i)}
+		testkit.Must(t, d.channel.Publish("", dead, false, false, amqp.Publishing{Headers: headers, Body: []byte(shelf)}))
 		d.until("it is in the DLQ", func() bool { return d.depth(dead) == 1 })
 		d.collect(dead, 1)
 	}
 
-	d.call("status").wants(exitLeft, "(2 letters with similar errors, the newest): failed: receipts: 504")
-	d.call("dlq", "kinds").wants(exitDone, "The newest: failed: receipts: 504")
+	d.call("status").wants(exitLeft, "(2 letters with similar errors, the newest): failed: empty shelf 8")
+	d.call("dlq", "kinds").wants(exitDone, "The newest: failed: empty shelf 8")
 }

@@ -18,20 +18,22 @@ const purgePage = 1000
 // Purge forgets calls whose answer was committed longer ago than keep. All others stay. A call is made again
 // if a copy of its message comes after both its row and its claim were purged.
 func (l *Ledger) Purge(ctx context.Context, keep time.Duration) (deleted int64, err error) {
-	if err := checkKeep(keep); err != nil {
+	cutoff, err := l.cutoff(ctx, keep)
+	if err != nil {
 		return 0, err
 	}
 
-	return l.purge(ctx, -keep, func(*sqldb.Tx) {})
+	return l.purge(ctx, cutoff, func(*sqldb.Tx) {})
 }
 
 // PurgeWithNote is Purge with an entry in the audit log, which commits with the first deleted rows.
 func (l *Ledger) PurgeWithNote(ctx context.Context, keep time.Duration, n inbox.Note) (deleted int64, err error) {
-	if err := checkKeep(keep); err != nil {
+	cutoff, err := l.cutoff(ctx, keep)
+	if err != nil {
 		return 0, err
 	}
 
-	return l.purgeAudited(ctx, -keep, "older than "+keep.String(), n)
+	return l.purgeAudited(ctx, cutoff, "older than "+keep.String(), n)
 }
 
 // PurgeBefore is PurgeWithNote for the calls whose answer was committed before a time, by the database's clock. Use it if
@@ -40,15 +42,20 @@ func (l *Ledger) PurgeBefore(ctx context.Context, cutoff time.Time, n inbox.Note
 	return l.purgeAudited(ctx, cutoff, "done before "+times.Stamp(cutoff), n)
 }
 
-func checkKeep(keep time.Duration) error {
+// cutoff returns the time that lies keep before the database's present.
+func (l *Ledger) cutoff(ctx context.Context, keep time.Duration) (time.Time, error) {
 	if keep <= 0 {
-		return driver.ConfigErrorf("purge calls", "keep is %s: must be positive", keep)
+		return time.Time{}, driver.ConfigErrorf("purge calls", "keep is %s: must be positive", keep)
+	}
+	now, err := l.db.Clock(ctx)
+	if err != nil {
+		return time.Time{}, fmt.Errorf("purge calls: %w", err)
 	}
 
-	return nil
+	return now.Add(-keep), nil
 }
 
-func (l *Ledger) purgeAudited(ctx context.Context, cutoff any, detail string, n inbox.Note) (deleted int64, err error) {
+func (l *Ledger) purgeAudited(ctx context.Context, cutoff time.Time, detail string, n inbox.Note) (deleted int64, err error) {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return 0, driver.ConfigErrorf("purge calls", "the note is empty: say who makes this change, and why")
 	}
@@ -62,8 +69,7 @@ func (l *Ledger) purgeAudited(ctx context.Context, cutoff any, detail string, n 
 	})
 }
 
-// purge takes a time as its cutoff, or a duration for the time that far from now, as all statements of sqldb do.
-func (l *Ledger) purge(ctx context.Context, cutoff any, record func(*sqldb.Tx)) (deleted int64, err error) {
+func (l *Ledger) purge(ctx context.Context, cutoff time.Time, record func(*sqldb.Tx)) (deleted int64, err error) {
 	for after := int64(0); ; {
 		var ids []int64
 		err := l.db.Write(ctx, func(q *sqldb.Tx) error {

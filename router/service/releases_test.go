@@ -394,7 +394,7 @@ func TestWithoutTheColumnsOfReleasesAServiceRunsWithOneWarning(t *testing.T) {
 	d.publish(old, orderPaid, 1)
 	d.publish(old, orderRefunded, 1)
 	d.ends(1, 0)
-	log.Line(t, "features of version 8 are off", "sekali migrate --apply")
+	log.Line(t, "schema version 7, so features of version 9 are off", "sekali migrate --apply")
 	if log.Count("level=") != 1 || count(t, d.db.Pool, "sekali_instances") != 1 {
 		t.Errorf("want one warning, and the instance's heartbeat:\n%s", log)
 	}

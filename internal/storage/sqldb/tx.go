@@ -62,6 +62,13 @@ func (db *DB) Read(ctx context.Context, fn func(q *Tx)) error {
 	return err
 }
 
+// Clock returns the time of the database.
+func (db *DB) Clock(ctx context.Context) (now time.Time, err error) {
+	err = db.Read(ctx, func(q *Tx) { q.One([]any{Micros{Into: &now}}, "SELECT "+q.Now()) })
+
+	return now, err
+}
+
 // Poll is Read for frequent queries. It saves the round trip for the settings, so DB.Schema must stand before the
 // names of tables, and the server does not limit its silence. On SQLite it never takes the write lock.
 func (db *DB) Poll(ctx context.Context, fn func(q *Tx)) (err error) {
