@@ -34,6 +34,51 @@ func TestResolveDoesNotDecideAboutARequestThatWasNotShown(t *testing.T) {
 	})
 }
 
+// askedAfter returns the time that the refusal of a --not-made suggests.
+func (r result) askedAfter() string {
+	r.t.Helper()
+	return found(r.t, r.both, `--asked-after\s+(\S+Z)`)
+}
+
+func TestRepeatOfResolveDoesNotDecideAboutTheRequestThatItHasCaused(t *testing.T) {
+	t.Parallel()
+	atEvery(t, func(t *testing.T, p place) {
+		d := newDesk(t, p)
+		made := d.courier()
+		d.uncertain("unlucky")
+		resolve := func(args ...string) result {
+			return d.call(append([]string{"calls", "resolve", "--not-made", "--yes", "--why", "x"}, args...)...)
+		}
+
+		first := resolve("--consumer", "courier.book").wants(exitUsage).askedAfter()
+		d.until("the first request has ended", func() bool { return resolve("1").exit == exitDone })
+		d.until("the call is uncertain again", func() bool { return made("unlucky") == 2 && d.depth("courier.book.dlq") == 1 })
+
+		second := resolve("1").wants(exitFailed, "call 1 was made again after ada had resolved it").askedAfter()
+		resolve("--consumer", "courier.book", "--asked-after", first).wants(exitFailed, "call 1 stays uncertain")
+		resolve("1", "--asked-after", "now").wants(exitUsage, "a time such as")
+		if state := d.rows("SELECT state, requests FROM sekali_calls"); state != "uncertain 2" || made("unlucky") != 2 {
+			t.Fatalf("the call is %q, and the courier got %d requests, want 2", state, made("unlucky"))
+		}
+
+		d.until("the second request has ended", func() bool { return resolve("1", "--asked-after", second).exit == exitDone })
+		d.until("the call is made again", func() bool { return d.depth("courier.answered") == 1 })
+	})
+}
+
+func TestEraseNamesAnUncertainCallThatLosesItsLetter(t *testing.T) {
+	t.Parallel()
+	s := newShop(t, places[0])
+	s.call("migrate", "calls", "--apply").wants(exitDone)
+	s.leaveUncertain("a")
+
+	ada := s.caller
+	ada.asks = true
+	ada.answers = "n\n"
+	ada.call("erase", "a", "--why", "x").wants(exitFailed, "call 1 is uncertain", "sekali calls show 1", "[y/N]")
+	s.call("erase", "a", "--why", "x", "--yes").wants(exitLeft, "Erased a", "call 1 is uncertain")
+}
+
 // The discard may mean that someone has booked the courier by hand, so only an operator can undo it.
 func TestResolvedCallWithADiscardedLetterHasAWayOn(t *testing.T) {
 	testkit.FullOnly(t)

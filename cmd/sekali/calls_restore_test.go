@@ -55,7 +55,8 @@ func resolveHundreds(t *testing.T, p place) {
 	}
 
 	d.call(found...).wants(exitDone)
-	d.call("calls", "resolve", "--consumer", "courier.book", "--not-made", "--yes", "--why", "not in the list").
+	rest := []string{"calls", "resolve", "--consumer", "courier.book", "--not-made", "--yes", "--why", "not in the list"}
+	d.call(append(rest, "--asked-after", d.call(rest...).wants(exitUsage).askedAfter())...).
 		wants(exitDone, "a restore has made calls uncertain")
 	d.until("the others are done, and the missing ones are made", func() bool {
 		return testkit.Count(t, d.db, "SELECT count(*) FROM sekali_calls WHERE state = 'done'") == orders-unmade &&

@@ -24,6 +24,7 @@ const idMark = "{id}"
 
 type resolveFlags struct {
 	made, consumer string
+	askedAfter     string
 	notMade, raw   bool
 	headers        []string
 }
@@ -43,18 +44,23 @@ sends their dead letters back. Letters that are not in the table are collected f
   --not-made   The call did nothing. The service makes it again, with a new key.
                This is refused while its last request can still take effect.
 
-If you say --not-made and the call did take effect, it happens twice. If the command
-is interrupted, run it again: it sends the letters that are left.
+If you say --not-made and the call did take effect, it happens twice. So with --consumer,
+and for a call that was resolved before, --not-made needs --asked-after. It then leaves
+out each call whose last request could take effect after you asked the other service.
+
+If the command is interrupted, run it again: it sends the letters that are left.
 
 It never changes a call that is not uncertain, or that was made again while it asked.`,
 		Example: `  sekali calls resolve 12 --made label.json --why "the courier has label 4711"
   sekali calls resolve 13 14 --made 'labels/{id}.json' --why "the courier's list"
-  sekali calls resolve --consumer courier.book --not-made --why "it got nothing"`,
+  sekali calls resolve --consumer courier.book --not-made \
+    --asked-after 2026-12-24T03:00:00Z --why "it got nothing"`,
 	}
 	fs := c.Flags()
 	fs.StringVar(&f.made, "made", "", "the call took effect, and this `file` has the answer")
 	fs.BoolVar(&f.notMade, "not-made", false, "the call did nothing")
 	fs.StringVar(&f.consumer, "consumer", "", "all uncertain calls of this `consumer`")
+	fs.StringVar(&f.askedAfter, "asked-after", "", "you have asked the other service after this `time`, in RFC 3339")
 	fs.StringArrayVar(&f.headers, "set-header", nil, "metadata of the answer, as `name=value`")
 	fs.BoolVar(&f.raw, "raw", false, rawUsage)
 
@@ -82,9 +88,16 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 	if err != nil {
 		return err
 	}
-	all, err := a.resolutions(ctx, f, chosen, note)
+	named, err := a.resolutions(ctx, f, chosen, note)
 	if err != nil {
 		return err
+	}
+	all, err := a.askedAbout(ctx, f, chosen.in, named)
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 {
+		return failf("nothing was done, see above")
 	}
 	if err := a.askToResolve(ctx, f, all); err != nil {
 		return err
@@ -101,7 +114,9 @@ func (a *app) resolveCalls(ctx context.Context, f resolveFlags, ids []string) er
 		return o.source.Explain(err)
 	case err != nil:
 		a.stderr.Linef("sekali: %s", o.source.Explain(err))
-		err = leftf("only %d of %d calls were resolved: see %s", len(resolved), len(all), advice.CallsList)
+	}
+	if len(resolved) < len(named) {
+		err = leftf("only %d of %d calls were resolved: see %s", len(resolved), len(named), advice.CallsList)
 	}
 
 	unsent := a.sendBack(ctx, o, resolved, note)

@@ -86,6 +86,10 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err != nil {
 		return l.explain(failIfRefused(err))
 	}
+	for _, id := range would.Uncertain {
+		a.stderr.Linef("sekali: call %s is uncertain, and its service cannot finish it once its letter is erased: see %s",
+			id, advice.CallsShow.ID(id))
+	}
 	if err := a.final(ctx, would.Count(), false, "This deletes "+report.Printable(would.String())); err != nil {
 		return err
 	}
@@ -129,6 +133,9 @@ func (a *app) erase(ctx context.Context, l *openLetters, key string, note inbox.
 	if err == nil && done.Kept > 0 {
 		err = leftf("see with %s whose messages were kept, and erase this customer's by their own keys",
 			advice.Explain)
+	}
+	if err == nil && len(done.Uncertain) > 0 {
+		err = leftf("ask the other service about the uncertain calls above, and do the rest of their work by hand")
 	}
 	if err == nil && l.lacksInbox {
 		err = leftf("the inbox of this database was not searched: erase the key again with --inbox, see above")

@@ -50,8 +50,9 @@ func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {
 		}
 
 		run("calls resolve 3 1 --not-made").wants(exitFailed, "call 1 is not uncertain")
-		run("calls resolve --consumer courier.book --not-made").wants(exitUsage, "2 calls", "--yes")
-		run("calls resolve --consumer courier.book --not-made --yes").wants(exitDone)
+		asked := run("calls resolve --consumer courier.book --not-made").wants(exitUsage, "2 calls").askedAfter()
+		run("calls resolve --consumer courier.book --not-made --asked-after", asked).wants(exitUsage, "2 calls", "--yes")
+		run("calls resolve --consumer courier.book --not-made --yes --asked-after", asked).wants(exitDone)
 		d.until("both calls are made again", func() bool { return d.depth("courier.answered") == 2 })
 		if got := [4]int{made("order-a"), made("order-b"), made("order-c"), made("order-d")}; got != [4]int{1, 1, 2, 2} {
 			t.Errorf("requests: %v", got)

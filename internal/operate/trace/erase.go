@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -38,6 +39,9 @@ type Erased struct {
 	IsLane bool  `json:"-"`
 	// Advice has commands for the first of them.
 	Advice []advice.Text `json:"-"`
+	// Uncertain are the calls of these messages that are not resolved, as commands name them. No message is left to
+	// finish them.
+	Uncertain []string `json:"uncertain_calls,omitempty"`
 	// Unknown lists what could not be reached.
 	Unknown []system.Unknown `json:"-"`
 
@@ -89,8 +93,34 @@ func PlanErase(ctx context.Context, s *system.System, key string) (Erased, error
 	plan.keepLane(ctx, s)
 	slices.Sort(plan.Caused)
 	plan.Caused = slices.Compact(plan.Caused)
+	if plan.Letters > 0 {
+		plan.findUncertain(ctx, s)
+	}
 
 	return plan, nil
+}
+
+func (e *Erased) findUncertain(ctx context.Context, s *system.System) {
+	keys := erasure.Of(e.Key, e.Caused...)
+	for _, d := range s.Databases {
+		if d.Calls == nil {
+			continue
+		}
+		label := ""
+		if len(s.Databases) > 1 {
+			label = d.Name
+		}
+
+		for call, err := range ledgers.EachCall(ctx, d.Calls, "uncertain") {
+			if err != nil {
+				e.Unknown = system.AppendUnknown(e.Unknown, d.Unreachable(system.PartDatabase, err))
+				break
+			}
+			if keys.Has(call.Key) {
+				e.Uncertain = append(e.Uncertain, system.Ref(label, call.ID))
+			}
+		}
+	}
 }
 
 func (e *Erased) countLetters(ctx context.Context, s *system.System, t system.Table) error {
