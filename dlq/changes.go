@@ -75,14 +75,18 @@ func (l *Letters) change(ctx context.Context, what string, to State, from []Stat
 func (l *Letters) changePage(ctx context.Context, page []*Letter, a *action, e Event) (changed int64, err error) {
 	id := a.id
 	err = l.write(ctx, func(q *tx) error {
-		locked, live := q.lock(page), q.liveRuns()
+		locked := q.lock(page)
+		senders := q.senders()
 		changed, id = 0, a.id
 		var ids []int64
 		var events []Event
 		for _, letter := range page {
 			is := locked[letter.ID]
-			if is != nil && is.State == Sending && live[is.Run] {
-				return is.busy()
+			if is == nil {
+				continue
+			}
+			if err := senders.checkIdle(is); err != nil {
+				return err
 			}
 			if letter.changed(is) || is.MergedInto != 0 {
 				continue

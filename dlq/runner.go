@@ -48,6 +48,9 @@ type runner struct {
 	step  int     // letters that a ramp sends before the next proof
 	trial []int64 // those of this step that were sent
 
+	provedAt      time.Time // when this process last began to prove its lease for a publish
+	cancelledLive bool      // the run was cancelled while a process had its lease
+
 	unanswered error // of the last publish that left a letter in Sending
 	warnedHost bool  // see warnHiddenHost
 }
@@ -245,6 +248,7 @@ func (r *runner) batch(ctx context.Context, page []*Letter, last int64) error {
 	if err != nil {
 		return err
 	}
+	r.provedAt = wallClock()
 	items, err := r.begin(ctx, page, judged, last)
 	if err != nil {
 		return err

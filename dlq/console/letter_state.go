@@ -33,6 +33,9 @@ func (h *Handler) setState(r *http.Request, note dlq.Note, _ action.Record) (str
 	var leftOut []string
 	for _, c := range all {
 		still, err := c.stillShown(r, open...)
+		if r.PostFormValue("do") == "reopen" && len(c.filter.IDs) > 0 {
+			still.Filter.States = []dlq.State{dlq.Parked, dlq.Discarded, dlq.Sending}
+		}
 		if err == nil && still.Unchanged > 0 {
 			_, err = change(c.letters, r.Context(), still.Filter, note)
 		}

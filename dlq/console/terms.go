@@ -19,7 +19,7 @@ var verdictMeanings = map[dlq.Verdict]string{
 // stateMeanings follow the name of a dead letter's state.
 var stateMeanings = map[dlq.State]string{
 	dlq.Waiting:   "it stays here until an operator redrives or discards it",
-	dlq.Sending:   "a redrive is publishing it, and the broker has not confirmed it yet",
+	dlq.Sending:   "a redrive is publishing it, or has ended before the broker confirmed it",
 	dlq.Sent:      "it was redriven, and returns here if it fails again",
 	dlq.Resolved:  "it was processed, or merged into another dead letter of the same message",
 	dlq.Parked:    "redrives leave it out until an operator reopens it",

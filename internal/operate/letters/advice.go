@@ -35,6 +35,14 @@ func (j Judged) WaitsFor() int64 {
 	return j.FirstLetter
 }
 
+// MayBeOnItsWay reports that a redrive may have sent the letter without a key. No redrive takes it until it is reopened.
+func (j Judged) MayBeOnItsWay() bool {
+	return j.State == dlq.Sending && j.Key == "" && j.Verdict == dlq.Unknown
+}
+
+// CallIsInDoubt reports that the letter has died of a call that may have taken effect.
+func (j Judged) CallIsInDoubt() bool { return errortext.Failure(j.Error).Uncertain() }
+
 // KeyHeader returns NAME=VALUE of the header that gives an edited letter its earlier key, or "". A key that is stored as a
 // hash cannot be given.
 func (j Judged) KeyHeader() string {
@@ -115,6 +123,11 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 	if j.FirstLetter != 0 && l.Key == "" {
 		return advice.Textf("if it is a resend of letter %s: %s; if it is another event, give it a key of its own with an edit",
 			s.Ref("", j.FirstLetter), advice.DLQDiscard.ID(id).Why())
+	}
+	if (Judged{l, j}).MayBeOnItsWay() {
+		return advice.Textf("a redrive may have sent it, and its consumer would not recognise a copy. If that run has ended, "+
+			"find out whether the consumer got it; if not: %s; if so: %s",
+			advice.DLQReopen.ID(id).Flag("--state", "sending").Why(), advice.DLQDiscard.ID(id).Why())
 	}
 	if l.State == dlq.Sending && j.Verdict == dlq.Conflict { // no run may change the key under which it is on its way
 		return advice.Textf("a redrive was interrupted while it sent this letter; let it wait again, and then look at "+
@@ -204,7 +217,7 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 // Offer says what a redrive does with a letter, and which exception it needs. It is empty if none can send it.
 func Offer(j Judged) (offer, exception string) {
 	needsEdit := j.Queue == "" || j.MoveTo != "" && (j.Consumer == "" || j.Verdict == dlq.Conflict)
-	if j.State != dlq.Waiting && j.State != dlq.Sending || needsEdit || j.WaitsFor() != 0 {
+	if j.State != dlq.Waiting && j.State != dlq.Sending || needsEdit || j.WaitsFor() != 0 || j.MayBeOnItsWay() {
 		return "", ""
 	}
 

@@ -172,7 +172,11 @@ func (c Choice) LeftOut(n int64) string {
 		return text
 	}
 
-	text += ": " + strings.Join(c.changed[:min(len(c.changed), namedChanges)], ", ")
+	separator := ": "
+	if int64(len(c.changed)) > n { // a letter's row does not say whether it was shown before its change
+		separator = ". They are among these: "
+	}
+	text += separator + strings.Join(c.changed[:min(len(c.changed), namedChanges)], ", ")
 	if len(c.changed) > namedChanges {
 		text += ", and others"
 	}
