@@ -58,22 +58,23 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	sendable, err := h.selectShown(ctx, all.Filter, letters.Sendable...)
+	sendable, err := h.withoutParked(ctx, all)
 	if err != nil {
 		return view{}, err
 	}
 	p.ShownOpen = all.Token()
 	p.ShownSendable = sendable.Token()
 
-	f = all.Within(open...)
-	kinds, err := h.letters.Kinds(ctx, f)
+	kinds, err := h.letters.Kinds(ctx, dlq.Filter{Kind: f.Kind, States: open}) // with bounds, it would read every row
 	if err != nil {
 		return view{}, err
 	}
-	if len(kinds) == 0 {
+	if len(kinds) == 0 || all.Found == 0 {
 		return view{Name: "error", Title: "Nothing is left", Data: "All dead letters with this error were redriven, resolved or discarded."}, nil
 	}
 	p.Kind, p.table = kinds[0], h.table
+	p.Count = all.Found
+	f = all.Within(open...)
 	f.Limit = shownLetters
 	latest, err := letters.List(ctx, h.system, f)
 	if err != nil {
@@ -85,6 +86,16 @@ func (h *Handler) kind(ctx context.Context, r *http.Request) (view, error) {
 	p.Partly = p.Count > planned
 	p.Preflight, err = h.offeredPlan(ctx, sendable.Filter)
 	return view{Name: "kind", In: h.table, Title: "Dead letters of " + p.Queue, Data: p}, err
+}
+
+// withoutParked returns the letters of a kind that a redrive takes. It reads them again only if some are parked.
+func (h *Handler) withoutParked(ctx context.Context, all letters.Choice) (letters.Choice, error) {
+	parked, err := h.letters.Count(ctx, dlq.Filter{Kind: all.Filter.Kind, States: []dlq.State{dlq.Parked}})
+	if err != nil || parked == 0 {
+		return all, err
+	}
+
+	return h.selectShown(ctx, all.Filter, letters.Sendable...)
 }
 
 // withPreviews adds the previews to letters of the handler's table.
