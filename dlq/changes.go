@@ -91,6 +91,9 @@ func (l *Letters) changePage(ctx context.Context, page []*Letter, a *action, e E
 			if letter.changed(is) || is.MergedInto != 0 {
 				continue
 			}
+			if is.State == Sending && is.Key == "" && is.sentKey == "" { // its run would count it as sent
+				q.update(is.ID, []field{{"run_id", ""}})
+			}
 			e := e
 			e.Letter = is.ID
 			if e.State != Waiting {

@@ -84,6 +84,9 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 			if len(named) > 0 && len(named) != len(ids) {
 				a.out.Linef("IDs: %s", strings.Join(named, " "))
 			}
+			if len(named) > 0 && len(ids) > 0 { // the other IDs were in a wrong state
+				ids = named
+			}
 			if change.next == "" {
 				a.out.Linef("Next: %s", redriveOf(c, f, ids))
 			} else if len(skips) == 0 {

@@ -30,6 +30,10 @@ func TestALetterWithoutAKeyThatIsLeftInSendingHasAWayOn(t *testing.T) {
 	}
 	v.sees(v.form("letter?id=2", "Reopen", "why=x"), http.StatusOK, resultNotice)
 
+	if n := testkit.Count(t, db, "SELECT count(*) FROM sekali_dead_letters WHERE run_id = 'killed'"); n > 0 {
+		t.Errorf("the killed run counts %d letters as sent", n)
+	}
+
 	team.redrive().wants(exitDone, "2 sent")
 	team.expect(true, "order.paid", "order.paid")
 }

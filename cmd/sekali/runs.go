@@ -64,7 +64,8 @@ func totals(c dlq.Counts, moves []dlq.Move, sent string, after advice.Text) []to
 		total{c.Failed, "failed: waiting again", advice.Textf("Next: %s; fix the cause and redrive again",
 			advice.DLQShow.With("ID"))},
 		total{c.Unconfirmed, "unconfirmed: sending",
-			advice.Prose("Next: redrive again: consumers recognise the copies")})
+			advice.Textf("Next: redrive again: consumers with Sekali recognise the copies; for a letter without a key, see %s",
+				advice.DLQShow.With("ID"))})
 }
 
 // noLetters stands in the place of a summary without lines.

@@ -131,6 +131,9 @@ func (r *release) readOutboxes(ctx context.Context) error {
 	for _, d := range r.Databases {
 		err := d.EachUnsent(ctx, !r.ByHeaders(), func(u numbering.Unsent) error {
 			text := advice.Textf("it is in the outbox of %s: wait until it is sent", d.Name)
+			if u.Message.Metadata[wire.HeaderLastError] != "" {
+				text = advice.Textf("it waits for a retry in %s: see %s", d.Name, advice.RetriesList)
+			}
 			if u.Aside {
 				text = advice.Textf("the outbox of %s has set it aside: retry or discard it, see %s",
 					d.Name, advice.OutboxList)
