@@ -40,9 +40,9 @@ func TestAPeekKeepsTheOrderOfTheQueue(t *testing.T) {
 			r := newRig(t, "sqlite", on).start()
 			r.process(1)
 			r.stock.stop()
-			placed := r.place(30)
+			placed := r.place(450) // more than a page of ActiveMQ's browser
 
-			for _, n := range []int{20, 3, 30, 30} {
+			for _, n := range []int{20, 3, 450, 450} {
 				r.awaitQueue(broker.Count{Waiting: len(placed)})
 				head, err := port.Peek(t.Context(), r.config.Broker, r.config.Broker.Queue(r.topic.Name), n)
 				testkit.Must(t, err)

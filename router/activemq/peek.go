@@ -14,8 +14,7 @@ import (
 // it returns behind the messages that were returned earlier.
 type peeker struct{ broker *Broker }
 
-// Peek returns the metadata of up to n messages at the head of a queue. The broker shows no more than its
-// maxBrowsePageSize, which defaults to 400.
+// Peek returns the metadata of up to n messages at the head of a queue.
 func (p peeker) Peek(ctx context.Context, queue string, n int) ([]message.Metadata, error) {
 	s, err := sourceOfQueue(queue)
 	if err != nil {
