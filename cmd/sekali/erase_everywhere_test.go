@@ -60,9 +60,9 @@ func TestEraseLeavesOnlyClaimsAndIdentities(t *testing.T) {
 
 		history := inboxlink.Of(s.app.Inbox()).History
 		history.Tally("stock").Fail(privateKey, false, "handler", errors.New("not yet written: "+privateName))
-		for _, key := range []string{privateKey, "web/" + privateKey} {
-			s.call("erase", key, "--yes", "--why", "ticket 881 about "+key).wants(exitDone)
-		}
+		erase := func(key string) result { return s.call("erase", key, "--yes", "--why", "ticket 881 about "+key) }
+		erase(privateKey).wants(exitLeft, "is uncertain") // nobody has resolved the booking
+		erase("web/" + privateKey).wants(exitDone)
 		history.Flush(t.Context())
 
 		if left := s.columnsWith(privateName); len(left) > 0 {

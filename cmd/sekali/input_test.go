@@ -66,10 +66,11 @@ func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {
 		run("actions").wants(exitDone, "calls purge")
 
 		run("dlq edit 5 --body", save("large", strings.Repeat("x", input.MaxFile+1))).wants(exitFailed, "16 MiB")
-		for flag, want := range map[string]string{"": "[3]", "--raw": "\ufeff[3]"} {
-			run("dlq edit 5 "+flag+" --body", save("body", "\ufeff[3]")).wants(exitDone)
-			if got := run("dlq show 5 --body").out; got != want {
-				t.Errorf("edit %s stored %q", flag, got)
+		// In this order, because an edit keeps a byte order mark that the body has.
+		for _, edit := range []struct{ flag, want string }{{"", "[3]"}, {"--raw", "\ufeff[3]"}} {
+			run("dlq edit 5 "+edit.flag+" --body", save("body", "\ufeff[3]")).wants(exitDone)
+			if got := run("dlq show 5 --body").out; got != edit.want {
+				t.Errorf("edit %s stored %q", edit.flag, got)
 			}
 		}
 	})

@@ -33,11 +33,12 @@ func (h *Handler) setState(r *http.Request, note dlq.Note, _ action.Record) (str
 	var leftOut []string
 	for _, c := range all {
 		still, err := c.stillShown(r, open...)
+		changeable := still.Filter
 		if r.PostFormValue("do") == "reopen" && len(c.filter.IDs) > 0 {
-			still.Filter.States = []dlq.State{dlq.Parked, dlq.Discarded, dlq.Sending}
+			changeable.States = []dlq.State{dlq.Parked, dlq.Discarded, dlq.Sending}
 		}
 		if err == nil && still.Unchanged > 0 {
-			_, err = change(c.letters, r.Context(), still.Filter, note)
+			_, err = change(c.letters, r.Context(), changeable, note)
 		}
 		var result dlq.Result
 		if err == nil {
