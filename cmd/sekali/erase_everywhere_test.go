@@ -61,7 +61,7 @@ func TestEraseLeavesOnlyClaimsAndIdentities(t *testing.T) {
 		history := inboxlink.Of(s.app.Inbox()).History
 		history.Tally("stock").Fail(privateKey, false, "handler", errors.New("not yet written: "+privateName))
 		erase := func(key string) result { return s.call("erase", key, "--yes", "--why", "ticket 881 about "+key) }
-		erase(privateKey).wants(exitLeft, "is uncertain") // nobody has resolved the booking
+		erase(privateKey).wants(exitLeft, "is uncertain") // the booking was not resolved
 		erase("web/" + privateKey).wants(exitDone)
 		history.Flush(t.Context())
 
