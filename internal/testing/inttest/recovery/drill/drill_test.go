@@ -57,6 +57,9 @@ func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
 		t.Run(run.name, func(t *testing.T) {
 			s := newShop(t, run.on, run.driver)
 			backup := s.backUp(run.restored)
+			for run.idle && hasRetries(t, backup) {
+				backup = s.backUp(run.restored)
+			}
 			s.age(*backupAge)
 
 			if !run.idle {
@@ -80,6 +83,17 @@ func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
 			s.finish()
 		})
 	}
+}
+
+// hasRetries reports whether a backup has retries for ActiveMQ's queues in its outbox. With these on their way, reconcile
+// can only count the missing messages, and not name them.
+func hasRetries(t *testing.T, backup database) bool {
+	db := backup.pool(t)
+	defer db.Close()
+
+	const forQueues = " WHERE topic LIKE 'Consumer.%'"
+	return testkit.Count(t, db, "SELECT count(*) FROM sekali_outbox_later"+forQueues) > 0 ||
+		testkit.Count(t, db, "SELECT count(*) FROM sekali_outbox"+forQueues) > 0
 }
 
 // wantLostByAKill compares the list with what is neither in the database of stock nor in its queues.
