@@ -35,7 +35,7 @@ var messagePath = [][]string{
 
 	// Whole messages, and the rows that store them.
 	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
-	{"internal/storage/format/outboxrow", "internal/compat/watermillcheck", "middleware/broker/brokertest"},
+	{"internal/storage/format/outboxrow", "internal/core/watermillcheck", "middleware/broker/brokertest"},
 	in("internal/storage", "offsets", "releases"),
 	{"internal/storage/queued"},
 	{"internal/storage/environment"},

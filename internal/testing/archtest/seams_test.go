@@ -17,7 +17,7 @@ var foreignTexts = []string{
 	"cmd/sekali/internal/config/config.go", "cmd/sekali/internal/source/explain.go", "cmd/sekali/typos.go",
 	"internal/core/identity/json.go", "internal/storage/sqldb/refusal.go", "middleware/inbox/key_first.go",
 	"router/artemis/errors.go", "router/rabbit/deletion.go", "router/rabbit/topology.go",
-	"internal/transport/login/errors.go", "internal/compat/watermillcheck/outage.go",
+	"internal/transport/login/errors.go", "internal/core/watermillcheck/outage.go",
 	"router/kafka/errors.go", "internal/storage/sqldb/audit.go",
 }
 

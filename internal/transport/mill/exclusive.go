@@ -3,7 +3,7 @@ package mill
 import (
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/compat/watermillcheck"
+	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 )
 
 // ReadsAlone reports whether the broker gives the messages of one of the handlers to only one instance at a time.
