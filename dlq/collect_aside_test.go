@@ -25,7 +25,7 @@ func TestAnUnstorableLetterGoesBackUnlessItsCopyIsConfirmed(t *testing.T) {
 		broker.Unknown.Errorf("no confirm"), broker.NotSent.Errorf("down"), broker.Refused.Errorf("no queue"),
 	} {
 		aside := &publisher{answer: func(string, *message.Message) error { return cause }}
-		collect := r.letters.Collector(dlq.CollectorConfig{Unstorable: aside, Timeout: patience})
+		collect := r.letters.Collector(dlq.CollectorConfig{Unstorable: aside})
 		if err := collect(msg); !errors.Is(err, cause) {
 			t.Errorf("the result is %v, want %v", err, cause)
 		}

@@ -17,10 +17,6 @@ const leaseTrust = time.Second
 // wallClock returns the time without its monotonic reading, which stands still while a machine sleeps.
 func wallClock() time.Time { return time.Now().Round(0) }
 
-func (r *runner) publishTimeout() time.Duration {
-	return timeoutOr(r.config.PublishTimeout, publishTimeout)
-}
-
 // checkMayPublish comes right before a publish, whose timeout must be running already.
 func (r *runner) checkMayPublish(ctx context.Context) error {
 	now := wallClock()
@@ -65,7 +61,7 @@ func (s senders) checkIdle(l *Letter) error {
 		s.left[l.Run] = 0
 		for _, r := range s.q.runs(" WHERE id = ?", l.Run) {
 			if r.cancelledLive {
-				s.left[l.Run] = leaseTrust + r.publishTimeout() - r.run.Silent
+				s.left[l.Run] = leaseTrust + r.l.publishTimeout - r.run.Silent
 			}
 		}
 	}

@@ -86,9 +86,8 @@ func TestASuspendedRunDoesNotPublishWhatWasDiscardedAfterItsCancel(t *testing.T)
 		return nil
 	}})
 
-	c := all()
-	c.PublishTimeout = 100 * time.Millisecond
-	if _, err := r.letters.Redrive(t.Context(), r.pub, c); !errors.Is(err, dlq.ErrCancelled) {
+	r.letters.SetPublishTimeout(100 * time.Millisecond)
+	if _, err := r.letters.Redrive(t.Context(), r.pub, all()); !errors.Is(err, dlq.ErrCancelled) {
 		t.Errorf("the run has ended with %v", err)
 	}
 	if sent := r.pub.take(); len(sent) > 0 || r.get(1).State != dlq.Discarded {

@@ -137,13 +137,13 @@ func TestWhatCannotBeStoredIsPutAside(t *testing.T) {
 	aside := &publisher{}
 	var most int
 	r.must(r.db.QueryRowContext(t.Context(), "SELECT @@max_allowed_packet").Scan(&most))
-	collect := r.letters.Collector(dlq.CollectorConfig{Unstorable: aside, Timeout: patience})
+	collect := r.letters.Collector(dlq.CollectorConfig{Unstorable: aside})
 	m := r.died("huge", strings.Repeat("x", most+1000))
 	r.must(collect(m))
 	if len(aside.sent) != 1 || aside.to[0] != queue+".dlq.unstorable" || len(aside.sent[0].Payload) != most+1000 || r.count(dlq.Filter{}) != 0 {
 		t.Errorf("%d put aside to %v, %d letters", len(aside.sent), aside.to, r.count(dlq.Filter{}))
 	}
-	err := r.letters.Collector(dlq.CollectorConfig{Timeout: patience})(m)
+	err := r.letters.Collector(dlq.CollectorConfig{})(m)
 	if err == nil || !strings.Contains(err.Error(), "set CollectorConfig.Unstorable") {
 		t.Errorf("without a place: %v", err)
 	}

@@ -102,7 +102,7 @@ func TestTheDocumentedRightsRunEverythingOnArtemis(t *testing.T) {
 	s.call("dlq", "show", "1").wants(exitDone, queue, id, "Artemis moved it to DLQ", "max-delivery-attempts")
 	s.call("dlq", "redrive", "--queue", queue, "--accept-unknown", "--why", "fixed").wants(exitDone, "1 sent")
 	s.awaitHandled(3)
-	testkit.Until(t, "its claim", func() bool { return s.call("inbox", "show", queue, id).exit == exitDone })
+	testkit.Until(t, "its claim", func() bool { return s.call("inbox", "stats", queue, "--json").line()["claims"] == 2.0 })
 	testkit.Until(t, "the depths", func() bool {
 		return strings.Count(strings.Join(strings.Fields(s.call("status").out), " "), "running 0 0 0") == 2
 	})

@@ -36,7 +36,6 @@ func TestATypoGetsASuggestion(t *testing.T) {
 		"-o json status":        "--json",
 		"dlq list -ojson":       "--json",
 		"bogus":                 "",
-		"dlq histroy":           "", // deprecated
 		"status --bogus":        "",
 		"status -x":             "",
 	} {

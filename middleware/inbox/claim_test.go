@@ -33,7 +33,9 @@ func TestAClaimThatATriggerDropsIsNoDuplicate(t *testing.T) {
 	}
 
 	testkit.Exec(t, db, "DROP TRIGGER drops")
-	if out, err := box.Do(t.Context(), claim, inbox.Alone); out != inbox.Processed {
+	if out, err := box.Do(t.Context(), claim, noEffect); out != inbox.Processed {
 		t.Errorf("after the repair, the message is %s (%v)", out, err)
 	}
 }
+
+func noEffect(context.Context) error { return nil }

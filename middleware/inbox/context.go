@@ -81,7 +81,7 @@ func SQLTx(ctx context.Context) (*sql.Tx, error) {
 
 func noTx(handle any) error {
 	if handle == nil {
-		return errNoTx
+		return txn.ErrMissing
 	}
 	return errors.New("this store has its own handle: use the Tx function of its package (pgxinbox.Tx)")
 }

@@ -29,7 +29,6 @@ var (
 	// transactions such errors can go unnoticed, so skip only on the error that you expect.
 	Skip = errors.New("skip this message") //nolint:errname,staticcheck // an instruction, not a failure
 
-	errNoTx = errors.New("no claim's transaction in this context: pass on the context that the handler was given")
 )
 
 type permanentError struct{ err error }

@@ -26,7 +26,7 @@ func openFaulty(t *testing.T) (*faultdb.Pool, *inbox.Inbox) {
 func TestAPurgeKeepsClaimsWhileHeldMessagesCannotBeRead(t *testing.T) {
 	pool, box := openFaulty(t)
 	claim := inbox.Claim{Consumer: "stock", Key: "k"}
-	_, err := box.Do(t.Context(), claim, inbox.Alone)
+	_, err := box.Do(t.Context(), claim, noEffect)
 	testkit.Must(t, err)
 	testkit.Exec(t, pool.DB, "UPDATE processed_messages SET processed_at = 1",
 		"CREATE TABLE sekali_order_held AS SELECT 'stock' AS consumer, 'k' AS message_key")
@@ -36,7 +36,7 @@ func TestAPurgeKeepsClaimsWhileHeldMessagesCannotBeRead(t *testing.T) {
 		t.Errorf("the purge returned %v, want the lost connection", err)
 	}
 
-	if out, err := box.Do(t.Context(), claim, inbox.Alone); out != inbox.Duplicate {
+	if out, err := box.Do(t.Context(), claim, noEffect); out != inbox.Duplicate {
 		t.Errorf("the held copy is %s (%v), want a duplicate", out, err)
 	}
 }
@@ -58,13 +58,13 @@ func TestASplitClaimIsNoDuplicateHoweverOftenItsMarkFails(t *testing.T) {
 	}
 
 	for n := range 3 {
-		if out, err := box.Do(t.Context(), claim, inbox.Alone); out != inbox.Failed {
+		if out, err := box.Do(t.Context(), claim, noEffect); out != inbox.Failed {
 			t.Fatalf("copy %d is %s (%v), want a failure", n, out, err)
 		}
 	}
 
 	pool.Set(faultdb.Faults{})
-	if out, err := box.Do(t.Context(), claim, inbox.Alone); !errors.Is(err, inbox.ErrSplit) {
+	if out, err := box.Do(t.Context(), claim, noEffect); !errors.Is(err, inbox.ErrSplit) {
 		t.Errorf("after the outage, a copy is %s (%v), want a split claim", out, err)
 	}
 }

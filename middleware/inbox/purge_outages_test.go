@@ -53,7 +53,7 @@ func newAfterOutage(t *testing.T, database string) afterOutage {
 }
 
 func (c afterOutage) process(key string) {
-	_, err := c.box.Do(c.Context(), inbox.Claim{Consumer: "stock", Key: key}, inbox.Alone)
+	_, err := c.box.Do(c.Context(), inbox.Claim{Consumer: "stock", Key: key}, noEffect)
 	testkit.Must(c, err)
 }
 
@@ -142,7 +142,7 @@ func TestHeartbeatsResumeAfterALongOutageOfTheDatabase(t *testing.T) {
 		time.Sleep(3 * time.Hour)
 
 		pool.Set(faultdb.Faults{})
-		_, err := box.Do(t.Context(), inbox.Claim{Consumer: "stock", Key: "k"}, inbox.Alone)
+		_, err := box.Do(t.Context(), inbox.Claim{Consumer: "stock", Key: "k"}, noEffect)
 		testkit.Must(t, err)
 		time.Sleep(2 * inbox.ReportEvery)
 

@@ -24,7 +24,7 @@ func TestAPurgeObeysBothKeepAndUntil(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			db, box := openPool(t, sqliteDSN(t), inbox.Config{})
 			claim := inbox.Claim{Consumer: "stock", Key: "k"}
-			_, err := box.Do(t.Context(), claim, inbox.Alone)
+			_, err := box.Do(t.Context(), claim, noEffect)
 			testkit.Must(t, err)
 			_, err = db.Exec("UPDATE processed_messages SET processed_at = processed_at - ?", age.Milliseconds())
 			testkit.Must(t, err)
@@ -32,7 +32,7 @@ func TestAPurgeObeysBothKeepAndUntil(t *testing.T) {
 			_, err = box.Purge(t.Context(), "stock", c.options)
 			testkit.Must(t, err)
 
-			if out, err := box.Do(t.Context(), claim, inbox.Alone); out != c.want {
+			if out, err := box.Do(t.Context(), claim, noEffect); out != c.want {
 				t.Errorf("the copy is %s (%v), want %s", out, err, c.want)
 			}
 		})

@@ -22,7 +22,7 @@ func Savepoint(ctx context.Context, fn func(ctx context.Context) error) error {
 	const op = "inbox.Savepoint"
 	r := runOf(ctx)
 	if r == nil {
-		return join.RefuseWrite(nil, op, driver.ConfigErrorf(op, "%w", errNoTx))
+		return join.RefuseWrite(nil, op, driver.ConfigErrorf(op, "%w", txn.ErrMissing))
 	}
 
 	err := r.savepoint(ctx, txn.Part{Fatal: func(returned, failure error) error {

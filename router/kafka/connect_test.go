@@ -31,7 +31,7 @@ func TestConnectNamesTheFix(t *testing.T) {
 		retry     bool
 	}{
 		"PLAIN":          {sasl.String() + "?sasl=plain", "<nil>", false},
-		"SCRAM over TLS": {secure.String() + "?sasl=scram-sha-256&ca=" + testkit.KafkaCA(t), "<nil>", false},
+		"SCRAM over TLS": {secure.String() + "?sasl=scram-sha-256&cacertfile=" + testkit.KafkaCA(t), "<nil>", false},
 		"wrong password": {"kafka://sekali:wrong@" + sasl.Host + "?sasl=scram-sha-512", "login is refused", false},
 		"no login":       {"kafka://" + sasl.Host, "sasl=scram-sha-512", false},
 		"needless login": {"kafka://a:b@" + plain + "?sasl=plain", "remove the login", false},

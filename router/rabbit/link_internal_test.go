@@ -4,8 +4,11 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
 
 // The client tells of a frame it cannot read in the reason of an error of the
@@ -21,5 +24,17 @@ func TestUnreadableMessageIsNamedAsTheCause(t *testing.T) {
 	plain := &amqp.Error{Code: amqp.ConnectionForced, Reason: "shutdown"}
 	if err := unreadable(plain); !errors.Is(err, plain) || strings.Contains(err.Error(), "frame_max") {
 		t.Errorf("got %v", err)
+	}
+}
+
+func TestADropInChoosesTheFirstWaitOfAReconnect(t *testing.T) {
+	t.Parallel()
+	conn := &Connection{config: ConnectionConfig{ReconnectMax: time.Minute}}
+	dropin.Set(&conn.config, dropin.Settings{ReconnectFirst: 2 * time.Millisecond})
+
+	for range 100 { // the wait is random
+		if wait := conn.reconnectWaits().Next(); wait > 3*time.Millisecond {
+			t.Fatalf("the first wait is %s", wait)
+		}
 	}
 }

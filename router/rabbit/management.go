@@ -1,7 +1,6 @@
 package rabbit
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -19,7 +18,6 @@ type management struct {
 	base   string // without user and password
 	user   *url.Userinfo
 	vhost  string
-	client *http.Client
 	server version // zero if it is not known yet
 }
 
@@ -32,12 +30,12 @@ var (
 )
 
 // newManagement repeats no part of the URL in its errors.
-func newManagement(raw, vhost string, client *http.Client) (*management, error) {
+func newManagement(raw, vhost string) (*management, error) {
 	u, err := url.Parse(raw)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User == nil {
 		return nil, errManagementURL
 	}
-	m := &management{user: u.User, vhost: vhost, client: cmp.Or(client, http.DefaultClient)}
+	m := &management{user: u.User, vhost: vhost}
 	u.User = nil
 	m.base = strings.TrimSuffix(u.String(), "/")
 	return m, nil
@@ -53,7 +51,7 @@ func (m *management) get(ctx context.Context, path string, into any) error {
 	request.Close = true
 	password, _ := m.user.Password()
 	request.SetBasicAuth(m.user.Username(), password)
-	response, err := m.client.Do(request)
+	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return fmt.Errorf("ask the %w: %w", ErrManagement, err)
 	}

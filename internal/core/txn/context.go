@@ -2,6 +2,7 @@ package txn
 
 import (
 	"context"
+	"errors"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -79,6 +80,9 @@ func WithCall(ctx context.Context, call Call, later Later) context.Context {
 	s.Call, s.Later = call, later
 	return context.WithValue(ctx, Key{}, &s)
 }
+
+// ErrMissing is for a caller that needs the transaction of a claim, and has a context without one.
+var ErrMissing = errors.New("no claim's transaction in this context: pass on the context that the handler was given")
 
 // Use returns the store's handle for the user's own statements, or nil, and records that the handler took it.
 func Use(ctx context.Context) (handle any) {

@@ -20,8 +20,6 @@ type Source struct {
 	Traits traits.Set
 	// Look asks the broker about each Queue, and fills in the other fields.
 	Look func(context.Context, []Depth) error
-	// BatchSize is how many letters of a queue are stored at once.
-	BatchSize int
 	// Timeout limits the wait for a message that a broker without ExactQueues counts.
 	Timeout time.Duration
 }

@@ -29,7 +29,7 @@ type Collector struct {
 // Run collects until ctx ends. With UntilEmpty, it also ends when the queue is empty, or when a letter could not be
 // stored.
 func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber) error {
-	config := drain.Config{Store: c.storeCounted, BatchSize: from.BatchSize}
+	config := drain.Config{Store: c.storeCounted, BatchSize: BatchSize}
 	if c.UntilEmpty {
 		config.Empty = func(ctx context.Context) (bool, error) {
 			now := []Depth{{Queue: c.Queue}}

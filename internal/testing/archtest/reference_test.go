@@ -111,7 +111,7 @@ func fieldRow(field *ast.Field) string {
 	}
 
 	text := strings.NewReplacer("|", `\|`, "<", `\<`).Replace(strings.Join(strings.Fields(field.Doc.Text()), " "))
-	if !ast.IsExported(names[0]) || strings.Contains(text, "Deprecated:") {
+	if !ast.IsExported(names[0]) {
 		return ""
 	}
 

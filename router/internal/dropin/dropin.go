@@ -5,6 +5,7 @@ package dropin
 import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
@@ -14,6 +15,8 @@ import (
 type Settings struct {
 	// Client changes the configuration of each dial. Only a connection needs it. It may be nil.
 	Client func(c *amqp.Config)
+	// ReconnectFirst is the first wait of a connection between two tries. Defaults to 100 ms.
+	ReconnectFirst time.Duration
 	// Consumes says that a connection belongs to a subscriber, so that Connect dials for consuming.
 	Consumes bool
 	// Declare takes the place of the Topology of a publisher or subscriber.

@@ -101,7 +101,7 @@ func TestADoubtfulSecretIsRefused(t *testing.T) {
 
 func TestTheFilesOfALoginBeginAtTheConfiguration(t *testing.T) {
 	dir := t.TempDir()
-	for _, name := range []string{"ca", "cacertfile", "certfile", "keyfile", "token_file"} {
+	for _, name := range []string{"cacertfile", "certfile", "keyfile", "token_file"} {
 		for file, want := range map[string]string{"ops.pem": filepath.Join(dir, "ops.pem"), "expand.go": "expand.go"} {
 			got, err := Expand("kafka+ssl://h?"+name+"="+file, dir, nil)
 			if u, _ := url.Parse(got); err != nil || u.Query().Get(name) != want {

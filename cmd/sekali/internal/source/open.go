@@ -96,8 +96,6 @@ type Options struct {
 	Strict bool
 	// AllowLoss accepts such a server despite Strict. Defaults to false.
 	AllowLoss bool
-	// Deadline and LockWait of the services, for which a rename waits. Default to those of inbox.Config.
-	Deadline, LockWait time.Duration
 	// Logger for operators.
 	Logger *slog.Logger
 }
@@ -105,7 +103,6 @@ type Options struct {
 // Inbox opens the inbox in db.
 func (s Source) Inbox(ctx context.Context, db *sql.DB, o Options) (b *inbox.Inbox, err error) {
 	c := inbox.Config{Service: "sekali", Logger: o.Logger, AllowReadOnly: !o.Strict}
-	c.Deadline, c.LockWait = o.Deadline, o.LockWait
 	allowLoss := o.AllowLoss || !o.Strict
 	switch s.Kind {
 	case Postgres:

@@ -58,7 +58,7 @@ func startKafkaCluster(t *testing.T) (*server, []*kafkaNode) {
 	startNodes(nodes...)
 
 	serviceURL := "kafka+ssl://sekali:" + password + "@" + strings.Join(hosts["TLS_PORT"], ",") +
-		kafkaQuery + "&sasl=scram-sha-512&ca=" + ca
+		kafkaQuery + "&sasl=scram-sha-512&cacertfile=" + ca
 
 	return kafkaServer(t, serviceURL, "kafka://"+strings.Join(hosts["PORT"], ","), stormSite), nodes
 }

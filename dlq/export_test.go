@@ -1,0 +1,6 @@
+package dlq
+
+import "time"
+
+// SetPublishTimeout replaces the limit of one publish of a redrive.
+func (l *Letters) SetPublishTimeout(limit time.Duration) { l.publishTimeout = limit }
