@@ -100,7 +100,7 @@ func (d *desk) wantWritable(c caller, table string) {
 	db, err := sqldb.Open(d.t.Context(), testkit.Pool(d.t, driver, strings.TrimPrefix(c.env[0], "SEKALI_INBOX=stock=")), table)
 	testkit.Must(d.t, err)
 
-	report, err := db.Writable(d.t.Context(), sqldb.TableSpec{Name: table, Updated: true})
+	report, err := db.Writable(d.t.Context(), sqldb.TableSpec{Name: table})
 	testkit.Must(d.t, errors.Join(err, report.Denied))
 }
 

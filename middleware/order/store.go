@@ -23,10 +23,10 @@ var schema embed.FS
 var (
 	migrations = sqldb.NewTables("order", schema, nil)
 
-	groupsTable = sqldb.TableSpec{Name: "sekali_order_groups", Inserted: "consumer, group_key, done, sweep_at", Updated: true}
+	groupsTable = sqldb.TableSpec{Name: "sekali_order_groups", Inserted: "consumer, group_key, done, sweep_at"}
 	heldTable   = sqldb.TableSpec{
 		Name: "sekali_order_held", Inserted: "consumer, group_key, number, digest, message_key, message, held_at",
-		Defaulted: "id", Updated: true,
+		Defaulted: "id",
 	}
 )
 

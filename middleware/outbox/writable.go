@@ -17,7 +17,7 @@ var (
 	outboxTable = sqldb.TableSpec{Name: "sekali_outbox", Inserted: columns, Defaulted: "id, created_at"}
 	laterTable  = sqldb.TableSpec{Name: "sekali_outbox_later", Inserted: "send_at, name, " + columns, Defaulted: "id, created_at"}
 	asideTable  = sqldb.TableSpec{Name: "sekali_outbox_aside", Inserted: columns + ", created_at, refused_at, reason", Defaulted: "id"}
-	relayTable  = sqldb.TableSpec{Name: "sekali_outbox_relay", Inserted: "id, holder, target, until", Updated: true}
+	relayTable  = sqldb.TableSpec{Name: "sekali_outbox_relay", Inserted: "id, holder, target, until"}
 )
 
 // checkWritable refuses tables that do not accept our rows.
@@ -30,7 +30,7 @@ func (o *Outbox) checkWritable(ctx context.Context, op string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", op, err)
 	}
-	if err := report.Accept(ctx, o.config.Logger); err != nil {
+	if err := report.Err(); err != nil {
 		return driver.ConfigErrorf(op, "%w", err)
 	}
 	return nil

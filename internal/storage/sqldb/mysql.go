@@ -48,16 +48,15 @@ var MySQL = &Dialect{
 }
 
 // An ENUM has an implicit default. Without strict mode, every type has one.
-const mysqlColumns = `SELECT LOWER(COLUMN_NAME),
+const mysqlColumns = `LOWER(COLUMN_NAME),
 	IS_NULLABLE = 'NO' AND NOT EXISTS (
 		SELECT 1 FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = COALESCE(?, DATABASE())
 		AND EVENT_OBJECT_TABLE = ? AND EVENT_MANIPULATION = 'INSERT' AND ACTION_TIMING = 'BEFORE'),
 	COLUMN_DEFAULT IS NOT NULL OR (EXTRA LIKE '%auto_increment%') IS TRUE OR DATA_TYPE = 'enum'
 		OR (@@sql_mode LIKE '%STRICT%') IS NOT TRUE,
 	(LENGTH(GENERATION_EXPRESSION) > 0) IS TRUE,
-	(PRIVILEGES LIKE '%insert%') IS TRUE, (PRIVILEGES LIKE '%update%') IS TRUE, NULL
-	FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = COALESCE(?, DATABASE()) AND TABLE_NAME = ?
-	ORDER BY ORDINAL_POSITION`
+	COALESCE(PRIVILEGES, ''), NULL
+	FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = COALESCE(?, DATABASE()) AND TABLE_NAME = ?`
 
 // mysqlLock contains the database, because such locks have one name on the whole server.
 const mysqlLock = "CONCAT('sekali ', LEFT(SHA2(COALESCE(DATABASE(), ''), 256), 32))"

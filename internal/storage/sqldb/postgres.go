@@ -48,16 +48,17 @@ var Postgres = &Dialect{
 }
 
 // The bits 1, 2 and 4 of tgtype mean FOR EACH ROW, BEFORE and INSERT.
-const postgresColumns = `SELECT attname::text,
+const postgresColumns = `attname::text,
 	(attnotnull OR typnotnull) AND NOT EXISTS (
 		SELECT 1 FROM pg_trigger WHERE tgrelid = attrelid AND tgtype & 7 = 7 AND tgenabled <> 'D'),
 	atthasdef OR attidentity <> '' OR typdefault IS NOT NULL,
 	attgenerated <> '' OR attidentity = 'a',
-	has_column_privilege(attrelid, attnum, 'INSERT'), has_column_privilege(attrelid, attnum, 'UPDATE'),
+	(SELECT coalesce(string_agg(p, ','), '') FROM unnest('{select,insert,update,delete}'::text[]) p
+		WHERE has_table_privilege(attrelid, p)),
 	CASE WHEN atthasdef AND NOT has_sequence_privilege(serial, 'USAGE, UPDATE') THEN serial END
 	FROM pg_attribute JOIN pg_type t ON t.oid = atttypid,
 		pg_get_serial_sequence(attrelid::regclass::text, attname::text) AS serial
-	WHERE attrelid = to_regclass($1::text) AND attnum > 0 AND NOT attisdropped ORDER BY attnum`
+	WHERE attnum > 0 AND NOT attisdropped AND attrelid = `
 
 // PostgresFence is an expression that makes a transaction obey default_transaction_read_only, which fences a former
 // primary. lib/pq overrides that setting with BEGIN READ WRITE.

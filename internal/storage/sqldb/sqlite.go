@@ -29,5 +29,5 @@ var SQLite = &Dialect{
 }
 
 // An INTEGER PRIMARY KEY numbers itself.
-const sqliteColumns = `SELECT lower(name), "notnull", dflt_value IS NOT NULL OR pk = 1 AND lower(type) = 'integer',
-	hidden IN (2, 3), TRUE, TRUE, NULL FROM pragma_table_xinfo(?)`
+const sqliteColumns = `lower(name), "notnull", dflt_value IS NOT NULL OR pk = 1 AND lower(type) = 'integer',
+	hidden IN (2, 3), 'select,insert,update,delete', NULL FROM pragma_table_xinfo(?)`

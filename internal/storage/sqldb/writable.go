@@ -5,13 +5,13 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 )
 
 // TableSpec says how we use a table. Lists of columns are separated by ", ". A nullable column that we can do without is
-// in none of them, so it may be present or absent.
+// in none of them, so it may be present or absent. Without Inserted, only the table's existence and the privileges are
+// checked.
 type TableSpec struct {
 	Name string
 	// Inserted columns get a value from every INSERT.
@@ -20,73 +20,48 @@ type TableSpec struct {
 	Nullable string
 	// Defaulted columns get their value from the database.
 	Defaulted string
-	// Updated: we also change its rows.
-	Updated bool
-	// IfExists: the caller deals with its absence.
-	IfExists bool
+	// AppendOnly tables need only SELECT and INSERT. All others need UPDATE and DELETE, too.
+	AppendOnly bool
 }
 
 // WriteReport says why tables cannot be written. Each error names its fix.
 type WriteReport struct {
 	// Broken is about the definitions of tables.
 	Broken error
-	// Denied is about the privileges of this user.
+	// Denied has a GRANT statement for each table and sequence on which this user lacks a privilege.
 	Denied error
 }
 
-// Accept returns what Open must refuse. Missing privileges are only logged: the program may never write that table.
-func (r WriteReport) Accept(ctx context.Context, log *slog.Logger) error {
-	if r.Broken == nil && r.Denied != nil {
-		log.WarnContext(ctx, "this user cannot write all tables: grant the privileges, "+
-			"or set AllowReadOnly if this program only reads", "err", r.Denied)
+// Err returns all faults. An Open that may write refuses them, so that no statement meets them later.
+func (r WriteReport) Err() error { return errors.Join(r.Broken, r.Denied) }
+
+// CheckWritable examines tables in a schema; "" is that of the session. It changes nothing, so tx may be read-only.
+// If all is well, it sends one statement, and on MySQL two.
+func (d *Dialect) CheckWritable(ctx context.Context, tx *sql.Tx, schema string, tables ...TableSpec) (WriteReport, error) {
+	found, err := d.liveTables(ctx, tx, schema, tables)
+	if err != nil {
+		return WriteReport{}, fmt.Errorf("read the definitions of the tables: %w", err)
 	}
-	return r.Broken
-}
 
-// CheckWritable examines tables in a schema; "" is that of the session. It only reads the catalog.
-func (d *Dialect) CheckWritable(ctx context.Context, tx *sql.Tx, schema string, tables ...TableSpec) (r WriteReport, err error) {
-	for _, t := range tables {
-		columns, err := d.columns(ctx, tx, schema, t.Name)
-		presence := Present
-		if err == nil && len(columns) == 0 {
-			presence, err = d.Find(ctx, tx, schema, t.Name, "")
-		}
-		if err != nil {
-			return WriteReport{}, fmt.Errorf("read the definition of table %s: %w", t.Name, err)
-		}
-
-		if presence == Missing {
-			if t.IfExists {
-				continue
-			}
+	var r WriteReport
+	for _, t := range found {
+		switch {
+		case t.presence == Missing:
 			r.Broken = errors.Join(r.Broken, fmt.Errorf(
 				"table %s does not exist: create it with Migrate, or with its statement in Schema", t.Name))
-		} else if grant := t.missingGrant(columns); grant != "" {
-			r.Denied = errors.Join(r.Denied, fmt.Errorf("table %s cannot be written: GRANT %s TO this user", t.Name, grant))
-		} else {
-			r.Broken = errors.Join(r.Broken, t.faults(columns))
+		case t.Inserted != "" && len(t.missingPrivileges()) == 0: // MySQL hides the columns that a user may not use
+			r.Broken = errors.Join(r.Broken, t.faults(t.columns))
 		}
+	}
+
+	grants, err := d.missingGrants(ctx, tx, schema, found)
+	if err != nil {
+		return WriteReport{}, fmt.Errorf("read the privileges of this user: %w", err)
+	}
+	if len(grants) > 0 {
+		r.Denied = fmt.Errorf("this user lacks privileges; let the tables' owner run:\n%s", strings.Join(grants, "\n"))
 	}
 	return r, nil
-}
-
-// missingGrant returns the privileges that this user needs, or "".
-func (t TableSpec) missingGrant(columns []column) string {
-	all := "SELECT, INSERT, UPDATE, DELETE ON " + t.Name
-	if len(columns) == 0 || t.Updated && !slices.ContainsFunc(columns, func(c column) bool { return c.mayUpdate }) {
-		return all
-	}
-
-	sequence := ""
-	for _, c := range columns {
-		if has(t.Inserted, c.name) && !c.mayInsert {
-			return all
-		}
-		if c.deniedSequence.Valid {
-			sequence = "USAGE ON SEQUENCE " + c.deniedSequence.String
-		}
-	}
-	return sequence
 }
 
 func (t TableSpec) faults(columns []column) error {

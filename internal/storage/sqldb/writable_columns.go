@@ -3,7 +3,17 @@ package sqldb
 import (
 	"context"
 	"database/sql"
+	"strconv"
+	"strings"
 )
+
+// liveTable is what the database says about the table of a TableSpec.
+type liveTable struct {
+	TableSpec
+
+	presence Presence
+	columns  []column // none unless the table is Present
+}
 
 // column of a live table. The query of each dialect returns its fields in this order.
 type column struct {
@@ -11,35 +21,82 @@ type column struct {
 	// refusesNull: it is NOT NULL, and no trigger runs that could fill it.
 	refusesNull           bool
 	hasDefault, generated bool
-	mayInsert, mayUpdate  bool
+	// privileges of this user, in lower case and separated by commas.
+	privileges string
 	// deniedSequence feeds its default, but this user may not use it.
 	deniedSequence sql.NullString
 }
 
-// columns returns none for a table that is missing or hidden.
-func (d *Dialect) columns(ctx context.Context, tx *sql.Tx, schema, table string) (all []column, err error) {
-	var rows *sql.Rows
-	switch d {
-	case Postgres:
-		rows, err = tx.QueryContext(ctx, postgresColumns, qualified(`"`, schema, table))
-	case MySQL:
-		in := sql.NullString{String: schema, Valid: schema != ""}
-		rows, err = tx.QueryContext(ctx, mysqlColumns, in, table, in, table)
-	default:
-		rows, err = tx.QueryContext(ctx, sqliteColumns, table)
+func (d *Dialect) liveTables(ctx context.Context, tx *sql.Tx, schema string, specs []TableSpec) ([]liveTable, error) {
+	tables := make([]liveTable, len(specs))
+	for i, spec := range specs {
+		tables[i] = liveTable{TableSpec: spec, presence: Present}
 	}
-	if err != nil {
+	if err := d.readColumns(ctx, tx, schema, tables); err != nil {
 		return nil, err
+	}
+
+	for i, t := range tables {
+		if len(t.columns) > 0 {
+			continue
+		}
+		presence, err := d.Find(ctx, tx, schema, d.quoted(t.Name), "")
+		if err != nil {
+			return nil, err
+		}
+		tables[i].presence = presence
+	}
+
+	if d == MySQL {
+		return tables, addDeletePrivileges(ctx, tx, schema, tables)
+	}
+	return tables, nil
+}
+
+// readColumns fills in the columns of all tables with one statement.
+func (d *Dialect) readColumns(ctx context.Context, tx *sql.Tx, schema string, tables []liveTable) error {
+	var queries []string
+	var args []any
+	for i, t := range tables {
+		query := "SELECT " + strconv.Itoa(i) + ", "
+		switch d {
+		case Postgres:
+			args = append(args, qualified(`"`, schema, d.quoted(t.Name)))
+			query += postgresColumns + "to_regclass($" + strconv.Itoa(len(args)) + "::text)"
+		case MySQL:
+			in := sql.NullString{String: schema, Valid: schema != ""}
+			args = append(args, in, t.Name, in, t.Name)
+			query += mysqlColumns
+		default:
+			args = append(args, t.Name)
+			query += sqliteColumns
+		}
+		queries = append(queries, query)
+	}
+
+	rows, err := tx.QueryContext(ctx, strings.Join(queries, " UNION ALL "), args...)
+	if err != nil {
+		return err
 	}
 	defer rows.Close()
 
 	for rows.Next() {
+		var i int
 		var c column
-		err := rows.Scan(&c.name, &c.refusesNull, &c.hasDefault, &c.generated, &c.mayInsert, &c.mayUpdate, &c.deniedSequence)
+		err := rows.Scan(&i, &c.name, &c.refusesNull, &c.hasDefault, &c.generated, &c.privileges, &c.deniedSequence)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		all = append(all, c)
+		tables[i].columns = append(tables[i].columns, c)
 	}
-	return all, rows.Err()
+	return rows.Err()
+}
+
+// quoted returns a name as an identifier.
+func (d *Dialect) quoted(name string) string {
+	quote := `"`
+	if d == MySQL {
+		quote = "`"
+	}
+	return quote + strings.ReplaceAll(name, quote, quote+quote) + quote
 }

@@ -124,10 +124,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 	}
 	columns, err := live(t, in).Check(ctx, tx, &t, c.Logger)
 	if err == nil && !c.AllowReadOnly {
-		err = mayUse(ctx, tx, t, c.Logger)
-	}
-	if err == nil && !c.AllowReadOnly {
-		err = in.CheckWritable(ctx, tx, sqldb.MySQL, c.Logger)
+		err = in.CheckWritable(ctx, tx, sqldb.MySQL)
 	}
 	if err != nil {
 		return nil, err

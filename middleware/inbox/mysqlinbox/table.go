@@ -1,10 +1,7 @@
 package mysqlinbox
 
 import (
-	"context"
-	"database/sql"
 	"fmt"
-	"log/slog"
 	"slices"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -72,20 +69,4 @@ func columnFault(c sqlstore.Column) (reason, typ string) {
 		return fmt.Sprintf("which is too short: it holds %d of %d bytes", c.Length, length), typ
 	}
 	return "", ""
-}
-
-// mayUse tries the privileges with statements that change no row.
-func mayUse(ctx context.Context, tx *sql.Tx, t sqlstore.Table, log *slog.Logger) error {
-	for _, statement := range []string{
-		"INSERT INTO " + t.Claims + " (consumer_name, message_key, processed_at) SELECT 'c', 'k', UTC_TIMESTAMP(6) FROM DUAL WHERE 1 = 0",
-		"UPDATE " + t.Claims + " SET consumer_name = consumer_name WHERE 1 = 0",
-	} {
-		if _, err := tx.ExecContext(ctx, statement); err != nil {
-			return fmt.Errorf("%v: GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO this user", err, t.Claims) //nolint:errorlint // its class says less
-		}
-	}
-	if _, err := tx.ExecContext(ctx, "DELETE FROM "+t.Claims+" WHERE 1 = 0"); err != nil {
-		log.WarnContext(ctx, "this user may not delete from "+t.Claims+", so it cannot purge old claims: GRANT DELETE ON "+t.Claims+" TO this user", "err", err)
-	}
-	return nil
 }

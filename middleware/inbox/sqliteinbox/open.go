@@ -128,7 +128,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error
 		return nil, err
 	}
 	if !c.AllowReadOnly {
-		if err := t.CheckWritable(ctx, tx, sqldb.SQLite, c.Logger); err != nil {
+		if err := t.CheckWritable(ctx, tx, sqldb.SQLite); err != nil {
 			return nil, err
 		}
 	}

@@ -2,6 +2,7 @@ package blackbox
 
 import (
 	"net/url"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -107,23 +108,44 @@ func (r rig) acceptsReaders() {
 		}
 	}
 
-	warns := func(component, want string) {
-		if log, err := reader.open(component, false); err != nil || !strings.Contains(log, want) {
-			r.Errorf("%s: %v, log %q, want %q", component, err, log, want)
+	for _, component := range []string{"inbox", "outbox", "dlq"} {
+		_, err := reader.open(component, false)
+		for _, table := range tables[component] {
+			r.wantConfigError(err, table)
+		}
+		if err == nil {
+			continue
+		}
+
+		for _, grant := range regexp.MustCompile(`(?m)^GRANT .*;$`).FindAllString(err.Error(), -1) {
+			if strings.Contains(grant, "SELECT") || !strings.Contains(grant, name) {
+				r.Errorf("%s asks for %s", component, grant)
+			}
+			r.exec(grant)
+		}
+		if _, err := reader.open(component, false); err != nil {
+			r.Errorf("%s with the grants that it asked for: %v", component, err)
 		}
 	}
-	const grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON "
-	warns("outbox", grant+"sekali_outbox TO")
-	warns("dlq", grant+"sekali_dead_letters TO")
+
+	for component, table := range map[string]string{"inbox": "sekali_crashes", "dlq": "sekali_runs"} {
+		for _, privilege := range []string{"INSERT", "UPDATE", "DELETE"} {
+			r.exec("REVOKE " + privilege + " ON " + table + " FROM " + name)
+			_, err := reader.open(component, false)
+			r.wantConfigError(err, "GRANT "+privilege+" ON ")
+			r.exec("GRANT " + privilege + " ON " + table + " TO " + name)
+		}
+	}
 	if r.kind != "mariadb" {
-		r.exec(grant + "sekali_outbox TO " + name)
-		warns("outbox", "GRANT USAGE ON SEQUENCE public.sekali_outbox_id_seq")
+		r.exec("REVOKE USAGE ON SEQUENCE sekali_outbox_id_seq FROM " + name)
+		_, err := reader.open("outbox", false)
+		r.wantConfigError(err, "GRANT USAGE ON SEQUENCE public.sekali_outbox_id_seq TO "+name+";")
 	}
 
 	ledger, err := calls.Open(r.Context(), reader.db)
 	r.must(err)
 	_, err = ledger.Inbox(r.box, nil, "", calls.Config{})
-	r.wantConfigError(err, grant+"sekali_calls")
+	r.wantConfigError(err, "GRANT INSERT, UPDATE, DELETE ON ")
 }
 
 // reader returns the rig of a new user that may only read.

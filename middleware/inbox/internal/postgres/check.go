@@ -64,22 +64,18 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 			return Server{}, err
 		}
 	}
-	var schema, user string
-	var mayDelete bool
-	if err := tx.QueryRowContext(ctx, `SELECT nspname::text, current_user::text, has_table_privilege(c.oid, 'DELETE')
-		FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = to_regclass($1::text)`, t.Claims).Scan(&schema, &user, &mayDelete); err != nil {
-		return Server{}, err
-	}
-	if !mayDelete && !o.AllowReadOnly {
-		o.Logger.WarnContext(ctx, "this user may not delete from "+t.Claims+", so it cannot purge old claims; to allow it: GRANT DELETE ON "+t.Claims+" TO "+sqlstore.QuoteDouble(user))
-	}
 	if t.Schema == "" { // a search_path that somebody left on a pooled connection cannot lead to another table
+		var schema string
+		if err := tx.QueryRowContext(ctx, `SELECT nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+			WHERE c.oid = to_regclass($1::text)`, t.Claims).Scan(&schema); err != nil {
+			return Server{}, err
+		}
 		*t = t.In(schema, sqlstore.QuoteDouble)
 	}
 	if o.AllowReadOnly {
 		return found, nil
 	}
-	return found, t.CheckWritable(ctx, tx, sqldb.Postgres, o.Logger)
+	return found, t.CheckWritable(ctx, tx, sqldb.Postgres)
 }
 
 // minVersion is the first one that says whether a collation is deterministic.

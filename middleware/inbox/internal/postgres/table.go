@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
@@ -9,11 +10,6 @@ import (
 
 // live describes the table of claims.
 func live(t sqlstore.Table, o CheckOptions) sqlstore.Live {
-	may, grant := "has_table_privilege(oid, 'SELECT')", "SELECT"
-	if !o.AllowReadOnly {
-		grant += ", INSERT, UPDATE, DELETE"
-		may += " AND has_table_privilege(oid, 'INSERT') AND has_any_column_privilege(oid, 'UPDATE')"
-	}
 	return sqlstore.Live{
 		Package: o.Package,
 		Args:    []any{t.Claims},
@@ -26,8 +22,8 @@ func live(t sqlstore.Table, o CheckOptions) sqlstore.Live {
 			UNION ALL SELECT format('has the trigger %s, which may change or refuse a claim: DROP TRIGGER %I ON %s', tgname, tgname, name) FROM t JOIN pg_trigger ON tgrelid = t.oid WHERE NOT tgisinternal AND tgenabled <> 'D'
 			UNION ALL SELECT format('has the rule %s, which may change or refuse a claim: DROP RULE %I ON %s', rulename, rulename, name) FROM t JOIN pg_rewrite ON ev_class = t.oid WHERE rulename <> '_RETURN' AND ev_enabled <> 'D'
 			UNION ALL SELECT format('has the child table %s, whose rows its key does not cover: ALTER TABLE %s NO INHERIT %s', inhrelid::regclass, inhrelid::regclass, name) FROM t JOIN pg_inherits ON inhparent = t.oid WHERE relkind = 'r'
-			UNION ALL SELECT format('cannot be used by this user: GRANT ` + grant + ` ON %s TO %I', name, current_user) FROM t
-				WHERE NOT (` + may + `)`,
+			UNION ALL SELECT format('cannot be used by this user: GRANT SELECT ON %s TO %I', name, current_user) FROM t
+				WHERE ` + strconv.FormatBool(o.AllowReadOnly) + ` AND NOT has_table_privilege(oid, 'SELECT')`, // CheckWritable checks a writer
 		Columns: `SELECT lower(a.attname::text), a.atttypid::regtype::text, CASE WHEN NOT c.collisdeterministic THEN 'nondeterministic' END, CASE WHEN a.atttypmod > 4 THEN a.atttypmod - 4 ELSE 0 END,
 				a.attnotnull AND NOT a.atthasdef AND a.attidentity = '', CASE WHEN a.atthasdef THEN 'a default' END
 			FROM pg_attribute a LEFT JOIN pg_collation c ON c.oid = a.attcollation WHERE a.attrelid = to_regclass($1::text) AND a.attnum > 0 AND NOT a.attisdropped`,

@@ -3,17 +3,16 @@ package sqlstore
 import (
 	"context"
 	"database/sql"
-	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// CheckWritable refuses the tables beside that of claims if they do not accept our rows. Admin.Ready reports
-// those that are missing and needed.
-func (t Table) CheckWritable(ctx context.Context, tx *sql.Tx, d *sqldb.Dialect, log *slog.Logger) error {
+// CheckWritable refuses a user who lacks a privilege on any table of the inbox, and tables that do not accept our rows.
+// Live checks the definition of the table of claims.
+func (t Table) CheckWritable(ctx context.Context, tx *sql.Tx, d *sqldb.Dialect) error {
 	consumers := sqldb.TableSpec{
-		Name: ConsumerTable, IfExists: true, Inserted: "name, service, queue, key_rule, mode, former_names",
-		Nullable: "paused_since, purger, purger_until", Defaulted: "paused_by, paused_why", Updated: true,
+		Name: ConsumerTable, Inserted: "name, service, queue, key_rule, mode, former_names",
+		Nullable: "paused_since, purger, purger_until", Defaulted: "paused_by, paused_why",
 	}
 	if d == sqldb.MySQL {
 		consumers.Inserted += ", horizon"
@@ -21,16 +20,17 @@ func (t Table) CheckWritable(ctx context.Context, tx *sql.Tx, d *sqldb.Dialect, 
 		consumers.Defaulted += ", horizon"
 	}
 
-	actions := sqldb.TableSpec{
-		Name: ActionTable, IfExists: true, Inserted: "at, who, why, action, consumer, message_key, detail", Defaulted: "id",
-	}
-	processes := sqldb.TableSpec{
-		Name: ProcessTable, IfExists: true, Inserted: "consumer, process, stopped, since, seen", Updated: true,
-	}
-
-	report, err := d.CheckWritable(ctx, tx, t.Schema, consumers, actions, processes)
+	report, err := d.CheckWritable(ctx, tx, t.Schema, []sqldb.TableSpec{
+		{Name: t.Name},
+		consumers,
+		{Name: ActionTable, Inserted: "at, who, why, action, consumer, message_key, detail", Defaulted: "id", AppendOnly: true},
+		{Name: ProcessTable, Inserted: "consumer, process, stopped, since, seen"},
+		{Name: HistoryTable},
+		{Name: InstanceTable},
+		{Name: CrashTable},
+	}...)
 	if err != nil {
 		return err
 	}
-	return report.Accept(ctx, log)
+	return report.Err()
 }
