@@ -30,22 +30,20 @@ import (
 
 // App is one instance of a service.
 type App struct {
-	config    Config
-	inbox     *inbox.Inbox
-	db        *sql.DB
-	pool      *sql.DB // of our own tables
-	outbox    *outbox.Outbox
-	link      *recovery.Link      // of the outbox
-	losses    *recovery.LossWatch // nil on SQLite and in servicetest
-	letters   *dlq.Letters
-	ledger    *calls.Ledger
-	ledgerErr error // why there is no ledger
-	order     *order.Store
-	orderErr  error         // why there is no store
-	broker    broker.Broker // of collectors, the console, and a relay without handlers
-	console   *console.Handler
-	standby   *history.Standby // reports refused writes until Run or Start
-	closers   []io.Closer
+	config  Config
+	inbox   *inbox.Inbox
+	db      *sql.DB
+	pool    *sql.DB // of our own tables
+	outbox  *outbox.Outbox
+	link    *recovery.Link      // of the outbox
+	losses  *recovery.LossWatch // nil on SQLite and in servicetest
+	letters *dlq.Letters
+	ledger  *calls.Ledger
+	order   *order.Store
+	broker  broker.Broker // of collectors, the console, and a relay without handlers
+	console *console.Handler
+	standby *history.Standby // reports refused writes until Run or Start
+	closers []io.Closer
 
 	// transport is as its opener returned it. Use broker and config.Router in place of its Broker and Router.
 	transport assembly.Transport
@@ -118,9 +116,10 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 		err = a.migrate(ctx, db)
 	}
 	if err == nil {
-		if err = a.openTables(ctx, db); err != nil && !c.Migrate {
-			err = explainTables(ctx, db, a.config.Outbox.KeepSent > 0, chosen.databaseQueues, err)
-		}
+		err = checkSchema(ctx, db)
+	}
+	if err == nil {
+		err = a.openTables(ctx, db)
 	}
 	if err == nil {
 		err = a.declareEnvironment(ctx)
@@ -205,10 +204,10 @@ func (a *App) Inbox() *inbox.Inbox { return a.inbox }
 // Outbox returns the outbox, for scheduled messages and metrics.
 func (a *App) Outbox() *outbox.Outbox { return a.outbox }
 
-// Calls returns the ledger of calls, or nil if its table does not exist.
+// Calls returns the ledger of calls.
 func (a *App) Calls() *calls.Ledger { return a.ledger }
 
-// Order returns the store of ordered consumers, or nil if its tables do not exist.
+// Order returns the store of ordered consumers.
 func (a *App) Order() *order.Store { return a.order }
 
 // Letters returns the table of dead letters.

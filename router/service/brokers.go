@@ -6,7 +6,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router"
@@ -29,22 +28,20 @@ type opener func(s assembly.Service) (assembly.Transport, error)
 // choice is the transport that a service will run on. Only this file knows which ones exist.
 type choice struct {
 	open opener
-	// databaseQueues predicts broker.Capabilities.DatabaseQueues, because the tables are opened before the transport.
-	databaseQueues bool
 	// addresses tell the broker from that of another environment. They are empty if the service has no URL.
 	addresses []string
 }
 
 // chooseByURL chooses for [Open]. For a URL without a transport, the opener returns the error.
 func chooseByURL(url string, storedRetries bool) choice {
-	c := choice{databaseQueues: scheme.Traits(url).DatabaseQueues}
+	var c choice
 	registered, err := scheme.Opener(url)
 
 	switch {
 	case url == InProcess:
-		return choice{open: openInProcess, databaseQueues: storedRetries, addresses: []string{InProcess}}
+		return choice{open: openInProcess, addresses: []string{InProcess}}
 	case url == Watermill:
-		return choice{open: assembly.OpenWatermill, databaseQueues: true}
+		return choice{open: assembly.OpenWatermill}
 	case err != nil:
 		c.open = func(assembly.Service) (assembly.Transport, error) { return assembly.Transport{}, err }
 	case registered != nil:
@@ -52,7 +49,7 @@ func chooseByURL(url string, storedRetries bool) choice {
 	case scheme.IsSTOMP(url):
 		c.open = urlOpener(url, newActiveMQ)
 	case storedRetries:
-		c = choice{open: storedOpener(url), databaseQueues: true}
+		c.open = storedOpener(url)
 	default:
 		c.open = rabbitOpener(url)
 	}
@@ -63,7 +60,7 @@ func chooseByURL(url string, storedRetries bool) choice {
 
 // chooseBroker chooses for [OpenOn].
 func chooseBroker(b broker.Broker) choice {
-	c := choice{open: brokerOpener(b), databaseQueues: port.CapabilitiesOf(b).DatabaseQueues}
+	c := choice{open: brokerOpener(b)}
 	if own, ok := broker.As[assembly.Opener](b); ok {
 		c.open = own.OpenTransport
 	}

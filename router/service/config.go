@@ -32,7 +32,7 @@ type Config struct {
 	// overtake each other unless they share a lane, see docs/guides/ordering.md. It does not apply to HandleCall, and
 	// Options.Concurrency overrides it. Defaults to 1, which is one loop for each queue.
 	Concurrency int
-	// Migrate creates or upgrades Sekali's tables. Defaults to false: they must exist.
+	// Migrate creates or upgrades all of Sekali's tables. Defaults to false: Open refuses an older schema.
 	Migrate bool
 	// Keep is the retention of claims, at least a Day. A duplicate that comes later takes effect again, see
 	// docs/operations/production.md#retention. Defaults to none: nothing is deleted, so the tables grow.

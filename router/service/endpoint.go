@@ -3,7 +3,6 @@ package service
 import (
 	"cmp"
 	"context"
-	"database/sql"
 	"net/http"
 	"time"
 
@@ -17,7 +16,7 @@ import (
 // request, repositories and [Topic.Publish] work as in a message handler, and commit with the key and the response.
 // [endpoint.Store.Middleware] has the details. During a recovery from a restore, requests get status 503.
 //
-// [App.Run] reports a wrong Config or a missing table, and requests then get status 500. Idempotent panics if Run was
+// [App.Run] reports a wrong Config, and requests then get status 500. Idempotent panics if Run was
 // called already.
 func (a *App) Idempotent(c endpoint.Config) func(http.Handler) http.Handler {
 	if a.life.Load() != nil {
@@ -83,13 +82,4 @@ func (a *App) endEndpoints(shutdown *jobs.Shutdown) {
 		defer cancel()
 		a.inbox.Ended(ctx, consumers...)
 	})
-}
-
-// migrateResponses lets a service start whose user may not create tables. Only Idempotent needs this one.
-func migrateResponses(ctx context.Context, pool *sql.DB) error {
-	if err := endpoint.Migrate(ctx, pool); !sqldb.IsDenied(err) {
-		return err
-	}
-
-	return nil
 }

@@ -130,21 +130,13 @@ func TestAnIdleEndpointIsNotTakenForARemovedHandler(t *testing.T) {
 }
 
 func TestRunReportsAnEndpointThatCannotWork(t *testing.T) {
-	for fix, c := range map[string]endpoint.Config{"Caller is nil": {}, "sekali migrate endpoint": asAlice} {
-		db, config := sqlite(t), service.Config{Name: "shop", Logger: new(testkit.Log).Logger()}
-		open(t, db, service.InProcess, config)
-		if c.Caller != nil {
-			testkit.Exec(t, db.Pool, "DROP TABLE sekali_responses")
-		}
+	config := service.Config{Name: "shop", Migrate: true, Logger: new(testkit.Log).Logger()}
+	app, err := service.Open(t.Context(), sqlite(t), service.InProcess, config)
+	testkit.Must(t, err)
 
-		app, err := service.Open(t.Context(), db, service.InProcess, config) // it does not need the table
-		testkit.Must(t, err)
-		if got := postWithKey(app.Idempotent(c)(http.NotFoundHandler()), "k"); got != "500 " {
-			t.Errorf("the request got %q", got)
-		}
-		if err := app.Run(t.Context()); err == nil || !strings.Contains(err.Error(), fix) {
-			t.Errorf("Run: %v, want %q", err, fix)
-		}
-		testkit.Must(t, app.Close())
+	if got := postWithKey(app.Idempotent(endpoint.Config{})(http.NotFoundHandler()), "k"); got != "500 " {
+		t.Errorf("the request got %q", got)
 	}
+	mentions(t, app.Run(t.Context()), "Caller is nil")
+	testkit.Must(t, app.Close())
 }

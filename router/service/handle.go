@@ -282,8 +282,6 @@ func (a *App) checkRoute(r route, o Options, isNil bool) error {
 		return errors.New("the topic has no Name: set it")
 	case isNil:
 		return errors.New("the handler is nil")
-	case r.Call != nil && a.ledgerErr != nil:
-		return a.ledgerErr
 	case o.Tombstones && r.Call != nil:
 		return errors.New("a call cannot take Tombstones: use Handle, and publish a request from there")
 	case o.Order != nil && r.Single == nil:
@@ -292,8 +290,6 @@ func (a *App) checkRoute(r route, o Options, isNil bool) error {
 		return errors.New("with Order, the messages' numbers keep their order already: remove Lane")
 	case o.Order != nil && o.PassDeadLetters:
 		return errors.New("with Order, a group needs every number, so it waits for a dead letter: remove PassDeadLetters")
-	case o.Order != nil:
-		return a.orderErr
 	}
 
 	return nil

@@ -48,12 +48,8 @@ func (a *App) openConsole() (err error) {
 	c := console.Config{Broker: port.DepthsOf(a.broker), Publisher: port.Queues(a.broker)}
 	c.Outboxes, c.Logger = []console.Outbox{a.outbox}, a.config.Logger
 	c.Authorize = func(*http.Request) (string, error) { return "", errConsoleOff } // each Handler brings its own
-	if a.ledger != nil {
-		c.Calls = []*calls.Ledger{a.ledger}
-	}
-	if a.order != nil {
-		c.Order = append(c.Order, a.order)
-	}
+	c.Calls = []*calls.Ledger{a.ledger}
+	c.Order = append(c.Order, a.order)
 
 	if a.console, err = console.New(a.letters, c); err == nil {
 		a.closers = append(a.closers, a.console)

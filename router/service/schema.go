@@ -7,73 +7,46 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/storage/queued"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// components have tables. A service starts without those of optionalFor.
-var (
-	components  = []string{"inbox", "outbox", "dlq", "calls", "order", "endpoint"}
-	optionalFor = map[string]string{"calls": "HandleCall", "order": "Options.Order", "endpoint": "App.Idempotent"}
-)
+// checkSchema refuses a database that lacks anything of the schema, and names all of it at once.
+func checkSchema(ctx context.Context, db inbox.Database) error {
+	dialect, lags := sqldb.Survey(ctx, db.Pool, db.Table, sqldb.Parts...)
 
-// explainTables adds to err everything that needs a migration, if the service cannot start without one.
-func explainTables(ctx context.Context, db inbox.Database, keepsSent, databaseQueues bool, err error) error {
-	needed := slices.Clone(components)
-	if keepsSent {
-		needed = append(needed, recovery.Component)
-	}
-	if databaseQueues {
-		needed = append(needed, queued.Component)
-	}
-
-	dialect, lags := sqldb.Survey(ctx, db.Pool, db.Table, needed...)
-	if !slices.ContainsFunc(lags, func(l sqldb.Lag) bool { return !l.Usable && optionalFor[l.Component] == "" }) {
-		return err
-	}
-
-	var names, states []string
-	source := "--dialect " + dialect
-	for _, l := range lags {
-		names, states = append(names, l.Component), append(states, describeLag(l))
-		if l.Version > 0 { // only the database knows which steps are due
-			source = "--inbox DSN"
-		}
-	}
-	if db.Table != "" {
-		source += " --table " + shell.Word(db.Table)
-	}
-
-	return fmt.Errorf("tables need a migration: %s; set Config.Migrate, or give your migration tool the output of: "+
-		"sekali migrate %s --print %s\n%w", strings.Join(states, ", "), strings.Join(names, " "), source, err)
-}
-
-// explainOptional adds the command to the error of a component without tables. Nil stays nil.
-func explainOptional(component string, err error) error {
-	if err == nil {
+	// The outbox deals with emptied tables itself. So does the inbox with its own, which another store may not need.
+	lags = slices.DeleteFunc(lags, func(l sqldb.Lag) bool { return l.Emptied })
+	if len(lags) == 0 || len(lags) == 1 && lags[0].Component == "inbox" {
 		return nil
 	}
 
-	return fmt.Errorf("%w; or set Config.Migrate, or print them with: sekali migrate %s --print", err, component)
+	states := make([]string, len(lags))
+	for i, l := range lags {
+		states[i] = l.Component + " (" + describeLag(l) + ")"
+	}
+
+	command := "sekali migrate --apply"
+	if db.Table != "" {
+		command += " --table " + shell.Word(db.Table)
+	}
+
+	var hidden string
+	if dialect == sqldb.MySQL.Name {
+		hidden = "; MySQL also hides the tables on which this user has no privilege, so add --grant USER"
+	}
+
+	return fmt.Errorf(`the tables need a migration to schema version %d: %s; set Config.Migrate, or run "%s", `+
+		"which has --print for your own migration tool%s", sqldb.SchemaVersion, strings.Join(states, ", "), command, hidden)
 }
 
 func describeLag(l sqldb.Lag) string {
-	state := "incomplete"
-	switch {
-	case l.Version == 0:
-		state = "missing"
-	case l.Version == 1:
-		state = "version 1, stop its services first"
-	case l.Emptied:
-		state = "emptied"
-	case l.Usable:
-		state = fmt.Sprintf("version %d of %d", l.Version, l.Latest)
-	}
-	if feature := optionalFor[l.Component]; feature != "" {
-		state += ", only for " + feature
+	switch l.Version {
+	case 0:
+		return "missing"
+	case 1:
+		return "version 1, stop its services first"
 	}
 
-	return l.Component + " (" + state + ")"
+	return fmt.Sprintf("version %d", l.Version)
 }

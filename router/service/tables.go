@@ -5,7 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -17,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -31,14 +31,10 @@ func (a *App) migrate(ctx context.Context, db inbox.Database) error {
 	if err := db.Migrate(ctx); err != nil {
 		return err
 	}
-	if a.config.Outbox.KeepSent > 0 {
-		if err := recovery.Tables.Migrate(ctx, db.Pool); err != nil {
-			return fmt.Errorf("migrate the tables for KeepSent: %w", err)
-		}
-	}
 
 	return errors.Join(outbox.Migrate(ctx, db.Pool), calls.Migrate(ctx, db.Pool), dlq.Migrate(ctx, db.Pool),
-		order.Migrate(ctx, db.Pool), migrateResponses(ctx, db.Pool))
+		order.Migrate(ctx, db.Pool), endpoint.Migrate(ctx, db.Pool), recovery.Tables.Migrate(ctx, db.Pool),
+		sqlqueue.Migrate(ctx, db.Pool))
 }
 
 func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
@@ -66,17 +62,12 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	a.standby = inboxlink.Of(a.inbox).History.StandBy()
 	a.closers = append(a.closers, a.standby)
 
-	a.ledger, a.ledgerErr = calls.Open(ctx, db.Pool)
-	if a.ledgerErr != nil && !errors.Is(a.ledgerErr, calls.ErrNoTable) {
-		return a.ledgerErr
+	if a.ledger, err = calls.Open(ctx, db.Pool); err != nil {
+		return err
 	}
-
-	a.order, a.orderErr = order.Open(ctx, db.Pool)
-	if a.orderErr != nil && !errors.Is(a.orderErr, order.ErrNoTable) {
-		return a.orderErr
+	if a.order, err = order.Open(ctx, db.Pool); err != nil {
+		return err
 	}
-
-	a.ledgerErr, a.orderErr = explainOptional("calls", a.ledgerErr), explainOptional("order", a.orderErr)
 
 	a.letters, err = dlq.Open(ctx, db.Pool, dlq.Config{
 		Inboxes:          map[string]*inbox.Inbox{a.config.Name: a.inbox},
@@ -89,12 +80,6 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 
 // openQueues gives a transport its private queues in the database.
 func (a *App) openQueues(ctx context.Context, transport broker.Broker) (broker.Broker, error) {
-	if a.config.Migrate {
-		if err := sqlqueue.Migrate(ctx, a.pool); err != nil {
-			return nil, err
-		}
-	}
-
 	return sqlqueue.Open(ctx, a.pool, transport, sqlqueue.Config{
 		AllowLossOnCrash: a.config.Outbox.AllowLossOnCrash, Logger: a.config.Logger,
 	})

@@ -18,12 +18,12 @@ var lockWaits = []time.Duration{250 * time.Millisecond, 500 * time.Millisecond, 
 // unlockTimeout limits the return of a lock.
 const unlockTimeout = 5 * time.Second
 
-// Run is Apply for a service that starts: if the tables are usable, it is no error that this user may
-// not extend them, or that a long transaction prevents it. Check then logs what they lack.
+// Run is Apply for a service that starts. If the tables are complete, it is no error that this user cannot record their
+// version.
 func (s Migrations) Run(ctx context.Context, db *sql.DB) error {
 	err := s.Apply(ctx, db)
 	if IsDenied(err) || IsLocked(err) {
-		if state, failed := s.inspect(ctx, db, true); failed == nil && state.usable() {
+		if state, failed := s.inspect(ctx, db, true); failed == nil && state.complete() {
 			return nil
 		}
 	}
@@ -37,7 +37,7 @@ func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 	if err != nil || len(state.Due) == 0 {
 		return err
 	}
-	if state.Shadowed > 0 && s.mayCreate(ctx, db) { // otherwise the steps are denied, and Run accepts usable tables
+	if state.Shadowed > 0 && s.mayCreate(ctx, db) { // otherwise the steps are denied, and Run accepts complete tables
 		return s.ShadowError()
 	}
 	if s.Dialect == SQLite {

@@ -7,30 +7,25 @@ import (
 	"io/fs"
 	"log/slog"
 	"regexp"
-	"strconv"
 	"strings"
 	"sync"
 )
 
-// BaseVersion is the version of the files without one in their name. It is also the oldest reader of all
-// tables that this release makes.
-const BaseVersion = 2
-
-// Migrations create and upgrade the tables of one component in one dialect.
+// Migrations create and upgrade the tables of one part of the schema, such as the outbox, in one dialect.
 //
 // The catalog of the database decides what is due, so it does not matter whether Migrate, a
 // migration tool or a killed process made the tables. The table sekali_schema records each
-// component's version and the oldest reader that it allows: a release refuses tables that are too
+// part's version and the oldest reader that it allows: a release refuses tables that are too
 // new for it.
 //
-// To change a table, add a file such as 0007_v3_what.sql for each dialect, with statements of these
-// forms, each ending in a semicolon at the end of a line:
+// To change a table, raise SchemaVersion, and add a file with that version in its name, such as 0019_v10_what.sql,
+// for each dialect. Its statements have these forms, each ending in a semicolon at the end of a line:
 //
 //	CREATE TABLE IF NOT EXISTS name (...);
 //	CREATE [UNIQUE] INDEX [IF NOT EXISTS] name ON table (...);
 //	ALTER TABLE name ADD COLUMN column type;
 //
-// Code must work without such an addition (see SchemaState.Catalog), and older releases must work with it.
+// Code can rely on such an addition, because Check refuses tables without it. The previous release must work with it.
 type Migrations struct {
 	// Component is its name in sekali_schema.
 	Component string
@@ -77,7 +72,6 @@ type Step struct {
 }
 
 var (
-	fileVersion = regexp.MustCompile(`^\d+_v(\d+)_`)
 	createTable = regexp.MustCompile(`^CREATE TABLE IF NOT EXISTS (\w+)`)
 	createIndex = regexp.MustCompile(`^CREATE (?:UNIQUE )?INDEX (?:IF NOT EXISTS )?(\w+) ON (\w+) (.*)`)
 	addColumn   = regexp.MustCompile(`^ALTER TABLE (\w+) ADD COLUMN ((\w+) .*)`)
@@ -131,10 +125,7 @@ func ParseFiles(folder fs.FS) (files Files) {
 			panic(err) // the files are embedded
 		}
 
-		f := file{name: name, text: strings.ReplaceAll(string(text), "\r\n", "\n"), version: BaseVersion}
-		if m := fileVersion.FindStringSubmatch(name); m != nil {
-			f.version, _ = strconv.Atoi(m[1])
-		}
+		f := file{name: name, text: strings.ReplaceAll(string(text), "\r\n", "\n"), version: versionOf(name)}
 		for _, statement := range statements(f.text) {
 			step := StepOf(statement)
 			step.version = f.version
@@ -192,11 +183,6 @@ func StepOf(text string) Step {
 		return Step{Name: "insert row 0 of " + m[1], SQL: text, Due: due, seeds: m[1]}
 	}
 	panic("migrate: the catalog cannot show whether this statement is due: " + text)
-}
-
-// Version that the files lead to.
-func (s Migrations) Version() int {
-	return s.Files[len(s.Files)-1].version
 }
 
 // main returns the name that the main table has in the files.

@@ -11,7 +11,7 @@ import (
 func (s Migrations) Text() string {
 	var text string
 	for _, f := range s.Files {
-		if f.version == BaseVersion {
+		if !versionInName.MatchString(f.name) { // it has no additions
 			text += "\n-- " + f.name + "\n" + f.text
 			continue
 		}

@@ -56,8 +56,5 @@ func (t Tables) Seed(ctx context.Context, db *DB) error {
 
 // emptied reports whether the tables are complete, and lack a row that a migration has inserted.
 func (s SchemaState) emptied() bool {
-	seeds := func(step Step) bool { return step.seeds != "" }
-	builds := func(step Step) bool { return step.seeds == "" && step.version > 0 }
-
-	return slices.ContainsFunc(s.Due, seeds) && !slices.ContainsFunc(s.Due, builds)
+	return s.complete() && slices.ContainsFunc(s.Due, func(step Step) bool { return step.seeds != "" })
 }

@@ -5,13 +5,15 @@ import (
 	"database/sql"
 )
 
-// Lag describes a component whose tables need a migration.
+// Parts are the parts of the schema, under their names in sekali_schema. A service needs all of them. A program
+// that is wired by hand may have only some.
+var Parts = []string{"inbox", "outbox", "calls", "dlq", "order", "endpoint", "replay", "queues"}
+
+// Lag describes a part whose tables need a migration.
 type Lag struct {
 	Component string
 	// Version is 0 without tables.
-	Version, Latest int
-	// Usable reports that only additions are due.
-	Usable bool
+	Version int
 	// Emptied reports that the tables are complete, but have lost a row that a migration inserts.
 	Emptied bool
 }
@@ -29,10 +31,8 @@ func Survey(ctx context.Context, pool *sql.DB, table string, components ...strin
 		if err != nil {
 			continue
 		}
-		if state, err := s.inspect(ctx, pool, true); err == nil && (!state.usable() || state.Version < s.Version()) {
-			lags = append(lags, Lag{
-				Component: component, Version: state.Version, Latest: s.Version(), Usable: state.usable(), Emptied: state.emptied(),
-			})
+		if state, err := s.inspect(ctx, pool, true); err == nil && (!state.complete() || state.emptied()) {
+			lags = append(lags, Lag{Component: component, Version: state.Version, Emptied: state.emptied()})
 		}
 	}
 	return d.Name, lags

@@ -1,8 +1,8 @@
 package blackbox
 
 import (
-	"bytes"
 	"database/sql"
+	"fmt"
 	"log/slog"
 	"strings"
 	"sync"
@@ -48,7 +48,7 @@ func withReleases(t *testing.T, test func(r releases)) {
 
 			r := releases{T: t, db: db, old: sqldb.Migrations{Component: "things", Dialect: d, Files: sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first})}}
 			r.later = r.old
-			r.later.Files = sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first, "2_v3_b.sql": second})
+			r.later.Files = sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first, "2_v9_b.sql": second})
 			r.must(db.Ping())
 			test(r)
 		})
@@ -90,7 +90,7 @@ func TestManyInstancesUpgradeAndOneRollsBack(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.want(r.later, 0, 5)
 		r.must(r.old.Apply(r.Context(), r.db))
-		r.want(r.later, 2, 3)
+		r.want(r.later, 8, 2)
 
 		var all sync.WaitGroup
 		for range 6 {
@@ -101,10 +101,10 @@ func TestManyInstancesUpgradeAndOneRollsBack(t *testing.T) {
 			})
 		}
 		all.Wait()
-		r.want(r.later, 3, 0)
+		r.want(r.later, 9, 0)
 
 		r.must(r.old.Apply(r.Context(), r.db))
-		r.want(r.old, 3, 0)
+		r.want(r.old, 9, 0)
 	})
 }
 
@@ -117,7 +117,7 @@ func TestNothingDueWaitsForNoWriter(t *testing.T) {
 	})
 }
 
-func TestServiceStartsBesideALongTransaction(t *testing.T) {
+func TestAMigrationThatALongTransactionPreventsFails(t *testing.T) {
 	withReleases(t, func(r releases) {
 		if r.old.Dialect == sqldb.SQLite {
 			r.Skip("the service could not write either")
@@ -125,12 +125,14 @@ func TestServiceStartsBesideALongTransaction(t *testing.T) {
 		r.must(r.old.Apply(r.Context(), r.db))
 
 		tx := r.write()
-		r.must(r.later.Run(r.Context(), r.db))
-		r.want(r.later, 2, 3)
+		if err := r.later.Run(r.Context(), r.db); !sqldb.IsLocked(err) {
+			r.Fatalf("got %v", err)
+		}
+		r.want(r.later, 8, 2)
 
 		r.must(tx.Commit())
 		r.must(r.later.Run(r.Context(), r.db))
-		r.want(r.later, 3, 0)
+		r.want(r.later, 9, 0)
 	})
 }
 
@@ -138,15 +140,12 @@ func TestTablesOfAMigrationToolAreRecognised(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.exec(r.old.Text())
 
-		var log bytes.Buffer
-		c, err := r.later.Check(r.Context(), r.db, "things", slog.New(slog.NewTextHandler(&log, nil)))
-		if err != nil || c.Column("sekali_things", "size") || !strings.Contains(log.String(), "sekali_things.size") {
-			r.Fatalf("%v, log %q", err, &log)
-		}
+		_, err := r.later.Check(r.Context(), r.db, "things", nil)
+		testkit.Says(r, fmt.Sprint(err), "version 8", "sekali_things.size", "sekali_things_size", "sekali migrate --apply")
 
 		script, _ := r.later.Script(r.later.Since(2))
 		r.exec(script)
-		r.want(r.later, 3, 0)
+		r.want(r.later, 9, 0)
 	})
 }
 
@@ -158,7 +157,7 @@ func TestScriptsCanBeRepeated(t *testing.T) {
 			upgrade, _ := r.later.Script(r.later.Since(2))
 			r.exec(upgrade)
 		}
-		r.want(r.later, 3, 0)
+		r.want(r.later, 9, 0)
 	})
 }
 
@@ -174,14 +173,14 @@ func TestAScriptForNewTablesHidesNoUpgradeOfOldTables(t *testing.T) {
 
 		r.must(r.later.Run(r.Context(), r.db))
 		r.exec("INSERT INTO sekali_things (id, size) VALUES (1, 2)")
-		r.want(r.later, 3, 0)
+		r.want(r.later, 9, 0)
 	})
 }
 
 func TestTextHasAdditionsAndCanBeRepeated(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.exec(r.later.Text() + r.later.Text())
-		r.want(r.later, 3, 2)
+		r.want(r.later, 9, 2)
 	})
 }
 
@@ -191,16 +190,19 @@ func TestDroppedTableIsCreatedDespiteItsRecord(t *testing.T) {
 		r.exec("DROP TABLE sekali_things")
 		r.want(r.later, 0, 3)
 		r.must(r.later.Apply(r.Context(), r.db))
-		r.want(r.later, 3, 0)
+		r.want(r.later, 9, 0)
 	})
 }
 
 func TestTablesThatNeedALaterReleaseAreRefused(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.must(r.later.Apply(r.Context(), r.db))
-		r.exec("UPDATE sekali_schema SET oldest_reader = 3")
-		r.want(r.later, 3, 0)
+		r.exec("UPDATE sekali_schema SET version = 10")
+		r.want(r.later, 10, 0)
+		_, err := r.later.Check(r.Context(), r.db, "things", nil)
+		r.must(err)
 
+		r.exec("UPDATE sekali_schema SET oldest_reader = 10")
 		_, opened := r.old.Check(r.Context(), r.db, "things", slog.New(slog.DiscardHandler))
 		for _, err := range []error{opened, r.old.Run(r.Context(), r.db)} {
 			if err == nil || !strings.Contains(err.Error(), "upgrade Sekali") {
