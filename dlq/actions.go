@@ -63,7 +63,7 @@ func (l *Letters) ActionsOf(ctx context.Context, id string) (all []inbox.Action,
 	defer explainf(&err, "read the audit log")
 	err = l.read(ctx, func(q *tx) { all = q.actions(" WHERE action_id = ? ORDER BY id", id) })
 
-	return all, sqldb.ExplainActionID(err)
+	return all, err
 }
 
 // actions reads lines of the audit log. where is the rest of the SELECT.

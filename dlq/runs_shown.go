@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
-	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // The names of the lines in the audit log with which an operator sets a run going. Their detail begins with "run ID".
@@ -69,7 +68,7 @@ func (l *Letters) ResultOf(ctx context.Context, id string) (result Result, err e
 	defer explainf(&err, "read the audit log")
 	err = l.read(ctx, func(q *tx) { result = q.resultOf(id) })
 
-	return result, sqldb.ExplainActionID(err)
+	return result, err
 }
 
 func (q *tx) resultOf(id string) (result Result) {
@@ -101,9 +100,7 @@ func (q *tx) hasStarted(id, run string) bool {
 		return false
 	}
 
-	started := q.resultOf(id).Runs
-	q.Err = sqldb.ExplainActionID(q.Err)
-	for _, r := range started {
+	for _, r := range q.resultOf(id).Runs {
 		if r.ID == run {
 			return true
 		}

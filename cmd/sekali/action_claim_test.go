@@ -49,38 +49,3 @@ func TestAResultComesOnlyFromTheAuditLog(t *testing.T) {
 		t.Errorf("%s lacks the result, or its links repeat it:\n%s", at, page)
 	}
 }
-
-func TestTheConsoleNamesTheMigrationThatItsActionsNeed(t *testing.T) {
-	t.Parallel()
-	for _, p := range places {
-		t.Run(p.name, func(t *testing.T) {
-			t.Parallel()
-			s := newShop(t, p)
-			s.register("stock")
-			s.collects("stock", "order-1")
-			s.storeWaiting("4711")
-			for _, table := range []string{"sekali_actions", "sekali_letter_actions"} {
-				dropIndex := "DROP INDEX " + table + "_claim"
-				if p.name == "MariaDB" {
-					dropIndex += " ON " + table
-				}
-				s.exec(dropIndex)
-				s.exec("ALTER TABLE " + table + " DROP COLUMN action_id")
-				s.exec("ALTER TABLE " + table + " DROP COLUMN action_step")
-			}
-
-			v := logIn(s.caller)
-			forms := []string{v.form("letter?id=1", "Park", ""), v.form("timer?id=1", "Cancel permanently", "")}
-			for _, form := range forms {
-				v.sees(form, http.StatusConflict, "sekali migrate --apply")
-			}
-			s.wantRows("sekali_dead_letters WHERE state = 'waiting'", 1)
-			s.wantRows("sekali_outbox_later", 1)
-
-			s.call("migrate", "--apply").wants(exitDone)
-			for _, form := range forms {
-				v.sees(form, http.StatusOK, resultNotice)
-			}
-		})
-	}
-}

@@ -168,7 +168,7 @@ func TestLettersOfSeveralServicesGetARunEach(t *testing.T) {
 func TestAHandOverNeedsNoRecordOfTheBrokerInTheRegistry(t *testing.T) {
 	t.Parallel()
 	r := newBranch(newShop(t, places[0]), &memory{name: "nats"}, "stock", 1)
-	r.exec("ALTER TABLE sekali_consumers DROP COLUMN queue_topology")
+	r.exec("UPDATE sekali_consumers SET queue_topology = NULL")
 	r.fixed.Store(true)
 	r.call("dlq", "redrive", "1", "--why", "fixed").wants(exitDone, "1 sent")
 	r.hasHandled(1)

@@ -85,11 +85,11 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 			s.fill("failed.$Q", 2)
 			s.run("dlq count --fail-over 1").wants(exitLeft, "2 dead letters, more than 1")
 		}},
-		{"own dead letter queue on old tables", "$Q: dead letters are not counted", func(s *situation) {
-			s.sql("ALTER TABLE sekali_consumers DROP COLUMN queue_topology")
+		{"own dead letter queue that is not recorded", "$Q: dead letters are not counted", func(s *situation) {
 			s.remove("$Q.dlq")
 			s.deploy("$Q", "failed.$Q")
-			s.run("dlq count --fail-over 0").wants(exitLeft, "migrate and restart")
+			s.sql("UPDATE sekali_consumers SET queue_topology = NULL")
+			s.run("dlq count --fail-over 0").wants(exitLeft, "restart the service")
 		}},
 		{"Spring consumer", "$Q.java: 1 dead letter", func(s *situation) {
 			s.consume("$Q.java")
@@ -150,7 +150,6 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 		failing = "$Q: 30 of 90 messages failed: no such item"
 		hanging = "handlers wait for a lock"
 	)
-	oldTables := func(s *situation) { s.sql("DROP TABLE sekali_history"); s.sql("DROP TABLE sekali_instances") }
 	third := history.Counts{Processed: 60, Failed: 90, FirstFailed: 30}
 	cases := []struct {
 		name     string
@@ -183,13 +182,7 @@ func TestProblemsAreFoundInEachOfThreeDatabases(t *testing.T) {
 			s.did(0, history.Counts{Processed: 19_980, Failed: 100, FirstFailed: 20})
 			s.fill("$Q.retry.1h", 20)
 		}},
-		{"old tables", true, "", "No known problems", func(s *situation) {
-			oldTables(s)
-			s.fill("$Q.retry.1h", 1)
-			s.run("status").wants(exitDone, "running 0 1 0 ? ? ?", "Not known: the rates, errors and stalls", "migrate")
-		}},
-		{"many retries on old tables", false, "$Q: 30 messages failed: the log of", "1 consumer failing", func(s *situation) {
-			oldTables(s)
+		{"many retries without a history", false, "$Q: 30 messages failed: the log of", "1 consumer failing", func(s *situation) {
 			s.fill("$Q.retry.1h", 30)
 		}},
 		{"an instance of an old release", false, "", "No known problems", func(s *situation) {

@@ -72,9 +72,6 @@ func TestARetirementKeepsClaimsAndEndsWithTheNextHeartbeat(t *testing.T) {
 		s.call("status").wants(exitLeft, "absent")
 		s.call("inbox", "rename", "mail", "post", "--stopped", "--why", "x").wants(exitDone)
 		s.call("status").wants(exitLeft, "absent")
-
-		s.exec("ALTER TABLE sekali_consumers DROP COLUMN retired_at")
-		s.retire("post", "--leave-behind").wants(exitFailed, "sekali migrate --apply")
 	})
 }
 

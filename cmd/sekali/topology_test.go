@@ -12,11 +12,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-func TestTopologiesFollowARenameAndNeedNoMigration(t *testing.T) {
+func TestTopologiesFollowARename(t *testing.T) {
 	t.Parallel()
 	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
-			db, box, err := open(t)
+			_, box, err := open(t)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -25,13 +25,6 @@ func TestTopologiesFollowARenameAndNeedNoMigration(t *testing.T) {
 			_, renamed := box.Rename(ctx, "a", "b", inbox.Note{Who: "ada", Why: "x", Stopped: true})
 			all, err := box.Topologies(ctx)
 			if err := errors.Join(registered, renamed, err); err != nil || fmt.Sprint(all) != "map[b:{[fehlgeschlagen-ä] [1m0s]   }]" {
-				t.Fatal(all, err)
-			}
-
-			_, dropped := db.Exec("ALTER TABLE sekali_consumers DROP COLUMN queue_topology")
-			registered = box.RegisterQueue(ctx, inbox.Consumer{Name: "b", Queue: "q"}, described)
-			all, err = box.Topologies(ctx)
-			if err := errors.Join(dropped, registered, err); err != nil || len(all) > 0 {
 				t.Fatal(all, err)
 			}
 		})

@@ -118,6 +118,8 @@
 //
 // # Migrations and changes to the tables
 //
+// Open refuses tables that lack a migration, and names the command that applies it.
+//
 // If nothing is due, Migrate sends no DDL and takes no lock. Otherwise, migrations run one at a time. After 2 s, a migration
 // that waits for another logs "waiting for the migration lock", with the number of the database session that has the lock.
 // If the process of that session has fallen silent, the server ends the session after 15 s, and handlers that waited for its
@@ -132,22 +134,15 @@
 // become dead letters.
 //
 // The tables sekali_history and sekali_instances are the history, which gives "sekali status" and the web console the rates,
-// errors and stalls of services. They are optional, and running instances use them within 10 s of their migration. Instances
-// delete their old rows, so these tables need no purge. The text of a stall can contain a message's key. It is deleted when
-// the stall ends, or between 15 minutes and about a day after its instance was killed. Without the column notices, a notice
-// is only in the log.
+// errors and stalls of services. Instances delete their old rows, so these tables need no purge. The text of a stall can
+// contain a message's key. It is deleted when the stall ends, or between 15 minutes and about a day after its instance was
+// killed.
 //
 // # Missing privileges
 //
-// The page on [permissions] has the grants. A service that lacks some of them behaves as follows:
-//
-//   - Without privileges on sekali_history and sekali_instances, it runs and logs one warning, and its history is unknown.
-//     In a rolling deploy, its messages then do not wait for the new release.
-//   - Without all four privileges on sekali_crashes, which only services use, it logs one warning and does not count
-//     crashes.
-//   - Without the columns worked_at and outages of sekali_consumers, it logs one warning, and its purge does not see
-//     outages.
-//   - If it may not read its environment from sekali_outbox_relay, it does not start.
+// Open refuses a user who lacks SELECT, INSERT, UPDATE or DELETE on a table of the inbox. Its error has a GRANT statement
+// for each such table. The audit log sekali_actions needs only SELECT and INSERT, except to erase from it. With
+// [Config.AllowReadOnly], SELECT is enough. The page on [permissions] has the grants for all tables.
 //
 // Once the table sekali_sent exists, every outbox relay of that database needs privileges on it, and so do "sekali explain"
 // and "sekali erase".

@@ -189,7 +189,6 @@ func (r *registryRig) originAfterStart(name, queue string) (origin string) {
 func TestTheFirstStartAfterTheMigrationStoresTheOriginOfARenamedConsumer(t *testing.T) {
 	t.Parallel()
 	r := newRegistryRig(t)
-	testkit.Exec(t, r.db, "ALTER TABLE sekali_consumers DROP origin")
 	want := r.originAfterStart("a", "q")
 	r.warned()
 	start := func() {
@@ -200,11 +199,7 @@ func TestTheFirstStartAfterTheMigrationStoresTheOriginOfARenamedConsumer(t *test
 	}
 
 	r.want(r.rename("a", "b"), "")
-	r.warned("sekali migrate --apply")
-	start()
-	r.warned("sekali migrate --apply")
-
-	testkit.Exec(t, r.db, "ALTER TABLE sekali_consumers ADD origin TEXT")
+	testkit.Exec(t, r.db, "UPDATE sekali_consumers SET origin = NULL") // as after a rename by an older release
 	start()
 	testkit.Exec(t, r.db, "DELETE FROM sekali_actions")
 	start()

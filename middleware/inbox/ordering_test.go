@@ -1,7 +1,6 @@
 package inbox_test
 
 import (
-	"context"
 	"errors"
 	"sync"
 	"testing"
@@ -39,43 +38,15 @@ func TestAnOrderingIsAcceptedOnlyWithoutInstancesAndHeldMessages(t *testing.T) {
 	r.exec("DELETE FROM sekali_order_held")
 	r.want(r.change("stock", inbox.Change{Order: new("off"), Mode: new(inbox.Observe)}), "")
 	r.want(r.RegisterOrder(ctx, "stock", ""), "")
-
-	r.exec(hold) // as an older release does, which knows no record
-	r.want(r.RegisterOrder(ctx, "stock", ""), "1 held messages")
 }
 
-func TestConsumersWithoutARecordStartAndAreWarnedOnce(t *testing.T) {
+func TestAConsumerWithoutARecordKeepsItsOrderWhileItHasHeldMessages(t *testing.T) {
 	r, ctx := newRegistryRig(t), t.Context()
 	r.want(ordering.Migrate(ctx, r.db), "")
+	r.exec("INSERT INTO sekali_order_held VALUES (1, 'stock', 'g', 3, x'00', 'k', x'00', 0)")
 
-	for _, c := range []struct {
-		name, rule string
-		grouped    bool
-		warning    []string
-	}{
-		{"stays unordered", "", false, nil},
-		{"stays ordered", byID, true, nil},
-		{"becomes ordered", byID, false, []string{"leaves gaps", "old/1"}},
-		{"becomes unordered", "", true, []string{"was ordered before", "old/1"}},
-	} {
-		r.want(r.Register(ctx, inbox.Consumer{Name: c.name}), "")
-		_, err := r.Do(ctx, inbox.Claim{Consumer: c.name, Key: "k"}, func(ctx context.Context) error {
-			inbox.NoWrites(ctx)
-			return nil
-		})
-		r.want(err, "")
-		r.heartbeat(c.name, 0)
-		if c.grouped {
-			r.exec("INSERT INTO sekali_order_groups VALUES ('" + c.name + "', 'g', 1, 0)")
-		}
-
-		r.want(r.RegisterOrder(ctx, c.name, c.rule), "")
-		r.warned(c.warning...)
-		r.want(r.RegisterOrder(ctx, c.name, c.rule), "")
-		r.warned()
-	}
-
-	r.want(r.RegisterOrder(ctx, "stock", byID), "") // a new consumer
+	r.want(r.RegisterOrder(ctx, "stock", ""), "1 held messages")
+	r.want(r.RegisterOrder(ctx, "stock", byID), "")
 	r.warned()
 }
 

@@ -71,13 +71,7 @@ func (b *Inbox) recordUptime(all []Process) {
 
 	ctx, cancel := context.WithTimeout(context.Background(), ReportEvery/2)
 	defer cancel()
-	err := store.RecordStates(ctx, due)
-	if sqldb.IsDenied(err) {
-		if r.warned.First("uptime denied") {
-			b.config.Logger.Warn("purges cannot tell when the consumers work: grant SELECT and UPDATE on the whole table "+
-				"sekali_consumers", "err", err)
-		}
-	} else if err != nil { // the next heartbeat tries again; meanwhile purges retain more
+	if err := store.RecordStates(ctx, due); err != nil { // the next heartbeat tries again; meanwhile purges retain more
 		b.config.Logger.Debug("purges cannot see that the consumers of this process work", "err", err)
 		return
 	}

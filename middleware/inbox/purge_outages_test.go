@@ -3,14 +3,11 @@ package inbox_test
 import (
 	"database/sql"
 	"errors"
-	"log/slog"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/outage"
@@ -101,35 +98,15 @@ func TestAnEmptyQueueEndsTheRetentionOfAnOutage(t *testing.T) {
 	}
 }
 
-func TestAPurgeConsidersAPauseWithoutTheColumnsForOutages(t *testing.T) {
+func TestAPurgeConsidersAPauseWithoutARecordedOutage(t *testing.T) {
 	t.Parallel()
 	c := newAfterOutage(t, "sqlite")
 	testkit.Exec(t, c.db, "UPDATE sekali_consumers SET paused_since = worked_at",
-		"ALTER TABLE sekali_consumers DROP COLUMN outages", "ALTER TABLE sekali_consumers DROP COLUMN worked_at")
+		"UPDATE sekali_consumers SET outages = NULL, worked_at = NULL", "DELETE FROM sekali_processes")
 	c.purgeDeletes(1, "during the pause")
 
 	testkit.Exec(t, c.db, "UPDATE sekali_consumers SET paused_since = NULL")
 	c.purgeDeletes(1, "after the pause")
-}
-
-func TestAServiceThatMayNotReadItsOutagesWarnsOnceAndPurges(t *testing.T) {
-	t.Parallel()
-	log := &testkit.Log{Level: slog.LevelWarn}
-	pool := faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
-	testkit.Must(t, testinbox.Migrate(t, "sqlite", pool.DB))
-	box, err := testinbox.Inbox(t, "sqlite", pool.DB, inbox.Config{Service: "test", Logger: log.Logger()})
-	testkit.Must(t, err)
-	pool.Fail("worked_at", &pgconn.PgError{Code: "42501"})
-
-	for _, consumer := range []string{"stock", "billing"} {
-		testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer}))
-		box.Ended(t.Context(), consumer)
-		_, err := box.Purge(t.Context(), consumer, inbox.PurgeOptions{Keep: time.Hour})
-		testkit.Must(t, err)
-	}
-	if log.Count("grant SELECT and UPDATE") != 1 {
-		t.Errorf("want one warning:\n%s", log)
-	}
 }
 
 // Without heartbeats, the outage would never end, and no purge would delete a claim again.

@@ -60,25 +60,6 @@ func TestOneEnvironmentWinsAmongSimultaneousFirstStarts(t *testing.T) {
 	})
 }
 
-func TestOnlyEnvironmentNeedsItsMigration(t *testing.T) {
-	onUnmarkedStores(t, func(t *testing.T, db inbox.Database) {
-		for _, column := range []string{"environment", "environment_services"} { // MySQL can stop between them
-			testkit.Exec(t, db.Pool, "ALTER TABLE sekali_outbox_relay DROP COLUMN "+column)
-
-			log, err := openIn(t, db, "shop", "")
-			testkit.Must(t, err)
-			if log.Count("sekali migrate --apply") != 1 {
-				t.Errorf("want one warning, but the log is: %s", log)
-			}
-
-			_, err = openIn(t, db, "shop", "production")
-			mentions(t, err, "environment is missing", "sekali migrate --apply")
-		}
-
-		open(t, db, service.InProcess, service.Config{Name: "shop", Environment: "production"})
-	})
-}
-
 func TestAnotherServiceOfTheDatabaseStillStartsWithoutAnEnvironment(t *testing.T) {
 	t.Parallel()
 	db := sqlite(t)
@@ -98,14 +79,9 @@ func TestAnUnreadableEnvironmentRefusesTheStart(t *testing.T) {
 	db := sqlite(t)
 	open(t, db, service.InProcess, service.Config{Name: "shop", Environment: "production"})
 
-	for _, damage := range []string{
-		"UPDATE sekali_outbox_relay SET environment_services = '%'",
-		"ALTER TABLE sekali_outbox_relay DROP COLUMN environment_services",
-	} {
-		testkit.Exec(t, db.Pool, damage)
-		_, err := openIn(t, db, "shop", "")
-		mentions(t, err, "read the database's environment")
-	}
+	testkit.Exec(t, db.Pool, "UPDATE sekali_outbox_relay SET environment_services = '%'")
+	_, err := openIn(t, db, "shop", "")
+	mentions(t, err, "read the database's environment")
 }
 
 func TestAGarbledEnvironmentIsRefused(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 // registerRelease shows the other instances which handlers this one has. Until then, they would give up on a message of
 // a new type, so it comes before this instance consumes, and before any transaction in which it may publish.
 //
-// A failure only warns, because a service needs no permission on the table, and the next heartbeat repeats the write.
+// A failure only warns, because the next heartbeat repeats the write.
 func (a *App) registerRelease(ctx context.Context) {
 	if a.releases.Registered() || a.transport.NoReleases || txn.From(ctx) != nil {
 		return

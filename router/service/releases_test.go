@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +16,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/components/cqrs"
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/go-sql-driver/mysql"
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -370,114 +368,6 @@ func TestAnotherReleaseDelaysOnlyWhatItCanHandle(t *testing.T) {
 	d.ends(0, 1)
 	if n := d.waits.Load(); n > 0 {
 		t.Errorf("messages that no release can handle have waited %d times", n)
-	}
-}
-
-func TestWithoutTheColumnsOfReleasesAServiceRunsWithOneWarning(t *testing.T) {
-	t.Parallel()
-	d := &deploy{t: t, db: sqlite(t)}
-	d.instance(ignoring)
-	testkit.Exec(t, d.db.Pool,
-		"ALTER TABLE sekali_instances DROP COLUMN release_digest",
-		"ALTER TABLE sekali_instances DROP COLUMN release_handlers",
-		"UPDATE sekali_schema SET version = 7 WHERE component = 'inbox'")
-
-	log := &testkit.Log{Level: slog.LevelWarn}
-	c := d.config()
-	c.Logger = log.Logger()
-	old, err := service.Open(t.Context(), d.db, service.InProcess, c)
-	testkit.Must(t, err)
-	t.Cleanup(func() { testkit.Must(t, old.Close()) })
-	service.Handle(old, orderPaid, d.count, ignoring)
-	start(t, old)
-
-	d.publish(old, orderPaid, 1)
-	d.publish(old, orderRefunded, 1)
-	d.ends(1, 0)
-	log.Line(t, "schema version 7, so features of version 9 are off", "sekali migrate --apply")
-	if log.Count("level=") != 1 || count(t, d.db.Pool, "sekali_instances") != 1 {
-		t.Errorf("want one warning, and the instance's heartbeat:\n%s", log)
-	}
-
-	// The new release migrates, just after the old one has found that no other release can be known.
-	testkit.Must(t, d.instance(ignoring, orderPaid, orderRefunded).InTx(t.Context(), nothing))
-	d.publish(old, orderRefunded, 1)
-	d.awaitWaits(1)
-}
-
-// withoutInstances let the owner migrate a new database, and return it for a user who may write all tables but
-// sekali_instances.
-var withoutInstances = map[string]func(t *testing.T, migrate func(inbox.Database)) inbox.Database{
-	"postgres": func(t *testing.T, migrate func(inbox.Database)) inbox.Database {
-		source := testkit.NewPostgresDatabase(t)
-		owner := testinbox.Open(t, "postgres", source)
-		migrate(pginbox.Database(owner, pginbox.Config{}))
-
-		user := testkit.RoleName(t)
-		testkit.Exec(t, owner, "CREATE ROLE "+user+" LOGIN PASSWORD '"+user+"'",
-			"GRANT ALL ON ALL TABLES IN SCHEMA public TO "+user, "GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO "+user,
-			"REVOKE ALL ON sekali_instances FROM "+user)
-		t.Cleanup(func() { testkit.Exec(t, owner, "DROP OWNED BY "+user, "DROP ROLE "+user) })
-
-		limited, err := url.Parse(source)
-		testkit.Must(t, err)
-		limited.User = url.UserPassword(user, user)
-
-		return pginbox.Database(testinbox.Open(t, "postgres", limited.String()), pginbox.Config{})
-	},
-	"mariadb": func(t *testing.T, migrate func(inbox.Database)) inbox.Database {
-		source := testkit.NewMariaDBDatabase(t)
-		owner := testinbox.Open(t, "mysql", source)
-		migrate(mysqlinbox.Database(owner, mysqlinbox.Config{}))
-
-		user := testkit.RoleName(t)
-		testkit.Exec(t, owner, "CREATE USER "+user+" IDENTIFIED BY '"+user+"'")
-		t.Cleanup(func() { testkit.Exec(t, owner, "DROP USER "+user) })
-		var tables string
-		testkit.Must(t, owner.QueryRow("SELECT group_concat(table_name) FROM information_schema.tables "+
-			"WHERE table_schema = database() AND table_name <> 'sekali_instances'").Scan(&tables))
-		for table := range strings.SplitSeq(tables, ",") {
-			testkit.Exec(t, owner, "GRANT SELECT, INSERT, UPDATE, DELETE ON "+table+" TO "+user)
-		}
-		// Without any privilege, MariaDB hides the table, and the start also warns of its migration.
-		testkit.Exec(t, owner, "GRANT SELECT ON sekali_instances TO "+user)
-
-		limited, err := mysql.ParseDSN(source)
-		testkit.Must(t, err)
-		limited.User = user
-		limited.Passwd = user
-
-		return mysqlinbox.Database(testinbox.Open(t, "mysql", limited.FormatDSN()), mysqlinbox.Config{})
-	},
-}
-
-func TestWithoutPrivilegesOnTheInstancesAServiceRunsWithOneWarning(t *testing.T) {
-	t.Parallel()
-	for name, limited := range withoutInstances {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			d := &deploy{t: t}
-			d.db = limited(t, func(owner inbox.Database) { open(t, owner, service.InProcess, d.config()) })
-
-			log := &testkit.Log{Level: slog.LevelWarn}
-			c := d.config()
-			c.Logger = log.Logger()
-			app, err := service.Open(t.Context(), d.db, service.InProcess, c)
-			testkit.Must(t, err)
-			t.Cleanup(func() { testkit.Must(t, app.Close()) })
-			service.Handle(app, orderPaid, d.count, ignoring)
-			stop := start(t, app)
-
-			d.publish(app, orderPaid, 1)
-			d.publish(app, orderRefunded, 1)
-			d.ends(1, 0)
-			stop()
-
-			log.Line(t, "do not wait for the new release", "GRANT")
-			if log.Count("level=") != 1 {
-				t.Errorf("want one warning:\n%s", log)
-			}
-		})
 	}
 }
 

@@ -74,9 +74,6 @@ func TestAStartPurgesOnlyWhatIsDue(t *testing.T) {
 
 	testkit.Exec(t, s.db.Pool, "UPDATE sekali_consumers SET purged_at = purged_at - 13 * 3600 * 1000 WHERE name = 'b'")
 	s.expectScans(service.Day, stillReserved, "b")
-
-	testkit.Exec(t, s.db.Pool, "ALTER TABLE sekali_consumers DROP COLUMN purge_reserved_until", "DROP INDEX sekali_dead_letters_changed")
-	s.expectScans(service.Day, "false", "a", "b", "c")
 }
 
 func TestAnInterruptedPurgeContinues(t *testing.T) {

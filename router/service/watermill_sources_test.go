@@ -1,7 +1,6 @@
 package service_test
 
 import (
-	"errors"
 	"fmt"
 	"log/slog"
 	"strings"
@@ -139,18 +138,5 @@ func TestTheStartNamesAConsumerGroupThatAHandlerHasLeft(t *testing.T) {
 
 	if got := fmt.Sprint(warningsFor(""), warningsFor("billing"), warningsFor("billing")); got != "0 1 0" {
 		t.Errorf("the three starts have %s warnings, want 0 1 0", got)
-	}
-}
-
-func TestAWatermillApplicationStartsWithoutTheColumnForSources(t *testing.T) {
-	t.Parallel()
-	log := &testkit.Log{Level: slog.LevelWarn}
-	a := newApplication(t, sqlite(t), service.Config{Lane: service.NoLane, Logger: log.Logger()})
-	testkit.Exec(t, a.pool, "ALTER TABLE sekali_consumers DROP COLUMN sources")
-	a.router.AddConsumerHandler("invoice", "orders", amqpSubscriber(t, "sekaliamqp", testkit.NewVirtualHost(t), "shop", nil), a.write)
-
-	testkit.Must(t, errors.Join(a.Start(t.Context()), a.Stop(t.Context())))
-	if log.Count("cannot check") > 0 {
-		t.Errorf("a second warning follows the one about the migration:\n%s", log)
 	}
 }

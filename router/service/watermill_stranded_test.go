@@ -63,17 +63,6 @@ func TestTheStartNamesARenamedTopicOnce(t *testing.T) {
 	}
 }
 
-func TestAWatermillApplicationStartsWithoutTheColumnForTopics(t *testing.T) {
-	t.Parallel()
-	var log testkit.Log
-	a := newApplication(t, sqlite(t), service.Config{Logger: log.Logger()})
-	testkit.Exec(t, a.pool, "ALTER TABLE sekali_consumers DROP COLUMN topics")
-	a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.write)
-
-	testkit.Must(t, a.Start(t.Context()))
-	log.Line(t, "level=WARN", "renamed topics", "sekali migrate --apply")
-}
-
 func TestTheStartNamesARemovedHandlerThatHasRetries(t *testing.T) {
 	t.Parallel()
 	db := sqlite(t)

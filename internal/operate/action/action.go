@@ -25,9 +25,6 @@ type Record []system.Action
 func Read(ctx context.Context, s *system.System, id string) (record Record, unread []system.Unknown) {
 	add := func(in string, read func(context.Context, string) ([]inbox.Action, error)) error {
 		entries, err := read(ctx, id)
-		if errors.Is(err, sqldb.ErrNoActionIDs) { // then no action was claimed there
-			return nil
-		}
 		for _, entry := range entries {
 			record = append(record, system.Action{Action: entry, In: s.Label(in)})
 		}

@@ -41,7 +41,7 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 
 	hour, err := history.Read(ctx, inboxlink.Of(d.Inbox).History, history.Hour)
 	known := err == nil
-	if errors.Is(err, history.ErrNoTable) {
+	if errors.Is(err, history.ErrNoStore) {
 		h.caveatf(d.Name, "the rates, errors and stalls in %s: %s", system.Named("inbox", d.Name), err)
 		err = nil
 	}

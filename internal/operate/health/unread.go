@@ -51,7 +51,7 @@ func (h *Health) readUnread(ctx context.Context, d system.Database, b dlq.Broker
 		return nil
 	}
 	all, now, err := inboxlink.Of(d.Inbox).History.Unread(ctx)
-	if errors.Is(err, history.ErrNoTable) { // readConsumers has the caveat
+	if errors.Is(err, history.ErrNoStore) { // readConsumers has the caveat
 		return nil
 	}
 

@@ -127,7 +127,7 @@ func (b Backlog) Problems() []problem.Problem {
 	}
 	for _, q := range b.Blind {
 		p.Addf(q.Problem(problem.InLetters, problem.KindUncounted), "%s: dead letters are not counted, because there is no queue %s: "+
-			"create it; if it has another name, migrate and restart the service, or collect from it once",
+			"create it; if it has another name, restart the service, or collect from it once",
 			q.Name, q.Broker.DeadLetterQueue)
 	}
 

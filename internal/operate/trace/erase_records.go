@@ -54,7 +54,7 @@ func eraseInInbox(ctx context.Context, box *inbox.Inbox, keys erasure.Keys) erro
 	}
 
 	err := parts.History.EraseErrors(ctx)
-	if errors.Is(err, history.ErrNoTable) && !errors.Is(err, history.ErrDenied) {
+	if errors.Is(err, history.ErrNoStore) {
 		return nil
 	}
 

@@ -140,7 +140,7 @@ func (q *queueState) noteHanging(ctx context.Context) error {
 func (at *Site) report(ctx context.Context) (history.Report, error) {
 	if time.Since(at.historyRead) > time.Second {
 		report, err := history.Read(ctx, inboxlink.Of(at.Inbox).History, history.Hour)
-		if err != nil && !errors.Is(err, history.ErrNoTable) {
+		if err != nil && !errors.Is(err, history.ErrNoStore) {
 			return report, err
 		}
 		at.history = report

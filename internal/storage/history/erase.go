@@ -12,7 +12,7 @@ import (
 // The rows remember the time, because running instances have up to a heartbeat of errors that are not written yet.
 func (r *Recorder) EraseErrors(ctx context.Context) error {
 	if r.store == nil {
-		return errNoStore
+		return ErrNoStore
 	}
 	stored, err := r.store.ReadHistory(ctx)
 	if err != nil {

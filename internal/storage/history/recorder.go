@@ -4,15 +4,12 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"errors"
 	"log/slog"
 	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/sekali-mq/sekali/internal/base/once"
 )
 
 // sweepEvery is how often old rows are deleted, after the first write.
@@ -45,7 +42,6 @@ type Recorder struct {
 	writing chan struct{}       // has a value during a Flush, and guards the rest
 	unsaved map[string]Consumer // by the clock of this process
 	swept   time.Time
-	warned  once.Set[error]
 }
 
 // New returns the recorder of an inbox. Without a store, stalls are only logged.
@@ -125,11 +121,7 @@ func (r *Recorder) Flush(ctx context.Context) {
 		err = r.sweepIfDue(ctx)
 	}
 
-	switch {
-	case errors.Is(err, ErrDenied) && r.warned.First(ErrDenied): // Open has logged missing tables
-		r.log.WarnContext(ctx, "operators cannot see the rates, errors and stalls of this process, and in a rolling "+
-			"deploy its messages do not wait for the new release", "err", err)
-	case err != nil:
+	if err != nil {
 		r.log.DebugContext(ctx, "the history was not written", "err", err)
 	}
 }
@@ -144,9 +136,7 @@ func (r *Recorder) sweepIfDue(ctx context.Context) error {
 	if err == nil {
 		r.swept = time.Now()
 	}
-	if !errors.Is(err, ErrDenied) { // the history is optional, and Flush warns
-		r.Job(HistoryPurge, "").Report(ctx, err, Soon)
-	}
+	r.Job(HistoryPurge, "").Report(ctx, err, Soon)
 
 	return err
 }
@@ -154,7 +144,7 @@ func (r *Recorder) sweepIfDue(ctx context.Context) error {
 // Write adds counts and errors, whose times are those of this process, and writes the row of this instance.
 func (r *Recorder) Write(ctx context.Context, consumers map[string]Consumer) error {
 	if r.store == nil {
-		return errNoStore
+		return ErrNoStore
 	}
 
 	samples := r.takeSamples()

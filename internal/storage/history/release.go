@@ -26,8 +26,7 @@ type SeenRelease struct {
 // ReleaseStore is a Store that keeps InstanceRow.Release.
 type ReleaseStore interface {
 	// Releases returns the releases of a service, without the one whose digest is except. The instances that have stored
-	// none count as one release with the digest "". If the tables are not migrated or refuse this user, the error matches
-	// ErrNoTable.
+	// none count as one release with the digest "".
 	Releases(ctx context.Context, service, except string) ([]SeenRelease, error)
 }
 
@@ -50,7 +49,7 @@ func (r *Recorder) WriteInstance(ctx context.Context) error {
 func (r *Recorder) Releases(ctx context.Context, except string) ([]SeenRelease, error) {
 	store, ok := r.store.(ReleaseStore)
 	if !ok {
-		return nil, errNoStore
+		return nil, ErrNoStore
 	}
 
 	return store.Releases(ctx, r.instance.Service, except)

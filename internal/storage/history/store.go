@@ -55,20 +55,14 @@ type Stored struct {
 	Running map[string][]string
 }
 
-// ErrNoTable matches the error of Read if the store keeps no history, is not migrated, or refuses this user. The text
-// of that error has the fix.
-var ErrNoTable = errors.New("no history")
-
-// ErrDenied is the ErrNoTable of a user who lacks a privilege.
-var ErrDenied = fmt.Errorf("%w for this user", ErrNoTable)
-
-var errNoStore = fmt.Errorf("%w: only the SQL stores keep one, so use the metrics", ErrNoTable)
+// ErrNoStore means that the inbox's store keeps no history.
+var ErrNoStore = errors.New("no history: only the SQL stores keep one, so use the metrics")
 
 // Read returns the history of all consumers of an *inbox.Inbox. It only sends SELECTs.
 func Read(ctx context.Context, recorder *Recorder, span Span) (Report, error) {
 	store := recorder.store
 	if store == nil {
-		return Report{}, errNoStore
+		return Report{}, ErrNoStore
 	}
 	stored, err := store.ReadHistory(ctx)
 	if err != nil {

@@ -43,7 +43,7 @@ func decodeUnread(rows []Row, now time.Time) (all []UnreadQueue) {
 // Unread returns what the relays of all services in the database have recorded, and the database's time.
 func (r *Recorder) Unread(ctx context.Context) (all []UnreadQueue, now time.Time, err error) {
 	if r.store == nil {
-		return nil, now, errNoStore
+		return nil, now, ErrNoStore
 	}
 	stored, err := r.store.ReadHistory(ctx)
 
@@ -53,7 +53,7 @@ func (r *Recorder) Unread(ctx context.Context) (all []UnreadQueue, now time.Time
 // EditUnread replaces the unread queues, under a lock. If they do not fit their row, the last ones are left out.
 func (r *Recorder) EditUnread(ctx context.Context, edit func(all []UnreadQueue, now time.Time) []UnreadQueue) error {
 	if r.store == nil {
-		return errNoStore
+		return ErrNoStore
 	}
 	select {
 	case r.writing <- struct{}{}: // an earlier state of the instance must not overwrite a later one

@@ -2,7 +2,6 @@ package releases
 
 import (
 	"context"
-	"errors"
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
 )
@@ -27,7 +26,7 @@ type Reading struct {
 // Live is the releases of one service that send heartbeats.
 type Live []other
 
-// ReadLive takes the store of an inbox. The result is empty if that keeps no releases, or hides them from this user.
+// ReadLive takes the store of an inbox. The result is empty if that keeps no releases.
 func ReadLive(ctx context.Context, store any, service string) (Live, error) {
 	keeper, ok := store.(history.ReleaseStore)
 	if !ok {
@@ -36,9 +35,6 @@ func ReadLive(ctx context.Context, store any, service string) (Live, error) {
 
 	const noDigest = "-" // "" would leave out the releases that store no handlers
 	seen, err := keeper.Releases(ctx, service, noDigest)
-	if errors.Is(err, history.ErrNoTable) {
-		return nil, nil
-	}
 
 	var live Live
 	for _, o := range decode(seen) {

@@ -59,8 +59,7 @@ func (r *Registry) Registered() bool { return r.registered.Load() == r.changes.L
 // Register stores the handlers if they have changed, and returns when all other instances would find them.
 //
 // If the database is unavailable or ctx ends, the next call tries again. Any other failure may last, and must not slow
-// down each transaction, so it is returned once, and left to the heartbeats. Tables that are not migrated or refuse this
-// user are no error, because they have a warning of their own.
+// down each transaction, so it is returned once, and left to the heartbeats. A store without a history is no error.
 func (r *Registry) Register(ctx context.Context) error {
 	if r.takeTurn(ctx) != nil {
 		return nil // ctx has ended
@@ -77,7 +76,7 @@ func (r *Registry) Register(ctx context.Context) error {
 	}
 
 	r.registered.Store(changes)
-	if errors.Is(err, history.ErrNoTable) {
+	if errors.Is(err, history.ErrNoStore) {
 		return nil
 	}
 
@@ -103,7 +102,8 @@ func (r *Registry) register(ctx context.Context) error {
 	}
 
 	// An instance that this second read misses has not registered yet, so its first read finds this release. An
-	// instance without a digest also counts: it may have started before the migration, and have cached that it is alone.
+	// instance without a digest also counts: an older release may have started before the migration, and have cached
+	// that it is alone.
 	others, err := r.recorder.Releases(ctx, r.digest)
 	if err != nil || len(others) == 0 {
 		return err
@@ -146,15 +146,12 @@ func (r *Registry) Find(ctx context.Context, queue string, subjects []Subject) (
 func (r *Registry) readOthers(ctx context.Context) error {
 	began := time.Now()
 	seen, err := r.recorder.Releases(ctx, r.digest)
-	if err != nil && !errors.Is(err, history.ErrNoTable) {
+	if err != nil && !errors.Is(err, history.ErrNoStore) {
 		return err
 	}
 
 	r.others = decode(seen)
 	r.validUntil = began.Add(maxAge)
-	if errors.Is(err, history.ErrDenied) { // the server logs each refusal
-		r.validUntil = began.Add(history.Every)
-	}
 
 	return nil
 }

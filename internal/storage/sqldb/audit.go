@@ -9,17 +9,12 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // ErrRepeated means that the audit log has this change under the same action ID. Nothing was changed a second time.
 var ErrRepeated = errors.New("this action has already been carried out")
-
-// ErrNoActionIDs means that an audit log lacks the columns for action IDs.
-var ErrNoActionIDs = advice.Errorf("the audit log cannot store the ID that makes an action safe to repeat: run %s",
-	advice.Migrate.Flags("--apply"))
 
 // ActionKeeper is a store whose audit log keeps action IDs.
 type ActionKeeper interface {
@@ -60,17 +55,13 @@ func (q *Tx) Action(schema string, entries ...driver.Action) {
 // ActionStep tells an entry from the other entries of its action.
 func ActionStep(e driver.Action) string { return shown.Version(e.Action, e.Consumer, e.Key, e.Detail) }
 
-// ExplainActionID returns ErrRepeated or ErrNoActionIDs in place of the error of a statement that has named the column
-// action_id. Other errors stay.
+// ExplainActionID returns ErrRepeated in place of the error of an INSERT whose action_id is taken. Other errors stay.
 func ExplainActionID(err error) error {
 	const sqliteUnique = 2067
 
 	sqlite, isSQLite := errors.AsType[sqliteError](err)
-	switch {
-	case HasCode(err, "23505", "1062"), isSQLite && sqlite.Code() == sqliteUnique:
+	if HasCode(err, "23505", "1062") || isSQLite && sqlite.Code() == sqliteUnique {
 		return ErrRepeated
-	case HasCode(err, "42703", mysqlNoColumn), isSQLite && strings.Contains(err.Error(), "action_id"):
-		return ErrNoActionIDs
 	}
 
 	return err

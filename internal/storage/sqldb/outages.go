@@ -6,8 +6,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/outage"
 )
 
-// OutageStore is an inbox's store that remembers when consumers did not work. Until its columns are migrated, it
-// records nothing, and knows no outages. If they are not granted, only RecordStates fails.
+// OutageStore is an inbox's store that remembers when consumers did not work.
 type OutageStore interface {
 	// Outages returns the log of a consumer.
 	Outages(ctx context.Context, consumer string) (outage.Log, error)

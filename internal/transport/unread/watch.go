@@ -95,7 +95,7 @@ func (w *watcher) check(ctx context.Context, limit time.Duration) {
 	found := w.countRecorded(counting)
 	settled := w.countPending(counting, found)
 
-	if err := w.save(ctx, found); err != nil && !errors.Is(err, history.ErrNoTable) {
+	if err := w.save(ctx, found); err != nil && !errors.Is(err, history.ErrNoStore) {
 		return
 	}
 	for _, pattern := range settled {
@@ -110,7 +110,7 @@ func (w *watcher) load(ctx context.Context) {
 	if !w.sends.Leads.Load() {
 		w.loaded = 0
 	} else if w.loaded < loads {
-		if all, _, err := w.record.Unread(ctx); err == nil || errors.Is(err, history.ErrNoTable) {
+		if all, _, err := w.record.Unread(ctx); err == nil || errors.Is(err, history.ErrNoStore) {
 			w.recorded, w.loaded = all, w.loaded+1
 		}
 	}

@@ -154,23 +154,25 @@ func TestPrivileges(t *testing.T) {
 		t.Fatal(err)
 	}
 	dsn, user := plainUser(t, admin, direct)
-	var log bytes.Buffer
-	config := mysqlinbox.Config{Config: inbox.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}}
+	for _, table := range []string{"consumers", "processes", "history", "instances", "crashes"} {
+		exec(t, admin, "GRANT SELECT, INSERT, UPDATE, DELETE ON sekali_"+table+" TO "+user)
+	}
+	exec(t, admin, "GRANT SELECT, INSERT ON sekali_actions TO "+user)
 	for _, step := range [][2]string{
-		{"SELECT ON processed_messages", "INSERT command denied"},
-		{"INSERT, UPDATE ON processed_messages", "let this user read and change it"},
-		{"SELECT, INSERT, UPDATE ON sekali_consumers", "let this user read and change it"},
+		{"SELECT", "GRANT INSERT, UPDATE, DELETE ON"},
+		{"INSERT, UPDATE (consumer_name)", "GRANT UPDATE, DELETE ON"},
+		{"UPDATE", "GRANT DELETE ON"},
 	} {
-		exec(t, admin, "GRANT "+step[0]+" TO "+user)
-		if _, err := mysqlinbox.Open(t.Context(), openDB(t, dsn), config); inbox.ClassOf(err) != driver.Config || !strings.Contains(err.Error(), step[1]) {
+		exec(t, admin, "GRANT "+step[0]+" ON processed_messages TO "+user)
+		_, err := mysqlinbox.Open(t.Context(), openDB(t, dsn), mysqlinbox.Config{})
+		if inbox.ClassOf(err) != driver.Config || !strings.Contains(err.Error(), step[1]) {
 			t.Errorf("with %s: %v", step[0], err)
 		}
 	}
-	exec(t, admin, "GRANT SELECT, INSERT ON sekali_actions TO "+user)
-	log.Reset()
-	box, err := mysqlinbox.Open(t.Context(), openDB(t, dsn), config)
-	if err != nil || !strings.Contains(log.String(), "GRANT DELETE ON") {
-		t.Fatalf("error %v, log %q", err, log.String())
+	exec(t, admin, "GRANT DELETE ON processed_messages TO "+user)
+	box, err := mysqlinbox.Open(t.Context(), openDB(t, dsn), mysqlinbox.Config{})
+	if err != nil {
+		t.Fatal(err)
 	}
 	register(t, box)
 	if out, err := box.Do(t.Context(), claim("k"), none); out != inbox.Processed {

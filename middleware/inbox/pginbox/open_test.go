@@ -73,7 +73,8 @@ func TestOpenRefuses(t *testing.T) {
 			exec(t, admin, `CREATE SCHEMA `+schema)
 			dsn := withOption(shared, "-csearch_path="+schema)
 			db := open(t, "postgres", dsn)
-			exec(t, db, registryTable, c.table)
+			createOthers(t, db)
+			exec(t, db, c.table)
 			if name == "row security" {
 				db = open(t, "postgres", plainUser(t, db, dsn))
 			}
@@ -95,16 +96,21 @@ func TestOpenRefuses(t *testing.T) {
 	}
 }
 
-const registryTable = `CREATE TABLE sekali_consumers (name TEXT PRIMARY KEY, service TEXT, queue TEXT, key_rule TEXT, mode TEXT, horizon TIMESTAMPTZ DEFAULT now(), former_names TEXT,
-		paused_since TIMESTAMPTZ, paused_by TEXT, paused_why TEXT, purger TEXT, purger_until TIMESTAMPTZ);
-	CREATE TABLE sekali_actions (id BIGINT GENERATED ALWAYS AS IDENTITY PRIMARY KEY, at TIMESTAMPTZ, who TEXT, why TEXT, action TEXT, consumer TEXT, message_key TEXT, detail TEXT)`
+// createOthers creates all tables of the inbox but that of claims.
+func createOthers(t *testing.T, db *sql.DB) {
+	t.Helper()
+	exec(t, db, pginbox.Schema(), "DROP TABLE processed_messages")
+}
 
 // plainUser gives the store's tables to a role that is not a superuser, and returns a URL that uses it.
 func plainUser(t *testing.T, db *sql.DB, dsn string) string {
 	t.Helper()
 	role := testkit.Name(t)
 	exec(t, db, `CREATE ROLE `+role+` LOGIN`, `GRANT `+role+` TO CURRENT_USER`, `GRANT USAGE ON SCHEMA `+currentSchema(t, db)+` TO `+role)
-	for _, table := range []string{"processed_messages", "sekali_consumers", "sekali_actions"} {
+	for _, table := range []string{
+		"processed_messages", "sekali_consumers", "sekali_actions", "sekali_processes",
+		"sekali_history", "sekali_instances", "sekali_crashes",
+	} {
 		exec(t, db, `ALTER TABLE `+table+` OWNER TO `+role)
 	}
 	t.Cleanup(func() {
@@ -140,11 +146,11 @@ func TestOpenNamesMissingPrivileges(t *testing.T) {
 	t.Parallel()
 	dsn := testkit.NewPostgresDatabase(t)
 	admin := open(t, "postgres", dsn)
-	exec(t, admin, plainTable, registryTable)
+	exec(t, admin, pginbox.Schema())
 	db := open(t, "postgres", plainUser(t, admin, dsn))
 	for table, want := range map[string]string{
-		"processed_messages": `GRANT SELECT, INSERT, UPDATE, DELETE ON "processed_messages" TO`,
-		"sekali_consumers":   "permission denied for table sekali_consumers",
+		"processed_messages": `GRANT SELECT, INSERT, UPDATE, DELETE ON public.processed_messages TO`,
+		"sekali_consumers":   `GRANT SELECT, INSERT, UPDATE, DELETE ON public.sekali_consumers TO`,
 	} {
 		exec(t, admin, `ALTER TABLE `+table+` OWNER TO CURRENT_USER`)
 		_, err := pginbox.Open(t.Context(), db, pginbox.Config{})

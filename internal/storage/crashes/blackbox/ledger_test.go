@@ -1,12 +1,9 @@
 package blackbox
 
 import (
-	"context"
 	"log/slog"
 	"strconv"
-	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -64,24 +61,6 @@ func TestOnlyDeathsLeaveMarks(t *testing.T) {
 		defer l.Close(ctx)
 		if l.Watch(ctx, "shop"); l.Wary() || l.MarkFirst(ctx, "0") != nil {
 			t.Error("there are suspects without the table")
-		}
-	})
-}
-
-type denying struct{}
-
-func (denying) ChangeMarks(context.Context, crashes.Change) error { return crashes.ErrDenied }
-
-func TestAMissingPrivilegeIsLoggedOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var log testkit.Log
-		l := crashes.Open(denying{}, slog.New(slog.NewTextHandler(&log, nil)))
-		l.Watch(t.Context(), "shop")
-		time.Sleep(5 * time.Minute)
-		l.Close(t.Context())
-
-		if strings.Count(log.String(), "GRANT") != 1 {
-			t.Error(log.String())
 		}
 	})
 }

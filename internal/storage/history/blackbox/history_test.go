@@ -77,17 +77,11 @@ func TestErrorsKeepNoSecretsAndNoValues(t *testing.T) {
 	})
 }
 
-func TestCountsWaitForTheMigration(t *testing.T) {
+func TestCountsWaitWhileTheyCannotBeWritten(t *testing.T) {
 	eachStore(t, func(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 		testkit.Exec(t, db, "ALTER TABLE sekali_instances RENAME TO later")
 		handle(t.Context(), box, "order-1", nil)
 		box.Ended(t.Context())
-
-		_, err := history.Read(t.Context(), inboxlink.Of(box).History, history.Hour)
-		if !errors.Is(err, history.ErrNoTable) {
-			t.Fatalf("got %v", err)
-		}
-		testkit.Says(t, err.Error(), "sekali migrate --apply")
 
 		testkit.Exec(t, db, "ALTER TABLE later RENAME TO sekali_instances")
 		r, err := history.Read(t.Context(), inboxlink.Of(box).History, history.Hour)

@@ -74,7 +74,7 @@ func TestATableThatMayNotBeReadIsNotMissing(t *testing.T) {
 	}
 }
 
-func TestOnlyAMissingTableOrColumnCountsAsEmpty(t *testing.T) {
+func TestOnlyAMissingTableCountsAsEmpty(t *testing.T) {
 	for name, open := range testkit.SampleMap(t, testinbox.Databases) {
 		t.Run(name, func(t *testing.T) {
 			ctx := t.Context()
@@ -88,12 +88,9 @@ func TestOnlyAMissingTableOrColumnCountsAsEmpty(t *testing.T) {
 				t.Errorf("a table without its columns holds %v", held)
 			}
 
-			exec(t, db, "DROP VIEW sekali_order_held", "ALTER TABLE sekali_consumers DROP COLUMN queue_topology")
+			exec(t, db, "DROP VIEW sekali_order_held")
 			if held, err := box.Held(ctx, "stock", "a"); err != nil || len(held) > 0 {
 				t.Errorf("a missing table holds %v, %v", held, err)
-			}
-			if all, err := box.Topologies(ctx); err != nil || len(all) > 0 {
-				t.Errorf("a missing column has %v, %v", all, err)
 			}
 		})
 	}

@@ -37,34 +37,10 @@ func TestRecordedTraitsLastUntilAnOlderInstanceRewritesTheRow(t *testing.T) {
 		testkit.Exec(t, db, `UPDATE sekali_consumers SET queue_topology = '{"broker":"artemis:eu"}'`)
 		wantTraits(t, box, "b", traits.Set{DatabaseQueues: true, Addresses: true, Scheme: "artemis"})
 
-		testkit.Exec(t, db, "ALTER TABLE sekali_consumers DROP COLUMN broker_traits")
 		registerWith(t, box, "c", "activemq", traits.Presume("activemq"))
+		testkit.Exec(t, db, "UPDATE sekali_consumers SET broker_traits = NULL")
 		wantTraits(t, box, "c", traits.Set{OpaqueMessages: true, Scheme: "stomp"})
 	})
-}
-
-func TestBeforeTheMigrationTheNameCountsWithOneWarning(t *testing.T) {
-	t.Parallel()
-	db, _ := testinbox.New(t, "sqlite")
-	testkit.Exec(t, db, "ALTER TABLE sekali_consumers DROP COLUMN broker_traits")
-	var log testkit.Log
-	start := func() *inbox.Inbox {
-		box, err := testinbox.Inbox(t, "sqlite", db, inbox.Config{Service: "stock", Logger: log.Logger()})
-		testkit.Must(t, err)
-		return box
-	}
-
-	box := start()
-	registerWith(t, box, "a", "kafka", traits.Set{})
-	registerWith(t, box, "b", "kafka", traits.Set{})
-	wantTraits(t, box, "a", traits.Presume("kafka"))
-
-	testkit.Exec(t, db, "ALTER TABLE sekali_consumers ADD COLUMN broker_traits TEXT")
-	registerWith(t, start(), "a", "kafka", traits.Set{})
-	wantTraits(t, box, "a", traits.Set{})
-	if log.Count("broker_traits") != 1 {
-		t.Errorf("want one warning:\n%s", log.String())
-	}
 }
 
 func TestTheStoredFormOfTraits(t *testing.T) {

@@ -50,9 +50,7 @@ func (a *Admin) insertAction(b *sqldb.Binder, act driver.Action) string {
 func (a *Admin) ActionsOf(ctx context.Context, id string) ([]driver.Action, error) {
 	b := a.d.Bind()
 	where := " WHERE action_id = " + b.Text(id)
-	actions, err := a.actions(ctx, where+" ORDER BY id", b.Args...)
-
-	return actions, sqldb.ExplainActionID(err)
+	return a.actions(ctx, where+" ORDER BY id", b.Args...)
 }
 
 // EditActions implements sqldb.ActionEditor.
