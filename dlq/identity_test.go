@@ -78,18 +78,15 @@ func TestTheResendOfAnEditedLetterIsItsCopy(t *testing.T) {
 				testkit.Exec(r, r.db, forgetIdentities)
 			}
 			r.wantCopy(r.died(key, "wrong"), first)
+			if i == 3 {
+				r.wantCopy(r.died(key, "right"), first)
+			}
 
 			_, err := r.letters.Erase(r.Context(), key, note)
 			r.must(err)
 			r.wantCopy(r.died(key, "wrong"), first)
 			r.verdict(r.store(r.died(key, "third")).ID, dlq.Conflict, "other content")
 		}
-
-		testkit.Exec(r, r.db, "DROP TABLE sekali_letter_identities")
-		r.reopen()
-		first := r.processEdited("unmigrated", true)
-		r.wantCopy(r.died("unmigrated", "wrong"), first)
-		r.wantCopy(r.died("unmigrated", "right"), first)
 	})
 }
 

@@ -33,10 +33,6 @@ func TestRelatedLettersAreErasedByCauseOnly(t *testing.T) {
 			run("UPDATE sekali_dead_letters SET linked = NULL")
 			run("DELETE FROM sekali_letter_links")
 		})
-
-		run("DROP TABLE sekali_letter_links")
-		r.reopen()
-		r.eraseFamily("older tables", func() {})
 	})
 }
 

@@ -342,7 +342,7 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 				if s.given != "" && s.given == l.ownKey() {
 					l, s.given = q.keyForSending(l, judged[i])
 				}
-				r.l.recordSending(q, judged[i], s.given)
+				q.recordSending(judged[i], s.given)
 				e.What, e.State, e.Text = "sending", Sending, redriverow.SendingNote(string(s.verdict), s.given)
 				items = append(items, &item{Letter: l, step: s})
 			}

@@ -68,7 +68,7 @@ func (l *Letters) storeOne(q *tx, d *death) {
 		e.What = "copy"
 		e.Text = fmt.Sprintf("it has no key and the content of letter %d, so it may be a second delivery of it", same)
 	}
-	d.ID = l.insertLinked(q, d.Message, d.row(identity, same))
+	d.ID = q.insertLinked(d.Message, d.row(identity, same))
 	e.Letter = d.ID
 	q.log(e)
 }
@@ -127,7 +127,7 @@ func (l *Letters) insertNew(q *tx, deaths []*death) {
 	for _, d := range deaths {
 		d.merged = false
 		q.joinStoredKind(d)
-		rows = append(rows, l.markLinked(d.row(d.identity, 0)))
+		rows = append(rows, markLinked(d.row(d.identity, 0)))
 		identities = append(identities, d.identity)
 	}
 	statement, args := insertion("sekali_dead_letters", rows...)
@@ -141,7 +141,7 @@ func (l *Letters) insertNew(q *tx, deaths []*death) {
 		messages[d.ID] = d.Message
 		events = append(events, d.collected())
 	}
-	l.insertLinks(q, messages)
+	q.insertLinks(messages)
 	q.log(events...)
 }
 

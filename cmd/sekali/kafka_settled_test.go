@@ -62,23 +62,3 @@ func TestNeitherARestartNorARecoveryRepeatsARecordWithoutAClaim(t *testing.T) {
 	s.recoverHeld().wants(exitLeft, "has yet to finish 2 records")
 	wantsNoRepeat()
 }
-
-func TestAServiceOnKafkaRunsWithOneWarningBeforeItsMigration(t *testing.T) {
-	t.Parallel()
-	s := newKafkaShop(t, 1, 0)
-	s.start()
-	s.stop()
-	testkit.Exec(t, s.db, "ALTER TABLE sekali_offsets DROP COLUMN settled")
-
-	log := new(testkit.Log)
-	s.config.Logger = log.Logger()
-	s.config.Migrate = false
-	s.start()
-	s.produce(s.orders.Name, 1, 3)
-	s.awaitCount(3, "SELECT max(next_offset) FROM sekali_offsets")
-	s.call("offsets", "list").wants(exitDone, s.orders.Name)
-
-	if n := log.Count("sekali_offsets.settled"); n != 1 {
-		t.Errorf("%d warnings, want 1:\n%s", n, log)
-	}
-}

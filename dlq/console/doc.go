@@ -17,7 +17,7 @@
 //
 // A form carries what its page has shown, and an ID that the audit log stores together with the change. So it takes
 // only rows that are still as shown, and takes effect once, also if it is sent to two consoles. A change continues if the
-// browser leaves. It needs the current schema of the audit logs, so run "sekali migrate --apply" after an upgrade.
+// browser leaves.
 //
 // # Links to pages
 //

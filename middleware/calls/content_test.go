@@ -38,11 +38,9 @@ func TestOpenCallIsComparedByValueAndType(t *testing.T) {
 		conflicts("k", typedEvent{"paid", `{"a":2}`}, true)
 		conflicts("k", typedEvent{"cancelled", `{"a":1}`}, true)
 
-		r.exec("ALTER TABLE sekali_calls DROP COLUMN content_print")
-		var err error
-		r.ledger, err = calls.Open(r.Context(), r.db)
-		testkit.Must(r, err)
-		conflicts("unmigrated", typedEvent{"paid", `{"a":1}`}, false)
-		conflicts("unmigrated", typedEvent{"paid", `{"a":2}`}, true)
+		conflicts("older", typedEvent{"paid", `{"a":1}`}, false)
+		r.exec("UPDATE sekali_calls SET content_print = NULL") // as older releases left it
+		conflicts("older", typedEvent{"paid", `{"a":1}`}, false)
+		conflicts("older", typedEvent{"paid", `{"a":2}`}, true)
 	})
 }

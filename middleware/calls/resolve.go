@@ -126,7 +126,7 @@ func (l *Ledger) hasDecision(q *sqldb.Tx, logSchema string, c Call, answer []byt
 		return last == d.detail
 	}
 
-	return last == d.detail && bytes.Equal(answer, d.answer) && bytes.Equal(l.storedMetadata(q, c.ID), d.metadata)
+	return last == d.detail && bytes.Equal(answer, d.answer) && bytes.Equal(storedMetadata(q, c.ID), d.metadata)
 }
 
 // checkDeadlinePassed refuses a call whose last request can still take effect. To delay the next request would not be

@@ -146,24 +146,17 @@ func TestWireOfAnOlderRelease(t *testing.T) {
 	}
 }
 
-func TestWireKeyIsStoredOnUnmigratedTables(t *testing.T) {
+func TestWireKeyIsStoredAndSurvivesAnErase(t *testing.T) {
 	everywhere(t, courier.Config{}, func(r *rig) {
-		r.exec("ALTER TABLE sekali_calls DROP COLUMN content_print")
-		var err error
-		r.ledger, err = calls.Open(r.Context(), r.db)
-		testkit.Must(r, err)
-
 		b := newBank(r.TB, r, remembering, dropped)
 		_, _ = b.attempt(func(ctx context.Context) error {
 			err := stableKey(ctx, b)
-			var repeatable int
-			testkit.Must(r, r.db.QueryRowContext(ctx, "SELECT count(key_until) FROM sekali_calls").Scan(&repeatable))
-			if c := r.call(); c.SentKeys != "order-1" || repeatable != 0 {
-				r.Errorf("%+v; an older release would repeat %d calls", c, repeatable)
+			if c := r.call(); c.SentKeys != "order-1" {
+				r.Errorf("the call is %+v", c)
 			}
 			return err
 		})
-		_, err = r.ledger.Erase(r.Context(), b.Name(), note)
+		_, err := r.ledger.Erase(r.Context(), b.Name(), note)
 		testkit.Must(r, err)
 		b.ends(client(randomKey).at(b), nil, 1)
 	})

@@ -74,6 +74,15 @@ func (s *Store) Middleware(ctx context.Context, box *inbox.Inbox, c Config) (fun
 	if err != nil {
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
+
+	report, err := s.db.Writable(ctx, responsesTable) // not in Open, which operators call, too
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", op, err)
+	}
+	if err := report.Err(); err != nil {
+		return nil, driver.ConfigErrorf(op, "%w", err)
+	}
+
 	if !named {
 		if err := checkDefaultName(ctx, op, box, c.Name); err != nil {
 			return nil, err

@@ -25,6 +25,10 @@ var schema embed.FS
 
 var migrations = sqldb.NewTables("endpoint", schema, nil)
 
+var responsesTable = sqldb.TableSpec{
+	Name: sqldb.ResponsesTable, Inserted: "message_key, consumer, fingerprint, status, header, body, stored_at",
+}
+
 // Store has the responses. [inbox.Inbox.Purge] deletes them with their claims. It is safe for concurrent use.
 type Store struct {
 	db    *sqldb.DB

@@ -68,7 +68,7 @@ var ErrNotAside = errors.New("no message with this id is set aside")
 // returns ErrNotAside and changes nothing. n is for the list of changes beside the inbox.
 func (o *Outbox) Retry(ctx context.Context, n inbox.Note, ids ...int64) error {
 	err := o.change(ctx, "outbox retry", n, ids, func(q *sqldb.Tx) {
-		q.Exec("INSERT INTO sekali_outbox ("+o.owner.moved()+", created_at) SELECT "+o.owner.moved()+", created_at FROM sekali_outbox_aside WHERE id IN ? ORDER BY id", ids)
+		q.Exec("INSERT INTO sekali_outbox ("+movedColumns+", created_at) SELECT "+movedColumns+", created_at FROM sekali_outbox_aside WHERE id IN ? ORDER BY id", ids)
 	})
 	if err == nil {
 		o.Wake()

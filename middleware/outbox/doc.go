@@ -144,9 +144,8 @@
 //
 // By default, one relay sends for all services of a database. To give each service its own relay:
 //
-//  1. Migrate the tables, and then upgrade and restart every instance of every service.
-//  2. Give each service its own [Config.Owner], or --owner for "sekali outbox relay".
-//  3. Call [Outbox.Adopt] in each service at start, and again after its last instance without an Owner has stopped. Until
+//  1. Give each service its own [Config.Owner], or --owner for "sekali outbox relay".
+//  2. Call [Outbox.Adopt] in each service at start, and again after its last instance without an Owner has stopped. Until
 //     then, the service can neither send nor cancel its earlier messages.
 //
 // Before you roll this change back, let the owned messages and timers drain.

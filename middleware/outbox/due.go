@@ -53,7 +53,7 @@ func (t *table) due(ctx context.Context, phase phaseFunc) error {
 			}, "SELECT id FROM sekali_outbox_later WHERE "+due+" ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
 			more = len(ids) == pageRows
 			if len(ids) > 0 {
-				q.Exec("INSERT INTO sekali_outbox ("+t.owner.moved()+") SELECT "+t.owner.moved()+" FROM sekali_outbox_later WHERE id IN ? ORDER BY send_at, id", ids)
+				q.Exec("INSERT INTO sekali_outbox ("+movedColumns+") SELECT "+movedColumns+" FROM sekali_outbox_later WHERE id IN ? ORDER BY send_at, id", ids)
 				q.Exec(q.DeleteByID("sekali_outbox_later")+"id IN ?", ids)
 			}
 			return nil

@@ -98,29 +98,6 @@ func TestARelayWithoutTheSettingDeletesExpiredMessages(t *testing.T) {
 	})
 }
 
-func TestAnOlderRelayIsNamedAtOpenAndByTheOneThatStandsBy(t *testing.T) {
-	t.Parallel()
-	const warning = "without keeping them"
-	k := newKeeping(t, "sqlite")
-	k.write(k.outbox, "c", "a", nil)
-	stop := k.relay(k)
-	<-k.sent
-	k.outbox = k.writer(time.Hour)
-	stop()
-
-	target := fmt.Sprintf("RabbitMQ, virtual host %q", keptBroker)
-	k.sql("INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (1, 'id=1&service=old', ?, ?)", target, 9*time.Second)
-	if k.writer(0); k.log.Count(warning) != 0 {
-		t.Fatalf("a warning without a reason: %s", k.log)
-	}
-	if k.writer(time.Hour); k.log.Count(warning) != 1 {
-		t.Fatalf("Open does not warn: %s", k.log)
-	}
-
-	k.relay(k)
-	k.eventually("the relay's warning", func() bool { return k.log.Count(warning) == 2 })
-}
-
 func TestEraseRemovesSentMessagesAndReceipts(t *testing.T) {
 	t.Parallel()
 	testinbox.Each(t, func(t *testing.T, database string) {

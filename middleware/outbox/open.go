@@ -33,14 +33,14 @@ type Config struct {
 	// false.
 	AllowLossOnCrash bool
 	// AllowReadOnly skips the check that the tables can be written, for operators' tools. Defaults to false:
-	// Open refuses a table that does not accept its rows, and warns about missing privileges.
+	// Open refuses a table that does not accept its rows, and a user who lacks a privilege on one.
 	AllowReadOnly bool
 	// Hooks see each message when it is written and when it is sent. Defaults to none.
 	Hooks Hooks
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
 	// Owner names this service among those that share the tables. Its relay sends only its messages, and Cancel
-	// removes only its timers. Set it after all instances of all these services are upgraded, and see Adopt.
+	// removes only its timers. See Adopt for the messages from before it was set.
 	// Defaults to none: all services without an Owner share one relay, see Service.
 	Owner string
 	// Service names the service that writes and relays. Without an Owner, each row records it, so that another service
@@ -61,15 +61,15 @@ type Config struct {
 	AllowUnread []string
 	// UnroutableWait is how long the relay retries a message that no queue takes, as before the first start of its
 	// consumer. The message is set aside when it is that old, and one relay has tried its topic for as long. It is set
-	// aside at once if this is negative, if the broker takes later messages of its topic (as a headers exchange may), if
-	// 1,000 other topics wait already, or by a relay of a release without this field. Defaults to 10 min.
+	// aside at once if this is negative, if the broker takes later messages of its topic (as a headers exchange may), or if
+	// 1,000 other topics wait already. Defaults to 10 min.
 	UnroutableWait time.Duration
 	// KeepSent keeps sent messages for so long, so that they can be replayed after a restore or the loss of a broker. It
 	// also derives default event IDs and call keys from the claim, so a handler's second message of one topic and type
 	// needs an event_id. Outside a claim and in observe mode, IDs are not derived. Set it in producers and consumers, see
 	// docs/operations/recovery.md.
 	//
-	// Of the writer's and the relay's setting, the longer counts; a relay of an older release keeps nothing. Delayed
+	// Of the writer's and the relay's setting, the longer counts. Delayed
 	// retries, replayed messages and replies to a reply address are not kept. Dropped events of OptionalTopics are
 	// kept, and those set aside once they are sent. If sekali_sent is missing or refuses rows, the relay stops after one
 	// page until it can keep that page. Defaults to 0: sent messages are not kept.

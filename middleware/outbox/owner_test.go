@@ -77,19 +77,11 @@ func TestOwnerSurvivesSettingAside(t *testing.T) {
 	same(t, "sent", bodies(shop.receive("late", 1)), []string{"a"})
 }
 
-func TestOwnerIsRefusedBesideEarlierReleases(t *testing.T) {
+func TestAnOwnerMustBeSafeInAStatement(t *testing.T) {
 	t.Parallel()
 	r := withoutBroker(t, "sqlite")
-	for _, step := range []struct{ sql, owner, want string }{
-		{"SELECT 1", "it's", "letters"},
-		{"INSERT INTO sekali_outbox_relay (id, holder, target, until) VALUES (1, 'uuid', '', 9e15)", "shop", "upgrade"},
-		{"DELETE FROM sekali_outbox_relay WHERE id = 1; ALTER TABLE sekali_outbox DROP sekali_owner", "shop", "Migrate"},
-	} {
-		_, err := r.db.Exec(step.sql)
-		testkit.Must(t, err)
-		_, err = outbox.Open(t.Context(), r.db, outbox.Config{Owner: step.owner})
-		wantError(t, err, step.want)
-	}
+	_, err := outbox.Open(t.Context(), r.db, outbox.Config{Owner: "it's"})
+	wantError(t, err, "letters")
 
 	nilPayloadStaysNil(r.ownedBy(""))
 }

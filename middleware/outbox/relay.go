@@ -92,7 +92,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r.table.restart()
 	_, direct := target.(middleware.VirtualHoster)
 	r.wrapped = !direct
-	r.expiry.needed = o.config.KeepSent > 0 || o.db.Catalog.Table(sentTable.Name)
+	r.expiry.needed = o.config.KeepSent > 0 || o.db.Catalog.Table(recovery.SentTable.Name)
 	defer r.release(ctx)
 	defer o.sends.Leads.Store(false)
 	defer r.flushReceipts(ctx)

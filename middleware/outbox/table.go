@@ -294,7 +294,7 @@ func (t *table) matching(rows []*row) (condition string, others []*row) {
 func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) error {
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		for i, r := range rows {
-			q.Exec("INSERT INTO sekali_outbox_aside ("+t.owner.moved()+", created_at, refused_at, reason) SELECT "+t.owner.moved()+", created_at, ?, ? FROM sekali_outbox WHERE id = ? AND event_id = ?",
+			q.Exec("INSERT INTO sekali_outbox_aside ("+movedColumns+", created_at, refused_at, reason) SELECT "+movedColumns+", created_at, ?, ? FROM sekali_outbox WHERE id = ? AND event_id = ?",
 				time.Duration(0), url.QueryEscape(secret.Mask(reasons[i].Error())), r.id, r.eventID)
 		}
 		t.delete(q, rows)

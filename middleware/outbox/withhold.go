@@ -46,7 +46,7 @@ func (r *relay) withhold(ctx context.Context, page []*row) (rest []*row, err err
 // withhold marks the rows as it moves them, so that the relay sends them when they return.
 func (t *table) withhold(ctx context.Context, rows []*row) error {
 	marked := recovery.AppendedMetadata(t.db, outboxrow.WasWithheld+"=1")
-	names := t.owner.moved() + ", created_at"
+	names := movedColumns + ", created_at"
 	condition, _ := t.matching(rows)
 
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {

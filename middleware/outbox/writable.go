@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -18,6 +19,8 @@ var (
 	laterTable  = sqldb.TableSpec{Name: "sekali_outbox_later", Inserted: "send_at, name, " + columns, Defaulted: "id, created_at"}
 	asideTable  = sqldb.TableSpec{Name: "sekali_outbox_aside", Inserted: columns + ", created_at, refused_at, reason", Defaulted: "id"}
 	relayTable  = sqldb.TableSpec{Name: "sekali_outbox_relay", Inserted: "id, holder, target, until"}
+
+	numbersTable = sqldb.TableSpec{Name: numbering.Table, Inserted: "counter, last_number"}
 )
 
 // checkWritable refuses tables that do not accept our rows.
@@ -26,7 +29,7 @@ func (o *Outbox) checkWritable(ctx context.Context, op string) error {
 		return nil
 	}
 
-	report, err := o.db.Writable(ctx, outboxTable, laterTable, asideTable, relayTable)
+	report, err := o.db.Writable(ctx, outboxTable, laterTable, asideTable, relayTable, numbersTable)
 	if err != nil {
 		return fmt.Errorf("%s: %w", op, err)
 	}

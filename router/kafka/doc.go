@@ -12,7 +12,7 @@
 // # Rebalances
 //
 // A record that was skipped or became a dead letter has no claim that would stop it from running again. Even so, no
-// finished record runs again after a graceful stop or a rebalance, provided that the database has the current migrations.
+// finished record runs again after a graceful stop or a rebalance.
 // After a crash, records without a claim from about the last second run again. A rebalance waits 15 seconds for running
 // handlers, and a record whose handler takes longer also runs again.
 //

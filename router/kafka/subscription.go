@@ -110,7 +110,7 @@ func (s *subscription) begin(ctx context.Context) error {
 		return errors.New("positions and retries need a database: wrap the broker with sqlqueue.Open; " +
 			"if it is behind your own wrapper, " + port.AddUnwrap)
 	}
-	if err := errors.Join(checkTopic(s.topic), offsets.Check(ctx, s.db)); err != nil {
+	if err := checkTopic(s.topic); err != nil {
 		return err
 	}
 

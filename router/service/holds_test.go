@@ -313,12 +313,11 @@ func TestOneLaneWaitsBehindARetryAndPassesADeadLetter(t *testing.T) {
 	}
 }
 
-func TestALaneThatCannotWaitBehindADeadLetterIsRefused(t *testing.T) {
+func TestAnOrderedHandlerCannotPassDeadLetters(t *testing.T) {
 	t.Parallel()
 	startWith := func(o service.Options) error {
 		db := sqlite(t)
 		newProjection(t, db, o)
-		testkit.Exec(t, db.Pool, "ALTER TABLE sekali_queued DROP COLUMN held_print")
 
 		grouped := memorybroker.New(memorybroker.Faults{Groups: true}).Connect("shop")
 		app, err := service.OpenOn(t.Context(), db, grouped, service.Config{Name: "shop", Logger: slog.New(slog.DiscardHandler)})
@@ -329,7 +328,6 @@ func TestALaneThatCannotWaitBehindADeadLetterIsRefused(t *testing.T) {
 		return app.Start(t.Context())
 	}
 
-	mentions(t, startWith(service.Options{}), "sekali migrate queues --apply", "Options.PassDeadLetters")
 	mentions(t, startWith(service.Options{PassDeadLetters: true, Order: &service.OrderConfig{}}), "remove PassDeadLetters")
 	testkit.Must(t, startWith(service.Options{PassDeadLetters: true}))
 }

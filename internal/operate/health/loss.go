@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -19,10 +18,6 @@ import (
 // consumer may have lost claims, so each has a problem until its horizon has passed the loss.
 func (h *Health) readLosses(ctx context.Context, d system.Database, consumers []inbox.Consumer) error {
 	at, err := unrecoveredLoss(ctx, d)
-	if sqldb.IsDenied(err) { // a service needs no permission on the actions
-		return nil
-	}
-
 	for _, c := range consumers {
 		if c.Horizon.Before(at) {
 			p := problem.Problem{Area: problem.InSent, Kind: problem.KindMissing, Database: d.Name, Consumer: c.Name}

@@ -63,7 +63,7 @@ func TestAMirrorDeliversExactlyTheUnfinishedRecords(t *testing.T) {
 		{"only unread records are left", "c3", 10, nil, "a1 b2 c3", "c", Counts{}},
 		{"no record is left", "", 10, nil, "a1 b2 c9", "c", Counts{}},
 	} {
-		row := offsets.Position{Next: c.next, Settled: c.settled, KeepsSettled: true, Updated: time.Unix(5, 0)}
+		row := offsets.Position{Next: c.next, Settled: c.settled, Updated: time.Unix(5, 0)}
 		mirror := logOf(0, c.mirror)
 		got := translate(row, logOf(10, c.original), mirror)
 

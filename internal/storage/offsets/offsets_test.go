@@ -51,7 +51,6 @@ func TestOnlyTheLatestVersionIsSaved(t *testing.T) {
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
 		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
 		testkit.Must(t, err)
-		testkit.Must(t, offsets.Check(t.Context(), db))
 
 		testkit.Must(t, db.Write(t.Context(), func(q *sqldb.Tx) error {
 			p := offsets.Position{Broker: "kafka:eu", Queue: "t.s", Partition: 2, Topic: "t", TopicID: "a", First: 1}
@@ -61,7 +60,6 @@ func TestOnlyTheLatestVersionIsSaved(t *testing.T) {
 				t.Fatal("exactly the first of two changes must succeed:", q.Err)
 			}
 
-			p.KeepsSettled = true
 			got := offsets.OfQueue(q, p.Broker, p.Queue)[0]
 			if p.Version, p.Updated = 2, got.Updated; got != p {
 				t.Errorf("read %+v, want %+v", got, p)
@@ -92,16 +90,12 @@ func TestSettledRecordsStayOnlyWithTheirLog(t *testing.T) {
 	}
 }
 
-func TestSettledNeedsItsColumnAndAWriterThatKnowsIt(t *testing.T) {
+func TestSettledNeedsAWriterThatKnowsIt(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		testkit.Exec(t, pool, "ALTER TABLE sekali_offsets DROP COLUMN settled")
-		log := new(testkit.Log)
-		db, err := queued.Open(t.Context(), pool, log.Logger())
+		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
 		testkit.Must(t, err)
-		testkit.Must(t, offsets.Check(t.Context(), db))
-		testkit.Says(t, log.String(), "sekali migrate", "sekali_offsets.settled")
 
 		p := offsets.Position{Broker: "kafka", Queue: "t.s", Topic: "t", Next: 5}
 		settled := &offsets.Settled{Until: 9, Open: []int64{5, 7}}
@@ -120,18 +114,17 @@ func TestSettledNeedsItsColumnAndAWriterThatKnowsIt(t *testing.T) {
 			}
 		}
 
-		save("at the first start", nil)
-		save("before the migration", nil)
-
-		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		testkit.Must(t, db.Read(t.Context(), func(q *sqldb.Tx) { p = offsets.All(q)[0] }))
-		save("after the migration", settled)
+		save("at the first start", settled)
+		save("after a change", settled)
 
 		p.Queue = "t.renamed"
 		p.Version = 0
 		save("under a new name", settled)
 
-		p.KeepsSettled = false
-		save("after an older release's write", nil)
+		testkit.Exec(t, pool, "UPDATE sekali_offsets SET version = version + 1")
+		testkit.Must(t, db.Read(t.Context(), func(q *sqldb.Tx) { p = offsets.OfQueue(q, p.Broker, p.Queue)[0] }))
+		if p.Settled != nil {
+			t.Errorf("after an older release's write, the row has %+v", p.Settled)
+		}
 	})
 }

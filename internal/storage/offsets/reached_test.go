@@ -37,7 +37,7 @@ func TestAnOlderReleasesWriteVoidsTheEpoch(t *testing.T) {
 
 		reached := offsets.Reached{Epoch: 3, Until: 1 << 40}
 		testkit.Must(t, db.Write(t.Context(), func(q *sqldb.Tx) error {
-			offsets.Save(q, offsets.Position{Broker: "kafka", Queue: "t.s", Reached: reached, KeepsSettled: true})
+			offsets.Save(q, offsets.Position{Broker: "kafka", Queue: "t.s", Reached: reached})
 			for _, want := range []offsets.Reached{reached, {}} {
 				if got := offsets.OfBroker(q, "kafka")[0].Reached; got != want {
 					t.Errorf("the row has %+v, want %+v", got, want)

@@ -103,11 +103,6 @@ func (w *LossWatch) check(ctx context.Context, sample []txn.Commit) ([]txn.Commi
 
 	late, err := w.judge(ctx, missing)
 	w.missed = time.Now()
-	if sqldb.IsDenied(err) {
-		w.link.Logger.ErrorContext(ctx, "committed claims are missing, and this user may not check or record a loss: "+
-			"after a failover or restore, see "+advice.Manual+"operations/recovery.md", "err", err)
-		return nil, nil
-	}
 
 	gone := func(c txn.Commit) bool { return slices.Contains(missing, c) && !slices.Contains(late, c) }
 	return slices.DeleteFunc(sample, gone), err

@@ -24,6 +24,25 @@ var schema embed.FS
 // Tables are the migrations.
 var Tables = sqldb.NewTables(Component, schema, nil)
 
+// SentTable has the kept messages.
+var SentTable = sqldb.TableSpec{
+	Name: "sekali_sent", Inserted: "event_id, topic, uuid, metadata, payload, broker, sent_at, keep_until", Defaulted: "id",
+}
+
+// WrittenTables are all tables, as a service with KeepSent uses them. It records a restore when it notices lost commits.
+var WrittenTables = []sqldb.TableSpec{
+	SentTable,
+	{
+		Name: "sekali_subscriptions", Inserted: "consumer, topic, broker, outbox_owner",
+		Nullable: "first_horizon, derives_since",
+	},
+	{
+		Name: "sekali_receipts", Inserted: "consumer, event_id, message_key, skipped, noted_at",
+		Nullable: "retry_at",
+	},
+	{Name: "sekali_restores", Inserted: "restored_at, phase, changed_at", Defaulted: "id", AppendOnly: true},
+}
+
 // Store reads and writes the tables of one database. It is safe for concurrent use.
 type Store struct {
 	DB *sqldb.DB

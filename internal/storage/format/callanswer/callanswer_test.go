@@ -5,8 +5,15 @@ import (
 	"time"
 )
 
+func TestAJournalWithTheFormerFieldFencedIsRead(t *testing.T) {
+	got, ok := ReadJournal([]byte(`{"key":"k","requests":2,"fenced":true,"keyed":true}`), "k")
+	if !ok || !got.Equal(Journal{Key: "k", Requests: 2, Keyed: true}) {
+		t.Errorf("read %+v, %t", got, ok)
+	}
+}
+
 func TestJournalKeepsItsReleasedBytes(t *testing.T) {
-	const full = `{"key":"k","requests":2,"remembers":1000000000,"searchable":true,"fenced":true,"keyed":true,` +
+	const full = `{"key":"k","requests":2,"remembers":1000000000,"searchable":true,"keyed":true,` +
 		`"read":true,"unkeyed":true,"doubted":true,"unrecorded":true,"partial":true,"steps":["s"],"idle":true,` +
 		`"refused":true,"unfound":true,"restore":7,"forgotten":true,` +
 		`"sent":[{"key":"a","header":"h","step":"s","endpoint":"e","digest":"d","declared":true},` +
@@ -16,7 +23,7 @@ func TestJournalKeepsItsReleasedBytes(t *testing.T) {
 		`{"key":"k","requests":0}`:                               {Key: "k"},
 		`{"key":"k","requests":0,"unkeyed":true,"changed":true}`: {Key: "k", Changed: true},
 		full: {
-			Key: "k", Requests: 2, Remembers: time.Second, Searchable: true, Fenced: true, Keyed: true,
+			Key: "k", Requests: 2, Remembers: time.Second, Searchable: true, Keyed: true,
 			Read: true, Unkeyed: true, Doubted: true, Unrecorded: true, Partial: true, Steps: []string{"s"}, Idle: true,
 			Refused: true, Unfound: true, Restore: 7, Forgotten: true,
 			Sent: []SentKey{{Key: "a", Header: "h", Step: "s", Endpoint: "e", Digest: "d", Declared: true}, {}},
