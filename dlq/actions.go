@@ -59,7 +59,7 @@ func (q *tx) act(a *action, letters int64) (id int64) {
 }
 
 // ActionsOf returns what was done to letters with a Note.ID, oldest first. It does not read the inboxes.
-func (l *Letters) ActionsOf(ctx context.Context, id string) (all []inbox.Action, err error) {
+func (l privateLetters) ActionsOf(ctx context.Context, id string) (all []inbox.Action, err error) {
 	defer explainf(&err, "read the audit log")
 	err = l.read(ctx, func(q *tx) { all = q.actions(" WHERE action_id = ? ORDER BY id", id) })
 
@@ -85,7 +85,7 @@ func (q *tx) actions(where string, args ...any) (all []inbox.Action) {
 
 // Actions returns what operators did: with letters, and with the consumers and claims of all
 // inboxes. The newest comes first. A limit of 0 means 100.
-func (l *Letters) Actions(ctx context.Context, limit int) (all []inbox.Action, err error) {
+func (l privateLetters) Actions(ctx context.Context, limit int) (all []inbox.Action, err error) {
 	defer explainf(&err, "list the actions")
 	if limit <= 0 {
 		limit = 100

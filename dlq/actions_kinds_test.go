@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -18,7 +19,7 @@ func TestTheAuditLogSaysInWordsWhichGroupAnActionTook(t *testing.T) {
 		r.must(err)
 		r.redrive(dlq.RedriveConfig{Filter: group, Note: note})
 
-		actions, err := r.letters.Actions(r.Context(), 3)
+		actions, err := private.Of(r.letters).Actions(r.Context(), 3)
 		r.must(err)
 		if len(actions) != 3 {
 			r.Fatalf("the audit log has %+v", actions)

@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -48,7 +49,7 @@ func TestABatchKeepsItsOrderAroundCopiesAndLettersThatCameBack(t *testing.T) {
 		}
 
 		var related []string
-		for relative, err := range r.letters.Related(r.Context(), "chain") {
+		for relative, err := range private.Of(r.letters).Related(r.Context(), "chain") {
 			r.must(err)
 			related = append(related, relative.Letter.Key+" "+r.history(relative.Letter.ID))
 		}

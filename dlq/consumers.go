@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -25,16 +26,17 @@ type registered struct {
 }
 
 // Inbox returns an inbox by its name in Config.Inboxes, as in Status. It returns nil if there is none.
-func (l *Letters) Inbox(name string) *inbox.Inbox { return l.config.Inboxes[name] }
+func (l privateLetters) Inbox(name string) *inbox.Inbox { return l.config.Inboxes[name] }
 
 // Inboxes returns a copy of Config.Inboxes.
-func (l *Letters) Inboxes() map[string]*inbox.Inbox { return maps.Clone(l.config.Inboxes) }
+func (l privateLetters) Inboxes() map[string]*inbox.Inbox { return maps.Clone(l.config.Inboxes) }
 
 // WithoutInbox returns the same table without one inbox, to read it while that is unavailable. Its Collector still
 // asks all inboxes, or it would store letters without their keys.
-func (l *Letters) WithoutInbox(name string) *Letters {
-	rest := *l
-	rest.whole = cmp.Or(l.whole, l)
+func (l privateLetters) WithoutInbox(name string) *Letters {
+	rest := *l.Letters
+	rest.privateLink = private.To(privateLetters{&rest})
+	rest.whole = cmp.Or(l.whole, l.Letters)
 	rest.config.Inboxes = l.Inboxes()
 	delete(rest.config.Inboxes, name)
 

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -297,8 +298,8 @@ func sameType(old any, text string) any {
 }
 
 // Original returns the queue and the message of a letter as they were before its first Edit, or
-// ErrNotEdited.
-func (l *Letters) Original(ctx context.Context, id int64) (queue string, m *Message, err error) {
+// letter.ErrNotEdited.
+func (l privateLetters) Original(ctx context.Context, id int64) (queue string, m *Message, err error) {
 	defer explainf(&err, "read the original of letter %d", id)
 	var envelope, body []byte
 	found := false
@@ -306,7 +307,7 @@ func (l *Letters) Original(ctx context.Context, id int64) (queue string, m *Mess
 		found = q.One([]any{&queue, &envelope, &body}, "SELECT queue, envelope, body FROM sekali_letter_originals WHERE letter_id = ? ORDER BY id LIMIT 1", id)
 	})
 	if err == nil && !found {
-		err = ErrNotEdited
+		err = letter.ErrNotEdited
 	}
 	if err != nil {
 		return "", nil, err
@@ -316,6 +317,3 @@ func (l *Letters) Original(ctx context.Context, id int64) (queue string, m *Mess
 	}
 	return queue, m, err
 }
-
-// ErrNotEdited means that a letter is still as it died.
-var ErrNotEdited = errors.New("the letter was never edited")

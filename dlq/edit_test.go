@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -33,7 +35,7 @@ func TestAnEditedLetterIsSentAndItsOriginalIsKept(t *testing.T) {
 		}
 		r.store(r.again(m, "k"))
 		r.want(l.ID, dlq.Waiting)
-		queue, original, err := r.letters.Original(r.Context(), l.ID)
+		queue, original, err := private.Of(r.letters).Original(r.Context(), l.ID)
 		if r.must(err); queue != "orders" || string(original.Body) != `{"price":0}` || original.Headers["wrong"] != "x" {
 			r.Errorf("the original is %s, %v", original.Body, original.Headers)
 		}
@@ -41,7 +43,7 @@ func TestAnEditedLetterIsSentAndItsOriginalIsKept(t *testing.T) {
 		if r.must(err); events[1].What != "edited" || events[1].Who != note.Who || events[1].Text == "" {
 			r.Errorf("the history is %+v", events)
 		}
-		if _, _, err := r.letters.Original(r.Context(), 99); !errors.Is(err, dlq.ErrNotEdited) {
+		if _, _, err := private.Of(r.letters).Original(r.Context(), 99); !errors.Is(err, letter.ErrNotEdited) {
 			r.Error(err)
 		}
 	})
@@ -69,7 +71,7 @@ func TestALetterCanGoToAnotherQueue(t *testing.T) {
 		if n, err := r.letters.Edit(r.Context(), dlq.Filter{Queue: "orders.v2"}, dlq.Edit{Queue: queue}, note); n != 0 || err != nil {
 			r.Errorf("letters that were sent were edited: %d, %v", n, err)
 		}
-		actions, err := r.letters.Actions(r.Context(), 0)
+		actions, err := private.Of(r.letters).Actions(r.Context(), 0)
 		if r.must(err); len(actions) != 2 || actions[1].Action != "edit" || actions[1].Detail != "3 letters: queue=orders: to queue orders.v2" {
 			r.Errorf("actions are %+v", actions)
 		}
@@ -155,7 +157,7 @@ func TestALetterWithAnEditedKeyIsErasedByItsOldOne(t *testing.T) {
 		if key := r.get(l.ID).Key; key != "bob" {
 			r.Fatalf("the key is %q", key)
 		}
-		if n, err := r.letters.Erase(r.Context(), "ada", note); err != nil || n != 1 {
+		if n, err := private.Of(r.letters).Erase(r.Context(), "ada", note); err != nil || n != 1 {
 			r.Errorf("erased %d, %v", n, err)
 		}
 	})

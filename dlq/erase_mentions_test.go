@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -26,9 +27,9 @@ func TestAReasonForSeveralLettersIsErasedWithTheLast(t *testing.T) {
 	})
 
 	erase := func(key string) (records string) {
-		_, err := r.letters.Erase(t.Context(), key, note)
+		_, err := private.Of(r.letters).Erase(t.Context(), key, note)
 		r.must(err)
-		actions, err := r.letters.Actions(t.Context(), 0)
+		actions, err := private.Of(r.letters).Actions(t.Context(), 0)
 		r.must(err)
 		runs, err := r.letters.Runs(t.Context(), 0)
 		r.must(err)

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -26,13 +27,13 @@ func TestErasedLettersLeaveNothingBehindButTheClaim(t *testing.T) {
 		r.must(err)
 		other := r.store(r.died("bob", "bob's address"))
 
-		if _, err := r.letters.Erase(r.Context(), "ada", dlq.Note{}); !errors.Is(err, dlq.ErrNoNote) {
+		if _, err := private.Of(r.letters).Erase(r.Context(), "ada", dlq.Note{}); !errors.Is(err, dlq.ErrNoNote) {
 			r.Errorf("without a note: %v", err)
 		}
-		if _, err := r.letters.Erase(r.Context(), "", note); !errors.Is(err, dlq.ErrNoFilter) {
+		if _, err := private.Of(r.letters).Erase(r.Context(), "", note); !errors.Is(err, dlq.ErrNoFilter) {
 			r.Errorf("without a key: %v", err)
 		}
-		if n, err := r.letters.Erase(r.Context(), "ada", note); err != nil || n != 2 {
+		if n, err := private.Of(r.letters).Erase(r.Context(), "ada", note); err != nil || n != 2 {
 			r.Errorf("erased %d, %v", n, err)
 		}
 		if left := r.list(dlq.Filter{}, dlq.OldestFirst); len(left) != 1 || left[0].ID != other.ID {
@@ -45,7 +46,7 @@ func TestErasedLettersLeaveNothingBehindButTheClaim(t *testing.T) {
 				r.Errorf("%s has %d rows of erased letters", table, n)
 			}
 		}
-		actions, err := r.letters.Actions(r.Context(), 1)
+		actions, err := private.Of(r.letters).Actions(r.Context(), 1)
 		if r.must(err); actions[0].Action != "erase" || actions[0].Who != note.Who || !strings.Contains(actions[0].Detail, "2 letters: key="+wire.HashKey("ada")) {
 			r.Errorf("%+v", actions)
 		}
@@ -61,14 +62,14 @@ func TestALetterThatIsBeingSentIsNotErased(t *testing.T) {
 	r := newRig(t, databases[0], dlq.Config{})
 	r.store(r.died("ada", "x"))
 	r.pub.after = func(string, *message.Message) {
-		if _, err := r.letters.Erase(r.Context(), "ada", note); err == nil || !strings.Contains(err.Error(), "is being sent by run") {
+		if _, err := private.Of(r.letters).Erase(r.Context(), "ada", note); err == nil || !strings.Contains(err.Error(), "is being sent by run") {
 			r.Errorf("erased while it is sent: %v", err)
 		}
 	}
 	c := all()
 	c.Lease = time.Minute
 	r.redrive(c)
-	if n, err := r.letters.Erase(r.Context(), "ada", note); err != nil || n != 1 {
+	if n, err := private.Of(r.letters).Erase(r.Context(), "ada", note); err != nil || n != 1 {
 		r.Errorf("erased %d, %v", n, err)
 	}
 }
@@ -84,7 +85,7 @@ func TestALetterThatWasSentAsNewIsErasedUnderItsFirstKey(t *testing.T) {
 		r.redrive(dlq.RedriveConfig{Filter: dlq.Filter{Key: "ada"}, AsNew: true, Note: note, Rate: -1})
 		sent := r.pub.take()[0]
 		r.store(r.again(sent, r.givenKey(sent)))
-		if n, err := r.letters.Erase(r.Context(), "ada", note); err != nil || n != 1 {
+		if n, err := private.Of(r.letters).Erase(r.Context(), "ada", note); err != nil || n != 1 {
 			r.Errorf("erased %d, %v", n, err)
 		}
 		if left := r.list(dlq.Filter{}, dlq.OldestFirst); len(left) != 1 || left[0].Key != "ada-2" {

@@ -4,3 +4,6 @@ import "time"
 
 // SetPublishTimeout replaces the limit of one publish of a redrive.
 func (l *Letters) SetPublishTimeout(limit time.Duration) { l.publishTimeout = limit }
+
+// Selection is the result of Select.
+type Selection = selection

@@ -47,7 +47,7 @@ type Filter struct {
 	// operator has looked. Defaults to no limit.
 	UpTo int64
 	// AsOf is when an operator has looked, by the clock of the letters' database. Letters that have changed since are
-	// left out, and ages count from then. Select sets it. Defaults to no limit.
+	// left out, and ages count from then. Defaults to no limit.
 	AsOf time.Time `json:",omitzero"`
 	// Limit of letters. Defaults to no limit.
 	Limit int

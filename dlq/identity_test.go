@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -82,7 +83,7 @@ func TestTheResendOfAnEditedLetterIsItsCopy(t *testing.T) {
 				r.wantCopy(r.died(key, "right"), first)
 			}
 
-			_, err := r.letters.Erase(r.Context(), key, note)
+			_, err := private.Of(r.letters).Erase(r.Context(), key, note)
 			r.must(err)
 			r.wantCopy(r.died(key, "wrong"), first)
 			r.verdict(r.store(r.died(key, "third")).ID, dlq.Conflict, "other content")
@@ -212,7 +213,7 @@ func TestAnEditThatWasNeverSentLeavesNoIdentity(t *testing.T) {
 	r.redrive(all())
 	r.store(r.again(r.pub.take()[0], "k"))
 	r.change(first, dlq.Edit{Headers: map[string]string{"event_id": "other"}})
-	_, err := r.letters.Erase(t.Context(), "k", note)
+	_, err := private.Of(r.letters).Erase(t.Context(), "k", note)
 	r.must(err)
 
 	r.store(r.died("k", "x"))

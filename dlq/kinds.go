@@ -123,7 +123,7 @@ const grouped = `WITH k (state, kind) AS (SELECT state, kind FROM sekali_dead_le
 
 // Deaths counts the letters that f chooses by the time at which they died: their number in each
 // period, by its begin. f must not have Headers, Verdicts or Limit.
-func (l *Letters) Deaths(ctx context.Context, f Filter, period time.Duration) (deaths map[time.Time]int64, err error) {
+func (l privateLetters) Deaths(ctx context.Context, f Filter, period time.Duration) (deaths map[time.Time]int64, err error) {
 	defer explainf(&err, "count deaths")
 	if err := f.countable(); err != nil {
 		return nil, err

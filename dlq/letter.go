@@ -102,8 +102,8 @@ type Letter struct {
 	Reason Reason `json:"reason"`
 	// Error of the handler, in its last attempt. The error of a panic ends with the function, file and line.
 	Error string `json:"error,omitempty"`
-	// FirstError is the error of its first attempt, also before any redrive, if that has another cause than Error. Get and
-	// Peek read it.
+	// FirstError is the error of its first attempt, also before any redrive, if that has another cause than Error. Get
+	// reads it.
 	FirstError string `json:"first_error,omitempty"`
 	// Kind is the group of letters that died alike, see Kinds.
 	Kind string `json:"kind"`

@@ -8,7 +8,7 @@ import (
 
 // ReadMessages calls visit with each letter, and with its message as its consumer's key rules see it, see
 // inbox.ReadKey. It reads the messages in pages, and leaves out letters that were deleted meanwhile.
-func (l *Letters) ReadMessages(ctx context.Context, letters []*Letter, visit func(*Letter, inbox.Message)) (err error) {
+func (l privateLetters) ReadMessages(ctx context.Context, letters []*Letter, visit func(*Letter, inbox.Message)) (err error) {
 	defer explainf(&err, "read the messages of letters")
 	const pageBytes = 16 << 20
 

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -46,7 +47,7 @@ func TestAPausedRampForgetsTheErrorOfAnErasedLetter(t *testing.T) {
 		t.Fatalf("%+v, %v", run, err)
 	}
 
-	_, err = r.letters.Erase(t.Context(), "a", note)
+	_, err = private.Of(r.letters).Erase(t.Context(), "a", note)
 	r.must(err)
 	var details string
 	r.must(r.db.QueryRow("SELECT details FROM sekali_runs").Scan(&details))
@@ -72,7 +73,7 @@ func (r *rig) eraseFamily(key string, stored func()) {
 	stored()
 
 	got := map[int64][2]bool{}
-	for found, err := range r.letters.Related(r.Context(), key) {
+	for found, err := range private.Of(r.letters).Related(r.Context(), key) {
 		r.must(err)
 		got[found.Letter.ID] = [2]bool{found.Own, found.Caused}
 	}
@@ -80,7 +81,7 @@ func (r *rig) eraseFamily(key string, stored func()) {
 		r.Errorf("%.20s: found %v, want %v", key, got, want)
 	}
 
-	if n, err := r.letters.Erase(r.Context(), key, dlq.Note{Who: "ada", Why: "asked"}); n != 4 || err != nil {
+	if n, err := private.Of(r.letters).Erase(r.Context(), key, dlq.Note{Who: "ada", Why: "asked"}); n != 4 || err != nil {
 		r.Errorf("%.20s: erased %d, %v; want 4", key, n, err)
 	}
 	r.want(shared, dlq.Waiting)

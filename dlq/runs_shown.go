@@ -55,8 +55,8 @@ func (r Run) checkVersion(version string) error {
 	return shown.Changedf("run %s has changed since it was shown: it is %s", r.ID, state)
 }
 
-// Result is what was done to letters with one Note.ID.
-type Result struct {
+// noteResult is what was done to letters with one Note.ID.
+type noteResult struct {
 	// Letters that were parked, discarded, reopened, edited or purged.
 	Letters int64
 	// Runs that were begun or resumed, the oldest first, without their Fates.
@@ -64,14 +64,14 @@ type Result struct {
 }
 
 // ResultOf returns what was done with a Note.ID, so that the repeat of an interrupted action can take the other steps.
-func (l *Letters) ResultOf(ctx context.Context, id string) (result Result, err error) {
+func (l privateLetters) ResultOf(ctx context.Context, id string) (result noteResult, err error) {
 	defer explainf(&err, "read the audit log")
 	err = l.read(ctx, func(q *tx) { result = q.resultOf(id) })
 
 	return result, err
 }
 
-func (q *tx) resultOf(id string) (result Result) {
+func (q *tx) resultOf(id string) (result noteResult) {
 	var runs []string
 	q.Each(func(scan func(...any)) {
 		var what, detail string

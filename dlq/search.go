@@ -178,7 +178,7 @@ func (s *search) candidates(q *tx) (ids []int64) {
 }
 
 // Peek is Get with at most limit bytes of the body. Letter.Size is that of the whole body.
-func (l *Letters) Peek(ctx context.Context, id int64, limit int) (found *Letter, err error) {
+func (l privateLetters) Peek(ctx context.Context, id int64, limit int) (found *Letter, err error) {
 	defer explainf(&err, "get letter %d", id)
 
 	start := fmt.Sprintf("SELECT substr(body, 1, %d) FROM sekali_dead_letters WHERE id = ?", max(limit, 0))

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 )
 
 // search returns the keys on all pages.
@@ -115,12 +116,12 @@ func searchReportsLargeBodies(r *rig) {
 		r.Errorf("got %+v, %v, want one truncated body", p, err)
 	}
 
-	l, err := r.letters.Peek(r.Context(), large.ID, 5)
+	l, err := private.Of(r.letters).Peek(r.Context(), large.ID, 5)
 	r.must(err)
 	if string(l.Message.Body) != "start" {
 		r.Errorf("Peek returned %d bytes", len(l.Message.Body))
 	}
-	if _, err := r.letters.Peek(r.Context(), large.ID+1, 5); !errors.Is(err, dlq.ErrNoLetter) {
+	if _, err := private.Of(r.letters).Peek(r.Context(), large.ID+1, 5); !errors.Is(err, dlq.ErrNoLetter) {
 		r.Errorf("Peek of a missing letter: %v", err)
 	}
 }

@@ -14,8 +14,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// Selection is the letters that a Filter chose at one moment.
-type Selection struct {
+// selection is the letters that a Filter chose at one moment.
+type selection struct {
 	// Filter chooses those of them that have not changed since.
 	Filter Filter
 	// Count of the letters.
@@ -29,10 +29,10 @@ type Selection struct {
 
 // Select counts the letters that f chooses, for a change that follows a question. It sets f.AsOf and f.UpTo, unless
 // they are set. With a limit, UpTo becomes the last letter within it, so that no other moves up.
-func (l *Letters) Select(ctx context.Context, f Filter) (_ Selection, err error) {
+func (l privateLetters) Select(ctx context.Context, f Filter) (_ selection, err error) {
 	defer explainf(&err, "count letters")
 	if err := f.check(); err != nil {
-		return Selection{}, err
+		return selection{}, err
 	}
 
 	if f.AsOf.IsZero() || f.UpTo == 0 {
@@ -43,7 +43,7 @@ func (l *Letters) Select(ctx context.Context, f Filter) (_ Selection, err error)
 				"SELECT coalesce(MAX(id), 0), "+q.Time("now()")+" FROM sekali_dead_letters")
 		})
 		if err != nil {
-			return Selection{}, err
+			return selection{}, err
 		}
 		f.UpTo = cmp.Or(f.UpTo, newest)
 		if f.AsOf.IsZero() {
@@ -53,13 +53,13 @@ func (l *Letters) Select(ctx context.Context, f Filter) (_ Selection, err error)
 
 	t, err := l.tally(ctx, f)
 	if err != nil {
-		return Selection{}, err
+		return selection{}, err
 	}
 	if f.Limit > 0 && t.count > 0 {
 		f.UpTo = t.lastID
 	}
 
-	return Selection{Filter: f, Count: t.count, Version: shown.Version(t.count, t.idSum, t.lastChange), IDs: t.ids}, nil
+	return selection{Filter: f, Count: t.count, Version: shown.Version(t.count, t.idSum, t.lastChange), IDs: t.ids}, nil
 }
 
 // tally sums letters up, so that the database can compute a digest without returning them.
@@ -103,7 +103,7 @@ func (l *Letters) tally(ctx context.Context, f Filter) (t tally, err error) {
 
 // ChangedSince returns at most limit letters that f leaves out because they have changed after f.AsOf, whatever their
 // state, verdict and headers are now. It misses a letter whose change concerned another condition of f.
-func (l *Letters) ChangedSince(ctx context.Context, f Filter, limit int) (_ []*Letter, err error) {
+func (l privateLetters) ChangedSince(ctx context.Context, f Filter, limit int) (_ []*Letter, err error) {
 	defer explainf(&err, "list changed letters")
 	since := f.AsOf
 	f.AsOf = time.Time{}

@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -19,7 +20,7 @@ import (
 // selects returns a Selection, when the database's clock has passed its time. SQLite counts milliseconds.
 func (r *rig) selects(f dlq.Filter) dlq.Selection {
 	r.Helper()
-	s, err := r.letters.Select(r.Context(), f)
+	s, err := private.Of(r.letters).Select(r.Context(), f)
 	r.must(err)
 	testkit.Until(r, "the clock has moved", func() bool { return r.clock().After(s.Filter.AsOf) })
 
@@ -122,7 +123,7 @@ func TestARepeatedActionResumesItsRunOnlyIfItsProcessHasDied(t *testing.T) {
 		_, err := r.letters.Resume(r.Context(), r.pub, id, repeat)
 		r.must(err)
 		r.want(l.ID, dlq.Sent)
-		actions, err := r.letters.ActionsOf(r.Context(), form.ID)
+		actions, err := private.Of(r.letters).ActionsOf(r.Context(), form.ID)
 		if err != nil || len(actions) != 1 || !strings.Contains(actions[0].Detail, id) {
 			r.Errorf("the audit log has %+v, %v", actions, err)
 		}

@@ -187,7 +187,7 @@ func (l *Letters) Status(ctx context.Context, b Broker) (all []Status, err error
 var needOperator = []State{Waiting, Sending, Parked}
 
 // Queues is Status without the letters in the table, which takes longer to read if there are many.
-func (l *Letters) Queues(ctx context.Context, b Broker) (all []Status, err error) {
+func (l privateLetters) Queues(ctx context.Context, b Broker) (all []Status, err error) {
 	consumers, err := l.consumers(ctx)
 	if err != nil {
 		return nil, err

@@ -4,14 +4,15 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 func TestACollectorKeepsAllInboxes(t *testing.T) {
 	each(t, func(r *rig) {
 		rest := r.letters
-		for name := range r.letters.Inboxes() {
-			rest = rest.WithoutInbox(name)
+		for name := range private.Of(r.letters).Inboxes() {
+			rest = private.Of(rest).WithoutInbox(name)
 		}
 
 		keyless := r.died("a", "{}", map[string]any{wire.HeaderReason: nil, wire.HeaderLetterKey: nil})

@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/visit"
@@ -87,7 +88,7 @@ func (a *app) console(ctx context.Context, f consoleFlags) error {
 		if !b.sendsCopies() {
 			config.Publisher = port.Service{}
 		}
-	} else if all, _ := sys.Letters.Queues(ctx, nil); len(sys.Unknown) > 0 || slices.ContainsFunc(all, serviceSends) {
+	} else if all, _ := private.Of(sys.Letters).Queues(ctx, nil); len(sys.Unknown) > 0 || slices.ContainsFunc(all, serviceSends) {
 		config.Publisher = port.Service{} // the console finds out which one
 	}
 	sys.Broker = config.Broker

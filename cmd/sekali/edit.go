@@ -10,6 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -97,7 +99,7 @@ was processed as it was before, it stays "processed", and only
 // registers reports whether a consumer is known to read the queue of a filter. Otherwise the name that has led to the
 // filter may only look as if it had a broker.
 func (l *openLetters) registers(ctx context.Context, f dlq.Filter) bool {
-	all, _ := l.Letters.Queues(ctx, nil) // the edit reports an error
+	all, _ := private.Of(l.Letters).Queues(ctx, nil) // the edit reports an error
 	return slices.ContainsFunc(all, func(s dlq.Status) bool { return s.Queue == wire.QueueName(f.VirtualHost, f.Queue) })
 }
 
@@ -187,9 +189,9 @@ func (a *app) newBody(ctx context.Context, l *openLetters, f dlq.Filter, saved [
 // original prints the message of a letter as it died.
 func (a *app) original(c *cobra.Command, l *openLetters, id int64, bodyOnly bool) error {
 	ref := l.Ref("", id)
-	queue, m, err := l.Letters.Original(c.Context(), id)
+	queue, m, err := private.Of(l.Letters).Original(c.Context(), id)
 	switch {
-	case errors.Is(err, dlq.ErrNotEdited):
+	case errors.Is(err, letter.ErrNotEdited):
 		return failf("letter %s was never edited: %s is the original", ref, advice.DLQShow.ID(ref))
 	case err != nil:
 		return l.explain(err)

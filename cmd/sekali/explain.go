@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -92,7 +93,7 @@ It never changes anything, and takes nothing from the broker.`,
 				return err
 			}
 			// The letters of services without Sekali have no keys, so for their team a match is the whole answer.
-			hasInbox := len(system.Letters.Inboxes()) > 0
+			hasInbox := len(private.Of(system.Letters).Inboxes()) > 0
 			if e.Known() || !hasInbox && len(e.Search.Words) > 0 {
 				return nil
 			}

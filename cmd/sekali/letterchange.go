@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 )
 
@@ -254,7 +255,7 @@ It never deletes letters that are waiting, sending, sent or parked.`,
 		}
 		_, end := a.stderr.Progress("deleting letters")
 		n, leftOut, err := l.changeShown(c.Context(), all, func(one letters.Choice) (int64, error) {
-			return one.Letters.PurgeBefore(c.Context(), one.Filter.AsOf, note)
+			return private.Of(one.Letters).PurgeBefore(c.Context(), one.Filter.AsOf, note)
 		})
 		end()
 		if err != nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/collect"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/names"
@@ -108,7 +109,7 @@ func (a *app) chooseByID(ctx context.Context, l *openLetters, f filter) (all []l
 		part, err := a.find(ctx, l, r)
 		inNoTable := errors.Is(err, dlq.ErrNoLetter)
 		if err == nil && (r.inRange || len(f.refs) > 1) { // find does not look into the only table, or one that is named
-			_, err = part.Letters.Peek(ctx, r.id, 0)
+			_, err = private.Of(part.Letters).Peek(ctx, r.id, 0)
 		}
 
 		switch absent := errors.Is(err, dlq.ErrNoLetter); {
@@ -201,7 +202,7 @@ func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters
 	}
 	for _, c := range chosen {
 		for _, id := range c.Filter.IDs {
-			if _, err := c.Letters.Peek(ctx, id, 0); err != nil {
+			if _, err := private.Of(c.Letters).Peek(ctx, id, 0); err != nil {
 				return noLetter(c.Ref("", id))
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -34,7 +35,7 @@ type openLetters struct {
 func (l *openLetters) part(s *system.System) *openLetters {
 	one := *l
 	one.System = *s
-	one.inboxes = slices.DeleteFunc(slices.Clone(l.inboxes), func(o openInbox) bool { return s.Letters.Inbox(o.name) == nil })
+	one.inboxes = slices.DeleteFunc(slices.Clone(l.inboxes), func(o openInbox) bool { return private.Of(s.Letters).Inbox(o.name) == nil })
 
 	return &one
 }

@@ -6,6 +6,7 @@ import (
 	"net/url"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -14,7 +15,7 @@ import (
 
 // changeConsumer pauses or resumes a consumer.
 func (h *Handler) changeConsumer(r *http.Request, note dlq.Note) (string, error) {
-	box := h.system.Letters.Inbox(r.PostFormValue("inbox"))
+	box := private.Of(h.system.Letters).Inbox(r.PostFormValue("inbox"))
 	if box == nil {
 		return "", errors.New("there is no such inbox, or its database is unavailable: load the page again")
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 )
 
 const (
@@ -24,7 +25,7 @@ func (h *Handler) curve(w http.ResponseWriter, r *http.Request) {
 		f := dlq.Filter{Kind: r.FormValue("id"), States: open, MaxAge: period * periods}
 		one, err := h.holding(ctx, r.FormValue("in"), f)
 		if err == nil {
-			deaths, err = one.letters.Deaths(ctx, f, period)
+			deaths, err = private.Of(one.letters).Deaths(ctx, f, period)
 		}
 		return err
 	})

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -35,7 +36,7 @@ func (h *Handler) editForm(ctx context.Context, l *dlq.Letter) (*editForm, error
 		f.Body = string(l.Message.Body)
 	}
 
-	all, err := h.letters.Queues(ctx, nil)
+	all, err := private.Of(h.letters).Queues(ctx, nil)
 	for _, s := range all {
 		// Without a virtual host, a name is as the consumer registered it.
 		name, ok := strings.CutPrefix(s.Queue, wire.QueueName(l.VirtualHost, ""))

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -48,7 +49,7 @@ func (h *Handler) letter(ctx context.Context, r *http.Request) (view, error) {
 	if err != nil {
 		return view{}, err
 	}
-	l, err := h.letters.Peek(ctx, id, shownBody+1)
+	l, err := private.Of(h.letters).Peek(ctx, id, shownBody+1)
 	if err != nil {
 		return view{}, err
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/action"
 )
@@ -40,10 +41,10 @@ func (h *Handler) setState(r *http.Request, note dlq.Note, _ action.Record) (str
 		if err == nil && still.Unchanged > 0 {
 			_, err = change(c.letters, r.Context(), changeable, note)
 		}
-		var result dlq.Result
-		if err == nil {
-			result, err = c.letters.ResultOf(r.Context(), note.ID)
+		if err != nil {
+			return "", afterOtherTables(c, changed, err)
 		}
+		result, err := private.Of(c.letters).ResultOf(r.Context(), note.ID)
 		if err != nil {
 			return "", afterOtherTables(c, changed, err)
 		}

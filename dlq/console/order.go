@@ -12,12 +12,13 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/action"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // releaseGroup gives up the numbers before the held message that the operator saw.
@@ -39,7 +40,7 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 
 	store := h.system.Databases[at].Order
 	gap := groups.Gap{Database: name, Consumer: r.PostFormValue("consumer"), Group: group, FirstHeld: number}
-	progress, err := store.Progress(r.Context(), gap.Consumer, group)
+	progress, err := private.Of(store).Progress(r.Context(), gap.Consumer, group)
 	if err != nil {
 		return "", err
 	}
@@ -56,11 +57,11 @@ func (h *Handler) releaseGroup(r *http.Request, note dlq.Note) (next string, err
 		return "", advice.Errorf("a missing message can still come: %s. Wait, or go back and confirm the skip", doubt)
 	}
 
-	return "./", store.Start(r.Context(), gap.Consumer, group, number, note)
+	return "./", private.Of(store).Start(r.Context(), gap.Consumer, group, number, note)
 }
 
 // checkShownGroup refuses a group in which the button would skip other numbers than it names.
-func checkShownGroup(form url.Values, group string, now order.Progress) error {
+func checkShownGroup(form url.Values, group string, now orderview.Progress) error {
 	if now.Stopped {
 		return advice.Errorf("group %q is stopped: see its first dead letter, and resume it with %s", group, advice.OrderStart)
 	}

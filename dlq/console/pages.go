@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
@@ -142,7 +143,7 @@ func (h *Handler) queue(ctx context.Context, r *http.Request) (_ view, err error
 
 // stopped returns the state of a consumer that does not run, and nil if it runs.
 func (h *Handler) stopped(ctx context.Context, consumer string) (*dlq.Status, error) {
-	all, err := h.letters.Queues(ctx, nil)
+	all, err := private.Of(h.letters).Queues(ctx, nil)
 	for _, s := range all {
 		if s.Consumer == consumer && s.State != dlq.Runs {
 			return &s, err

@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/action"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -40,7 +41,7 @@ func (h *Handler) plan(r *http.Request, f dlq.Filter, note dlq.Note) (dlq.Redriv
 		}
 	}
 	if len(f.IDs) == 1 {
-		l, err := h.letters.Peek(r.Context(), f.IDs[0], 0)
+		l, err := private.Of(h.letters).Peek(r.Context(), f.IDs[0], 0)
 		if err != nil {
 			return c, err
 		}
@@ -157,7 +158,7 @@ func (h *Handler) resumeOnce(r *http.Request, run dlq.Run, note dlq.Note) (strin
 	})
 
 	if errors.Is(err, sqldb.ErrRepeated) || errors.Is(err, dlq.ErrBusy) {
-		own, _ := h.letters.ResultOf(r.Context(), note.ID) // without it, the refusal stands
+		own, _ := private.Of(h.letters).ResultOf(r.Context(), note.ID) // without it, the refusal stands
 		if slices.ContainsFunc(own.Runs, func(o dlq.Run) bool { return o.ID == run.ID }) {
 			return h.link("redrive", "id", run.ID), nil
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/action"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -82,7 +83,7 @@ func (h *Handler) send(r *http.Request, note dlq.Note, _ action.Record) (string,
 // begunBy returns the runs that an action has begun in the tables of its choices.
 func begunBy(ctx context.Context, all []choice, actionID string) (begun []begunRedrive, err error) {
 	for _, c := range all {
-		result, err := c.letters.ResultOf(ctx, actionID)
+		result, err := private.Of(c.letters).ResultOf(ctx, actionID)
 		if err != nil {
 			return nil, err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -21,7 +22,7 @@ import (
 // they are numbered unless there is only one of each.
 func newSystem(l *dlq.Letters, c Config) *system.System {
 	var stores []system.Stores
-	inboxes := l.Inboxes()
+	inboxes := private.Of(l).Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
 		stores = append(stores, system.Stores{Name: name, Inbox: inboxes[name]})
 	}

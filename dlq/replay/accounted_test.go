@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -103,10 +104,10 @@ func TestHeldMessagesAndSkippedNumbersAreAccountedFor(t *testing.T) {
 		r.stock.await("SELECT count(*) FROM sekali_dead_letters", 1)
 		r.lacks(0)
 
-		_, err := r.stock.Letters().Erase(t.Context(), "order-00002", note)
+		_, err := private.Of(r.stock.Letters()).Erase(t.Context(), "order-00002", note)
 		testkit.Must(t, err)
 		r.lacks(1)
-		testkit.Must(t, r.stock.Order().Skip(t.Context(), r.consumer(), "one", 2, note))
+		testkit.Must(t, private.Of(r.stock.Order()).Skip(t.Context(), r.consumer(), "one", 2, note))
 		r.awaitClaims(3)
 		r.lacks(0)
 	})

@@ -14,6 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -41,7 +42,7 @@ func TestHeldMessageOnItsWayBackIsNotMissing(t *testing.T) {
 
 	r.blocks(func(order string) bool { return order == "a2" })
 	r.discard("a1")
-	testkit.Must(t, r.stock.Order().Skip(t.Context(), r.consumer(), "a", 1, note))
+	testkit.Must(t, private.Of(r.stock.Order()).Skip(t.Context(), r.consumer(), "a", 1, note))
 	r.stock.await("SELECT 1 - count(*) FROM sekali_order_held", 1)
 	r.stock.await("SELECT count(*) FROM sekali_receipts WHERE event_id = 'a2'", 1)
 	r.lists(nil, 1)

@@ -3,6 +3,7 @@ package calls_test
 import (
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -10,7 +11,7 @@ import (
 func TestAnEmptyKeyIsNotErased(t *testing.T) {
 	t.Parallel()
 	everywhere(t, courier.Config{}, func(r *rig) {
-		if n, err := r.ledger.Erase(r.Context(), "", inbox.Note{Who: "ada", Why: "request"}); err == nil {
+		if n, err := private.Of(r.ledger).Erase(r.Context(), "", inbox.Note{Who: "ada", Why: "request"}); err == nil {
 			r.Errorf("erased %d answers, want a refusal", n)
 		}
 	})

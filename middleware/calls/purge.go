@@ -26,20 +26,21 @@ func (l *Ledger) Purge(ctx context.Context, keep time.Duration) (deleted int64, 
 	return l.purge(ctx, cutoff, func(*sqldb.Tx) {})
 }
 
-// PurgeWithNote is Purge with an entry in the audit log, which commits with the first deleted rows.
-func (l *Ledger) PurgeWithNote(ctx context.Context, keep time.Duration, n inbox.Note) (deleted int64, err error) {
-	cutoff, err := l.cutoff(ctx, keep)
+// PurgeBefore is Purge for an operator, with an entry in the audit log that commits with the first deleted rows. It takes
+// a time by the database's clock, so that the calls which grow old while the operator reads a question stay.
+func (l privateLedger) PurgeBefore(ctx context.Context, cutoff time.Time, n inbox.Note) (deleted int64, err error) {
+	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
+		return 0, driver.ConfigErrorf("purge calls", "the note is empty: say who makes this change, and why")
+	}
+	list, err := l.db.Beside(ctx, "sekali_actions")
 	if err != nil {
-		return 0, err
+		return 0, fmt.Errorf("purge calls: find the audit log: %w", err)
 	}
 
-	return l.purgeAudited(ctx, cutoff, "older than "+keep.String(), n)
-}
-
-// PurgeBefore is PurgeWithNote for the calls whose answer was committed before a time, by the database's clock. Use it if
-// a person confirms the purge, so that the calls which grow old meanwhile stay.
-func (l *Ledger) PurgeBefore(ctx context.Context, cutoff time.Time, n inbox.Note) (deleted int64, err error) {
-	return l.purgeAudited(ctx, cutoff, "done before "+times.Stamp(cutoff), n)
+	detail := "done before " + times.Stamp(cutoff)
+	return l.purge(ctx, cutoff, func(q *sqldb.Tx) {
+		q.Action(list.Schema, inbox.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: "calls purge", Detail: detail})
+	})
 }
 
 // cutoff returns the time that lies keep before the database's present.
@@ -53,20 +54,6 @@ func (l *Ledger) cutoff(ctx context.Context, keep time.Duration) (time.Time, err
 	}
 
 	return now.Add(-keep), nil
-}
-
-func (l *Ledger) purgeAudited(ctx context.Context, cutoff time.Time, detail string, n inbox.Note) (deleted int64, err error) {
-	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
-		return 0, driver.ConfigErrorf("purge calls", "the note is empty: say who makes this change, and why")
-	}
-	list, err := l.db.Beside(ctx, "sekali_actions")
-	if err != nil {
-		return 0, fmt.Errorf("purge calls: find the audit log: %w", err)
-	}
-
-	return l.purge(ctx, cutoff, func(q *sqldb.Tx) {
-		q.Action(list.Schema, inbox.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: "calls purge", Detail: detail})
-	})
 }
 
 func (l *Ledger) purge(ctx context.Context, cutoff time.Time, record func(*sqldb.Tx)) (deleted int64, err error) {

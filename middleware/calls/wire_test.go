@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/google/uuid"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -156,7 +157,7 @@ func TestWireKeyIsStoredAndSurvivesAnErase(t *testing.T) {
 			}
 			return err
 		})
-		_, err := r.ledger.Erase(r.Context(), b.Name(), note)
+		_, err := private.Of(r.ledger).Erase(r.Context(), b.Name(), note)
 		testkit.Must(r, err)
 		b.ends(client(randomKey).at(b), nil, 1)
 	})

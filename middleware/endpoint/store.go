@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
@@ -31,9 +32,16 @@ var responsesTable = sqldb.TableSpec{
 
 // Store has the responses. [inbox.Inbox.Purge] deletes them with their claims. It is safe for concurrent use.
 type Store struct {
+	privateLink
+
 	db    *sqldb.DB
 	table string // with its schema
 }
+
+// privateStore has the methods that only Sekali's own packages call.
+type privateStore struct{ *Store }
+
+type privateLink = private.Link[privateStore]
 
 // Open returns the store in db, which must be the database of the inbox. With pgxinbox, make db with
 // stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
@@ -47,7 +55,10 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}
 
-	return &Store{db: found, table: found.Schema + sqldb.ResponsesTable}, nil
+	s := &Store{db: found, table: found.Schema + sqldb.ResponsesTable}
+	s.privateLink = private.To(privateStore{s})
+
+	return s, nil
 }
 
 // Migrate creates or upgrades the table that Open needs. It is safe to call from several processes at once.
@@ -138,7 +149,7 @@ func (s *Store) load(ctx context.Context, c inbox.Claim) (*response, error) {
 }
 
 // Count returns how many responses Erase would delete.
-func (s *Store) Count(ctx context.Context, key string) (n int64, err error) {
+func (s privateStore) Count(ctx context.Context, key string) (n int64, err error) {
 	err = s.db.Read(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&n}, "SELECT count(*) FROM "+s.table+" WHERE message_key IN ?", wire.StoredForms(key))
 	})
@@ -150,7 +161,7 @@ func (s *Store) Count(ctx context.Context, key string) (n int64, err error) {
 }
 
 // Erase deletes the responses to a [Key], of all consumers. The claims stay, so a retry gets status 410.
-func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
+func (s privateStore) Erase(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
 	if key == "" || strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return 0, errors.New("erase responses: pass a key, and a note with Who and Why")
 	}

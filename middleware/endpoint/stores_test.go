@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -128,7 +129,7 @@ func erased(t *testing.T, r *rig) {
 	send(h, request(key, "{}"))
 	send(h, request(key, "{}", "Account", "bob"))
 
-	if n, err := r.responses.Erase(t.Context(), endpoint.Key("alice", key), note); n != 1 || err != nil {
+	if n, err := private.Of(r.responses).Erase(t.Context(), endpoint.Key("alice", key), note); n != 1 || err != nil {
 		t.Errorf("erased %d: %v", n, err)
 	}
 	wantProblem(t, send(h, request(key, "{}")), 410)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -46,7 +47,7 @@ func (w world) advanced(t *testing.T) {
 	slow.deliver(applied[0])
 	slow.deliver(p.publish(t, "orders", "held", 1, 2, 3)[2], p.send(t, "orders", "dead", 1, "do", "die"))
 	slow.deliver(p.send(t, "orders", "skipped", 1), event("ahead", 1))
-	testkit.Must(t, w.store.Start(t.Context(), slow.name, "skipped", 5, note))
+	testkit.Must(t, private.Of(w.store).Start(t.Context(), slow.name, "skipped", 5, note))
 	w.collect(slow, 1)
 	fast.deliver(p.send(t, "orders", long+"old", 2), p.send(t, "orders", long+"new", 1))
 	fast.deliver(p.send(t, "orders", "retried", 1), p.send(t, "orders", "retried", 2, "do", "die"))
@@ -96,7 +97,7 @@ func (w world) reruns(t *testing.T) {
 
 	r.deliver(p.publish(t, "reruns", "first dead", 1, 2)...)
 	r.await("first dead", 0, 2)
-	letter, err := w.store.Missing(t.Context(), w.letters, r.name, dlq.Filter{})
+	letter, err := private.Of(w.store).Missing(t.Context(), w.letters, r.name, dlq.Filter{})
 	testkit.Must(t, err)
 	_, err = w.letters.Edit(t.Context(), dlq.Filter{IDs: []int64{letter[0].Letter}}, dlq.Edit{Remove: []string{"do"}}, note)
 	testkit.Must(t, err)
@@ -154,7 +155,7 @@ func (w world) lateMessages(t *testing.T) {
 
 	sent := p.publish(t, "late", "given up", 1, 2, 3, 4)
 	r.deliver(sent[0])
-	testkit.Must(t, w.store.Skip(t.Context(), r.name, "given up", 2, note))
+	testkit.Must(t, private.Of(w.store).Skip(t.Context(), r.name, "given up", 2, note))
 	r.deliver(sent[2], sent[1], sent[3])
 	r.has("given up", 134)
 

@@ -2,11 +2,11 @@ package order
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -15,23 +15,20 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// ErrRefused means that an operator's change was not made. The error says why.
-var ErrRefused = errors.New("refused")
-
 func refuse(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrRefused, fmt.Sprintf(format, args...))
+	return fmt.Errorf("%w: %s", orderview.ErrRefused, fmt.Sprintf(format, args...))
 }
 
 // Skip lets a group continue without the number that it waits for. If that message comes later, it is a dead letter.
 // Skip refuses while it is an open dead letter in the same database. To see whether it is being retried, call Progress.
-func (s *Store) Skip(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
+func (s privateStore) Skip(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
 	return wrap(fmt.Sprintf("skip number %d of group %q", number, group), s.move(ctx, consumer, group, number, true, n))
 }
 
 // Start makes number the next one of a group, for a consumer that joined late. It never moves past a held message,
 // or past a dead letter as in Skip. It moves only forward, unless the group is stopped: that resumes at any number, with
 // the counter of the message that has it.
-func (s *Store) Start(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
+func (s privateStore) Start(ctx context.Context, consumer, group string, number int64, n inbox.Note) error {
 	return wrap(fmt.Sprintf("start group %q at %d", group, number), s.move(ctx, consumer, group, number-1, false, n))
 }
 
@@ -74,7 +71,7 @@ func (s *Store) move(ctx context.Context, consumer, group string, last int64, si
 
 // checkVersion refuses a group that is not as the operator saw it. An empty version accepts any.
 func (at locked) checkVersion(version string) error {
-	now := Progress{Next: at.Next, Failed: at.Failed, Stopped: at.Stopped}
+	now := orderview.Progress{Next: at.Next, Failed: at.Failed, Stopped: at.Stopped}
 	if version == "" || version == now.Version() {
 		return nil
 	}
@@ -86,7 +83,7 @@ func (at locked) checkVersion(version string) error {
 		state += ", whose message has come and failed"
 	}
 
-	return shown.Changedf("%w: the group has changed since it was shown: it %s", ErrRefused, state)
+	return shown.Changedf("%w: the group has changed since it was shown: it %s", orderview.ErrRefused, state)
 }
 
 // check refuses to mark all numbers up to last as done.
@@ -150,7 +147,7 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 }
 
 // Erase deletes the held messages of an idempotency key, for all consumers. Their groups then wait for a Skip.
-func (s *Store) Erase(ctx context.Context, key string, n inbox.Note) (erased int64, err error) {
+func (s privateStore) Erase(ctx context.Context, key string, n inbox.Note) (erased int64, err error) {
 	if strings.Trim(key, " \t") == "" {
 		return 0, refuse("give the key to erase")
 	}

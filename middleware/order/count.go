@@ -3,6 +3,8 @@ package order
 import (
 	"context"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/private"
 )
 
 // CountWaiting sums the Stats of all consumers, for metrics.
@@ -11,7 +13,7 @@ func (s *Store) CountWaiting(ctx context.Context) (groups, held int64, oldest ti
 		return 0, 0, oldest, ErrNoTable
 	}
 
-	all, err := s.Stats(ctx)
+	all, err := private.Of(s).Stats(ctx)
 	for _, c := range all {
 		groups, held = groups+c.Groups, held+c.Held
 		if c.Held > 0 && (oldest.IsZero() || c.Since.Before(oldest)) {

@@ -16,7 +16,7 @@ type counter int64
 const (
 	// unnamed is the counter of a message that names none, and of a group that has applied only such messages.
 	unnamed counter = 0
-	// stopped is the counter of a group whose order is in doubt. Its messages are dead letters until Store.Start.
+	// stopped is the counter of a group whose order is in doubt. Its messages are dead letters until an operator starts it.
 	stopped counter = -1
 	// moved is unnamed for a group that an operator has moved. Its late messages are expected.
 	moved counter = -2

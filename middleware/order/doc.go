@@ -65,10 +65,8 @@
 //
 // # Gaps
 //
-// [Store.Waiting] lists the groups that wait, and [Store.Progress] reports whether the awaited message has failed.
-// [Store.Skip] passes one number, and [Store.Start] sets the first number for a consumer that joins late. Both refuse
-// to pass an open dead letter in the store's database, but they do not see the broker. [Store.Missing] finds such
-// letters in any database. Operators use "sekali order".
+// "sekali order" and the web console list the groups that wait, and show whether the awaited message has failed. There an
+// operator passes one number, or sets the first number for a consumer that joins late. Neither passes an open dead letter.
 //
 // See the [guide].
 //

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -16,17 +18,9 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Missing is a dead letter with a number that its group has not passed.
-type Missing struct {
-	Letter          int64
-	State           dlq.State
-	Consumer, Group string
-	Number          int64
-}
-
 // Missing lists those of the letters that f chooses whose groups wait for them, or will. It applies each consumer's
 // rules to the letter's own message. consumer also covers its former names and its queue; "" means all consumers.
-func (s *Store) Missing(ctx context.Context, letters *dlq.Letters, consumer string, f dlq.Filter) (all []Missing, err error) {
+func (s privateStore) Missing(ctx context.Context, letters *dlq.Letters, consumer string, f dlq.Filter) (all []orderview.Missing, err error) {
 	const op = "look for missing messages"
 	owners, err := s.owners(ctx, consumer)
 	if err != nil {
@@ -72,7 +66,7 @@ type owner struct {
 	ordered bool // it has rows. Numbered messages also reach consumers without an Order.
 
 	unread []*dlq.Letter
-	found  []Missing
+	found  []orderview.Missing
 }
 
 // owners returns the consumer with this name, or all.
@@ -133,8 +127,10 @@ func (o *owner) owns(l *dlq.Letter) bool {
 func (o *owner) add(l *dlq.Letter) {
 	if o.known || o.ordered && l.Reason != dlq.Failed {
 		o.unread = append(o.unread, l)
-	} else if group, number, ok := Position(l.Error); ok {
-		o.found = append(o.found, Missing{l.ID, l.State, o.names[0], group, number})
+	} else if group, number, ok := wire.ParsePlace(l.Error); ok {
+		o.found = append(o.found, orderview.Missing{
+			Letter: l.ID, State: l.State, Consumer: o.names[0], Group: group, Number: number,
+		})
 	}
 }
 
@@ -145,15 +141,17 @@ func (o *owner) read(ctx context.Context, letters *dlq.Letters) error {
 	}
 
 	c := numbering.Consumer{Group: by.group, Number: by.number}
-	return letters.ReadMessages(ctx, o.unread, func(l *dlq.Letter, m inbox.Message) {
+	return private.Of(letters).ReadMessages(ctx, o.unread, func(l *dlq.Letter, m inbox.Message) {
 		if p, ok := c.Place(m); ok {
-			o.found = append(o.found, Missing{l.ID, l.State, o.names[0], p.Group, p.Number})
+			o.found = append(o.found, orderview.Missing{
+				Letter: l.ID, State: l.State, Consumer: o.names[0], Group: p.Group, Number: p.Number,
+			})
 		}
 	})
 }
 
 // notPassed drops the letters of one consumer whose numbers are done.
-func (s *Store) notPassed(ctx context.Context, all []Missing) (open []Missing, err error) {
+func (s *Store) notPassed(ctx context.Context, all []orderview.Missing) (open []orderview.Missing, err error) {
 	for page := range slices.Chunk(all, 500) {
 		groups, done := make([]string, len(page)), make(map[string]int64)
 		for i, m := range page {
@@ -194,7 +192,7 @@ func (s *Store) checkLetters(ctx context.Context, consumer, group string, last i
 		return nil
 	}
 
-	open, err := s.Missing(ctx, letters, consumer, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}})
+	open, err := private.Of(s).Missing(ctx, letters, consumer, dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}})
 	for _, m := range open {
 		if m.Group == group && m.Number <= last {
 			return refuse("number %d is dead letter %d: redrive it, or discard it first", m.Number, m.Letter)

@@ -11,6 +11,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -71,7 +74,7 @@ func (s shop) deadLetter(t *testing.T) {
 	for len(r.released) > 0 {
 		r.deliver(<-r.released)
 	}
-	says(t, fmt.Sprintln(order.Position(r.reason())), "b 2 true")
+	says(t, fmt.Sprintln(wire.ParsePlace(r.reason())), "b 2 true")
 
 	r.deliver(event("b", 2))
 	r.await("b", 123, 0)
@@ -123,29 +126,29 @@ func (s shop) operators(t *testing.T) {
 	r, ctx := s.consumer(t, "gaps", order.Config{ViaQueue: true}, "g"), t.Context()
 	r.deliver(event("g", 5), event("g", 6), event("g", 8))
 
-	gaps, err := s.store.Waiting(ctx, order.Filter{Key: "g-6"})
+	gaps, err := private.Of(s.store).Waiting(ctx, orderview.Filter{Key: "g-6"})
 	testkit.Must(t, err)
 	says(t, gaps, "[{gaps g 1 5 3 2")
-	stats, err := s.store.Stats(ctx)
+	stats, err := private.Of(s.store).Stats(ctx)
 	testkit.Must(t, err)
 	says(t, stats, "{gaps 1 3 2")
 
-	testkit.Must(t, s.store.Start(ctx, "gaps", "g", 4, note))
+	testkit.Must(t, private.Of(s.store).Start(ctx, "gaps", "g", 4, note))
 	for want, err := range map[string]error{
-		"waits for number 4": s.store.Skip(ctx, "gaps", "g", 7, note),
-		"only move forward":  s.store.Start(ctx, "gaps", "g", 2, note),
-		"number 5 is held":   s.store.Start(ctx, "gaps", "g", 6, note),
-		"no consumer":        s.store.Skip(ctx, "typo", "g", 1, note),
-		"say who":            s.store.Skip(ctx, "gaps", "g", 4, inbox.Note{}),
+		"waits for number 4": private.Of(s.store).Skip(ctx, "gaps", "g", 7, note),
+		"only move forward":  private.Of(s.store).Start(ctx, "gaps", "g", 2, note),
+		"number 5 is held":   private.Of(s.store).Start(ctx, "gaps", "g", 6, note),
+		"no consumer":        private.Of(s.store).Skip(ctx, "typo", "g", 1, note),
+		"say who":            private.Of(s.store).Skip(ctx, "gaps", "g", 4, inbox.Note{}),
 	} {
-		if says(t, err, want); !errors.Is(err, order.ErrRefused) {
+		if says(t, err, want); !errors.Is(err, orderview.ErrRefused) {
 			t.Errorf("%v is no refusal", err)
 		}
 	}
-	testkit.Must(t, s.store.Skip(ctx, "gaps", "g", 4, note))
+	testkit.Must(t, private.Of(s.store).Skip(ctx, "gaps", "g", 4, note))
 	r.await("g", 56, 1)
 
-	_, err = s.store.Erase(ctx, "g-8", note)
+	_, err = private.Of(s.store).Erase(ctx, "g-8", note)
 	testkit.Must(t, err)
 	r.await("g", 56, 0)
 	actions, err := s.box.Actions(ctx, 10)
@@ -159,7 +162,7 @@ func (s shop) rename(t *testing.T) {
 	s.consumer(t, "named", order.Config{}, "h", "i").deliver(event("h", 1), event("h", 3), event("i", 1))
 	_, err := s.box.Rename(t.Context(), "named", "named-again", inbox.Note{Who: "ana", Why: "clearer", Stopped: true})
 	testkit.Must(t, err)
-	testkit.Must(t, s.store.Start(t.Context(), "named-again", "i", 5, note))
+	testkit.Must(t, private.Of(s.store).Start(t.Context(), "named-again", "i", 5, note))
 
 	r := s.consumer(t, "named-again", order.Config{})
 	r.deliver(event("h", 2), event("i", 5))

@@ -5,6 +5,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
@@ -84,7 +85,7 @@ func (s shop) takenName(t *testing.T) {
 	testkit.Must(t, s.takeName(t, "changes"))
 	s.hold(t, "changes", "foreign")
 	testkit.Must(t, s.start(t, "stock", &order.Config{}))
-	testkit.Must(t, s.store.FollowRename(t.Context(), s.box, "stock"))
+	testkit.Must(t, private.Of(s.store).FollowRename(t.Context(), s.box, "stock"))
 	s.wantOwner(t, "own", "stock")
 	s.wantOwner(t, "foreign", "changes")
 }
@@ -111,7 +112,7 @@ func (s shop) twoRenames(t *testing.T) {
 	s.renameStopped(t, "shared", "second")
 
 	testkit.Must(t, s.start(t, "first", &order.Config{}))
-	testkit.Must(t, s.store.FollowRename(t.Context(), s.box, "second"))
+	testkit.Must(t, private.Of(s.store).FollowRename(t.Context(), s.box, "second"))
 	s.wantOwner(t, "twice", "second")
 }
 

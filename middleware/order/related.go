@@ -12,7 +12,7 @@ import (
 
 // Caused returns the keys of the held messages that the message with this key led to, in any service. Each has its
 // path of causes, as consumer=key&consumer=key. The database reads all held messages for it.
-func (s *Store) Caused(ctx context.Context, key string) (causes map[string]string, err error) {
+func (s privateStore) Caused(ctx context.Context, key string) (causes map[string]string, err error) {
 	var texts []string
 	for _, form := range wire.KeyForms(key) {
 		texts = append(texts, form, url.QueryEscape(form))

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -52,7 +54,7 @@ func (w world) severalGaps(t *testing.T) {
 
 	receive(t, stalled.released)
 	testkit.Until(t, "the row of 2 is gone", func() bool {
-		held, err := w.store.Held(t.Context(), order.Filter{Consumer: stalled.name})
+		held, err := private.Of(w.store).Held(t.Context(), orderview.Filter{Consumer: stalled.name})
 		return err == nil && len(held) == 2
 	})
 	done, err = gaps.Release(t.Context(), w.system, sel, false, note)

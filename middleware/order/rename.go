@@ -10,7 +10,7 @@ import (
 
 // FollowRename moves the groups of a renamed consumer to its new name now. Otherwise they move when it starts.
 // A former name that another consumer has taken since keeps its groups.
-func (s *Store) FollowRename(ctx context.Context, b *inbox.Inbox, name string) error {
+func (s privateStore) FollowRename(ctx context.Context, b *inbox.Inbox, name string) error {
 	row, _, err := b.Consumer(ctx, name)
 	if err != nil {
 		return err

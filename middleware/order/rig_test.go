@@ -12,6 +12,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
@@ -156,7 +158,7 @@ func (r *rig) await(group string, trail, held int) {
 	for limit := time.After(time.Minute); ; {
 		var got int
 		testkit.Must(r.t, r.db.QueryRow("SELECT trail FROM trails WHERE name = '"+group+"'").Scan(&got))
-		rows, err := r.store.Held(r.t.Context(), order.Filter{Consumer: r.name, Group: group})
+		rows, err := private.Of(r.store).Held(r.t.Context(), orderview.Filter{Consumer: r.name, Group: group})
 		testkit.Must(r.t, err)
 		if got == trail && len(rows) == held {
 			return

@@ -11,6 +11,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -111,9 +113,9 @@ func (s shop) secondCounter(t *testing.T, p producer) {
 		says(t, r.reason(), "sekali_stream")
 		says(t, r.reason(), "sekali order start")
 		says(t, r.reason(), "sekali order start")
-		says(t, s.store.Skip(t.Context(), "moved", group, 3, note), "is stopped")
+		says(t, private.Of(s.store).Skip(t.Context(), "moved", group, 3, note), "is stopped")
 
-		testkit.Must(t, s.store.Start(t.Context(), "moved", group, 1, note))
+		testkit.Must(t, private.Of(s.store).Start(t.Context(), "moved", group, 1, note))
 		r.deliver(later[1], later[0], earlier[1], later[2])
 		r.await(group, 12345, 0)
 	}
@@ -140,7 +142,7 @@ func (s shop) olderReleases(t *testing.T, p producer) {
 	r.has("relayed", 12)
 
 	sent = p.publish(t, "changes", "skipped", 1, 2)
-	testkit.Must(t, s.store.Skip(t.Context(), "rolling", "skipped", 1, note))
+	testkit.Must(t, private.Of(s.store).Skip(t.Context(), "rolling", "skipped", 1, note))
 	r.deliver(sent...)
 	r.has("skipped", 2)
 	says(t, r.reason(), "used or skipped already")
@@ -209,13 +211,13 @@ func (s shop) fromZero(t *testing.T) {
 	r.deliver(event("zero", 0, "digit", "9"), event("zero", 0, "digit", "9"))
 	r.await("zero", 912, 0)
 
-	gaps, err := s.store.Waiting(ctx, order.Filter{Consumer: "axon"})
+	gaps, err := private.Of(s.store).Waiting(ctx, orderview.Filter{Consumer: "axon"})
 	testkit.Must(t, err)
 	says(t, gaps, "[{axon lost 0 1 1 2")
-	says(t, s.store.Skip(ctx, "axon", "lost", 1, note), "waits for number 0")
-	says(t, s.store.Skip(ctx, "axon", "joined", 1, note), "waits for number 0")
-	testkit.Must(t, s.store.Skip(ctx, "axon", "lost", 0, note))
-	testkit.Must(t, s.store.Start(ctx, "axon", "joined", 1, note))
+	says(t, private.Of(s.store).Skip(ctx, "axon", "lost", 1, note), "waits for number 0")
+	says(t, private.Of(s.store).Skip(ctx, "axon", "joined", 1, note), "waits for number 0")
+	testkit.Must(t, private.Of(s.store).Skip(ctx, "axon", "lost", 0, note))
+	testkit.Must(t, private.Of(s.store).Start(ctx, "axon", "joined", 1, note))
 	r.deliver(event("joined", 1))
 	r.await("lost", 1, 0)
 	r.await("joined", 1, 0)
@@ -231,14 +233,14 @@ func (s shop) refusedZero(t *testing.T) {
 		r.has(group, 0)
 		says(t, r.reason(), "FromZero")
 	}
-	testkit.Must(t, s.store.Skip(ctx, "unaware", "given up", 0, note))
+	testkit.Must(t, private.Of(s.store).Skip(ctx, "unaware", "given up", 0, note))
 	r.await("given up", 12, 0)
 
 	r.deliver(event("overtaken", 1), event("overtaken", 0), event("overtaken", 2))
 	r.has("overtaken", 1)
 	says(t, r.reason(), "have taken effect before it")
 	says(t, r.reason(), "is stopped")
-	testkit.Must(t, s.store.Start(ctx, "unaware", "overtaken", 2, note))
+	testkit.Must(t, private.Of(s.store).Start(ctx, "unaware", "overtaken", 2, note))
 	r.deliver(event("overtaken", 0), event("overtaken", 2))
 	r.has("overtaken", 12)
 
@@ -267,7 +269,7 @@ func (s shop) purged(t *testing.T) {
 	r.deliver(event("older", 2), event("older", 4))
 	r.await("older", 124, 0)
 
-	testkit.Must(t, s.store.Skip(ctx, "purged", "queued", 2, note)) // leaves it to the sweep
+	testkit.Must(t, private.Of(s.store).Skip(ctx, "purged", "queued", 2, note)) // leaves it to the sweep
 	r.deliver(event("queued", 4))
 	r.await("queued", 14, 0)
 }
@@ -287,19 +289,19 @@ func (s shop) letterNotSkipped(t *testing.T) {
 	testkit.Must(t, err)
 	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(2))) // as the broker leaves it: without a reason
 
-	says(t, s.store.Skip(ctx, "killed", "k", 2, note), "is dead letter 1")
-	says(t, s.store.Start(ctx, "killed", "k", 3, note), "is dead letter 1")
+	says(t, private.Of(s.store).Skip(ctx, "killed", "k", 2, note), "is dead letter 1")
+	says(t, private.Of(s.store).Start(ctx, "killed", "k", 3, note), "is dead letter 1")
 
 	// Neither a number that is done, nor a consumer without an Order, leaves a gap.
 	testkit.Must(t, s.stack(t, "unordered", nil).Register(ctx, "unordered"))
 	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "unordered"})(event("k", 2)))
 	testkit.Must(t, letters.Collector(dlq.CollectorConfig{Queue: "killed"})(numbered(1)))
-	missing, err := s.store.Missing(ctx, letters, "", dlq.Filter{})
+	missing, err := private.Of(s.store).Missing(ctx, letters, "", dlq.Filter{})
 	testkit.Must(t, err)
 	says(t, missing, "[{1 waiting killed k 2}]")
 
 	_, err = letters.Discard(ctx, dlq.Filter{IDs: []int64{1}}, note)
 	testkit.Must(t, err)
-	testkit.Must(t, s.store.Skip(ctx, "killed", "k", 2, note))
+	testkit.Must(t, private.Of(s.store).Skip(ctx, "killed", "k", 2, note))
 	r.await("k", 13, 0)
 }

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"errors"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -46,7 +47,7 @@ func (c *consumer) prepare(ctx context.Context) error {
 	if err := c.Inbox.RegisterOrder(ctx, c.Consumer, c.rule()); err != nil {
 		return err
 	}
-	if err := c.FollowRename(ctx, c.Inbox, c.Consumer); err != nil {
+	if err := private.Of(c).FollowRename(ctx, c.Inbox, c.Consumer); err != nil {
 		return wrap(opStart, err)
 	}
 	return wrap(opStart, c.db.Read(ctx, func(q *sqldb.Tx) { c.recount(q) }))

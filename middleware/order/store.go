@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -32,6 +33,7 @@ var (
 
 // Store has the positions of groups and the held messages. It is safe for concurrent use.
 type Store struct {
+	privateLink
 	linkedGroups
 
 	db           *sqldb.DB
@@ -39,6 +41,11 @@ type Store struct {
 	groups, held string // the tables, with their schema
 	census       *census
 }
+
+// privateStore has the methods that only Sekali's own packages call.
+type privateStore struct{ *Store }
+
+type privateLink = private.Link[privateStore]
 
 // Open returns the store in db, which must be the database of the inbox. With pgxinbox, make db with
 // stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
@@ -55,6 +62,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	}
 
 	s := &Store{db: found, pool: db, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name, census: new(census)}
+	s.privateLink = private.To(privateStore{s})
 	s.linkedGroups = numbering.LinkedTo(bulk{s})
 	return s, nil
 }

@@ -10,6 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -46,7 +47,7 @@ func serviceKeepsOrder(t *testing.T, broker string) {
 	t.Cleanup(func() { testkit.Must(t, <-ended); app.Close() })
 
 	says(t, []int{receive(t, got), receive(t, got)}, "[1 2]")
-	testkit.Must(t, app.Order().Skip(t.Context(), "changes", "a", 3, note))
+	testkit.Must(t, private.Of(app.Order()).Skip(t.Context(), "changes", "a", 3, note))
 	says(t, []int{receive(t, got), receive(t, got)}, "[4 5]")
 }
 
@@ -97,7 +98,7 @@ func heldDeliveriesStayWhole(t *testing.T, url string) {
 		}
 	})
 
-	testkit.Must(t, s.store.Skip(t.Context(), "plain", "a", 1, note))
+	testkit.Must(t, private.Of(s.store).Skip(t.Context(), "plain", "a", 1, note))
 	for _, n := range []int32{2, 3} { // by the sweep, and by its predecessor
 		d := receive(t, got)
 		have := []any{d.Headers[order.NumberHeader], d.Headers["typed"], d.Headers["at"].(time.Time).Unix(), d.Type, d.RoutingKey, d.Body}

@@ -255,9 +255,3 @@ func (e placedError) Error() string {
 	room := max(0, wire.MaxReason-len(e.place))
 	return strings.ToValidUTF8(text[:min(len(text), room)], "") + e.place
 }
-
-// Position reads from the reason of a dead letter which number its group lacks. ok is false if the reason does not say,
-// as when the broker made the letter. Store.Missing reads the message itself.
-func Position(reason string) (group string, number int64, ok bool) {
-	return wire.ParsePlace(reason)
-}

@@ -4,14 +4,15 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 func (r *faultyRig) holds(want int) {
 	r.t.Helper()
-	if rows, err := r.store.Held(r.t.Context(), order.Filter{Consumer: r.name, Group: "g"}); err != nil || len(rows) != want {
+	if rows, err := private.Of(r.store).Held(r.t.Context(), orderview.Filter{Consumer: r.name, Group: "g"}); err != nil || len(rows) != want {
 		r.t.Fatalf("%d messages are held, want %d: %v", len(rows), want, err)
 	}
 }

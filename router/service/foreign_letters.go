@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 )
 
 // foreignLettersTimeout limits how long the start looks for letters of other queues.
@@ -41,7 +42,7 @@ func (a *App) reportForeignLetters(ctx context.Context) {
 		if kind.Queue == "" || warned[kind.Queue] || a.readsQueue(kind.Queue) {
 			continue
 		}
-		example, err := a.letters.Peek(ctx, kind.Example, 0)
+		example, err := private.Of(a.letters).Peek(ctx, kind.Example, 0)
 		if err != nil || !slices.Contains(shared, example.Source) {
 			continue
 		}

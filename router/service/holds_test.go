@@ -12,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
@@ -174,7 +175,7 @@ func TestAHeldLaneWaitsUntilItsLetterIsDone(t *testing.T) {
 			testkit.Must(t, err)
 			p.redrive("a2!")
 			p.discard("b1!")
-			_, err = p.Letters().Erase(ctx, "c1!", byAda)
+			_, err = private.Of(p.Letters()).Erase(ctx, "c1!", byAda)
 			testkit.Must(t, err)
 
 			p.await("a1 a2 a3")

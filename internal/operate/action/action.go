@@ -12,6 +12,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -31,8 +32,8 @@ func Read(ctx context.Context, s *system.System, id string) (record Record, unre
 		return err
 	}
 
-	unread = s.EachTable(func(t system.Table) error { return add(t.Name, t.ActionsOf) })
-	inboxes := s.Letters.Inboxes()
+	unread = s.EachTable(func(t system.Table) error { return add(t.Name, private.Of(t).ActionsOf) })
+	inboxes := private.Of(s.Letters).Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
 		if err := add(name, inboxes[name].ActionsOf); err != nil {
 			unread = system.AppendUnknown(unread, system.Unknown{Kind: system.PartInbox, Name: name, Err: err})

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -37,7 +38,7 @@ const deadSuffix = ".dlq"
 
 // CheckRegistry refuses the work queues of registered consumers on the virtual host or broker with this name.
 func CheckRegistry(ctx context.Context, s *system.System, host string, queues []string) error {
-	registered, err := s.Letters.Queues(ctx, nil)
+	registered, err := private.Of(s.Letters).Queues(ctx, nil)
 	if err != nil {
 		return err
 	}
@@ -47,7 +48,7 @@ func CheckRegistry(ctx context.Context, s *system.System, host string, queues []
 			if c.Queue != wire.QueueName(host, queue) {
 				continue
 			}
-			topologies, _ := s.Letters.Inbox(c.Inbox).Topologies(ctx) // only for the hint
+			topologies, _ := private.Of(s.Letters).Inbox(c.Inbox).Topologies(ctx) // only for the hint
 			meant := cmp.Or(cmp.Or(topologies[c.Consumer].DeadLetterQueues...), queue+deadSuffix)
 
 			return system.Refusef("queue %q is the work queue of consumer %q, not a dead letter queue: "+

@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -21,13 +22,13 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 		return s.In("")
 	}
 
-	consumers, err := s.Letters.Queues(ctx, nil)
+	consumers, err := private.Of(s.Letters).Queues(ctx, nil)
 	if err != nil {
 		return nil, err
 	}
 	var homes []string
 	source := strings.TrimSuffix(queue, wire.Unstorable)
-	for name, box := range s.Letters.Inboxes() {
+	for name, box := range private.Of(s.Letters).Inboxes() {
 		topologies, err := box.Topologies(ctx)
 		if err != nil {
 			return nil, system.Unknown{Kind: system.PartInbox, Name: name, Err: err}

@@ -10,13 +10,14 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // survey finds the waiting groups, and looks for their missing messages in the order in which those travel.
@@ -172,9 +173,9 @@ func (r *release) readLetters(ctx context.Context) error {
 	}
 
 	open := []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked}
-	var letters []order.Missing
+	var letters []orderview.Missing
 	for _, table := range r.LetterTables {
-		found, err := r.DB.Order.Missing(ctx, table.Letters, r.Row.Name, dlq.Filter{States: append(open, dlq.Sent)})
+		found, err := private.Of(r.DB.Order).Missing(ctx, table.Letters, r.Row.Name, dlq.Filter{States: append(open, dlq.Sent)})
 		letters = append(letters, found...)
 		if err != nil {
 			return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -51,7 +52,7 @@ func Doomed(ctx context.Context, s *system.System, f dlq.Filter) ([]DoomedLetter
 	for i, o := range consumers {
 		var ids, numbers []int64
 		var groups []string
-		err := s.Letters.ReadMessages(ctx, letters[i], func(l *dlq.Letter, m inbox.Message) {
+		err := private.Of(s.Letters).ReadMessages(ctx, letters[i], func(l *dlq.Letter, m inbox.Message) {
 			if p, ok := o.Place(m); ok && p.Number >= o.First {
 				ids, numbers, groups = append(ids, l.ID), append(numbers, p.Number), append(groups, p.Group)
 			}

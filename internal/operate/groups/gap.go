@@ -6,8 +6,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 const (
@@ -63,12 +64,12 @@ func (g Gap) Release() advice.Command {
 }
 
 // Gaps returns waiting groups, the oldest first.
-func Gaps(ctx context.Context, d system.Database, f order.Filter) (all []Gap, err error) {
+func Gaps(ctx context.Context, d system.Database, f orderview.Filter) (all []Gap, err error) {
 	if d.Order == nil {
 		return nil, nil
 	}
 
-	found, err := d.Order.Waiting(ctx, f)
+	found, err := private.Of(d.Order).Waiting(ctx, f)
 	for _, g := range found {
 		all = append(all, Gap{d.Name, g.Consumer, g.Group, g.Next, g.FirstHeld, g.Held, g.Since, 0, nil, ""})
 	}

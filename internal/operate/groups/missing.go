@@ -9,6 +9,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -27,7 +29,7 @@ func GapsOf(ctx context.Context, s *system.System, f dlq.Filter) (all []Gap, err
 			continue
 		}
 
-		missing, err := d.Order.Missing(ctx, s.Letters, "", f)
+		missing, err := private.Of(d.Order).Missing(ctx, s.Letters, "", f)
 		if err != nil {
 			return nil, d.Explained(err)
 		}
@@ -46,7 +48,7 @@ func namedGaps(ctx context.Context, s *system.System, f dlq.Filter) (all []Gap, 
 		if err != nil {
 			return nil, err
 		}
-		if group, number, ok := order.Position(l.Error); ok {
+		if group, number, ok := wire.ParsePlace(l.Error); ok {
 			all = append(all, Gap{Consumer: l.Consumer, Group: group, Next: number, Letter: l.ID})
 		}
 	}
@@ -97,7 +99,7 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 				return last, err
 			}
 		}
-		progress, err := store.Progress(ctx, g.Consumer, g.Group)
+		progress, err := private.Of(store).Progress(ctx, g.Consumer, g.Group)
 		if err != nil {
 			return last, err
 		}
@@ -113,7 +115,7 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 
 // missingIn is a dead letter that a group lacks, with the label of its table.
 type missingIn struct {
-	order.Missing
+	orderview.Missing
 
 	in string
 }
@@ -121,7 +123,7 @@ type missingIn struct {
 func missing(ctx context.Context, s *system.System, store *order.Store, consumer string) (all []missingIn, err error) {
 	unresolved := dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Parked, dlq.Sent, dlq.Discarded}}
 	unread := s.EachTable(func(t system.Table) error {
-		found, err := store.Missing(ctx, t.Letters, consumer, unresolved)
+		found, err := private.Of(store).Missing(ctx, t.Letters, consumer, unresolved)
 		for _, m := range found {
 			all = append(all, missingIn{m, s.Label(t.Name)})
 		}
@@ -132,7 +134,7 @@ func missing(ctx context.Context, s *system.System, store *order.Store, consumer
 }
 
 // explain sets Letter or Doubt by what the databases know. It reports whether all missing messages are accounted for.
-func (g *Gap) explain(letters []missingIn, p order.Progress) (accounted bool) {
+func (g *Gap) explain(letters []missingIn, p orderview.Progress) (accounted bool) {
 	group, discarded := wire.StoredForms(g.Group)[0], make(map[int64]bool)
 	for _, m := range letters {
 		switch {
@@ -223,7 +225,7 @@ func (b InBroker) Doubt() advice.Text {
 // CheckRelease refuses to give up the numbers before g.FirstHeld while one of them is a dead letter, or may be. It
 // returns a doubt if one of them may still come: then an operator must confirm.
 func CheckRelease(ctx context.Context, s *system.System, store *order.Store, g Gap) (doubt advice.Text, err error) {
-	progress, err := store.Progress(ctx, g.Consumer, g.Group)
+	progress, err := private.Of(store).Progress(ctx, g.Consumer, g.Group)
 	if g.Next = progress.Next; err != nil || g.Due() { // nothing is given up
 		return nil, err
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -95,14 +96,14 @@ func eachLetter(ctx context.Context, table *dlq.Letters, f dlq.Filter, visit fun
 	var page []*dlq.Letter
 	for l, err := range table.Each(ctx, f, dlq.OldestFirst) {
 		if page = append(page, l); err == nil && len(page) == numbering.Page {
-			page, err = nil, table.ReadMessages(ctx, page, visit)
+			page, err = nil, private.Of(table).ReadMessages(ctx, page, visit)
 		}
 		if err != nil {
 			return err
 		}
 	}
 
-	return table.ReadMessages(ctx, page, visit)
+	return private.Of(table).ReadMessages(ctx, page, visit)
 }
 
 // EachPlaced visits the consumer's letters that f chooses, if they have a group and a number.

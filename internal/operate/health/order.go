@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 const (
@@ -41,9 +42,9 @@ func (h *Health) readOrder(ctx context.Context, d system.Database) error {
 		return nil
 	}
 
-	all, err := d.Order.Stats(ctx)
+	all, err := private.Of(d.Order).Stats(ctx)
 	for _, s := range all {
-		oldest, err := groups.Gaps(ctx, d, order.Filter{Consumer: s.Consumer, Limit: maxStuck})
+		oldest, err := groups.Gaps(ctx, d, orderview.Filter{Consumer: s.Consumer, Limit: maxStuck})
 		if err != nil {
 			return err
 		}

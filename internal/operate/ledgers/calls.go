@@ -6,6 +6,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
@@ -51,7 +52,7 @@ func DescribeCalls(ctx context.Context, s *system.System, all []calls.Call) ([]D
 				continue
 			}
 
-			l, err := part.Letters.Peek(ctx, id, excerptBytes)
+			l, err := private.Of(part.Letters).Peek(ctx, id, excerptBytes)
 			if err != nil {
 				return nil, err
 			}

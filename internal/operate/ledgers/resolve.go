@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -50,7 +51,7 @@ func (r Resolution) store(ctx context.Context, ledger *calls.Ledger, n inbox.Not
 		n.Version = r.Call.Version()
 	}
 	if r.Made {
-		return ledger.ResolveMadeWithMetadata(ctx, r.Call.ID, r.Answer, r.Metadata, n)
+		return private.Of(ledger).ResolveMadeWithMetadata(ctx, r.Call.ID, r.Answer, r.Metadata, n)
 	}
 
 	return ledger.ResolveNotMade(ctx, r.Call.ID, n)

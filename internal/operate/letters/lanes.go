@@ -6,6 +6,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -95,7 +96,7 @@ func hasOpenLanes(ctx context.Context, s *system.System, f dlq.Filter) (bool, er
 	}
 
 	lanes := make(map[*dlq.Letter]string)
-	err := s.Letters.ReadMessages(ctx, sample, func(l *dlq.Letter, m inbox.Message) {
+	err := private.Of(s.Letters).ReadMessages(ctx, sample, func(l *dlq.Letter, m inbox.Message) {
 		for _, name := range []string{wire.HeaderLane, wire.RecordKey, wire.JMSGroup} {
 			if value, ok := m.Header(name); ok {
 				lanes[l], _ = letter.Text(value)

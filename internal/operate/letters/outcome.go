@@ -8,6 +8,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
@@ -82,9 +84,9 @@ func Unprovables(ctx context.Context, s *system.System, run dlq.Run) (all []Unpr
 
 // MoveOf returns the first and the present queue of a letter, or nil if no edit has changed its queue.
 func MoveOf(ctx context.Context, s *system.System, l *dlq.Letter) (*dlq.Move, error) {
-	first, _, err := s.Letters.Original(ctx, l.ID)
+	first, _, err := private.Of(s.Letters).Original(ctx, l.ID)
 	switch {
-	case errors.Is(err, dlq.ErrNotEdited):
+	case errors.Is(err, letter.ErrNotEdited):
 		return nil, nil
 	case err != nil || first == l.Queue:
 		return nil, err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
@@ -27,7 +28,7 @@ const namedChanges = 10
 
 // Show binds the Choice to the letters that it has now. They are in these states, unless the Filter names others.
 func (c *Choice) Show(ctx context.Context, states ...dlq.State) error {
-	selection, err := c.Letters.Select(ctx, c.Within(states...))
+	selection, err := private.Of(c.Letters).Select(ctx, c.Within(states...))
 	if err != nil {
 		return fmt.Errorf("%s%w", c.Prefix(), err)
 	}
@@ -45,7 +46,7 @@ func (c *Choice) Show(ctx context.Context, states ...dlq.State) error {
 
 // ShowFinished is Show for a purge. It sets Filter.AsOf to the time before which the letters were finished.
 func (c *Choice) ShowFinished(ctx context.Context, keep time.Duration) error {
-	clock, err := c.Letters.Select(ctx, dlq.Filter{Limit: 1})
+	clock, err := private.Of(c.Letters).Select(ctx, dlq.Filter{Limit: 1})
 	if err != nil {
 		return err
 	}
@@ -126,7 +127,7 @@ func ChooseRows(ctx context.Context, s *system.System, versions map[int64]string
 // Confirm compares the Choice with the table, when the operator has agreed. It refuses if the Filter would take a letter
 // that was not shown. Otherwise it sets Unchanged.
 func (c *Choice) Confirm(ctx context.Context) error {
-	current, err := c.Letters.Select(ctx, c.Within(c.states...))
+	current, err := private.Of(c.Letters).Select(ctx, c.Within(c.states...))
 	if err != nil {
 		return fmt.Errorf("%s%w", c.Prefix(), err)
 	}
@@ -140,7 +141,7 @@ func (c *Choice) Confirm(ctx context.Context) error {
 			"not those that were shown. Look at it again", c.Prefix(), advice.Plural(c.Found, "letter"), current.Count)
 	}
 
-	changed, err := c.Letters.ChangedSince(ctx, c.Filter, namedChanges+1)
+	changed, err := private.Of(c.Letters).ChangedSince(ctx, c.Filter, namedChanges+1)
 	for _, l := range changed {
 		c.changed = append(c.changed, c.describe(l))
 	}

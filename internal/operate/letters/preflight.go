@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -149,10 +150,10 @@ func Waits(ctx context.Context, s *system.System, run dlq.Run) ([]advice.Text, e
 
 func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []string, ramp bool) error {
 	broker := s.TimedBroker()
-	states, err := s.Letters.Queues(ctx, broker)
+	states, err := private.Of(s.Letters).Queues(ctx, broker)
 	if unknown, ok := errors.AsType[system.Unknown](err); ok {
 		p.Warnings, broker = []advice.Text{advice.Textf("the queues were not checked: %s", unknown)}, nil
-		states, err = s.Letters.Queues(ctx, nil)
+		states, err = private.Of(s.Letters).Queues(ctx, nil)
 	}
 	if err != nil {
 		return err

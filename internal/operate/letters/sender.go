@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -36,7 +37,7 @@ func HandOver(ctx context.Context, s *system.System, f dlq.Filter, own string) (
 	if err != nil {
 		return "", err
 	}
-	statuses, err := s.Letters.Queues(ctx, nil)
+	statuses, err := private.Of(s.Letters).Queues(ctx, nil)
 	if err != nil {
 		return "", err
 	}

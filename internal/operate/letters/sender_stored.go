@@ -10,6 +10,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -28,7 +29,7 @@ func findStoring(ctx context.Context, s *system.System, statuses []dlq.Status, n
 			continue
 		}
 
-		box := s.Letters.Inbox(status.Inbox)
+		box := private.Of(s.Letters).Inbox(status.Inbox)
 		c, _, err := box.Consumer(ctx, status.Consumer)
 		if err != nil {
 			return nil, err
@@ -122,7 +123,7 @@ func HandOverRun(ctx context.Context, s *system.System, run dlq.Run, own string)
 
 	// A run that an operator's process has begun does not say where. Resume refuses a wrong virtual host.
 	inOtherHost := func(c storing) bool { return c.host != cmp.Or(run.Broker, own, c.host) }
-	statuses, err := s.Letters.Queues(ctx, nil)
+	statuses, err := private.Of(s.Letters).Queues(ctx, nil)
 	if err != nil {
 		return "", err
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
@@ -16,7 +17,7 @@ func Source(ctx context.Context, s *system.System, l *dlq.Letter) string {
 		return l.Source
 	}
 
-	statuses, _ := s.Letters.Queues(ctx, nil) // without them, the stored name is the best answer
+	statuses, _ := private.Of(s.Letters).Queues(ctx, nil) // without them, the stored name is the best answer
 	inDatabase := slices.ContainsFunc(statuses, func(q dlq.Status) bool {
 		return q.Consumer == l.Consumer && queues.TraitsOf(q).DatabaseQueues
 	})

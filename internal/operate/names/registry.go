@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -45,7 +46,7 @@ type consumer struct {
 func readRegistry(ctx context.Context, s *system.System) (all registry, err error) {
 	boxes := make(map[string]*inbox.Inbox)
 	if s.Letters != nil {
-		maps.Copy(boxes, s.Letters.Inboxes())
+		maps.Copy(boxes, private.Of(s.Letters).Inboxes())
 	}
 	for _, d := range s.Databases {
 		if d.Inbox != nil {

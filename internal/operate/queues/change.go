@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -100,7 +101,7 @@ func (l *Leftovers) unchecked(err error) {
 
 // statusOf returns the status of a consumer, with the counts of the broker if that has its queue.
 func statusOf(ctx context.Context, s *system.System, database, consumer string, left *Leftovers) dlq.Status {
-	all, err := s.Letters.Queues(ctx, s.TimedBroker())
+	all, err := private.Of(s.Letters).Queues(ctx, s.TimedBroker())
 	if err != nil {
 		left.unchecked(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -25,7 +26,7 @@ func ResolveNames(ctx context.Context, s *system.System, f dlq.Filter) (dlq.Filt
 		return f, nil
 	}
 
-	statuses, err := s.Letters.Queues(ctx, nil)
+	statuses, err := private.Of(s.Letters).Queues(ctx, nil)
 	if err != nil {
 		return f, err
 	}

@@ -3,6 +3,7 @@ package queues
 import (
 	"context"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -50,7 +51,7 @@ func (r Rewiring) Follow(
 	ctx context.Context, s *system.System, database string, c inbox.Consumer, n inbox.Note,
 ) (letters, rows int64, err error) {
 	for _, t := range s.Tables() {
-		if t.Inbox(database) == nil {
+		if private.Of(t).Inbox(database) == nil {
 			continue
 		}
 

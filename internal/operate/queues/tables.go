@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
@@ -33,7 +34,7 @@ func (q Queue) Shares() []Share {
 func Read(ctx context.Context, s *system.System) (all []Queue, err error) {
 	read := s.Letters.Status
 	if s.Broker == nil || s.StandIn { // no letter names a queue that could be asked for
-		read = s.Letters.Queues
+		read = private.Of(s.Letters).Queues
 	}
 	found, err := read(ctx, s.TimedBroker())
 	if err != nil || s.Broker == nil {

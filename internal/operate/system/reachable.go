@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 )
 
 // Reachable returns the system without the inboxes that do not answer now, and lists them in Unknown. So one
@@ -32,8 +33,8 @@ func (s *System) Reachable(ctx context.Context) *System {
 			rest.Databases = append(rest.Databases, d)
 		} else {
 			rest.Unknown = append(rest.Unknown, d.Unreachable(PartInbox, errs[i]))
-			rest.Letters = rest.Letters.WithoutInbox(d.Name)
-			rest.Own = slices.DeleteFunc(slices.Clone(rest.Own), func(t Table) bool { return t.Inbox(d.Name) != nil })
+			rest.Letters = private.Of(rest.Letters).WithoutInbox(d.Name)
+			rest.Own = slices.DeleteFunc(slices.Clone(rest.Own), func(t Table) bool { return private.Of(t).Inbox(d.Name) != nil })
 		}
 	}
 	if err != nil {

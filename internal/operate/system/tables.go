@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
@@ -38,7 +39,7 @@ func (s *System) Tables() (all []Table) {
 
 // Several reports that letters can be in more than one table, so that an id needs the name of its table.
 func (s *System) Several() bool {
-	return s.Whole != nil || len(s.Own) > 0 || s.StandIn && len(s.Letters.Inboxes()) > 1 ||
+	return s.Whole != nil || len(s.Own) > 0 || s.StandIn && len(private.Of(s.Letters).Inboxes()) > 1 ||
 		slices.ContainsFunc(s.Unread(), func(u Unknown) bool { return u.Kind != LettersTable })
 }
 
@@ -133,7 +134,7 @@ func (s *System) only(t Table) *System {
 		return u.Kind != TheBroker && u.Name != t.Name
 	})
 	if t.Own {
-		one.Databases = slices.DeleteFunc(slices.Clone(s.Databases), func(d Database) bool { return t.Inbox(d.Name) == nil })
+		one.Databases = slices.DeleteFunc(slices.Clone(s.Databases), func(d Database) bool { return private.Of(t).Inbox(d.Name) == nil })
 	}
 
 	return &one

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -108,12 +109,12 @@ func (s *System) Actions(ctx context.Context, limit int) (all []Action, unread [
 	}
 
 	unread = s.EachTable(func(t Table) error {
-		for name := range t.Inboxes() { // several tables can have the same inbox
-			t.Letters = t.WithoutInbox(name)
+		for name := range private.Of(t).Inboxes() { // several tables can have the same inbox
+			t.Letters = private.Of(t).WithoutInbox(name)
 		}
-		return add(t.Name, t.Actions)
+		return add(t.Name, private.Of(t).Actions)
 	})
-	inboxes := s.Letters.Inboxes()
+	inboxes := private.Of(s.Letters).Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
 		if err := add(name, inboxes[name].Actions); err != nil {
 			unread = AppendUnknown(unread, Unknown{Kind: PartInbox, Name: name, Err: err})

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
@@ -124,7 +125,7 @@ func (e *Erased) findUncertain(ctx context.Context, s *system.System) {
 }
 
 func (e *Erased) countLetters(ctx context.Context, s *system.System, t system.Table) error {
-	for r, err := range t.Related(ctx, e.Key) {
+	for r, err := range private.Of(t).Related(ctx, e.Key) {
 		switch {
 		case err != nil:
 			return err
@@ -213,7 +214,7 @@ func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) 
 	// The letters go last: after a crash, they lead to the rest again.
 	done.Letters = 0
 	for _, t := range s.Tables() {
-		n, err := t.Erase(ctx, plan.Key, note)
+		n, err := private.Of(t).Erase(ctx, plan.Key, note)
 		if done.Letters += n; err != nil && !t.Own {
 			return done, err
 		} else if err != nil {
@@ -238,7 +239,7 @@ func Erase(ctx context.Context, s *system.System, plan Erased, note inbox.Note) 
 func (e *Erased) erase(ctx context.Context, d system.Database, plan outboxPlan, note inbox.Note) error {
 	if d.Calls != nil {
 		for _, key := range slices.Concat(wire.StoredForms(e.Key), e.Caused) {
-			n, err := d.Calls.Erase(ctx, key, note)
+			n, err := private.Of(d.Calls).Erase(ctx, key, note)
 			if e.Answers += n; err != nil {
 				return err
 			}
@@ -270,7 +271,7 @@ func (e *Erased) countResponses(ctx context.Context, d system.Database) error {
 		return nil
 	}
 
-	n, err := d.Responses.Count(ctx, e.Key)
+	n, err := private.Of(d.Responses).Count(ctx, e.Key)
 	e.Responses += n
 
 	return err
@@ -281,7 +282,7 @@ func (e *Erased) eraseResponses(ctx context.Context, d system.Database, note inb
 		return nil
 	}
 
-	n, err := d.Responses.Erase(ctx, e.Key, note)
+	n, err := private.Of(d.Responses).Erase(ctx, e.Key, note)
 	e.Responses += n
 
 	return err

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
@@ -34,7 +35,7 @@ func (e *Erased) eraseRecords(ctx context.Context, s *system.System, keys erasur
 		return
 	}
 
-	inboxes := s.Letters.Inboxes()
+	inboxes := private.Of(s.Letters).Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
 		if slices.Contains(done, inboxes[name]) {
 			continue

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -272,7 +273,7 @@ func (e *Explanation) readClaims(ctx context.Context, d system.Database, consume
 func (e *Explanation) readLetters(ctx context.Context, s *system.System, t system.Table, key string, maxOwn int) error {
 	var all []*dlq.Letter
 	others := 0
-	for r, err := range t.Related(ctx, key) {
+	for r, err := range private.Of(t).Related(ctx, key) {
 		if err != nil {
 			return err
 		}
@@ -285,7 +286,7 @@ func (e *Explanation) readLetters(ctx context.Context, s *system.System, t syste
 		}
 
 		all = append(all, r.Letter)
-		e.Journey.addLetter(r, s.Label(t.Name), s.Ref(t.Name, r.Letter.ID))
+		e.Journey.addLetter(r.Letter, r.Causes, s.Label(t.Name), s.Ref(t.Name, r.Letter.ID))
 	}
 	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
 

@@ -10,7 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
-// Group is the position of an ordered consumer in one group. Next, Failed and Stopped are as in order.Progress.
+// Group is the position of an ordered consumer in one group. Next, Failed and Stopped are as in orderview.Progress.
 type Group struct {
 	Database string `json:"database"`
 	Consumer string `json:"consumer"`

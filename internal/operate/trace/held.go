@@ -6,10 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // addHeld adds the held messages that a key caused to the journey.
@@ -20,7 +21,7 @@ func (e *Explanation) addHeld(ctx context.Context, s *system.System, key string)
 		}
 
 		limited, cancel := context.WithTimeout(ctx, s.Timeout)
-		caused, err := d.Order.Caused(limited, key)
+		caused, err := private.Of(d.Order).Caused(limited, key)
 		cancel()
 		if err != nil {
 			e.Unknown = system.AppendUnknown(e.Unknown, d.Unreachable(system.PartOrdering, err))
@@ -39,9 +40,9 @@ func (e *Explanation) readOrder(ctx context.Context, d system.Database, key stri
 		return nil
 	}
 
-	filters := []order.Filter{{Group: key}}
+	filters := []orderview.Filter{{Group: key}}
 	for _, step := range e.Journey.keys() {
-		filters = append(filters, order.Filter{Key: step})
+		filters = append(filters, orderview.Filter{Key: step})
 	}
 
 	for _, f := range filters {
@@ -78,7 +79,7 @@ func (e *Erased) countHeld(ctx context.Context, d system.Database) error {
 		return nil
 	}
 
-	caused, err := d.Order.Caused(ctx, e.Key)
+	caused, err := private.Of(d.Order).Caused(ctx, e.Key)
 	if err != nil {
 		return err
 	}
@@ -87,7 +88,7 @@ func (e *Erased) countHeld(ctx context.Context, d system.Database) error {
 	}
 
 	for _, key := range e.heldKeys() {
-		found, err := d.Order.Held(ctx, order.Filter{Key: key})
+		found, err := private.Of(d.Order).Held(ctx, orderview.Filter{Key: key})
 		if err != nil {
 			return err
 		}
@@ -103,7 +104,7 @@ func (e *Erased) eraseHeld(ctx context.Context, d system.Database, note inbox.No
 	}
 
 	for _, key := range e.heldKeys() {
-		n, err := d.Order.Erase(ctx, key, note)
+		n, err := private.Of(d.Order).Erase(ctx, key, note)
 		if e.Held += n; err != nil {
 			return err
 		}

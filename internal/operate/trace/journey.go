@@ -96,8 +96,8 @@ func (j *Journey) step(cause *Step, s Step) *Step {
 	return &s
 }
 
-func (j *Journey) addLetter(r dlq.Relative, table, ref string) {
-	l, step := r.Letter, j.reach(r.Causes, r.Letter.Key)
+func (j *Journey) addLetter(l *dlq.Letter, causes, table, ref string) {
+	step := j.reach(causes, l.Key)
 	step.Facts = append(step.Facts, Fact{
 		What: "letter", Where: cmp.Or(l.Consumer, l.Queue), At: cmp.Or(l.DiedAt, l.CollectedAt), Letter: l.ID,
 		Text: fmt.Sprintf("dead letter %s, %s", ref, l.State), Database: table,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
@@ -38,7 +39,7 @@ type Lane struct {
 func hasLanes(ctx context.Context, s *system.System) bool {
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
-	all, err := s.Letters.Queues(ctx, nil)
+	all, err := private.Of(s.Letters).Queues(ctx, nil)
 
 	return err != nil || slices.ContainsFunc(all, func(q dlq.Status) bool { return queues.TraitsOf(q).DatabaseQueues })
 }

@@ -9,12 +9,13 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // repeatedConflicts selects the dead letters of repeated events that have a known key, but other content.
@@ -88,7 +89,7 @@ type conflictFacts struct {
 	letters   map[string][]numbering.Place
 	positions []numbering.Position
 	// held are the held messages of all its groups.
-	held []order.Held
+	held []orderview.Held
 }
 
 func readConflicts(ctx context.Context, consumer groups.Ordered) (conflictFacts, error) {
@@ -100,7 +101,7 @@ func readConflicts(ctx context.Context, consumer groups.Ordered) (conflictFacts,
 		return f, err
 	}
 
-	if f.held, err = consumer.DB.Order.Held(ctx, order.Filter{Consumer: consumer.Name}); err != nil {
+	if f.held, err = private.Of(consumer.DB.Order).Held(ctx, orderview.Filter{Consumer: consumer.Name}); err != nil {
 		return f, err
 	}
 	f.positions, err = consumer.DB.Groups.Positions(ctx, consumer.Name, slices.Sorted(maps.Keys(f.letters)))
@@ -111,7 +112,7 @@ func readConflicts(ctx context.Context, consumer groups.Ordered) (conflictFacts,
 // decideConflicts returns a move for each group that waits at a conflict, and is not stopped. finished says that there is
 // no move, and that no group with a conflict has more messages to handle.
 func decideConflicts(f conflictFacts) (moves []numbering.Move, finished bool) {
-	busy := slices.ContainsFunc(f.held, func(h order.Held) bool { return f.letters[h.Group] != nil })
+	busy := slices.ContainsFunc(f.held, func(h orderview.Held) bool { return f.letters[h.Group] != nil })
 
 	for _, at := range f.positions {
 		isNext := func(p numbering.Place) bool {

@@ -8,10 +8,11 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // gapAge is how long a group may wait after its consumer has caught up, as for a retry.
@@ -63,7 +64,7 @@ func awaitGroups(ctx context.Context, c Config, d system.Database, readers []gro
 
 	deadline := time.Now().Add(gapAge)
 	for {
-		holding, err := d.Order.Stats(ctx)
+		holding, err := private.Of(d.Order).Stats(ctx)
 		if err != nil {
 			return nil, err
 		}
@@ -78,7 +79,7 @@ func awaitGroups(ctx context.Context, c Config, d system.Database, readers []gro
 }
 
 // stuckConsumers returns the consumers of a database that the restore affects, and that hold a message from before a time.
-func stuckConsumers(c Config, dbName string, holding []order.Stats, readers []groups.Reader, before time.Time) []string {
+func stuckConsumers(c Config, dbName string, holding []orderview.Stats, readers []groups.Reader, before time.Time) []string {
 	var names []string
 	for _, h := range holding {
 		isReader := func(r groups.Reader) bool { return r.Database == dbName && r.Consumer == h.Consumer }

@@ -7,11 +7,12 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // target is a consumer that gets a replay.
@@ -106,7 +107,7 @@ func (t *tracker) poll(ctx context.Context) (advice.Text, error) {
 
 // readHeld updates heldKeys, and counts the held messages that wait for no earlier number, and so are about to run.
 func (t *target) readHeld(ctx context.Context) (inTurn int, err error) {
-	rows, err := t.Site.Order.Held(ctx, order.Filter{Consumer: t.Consumer})
+	rows, err := private.Of(t.Site.Order).Held(ctx, orderview.Filter{Consumer: t.Consumer})
 	if err != nil {
 		return 0, err
 	}

@@ -3,12 +3,12 @@ package procedure
 import (
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 func TestCatchUpGivesUpOnlyForMissingMessages(t *testing.T) {
@@ -43,7 +43,7 @@ func TestConflictsMovesOnlyAGroupThatWaitsAtOne(t *testing.T) {
 
 	for name, tt := range map[string]struct {
 		at              numbering.Position
-		held            []order.Held
+		held            []orderview.Held
 		moves, finished bool
 	}{
 		"at the conflict":   {at: numbering.Position{Next: 5, Counter: 1}, moves: true},
@@ -51,8 +51,8 @@ func TestConflictsMovesOnlyAGroupThatWaitsAtOne(t *testing.T) {
 		"another counter":   {at: numbering.Position{Next: 5, Counter: 2}, finished: true},
 		"stopped":           {at: numbering.Position{Next: 5, Stopped: true}, finished: true},
 		"before it":         {at: numbering.Position{Next: 4}, finished: true},
-		"holds more":        {at: numbering.Position{Next: 6}, held: []order.Held{{Group: "a"}}},
-		"another one holds": {at: numbering.Position{Next: 6}, held: []order.Held{{Group: "b"}}, finished: true},
+		"holds more":        {at: numbering.Position{Next: 6}, held: []orderview.Held{{Group: "a"}}},
+		"another one holds": {at: numbering.Position{Next: 6}, held: []orderview.Held{{Group: "b"}}, finished: true},
 		"next has failed":   {at: numbering.Position{Next: 6, Failed: true}},
 		"next is requeued":  {at: numbering.Position{Next: 6, Idle: -1}},
 	} {
@@ -69,7 +69,7 @@ func TestConflictsMovesOnlyAGroupThatWaitsAtOne(t *testing.T) {
 }
 
 func TestGapsLeavesYoungGapsAndUnaffectedConsumers(t *testing.T) {
-	holding := []order.Stats{{Consumer: "a", Since: minutes(-1)}, {Consumer: "b", Since: minutes(-1)}, {Consumer: "c", Since: noon}}
+	holding := []orderview.Stats{{Consumer: "a", Since: minutes(-1)}, {Consumer: "b", Since: minutes(-1)}, {Consumer: "c", Since: noon}}
 	readers := []groups.Reader{{Database: "billing", Consumer: "b"}}
 
 	for name, want := range map[string][]string{"stock": {"a", "b"}, "billing": {"b"}, "mail": nil} {

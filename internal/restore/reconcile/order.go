@@ -5,9 +5,10 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // ordering finds held messages and skipped numbers. Without the store for ordering, any consumer may hold some.
@@ -101,7 +102,7 @@ func (l *lookup) awaitedNumbers(ctx context.Context, page []*Kept) error {
 		return err
 	}
 
-	rows, err := l.Site.Order.Held(ctx, order.Filter{Consumer: l.Consumer})
+	rows, err := private.Of(l.Site.Order).Held(ctx, orderview.Filter{Consumer: l.Consumer})
 	if err != nil {
 		return err
 	}

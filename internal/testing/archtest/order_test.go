@@ -14,7 +14,7 @@ var order = slices.Concat(messagePath, operatorsRules, entryPoints)
 var messagePath = [][]string{
 	// Utilities, and the encodings that need nothing else.
 	{"internal/secret", "internal/gauges"},
-	in("internal/base", "jitter", "linger", "once", "shell", "stall", "textfile", "times"),
+	in("internal/base", "jitter", "linger", "once", "private", "shell", "stall", "textfile", "times"),
 	in("internal/base", "advice", "backoff"),
 	{"internal/base/shown"},
 	in("internal/storage/format", "callanswer", "errortext", "outage", "redriverow", "registryrow", "relaylease"),
@@ -52,6 +52,7 @@ var messagePath = [][]string{
 
 	// Features, transports and the router.
 	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},
+	{"internal/core/orderview"},
 	{"middleware/order", "router/internal/direct", "router/internal/dropin", "router/internal/startup"},
 	in("router", "activemq", "artemis", "kafka", "pubsub", "rabbit"),
 	{"router", "router/sekaliamqp"},

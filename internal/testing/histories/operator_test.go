@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
@@ -224,7 +225,7 @@ func (h *history) eraseAny() {
 	if key == "" { // it was moved to a queue without a consumer
 		return
 	}
-	_, err := h.letters.Erase(h.ctx(), key, h.note)
+	_, err := private.Of(h.letters).Erase(h.ctx(), key, h.note)
 	h.must(err)
 
 	left := h.ids(dlq.States()...)
@@ -238,7 +239,7 @@ func (h *history) eraseAny() {
 
 func (h *history) purge() {
 	h.tick()
-	deleted, err := h.letters.Purge(h.ctx(), 0, h.note)
+	deleted, err := private.Of(h.letters).PurgeBefore(h.ctx(), time.Now(), h.note)
 	h.must(err)
 	if deleted > 0 {
 		h.stepf("purge", "%d letters", deleted)

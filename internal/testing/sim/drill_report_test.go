@@ -12,8 +12,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // recoverReport is a slog.Handler that keeps the steps of replay.Recover.
@@ -123,7 +124,7 @@ func (d *drill) readLists(s *deployment) []list {
 	for _, letter := range in.letters(dlq.Filter{States: []dlq.State{dlq.Waiting}}, dlq.OldestFirst) {
 		dead = append(dead, orderOf(must(app.Letters().Get(ctx, letter.ID)).Message.Body))
 	}
-	for _, msg := range must(app.Order().Held(ctx, order.Filter{})) {
+	for _, msg := range must(private.Of(app.Order()).Held(ctx, orderview.Filter{})) {
 		held = append(held, d.events.ordersIn(msg.Key)...)
 	}
 

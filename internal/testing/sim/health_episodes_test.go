@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -201,7 +202,7 @@ func (s *shift) divertMessage() func() {
 
 func (s *shift) pause() func() {
 	set := func(paused bool) {
-		must(s.system.Letters.Inbox("billing").Change(s.ctx, billingQueue, inbox.Change{Paused: &paused}, note))
+		must(private.Of(s.system.Letters).Inbox("billing").Change(s.ctx, billingQueue, inbox.Change{Paused: &paused}, note))
 	}
 	set(true)
 	s.sleep(inbox.ReportEvery) // until all instances know

@@ -85,7 +85,7 @@ func Headers(m inbox.Message) func(name string) string {
 // Position is where a group stands.
 type Position struct {
 	Group string
-	// Next, Failed and Stopped are as in order.Progress.
+	// Next, Failed and Stopped are as in orderview.Progress.
 	Next            int64
 	Failed, Stopped bool
 	// Counter is a Hash, or 0. That of a stopped group is the one that it had before.

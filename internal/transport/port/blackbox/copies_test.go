@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -145,7 +146,7 @@ func TestHeldMessagesKeepIdentityAndRoute(t *testing.T) {
 	testkit.Until(t, "both are held", func() bool {
 		return testkit.Count(t, r.db, "SELECT count(*) FROM sekali_order_held") == 2
 	})
-	testkit.Must(t, r.Order().Skip(t.Context(), queue, "a", 1, inbox.Note{Who: "test", Why: "lost"}))
+	testkit.Must(t, private.Of(r.Order()).Skip(t.Context(), queue, "a", 1, inbox.Note{Who: "test", Why: "lost"}))
 
 	for _, n := range []string{"2", "3"} { // through the queue, and in the delivery of its predecessor
 		if route := receive(t, routes); route != orders.Name {

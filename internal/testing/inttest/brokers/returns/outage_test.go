@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -89,7 +90,7 @@ func TestAResumedConsumerRunsAtOnceInStatus(t *testing.T) {
 	conn := s.connect()
 	defer conn.Close()
 	status := func() dlq.Status {
-		all, err := letters.Queues(t.Context(), conn)
+		all, err := private.Of(letters).Queues(t.Context(), conn)
 		s.must(err)
 		return all[0]
 	}

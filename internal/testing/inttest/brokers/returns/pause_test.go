@@ -7,6 +7,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -40,7 +41,7 @@ func (s *shop) status() queues.Queue {
 	conn := s.connect()
 	defer conn.Close()
 
-	all, err := letters.Queues(s.Context(), conn)
+	all, err := private.Of(letters).Queues(s.Context(), conn)
 	s.must(err)
 	return queues.Queue{Status: all[0]}
 }

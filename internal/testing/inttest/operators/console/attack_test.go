@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -56,7 +57,7 @@ var forms = map[string]string{
 // unchanged fails if a form had an effect.
 func (s *shop) unchanged() {
 	s.Helper()
-	actions, err := s.letters.Actions(s.Context(), 0)
+	actions, err := private.Of(s.letters).Actions(s.Context(), 0)
 	s.must(err)
 	if len(actions) > 0 || s.count(dlq.Waiting) != 1 {
 		s.Errorf("an attack had an effect: %+v", actions)

@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format2"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
@@ -96,7 +97,7 @@ func continueGroups(t *testing.T, s *format3.Service) {
 	s.SendImports(1, 2)
 	s.Count(5)
 	for _, key := range []string{"broken/1", "cart"} {
-		for relative, err := range s.Letters.Related(t.Context(), key) {
+		for relative, err := range private.Of(s.Letters).Related(t.Context(), key) {
 			shop.Must(t, err)
 			s.Redrive(dlq.RedriveConfig{Filter: dlq.Filter{IDs: []int64{relative.Letter.ID}}})
 		}

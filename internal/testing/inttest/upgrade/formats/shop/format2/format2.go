@@ -9,7 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -89,12 +90,12 @@ func (s *Shop) View() shop.View {
 	actions, err := s.Inbox.Actions(ctx, 100)
 	shop.Must(t, err)
 	shop.Add(v, "action", slices.DeleteFunc(actions, ofMigration))
-	actions, err = s.Letters.Actions(ctx, 100)
+	actions, err = private.Of(s.Letters).Actions(ctx, 100)
 	shop.Must(t, err)
 	shop.Add(v, "letter-action", slices.DeleteFunc(actions, ofMigration))
 
-	queue, original, err := s.Letters.Original(ctx, s.Named("came-back").IDs[0])
-	if !errors.Is(err, dlq.ErrNotEdited) {
+	queue, original, err := private.Of(s.Letters).Original(ctx, s.Named("came-back").IDs[0])
+	if !errors.Is(err, letter.ErrNotEdited) {
 		shop.Must(t, err)
 		v["original "+queue] = shop.FieldsOf(original)
 	}

@@ -1,9 +1,10 @@
 package format3
 
 import (
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // View adds the groups, held messages, calls and unsent messages, and the letters that their links find.
@@ -11,10 +12,10 @@ func (s *Service) View() shop.View {
 	t, ctx, v := s.t, s.t.Context(), s.Shop.View()
 	t.Helper()
 
-	gaps, err := s.App.Order().Waiting(ctx, order.Filter{})
+	gaps, err := private.Of(s.App.Order()).Waiting(ctx, orderview.Filter{})
 	shop.Must(t, err)
 	shop.Add(v, "gap", gaps)
-	held, err := s.App.Order().Held(ctx, order.Filter{})
+	held, err := private.Of(s.App.Order()).Held(ctx, orderview.Filter{})
 	shop.Must(t, err)
 	shop.Add(v, "held", held)
 
@@ -29,7 +30,7 @@ func (s *Service) View() shop.View {
 	}
 
 	for _, key := range []string{"cart", "visit of cart", "visit of mail"} {
-		for relative, err := range s.App.Letters().Related(ctx, key) {
+		for relative, err := range private.Of(s.App.Letters()).Related(ctx, key) {
 			shop.Must(t, err)
 			fields := shop.FieldsOf(relative)
 			v["related to "+key+" #"+fields["Letter.ID"]] = fields

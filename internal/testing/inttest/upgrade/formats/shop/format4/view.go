@@ -2,9 +2,10 @@ package format4
 
 import (
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/order"
 )
 
 // View adds the groups, held messages and calls, and how many sent messages each consumer has to account for.
@@ -12,10 +13,10 @@ func (s *Service) View() shop.View {
 	t, ctx, v := s.t, s.t.Context(), s.Shop.View()
 	t.Helper()
 
-	gaps, err := s.App.Order().Waiting(ctx, order.Filter{})
+	gaps, err := private.Of(s.App.Order()).Waiting(ctx, orderview.Filter{})
 	shop.Must(t, err)
 	shop.Add(v, "gap", gaps)
-	held, err := s.App.Order().Held(ctx, order.Filter{})
+	held, err := private.Of(s.App.Order()).Held(ctx, orderview.Filter{})
 	shop.Must(t, err)
 	shop.Add(v, "held", held)
 
