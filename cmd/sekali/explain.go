@@ -23,7 +23,7 @@ import (
 )
 
 func (a *app) explainCommand() *cobra.Command {
-	var full func() bool
+	var full bool
 	c := &cobra.Command{
 		Use:   "explain KEY",
 		Short: "Find everything about an order number, a message ID or any other text",
@@ -47,7 +47,7 @@ RabbitMQ's retries only for a service with StoredRetries.
 
 It reads the newest 5000 messages of each table, and says if its answer is partial. If KEY
 is a known key, it looks for the text in the newest 500. With --full, it searches all of
-them, for as long as --timeout allows. With --json, or if it finds nothing about the key,
+them, for as long as --timeout allows. If it finds nothing about the key,
 it searches all of them for the key, but not for the text.
 
 The exit status tells a script whether the key is known. So it is 1 if no message has the
@@ -67,9 +67,7 @@ It never changes anything, and takes nothing from the broker.`,
 				a.out.Linef("stored as %s", form)
 			}
 
-			// --json implies --full, but a script that looks up a key must not begin to read every body.
-			reach := trace.Reach{AllKeys: full(), AllTexts: full() && c.Flags().Changed("full")}
-			e := trace.Explain(c.Context(), system, key, reach)
+			e := trace.Explain(c.Context(), system, key, trace.Reach{Full: full})
 			if e.Journey.Beyond(key) {
 				a.explainJourney(e.Journey)
 			}
@@ -82,7 +80,7 @@ It never changes anything, and takes nothing from the broker.`,
 			a.explainSent(e.Sent)
 			a.explainActions(e.Actions)
 			a.explainLetters(c.Context(), system, e.Letters)
-			hidesParts := a.explainSearch(&e, full() || a.flags.json)
+			hidesParts := a.explainSearch(&e, full || a.flags.json)
 			a.explainPartial(&e, hidesParts)
 			if len(e.MayWaitUnseen()) > 0 && (e.Known() || len(e.Search.Words) > 0) {
 				a.out.Linef("")
@@ -100,7 +98,7 @@ It never changes anything, and takes nothing from the broker.`,
 			return notKnown(&e, hasInbox)
 		},
 	}
-	full = a.fullFlag(c, "search all messages for the text, if given, and for the key")
+	c.Flags().BoolVar(&full, "full", false, "search all messages for the text, if given, and for the key")
 
 	return c
 }

@@ -25,16 +25,16 @@ func TestAPartialAnswerSaysSoAndLeadsToTheFullAnswer(t *testing.T) {
 	d.exec("UPDATE sekali_outbox SET created_at = created_at - 3600 * 1000") // new messages may just wait for a relay
 
 	d.call("explain", "order-1").wants(exitDone, "newest 5000 sent messages", "newest 5000 retries", "sekali explain order-1 --full")
-	d.call("explain", "order-1", "--json").wants(exitDone, "label-1")
-	d.call("explain", "order-1", "--json", "--full=false").wants(exitDone, `"kind":"partial"`, `"of":"sent","newest":5000`)
+	d.call("explain", "order-1", "--json", "--full").wants(exitDone, "label-1")
+	d.call("explain", "order-1", "--json").wants(exitDone, `"kind":"partial"`, `"of":"sent","newest":5000`)
 	d.call("explain", "order-1", "--full").wants(exitDone, "label-1")
 	d.call("explain", "label-1").wants(exitDone, "Sent (")
 	d.call("explain", "unsent-1").wants(exitDone, "waits for the relay")
 	d.call("explain", "order-2").wants(exitFailed, "nothing is known")
 
 	d.call("status").wants(exitLeft, "at least 5000 unsent messages", "sekali status --full")
-	d.call("status", "--json").wants(exitLeft, `:8192,`)
-	d.call("status", "--json", "--full=false").wants(exitLeft, `"partial":true`)
+	d.call("status", "--json", "--full").wants(exitLeft, `:8192,`)
+	d.call("status", "--json").wants(exitLeft, `"partial":true`)
 	d.call("status", "--full").wants(exitLeft, "8192 unsent messages")
 }
 

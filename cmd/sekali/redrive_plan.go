@@ -212,6 +212,10 @@ func (a *app) ifNothingPlanned(
 		return nil
 	}
 
+	if plans[0].Uncollected > 0 {
+		f.Key = "" // an uncollected letter may have it
+	}
+
 	err := l.known(ctx, f, found...)
 	if p := plans[0]; err == nil && p.Uncollected == 0 && p.via.service == (port.Service{}) { // a service collects by itself
 		err = a.left(ctx, l, f)

@@ -174,7 +174,8 @@ func shares(all []letters.Choice) string {
 }
 
 // known is called when a filter has found nothing. It returns an error if a name in the filter, or an id of a choice, is
-// in no table, and lists the names that are. It only warns of a key, since a script may rely on the empty result.
+// in no table, and lists the names that are. An unknown key is an error only for a change, which has chosen letters:
+// for a list or a count, "none" is an ordinary answer.
 func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters.Choice) error {
 	f, err := queues.ResolveNames(ctx, &l.System, f)
 	if err != nil {
@@ -193,7 +194,12 @@ func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters
 	if unknown != nil {
 		return failf("%s", unknown)
 	}
-	l.warn(names.MissedKey(ctx, &l.System, f, names.Flag))
+
+	missed, isUnknownKey := names.MissedKey(ctx, &l.System, f, names.Flag)
+	if isUnknownKey && len(chosen) > 0 {
+		return failf("%s", missed)
+	}
+	l.warn(missed)
 
 	if f.Run != "" {
 		if _, err := l.FindRun(ctx, f.Run); err != nil && !errors.Is(err, system.ErrAmbiguous) {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -42,21 +41,7 @@ func (t *textFlags) wordCheck() (*trace.WordCheck, error) {
 type search struct {
 	textFlags
 
-	since, until string
-	after        position
-}
-
-// position is an id, or letters.Page.Next. The flag was released as a number.
-type position string
-
-func (p *position) String() string { return cmp.Or(string(*p), "0") }
-func (*position) Type() string     { return "int64" }
-
-func (p *position) Set(text string) error {
-	if *p = position(text); text == "0" {
-		*p = ""
-	}
-	return nil
+	since, until, after string
 }
 
 func (s *search) register(c *cobra.Command) {
@@ -64,7 +49,7 @@ func (s *search) register(c *cobra.Command) {
 	s.registerText(c)
 	fs.StringVar(&s.since, "since", "", "letters that died at this `time` or later, as in 2h, today or \"2026-03-01 14:00\"")
 	fs.StringVar(&s.until, "until", "", "letters that died before this `time`; the default zone is UTC")
-	fs.Var(&s.after, "after", "continue the list after the letter with this `id`, or as the last page has printed")
+	fs.StringVar(&s.after, "after", "", "continue the list after the letter with this `id`, or as the last page has printed")
 }
 
 func (s *search) given() bool { return s.text+s.since+s.until != "" || s.after != "" }
@@ -102,11 +87,11 @@ func (a *app) search(
 	}
 	defer func() { a.warnTyped(words.Warning(wholeWordRemedy)) }()
 
-	if l.Several() && l.shared && s.after != "" && !strings.Contains(string(s.after), ":") {
+	if l.Several() && l.shared && s.after != "" && !strings.Contains(s.after, ":") {
 		a.stderr.Linef("sekali: warning: --after %s continues only in the table of --db: for all, give what the last page has printed", s.after)
 	}
 
-	for next = string(s.after); ; {
+	for next = s.after; ; {
 		if q.Filter.Limit = 1000; f.Limit > 0 {
 			q.Filter.Limit = min(q.Filter.Limit, f.Limit-found)
 		}

@@ -44,7 +44,7 @@ It knows only the queues of registered consumers and of collected letters. If yo
 not use Sekali, it cannot see their dead letter queues: begin with sekali dlq collect.
 
 It stops counting stored retries, unsent messages and uncertain calls at 5000,
-and says so. With --full or --json, or if it has found no problem, it counts all.
+and says so. With --full, or if it has found no problem, it counts all.
 It counts at most 5000 timers. For a Watermill application, the line "Left in"
 sums up the retries, letters, events and timers that only its database has.
 
@@ -64,10 +64,10 @@ each round ends with an object that has "headline" and "problems".`,
 	}
 	watch := c.Flags().BoolP("watch", "w", false, "repeat until Ctrl-C")
 	interval := c.Flags().Duration("interval", 5*time.Second, "the pause between two rounds of --watch")
-	full := a.fullFlag(c, "count all rows of a large backlog")
+	full := c.Flags().Bool("full", false, "count all rows of a large backlog")
 	c.RunE = func(c *cobra.Command, _ []string) error {
 		read := health.ReadBounded
-		if full() {
+		if *full {
 			read = health.ReadOver
 		}
 
@@ -83,13 +83,6 @@ each round ends with an object that has "headline" and "problems".`,
 	}
 
 	return c
-}
-
-// fullFlag adds --full. It is the default with --json, because a script may not know that an answer can be partial.
-func (a *app) fullFlag(c *cobra.Command, usage string) (isSet func() bool) {
-	full := c.Flags().Bool("full", false, usage+"; the default with --json")
-
-	return func() bool { return *full || a.flags.json && !c.Flags().Changed("full") }
 }
 
 func (a *app) statusOnce(ctx context.Context, read health.Reader) error {

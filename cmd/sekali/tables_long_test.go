@@ -109,14 +109,14 @@ func pagesAreTheWholeList(t *testing.T, c caller, flags string, n int) {
 	whole := c.typed("dlq list --json --limit 0 " + flags).wants(exitDone).field("ref")
 
 	var paged []string
-	for after := "0"; len(paged) <= n; {
-		page := c.typed("dlq list --json --limit 9 --after " + after + " " + flags).wants(exitDone)
+	for after := ""; len(paged) <= n; {
+		page := c.typed("dlq list --json --limit 9 " + after + " " + flags).wants(exitDone)
 		paged = append(paged, page.field("ref")...)
 		next := regexp.MustCompile(`--after '?([^')]+)`).FindStringSubmatch(page.errText)
 		if next == nil {
 			break
 		}
-		after = next[1]
+		after = "--after " + next[1]
 	}
 	if len(whole) != n || !slices.Equal(paged, whole) {
 		t.Errorf("%s: the pages have\n%v, and the whole list\n%v", flags, paged, whole)

@@ -78,12 +78,13 @@ func TestAFilterThatCanMatchNothingSaysSo(t *testing.T) {
 		"dlq list --key order-1":                           "no letter has exactly this key",
 		"dlq list --text order-17\r":                       "carriage return",
 		"dlq count --key order-17 --state parked":          "the table has 1 letter with this key",
-		"dlq discard --key \ufefforder-17 --why x":         "byte order mark",
-		"dlq redrive --key order-17\u200b --dry-run":       "zero-width space",
 	} {
 		s.warnsOfEmptyResult(words, strings.Split(line, " ")...)
 	}
 	for line, words := range map[string]string{
+		"dlq discard --key \ufefforder-17 --why x":     "byte order mark",
+		"dlq redrive --key order-17\u200b --dry-run":   "zero-width space",
+		"dlq park --key order-1 --why x":               "no letter has exactly this key",
 		"retries list --queue stok":                    `"stok": there is no such name; there are: billing, stock. Did you mean "stock"?`,
 		"retries list --queue /nats/billing":           `Did you mean "billing"?`,
 		"timers list --topic order.expired":            `Did you mean "orders.expired"?`,

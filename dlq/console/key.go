@@ -25,7 +25,7 @@ func (h *Handler) key(ctx context.Context, r *http.Request) (view, error) {
 	}
 
 	p.Full = wantsFull(r.URL.Query())
-	p.Explanation = trace.Explain(ctx, h.system, p.Key, trace.Reach{MaxLetters: shownLetters, AllKeys: p.Full, AllTexts: p.Full})
+	p.Explanation = trace.Explain(ctx, h.system, p.Key, trace.Reach{MaxLetters: shownLetters, Full: p.Full})
 
 	return view{Name: "key", Title: p.Key, Data: &p}, nil
 }

@@ -66,22 +66,23 @@ func (r registry) unknownInLetters(ctx context.Context, s *system.System, f dlq.
 }
 
 // MissedKey says why the key of a filter has found no letter. It returns nil without a key, and if it cannot tell.
-func MissedKey(ctx context.Context, s *system.System, f dlq.Filter, label Label) advice.Text {
+// unknown reports that no letter has the key, in any state.
+func MissedKey(ctx context.Context, s *system.System, f dlq.Filter, label Label) (why advice.Text, unknown bool) {
 	if f.Key == "" {
-		return nil
+		return nil, false
 	}
 
 	n, unread := s.Count(ctx, dlq.Filter{Key: f.Key})
 	switch {
 	case len(unread) > 0:
-		return nil
+		return nil, false
 	case n > 0:
 		return advice.Textf("%s %q: the table has %s with this key, but the state or another condition does not match: %s",
-			label("key"), f.Key, advice.Plural(n, "letter"), advice.DLQList.KeyFlag(f.Key).Flag("--state", "all"))
+			label("key"), f.Key, advice.Plural(n, "letter"), advice.DLQList.KeyFlag(f.Key).Flag("--state", "all")), false
 	}
 
 	return advice.Textf("%s %q: no letter has exactly this key, in any state. To search for it as a text, use %s",
-		label("key"), f.Key, label("text"))
+		label("key"), f.Key, label("text")), true
 }
 
 const (

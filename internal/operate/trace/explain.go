@@ -119,18 +119,17 @@ func (e *Explanation) Known() bool {
 type Reach struct {
 	// MaxLetters limits the dead letters with the key itself. Defaults to all.
 	MaxLetters int
-	// AllKeys searches all rows for the key. Without it, the older rows are searched only if the newest system.RowLimit
-	// have nothing, since only all rows can prove that a key is not Known.
-	AllKeys bool
-	// AllTexts searches all rows for the text, for as long as the system's Timeout allows.
-	AllTexts bool
+	// Full searches all rows for the key, and for the text as long as the system's Timeout allows. Without it, the older
+	// rows are searched for the key only if the newest system.RowLimit have nothing, since only all rows can prove that a
+	// key is not Known.
+	Full bool
 }
 
 // Explain gathers what is known about a text that an operator has typed. It takes the text first as a key, a correlation
 // id, a lane or a group, and then looks for other messages that contain it.
 func Explain(ctx context.Context, s *system.System, key string, r Reach) Explanation {
 	rowLimit := system.RowLimit
-	if r.AllKeys {
+	if r.Full {
 		rowLimit = 0
 	}
 
@@ -138,7 +137,7 @@ func Explain(ctx context.Context, s *system.System, key string, r Reach) Explana
 	if !e.Known() && e.Bounded() {
 		e = explain(ctx, s, key, r.MaxLetters, 0)
 	}
-	e.searchText(ctx, s, r.AllTexts)
+	e.searchText(ctx, s, r.Full)
 
 	return e
 }

@@ -91,7 +91,7 @@ type Search struct {
 	Words, Parts []Match
 	// Omissions say why there may be more.
 	Omissions []Omission
-	// CanGoOn says that a search with Reach.AllTexts may show more.
+	// CanGoOn says that a search with Reach.Full may show more.
 	CanGoOn bool
 }
 

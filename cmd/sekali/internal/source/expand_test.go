@@ -102,7 +102,8 @@ func TestADoubtfulSecretIsRefused(t *testing.T) {
 func TestTheFilesOfALoginBeginAtTheConfiguration(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{"cacertfile", "certfile", "keyfile", "token_file"} {
-		for file, want := range map[string]string{"ops.pem": filepath.Join(dir, "ops.pem"), "expand.go": "expand.go"} {
+		for _, file := range []string{"ops.pem", "expand.go"} { // the working directory has the second
+			want := filepath.Join(dir, file)
 			got, err := Expand("kafka+ssl://h?"+name+"="+file, dir, nil)
 			if u, _ := url.Parse(got); err != nil || u.Query().Get(name) != want {
 				t.Errorf("got %q, %v, want the file %q", got, err, want)
