@@ -231,7 +231,7 @@ func unsent(err error) error {
 
 // withGrant adds the fix to an error that is forbidden.
 func withGrant(err error) error {
-	return fmt.Errorf("%w: grant that (admin is the right to create), see "+advice.Manual+"reference/activemq.md", err)
+	return fmt.Errorf("%w: grant that (admin is the right to create), see "+advice.Manual+"guides/jms.md#permissions", err)
 }
 
 func forbidden(err error) bool {

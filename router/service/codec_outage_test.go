@@ -175,7 +175,7 @@ func TestTheLetterOfABodyWithARegistrysPrefixNamesTheRecipe(t *testing.T) {
 		e.raw(name, "\x00\x00\x01\x86\xa1\x02a\x02")
 	}
 	causes := e.ends(8)
-	if n := count(t, e.db, "sekali_dead_letters"); n != strings.Count(causes, "schema-registry.md") {
+	if n := count(t, e.db, "sekali_dead_letters"); n != strings.Count(causes, "codecs.md#schema-registries") {
 		t.Errorf("not all of the %d letters name the recipe:\n%s", n, causes)
 	}
 }

@@ -26,5 +26,5 @@ func ExplainFraming(err error, body []byte) error {
 	}
 
 	return fmt.Errorf("the body seems to have a schema registry's prefix (schema ID %d), so follow "+
-		advice.Manual+"guides/schema-registry.md: %w", id, err)
+		advice.Manual+"guides/codecs.md#schema-registries: %w", id, err)
 }

@@ -6,8 +6,7 @@
 // # Packages outside their layer
 //
 // The formats outboxrow and numbering store whole messages, so they belong to the delivery layer. internal/compat has the
-// code that follows older releases and Watermill. internal/secret and internal/gauges cannot move, because released versions
-// of the modules sekaliprom and sekaliotel import them.
+// code that follows older releases and Watermill. The modules sekaliprom and sekaliotel import internal/secret and internal/gauges.
 //
 // # Lists
 //

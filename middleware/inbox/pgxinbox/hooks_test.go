@@ -85,7 +85,7 @@ func TestOpenWarnsOfAHookThatMaySetTheTenant(t *testing.T) {
 			want := 0
 			if c.hook != "" {
 				want = 1
-				testkit.Says(t, log.String(), "hook="+c.hook, "row-level-security.md", "AllowPoolHooks")
+				testkit.Says(t, log.String(), "hook="+c.hook, "databases.md#row-level-security", "AllowPoolHooks")
 			}
 			if log.Count("level=WARN") != want {
 				t.Errorf("want %d warnings, and the log is:\n%s", want, log)

@@ -137,7 +137,7 @@ func TestBodiesOfAnotherTypeOrFormatAreRefused(t *testing.T) {
 
 func TestABodyWithARegistrysPrefixNamesTheRecipe(t *testing.T) {
 	_, err := protobuf.Codec[*structpb.Struct]{}.Decode([]byte("\x00\x00\x00\x00\x07\x00"))
-	if err == nil || !strings.Contains(err.Error(), "schema-registry.md") {
+	if err == nil || !strings.Contains(err.Error(), "codecs.md#schema-registries") {
 		t.Errorf("got %v", err)
 	}
 }

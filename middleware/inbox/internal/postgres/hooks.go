@@ -20,6 +20,6 @@ func WarnOfPoolHook(ctx context.Context, db *sql.DB, log *slog.Logger) {
 	log.WarnContext(ctx, "a hook of the pool runs before the handler and its middleware: "+
 		"if it sets a tenant from their context, messages commit without effect or for the wrong tenant",
 		"hook", hook,
-		"fix", "set the tenant inside the transaction (see "+advice.Manual+"guides/row-level-security.md); once no "+
+		"fix", "set the tenant inside the transaction (see "+advice.Manual+"guides/databases.md#row-level-security); once no "+
 			"handler relies on the hook, set AllowPoolHooks in the store's Config")
 }
