@@ -8,10 +8,11 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // action is one line in the list of actions. A command that changes letters in several
@@ -59,7 +60,7 @@ func (q *tx) act(a *action, letters int64) (id int64) {
 }
 
 // ActionsOf returns what was done to letters with a Note.ID, oldest first. It does not read the inboxes.
-func (l privateLetters) ActionsOf(ctx context.Context, id string) (all []inbox.Action, err error) {
+func (l privateLetters) ActionsOf(ctx context.Context, id string) (all []driver.Action, err error) {
 	defer explainf(&err, "read the audit log")
 	err = l.read(ctx, func(q *tx) { all = q.actions(" WHERE action_id = ? ORDER BY id", id) })
 
@@ -67,9 +68,9 @@ func (l privateLetters) ActionsOf(ctx context.Context, id string) (all []inbox.A
 }
 
 // actions reads lines of the audit log. where is the rest of the SELECT.
-func (q *tx) actions(where string, args ...any) (all []inbox.Action) {
+func (q *tx) actions(where string, args ...any) (all []driver.Action) {
 	q.Each(func(scan func(...any)) {
-		var a inbox.Action
+		var a driver.Action
 		var letters int64
 		scan(sqldb.Micros{Into: &a.At}, &a.Who, &a.Why, &a.Action, &letters, &a.Detail)
 		a.Detail = secret.Mask(a.Detail)
@@ -85,7 +86,7 @@ func (q *tx) actions(where string, args ...any) (all []inbox.Action) {
 
 // Actions returns what operators did: with letters, and with the consumers and claims of all
 // inboxes. The newest comes first. A limit of 0 means 100.
-func (l privateLetters) Actions(ctx context.Context, limit int) (all []inbox.Action, err error) {
+func (l privateLetters) Actions(ctx context.Context, limit int) (all []driver.Action, err error) {
 	defer explainf(&err, "list the actions")
 	if limit <= 0 {
 		limit = 100
@@ -95,13 +96,13 @@ func (l privateLetters) Actions(ctx context.Context, limit int) (all []inbox.Act
 		return nil, err
 	}
 	for name, box := range l.config.Inboxes {
-		actions, err := box.Actions(ctx, limit)
+		actions, err := private.Of(box).Actions(ctx, limit)
 		if err != nil {
 			return nil, fmt.Errorf("inbox %q: %w", name, err)
 		}
 		all = append(all, actions...)
 	}
-	slices.SortStableFunc(all, func(x, y inbox.Action) int { return y.At.Compare(x.At) })
+	slices.SortStableFunc(all, func(x, y driver.Action) int { return y.At.Compare(x.At) })
 	return all[:min(len(all), limit)], nil
 }
 

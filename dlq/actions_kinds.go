@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // kindCondition is how Filter.String writes Filter.Kind.
@@ -13,7 +13,7 @@ var kindCondition = regexp.MustCompile(`\bkind=[0-9a-f]{16}\b`)
 
 // nameKinds puts words in place of the IDs of kinds, which tell the reader of an audit log nothing. The words are read
 // from the letters and never stored: an error can quote a customer's data, which must vanish with an erased letter.
-func (q *tx) nameKinds(actions []inbox.Action) {
+func (q *tx) nameKinds(actions []driver.Action) {
 	names := make(map[string]string)
 	for i := range actions {
 		actions[i].Detail = kindCondition.ReplaceAllStringFunc(actions[i].Detail, func(condition string) string {

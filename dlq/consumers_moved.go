@@ -10,6 +10,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -18,23 +19,23 @@ import (
 
 // queueMoves reads the changes of queues from the audit logs, each log once. Check err before you rely on its answers.
 type queueMoves struct {
-	byInbox map[*inbox.Inbox][]inbox.Action
+	byInbox map[*inbox.Inbox][]driver.Action
 	err     error // of a log that could not be read
 }
 
-func newQueueMoves() *queueMoves { return &queueMoves{byInbox: make(map[*inbox.Inbox][]inbox.Action)} }
+func newQueueMoves() *queueMoves { return &queueMoves{byInbox: make(map[*inbox.Inbox][]driver.Action)} }
 
 // hasLeft reports whether a consumer has read a queue, and moved to another. queue is a name as in the registry.
 func (m *queueMoves) hasLeft(ctx context.Context, c *registered, queue string) bool {
 	if _, asked := m.byInbox[c.inbox]; !asked {
-		all, err := c.inbox.Actions(ctx, math.MaxInt32)
+		all, err := private.Of(c.inbox).Actions(ctx, math.MaxInt32)
 		if err != nil && inbox.ClassOf(err) != driver.Config { // a service may lack the permission: the verdict stays Unknown
 			m.err = fmt.Errorf("inbox %q: %w", c.name, err)
 		}
-		m.byInbox[c.inbox] = slices.DeleteFunc(all, func(a inbox.Action) bool { return a.Action != audit.ActionQueue })
+		m.byInbox[c.inbox] = slices.DeleteFunc(all, func(a driver.Action) bool { return a.Action != audit.ActionQueue })
 	}
 
-	return slices.ContainsFunc(m.byInbox[c.inbox], func(a inbox.Action) bool {
+	return slices.ContainsFunc(m.byInbox[c.inbox], func(a driver.Action) bool {
 		return slices.Contains(names(c.Consumer), a.Consumer) && audit.ChangedFrom(a.Detail, queue)
 	})
 }

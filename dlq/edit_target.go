@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -24,7 +25,7 @@ func (l *Letters) editTarget(ctx context.Context, queue string, all []registered
 	}
 
 	for name, box := range l.config.Inboxes {
-		topologies, err := box.Topologies(ctx)
+		topologies, err := private.Of(box).Topologies(ctx)
 		if err != nil {
 			return t, fmt.Errorf("inbox %q: %w", name, err)
 		}

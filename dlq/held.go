@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -19,7 +20,7 @@ func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Lette
 	}
 
 	for h, keys := range keys {
-		held, err := l.config.Inboxes[h.inbox].Held(ctx, h.consumer, keys...)
+		held, err := private.Of(l.config.Inboxes[h.inbox]).Held(ctx, h.consumer, keys...)
 		if err != nil && !errors.Is(err, sqldb.ErrMayBeMissing) { // if it is not, a ramp pauses for lack of results
 			return 0, err
 		}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -102,7 +103,7 @@ func (r *runner) recordedDeadLetterQueue(ctx context.Context, queue string, cons
 	}
 
 	c := consumers[i]
-	topologies, err := c.inbox.Topologies(ctx)
+	topologies, err := private.Of(c.inbox).Topologies(ctx)
 	if err != nil && inbox.ClassOf(err) != driver.Config { // the table or the permission may be missing
 		return "", fmt.Errorf("inbox %q: %w", c.name, err)
 	}

@@ -9,12 +9,14 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -206,7 +208,7 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 	retired := make(map[string]inboxlink.Retirements)
 	for name, box := range l.config.Inboxes {
 		if processes[name], err = box.Processes(ctx); err == nil {
-			topologies[name], err = box.Topologies(ctx)
+			topologies[name], err = private.Of(box).Topologies(ctx)
 		}
 		if err == nil {
 			retired[name], err = inboxlink.Retired(ctx, box)
@@ -283,7 +285,7 @@ func (s *Status) judge(c inbox.Consumer, all []inbox.Process, shared bool) {
 		if p.Seen.After(last.Seen) {
 			last = p
 		}
-		if !inbox.Running(p) {
+		if !history.Running(p) {
 			continue
 		}
 		s.Processes++
@@ -324,7 +326,7 @@ func (s *Status) allowForResume(ctx context.Context, box *inbox.Inbox, processes
 	}
 
 	now := processes[0].Seen.Add(processes[0].Silent) // by the database's clock
-	actions, _ := box.Actions(ctx, 0)                 // a service's role need not read them
+	actions, _ := private.Of(box).Actions(ctx, 0)     // a service's role need not read them
 	for _, a := range actions {
 		if a.Action == audit.ActionResume && a.Consumer == s.Consumer && now.Sub(a.At) < resumeTakes {
 			s.State = Runs

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -45,7 +46,7 @@ func (d *delivery) formerNames(ctx context.Context, s inboxlink.Subscription) []
 		_, queue := wire.SplitQueueName(c.Queue)
 		sameSource := queue == s.Topic || queue == d.config.queue(ctx, s.Consumer)
 		_, runsHere := inboxlink.Of(box).Handlers.Load(inboxlink.Subscription{Consumer: c.Name, Topic: s.Topic})
-		if sameSource && c.Service == box.Service() && !runsHere {
+		if sameSource && c.Service == private.Of(box).Service() && !runsHere {
 			names = append(names, c.Name)
 		}
 	}

@@ -150,7 +150,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 			queue = wire.QueueName(on.Broker, queue)
 		}
 		row := inbox.Consumer{Name: consumer, Queue: queue, Mode: i.config.Mode}
-		if err := i.settler.Register(ctx, row, inbox.QueueInfo{}); err != nil {
+		if err := i.settler.Register(ctx, row, inboxlink.QueueInfo{}); err != nil {
 			return err
 		}
 		return i.config.subscribe(ctx, b, i.settler, consumer, handler, on.Broker)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 )
 
@@ -38,5 +39,5 @@ func (r *Router) announce() {
 		started(queues)
 		return
 	}
-	r.config.Logger.Info("the service runs", "service", r.inbox.Service(), "queues", queues, "isolation", inboxlink.Of(r.inbox).Isolation)
+	r.config.Logger.Info("the service runs", "service", private.Of(r.inbox).Service(), "queues", queues, "isolation", inboxlink.Of(r.inbox).Isolation)
 }

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
@@ -50,7 +51,7 @@ func (r *Router) checkHandler(ctx context.Context, h handler) error {
 	if c.Key != nil && c.Key.String() != inbox.DefaultKey.String() && !strings.HasSuffix(row.KeyRule, c.Key.String()) {
 		wanted.KeyRule = c.Key.String()
 	}
-	if wanted.KeyRule == "" && row.Service == h.inbox.Service() {
+	if wanted.KeyRule == "" && row.Service == private.Of(h.inbox).Service() {
 		return nil
 	}
 

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
 	"github.com/sekali-mq/sekali/router/internal/startup"
@@ -61,7 +62,7 @@ func (r *Router) relay(ctx context.Context, closeRouter func() error) (stop func
 }
 
 func (r *Router) runRelay(ctx context.Context) error {
-	return r.config.Outbox.Relay(port.WithService(ctx, r.inbox.Service()), port.Topics(r.broker, r.inbox))
+	return r.config.Outbox.Relay(port.WithService(ctx, private.Of(r.inbox).Service()), port.Topics(r.broker, r.inbox))
 }
 
 // countUnsent has the outbox warn of its messages if the router was stopped before its relay could begin.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -105,7 +106,7 @@ func (r *Router) HandleBatch(topic string, h middleware.BatchHandler) (err error
 // to the outbox afterwards, and an empty publishTo means that it returns nothing.
 func (r *Router) HandleCall(topic, publishTo string, c calls.Config, h message.HandlerFunc) error {
 	c.Logger = cmp.Or(c.Logger, r.config.Logger)
-	c.Timeout = cmp.Or(c.Timeout, calls.DefaultTimeout)
+	c.Timeout = cmp.Or(c.Timeout, settle.DefaultCallTimeout)
 	switch {
 	case r.config.Calls == nil:
 		return fmt.Errorf("handle %q: there is no ledger, the table that records calls: open one with calls.Open, and "+

@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -75,7 +76,7 @@ func (r *Router) Run(ctx context.Context) error {
 	switch {
 	case err == nil:
 		if r.ledger != nil && !port.CapabilitiesOf(r.broker).Redeliveries {
-			r.ledger.Watch(ctx, r.inbox.Service())
+			r.ledger.Watch(ctx, private.Of(r.inbox).Service())
 		}
 		stopRelay = r.relay(ctx, closeRouter)
 		r.history.Watch(r, func() []history.Stall { return r.stallsUnlessStopping(ctx) })

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
@@ -93,7 +94,7 @@ func TestOperatorsDoNotSeeAProcessThatEnded(t *testing.T) {
 		return len(slices.DeleteFunc(all, func(p inbox.Process) bool { return p.Ended }))
 	}
 	stop := r.start(box, router.Config{Topology: &rabbit.Topology{}}, effect)
-	box.Stopped(queue, errors.New("no such item"))
+	private.Of(box).Stopped(queue, errors.New("no such item"))
 	r.eventually("operators see the process", func() bool { return seen() == 1 })
 	stop()
 	if n := seen(); n != 0 {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -29,7 +30,7 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 
 	all, err := inboxlink.Of(r.inbox).Registry.Consumers(ctx)
 	if err != nil {
-		return &driver.Error{Op: "start", Class: r.inbox.Class(err), Err: err}
+		return &driver.Error{Op: "start", Class: private.Of(r.inbox).Class(err), Err: err}
 	}
 	if err := r.checkTableOwner(ctx, all, queue); err != nil {
 		return err
@@ -69,7 +70,7 @@ func (r *Router) checkHolds(table *tablequeue.Broker, queue string, c middleware
 func (r *Router) checkTableOwner(ctx context.Context, all []inbox.Consumer, queue string) error {
 	registered := wire.QueueName(tablequeue.Of(r.broker).Name(), queue)
 	for _, other := range all {
-		if other.Queue != registered || other.Service == r.inbox.Service() || other.Paused() {
+		if other.Queue != registered || other.Service == private.Of(r.inbox).Service() || other.Paused() {
 			continue
 		}
 

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -184,7 +185,7 @@ func (a *app) oldBroker(ctx context.Context, o openInbox, c inbox.Consumer, next
 	if b == nil {
 		return nil, move, err
 	}
-	topologies, err := o.box.Topologies(ctx)
+	topologies, err := private.Of(o.box).Topologies(ctx)
 	if err != nil {
 		return nil, move, o.source.Explain(err)
 	}

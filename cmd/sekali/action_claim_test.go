@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -28,7 +29,7 @@ func TestAnActionsIDIsClaimedWithItsChange(t *testing.T) {
 			if !errors.Is(err, sqldb.ErrRepeated) || s.paused("stock") {
 				t.Errorf("the repeat returns %v, and the consumer is paused: %t", err, s.paused("stock"))
 			}
-			entries, err := s.box.ActionsOf(t.Context(), note.ID)
+			entries, err := private.Of(s.box).ActionsOf(t.Context(), note.ID)
 			if err != nil || len(entries) != 1 || entries[0].Action != "pause" {
 				t.Errorf("the action has the entries %+v: %v", entries, err)
 			}

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -117,7 +118,7 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 	if err != nil {
 		return o.source.Explain(err)
 	}
-	topologies, err := o.box.Topologies(ctx)
+	topologies, err := private.Of(o.box).Topologies(ctx)
 	if err != nil {
 		return o.source.Explain(err)
 	}

@@ -19,6 +19,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -26,6 +27,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -93,7 +95,7 @@ func TestAFormThatIsRepeatedAfterAnEraseDoesNotActAgain(t *testing.T) {
 		db, err := sqldb.Open(t.Context(), s.db, "sekali_actions")
 		testkit.Must(t, err)
 		submit := func(q *sqldb.Tx) error {
-			q.Action(db.Schema, inbox.Action{ID: "form", Who: "ada", Why: privateName, Action: "retry run", Key: privateKey})
+			q.Action(db.Schema, driver.Action{ID: "form", Who: "ada", Why: privateName, Action: "retry run", Key: privateKey})
 			return nil
 		}
 		testkit.Must(t, db.Write(t.Context(), submit))
@@ -105,7 +107,7 @@ func TestAFormThatIsRepeatedAfterAnEraseDoesNotActAgain(t *testing.T) {
 		if err := db.Write(t.Context(), submit); !errors.Is(err, sqldb.ErrRepeated) {
 			t.Errorf("the repeat returns %v", err)
 		}
-		if entries, err := s.box.ActionsOf(t.Context(), "form"); len(entries) != 1 {
+		if entries, err := private.Of(s.box).ActionsOf(t.Context(), "form"); len(entries) != 1 {
 			t.Errorf("the action has the entries %+v: %v", entries, err)
 		}
 	})

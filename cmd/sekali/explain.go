@@ -18,7 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/trace"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -134,7 +134,7 @@ type explained struct {
 	Call   *calls.Call        `json:"call,omitempty"`
 	Unsent *outbox.Unsent     `json:"unsent,omitempty"`
 	Sent   *trace.SentMessage `json:"sent,omitempty"`
-	Action *inbox.Action      `json:"action,omitempty"`
+	Action *driver.Action     `json:"action,omitempty"`
 	Letter *letterOut         `json:"letter,omitempty"`
 	Event  *dlq.Event         `json:"event,omitempty"`
 	Step   *trace.Step        `json:"step,omitempty"`
@@ -320,7 +320,7 @@ func (a *app) explainSent(all []trace.SentMessage) {
 }
 
 // explainActions shows what operators did with claims, calls and unsent messages. Dead letters have a history of their own.
-func (a *app) explainActions(all []inbox.Action) {
+func (a *app) explainActions(all []driver.Action) {
 	if len(all) == 0 {
 		return
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -157,7 +158,7 @@ func TestAProcessThatIsSilentIsNotCalledRunning(t *testing.T) {
 	d := newDesk(t, places[0])
 	d.stop()
 	d.register("mail")
-	d.box.Stopped("mail", nil) // which reports at once
+	private.Of(d.box).Stopped("mail", nil) // which reports at once
 	state := func() (state any) {
 		for _, s := range d.call("status", "--json", "--amqp", "").lines() {
 			if s["consumer"] == "mail" {

@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -18,7 +19,7 @@ func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
 	processes, err := o.box.Processes(ctx)
 	running := int64(0)
 	for _, p := range processes {
-		if p.Consumer == c.Name && inbox.Running(p) {
+		if p.Consumer == c.Name && history.Running(p) {
 			running++
 		}
 	}

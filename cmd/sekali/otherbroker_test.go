@@ -17,6 +17,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -208,7 +209,7 @@ func (r *branch) heard() {
 	r.t.Helper()
 	r.until("it reports that it runs", func() bool {
 		all, err := r.box.Processes(r.t.Context())
-		return err == nil && slices.ContainsFunc(all, inbox.Running)
+		return err == nil && slices.ContainsFunc(all, history.Running)
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -121,7 +122,7 @@ func (a *app) checkRelayBroker(ctx context.Context, o *openInbox, b *broker) err
 		return nil //nolint:nilerr // a producer needs no inbox
 	}
 	consumers, err := o.box.Consumers(ctx)
-	topologies, topologiesErr := o.box.Topologies(ctx)
+	topologies, topologiesErr := private.Of(o.box).Topologies(ctx)
 	if cmp.Or(err, topologiesErr) != nil {
 		o.box = nil
 		return nil //nolint:nilerr // and its relay no privilege on it

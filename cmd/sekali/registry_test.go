@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -26,10 +27,10 @@ func TestTheCommandInTheRefusalAcceptsAnOrdering(t *testing.T) {
 	everywhere(t, func(t *testing.T, s *shop) {
 		const rule = "group json:/id; number json:/n"
 		s.register("stock")
-		if err := s.box.RegisterOrder(t.Context(), "stock", ""); err != nil {
+		if err := private.Of(s.box).RegisterOrder(t.Context(), "stock", ""); err != nil {
 			t.Fatal(err)
 		}
-		err := s.box.RegisterOrder(t.Context(), "stock", rule)
+		err := private.Of(s.box).RegisterOrder(t.Context(), "stock", rule)
 		if err == nil || !strings.Contains(err.Error(), "sekali inbox accept-key-rule --order '"+rule+"' 'stock' --why") {
 			t.Fatalf("the start ended with %v", err)
 		}
@@ -37,7 +38,7 @@ func TestTheCommandInTheRefusalAcceptsAnOrdering(t *testing.T) {
 
 		s.call("inbox", "accept-key-rule", "stock", "--why", "x").wants(exitUsage, "RULE")
 		s.call("inbox", "accept-key-rule", "--order", rule, "stock", "--why", "x").wants(exitDone, "sekali order start")
-		if err := s.box.RegisterOrder(t.Context(), "stock", rule); err != nil {
+		if err := private.Of(s.box).RegisterOrder(t.Context(), "stock", rule); err != nil {
 			t.Error(err)
 		}
 

@@ -257,7 +257,7 @@ func TestReleasedJSONOfPublicTypes(t *testing.T) {
 		"calls.Call": calls.Call{}, "outbox.Unsent": outbox.Unsent{},
 		"dlq.Depth": dlq.Depth{}, "dlq.Event": dlq.Event{}, "dlq.Fates": dlq.Fates{}, "dlq.Judgement": dlq.Judgement{},
 		"dlq.Kind": dlq.Kind{}, "dlq.Letter": dlq.Letter{}, "dlq.Plan": dlq.Plan{}, "dlq.Run": dlq.Run{},
-		"dlq.Status": dlq.Status{}, "inbox.Action": inbox.Action{}, "inbox.Consumer": inbox.Consumer{},
+		"dlq.Status": dlq.Status{}, "inbox.Action": driver.Action{}, "inbox.Consumer": inbox.Consumer{},
 		"inbox.Process": inbox.Process{}, "inbox.Purged": inbox.Purged{}, "inbox.Stats": inbox.Stats{},
 	} {
 		for _, field := range reflect.VisibleFields(reflect.TypeOf(value)) {

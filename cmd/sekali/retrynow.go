@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
@@ -69,7 +70,7 @@ It never changes timers, running retries, or Celery tasks that wait for their et
 
 // noRetryWaits says why retry-now has changed nothing.
 func noRetryWaits(ctx context.Context, o openInbox, consumer string) error {
-	topologies, err := o.box.Topologies(ctx)
+	topologies, err := private.Of(o.box).Topologies(ctx)
 	if err != nil {
 		return err
 	}

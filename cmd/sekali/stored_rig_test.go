@@ -15,6 +15,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -108,7 +109,7 @@ func (l *laneShop) start() (stop func()) {
 	l.app = app
 	testkit.Until(t, "it runs", func() bool {
 		all, err := l.box.Processes(t.Context())
-		return app.Ready() == nil && err == nil && slices.ContainsFunc(all, inbox.Running)
+		return app.Ready() == nil && err == nil && slices.ContainsFunc(all, history.Running)
 	})
 
 	return stop

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -21,9 +22,9 @@ func TestTopologiesFollowARename(t *testing.T) {
 				t.Fatal(err)
 			}
 			ctx, described := t.Context(), settle.Describe("", "q", "fehlgeschlagen-ä", []time.Duration{time.Minute})
-			registered := box.RegisterQueue(ctx, inbox.Consumer{Name: "a", Queue: "q"}, described)
+			registered := private.Of(box).RegisterQueue(ctx, inbox.Consumer{Name: "a", Queue: "q"}, described)
 			_, renamed := box.Rename(ctx, "a", "b", inbox.Note{Who: "ada", Why: "x", Stopped: true})
-			all, err := box.Topologies(ctx)
+			all, err := private.Of(box).Topologies(ctx)
 			if err := errors.Join(registered, renamed, err); err != nil || fmt.Sprint(all) != "map[b:{[fehlgeschlagen-ä] [1m0s]   }]" {
 				t.Fatal(all, err)
 			}

@@ -227,7 +227,7 @@ func TestReplayKeepsTheOrderOfSendingAcrossProducersAndReachesOneQueue(t *testin
 		}
 	}
 
-	actions, err := r.stock.Inbox().Actions(t.Context(), 2)
+	actions, err := private.Of(r.stock.Inbox()).Actions(t.Context(), 2)
 	testkit.Must(t, err)
 	testkit.Says(t, fmt.Sprint(actions), "ada ticket 7 replay-end", "5 of 5 sent", "5 messages of", r.topic.Name)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -194,7 +195,7 @@ func (n *node) start() {
 	if n.handle != nil {
 		testkit.Until(n.t, n.name+" reports", func() bool {
 			all, _ := app.Inbox().Processes(n.t.Context())
-			return slices.ContainsFunc(all, inbox.Running)
+			return slices.ContainsFunc(all, history.Running)
 		})
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -136,7 +137,7 @@ func TestResolve(t *testing.T) {
 			r.Errorf("resolved without a reason: %v", err)
 		}
 		// Only what was decided is in the list of changes.
-		actions, err := r.box.Actions(r.Context(), 10)
+		actions, err := private.Of(r.box).Actions(r.Context(), 10)
 		testkit.Must(r, err)
 		if len(actions) != 2 || actions[0].Action != "calls resolve" || actions[0].Key != "2" || actions[0].Consumer != consumer || actions[0].Why != note.Why {
 			r.Errorf("list of changes %+v", actions)

@@ -39,7 +39,7 @@ func (l privateLedger) PurgeBefore(ctx context.Context, cutoff time.Time, n inbo
 
 	detail := "done before " + times.Stamp(cutoff)
 	return l.purge(ctx, cutoff, func(q *sqldb.Tx) {
-		q.Action(list.Schema, inbox.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: "calls purge", Detail: detail})
+		q.Action(list.Schema, driver.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: "calls purge", Detail: detail})
 	})
 }
 

@@ -106,7 +106,7 @@ func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, d resoluti
 		j.Key = c.CallKey
 		set, args := d.change(j)
 		q.Exec("UPDATE sekali_calls SET "+set+" WHERE id = ?", append(args, id)...)
-		q.Action(log.Schema, inbox.Action{
+		q.Action(log.Schema, driver.Action{
 			ID: n.ID, Who: n.Who, Why: n.Why,
 			Action: audit.ActionCallResolve, Consumer: c.Consumer, Key: c.Key, Detail: d.detail,
 		})

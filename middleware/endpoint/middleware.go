@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -70,7 +71,7 @@ func (s *Store) Middleware(ctx context.Context, box *inbox.Inbox, c Config) (fun
 	}
 
 	named := c.Name != ""
-	c, err := c.withDefaults(box.Service())
+	c, err := c.withDefaults(private.Of(box).Service())
 	if err != nil {
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
@@ -113,7 +114,7 @@ func checkDefaultName(ctx context.Context, op string, box *inbox.Inbox, name str
 
 	return driver.ConfigErrorf(op, "service %[1]q has served requests in this database, and service %[2]q would not recognise "+
 		"their retries: if they are one service, name it %[1]q again; if they are two, set Name in endpoint.Config to the "+
-		"constant %[3]q", consumers[i].Service, box.Service(), name)
+		"constant %[3]q", consumers[i].Service, private.Of(box).Service(), name)
 }
 
 func (m *middleware) serveHTTP(w http.ResponseWriter, r *http.Request, next http.Handler, inFiber bool) {

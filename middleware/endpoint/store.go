@@ -178,7 +178,7 @@ func (s privateStore) Erase(ctx context.Context, key string, n inbox.Note) (dele
 			deleted, err = result.RowsAffected()
 		}
 		if deleted > 0 {
-			q.Action(actions.Schema, erasure.Of(key).Entry(inbox.Action{
+			q.Action(actions.Schema, erasure.Of(key).Entry(driver.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: erasure.Action, Key: forms[0], Detail: fmt.Sprintf("HTTP responses: %d", deleted),
 			}))

@@ -374,7 +374,7 @@ func responsesFollowClaims(t *testing.T, r *rig) {
 	r.has(3, 2)
 	want(t, send(h, request("new", "{}")), 201, "3 alice {}", true)
 
-	_, err := r.box.Forget(ctx, inbox.Claim{Consumer: "shop.http", Key: "alice/new"}, note)
+	_, err := private.Of(r.box).Forget(ctx, inbox.Claim{Consumer: "shop.http", Key: "alice/new"}, note)
 	testkit.Must(t, err)
 	want(t, send(h, request("new", "[]")), 201, "4 alice []", false)
 

@@ -11,16 +11,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 )
 
-// Around does the work of Do in another way. b.Do inside of it is the usual one.
-type Around func(ctx context.Context, b *Inbox, c Claim, fn func(ctx context.Context) error) (Outcome, error)
+// aroundFunc does the work of Do in another way. b.Do inside of it is the usual one.
+type aroundFunc func(ctx context.Context, b *Inbox, c Claim, fn func(ctx context.Context) error) (Outcome, error)
 
 // Around returns an inbox with the same claims, whose Do calls do. It is for package calls, where a
 // handler runs before the transaction.
 //
 // do is called only if the consumer is not paused. What it has begun, it can commit even if an operator
 // pauses the consumer meanwhile.
-func (b *Inbox) Around(do Around) *Inbox {
-	n := newInbox(inboxlink.Of(b), b.config)
+func (b privateInbox) Around(do aroundFunc) *Inbox {
+	n := newInbox(inboxlink.Of(b.Inbox), b.config)
 	n.around = do
 	n.slots = b.slots
 	return n

@@ -15,7 +15,7 @@ import (
 type DBConfig = driver.DBConfig
 
 // ErrNoTransaction is the error of a statement that would have run outside of the handler's transaction.
-var ErrNoTransaction = driver.ErrNoTransaction
+var ErrNoTransaction = txn.ErrNoTransaction
 
 // DB returns a *sql.DB for your repositories. A statement with the context of a handler or of InTx joins that
 // transaction, and BeginTx is a savepoint in it: others see nothing before the claim is committed. c must

@@ -153,10 +153,9 @@
 // was purged takes effect again. If you collect dead letters, call [github.com/sekali-mq/sekali/dlq.Letters.Retain]
 // instead, which keeps the claims that open letters need.
 //
-// [Inbox.Lookup], [Inbox.Claims] and [Inbox.Stats] read claims, whose keys have the form of [StoredKey]. All times are
-// by the database's clock, see [Inbox.Clock]. [Inbox.Change] pauses a consumer, or accepts its new queue or key rule.
-// [Inbox.Rename] renames a consumer, and [Inbox.Forget] deletes one claim. Each change needs a [Note] for the audit
-// log, which [Inbox.Actions] reads. [Config.Hooks] reports every outcome to your metrics.
+// [Inbox.Lookup] and [Inbox.Stats] read claims, whose keys have the form of [StoredKey]. All times are by the database's
+// clock, see [Inbox.Clock]. [Inbox.Change] pauses a consumer, or accepts its new queue or key rule, and [Inbox.Rename]
+// renames it. Each change needs a [Note] for the audit log. [Config.Hooks] reports every outcome to your metrics.
 //
 // The package links only the standard library. [Claim], [Consumer] and a few other types are aliases, whose fields
 // package [driver] documents.

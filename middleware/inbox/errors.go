@@ -95,11 +95,13 @@ func ClassOf(err error) driver.Class {
 	return driver.Plain
 }
 
-// Class returns the class of an error of this inbox's database. Use it in code that
-// talks to the same database outside a claim.
-func (b *Inbox) Class(err error) driver.Class {
+// class returns the class of an error of this inbox's database.
+func (b *Inbox) class(err error) driver.Class {
 	if c := ClassOf(err); c != driver.Plain {
 		return c
 	}
 	return b.store.Class(err)
 }
+
+// Class is for other packages that use the same database outside a claim.
+func (b privateInbox) Class(err error) driver.Class { return b.class(err) }

@@ -12,7 +12,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -98,7 +100,7 @@ func TestCausesAreListed(t *testing.T) {
 		{inbox.Event{Outcome: inbox.Later, Err: &inbox.Error{Class: driver.Transient, Err: driver.ErrBusy}}, "busy"},
 		{inbox.Event{Outcome: inbox.Later, Err: &inbox.Error{Class: driver.Transient, Err: errors.New("x")}}, "undone"},
 		{inbox.Event{Outcome: inbox.Conflict, Err: inbox.ErrConflict}, "conflict"},
-		{inbox.Event{Outcome: inbox.Conflict, Err: &inbox.Error{Class: driver.Permanent, Err: driver.ErrUncertain}}, "uncertain_call"},
+		{inbox.Event{Outcome: inbox.Conflict, Err: &inbox.Error{Class: driver.Permanent, Err: errortext.ErrUncertain}}, "uncertain_call"},
 		{inbox.Event{Err: inbox.Permanent(errors.New("x"))}, "rejected"},
 		{inbox.Event{Err: inbox.Permanent(inbox.ErrNoKey)}, "no_key"},
 		{inbox.Event{Err: &inbox.Error{Class: driver.Down, Err: inbox.ErrPaused}}, "operator"},
@@ -127,8 +129,8 @@ func TestHooksSeeTheStateOfAConsumerAndItsPurge(t *testing.T) {
 	if err := box.Register(t.Context(), inbox.Consumer{Name: "mail"}); err != nil {
 		t.Fatal(err)
 	}
-	box.Stopped("mail", driver.ConfigErrorf("x", "no such table"))
-	box.Stopped("unknown", errors.New("x"))
+	private.Of(box).Stopped("mail", driver.ConfigErrorf("x", "no such table"))
+	private.Of(box).Stopped("unknown", errors.New("x"))
 	if _, err := box.Purge(t.Context(), "mail", inbox.PurgeOptions{Keep: time.Hour}); err != nil {
 		t.Fatal(err)
 	}

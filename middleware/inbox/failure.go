@@ -21,7 +21,7 @@ func (a *attempt) failBeforeHandler(err error) (Outcome, error) {
 
 	e, classed := errors.AsType[*Error](err)
 	if !classed {
-		e = &Error{Op: "claim", Claim: a.claim, Class: classBeforeHandler(a.inbox.Class(err)), Err: err}
+		e = &Error{Op: "claim", Claim: a.claim, Class: classBeforeHandler(a.inbox.class(err)), Err: err}
 	}
 	if errors.Is(err, driver.ErrBusy) { // another copy holds the claim
 		e.Class = driver.Transient
@@ -74,7 +74,7 @@ func (r *run) rollBackHandler(err error) (Outcome, error) {
 // configuration errors and a lack of resources keep their class, whichever database reports them, and also after a
 // rollback to a savepoint.
 func (r *run) classOfHandlerError(err error) driver.Class {
-	switch class := r.inbox.Class(err); class {
+	switch class := r.inbox.class(err); class {
 	case driver.Permanent, driver.Config:
 		return class
 	case driver.Transient, driver.Down:
@@ -99,7 +99,7 @@ func (r *run) failCommit(out Outcome, err error) (Outcome, error) {
 		return r.failBeforeHandler(err)
 	}
 
-	class := r.inbox.Class(err)
+	class := r.inbox.class(err)
 	switch {
 	case errors.Is(err, driver.ErrUnknownCommit): // the claim of the next attempt shows whether it has committed
 		class = driver.Unknown

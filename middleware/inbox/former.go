@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -24,7 +25,7 @@ func (b *Inbox) checkRenamed(ctx context.Context, rows []Consumer, c Consumer) e
 
 // renamedTo returns the present name of the consumer that had the name and the queue of c, or "".
 func (b *Inbox) renamedTo(ctx context.Context, rows []Consumer, c Consumer) (string, error) {
-	left := func(a Action) bool { return audit.ChangedFrom(a.Detail, c.Queue) }
+	left := func(a driver.Action) bool { return audit.ChangedFrom(a.Detail, c.Queue) }
 	for _, row := range rows {
 		switch {
 		case !slices.Contains(row.FormerNames, c.Name):
@@ -80,7 +81,7 @@ func (b *Inbox) checkOwnRow(ctx context.Context, registered, row Consumer) error
 
 // checkSecondName refuses a new name for a queue of RabbitMQ, as after a change of the name without Rename. With other
 // brokers, Queue can be a topic that has a consumer group for each name.
-func (b *Inbox) checkSecondName(ctx context.Context, rows []Consumer, c Consumer, q QueueInfo) error {
+func (b *Inbox) checkSecondName(ctx context.Context, rows []Consumer, c Consumer, q inboxlink.QueueInfo) error {
 	i := slices.IndexFunc(rows, func(row Consumer) bool { return row.Queue == c.Queue && row.Service == c.Service })
 	if i < 0 || q.VirtualHost == "" {
 		return nil

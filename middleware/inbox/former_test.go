@@ -14,6 +14,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -118,7 +120,7 @@ func TestAnInstanceThatOutlivesARenameDoesNotJoinTheNextOwnerOfItsName(t *testin
 func TestTheVirtualHostFollowsARename(t *testing.T) {
 	r := newRegistryRig(t)
 	register := func(host, name, queue string) error {
-		return r.RegisterQueue(t.Context(), inbox.Consumer{Name: name, Queue: queue}, inbox.QueueInfo{VirtualHost: host})
+		return private.Of(r).RegisterQueue(t.Context(), inbox.Consumer{Name: name, Queue: queue}, inboxlink.QueueInfo{VirtualHost: host})
 	}
 	r.want(errors.Join(register("/", "a", "q"), r.rename("a", "b")), "")
 
@@ -151,15 +153,15 @@ func TestARenameDoesNotBelieveStoppedWhileHeartbeatsArrive(t *testing.T) {
 }
 
 func TestASecondNameForAQueueIsRefused(t *testing.T) {
-	r, rabbit := newRegistryRig(t), inbox.QueueInfo{VirtualHost: "/"}
-	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "a", Queue: "q"}, rabbit), "")
-	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "sekali inbox rename 'a' 'b'")
+	r, rabbit := newRegistryRig(t), inboxlink.QueueInfo{VirtualHost: "/"}
+	r.want(private.Of(r).RegisterQueue(t.Context(), inbox.Consumer{Name: "a", Queue: "q"}, rabbit), "")
+	r.want(private.Of(r).RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "sekali inbox rename 'a' 'b'")
 
 	r.want(r.Register(t.Context(), inbox.Consumer{Name: "of another broker", Queue: "q"}), "")
 	r.warned()
 
 	rabbit.MayBeTopic = true
-	r.want(r.RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "")
+	r.want(private.Of(r).RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "")
 	r.warned("sekali inbox rename", "other=a", "sekali inbox copy-claims a ")
 }
 

@@ -8,7 +8,7 @@ import (
 
 // Held returns those of the keys, in their stored form, whose messages an ordered consumer holds until their turn.
 // They have left the queue, but have no claim yet.
-func (b *Inbox) Held(ctx context.Context, consumer string, keys ...string) (held []string, err error) {
+func (b privateInbox) Held(ctx context.Context, consumer string, keys ...string) (held []string, err error) {
 	store, ok := b.store.(driver.HeldStore)
 	if !ok || len(keys) == 0 {
 		return nil, nil

@@ -18,7 +18,7 @@ const (
 
 // history returns the consumer's actions of some kinds, newest first. It follows renames, and leaves out what an
 // earlier owner of a name did.
-func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (found []Action, err error) {
+func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (found []driver.Action, err error) {
 	all, err := b.actionsOf(ctx, searchedActions, kinds...)
 	for _, a := range all {
 		if a.Consumer == consumer && slices.Contains(kinds, a.Action) {
@@ -36,7 +36,7 @@ func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (
 }
 
 // actionsOf returns at least the renames and the actions of some kinds, newest first. limit is for a store that cannot choose.
-func (b *Inbox) actionsOf(ctx context.Context, limit int, kinds ...string) ([]Action, error) {
+func (b *Inbox) actionsOf(ctx context.Context, limit int, kinds ...string) ([]driver.Action, error) {
 	if store, ok := b.store.(driver.HistoryStore); ok {
 		return store.History(ctx, append([]string{audit.ActionRename}, kinds...)...)
 	}
@@ -48,8 +48,8 @@ func (b *Inbox) record(ctx context.Context, consumer, action, detail, why string
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
 
-	_, err := b.store.Change(ctx, consumer, func(row Consumer, _ time.Time) (Consumer, []Action, error) {
-		return row, []Action{Note{Who: "sekali", Why: why}.action(action, consumer, detail)}, nil
+	_, err := b.store.Change(ctx, consumer, func(row Consumer, _ time.Time) (Consumer, []driver.Action, error) {
+		return row, []driver.Action{Note{Who: "sekali", Why: why}.action(action, consumer, detail)}, nil
 	})
 	return err
 }

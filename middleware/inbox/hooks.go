@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -74,7 +75,7 @@ func (h Hooks) protected(log *slog.Logger) Hooks {
 }
 
 // Hooks returns the hooks of the Config, for code that settles messages.
-func (b *Inbox) Hooks() Hooks { return b.config.Hooks }
+func (b privateInbox) Hooks() Hooks { return b.config.Hooks }
 
 // Event is what a hook learns. Done gets all fields but Purged.
 type Event struct {
@@ -145,7 +146,7 @@ func (e Event) Cause() string {
 		word string
 	}{
 		{driver.ErrBusy, "busy"}, {ErrNoKey, "no_key"}, {ErrPaused, "operator"}, {ErrSplit, "split"}, {ErrConflict, "conflict"},
-		{driver.ErrUncertain, "uncertain_call"},
+		{errortext.ErrUncertain, "uncertain_call"},
 	} {
 		if errors.Is(e.Err, known.err) {
 			return known.word

@@ -65,7 +65,7 @@ func (r *run) isConflictOrOutage(err error) bool {
 	if err == nil {
 		return false
 	}
-	class := r.inbox.Class(err)
+	class := r.inbox.class(err)
 	return class == driver.Transient || class == driver.Down
 }
 

@@ -37,7 +37,7 @@ func (b *Inbox) touch(ctx context.Context, consumer string) error {
 
 // onlyOutage returns err if the database accepts no work. Claims may succeed after other errors, such as a missing grant.
 func (b *Inbox) onlyOutage(err error) error {
-	if err == nil || b.Class(err) != driver.Down {
+	if err == nil || b.class(err) != driver.Down {
 		return nil
 	}
 	return &Error{Op: "probe the database", Class: driver.Down, Err: err}

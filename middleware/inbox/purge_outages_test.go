@@ -9,6 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/outage"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -30,7 +31,7 @@ func newAfterOutage(t *testing.T, database string) afterOutage {
 	db, box := testinbox.New(t, database)
 	c := afterOutage{t, db, box}
 	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: "stock"}))
-	box.Stopped("stock", errors.New("no such table")) // so no heartbeat counts it as working
+	private.Of(box).Stopped("stock", errors.New("no such table")) // so no heartbeat counts it as working
 	testkit.Until(t, "the heartbeat is written", func() bool {
 		all, err := box.Processes(t.Context())
 		return err == nil && slices.ContainsFunc(all, func(p inbox.Process) bool { return p.Stopped != "" })
@@ -56,7 +57,7 @@ func (c afterOutage) process(key string) {
 
 // work handles a message, and waits for a heartbeat.
 func (c afterOutage) work() {
-	c.box.Stopped("stock", nil)
+	private.Of(c.box).Stopped("stock", nil)
 	c.process("new")
 	c.box.Ended(c.Context(), "stock")
 }

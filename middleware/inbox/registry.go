@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -72,11 +74,11 @@ type entry struct {
 // Call it before the first message of the consumer. Do refuses a consumer that this
 // process did not register.
 func (b *Inbox) Register(ctx context.Context, c Consumer) error {
-	return b.RegisterQueue(ctx, c, QueueInfo{})
+	return private.Of(b).RegisterQueue(ctx, c, inboxlink.QueueInfo{})
 }
 
 // RegisterQueue is Register for a transport that can describe the consumer's queue.
-func (b *Inbox) RegisterQueue(ctx context.Context, c Consumer, q QueueInfo) error {
+func (b privateInbox) RegisterQueue(ctx context.Context, c Consumer, q inboxlink.QueueInfo) error {
 	if c.Service == "" {
 		c.Service = b.config.Service
 	}
@@ -145,7 +147,7 @@ func (b *Inbox) registerError(op string, err error) error {
 // registered returns the row of a consumer, and inserts it if there is none. It does
 // not insert over an existing row, which would wait for a rename or purge that has
 // the row locked.
-func (b *Inbox) registered(ctx context.Context, c Consumer, q QueueInfo) (Consumer, error) {
+func (b *Inbox) registered(ctx context.Context, c Consumer, q inboxlink.QueueInfo) (Consumer, error) {
 	rows, err := b.listing.Refresh(ctx, c.Name)
 	if err != nil {
 		return Consumer{}, err
@@ -296,7 +298,7 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 
 // Observes reports whether a consumer that this process registered is in mode
 // Observe.
-func (b *Inbox) Observes(consumer string) bool {
+func (b privateInbox) Observes(consumer string) bool {
 	b.registry.mu.Lock()
 	defer b.registry.mu.Unlock()
 	e := b.registry.m[consumer]

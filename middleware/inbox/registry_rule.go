@@ -22,7 +22,9 @@ const firstHeartbeatDue = reportFirst + time.Second
 // unusedRule marks a change of the key rule that no operator has made. It is stored in the audit log.
 var unusedRule = Note{Who: "sekali", Why: "the consumer had never stored a key"}
 
-func replacedUnusedRule(a Action) bool { return a.Who == unusedRule.Who && a.Why == unusedRule.Why }
+func replacedUnusedRule(a driver.Action) bool {
+	return a.Who == unusedRule.Who && a.Why == unusedRule.Why
+}
 
 // ruleUse says what depends on the registered key rule of a consumer.
 type ruleUse struct {
@@ -126,14 +128,14 @@ func (b *Inbox) readRuleUse(ctx context.Context, row Consumer) (ruleUse, error) 
 
 // replaceRule changes nothing if the row has got another rule since it was read.
 func (b *Inbox) replaceRule(ctx context.Context, row Consumer, rule string) error {
-	changed, err := b.store.Change(ctx, row.Name, func(locked Consumer, _ time.Time) (Consumer, []Action, error) {
+	changed, err := b.store.Change(ctx, row.Name, func(locked Consumer, _ time.Time) (Consumer, []driver.Action, error) {
 		if locked.KeyRule != row.KeyRule {
 			return locked, nil, nil
 		}
 
 		locked.KeyRule = rule
 		detail := audit.Change{From: row.KeyRule, To: rule}.Detail()
-		return locked, []Action{unusedRule.action(audit.ActionKeyRule, row.Name, detail)}, nil
+		return locked, []driver.Action{unusedRule.action(audit.ActionKeyRule, row.Name, detail)}, nil
 	})
 	if err == nil && changed.KeyRule == rule {
 		redrive := advice.DLQRedrive.Flag("--consumer", row.Name).Flags("--accept-unknown").Why()

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -86,10 +87,10 @@ func TestAStartRecordsEachDeadLetterQueueOfAConsumer(t *testing.T) {
 	defer inboxlink.Of(box).Registry.Share()()
 
 	for _, queue := range []string{"a.dlq", "b.dlq"} {
-		testkit.Must(t, box.RegisterQueue(t.Context(), ofOwnQueue("shared"), inbox.QueueInfo{DeadLetterQueue: queue}))
+		testkit.Must(t, private.Of(box).RegisterQueue(t.Context(), ofOwnQueue("shared"), inboxlink.QueueInfo{DeadLetterQueue: queue}))
 	}
 
-	all, err := box.Topologies(t.Context())
+	all, err := private.Of(box).Topologies(t.Context())
 	testkit.Must(t, err)
 	if got := all["shared"].DeadLetterQueues; !slices.Equal(got, []string{"b.dlq", "a.dlq"}) {
 		t.Errorf("recorded %q", got)

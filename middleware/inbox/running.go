@@ -19,9 +19,6 @@ const (
 	heartbeatDue, heartbeatPoll = ReportEvery + 2*time.Second, 100 * time.Millisecond
 )
 
-// Running reports whether a process may still handle messages: it has not ended, and has not missed three heartbeats.
-func Running(p Process) bool { return !p.Ended && p.Silent <= silentAfter }
-
 // processName returns the name of this process in the table of processes.
 func processName() string {
 	host, _ := os.Hostname()
@@ -39,7 +36,7 @@ func processNames(all []Process) string {
 // running returns the processes that may still handle messages of a consumer.
 func (b *Inbox) running(ctx context.Context, consumer string) ([]Process, error) {
 	all, err := b.store.Processes(ctx)
-	return slices.DeleteFunc(all, func(p Process) bool { return p.Consumer != consumer || !Running(p) }), err
+	return slices.DeleteFunc(all, func(p Process) bool { return p.Consumer != consumer || !history.Running(p) }), err
 }
 
 // othersRunning is running without this process.

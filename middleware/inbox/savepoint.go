@@ -98,7 +98,7 @@ func (r *run) fatalFailure(returned, failure error) error {
 }
 
 func (r *run) isTemporary(err error) bool {
-	class := r.inbox.Class(err)
+	class := r.inbox.class(err)
 	return class != driver.Plain && class != driver.Permanent
 }
 

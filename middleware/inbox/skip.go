@@ -32,7 +32,7 @@ func (r *run) hiddenFailure() error {
 
 // rejectsData reports whether a constraint or a trigger may have failed the statement: a valid reason to skip.
 func (r *run) rejectsData(err error) bool {
-	class := r.inbox.Class(err)
+	class := r.inbox.class(err)
 	code := sqldb.SQLState(err)
 	if code == "" { // a violated key fails the transaction only on PostgreSQL, so only invalid data is left
 		return class == driver.Permanent

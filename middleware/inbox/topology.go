@@ -4,39 +4,14 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// QueueInfo describes a consumer's queue, see Inbox.RegisterQueue.
-type QueueInfo struct {
-	// VirtualHost of RabbitMQ. The consumer's name is then refused to queues of other hosts. Defaults to none.
-	VirtualHost string
-	// MayBeTopic says that the subscriber hides its queue, so Consumer.Queue may be a topic with a queue for each
-	// consumer. Defaults to false: with a VirtualHost, the queue is refused to a second consumer of the service.
-	MayBeTopic bool
-	// DeadLetterQueue is where the operators' tools count its dead letters. Defaults to none: nothing is recorded.
-	DeadLetterQueue string
-	// OtherDeadLetterQueues are those to which the broker itself moves messages. Defaults to none.
-	OtherDeadLetterQueues []string
-	// Broker names the broker, unless it is RabbitMQ. Defaults to none.
-	Broker string
-	// Selector is the JMS message selector with which the consumer reads a shared queue. Defaults to none.
-	Selector string
-	// Traits is an opaque text that describes the transport. The stack sets it. Defaults to none.
-	Traits string
-	// RetrySteps are the delays that have a retry queue. Defaults to none.
-	RetrySteps []time.Duration
-	// Derives says that this process has outbox.Config.KeepSent. Its name in Processes shows that. Defaults to false.
-	Derives bool
-	// Default says that both are the stack's defaults, which the tools find without a record.
-	Default bool
-}
-
 // Topologies returns the dead letter queues and retry steps of consumers, by name. Those that have always used the
 // defaults are left out.
-func (b *Inbox) Topologies(ctx context.Context) (all map[string]driver.Topology, err error) {
+func (b privateInbox) Topologies(ctx context.Context) (all map[string]driver.Topology, err error) {
 	store, ok := b.store.(driver.TopologyStore)
 	if !ok {
 		return nil, nil
@@ -52,7 +27,7 @@ func (b *Inbox) Topologies(ctx context.Context) (all map[string]driver.Topology,
 
 // recordTopology tells the operators' tools where failed messages go. The consumer works without it, so it does not
 // wait long for a row that a rename has locked.
-func (b *Inbox) recordTopology(ctx context.Context, consumer string, q QueueInfo) {
+func (b *Inbox) recordTopology(ctx context.Context, consumer string, q inboxlink.QueueInfo) {
 	store, ok := b.store.(driver.TopologyStore)
 	if q.DeadLetterQueue == "" || !ok {
 		return
@@ -72,7 +47,7 @@ func (b *Inbox) warnAtStart(ctx context.Context, lack, consumer string, err erro
 	}
 }
 
-func (b *Inbox) updateTopology(ctx context.Context, store driver.TopologyStore, consumer string, q QueueInfo) error {
+func (b *Inbox) updateTopology(ctx context.Context, store driver.TopologyStore, consumer string, q inboxlink.QueueInfo) error {
 	all, err := b.listing.Topologies(ctx)
 	before, recorded := all[consumer]
 	if err != nil || !recorded && q.Default {

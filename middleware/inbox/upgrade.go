@@ -31,7 +31,7 @@ func (b *Inbox) adoptVirtualHost(ctx context.Context, row, c Consumer) (Consumer
 	}
 
 	note := Note{Who: "sekali", Why: "first registration after the migration from schema version 1"}
-	return b.store.Change(ctx, c.Name, func(locked Consumer, now time.Time) (Consumer, []Action, error) {
+	return b.store.Change(ctx, c.Name, func(locked Consumer, now time.Time) (Consumer, []driver.Action, error) {
 		if locked.Queue != row.Queue {
 			return locked, nil, nil
 		}

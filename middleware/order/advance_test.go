@@ -69,7 +69,7 @@ func (w world) advanced(t *testing.T) {
 	equal(t, p.next(t, "orders", long+"new"), "3")
 	equal(t, other.next(t, "orders", "applied"), "1")
 
-	actions, err := p.box.Actions(t.Context(), 10)
+	actions, err := private.Of(p.box).Actions(t.Context(), 10)
 	testkit.Must(t, err)
 	equal(t, strings.Count(fmt.Sprint(actions), note.Why+" order-advance"), 1)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 func refuse(format string, args ...any) error {
@@ -107,7 +108,7 @@ type step struct {
 // take takes steps of different groups, with a few statements for all of them.
 func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inbox.Note) {
 	var fresh, changed []any
-	var actions []inbox.Action
+	var actions []driver.Action
 	var stale []string
 	for _, st := range steps {
 		at, group := st.from, st.from.Group
@@ -121,7 +122,7 @@ func (s *Store) take(q *sqldb.Tx, registry, consumer string, steps []step, n inb
 		}
 		stale = append(stale, at.notes...)
 		advance := audit.Advance{From: at.Next, To: st.last + 1}
-		actions = append(actions, inbox.Action{
+		actions = append(actions, driver.Action{
 			ID: n.ID, Who: n.Who, Why: n.Why,
 			Action: st.action, Consumer: consumer, Key: group, Detail: advance.Detail(),
 		})
@@ -155,7 +156,7 @@ func (s privateStore) Erase(ctx context.Context, key string, n inbox.Note) (eras
 	forms := wire.StoredForms(key)
 	err = s.change(ctx, n, func(q *sqldb.Tx, registry string) error {
 		if erased = q.Affected("DELETE FROM "+s.held+" WHERE message_key IN ?", forms); erased > 0 {
-			q.Action(registry, erasure.Of(key).Entry(inbox.Action{
+			q.Action(registry, erasure.Of(key).Entry(driver.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: audit.ActionOrderErase, Key: forms[0], Detail: fmt.Sprintf("held messages: %d", erased),
 			}))

@@ -151,7 +151,7 @@ func (s shop) operators(t *testing.T) {
 	_, err = private.Of(s.store).Erase(ctx, "g-8", note)
 	testkit.Must(t, err)
 	r.await("g", 56, 0)
-	actions, err := s.box.Actions(ctx, 10)
+	actions, err := private.Of(s.box).Actions(ctx, 10)
 	testkit.Must(t, err)
 	for _, want := range []string{"order-start", "order-skip", "order-erase", note.Why} {
 		says(t, actions, want)

@@ -40,7 +40,7 @@ func (w world) severalGaps(t *testing.T) {
 	r.await("b", 5, 0)
 	bystander.await("a", 13479, 1)
 
-	actions, err := w.box.Actions(t.Context(), 10)
+	actions, err := private.Of(w.box).Actions(t.Context(), 10)
 	testkit.Must(t, err)
 	says(t, actions, note.Why+" order-release holes a next number 5 -> 7")
 

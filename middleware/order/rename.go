@@ -3,6 +3,7 @@ package order
 import (
 	"context"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -20,7 +21,7 @@ func (s privateStore) FollowRename(ctx context.Context, b *inbox.Inbox, name str
 	if row.FormerNames, err = s.withRows(ctx, row.FormerNames); err != nil {
 		return wrap(opMove, err)
 	}
-	owned, err := identity.OwnedNames(ctx, b, row)
+	owned, err := identity.OwnedNames(ctx, private.Of(b), row)
 	if err != nil || len(owned) == 0 {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/settle"
@@ -33,7 +34,7 @@ func (t *turn) stopIfReused(ctx context.Context, refused error) error {
 
 	switch skipped, err := t.skipped(ctx, row); {
 	case err != nil:
-		return &inbox.Error{Op: "order", Class: t.Inbox.Class(err), Claimed: true, Err: err}
+		return &inbox.Error{Op: "order", Class: private.Of(t.Inbox).Class(err), Claimed: true, Err: err}
 	case skipped:
 		return refused
 	}
@@ -48,7 +49,7 @@ func (t *turn) stopIfReused(ctx context.Context, refused error) error {
 
 // skipped reports whether an operator gave up the number. Every release writes that into the audit log.
 func (t *turn) skipped(ctx context.Context, row inbox.Consumer) (skipped bool, err error) {
-	former, err := identity.OwnedNames(ctx, t.Inbox, row)
+	former, err := identity.OwnedNames(ctx, private.Of(t.Inbox), row)
 	if err != nil {
 		return false, err
 	}

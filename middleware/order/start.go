@@ -36,7 +36,7 @@ func (c *consumer) prepare(ctx context.Context) error {
 		return driver.ConfigErrorf(opStart, "%w", err)
 	}
 	if err := c.checkDatabase(ctx); err != nil {
-		switch class := c.Inbox.Class(err); class {
+		switch class := private.Of(c.Inbox).Class(err); class {
 		case driver.Down, driver.Transient, driver.Unknown, driver.Cancelled:
 			return &inbox.Error{Op: opStart, Class: class, Err: err}
 		default:
@@ -44,7 +44,7 @@ func (c *consumer) prepare(ctx context.Context) error {
 		}
 	}
 
-	if err := c.Inbox.RegisterOrder(ctx, c.Consumer, c.rule()); err != nil {
+	if err := private.Of(c.Inbox).RegisterOrder(ctx, c.Consumer, c.rule()); err != nil {
 		return err
 	}
 	if err := private.Of(c).FollowRename(ctx, c.Inbox, c.Consumer); err != nil {

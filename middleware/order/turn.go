@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -127,7 +128,7 @@ func (t *turn) try(ctx context.Context, attempt settle.Attempt, handle settle.Ha
 		if t.invalid != nil {
 			return inbox.Permanent(t.invalid)
 		}
-		if t.Inbox.Observes(t.Consumer) {
+		if private.Of(t.Inbox).Observes(t.Consumer) {
 			return driver.ConfigErrorf("order", "%w", errObserve)
 		}
 
@@ -196,7 +197,7 @@ func (t *turn) alone(ctx context.Context, fn func(q *inboxTx)) error {
 	return t.Inbox.InTxAt(ctx, level, func(ctx context.Context) error {
 		q := t.inside(ctx)
 		if fn(q); q.Err != nil {
-			return &inbox.Error{Op: "order", Class: t.Inbox.Class(q.Err), Claimed: true, Err: q.Err}
+			return &inbox.Error{Op: "order", Class: private.Of(t.Inbox).Class(q.Err), Claimed: true, Err: q.Err}
 		}
 		return nil
 	})

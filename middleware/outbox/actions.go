@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // actions is the audit log that operators made. It is beside the inbox, so a service without one has no list.
@@ -28,10 +29,10 @@ func (o *Outbox) actions(ctx context.Context) (actions, error) {
 
 // add a change to a message, in the transaction that makes it.
 func (a actions) add(q *sqldb.Tx, n inbox.Note, action, key, detail string) {
-	a.record(q, inbox.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: action, Key: inbox.StoredKey(key), Detail: detail})
+	a.record(q, driver.Action{ID: n.ID, Who: n.Who, Why: n.Why, Action: action, Key: inbox.StoredKey(key), Detail: detail})
 }
 
-func (a actions) record(q *sqldb.Tx, entry inbox.Action) {
+func (a actions) record(q *sqldb.Tx, entry driver.Action) {
 	if a.exists {
 		q.Action(a.schema, entry)
 	}

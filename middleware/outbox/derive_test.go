@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -77,7 +78,7 @@ func (r *rig) idsOf(name, key string, types ...string) map[string]string {
 		}
 		return err
 	})
-	_, err := r.box.Forget(r.Context(), inbox.Claim{Consumer: name, Key: key}, note)
+	_, err := private.Of(r.box).Forget(r.Context(), inbox.Claim{Consumer: name, Key: key}, note)
 	testkit.Must(r, err)
 
 	ids := make(map[string]string)

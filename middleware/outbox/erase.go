@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Erase deletes the messages that Unsent returns for a key, event_id or correlation_id. They are not sent any more. It
@@ -37,7 +38,7 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 		return 0, err
 	}
 	record := func(q *sqldb.Tx, detail string) {
-		list.record(q, erasure.Of(key).Entry(inbox.Action{
+		list.record(q, erasure.Of(key).Entry(driver.Action{
 			ID: n.ID, Who: n.Who, Why: n.Why,
 			Action: erasure.Action, Key: wire.StoredForms(key)[0], Detail: detail,
 		}))

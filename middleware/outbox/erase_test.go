@@ -8,10 +8,11 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 func TestErasedMessagesAreNotSent(t *testing.T) {
@@ -97,9 +98,9 @@ func TestNothingChangesWithoutItsLine(t *testing.T) {
 		for _, what := range []string{"outbox retry", "outbox discard", "erase"} {
 			testkit.Must(r, changes[what]())
 		}
-		actions, err := r.box.Actions(r.Context(), 10)
+		actions, err := private.Of(r.box).Actions(r.Context(), 10)
 		testkit.Must(r, err)
-		for i, want := range []inbox.Action{
+		for i, want := range []driver.Action{
 			{Action: "erase", Key: wire.HashKey("b")}, {Action: "outbox discard", Key: "b"}, {Action: "outbox retry", Key: "a"},
 		} {
 			if a := actions[i]; a.Action != want.Action || a.Key != want.Key || a.Who != note.Who {

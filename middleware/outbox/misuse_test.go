@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -48,7 +49,7 @@ func TestAHandlersTimerBelongsToTheServiceOfItsInbox(t *testing.T) {
 	for _, tt := range []struct {
 		service string
 		want    int64
-	}{{"billing", 0}, {r.box.Service(), 1}} {
+	}{{"billing", 0}, {private.Of(r.box).Service(), 1}} {
 		other, _ := r.configured(outbox.Config{Service: tt.service})
 		if n, err := other.outbox.In(r.db).Cancel("order-7"); n != tt.want || err != nil {
 			t.Errorf("%s cancelled %d, want %d, %v", tt.service, n, tt.want, err)

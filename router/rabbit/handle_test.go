@@ -17,6 +17,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	_ "modernc.org/sqlite"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -105,7 +106,7 @@ func TestLoopCanBeginAsAnObserver(t *testing.T) {
 	box, _ := r.shop()
 	q := r.queue(nil)
 	r.handle(box, rabbit.HandleConfig{Queue: q, Mode: inbox.Observe}, write)
-	if !box.Observes(q) {
+	if !private.Of(box).Observes(q) {
 		t.Error("the consumer enforces")
 	}
 }
@@ -465,7 +466,7 @@ func TestOperatorsDoNotSeeALoopThatEnded(t *testing.T) {
 	ctx, end := context.WithCancel(t.Context())
 	_, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: queue, Letters: r.publisher(rabbit.PublisherConfig{})}, write)
 	r.must(err)
-	box.Stopped(queue, errors.New("no such item"))
+	private.Of(box).Stopped(queue, errors.New("no such item"))
 	r.eventually("operators see the loop", func() bool { return seen() == 1 })
 	end()
 	r.eventually("operators see no loop", func() bool { return seen() == 0 })

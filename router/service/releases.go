@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -30,7 +31,7 @@ func (a *App) registerRelease(ctx context.Context) {
 	}
 }
 
-func (a *App) isDatabaseDown(err error) bool { return a.inbox.Class(err) == driver.Down }
+func (a *App) isDatabaseDown(err error) bool { return private.Of(a.inbox).Class(err) == driver.Down }
 
 // dispatchers returns the settle.Dispatcher of each queue.
 func (a *App) dispatchers() map[string]settle.Dispatcher {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -21,7 +22,7 @@ func (a *App) checkRewiring(ctx context.Context, known registry, added []route) 
 		return nil
 	}
 
-	former, _ := identity.FormerQueues(ctx, a.inbox) // a service needs no permission on the actions
+	former, _ := identity.FormerQueues(ctx, private.Of(a.inbox)) // a service needs no permission on the actions
 	hasRun := slices.ContainsFunc(known.consumers, func(c inbox.Consumer) bool { return c.Service == a.config.Name })
 
 	var moving []string
@@ -51,7 +52,7 @@ func (a *App) checkRewiring(ctx context.Context, known registry, added []route) 
 // right to read the actions it does nothing, and the two relays refuse each other.
 func (a *App) followRewiring(work *jobs.Runner) {
 	ctx := work.Context()
-	former, _ := identity.FormerQueues(ctx, a.inbox)
+	former, _ := identity.FormerQueues(ctx, private.Of(a.inbox))
 	if len(former) == 0 {
 		return
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router/internal/startup"
@@ -59,7 +60,7 @@ func (a *App) sendLastEvents(l *lifetime) error {
 	ctx := context.Background()
 	if len(a.routes) > 0 {
 		stop.CountOnly = a.transport.RelayDelivers || !l.started.Load()
-		ctx = port.WithService(ctx, a.inbox.Service())
+		ctx = port.WithService(ctx, private.Of(a.inbox).Service())
 	}
 
 	return a.config.Router.Outbox.Relay(stop.Context(ctx), port.Topics(a.broker, a.inbox))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
@@ -70,7 +71,7 @@ func (a *App) returnRows(ctx context.Context, db *sqldb.DB) error {
 	if withheld, err := a.link.WithheldOnCopy(ctx); err != nil || withheld.LastQueued > 0 {
 		return err
 	}
-	recorded, err := a.inbox.Topologies(ctx)
+	recorded, err := private.Of(a.inbox).Topologies(ctx)
 	if err != nil {
 		return err
 	}

@@ -125,7 +125,7 @@ func (a *App) removedHandlers(ctx context.Context) (names []string, err error) {
 
 	processes, err := a.inbox.Processes(ctx)
 	for _, p := range processes {
-		if inbox.Running(p) && slices.Contains(a.config.Alongside, p.Consumer) {
+		if history.Running(p) && slices.Contains(a.config.Alongside, p.Consumer) {
 			names = without(names, []string{p.Consumer})
 		}
 	}

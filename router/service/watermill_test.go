@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -147,7 +148,7 @@ func TestARenamedWatermillHandlerNeedsItsFormerName(t *testing.T) {
 	store := inboxlink.Of(later.Inbox()).Store.(sqldb.RetirementStore)
 	invoice, _, err := later.Inbox().Consumer(t.Context(), "invoice")
 	testkit.Must(t, err)
-	testkit.Must(t, store.Retire(t.Context(), invoice, inbox.Action{Consumer: "invoice"}))
+	testkit.Must(t, store.Retire(t.Context(), invoice, driver.Action{Consumer: "invoice"}))
 	deliver(later, "1")
 	deliver(release("invoice", service.Config{}), "1", "2", "3")
 

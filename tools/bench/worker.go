@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -140,7 +141,7 @@ func (*stormMessage) CustomFingerprint() bool { return false }
 
 // Register implements settle.Message.
 func (m *stormMessage) Register(ctx context.Context) error {
-	if m.box.Observes(stormConsumer) {
+	if private.Of(m.box).Observes(stormConsumer) {
 		return errors.New("no consumer observes here")
 	}
 	return m.box.Register(ctx, inbox.Consumer{Name: stormConsumer, KeyRule: inbox.DefaultKey.String()})

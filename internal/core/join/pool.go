@@ -98,7 +98,7 @@ func (p *Pool) AdmitOutside(ctx context.Context) error {
 		return nil
 	}
 
-	err := driver.ErrNoTransaction
+	err := txn.ErrNoTransaction
 	if s.Call != nil && s.Tx == nil {
 		err = inCallError{}
 	}
@@ -120,7 +120,7 @@ func (inCallError) Error() string {
 		"to write once, publish a message, and write in its handler"
 }
 
-func (inCallError) Unwrap() error { return driver.ErrNoTransaction }
+func (inCallError) Unwrap() error { return txn.ErrNoTransaction }
 
 // RawConn is the driver's connection of a joining *sql.DB.
 type RawConn interface {

@@ -11,7 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // remembered bounds memory: a refusal is kept until at least this many other goroutines had one.
@@ -27,7 +26,7 @@ var refusals struct {
 }
 
 // ErrIgnoredRefusal fails a run whose handler reports success after a refusal.
-var ErrIgnoredRefusal = fmt.Errorf("the handler ignored that a statement or a publish was refused: %w", driver.ErrNoTransaction)
+var ErrIgnoredRefusal = fmt.Errorf("the handler ignored that a statement or a publish was refused: %w", txn.ErrNoTransaction)
 
 // ErrTestRefusal is the error with which a test kit fails a statement. It stands for a business answer that the handler
 // does not expect, such as a violated foreign key. So a store that would commit after such an answer commits after it, too.

@@ -104,3 +104,6 @@ func (b *breaker) probeWait() time.Duration {
 	}
 	return b.waits.Next()
 }
+
+// DefaultCallTimeout is the default of calls.Config.Timeout.
+const DefaultCallTimeout = 10 * time.Second

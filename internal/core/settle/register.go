@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -14,7 +16,7 @@ import (
 var firstDefaultKey, _ = inbox.ParseKey("header:event_id, message-id")
 
 // Register registers a consumer with the key rule of the configuration. The rule of an ordered one follows in Bind.
-func (s *Settler) Register(ctx context.Context, c inbox.Consumer, q inbox.QueueInfo) error {
+func (s *Settler) Register(ctx context.Context, c inbox.Consumer, q inboxlink.QueueInfo) error {
 	link := s.config.Recovery
 	q.Derives = link.On()
 	if err := link.Register(ctx, s.config.Inbox, c.Name, func() error { return s.registerKeyRule(ctx, c, q) }); err != nil {
@@ -23,7 +25,7 @@ func (s *Settler) Register(ctx context.Context, c inbox.Consumer, q inbox.QueueI
 	if err := s.followPhase(ctx, c.Name); err != nil || s.config.Ordered {
 		return err
 	}
-	return s.config.Inbox.RegisterOrder(ctx, c.Name, "")
+	return private.Of(s.config.Inbox).RegisterOrder(ctx, c.Name, "")
 }
 
 // Subscribe records the topic of a registered consumer for a recovery. With only, its other topics are stale.
@@ -33,11 +35,11 @@ func (s *Settler) Subscribe(ctx context.Context, consumer, broker, topic string,
 
 // registerKeyRule lets a consumer on the default rule keep the default that it was registered with: under another one,
 // copies would get new keys.
-func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer, q inbox.QueueInfo) error {
+func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer, q inboxlink.QueueInfo) error {
 	box := s.config.Inbox
 
 	c.KeyRule = s.config.Key.String()
-	refused := box.RegisterQueue(ctx, c, q)
+	refused := private.Of(box).RegisterQueue(ctx, c, q)
 	if refused == nil || inbox.ClassOf(refused) != driver.Config || c.KeyRule != inbox.DefaultKey.String() {
 		return refused
 	}
@@ -48,7 +50,7 @@ func (s *Settler) registerKeyRule(ctx context.Context, c inbox.Consumer, q inbox
 	}
 
 	c.KeyRule = row.KeyRule
-	if err := box.RegisterQueue(ctx, c, q); err != nil {
+	if err := private.Of(box).RegisterQueue(ctx, c, q); err != nil {
 		return err
 	}
 	s.onFirstDefault.Store(c.Name, true)
@@ -80,8 +82,8 @@ type Describer interface {
 }
 
 // Describe returns what Register records of a queue.
-func Describe(host, queue, deadLetterQueue string, steps []time.Duration) inbox.QueueInfo {
-	return inbox.QueueInfo{
+func Describe(host, queue, deadLetterQueue string, steps []time.Duration) inboxlink.QueueInfo {
+	return inboxlink.QueueInfo{
 		VirtualHost: host, DeadLetterQueue: deadLetterQueue, RetrySteps: steps,
 		Default: deadLetterQueue == queue+".dlq" && (len(steps) == 0 || slices.Equal(steps, DefaultDelays())),
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
@@ -153,7 +154,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	switch {
 	case next.action == ack:
 		d.receipt.Skipped = out == inbox.Unclaimed
-		claimed := out != inbox.Unclaimed && !d.config.Inbox.Observes(d.claim.Consumer)
+		claimed := out != inbox.Unclaimed && !private.Of(d.config.Inbox).Observes(d.claim.Consumer)
 		if p := letter.PassageOf(d.ctx); p != nil {
 			p.Claimed.Store(claimed)
 		}

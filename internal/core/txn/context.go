@@ -92,3 +92,8 @@ func Use(ctx context.Context) (handle any) {
 	}
 	return ctx.Value(driver.HandleKey{}) // the test kit wraps it
 }
+
+// ErrNoTransaction is inbox.ErrNoTransaction.
+var ErrNoTransaction = errors.New("the context has no transaction of this inbox: pass the handler's context " +
+	"(ExecContext, BeginTx, WithContext); outside of handlers, use InTx or service.AllowPool(ctx); " +
+	"only inbox.OnPool(ctx) stays out of a handler's transaction")

@@ -16,7 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Record is what an action has committed: its entries in all audit logs, oldest first.
@@ -24,7 +24,7 @@ type Record []system.Action
 
 // Read returns the Record of an action. unread has the logs that may have further entries.
 func Read(ctx context.Context, s *system.System, id string) (record Record, unread []system.Unknown) {
-	add := func(in string, read func(context.Context, string) ([]inbox.Action, error)) error {
+	add := func(in string, read func(context.Context, string) ([]driver.Action, error)) error {
 		entries, err := read(ctx, id)
 		for _, entry := range entries {
 			record = append(record, system.Action{Action: entry, In: s.Label(in)})
@@ -35,7 +35,7 @@ func Read(ctx context.Context, s *system.System, id string) (record Record, unre
 	unread = s.EachTable(func(t system.Table) error { return add(t.Name, private.Of(t).ActionsOf) })
 	inboxes := private.Of(s.Letters).Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
-		if err := add(name, inboxes[name].ActionsOf); err != nil {
+		if err := add(name, private.Of(inboxes[name]).ActionsOf); err != nil {
 			unread = system.AppendUnknown(unread, system.Unknown{Kind: system.PartInbox, Name: name, Err: err})
 		}
 	}

@@ -47,7 +47,7 @@ func CheckCopy(ctx context.Context, d system.Database, from, to inbox.Consumer) 
 		return d.Explained(err)
 	}
 	for _, p := range processes {
-		if p.Consumer == from.Name && inbox.Running(p) {
+		if p.Consumer == from.Name && history.Running(p) {
 			return system.Refusef("%s still runs on %s, and makes further claims: stop it first. A killed instance "+
 				"counts for %s", from.Name, p.Name, history.SilentAfter)
 		}
@@ -68,7 +68,7 @@ func Copy(ctx context.Context, d system.Database, from, to inbox.Consumer, n inb
 	}
 
 	detail := audit.Change{From: from.Name, To: to.Name}.Detail()
-	action := inbox.Action{Who: n.Who, Why: n.Why, Action: audit.ActionCopyClaims, Consumer: to.Name, Detail: detail}
+	action := driver.Action{Who: n.Who, Why: n.Why, Action: audit.ActionCopyClaims, Consumer: to.Name, Detail: detail}
 	copied, err := store.CopyClaims(ctx, from, to, action)
 	if errors.Is(err, shown.ErrChanged) {
 		return 0, system.Refusef("%w", err)

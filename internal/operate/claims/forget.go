@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
@@ -39,7 +40,7 @@ func PlanForget(ctx context.Context, d system.Database, c inbox.Consumer, key st
 func Forget(ctx context.Context, d system.Database, planned inbox.Record, note inbox.Note) error {
 	claim := planned.Claim
 	note.Version = inboxlink.ClaimVersion(planned)
-	deleted, err := d.Inbox.Forget(ctx, claim, note)
+	deleted, err := private.Of(d.Inbox).Forget(ctx, claim, note)
 	if err != nil {
 		return d.Explained(err)
 	}

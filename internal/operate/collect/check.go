@@ -48,7 +48,7 @@ func CheckRegistry(ctx context.Context, s *system.System, host string, queues []
 			if c.Queue != wire.QueueName(host, queue) {
 				continue
 			}
-			topologies, _ := private.Of(s.Letters).Inbox(c.Inbox).Topologies(ctx) // only for the hint
+			topologies, _ := private.Of(private.Of(s.Letters).Inbox(c.Inbox)).Topologies(ctx) // only for the hint
 			meant := cmp.Or(cmp.Or(topologies[c.Consumer].DeadLetterQueues...), queue+deadSuffix)
 
 			return system.Refusef("queue %q is the work queue of consumer %q, not a dead letter queue: "+

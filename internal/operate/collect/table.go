@@ -29,7 +29,7 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 	var homes []string
 	source := strings.TrimSuffix(queue, wire.Unstorable)
 	for name, box := range private.Of(s.Letters).Inboxes() {
-		topologies, err := box.Topologies(ctx)
+		topologies, err := private.Of(box).Topologies(ctx)
 		if err != nil {
 			return nil, system.Unknown{Kind: system.PartInbox, Name: name, Err: err}
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -52,7 +53,7 @@ func TestABoundedReadingIsPartialOnlyBesideAProblem(t *testing.T) {
 		}
 
 		absent := inbox.Consumer{Name: "stock", Queue: wire.QueueName(wire.Application, "stock"), KeyRule: inbox.DefaultKey.String()}
-		absent.Service = box.Service()
+		absent.Service = private.Of(box).Service()
 		_, err = inboxlink.Of(box).Store.Register(ctx, absent) // without a heartbeat
 		testkit.Must(t, err)
 		h = ReadBounded(ctx, s, nil, history.Hour)

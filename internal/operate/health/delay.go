@@ -9,7 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
@@ -54,7 +54,7 @@ func judgeDelay(q *queues.Queue, p past) {
 
 // discountPause judges the delay again if an operator has resumed the consumer during its backlog, as in a rebuild.
 // The pause would dilute its rate.
-func discountPause(q *queues.Queue, p past, actions []inbox.Action) {
+func discountPause(q *queues.Queue, p past, actions []driver.Action) {
 	for _, a := range actions {
 		if a.Action == audit.ActionResume && a.Consumer == q.Consumer && a.At.After(q.Backlog.Since) {
 			q.Backlog.Since = a.At

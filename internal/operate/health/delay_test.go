@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // backlogged returns a consumer that was idle, and has worked on a backlog for a while.
@@ -67,7 +67,7 @@ func TestAPauseDoesNotDiluteTheRate(t *testing.T) {
 
 	for resumed, behind := range map[time.Duration]bool{10 * time.Second: false, 2 * time.Minute: true} {
 		q := backlogged(now, 3000, 60, 4*time.Minute, 0)
-		discountPause(&q, p, []inbox.Action{{Action: "resume", At: now.Add(-resumed)}})
+		discountPause(&q, p, []driver.Action{{Action: "resume", At: now.Add(-resumed)}})
 		if q.Delay.Behind != behind {
 			t.Errorf("%s after the resume: %+v", resumed, q.Delay)
 		}

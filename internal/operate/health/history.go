@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
@@ -18,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // readConsumers completes the queues of one inbox with their services, instances and history, and judges them.
@@ -50,8 +52,8 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 		return r
 	})
 
-	actions := sync.OnceValue(func() []inbox.Action {
-		latest, _ := d.Inbox.Actions(ctx, 0) // a service's role need not read them
+	actions := sync.OnceValue(func() []driver.Action {
+		latest, _ := private.Of(d.Inbox).Actions(ctx, 0) // a service's role need not read them
 		return latest
 	})
 
@@ -156,7 +158,7 @@ func (h *Health) addInstances(
 	var unrecorded []string
 	for _, p := range processes {
 		name := registryrow.ParseProcess(p.Name).Name
-		if !inbox.Running(p) || gone[name] {
+		if !history.Running(p) || gone[name] {
 			continue
 		}
 

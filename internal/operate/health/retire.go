@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Retirement is the plan to retire a consumer that no instance runs, and that has no stored messages or dead letters.
@@ -218,7 +219,7 @@ func (r *Retirement) Apply(ctx context.Context, n inbox.Note) error {
 		return system.Refusef("the store of inbox %s cannot record a retirement", r.database.Name)
 	}
 
-	action := inbox.Action{Who: n.Who, Why: n.Why, Action: audit.ActionRetire, Consumer: r.consumer.Name}
+	action := driver.Action{Who: n.Who, Why: n.Why, Action: audit.ActionRetire, Consumer: r.consumer.Name}
 	if len(r.Left) > 0 {
 		action.Detail = secret.Mask("left behind: " + advice.Join(r.Left, "; ").String())
 	}

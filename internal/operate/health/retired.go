@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/problem"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -130,7 +131,7 @@ func positionsMoved(ctx context.Context, d system.Database, q queues.Queue) (tim
 		return time.Time{}, nil
 	}
 
-	actions, err := d.Inbox.Actions(ctx, 0)
+	actions, err := private.Of(d.Inbox).Actions(ctx, 0)
 	for _, a := range actions {
 		if a.Action == audit.ActionSetOffset && a.Consumer == q.Consumer {
 			return a.At, nil

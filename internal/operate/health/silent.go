@@ -233,7 +233,7 @@ func mergeSilent(all []SilentInstance, s SilentInstance) []SilentInstance {
 	return all
 }
 
-func isSilent(p inbox.Process) bool { return !p.Ended && !inbox.Running(p) }
+func isSilent(p inbox.Process) bool { return !p.Ended && !history.Running(p) }
 
 func hasLastingBacklog(q queues.Queue, now time.Time) bool {
 	return q.Delay.Waiting > 0 && !q.Backlog.Since.IsZero() && now.Sub(q.Backlog.Since) > measuredAfter
@@ -303,7 +303,7 @@ func extraConsumers(q queues.Queue, processes []inbox.Process, now time.Time) (e
 
 	for _, p := range processes {
 		endedSinceCount := p.Ended && countedAt.Sub(p.Since) < history.Every
-		if inbox.Running(p) || endedSinceCount {
+		if history.Running(p) || endedSinceCount {
 			extra--
 		}
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // ActionSet is the entry of the audit log for one partition.
@@ -145,7 +146,7 @@ func (p *Plan) save(ctx context.Context, n inbox.Note) error {
 			if !offsets.Save(q, m.To) && q.Err == nil {
 				return errMoved
 			}
-			q.Action(log.Schema, inbox.Action{
+			q.Action(log.Schema, driver.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: ActionSet, Consumer: p.subject.Consumer.Name, Detail: m.String(),
 			})

@@ -182,7 +182,7 @@ func readers(
 			left.unchecked(d.Unreachable(system.PartInbox, err))
 			continue
 		}
-		topologies, err := d.Inbox.Topologies(ctx)
+		topologies, err := private.Of(d.Inbox).Topologies(ctx)
 		if err != nil {
 			left.unchecked(d.Unreachable(system.PartInbox, err))
 		}
@@ -285,7 +285,7 @@ func MoveRetries(
 
 	d, rows := s.Databases[at], int64(0)
 	if d.Link != nil {
-		topologies, err := d.Inbox.Topologies(ctx)
+		topologies, err := private.Of(d.Inbox).Topologies(ctx)
 		if err != nil {
 			return 0, d.Explained(err)
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Conditions for the rows of an outbox. The "topic" of a retry, a replayed or a deferred message is a queue.
@@ -136,7 +137,7 @@ func readdress(
 		}
 
 		if hasLog && moved > 0 {
-			q.Action(log.Schema, inbox.Action{
+			q.Action(log.Schema, driver.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: "outbox move", Detail: fmt.Sprintf("%s -> %s: %s", from, to, advice.Plural(moved, "message")),
 			})

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -13,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Partition is a consumer's position in one partition of its Kafka topic.
@@ -40,7 +42,7 @@ func Partitions(ctx context.Context, d system.Database) (all []Partition, err er
 	if err != nil {
 		return nil, err
 	}
-	topologies, err := d.Inbox.Topologies(ctx)
+	topologies, err := private.Of(d.Inbox).Topologies(ctx)
 	readsLog := func(c inbox.Consumer) bool { return MayHavePositions(c.Queue, traits.Recorded(topologies[c.Name])) }
 	if !slices.ContainsFunc(consumers, readsLog) {
 		return nil, err // other services need no privilege on the table
@@ -155,7 +157,7 @@ func (s Stop) Accept(ctx context.Context, d system.Database, n inbox.Note) error
 					p.Partition, advice.OffsetsList)
 				return refusal
 			}
-			q.Action(log.Schema, inbox.Action{
+			q.Action(log.Schema, driver.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: ActionAcceptOffset, Consumer: p.Consumer.Name, Detail: p.Acceptance(),
 			})

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Backoffs are the retries that waited for their backoff in a consumer's database at one moment.
@@ -90,7 +91,7 @@ func (b Backoffs) End(ctx context.Context, n inbox.Note) (due int64, err error) 
 			due += u.MakeDue(q, fmt.Sprintf("%s AND id <= %d", outboxrow.HasFailed, b.lastQueued))
 		}
 		if due > 0 {
-			q.Action(log.Schema, inbox.Action{
+			q.Action(log.Schema, driver.Action{
 				ID: n.ID, Who: n.Who, Why: n.Why,
 				Action: "retry-now", Consumer: b.consumer, Detail: advice.Plural(due, "message"),
 			})

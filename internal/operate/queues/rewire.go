@@ -23,7 +23,7 @@ type Rewiring struct {
 func FindRewiring(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, queue string) (Rewiring, bool, error) {
 	r := Rewiring{From: c.Queue, To: queue}
 	if r.From == r.To {
-		former, err := identity.FormerQueues(ctx, box)
+		former, err := identity.FormerQueues(ctx, private.Of(box))
 		if err != nil {
 			return r, false, err
 		}
@@ -33,7 +33,7 @@ func FindRewiring(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, queue
 		return r, false, nil
 	}
 
-	topologies, err := box.Topologies(ctx)
+	topologies, err := private.Of(box).Topologies(ctx)
 	recorded := topologies[c.Name]
 	mayBeStock := traits.Recorded(recorded).VirtualHosts || recorded.Broker == wire.Application
 

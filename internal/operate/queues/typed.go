@@ -3,6 +3,7 @@ package queues
 import (
 	"context"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -25,14 +26,14 @@ func NextQueue(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, typed st
 		return typed, false, nil
 	}
 	if own == wire.Application { // the consumer goes back to its middleware.Stack
-		former, err := identity.FormerQueues(ctx, box)
+		former, err := identity.FormerQueues(ctx, private.Of(box))
 		if _, formerName := wire.SplitQueueName(former[c.Name]); formerName == typed {
 			return former[c.Name], false, err
 		}
 		return typed, false, err
 	}
 
-	topologies, err := box.Topologies(ctx)
+	topologies, err := private.Of(box).Topologies(ctx)
 	if err != nil {
 		return "", false, err
 	}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Kind of letters in one table. Here and below, In is empty unless there are Several tables.
@@ -30,7 +30,7 @@ type Run struct {
 
 // Action in the audit log of a table or an inbox.
 type Action struct {
-	inbox.Action
+	driver.Action
 
 	In string `json:"in,omitempty"`
 }
@@ -100,7 +100,7 @@ func (s *System) Runs(ctx context.Context, limit int) (all []Run, unread []Unkno
 
 // Actions returns those of all tables and inboxes, each once, the newest first. A limit of 0 means 100.
 func (s *System) Actions(ctx context.Context, limit int) (all []Action, unread []Unknown) {
-	add := func(in string, read func(context.Context, int) ([]inbox.Action, error)) error {
+	add := func(in string, read func(context.Context, int) ([]driver.Action, error)) error {
 		actions, err := read(ctx, cmp.Or(max(limit, 0), defaultLimit))
 		for _, a := range actions {
 			all = append(all, Action{a, s.Label(in)})
@@ -116,7 +116,7 @@ func (s *System) Actions(ctx context.Context, limit int) (all []Action, unread [
 	})
 	inboxes := private.Of(s.Letters).Inboxes()
 	for _, name := range slices.Sorted(maps.Keys(inboxes)) {
-		if err := add(name, inboxes[name].Actions); err != nil {
+		if err := add(name, private.Of(inboxes[name]).Actions); err != nil {
 			unread = AppendUnknown(unread, Unknown{Kind: PartInbox, Name: name, Err: err})
 		}
 	}

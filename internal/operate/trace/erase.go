@@ -180,7 +180,7 @@ func (e *Erased) count(ctx context.Context, d system.Database) (stored storedKin
 	}
 
 	for _, form := range wire.StoredForms(e.Key) {
-		claims, err := d.Inbox.Claims(ctx, form)
+		claims, err := private.Of(d.Inbox).Claims(ctx, form)
 		if err != nil {
 			return stored, err
 		}

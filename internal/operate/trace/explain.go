@@ -17,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // searchedActions is how far Explain reads the list of actions back.
@@ -28,7 +29,7 @@ type Explanation struct {
 
 	// Claims has one entry for each registered consumer, found or not.
 	Claims  []Claim
-	Actions []inbox.Action
+	Actions []driver.Action
 	// Sent messages that outboxes keep, the oldest of each first.
 	Sent []SentMessage
 	// Letters of the journey, the oldest of each table first.
@@ -43,8 +44,8 @@ type Explanation struct {
 	// Search has the other messages that contain the key as a text.
 	Search Search
 
-	unlisted     []string       // see waiting.Unlisted
-	otherActions []inbox.Action // on messages with other keys
+	unlisted     []string        // see waiting.Unlisted
+	otherActions []driver.Action // on messages with other keys
 }
 
 // Trace is what came of a message.
@@ -233,7 +234,7 @@ func (e *Explanation) readInbox(ctx context.Context, d system.Database, key stri
 	}
 
 	forms := wire.KeyForms(key)
-	actions, err := d.Inbox.Actions(ctx, searchedActions)
+	actions, err := private.Of(d.Inbox).Actions(ctx, searchedActions)
 	for _, action := range actions {
 		if slices.Contains(forms, action.Key) {
 			e.Actions = append(e.Actions, action)

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // ErrGone means that a retry or a timer no longer waits, or never did. Nothing was changed.
@@ -210,7 +211,7 @@ func (c change) write(ctx context.Context, t table, decide func(q *sqldb.Tx) err
 // record adds the change to the audit log, and reports whether the database has one.
 func (c change) record(q *sqldb.Tx, action, consumer, key, detail string) bool {
 	if c.log != nil {
-		q.Action(c.log.Schema, inbox.Action{
+		q.Action(c.log.Schema, driver.Action{
 			ID: c.note.ID, Who: c.note.Who, Why: c.note.Why,
 			Action: action, Consumer: consumer, Key: key, Detail: detail,
 		})

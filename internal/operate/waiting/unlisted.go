@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -17,7 +18,7 @@ func Unlisted(ctx context.Context, s *system.System) (consumers []string) {
 			continue
 		}
 
-		topologies, _ := d.Inbox.Topologies(ctx)
+		topologies, _ := private.Of(d.Inbox).Topologies(ctx)
 		registered, _ := d.Inbox.Consumers(ctx)
 		for _, c := range registered {
 			host, _ := wire.SplitQueueName(c.Queue)

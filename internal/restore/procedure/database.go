@@ -14,9 +14,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // database is a restored database, with a copy of what it stores about itself. After the step check, only enter,
@@ -87,7 +89,7 @@ func (d *database) read(ctx context.Context) (err error) {
 
 	processes, err := d.Inbox.Processes(ctx)
 	for _, p := range processes {
-		runsNow := d.ranAtCheck && inbox.Running(p)
+		runsNow := d.ranAtCheck && history.Running(p)
 		if !runsNow {
 			d.lastHeartbeat = times.Later(d.lastHeartbeat, p.Seen)
 		}
@@ -147,7 +149,7 @@ func (d *database) enter(ctx context.Context, phase recovery.Phase, action strin
 		}
 
 		if actions != nil {
-			q.Action(actions.Schema, inbox.Action{
+			q.Action(actions.Schema, driver.Action{
 				ID: note.ID, Who: note.Who, Why: note.Why,
 				Action: action, Detail: "restore of " + times.Stamp(d.restore.At),
 			})

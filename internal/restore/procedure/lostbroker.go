@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -168,6 +169,6 @@ func runsPaused(ctx context.Context, c *reconcile.Comparison, since time.Time) (
 
 	processes, err := box.Processes(ctx)
 	return slices.ContainsFunc(processes, func(p inbox.Process) bool {
-		return p.Consumer == c.Consumer && inbox.Running(p) && !p.Seen.Before(since)
+		return p.Consumer == c.Consumer && history.Running(p) && !p.Seen.Before(since)
 	}), err
 }

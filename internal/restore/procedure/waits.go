@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
 	"github.com/sekali-mq/sekali/internal/restore/replay"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -98,7 +99,7 @@ func whyNotRunning(ctx context.Context, d system.Database, consumer string, sinc
 
 	processes, err := d.Inbox.Processes(ctx)
 	runs := func(p inbox.Process) bool {
-		return p.Consumer == consumer && inbox.Running(p) && p.Stopped == "" && !p.Seen.Before(since)
+		return p.Consumer == consumer && history.Running(p) && p.Stopped == "" && !p.Seen.Before(since)
 	}
 	if err != nil || slices.ContainsFunc(processes, runs) {
 		return nil, err

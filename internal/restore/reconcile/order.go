@@ -21,7 +21,7 @@ func (l *lookup) ordering(ctx context.Context, page []*Kept) error {
 	for i, m := range page {
 		keys[i] = m.Key
 	}
-	holds, err := l.Site.Inbox.Held(ctx, l.Consumer, keys...)
+	holds, err := private.Of(l.Site.Inbox).Held(ctx, l.Consumer, keys...)
 	if err != nil && !errors.Is(err, sqldb.ErrMayBeMissing) {
 		return err
 	}

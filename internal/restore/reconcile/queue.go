@@ -14,9 +14,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 const (
@@ -272,7 +272,7 @@ func (q *queueState) readState(ctx context.Context) (since time.Time, err error)
 	q.stopped = "no process of it runs"
 	for _, p := range processes {
 		switch {
-		case p.Consumer != q.Consumer || !inbox.Running(p):
+		case p.Consumer != q.Consumer || !history.Running(p):
 		case p.Stopped != "":
 			q.stopped = "its circuit breaker has stopped it: " + p.Stopped
 			return since, nil

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
@@ -182,7 +183,7 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 	if err != nil {
 		return nil, err
 	}
-	topologies, err := at.Inbox.Topologies(ctx)
+	topologies, err := private.Of(at.Inbox).Topologies(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -216,7 +217,7 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 			Topology: topologies[row.Name], Traits: traits.Recorded(topologies[row.Name]), seed: maphash.MakeSeed(),
 			seen: make(map[string]bool), elsewhere: make(map[string]*producer),
 		}
-		if c.Names, err = identity.OwnedNames(ctx, at.Inbox, row); err != nil {
+		if c.Names, err = identity.OwnedNames(ctx, private.Of(at.Inbox), row); err != nil {
 			return nil, err
 		}
 		c.Registration.FormerNames = slices.Clone(c.Names)

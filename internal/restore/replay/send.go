@@ -19,7 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
@@ -94,7 +94,7 @@ func (r *Plan) begin(ctx context.Context) (err error) {
 const unfinished = ", then it was interrupted or failed"
 
 // Finished reports whether an entry of the audit log is the end of a replay that has sent all.
-func Finished(entry inbox.Action) bool {
+func Finished(entry driver.Action) bool {
 	return entry.Action == audit.ActionReplayEnd && !strings.HasSuffix(entry.Detail, unfinished)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Finding is what an operator sees before a decision.
@@ -148,7 +149,7 @@ func decide(ctx context.Context, db *sqldb.DB, seen Finding, decision Decision, 
 		replaceRecord(q, stored, r)
 
 		if log != nil {
-			q.Action(log.Schema, inbox.Action{
+			q.Action(log.Schema, driver.Action{
 				ID: note.ID, Who: note.Who, Why: note.Why,
 				Action: "environment", Detail: string(decision) + ": " + seen.Work.Summary(),
 			})

@@ -8,6 +8,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
@@ -131,3 +133,6 @@ func (r *Report) addInstances(stored Stored) error {
 	}
 	return nil
 }
+
+// Running reports whether a process may still handle messages: it has not ended, and has not missed three heartbeats.
+func Running(p driver.Process) bool { return !p.Ended && p.Silent <= SilentAfter }

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -64,7 +66,7 @@ func (s *Store) pastOf(ctx context.Context, c inbox.Consumer, all []inbox.Proces
 // observedUntil returns when all instances had the consumer's present mode, or zero if that never changed. A start does
 // not need it: actions are kept, and a service may have no privilege on them.
 func observedUntil(ctx context.Context, box *inbox.Inbox, c inbox.Consumer) (time.Time, error) {
-	actions, err := box.Actions(ctx, searchedActions)
+	actions, err := private.Of(box).Actions(ctx, searchedActions)
 	for _, a := range actions {
 		if a.Action == "mode" && slices.Contains(namesOf(c), a.Consumer) {
 			return a.At.Add(inbox.ReportEvery), nil // instances read their mode about as often
@@ -82,7 +84,7 @@ func (p past) after(stored time.Time) (since time.Time, ongoing bool) {
 		switch {
 		case other.Ended:
 			end = other.Since
-		case inbox.Running(other):
+		case history.Running(other):
 			ongoing = true
 		case stored.Before(end) && p.restored.After(end): // or its later reports were lost
 			end = p.restored

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -72,7 +73,7 @@ func (l *Link) Knows(consumer string) bool {
 // declareError makes the consumer pause, or its start fail.
 func declareError(box *inbox.Inbox, err error) error {
 	class := driver.Down
-	if box.Class(err) == driver.Config {
+	if private.Of(box).Class(err) == driver.Config {
 		class = driver.Config
 	}
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -22,13 +23,13 @@ func isOfStack(retry *message.Message) bool {
 // sendToSuccessors gives the retries of a Stack's queue to the consumers that have moved from it to service.Watermill.
 // With ConsumerIsHandler there are several, and the Stack's relay would have reached all of them, too.
 func (r relayed) sendToSuccessors(ctx context.Context, all []inbox.Consumer, queue string, msgs []*message.Message) []error {
-	former, err := identity.FormerQueues(ctx, r.registry)
+	former, err := identity.FormerQueues(ctx, private.Of(r.registry))
 
 	var successors []string
 	for _, c := range all {
 		_, was := wire.SplitQueueName(former[c.Name])
 		mayHaveRead := was == queue || was == "" && c.Name == queue
-		if mayHaveRead && wire.OfApplication(c.Queue) && c.Service == r.registry.Service() {
+		if mayHaveRead && wire.OfApplication(c.Queue) && c.Service == private.Of(r.registry).Service() {
 			successors = append(successors, c.Name)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -39,7 +40,7 @@ func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *
 	}
 
 	w := newWatcher(sends, probe, inboxlink.Of(box).History)
-	w.service, w.broker = box.Service(), b.Name()
+	w.service, w.broker = private.Of(box).Service(), b.Name()
 	kind := jobs.UnreadQueues
 	work := jobs.NewRunner(context.WithoutCancel(ctx))
 	work.Repeat(jobs.Job{

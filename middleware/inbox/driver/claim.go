@@ -41,9 +41,6 @@ var splitMark = []byte{0}
 // SplitMark returns what Store.Split writes into the fingerprint column.
 func SplitMark() []byte { return bytes.Clone(splitMark) }
 
-// IsSplitMark reports whether a fingerprint is the mark.
-func IsSplitMark(fingerprint []byte) bool { return bytes.Equal(fingerprint, splitMark) }
-
 // DBTX is a handle on the claim's transaction, as database/sql, sqlc, GORM and bun
 // know it. It refuses statements that would end the transaction.
 type DBTX interface {
@@ -70,7 +67,3 @@ type SQLHandle interface {
 // HandleKey is the context key under which a handler's context has the Handle of
 // its Session.
 type HandleKey struct{}
-
-// RenameKey is the context key under which the context of Admin.Rename may have a
-// RenameFunc, see RenameOf. A store must call it in the transaction that moves the claims.
-type RenameKey struct{}

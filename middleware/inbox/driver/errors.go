@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 )
 
 // Class groups errors by what can be done about them. Stores derive it from
@@ -52,8 +51,6 @@ var (
 	ErrNotKnown = errors.New("it is not known whether the handler ended the claim's transaction")
 	// ErrUnknownCommit means that COMMIT was sent and its answer was lost.
 	ErrUnknownCommit = errors.New("commit was sent, its answer was lost")
-	// ErrUncertain is calls.ErrUncertain. Stores do not return it.
-	ErrUncertain = errors.New(errortext.Uncertain)
 	// ErrNotRegistered means that the consumer has no row in the registry.
 	ErrNotRegistered = errors.New("consumer is not registered: call Inbox.Register before the first message")
 )

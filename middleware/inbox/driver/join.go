@@ -2,7 +2,6 @@ package driver
 
 import (
 	"database/sql"
-	"errors"
 	"log/slog"
 	"time"
 )
@@ -29,8 +28,3 @@ type Joiner interface {
 	// limits how long a write or a BeginTx waits for the transaction of another goroutine.
 	DB(c DBConfig, wait time.Duration, log *slog.Logger) *sql.DB
 }
-
-// ErrNoTransaction is inbox.ErrNoTransaction.
-var ErrNoTransaction = errors.New("the context has no transaction of this inbox: pass the handler's context " +
-	"(ExecContext, BeginTx, WithContext); outside of handlers, use InTx or service.AllowPool(ctx); " +
-	"only inbox.OnPool(ctx) stays out of a handler's transaction")

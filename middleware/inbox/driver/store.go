@@ -1,6 +1,7 @@
 package driver
 
 import (
+	"bytes"
 	"context"
 	"time"
 )
@@ -98,4 +99,4 @@ type Record struct {
 
 // Split reports whether the claim that was found is marked as committed without
 // its writes.
-func (r Record) Split() bool { return r.Found && IsSplitMark(r.Fingerprint) }
+func (r Record) Split() bool { return r.Found && bytes.Equal(r.Fingerprint, splitMark) }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -17,9 +18,9 @@ import (
 var note = inbox.Note{Who: "O'Hara", Why: `"it" \ was 😀 wrong`}
 
 // actions of the test's consumers, newest first.
-func (h *test) actions() (mine []inbox.Action) {
+func (h *test) actions() (mine []driver.Action) {
 	h.Helper()
-	actions, err := h.box.Actions(h.ctx, 1000)
+	actions, err := private.Of(h.box).Actions(h.ctx, 1000)
 	if err != nil {
 		h.Fatal(err)
 	}
@@ -62,12 +63,12 @@ func claimsOfAKey(h *test) {
 		for _, consumer := range []string{h.consumer, other} {
 			h.want(inbox.Processed, inbox.Claim{Consumer: consumer, Key: h.effect(key)}, h.write("k"))
 		}
-		found, err := h.box.Claims(h.ctx, inbox.StoredKey(h.effect(key)))
+		found, err := private.Of(h.box).Claims(h.ctx, inbox.StoredKey(h.effect(key)))
 		if err != nil || len(found) != 2 || found[0].Claim.Consumer != h.consumer || found[1].Claim.Consumer != other || found[1].ProcessedAt.IsZero() || found[1].Horizon.IsZero() {
 			h.Errorf("claims of %q: %+v, %v", key, found, err)
 		}
 	}
-	if found, err := h.box.Claims(h.ctx, h.effect("absent")); len(found) != 0 || err != nil {
+	if found, err := private.Of(h.box).Claims(h.ctx, h.effect("absent")); len(found) != 0 || err != nil {
 		h.Errorf("claims of an absent key: %+v, %v", found, err)
 	}
 	_, err := h.box.Lookup(h.ctx, h.claim(strings.Repeat("x", driver.MaxKeyBytes+1)))
@@ -103,11 +104,11 @@ func forgetting(h *test) {
 	h.want(inbox.Processed, c, h.write("k"))
 	h.want(inbox.Processed, h.claim("other"), h.write("k"))
 	for what, n := range map[string]inbox.Note{"no name": {Why: "w"}, "no reason": {Who: "w", Why: " \n"}, "NUL": {Who: "w", Why: "a\x00"}} {
-		_, err := h.box.Forget(h.ctx, stored(c), n)
+		_, err := private.Of(h.box).Forget(h.ctx, stored(c), n)
 		h.refused(what, err)
 	}
 	for _, want := range []bool{true, false} {
-		if ok, err := h.box.Forget(h.ctx, stored(c), note); ok != want || err != nil {
+		if ok, err := private.Of(h.box).Forget(h.ctx, stored(c), note); ok != want || err != nil {
 			h.Errorf("forget: %v, %v, want %v", ok, err, want)
 		}
 	}
@@ -122,7 +123,7 @@ func forgetting(h *test) {
 		return
 	}
 	h.split("split")
-	if ok, err := h.box.Forget(h.ctx, h.claim("split"), note); !ok || err != nil {
+	if ok, err := private.Of(h.box).Forget(h.ctx, h.claim("split"), note); !ok || err != nil {
 		h.Errorf("forget a split claim: %v, %v", ok, err)
 	}
 	h.want(inbox.Processed, h.claim("split"), h.write("after"))
@@ -188,7 +189,7 @@ func changes(h *test) {
 	if _, err := h.box.Change(h.ctx, name, inbox.Change{KeyRule: &custom}, note); err != nil {
 		h.Errorf("the rule of a func: %v", err)
 	}
-	if actions, err := h.box.Actions(h.ctx, 2); err != nil || len(actions) != 2 || actions[0].Action != "key-rule" || actions[1].At.After(actions[0].At) {
+	if actions, err := private.Of(h.box).Actions(h.ctx, 2); err != nil || len(actions) != 2 || actions[0].Action != "key-rule" || actions[1].At.After(actions[0].At) {
 		h.Errorf("the newest two actions: %+v, %v", actions, err)
 	}
 }
@@ -242,12 +243,12 @@ func staleChanges(h *test) {
 	stale := note
 	stale.Version = inboxlink.ClaimVersion(records[0])
 
-	if ok, err := h.box.Forget(h.ctx, stored(c), stale); !ok || err != nil {
+	if ok, err := private.Of(h.box).Forget(h.ctx, stored(c), stale); !ok || err != nil {
 		h.Fatalf("forget the claim that was seen: %v, %v", ok, err)
 	}
 	c.Fingerprint = inbox.Fingerprint([]byte("second"))
 	h.want(inbox.Processed, c, h.write("k"))
-	if ok, err := h.box.Forget(h.ctx, stored(c), stale); ok || !errors.Is(err, shown.ErrChanged) {
+	if ok, err := private.Of(h.box).Forget(h.ctx, stored(c), stale); ok || !errors.Is(err, shown.ErrChanged) {
 		h.Errorf("forget the claim of a later run: %v, %v", ok, err)
 	}
 	h.want(inbox.Duplicate, c, h.never)

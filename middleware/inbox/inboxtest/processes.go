@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -34,15 +35,15 @@ func processes(h *test) {
 		h.Fatalf("stopped is not %v", stopped)
 		return since
 	}
-	h.box.Stopped(h.consumer, nil) // which reports at once
+	private.Of(h.box).Stopped(h.consumer, nil) // which reports at once
 	before := state(false)
-	h.box.Stopped(h.consumer, errors.New("no such table ☂"))
+	private.Of(h.box).Stopped(h.consumer, errors.New("no such table ☂"))
 	if at := state(true); at.Before(before) {
 		h.Errorf("stopped at %s, before it began at %s", at, before)
 	}
-	h.box.Stopped(h.consumer, nil)
+	private.Of(h.box).Stopped(h.consumer, nil)
 	state(false)
-	h.box.Stopped(h.consumer+"-nobody", errors.New("x")) // has no effect
+	private.Of(h.box).Stopped(h.consumer+"-nobody", errors.New("x")) // has no effect
 	h.box.Ended(h.ctx, h.consumer)
 	all, err := watcher.Processes(h.ctx)
 	if err != nil {

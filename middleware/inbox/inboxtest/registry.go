@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -22,7 +23,7 @@ func registration(h *test) {
 	if err := h.box.Register(h.ctx, again); err != nil {
 		h.Fatalf("register with another mode: %v", err)
 	}
-	if !h.box.Observes(c.Name) {
+	if !private.Of(h.box).Observes(c.Name) {
 		h.Error("a later registration changed the mode")
 	}
 	for what, other := range map[string]inbox.Consumer{

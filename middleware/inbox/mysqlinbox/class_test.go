@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 )
@@ -20,7 +21,7 @@ func TestClasses(t *testing.T) {
 	check := func(err error, want driver.Class) {
 		t.Helper()
 		for _, err := range []error{err, fmt.Errorf("do it: %w", err), errors.Join(errors.New("x"), err)} {
-			if got := box.Class(err); got != want {
+			if got := private.Of(box).Class(err); got != want {
 				t.Errorf("%v: class %s, want %s", err, got, want)
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -180,7 +181,7 @@ func TestEveryWayIsGuarded(t *testing.T) {
 		b.ignored(name+" failed", func(ctx context.Context, tx pgx.Tx) {
 			first := way(ctx, tx, bad)
 			for other, way := range ways {
-				if err := way(ctx, tx, "SELECT 1"); err == nil || !strings.Contains(err.Error(), "failed before") || b.box.Class(err) != b.box.Class(first) {
+				if err := way(ctx, tx, "SELECT 1"); err == nil || !strings.Contains(err.Error(), "failed before") || private.Of(b.box).Class(err) != private.Of(b.box).Class(first) {
 					t.Errorf("%s, then %s: %v", name, other, err)
 				}
 			}

@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -109,8 +110,8 @@ func TestBehindPgBouncerRunsRecoverFromAnAddedColumn(t *testing.T) {
 			must(err)
 
 			for _, err := range failures(4) {
-				if box.Class(err) != driver.Transient {
-					t.Errorf("class %s: %v", box.Class(err), err)
+				if private.Of(box).Class(err) != driver.Transient {
+					t.Errorf("class %s: %v", private.Of(box).Class(err), err)
 				}
 			}
 			if failed := failures(3); len(failed) > 0 {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -20,7 +21,7 @@ func TestAKeyIsErasedFromTheAuditLog(t *testing.T) {
 		claim := inbox.Claim{Consumer: "stock", Key: key}
 		_, err := box.Do(ctx, claim, func(context.Context) error { return nil })
 		testkit.Must(t, err)
-		_, err = box.Forget(ctx, claim, inbox.Note{Who: "ada", Why: "Dewi called"})
+		_, err = private.Of(box).Forget(ctx, claim, inbox.Note{Who: "ada", Why: "Dewi called"})
 		testkit.Must(t, err)
 	}
 
@@ -30,7 +31,7 @@ func TestAKeyIsErasedFromTheAuditLog(t *testing.T) {
 	}
 	testkit.Must(t, log.EditActions(ctx, erasure.Of("erased").Entry))
 
-	all, err := box.Actions(ctx, 3)
+	all, err := private.Of(box).Actions(ctx, 3)
 	testkit.Must(t, err)
 	if all[2].Key != wire.HashKey("erased") || all[2].Why != erasure.Removed || all[0].Why != "Dewi called" || all[1].Key != "other" {
 		t.Errorf("the entries are %+v", all)

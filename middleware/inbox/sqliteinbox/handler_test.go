@@ -16,6 +16,7 @@ import (
 
 	"modernc.org/sqlite"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqltest"
@@ -222,8 +223,8 @@ func TestClasses(t *testing.T) {
 		t.Fatal(err)
 	}
 	run(t, db, `INSERT INTO t VALUES (5, 'a', NULL, 'w')`)
-	if _, err = old.ExecContext(t.Context(), `INSERT INTO t VALUES (6, 'a', NULL, 'x')`); err == nil || box.Class(err) != driver.Transient {
-		t.Errorf("class %s, %v", box.Class(err), err)
+	if _, err = old.ExecContext(t.Context(), `INSERT INTO t VALUES (6, 'a', NULL, 'x')`); err == nil || private.Of(box).Class(err) != driver.Transient {
+		t.Errorf("class %s, %v", private.Of(box).Class(err), err)
 	}
 }
 

@@ -6,8 +6,8 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/startup"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -90,7 +90,7 @@ func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
 		r.Config.Selector = "" // no other application shares a queue here
 
 		if r.Call != nil { // the router refuses a call that a shutdown would interrupt
-			needed := cmp.Or(r.CallConfig.Timeout, calls.DefaultTimeout) + time.Second
+			needed := cmp.Or(r.CallConfig.Timeout, settle.DefaultCallTimeout) + time.Second
 			c.CloseTimeout = max(cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout), needed)
 		}
 	}

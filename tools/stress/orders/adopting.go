@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -38,7 +39,7 @@ func serveAdopting(ctx context.Context, service string, s settings, w *fleet.Chi
 	var box *inbox.Inbox
 	box, err = pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{
 		Service: service, Logger: w.Log,
-		Hooks: adoptionHooks(w, func() bool { return box.Observes(queue) }),
+		Hooks: adoptionHooks(w, func() bool { return private.Of(box).Observes(queue) }),
 		// 1: an event in the old table gets a claim, and is not handled again.
 		Already: func(ctx context.Context, c inbox.Claim) (already bool, err error) {
 			tx, err := inbox.Tx(ctx)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -87,7 +88,7 @@ func TestInTxGetsTheDefaultLevelOfPostgreSQL(t *testing.T) {
 			r.setUp("UPDATE accounts SET n = 0")
 			return r.withdraw(ctx, 0)
 		})
-		if r.box.Class(err) != driver.Transient {
+		if private.Of(r.box).Class(err) != driver.Transient {
 			r.Errorf("error %v, want a serialization failure", err)
 		}
 	})
@@ -184,7 +185,7 @@ func TestInTxOnMySQLWarnsOrNamesItsLevel(t *testing.T) {
 	on(t, []string{"mariadb"}, options{}, func(r *rig) {
 		method := bookings["a locking count"]
 		r.each(40, func(i int) (err error) {
-			for first := true; first || r.box.Class(err) == driver.Transient; first = false {
+			for first := true; first || private.Of(r.box).Class(err) == driver.Transient; first = false {
 				err = r.box.InTxAt(r.Context(), sql.LevelSerializable, func(ctx context.Context) error { return method(r, ctx, i/4) })
 			}
 			return err

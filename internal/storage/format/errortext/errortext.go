@@ -4,6 +4,7 @@
 package errortext
 
 import (
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -19,6 +20,9 @@ const (
 	Split     = "claim was committed without its writes: a handler ended the claim's transaction; " +
 		"find out what it wrote before you redrive"
 )
+
+// ErrUncertain is calls.ErrUncertain, for the packages below calls.
+var ErrUncertain = errors.New(Uncertain)
 
 const earlierMark = "; earlier error: "
 

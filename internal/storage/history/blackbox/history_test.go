@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -143,7 +144,7 @@ func TestHangingHandlersAreLoggedOnceAndNamed(t *testing.T) {
 		testkit.Must(t, err)
 
 		// Outside of a transaction, as in a call: on SQLite, a hanging one has the only write lock.
-		calls := box.Around(func(context.Context, *inbox.Inbox, inbox.Claim, func(context.Context) error) (inbox.Outcome, error) {
+		calls := private.Of(box).Around(func(context.Context, *inbox.Inbox, inbox.Claim, func(context.Context) error) (inbox.Outcome, error) {
 			time.Sleep(40 * time.Second)
 			return inbox.Processed, nil
 		})

@@ -12,6 +12,7 @@ import (
 	_ "github.com/uptrace/bun/driver/pgdriver" // driver "pg"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -103,7 +104,7 @@ func TestErrorsOfPgdriverHaveTheirClass(t *testing.T) {
 		_, err := box.Do(t.Context(), stockClaim, func(ctx context.Context) error {
 			return execInClaim(ctx, "DO $$ BEGIN RAISE SQLSTATE '"+state+"'; END $$")
 		})
-		if got := box.Class(err); got != want {
+		if got := private.Of(box).Class(err); got != want {
 			t.Errorf("%s: class %s, want %s", state, got, want)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	uptrace "github.com/uptrace/opentelemetry-go-extra/otelsql"
 	nhat "go.nhat.io/otelsql"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -59,7 +60,7 @@ func TestNothingCommitsOnAFencedPrimaryBehindAWrapper(t *testing.T) {
 		testkit.Must(t, err)
 
 		err = box.InTx(t.Context(), func(ctx context.Context) error { return execInClaim(ctx, "INSERT INTO orders VALUES (1)") })
-		if box.Class(err) != driver.Down {
+		if private.Of(box).Class(err) != driver.Down {
 			t.Errorf("InTx returned %v, and left %d orders", err, count(t, db, "orders"))
 		}
 	})

@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -114,7 +115,7 @@ func TestOtherMissingClaimsAreNoLoss(t *testing.T) {
 		app.Once(ctx, "job", "skipped", func(context.Context) error { return inbox.Skip })
 		r.wantAlarms(0, "odd keys and rollbacks")
 
-		_, err := box.Forget(ctx, inbox.Claim{Consumer: "once:forgotten", Key: inbox.StoredKey(key)}, note)
+		_, err := private.Of(box).Forget(ctx, inbox.Claim{Consumer: "once:forgotten", Key: inbox.StoredKey(key)}, note)
 		testkit.Must(r, err)
 		_, err = box.Rename(ctx, "once:renamed", "once:other", note)
 		testkit.Must(r, err)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -67,7 +68,7 @@ func TestATableThatMayNotBeReadIsNotMissing(t *testing.T) {
 			db, reader := open(t)
 			must(t, order.Migrate(t.Context(), db))
 
-			if held, err := reader().Held(t.Context(), "stock", "a"); err == nil || !strings.Contains(err.Error(), "GRANT SELECT") {
+			if held, err := private.Of(reader()).Held(t.Context(), "stock", "a"); err == nil || !strings.Contains(err.Error(), "GRANT SELECT") {
 				t.Errorf("Held returns %v, %v, want an error with the fix", held, err)
 			}
 		})
@@ -84,12 +85,12 @@ func TestOnlyAMissingTableCountsAsEmpty(t *testing.T) {
 			// The table is there, but the statement fails.
 			exec(t, db, "CREATE TABLE sekali_order_held_rows (consumer INT)",
 				"CREATE VIEW sekali_order_held AS SELECT consumer AS sekali_order_held FROM sekali_order_held_rows")
-			if held, err := box.Held(ctx, "stock", "a"); err == nil {
+			if held, err := private.Of(box).Held(ctx, "stock", "a"); err == nil {
 				t.Errorf("a table without its columns holds %v", held)
 			}
 
 			exec(t, db, "DROP VIEW sekali_order_held")
-			if held, err := box.Held(ctx, "stock", "a"); err != nil || len(held) > 0 {
+			if held, err := private.Of(box).Held(ctx, "stock", "a"); err != nil || len(held) > 0 {
 				t.Errorf("a missing table holds %v, %v", held, err)
 			}
 		})

@@ -3,6 +3,8 @@ package blackbox
 import (
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -11,13 +13,13 @@ import (
 )
 
 func registerWith(t *testing.T, box *inbox.Inbox, consumer, name string, set traits.Set) {
-	q := inbox.QueueInfo{DeadLetterQueue: "dead", Broker: name, Traits: set.Encode()}
-	testkit.Must(t, box.RegisterQueue(t.Context(), inbox.Consumer{Name: consumer, Queue: consumer}, q))
+	q := inboxlink.QueueInfo{DeadLetterQueue: "dead", Broker: name, Traits: set.Encode()}
+	testkit.Must(t, private.Of(box).RegisterQueue(t.Context(), inbox.Consumer{Name: consumer, Queue: consumer}, q))
 }
 
 func wantTraits(t *testing.T, box *inbox.Inbox, consumer string, want traits.Set) {
 	t.Helper()
-	all, err := box.Topologies(t.Context())
+	all, err := private.Of(box).Topologies(t.Context())
 	if got := traits.Recorded(all[consumer]); err != nil || got != want {
 		t.Errorf("got %+v, %v, want %+v", got, err, want)
 	}

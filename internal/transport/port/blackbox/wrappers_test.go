@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
@@ -236,7 +237,7 @@ func TestRetriesWaitInTheTableBehindAWrapper(t *testing.T) {
 		stop()
 		testkit.Must(t, b.Close())
 
-		all, err := box.Topologies(t.Context())
+		all, err := private.Of(box).Topologies(t.Context())
 		testkit.Must(t, err)
 		if unwraps && (calls.Load() != 1 || !traits.Recorded(all["stock:orders"]).DatabaseQueues) {
 			t.Errorf("the wrapper saw %d delays, and the registry has %v", calls.Load(), all)

@@ -140,7 +140,7 @@ func (c *joinConn) borrow(ctx context.Context, use func() error) (err error) {
 }
 
 var (
-	errBegunOutside = fmt.Errorf("this transaction was begun apart from the claim: %w", driver.ErrNoTransaction)
+	errBegunOutside = fmt.Errorf("this transaction was begun apart from the claim: %w", txn.ErrNoTransaction)
 	errStateOutside = errors.New("this *sql.Conn has a session lock or a setting from outside of the handler's " +
 		"transaction, which is on another connection: pass the handler's context to that statement, too")
 )

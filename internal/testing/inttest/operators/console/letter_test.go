@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -80,7 +81,11 @@ func TestAnOperatorLooksForOneMessage(t *testing.T) {
 	s.must(err)
 	s.trace(l.Key, "courier/label-7", "orders.booked")
 	s.must(s.pub.Publish(queue, message.NewMessage("good", nil)))
-	testkit.Until(s, "it is processed", func() bool { claims, err := s.box.Claims(t.Context(), "good"); s.must(err); return len(claims) == 1 })
+	testkit.Until(s, "it is processed", func() bool {
+		claims, err := private.Of(s.box).Claims(t.Context(), "good")
+		s.must(err)
+		return len(claims) == 1
+	})
 	page := s.page("").URL
 	_, text := s.get(page)
 	if !strings.Contains(text, `action="key"`) {
@@ -155,7 +160,11 @@ func TestAPrintedKeyFindsItsClaim(t *testing.T) {
 	msg.Metadata.Set("event_id", long)
 	s.must(s.pub.Publish(queue, msg))
 	stored := inbox.StoredKey(long)
-	testkit.Until(s, "it is processed", func() bool { claims, err := s.box.Claims(t.Context(), stored); s.must(err); return len(claims) == 1 })
+	testkit.Until(s, "it is processed", func() bool {
+		claims, err := private.Of(s.box).Claims(t.Context(), stored)
+		s.must(err)
+		return len(claims) == 1
+	})
 	for _, key := range []string{long, stored} {
 		if _, text := s.get(s.page("").URL + "key?key=" + url.QueryEscape(key)); !strings.Contains(text, "processed ") || strings.Contains(text, "not processed") {
 			t.Errorf("the page of %.70s does not say that it was processed:\n%s", key, text)

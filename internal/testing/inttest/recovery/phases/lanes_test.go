@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -83,7 +84,7 @@ func TestOperatorsFindAndEraseTheMessagesOfABlockedGroup(t *testing.T) {
 		}))
 		r.until("the consumer reports", func() bool {
 			all, _ := r.Inbox().Processes(t.Context())
-			return slices.ContainsFunc(all, inbox.Running)
+			return slices.ContainsFunc(all, history.Running)
 		})
 		visit := func(path string) string {
 			page := httptest.NewRecorder()

@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -71,7 +72,7 @@ func testReplay(t *testing.T, on transport, others bool, change ...func(*service
 	claim := inbox.Claim{}
 	row := r.db.QueryRowContext(t.Context(), "SELECT consumer_name, message_key FROM processed_messages")
 	testkit.Must(t, row.Scan(&claim.Consumer, &claim.Key))
-	_, err := r.Inbox().Forget(t.Context(), claim, inbox.Note{Who: "ada", Why: "test"})
+	_, err := private.Of(r.Inbox()).Forget(t.Context(), claim, inbox.Note{Who: "ada", Why: "test"})
 	testkit.Must(t, err)
 	r.replay(first.delivery.Queue, sent)
 	again := r.arrived(2)[1]

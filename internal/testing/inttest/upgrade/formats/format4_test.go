@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -61,7 +62,7 @@ func continueKept(t *testing.T, r recording, d shop.Database) {
 	checkNewCalls(t, s)
 
 	// A call whose row a restore has lost gets the key that the release derived.
-	_, err := s.App.Inbox().Forget(t.Context(), shop.Claim("only-transport", "only-transport"), shop.Note)
+	_, err := private.Of(s.App.Inbox()).Forget(t.Context(), shop.Claim("only-transport", "only-transport"), shop.Note)
 	shop.Must(t, err) // without its record, the running service may report a lost commit
 	s.Forget("only-transport")
 	s.Publish("only-transport", format3.Plain("only-transport"))

@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message/subscriber"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
@@ -98,7 +99,7 @@ func checkHolds(t *testing.T, s *format7.Service) {
 func checkTypesOfBilling(t *testing.T, s *format7.Service) {
 	const order = "order-7"
 	claims := func() []inbox.Record {
-		found, err := s.Inbox.Claims(t.Context(), order)
+		found, err := private.Of(s.Inbox).Claims(t.Context(), order)
 		shop.Must(t, err)
 		return found
 	}
@@ -108,7 +109,7 @@ func checkTypesOfBilling(t *testing.T, s *format7.Service) {
 
 	// The content print has the event's type and the mark of a processor. A new claim must get the same bytes.
 	recorded := claims()[0]
-	_, err := s.App.Inbox().Forget(t.Context(), recorded.Claim, shop.Note)
+	_, err := private.Of(s.App.Inbox()).Forget(t.Context(), recorded.Claim, shop.Note)
 	shop.Must(t, err)
 	s.Bill(format7.Paid{Order: order})
 	want(t, "content print of a new claim", claims()[0].Content, recorded.Content)

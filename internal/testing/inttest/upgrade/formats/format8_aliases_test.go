@@ -3,6 +3,7 @@ package formats
 import (
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format8"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -24,7 +25,7 @@ func TestCopiesFindTheClaimsWithAliasesOfFormat8(t *testing.T) {
 		want(t, "the alias that made the spare necessary", s.Sell(format8.GzippedSale("first", "spare")), inbox.Duplicate)
 
 		// The claim under the alias must not pass for one that has only the old key.
-		_, err := s.App.Inbox().Forget(t.Context(), inbox.Claim{Consumer: format8.Sales, Key: "forgotten"}, shop.Note)
+		_, err := private.Of(s.App.Inbox()).Forget(t.Context(), inbox.Claim{Consumer: format8.Sales, Key: "forgotten"}, shop.Note)
 		shop.Must(t, err)
 		want(t, "both keys, forgotten", s.Sell(format8.GzippedSale("forgotten", "alias of forgotten")), inbox.Processed)
 		stop()

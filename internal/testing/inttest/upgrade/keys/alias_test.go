@@ -11,6 +11,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -135,7 +136,7 @@ func forget(r *rig) {
 		for _, first := range []func(sent) error{r.send, r.sendOld} {
 			r.ran(1, first(s), r.send(s))
 
-			_, err := r.box.Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
+			_, err := private.Of(r.box).Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
 			testkit.Must(r.t, err)
 			if stats, err := r.box.Stats(r.t.Context(), r.name); err != nil || stats.Claims != 0 {
 				r.t.Fatalf("%d rows are left of %s: %v", stats.Claims, key, err)

@@ -15,6 +15,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -143,7 +144,7 @@ func releasedAlias(r *rig) {
 
 func forgetOne(r *rig) {
 	forget := func(key string) {
-		_, err := r.box.Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
+		_, err := private.Of(r.box).Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
 		testkit.Must(r.t, err)
 	}
 

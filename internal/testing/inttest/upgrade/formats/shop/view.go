@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -29,7 +30,7 @@ func (s *Shop) View() View {
 
 	var claims []inbox.Record
 	for _, key := range s.Column(t, "SELECT DISTINCT message_key FROM processed_messages ORDER BY 1") {
-		found, err := s.Inbox.Claims(ctx, key)
+		found, err := private.Of(s.Inbox).Claims(ctx, key)
 		Must(t, err)
 		claims = append(claims, found...)
 	}

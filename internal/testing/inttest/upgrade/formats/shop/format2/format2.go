@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -86,8 +87,8 @@ func (s *Shop) View() shop.View {
 	t, ctx, v := s.t, s.t.Context(), s.Shop.View()
 	t.Helper()
 
-	ofMigration := func(a inbox.Action) bool { return a.Action == "upgrade" }
-	actions, err := s.Inbox.Actions(ctx, 100)
+	ofMigration := func(a driver.Action) bool { return a.Action == "upgrade" }
+	actions, err := private.Of(s.Inbox).Actions(ctx, 100)
 	shop.Must(t, err)
 	shop.Add(v, "action", slices.DeleteFunc(actions, ofMigration))
 	actions, err = private.Of(s.Letters).Actions(ctx, 100)

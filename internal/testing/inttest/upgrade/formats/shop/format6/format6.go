@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
@@ -120,7 +121,7 @@ func (s *Service) View() shop.View {
 	v := s.Shop.View()
 	format5.AddRows(s.t, v, s.Database, s.App)
 
-	actions, err := s.Inbox.Actions(ctx, 100)
+	actions, err := private.Of(s.Inbox).Actions(ctx, 100)
 	shop.Must(s.t, err)
 	shop.Add(v, "action", actions)
 
@@ -128,7 +129,7 @@ func (s *Service) View() shop.View {
 	shop.Must(s.t, err)
 	v["retired"] = shop.FieldsOf(retired)
 
-	topologies, err := s.Inbox.Topologies(ctx)
+	topologies, err := private.Of(s.Inbox).Topologies(ctx)
 	shop.Must(s.t, err)
 	v["traits"] = shop.FieldsOf(traits.Recorded(topologies[Idle]))
 

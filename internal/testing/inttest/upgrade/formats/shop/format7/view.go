@@ -3,6 +3,7 @@ package format7
 import (
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
@@ -38,7 +39,7 @@ func (s *Service) View() shop.View {
 	v := s.Shop.View()
 	s.addWaiting(v)
 
-	actions, err := s.Inbox.Actions(ctx, 100)
+	actions, err := private.Of(s.Inbox).Actions(ctx, 100)
 	shop.Must(s.t, err)
 	shop.Add(v, "action", actions)
 
