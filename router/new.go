@@ -36,12 +36,12 @@ func New(url string, b *inbox.Inbox, c Config) (*Router, error) {
 		return nil, fmt.Errorf("new router: %w", err)
 	}
 
-	r := &Router{config: c, inbox: b}
-	r.rabbit, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{
+	r := &Router{config: c, inbox: b, rabbit: conn}
+	transport, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
 		Topics: c.Topics, Topology: c.Topology, Window: dropin.RelayWindow,
 	})
 	if err == nil {
-		err = r.init(r.rabbit, chosen)
+		err = r.init(transport, chosen)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("new router: %w", errors.Join(err, conn.Close()))

@@ -32,7 +32,7 @@ func (r *Router) Subscriber(t rabbit.Topics) (message.Subscriber, error) {
 	}
 
 	c := r.config
-	sub, err := rabbit.NewSubscriber(r.rabbit.Connection, rabbit.SubscriberConfig{
+	sub, err := rabbit.NewSubscriber(r.rabbit, rabbit.SubscriberConfig{
 		Topics: t, Topology: c.Topology, Concurrency: c.Concurrency, Prefetch: c.Prefetch, OrderBy: c.OrderBy,
 		StartTimeout: c.StartTimeout, CloseTimeout: c.CloseTimeout,
 	})

@@ -28,7 +28,7 @@ type Router struct {
 	config   Config
 	inbox    *inbox.Inbox
 	broker   broker.Broker
-	rabbit   *rabbit.Broker // the broker, if New made it
+	rabbit   *rabbit.Connection // of the broker, if New made it
 	router   *message.Router
 	handlers []handler
 	running  []consumer
@@ -174,7 +174,7 @@ func (r *Router) Publisher() *rabbit.Publisher {
 	if r.rabbit == nil {
 		return nil
 	}
-	p, _ := r.rabbit.ToTopics().(*rabbit.Publisher)
+	p, _ := r.broker.ToTopics().(*rabbit.Publisher)
 	return p
 }
 

@@ -113,7 +113,7 @@ func (r *Router) Run(ctx context.Context) error {
 	}
 	closing = r.explainClosing(closing, recorded.Load(), shutdown.Overran())
 	if r.rabbit != nil {
-		closing = errors.Join(closing, shutdown.Do("the broker's connections", r.rabbit.Close))
+		closing = errors.Join(closing, shutdown.Do("the broker's connections", r.broker.Close))
 	}
 	return secret.Error(errors.Join(err, closing))
 }

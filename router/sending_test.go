@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
@@ -67,7 +68,7 @@ func TestReplyAddresses(t *testing.T) {
 			t.Parallel()
 			s := newRig(t).sender(router.Config{Topics: topics}, func(out *outbox.Outbox, msg *message.Message) error {
 				reply := message.NewMessageWithContext(msg.Context(), "", msg.Payload)
-				return errors.Join(effect(msg), out.Publish(msg.Metadata.Get(rabbit.MetadataReplyTo), reply))
+				return errors.Join(effect(msg), out.Publish(msg.Metadata.Get(wire.MetadataReplyTo), reply))
 			})
 			s.run(s.svc)
 

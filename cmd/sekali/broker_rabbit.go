@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
+	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -32,9 +33,13 @@ func (a *app) rabbitMQ(b *broker, url string) error {
 		}
 		return err
 	}
-	b.port, err = rabbit.NewBroker(conn, rabbit.PublisherConfig{})
+	opened, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{})
+	if err != nil {
+		return err
+	}
+	b.port, _ = transport.As[countingBroker](opened)
 
-	return err
+	return nil
 }
 
 // showState says why nothing happens.

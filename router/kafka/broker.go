@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
@@ -111,7 +112,7 @@ func (b *Broker) As(target any) bool {
 func (b *Broker) Capabilities() broker.Capabilities {
 	can := broker.Capabilities{DatabaseQueues: true}
 	if b.lanes {
-		can.LaneMetadata = MetadataKey
+		can.LaneMetadata = wire.RecordKey
 	}
 
 	return can

@@ -34,9 +34,17 @@
 //
 // # Headers and replies
 //
-// Key rules, service.Header and dead letters see the headers sekali_record_key, sekali_record_partition,
-// sekali_record_offset and sekali_record_time, also after a retry or redrive. [MetadataKey] and the constants beside it
-// document the formats.
+// Key rules, service.Header and dead letters see these headers, also after a retry or redrive. They are in no
+// fingerprint, and are never sent.
+//
+//	sekali_record_key                               the bytes of the record key; absent if the key is null
+//	sekali_record_partition, sekali_record_offset   decimal numbers
+//	sekali_record_time                              the record's timestamp, RFC 3339 in UTC
+//	sekali_record_tombstone                         "true" for a tombstone, and otherwise absent
+//
+// An event that is published without a service.Topic takes its record key from the metadata sekali-send-key. That defaults
+// to the event's ordering group, and without one to a null key. If sekali-send-tombstone is "true", an event with a record
+// key and no payload is a tombstone.
 //
 // A handler replies to Spring Kafka as on other brokers: the header amqp-reply-to has the request's kafka_replyTopic. The
 // reply echoes kafka_correlationId, and goes to kafka_replyPartition if the request names one. A reply never creates its

@@ -12,20 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 )
 
-// Metadata that describes a received record, also after a retry or redrive. It is in no fingerprint, and is never sent.
-const (
-	// MetadataKey has the bytes of the record key. It is absent if the key is null.
-	MetadataKey = wire.RecordKey
-	// MetadataPartition is a decimal number.
-	MetadataPartition = wire.RecordPartition
-	// MetadataOffset is a decimal number.
-	MetadataOffset = wire.RecordOffset
-	// MetadataTime is the record's timestamp, RFC 3339 in UTC.
-	MetadataTime = wire.RecordTime
-	// MetadataTombstone is "true" for a tombstone, and otherwise absent.
-	MetadataTombstone = wire.RecordTombstone
-)
-
 // headerUUID is where watermill-kafka keeps a message's UUID.
 const headerUUID = "_watermill_message_uuid"
 
@@ -48,17 +34,17 @@ func messageOf(r *kgo.Record) *message.Message {
 	tombstone := r.Value == nil && r.Key != nil && (!fromWatermill || msg.Metadata[wire.HeaderSendTombstone] != "")
 	maps.DeleteFunc(msg.Metadata, func(name, _ string) bool { return isLocal(name) })
 
-	msg.Metadata[MetadataPartition] = strconv.Itoa(int(r.Partition))
-	msg.Metadata[MetadataOffset] = strconv.FormatInt(r.Offset, 10)
-	msg.Metadata[MetadataTime] = r.Timestamp.UTC().Format(time.RFC3339Nano)
+	msg.Metadata[wire.RecordPartition] = strconv.Itoa(int(r.Partition))
+	msg.Metadata[wire.RecordOffset] = strconv.FormatInt(r.Offset, 10)
+	msg.Metadata[wire.RecordTime] = r.Timestamp.UTC().Format(time.RFC3339Nano)
 	if r.Key != nil {
-		msg.Metadata[MetadataKey] = string(r.Key)
+		msg.Metadata[wire.RecordKey] = string(r.Key)
 	}
 	if topic := msg.Metadata[wire.SpringReplyTopic]; topic != "" && msg.Metadata[wire.MetadataReplyTo] == "" {
 		msg.Metadata[wire.MetadataReplyTo] = topic
 	}
 	if tombstone {
-		msg.Metadata[MetadataTombstone] = "true"
+		msg.Metadata[wire.RecordTombstone] = "true"
 	}
 	if tombstone && !fromWatermill {
 		msg.Metadata[wire.RecordNull] = "true"

@@ -30,7 +30,7 @@ func TestAnEventArrivesUnchangedFromTheTransportAndFromTheRecipe(t *testing.T) {
 
 	for _, r := range []kgo.Record{recipe, recordOf("orders", sent)} {
 		got := messageOf(&r)
-		if got.Metadata[MetadataKey] != "g" || got.Metadata[MetadataTombstone] != "" {
+		if got.Metadata[wire.RecordKey] != "g" || got.Metadata[wire.RecordTombstone] != "" {
 			t.Errorf("got %q, want the group as record key, and no tombstone", got.Metadata)
 		}
 
@@ -52,10 +52,10 @@ func TestRecordKeysArePartitionedAsInJava(t *testing.T) {
 }
 
 func TestAnOffsetIsAKeyOnlyInAJoin(t *testing.T) {
-	_, err := inbox.ParseKey("header:" + MetadataOffset)
+	_, err := inbox.ParseKey("header:" + wire.RecordOffset)
 	testkit.Says(t, fmt.Sprint(err), "partition and time")
 
-	_, err = inbox.ParseKey(fmt.Sprintf("join(header:%s, header:%s, header:%s)", MetadataPartition, MetadataOffset, MetadataTime))
+	_, err = inbox.ParseKey(fmt.Sprintf("join(header:%s, header:%s, header:%s)", wire.RecordPartition, wire.RecordOffset, wire.RecordTime))
 	testkit.Must(t, err)
 }
 

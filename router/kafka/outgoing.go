@@ -12,21 +12,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 )
 
-// Metadata for events that are published without a service.Topic.
-const (
-	// MetadataSendKey is the record key. Defaults to the event's ordering group, and without one to a null key.
-	MetadataSendKey = wire.HeaderSendKey
-	// MetadataSendTombstone, if "true", makes an event with a record key and no payload a tombstone.
-	MetadataSendTombstone = wire.HeaderSendTombstone
-)
-
 // anyPartition leaves the choice to the partitioner.
 const anyPartition = -1
 
 // recordOf returns an event as Java and watermill-kafka read it.
 func recordOf(topic string, msg *message.Message) kgo.Record {
 	r := kgo.Record{Topic: topic, Partition: anyPartition, Value: msg.Payload}
-	if key := cmp.Or(msg.Metadata[MetadataSendKey], msg.Metadata[wire.HeaderGroup]); key != "" {
+	if key := cmp.Or(msg.Metadata[wire.HeaderSendKey], msg.Metadata[wire.HeaderGroup]); key != "" {
 		r.Key = []byte(key)
 	}
 	if partition := msg.Metadata[wire.HeaderSendPartition]; len(partition) == 4 {
@@ -48,9 +40,9 @@ func recordOf(topic string, msg *message.Message) kgo.Record {
 
 	switch {
 	case len(r.Value) > 0:
-	case msg.Metadata[MetadataSendTombstone] == "true":
+	case msg.Metadata[wire.HeaderSendTombstone] == "true":
 		r.Value = nil
-		add(MetadataSendTombstone, "true")
+		add(wire.HeaderSendTombstone, "true")
 	default:
 		r.Value = []byte{} // compaction would take a null value for a deletion
 	}

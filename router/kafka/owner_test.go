@@ -33,7 +33,7 @@ func TestARedriveThroughAnotherInstanceWaitsForTheRunningRecordOfItsKey(t *testi
 	for n, key := range []string{"a", "b"} {
 		letter := strconv.Itoa(100 + n)
 		msg := message.NewMessage(letter, []byte(letter))
-		msg.Metadata = message.Metadata{wire.HeaderRedrive: letter, MetadataKey: key, MetadataPartition: "0"}
+		msg.Metadata = message.Metadata{wire.HeaderRedrive: letter, wire.RecordKey: key, wire.RecordPartition: "0"}
 		testkit.Must(t, other.ToQueues().PublishEach(t.Context(), r.queue(), msg)[0])
 	}
 	r.expect(101, 102)

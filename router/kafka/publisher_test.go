@@ -32,7 +32,7 @@ func producerAt(t *testing.T, url string, c kafka.Config) *kafka.Broker {
 
 func keyedEvent(key, body string) *message.Message {
 	msg := message.NewMessage(rand.Text(), []byte(body))
-	msg.Metadata[kafka.MetadataSendKey] = key
+	msg.Metadata[wire.HeaderSendKey] = key
 
 	return msg
 }

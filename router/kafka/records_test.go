@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -125,7 +126,7 @@ func TestATombstoneKeepsItsOrderAndItsRecordThroughRetryAndRedrive(t *testing.T)
 	service.Handle(a.App, service.Topic[int]{Name: "orders"}, func(ctx context.Context, n int) error {
 		key, deleted := service.Tombstone(ctx)
 		m := service.Metadata(ctx)
-		a.seen <- fmt.Sprintf("%d%x at %s/%s", n, key, m[kafka.MetadataPartition], m[kafka.MetadataOffset])
+		a.seen <- fmt.Sprintf("%d%x at %s/%s", n, key, m[wire.RecordPartition], m[wire.RecordOffset])
 		if deleted && failures.Add(1) <= 2 {
 			return errors.New("broken")
 		}

@@ -14,40 +14,41 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// Broker is RabbitMQ as a broker.Broker, with all optional abilities. router.New and service.Open make their own.
-type Broker struct {
+// transport is RabbitMQ as a broker.Broker, with all optional abilities.
+type transport struct {
 	*Connection
 
 	publisher *Publisher
 }
 
 var (
-	_ broker.Broker    = (*Broker)(nil)
-	_ broker.Connector = (*Broker)(nil)
-	_ broker.Declarer  = (*Broker)(nil)
-	_ broker.Delayer   = (*Broker)(nil)
-	_ broker.Counter   = (*Broker)(nil)
-	_ broker.Capable   = (*Broker)(nil)
+	_ broker.Broker    = (*transport)(nil)
+	_ broker.Connector = (*transport)(nil)
+	_ broker.Declarer  = (*transport)(nil)
+	_ broker.Delayer   = (*transport)(nil)
+	_ broker.Counter   = (*transport)(nil)
+	_ broker.Capable   = (*transport)(nil)
 )
 
-// NewBroker takes over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
-func NewBroker(conn *Connection, c PublisherConfig) (*Broker, error) {
+// NewBroker returns RabbitMQ as a broker, for a [broker.Wrapper]. [broker.As] finds all optional interfaces in it. It takes
+// over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
+func NewBroker(conn *Connection, c PublisherConfig) (broker.Broker, error) {
 	publisher, err := NewPublisher(conn, c)
 	if err != nil {
 		return nil, err
 	}
 
-	return &Broker{Connection: conn, publisher: publisher}, nil
+	return &transport{Connection: conn, publisher: publisher}, nil
 }
 
 // Name returns the virtual host.
-func (b *Broker) Name() string { return b.vhost }
+func (b *transport) Name() string { return b.vhost }
 
 // Queue returns that of Topics.
-func (b *Broker) Queue(topic string) string { return b.publisher.config.Topics.Queue(topic) }
+func (b *transport) Queue(topic string) string { return b.publisher.config.Topics.Queue(topic) }
 
 // DeadLetterQueues returns that of the Topology, or the default one.
-func (b *Broker) DeadLetterQueues(queue string) []string {
+func (b *transport) DeadLetterQueues(queue string) []string {
 	if t := b.publisher.config.Topology; t != nil {
 		return []string{t.DeadLetterQueue(queue)}
 	}
@@ -56,7 +57,7 @@ func (b *Broker) DeadLetterQueues(queue string) []string {
 }
 
 // Subscriber returns a *Subscriber. For topics, its Prefetch defaults to [ReadAhead] if Concurrency is not set.
-func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+func (b *transport) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	sub, err := b.newSubscriber(c)
 	if err != nil {
 		return nil, err
@@ -65,7 +66,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 	return sub, nil
 }
 
-func (b *Broker) newSubscriber(c broker.SubscriberConfig) (*Subscriber, error) {
+func (b *transport) newSubscriber(c broker.SubscriberConfig) (*Subscriber, error) {
 	config := SubscriberConfig{
 		Concurrency: c.Concurrency, Prefetch: c.Prefetch, OrderBy: c.OrderBy,
 		StartTimeout: c.StartTimeout, CloseTimeout: c.CloseTimeout, Marshaler: b.publisher.config.Marshaler,
@@ -87,24 +88,24 @@ func (b *Broker) newSubscriber(c broker.SubscriberConfig) (*Subscriber, error) {
 }
 
 // ToTopics returns a *Publisher.
-func (b *Broker) ToTopics() broker.Publisher { return b.publisher.Shared() }
+func (b *transport) ToTopics() broker.Publisher { return b.publisher.unclosable() }
 
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
-func (b *Broker) As(target any) bool {
+func (b *transport) As(target any) bool {
 	own := traits.Set{VirtualHosts: true, WireForm: true, RetryQueues: true, ExactQueues: true, Scheme: "amqp"}
 	return port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection}, tableUser{b})
 }
 
 // Capabilities implements broker.Capable.
-func (b *Broker) Capabilities() broker.Capabilities {
+func (b *transport) Capabilities() broker.Capabilities {
 	return broker.Capabilities{Expiration: true, Replies: true, Redeliveries: true}
 }
 
 // ToQueues returns a *Publisher, see [Publisher.ToQueues].
-func (b *Broker) ToQueues() broker.Publisher { return b.publisher.ToQueues() }
+func (b *transport) ToQueues() broker.Publisher { return b.publisher.ToQueues() }
 
 // Connect implements broker.Connector, with the connection for publishing.
-func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+func (b *transport) Connect(ctx context.Context) (retry bool, err error) {
 	l := b.firstLink()
 	var failed error
 	conn, err := l.wait(ctx, func() bool { failed = l.lastErr; return l.conn != nil || failed != nil })
@@ -121,7 +122,7 @@ func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
 }
 
 // Declare declares by the Topology. Without one, it only looks for the queue of a topic.
-func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
+func (b *transport) Declare(ctx context.Context, topic, queue string) error {
 	c := b.publisher.config
 	switch {
 	case topic != "":
@@ -137,7 +138,7 @@ func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
 
 // Delays returns the wanted steps, or else those of the Topology or the default ones. If one has no retry queue, it
 // logs that and returns none.
-func (b *Broker) Delays(ctx context.Context, queue string, wanted []time.Duration) ([]time.Duration, error) {
+func (b *transport) Delays(ctx context.Context, queue string, wanted []time.Duration) ([]time.Duration, error) {
 	if t := b.publisher.config.Topology; t != nil && wanted == nil {
 		wanted = t.RetrySteps
 	}
@@ -161,9 +162,9 @@ func (b *Broker) Delays(ctx context.Context, queue string, wanted []time.Duratio
 }
 
 // Delay publishes to the retry queue of a step.
-func (b *Broker) Delay(ctx context.Context, queue string, msg *message.Message, step time.Duration) error {
+func (b *transport) Delay(ctx context.Context, queue string, msg *message.Message, step time.Duration) error {
 	return b.ToQueues().PublishEach(ctx, RetryQueue(queue, step), msg)[0]
 }
 
 // Close waits for the messages that are on their way, and closes the connection.
-func (b *Broker) Close() error { return errors.Join(b.publisher.Close(), b.Connection.Close()) }
+func (b *transport) Close() error { return errors.Join(b.publisher.Close(), b.Connection.Close()) }

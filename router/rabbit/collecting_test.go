@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -136,7 +137,7 @@ func TestAPeekDropsNoMessageAtItsLimit(t *testing.T) {
 	r.must(err)
 	defer b.Close()
 
-	head, err := b.Peek(t.Context(), q, n)
+	head, err := port.Peek(t.Context(), b, q, n)
 	r.must(err)
 	if len(head) != n {
 		t.Errorf("it has read %d of %d messages", len(head), n)

@@ -47,7 +47,7 @@ func (s *subscription) handlerContext() context.Context {
 	return ctx
 }
 
-// firstLink returns the link that Broker.Connect dials. The other one is dialled only if something needs it.
+// firstLink returns the link that transport.Connect dials. The other one is dialled only if something needs it.
 func (c *Connection) firstLink() *link {
 	if own := dropin.Of(&c.config); own != nil && own.Consumes {
 		return c.consume

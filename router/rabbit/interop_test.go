@@ -55,7 +55,7 @@ var producers = []producer{
 				"x-death": []any{amqp.Table{"count": int64(1), "reason": "rejected", "queue": "stock", "time": placed, "exchange": "orders", "routing-keys": []any{"orders.placed"}}},
 			},
 		}),
-		meta: map[string]string{"__TypeId__": "com.example.OrderPlaced", rabbit.MetadataContentType: "application/json", "x-exception-message": "no stock"},
+		meta: map[string]string{"__TypeId__": "com.example.OrderPlaced", wire.MetadataContentType: "application/json", "x-exception-message": "no stock"},
 	},
 	{
 		// RabbitMQ's JMS client to a destination of AMQP: rabbitmq-jms-client,
@@ -68,7 +68,7 @@ var producers = []producer{
 				"JMSTimestamp": int64(1700000000123), "JMSType": "TextMessage", "tries": int16(1), "flag": int8(1), "weight": float32(0.5),
 			},
 		}),
-		meta: map[string]string{"JMSType": "TextMessage", "JMSTimestamp": "1700000000123", rabbit.MetadataPriority: "4"},
+		meta: map[string]string{"JMSType": "TextMessage", "JMSTimestamp": "1700000000123", wire.MetadataPriority: "4"},
 	},
 	{
 		// A property of JMS that the sender set for us: a name that JMS allows.
@@ -107,8 +107,8 @@ var producers = []producer{
 		send: func(r *rig, queue string) { r.sendFrames(queue, pikaHeader, []byte(`{"id": 1}`)) },
 		meta: map[string]string{
 			"text": "grün", "small": "7", "negative": "-7", "big": "1099511627776", "yes": "true", "price": "12.34", "raw": "\x00\xff",
-			"at": "2023-11-14T22:13:20Z", rabbit.MetadataCorrelationID: "c-1", rabbit.MetadataType: "order.placed",
-			rabbit.MetadataAppID: "shop", rabbit.MetadataTimestamp: "2023-11-14T22:13:20Z",
+			"at": "2023-11-14T22:13:20Z", wire.MetadataCorrelation: "c-1", rabbit.MetadataType: "order.placed",
+			wire.MetadataAppID: "shop", wire.MetadataTimestamp: "2023-11-14T22:13:20Z",
 		},
 	},
 	{

@@ -19,24 +19,11 @@ import (
 // UUIDHeader is the header in which Watermill's AMQP packages send the UUID of a message.
 const UUIDHeader = "_watermill_message_uuid"
 
-// Metadata names of the AMQP properties of a received message. Marshal makes properties of
-// those marked "sent". The others are only read: a copy of a message must not take over
-// its time, its user or its expiration.
+// Metadata names of AMQP properties. [DefaultMarshaler] lists all of them.
 const (
-	MetadataContentType     = "amqp-content-type"     // sent
-	MetadataContentEncoding = "amqp-content-encoding" // sent
-	MetadataCorrelationID   = "amqp-correlation-id"   // sent
-	MetadataReplyTo         = "amqp-reply-to"         // sent
-	MetadataType            = "amqp-type"             // sent
-	MetadataAppID           = "amqp-app-id"           // sent
-	MetadataPriority        = "amqp-priority"         // sent, decimal
-	MetadataMessageID       = "amqp-message-id"       // sent if the message has no UUID
-	MetadataTimestamp       = "amqp-timestamp"        // RFC 3339, UTC
-	MetadataExpiration      = "amqp-expiration"       // milliseconds; an outbox sends one that the sender chose
-	MetadataUserID          = "amqp-user-id"
-	MetadataDeliveryMode    = "amqp-delivery-mode" // 1 transient, 2 persistent
-	MetadataExchange        = "amqp-exchange"      // of the first delivery; absent for the default exchange
-	MetadataRoutingKey      = "amqp-routing-key"   // of the first delivery
+	MetadataType       = "amqp-type"
+	MetadataExpiration = "amqp-expiration"
+	MetadataRoutingKey = "amqp-routing-key"
 )
 
 // Marshaler converts Watermill messages to AMQP messages and back. It is the Marshaler of
@@ -52,10 +39,24 @@ type Marshaler interface {
 //
 // Received headers become metadata: text unchanged, byte arrays as the same bytes, integers
 // in decimal, floats in their shortest form, true and false, times in RFC 3339 and UTC.
-// Nil, arrays and tables have no text form and are left out. The properties have the
-// Metadata names.
+// Nil, arrays and tables have no text form and are left out.
 //
-// Sent metadata become headers. Left out are the Metadata names, headers that belong to one
+// The properties become the metadata below. Marshal makes properties of those marked "sent". The others are only read: a
+// copy of a message must not take over its time, its user or its expiration.
+//
+//	amqp-content-type, amqp-content-encoding   sent
+//	amqp-correlation-id, amqp-reply-to         sent
+//	amqp-type, amqp-app-id                     sent
+//	amqp-priority                              sent, decimal
+//	amqp-message-id                            sent if the message has no UUID
+//	amqp-timestamp                             RFC 3339, UTC
+//	amqp-expiration                            milliseconds; an outbox sends one that the sender chose
+//	amqp-user-id                               as the broker has verified it
+//	amqp-delivery-mode                         1 transient, 2 persistent
+//	amqp-exchange                              of the first delivery; absent for the default exchange
+//	amqp-routing-key                           of the first delivery
+//
+// Sent metadata become headers. Left out are those names, headers that belong to one
 // delivery (such as x-death), and names that begin with "sekali-".
 //
 // DefaultMarshaler needs no [TextHeaders]. Unlike watermill-amqp's marshalers, it also reads the AMQP message ID, which
@@ -103,7 +104,7 @@ func (DefaultMarshaler) Unmarshal(d amqp.Delivery) (*message.Message, error) {
 		}
 		text, ok := letter.Text(v)
 		switch {
-		case !ok, name == MetadataExchange, name == MetadataRoutingKey:
+		case !ok, name == wire.MetadataExchange, name == MetadataRoutingKey:
 		case name != UUIDHeader:
 			msg.Metadata[name] = text
 		case text != "":
@@ -133,11 +134,11 @@ func properties(d *amqp.Delivery) [14][2]string {
 		timestamp = d.Timestamp.UTC().Format(time.RFC3339)
 	}
 	return [...][2]string{
-		{MetadataContentType, d.ContentType}, {MetadataContentEncoding, d.ContentEncoding},
-		{MetadataCorrelationID, d.CorrelationId}, {MetadataReplyTo, d.ReplyTo}, {MetadataType, d.Type},
-		{MetadataAppID, d.AppId}, {MetadataPriority, number(d.Priority)}, {MetadataMessageID, d.MessageId},
-		{MetadataTimestamp, timestamp}, {MetadataExpiration, d.Expiration}, {MetadataUserID, d.UserId},
-		{MetadataDeliveryMode, number(d.DeliveryMode)}, {MetadataExchange, d.Exchange}, {MetadataRoutingKey, d.RoutingKey},
+		{wire.MetadataContentType, d.ContentType}, {wire.MetadataContentEncoding, d.ContentEncoding},
+		{wire.MetadataCorrelation, d.CorrelationId}, {wire.MetadataReplyTo, d.ReplyTo}, {MetadataType, d.Type},
+		{wire.MetadataAppID, d.AppId}, {wire.MetadataPriority, number(d.Priority)}, {wire.MetadataMessageID, d.MessageId},
+		{wire.MetadataTimestamp, timestamp}, {MetadataExpiration, d.Expiration}, {wire.MetadataUserID, d.UserId},
+		{wire.MetadataDeliveryMode, number(d.DeliveryMode)}, {wire.MetadataExchange, d.Exchange}, {MetadataRoutingKey, d.RoutingKey},
 	}
 }
 
@@ -151,14 +152,14 @@ func marshal(msg *message.Message, ours bool) amqp.Publishing {
 	m := msg.Metadata
 	p := amqp.Publishing{
 		DeliveryMode: amqp.Persistent, Timestamp: time.Now(), Body: msg.Payload,
-		ContentType: m[MetadataContentType], ContentEncoding: m[MetadataContentEncoding],
-		CorrelationId: m[MetadataCorrelationID], ReplyTo: m[MetadataReplyTo], Type: m[MetadataType], AppId: m[MetadataAppID],
-		MessageId: cmp.Or(msg.UUID, m[MetadataMessageID]), Headers: make(amqp.Table, len(m)+1),
+		ContentType: m[wire.MetadataContentType], ContentEncoding: m[wire.MetadataContentEncoding],
+		CorrelationId: m[wire.MetadataCorrelation], ReplyTo: m[wire.MetadataReplyTo], Type: m[MetadataType], AppId: m[wire.MetadataAppID],
+		MessageId: cmp.Or(msg.UUID, m[wire.MetadataMessageID]), Headers: make(amqp.Table, len(m)+1),
 	}
 	if !ours {
 		p.Expiration = m[wire.HeaderSendExpiration]
 	}
-	if n, err := strconv.ParseUint(m[MetadataPriority], 10, 8); err == nil {
+	if n, err := strconv.ParseUint(m[wire.MetadataPriority], 10, 8); err == nil {
 		p.Priority = uint8(n)
 	}
 	for name, v := range m {

@@ -35,7 +35,7 @@ var (
 // copy at the end of the queue.
 //
 // It refuses a queue that was declared with a low delivery limit or a delayed retry, if the user may see that.
-func (b *Broker) Peek(ctx context.Context, queue string, n int) ([]message.Metadata, error) {
+func (b *transport) Peek(ctx context.Context, queue string, n int) ([]message.Metadata, error) {
 	declared, err := b.consume.readDeclaration(ctx, queue)
 	switch {
 	case err != nil:
@@ -132,7 +132,7 @@ func (p *peek) add(d *amqp.Delivery) {
 }
 
 // spareNearLimit renews the deliveries that the closing of ch could drop.
-func (b *Broker) spareNearLimit(ch *amqp.Channel, p *peek) {
+func (b *transport) spareNearLimit(ch *amqp.Channel, p *peek) {
 	var copies renewer
 	for _, d := range p.nearLimit {
 		if copies.renew(b.Connection, ch, new(delivered(context.Background(), b.vhost, p.queue, &d)), diedOfLimit(&d)) {

@@ -7,10 +7,12 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-func (r *rig) peeker() *rabbit.Broker {
+func (r *rig) peeker() broker.Broker {
 	r.Helper()
 	b, err := rabbit.NewBroker(r.conn, rabbit.PublisherConfig{})
 	r.must(err)
@@ -40,7 +42,7 @@ func TestPeeksOfAnyLengthKeepTheOrderOfTheQueue(t *testing.T) {
 			random := rand.New(rand.NewPCG(1, 1))
 			for _, length := range []int{110, 1, 1 + random.IntN(n), 1 + random.IntN(n), 2 * n, 7, n} {
 				r.wantReady(q, n)
-				head, err := b.Peek(t.Context(), q, length)
+				head, err := port.Peek(t.Context(), b, q, length)
 				r.must(err)
 				if len(head) != min(length, n) {
 					t.Fatalf("a peek at %d messages has read %d", length, len(head))
@@ -61,7 +63,7 @@ func TestAPeekIsRefusedWhereAReturnCouldDropAMessage(t *testing.T) {
 	q := r.atLimit(3, 1)
 	r.wantReady(q, 3)
 
-	_, err := r.peeker().Peek(t.Context(), q, 3)
+	_, err := port.Peek(t.Context(), r.peeker(), q, 3)
 	r.says(fmt.Sprint(err), "x-delivery-limit", "start the consumer")
 	r.wantReady(q, 3)
 }

@@ -12,7 +12,7 @@ func init() { outlet.RegisterPipeline((*Publisher).pipeline) }
 
 // pipeline returns the publisher for the relay of a Watermill application.
 func (p *Publisher) pipeline() middleware.TopicsPublisher {
-	relayed := p.Shared()
+	relayed := p.unclosable()
 	relayed.awaitsMarshaler = true
 
 	return relayed

@@ -246,10 +246,9 @@ func (p *Publisher) ToQueues() *Publisher {
 	return &Publisher{config: p.config, wire: p.wire, queues: true, shared: true}
 }
 
-// Shared returns the same publisher with a Close that does nothing. A Watermill router
-// closes the publisher of each handler that ends, although other handlers may still need
-// it. Close p at the end.
-func (p *Publisher) Shared() *Publisher {
+// unclosable returns the same publisher with a Close that does nothing. A Watermill router closes the
+// publisher of each handler that ends, although other handlers may still need it.
+func (p *Publisher) unclosable() *Publisher {
 	return &Publisher{config: p.config, wire: p.wire, queues: p.queues, shared: true}
 }
 

@@ -35,10 +35,10 @@ func (p *Publisher) recipientOf(topic string, msg *message.Message) recipient {
 
 // replyCorrelation returns the correlation ID of a reply. Without an outbox, the request is still in its context.
 func replyCorrelation(reply *message.Message) string {
-	if id, set := reply.Metadata[MetadataCorrelationID]; set {
+	if id, set := reply.Metadata[wire.MetadataCorrelation]; set {
 		return id
 	}
-	return letter.ReplyHeaders(reply.Context())[MetadataCorrelationID]
+	return letter.ReplyHeaders(reply.Context())[wire.MetadataCorrelation]
 }
 
 // destination is how an address is reached, or why it cannot be.

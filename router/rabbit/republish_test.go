@@ -90,8 +90,8 @@ func TestOrdinaryPublishesCarryNoneOfOurHeaders(t *testing.T) {
 	msg := message.NewMessage("u", []byte("x"))
 	maps.Copy(msg.Metadata, map[string]string{
 		wire.HeaderAttempt: "3", "x-first-death-queue": "q", "x-delivery-count": "2", "colour": "red",
-		rabbit.MetadataContentType: "text/plain", rabbit.MetadataPriority: "4", rabbit.MetadataMessageID: "of another",
-		rabbit.MetadataUserID: "somebody", rabbit.MetadataExpiration: "1", rabbit.MetadataTimestamp: "2020-01-01T00:00:00Z",
+		wire.MetadataContentType: "text/plain", wire.MetadataPriority: "4", wire.MetadataMessageID: "of another",
+		wire.MetadataUserID: "somebody", rabbit.MetadataExpiration: "1", wire.MetadataTimestamp: "2020-01-01T00:00:00Z",
 	})
 	r.must(pub.Publish(q, msg))
 	d, _ := r.get(q)

@@ -66,8 +66,8 @@ func (r *rig) consumeAs(style string, fn func(sight) error) {
 		mill.AddConsumerHandler("h", style, sub, func(msg *message.Message) error {
 			m := msg.Metadata
 			return fn(sight{
-				m[rabbit.MetadataExchange], m[rabbit.MetadataRoutingKey], m[rabbit.MetadataExpiration],
-				m[rabbit.MetadataTimestamp] != "", inbox.Attempt(msg.Context()),
+				m[wire.MetadataExchange], m[rabbit.MetadataRoutingKey], m[rabbit.MetadataExpiration],
+				m[wire.MetadataTimestamp] != "", inbox.Attempt(msg.Context()),
 			})
 		}).AddMiddleware(stack.Middleware)
 		running.Go(func() { _ = mill.Run(r.Context()) })

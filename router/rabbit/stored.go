@@ -17,18 +17,18 @@ import (
 )
 
 // tableUser implements port.TableUser.
-type tableUser struct{ broker *Broker }
+type tableUser struct{ broker *transport }
 
 // WithDatabaseQueues implements port.TableUser.
 func (u tableUser) WithDatabaseQueues() broker.Broker {
-	u.broker.stored = &storedBroker{Broker: u.broker}
+	u.broker.stored = &storedBroker{transport: u.broker}
 	return u.broker.stored
 }
 
 // storedBroker is RabbitMQ for a service with StoredRetries. It keeps the name of the virtual host, so the service keeps
 // its claims and its dead letters.
 type storedBroker struct {
-	*Broker
+	*transport
 
 	lanes     sync.Map // port.KeyLanes, by queue
 	consumers sync.Map // letter.Consumer, by topic
@@ -45,7 +45,7 @@ var (
 
 // Capabilities implements broker.Capable.
 func (b *storedBroker) Capabilities() broker.Capabilities {
-	can := b.Broker.Capabilities()
+	can := b.transport.Capabilities()
 	can.DatabaseQueues = true
 	can.LaneMetadata = wire.HeaderLane
 
@@ -54,7 +54,7 @@ func (b *storedBroker) Capabilities() broker.Capabilities {
 
 // Traits implements traits.Declarer.
 func (b *storedBroker) Traits() traits.Set {
-	set := port.TraitsOf(b.Broker)
+	set := port.TraitsOf(b.transport)
 	set.RetryQueues = false
 	set.DatabaseQueues = true
 
@@ -63,7 +63,7 @@ func (b *storedBroker) Traits() traits.Set {
 
 // DeadLetterQueues names a queue in the table. If the broker has a queue of that name, it is collected, too.
 func (b *storedBroker) DeadLetterQueues(queue string) []string {
-	if own := b.Broker.DeadLetterQueues(queue); own[0] != "" {
+	if own := b.transport.DeadLetterQueues(queue); own[0] != "" {
 		return own
 	}
 
@@ -77,7 +77,7 @@ func (b *storedBroker) Count(ctx context.Context, queue string) (broker.Count, e
 		return broker.Count{Missing: true}, nil
 	}
 
-	return b.Broker.Count(ctx, queue)
+	return b.transport.Count(ctx, queue)
 }
 
 // SetConsumer implements port.ConsumerSetter.

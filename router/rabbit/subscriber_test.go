@@ -13,6 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -27,7 +28,7 @@ func TestMessageArrivesAndIsAcked(t *testing.T) {
 	r.must(pub.Publish(q, out))
 
 	msg := r.receive(r.subscribe(sub, q))
-	if !msg.Equals(want(out, map[string]string{rabbit.MetadataMessageID: "u1", rabbit.MetadataRoutingKey: q}, msg)) {
+	if !msg.Equals(want(out, map[string]string{wire.MetadataMessageID: "u1", rabbit.MetadataRoutingKey: q}, msg)) {
 		t.Errorf("got %q %v %q", msg.UUID, msg.Metadata, msg.Payload)
 	}
 	if d, _ := letter.FromContext(msg.Context()); d.Queue != q || "/"+d.VirtualHost != "/"+r.vhost() {
@@ -47,7 +48,7 @@ func TestMessageArrivesAndIsAcked(t *testing.T) {
 func want(sent *message.Message, more map[string]string, got *message.Message) *message.Message {
 	w := sent.Copy()
 	maps.Copy(w.Metadata, more)
-	for _, k := range []string{rabbit.MetadataTimestamp, rabbit.MetadataDeliveryMode} {
+	for _, k := range []string{wire.MetadataTimestamp, wire.MetadataDeliveryMode} {
 		w.Metadata[k] = got.Metadata[k]
 	}
 	return w

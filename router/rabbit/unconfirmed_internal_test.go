@@ -186,7 +186,7 @@ func TestARetryThatNoQueueTakesIsAnErrorOfTheBroker(t *testing.T) {
 	full := amqp.Table{"x-max-length": 0, "x-overflow": "reject-publish"}
 	testkit.Declare(t, testkit.Channel(t, url), full, RetryQueue("full", time.Minute))
 	pub, _ := publisherAt(t, url, 1)
-	b := &Broker{Connection: pub.wire.conn, publisher: pub}
+	b := &transport{Connection: pub.wire.conn, publisher: pub}
 
 	for queue, want := range map[string]error{"full": ErrRefused, "missing": ErrUnroutable} {
 		if err := b.Delay(t.Context(), queue, withIDs("a")[0], time.Minute); !errors.Is(err, want) {

@@ -14,7 +14,7 @@ import (
 var _ unread.Probe = unreadProbe{}
 
 // unreadProbe implements unread.Probe.
-type unreadProbe struct{ broker *Broker }
+type unreadProbe struct{ broker *transport }
 
 // Pattern knows only the default exchange, because AMQP cannot list bindings.
 func (p unreadProbe) Pattern(topic string) string {

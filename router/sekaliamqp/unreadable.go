@@ -32,7 +32,7 @@ func (s *Subscriber) requeue(ctx context.Context, queue string, d *letter.Delive
 	msg.Metadata[wire.HeaderExchange] = exchange
 	msg.Metadata[wire.HeaderRoutingKey] = routingKey
 
-	return s.conn.ToQueues().PublishEach(ctx, queue, msg)[0]
+	return s.conn.transport.ToQueues().PublishEach(ctx, queue, msg)[0]
 }
 
 // mayPass reports whether a marshaler's error is an outage, as of a key server, or asks for a retry.

@@ -8,8 +8,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // batchPart is what one call of a batch handler gets: consecutive messages of one type.
@@ -67,7 +67,7 @@ func (q *queue) split(msgs []*message.Message) ([]batchPart, error) {
 // isRequest reports whether the sender waits for a reply. Celery and NServiceBus give every message a reply address.
 func isRequest(msg *message.Message) bool {
 	h := headers(msg.Metadata)
-	return h[rabbit.MetadataReplyTo] != "" && !hasCeleryHeaders(h) && h["NServiceBus.MessageId"] == ""
+	return h[wire.MetadataReplyTo] != "" && !hasCeleryHeaders(h) && h["NServiceBus.MessageId"] == ""
 }
 
 // contextOf adds the propagated headers, in which all messages of a batch agree.

@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -106,7 +107,7 @@ func (c CloudEvents[T]) read(body []byte, h headers) (v T, warning string, err e
 		if body, err = e.data(wantsJSON && elem(reflect.TypeFor[T]()).Kind() == reflect.String); err != nil {
 			return v, "", err
 		}
-		h, absent = headers{rabbit.MetadataContentType: e.text("datacontenttype")}, body == nil
+		h, absent = headers{wire.MetadataContentType: e.text("datacontenttype")}, body == nil
 		elsewhere = e.text("dataref") != ""
 		if absent && reflect.TypeFor[T]().Size() > 0 {
 			if err := e.checkSpelling(); err != nil {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
@@ -145,7 +146,7 @@ func TestTextIsDecodedByItsCharsetOrRefused(t *testing.T) {
 	checkReadings(t, []reading{
 		{name: "ISO-8859-1", body: latin, headers: in("ISO-8859-1"), gets: cheese},
 		{name: "as a key", body: latin, headers: in(`"latin1"`), key: "json:/item", gets: cheese},
-		{name: "Spring's content encoding", body: gzipped(latin), headers: []string{rabbit.MetadataContentEncoding, "gzip, ISO-8859-1"}, gets: cheese},
+		{name: "Spring's content encoding", body: gzipped(latin), headers: []string{wire.MetadataContentEncoding, "gzip, ISO-8859-1"}, gets: cheese},
 		{name: "in an envelope", body: `{"data":` + latin + `}`, headers: in("ISO-8859-1"), handler: at("/data"), gets: cheese},
 		{name: "in a CloudEvent", body: "{" + attributes + `,"data":` + latin + `}`, headers: in("ISO-8859-1"), handler: asEvent, gets: cheese},
 		{name: "Windows-1252", body: item("5 \x80"), headers: in("windows-1252"), gets: item("5 €")},

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -63,8 +63,8 @@ func TestBodiesOfOtherProducersAreDecodedOrRefusedWithTheCodec(t *testing.T) {
 		inserted = fmt.Sprintf(changeEvent, "null", lampJSON, "c")
 		updated  = fmt.Sprintf(changeEvent, `{"id":"o-1","item":"desk"}`, lampJSON, "u")
 		deleted  = fmt.Sprintf(changeEvent, `{"id":"o-1","item":""}`, "null", "d")
-		celery   = []string{contentType, "application/json", rabbit.MetadataContentEncoding, "utf-8", "lang", "py", "task", "shop.ship"}
-		spring   = []string{contentType, "application/json", rabbit.MetadataContentEncoding, "UTF-8", "__TypeId__", "com.shop.Order"}
+		celery   = []string{contentType, "application/json", wire.MetadataContentEncoding, "utf-8", "lang", "py", "task", "shop.ship"}
+		spring   = []string{contentType, "application/json", wire.MetadataContentEncoding, "UTF-8", "__TypeId__", "com.shop.Order"}
 		nsb      = []string{contentType, "application/json", "NServiceBus.EnclosedMessageTypes", "Shop.OrderPlaced"}
 	)
 

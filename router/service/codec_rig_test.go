@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 const (
-	contentType = rabbit.MetadataContentType
+	contentType = wire.MetadataContentType
 	lampJSON    = `{"id":"o-1","item":"lamp"}`
 	misread     = "a handler may not get the value that was sent"
 	unmet       = "a message asks for something that Sekali does not do"

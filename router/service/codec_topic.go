@@ -33,7 +33,7 @@ func (t Topic[T]) encode(ctx context.Context, v T) (_ *message.Message, err erro
 	codec := t.codec()
 	msg := message.NewMessageWithContext(ctx, watermill.NewUUID(), nil)
 	if kind := codec.ContentType(); kind != "" {
-		msg.Metadata.Set(rabbit.MetadataContentType, kind)
+		msg.Metadata.Set(wire.MetadataContentType, kind)
 	}
 	maps.Copy(msg.Metadata, t.Metadata)
 

@@ -23,10 +23,12 @@ import (
 
 // wrappedBroker has subscribers that see each message.
 type wrappedBroker struct {
-	*rabbit.Broker
+	broker.Broker
 
 	seen *atomic.Int64
 }
+
+func (b wrappedBroker) Unwrap() broker.Broker { return b.Broker }
 
 func (b wrappedBroker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	sub, err := b.Broker.Subscriber(c)

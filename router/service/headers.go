@@ -13,7 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // Metadata returns the headers and AMQP properties of the message, in a handler of Handle or HandleCall, and in
@@ -140,7 +139,7 @@ func checkShared(name string) error {
 	switch {
 	case strings.TrimSpace(name) == "":
 		return fmt.Errorf("the name %q is blank: name a header", name)
-	case lower == rabbit.MetadataCorrelationID, lower == rabbit.MetadataReplyTo, lower == rabbit.MetadataPriority:
+	case lower == wire.MetadataCorrelation, lower == wire.MetadataReplyTo, lower == wire.MetadataPriority:
 		return nil
 	case lower == eventIDHeader, lower == "jmsmessageid", wire.Ours(lower), wire.Broker(name), hasPrefix("sekali_"),
 		hasPrefix("amqp-"), hasPrefix("_watermill_"), isEventIdentity(name):

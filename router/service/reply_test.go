@@ -11,11 +11,11 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -57,11 +57,11 @@ func handleRequests(e effects) {
 	answers, none := topic("answers"), service.Options{}
 
 	service.Handle(e.App, answers, func(ctx context.Context, o Order) error {
-		return e.write(ctx, o.ID, service.Header(ctx, rabbit.MetadataCorrelationID))
+		return e.write(ctx, o.ID, service.Header(ctx, wire.MetadataCorrelation))
 	}, none)
 	service.Handle(e.App, topic("ordered"), reply, service.Options{Order: &order.Config{}})
 	service.Handle(e.App, topic("own"), func(ctx context.Context, o Order) error {
-		return reply(service.WithHeader(ctx, rabbit.MetadataCorrelationID, "mine"), o)
+		return reply(service.WithHeader(ctx, wire.MetadataCorrelation, "mine"), o)
 	}, none)
 
 	var runs atomic.Int32
@@ -97,7 +97,7 @@ func checkReplies(e effects, redrive func()) {
 	var want []string
 	request := func(ctx context.Context, topic, id, correlation string, headers ...string) {
 		msg := message.NewMessageWithContext(ctx, "m-"+id, []byte(`{"id":"`+id+`"}`))
-		msg.Metadata.Set(rabbit.MetadataReplyTo, "answers")
+		msg.Metadata.Set(wire.MetadataReplyTo, "answers")
 		for i := 0; i < len(headers); i += 2 {
 			msg.Metadata.Set(headers[i], headers[i+1])
 		}
@@ -106,12 +106,12 @@ func checkReplies(e effects, redrive func()) {
 	}
 	e.inTx(func(ctx context.Context) error {
 		request(ctx, "ordered", "held", "m-held", order.GroupHeader, "g", order.NumberHeader, "2")
-		request(ctx, "own", "own", "mine", rabbit.MetadataCorrelationID, "c-7")
+		request(ctx, "own", "own", "mine", wire.MetadataCorrelation, "c-7")
 		request(ctx, "flaky", "redriven", "m-redriven")
-		request(ctx, "call", "called", "c-7", rabbit.MetadataCorrelationID, "c-7")
+		request(ctx, "call", "called", "c-7", wire.MetadataCorrelation, "c-7")
 		request(ctx, "call", "found", "m-found")
-		request(ctx, "call", "jms", "m-jms", rabbit.MetadataReplyTo, "/queue/answers")
-		request(ctx, "call", "event", "", rabbit.MetadataReplyTo, "other-answers")
+		request(ctx, "call", "jms", "m-jms", wire.MetadataReplyTo, "/queue/answers")
+		request(ctx, "call", "event", "", wire.MetadataReplyTo, "other-answers")
 		for n := range 5 {
 			request(ctx, "batch", strconv.Itoa(n), "m-"+strconv.Itoa(n))
 		}

@@ -157,7 +157,9 @@ func TestRealKillFindsEarlyAcks(t *testing.T) {
 }
 
 // acksEarly acks each message before it delivers it.
-type acksEarly struct{ *rabbit.Broker }
+type acksEarly struct{ broker.Broker }
+
+func (b acksEarly) Unwrap() broker.Broker { return b.Broker }
 
 func (b acksEarly) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	sub, err := b.Broker.Subscriber(c)

@@ -89,6 +89,18 @@ const (
 	MetadataRoutingKey = "amqp-routing-key"
 )
 
+// Metadata with the AMQP properties of a message, see rabbit.DefaultMarshaler.
+const (
+	MetadataContentType     = "amqp-content-type"
+	MetadataContentEncoding = "amqp-content-encoding"
+	MetadataAppID           = "amqp-app-id"
+	MetadataPriority        = "amqp-priority"
+	MetadataMessageID       = "amqp-message-id"
+	MetadataTimestamp       = "amqp-timestamp"
+	MetadataUserID          = "amqp-user-id"
+	MetadataDeliveryMode    = "amqp-delivery-mode"
+)
+
 // MaxHistory is the longest HeaderHistory, in bytes. Older lines are dropped.
 const MaxHistory = 4 << 10
 

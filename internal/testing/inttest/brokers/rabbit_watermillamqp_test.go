@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -57,7 +58,7 @@ func TestMarshalerInWatermillAMQP(t *testing.T) {
 		Headers: amqp091.Table{"n": int64(5), "x-death": []any{amqp091.Table{"count": int64(1)}}, "nil": nil},
 	}))
 	m := receive(t, msgs)
-	if m.UUID != "m1" || m.Metadata["n"] != "5" || m.Metadata[rabbit.MetadataCorrelationID] != "c1" {
+	if m.UUID != "m1" || m.Metadata["n"] != "5" || m.Metadata[wire.MetadataCorrelation] != "c1" {
 		t.Errorf("got %q %v", m.UUID, m.Metadata)
 	}
 	m.Ack()
@@ -66,7 +67,7 @@ func TestMarshalerInWatermillAMQP(t *testing.T) {
 	testkit.Must(t, err)
 	defer pub.Close()
 	testkit.Must(t, pub.Publish(q, message.NewMessage("u2", []byte("x"))))
-	if m = receive(t, msgs); m.UUID != "u2" || m.Metadata[rabbit.MetadataMessageID] != "u2" {
+	if m = receive(t, msgs); m.UUID != "u2" || m.Metadata[wire.MetadataMessageID] != "u2" {
 		t.Errorf("got %q %v", m.UUID, m.Metadata)
 	}
 	m.Ack()

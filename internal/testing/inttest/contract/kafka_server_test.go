@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -24,7 +25,7 @@ func kafkaServer(t *testing.T, serviceURL, adminURL string, at site) *server {
 	kafkakit.CreateTopic(t, admin, at.topic, at.partitions)
 
 	return &server{
-		address: serviceURL, lanes: true, laneHeader: kafka.MetadataKey,
+		address: serviceURL, lanes: true, laneHeader: wire.RecordKey,
 		flags: []string{"--broker", serviceURL}, admin: admin,
 		connect: func(url, service string) (broker.Broker, error) {
 			return kafka.New(url, kafka.Config{Service: service, Logger: slog.New(slog.DiscardHandler)})
@@ -49,7 +50,7 @@ func foreignRecord(topic string, msg *message.Message) *kgo.Record {
 
 	record := &kgo.Record{Topic: topic, Value: msg.Payload}
 	for name, value := range msg.Metadata {
-		if name == kafka.MetadataKey {
+		if name == wire.RecordKey {
 			record.Key = []byte(value)
 		} else {
 			record.Headers = append(record.Headers, kgo.RecordHeader{Key: name, Value: []byte(value)})

@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
-	"github.com/sekali-mq/sekali/router/kafka"
 )
 
 // kafkaStorm has three instances, and a producer that knows nothing of Sekali: the only order is the record key.
@@ -71,7 +71,7 @@ func (s kafkaStorm) sendRound(slow bool) {
 		}
 		s.jobs = append(s.jobs, j)
 
-		o := outgoing{topic: jobs.Name, job: j, eventID: j.ID, laneHeader: kafka.MetadataKey}
+		o := outgoing{topic: jobs.Name, job: j, eventID: j.ID, laneHeader: wire.RecordKey}
 		if first = append(first, o); i%9 == 7 && i > 7 { // so record 25 fails and is resent
 			resent = append(resent, o)
 			s.twice++

@@ -65,7 +65,7 @@ type idlePublisher struct{ message.Publisher }
 
 func (idlePublisher) Close() error { return nil }
 
-func rabbitAt(url string) (*rabbit.Broker, error) {
+func rabbitAt(url string) (broker.Broker, error) {
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
 	if err != nil {
 		return nil, err

@@ -19,7 +19,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -137,9 +136,9 @@ func TestADeferredMessageKeepsItsAMQPTypesAndItsAttempts(t *testing.T) {
 			t.Errorf("header %s is %#v, want %#v", name, got, want)
 		}
 	}
-	first.metadata[rabbit.MetadataMessageID] = "2"
+	first.metadata[wire.MetadataMessageID] = "2"
 	if !maps.Equal(ofTheEvent(first.metadata), ofTheEvent(second.metadata)) ||
-		first.metadata[rabbit.MetadataTimestamp] != second.metadata[rabbit.MetadataTimestamp] {
+		first.metadata[wire.MetadataTimestamp] != second.metadata[wire.MetadataTimestamp] {
 		t.Errorf("the metadata is\n%v, want\n%v", second.metadata, first.metadata)
 	}
 }

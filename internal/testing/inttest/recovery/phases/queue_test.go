@@ -34,7 +34,7 @@ func TestAReplayedMessageArrivesAsTheFirstOneDid(t *testing.T) {
 // ofTheEvent returns the metadata without what each copy has of its own.
 func ofTheEvent(metadata message.Metadata) message.Metadata {
 	m := maps.Clone(metadata)
-	maps.DeleteFunc(m, func(name, _ string) bool { return wire.Ours(name) || name == rabbit.MetadataTimestamp })
+	maps.DeleteFunc(m, func(name, _ string) bool { return wire.Ours(name) || name == wire.MetadataTimestamp })
 
 	return m
 }
@@ -43,13 +43,13 @@ func ofTheEvent(metadata message.Metadata) message.Metadata {
 // service reads the topic.
 func testReplay(t *testing.T, on transport, others bool, change ...func(*service.Config)) {
 	orders := topic("orders-" + testkit.Name(t))
-	orders.Type, orders.Metadata = "placed", map[string]string{"tenant": "ä b", rabbit.MetadataCorrelationID: "c-1"}
+	orders.Type, orders.Metadata = "placed", map[string]string{"tenant": "ä b", wire.MetadataCorrelation: "c-1"}
 
 	r := open(t, newDatabase(t, "sqlite"), on, append(change, func(c *service.Config) {
 		c.Outbox.Owner = "shop"
 		c.Router.Stack.Fingerprint = func(msg *message.Message) []byte {
 			all := maps.Clone(msg.Metadata)
-			delete(all, rabbit.MetadataTimestamp)
+			delete(all, wire.MetadataTimestamp)
 			return inbox.Fingerprint(fmt.Append(nil, msg.UUID, map[string]string(all), msg.Payload))
 		}
 	})...)
