@@ -7,3 +7,6 @@ func (l *Letters) SetPublishTimeout(limit time.Duration) { l.publishTimeout = li
 
 // Selection is the result of Select.
 type Selection = selection
+
+// Query is the argument of Search.
+type Query = searchQuery

@@ -7,27 +7,14 @@ import (
 	"fmt"
 	"math"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
-// Query is a search for letters. All conditions must be true; an empty one does not count.
-type Query struct {
-	// Filter narrows the search. Its Limit is the size of a page, and defaults to 50.
-	Filter Filter
-	// Text that the key, the error, a header's value or the first 4 MiB of the body must contain, in any case. Bodies
-	// may be compressed, in UTF-16, or JSON with escapes. Secrets in errors and headers are not searched.
-	Text string
-	// Since (inclusive) and Until (exclusive) limit when the letters died.
-	Since, Until time.Time
-	// Order defaults to OldestFirst.
-	Order Order
-	// After is Page.Next of the previous page. Defaults to the first page.
-	After int64
-	// Budget is the time after which Search returns what it has found. Defaults to 1 s.
-	Budget time.Duration
-}
+type searchQuery = letter.Query[Filter, Order]
 
-// Page is a part of the results of a search.
-type Page struct {
+// searchPage is a part of the results of a search.
+type searchPage struct {
 	// Letters that were found, without their bodies.
 	Letters []*Letter
 	// Next is the ID up to which the table was searched, for Query.After. It is 0 if the search is complete. A page
@@ -46,21 +33,21 @@ const (
 
 // Search returns one page of letters. Letters that arrive or change between pages do not shift the others. To change
 // what was found, put the IDs into a Filter.
-func (l *Letters) Search(ctx context.Context, q Query) (p Page, err error) {
+func (l privateLetters) Search(ctx context.Context, q searchQuery) (p searchPage, err error) {
 	defer explainf(&err, "search letters")
-	if err := q.check(); err != nil {
-		return Page{}, err
+	if err := checkQuery(q); err != nil {
+		return searchPage{}, err
 	}
 
 	q.Filter.Limit = cmp.Or(q.Filter.Limit, 50)
-	s := &search{query: q, deadline: time.Now().Add(cmp.Or(q.Budget, time.Second)), page: Page{Next: q.After}}
+	s := &search{query: q, deadline: time.Now().Add(cmp.Or(q.Budget, time.Second)), page: searchPage{Next: q.After}}
 	for {
 		var found []*Letter
 		if err := l.read(ctx, func(q *tx) { found = s.step(q) }); err != nil {
-			return Page{}, err
+			return searchPage{}, err
 		}
 		if found, err = l.matching(ctx, Filter{Verdicts: q.Filter.Verdicts}, found); err != nil {
-			return Page{}, err
+			return searchPage{}, err
 		}
 
 		s.page.Letters = append(s.page.Letters, found...)
@@ -71,7 +58,7 @@ func (l *Letters) Search(ctx context.Context, q Query) (p Page, err error) {
 	}
 }
 
-func (q Query) check() error {
+func checkQuery(q searchQuery) error {
 	switch {
 	case q.Filter.Limit < 0 || q.After < 0 || q.Budget < 0:
 		return errors.New("Limit, After and Budget must not be negative")
@@ -82,11 +69,11 @@ func (q Query) check() error {
 	return q.Filter.check()
 }
 
-// search is a Query in progress.
+// search is a query in progress.
 type search struct {
-	query    Query
+	query    searchQuery
 	deadline time.Time
-	page     Page
+	page     searchPage
 
 	// Results of the current step.
 	reached   int64

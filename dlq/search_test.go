@@ -18,7 +18,7 @@ import (
 func (r *rig) search(q dlq.Query) (keys []string, pages int) {
 	r.Helper()
 	for {
-		p, err := r.letters.Search(r.Context(), q)
+		p, err := private.Of(r.letters).Search(r.Context(), q)
 		r.must(err)
 		if q.Filter.Limit > 0 && len(p.Letters) > q.Filter.Limit {
 			r.Fatalf("%+v: a page has %d letters", q, len(p.Letters))
@@ -79,7 +79,7 @@ func searchFindsTextAsPeopleTypeIt(r *rig) {
 		}
 	}
 
-	if _, err := r.letters.Search(r.Context(), dlq.Query{Since: noon, Until: noon}); err == nil {
+	if _, err := private.Of(r.letters).Search(r.Context(), dlq.Query{Since: noon, Until: noon}); err == nil {
 		r.Error("an empty period was accepted")
 	}
 }
@@ -111,7 +111,7 @@ func searchPagesMissNothing(r *rig) {
 
 func searchReportsLargeBodies(r *rig) {
 	large := r.store(r.died("large", "start"+strings.Repeat("x", 4<<20)+"finish"))
-	p, err := r.letters.Search(r.Context(), dlq.Query{Text: "finish"})
+	p, err := private.Of(r.letters).Search(r.Context(), dlq.Query{Text: "finish"})
 	if err != nil || len(p.Letters) != 0 || p.Truncated != 1 {
 		r.Errorf("got %+v, %v, want one truncated body", p, err)
 	}

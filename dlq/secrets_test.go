@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -24,7 +25,7 @@ func TestALetterOfAnOlderReleaseIsReadMaskedAndKeepsItsKindAndHeaders(t *testing
 			r.Error(text)
 		}
 		for text, want := range map[string]int{"hush": 0, "db.test": 1} {
-			if page, err := r.letters.Search(r.Context(), dlq.Query{Text: text}); err != nil || len(page.Letters) != want {
+			if page, err := private.Of(r.letters).Search(r.Context(), dlq.Query{Text: text}); err != nil || len(page.Letters) != want {
 				r.Errorf("a search for %s finds %d letters: %v", text, len(page.Letters), err)
 			}
 		}

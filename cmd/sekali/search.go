@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -54,7 +55,7 @@ func (s *search) register(c *cobra.Command) {
 
 func (s *search) given() bool { return s.text+s.since+s.until != "" || s.after != "" }
 
-func (s *search) query(f dlq.Filter, order dlq.Order) (dlq.Query, error) {
+func (s *search) query(f dlq.Filter, order dlq.Order) (letters.Query, error) {
 	var errs []error
 	read := func(flag, text string) time.Time {
 		at, err := input.ParseTime(text, time.Now(), time.UTC)
@@ -64,7 +65,7 @@ func (s *search) query(f dlq.Filter, order dlq.Order) (dlq.Query, error) {
 		return at
 	}
 
-	q := dlq.Query{Filter: f, Order: order, Text: s.text}
+	q := letters.Query{Filter: f, Order: order, Text: s.text}
 	q.Since, q.Until = read("--since", s.since), read("--until", s.until)
 	if !q.Until.IsZero() && !q.Since.Before(q.Until) {
 		errs = append(errs, usagef("--since must be before --until"))
@@ -166,8 +167,8 @@ func (a *app) idsWithText(
 ) (ids []int64, _ error) {
 	const most = 10_000 // in a dlq.Filter
 
-	for q := (dlq.Query{Filter: c.Within(states...), Text: f.text}); ; {
-		p, err := c.Letters.Search(ctx, q)
+	for q := (letters.Query{Filter: c.Within(states...), Text: f.text}); ; {
+		p, err := private.Of(c.Letters).Search(ctx, q)
 		if err != nil {
 			return nil, err
 		}

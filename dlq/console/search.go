@@ -78,7 +78,7 @@ func (h *Handler) search(ctx context.Context, r *http.Request) (view, error) {
 }
 
 // find searches all tables, the one that the form names, or the letters that were just changed.
-func (h *Handler) find(ctx context.Context, q dlq.Query, form url.Values) (p letters.Page, err error) {
+func (h *Handler) find(ctx context.Context, q letters.Query, form url.Values) (p letters.Page, err error) {
 	if !form.Has("pick") {
 		system := h.system
 		if table := form.Get("in"); table != "" {
@@ -113,7 +113,7 @@ func guessesSecret(headers map[string]string) error {
 	return nil
 }
 
-func readQuery(form url.Values) (q dlq.Query, err error) {
+func readQuery(form url.Values) (q letters.Query, err error) {
 	if q.Filter, err = readFilter(form); err != nil {
 		return q, err
 	}

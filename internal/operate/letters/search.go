@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
@@ -22,13 +23,16 @@ type Listed struct {
 	In string
 }
 
+// Query is a search for letters.
+type Query = letter.Query[dlq.Filter, dlq.Order]
+
 // Page is a part of the results of a search in all tables.
 type Page struct {
 	Letters []Listed
 	// Next continues the search, and is empty at its end. With one table it is an id, otherwise like "mail:7,stock:31".
 	// A page that is not the last can be short or empty.
 	Next string
-	// Truncated is that of dlq.Page.
+	// Truncated counts the letters that did not match, but whose bodies were too large to be searched in full.
 	Truncated int
 	// Unread says why there may be more.
 	Unread []system.Unknown
@@ -57,7 +61,7 @@ type stream struct {
 
 // Search returns the page that follows after, which is "" or a Page.Next, and replaces q.After. The letters of a table
 // are in the order of their ids, and the tables are merged by when they collected them. The error is ErrPosition.
-func Search(ctx context.Context, s *system.System, q dlq.Query, after string) (p Page, err error) {
+func Search(ctx context.Context, s *system.System, q Query, after string) (p Page, err error) {
 	streams, err := streams(s, after)
 	if err != nil {
 		return p, err
@@ -115,9 +119,9 @@ func streams(s *system.System, after string) (all []*stream, err error) {
 	return all, nil
 }
 
-func (st *stream) read(ctx context.Context, q dlq.Query, in string) (truncated int, err error) {
+func (st *stream) read(ctx context.Context, q Query, in string) (truncated int, err error) {
 	q.After = st.after
-	page, err := st.Search(ctx, q)
+	page, err := private.Of(st).Search(ctx, q)
 	if err != nil {
 		return 0, err
 	}

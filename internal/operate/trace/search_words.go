@@ -9,10 +9,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-// letterBodyBytes is how much of a body dlq.Query.Text searches.
+// letterBodyBytes is how much of a body letters.Query.Text searches.
 const letterBodyBytes = 4 << 20
 
-// WordCheck looks at the letters that a dlq.Query has found by a text. That search takes any substring, so u-4410 also
+// WordCheck looks at the letters that a letters.Query has found by a text. That search takes any substring, so u-4410 also
 // finds the letters of u-44107. A WordCheck leaves such letters out, or counts them for a warning.
 type WordCheck struct {
 	// Text of the query. If it is empty, all letters are kept.

@@ -28,6 +28,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -52,7 +54,7 @@ func TestSecretsAppearNowhereAndARedriveStillSendsThem(t *testing.T) {
 	testkit.Must(t, s.app.InTx(t.Context(), func(ctx context.Context) error { return s.book.Publish(ctx, s.app, "order-call") }))
 	var letters []*dlq.Letter
 	testkit.Until(t, "three messages are dead letters", func() bool {
-		page, err := s.letters.Search(t.Context(), dlq.Query{})
+		page, err := private.Of(s.letters).Search(t.Context(), letter.Query[dlq.Filter, dlq.Order]{})
 		letters = page.Letters
 		return err == nil && len(letters) == 3
 	})
