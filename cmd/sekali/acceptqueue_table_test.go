@@ -16,7 +16,7 @@ func TestRetriesInTheTableFollowTheirConsumer(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		s := newShop(t, p)
-		s.call("migrate", "outbox", "dlq", "queues", "--apply").wants(exitDone)
+		s.create("outbox", "dlq", "queues")
 		db, err := queued.Open(t.Context(), s.db, new(testkit.Log).Logger())
 		testkit.Must(t, err)
 		retry := message.NewMessage("retry", nil)

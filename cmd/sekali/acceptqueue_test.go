@@ -23,7 +23,7 @@ func (d *desk) registered(queue string) string {
 // schedule writes a timer, and returns its outbox.
 func (s *shop) schedule(topic string, at time.Time) *outbox.Outbox {
 	s.t.Helper()
-	s.call("outbox", "migrate").wants(exitDone)
+	s.create("outbox")
 	box, err := outbox.Open(s.t.Context(), s.db, outbox.Config{AllowLossOnCrash: true, Logger: silent.Logger})
 	testkit.Must(s.t, err)
 

@@ -53,19 +53,11 @@ func migrateActions() []operatorAction {
 		s.dsn = places[slices.IndexFunc(places, func(p place) bool { return p.name == s.place.name })].dsn(s.t)
 		s.env = []string{"SEKALI_INBOX=stock=" + s.dsn}
 	}
-	row := func(name, flags, component, says string) operatorAction {
-		return operatorAction{
-			name: name, command: name + flags, prepare: isEmpty, says: says, migrates: true, done: "true",
-			state: func(s *shop) string { return fmt.Sprint(s.call("migrate", component).exit == exitDone) },
-		}
-	}
 
-	all := []operatorAction{row("migrate", " order queues --apply", "queues", "up to date")}
-	for _, component := range []string{"inbox", "dlq", "outbox", "calls"} {
-		all = append(all, row(component+" migrate", "", component, "The tables exist"))
-	}
-
-	return all
+	return []operatorAction{{
+		name: "migrate", command: "migrate --apply", prepare: isEmpty, says: "up to date", migrates: true, done: "true",
+		state: func(s *shop) string { return fmt.Sprint(s.call("migrate").exit == exitDone) },
+	}}
 }
 
 // A collector loses and sends nothing, so it also takes the letters that arrive after its page was shown.

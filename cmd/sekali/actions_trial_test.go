@@ -18,7 +18,7 @@ import (
 func actionPlaces(t *testing.T) []place {
 	migrated := func(t *testing.T, dsn string) string {
 		operator := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + dsn}}
-		operator.call("migrate", "inbox", "dlq", "outbox", "calls", "order", "queues", "--apply").wants(exitDone)
+		operator.create("inbox", "dlq", "outbox", "calls", "order", "queues")
 		return dsn
 	}
 

@@ -115,18 +115,19 @@ func TestOnlyHeadersWithErrorsGetTheSystem(t *testing.T) {
 	}
 }
 
-func TestMissingTablesNameTheirOwnMigration(t *testing.T) {
+func TestMissingTablesNameTheMigration(t *testing.T) {
 	t.Parallel()
 	db := testkit.Pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "db")))
 	failure := func(_ any, err error) error { return err }
 
-	for want, err := range map[string]error{
-		"sekali calls migrate":    failure(calls.Open(t.Context(), db)),
-		"sekali migrate order":    failure(order.Open(t.Context(), db)),
-		"sekali migrate endpoint": failure(endpoint.Open(t.Context(), db)),
-		"sekali migrate replay":   failure(recovery.Open(t.Context(), db, nil)),
+	const want = "sekali migrate --apply"
+	for _, err := range []error{
+		failure(calls.Open(t.Context(), db)),
+		failure(order.Open(t.Context(), db)),
+		failure(endpoint.Open(t.Context(), db)),
+		failure(recovery.Open(t.Context(), db, nil)),
 	} {
-		if got := source.Sentence(err).String(); !strings.Contains(got, want) || strings.Contains(got, "inbox migrate") {
+		if got := source.Sentence(err).String(); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -140,7 +141,7 @@ func TestNoWordFollowsTheNextCommand(t *testing.T) {
 
 	for _, line := range []string{
 		"dlq kinds", "dlq show 1", "dlq park 1 --why x", "dlq show 1", "dlq reopen 1 --why x", "dlq redrive 1 --why x",
-		"dlq redrive 1 --accept-unknown --why x", "dlq discard 2 --why x", "inbox migrate",
+		"dlq redrive 1 --accept-unknown --why x", "dlq discard 2 --why x",
 	} {
 		_, next, _ := strings.Cut(d.call(words(line)...).out, "Next: ")
 		if !spellsCommand(next) {

@@ -25,7 +25,7 @@ func TestCommandsCommitWithoutAutocommit(t *testing.T) {
 			"SEKALI_INBOX=stock=" + d.dsn + separator + "autocommit=0", "SEKALI_AMQP_URL=" + d.url, "SEKALI_WHO=ada",
 		}}
 		for _, command := range []string{
-			"outbox migrate", "calls migrate", "outbox list", "calls list",
+			"migrate --apply", "outbox list", "calls list",
 			"pause orders.stock --why stocktaking", "dlq park 1 --why disputed",
 		} {
 			c.call(strings.Fields(command)...).wants(exitDone)

@@ -69,7 +69,7 @@ func TestRepeatOfResolveDoesNotDecideAboutTheRequestThatItHasCaused(t *testing.T
 func TestEraseNamesAnUncertainCallThatLosesItsLetter(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("migrate", "calls", "--apply").wants(exitDone)
+	s.create("calls")
 	s.leaveUncertain("a")
 
 	ada := s.caller
@@ -114,7 +114,7 @@ func TestRepeatOfResolveCompletesOnlyTheSameDecision(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
-		s.call("migrate", "calls", "--apply").wants(exitDone)
+		s.create("calls")
 		s.leaveUncertain("a")
 		s.leaveUncertain("b")
 		answer := func(text string) string {

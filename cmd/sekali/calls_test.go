@@ -24,8 +24,8 @@ import (
 // also the second. It counts the calls.
 func (d *desk) courier() (made func(order string) int) {
 	d.t.Helper()
-	d.call("outbox", "migrate").wants(exitDone)
-	d.call("calls", "migrate").wants(exitDone, "The tables exist in")
+	d.create("outbox")
+	d.create("calls")
 	ctx, cancel := context.WithCancel(context.Background())
 	box, err := d.connect().Inbox(ctx, d.db, source.Options{Strict: true, Logger: silent.Logger})
 	if err != nil {
@@ -132,7 +132,7 @@ func TestUnsentMessagesOfAKey(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(_ *testing.T, s *shop) {
-		s.call("outbox", "migrate").wants(exitDone)
+		s.create("outbox")
 		s.write("orders.shipped", "order-1", "order-2")
 		s.call("explain", "order-1").wants(exitDone, "Waiting in the database (stock)", "orders.shipped", "waits for the relay")
 		if r := s.call("explain", "order-3").wants(exitFailed); strings.Contains(r.out, "Waiting in the database") {

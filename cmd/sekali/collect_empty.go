@@ -15,7 +15,7 @@ var tableCounts = map[source.Kind]string{
 }
 
 // migrateEmptyDatabase creates the tables of letters for a team that has no service with Sekali, which would create them.
-// A database that has other tables may have been named by mistake, so it still needs "dlq migrate".
+// A database that has other tables may have been named by mistake, so it still needs "migrate --apply".
 func (a *app) migrateEmptyDatabase(ctx context.Context) error {
 	given, err := a.givenInboxes()
 	brokerURL, _ := a.brokerURL()

@@ -43,11 +43,11 @@ func TestCollectPutsALetterAsideInTheTableAndTakesItBack(t *testing.T) {
 		t.Helper()
 		s.call("dlq", "collect", queue, "--until-empty", "--yes", "--broker", scheme+"://").wants(status, text)
 	}
-	s.call("migrate", "dlq", "--apply").wants(exitDone)
+	s.create("dlq")
 	testkit.Exec(t, s.db, "ALTER TABLE sekali_dead_letters ADD CONSTRAINT picky CHECK (queue <> 'orders')")
-	collects("DLQ", exitLeft, "sekali migrate queues")
+	collects("DLQ", exitLeft, "sekali migrate --apply")
 
-	s.call("migrate", "queues", "--apply").wants(exitDone)
+	s.create("queues")
 	collects("DLQ", exitLeft, "Put aside: 1 letter")
 
 	testkit.Exec(t, s.db, "ALTER TABLE sekali_dead_letters DROP CONSTRAINT picky")

@@ -59,7 +59,7 @@ func TestClaimsAreCopiedOnlyToASuccessor(t *testing.T) {
 	testkit.Must(t, inboxlink.Of(s.box).Store.Report(t.Context(), inbox.Process{Consumer: "orders", Name: "other/1"}))
 	s.copyClaims("orders", "sales").wants(exitFailed, "still runs on other/1")
 
-	s.call("migrate", "order", "--apply").wants(exitDone)
+	s.create("order")
 	s.exec("INSERT INTO sekali_order_groups (consumer, group_key, done, sweep_at) VALUES ('orders', 'a', 1, 0)")
 	s.copyClaims("sales", "orders").wants(exitFailed, "ordered groups")
 

@@ -19,7 +19,7 @@ import (
 func TestOperatingAnHTTPEndpoint(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
-		s.call("migrate", "endpoint", "--apply").wants(exitDone, "endpoint in", "up to date")
+		s.create("endpoint")
 		box, err := testinbox.Inbox(t, map[string]string{"SQLite": "sqlite", "MariaDB": "mysql"}[s.place.name], s.db, inbox.Config{Service: "shop"})
 		testkit.Must(t, err)
 		responses, err := endpoint.Open(t.Context(), s.db)

@@ -64,7 +64,7 @@ func TestTheEnvironmentChangesOnlyAfterACountAndAConfirmation(t *testing.T) {
 func TestAnEnvironmentThatTheOperatorHasNotSeenStays(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
-		s.call("migrate", "outbox", "calls", "order", "queues", "--apply").wants(exitDone)
+		s.create("outbox", "calls", "order", "queues")
 		s.call("environment", "production", "--why", "x", "--yes").wants(exitDone)
 		db, err := sqldb.Open(t.Context(), s.db, "sekali_outbox")
 		testkit.Must(t, err)
@@ -78,7 +78,7 @@ func TestAnEnvironmentThatTheOperatorHasNotSeenStays(t *testing.T) {
 func TestTheRelayCommandRefusesAnotherEnvironment(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("outbox", "migrate").wants(exitDone)
+	s.create("outbox")
 	s.call("environment", "production", "--why", "x", "--yes").wants(exitDone)
 	s.env = append(s.env, "SEKALI_AMQP_URL="+testkit.NewVirtualHost(t))
 	s.interruptAt = "until it is interrupted"
@@ -94,7 +94,7 @@ func TestAnEnvironmentThatTheUserMayNotReadIsAnError(t *testing.T) {
 	for _, p := range testkit.Sample(t, places[1:]...) {
 		t.Run(p.name, func(t *testing.T) {
 			s := newShop(t, p)
-			s.call("outbox", "migrate").wants(exitDone)
+			s.create("outbox")
 			s.call("environment", "production", "--why", "x", "--yes").wants(exitDone)
 
 			user := testkit.RoleName(t)

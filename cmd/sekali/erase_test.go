@@ -10,7 +10,7 @@ import (
 func TestExplainPrintsATreeAndEraseKeepsWhatIsOnlyCorrelated(t *testing.T) {
 	t.Parallel()
 	s := newTranscript(t)
-	s.call("outbox", "migrate").wants(exitDone)
+	s.create("outbox")
 	s.write("mails", "mail-1")
 	s.exec("UPDATE sekali_outbox SET metadata = " +
 		"'correlation_id=sale&sekali_cause_path=stock%3Dorder-1&sekali_cause_consumer=ship&sekali_cause_key=label-1'")
@@ -19,7 +19,7 @@ func TestExplainPrintsATreeAndEraseKeepsWhatIsOnlyCorrelated(t *testing.T) {
 		"└─ label-1, from stock", "└─ mail-1, from ship", "└─ mails: waits for the relay")
 	s.call("erase", "sale", "--why", "x").wants(exitLeft, "Nothing was erased for the key sale.", "sekali erase 'mail-1'")
 
-	s.call("calls", "migrate").wants(exitDone)
+	s.create("calls")
 	s.exec("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, until_at, searchable, " +
 		"ahead, state, answer) VALUES ('courier', 'label-1', '1', 'k', 1, 1000, FALSE, 0, 'made', 'address')")
 	s.call("erase", "order-1", "--why", "x").wants(exitDone, "1 unsent message", "1 answer")
@@ -30,8 +30,8 @@ func TestErasingAKeyKeepsItsClaim(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
-		d.call("outbox", "migrate").wants(exitDone)
-		d.call("calls", "migrate").wants(exitDone)
+		d.create("outbox")
+		d.create("calls")
 		d.exec("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, until_at, searchable, ahead, state, answer) VALUES ('courier', 'order-1', '1', 'k', 1, CURRENT_TIMESTAMP, FALSE, 0, 'made', 'address')")
 		d.letters(2)
 		d.fix()

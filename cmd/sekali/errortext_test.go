@@ -34,7 +34,7 @@ func TestATableWithoutAGrantIsNotTakenForMissing(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[2])
-	d.call("calls", "migrate").wants(exitDone)
+	d.create("calls")
 	d.letters(1)
 
 	c, err := mysql.ParseDSN(d.dsn)

@@ -57,7 +57,7 @@ func TestAnOrderNumberFindsItsMessagesAlthoughItIsNotTheirKey(t *testing.T) {
 			l.awaitRows("sekali_queued WHERE topic = 'orders'", 1)
 			stop()
 
-			l.call("migrate", "replay", "--apply").wants(exitDone)
+			l.create("replay")
 			l.setTimer("remind", message.NewMessage("evt-d", []byte(`{"order":1234}`)))
 			l.leaveUnsent("evt-e", `{"order":1234}`)
 			(&desk{shop: l.shop}).keep("evt-f", "order=1234")
@@ -93,7 +93,7 @@ func TestAnOrderNumberFindsItsMessagesAlthoughItIsNotTheirKey(t *testing.T) {
 func TestASearchForATextSaysWhatItHasLeftOut(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("migrate", "outbox", "--apply").wants(exitDone)
+	s.create("outbox")
 	s.register("stock")
 	s.process("stock", "4711")
 	s.leaveUnsent("oldest", "orders 1234 and 4711")
@@ -119,7 +119,7 @@ func TestASearchForATextSaysWhatItHasLeftOut(t *testing.T) {
 func TestExplainShowsACancelledTimerUnderItsCauseAndItsName(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("migrate", "outbox", "--apply").wants(exitDone)
+	s.create("outbox")
 	s.register("stock")
 	s.process("stock", "placed-a")
 	timer := message.NewMessage("expired-b", nil)
@@ -135,7 +135,7 @@ func TestExplainShowsACancelledTimerUnderItsCauseAndItsName(t *testing.T) {
 func TestAStoredMessageWithoutAKeyIsNotCalledUnsent(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("migrate", "outbox", "queues", "--apply").wants(exitDone)
+	s.create("outbox", "queues")
 	db, err := queued.Open(t.Context(), s.db, silent.Logger)
 	testkit.Must(t, err)
 	stored := message.NewMessage("1", nil)
@@ -149,7 +149,7 @@ func TestExplainNeedsNoInbox(t *testing.T) {
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	c := caller{t: t, env: []string{"SEKALI_DB=" + places[0].dsn(t), "SEKALI_AMQP_URL=" + url}}
-	c.call("dlq", "migrate").wants(exitDone)
+	c.create("dlq")
 
 	channel := testkit.Channel(t, url)
 	testkit.Declare(t, channel, nil, "orders.dlq")

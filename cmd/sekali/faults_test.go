@@ -48,7 +48,7 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	c := caller{t: t}
 	stats := func(dsn string) result { return c.call("inbox", "stats", "--inbox", "stock="+dsn) }
 
-	stats(dsn).sentence(exitFailed, `table "processed_messages" does not exist`, `run "sekali inbox migrate"`)
+	stats(dsn).sentence(exitFailed, `table "processed_messages" does not exist`, `run "sekali migrate --apply"`)
 	stats(changed(t, dsn, func(u *url.URL) { u.User = url.UserPassword(u.User.Username(), "wrong-password") })).
 		sentence(exitFailed, "login refused: check user and password")
 	stats(changed(t, dsn, func(u *url.URL) { u.Path = "/no_such_database" })).
@@ -59,7 +59,7 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 		sentence(exitFailed, "the host no-such-host.invalid is not known")
 
 	// This user may only log in.
-	c.call("inbox", "migrate", "--inbox", "stock="+dsn).wants(exitDone)
+	caller{t: t, env: []string{"SEKALI_INBOX=" + dsn}}.create("inbox")
 	s := &shop{t: t, dsn: dsn, caller: c}
 	s.connect()
 	s.exec("REVOKE CREATE ON SCHEMA public FROM PUBLIC") // the default since PostgreSQL 15
@@ -68,9 +68,10 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	t.Cleanup(func() { s.exec("DROP ROLE " + role) })
 	looking := changed(t, dsn, func(u *url.URL) { u.User = url.UserPassword(role, "only-looking") })
 	stats(looking).sentence(exitFailed, "GRANT SELECT ON")
-	c.call("dlq", "list", "--db", looking).sentence(exitFailed, "there is no table sekali_dead_letters", `run "sekali dlq migrate"`)
-	c.call("inbox", "migrate", "--inbox", "stock="+looking).wants(exitDone) // nothing is missing
-	c.call("dlq", "migrate", "--db", looking).wants(exitFailed, "permission denied")
+	c.call("dlq", "list", "--db", looking).sentence(exitFailed, "there is no table sekali_dead_letters", `run "sekali migrate --apply"`)
+	c.call("migrate", "--apply", "--db", looking).wants(exitFailed, "permission denied")
+	c.call("migrate", "--apply", "--db", dsn).wants(exitDone)
+	c.call("migrate", "--apply", "--inbox", "stock="+looking).wants(exitDone) // nothing is missing
 }
 
 func TestAWrongMySQLIsOneSentenceWithTheFix(t *testing.T) {
@@ -85,7 +86,7 @@ func TestAWrongMySQLIsOneSentenceWithTheFix(t *testing.T) {
 		change(config)
 		return c.call("inbox", "stats", "--inbox", "stock="+config.FormatDSN())
 	}
-	stats(func(*mysql.Config) {}).sentence(exitFailed, "does not exist for this user", `run "sekali inbox migrate"`)
+	stats(func(*mysql.Config) {}).sentence(exitFailed, "does not exist for this user", `run "sekali migrate --apply"`)
 	stats(func(m *mysql.Config) { m.Passwd = "wrong-password" }).sentence(exitFailed, "login refused: check user and password")
 	stats(func(m *mysql.Config) { m.DBName = "no_such_database" }).sentence(exitFailed, "database")
 	stats(func(m *mysql.Config) { m.Addr = "127.0.0.1:1" }).
@@ -107,14 +108,14 @@ func TestAWrongSQLiteFileIsOneSentenceWithTheFix(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "no.db")); err == nil {
 		t.Error("a wrong path made a file")
 	}
-	c.call("inbox", "migrate", "--inbox", filepath.Join(dir, "no", "such", "x.db")).sentence(exitFailed, "check the path")
+	c.call("migrate", "--apply", "--inbox", filepath.Join(dir, "no", "such", "x.db")).sentence(exitFailed, "check the path")
 }
 
 func TestAWrongBrokerIsOneSentenceWithTheFix(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("dlq", "migrate").wants(exitDone)
+	s.create("dlq")
 	host := testkit.NewVirtualHost(t)
 	collect := func(url string) result {
 		return s.call("dlq", "collect", "no.such.dlq", "--until-empty", "--amqp", url)
@@ -157,7 +158,7 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 func TestAServerThatDoesNotAnswerIsOneSentenceAndNoWait(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("dlq", "migrate").wants(exitDone)
+	s.create("dlq")
 	end := make(chan struct{})
 	silent := listen(t, func(net.Conn) { <-end })
 	defer close(end)

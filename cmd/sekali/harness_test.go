@@ -19,6 +19,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -232,14 +233,40 @@ func newShop(t *testing.T, p place) *shop {
 	t.Helper()
 	s := &shop{t: t, place: p, dsn: p.dsn(t)}
 	s.caller = caller{t: t, env: []string{"SEKALI_INBOX=stock=" + s.dsn, "SEKALI_WHO=ada"}}
-	s.call("inbox", "migrate").wants(exitDone, "The tables exist in")
-	s.call("dlq", "migrate").wants(exitDone, "The tables exist in")
+	s.create("inbox")
+	s.create("dlq")
 	src := s.connect()
 	var err error
 	if s.box, err = src.Inbox(t.Context(), s.db, silent); err != nil {
 		t.Fatal(err)
 	}
 	return s
+}
+
+// create makes only some parts of the schema in the caller's inbox, as a program without package service does.
+func (c caller) create(parts ...string) {
+	c.t.Helper()
+	a := newApp(strings.NewReader(""), io.Discard, io.Discard, c.env)
+	all, err := a.sources()
+	testkit.Must(c.t, err)
+	table, _ := a.either("", "", "SEKALI_TABLE")
+
+	for _, o := range all {
+		createParts(c.t, o.source, table, parts...)
+	}
+}
+
+func createParts(t *testing.T, in source.Source, table string, parts ...string) {
+	t.Helper()
+	db, err := in.Open(t.Context(), true)
+	testkit.Must(t, err)
+	defer db.Close()
+
+	series, err := sqldb.FindSeries(parts, dialects[in.Kind], table, "", nil)
+	testkit.Must(t, err)
+	for _, part := range series {
+		testkit.Must(t, part.Apply(t.Context(), db))
+	}
 }
 
 // connect opens the pool until the end of the test.

@@ -15,10 +15,10 @@ func TestMigrateCheckAndStats(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
-		s.call("inbox", "migrate", "--json").wants(exitDone).line() // again does no harm
-		if printed := s.call("inbox", "migrate", "--print").wants(exitDone).out; !strings.Contains(printed, "CREATE TABLE") {
+		if printed := s.call("migrate", "--print").wants(exitDone).out; !strings.Contains(printed, "CREATE TABLE") {
 			t.Errorf("printed no statements: %s", printed)
 		}
+		s.call("migrate", "--apply", "--json").wants(exitDone).line()
 		s.call("inbox", "stats").wants(exitDone, "No consumer is registered yet")
 		s.register("stock", "mail")
 		s.process("stock", "a", "b")
@@ -165,7 +165,7 @@ func TestRefusedRenameLeavesTheCalls(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
 		s.register("stock", "mail")
-		s.call("calls", "migrate").wants(exitDone)
+		s.create("calls")
 		for _, consumer := range []string{"stock", "mail"} {
 			s.exec("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, until_at, searchable, ahead, state) VALUES ('" + consumer + "', 'of " + consumer + "', '', '', 1, CURRENT_TIMESTAMP, FALSE, 0, 'open')")
 		}
@@ -244,7 +244,7 @@ func TestCheckSaysWhatIsMissing(t *testing.T) {
 			if r.exit != exitFailed && r.exit != exitLeft {
 				t.Errorf("%v ended with %d", args, r.exit)
 			}
-			r.wants(r.exit, "sekali_consumers", `run "sekali inbox migrate"`)
+			r.wants(r.exit, "sekali_consumers", `run "sekali migrate --apply"`)
 			if strings.Contains(r.out+r.errText, ".Migrate") || strings.Contains(r.out+r.errText, "inbox.") {
 				t.Errorf("words of Go: %s%s", r.out, r.errText)
 			}
@@ -255,7 +255,7 @@ func TestCheckSaysWhatIsMissing(t *testing.T) {
 func TestATableOfAnotherNameIsUsed(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("inbox", "migrate", "--table", "handled").wants(exitDone)
+	s.call("migrate", "--apply", "--table", "handled").wants(exitDone)
 	src, err := source.Parse("test", s.dsn)
 	if err != nil {
 		t.Fatal(err)

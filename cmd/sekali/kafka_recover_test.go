@@ -352,7 +352,7 @@ func TestTheStatementsOfARereadWorkOnEachDatabase(t *testing.T) {
 	t.Parallel()
 	for _, p := range places {
 		s, ctx := newShop(t, p), t.Context()
-		s.call("migrate", "outbox", "queues", "--apply").wants(exitDone)
+		s.create("outbox", "queues")
 		db, err := queued.Open(ctx, s.db, silent.Logger)
 		testkit.Must(t, err)
 		queue, row := queued.NewQueue(db, "kafka:a", "b"), queued.Row{Message: message.NewMessage("1", nil), Lane: "k"}

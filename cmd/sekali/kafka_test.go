@@ -326,7 +326,7 @@ func TestTheCLIRelaysToKafka(t *testing.T) {
 
 	producer := newShop(t, places[0])
 	producer.env = append(producer.env, "SEKALI_BROKER_URL="+s.url)
-	producer.call("migrate", "outbox", "queues", "--apply").wants(exitDone)
+	producer.create("outbox", "queues")
 	producer.write(s.orders.Name, "a", "b")
 	producer.exec("UPDATE sekali_outbox SET payload = CAST(id AS BLOB)")
 	producer.call("outbox", "relay", "--topic-exchange", "events").wants(exitUsage, "Kafka has only topics")

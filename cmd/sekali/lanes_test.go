@@ -18,7 +18,7 @@ import (
 func TestOperatorsAreToldWhatARedriveCannotKeepOfALane(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[1])
-	s.call("migrate", "dlq", "--apply").wants(exitDone)
+	s.create("dlq")
 	letters, err := dlq.Open(t.Context(), s.db, dlq.Config{
 		Inboxes: map[string]*inbox.Inbox{"own": s.box}, AllowLossOnCrash: true, Logger: silent.Logger,
 	})

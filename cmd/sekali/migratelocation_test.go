@@ -2,6 +2,7 @@ package main
 
 import (
 	"database/sql"
+	"fmt"
 	"os"
 	"testing"
 
@@ -34,10 +35,9 @@ func TestMigrateDoesNotShadowTables(t *testing.T) {
 	url := fromDump(t, "7a9ae20", "CREATE SCHEMA AUTHORIZATION CURRENT_USER") // first in the default search path
 	c := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + url}}
 
-	c.call("inbox", "migrate").wants(exitFailed, "search_path")
-	c.call("dlq", "migrate").wants(exitFailed, "search_path")
+	c.call("migrate", "--apply").wants(exitFailed, "search_path")
 	c.call("migrate", "--apply", "--inbox", "stock="+url+"&search_path=public").wants(exitDone, "up to date")
-	c.call("migrate", "inbox", "--apply").wants(exitFailed, "search_path")
+	c.call("migrate", "--apply").wants(exitFailed, "search_path")
 }
 
 func TestMigrateDoesNotOverlookACustomTable(t *testing.T) {
@@ -48,17 +48,56 @@ func TestMigrateDoesNotOverlookACustomTable(t *testing.T) {
 		c := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + url}}
 
 		c.call("migrate", "--apply").wants(exitFailed, "--table")
-		c.call("migrate", "--apply", "--table", "claims").wants(exitDone, "inbox in")
+		c.call("migrate", "--apply", "--table", "claims").wants(exitDone, "up to date")
 	}
 }
 
-func TestMigrateDoesNotMixDatabasesInAScript(t *testing.T) {
+func TestADatabaseForLettersGetsOnlyTheirTables(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	c := caller{t: t, env: []string{"SEKALI_INBOX=stock=sqlite:" + dir + "/a.db", "SEKALI_DB=sqlite:" + dir + "/b.db"}}
+	letters := caller{t: t, env: []string{"SEKALI_DB=sqlite:" + dir + "/b.db"}}
+	both := caller{t: t, env: append([]string{"SEKALI_INBOX=stock=sqlite:" + dir + "/a.db"}, letters.env...)}
 
-	c.call("migrate", "inbox", "dlq", "--print", "--from", "0").wants(exitUsage, "separately")
-	c.call("migrate", "dlq", "--print", "--from", "0").wants(exitDone, "sekali_dead_letters")
+	both.call("migrate", "--print", "--from", "0").wants(exitDone, "a.db", "give no inbox").lacks("b.db")
+	both.call("migrate", "--apply").wants(exitDone, "a.db", "b.db")
+	letters.call("migrate").wants(exitDone, "version 9, up to date")
+
+	// As an inbox, it lacks everything else. With any other part, it belongs to a service.
+	asInbox := caller{t: t, env: []string{"SEKALI_INBOX=sqlite:" + dir + "/b.db"}}
+	asInbox.call("migrate").wants(exitLeft, "version 8 of 9", "create the inbox tables").lacks("dlq")
+	asInbox.create("outbox")
+	letters.call("migrate").wants(exitLeft, "create the replay tables")
+}
+
+func TestMigrateFindsTablesInASchemaOfTheirOwn(t *testing.T) {
+	t.Parallel()
+	url := testkit.NewPostgresDatabase(t)
+	db := testkit.Pool(t, "pgx", url)
+	off := caller{t: t, env: []string{"SEKALI_INBOX=" + url}}
+	behind := caller{t: t, env: []string{"SEKALI_INBOX=" + url + "&search_path=public,sekali_home"}}
+
+	off.call("migrate", "--apply", "--schema", "sekali_home").wants(exitDone)
+	off.call("migrate", "--apply").wants(exitFailed, `"sekali_home"`, "search_path")
+	behind.call("migrate").wants(exitDone, "up to date")
+	behind.call("migrate", "--apply", "--schema", "other").wants(exitFailed, "SET SCHEMA")
+
+	for _, flags := range [][]string{{"--apply"}, {"--print"}} {
+		testkit.Exec(t, db, "DROP TABLE sekali_home.sekali_responses, sekali_home.sekali_crashes")
+		r := behind.call(append([]string{"migrate"}, flags...)...).wants(exitDone)
+		if flags[0] == "--print" {
+			testkit.Exec(t, db, r.out)
+		}
+		behind.call("migrate").wants(exitDone, "up to date")
+	}
+
+	_, err := db.Exec(off.call("migrate", "--print", "--from", "8").wants(exitDone).out)
+	testkit.Says(t, fmt.Sprint(err), "--schema")
+
+	var twins int
+	testkit.Must(t, db.QueryRow("SELECT count(*) FROM pg_tables WHERE schemaname IN ('public', 'other')").Scan(&twins))
+	if twins > 0 {
+		t.Errorf("%d tables are outside their schema", twins)
+	}
 }
 
 func TestTablesOfVersion1AskForMigrateApply(t *testing.T) {

@@ -16,7 +16,7 @@ import (
 func TestTheRelayTellsTwoOtherBrokersApart(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("outbox", "migrate").wants(exitDone)
+	s.create("outbox")
 	box, err := outbox.Open(t.Context(), s.db, outbox.Config{Logger: silent.Logger})
 	testkit.Must(t, err)
 

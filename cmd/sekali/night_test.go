@@ -146,7 +146,7 @@ func TestStatusNeedsNoTableOfDeadLetters(t *testing.T) {
 	d.call("status").wants(exitLeft, "Still on the broker: 1 dead letter")
 	d.call("pause", d.queue, "--why", "lunch").wants(exitDone)
 	d.call("actions").wants(exitDone, "lunch")
-	d.call("dlq", "collect", "orders.stock.dlq", "--until-empty").wants(exitFailed, "sekali dlq migrate")
+	d.call("dlq", "collect", "orders.stock.dlq", "--until-empty").wants(exitFailed, "sekali migrate --apply")
 	if d.depth("orders.stock.dlq") != 1 {
 		t.Error("a letter was taken without a table for it")
 	}

@@ -17,7 +17,7 @@ func TestAFrozenBrokerNodeIsPassedOver(t *testing.T) {
 	defer frozen.Close()
 
 	s := newShop(t, places[0])
-	s.call("dlq", "migrate").wants(exitDone)
+	s.create("dlq")
 	list := changed(t, testkit.RabbitMQ(t), func(u *url.URL) { u.Host = frozen.Addr().String() + "," + u.Host })
 
 	s.call("dlq", "collect", "no.such.dlq", "--until-empty", "--amqp", list).

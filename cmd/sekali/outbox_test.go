@@ -59,7 +59,7 @@ func TestOperatorsSeeATopicThatWaitsForAQueue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
-	d.call("outbox", "migrate").wants(exitDone)
+	d.create("outbox")
 	d.write("orders.shipped", "a")
 	relay := d.spawn("outbox", "relay")
 
@@ -76,7 +76,7 @@ func TestMessagesThatTheBrokerRefused(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
-		d.call("outbox", "migrate").wants(exitDone, "The tables exist in")
+		d.create("outbox")
 		d.call("outbox", "list").wants(exitDone, "No message is set aside", "Waiting to be sent: none", "No relay runs")
 		const long = "0198c3a2-7b1c-7def-8a3b-5d2f1e0c9b8a"
 		d.write("orders.shipped", long, "b", "c")
@@ -124,7 +124,7 @@ func TestDiscardingMessagesAsksFirst(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[0])
-	d.call("outbox", "migrate").wants(exitDone)
+	d.create("outbox")
 	d.write("nowhere", "a")
 	d.refused(1)
 	d.asks, d.answers = true, "n\n"
@@ -138,7 +138,7 @@ func TestTheRelaySendsToExchanges(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
-	d.call("outbox", "migrate").wants(exitDone)
+	d.create("outbox")
 	for _, use := range []struct{ exchange, kind, key, topic, flags string }{
 		{"orders.paid", amqp.ExchangeFanout, "", "orders.paid", "--pubsub"},
 		{"events", amqp.ExchangeTopic, "orders.*", "orders.sent", "--topic-exchange events"},
@@ -162,7 +162,7 @@ func TestTwoRelays(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newDesk(t, places[1])
-	d.call("outbox", "migrate").wants(exitDone)
+	d.create("outbox")
 	first := d.spawn("outbox", "relay")
 	d.until("it sends", func() bool { return !strings.Contains(d.call("outbox", "list").out, "No relay runs") })
 	d.call("outbox", "relay", "--amqp", testkit.NewVirtualHost(t)).wants(exitFailed, "another relay runs", "give all relays the same target")
@@ -176,16 +176,16 @@ func TestTwoRelays(t *testing.T) {
 func TestADatabaseWithoutOutbox(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(_ *testing.T, s *shop) {
-		s.call("outbox", "migrate", "--print").wants(exitDone, "CREATE TABLE IF NOT EXISTS sekali_outbox")
+		s.call("migrate", "--print").wants(exitDone, "CREATE TABLE IF NOT EXISTS sekali_outbox")
 		s.call("outbox", "list").wants(exitDone, "No message is set aside: there is no table for an outbox in")
-		s.call("outbox", "retry", "1").sentence(exitFailed, "there is no table sekali_outbox in", `run "sekali outbox migrate"`)
+		s.call("outbox", "retry", "1").sentence(exitFailed, "there is no table sekali_outbox in", `run "sekali migrate --apply"`)
 	})
 }
 
 func TestOutboxListSaysWhyTheRelayCannotSend(t *testing.T) {
 	t.Parallel()
 	s := &situation{desk: newDesk(t, places[0])}
-	s.call("outbox", "migrate").wants(exitDone)
+	s.create("outbox")
 	s.write("shipped", "a")
 	s.relayFails("the queue is full")
 	s.call("outbox", "list").wants(exitDone, `topic "shipped": the queue is full`)

@@ -11,7 +11,7 @@ import (
 func TestAPartialAnswerSaysSoAndLeadsToTheFullAnswer(t *testing.T) {
 	t.Parallel()
 	d := &desk{shop: newShop(t, places[0])}
-	d.call("migrate", "dlq", "outbox", "replay", "--apply").wants(exitDone)
+	d.create("dlq", "outbox", "replay")
 	d.register("orders.stock")
 	d.process("orders.stock", "order-1")
 	d.keep("label-1", "sekali_cause_consumer=orders.stock&sekali_cause_key=order-1")
@@ -42,7 +42,7 @@ func TestAPartialAnswerSaysSoAndLeadsToTheFullAnswer(t *testing.T) {
 func TestTimedASlowServerIsNotCalledUnreachable(t *testing.T) {
 	testkit.FullOnly(t)
 	s := newShop(t, places[1])
-	s.call("migrate", "dlq", "outbox", "queues", "--apply").wants(exitDone)
+	s.create("dlq", "outbox", "queues")
 	lock, err := s.db.BeginTx(t.Context(), nil)
 	testkit.Must(t, err)
 	defer lock.Rollback()

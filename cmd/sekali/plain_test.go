@@ -189,8 +189,8 @@ func TestCollectCreatesNoTablesBesideOthers(t *testing.T) {
 	atEvery(t, func(t *testing.T, p place) {
 		dsn := p.dsn(t)
 		c := caller{t: t, env: []string{"SEKALI_AMQP_URL=" + testkit.NewVirtualHost(t)}}
-		c.call("inbox", "migrate", "--inbox", dsn).wants(exitDone)
-		c.call("dlq", "collect", "orders.dead", "--db", dsn).wants(exitFailed, "sekali dlq migrate")
+		caller{t: t, env: []string{"SEKALI_INBOX=" + dsn}}.create("inbox")
+		c.call("dlq", "collect", "orders.dead", "--db", dsn).wants(exitFailed, "sekali migrate --apply")
 	})
 }
 
@@ -218,7 +218,7 @@ func TestCollectKeepsTheOrderOfABrokerWhoseServicesHaveQueuesInATable(t *testing
 	}
 
 	s := newShop(t, places[0])
-	s.call("migrate", "queues", "--apply").wants(exitDone)
+	s.create("queues")
 	testkit.Until(t, "all are collected", func() bool {
 		s.call("dlq", "collect", "orders.dlq", "--until-empty", "--broker", scheme+"://").wants(exitDone)
 		return testkit.Count(t, s.db, "SELECT count(*) FROM sekali_dead_letters") == 200

@@ -31,7 +31,7 @@ func TestStatusWithoutConsumersSaysThatItHasCheckedNoQueue(t *testing.T) {
 func TestEraseNamesWhatItHasDeleted(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(_ *testing.T, s *shop) {
-		s.call("migrate", "outbox", "--apply").wants(exitDone)
+		s.create("outbox")
 		for _, key := range []string{"order-1", "order-2"} {
 			s.setTimer("review-"+key, message.NewMessage(key, nil))
 			s.leaveUnsent(key, "")
@@ -48,7 +48,7 @@ func TestEraseNamesWhatItHasDeleted(t *testing.T) {
 func TestExplainDoesNotCallATextThatIsNoKeyUnprocessed(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("migrate", "outbox", "--apply").wants(exitDone)
+	s.create("outbox")
 	s.register("stock")
 	s.process("stock", "evt-a")
 	s.leaveUnsent("evt-b", "order 1234")

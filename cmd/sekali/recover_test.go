@@ -20,7 +20,7 @@ type backup struct {
 func newBackup(t *testing.T, p place) backup { return asBackup(newShop(t, p)) }
 
 func asBackup(s *shop) backup {
-	s.call("migrate", "outbox", "order", "replay", "--apply").wants(exitDone)
+	s.create("outbox", "order", "replay")
 	store, err := recovery.Open(s.t.Context(), s.db, silent.Logger)
 	testkit.Must(s.t, err)
 

@@ -226,7 +226,7 @@ func (l *openLetters) explain(err error) error {
 	switch {
 	case errors.Is(err, dlq.ErrNoTable):
 		return failf(`%w in %s: if this is the right database, run "%s"; otherwise name it with --db`,
-			dlq.ErrNoTable, l.place(), advice.DLQMigrate)
+			dlq.ErrNoTable, l.place(), advice.Migrate.Flags("--apply"))
 	case errors.Is(err, dlq.ErrNoLetter):
 		return failf("there is no letter with this id: see %s", advice.DLQList)
 	case errors.Is(err, dlq.ErrNoRun):

@@ -139,7 +139,7 @@ func TestReleasedOutputOfInboxCommands(t *testing.T) {
 
 	s.run(
 		"no-such-command", "status --no-such-flag", "inbox show", "pause orders.stock", "inbox show missing",
-		"inbox migrate", "inbox migrate --print", "inbox check", "inbox check --table missing", "inbox stats",
+		"inbox check", "inbox check --table missing", "inbox stats",
 		"pause orders.stock --why x", "status", "inbox show orders.stock", "resume orders.stock --why x",
 		"inbox purge orders.stock --keep 1d --why x --yes",
 		"inbox horizon orders.stock now --why x --yes",
@@ -166,7 +166,7 @@ func TestReleasedOutputOfDeadLetterCommands(t *testing.T) {
 	}
 	s.stopService()
 
-	s.run("dlq migrate", "dlq migrate --print", "dlq collect orders.stock.dlq --until-empty")
+	s.run("dlq collect orders.stock.dlq --until-empty")
 	for name, key := range map[string]string{"TEXT": "order-1", "BINARY": "order-2", "OTHER": "order-3"} {
 		s.vars[name] = itoa(s.call("dlq", "list", "--key", key, "--json").wants(0).line()["id"])
 	}
@@ -197,7 +197,7 @@ func TestReleasedOutputOfOutboxCommands(t *testing.T) {
 
 	s := newTranscript(t)
 	s.stopService()
-	s.run("outbox migrate", "outbox migrate --print")
+	s.create("outbox")
 	s.write("nowhere", "text")
 	s.writeBinary("nowhere", "binary")
 	s.run("outbox list # waiting", "status # waiting", "explain text")
@@ -235,7 +235,7 @@ func TestReleasedOutputOfCallCommands(t *testing.T) {
 
 	s := newTranscript(t)
 	s.stopService()
-	s.run("calls migrate", "calls migrate --print")
+	s.create("calls")
 	s.exec(`INSERT INTO sekali_calls
 		(consumer, message_key, fingerprint, call_key, requests, until_at, searchable, ahead, state)
 		VALUES ('orders.stock', 'a', '1', 'k', 1, 1000, FALSE, 0, 'uncertain')`)

@@ -13,7 +13,7 @@ func TestReleasedOutputForStoredLanesAndPositions(t *testing.T) {
 
 	shop := newShop(t, places[0])
 	s := transcriptOf(shop.caller)
-	s.run("migrate outbox dlq queues --apply")
+	s.create("outbox", "dlq", "queues")
 	// Register would start a heartbeat, and the consumer must stay absent.
 	shop.exec(`INSERT INTO sekali_consumers (name, service, queue, key_rule, mode)
 		VALUES ('bank.shop', 'shop', '/kafka/bank.shop', 'header:event_id', 'enforce')`)
@@ -53,7 +53,7 @@ func TestReleasedOutputOfHandBackAndRetirement(t *testing.T) {
 
 	shop := newShop(t, places[0])
 	s := transcriptOf(shop.caller)
-	s.run("migrate outbox dlq queues --apply")
+	s.create("outbox", "dlq", "queues")
 	shop.exec(`INSERT INTO sekali_consumers (name, service, queue, key_rule, mode) VALUES
 		('bank.shop', 'shop', '/kafka/bank.shop', 'header:event_id', 'enforce'),
 		('old.shop', 'shop', '/kafka/old.shop', 'header:event_id', 'enforce')`)

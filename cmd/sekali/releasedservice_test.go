@@ -74,9 +74,8 @@ func TestReleasedOutputOfMigrate(t *testing.T) {
 	s := &transcript{desk: &desk{shop: newShop(t, places[0])}, facts: pinned.Facts{}}
 	s.run(
 		"migrate", "migrate missing", "migrate --apply --print", "migrate --from 2",
-		"migrate order", "migrate order --print", "migrate outbox --print --from 2",
-		"migrate inbox outbox calls dlq order --apply", "migrate # applied",
-		"migrate endpoint replay --apply", "migrate --print --dialect postgres", "migrate --print --dialect oracle",
+		"migrate --print", "migrate --print --from 2", "migrate --apply", "migrate # applied",
+		"migrate --print --dialect postgres", "migrate --print --dialect oracle",
 	)
 
 	s.facts.Check(t, "testdata/released/migrate.txt")
@@ -88,7 +87,7 @@ func TestReleasedRoutesOfAService(t *testing.T) {
 
 	s := newTranscript(t)
 	s.letters(2)
-	s.call("outbox", "migrate").wants(exitDone)
+	s.create("outbox")
 	s.write("nowhere", "retried")
 	s.write("nowhere", "discarded")
 	relay := s.spawn("outbox", "relay", "--unroutable-wait", "0")

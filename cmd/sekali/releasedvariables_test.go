@@ -32,7 +32,7 @@ func TestReleasedEnvironmentVariables(t *testing.T) {
 	with("SEKALI_CONFIG="+config, "SEKALI_SYSTEM=test").call("inbox", "stats", "--json").wants(0, `"inbox":"named"`)
 
 	custom := with("SEKALI_INBOX="+filepath.Join(t.TempDir(), "new.db"), "SEKALI_TABLE=from_variable")
-	custom.call("inbox", "migrate").wants(0)
+	custom.call("migrate", "--apply").wants(0)
 	custom.call("inbox", "stats").wants(0)
 	custom.call("inbox", "stats", "--table", "from_variable").wants(0)
 	custom.call("inbox", "stats", "--table", "from_flag").wants(1)

@@ -93,7 +93,7 @@ func TestRemovedEndpointsAndJobsAreRetired(t *testing.T) {
 func TestStoredMessagesAndTimersPreventARetirement(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("migrate", "outbox", "queues", "--apply").wants(exitDone)
+	s.create("outbox", "queues")
 	s.removed(inbox.Consumer{Name: "bank", Queue: "/artemis/bank", KeyRule: "header:event_id"})
 	s.schedule("bank", time.Now().Add(time.Hour))
 	s.retire("bank").wants(exitFailed, "1 scheduled")

@@ -16,7 +16,7 @@ func TestOperatorsSeeABlockedGroupAndEndItsBackoff(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
 		s := newShop(t, p)
-		s.call("migrate", "outbox", "dlq", "queues", "--apply").wants(exitDone)
+		s.create("outbox", "dlq", "queues")
 		c := inbox.Consumer{Name: "bank", Service: "shop", Queue: "/artemis/bank", KeyRule: "header:event_id"}
 		testkit.Must(t, s.box.Register(t.Context(), c))
 		db, err := queued.Open(t.Context(), s.db, new(testkit.Log).Logger())

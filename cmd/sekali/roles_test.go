@@ -30,52 +30,40 @@ func rolesPage(t *testing.T, heading string) string {
 	return code
 }
 
-var operatorTables = regexp.MustCompile(`GRANT SELECT, INSERT, UPDATE, DELETE ON ([\w,\s]+) TO sekali_operator;`)
+// grantee migrates with a flag that grants, and returns the DSN of its new role. Roles belong to the whole server, so
+// each test gives them a name of its own, which is also the password.
+func (s *shop) grantee(flag string) (dsn string) {
+	s.t.Helper()
+	name := testkit.RoleName(s.t)
+	if s.place.name == "MariaDB" {
+		c, err := mysql.ParseDSN(s.dsn)
+		testkit.Must(s.t, err)
+		c.User = name
+		c.Passwd = name
+		dsn = c.FormatDSN()
 
-// mysqlGrants returns the page's code for MySQL. As the page says, it repeats the GRANT for each table that operators get
-// on PostgreSQL.
-func mysqlGrants(t *testing.T) string {
-	t.Helper()
-	found := operatorTables.FindStringSubmatch(rolesPage(t, "PostgreSQL"))
-	if found == nil {
-		t.Fatal("docs/reference/permissions.md grants sekali_operator no tables on PostgreSQL")
+		s.exec("CREATE USER " + name + " IDENTIFIED BY '" + name + "'")
+		s.t.Cleanup(func() { s.exec("DROP USER " + name) })
+	} else {
+		dsn = changed(s.t, s.dsn, func(u *url.URL) { u.User = url.UserPassword(name, name) })
+
+		s.exec("CREATE ROLE " + name + " LOGIN PASSWORD '" + name + "'")
+		s.t.Cleanup(func() { s.exec("DROP OWNED BY " + name + "; DROP ROLE " + name) })
 	}
 
-	var code strings.Builder
-	code.WriteString(rolesPage(t, "MySQL and MariaDB"))
-	for table := range strings.SplitSeq(found[1], ",") {
-		code.WriteString("GRANT SELECT ON shop." + strings.TrimSpace(table) + " TO sekali_reader;\n")
-	}
-	return code.String()
+	s.call("migrate", "--apply", flag, name).wants(exitDone)
+	return dsn
 }
 
-// as returns a caller with the rights of a role of docs/reference/permissions.md. Roles belong to the whole server, so
-// each test gives them a name of its own, which is also the password.
+// as returns a caller with the rights of a role of docs/reference/permissions.md.
 func (d *desk) as(role string) caller {
 	d.t.Helper()
-	name := testkit.RoleName(d.t)
-	var code, drop, dsn string
-	if d.place.name == "MariaDB" {
-		c, err := mysql.ParseDSN(d.dsn)
-		if err != nil {
-			d.t.Fatal(err)
-		}
-		code, drop = strings.ReplaceAll(mysqlGrants(d.t), "shop.", c.DBName+"."), "DROP USER "+name
-		if role == "sekali_operator" { // as the page says
-			code = strings.NewReplacer("sekali_reader", role, "GRANT SELECT", "GRANT SELECT, INSERT, UPDATE, DELETE").Replace(code)
-		}
-		c.User, c.Passwd = name, name
-		dsn = c.FormatDSN()
-	} else {
-		code, drop = rolesPage(d.t, "PostgreSQL"), "DROP OWNED BY "+name+"; DROP ROLE "+name
-		dsn = changed(d.t, d.dsn, func(u *url.URL) { u.User = url.UserPassword(name, name) })
+	flag := regexp.MustCompile(`(--grant\S*) ` + role).FindStringSubmatch(rolesPage(d.t, "Databases"))
+	if flag == nil {
+		d.t.Fatalf("docs/reference/permissions.md grants %s nothing", role)
 	}
-	for statement := range strings.SplitSeq(strings.TrimSpace(code), ";\n") {
-		if strings.Contains(statement, role) {
-			d.exec(strings.NewReplacer(role, name, "secret", name).Replace(statement))
-		}
-	}
-	d.t.Cleanup(func() { d.exec(drop) })
+
+	dsn := d.grantee(flag[1])
 	return caller{t: d.t, env: []string{"SEKALI_INBOX=stock=" + dsn, "SEKALI_AMQP_URL=" + d.brokerAs(role), "SEKALI_WHO=ada"}}
 }
 
@@ -109,9 +97,9 @@ func atServers(t *testing.T, test func(d *desk)) {
 	for _, p := range testkit.Sample(t, places[1:]...) {
 		t.Run(p.name, func(t *testing.T) {
 			d := newDesk(t, p)
-			d.call("outbox", "migrate").wants(exitDone)
-			d.call("calls", "migrate").wants(exitDone)
-			d.call("migrate", "order", "endpoint", "replay", "queues", "--apply").wants(exitDone)
+			d.create("outbox")
+			d.create("calls")
+			d.create("order", "endpoint", "replay", "queues")
 			d.letters(4)
 			d.fix()
 			test(d)

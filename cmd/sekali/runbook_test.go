@@ -149,7 +149,7 @@ var situations = map[string]func(d *desk){
 	},
 	"Pause a consumer": func(d *desk) { d.statusHas(`"instances":`, `"per_minute":`) },
 	"Outbox messages are not sent": func(d *desk) {
-		d.call("outbox", "migrate").wants(exitDone)
+		d.create("outbox")
 		d.write("orders.shipped", "0198c3a2-7b1c-7def-8a3b-5d2f1e0c9b8a", "0198c3a2-7b1d-7c04-9e51-c7f3a1b2d6e0")
 		d.refused(2)
 		d.write("orders.shipped", "0198c3a2-9f40-7a3e-8d17-2b6c5e4f9a01")
@@ -204,7 +204,7 @@ var situations = map[string]func(d *desk){
 		r.sendUnread("ships")
 	},
 	"In a deploy job": func(d *desk) {
-		d.call("outbox", "migrate").wants(exitDone)
+		d.create("outbox")
 		d.exec("DROP INDEX sekali_outbox_later_at")
 	},
 	"Turn ordering on or off": func(d *desk) {

@@ -16,7 +16,7 @@ func (d *desk) keep(eventID, metadata string) {
 func TestExplainShowsSentMessagesAndEraseDeletesThem(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[0])
-	d.call("migrate", "outbox", "replay", "--apply").wants(exitDone)
+	d.create("outbox", "replay")
 	d.fix()
 	d.publish("orders.stock", "order-1", "{}")
 	d.processed("order-1")

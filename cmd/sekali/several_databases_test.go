@@ -9,7 +9,7 @@ import (
 func TestMigrateWithASharedTableAlsoUpgradesTheInboxesOwn(t *testing.T) {
 	t.Parallel()
 	s, shared := newShop(t, places[0]), places[0].dsn(t)
-	s.call("migrate", "dlq", "--apply", "--db", shared).wants(exitDone)
+	s.call("migrate", "--apply", "--db", shared).wants(exitDone)
 	testkit.Exec(t, s.db, "DROP TABLE sekali_letter_links")
 
 	s.call("migrate", "--db", shared).wants(exitLeft, "migrations are due")
@@ -20,7 +20,7 @@ func TestMigrateWithASharedTableAlsoUpgradesTheInboxesOwn(t *testing.T) {
 func TestEraseAndOrderTakeAProducerWithoutAnInbox(t *testing.T) {
 	t.Parallel()
 	s, producer := newShop(t, places[0]), newTranscript(t)
-	producer.call("outbox", "migrate").wants(exitDone)
+	producer.create("outbox")
 	producer.write("mails", "mail-1")
 	producer.write("mails", "mail-2")
 	for _, table := range []string{"processed_messages", "sekali_actions"} {

@@ -150,7 +150,7 @@ func (p *proxy) serve(ctx context.Context, client net.Conn, address string) {
 func TestASystemInWhichNothingHasRunIsNotHealthy(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("outbox", "migrate").wants(exitDone)
+	s.create("outbox")
 	s.call("status").wants(exitDone, "no relay runs", "Status: No consumers yet")
 }
 

@@ -91,7 +91,7 @@ func TestTwoNamesForOneDatabaseCountOnce(t *testing.T) {
 		s := newShop(t, p)
 		s.register("orders.stock")
 		s.collects("orders.stock", "order-1")
-		s.typed("outbox migrate").wants(exitDone)
+		s.create("outbox")
 		c := s.with("SEKALI_INBOX_POST=" + s.respelled())
 
 		for _, line := range []string{"inbox stats", "dlq list", "outbox list"} {
@@ -108,7 +108,7 @@ func TestOutboxesOfAllDatabasesAreCovered(t *testing.T) {
 	t.Parallel()
 	stock, mail, c := twoServices(t, places[0])
 	for _, s := range []*shop{stock, mail, mail} {
-		s.typed("outbox migrate").wants(exitDone)
+		s.create("outbox")
 		s.exec(setAside)
 	}
 
@@ -149,7 +149,7 @@ func TestAResolvedCallIsSentFromItsServicesOwnTable(t *testing.T) {
 	d.uncertain("a")
 	d.collect("courier.book.dlq", 1)
 	other := newShop(t, places[0])
-	other.typed("calls migrate").wants(exitDone)
+	other.create("calls")
 	c := d.with("SEKALI_DB="+other.dsn, "SEKALI_INBOX_MAIL="+other.dsn)
 
 	c.typed("calls list").wants(exitDone, "stock:1")

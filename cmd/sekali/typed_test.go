@@ -117,7 +117,7 @@ func TestAFilterThatCanMatchNothingSaysSo(t *testing.T) {
 func TestTheNamesOfAWatermillApplicationLeadToItsMessages(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
-	s.call("migrate", "outbox", "queues", "--apply").wants(exitDone)
+	s.create("outbox", "queues")
 	c := inbox.Consumer{Name: "reserve", Service: "shop", Queue: "/watermill/reserve", KeyRule: "header:event_id"}
 	testkit.Must(t, s.box.Register(t.Context(), c))
 	sources := map[string][]sqldb.Source{c.Name: {{Topic: "orders", Queue: "orders_stock"}}}

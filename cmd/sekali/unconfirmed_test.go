@@ -45,7 +45,7 @@ func TestAChangeWithoutAnAnswerMayHaveBeenMade(t *testing.T) {
 				{"inbox mode stock observe", "sekali actions", "sekali_actions WHERE action = 'mode'"},
 				{"inbox purge stock --keep 30d", "the same command again", ""},
 				{"environment staging", "sekali environment", ""},
-				{"migrate calls --apply", "the same command again", ""},
+				{"migrate --apply", "the same command again", ""},
 				{"pause stock", "sekali actions", "sekali_actions WHERE action = 'pause'"},
 				{"inbox accept-queue stock v2", "sekali actions", ""},
 				{"inbox rename stock store --stopped", "sekali actions", ""},

@@ -23,7 +23,7 @@ func TestAServicesDatabaseThatIsGivenOnlyAsDBIsNamed(t *testing.T) {
 func TestErasingReachesTheOutboxOfAServiceWithoutConsumers(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(t *testing.T, s *shop) {
-		s.call("migrate", "outbox", "--apply").wants(exitDone)
+		s.create("outbox")
 		s.setTimer("remind", message.NewMessage("order-17", []byte("ada@example.com")))
 
 		onlyDB := caller{t: t, env: []string{"SEKALI_DB=" + s.dsn, "SEKALI_WHO=ada"}}

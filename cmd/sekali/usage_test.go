@@ -97,7 +97,7 @@ func TestWrongUseEndsWithTwoAndSaysWhatIsRight(t *testing.T) {
 		{"dlq redrive 1 --rate -1", "must not be negative"},
 		{"dlq collect", "DLQ is missing"},
 		{"outbox list", "which inbox? Give --inbox name=DSN"},
-		{"outbox migrate --inbox a=/x.db --inbox b=/y.db", "choose the one whose service sends the messages with --in NAME"},
+		{"migrate --print --inbox a=/x.db --inbox b=/y.db", "choose it with --in NAME"},
 		{"outbox show", "ID is missing"},
 		{"outbox show x", `"x" is not the id of a message`},
 		{"outbox retry", "which messages? Give either their ids"},
@@ -146,9 +146,9 @@ func TestInboxesWithoutATableOfLettersAreNotTakenForEmptyOnes(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	c := caller{t: t, env: []string{"SEKALI_INBOX_A=" + dir + "/a.db", "SEKALI_INBOX_B=" + dir + "/b.db"}}
-	c.call("inbox", "migrate").wants(exitDone, "/a.db", "/b.db")
+	c.create("inbox")
 	c.call("dlq", "list").wants(exitFailed, "no table sekali_dead_letters", "name it with --db")
-	c.call("dlq", "migrate").wants(exitDone, "/a.db", "/b.db")
+	c.call("migrate", "--apply").wants(exitDone, "/a.db", "/b.db")
 	c.call("dlq", "list").wants(exitDone, "No dead letters")
 	c.call("inbox", "stats", "--in", "a", "--json").wants(exitDone)
 }

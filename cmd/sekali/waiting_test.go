@@ -23,7 +23,7 @@ import (
 // storeWaiting stores an order's retry, a message behind it, and its timer.
 func (s *shop) storeWaiting(order string) {
 	ctx := s.t.Context()
-	s.call("migrate", "outbox", "queues", "--apply").wants(exitDone)
+	s.create("outbox", "queues")
 	c := inbox.Consumer{Name: "billing", Service: "shop", Queue: "/kafka/billing", KeyRule: "header:event_id"}
 	testkit.Must(s.t, s.box.Register(ctx, c))
 
@@ -205,7 +205,7 @@ func TestAServiceWithoutAnInboxHasTimersButNoAuditLog(t *testing.T) {
 	atEvery(t, func(t *testing.T, p place) {
 		s := &shop{t: t, place: p, dsn: p.dsn(t)}
 		s.caller = caller{t: t, env: []string{"SEKALI_DB=" + s.dsn, "SEKALI_WHO=ada"}}
-		s.call("outbox", "migrate").wants(exitDone)
+		s.create("outbox")
 		s.connect()
 		s.setTimer("pay", message.NewMessage("1", nil))
 

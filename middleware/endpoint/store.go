@@ -50,7 +50,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable, secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate endpoint --apply", ErrNoTable)
+		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate --apply", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

@@ -55,7 +55,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		fix := advice.Variant("call order.Migrate, or run the statements of order.Schema",
-			advice.CLI, advice.Textf("run %s", advice.Migrate.With("order").Flags("--apply")))
+			advice.CLI, advice.Textf("run %s", advice.Migrate.Flags("--apply")))
 		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)

@@ -27,7 +27,7 @@ func TestKeepSentDerivesIDs(t *testing.T) {
 			t.Parallel()
 			shared := withoutBroker(t, database)
 			_, err := outbox.Open(t.Context(), shared.db, outbox.Config{KeepSent: time.Hour})
-			wantError(t, err, "sekali migrate replay --apply")
+			wantError(t, err, "sekali migrate --apply")
 
 			testkit.Must(t, recovery.Tables.Migrate(t.Context(), shared.db))
 			shared.outbox, err = outbox.Open(t.Context(), shared.db, outbox.Config{KeepSent: time.Hour})

@@ -28,7 +28,7 @@ func (k *keeping) wantKept(want ...string) {
 func TestMessagesThatCannotBeKeptStayAndAreSentOnce(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ fault, repair, fix string }{
-		"missing":    {"ALTER TABLE sekali_sent RENAME TO gone", "ALTER TABLE gone RENAME TO sekali_sent", "sekali migrate replay"},
+		"missing":    {"ALTER TABLE sekali_sent RENAME TO gone", "ALTER TABLE gone RENAME TO sekali_sent", "sekali migrate --apply"},
 		"unwritable": {"ALTER TABLE sekali_sent ADD odd INT NOT NULL", "ALTER TABLE sekali_sent DROP odd", "give it a default"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -76,5 +76,5 @@ func TestReadyNamesTheMissingTableOfSentMessages(t *testing.T) {
 	k.outbox = k.writer(0)
 	k.relay(k)
 	k.eventually("the relay is not ready", func() bool { return k.outbox.Ready() != nil })
-	wantError(t, k.outbox.Ready(), "sekali migrate replay --apply")
+	wantError(t, k.outbox.Ready(), "sekali migrate --apply")
 }

@@ -27,7 +27,7 @@ func (o *Outbox) nameEmptyDatabase(ctx context.Context) error {
 	}
 
 	const missing = "the table sekali_outbox_relay has no row 0"
-	fix := advice.CreateTables("call outbox.Migrate", advice.OutboxMigrate)
+	fix := advice.CreateTables("call outbox.Migrate")
 	if filled == "" {
 		return advice.Errorf(missing+", as after a test's reset or a schema-only dump: %s again", fix)
 	}

@@ -142,9 +142,8 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		fix := advice.CreateTables("call outbox.Migrate, or run the statements of outbox.Schema with your "+
-			"migration tool",
-			advice.OutboxMigrate)
+		fix := advice.CreateTables("call outbox.Migrate, or run the statements of outbox.Schema with your " +
+			"migration tool")
 		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)

@@ -34,9 +34,9 @@ func SetBroker(usual string) Text {
 }
 
 // CreateTables is the fix for missing tables, for a Go program and for the CLI.
-func CreateTables(inGo string, migrate Command) Text {
+func CreateTables(inGo string) Text {
 	return Variant(inGo, CLI, Textf(`is this the database that the services use? If it is, run "%s", `+
-		`or the statements of "%s" with your migration tool`, migrate, migrate.Flags("--print")))
+		`or the statements of "%s" with your migration tool`, Migrate.Flags("--apply"), Migrate.Flags("--print")))
 }
 
 // AllowLoss is the fix that accepts a database which can lose commits. The option is a field of a store's Config.

@@ -50,7 +50,7 @@ func Table(ctx context.Context, s *system.System, queue, diedIn string) (*system
 		part, err := s.In(homes[0])
 		if errors.Is(err, system.ErrNoTable) {
 			err = advice.Errorf("inbox %s has no table for the letters of queue %q: run %s",
-				homes[0], queue, advice.DLQMigrate)
+				homes[0], queue, advice.Migrate.Flags("--apply"))
 		}
 		return part, err
 	}

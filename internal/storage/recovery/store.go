@@ -57,7 +57,7 @@ func Open(ctx context.Context, pool *sql.DB, log *slog.Logger) (*Store, error) {
 	db, err := Tables.Open(ctx, pool, "sekali_sent", log)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		return nil, driver.ConfigErrorf(op, "%w: call replay.Migrate, or run: sekali migrate replay --apply", ErrNoTable)
+		return nil, driver.ConfigErrorf(op, "%w: call replay.Migrate, or run: sekali migrate --apply", ErrNoTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

@@ -3,7 +3,8 @@
 //   - [Dialect] has the SQL that differs between them. [Dialect.Find] looks for a table or column.
 //   - [DB] and [Tx] run the same statements on each, for the outbox, calls, ordering and dead letters.
 //   - [SQLState], [MySQLCode] and [HasCode] read the error codes of all drivers.
-//   - [Migrations] create and upgrade tables. [Dialect.CheckWritable] says whether live tables accept our rows.
+//   - [Migrations] create and upgrade the tables of one part, and a [Series] prints them for other tools.
+//   - [Dialect.CheckWritable] says whether live tables accept our rows.
 //   - [Conn] and [TimedTx] limit the waits on a server, and drop connections to one that is dead, frozen or read-only.
 //     Finding the new primary is left to the driver, DNS or a pooler.
 //

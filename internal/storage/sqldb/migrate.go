@@ -30,14 +30,18 @@ func (s Migrations) Run(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
-// Apply takes the steps that are due. Without any, it takes no lock. It is safe to call from several
-// processes at once, and again after a crash.
+// Apply takes the steps that are due. Without any, and without Grants and a Home, it takes no lock. It is safe to call
+// from several processes at once, and again after a crash.
 func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 	state, err := s.Inspect(ctx, db)
-	if err != nil || len(state.Due) == 0 {
+	idle := len(state.Due) == 0 && len(s.Grants) == 0 && s.Home == ""
+	if err != nil || idle {
 		return err
 	}
-	if state.Shadowed > 0 && s.mayCreate(ctx, db) { // otherwise the steps are denied, and Run accepts complete tables
+
+	s.Home = state.home
+	// Without the privilege, the steps are denied, and Run accepts complete tables.
+	if state.Shadowed > 0 && (s.Home != "" || s.mayCreate(ctx, db)) {
 		return s.ShadowError()
 	}
 	if s.Dialect == SQLite {
@@ -106,8 +110,7 @@ func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration)
 		}
 	}
 
-	// The record has its own transaction: its table can belong to another component's user.
-	for _, steps := range [][]Step{slices.Concat(s.Upgrade, s.steps()), s.recordSteps()} {
+	for _, steps := range s.transactions() {
 		if err := s.take(ctx, db, conn, steps, wait); err != nil {
 			// SQLite refuses ROLLBACK without a transaction, and its connection may hold the whole database.
 			if cleanUp(ctx, conn, "ROLLBACK") != nil && s.Dialect != SQLite {
@@ -119,6 +122,29 @@ func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration)
 	return nil
 }
 
+// transactions returns the steps of an attempt. The record has its own transaction: its table can belong to another
+// part's user. Grants commit with their tables. MySQL cannot do that, but there a user does not see a table before its
+// grant, and only the record would tell a running program that the table exists.
+func (s Migrations) transactions() [][]Step {
+	tables := slices.Concat(s.Upgrade, s.steps(), []Step{s.grantStep(s.steps())})
+	record := append(s.recordSteps(), s.grantStep(s.recordSteps()))
+
+	if s.Home != "" {
+		tables = slices.Insert(tables, 0, always("create the schema", createHome(s.Home)))
+		record = append(record, always("mark the schema", markHome(s.Home)))
+	}
+	return [][]Step{tables, record}
+}
+
+// always returns a step for a statement that can be repeated, and that has its final names.
+func always(name, statement string) Step {
+	run := func(ctx context.Context, conn *sql.Conn) error {
+		_, err := conn.ExecContext(ctx, statement)
+		return err
+	}
+	return Step{Name: name, Due: func(Catalog) bool { return true }, Run: run}
+}
+
 // take runs those steps that are due, in one transaction if DDL is transactional.
 func (s Migrations) take(ctx context.Context, db *sql.DB, conn *sql.Conn, steps []Step, wait time.Duration) error {
 	begin, setup, _ := strings.Cut(s.Dialect.begin(wait), "; ") // Pgpool-II notices only a BEGIN that comes alone
@@ -128,6 +154,9 @@ func (s Migrations) take(ctx context.Context, db *sql.DB, conn *sql.Conn, steps 
 			_, err := conn.ExecContext(ctx, setup)
 			return err
 		})
+	}
+	if err == nil {
+		err = s.enterHome(ctx, conn)
 	}
 	if err != nil {
 		return err

@@ -47,6 +47,11 @@ type Migrations struct {
 	Table string
 	// Rename puts Schema and Table into a statement. Defaults to nil.
 	Rename func(text string) string
+	// Home is PostgreSQL's schema for the tables of all parts, not quoted, unless Schema is set. Apply creates it.
+	// Defaults to the Home of an earlier migration, and otherwise to the first schema of the search path.
+	Home string
+	// Grants are given by Apply and by scripts. Defaults to none.
+	Grants []Grant
 	// Logger hears of a long wait for another migration. Defaults to slog.Default().
 	Logger *slog.Logger
 
@@ -68,6 +73,7 @@ type Step struct {
 	version int
 	creates string // the table that SQL creates, if any
 	adds    object // the column that SQL adds, if any
+	records bool   // it is one of recordSteps
 	seeds   string // the table into which SQL inserts row 0, if any
 }
 

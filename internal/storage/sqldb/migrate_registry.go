@@ -18,6 +18,24 @@ func RegisterMigrations(component string, d *Dialect, source MigrationSource) {
 	sources[sourceName{component, d.Name}] = source
 }
 
+// FindSeries returns the migrations of parts. table is the inbox's Config.Table, and home and grants are as in Migrations.
+func FindSeries(parts []string, dialect, table, home string, grants []Grant) (Series, error) {
+	series := make(Series, len(parts))
+	for i, name := range parts {
+		part, err := FindMigrations(name, dialect, table)
+		if err != nil {
+			return nil, err
+		}
+
+		part.Grants = grants
+		if part.Schema == "" {
+			part.Home = home
+		}
+		series[i] = part
+	}
+	return series, nil
+}
+
 // FindMigrations returns the migrations of a component that the program links.
 func FindMigrations(component, dialect, table string) (Migrations, error) {
 	source, ok := sources[sourceName{component, dialect}]

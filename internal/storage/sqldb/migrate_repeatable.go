@@ -31,13 +31,8 @@ func (s Migrations) additionOf(statement string) (addition, bool) {
 	return addition{}, false
 }
 
-// fold moves additions into the steps that create their tables. PostgreSQL does not need that.
+// fold moves additions into the steps that create their tables.
 func (s Migrations) fold(steps []Step) (folded []Step) {
-	converts := len(steps) > 0 && steps[0].version == 0 // tables of version 1 exist, so their CREATE TABLE does nothing
-	if s.Dialect == Postgres || converts {
-		return steps
-	}
-
 	for _, step := range steps {
 		a, adds := s.additionOf(step.SQL)
 		i := slices.IndexFunc(folded, func(earlier Step) bool { return earlier.creates == a.table })
@@ -56,9 +51,9 @@ func (s Migrations) repeatable(statement string) string {
 	a, adds := s.additionOf(statement)
 	switch {
 	case !adds:
-		return s.rename(statement)
+		return s.qualify(statement)
 	case s.Dialect == Postgres:
-		return s.rename(strings.Replace(statement, " ADD COLUMN ", " ADD COLUMN IF NOT EXISTS ", 1))
+		return s.qualify(strings.Replace(statement, " ADD COLUMN ", " ADD COLUMN IF NOT EXISTS ", 1))
 	case s.Dialect == MySQL:
 		return s.unlessInCatalog(a, s.rename(statement))
 	default:
@@ -69,8 +64,6 @@ func (s Migrations) repeatable(statement string) string {
 
 // unlessInCatalog is for MySQL, which lacks MariaDB's IF NOT EXISTS for columns and indexes.
 func (s Migrations) unlessInCatalog(a addition, statement string) string {
-	literal := func(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-
 	schema := "DATABASE()"
 	if s.Schema != "" {
 		schema = literal(s.Schema)

@@ -39,7 +39,7 @@ func define(text, table, line string) string {
 
 // Since returns the steps that tables of a version need. Version 0 has no tables.
 func (s Migrations) Since(version int) []Step {
-	steps := slices.DeleteFunc(s.steps(), func(step Step) bool { return step.version <= version })
+	steps := s.between(version, SchemaVersion)
 	if version == 1 {
 		steps = slices.Concat(s.Upgrade, steps)
 	}
@@ -49,8 +49,13 @@ func (s Migrations) Since(version int) []Step {
 // Script returns steps as SQL for a migration tool. It ends before a step that SQL cannot express;
 // complete is false then. The steps of files can be repeated, except for SQLite's additions to existing tables.
 func (s Migrations) Script(steps []Step) (text string, complete bool) {
+	converts := len(steps) > 0 && steps[0].version == 0 // tables of version 1 exist, so their CREATE TABLE does nothing
+	if s.Dialect != Postgres && !converts {
+		steps = s.fold(steps)
+	}
+
 	var b strings.Builder
-	for _, step := range s.fold(steps) {
+	for _, step := range steps {
 		b.WriteString("-- " + s.Component + ": " + step.Name + "\n")
 		if step.Run != nil {
 			b.WriteString("-- SQL cannot do this. For it and the remaining steps, run: sekali migrate --apply\n")
@@ -61,7 +66,7 @@ func (s Migrations) Script(steps []Step) (text string, complete bool) {
 			if step.version > 0 {
 				one = s.repeatable(one)
 			} else {
-				one = s.rename(one)
+				one = s.qualify(one)
 			}
 			b.WriteString(one + ";\n")
 		}

@@ -86,7 +86,7 @@ func Open(ctx context.Context, db *sql.DB, transport broker.Broker, c Config) (b
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: set Migrate in service.Config, or run: %s",
-			err, advice.Migrate.With(queued.Component).Flags("--apply")))
+			err, advice.Migrate.Flags("--apply")))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	case table.Loss != "" && !c.AllowLossOnCrash:

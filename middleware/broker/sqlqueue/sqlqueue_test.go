@@ -132,7 +132,7 @@ func TestConformance(t *testing.T) {
 func TestOpenNamesTheMigration(t *testing.T) {
 	db, _ := testinbox.New(t, "sqlite")
 	_, err := sqlqueue.Open(t.Context(), db, memorybroker.New(memorybroker.Faults{}).Connect("stock"), sqlqueue.Config{})
-	testkit.Says(t, fmt.Sprint(err), "sekali_queued", "sekali migrate queues --apply")
+	testkit.Says(t, fmt.Sprint(err), "sekali_queued", "sekali migrate --apply")
 }
 
 // A second instance reads only the table, so stores and deletes of one lane race in the database.

@@ -110,8 +110,7 @@ const (
 	noVhost   = "the virtual host does not exist, or this user may not use it: check the end of the URL, and rabbitmqctl list_permissions"
 )
 
-var migrate = advice.Textf(`is this the database that the services use? If it is, run "%s" and, if you use them, `+
-	`"%s" and "%s"`, advice.InboxMigrate, advice.DLQMigrate, advice.OutboxMigrate)
+var migrate = advice.Textf(`is this the database that the services use? If it is, run "%s"`, advice.Migrate.Flags("--apply"))
 
 // server explains what a database answered.
 func server(err error) advice.Text {

@@ -118,16 +118,3 @@ func (s Source) Inbox(ctx context.Context, db *sql.DB, o Options) (b *inbox.Inbo
 	}
 	return b, err
 }
-
-// Migrate creates the tables of the inbox, if they are missing.
-func (s Source) Migrate(ctx context.Context, db *sql.DB, table string) (err error) {
-	switch s.Kind {
-	case Postgres:
-		err = pginbox.Migrate(ctx, db, pginbox.Config{Table: table})
-	case MySQL:
-		err = mysqlinbox.Migrate(ctx, db, mysqlinbox.Config{Table: table})
-	default:
-		err = sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{Table: table})
-	}
-	return s.Explain(err)
-}

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
 
 func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
@@ -20,7 +21,7 @@ func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = db.Close() })
 
-		if err := s.Migrate(t.Context(), db, ""); err != nil {
+		if err := pginbox.Migrate(t.Context(), db, pginbox.Config{}); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := s.Inbox(t.Context(), db, Options{}); err != nil {

@@ -38,7 +38,7 @@ func TestCodesStayAndDataGoes(t *testing.T) {
 }
 
 func TestNoCommandIsCut(t *testing.T) {
-	for _, command := range []string{"sekali calls resolve 17", "sekali calls migrate"} {
+	for _, command := range []string{"sekali calls resolve 17", "sekali migrate --apply"} {
 		for _, limit := range []int{maxShape, maxExample} {
 			for before := limit - len(command); before < limit; before++ {
 				got := WithCodes(strings.Repeat("x", before)+" "+command, "")

@@ -68,7 +68,7 @@ func (l Live) Check(ctx context.Context, db *sql.Tx, t *Table, log *slog.Logger)
 	case len(columns) == 0:
 		fix := fmt.Sprintf("call %s.Migrate, or run the statements of %[1]s.Schema with your migration tool", l.Package)
 		return nil, advice.Errorf("table %s does not exist for this user: %s",
-			t.Claims, advice.CreateTables(fix, advice.InboxMigrate))
+			t.Claims, advice.CreateTables(fix))
 	}
 	if err := Each(ctx, db, l.Faults, l.Args, func(rows *sql.Rows) error {
 		var sentence string

@@ -51,10 +51,10 @@ func (a *Admin) Ready(ctx context.Context, pkg string) error {
 	}
 	if sqldb.IsDenied(err) { // wrapped, because the CLI advises a reader to get less
 		return advice.Errorf("%w: if the table exists, let this user read and change it; otherwise %s",
-			err, advice.CreateTables("call "+pkg+".Migrate", advice.InboxMigrate))
+			err, advice.CreateTables("call "+pkg+".Migrate"))
 	}
 	if c := a.d.Class(err); c == driver.Plain || c == driver.Config { // SQLite has no class for a missing table
-		fix := advice.CreateTables("create the table with "+pkg+".Migrate or "+pkg+".Schema", advice.InboxMigrate)
+		fix := advice.CreateTables("create the table with " + pkg + ".Migrate or " + pkg + ".Schema")
 		return advice.Errorf("%v: %s, and let this user read and change it", err, fix) // the class of err says less
 	}
 	return err

@@ -62,7 +62,7 @@ func installEverything(t *testing.T, r *release) {
 			t.Errorf("--version prints %q", out)
 		}
 
-		run(t, dir, sekali, "inbox", "migrate", "--inbox", dir+"/shop.db")
+		run(t, dir, sekali, "migrate", "--apply", "--inbox", dir+"/shop.db")
 		run(t, dir, sekali, "inbox", "stats", "--inbox", dir+"/shop.db")
 	})
 
