@@ -76,7 +76,7 @@ func (l *Letters) changePage(ctx context.Context, page []*Letter, a *action, e E
 	id := a.id
 	err = l.write(ctx, func(q *tx) error {
 		locked := q.lock(page)
-		senders := q.senders()
+		senders := l.senders(q)
 		changed, id = 0, a.id
 		var ids []int64
 		var events []Event

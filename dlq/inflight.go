@@ -35,10 +35,14 @@ type senders struct {
 	q    *tx
 	live map[string]bool          // the runs that have a process
 	left map[string]time.Duration // for how long a run without a lease may still publish
+
+	publishTimeout time.Duration
 }
 
-func (q *tx) senders() senders {
-	s := senders{q: q, live: make(map[string]bool), left: make(map[string]time.Duration)}
+func (l *Letters) senders(q *tx) senders {
+	s := senders{
+		q: q, live: make(map[string]bool), left: make(map[string]time.Duration), publishTimeout: l.publishTimeout,
+	}
 	q.Each(func(scan func(...any)) {
 		var run string
 		scan(&run)
@@ -61,7 +65,7 @@ func (s senders) checkIdle(l *Letter) error {
 		s.left[l.Run] = 0
 		for _, r := range s.q.runs(" WHERE id = ?", l.Run) {
 			if r.cancelledLive {
-				s.left[l.Run] = leaseTrust + r.l.publishTimeout - r.run.Silent
+				s.left[l.Run] = leaseTrust + s.publishTimeout - r.run.Silent
 			}
 		}
 	}

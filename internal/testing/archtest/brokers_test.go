@@ -27,7 +27,7 @@ var notAKind = map[string][]string{
 
 	// A live broker or a Delivery may lack a name. RabbitMQ has one there: its virtual host.
 	"dlq/console":    {`own == ""`},
-	"middleware":     {`on.Broker != ""`, `on.Broker != ""`, `on.Broker != ""`},
+	"middleware":     {`on.Broker != ""`, `on.Broker != ""`},
 	"router/service": {`a.broker.Name() == ""`},
 	"internal/transport/port": {
 		`b.Name() == ""`, `name != ""`, `name != ""`, `r.broker == ""`,
