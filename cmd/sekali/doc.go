@@ -25,9 +25,8 @@
 // it has "inboxes", with each service's DSN by name, and the keys "db", "broker", "management" and "table", which mean the
 // same as the flags with those names. It needs "inboxes" or "db".
 //
-// Relative paths of SQLite files and of password_file begin at the file's folder. So do the paths of a broker's
-// certificates, key and token, unless the working directory has such a file. A password_file has one line in UTF-8 or
-// UTF-16, and up to 256 KiB.
+// Relative paths of SQLite files, of password_file, and of a broker's certificates, key and token begin at the file's
+// folder. A password_file has one line in UTF-8 or UTF-16, and up to 256 KiB.
 //
 // A command uses the first of these sources, and refuses to mix them. With --system or --config, it ignores the variables.
 //
@@ -63,8 +62,8 @@
 // or has over a million unprintable characters. Suggested commands are quoted for bash and zsh. Completion offers a name
 // that contains shell syntax, such as $ or ;, once no other such name matches.
 //
-// In a large backlog, "status" and "explain" stop after 5,000 rows. A partial status never says "Healthy". With --json
-// --full=false, "status" has "partial": true beside a count that is a lower bound, and "explain" has a line of the kind
+// In a large backlog, "status" and "explain" stop after 5,000 rows. A partial status never says "Healthy". With --json,
+// "status" has "partial": true beside a count that is a lower bound, and "explain" has a line of the kind
 // "partial". Metrics, and commands that change something, use exact counts. Open dead letters, refused messages and held
 // messages are always counted in full, and "explain" searches all held messages.
 //
