@@ -69,32 +69,30 @@ func (b *Broker) subscribe(ctx context.Context, name string, c broker.Subscriber
 }
 
 // start tries until ctx ends, unless the broker refuses.
-func (s *subscription) start(ctx context.Context) (*session, error) {
-	var last error
-	for waits := backoff.New(redial.FirstWait, redial.LongestWait); ; {
+func (s *subscription) start(ctx context.Context) (first *session, err error) {
+	err = backoff.Retry(ctx, redial.FirstWait, redial.LongestWait, func() error {
 		err := s.checkPubSub(ctx)
 		if err == nil {
-			var first *session
-			if first, err = s.open(ctx); err == nil {
-				return first, nil
-			}
+			first, err = s.open(ctx)
 		}
 
 		switch {
-		case ctx.Err() != nil:
-			return nil, errors.Join(context.Cause(ctx), last)
+		case err == nil || ctx.Err() != nil:
+			return err
 		case forbidden(err) && s.topic == "":
-			return nil, fmt.Errorf("%w: grant that; the URL's parameter dlq names the broker's dead letter queue, or none", err)
+			return backoff.Permanent(
+				fmt.Errorf("%w: grant that; the URL's parameter dlq names the broker's dead letter queue, or none", err))
 		case forbidden(err):
-			return nil, withGrant(err)
+			return backoff.Permanent(withGrant(err))
 		case refusal(err) != nil:
-			return nil, refusal(err)
+			return backoff.Permanent(refusal(err))
 		}
-
-		last = err
 		s.fault.Set(err)
-		_ = backoff.Sleep(ctx, waits.Next())
-	}
+
+		return err
+	})
+
+	return first, err
 }
 
 // checkPubSub refuses at start what would otherwise show only with the first event.

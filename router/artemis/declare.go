@@ -43,19 +43,13 @@ func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
 
 // persist tries until ctx ends, unless that cannot help.
 func persist(ctx context.Context, try func() error) error {
-	var last error
-	for waits := backoff.New(redial.FirstWait, redial.LongestWait); ; {
+	return backoff.Retry(ctx, redial.FirstWait, redial.LongestWait, func() error {
 		err := try()
-		if err == nil || needsOperator(err) || errors.Is(err, broker.ErrClosed) {
-			return err
+		if needsOperator(err) || errors.Is(err, broker.ErrClosed) {
+			return backoff.Permanent(err)
 		}
-		if last == nil || ctx.Err() == nil {
-			last = err
-		}
-		if backoff.Sleep(ctx, waits.Next()) != nil {
-			return errors.Join(context.Cause(ctx), last)
-		}
-	}
+		return err
+	})
 }
 
 // lookup is the result of ensure.

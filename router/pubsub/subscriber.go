@@ -123,27 +123,25 @@ func (r *reader) report(err error) {
 }
 
 // connect tries until ctx ends. At the start, a refusal ends it, too.
-func (r *reader) connect(ctx context.Context, start bool) (*link, error) {
-	var last error
-	for waits := backoff.New(subscribeFirst, subscribeLimit); ; {
-		l, err := r.newLink(ctx)
-		if err == nil {
-			return l, nil
+func (r *reader) connect(ctx context.Context, start bool) (l *link, err error) {
+	err = backoff.Retry(ctx, subscribeFirst, subscribeLimit, func() (err error) {
+		if l, err = r.newLink(ctx); err == nil {
+			return nil
 		}
 
-		switch err = r.broker.classify(err); {
+		err = r.broker.classify(err)
+		switch {
 		case ctx.Err() != nil:
-			return nil, errors.Join(last, err)
 		case !start:
 			r.report(err)
 		case broker.ResultOf(err) == broker.Refused:
-			return nil, err
+			return backoff.Permanent(err)
 		}
 
-		if last = err; backoff.Sleep(ctx, waits.Next()) != nil {
-			return nil, fmt.Errorf("%w: %w", context.Cause(ctx), last)
-		}
-	}
+		return err
+	})
+
+	return l, err
 }
 
 func (r *reader) item(msg *message.Message) pump.Item {

@@ -4,6 +4,8 @@ package backoff
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"time"
 
 	"github.com/cenkalti/backoff/v5"
@@ -35,6 +37,34 @@ func (b *Backoff) Next() time.Duration { return max(jitter.Below(2*b.b.NextBackO
 
 // Reset starts again with the first step.
 func (b *Backoff) Reset() { b.b.Reset() }
+
+// Permanent marks an error that ends Retry.
+func Permanent(err error) error { return backoff.Permanent(err) }
+
+// Retry calls try until it succeeds or returns a Permanent error, with the waits of New(first, limit). If ctx ends
+// first, the error has its cause, and the last failure that the end of ctx has not caused.
+func Retry(ctx context.Context, first, limit time.Duration, try func() error) error {
+	var last error
+	var isPermanent bool
+	_, err := backoff.Retry(ctx, func() (struct{}, error) {
+		err := try()
+		_, isPermanent = errors.AsType[*backoff.PermanentError](err)
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
+		return struct{}{}, err
+	}, backoff.WithBackOff(policy{New(first, limit)}), backoff.WithMaxElapsedTime(0))
+	if err == nil || isPermanent {
+		return err
+	}
+
+	return fmt.Errorf("%w: %w", err, last)
+}
+
+// policy gives the library our waits, whose jitter a simulation can seed.
+type policy struct{ *Backoff }
+
+func (p policy) NextBackOff() time.Duration { return p.Next() }
 
 // Sleep waits for d. It returns the cause of ctx if that ends first.
 func Sleep(ctx context.Context, d time.Duration) error {
