@@ -43,13 +43,10 @@ func TestPEMIsReadHoweverItWasSaved(t *testing.T) {
 	chain, key := newPair(t)
 	all := chain + key
 	for name, text := range map[string]string{
-		"key first":               key + chain,
-		"CRLF":                    strings.ReplaceAll(all, "\n", "\r\n"),
-		"UTF-16":                  inUTF16(all),
-		"indented":                strings.ReplaceAll(all, "\n", " \n    "),
-		"joined with BOMs":        strings.ReplaceAll(all, "-----BEGIN", "\ufeff-----BEGIN"),
-		"joined without newlines": strings.ReplaceAll(all, "-----\n-----", "----------"),
-		"a comment in Latin-1":    "# M\xfcller\n" + all,
+		"key first":            key + chain,
+		"CRLF":                 strings.ReplaceAll(all, "\n", "\r\n"),
+		"UTF-16":               inUTF16(all),
+		"a comment in Latin-1": "# M\xfcller\n" + all,
 	} {
 		file := saved(t, text)
 		config, err := login.TLS{CAFile: file, CertFile: file, KeyFile: file}.Config(nil)
@@ -59,22 +56,40 @@ func TestPEMIsReadHoweverItWasSaved(t *testing.T) {
 	}
 }
 
-func TestAnotherKindOfKeyNamesItsConversion(t *testing.T) {
+func TestADamagedBlockIsNotSkipped(t *testing.T) {
+	chain, _ := newPair(t)
+	for name, text := range map[string]string{
+		"indented":                strings.ReplaceAll(chain, "\n", " \n    "),
+		"joined with BOMs":        strings.ReplaceAll(chain, "-----BEGIN", "\ufeff-----BEGIN"),
+		"joined without newlines": strings.ReplaceAll(chain, "-----\n-----", "----------"),
+		"cut off":                 chain[:len(chain)-30],
+	} {
+		_, err := login.TLS{CAFile: saved(t, text)}.Config(nil)
+		if !strings.Contains(fmt.Sprint(err), "damaged PEM block") {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
+
+func TestAnotherKindOfKeyIsRefusedWithItsFix(t *testing.T) {
 	chain, key := newPair(t)
 	_, otherKey := newPair(t)
 	der := func(text string) string {
 		block, _ := pem.Decode([]byte(text))
 		return string(block.Bytes)
 	}
+	encrypted := func(kind string, headers map[string]string) string {
+		return string(pem.EncodeToMemory(&pem.Block{Type: kind, Headers: headers, Bytes: []byte("ciphertext")}))
+	}
 
 	for _, c := range []struct{ text, fix string }{
-		{strings.ReplaceAll(key, "PRIVATE", "ENCRYPTED PRIVATE"), "openssl pkey -in FILE"},
-		{strings.Replace(key, "\n", "\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\n", 1), "openssl pkey -in FILE"},
-		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", "keytool -importkeystore"},
-		{"\x30\x05\x02\x01\x03\x30\x00", "openssl pkcs12 -in FILE"},
-		{der(key), "openssl pkey -inform DER"},
-		{der(chain), "openssl x509 -inform DER"},
-		{key[:len(key)-30], "no PEM private key"},
+		{encrypted("ENCRYPTED PRIVATE KEY", nil), "must not be encrypted"},
+		{encrypted("RSA PRIVATE KEY", map[string]string{"DEK-Info": "AES-256-CBC,00"}), "must not be encrypted"},
+		{"\xfe\xed\xfe\xed\x00\x00\x00\x02", "no PEM private key"},
+		{"\x30\x05\x02\x01\x03\x30\x00", "no PEM private key"},
+		{der(key), "no PEM private key"},
+		{der(chain), "no PEM private key"},
+		{key[:len(key)-30], "damaged PEM block"},
 		{otherKey, "are no pair"},
 	} {
 		_, err := login.TLS{CertFile: saved(t, chain), KeyFile: saved(t, c.text)}.Config(nil)
