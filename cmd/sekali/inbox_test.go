@@ -306,12 +306,12 @@ func TestAQueueThatReplacesAnotherSkipsWhatWasProcessed(t *testing.T) {
 	}
 }
 
-func TestOnlyATerminalGetsCutNames(t *testing.T) {
+func TestATableHasWholeNames(t *testing.T) {
 	t.Parallel()
 	s, name := newShop(t, places[0]), strings.Repeat("courier.", 8)+"book"
 	s.register(name)
 	s.call("inbox", "stats").wants(exitDone, name)
 
 	s.terminal = true
-	s.call("inbox", "stats").wants(exitDone, "…")
+	s.call("inbox", "stats").wants(exitDone, name)
 }

@@ -59,7 +59,6 @@ is a few seconds old. It never changes anything.`,
 
 		var stops []queues.Stop
 		table := a.out.Table("INBOX", "CONSUMER", "PARTITION", "NEXT", "STOPPED")
-		table.WholeNames = true
 		for _, o := range inboxes {
 			_, all, err := a.partitions(c.Context(), o)
 			if err != nil {

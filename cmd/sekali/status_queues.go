@@ -25,7 +25,6 @@ const shownErrors = 3
 // queueTable prints the queues by service. JSON has them in the order of their names.
 func (a *app) queueTable(h health.Health) {
 	table := a.out.Table("QUEUE", "CONSUMER", "WAITING", "RETRYING", "DEAD", "OK/m", "DUP/m", "FAIL/m")
-	table.WholeNames = true
 
 	services := h.Services()
 	if a.flags.json {

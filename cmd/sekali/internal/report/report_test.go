@@ -54,7 +54,7 @@ func TestATableIsAlignedAndEmptyCellsAreMarked(t *testing.T) {
 	}
 }
 
-func TestATableFitsIntoASmallTerminal(t *testing.T) {
+func TestNotesAreWrappedBetweenWholeRows(t *testing.T) {
 	var w bytes.Buffer
 	tab := New(&w, false).Table("ID", "QUEUE", "KEY")
 	tab.Row(nil, 1, strings.Repeat("q", 50), strings.Repeat("é", 90))
@@ -62,8 +62,12 @@ func TestATableFitsIntoASmallTerminal(t *testing.T) {
 	tab.Row(nil, 2, "short", "k")
 	tab.End("none")
 	New(&w, false).Fields("Verdict", strings.Repeat("no proof ", 20), "Key", "a  b")
+	long := "1   " + strings.Repeat("q", 50) + "  " + strings.Repeat("é", 90) + "\n"
+	if !strings.Contains(w.String(), long) || !strings.Contains(w.String(), "short"+strings.Repeat(" ", 47)+"k\n") {
+		t.Errorf("the rows are cut, or not aligned:\n%s", w.String())
+	}
 	for line := range strings.Lines(w.String()) {
-		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > Width {
+		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > Width && line != long {
 			t.Errorf("%d columns: %s", n, line)
 		}
 	}
