@@ -36,12 +36,14 @@
 //
 // # Input
 //
-//   - A duration is written as 90d, 1h30m or "2 weeks". Months and years are refused.
-//   - A time is RFC 3339, "2026-12-24 03:00:00Z", "2h ago", "now" or epoch milliseconds. A time that is stored or acted on
-//     needs a zone or "ago". The --since and --until of a search, and their fields in the console, also take 2h, today,
-//     yesterday and "yesterday 14:00". A day begins at midnight in UTC.
-//   - The IDs 1,234 and mail:1,2 are refused as ambiguous. A timer's name that looks like one ID is taken as the ID, with a
-//     warning.
+//   - A duration is written as 90d or 1h30m, with the units w, d, h, m, s and ms.
+//   - A time is RFC 3339, "2026-12-24 03:00:00Z", "2h ago" or "now". A time that is stored or acted on needs a zone or
+//     "ago". The --since and --until of a search, and their fields in the console, also take "2026-12-24 03:00", 2h,
+//     today, yesterday and "yesterday 14:00", all in UTC. Only "offsets set --to" takes a number: epoch milliseconds.
+//   - The IDs 1,234, 101,102 and mail:1,2 are refused as ambiguous: give each as its own argument. A timer's name that
+//     looks like one ID is taken as the ID, with a warning.
+//   - Quotation marks, spaces and invisible characters around an ID, a duration or a time are ignored. In a name, a key
+//     or a header, they are kept, and a warning shows them.
 //   - A queue or consumer is given by its name, or as it is printed, such as "orders (kafka)" or /kafka/orders.
 //   - The file of --body or --made has up to 16 MiB. Without --raw, JSON must be valid and have at most 10,000 levels, and
 //     other text must have no byte order mark.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
+	"strconv"
 	"strings"
 	"time"
 
@@ -69,6 +71,10 @@ var targets = map[string]positions.Target{
 	"newest": positions.Newest, "latest": positions.Newest,
 }
 
+// kafkaTimestamp matches milliseconds since 1970, as Kafka's tools print them, for the years 2001 to 2286. A shorter
+// number may be an offset, or count seconds.
+var kafkaTimestamp = regexp.MustCompile(`^[1-9]\d{12}$`)
+
 // request returns the Request with its target.
 func (f setFlags) request() (positions.Request, error) {
 	r := f.Request
@@ -82,6 +88,10 @@ func (f setFlags) request() (positions.Request, error) {
 		return r, usagef("a rebuild needs no old position: give --to oldest instead of --mirror-of")
 	case f.mirrorOf != "":
 		r.To = positions.Mirror
+	case kafkaTimestamp.MatchString(f.to):
+		millis, _ := strconv.ParseInt(f.to, 10, 64) // the pattern has checked it
+		r.To = positions.Time
+		r.At = time.UnixMilli(millis).UTC()
 	case !named:
 		at, err := input.ParseTime(f.to, time.Now(), nil)
 		if err != nil {

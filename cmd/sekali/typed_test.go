@@ -67,7 +67,7 @@ func TestAFilterThatCanMatchNothingSaysSo(t *testing.T) {
 		"retries list --lane 4712":                         `Did you mean "4711"?`,
 		"retries list --key placed":                        "exactly this key",
 		"timers list --name pay-4712":                      `Did you mean "pay-4711"?`,
-		"timers list --key 4711\r":                         "carriage return",
+		"timers list --key 4711\r":                         `\r" has a stray character`,
 		"timers list --topic mails":                        `others have: orders.expired`,
 		"outbox move mails late --why x":                   "no unsent message has exactly the topic",
 		"outbox move order.expired orders.expired --why x": "no unsent message has exactly the topic",
@@ -76,14 +76,14 @@ func TestAFilterThatCanMatchNothingSaysSo(t *testing.T) {
 		"outbox list --topic x":                            "no set-aside message",
 		"outbox retry --topic x":                           "no set-aside message",
 		"dlq list --key order-1":                           "no letter has exactly this key",
-		"dlq list --text order-17\r":                       "carriage return",
+		"dlq list --text order-17\r":                       `\r" has a stray character`,
 		"dlq count --key order-17 --state parked":          "the table has 1 letter with this key",
 	} {
 		s.warnsOfEmptyResult(words, strings.Split(line, " ")...)
 	}
 	for line, words := range map[string]string{
-		"dlq discard --key \ufefforder-17 --why x":     "byte order mark",
-		"dlq redrive --key order-17\u200b --dry-run":   "zero-width space",
+		"dlq discard --key \ufefforder-17 --why x":     `"\ufefforder-17" has a stray character`,
+		"dlq redrive --key order-17\u200b --dry-run":   `\u200b" has a stray character`,
 		"dlq park --key order-1 --why x":               "no letter has exactly this key",
 		"retries list --queue stok":                    `"stok": there is no such name; there are: billing, stock. Did you mean "stock"?`,
 		"retries list --queue /nats/billing":           `Did you mean "billing"?`,
@@ -100,7 +100,7 @@ func TestAFilterThatCanMatchNothingSaysSo(t *testing.T) {
 	}
 	s.call("retries", "list", "--queue", "stock").wants(exitDone, "No stored retry matches").lacks("warning")
 	s.call("retries", "list", "--queue", "billing (kafka)", "--text", "x-y").wants(exitDone).lacks("warning")
-	s.call("dlq", "list", "--queue", "stock\r").wants(exitFailed, "carriage return", `Did you mean "stock"?`)
+	s.call("dlq", "list", "--queue", "stock\r").wants(exitFailed, `"stock\r" has a stray character`, `Did you mean "stock"?`)
 	s.call("inbox", "stats", "stok").wants(exitFailed, `Did you mean "stock"?`).lacks("No consumer is registered")
 	s.call("dlq", "list", "--state", "Waiting\r").wants(exitDone, "order-17")
 
@@ -111,7 +111,7 @@ func TestAFilterThatCanMatchNothingSaysSo(t *testing.T) {
 	v.sees("retries?consumer=%3Cb%3Estok", http.StatusOK, "there is no such name", "!<b>stok")
 	v.sees("retries?queue=stock", http.StatusOK, "!there is no such name")
 	v.sees("timers?name=pay-4712", http.StatusOK, "Did you mean &#34;pay-4711&#34;?")
-	v.sees("key?key=order-17%E2%80%8B", http.StatusOK, "zero-width space")
+	v.sees("key?key=order-17%E2%80%8B", http.StatusOK, `\u200b&#34; has a stray character`)
 }
 
 func TestTheNamesOfAWatermillApplicationLeadToItsMessages(t *testing.T) {

@@ -29,7 +29,7 @@ func TestATypoGetsASuggestion(t *testing.T) {
 		"status --context prod": "--system",
 		"restore":               "sekali recover",
 		"dlq restore 1":         "sekali dlq reopen",
-		"trace order-1":         "sekali explain",
+		"trace order-1":         "sekali erase or sekali explain",
 		"consumers":             "sekali status",
 		"doctor":                "sekali inbox check",
 		"status -o json":        "--json",

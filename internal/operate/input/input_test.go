@@ -19,20 +19,19 @@ func refused(t *testing.T, input string, err error, words string) {
 func TestDurationsAsPeopleTypeThem(t *testing.T) {
 	const day = 24 * time.Hour
 	for text, want := range map[string]time.Duration{
-		"0": 0, "3m": 3 * time.Minute, "90d": 90 * day, " 90\u00a0Days\r\n": 90 * day, "2 weeks": 14 * day,
-		".5d": day / 2, "1d00h": day, "1 day, 12 hours": 36 * time.Hour, "-1d12h": -36 * time.Hour, "24H": day,
+		"0": 0, "3m": 3 * time.Minute, "90d": 90 * day, " 90d\u00a0\r\n": 90 * day, "2w": 14 * day,
+		".5d": day / 2, "1d00h": day, "-1d12h": -36 * time.Hour, "106751d": 106751 * day,
 	} {
 		if got, err := ParseDuration(text); got != want || err != nil {
 			t.Errorf("%q: got %s, %v; want %s", text, got, err, want)
 		}
 	}
 
-	for text, words := range map[string]string{
-		"": "30d", "30": "30d", "1,5d": "30d", "1 000d": "30d", "1h30": "30d", "3 hari": "not a unit",
-		"3M": "minutes or months", "3 months": "90d", "1y": "365d", "106752d": "longest", "106751d1d": "longest",
+	for _, text := range []string{
+		"", "30", "1,5d", "1 000d", "1h30", "3 hari", "2 weeks", "3M", "3 months", "1y", "106752d", "106751d1d", "1.0E+3",
 	} {
 		_, err := ParseDuration(text)
-		refused(t, text, err, words)
+		refused(t, text, err, "as in 30d")
 	}
 }
 
@@ -40,19 +39,23 @@ func TestTimesAsPeopleTypeThem(t *testing.T) {
 	want := time.Date(2026, 12, 24, 0, 0, 0, 0, time.UTC)
 	now := want.Add(2 * time.Hour)
 	for _, text := range []string{
-		"2026-12-24", "2026-12-24T00:00", "2026/12/24 0:00 utc", "2026-12-24 07:00:00,000+07", "2 hours ago",
+		"2026-12-24", "2026-12-24T00:00", "2026-12-24 0:00 UTC", "2026-12-24 07:00:00,000+07", "2h ago",
+		"2026-12-24 00:00", "2026-12-24 00:00:00", "2026-12-24T07:00:00+0700", "2026-12-24 07:00+07:00",
 	} {
 		if got, err := ParseTime(text, now, time.UTC); !got.Equal(want) || err != nil {
 			t.Errorf("%q: got %s, %v", text, got, err)
 		}
 	}
 
-	for _, text := range []string{"", "01/02/2026", "2026-02-30Z", "2026-12-24 07:00 CST", "2026-12-24-03:00", "3M ago"} {
+	for _, text := range []string{
+		"", "01/02/2026", "2026-02-30Z", "2026-12-24 07:00 CST", "2026-12-24 07:00:00 CST", "2026-12-24-03:00", "3M ago",
+		"-2h ago", "1798070400", "1798070400000", "46380", "46380.5", "20261224", "0001-01-01T00:00:00Z",
+	} {
 		_, err := ParseTime(text, now, time.UTC)
 		refused(t, text, err, "is not a time")
 	}
 	_, err := ParseTime("2026-12-24 03:00", now, nil)
-	refused(t, "no zone", err, "add Z")
+	refused(t, "no zone", err, "no time zone")
 }
 
 func TestPrintedValuesAreReadBack(t *testing.T) {

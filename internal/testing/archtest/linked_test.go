@@ -23,6 +23,12 @@ var watermill = []string{
 	"github.com/pkg/errors",
 }
 
+// What the readers of an operator's input bring along, and the web console with them.
+var (
+	operatorInput = and(watermill, "github.com/hbollon/go-edlib", "github.com/xhit/go-str2duration/v2")
+	console       = and(operatorInput, "github.com/dustin/go-humanize")
+)
+
 // linked lists the modules that a program links when it imports a public package.
 var linked = map[string][]string{
 	"middleware/inbox/driver":    {},
@@ -49,17 +55,17 @@ var linked = map[string][]string{
 	"router/sekaliamqp": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go",
 		"github.com/ThreeDotsLabs/watermill-amqp/v3", "github.com/cenkalti/backoff/v3", "github.com/hashicorp/errwrap",
 		"github.com/hashicorp/go-multierror"),
-	"router/service": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+	"router/service": and(console, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
 	"router/service/protobuf": {"google.golang.org/protobuf"},
-	"router/service/servicetest": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+	"router/service/servicetest": and(console, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
-	"dlq/erase": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+	"dlq/erase": and(operatorInput, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time"),
-	"dlq/replay": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
+	"dlq/replay": and(operatorInput, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "golang.org/x/text", "golang.org/x/time"),
 	"middleware/outbox": and(watermill, "github.com/cenkalti/backoff/v5", "github.com/ThreeDotsLabs/watermill-sql/v4",
@@ -74,7 +80,7 @@ var linked = map[string][]string{
 	"middleware/sekalitest":        and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 
 	"dlq":         and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
-	"dlq/console": and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
+	"dlq/console": and(console, "golang.org/x/time", "github.com/cenkalti/backoff/v5"),
 	"router":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v5", "github.com/rabbitmq/amqp091-go"),
 }
 

@@ -191,7 +191,7 @@ func TestAnOperatorRunsARetryAndCancelsATimer(t *testing.T) {
 	b.search()
 	b.click("remind/order-4711")
 	b.sees("the relay sends it at its due time")
-	b.sees("(in 3 days)")
+	b.sees("(3 days from now)")
 	b.unfold("Cancel the timer")
 	b.fits("timer")
 	b.press("Cancel permanently")
