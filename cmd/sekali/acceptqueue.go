@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -21,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -237,7 +237,7 @@ func inVirtualHost(list, host string) string {
 // systemWithBroker needs no table of dead letters. b may be nil.
 func (a *app) systemWithBroker(ctx context.Context, b *broker) (*system.System, error) {
 	l, err := a.letters(ctx)
-	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
+	if err != nil && !errors.Is(err, sqldb.ErrNoLettersTable) {
 		return nil, err
 	}
 

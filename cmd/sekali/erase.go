@@ -60,7 +60,7 @@ collect dead letters first. You must erase the data in your own tables yourself.
 				return err
 			}
 			l, err := a.letters(c.Context())
-			if errors.Is(err, dlq.ErrNoTable) && l.Name == "" { // several services, and none collects
+			if errors.Is(err, sqldb.ErrNoLettersTable) && l.Name == "" { // several services, and none collects
 				err = nil
 			}
 			if err != nil {
@@ -186,9 +186,9 @@ func (a *app) addResponses(ctx context.Context, s *system.System, l *openLetters
 		consumers, err := o.box.Consumers(ctx)
 		if slices.ContainsFunc(consumers, servesHTTP) {
 			s.Databases[i].Responses, err = endpoint.Open(ctx, o.db)
-			err = o.unlessHidden(ctx, err, endpoint.ErrNoTable, "endpoint", sqldb.ResponsesTable)
+			err = o.unlessHidden(ctx, err, sqldb.ErrNoResponsesTable, "endpoint", sqldb.ResponsesTable)
 		}
-		if err != nil && !errors.Is(err, endpoint.ErrNoTable) {
+		if err != nil && !errors.Is(err, sqldb.ErrNoResponsesTable) {
 			s.AddUnknown(system.PartResponses, o.name, o.source.Explain(err))
 		}
 	}

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/positions"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -150,7 +150,7 @@ func (a *app) positionsOf(ctx context.Context, name string) (positions.Subject, 
 		return positions.Subject{}, err
 	}
 	l, err := a.letters(ctx)
-	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
+	if err != nil && !errors.Is(err, sqldb.ErrNoLettersTable) {
 		return positions.Subject{}, err
 	}
 

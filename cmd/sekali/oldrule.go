@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/health"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -41,7 +42,7 @@ func (a *app) warnOldRule(ctx context.Context, o openInbox, c inbox.Consumer) {
 			"except those without a key, which must wait for the new rule", plural(waiting, "dead letter"))
 	}
 
-	if !errors.Is(lettersErr, dlq.ErrNoTable) {
+	if !errors.Is(lettersErr, sqldb.ErrNoLettersTable) {
 		err = errors.Join(err, lettersErr)
 	}
 	if err != nil {

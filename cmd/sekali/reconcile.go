@@ -11,7 +11,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/input"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -140,7 +139,7 @@ func (a *app) wholeSystem(ctx context.Context) (*system.System, *broker, error) 
 		return nil, nil, err
 	}
 	l, err := a.letters(ctx)
-	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
+	if err != nil && !errors.Is(err, sqldb.ErrNoLettersTable) {
 		return nil, nil, err
 	}
 

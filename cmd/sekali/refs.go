@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // letter opens the table that has the letter which text names.
@@ -224,9 +225,9 @@ func (l *openLetters) explain(err error) error {
 	}
 
 	switch {
-	case errors.Is(err, dlq.ErrNoTable):
+	case errors.Is(err, sqldb.ErrNoLettersTable):
 		return failf(`%w in %s: if this is the right database, run "%s"; otherwise name it with --db`,
-			dlq.ErrNoTable, l.place(), advice.Migrate.Flags("--apply"))
+			sqldb.ErrNoLettersTable, l.place(), advice.Migrate.Flags("--apply"))
 	case errors.Is(err, dlq.ErrNoLetter):
 		return failf("there is no letter with this id: see %s", advice.DLQList)
 	case errors.Is(err, dlq.ErrNoRun):

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -15,7 +15,6 @@ import (
 var (
 	_ system.OutboxAdmin   = (*outbox.Outbox)(nil)
 	_ system.OutboxMonitor = (*outbox.Outbox)(nil)
-	_ system.OutboxEraser  = (*outbox.Outbox)(nil)
 )
 
 // system returns the letters and inboxes, with the outbox and the call ledger of each service that has them. It has
@@ -42,7 +41,7 @@ func (a *app) lettersSystem(l *openLetters, b *broker) *system.System {
 
 func (o openInbox) ledger(ctx context.Context) (*calls.Ledger, error) {
 	ledger, err := calls.Open(ctx, o.db)
-	return ledger, o.unlessHidden(ctx, err, calls.ErrNoTable, "calls", "sekali_calls")
+	return ledger, o.unlessHidden(ctx, err, sqldb.ErrNoCallsTable, "calls", "sekali_calls")
 }
 
 func (a *app) addDatabase(ctx context.Context, s *system.System, o openInbox) {
@@ -51,16 +50,16 @@ func (a *app) addDatabase(ctx context.Context, s *system.System, o openInbox) {
 	d := system.Stores{Name: o.name, Inbox: o.box, Pool: o.db, Explain: o.source.Explain}
 
 	box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})
-	if err = o.unlessHidden(ctx, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err == nil {
+	if err = o.unlessHidden(ctx, err, sqldb.ErrNoOutboxTable, "outbox", "sekali_outbox"); err == nil {
 		d.Outbox = box
-	} else if !errors.Is(err, outbox.ErrNoTable) {
+	} else if !errors.Is(err, sqldb.ErrNoOutboxTable) {
 		s.AddUnknown(system.PartOutbox, o.name, d.Explain(err))
 	}
 
 	ledger, err := o.ledger(ctx)
 	if err == nil {
 		d.Calls = ledger
-	} else if !errors.Is(err, calls.ErrNoTable) {
+	} else if !errors.Is(err, sqldb.ErrNoCallsTable) {
 		s.AddUnknown(system.PartCalls, o.name, d.Explain(err))
 	}
 
@@ -93,7 +92,7 @@ func (a *app) incomplete(all []system.Unknown) error {
 // explainSystem needs an inbox or a table of dead letters: each is an answer already.
 func (a *app) explainSystem(ctx context.Context) (*system.System, error) {
 	l, err := a.letters(ctx)
-	if errors.Is(err, dlq.ErrNoTable) && len(l.inboxes) > 0 {
+	if errors.Is(err, sqldb.ErrNoLettersTable) && len(l.inboxes) > 0 {
 		which := "dead letters"
 		if len(l.Own) > 0 {
 			which = "the dead letters of --db"

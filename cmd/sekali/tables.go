@@ -75,13 +75,13 @@ func (a *app) sharedSource() (o openInbox, err error) {
 }
 
 // letters opens all inboxes and all tables of dead letters: that of --db, and those in the inboxes' databases. If the
-// error is dlq.ErrNoTable, because --db or all of them lack one, the result has the rest.
+// error is sqldb.ErrNoLettersTable, because --db or all of them lack one, the result has the rest.
 func (a *app) letters(ctx context.Context) (*openLetters, error) { return a.openLetters(ctx, true) }
 
 // lettersIfAny is letters for a command that also works without them.
 func (a *app) lettersIfAny(ctx context.Context) (*openLetters, error) {
 	l, err := a.letters(ctx)
-	if !errors.Is(err, dlq.ErrNoTable) {
+	if !errors.Is(err, sqldb.ErrNoLettersTable) {
 		return l, err
 	}
 	if len(l.Own) > 0 {
@@ -107,7 +107,7 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, 
 	}
 
 	first, err := a.firstTable(ctx, l, len(given), allowLoss)
-	if err != nil && !errors.Is(err, dlq.ErrNoTable) {
+	if err != nil && !errors.Is(err, sqldb.ErrNoLettersTable) {
 		return l, err
 	}
 	if len(given) == 0 && first.db != nil {
@@ -126,7 +126,7 @@ func (a *app) openLetters(ctx context.Context, allowLoss bool) (l *openLetters, 
 
 	l.Unknown = slices.Clone(a.unreachable)
 	if err == nil && len(l.Tables())+len(l.Unread()) == 0 {
-		err = l.explain(dlq.ErrNoTable)
+		err = l.explain(sqldb.ErrNoLettersTable)
 	}
 
 	return l, err
@@ -192,7 +192,7 @@ func (a *app) ownTables(ctx context.Context, l *openLetters, first openInbox, al
 		case err == nil:
 			l.AddTable(o.name, own)
 			l.homes[o.name] = o.source
-		case !errors.Is(err, dlq.ErrNoTable):
+		case !errors.Is(err, sqldb.ErrNoLettersTable):
 			a.unreachable = append(a.unreachable, system.Unknown{Kind: system.OwnLetters, Name: o.name, Err: o.source.Explain(err)})
 		}
 	}
@@ -209,7 +209,7 @@ func (a *app) openTable(ctx context.Context, o openInbox, judges []openInbox, al
 	}
 	table, err := dlq.Open(ctx, o.db, c)
 
-	return table, o.unlessHidden(ctx, err, dlq.ErrNoTable, "dlq", lettersTable)
+	return table, o.unlessHidden(ctx, err, sqldb.ErrNoLettersTable, "dlq", lettersTable)
 }
 
 // noLetters gives l an empty table in memory that accepts no letter, see system.System.StandIn.

@@ -47,7 +47,7 @@ func (a *app) openWaiting(ctx context.Context, o openInbox) (d system.Stores, er
 	box, err := a.outboxKind(outbox.Config{}).open(ctx, o)
 	if err == nil {
 		d.Outbox = box
-	} else if !errors.Is(err, outbox.ErrNoTable) {
+	} else if !errors.Is(err, sqldb.ErrNoOutboxTable) {
 		return d, err
 	}
 

@@ -14,6 +14,7 @@ import (
 	replayer "github.com/sekali-mq/sekali/internal/restore/replay"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -258,7 +259,7 @@ func (c Config) addLetters(ctx context.Context, sys *system.System, s Service, a
 	}
 	letters, err := dlq.Open(ctx, s.DB, config)
 	if err != nil {
-		return system.UnlessAbsent(ctx, s.DB, err, dlq.ErrNoTable, "dlq", "sekali_dead_letters")
+		return system.UnlessAbsent(ctx, s.DB, err, sqldb.ErrNoLettersTable, "dlq", "sekali_dead_letters")
 	}
 
 	if sys.Letters == nil {
@@ -275,14 +276,14 @@ func (c Config) database(ctx context.Context, s Service) (d system.Stores, err e
 	box, err := outbox.Open(ctx, s.DB, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: secret.Logger(c.Logger)})
 	if err == nil {
 		d.Outbox = box
-	} else if err = system.UnlessAbsent(ctx, s.DB, err, outbox.ErrNoTable, "outbox", "sekali_outbox"); err != nil {
+	} else if err = system.UnlessAbsent(ctx, s.DB, err, sqldb.ErrNoOutboxTable, "outbox", "sekali_outbox"); err != nil {
 		return d, err
 	}
 	d.Calls, err = calls.Open(ctx, s.DB)
-	if err = system.UnlessAbsent(ctx, s.DB, err, calls.ErrNoTable, "calls", "sekali_calls"); err != nil {
+	if err = system.UnlessAbsent(ctx, s.DB, err, sqldb.ErrNoCallsTable, "calls", "sekali_calls"); err != nil {
 		return d, err
 	}
 	d.Order, err = order.Open(ctx, s.DB)
 
-	return d, system.UnlessAbsent(ctx, s.DB, err, order.ErrNoTable, "order", "sekali_order_held")
+	return d, system.UnlessAbsent(ctx, s.DB, err, sqldb.ErrNoOrderTable, "order", "sekali_order_held")
 }

@@ -18,9 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// ErrNoTable means that the database has no table for responses.
-var ErrNoTable = errors.New("there is no table " + sqldb.ResponsesTable)
-
 //go:embed schema
 var schema embed.FS
 
@@ -50,7 +47,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable, secret.Logger(nil))
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
-		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate --apply", ErrNoTable)
+		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate --apply", sqldb.ErrNoResponsesTable)
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

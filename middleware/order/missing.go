@@ -185,7 +185,7 @@ func (s *Store) checkLetters(ctx context.Context, consumer, group string, last i
 		AllowLossOnCrash: true, AllowReadOnly: true, Logger: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
-		if !errors.Is(err, dlq.ErrNoTable) { // this user need not have access to it
+		if !errors.Is(err, sqldb.ErrNoLettersTable) { // this user need not have access to it
 			secret.Logger(nil).WarnContext(ctx, "a number is given up without a look at the dead letters",
 				"consumer", consumer, "err", err)
 		}

@@ -15,9 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// ErrNoTable means that the database has no tables for ordering.
-var ErrNoTable = errors.New("there is no table sekali_order_held")
-
 //go:embed schema
 var schema embed.FS
 
@@ -56,7 +53,7 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	case errors.Is(err, sqldb.ErrNoTable):
 		fix := advice.Variant("call order.Migrate, or run the statements of order.Schema",
 			advice.CLI, advice.Textf("run %s", advice.Migrate.Flags("--apply")))
-		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
+		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", sqldb.ErrNoOrderTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

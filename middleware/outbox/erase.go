@@ -23,8 +23,8 @@ func (o *Outbox) Erase(ctx context.Context, key string, n inbox.Note) (deleted i
 	return o.erase(ctx, key, n, true)
 }
 
-// EraseCaused is Erase, but keeps what came of another message with the same correlation_id.
-func (o *Outbox) EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
+// eraseCaused is Erase, but keeps what came of another message with the same correlation_id.
+func (o *Outbox) eraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error) {
 	return o.erase(ctx, key, n, false)
 }
 

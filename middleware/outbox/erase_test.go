@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -60,7 +61,7 @@ func TestRetriesAreErasedByKeyOrCause(t *testing.T) {
 			testkit.Must(r, err)
 		}
 
-		if n, err := r.outbox.EraseCaused(r.Context(), key, note); err != nil || n != 2 {
+		if n, err := outboxlink.Of(r.outbox).EraseCaused(r.Context(), key, note); err != nil || n != 2 {
 			r.Errorf("erased %d, %v; want 2", n, err)
 		}
 		if left, err := r.outbox.Unsent(r.Context(), key); err != nil || len(left) != 1 || left[0].Key != "shared" {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -123,7 +124,7 @@ func TestEraseRemovesSentMessagesAndReceipts(t *testing.T) {
 		k.sql("INSERT INTO sekali_receipts VALUES ('a', ?, '', TRUE, NULL, now()), ('a', 'x', ?, TRUE, NULL, now()), "+
 			"('a', 'ada', 'ada', TRUE, NULL, now())", key, key)
 
-		if n, err := k.outbox.EraseCaused(t.Context(), key, note); n != 2 || err != nil {
+		if n, err := outboxlink.Of(k.outbox).EraseCaused(t.Context(), key, note); n != 2 || err != nil {
 			t.Errorf("erased %d, %v; want 2", n, err)
 		}
 		k.wantKept("ada", "correlated")

@@ -144,7 +144,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	case errors.Is(err, sqldb.ErrNoTable):
 		fix := advice.CreateTables("call outbox.Migrate, or run the statements of outbox.Schema with your " +
 			"migration tool")
-		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", ErrNoTable, fix))
+		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: %s", sqldb.ErrNoOutboxTable, fix))
 	case err != nil:
 		return nil, fmt.Errorf("%s: %w", op, err)
 	case found.Loss != "" && !c.AllowLossOnCrash:
@@ -185,6 +185,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		Rewiring: &o.rewiring, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
 		Bounded: &outboxlink.Bounded{Outbox: o, Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
 		Later:   laterRows{o}, Optional: o.optional, RefusedTopic: o.refusedTopic,
+		Unrouted: o.unroutedTopics, Refused: o.listRefused, EraseCaused: o.eraseCaused,
 	})
 	return o, nil
 }
@@ -205,9 +206,6 @@ func (o *Outbox) openRecovery(ctx context.Context, db *sql.DB) error {
 	}
 	return nil
 }
-
-// ErrNoTable means that the database has no tables for an outbox.
-var ErrNoTable = errors.New("there is no table sekali_outbox")
 
 //go:embed schema
 var schema embed.FS

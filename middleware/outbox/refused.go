@@ -6,19 +6,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
-// Refused summarises an [Aside]. Its fields are:
-//
-//	ID        int64 // for Retry and Discard
-//	Topic     string
-//	EventID   string
-//	Reason    string // why the broker refused the message
-//	Body      string // its first 8 KiB
-//	RefusedAt time.Time
-type Refused = letter.Refused
-
-// Refused is Aside for a list, such as the console's. It holds one whole body at a time, because the broker may have
+// listRefused is Aside for a list, such as the console's. It holds one whole body at a time, because the broker may have
 // refused the messages for their size. It has the messages that CountAside counts.
-func (o *Outbox) Refused(ctx context.Context, after int64, limit int) (all []Refused, err error) {
+func (o *Outbox) listRefused(ctx context.Context, after int64, limit int) (all []letter.Refused, err error) {
 	for len(all) < limit {
 		found, err := o.Aside(ctx, after, 1)
 		if err != nil || len(found) == 0 {
@@ -27,7 +17,7 @@ func (o *Outbox) Refused(ctx context.Context, after int64, limit int) (all []Ref
 
 		m, body := found[0], found[0].Message.Payload
 		after = m.ID
-		all = append(all, Refused{
+		all = append(all, letter.Refused{
 			ID: m.ID, Topic: m.Topic, EventID: m.Message.Metadata.Get(eventID), Reason: m.Reason,
 			Body: string(body[:min(len(body), 8<<10)]), RefusedAt: m.RefusedAt,
 		})

@@ -27,9 +27,9 @@ const (
 	unroutedWarning = time.Minute
 )
 
-// Unrouted returns topics whose messages wait because no queue takes them, at most ten for each relay. It works in any
+// unroutedTopics returns topics whose messages wait because no queue takes them, at most ten for each relay. It works in any
 // process, and is a few seconds behind.
-func (o *Outbox) Unrouted(ctx context.Context) (topics []string, err error) {
+func (o *Outbox) unroutedTopics(ctx context.Context) (topics []string, err error) {
 	holders, err := o.holders(ctx)
 	for _, h := range holders {
 		topics = append(topics, h.Unrouted...)

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -61,7 +62,7 @@ func TestAnOldMessageWaitsForItsQueueToo(t *testing.T) {
 	operator, _ := r.configured(outbox.Config{})
 	unrouted := func(want ...string) func() bool {
 		return func() bool {
-			topics, err := operator.outbox.Unrouted(t.Context())
+			topics, err := outboxlink.Of(operator.outbox).Unrouted(t.Context())
 			testkit.Must(t, err)
 			return slices.Equal(topics, want)
 		}

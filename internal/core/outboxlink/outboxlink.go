@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Parts are set when the outbox is opened, and never change.
@@ -39,6 +40,15 @@ type Parts struct {
 	Bounded *Bounded
 	// Later is nil for an outbox that a user has implemented.
 	Later Later
+
+	// The last parts serve the operators' tools, and are nil for an outbox that a user has implemented.
+
+	// Unrouted names the topics that wait for a queue.
+	Unrouted func(ctx context.Context) ([]string, error)
+	// Refused lists the messages that the broker refused.
+	Refused func(ctx context.Context, after int64, limit int) ([]letter.Refused, error)
+	// EraseCaused deletes the unsent and kept messages that have a key, or that its message caused.
+	EraseCaused func(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
 }
 
 // Bounded has the operators' reads with a limit on the rows of each table. The limit 0 means all rows.

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
@@ -19,8 +20,8 @@ type OutboxPage struct {
 // ReadOutboxPage returns up to limit refused messages after an id.
 func ReadOutboxPage(ctx context.Context, d system.Database, after int64, limit int) (OutboxPage, error) {
 	p := OutboxPage{OutboxHealth: OutboxHealth{Database: d.Name}}
-	box := d.Admin
-	if box == nil {
+	list := outboxlink.Of(d.Outbox).Refused
+	if list == nil {
 		return p, system.ErrOutboxWrapped
 	}
 
@@ -30,7 +31,7 @@ func ReadOutboxPage(ctx context.Context, d system.Database, after int64, limit i
 	}
 	p.OutboxHealth = h.Outboxes[0]
 
-	refused, err := box.Refused(ctx, after, limit+1)
+	refused, err := list(ctx, after, limit+1)
 	if err != nil {
 		return p, d.Explained(err)
 	}

@@ -40,9 +40,7 @@ type Database struct {
 
 	// These views of Outbox are nil if there is no outbox, or if a wrapper hides their methods.
 	Monitor OutboxMonitor
-	Routes  OutboxRoutes
 	Admin   OutboxAdmin
-	Eraser  OutboxEraser
 	Link    *recovery.Link
 	// Bounded is nil unless Outbox is an outbox.Outbox itself.
 	Bounded *outboxlink.Bounded
@@ -64,9 +62,7 @@ func NewDatabase(stores Stores) Database {
 	box := stores.Outbox
 	d := Database{Stores: stores}
 	d.Monitor, _ = box.(OutboxMonitor)
-	d.Routes, _ = box.(OutboxRoutes)
 	d.Admin, _ = box.(OutboxAdmin)
-	d.Eraser, _ = box.(OutboxEraser)
 
 	parts := outboxlink.Of(box)
 	d.Setbacks = parts.Setbacks
@@ -97,21 +93,10 @@ type OutboxMonitor interface {
 	Target(ctx context.Context) (string, error)
 }
 
-// OutboxRoutes names the topics that wait for a queue.
-type OutboxRoutes interface {
-	Unrouted(ctx context.Context) ([]string, error)
-}
-
 // OutboxAdmin handles the messages that the broker refused.
 type OutboxAdmin interface {
-	Refused(ctx context.Context, after int64, limit int) ([]letter.Refused, error)
 	Retry(ctx context.Context, n inbox.Note, ids ...int64) error
 	Discard(ctx context.Context, n inbox.Note, ids ...int64) error
-}
-
-// OutboxEraser deletes unsent and kept messages.
-type OutboxEraser interface {
-	EraseCaused(ctx context.Context, key string, n inbox.Note) (deleted int64, err error)
 }
 
 // Explained applies Explain to an error. Without Explain, it only tells a slow server from an unreachable one.

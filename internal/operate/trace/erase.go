@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
@@ -249,11 +250,11 @@ func (e *Erased) erase(ctx context.Context, d system.Database, plan outboxPlan, 
 		return nil
 	}
 
-	box := d.Eraser
-	if box == nil {
+	erase := outboxlink.Of(d.Outbox).EraseCaused
+	if erase == nil {
 		return system.ErrOutboxWrapped
 	}
-	n, err := box.EraseCaused(ctx, e.Key, note)
+	n, err := erase(ctx, e.Key, note)
 	sent := min(plan.sent, n)
 	if err != nil {
 		sent = 0 // they are deleted last
