@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"log/slog"
 	"strings"
@@ -18,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -33,6 +35,11 @@ the right tables, keys and collations, and loses no commit in a crash. With --am
 it also checks the queue of each consumer, its dead letter queue and its retry
 queues. A service with StoredRetries needs only the first. With --management, it checks
 their limits and policies, too.
+
+Run it as the service's database user. It then checks the schema's version and the
+privileges as the service's start does. A program that is wired by hand needs only
+some tables. So tables that this user may not write at all are only a remark,
+unless only services have run on the database.
 
 It exits with status 3 if something can lose messages or process them twice. Each fault is
 one sentence with the fix. It never changes anything, and takes no message.`,
@@ -96,19 +103,29 @@ func (k *checker) found(severity, what, name string, text advice.Text) {
 			k.unchecked[report.PrintableText(text).Render(k.out.Scope)]++
 			return
 		}
-		k.out.Linef("%-12s %s %s: %s", severity, what, name, report.PrintableText(text))
+
+		prefix := fmt.Sprintf("%-12s %s %s: ", severity, what, name)
+		for _, line := range text.Lines() { // GRANT statements must be ready to paste
+			k.out.Linef("%s%s", prefix, report.PrintableText(line))
+			prefix = "  "
+		}
 	})
 }
 
 // inbox checks one inbox, and adds the queues of its consumers.
 func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]driver.Topology) error {
 	var remarks remarks
+	faults := k.faults
 	if err := k.open(ctx, o, source.Options{Strict: true, AllowLoss: k.allowLoss, Logger: slog.New(&remarks)}); err != nil {
 		k.found("fault", "inbox", o.name, source.Sentence(err).For(advice.Checker))
 		return nil
 	}
+	k.parts(ctx, o) // also for an inbox that repeats another, because it may have another user
+	complete := k.faults == faults
 	if k.repeats(ctx, *o, k.seen) {
-		k.found("ok", "inbox", o.name, advice.Textf("the same as inbox %s", k.aliases[o.name]))
+		if complete {
+			k.found("ok", "inbox", o.name, advice.Textf("the same as inbox %s", k.aliases[o.name]))
+		}
 		return nil
 	}
 	for _, text := range remarks {
@@ -136,8 +153,58 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 				c.Name, advice.InboxMode.With(c.Name, "enforce").Why()))
 		}
 	}
-	k.found("ok", "inbox", o.name, advice.Textf("%s, %s", o.source, plural(len(consumers), "consumer")))
+	if complete {
+		k.found("ok", "inbox", o.name, advice.Textf("%s, %s", o.source, plural(len(consumers), "consumer")))
+	}
 	return nil
+}
+
+// parts checks the tables beside an open inbox. A service needs all parts of the schema, but a program that is wired
+// by hand only those that it writes. So the lack of another part is a fault only if the user must be a service's.
+func (k *checker) parts(ctx context.Context, o *openInbox) {
+	ctx, cancel := context.WithTimeout(ctx, k.flags.timeout)
+	defer cancel()
+	table, _ := k.either("", k.flags.table, "SEKALI_TABLE")
+
+	refusal := sqldb.CheckParts(ctx, o.db, table, false, sqldb.Parts...)
+	if refusal == nil {
+		return
+	}
+
+	onlyServices, err := hasOnlyServices(ctx, o)
+	if err == nil && onlyServices {
+		err = refusal
+	}
+	var written []string
+	if err == nil {
+		written, err = sqldb.WrittenParts(ctx, o.db, table)
+	}
+	if err == nil {
+		err = sqldb.CheckParts(ctx, o.db, table, false, written...)
+	}
+
+	if err != nil {
+		k.found("fault", "inbox", o.name, source.Sentence(o.source.Explain(err)))
+		return
+	}
+	k.found("remark", "inbox", o.name, advice.Textf("enough for a program that is wired by hand, but package service "+
+		"would not start: %s", source.Sentence(refusal)))
+}
+
+// hasOnlyServices reports whether programs have run on an inbox, and all of them use package service. Only that
+// package stores the release of an instance.
+func hasOnlyServices(ctx context.Context, o *openInbox) (bool, error) {
+	keeper, ok := inboxlink.Of(o.box).Store.(sqldb.ClaimsKeeper)
+	if !ok {
+		return false, nil
+	}
+
+	var programs, services int
+	err := o.db.QueryRowContext(ctx, "SELECT count(DISTINCT service), "+
+		"count(DISTINCT CASE WHEN release_digest IS NOT NULL THEN service END) FROM "+
+		keeper.ClaimsTable().Schema+"sekali_instances").Scan(&programs, &services)
+
+	return services > 0 && services == programs, err
 }
 
 // otherBrokers removes the queues that are not RabbitMQ's, and returns how many there were.

@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -116,7 +117,7 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 		err = a.migrate(ctx, db)
 	}
 	if err == nil {
-		err = checkSchema(ctx, db)
+		err = sqldb.CheckParts(ctx, db.Pool, db.Table, db.Config.AllowReadOnly, sqldb.Parts...)
 	}
 	if err == nil {
 		err = a.openTables(ctx, db)

@@ -58,9 +58,7 @@ func (d *Dialect) CheckWritable(ctx context.Context, tx *sql.Tx, schema string, 
 	if err != nil {
 		return WriteReport{}, fmt.Errorf("read the privileges of this user: %w", err)
 	}
-	if len(grants) > 0 {
-		r.Denied = fmt.Errorf("this user lacks privileges; let the tables' owner run:\n%s", strings.Join(grants, "\n"))
-	}
+	r.Denied = deniedError(grants)
 	return r, nil
 }
 

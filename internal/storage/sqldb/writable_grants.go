@@ -49,6 +49,13 @@ func (d *Dialect) missingGrants(ctx context.Context, tx *sql.Tx, schema string, 
 	return grants, nil
 }
 
+func deniedError(grants []string) error {
+	if len(grants) == 0 {
+		return nil
+	}
+	return fmt.Errorf("this user lacks privileges; let the tables' owner run:\n%s", strings.Join(grants, "\n"))
+}
+
 // grantNames returns the names of a table and of this user in a form that works in any session.
 func (d *Dialect) grantNames(ctx context.Context, tx *sql.Tx, schema, name string) (table, user string, err error) {
 	if d == Postgres {
