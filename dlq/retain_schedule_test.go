@@ -13,7 +13,7 @@ import (
 func TestOneInstanceReservesAPurge(t *testing.T) {
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
-		schedule := inboxlink.Of(r.box).Store.(sqldb.PurgeSchedule)
+		schedule := inboxlink.Of(r.box).Store.(sqldb.InboxStore)
 		consumers := []string{queue}
 		policy := sqldb.PurgePolicy{Interval: time.Hour, Keep: time.Hour, Reservation: time.Hour}
 		race := func(when string, want int64) {

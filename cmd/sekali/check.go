@@ -194,7 +194,7 @@ func (k *checker) parts(ctx context.Context, o *openInbox) {
 // hasOnlyServices reports whether programs have run on an inbox, and all of them use package service. Only that
 // package stores the release of an instance.
 func hasOnlyServices(ctx context.Context, o *openInbox) (bool, error) {
-	keeper, ok := inboxlink.Of(o.box).Store.(sqldb.ClaimsKeeper)
+	keeper, ok := inboxlink.Of(o.box).Store.(sqldb.InboxStore)
 	if !ok {
 		return false, nil
 	}

@@ -121,7 +121,7 @@ func TestTheNamesOfAWatermillApplicationLeadToItsMessages(t *testing.T) {
 	c := inbox.Consumer{Name: "reserve", Service: "shop", Queue: "/watermill/reserve", KeyRule: "header:event_id"}
 	testkit.Must(t, s.box.Register(t.Context(), c))
 	sources := map[string][]sqldb.Source{c.Name: {{Topic: "orders", Queue: "orders_stock"}}}
-	testkit.Must(t, inboxlink.Of(s.box).Store.(sqldb.TopicStore).SetSources(t.Context(), sources))
+	testkit.Must(t, inboxlink.Of(s.box).Store.(sqldb.InboxStore).SetSources(t.Context(), sources))
 
 	s.call("retries", "list", "--queue", "orders_stock").wants(exitFailed, `give --queue "reserve"`)
 	s.call("dlq", "list", "--queue", "orders_stock").wants(exitFailed, `give --queue "reserve"`)

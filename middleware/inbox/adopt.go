@@ -24,14 +24,14 @@ const (
 
 // sharing is what an inbox knows about other users of its table.
 type sharing struct {
-	keeper sqldb.ClaimsKeeper // nil for a store without a table
+	keeper sqldb.InboxStore // nil for a store without a table
 	table  sqldb.ClaimsTable
 
 	looked atomic.Bool // at the names in the table
 }
 
 func (s *sharing) init(store driver.Store) {
-	if s.keeper, _ = store.(sqldb.ClaimsKeeper); s.keeper != nil {
+	if s.keeper, _ = store.(sqldb.InboxStore); s.keeper != nil {
 		s.table = s.keeper.ClaimsTable()
 	}
 }

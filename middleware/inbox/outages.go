@@ -46,7 +46,7 @@ func (u *uptime) isDue(state outage.State, now time.Time) bool {
 // recordUptime tells later purges which consumers work. It must precede the heartbeat: after an upgrade, only the rows
 // that the heartbeat replaces show since when the service was down. The caller holds the reporter's lock.
 func (b *Inbox) recordUptime(all []Process) {
-	store, ok := b.store.(sqldb.OutageStore)
+	store, ok := b.store.(sqldb.InboxStore)
 	if !ok {
 		return
 	}
@@ -94,7 +94,7 @@ func (g *registry) isPaused(consumer string) bool {
 // outageSince returns the beginning of the oldest pause or outage whose duplicates may still be queued, or zero.
 func (b *Inbox) outageSince(ctx context.Context, row Consumer, now time.Time, keep time.Duration) (time.Time, error) {
 	var since time.Time
-	if store, ok := b.store.(sqldb.OutageStore); ok {
+	if store, ok := b.store.(sqldb.InboxStore); ok {
 		log, err := store.Outages(ctx, row.Name)
 		if err != nil {
 			return time.Time{}, err

@@ -253,7 +253,7 @@ func (b *Inbox) reread(ctx context.Context, consumer string, e *entry) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.Deadline)
 	defer cancel()
 	read := b.store.Consumer
-	if s, ok := b.store.(sqldb.ConsumerRefresher); ok {
+	if s, ok := b.store.(sqldb.InboxStore); ok {
 		read = s.RefreshConsumer
 	}
 	row, ok, err := read(ctx, consumer)

@@ -105,7 +105,7 @@ func (b *Inbox) awaitRuleUse(ctx context.Context, row Consumer) (ruleUse, error)
 
 // readRuleUse reads instances before keys, and keys before the actions that delete them. So it misses no key.
 func (b *Inbox) readRuleUse(ctx context.Context, row Consumer) (ruleUse, error) {
-	finder, ok := b.store.(sqldb.KeyFinder)
+	finder, ok := b.store.(sqldb.InboxStore)
 	if !ok || b.registry.runs(row.Name) {
 		return ruleUse{}, nil
 	}

@@ -65,7 +65,7 @@ func (b *Inbox) refuseBesideRequest(ctx context.Context) error {
 
 // deleteResponses follows the claims. A response is younger than its claim, so it is never deleted before that is due.
 func (p *purge) deleteResponses(ctx context.Context) error {
-	store, ok := p.b.store.(sqldb.ResponsePurger)
+	store, ok := p.b.store.(sqldb.InboxStore)
 	if !ok || p.o.DryRun {
 		return nil
 	}

@@ -13,7 +13,7 @@ import (
 // reportFormerSources names each queue or consumer group that a handler has left while it kept its topic. The consumer's
 // name does not show such a change, and the handler goes on without an error.
 func (a *App) reportFormerSources(ctx context.Context) error {
-	store, ok := inboxlink.Of(a.inbox).Store.(sqldb.TopicStore)
+	store, ok := inboxlink.Of(a.inbox).Store.(sqldb.InboxStore)
 	if !ok {
 		return nil
 	}

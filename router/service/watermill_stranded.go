@@ -34,7 +34,7 @@ func (a *App) reportStranded(ctx context.Context) {
 
 // reportFormerTopics names each topic that a consumer had at its last start, and has no longer.
 func (a *App) reportFormerTopics(ctx context.Context) error {
-	store, ok := inboxlink.Of(a.inbox).Store.(sqldb.TopicStore)
+	store, ok := inboxlink.Of(a.inbox).Store.(sqldb.InboxStore)
 	if !ok {
 		return nil
 	}

@@ -145,7 +145,7 @@ func TestARenamedWatermillHandlerNeedsItsFormerName(t *testing.T) {
 	deliver(replaced, "1", "2", "3")
 
 	later := release("audit", service.Config{Alongside: []string{"mail"}})
-	store := inboxlink.Of(later.Inbox()).Store.(sqldb.RetirementStore)
+	store := inboxlink.Of(later.Inbox()).Store.(sqldb.InboxStore)
 	invoice, _, err := later.Inbox().Consumer(t.Context(), "invoice")
 	testkit.Must(t, err)
 	testkit.Must(t, store.Retire(t.Context(), invoice, driver.Action{Consumer: "invoice"}))

@@ -15,7 +15,7 @@ func (r Retirements) Has(consumer string) bool { return !r[consumer].IsZero() }
 
 // Retired returns the consumers that an operator has retired, and that have not run since.
 func Retired(ctx context.Context, box Inbox) (Retirements, error) {
-	store, ok := Of(box).Store.(sqldb.RetirementStore)
+	store, ok := Of(box).Store.(sqldb.InboxStore)
 	if !ok {
 		return nil, nil
 	}

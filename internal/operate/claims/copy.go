@@ -62,7 +62,7 @@ func Copy(ctx context.Context, d system.Database, from, to inbox.Consumer, n inb
 	if err := CheckCopy(ctx, d, from, to); err != nil {
 		return 0, err
 	}
-	store, ok := inboxlink.Of(d.Inbox).Store.(sqldb.ClaimCopier)
+	store, ok := inboxlink.Of(d.Inbox).Store.(sqldb.InboxStore)
 	if !ok {
 		return 0, system.Refusef("the store of inbox %s cannot copy claims", d.Name)
 	}

@@ -214,7 +214,7 @@ func (r *Retirement) Confirm(ctx context.Context) error {
 // Apply retires the consumer, and writes what is Left to the audit log. It needs no lock against instances: the
 // heartbeat of one that has started since the plan ends the retirement.
 func (r *Retirement) Apply(ctx context.Context, n inbox.Note) error {
-	store, ok := inboxlink.Of(r.database.Inbox).Store.(sqldb.RetirementStore)
+	store, ok := inboxlink.Of(r.database.Inbox).Store.(sqldb.InboxStore)
 	if !ok {
 		return system.Refusef("the store of inbox %s cannot record a retirement", r.database.Name)
 	}

@@ -72,7 +72,7 @@ func readConsumers(ctx context.Context, box *inbox.Inbox) (all []consumer, err e
 	}
 
 	var sources map[string][]sqldb.Source
-	if store, ok := inboxlink.Of(box).Store.(sqldb.TopicStore); ok {
+	if store, ok := inboxlink.Of(box).Store.(sqldb.InboxStore); ok {
 		sources, _ = store.Sources(ctx) // without them, a message only lacks one suggestion
 	}
 

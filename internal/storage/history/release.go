@@ -23,13 +23,6 @@ type SeenRelease struct {
 	UnendedSilent time.Duration
 }
 
-// ReleaseStore is a Store that keeps InstanceRow.Release.
-type ReleaseStore interface {
-	// Releases returns the releases of a service, without the one whose digest is except. The instances that have stored
-	// none count as one release with the digest "".
-	Releases(ctx context.Context, service, except string) ([]SeenRelease, error)
-}
-
 // SetRelease adds a release to all later writes of this instance's row.
 func (r *Recorder) SetRelease(release Release) { r.release.Store(&release) }
 
@@ -45,12 +38,11 @@ func (r *Recorder) WriteInstance(ctx context.Context) error {
 	return r.Write(ctx, nil)
 }
 
-// Releases is ReleaseStore.Releases for the service of this instance.
+// Releases is Store.Releases for the service of this instance.
 func (r *Recorder) Releases(ctx context.Context, except string) ([]SeenRelease, error) {
-	store, ok := r.store.(ReleaseStore)
-	if !ok {
+	if r.store == nil {
 		return nil, ErrNoStore
 	}
 
-	return store.Releases(ctx, r.instance.Service, except)
+	return r.store.Releases(ctx, r.instance.Service, except)
 }

@@ -23,6 +23,9 @@ const (
 
 // Store is a store of an inbox that keeps the history. Its times are those of the database's clock.
 type Store interface {
+	// Releases returns the releases of a service, without the one whose digest is except. The instances that have stored
+	// none count as one release with the digest "".
+	Releases(ctx context.Context, service, except string) ([]SeenRelease, error)
 	// UpdateHistory locks the rows of the consumers, and creates those that are missing. edit changes them in place,
 	// and returns the row of an instance, or a zero one for none. All are written in one transaction.
 	UpdateHistory(ctx context.Context, consumers []string, edit func(now time.Time, rows []Row) InstanceRow) error

@@ -37,7 +37,7 @@ type LossWatch struct {
 // WatchLosses begins to sample the commits of a service. It returns nil in a test kit, and on SQLite, which has no
 // server that could be replaced.
 func (l *Link) WatchLosses(service string, commits *txn.Commits) *LossWatch {
-	keeper, ok := commits.Store.(sqldb.ClaimsKeeper)
+	keeper, ok := commits.Store.(sqldb.InboxStore)
 	if !ok || l.InTest || l.Outbox.Dialect == sqldb.SQLite {
 		return nil
 	}

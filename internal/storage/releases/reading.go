@@ -28,7 +28,7 @@ type Live []other
 
 // ReadLive takes the store of an inbox. The result is empty if that keeps no releases.
 func ReadLive(ctx context.Context, store any, service string) (Live, error) {
-	keeper, ok := store.(history.ReleaseStore)
+	keeper, ok := store.(history.Store)
 	if !ok {
 		return nil, nil
 	}

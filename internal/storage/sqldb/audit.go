@@ -5,7 +5,6 @@ package sqldb
 // action_step refuses the same entry under the same ID, and so rolls back a change that is submitted twice.
 
 import (
-	"context"
 	"errors"
 	"strings"
 
@@ -15,12 +14,6 @@ import (
 
 // ErrRepeated means that the audit log has this change under the same action ID. Nothing was changed a second time.
 var ErrRepeated = errors.New("this action has already been carried out")
-
-// ActionKeeper is a store whose audit log keeps action IDs.
-type ActionKeeper interface {
-	// ActionsOf returns the entries with this ID, oldest first.
-	ActionsOf(ctx context.Context, id string) ([]driver.Action, error)
-}
 
 // Action adds entries to an inbox's audit log. They must all have the same ID, or none. schema is where the log is, see
 // DB.Schema.

@@ -4,8 +4,6 @@ import (
 	"context"
 	"fmt"
 	"time"
-
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
@@ -40,16 +38,4 @@ func Acquire[C any](ctx context.Context, get func(context.Context) (C, error), d
 		dropIdle()
 	}
 	return conn, errNoConnection
-}
-
-// ConsumerRefresher is a store that can read a consumer's row with a short timeout. Claims wait for that read.
-type ConsumerRefresher interface {
-	// RefreshConsumer is driver.Admin.Consumer, but ends ReplyTimeout after it got a connection.
-	RefreshConsumer(ctx context.Context, name string) (c driver.Consumer, ok bool, err error)
-}
-
-// BatchReporter is a store that can write the heartbeats of many consumers at once.
-type BatchReporter interface {
-	// ReportAll is driver.Admin.Report for consumers that have the state of p.
-	ReportAll(ctx context.Context, p driver.Process, consumers []string) error
 }

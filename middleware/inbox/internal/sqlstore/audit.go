@@ -10,10 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var (
-	_ sqldb.ActionKeeper = (*Admin)(nil)
-	_ sqldb.ActionEditor = (*Admin)(nil)
-)
+var _ sqldb.ActionEditor = (*Admin)(nil)
 
 // record adds actions to the audit log. If they have an ID, that claims them: see sqldb.ErrRepeated.
 func (a *Admin) record(ctx context.Context, tx *sql.Tx, actions ...driver.Action) error {
@@ -46,7 +43,7 @@ func (a *Admin) insertAction(b *sqldb.Binder, act driver.Action) string {
 	return "INSERT INTO " + a.t.Actions + " (" + columns + ") VALUES (" + strings.Join(values, ", ") + ")"
 }
 
-// ActionsOf implements sqldb.ActionKeeper.
+// ActionsOf implements sqldb.InboxStore.
 func (a *Admin) ActionsOf(ctx context.Context, id string) ([]driver.Action, error) {
 	b := a.d.Bind()
 	where := " WHERE action_id = " + b.Text(id)

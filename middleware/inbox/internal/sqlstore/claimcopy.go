@@ -8,9 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var _ sqldb.ClaimCopier = (*Admin)(nil)
-
-// CopyClaims implements sqldb.ClaimCopier. If a handler claims one of the keys meanwhile, it fails, and copies nothing.
+// CopyClaims implements sqldb.InboxStore. If a handler claims one of the keys meanwhile, it fails, and copies nothing.
 func (a *Admin) CopyClaims(ctx context.Context, from, to driver.Consumer, action driver.Action) (copied int64, err error) {
 	columns := "message_key, processed_at"
 	if a.t.Fingerprint {

@@ -8,9 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-var _ sqldb.ClaimsKeeper = (*Admin)(nil)
-
-// ClaimsTable implements sqldb.ClaimsKeeper.
+// ClaimsTable implements sqldb.InboxStore.
 func (a *Admin) ClaimsTable() sqldb.ClaimsTable {
 	return sqldb.ClaimsTable{
 		Dialect: a.d.Dialect, Name: strings.ToLower(a.t.Name), Quoted: a.t.Claims,
@@ -19,7 +17,7 @@ func (a *Admin) ClaimsTable() sqldb.ClaimsTable {
 	}
 }
 
-// ClaimOwners implements sqldb.ClaimsKeeper. It reads one entry of the table's key for each name.
+// ClaimOwners implements sqldb.InboxStore. It reads one entry of the table's key for each name.
 func (a *Admin) ClaimOwners(ctx context.Context) (names []string, err error) {
 	first := "SELECT min(consumer_name) FROM " + a.t.Claims
 	query := "WITH RECURSIVE owners (name) AS (" + first + " UNION ALL SELECT (" + first + " WHERE consumer_name > owners.name) " +

@@ -15,14 +15,12 @@ const processAge = 24 * time.Hour
 // wasEnded is in the column "stopped" of a process that was shut down.
 const wasEnded = "ended"
 
-var _ sqldb.BatchReporter = (*Admin)(nil)
-
 // Report implements driver.Admin.
 func (a *Admin) Report(ctx context.Context, p driver.Process) error {
 	return a.ReportAll(ctx, p, []string{p.Consumer})
 }
 
-// ReportAll implements sqldb.BatchReporter.
+// ReportAll implements sqldb.InboxStore.
 func (a *Admin) ReportAll(ctx context.Context, p driver.Process, consumers []string) error {
 	now := a.d.TimeOf(a.d.Now())
 	if p.Ended {

@@ -9,12 +9,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-var _ sqldb.ResponsePurger = (*Admin)(nil)
-
 // responseStep is small, because each response can have a megabyte.
 const responseStep = 200
 
-// PurgeResponses implements sqldb.ResponsePurger.
+// PurgeResponses implements sqldb.InboxStore.
 func (a *Admin) PurgeResponses(ctx context.Context, consumer string, cutoff time.Time) (more bool, err error) {
 	old := func(b *sqldb.Binder) string {
 		return sqldb.ResponsesTable + " WHERE consumer = " + b.Text(consumer) +

@@ -16,10 +16,7 @@ import (
 )
 
 // Registry is the part of an inbox's store that format 7 has added.
-type Registry interface {
-	sqldb.TopicStore
-	sqldb.PurgeSchedule
-}
+type Registry = sqldb.InboxStore
 
 // Registry returns the store of the instance's inbox.
 func (s *Service) Registry() Registry {

@@ -108,7 +108,7 @@ func (s *Stock) View() shop.View {
 	moves := s.Queue()
 	format5.Edit(s.t, s.Database, func(q *sqldb.Tx) { v["held lanes"] = shop.FieldsOf(moves.Held(q)) })
 
-	store, ok := inboxlink.Of(s.Inbox).Store.(sqldb.OutageStore)
+	store, ok := inboxlink.Of(s.Inbox).Store.(sqldb.InboxStore)
 	if !ok {
 		s.t.Fatal("the store records no outages")
 	}
