@@ -44,7 +44,7 @@ func TestOpenRefusesTables(t *testing.T) {
 		"one more column":      {with("processed_at", "tenant INTEGER NOT NULL, processed_at"), "NOT NULL without a default"},
 		"view":                 {"CREATE VIEW processed_messages AS SELECT 1 AS consumer_name", "is a view"},
 		"trigger":              {plainTable + "; CREATE TRIGGER eat BEFORE INSERT ON processed_messages BEGIN SELECT RAISE(IGNORE); END", "trigger eat"},
-		"another registry":     {plainTable + "; DROP TABLE sekali_consumers; CREATE TABLE sekali_consumers (name TEXT)", "sekali_consumers has no column service: add it"},
+		"another registry":     {plainTable + "; ALTER TABLE sekali_consumers RENAME COLUMN service TO other", "sekali_consumers has no column service: add it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			db := newFile(t)
