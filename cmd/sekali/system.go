@@ -12,11 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
-var (
-	_ system.OutboxAdmin   = (*outbox.Outbox)(nil)
-	_ system.OutboxMonitor = (*outbox.Outbox)(nil)
-)
-
 // system returns the letters and inboxes, with the outbox and the call ledger of each service that has them. It has
 // no broker.
 func (a *app) system(ctx context.Context, l *openLetters) *system.System {

@@ -72,10 +72,10 @@ func (h *Handler) changeRefused(r *http.Request, note dlq.Note) (string, error) 
 	}
 	note.Version = outboxrow.JoinVersions(versions)
 
-	box := d.Admin
+	box := d.Outbox
 	switch do := r.PostFormValue("do"); {
 	case box == nil:
-		return "", errors.New("this console cannot change that outbox: use sekali outbox")
+		return "", errors.New("this console does not have that outbox: use sekali outbox")
 	case note.Why == "":
 		return "", dlq.ErrNoNote
 	case do == "retry":

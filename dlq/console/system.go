@@ -32,7 +32,7 @@ func newSystem(l *dlq.Letters, c Config) *system.System {
 		others[i].Name = fmt.Sprint("#", i+1)
 	}
 	for i, box := range c.Outboxes {
-		others[i].Outbox = box
+		others[i].Outbox, _ = box.(system.Outbox) // New has refused all others but nil
 	}
 	for i, ledger := range c.Calls {
 		others[i].Calls = ledger

@@ -3,6 +3,7 @@ package console
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -25,4 +26,14 @@ func TestALostBrokerIsReportedWhileNoDatabaseNamesAQueue(t *testing.T) {
 	problems := health.Read(t.Context(), s, nil).Problems()
 
 	testkit.Says(t, fmt.Sprint(problems), "the broker is unreachable: connection refused")
+}
+
+// foreignOutbox has the only method of the interface Outbox.
+type foreignOutbox struct{ Outbox }
+
+func TestAnOutboxThatIsNotOursIsRefused(t *testing.T) {
+	anyone := func(*http.Request) (string, error) { return "ada", nil }
+	_, err := New(noLetters(t), Config{Authorize: anyone, Outboxes: []Outbox{nil, foreignOutbox{}}})
+
+	testkit.Says(t, fmt.Sprint(err), "Config.Outboxes[1]", "embed it")
 }

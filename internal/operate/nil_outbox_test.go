@@ -8,7 +8,7 @@ import (
 )
 
 func TestANilOutboxDoesNotStopTheStartOfAConsole(t *testing.T) {
-	if d := system.NewDatabase(system.Stores{Outbox: (*outbox.Outbox)(nil)}); d.Outbox != nil || d.Monitor != nil {
+	if d := system.NewDatabase(system.Stores{Outbox: (*outbox.Outbox)(nil)}); d.Outbox != nil {
 		t.Errorf("the database has an outbox: %+v", d)
 	}
 }

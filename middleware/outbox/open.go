@@ -183,7 +183,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	o.linkedParts = outboxlink.To(&outboxlink.Parts{
 		Recovery: o.link, Sends: &o.sends, Written: &o.written,
 		Rewiring: &o.rewiring, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
-		Bounded: &outboxlink.Bounded{Outbox: o, Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
+		Bounded: &outboxlink.Bounded{Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
 		Later:   laterRows{o}, Optional: o.optional, RefusedTopic: o.refusedTopic,
 		Unrouted: o.unroutedTopics, Refused: o.listRefused, EraseCaused: o.eraseCaused,
 	})

@@ -26,23 +26,20 @@ type Parts struct {
 	Written *atomic.Pointer[TopicSet]
 	// Rewiring is set by a service, and read by its relay.
 	Rewiring *Rewiring
-	// Setbacks reads what holds up the running relays, in any process. It needs no migration, and is a few seconds
+	// Setbacks reads what holds up the running relays, in any process. It is a few seconds
 	// behind. Relays of older releases report nothing.
 	Setbacks func(ctx context.Context) ([]history.Setback, error)
 	// Optional names the topics that may lack a reader.
 	Optional OptionalTopics
-	// RefusedTopic returns the topic of the messages that the broker refused, or "" unless there is exactly one. It is
-	// nil for an outbox that a user has implemented.
+	// RefusedTopic returns the topic of the messages that the broker refused, or "" unless there is exactly one.
 	RefusedTopic func(ctx context.Context) (string, error)
 	// Refusals has the refused writes of the outbox's pool.
 	Refusals *join.Refusals
-	// Bounded is nil for an outbox that a user has implemented.
+
+	// The last parts serve the operators' tools.
+
 	Bounded *Bounded
-	// Later is nil for an outbox that a user has implemented.
-	Later Later
-
-	// The last parts serve the operators' tools, and are nil for an outbox that a user has implemented.
-
+	Later   Later
 	// Unrouted names the topics that wait for a queue.
 	Unrouted func(ctx context.Context) ([]string, error)
 	// Refused lists the messages that the broker refused.
@@ -53,8 +50,6 @@ type Parts struct {
 
 // Bounded has the operators' reads with a limit on the rows of each table. The limit 0 means all rows.
 type Bounded struct {
-	// Outbox is the outbox that they read. A wrapper around it may have its own Waiting and Unsent.
-	Outbox any
 	// Waiting counts the messages that are next to be sent. A count that reaches the limit is a lower bound.
 	Waiting func(ctx context.Context, limit int) (n int64, oldest time.Time, err error)
 	// Timers counts the timers that are due last. It needs a limit.
@@ -91,19 +86,24 @@ func (l Link) outboxParts() *Parts { return l.parts }
 
 type linked interface{ outboxParts() *Parts }
 
-// Of returns the parts of an outbox. Users may implement an outbox themselves. For such an outbox, and for nil, Recovery
-// and Sends are nil, and Setbacks reports none.
+// IsLinked reports whether a value is an *outbox.Outbox, or embeds one.
+func IsLinked(outbox any) bool {
+	_, ok := outbox.(linked)
+	return ok
+}
+
+// Of returns the parts of an outbox. They are empty for nil, and for a middleware.Outbox that a user has implemented.
 func Of(outbox any) *Parts {
 	if o, ok := outbox.(linked); ok && o.outboxParts() != nil {
 		return o.outboxParts()
 	}
 
-	return &Parts{Setbacks: func(context.Context) ([]history.Setback, error) { return nil, nil }}
+	return &Parts{}
 }
 
 // OfConfigured is Of for the Outbox in a user's configuration. It warns about an outbox that embeds no Link.
 func OfConfigured(outbox any, log *slog.Logger) *Parts {
-	if _, ok := outbox.(linked); !ok && outbox != nil {
+	if outbox != nil && !IsLinked(outbox) {
 		log.Warn("the Outbox is not an *outbox.Outbox, so even with KeepSent its consumers ignore sekali recover and "+
 			"leave no receipts: if it is a wrapper, embed *outbox.Outbox in it", "type", fmt.Sprintf("%T", outbox))
 	}

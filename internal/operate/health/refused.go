@@ -20,10 +20,6 @@ type OutboxPage struct {
 // ReadOutboxPage returns up to limit refused messages after an id.
 func ReadOutboxPage(ctx context.Context, d system.Database, after int64, limit int) (OutboxPage, error) {
 	p := OutboxPage{OutboxHealth: OutboxHealth{Database: d.Name}}
-	list := outboxlink.Of(d.Outbox).Refused
-	if list == nil {
-		return p, system.ErrOutboxWrapped
-	}
 
 	var h Health
 	if err := h.readOutbox(ctx, d); err != nil {
@@ -31,7 +27,7 @@ func ReadOutboxPage(ctx context.Context, d system.Database, after int64, limit i
 	}
 	p.OutboxHealth = h.Outboxes[0]
 
-	refused, err := list(ctx, after, limit+1)
+	refused, err := outboxlink.Of(d.Outbox).Refused(ctx, after, limit+1)
 	if err != nil {
 		return p, d.Explained(err)
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -40,10 +39,6 @@ func (p Pending) String() string {
 
 // PendingIn counts the messages of an outbox by topic.
 func PendingIn(ctx context.Context, link *recovery.Link) (map[string]Pending, error) {
-	if link == nil {
-		return nil, system.ErrOutboxWrapped
-	}
-
 	all := make(map[string]Pending)
 	err := link.Outbox.Read(ctx, func(q *sqldb.Tx) {
 		for i, table := range unsentTables {
@@ -72,10 +67,6 @@ type Unsent struct {
 
 // FindUnsent counts the messages of a topic.
 func FindUnsent(ctx context.Context, link *recovery.Link, topic string) (Unsent, error) {
-	if link == nil {
-		return Unsent{}, system.ErrOutboxWrapped
-	}
-
 	u := Unsent{link: link, topic: topic}
 	err := link.Outbox.Read(ctx, func(q *sqldb.Tx) {
 		for _, table := range unsentTables {
@@ -111,9 +102,6 @@ func moveQueue(ctx context.Context, link *recovery.Link, from, to string, n inbo
 func readdress(
 	ctx context.Context, link *recovery.Link, from, to string, replace [2]string, n inbox.Note, which string, args ...any,
 ) (moved int64, err error) {
-	if link == nil {
-		return 0, system.ErrOutboxWrapped
-	}
 	log, err := link.Outbox.Beside(ctx, "sekali_actions")
 	hasLog := err == nil
 	if !hasLog && !errors.Is(err, sqldb.ErrNoTable) {

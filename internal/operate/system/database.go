@@ -1,6 +1,7 @@
 package system
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -38,41 +39,29 @@ type Stores struct {
 type Database struct {
 	Stores
 
-	// These views of Outbox are nil if there is no outbox, or if a wrapper hides their methods.
-	Monitor OutboxMonitor
-	Admin   OutboxAdmin
-	Link    *recovery.Link
-	// Bounded is nil unless Outbox is an outbox.Outbox itself.
-	Bounded *outboxlink.Bounded
-	// Setbacks returns what holds up the relays of Outbox.
-	Setbacks func(context.Context) ([]history.Setback, error)
-	// RefusedTopic is outboxlink.Parts.RefusedTopic.
+	// These are the outboxlink.Parts of Outbox. They are set if Outbox is.
+	Link         *recovery.Link
+	Bounded      *outboxlink.Bounded
+	Setbacks     func(context.Context) ([]history.Setback, error)
 	RefusedTopic func(context.Context) (string, error)
 	// Groups is set if Order is.
 	Groups numbering.Groups
 }
 
-// NewDatabase looks up what the rules need of the stores. Users of the console may pass any Outbox, so a wrapper is
-// accepted here, and fails in the operations that need a hidden method.
+// NewDatabase looks up what the rules need of the stores.
 func NewDatabase(stores Stores) Database {
 	if v := reflect.ValueOf(stores.Outbox); v.Kind() == reflect.Pointer && v.IsNil() { // the lookups would panic
 		stores.Outbox = nil
 	}
 
-	box := stores.Outbox
 	d := Database{Stores: stores}
-	d.Monitor, _ = box.(OutboxMonitor)
-	d.Admin, _ = box.(OutboxAdmin)
-
-	parts := outboxlink.Of(box)
-	d.Setbacks = parts.Setbacks
-	d.RefusedTopic = parts.RefusedTopic
-	d.Link = parts.Recovery
-	if parts.Bounded != nil && parts.Bounded.Outbox == box {
+	if d.Outbox != nil {
+		parts := outboxlink.Of(d.Outbox)
+		d.Link = parts.Recovery
 		d.Bounded = parts.Bounded
-	}
-	if d.Pool == nil && d.Link != nil {
-		d.Pool = d.Link.Pool
+		d.Setbacks = parts.Setbacks
+		d.RefusedTopic = parts.RefusedTopic
+		d.Pool = cmp.Or(d.Pool, d.Link.Pool)
 	}
 	if d.Order != nil {
 		d.Groups = numbering.Of(d.Order)
@@ -81,22 +70,20 @@ func NewDatabase(stores Stores) Database {
 	return d
 }
 
-// Outbox is all that users of the console must implement. An outbox.Outbox also has the interfaces below.
+// Outbox is an *outbox.Outbox, or a type that embeds one.
 type Outbox interface {
 	Unsent(ctx context.Context, key string) ([]letter.Unsent, error)
-}
-
-// OutboxMonitor says whether an outbox is stuck.
-type OutboxMonitor interface {
 	Waiting(ctx context.Context) (n int64, oldest time.Time, err error)
 	CountAside(ctx context.Context) (int64, error)
 	Target(ctx context.Context) (string, error)
-}
-
-// OutboxAdmin handles the messages that the broker refused.
-type OutboxAdmin interface {
 	Retry(ctx context.Context, n inbox.Note, ids ...int64) error
 	Discard(ctx context.Context, n inbox.Note, ids ...int64) error
+}
+
+// IsOutbox reports whether a user's value is an Outbox.
+func IsOutbox(v any) bool {
+	_, hasMethods := v.(Outbox)
+	return hasMethods && outboxlink.IsLinked(v)
 }
 
 // Explained applies Explain to an error. Without Explain, it only tells a slow server from an unreachable one.
@@ -111,9 +98,6 @@ func (d Database) Explained(err error) error {
 	return err
 }
 
-// ErrOutboxWrapped means that an Outbox hides a method that an operation needs.
-var ErrOutboxWrapped = errors.New("it has only some methods of an outbox: pass the *outbox.Outbox itself, or embed it")
-
 // SentStore returns nil if the database does not have the tables of KeepSent.
 func (d Database) SentStore(ctx context.Context) (*recovery.Store, error) {
 	store, err := d.Link.Store(ctx)
@@ -126,15 +110,11 @@ func (d Database) SentStore(ctx context.Context) (*recovery.Store, error) {
 
 // EachUnsent visits the rows of a database's outbox, see numbering.Outbox.EachUnsent.
 func (d Database) EachUnsent(ctx context.Context, whole bool, visit func(numbering.Unsent) error) error {
-	link := d.Link
-	switch {
-	case d.Outbox == nil:
+	if d.Outbox == nil {
 		return nil
-	case link == nil:
-		return ErrOutboxWrapped
 	}
 
-	box, err := numbering.OpenOutbox(ctx, link.Pool)
+	box, err := numbering.OpenOutbox(ctx, d.Link.Pool)
 	if err != nil {
 		return err
 	}

@@ -250,11 +250,7 @@ func (e *Erased) erase(ctx context.Context, d system.Database, plan outboxPlan, 
 		return nil
 	}
 
-	erase := outboxlink.Of(d.Outbox).EraseCaused
-	if erase == nil {
-		return system.ErrOutboxWrapped
-	}
-	n, err := erase(ctx, e.Key, note)
+	n, err := outboxlink.Of(d.Outbox).EraseCaused(ctx, e.Key, note)
 	sent := min(plan.sent, n)
 	if err != nil {
 		sent = 0 // they are deleted last

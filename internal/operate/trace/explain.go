@@ -341,15 +341,7 @@ func (t *Trace) readCalls(ctx context.Context, d system.Database, key string) {
 }
 
 func (t *Trace) readOutbox(ctx context.Context, d system.Database, chain string) {
-	var found []letter.Unsent
-	var partial bool
-	var err error
-	if d.Bounded != nil {
-		found, partial, err = d.Bounded.Unsent(ctx, chain, t.rowLimit)
-	} else {
-		found, err = d.Outbox.Unsent(ctx, chain)
-	}
-
+	found, partial, err := d.Bounded.Unsent(ctx, chain, t.rowLimit)
 	if partial {
 		t.Partial = append(t.Partial, PartialSearch{Database: d.Name, Of: "unsent", Newest: t.rowLimit})
 	}

@@ -96,10 +96,6 @@ var ErrNoDatabase = errors.New("there is no such database")
 
 // open finds the tables, and reads what all rows share.
 func (d *database) open(ctx context.Context) (err error) {
-	if d.Outbox != nil && d.Link == nil {
-		return system.ErrOutboxWrapped
-	}
-
 	d.db, err = d.table(ctx, queued.Component, queued.Table)
 	if err != nil {
 		return err

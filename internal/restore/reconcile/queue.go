@@ -208,7 +208,7 @@ func (q *queueState) sentAfter(ctx context.Context, after cursor) (n int, err er
 
 // sending reports whether its relay may have published a message that is not kept yet.
 func (p *producer) sending(ctx context.Context) bool {
-	box := p.site.Monitor
+	box := p.site.Outbox
 	if box == nil {
 		return true
 	}
