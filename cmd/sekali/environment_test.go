@@ -118,7 +118,10 @@ func TestAnEnvironmentThatTheUserMayNotReadIsAnError(t *testing.T) {
 			s.exec("GRANT SELECT (id, holder, target, until) ON sekali_outbox_relay TO " + user)
 
 			reader := caller{t: t, env: []string{"SEKALI_INBOX=" + dsn}}
-			reader.call("environment").wants(exitFailed, "denied", "GRANT SELECT", "sekali_outbox_relay")
+			refused := reader.call("environment").wants(exitFailed, "GRANT", "sekali_outbox_relay")
+			if p.name != "MariaDB" { // which hides the columns, so that they seem to be missing
+				refused.wants(exitFailed, "denied", "GRANT SELECT")
+			}
 		})
 	}
 }

@@ -45,7 +45,10 @@ func TestATableWithoutAGrantIsNotTakenForMissing(t *testing.T) {
 	c.Passwd = c.User
 	d.exec("CREATE USER " + c.User + " IDENTIFIED BY '" + c.User + "'")
 	t.Cleanup(func() { d.exec("DROP USER " + c.User) })
-	for _, table := range []string{"processed_messages", "sekali_consumers", "sekali_actions", "sekali_processes", "sekali_schema"} {
+	for _, table := range []string{
+		"processed_messages", "sekali_consumers", "sekali_actions", "sekali_processes", "sekali_history", "sekali_instances",
+		"sekali_crashes", "sekali_schema",
+	} {
 		d.exec("GRANT SELECT, INSERT, UPDATE, DELETE ON " + table + " TO " + c.User)
 	}
 

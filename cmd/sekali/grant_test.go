@@ -18,6 +18,7 @@ func TestTheAdvisedPrivilegesAreEnoughAndNoMore(t *testing.T) {
 		user := regexp.MustCompile(`(\w+):\w+@`).FindStringSubmatch(c.env[0])[1]
 		if d.place.name == "MariaDB" { // it would hide the other tables
 			for _, table := range []string{"sekali_actions", "sekali_dead_letter_events", "sekali_runs"} {
+				d.exec("GRANT REFERENCES ON " + table + " TO " + user) // keeps the table visible
 				d.exec("REVOKE SELECT ON " + table + " FROM " + user)
 			}
 		} else {

@@ -144,7 +144,7 @@
 // for each such table. The audit log sekali_actions needs only SELECT and INSERT, except to erase from it. With
 // [Config.AllowReadOnly], SELECT is enough. The page on [permissions] has the grants for all tables.
 //
-// Once the table sekali_sent exists, every outbox relay of that database needs privileges on it, and so do "sekali explain"
+// If the table sekali_sent exists, every outbox relay of that database needs privileges on it, and so do "sekali explain"
 // and "sekali erase".
 //
 // # Retention and administration
