@@ -144,7 +144,7 @@ WITH_LONG_TESTS = $(call with_tests,go:build.* long|testkit\.Size)
 SIMULATION := ./internal/testing/sim
 CONTRACT := ./internal/testing/inttest/contract
 STORMS := ./tools/bench $(addprefix ./internal/testing/inttest/,contract/shop contract/wiring) ./internal/testing/sdktest
-RELEASES := $(addprefix ./internal/testing/inttest/,upgrade/rolling upgrade/formats upgrade/install upgrade/keys upgrade/move upgrade/takeover rig/release)
+RELEASES := $(addprefix ./internal/testing/inttest/,upgrade/rolling upgrade/formats upgrade/install upgrade/keys upgrade/move upgrade/takeover upgrade/tools rig/release)
 RECOVERY := ./internal/testing/inttest/recovery/drill ./dlq/replay ./internal/testing/inttest/recovery/phases
 REPOSITORIES := $(addprefix ./internal/testing/inttest/,databases/joining databases/transactions contract/corpus)
 # Only these run with the race detector. It makes the others too slow for their own deadlines.

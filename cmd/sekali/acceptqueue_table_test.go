@@ -17,7 +17,7 @@ func TestRetriesInTheTableFollowTheirConsumer(t *testing.T) {
 	atEvery(t, func(t *testing.T, p place) {
 		s := newShop(t, p)
 		s.create("outbox", "dlq", "queues")
-		db, err := queued.Open(t.Context(), s.db, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), s.db)
 		testkit.Must(t, err)
 		retry := message.NewMessage("retry", nil)
 		retry.Metadata.Set(wire.HeaderQueue, "old")

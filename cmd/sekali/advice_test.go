@@ -125,7 +125,7 @@ func TestMissingTablesNameTheMigration(t *testing.T) {
 		failure(calls.Open(t.Context(), db)),
 		failure(order.Open(t.Context(), db)),
 		failure(endpoint.Open(t.Context(), db)),
-		failure(recovery.Open(t.Context(), db, nil)),
+		failure(recovery.Open(t.Context(), db)),
 	} {
 		if got := source.Sentence(err).String(); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)

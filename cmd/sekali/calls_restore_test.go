@@ -23,7 +23,7 @@ func resolveHundreds(t *testing.T, p place) {
 	const orders, unmade = 500, 3
 	d := newDesk(t, p)
 	testkit.Must(t, recovery.Tables.Migrate(t.Context(), d.db))
-	store, err := recovery.Open(t.Context(), d.db, silent.Logger)
+	store, err := recovery.Open(t.Context(), d.db)
 	testkit.Must(t, err)
 	testkit.Must(t, store.DB.Write(t.Context(), func(q *sqldb.Tx) error {
 		store.BeginRestore(q, time.Now().Add(-time.Minute))

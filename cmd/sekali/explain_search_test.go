@@ -136,7 +136,7 @@ func TestAStoredMessageWithoutAKeyIsNotCalledUnsent(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
 	s.create("outbox", "queues")
-	db, err := queued.Open(t.Context(), s.db, silent.Logger)
+	db, err := queued.Open(t.Context(), s.db)
 	testkit.Must(t, err)
 	stored := message.NewMessage("1", nil)
 	stored.Metadata.Set(wire.HeaderCorrelation, "cart-7")

@@ -353,7 +353,7 @@ func TestTheStatementsOfARereadWorkOnEachDatabase(t *testing.T) {
 	for _, p := range places {
 		s, ctx := newShop(t, p), t.Context()
 		s.create("outbox", "queues")
-		db, err := queued.Open(ctx, s.db, silent.Logger)
+		db, err := queued.Open(ctx, s.db)
 		testkit.Must(t, err)
 		queue, row := queued.NewQueue(db, "kafka:a", "b"), queued.Row{Message: message.NewMessage("1", nil), Lane: "k"}
 

@@ -21,7 +21,7 @@ func newBackup(t *testing.T, p place) backup { return asBackup(newShop(t, p)) }
 
 func asBackup(s *shop) backup {
 	s.create("outbox", "order", "replay")
-	store, err := recovery.Open(s.t.Context(), s.db, silent.Logger)
+	store, err := recovery.Open(s.t.Context(), s.db)
 	testkit.Must(s.t, err)
 
 	return backup{s, store}

@@ -98,7 +98,7 @@ func TestStoredMessagesAndTimersPreventARetirement(t *testing.T) {
 	s.schedule("bank", time.Now().Add(time.Hour))
 	s.retire("bank").wants(exitFailed, "1 scheduled")
 
-	db, err := queued.Open(t.Context(), s.db, silent.Logger)
+	db, err := queued.Open(t.Context(), s.db)
 	testkit.Must(t, err)
 	row := queued.Row{Message: message.NewMessage("a", nil), Key: "a"}
 	testkit.Must(t, queued.NewQueue(db, "artemis", "bank").Put(t.Context(), time.Hour, row))

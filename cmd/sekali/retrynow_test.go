@@ -19,7 +19,7 @@ func TestOperatorsSeeABlockedGroupAndEndItsBackoff(t *testing.T) {
 		s.create("outbox", "dlq", "queues")
 		c := inbox.Consumer{Name: "bank", Service: "shop", Queue: "/artemis/bank", KeyRule: "header:event_id"}
 		testkit.Must(t, s.box.Register(t.Context(), c))
-		db, err := queued.Open(t.Context(), s.db, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), s.db)
 		testkit.Must(t, err)
 
 		row := func(key, lane, lastError string) queued.Row {

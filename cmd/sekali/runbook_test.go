@@ -204,8 +204,8 @@ var situations = map[string]func(d *desk){
 		r.sendUnread("ships")
 	},
 	"In a deploy job": func(d *desk) {
-		d.create("outbox")
-		d.exec("DROP INDEX sekali_outbox_later_at")
+		d.create("outbox", "calls", "order", "endpoint", "queues")
+		d.exec("DROP INDEX sekali_actions_claim")
 	},
 	"Turn ordering on or off": func(d *desk) {
 		d.register(orderedConsumer)

@@ -27,7 +27,7 @@ func (s *shop) storeWaiting(order string) {
 	c := inbox.Consumer{Name: "billing", Service: "shop", Queue: "/kafka/billing", KeyRule: "header:event_id"}
 	testkit.Must(s.t, s.box.Register(ctx, c))
 
-	db, err := queued.Open(ctx, s.db, new(testkit.Log).Logger())
+	db, err := queued.Open(ctx, s.db)
 	testkit.Must(s.t, err)
 	queue := queued.NewQueue(db, "kafka", "billing")
 	retry := message.NewMessage("1", []byte(order))

@@ -10,7 +10,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -44,7 +43,7 @@ type privateLink = private.Link[privateStore]
 // stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
 func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	const op = "open responses"
-	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable, secret.Logger(nil))
+	found, err := migrations.Open(ctx, db, sqldb.ResponsesTable)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w: call endpoint.Migrate, or run: sekali migrate --apply", sqldb.ErrNoResponsesTable)

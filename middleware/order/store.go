@@ -9,7 +9,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -48,7 +47,7 @@ type privateLink = private.Link[privateStore]
 // stdlib.OpenDBFromPool. Open creates nothing, see Migrate. The caller keeps db and closes it.
 func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 	const op = "open ordering"
-	found, err := migrations.Open(ctx, db, heldTable.Name, secret.Logger(nil))
+	found, err := migrations.Open(ctx, db, heldTable.Name)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		fix := advice.Variant("call order.Migrate, or run the statements of order.Schema",

@@ -139,7 +139,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	if err := checkOptional(c.OptionalTopics); err != nil {
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
-	found, err := migrations.Open(ctx, db, "sekali_outbox", c.Logger)
+	found, err := migrations.Open(ctx, db, "sekali_outbox")
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		fix := advice.CreateTables("call outbox.Migrate, or run the statements of outbox.Schema with your " +

@@ -23,7 +23,7 @@ func TestNoFailureLetsARepeatedEventPassItsGuard(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				r := newFaultyRig(t, outbox.Config{KeepSent: time.Hour})
-				store, err := recovery.Open(t.Context(), r.db, r.log.Logger())
+				store, err := recovery.Open(t.Context(), r.db)
 				testkit.Must(t, err)
 				testkit.Must(t, store.SetMark(t.Context(), 0, recovery.Guarded, "guarded"))
 

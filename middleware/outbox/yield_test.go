@@ -28,7 +28,7 @@ func TestARelayThatYieldsStillRunsForARecovery(t *testing.T) {
 	t.Parallel()
 	testinbox.Each(t, func(t *testing.T, database string) {
 		k := newKeeping(t, database)
-		store, err := recovery.Open(t.Context(), k.db, new(testkit.Log).Logger())
+		store, err := recovery.Open(t.Context(), k.db)
 		testkit.Must(t, err)
 		web := k.writer(time.Hour)
 		k.write(web, "orders", "event", nil)

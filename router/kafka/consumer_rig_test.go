@@ -169,7 +169,7 @@ func (r *consumerRig) awaitFault(in consumerInstance, words ...string) {
 }
 
 func (r *consumerRig) adopt() {
-	db, err := queued.Open(r.t.Context(), r.db, new(testkit.Log).Logger())
+	db, err := queued.Open(r.t.Context(), r.db)
 	testkit.Must(r.t, err)
 	testkit.Must(r.t, db.Write(r.t.Context(), func(q *sqldb.Tx) error {
 		for _, row := range offsets.All(q) {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -34,7 +33,7 @@ func (a *App) returnStoredRetries(work *jobs.Runner) {
 		var db *sqldb.DB
 		work.Repeat(jobs.Job{Kind: jobs.ReturnedRetries, Step: func(ctx context.Context) (r jobs.Result) {
 			if db == nil {
-				db, r.Err = queued.Open(ctx, a.pool, slog.New(slog.DiscardHandler))
+				db, r.Err = queued.Open(ctx, a.pool)
 			}
 			if r.Err != nil { // the table may be another service's
 				db = nil

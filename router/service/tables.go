@@ -41,7 +41,11 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	c := db.Config
 	c.Service, c.Hooks, c.Logger = a.config.Name, c.Hooks.And(a.config.Hooks), cmp.Or(c.Logger, a.config.Logger)
 	c.Alongside = slices.Concat(c.Alongside, a.config.Alongside)
-	if a.inbox, err = db.Open(ctx, c); err != nil {
+	a.inbox, err = db.Open(ctx, c)
+	if !a.config.Outbox.AllowReadOnly { // one refusal has the grants of all parts
+		err = errors.Join(err, sqldb.CheckGrants(ctx, db.Pool))
+	}
+	if err != nil {
 		return err
 	}
 

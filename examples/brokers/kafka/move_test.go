@@ -290,7 +290,7 @@ func (m *move) awaitDuplicates(n int64) {
 
 // acceptOffsets changes the rows as "sekali offsets accept" does, and returns their number.
 func (m *move) acceptOffsets() (accepted int) {
-	db, err := queued.Open(m.t.Context(), m.db, m.log.Logger())
+	db, err := queued.Open(m.t.Context(), m.db)
 	testkit.Must(m.t, err)
 	testkit.Must(m.t, db.Write(m.t.Context(), func(q *sqldb.Tx) error {
 		for _, row := range offsets.All(q) {

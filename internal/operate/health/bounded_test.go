@@ -36,7 +36,7 @@ func TestABoundedReadingIsPartialOnlyBesideAProblem(t *testing.T) {
 		s.Host = wire.Application
 		s.AddDatabase(system.Stores{Name: "shop", Inbox: box, Outbox: events})
 
-		db, err := queued.Open(ctx, pool, new(testkit.Log).Logger())
+		db, err := queued.Open(ctx, pool)
 		testkit.Must(t, err)
 		retry := message.NewMessage("1", nil)
 		retry.Metadata.Set(wire.HeaderAttempt, "1")

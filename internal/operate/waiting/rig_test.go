@@ -61,7 +61,7 @@ func newShop(t *testing.T, database string) *shop {
 	testkit.Exec(t, s.pool, "DELETE FROM sekali_actions")
 
 	var err error
-	s.db, err = queued.Open(ctx, s.pool, new(testkit.Log).Logger())
+	s.db, err = queued.Open(ctx, s.pool)
 	s.must(err)
 	s.queue = queued.NewQueue(s.db, "kafka", "orders")
 

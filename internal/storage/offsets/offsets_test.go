@@ -49,7 +49,7 @@ func TestOnlyTheLatestVersionIsSaved(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), pool)
 		testkit.Must(t, err)
 
 		testkit.Must(t, db.Write(t.Context(), func(q *sqldb.Tx) error {
@@ -94,7 +94,7 @@ func TestSettledNeedsAWriterThatKnowsIt(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), pool)
 		testkit.Must(t, err)
 
 		p := offsets.Position{Broker: "kafka", Queue: "t.s", Topic: "t", Next: 5}

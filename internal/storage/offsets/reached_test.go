@@ -32,7 +32,7 @@ func TestAnOlderReleasesWriteVoidsTheEpoch(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), pool)
 		testkit.Must(t, err)
 
 		reached := offsets.Reached{Epoch: 3, Until: 1 << 40}

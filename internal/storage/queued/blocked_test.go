@@ -17,7 +17,7 @@ func TestRowsAreCountedByTheirPlaceInTheLane(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), pool)
 		testkit.Must(t, err)
 
 		row := func(lane rune) queued.Row {
@@ -59,7 +59,7 @@ func TestTheOldestRowCountsFromTheDayOfItsRecord(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), pool)
 		testkit.Must(t, err)
 		orders := queued.NewQueue(db, "kafka", "orders")
 

@@ -15,7 +15,7 @@ func TestACursorLeavesNoDueRowBehind(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(t.Context(), pool))
-		db, err := queued.Open(t.Context(), pool, new(testkit.Log).Logger())
+		db, err := queued.Open(t.Context(), pool)
 		testkit.Must(t, err)
 		holder := queued.Holder{Queue: queued.NewQueue(db, "kafka", "orders"), Name: "holder"}
 		for range 7 {

@@ -2,7 +2,6 @@ package queued_test
 
 import (
 	"errors"
-	"log/slog"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -31,7 +30,7 @@ type faultyQueue struct {
 func newFaultyQueue(t *testing.T) *faultyQueue {
 	pool := faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
 	testkit.Must(t, queued.Tables.Migrate(t.Context(), pool.DB))
-	db, err := queued.Open(t.Context(), pool.DB, slog.New(slog.DiscardHandler))
+	db, err := queued.Open(t.Context(), pool.DB)
 	testkit.Must(t, err)
 
 	return &faultyQueue{Queue: queued.NewQueue(db, "kafka", "stock"), t: t, pool: pool, db: db}

@@ -36,7 +36,7 @@ func TestAHoldIsNoMessage(t *testing.T) {
 		ctx := t.Context()
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, errors.Join(queued.Tables.Migrate(ctx, pool), outbox.Migrate(ctx, pool)))
-		db, err := queued.Open(ctx, pool, new(testkit.Log).Logger())
+		db, err := queued.Open(ctx, pool)
 		testkit.Must(t, err)
 
 		restored := heldQueue(t, db, "restored")
@@ -70,7 +70,7 @@ func TestAHoldWaitsForARedriveWhereverItIs(t *testing.T) {
 		ctx := t.Context()
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, errors.Join(queued.Tables.Migrate(ctx, pool), dlq.Migrate(ctx, pool)))
-		db, err := queued.Open(ctx, pool, new(testkit.Log).Logger())
+		db, err := queued.Open(ctx, pool)
 		testkit.Must(t, err)
 
 		letters, err := dlq.Open(ctx, pool, dlq.Config{AllowLossOnCrash: true})

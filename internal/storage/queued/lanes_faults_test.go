@@ -183,7 +183,7 @@ func TestALaneThatCannotBeLockedIsAnError(t *testing.T) {
 	ctx := t.Context()
 	pool := testinbox.Open(t, "pgx", testinbox.NewSource(t, "pgx"))
 	testkit.Must(t, queued.Tables.Migrate(ctx, pool))
-	db, err := queued.Open(ctx, pool, new(testkit.Log).Logger())
+	db, err := queued.Open(ctx, pool)
 	testkit.Must(t, err)
 	u := queued.NewQueue(db, "kafka", "stock")
 

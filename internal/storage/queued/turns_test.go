@@ -17,7 +17,7 @@ func TestOneHolderAtATimeHasATurn(t *testing.T) {
 		ctx := t.Context()
 		pool, _ := testinbox.New(t, database)
 		testkit.Must(t, queued.Tables.Migrate(ctx, pool))
-		db, err := queued.Open(ctx, pool, new(testkit.Log).Logger())
+		db, err := queued.Open(ctx, pool)
 		testkit.Must(t, err)
 
 		orders := queued.NewQueue(db, "rabbitmq", "orders")

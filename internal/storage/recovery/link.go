@@ -79,7 +79,7 @@ func (l *Link) Store(ctx context.Context) (*Store, error) {
 		return s, nil
 	}
 
-	s, err := Open(ctx, l.Pool, l.Logger)
+	s, err := Open(ctx, l.Pool)
 	if err == nil {
 		l.store.Store(s)
 	}

@@ -6,7 +6,6 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -51,10 +50,10 @@ type Store struct {
 }
 
 // Open creates nothing.
-func Open(ctx context.Context, pool *sql.DB, log *slog.Logger) (*Store, error) {
+func Open(ctx context.Context, pool *sql.DB) (*Store, error) {
 	const op = "open the tables for replay"
 
-	db, err := Tables.Open(ctx, pool, "sekali_sent", log)
+	db, err := Tables.Open(ctx, pool, "sekali_sent")
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w: call replay.Migrate, or run: sekali migrate --apply", ErrNoTable)

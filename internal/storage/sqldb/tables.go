@@ -6,7 +6,6 @@ import (
 	"embed"
 	"errors"
 	"fmt"
-	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -55,7 +54,7 @@ func (t Tables) Migrate(ctx context.Context, pool *sql.DB) error {
 }
 
 // Open is the func Open, but it also checks the schema version, and sets DB.Catalog.
-func (t Tables) Open(ctx context.Context, pool *sql.DB, table string, log *slog.Logger) (*DB, error) {
+func (t Tables) Open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
 	if err := checkSession(ctx, pool, t.component); err != nil {
 		return nil, err
 	}
@@ -67,7 +66,7 @@ func (t Tables) Open(ctx context.Context, pool *sql.DB, table string, log *slog.
 
 	migrations := t.files(db.Dialect)
 	migrations.allComponents = true
-	db.Catalog, err = migrations.Check(ctx, pool, t.component, log)
+	db.Catalog, err = migrations.Check(ctx, pool, t.component)
 	if _, ok := errors.AsType[*VersionError](err); ok {
 		err = driver.ConfigErrorf("check the schema", "%w", err)
 	}

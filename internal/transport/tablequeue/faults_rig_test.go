@@ -56,7 +56,7 @@ func newRig(t *testing.T) *rig {
 }
 
 func openTable(t *testing.T, pool *sql.DB) *sqldb.DB {
-	db, err := queued.Open(t.Context(), pool, slog.New(slog.DiscardHandler))
+	db, err := queued.Open(t.Context(), pool)
 	testkit.Must(t, err)
 
 	return db

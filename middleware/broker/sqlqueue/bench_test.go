@@ -3,7 +3,6 @@ package sqlqueue_test
 import (
 	"errors"
 	"fmt"
-	"log/slog"
 	"testing"
 	"time"
 
@@ -40,7 +39,7 @@ func blockedLanes(b *testing.B, driver string, doublings int) queued.Holder {
 
 	pool := testinbox.Open(b, driver, testinbox.NewSource(b, driver))
 	testkit.Must(b, sqlqueue.Migrate(b.Context(), pool))
-	db, err := queued.Open(b.Context(), pool, slog.Default())
+	db, err := queued.Open(b.Context(), pool)
 	testkit.Must(b, err)
 
 	u := queued.NewQueue(db, "memory", queue)

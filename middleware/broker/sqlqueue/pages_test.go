@@ -1,7 +1,6 @@
 package sqlqueue_test
 
 import (
-	"log/slog"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,7 +23,7 @@ type table struct {
 
 func TestTable(t *testing.T) {
 	eachDatabase(t, func(t *testing.T, r *rig) {
-		db, err := queued.Open(t.Context(), r.db, slog.Default())
+		db, err := queued.Open(t.Context(), r.db)
 		testkit.Must(t, err)
 
 		for name, test := range map[string]func(*table){

@@ -82,7 +82,7 @@ func Open(ctx context.Context, db *sql.DB, transport broker.Broker, c Config) (b
 	const op = "open the table for retries"
 
 	logger := secret.Logger(c.Logger)
-	table, err := queued.Open(ctx, db, logger)
+	table, err := queued.Open(ctx, db)
 	switch {
 	case errors.Is(err, sqldb.ErrNoTable):
 		return nil, driver.ConfigErrorf(op, "%w", advice.Errorf("%w: set Migrate in service.Config, or run: %s",

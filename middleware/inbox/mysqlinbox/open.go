@@ -90,7 +90,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 	if err := renewSessions(ctx, db); err != nil {
 		return nil, err
 	}
-	if _, err := migrations(t).Check(ctx, db, "mysqlinbox", c.Logger); err != nil {
+	if _, err := migrations(t).Check(ctx, db, "mysqlinbox"); err != nil {
 		return nil, err
 	}
 	tx, err := db.BeginTx(ctx, nil)

@@ -98,7 +98,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config) (*sqlstore.Store, error
 	if err != nil {
 		return nil, err
 	}
-	if _, err := migrations(t).Check(ctx, db, "sqliteinbox", c.Logger); err != nil {
+	if _, err := migrations(t).Check(ctx, db, "sqliteinbox"); err != nil {
 		return nil, err
 	}
 	conn, release, err := fresh(ctx, db)

@@ -3,7 +3,6 @@ package blackbox
 import (
 	"database/sql"
 	"fmt"
-	"log/slog"
 	"strings"
 	"sync"
 	"testing"
@@ -140,7 +139,7 @@ func TestTablesOfAMigrationToolAreRecognised(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.exec(r.old.Text())
 
-		_, err := r.later.Check(r.Context(), r.db, "things", nil)
+		_, err := r.later.Check(r.Context(), r.db, "things")
 		testkit.Says(r, fmt.Sprint(err), "version 8", "sekali_things.size", "sekali_things_size", "sekali migrate --apply")
 
 		script, _ := r.later.Script(r.later.Since(2))
@@ -199,11 +198,11 @@ func TestTablesThatNeedALaterReleaseAreRefused(t *testing.T) {
 		r.must(r.later.Apply(r.Context(), r.db))
 		r.exec("UPDATE sekali_schema SET version = 10")
 		r.want(r.later, 10, 0)
-		_, err := r.later.Check(r.Context(), r.db, "things", nil)
+		_, err := r.later.Check(r.Context(), r.db, "things")
 		r.must(err)
 
 		r.exec("UPDATE sekali_schema SET oldest_reader = 10")
-		_, opened := r.old.Check(r.Context(), r.db, "things", slog.New(slog.DiscardHandler))
+		_, opened := r.old.Check(r.Context(), r.db, "things")
 		for _, err := range []error{opened, r.old.Run(r.Context(), r.db)} {
 			if err == nil || !strings.Contains(err.Error(), "upgrade Sekali") {
 				r.Errorf("got %v", err)

@@ -28,7 +28,7 @@ func TestABacklogDrainsInLinearTimeDuringABackup(t *testing.T) {
 		_, err = s.admin.Exec("DELETE FROM sekali_queued WHERE id <= $1", finished)
 		s.must(err)
 
-		db, err := queued.Open(t.Context(), s.pool, s.log.Logger())
+		db, err := queued.Open(t.Context(), s.pool)
 		s.must(err)
 		holder := queued.Holder{Queue: queued.NewQueue(db, "watermill", "handler0"), Name: "holder"}
 		demand := queued.Demand{Pages: 2, Cursor: new(queued.Cursor)}

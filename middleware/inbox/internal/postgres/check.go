@@ -43,7 +43,7 @@ type Server struct {
 
 // Check reads the server and the live tables, and completes t.
 func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (found Server, err error) {
-	if _, err := Migrations(*t).Check(ctx, db, o.Package, o.Logger); err != nil {
+	if _, err := Migrations(*t).Check(ctx, db, o.Package); err != nil {
 		return Server{}, err
 	}
 	// In one transaction, for poolers that change the server between statements.

@@ -45,10 +45,15 @@ var (
 //	> quote      waits for this text on that page
 func TestTheTutorialWorksAsWritten(t *testing.T) {
 	testkit.FullOnly(t)
+	followTutorial(t)
+}
+
+func followTutorial(t *testing.T, env ...string) {
 	testkit.Program(t, "curl")
 	text, err := os.ReadFile("../../../../../docs/guides/tutorial.md")
 	testkit.Must(t, err)
 	r := newReader(t)
+	r.env = append(r.env, env...)
 
 	file := ""
 	for _, found := range step.FindAllStringSubmatch(string(text), -1) {

@@ -28,7 +28,7 @@ func TestEachStatementOfAFeatureTakesOneRoundTrip(t *testing.T) {
 		log := slog.New(slog.DiscardHandler)
 		testkit.Must(t, errors.Join(outbox.Migrate(ctx, d.admin), ordering.Migrate(ctx, d.admin), queued.Tables.Migrate(ctx, d.admin)))
 		events := must(outbox.Open(ctx, d.admin, outbox.Config{Logger: log, AllowLossOnCrash: true}))
-		lanes := queued.NewQueue(must(queued.Open(ctx, d.admin, log)), "broker", "queue")
+		lanes := queued.NewQueue(must(queued.Open(ctx, d.admin)), "broker", "queue")
 		byHeaders := must(ordering.Open(ctx, d.admin)).By(ordering.Config{})
 		letters := middleware.Trust(gochannel.NewGoChannel(gochannel.Config{}, nil))
 		d, proxy := d.proxied(t)

@@ -124,7 +124,7 @@ func continueRecovery(t *testing.T, r recording) {
 
 // restoredAt returns the time of the recorded restore.
 func restoredAt(t *testing.T, d shop.Database) time.Time {
-	store, err := recovery.Open(t.Context(), d.DB, slog.Default())
+	store, err := recovery.Open(t.Context(), d.DB)
 	shop.Must(t, err)
 	restore, err := store.Restore(t.Context())
 	shop.Must(t, err)

@@ -135,7 +135,7 @@ func (s *Service) Edit(edit func(q *sqldb.Tx)) {
 // Edit is [Service.Edit] without a service.
 func Edit(t testing.TB, d shop.Database, edit func(q *sqldb.Tx)) {
 	t.Helper()
-	db, err := queued.Open(t.Context(), d.DB, slog.New(slog.DiscardHandler))
+	db, err := queued.Open(t.Context(), d.DB)
 	shop.Must(t, err)
 	shop.Must(t, db.Write(t.Context(), func(q *sqldb.Tx) error {
 		edit(q)

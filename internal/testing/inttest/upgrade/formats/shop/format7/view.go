@@ -1,7 +1,6 @@
 package format7
 
 import (
-	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -72,7 +71,7 @@ func (s *Service) addWaiting(v shop.View) {
 		shop.Add(v, "timer "+id, timers)
 	}
 
-	db, err := queued.Open(ctx, s.DB, slog.New(slog.DiscardHandler))
+	db, err := queued.Open(ctx, s.DB)
 	shop.Must(s.t, err)
 	shop.Must(s.t, db.Read(ctx, func(q *sqldb.Tx) {
 		v["held lanes"] = shop.FieldsOf(queued.NewQueue(db, service.Watermill, Stock).Held(q))

@@ -3,7 +3,6 @@ package format8
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -87,7 +86,7 @@ func (s *Stock) apply(ctx context.Context, m Move) error {
 // Queue returns the part of the table sekali_queued that belongs to Moves.
 func (s *Stock) Queue() queued.Queue {
 	s.t.Helper()
-	db, err := queued.Open(s.t.Context(), s.DB, slog.New(slog.DiscardHandler))
+	db, err := queued.Open(s.t.Context(), s.DB)
 	shop.Must(s.t, err)
 
 	return queued.NewQueue(db, shop.VirtualHost, Moves)
