@@ -124,7 +124,7 @@
 // that waits for another logs "waiting for the migration lock", with the number of the database session that has the lock.
 // If the process of that session has fallen silent, the server ends the session after 15 s, and handlers that waited for its
 // table go on. If "sekali migrate --apply" fails for a lock or a privilege, end the transaction that has the lock or grant
-// the privilege, and repeat the command. Open refuses tables that lack a migration, or that need a later release.
+// the privilege, and repeat the command. A service refuses tables that, according to sekali_schema, need a later release.
 //
 // A script from "sekali migrate --print" can run again on the tables that it has made, as after "goose reset". The
 // exceptions are an upgrade on SQLite and the upgrade from version 1: for these, drop the development database instead.
