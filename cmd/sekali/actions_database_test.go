@@ -183,5 +183,13 @@ func recoverActions() []operatorAction {
 		meddle: isHeld, meddled: "hold", notices: "another operator is recovering it",
 	}
 
-	return testkit.Size([]operatorAction{abandon}, []operatorAction{abandon, whole})
+	// Nothing is left to abandon, so the migration is the only change.
+	migrate := operatorAction{
+		name: "recover:migrate", command: "recover stock --abandon", prepare: func(s *shop) { asBackup(s).predatesSchema() },
+		state: func(s *shop) string { return fmt.Sprint(s.call("migrate").exit == exitDone) },
+		done:  "true", says: "is migrated", migrates: true,
+		meddle: func(s *shop) { s.call("migrate", "--apply").wants(exitDone) }, meddled: "true",
+	}
+
+	return testkit.Size([]operatorAction{abandon, migrate}, []operatorAction{abandon, migrate, whole})
 }

@@ -21,6 +21,7 @@ databases of all services with --inbox, and the broker's URL if it has one.
 
 After a restore from a backup, name the inbox, or all that were restored. Run it
 before their services start. Its steps:
+  migrate   migrates a backup that is older than the schema; --dry-run ends here
   check     refuses what cannot be recovered, and prints the SQL with which you
             advance your ID sequences; --dry-run ends here
   hold      records the restore: no handler runs, and no timer fires
@@ -162,6 +163,10 @@ func fixedTime(text string) (time.Time, error) {
 }
 
 func (a *app) guide(ctx context.Context, c procedure.Config) error {
+	if err := a.migrateBackups(ctx, c); err != nil {
+		return err
+	}
+
 	system, _, err := a.wholeSystem(ctx)
 	if err != nil {
 		return err
