@@ -47,15 +47,22 @@ func CLI(t testing.TB, v Version) string {
 	t.Helper()
 
 	executable := filepath.Join(t.TempDir(), "sekali")
-	tree, err := source(t.Context(), v)
-	if err == nil {
-		_, err = run(t.Context(), tree, "go", "build", "-buildvcs=false", "-o", executable, "./cmd/sekali")
-	}
-	if err != nil {
+	if err := BuildCLI(t.Context(), v, executable); err != nil {
 		t.Fatalf("build the CLI of %s: %v", v, err)
 	}
 
 	return executable
+}
+
+// BuildCLI is CLI for an executable that several tests share.
+func BuildCLI(ctx context.Context, v Version, executable string) error {
+	tree, err := source(ctx, v)
+	if err != nil {
+		return err
+	}
+
+	_, err = run(ctx, tree, "go", "build", "-buildvcs=false", "-o", executable, "./cmd/sekali")
+	return err
 }
 
 func build(ctx context.Context, v Version, program, dir string) (string, error) {

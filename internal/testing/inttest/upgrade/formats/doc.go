@@ -1,5 +1,6 @@
-// Package formats tests that the data of earlier releases opens whole, and that their work continues: format 1
-// (7a9ae20), format 2 (e3ebfa9), format 3 (dcf7982), format 4 (41204895), format 5 (39ef692b), format 6 (bc2cf063),
+// Package formats tests that the data of earlier releases opens whole after the migration, and that their work
+// continues. Before the migration, it is refused. The formats are:
+// format 1 (7a9ae20), format 2 (e3ebfa9), format 3 (dcf7982), format 4 (41204895), format 5 (39ef692b), format 6 (bc2cf063),
 // format 7 (37dab8ea) and format 8 (b0b24ad7).
 //
 // The program in testdata/writer, built at each release, left three files for each database in testdata/<release>:

@@ -22,13 +22,13 @@ import (
 func TestServiceOfFormat3Continues(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	beforeAndAfterMigrate(t, service3, continueService)
+	onMigrated(t, service3, continueService)
 }
 
 func TestServiceOfFormat4Continues(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	beforeAndAfterMigrate(t, service4, continueService)
+	onMigrated(t, service4, continueService)
 }
 
 func continueService(t *testing.T, r recording, d shop.Database) {

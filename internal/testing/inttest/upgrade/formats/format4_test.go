@@ -26,6 +26,11 @@ import (
 func (r recording) openFormat4(t *testing.T, d shop.Database) *format4.Service {
 	base := shop.Open(t, d)
 	base.Connect(shop.VirtualHost)
+	return r.openFormat4On(t, base)
+}
+
+// openFormat4On is openFormat4 for a shop that is connected.
+func (r recording) openFormat4On(t *testing.T, base *shop.Shop) *format4.Service {
 	s := format4.Open(t, base)
 	r.compareView(t, s.View())
 
@@ -37,7 +42,7 @@ func (r recording) openFormat4(t *testing.T, d shop.Database) *format4.Service {
 func TestKeptMessagesAndResponsesOfFormat4Continue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	beforeAndAfterMigrate(t, kept4, continueKept)
+	onMigrated(t, kept4, continueKept)
 }
 
 func continueKept(t *testing.T, r recording, d shop.Database) {

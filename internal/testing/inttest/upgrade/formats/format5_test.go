@@ -37,31 +37,18 @@ func (r recording) loadKafka(t *testing.T) (recording, *format5.Kafka) {
 	return r, k
 }
 
-// onKafka is beforeAndAfterMigrate for a recording with topics.
+// onKafka is onMigrated for a recording with topics.
 func onKafka(t *testing.T, release string, test func(recording, *testing.T, shop.Database, *format5.Kafka)) {
-	eachSchema(t, release, func(t *testing.T, r recording) {
+	eachRecording(t, release, func(t *testing.T, r recording) {
 		r, k := r.loadKafka(t)
 		test(r, t, r.loadTables(t), k)
 	})
 }
 
-func TestLanesOfFormat5ContinueWithoutMigrate(t *testing.T) {
+func TestLanesOfFormat5Continue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	eachRecording(t, lanes5, func(t *testing.T, r recording) {
-		r, k := r.loadKafka(t)
-		r.continueLanes(t, r.loadTables(t), k)
-	})
-}
-
-func TestLanesOfFormat5ContinueAfterMigrate(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	eachRecording(t, lanes5, func(t *testing.T, r recording) {
-		r.migrated = true
-		r, k := r.loadKafka(t)
-		r.continueLanes(t, r.loadTables(t), k)
-	})
+	onKafka(t, lanes5, recording.continueLanes)
 }
 
 func (r recording) continueLanes(t *testing.T, d shop.Database, k *format5.Kafka) {

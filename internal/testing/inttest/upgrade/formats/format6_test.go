@@ -21,7 +21,7 @@ import (
 func TestWatermillApplicationOfFormat6Continues(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	beforeAndAfterMigrate(t, watermill6, continueWatermill)
+	onMigrated(t, watermill6, continueWatermill)
 }
 
 func continueWatermill(t *testing.T, r recording, d shop.Database) {

@@ -9,5 +9,5 @@ func TestEarlierProgramsOfFormat7Continue(t *testing.T) {
 	continueOnRabbitMQ(t, release7)
 	onKafka(t, release7+"/lanes", recording.continueLanes)
 	onKafka(t, release7+"/takeover", recording.continueTakeOver)
-	beforeAndAfterMigrate(t, release7+"/watermill", continueWatermill)
+	onMigrated(t, release7+"/watermill", continueWatermill)
 }

@@ -26,7 +26,7 @@ import (
 func TestHeldLanesAndTimersOfFormat7Continue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	beforeAndAfterMigrate(t, holds7, continueHolds)
+	onMigrated(t, holds7, continueHolds)
 }
 
 func continueHolds(t *testing.T, r recording, d shop.Database) {

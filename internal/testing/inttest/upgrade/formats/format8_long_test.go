@@ -9,6 +9,6 @@ func TestEarlierProgramsOfFormat8Continue(t *testing.T) {
 	continueOnRabbitMQ(t, release8)
 	onKafka(t, release8+"/lanes", recording.continueLanes)
 	onKafka(t, release8+"/takeover", recording.continueTakeOver)
-	beforeAndAfterMigrate(t, release8+"/watermill", continueWatermill)
-	beforeAndAfterMigrate(t, release8+"/holds", continueHolds)
+	onMigrated(t, release8+"/watermill", continueWatermill)
+	onMigrated(t, release8+"/holds", continueHolds)
 }

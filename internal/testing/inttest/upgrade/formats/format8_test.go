@@ -22,7 +22,6 @@ func afterMigrate(t *testing.T, release string, test func(t *testing.T, r record
 	testkit.FullOnly(t)
 	t.Parallel()
 	eachRecording(t, release, func(t *testing.T, r recording) {
-		r.migrated = true
 		base := shop.Open(t, r.loadTables(t))
 		base.Connect(shop.VirtualHost)
 		test(t, r, base)

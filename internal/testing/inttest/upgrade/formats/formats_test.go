@@ -11,32 +11,30 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 )
 
-func TestFormat1OpensWholeAfterMigrate(t *testing.T) {
-	eachRecording(t, release1, migrateAndWork)
-}
-
-func TestFormat2OpensWholeAfterMigrate(t *testing.T) {
-	eachRecording(t, release2, migrateAndWork)
-}
-
-func TestFormat3OpensWholeAfterMigrate(t *testing.T) {
-	eachRecording(t, release3, migrateAndWork)
-}
-
-func TestFormat4OpensWholeAfterMigrate(t *testing.T) {
-	eachRecording(t, release4, migrateAndWork)
-}
-
-func migrateAndWork(t *testing.T, r recording) {
-	d := r.loadTables(t)
-	migrate(t, d)
-	migrate(t, d) // as the next instance does
-	r.checkAll(t, d, shop.VirtualHost)
-}
-
-func TestFormat2OpensWholeWithoutMigrate(t *testing.T) {
+func TestEachFormatIsRefusedUntilTheCLIHasMigratedIt(t *testing.T) {
 	testkit.FullOnly(t)
-	eachRecording(t, release2, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
+	t.Parallel()
+	for _, release := range releases {
+		eachRecording(t, release, func(t *testing.T, r recording) {
+			d := r.loadDump(t)
+			r.checkRefusals(t, d)
+
+			mustRun(t, d, "migrate", "--apply")
+			mustRun(t, d, "migrate") // it fails if anything is due
+			r.checkAll(t, d, shop.VirtualHost)
+		})
+	}
+}
+
+func TestEarlyFormatsOpenWholeAfterAProgramHasMigratedItsParts(t *testing.T) {
+	for _, release := range []string{release1, release2, release3, release4} {
+		eachRecording(t, release, func(t *testing.T, r recording) {
+			d := r.loadDump(t)
+			migrateByHand(t, d)
+			migrateByHand(t, d) // as the next instance does
+			r.checkAll(t, d, shop.VirtualHost)
+		})
+	}
 }
 
 func TestPgxMigratesAllFormats(t *testing.T) {
@@ -44,7 +42,7 @@ func TestPgxMigratesAllFormats(t *testing.T) {
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			r := recording{release: release, driver: "postgres"}
-			d := r.loadTables(t)
+			d := r.loadDump(t)
 			pool, err := pgxpool.New(t.Context(), d.DSN)
 			shop.Must(t, err)
 			defer pool.Close()

@@ -3,38 +3,27 @@
 package formats
 
 import (
-	"fmt"
 	"strconv"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 )
 
-// TestServiceOfFormat3Continues covers the same tables in make test-full.
-func TestFormat3OpensWholeWithoutMigrate(t *testing.T) {
-	eachRecording(t, release3, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
-}
-
-// TestServiceOfFormat4Continues covers the same tables in make test-full.
-func TestFormat4OpensWholeWithoutMigrate(t *testing.T) {
-	eachRecording(t, release4, func(t *testing.T, r recording) { r.checkAll(t, r.loadTables(t), shop.VirtualHost) })
-}
-
 func TestMigrationKilledBeforeEachWriteRunsAgain(t *testing.T) {
 	for _, release := range releases {
 		eachRecording(t, release, func(t *testing.T, r recording) {
-			undisturbed := r.loadTables(t)
-			migrate(t, undisturbed)
+			undisturbed := r.loadDump(t)
+			migrateByHand(t, undisturbed)
 			rows := rowsOf(t, undisturbed)
 
 			for write, killed := 1, true; killed; write++ {
 				killed = false
 				t.Run(strconv.Itoa(write), func(t *testing.T) {
-					d := r.loadTables(t)
+					d := r.loadDump(t)
 					killed = killMigration(t, d, write)
 					checkRefusedOrWhole(t, d)
 
-					migrate(t, d)
+					migrateByHand(t, d)
 					r.checkView(t, shop.Open(t, d))
 					want(t, "rows", rowsOf(t, d), rows)
 				})
@@ -47,20 +36,7 @@ func TestMigrationKilledBeforeEachWriteRunsAgain(t *testing.T) {
 func rowsOf(t *testing.T, d shop.Database) (all []string) {
 	t.Helper()
 	for _, table := range []string{"sekali_consumers", "sekali_dead_letters", "sekali_runs"} {
-		rows, err := d.DB.Query("SELECT * FROM " + table + " ORDER BY 1") //nolint:unqueryvet // every column is compared
-		shop.Must(t, err)
-		columns, err := rows.Columns()
-		shop.Must(t, err)
-
-		values, into := make([]any, len(columns)), make([]any, len(columns))
-		for i := range values {
-			into[i] = &values[i]
-		}
-		for rows.Next() {
-			shop.Must(t, rows.Scan(into...))
-			all = append(all, fmt.Sprintf("%q\n", values))
-		}
-		shop.Must(t, rows.Err())
+		all = append(all, tableRows(t, d, table)...)
 	}
 	return append(all, d.Column(t, "SELECT action FROM sekali_actions ORDER BY id")...)
 }

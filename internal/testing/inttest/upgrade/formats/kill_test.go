@@ -29,7 +29,7 @@ func TestKilledMigrationRunsAgain(t *testing.T) {
 	}
 
 	eachRecording(t, release1, func(t *testing.T, r recording) {
-		d, kills := r.loadTables(t), 0
+		d, kills := r.loadDump(t), 0
 		for write := 4; killMigration(t, d, write); write *= 2 {
 			kills++
 			checkRefusedOrWhole(t, d)
@@ -89,7 +89,7 @@ func migrateAndDie(t *testing.T, job []string) {
 	plain, err := sql.Open(job[1], job[2])
 	shop.Must(t, err)
 
-	migrate(t, shop.Database{Driver: job[1], DB: sql.OpenDB(&killer{plain.Driver(), job[2], n})})
+	migrateByHand(t, shop.Database{Driver: job[1], DB: sql.OpenDB(&killer{plain.Driver(), job[2], n})})
 }
 
 // killer is a connector that counts writes: each Exec, and each commit.

@@ -1,7 +1,6 @@
 package formats
 
 import (
-	"bytes"
 	"database/sql"
 	"encoding/json"
 	"os"
@@ -20,9 +19,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format4"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -42,6 +39,7 @@ const (
 	service3 = release3 + "/service"
 	service4 = release4 + "/service"
 	// The recordings of the program in shop/format4.
+	kept7       = release7 + "/kept"
 	kept4       = release4 + "/kept"
 	recovering4 = release4 + "/recovering"
 	recovering6 = release6 + "/recovering"
@@ -71,7 +69,6 @@ var backdatedFolders = []string{
 type recording struct {
 	release, driver string
 	backdated       bool              // see backdate
-	migrated        bool              // loadTables also runs all migrations
 	topicIDs        *strings.Replacer // see loadKafka; nil without Kafka
 }
 
@@ -115,8 +112,16 @@ func backdate(text []byte) []byte {
 	})
 }
 
-// loadTables restores the dump to a new database.
+// loadTables restores the dump to a new database, and migrates it with the CLI.
 func (r recording) loadTables(t *testing.T) shop.Database {
+	t.Helper()
+	d := r.loadDump(t)
+	mustRun(t, d, "migrate", "--apply")
+	return d
+}
+
+// loadDump restores the tables as the release left them.
+func (r recording) loadDump(t *testing.T) shop.Database {
 	t.Helper()
 	d := shop.NewDatabase(t, r.driver)
 	dsn := d.DSN
@@ -130,17 +135,8 @@ func (r recording) loadTables(t *testing.T) shop.Database {
 	db, err := sql.Open(r.driver, dsn)
 	shop.Must(t, err)
 	defer db.Close()
-	dump := r.file(t, ".sql")
-	_, err = db.Exec(testkit.PortableDump(dump))
+	_, err = db.Exec(testkit.PortableDump(r.file(t, ".sql")))
 	shop.Must(t, err)
-
-	if r.migrated {
-		migrate(t, d)
-		format4.Migrate(t, d)
-		if bytes.Contains(dump, []byte("sekali_queued")) {
-			shop.Must(t, sqlqueue.Migrate(t.Context(), d.DB))
-		}
-	}
 	return d
 }
 
@@ -189,24 +185,13 @@ func (r recording) loadServiceQueues(t *testing.T, s *shop.Shop) {
 	}
 }
 
-// beforeAndAfterMigrate runs a test on the tables as the release left them, and on migrated tables.
-func beforeAndAfterMigrate(t *testing.T, release string, test func(t *testing.T, r recording, d shop.Database)) {
-	eachSchema(t, release, func(t *testing.T, r recording) { test(t, r, r.loadTables(t)) })
+// onMigrated runs a test on the recording of each database, after the migration.
+func onMigrated(t *testing.T, release string, test func(t *testing.T, r recording, d shop.Database)) {
+	eachRecording(t, release, func(t *testing.T, r recording) { test(t, r, r.loadTables(t)) })
 }
 
-func eachSchema(t *testing.T, release string, test func(t *testing.T, r recording)) {
-	for _, tables := range []string{"released", "migrated"} {
-		t.Run(tables, func(t *testing.T) {
-			t.Parallel()
-			eachRecording(t, release, func(t *testing.T, r recording) {
-				r.migrated = tables == "migrated"
-				test(t, r)
-			})
-		})
-	}
-}
-
-func migrate(t *testing.T, d shop.Database) {
+// migrateByHand migrates the parts that a hand-wired program has.
+func migrateByHand(t *testing.T, d shop.Database) {
 	t.Helper()
 	shop.Must(t, d.MigrateInbox(t.Context()))
 	migrateOthers(t, d.DB)

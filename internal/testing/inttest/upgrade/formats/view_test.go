@@ -40,6 +40,9 @@ func (r recording) compareView(t *testing.T, now shop.View) {
 		}
 		for field, was := range then[name] {
 			is, ok := now[name][field]
+			if !ok && slices.Contains(removed[strings.Fields(name)[0]], field) {
+				continue
+			}
 			if r.backdated && is != was { // the times of a stored message are binary, so they were not moved
 				is = string(backdate([]byte(is)))
 			}
@@ -48,6 +51,14 @@ func (r recording) compareView(t *testing.T, now shop.View) {
 			}
 		}
 	}
+}
+
+// removed has the recorded fields that the API no longer has, by the kind of their object.
+var removed = map[string][]string{
+	"consumer": {"HeldSince", "HeldBy", "HeldWhy"},
+	"run":      {"Note.Who", "Note.Why", "Note.Stopped"},
+	"position": {"KeepsSettled"},
+	"lease":    {"KnowsOwners", "KnowsKeeping"},
 }
 
 // renamed has the fields of format 1 that have another name today.

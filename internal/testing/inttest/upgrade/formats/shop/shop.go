@@ -52,6 +52,17 @@ func Open(t testing.TB, d Database) *Shop {
 	return &Shop{Database: d, Inbox: box, Letters: letters, t: t}
 }
 
+// On opens another database, and shares the broker of s.
+func (s *Shop) On(d Database) *Shop {
+	s.t.Helper()
+	other := Open(s.t, d)
+	other.URL = s.URL
+	other.Channel = s.Channel
+	other.Publisher = s.Publisher
+	other.conn = s.conn
+	return other
+}
+
 // Consume runs the service until it has settled all that is in Orders. Each message for which check returns nil
 // adds its name to the table effects.
 func (s *Shop) Consume(check func(name string, msg *message.Message) error) {
