@@ -140,11 +140,11 @@ func (w *world) awaitKept(orders []string) {
 	}
 }
 
-// auditKeeping wants no tables without KeepSent. With it, the relays of both builds must have kept all messages.
+// auditKeeping wants no kept message without KeepSent. With it, the relays of both builds must have kept all messages.
 func (w *world) auditKeeping() {
 	if !w.keeps {
-		if _, err := w.db.Exec("SELECT COUNT(*) FROM sekali_sent"); err == nil {
-			w.t.Error("sekali_sent exists without KeepSent")
+		if n := w.count("SELECT COUNT(*) FROM sekali_sent"); n > 0 {
+			w.t.Errorf("%d messages were kept without KeepSent", n)
 		}
 		return
 	}

@@ -16,13 +16,12 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/kafkakit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/router/artemis"
 )
 
 const (
 	accounts = 8
-	// hangLimit allows for 39ef692b, which drains only a few rows a second from a lane that keeps receiving.
+	// hangLimit allows for the drain of lanes that keep receiving, on a busy machine.
 	hangLimit = 5 * time.Minute
 )
 
@@ -177,18 +176,6 @@ func (b *bank) retryNow() {
 		if err != nil {
 			b.t.Log(err) // the next tick repeats it
 		}
-	}
-}
-
-// wantMigrated compares the tables with new ones, because Migrate returns nil if usable tables are busy.
-func (b *bank) wantMigrated() {
-	const version = "SELECT max(version) FROM sekali_schema WHERE component = 'queues'"
-
-	fresh := testinbox.Open(b.t, b.database.driver, b.database.create(b.t))
-	b.must(sqlqueue.Migrate(b.t.Context(), fresh))
-	want := testkit.Count(b.t, fresh, version)
-	if got := b.count(version); got != want {
-		b.t.Fatalf("the migration under load reached version %d; want %d", got, want)
 	}
 }
 

@@ -1,7 +1,8 @@
 // Package rolling upgrades a service from the previous release to the checkout and rolls it back, under load,
 // with duplicates and crashes. No effect may be lost, doubled or out of order. It needs the build tag "long".
 //
-// The program in service runs on RabbitMQ. The program in bank shares stored lanes on Kafka and Artemis.
+// The program in service runs on RabbitMQ, and follows docs/upgrading.md, also as a role that is not the owner.
+// The program in bank shares stored lanes on Kafka and Artemis.
 // The program in converted moves from watermill-amqp to package sekaliamqp, and back. It also upgrades on sekaliamqp.
 // The program in depot turns StoredRetries on, and goes back to the release in two deploys. It also upgrades with
 // stored retries and lanes.

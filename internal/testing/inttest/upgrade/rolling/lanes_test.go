@@ -31,12 +31,12 @@ func TestOldAndNewShareBlockedLanes(t *testing.T) {
 }
 
 func shareLanes(b *bank, old, head build) {
-	b.stage("old blocks the lanes, and new joins on the old tables")
+	b.stage("old blocks the lanes, and new migrates the tables and joins")
 	oldInstance := b.start(old, "-migrate")
 	b.indexEventIDs()
 	b.loaded = true
 	fronts := b.freeze()
-	newInstance := b.start(head)
+	newInstance := b.start(head, "-migrate")
 	b.redrive(head)
 	b.alternate(fronts, old, head)
 	b.thaw()
@@ -44,10 +44,9 @@ func shareLanes(b *bank, old, head build) {
 	oldInstance = b.start(old)
 	b.awaitDrained(fronts, old, head)
 
-	b.stage("both block the lanes, which are then migrated")
+	b.stage("both block the lanes, and new is replaced")
 	fronts = b.freeze()
-	migrated := b.start(head, "-migrate")
-	b.wantMigrated()
+	replacement := b.start(head)
 	b.alternate(fronts, old, head)
 	b.thaw()
 	b.stop(newInstance)
@@ -61,7 +60,7 @@ func shareLanes(b *bank, old, head build) {
 	b.redrive(old)
 	b.alternate(fronts, old, head)
 	b.thaw()
-	b.crash(migrated, "within a stored lane")
+	b.crash(replacement, "within a stored lane")
 	newInstance = b.start(head)
 	b.awaitDrained(fronts, old, head)
 

@@ -4,7 +4,6 @@ package rolling
 
 import (
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -16,27 +15,25 @@ func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) {
 	old := build{"old", release.Build(t, release.Previous, "bank")}
 	mariaDB := databases[2]
 	b := newBank(t, kafkaTopic, mariaDB)
-	cli := filepath.Join(t.TempDir(), "sekali")
-	compile := exec.CommandContext(t.Context(), "go", "build", "-C", "../../../../..", "-o", cli, "./cmd/sekali")
-	if out, err := compile.CombinedOutput(); err != nil {
-		t.Fatalf("build the CLI: %v\n%s", err, out)
-	}
+	cli := release.CLI(t, release.Checkout)
 
 	arguments := b.arguments(old, nil)
 	setting := func(flag string) string { return arguments[slices.Index(arguments, flag)+1] }
 	sekali := func(args ...string) {
 		t.Helper()
-		command := exec.CommandContext(t.Context(), cli, append(args, setting("-topic")+".bank", "--why", "x", "--yes")...)
+		command := exec.CommandContext(t.Context(), cli, args...)
 		command.Env = []string{"SEKALI_INBOX_BANK=" + setting("-dsn"), "SEKALI_BROKER_URL=" + setting("-broker")}
 		if out, err := command.CombinedOutput(); err != nil {
 			t.Fatalf("sekali %q: %v\n%s", args, err, out)
 		}
 	}
+	change := func(args ...string) { sekali(append(args, setting("-topic")+".bank", "--why", "x", "--yes")...) }
 
 	running := b.start(old, "-migrate")
 	b.loaded = true
 	b.until("some entries", func() bool { return b.count("SELECT count(*) FROM entries") >= 50 })
-	sekali("pause")
+	sekali("migrate", "--apply")
+	change("pause")
 	b.until("the pause", func() bool { return running.Log.Count("paused by an operator") > 0 })
 	b.until("the last positions", func() bool {
 		return b.count("SELECT count(*) FROM sekali_offsets WHERE updated_at > UTC_TIMESTAMP(6) - INTERVAL 3 SECOND") == 0
@@ -44,9 +41,9 @@ func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) {
 	b.loaded = false
 	b.exec("UPDATE sekali_consumers SET paused_since = paused_since - INTERVAL 205 SECOND") // the guide's wait
 
-	sekali("offsets", "set", "--to", "oldest", "--rebuild")
+	change("offsets", "set", "--to", "oldest", "--rebuild")
 	b.exec("DELETE FROM entries")
-	sekali("resume")
+	change("resume")
 
 	b.until("all entries", func() bool { return b.count("SELECT count(*) FROM entries") >= b.total() })
 	b.stop(running)

@@ -32,31 +32,37 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 	testkit.RabbitMQ(t)
 	old := build{"old", release.Build(t, release.Previous, "service")}
 	head := build{"new", release.Build(t, release.Checkout, "service")}
+	cli := release.CLI(t, release.Checkout)
 
 	for _, d := range databases {
-		t.Run("service-"+d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, "service", d), old, head) })
+		t.Run("service-"+d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, "service", d, cli), old, head) })
 	}
-	t.Run("router-pq", func(t *testing.T) { upgradeAndRollBack(newWorld(t, "router", databases[0]), old, head) })
-}
-
-func TestUpgradeAndRollbackWithKeepSent(t *testing.T) {
-	t.Parallel()
-	testkit.RabbitMQ(t)
-	old := build{"old", release.Build(t, release.Previous, "service")}
-	head := build{"new", release.Build(t, release.Checkout, "service")}
+	t.Run("router-pq", func(t *testing.T) { upgradeAndRollBack(newWorld(t, "router", databases[0], cli), old, head) })
 
 	for _, d := range databases[1:3] {
-		t.Run(d.name, func(t *testing.T) {
-			w := newWorld(t, "service", d)
+		t.Run("KeepSent-and-Migrate-"+d.name, func(t *testing.T) {
+			w := newWorld(t, "service", d, cli)
 			w.keeps = true
+			w.migratesItself = true
+			upgradeAndRollBack(w, old, head)
+		})
+
+		// The migration creates tables that the grants of this role do not name.
+		t.Run("role-"+d.name, func(t *testing.T) {
+			w := newWorld(t, "service", d, cli)
+			w.useReleasedRole(old)
+			upgradeAndRollBack(w, old, head)
+		})
+		t.Run("late-grant-"+d.name, func(t *testing.T) {
+			w := newWorld(t, "service", d, cli)
+			w.useReleasedRole(old)
+			w.grantsLate = true
 			upgradeAndRollBack(w, old, head)
 		})
 	}
 }
 
 func upgradeAndRollBack(w *world, old, head build) {
-	newSchema := w.schemaOf(head)
-
 	w.stage("old only")
 	firstOld := w.start(old, "-migrate")
 	w.loaded = true
@@ -64,23 +70,20 @@ func upgradeAndRollBack(w *world, old, head build) {
 	w.crash(w.start(old), "before the ack")
 	w.leaveUnfinished()
 
-	w.stage("new beside old, on the old tables")
+	w.stage("migration")
+	w.migrate(old, head)
+
+	w.stage("new beside old")
 	w.crash(w.launch(head, nil), "before the call") // its first one, so the row does not say that the handler uses keys
 	w.crash(w.start(head), "before the commit")
 	w.interrupt(head)
-	unmigrated := w.start(head)
+	firstNew := w.start(head)
 	w.awaitWork(old, head)
 	w.exchangeRequests(old, head)
-
-	w.stage("migration")
 	w.crash(w.start(head, "-migrate"), "after the call")
-	if got := w.schema(w.db); got != newSchema { // Migrate returns nil if usable tables are busy
-		w.t.Fatalf("the migration under load reached the versions %s; want %s", got, newSchema)
-	}
-	w.awaitWork(old, head)
 
 	w.stage("new only")
-	w.stop(unmigrated)
+	w.stop(firstNew)
 	w.crash(firstOld, "after the relay's publish")
 	w.fixes++
 	earlier := len(w.orders)

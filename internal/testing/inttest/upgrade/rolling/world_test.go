@@ -40,6 +40,13 @@ type world struct {
 	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
 	charges  []string // of each order
 
+	cli            string // the executable of the checkout
+	migratesItself bool   // a new instance migrates the tables, and not the CLI
+	role           string // of the instances; empty if they run as the owner
+	grantsLate     bool   // the first migration leaves the role without privileges on the new tables
+	ownerDSN       string
+	serviceDSN     string
+
 	flags []string // of all instances
 	fixes int      // that the next instance has
 
@@ -53,12 +60,13 @@ type world struct {
 }
 
 // newWorld makes the test parallel.
-func newWorld(t *testing.T, wiring string, d database) *world {
+func newWorld(t *testing.T, wiring string, d database, cli string) *world {
 	testkit.Heavy(t)
 	dsn := d.create(t)
 	w := &world{
 		began: time.Now(), db: testinbox.Open(t, d.driver, dsn), database: d, ordered: wiring == "service",
 		steps: []string{"ordered", "shipped", "reminded", "charged"}, charges: []string{"price"},
+		cli: cli, ownerDSN: dsn, serviceDSN: dsn,
 	}
 	w.fleet = &fleet{t: t, arguments: w.flagsOf, await: w.until}
 	if w.ordered {
@@ -75,7 +83,7 @@ func newWorld(t *testing.T, wiring string, d database) *world {
 	server := httptest.NewServer(&w.provider)
 	t.Cleanup(server.Close)
 
-	w.flags = []string{"-wiring", wiring, "-driver", d.driver, "-dsn", dsn, "-broker", broker, "-provider", server.URL}
+	w.flags = []string{"-wiring", wiring, "-driver", d.driver, "-broker", broker, "-provider", server.URL}
 	return w
 }
 
@@ -84,34 +92,11 @@ func (w *world) flagsOf(b build, flags []string) []string {
 	if b.name == "new" { // the second fix comes with the rollback, so only the old build can finish what waits for it
 		fixes = min(fixes, 1)
 	}
-	args := slices.Concat(w.flags, flags, []string{"-build", b.name, "-fixes", strconv.Itoa(fixes)})
+	args := slices.Concat(w.flags, flags, []string{"-dsn", w.serviceDSN, "-build", b.name, "-fixes", strconv.Itoa(fixes)})
 	if w.keeps {
 		args = append(args, "-keep")
 	}
 	return args
-}
-
-// schemaOf returns the schema versions that a build gives a new database.
-func (w *world) schemaOf(b build) string {
-	dsn := w.database.create(w.t)
-	db := testinbox.Open(w.t, w.database.driver, dsn)
-	w.run(b, "-dsn", dsn, "-migrate", "-redrive")
-
-	return w.schema(db)
-}
-
-func (w *world) schema(db *sql.DB) (versions string) {
-	rows, err := db.Query("SELECT component, version FROM sekali_schema ORDER BY 1")
-	w.must(err)
-	defer rows.Close()
-
-	for rows.Next() {
-		var component, version string
-		w.must(rows.Scan(&component, &version))
-		versions += " " + component + "=" + version
-	}
-	w.must(rows.Err())
-	return versions
 }
 
 func (w *world) stage(name string) {

@@ -1,4 +1,4 @@
-// Converted is a Watermill application on service.Watermill. It runs on watermill-amqp in the release of format 6,
+// Converted is a Watermill application on service.Watermill. It runs on watermill-amqp,
 // or with the build tag "pair" on package sekaliamqp.
 //
 // Its arguments are its name, the database, the broker and the marshaler.
@@ -43,7 +43,7 @@ func run(ctx context.Context, name, dsn string, config amqp.Config) error {
 	defer db.Close()
 
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
-		Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 4, Lane: lane,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 4, Lane: service.NoLane,
 	})
 	if err != nil {
 		return err

@@ -2,13 +2,9 @@
 
 package main
 
-import (
-	"github.com/sekali-mq/sekali/router/sekaliamqp"
-	"github.com/sekali-mq/sekali/router/service"
-)
+import "github.com/sekali-mq/sekali/router/sekaliamqp"
 
 var (
 	newPublisher  = sekaliamqp.NewPublisher
 	newSubscriber = sekaliamqp.NewSubscriber
-	lane          = service.NoLane
 )
