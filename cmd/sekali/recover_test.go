@@ -2,6 +2,7 @@ package main
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -93,6 +94,27 @@ func TestRecoverWithoutKeepSentNamesTheManualWay(t *testing.T) {
 	b.wantsRestores(0, recovery.Done)
 }
 
+func TestEmptyTablesOfKeepSentDoNotPassForKeptMessages(t *testing.T) {
+	t.Parallel()
+	b := newBackup(t, places[0])
+	testkit.Must(t, b.store.Declare(t.Context()))
+	b.recover("--dry-run", "--force").wants(exitDone, "no sign of KeepSent", "takes effect twice") // an idle producer
+
+	b.consumed(time.Minute)
+	b.write("DELETE FROM sekali_subscriptions")
+	b.recover("--force").wants(exitFailed, "no sign of KeepSent", "sekali inbox horizon")
+	b.wantsRestores(0, recovery.Done)
+
+	const notKept = "no given database keeps sent messages"
+	b.call("reconcile").wants(exitFailed, notKept)
+	b.call("recover", "--lost-broker", "--dry-run").wants(exitFailed, notKept)
+
+	b.hasSent(time.Second, time.Hour)
+	if got := b.call("reconcile"); strings.Contains(got.both, notKept) {
+		t.Errorf("a kept message is overlooked: %+v", got)
+	}
+}
+
 func TestARestoreIsKnownByItsTime(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
@@ -156,6 +178,7 @@ func TestRecoverChecksBeforeItHolds(t *testing.T) {
 	producer.hasSent(time.Hour, 24*time.Hour)
 
 	b.recover().wants(exitFailed, "older ones have expired", "--force")
+	testkit.Must(t, b.store.Declare(t.Context()))
 	b.recover("--dry-run", "--force").wants(exitDone, "cannot be replayed")
 	b.recover("--force", "--at", time.Now().Add(-age).Format(time.RFC3339)).wants(exitFailed, "not that of its backup")
 

@@ -144,9 +144,6 @@
 // for each such table. The audit log sekali_actions needs only SELECT and INSERT, except to erase from it. With
 // [Config.AllowReadOnly], SELECT is enough. The page on [permissions] has the grants for all tables.
 //
-// If the table sekali_sent exists, every outbox relay of that database needs privileges on it, and so do "sekali explain"
-// and "sekali erase".
-//
 // # Retention and administration
 //
 // Without package service, nothing deletes old claims: call [Inbox.Purge] daily for each consumer. A copy whose claim

@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -84,13 +83,10 @@ func (o *Outbox) erase(ctx context.Context, key string, n inbox.Note, correlated
 	return deleted + sent, err
 }
 
-// eraseSent deletes kept messages and receipts, if their tables exist. record runs in each transaction.
+// eraseSent deletes kept messages and receipts, if there are any. record runs in each transaction.
 func (o *Outbox) eraseSent(ctx context.Context, key string, correlated bool, record func(*sqldb.Tx, int64)) (deleted int64, err error) {
-	store, err := o.link.Store(ctx)
-	if errors.Is(err, recovery.ErrNoTable) {
-		return 0, nil
-	}
-	if err != nil {
+	store, err := o.link.StoreInUse(ctx)
+	if store == nil {
 		return 0, err
 	}
 

@@ -20,18 +20,16 @@ const (
 // expiry deletes sent messages when their time is over. It runs beside a relay, while that leads. Each row has its own
 // deadline, so this does not depend on the setting.
 type expiry struct {
-	// needed: the table existed at Open, or the relay has kept a message since. Otherwise no statement looks for it.
-	needed bool
-	work   *jobs.Runner // nil unless it runs
+	work *jobs.Runner // nil unless it runs
 }
 
 // follow starts or stops it.
-func (e *expiry) follow(ctx context.Context, o *Outbox, leads bool) {
+func (e *expiry) follow(ctx context.Context, o *Outbox, runs bool) {
 	switch {
-	case !leads && e.work != nil:
+	case !runs && e.work != nil:
 		_ = e.work.Stop(nil) // a job has no error
 		e.work = nil
-	case leads && e.needed && e.work == nil:
+	case runs && e.work == nil:
 		scan := &expiryScan{outbox: o, limit: expireRows}
 		e.work = jobs.NewRunner(ctx)
 		e.work.Repeat(jobs.Job{Kind: jobs.SentPurge, Step: scan.step, Heartbeats: []jobs.Heartbeat{o.link}})

@@ -16,7 +16,7 @@ func (o *Outbox) nameEmptyDatabase(ctx context.Context) error {
 		o.config.Logger.WarnContext(ctx, sqldb.EmptiedWarning)
 		err = migrations.Seed(ctx, o.db)
 	}
-	if err != nil {
+	if err != nil && !sqldb.IsDenied(err) { // FilledTable also reads the parts that this program does not use
 		return fmt.Errorf("insert row 0 of sekali_outbox_relay: %w", err)
 	}
 

@@ -35,7 +35,7 @@ func mayFire(p recovery.Phase) string {
 // phase is that of the database. A relay without KeepSent obeys it, too, because it may send another service's timers.
 func (r *relay) phase(ctx context.Context) (recovery.Phase, error) {
 	link := r.outbox.link
-	if link.On() || !r.expiry.needed {
+	if link.On() || !r.keeping.inUse {
 		restore, err := link.Restore(ctx)
 		return restore.Phase, err
 	}

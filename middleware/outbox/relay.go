@@ -92,7 +92,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r.table.restart()
 	_, direct := target.(middleware.VirtualHoster)
 	r.wrapped = !direct
-	r.expiry.needed = o.config.KeepSent > 0 || o.db.Catalog.Table(recovery.SentTable.Name)
+	r.keeping.inUse = o.link.On()
 	defer r.release(ctx)
 	defer o.sends.Leads.Store(false)
 	defer r.flushReceipts(ctx)
@@ -105,7 +105,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 		r.causes.clear("", time.Now())
 		r.causes.note("", err)
 		o.link.Job(history.Outbox, "").Report(ctx, err, history.Soon)
-		r.expiry.follow(ctx, o, !r.renewed.IsZero())
+		r.expiry.follow(ctx, o, r.keeping.inUse && !r.renewed.IsZero())
 		o.sends.Leads.Store(!r.renewed.IsZero())
 		switch {
 		case errors.Is(err, errOtherTarget), errors.Is(err, errOtherRouting):
@@ -171,6 +171,7 @@ type relay struct {
 	setback  setback
 	blockers blockers
 	failover failover
+	keeping  keeping
 	expiry   expiry
 	unkept   unkeptTopics
 	dropped  once.Set[string] // the optional topics that the log has named
@@ -193,6 +194,9 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	if err != nil || !leads {
 		r.table.restart()
 		return standbyPoll, err
+	}
+	if err := r.lookForKeeping(begun); err != nil {
+		return 0, err
 	}
 	began := time.Now()
 	page, err := r.table.page(begun, r.phase)

@@ -41,9 +41,35 @@ func TestARelayRecordsOnlyTheTopicsOfEventsThatNobodyKeeps(t *testing.T) {
 	})
 }
 
+func TestARelayLeavesTheTablesOfKeepSentAloneIfNobodyUsesThem(t *testing.T) {
+	t.Parallel()
+	testinbox.Each(t, func(t *testing.T, database string) {
+		k := newKeeping(t, database)
+		k.write(k.outbox, "c", "a", nil)
+		k.relay(k)
+		<-k.sent
+		k.empty()
+		if n := testkit.Count(t, k.db, "SELECT count(*) FROM sekali_receipts"); n > 0 {
+			t.Errorf("the relay has recorded %d periods", n)
+		}
+
+		// From now on, a statement on them would fail.
+		testkit.Exec(t, k.db, "DROP TABLE sekali_restores", "DROP TABLE sekali_sent", "DROP TABLE sekali_receipts")
+		k.write(k.outbox, "d", "b", nil)
+		retry := &message.Message{UUID: "retry", Metadata: message.Metadata{wire.HeaderQueue: "c"}}
+		_, err := k.outbox.Delay(t.Context(), retry, time.Millisecond)
+		testkit.Must(t, err)
+		k.eventually("both messages", func() bool { return len(k.sent) == 2 })
+		if k.log.Count("sekali_") > 0 {
+			t.Errorf("the relay has logged:\n%s", k.log)
+		}
+	})
+}
+
 func TestARelayThatCannotRecordUnkeptMessagesWarnsAndGoesOn(t *testing.T) {
 	t.Parallel()
 	k := newKeeping(t, "sqlite")
+	k.writer(time.Hour) // from now on, the database has KeepSent
 	testkit.Exec(t, k.db, "DROP TABLE sekali_receipts")
 	k.write(k.outbox, "c", "a", nil)
 	k.relay(k)

@@ -52,8 +52,9 @@ func TestWithoutKeepSentTablesIDsAndRowsAreAsReleased(t *testing.T) {
 		t.Errorf("4 events have %d IDs", len(ids))
 	}
 
-	const tables = "sqlite_master WHERE name IN ('sekali_sent', 'sekali_subscriptions', 'sekali_receipts', 'sekali_restores')"
-	if n := count(t, db.Pool, tables) + count(t, db.Pool, "sekali_schema WHERE component = 'replay'"); n > 0 {
-		t.Error("the tables of KeepSent were created")
+	for _, table := range []string{"sekali_sent", "sekali_subscriptions", "sekali_receipts", "sekali_restores"} {
+		if count(t, db.Pool, table) > 0 {
+			t.Errorf("%s has rows", table)
+		}
 	}
 }

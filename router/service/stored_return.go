@@ -25,7 +25,7 @@ func (a *App) returnStoredRetries(work *jobs.Runner) {
 	}
 
 	work.Go(jobs.ReturnedRetries.Name, func(ctx context.Context) error {
-		// Most services have no such table. After an error, as in a short outage, the job finds that out itself.
+		// A migration tool may have left the table out. After an error, as in a short outage, the job finds that out itself.
 		if exists, err := queued.Beside(ctx, a.link.Outbox); !exists && err == nil {
 			return nil
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -102,7 +103,7 @@ func (p *Plan) readRows(ctx context.Context) (rows []offsets.Position, err error
 	d := p.subject.Database
 	exists := false
 	if d.Link != nil {
-		exists, err = offsets.Beside(ctx, d.Link.Outbox)
+		exists, err = queued.Beside(ctx, d.Link.Outbox)
 	}
 	if exists {
 		err = d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) {

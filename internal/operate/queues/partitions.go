@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -45,9 +46,9 @@ func Partitions(ctx context.Context, d system.Database) (all []Partition, err er
 	topologies, err := private.Of(d.Inbox).Topologies(ctx)
 	readsLog := func(c inbox.Consumer) bool { return MayHavePositions(c.Queue, traits.Recorded(topologies[c.Name])) }
 	if !slices.ContainsFunc(consumers, readsLog) {
-		return nil, err // other services need no privilege on the table
+		return nil, err
 	}
-	if exists, err := offsets.Beside(ctx, d.Link.Outbox); !exists {
+	if exists, err := queued.Beside(ctx, d.Link.Outbox); !exists {
 		return nil, err
 	}
 

@@ -53,9 +53,6 @@ func copyPositions(ctx context.Context, db *sqldb.DB, from, to string) error {
 	if !traits.Presume(oldBroker).Log || !traits.Presume(broker).Log { // see MayHavePositions
 		return nil
 	}
-	if exists, err := offsets.Beside(ctx, db); !exists {
-		return err
-	}
 
 	topic := strings.TrimSuffix(queue, path.Ext(queue)) // the service follows the last dot
 

@@ -98,14 +98,9 @@ func (d Database) Explained(err error) error {
 	return err
 }
 
-// SentStore returns nil if the database does not have the tables of KeepSent.
+// SentStore returns nil if the database shows no sign of KeepSent.
 func (d Database) SentStore(ctx context.Context) (*recovery.Store, error) {
-	store, err := d.Link.Store(ctx)
-	if errors.Is(err, recovery.ErrNoTable) {
-		err = nil
-	}
-
-	return store, err
+	return d.Link.StoreInUse(ctx)
 }
 
 // EachUnsent visits the rows of a database's outbox, see numbering.Outbox.EachUnsent.

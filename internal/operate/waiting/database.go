@@ -100,7 +100,11 @@ func (d *database) open(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	d.hasQueues = d.db != nil
+	if d.db != nil {
+		if d.hasQueues, err = queued.Beside(ctx, d.db); err != nil { // it checks the schema version
+			return err
+		}
+	}
 	if d.Link != nil {
 		d.db = d.Link.Outbox
 		d.later = outboxlink.Of(d.Outbox).Later

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/groups"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 const (
@@ -102,7 +103,7 @@ func checkIntactDatabases(ctx context.Context, s step, in incident) error {
 			continue
 		}
 		if store == nil {
-			s.printf(Warning, "%s does not have KeepSent: nothing that it has sent can be replayed.", d.Name)
+			s.printf(Warning, "%s shows no sign of KeepSent: nothing that it has sent can be replayed.", d.Name)
 			continue
 		}
 
@@ -132,6 +133,28 @@ func refuseWithoutKeepSent(ctx context.Context, d *database, why string) error {
 		advice.Replay.With("CONSUMER").Flag("--since", "TIME").Flags("--force").Why())
 }
 
+// checkKeepSent is for a restored database without subscriptions and kept messages. That may be an idle producer, so
+// --force accepts it. But a consumer with KeepSent would have left a subscription.
+func checkKeepSent(ctx context.Context, s step, in incident, d *database) error {
+	var consumers []inbox.Consumer
+	if d.Inbox != nil {
+		var err error
+		if consumers, err = d.Inbox.Consumers(ctx); err != nil {
+			return d.failed(err)
+		}
+	}
+
+	const why = "shows no sign of KeepSent, neither a subscription nor a sent message"
+	readsQueue := slices.ContainsFunc(consumers, func(c inbox.Consumer) bool { return c.Queue != "" })
+	if readsQueue || !in.config.Force {
+		return refuseWithoutKeepSent(ctx, d, why)
+	}
+	s.printf(Warning, "%s %s. Without KeepSent, its service is not held, and its repeated work takes effect twice.",
+		d.Name, why)
+
+	return nil
+}
+
 // checkDatabase sets d.restore to the restore that the operator means, and prints what its recovery will do. It returns
 // the database's ordered consumers in intact databases.
 func checkDatabase(ctx context.Context, s step, in incident, d *database) ([]groups.Reader, findings, error) {
@@ -139,9 +162,10 @@ func checkDatabase(ctx context.Context, s step, in incident, d *database) ([]gro
 	if err != nil {
 		return nil, findings{}, d.failed(err)
 	}
-	if !d.hasConsumers() && bounds.Last == 0 && !in.config.Force {
-		const why = "shows no sign of KeepSent, neither a subscription nor a sent message"
-		return nil, findings{}, refuseWithoutKeepSent(ctx, d, why)
+	if !d.hasConsumers() && bounds.Last == 0 {
+		if err := checkKeepSent(ctx, s, in, d); err != nil {
+			return nil, findings{}, err
+		}
 	}
 
 	const dryRun = true

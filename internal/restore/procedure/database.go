@@ -56,13 +56,13 @@ func openRestored(ctx context.Context, in incident) (databases, error) {
 			return nil, fmt.Errorf("there is no database %q: name one of %s", name, strings.Join(known, ", "))
 		}
 
-		store, err := given.SentStore(ctx)
+		store, err := given.Link.Store(ctx) // checkKeepSent looks at the rows
 		d := &database{Database: given, store: store}
+		if errors.Is(err, recovery.ErrNoTable) {
+			return nil, refuseWithoutKeepSent(ctx, d, "lacks the tables of KeepSent")
+		}
 		if err != nil {
 			return nil, d.failed(err)
-		}
-		if store == nil {
-			return nil, refuseWithoutKeepSent(ctx, d, "lacks the tables of KeepSent")
 		}
 		if err := d.read(ctx); err != nil {
 			return nil, d.failed(err)

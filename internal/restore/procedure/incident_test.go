@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"path/filepath"
 	"testing"
+	"time"
 
 	_ "modernc.org/sqlite"
 
@@ -22,7 +23,7 @@ func openProducer(t *testing.T, name string) system.Database {
 
 	testkit.Must(t, outbox.Migrate(t.Context(), pool))
 	testkit.Must(t, recovery.Tables.Migrate(t.Context(), pool))
-	box, err := outbox.Open(t.Context(), pool, outbox.Config{AllowLossOnCrash: true})
+	box, err := outbox.Open(t.Context(), pool, outbox.Config{AllowLossOnCrash: true, KeepSent: time.Hour})
 	testkit.Must(t, err)
 
 	return system.NewDatabase(system.Stores{Name: name, Outbox: box})

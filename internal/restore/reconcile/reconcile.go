@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-// ErrNotKept means that no database has the tables of KeepSent.
+// ErrNotKept means that no database shows a sign of KeepSent.
 var ErrNotKept = errors.New("no given database keeps sent messages")
 
 // maxRemembered limits the memory in which copies of one event are recognised.

@@ -38,7 +38,7 @@ type Scope struct {
 type Site struct {
 	system.Database
 
-	Store      *recovery.Store // nil without the tables
+	Store      *recovery.Store // nil without a sign of KeepSent
 	Audit      *recovery.Audit // nil without a pool
 	Restore    recovery.Restore
 	MakesCalls bool // one of its consumers makes them, perhaps for the events of another

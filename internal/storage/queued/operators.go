@@ -2,7 +2,6 @@ package queued
 
 import (
 	"context"
-	"errors"
 	"net/url"
 	"slices"
 
@@ -11,15 +10,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// Beside reports whether the database of another component has the table, too.
-func Beside(ctx context.Context, db *sqldb.DB) (bool, error) {
-	_, err := db.Beside(ctx, Table)
-	if errors.Is(err, sqldb.ErrNoTable) {
-		return false, db.Hidden(ctx, Component, Table)
-	}
-
-	return err == nil, err
-}
+// Beside reports whether the database of another component has the tables, too. It refuses an older schema.
+func Beside(ctx context.Context, db *sqldb.DB) (bool, error) { return Tables.Beside(ctx, db, Table) }
 
 // After appends the table to a list of an outbox's tables, if the database has it. A relay moves rows into it.
 func After(ctx context.Context, db *sqldb.DB, tables ...string) ([]string, error) {

@@ -64,7 +64,7 @@ func (s *Store) pastOf(ctx context.Context, c inbox.Consumer, all []inbox.Proces
 }
 
 // observedUntil returns when all instances had the consumer's present mode, or zero if that never changed. A start does
-// not need it: actions are kept, and a service may have no privilege on them.
+// not need it, because actions are kept.
 func observedUntil(ctx context.Context, box *inbox.Inbox, c inbox.Consumer) (time.Time, error) {
 	actions, err := private.Of(box).Actions(ctx, searchedActions)
 	for _, a := range actions {

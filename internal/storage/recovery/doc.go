@@ -1,5 +1,6 @@
 // Package recovery has the tables that outbox.Config.KeepSent needs: sent messages, subscriptions, receipts and
-// restores. Together they are the component "replay". The services write them, and package restore reads them.
+// restores. The services write them, and package restore reads them. A service without KeepSent has the tables, too, so
+// their existence says nothing: see [Link.StoreInUse].
 //
 // # Lost commits
 //
@@ -17,6 +18,5 @@
 // ordered consumer, the group's position counts, too: a duplicate with a new number has a claim, but its group still waits
 // for it.
 //
-// A recovery marks the topics whose repeated events it compares in sekali_receipts. A new table would not do, because a
-// backup may predate any migration.
+// A recovery marks the topics whose repeated events it compares in sekali_receipts.
 package recovery

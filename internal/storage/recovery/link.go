@@ -35,12 +35,13 @@ type Link struct {
 	Environment *environment.Watch
 
 	store     atomic.Pointer[Store]
+	inUse     atomic.Bool // see StoreInUse
 	recorder  atomic.Pointer[history.Recorder]
 	watch     watch
 	losses    atomic.Pointer[LossWatch] // of a service
 	receipts  receipts
 	consumers sync.Map    // the *registered ones, by name
-	absent    atomic.Bool // the tables were, at the first registration without the setting
+	unused    atomic.Bool // the tables were, at the first registration without the setting
 }
 
 // On reports whether the setting is on. l may be nil.
@@ -88,4 +89,31 @@ func (l *Link) Store(ctx context.Context) (*Store, error) {
 	}
 
 	return s, err
+}
+
+// StoreInUse is Store for code that asks whether the database has KeepSent. It returns nil if it has not.
+//
+// Every service has the tables, so only their rows can tell: a kept message, a restore, or a row of sekali_subscriptions,
+// see Store.Declare. Receipts are no sign, because relays of b0b24ad7 write them wherever the tables exist.
+func (l *Link) StoreInUse(ctx context.Context) (*Store, error) {
+	store, err := l.Store(ctx)
+	if errors.Is(err, ErrNoTable) {
+		return nil, nil //nolint:nilnil // it is not in use
+	}
+	if err != nil || l.On() || l.inUse.Load() {
+		return store, err
+	}
+
+	var inUse bool
+	err = store.DB.Poll(ctx, func(q *sqldb.Tx) {
+		hasRows := func(table string) string { return "EXISTS (SELECT 1 FROM " + store.DB.Schema + table + ")" }
+		q.One([]any{&inUse},
+			"SELECT "+hasRows("sekali_subscriptions")+" OR "+hasRows("sekali_restores")+" OR "+hasRows("sekali_sent"))
+	})
+	if err != nil || !inUse {
+		return nil, err
+	}
+	l.inUse.Store(true)
+
+	return store, nil
 }

@@ -110,7 +110,7 @@ func (w *LossWatch) check(ctx context.Context, sample []txn.Commit) ([]txn.Commi
 
 // judge records and logs a loss if there is one. It returns the commits that only a lagging node may have missed.
 func (w *LossWatch) judge(ctx context.Context, missing []txn.Commit) (late []txn.Commit, err error) {
-	store, err := w.link.Store(ctx)
+	store, err := w.link.StoreInUse(ctx)
 	if err != nil && w.link.On() {
 		return nil, err
 	}

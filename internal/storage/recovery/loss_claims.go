@@ -82,7 +82,7 @@ func (w *LossWatch) absent(q *sqldb.Tx, commits []txn.Commit) []txn.Commit {
 }
 
 // unexplained returns the missing commits that no purge, forget, rename or recorded restore accounts for. A deletion
-// commits together with its record, so the claims must be read first. store is nil without the tables of KeepSent.
+// commits together with its record, so the claims must be read first. store is nil unless KeepSent is in use.
 func (w *LossWatch) unexplained(q *sqldb.Tx, store *Store, missing []txn.Commit) []txn.Commit {
 	left := slices.Clone(missing)
 	if store != nil {

@@ -9,8 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// Mark is a kind of fact about the latest restore. Marks are rows of sekali_receipts without a consumer, so a backup
-// of any release can take them without a migration or a new grant.
+// Mark is a kind of fact about the latest restore. Marks are rows of sekali_receipts without a consumer.
 type Mark string
 
 const (

@@ -2,7 +2,6 @@ package recovery
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -83,11 +82,16 @@ func declareError(box *inbox.Inbox, err error) error {
 // stopDeriving is the start of a consumer without the setting. It needs no privilege, because the name of its process
 // shows the same a moment later.
 func (l *Link) stopDeriving(ctx context.Context, box *inbox.Inbox, consumer string) {
-	if l.absent.Load() {
+	if l.unused.Load() {
 		return
 	}
 
-	store, err := l.Store(ctx)
+	store, err := l.StoreInUse(ctx)
+	if store == nil && err == nil {
+		l.unused.Store(true)
+		return
+	}
+
 	var c inbox.Consumer
 	if err == nil {
 		c, _, err = box.Consumer(ctx, consumer)
@@ -98,8 +102,7 @@ func (l *Link) stopDeriving(ctx context.Context, box *inbox.Inbox, consumer stri
 			return nil
 		})
 	}
-
-	if l.absent.Store(errors.Is(err, ErrNoTable)); err != nil && !l.absent.Load() {
+	if err != nil {
 		l.Logger.DebugContext(ctx, "the start without KeepSent is not recorded", "consumer", consumer, "err", err)
 	}
 }

@@ -38,3 +38,15 @@ func (s *Store) Subscriptions(ctx context.Context) (all []Subscription, err erro
 
 	return all, err
 }
+
+// Declare records that a program of this database has the setting, which a producer that has sent nothing would not show
+// otherwise. Its row has no consumer and no topic, so it is no subscription. Any other row will do, too.
+func (s *Store) Declare(ctx context.Context) error {
+	return s.DB.Write(ctx, func(q *sqldb.Tx) error {
+		// If another instance is faster, the INSERT fails, and this runs again.
+		if !q.One([]any{new(int)}, "SELECT 1 FROM sekali_subscriptions LIMIT 1") {
+			q.Exec("INSERT INTO sekali_subscriptions (consumer, topic, broker, outbox_owner) VALUES ('', '', '', '')")
+		}
+		return nil
+	})
+}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -17,12 +18,13 @@ type DB struct {
 	Schema string
 	// Loss says why a crash of the server could lose commits. Empty if it could not.
 	Loss string
-	// Catalog shows which optional columns and tables existed at Tables.Open.
+	// Catalog shows which tables existed at Tables.Open.
 	Catalog Catalog
 
-	pool     *sql.DB // the caller's
-	settings string  // the first statement of each transaction
-	lock     string  // takes the write lock of a database that has only one
+	pool     *sql.DB   // the caller's
+	checked  *sync.Map // the components that Tables.Beside has accepted
+	settings string    // the first statement of each transaction
+	lock     string    // takes the write lock of a database that has only one
 
 	timeout     time.Duration // of each transaction
 	waitTimeout int           // of MySQL's sessions, in seconds
@@ -37,7 +39,7 @@ func Open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := &DB{Dialect: d, pool: pool, timeout: DefaultTimeout}
+	db := &DB{Dialect: d, pool: pool, checked: new(sync.Map), timeout: DefaultTimeout}
 	var exists bool
 	if err := d.ask(ctx, pool, strings.ReplaceAll(d.settings, "our_table", table), &db.settings, &db.Schema, &db.Loss, &exists); err != nil {
 		return nil, fmt.Errorf("read the settings of the database: %w", err)

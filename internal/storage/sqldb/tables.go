@@ -66,11 +66,38 @@ func (t Tables) Open(ctx context.Context, pool *sql.DB, table string) (*DB, erro
 
 	migrations := t.files(db.Dialect)
 	migrations.allComponents = true
-	db.Catalog, err = migrations.Check(ctx, pool, t.component)
+	db.Catalog, err = migrations.Check(ctx, pool, t.packageName())
 	if _, ok := errors.AsType[*VersionError](err); ok {
 		err = driver.ConfigErrorf("check the schema", "%w", err)
 	}
 	return db, err
+}
+
+// Beside reports whether the database of another component has these tables, too. Like Open, it refuses an older schema.
+// Only the first success for db reads the catalog.
+func (t Tables) Beside(ctx context.Context, db *DB, table string) (bool, error) {
+	_, err := db.Beside(ctx, table)
+	if errors.Is(err, ErrNoTable) {
+		return false, db.Hidden(ctx, t.component, table)
+	}
+	if _, checked := db.checked.Load(t.component); checked || err != nil {
+		return err == nil, err
+	}
+
+	if _, err := t.files(db.Dialect).Check(ctx, db.pool, t.packageName()); err != nil {
+		return false, err
+	}
+	db.checked.Store(t.component, true)
+
+	return true, nil
+}
+
+// packageName names the public package whose Migrate creates the tables.
+func (t Tables) packageName() string {
+	if t.component == "queues" {
+		return "sqlqueue"
+	}
+	return t.component
 }
 
 // Text returns the statements for a dialect: "postgres", "mysql" (also for MariaDB) or "sqlite".

@@ -15,7 +15,7 @@ import (
 
 var tables = map[string][]string{
 	"inbox":  {"processed_messages", "sekali_consumers", "sekali_actions", "sekali_processes"},
-	"outbox": {"sekali_outbox", "sekali_outbox_later", "sekali_outbox_aside", "sekali_outbox_relay"},
+	"outbox": {"sekali_outbox", "sekali_outbox_later", "sekali_outbox_aside", "sekali_outbox_numbers", "sekali_outbox_relay"},
 	"calls":  {"sekali_calls"},
 	"dlq": {
 		"sekali_dead_letters", "sekali_dead_letter_events", "sekali_runs", "sekali_run_leases",
