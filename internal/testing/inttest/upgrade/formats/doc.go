@@ -15,8 +15,9 @@
 // has the records and commits of a Kafka fake. Since format 6, "takeover" has the same program after it has replaced
 // another consumer, with edited letters, and "watermill" has the application in shop/format6. Since format 7, "holds"
 // has the application in shop/format7, after an operator has changed its letters, retries and timers. Since format 8,
-// three folders have the programs in shop/format8: "stored" has stored retries, a held lane and the leases of a killed
-// instance, "aliases" has claims and a call with key aliases, and "aside" has events that no queue took.
+// four folders have the programs in shop/format8: "stored" has stored retries, a held lane and the leases of a killed
+// instance, "aliases" has claims and a call with key aliases, "calls" has an open call in each place that an alias
+// could give it, and "aside" has events that no queue took.
 //
 // The tests need only these files. Never edit them: if a test fails, users have data that the change cannot read.
 //

@@ -3,14 +3,16 @@ package formats
 import (
 	"testing"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format8"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// These tests look only at what a message does, never at the rows of aliases. So they also hold for a migration that
-// replaces those rows.
+// callsWithAliases8 is the recording of shop/format8's Till with an open call in each state.
+const callsWithAliases8 = release8 + "/calls"
 
 func TestCopiesFindTheClaimsWithAliasesOfFormat8(t *testing.T) {
 	afterMigrate(t, aliases8, func(t *testing.T, r recording, base *shop.Shop) {
@@ -49,5 +51,33 @@ func TestRetriesAndACallUnderItsAliasOfFormat8Continue(t *testing.T) {
 		want(t, "keys of the requests", s.Column(t, "SELECT sent_key FROM requests"), []string{sentKey, sentKey})
 		want(t, "answers", takeBodies(base, format8.Receipts), []string{`{"id":"open"}`})
 		want(t, "dead letters", s.Column(t, "SELECT message_key FROM sekali_dead_letters"), nil)
+	})
+}
+
+func TestOpenCallsOfFormat8KeepTheirCallKeys(t *testing.T) {
+	afterMigrate(t, callsWithAliases8, func(t *testing.T, r recording, base *shop.Shop) {
+		s := format8.OpenTill(t, base)
+		r.compareView(t, s.View())
+		s.Repaired = true
+		stop := s.Run()
+
+		open := map[string]amqp.Publishing{
+			"both":  format8.GzippedSale("both", "alias of both"),  // under its alias, with a pointer
+			"old":   format8.GzippedSale("old", "only key of old"), // under its alias alone
+			"spare": format8.PlainSale("spare"),                    // under a spare
+			"taken": format8.PlainSale("taken"),                    // under its key, which another event has since claimed
+		}
+		for id, p := range open {
+			s.Charge(p, inbox.Processed)
+			s.Charge(p, inbox.Duplicate)
+
+			sent := s.Column(t, "SELECT sent_key FROM requests WHERE id = '"+id+"'")
+			want(t, "keys of the requests of "+id, sent, []string{sent[0], sent[0]})
+		}
+		s.Charge(format8.GzippedSale("first", "spare"), inbox.Duplicate)
+		s.Charge(format8.GzippedSale("second", "taken"), inbox.Duplicate)
+		stop()
+
+		want(t, "unfinished rows", s.Column(t, "SELECT message_key FROM sekali_calls WHERE state <> 'done'"), nil)
 	})
 }

@@ -62,7 +62,7 @@ var releases = []string{release1, release2, release3, release4, release5, releas
 
 // backdatedFolders are the recordings whose times are moved into the past, see backdate.
 var backdatedFolders = []string{
-	"kept", "recovering", "lanes", "watermill", "takeover", "holds", "stored", "aliases", "aside",
+	"kept", "recovering", "lanes", "watermill", "takeover", "holds", "stored", "aliases", "calls", "aside",
 }
 
 // recording is what one release left on one database.

@@ -40,14 +40,17 @@ type Till struct {
 	// Repaired ends the faults: sales succeed at once, and the provider loses no response.
 	Repaired bool
 
-	outcomes chan inbox.Outcome
+	outcomes map[string]chan inbox.Outcome // by consumer
 }
 
 // OpenTill starts on the tables as they are.
 func OpenTill(t testing.TB, base *shop.Shop) *Till {
 	t.Helper()
 	const mostDeliveries = 100
-	s := &Till{outcomes: make(chan inbox.Outcome, mostDeliveries)}
+	s := &Till{outcomes: map[string]chan inbox.Outcome{
+		Sales:   make(chan inbox.Outcome, mostDeliveries),
+		Charges: make(chan inbox.Outcome, mostDeliveries),
+	}}
 	s.instance = open(t, base, base.URL, service.Config{
 		Hooks:  inbox.Hooks{Done: s.done},
 		Router: router.Config{Topology: format3.Topology},
@@ -107,18 +110,29 @@ func (s *Till) charge(ctx context.Context, sale Sale) (Sale, error) {
 }
 
 func (s *Till) done(_ context.Context, e inbox.Event) {
-	if e.Claim.Consumer == Sales {
-		s.outcomes <- e.Outcome
-	}
+	s.outcomes[e.Claim.Consumer] <- e.Outcome
 }
 
 // Sell publishes a message to Sales and returns its outcome. No other sale may be on its way.
 func (s *Till) Sell(p amqp.Publishing) inbox.Outcome {
 	s.t.Helper()
-	s.Publish(Sales, p)
-	shop.Await(s.t, "the outcome of "+string(p.Body), func() bool { return len(s.outcomes) > 0 })
+	return s.deliver(Sales, p)
+}
 
-	return <-s.outcomes
+// Charge is Sell for Charges. It fails the test after another outcome.
+func (s *Till) Charge(p amqp.Publishing, want inbox.Outcome) {
+	s.t.Helper()
+	if got := s.deliver(Charges, p); got != want {
+		s.t.Errorf("the outcome of %q is %s, want %s", p.Body, got, want)
+	}
+}
+
+func (s *Till) deliver(queue string, p amqp.Publishing) inbox.Outcome {
+	s.t.Helper()
+	s.Publish(queue, p)
+	shop.Await(s.t, "the outcome of "+string(p.Body), func() bool { return len(s.outcomes[queue]) > 0 })
+
+	return <-s.outcomes[queue]
 }
 
 // View adds the calls. It leaves out the claims, because they include the rows that link a key to its alias. What

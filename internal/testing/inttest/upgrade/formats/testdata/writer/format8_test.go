@@ -8,6 +8,9 @@ import (
 	"testing"
 	"time"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
@@ -110,6 +113,37 @@ func TestWriteAliases(t *testing.T) {
 		stop()
 
 		record(t, "aliases", base, s.View(), retries...)
+	})
+}
+
+// TestWriteOpenCalls leaves a call without an answer in each place where a message with an alias could have one.
+func TestWriteOpenCalls(t *testing.T) {
+	eachConnectedShop(t, func(t *testing.T, base *shop.Shop) {
+		testkit.Exec(t, base.DB, "CREATE TABLE requests (id VARCHAR(50), sent_key VARCHAR(200))")
+		charge := func(answered bool, ends string, messages ...amqp.Publishing) *format8.Till {
+			s := format8.OpenTill(t, base)
+			s.Repaired = answered
+			defer s.Run()()
+
+			for _, p := range messages {
+				before := s.Depth(ends)
+				s.Publish(format8.Charges, p)
+				shop.Await(t, "a message in "+ends, func() bool { return s.Depth(ends) > before })
+			}
+			return s
+		}
+
+		// Format 2 read only the message ID. A given key has the same effect: a row without a pointer or an origin.
+		old := format8.GzippedSale("old", "only key of old")
+		old.Headers = amqp.Table{wire.HeaderKey: wire.GivenKey(format8.Charges, old.MessageId)}
+
+		retries := format3.RetryQueue(format8.Charges)
+		charge(false, retries, format8.GzippedSale("both", "alias of both"), old, format8.PlainSale("taken"))
+		charge(true, format8.Receipts, format8.GzippedSale("first", "spare"), format8.GzippedSale("second", "taken"))
+		s := charge(false, retries, format8.PlainSale("spare"))
+		s.AwaitRows(1, "SELECT id FROM sekali_calls WHERE message_key LIKE 'sekali-alias:%:spare' AND state = 'open'")
+
+		record(t, "calls", base, s.View())
 	})
 }
 
