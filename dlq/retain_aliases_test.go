@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -46,10 +47,17 @@ func TestRetentionKeepsTheAliasOfAnOpenLetter(t *testing.T) {
 func TestRetentionKeepsTheLinkOfAnAlias(t *testing.T) {
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
-		other := inbox.Reading{Key: "e1", Alias: "m"}
-		claim := inbox.Claim{Consumer: queue, Key: other.Key, Fingerprint: inbox.Fingerprint([]byte("x"))}
-		_, err := r.box.Do(other.Context(r.Context()), claim, func(context.Context) error { return nil })
-		r.must(err)
+		// These are the rows of storage format 8 for the key e1 with the alias m.
+		own := inbox.Claim{Consumer: queue, Key: "e1", Fingerprint: inbox.Fingerprint([]byte("x"))}
+		alias := own
+		alias.Key = "m"
+		ownLink, markLink := keyalias.LinkOf(own), keyalias.LinkOf(alias)
+		ownLink.Fingerprint = []byte("\xa3m")
+		markLink.Fingerprint = []byte("\xa1e1")
+		for _, row := range []inbox.Claim{own, alias, ownLink, markLink} {
+			_, err := r.box.Do(r.Context(), row, func(context.Context) error { return nil })
+			r.must(err)
+		}
 		waiting := r.diedWithAlias("e2", "m")
 		r.exec(r.of.aged)
 

@@ -1,26 +1,24 @@
 package calls
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
-	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// The call of a message with an alias is kept under the alias, where old instances can continue it. Its key is locked
-// by a pointer: an open row without a deadline, whose answer is the alias.
-const (
-	pointerLife = 10 * 365 * 24 * time.Hour
-	isPointer   = "consumer = ? AND state = 'open' AND call_key = '" + callanswer.PointerKey + "'" + andUnfinished
-)
+// A call is kept under the key of its message. But earlier releases kept the call of a message with an alias under that
+// alias, and such a call continues there. Up to storage format 8, they also locked its key with a pointer: an open row
+// without a deadline, whose answer is the alias. The pointer ends with its call.
+//
+// During a rolling deploy, one instance inserts the pointer or the call under the key, and the others follow that row.
+const isPointer = "consumer = ? AND state = 'open' AND call_key = '" + callanswer.PointerKey + "'" + andUnfinished
 
 // locate returns the stored key of the message's row in the ledger, or "" if a claim decides.
 func (m *caller) locate(ctx context.Context, b *inbox.Inbox, c inbox.Claim) (string, error) {
@@ -72,7 +70,7 @@ func (m *caller) locatePair(ctx context.Context, b *inbox.Inbox, c inbox.Claim, 
 	if p.Alias == "" || state.Alias.Found { // by another event
 		return p.Key, nil
 	}
-	return m.lockPair(ctx, c, p)
+	return m.findUnderAlias(ctx, c, p)
 }
 
 // peeked is what a row says about its owner.
@@ -83,11 +81,11 @@ type peeked struct {
 }
 
 func (m *caller) peek(ctx context.Context, c inbox.Claim, key string) (r peeked, err error) {
-	err = m.ledger.db.Read(ctx, func(q *sqldb.Tx) { r = m.peekIn(q, c, key, "") })
+	err = m.ledger.db.Read(ctx, func(q *sqldb.Tx) { r = m.peekIn(q, c, key) })
 	return r, err
 }
 
-func (m *caller) peekIn(q *sqldb.Tx, c inbox.Claim, key, lock string) (r peeked) {
+func (m *caller) peekIn(q *sqldb.Tx, c inbox.Claim, key string) (r peeked) {
 	content := "NULL"
 	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
 		content = "content_print"
@@ -95,7 +93,7 @@ func (m *caller) peekIn(q *sqldb.Tx, c inbox.Claim, key, lock string) (r peeked)
 
 	var state, callKey string
 	r.found = q.One([]any{&r.prints.Fingerprint, &r.prints.Content, &state, &callKey}, "SELECT fingerprint, "+content+
-		", state, call_key FROM sekali_calls WHERE message_key = ? AND consumer = ?"+lock, key, c.Consumer)
+		", state, call_key FROM sekali_calls WHERE message_key = ? AND consumer = ?", key, c.Consumer)
 	r.unfinished, r.isPointer = r.found && state != "done", callKey == callanswer.PointerKey
 	r.pointed = r.found &&
 		q.One([]any{new(int64)}, "SELECT id FROM sekali_calls WHERE "+isPointer+" AND answer = ?",
@@ -108,49 +106,26 @@ func (r peeked) apart(c inbox.Claim, origin identity.Origin) bool {
 	return origin.Apart(identity.OriginOf(r.prints.Content), identity.Compare(r.prints, identity.PrintsOf(c)).Conflict())
 }
 
-// lockPair commits a row for both keys, unless the key has one, or the alias belongs to another event.
-func (m *caller) lockPair(ctx context.Context, c inbox.Claim, p *keyalias.Keys) (home string, err error) {
-	const (
-		lock      = " FOR UPDATE NOWAIT"
-		neverMade = "SELECT id FROM sekali_calls WHERE message_key = ? AND consumer = ? AND state = 'open' " +
-			"AND first_at IS NULL AND requests > 0"
-	)
-	insert := func(q *sqldb.Tx, key string, prints identity.Prints, callKey string, answer []byte, until time.Duration) {
-		q.Insert("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, answer, searchable, until_at, "+
-			"key_until, requests, ahead, state) VALUES (?, ?, ?, ?, ?, ?, ?, now(), 0, 0, 'open')",
-			c.Consumer, key, append([]byte{}, prints.Fingerprint...), callKey, append([]byte{}, answer...), false, until)
-		if len(prints.Content) > 0 && m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
-			q.Exec("UPDATE sekali_calls SET content_print = ? WHERE message_key = ? AND consumer = ?", prints.Content, key, c.Consumer)
-		}
+// findUnderAlias returns the alias if it has the message's call without a pointer, and otherwise the key.
+func (m *caller) findUnderAlias(ctx context.Context, c inbox.Claim, p *keyalias.Keys) (home string, err error) {
+	begun, err := m.peek(ctx, c, p.Alias)
+	if err != nil {
+		return "", err
+	}
+	if !begun.found || begun.pointed || begun.isPointer || begun.apart(c, p.Origin(p.Alias)) {
+		return p.Key, nil
 	}
 
-	origin := p.Origin(p.Alias)
-	err = m.ledger.db.Write(ctx, func(q *sqldb.Tx) error {
-		home = p.Key
-		begun := m.peekIn(q, c, p.Alias, lock)
-		if m.peekIn(q, c, p.Key, lock).found {
-			return nil
-		}
-
-		switch {
-		case !begun.found:
-			insert(q, p.Alias, identity.Prints{Fingerprint: c.Fingerprint, Content: origin.Stamp(c.Content)}, "", nil, -time.Hour)
-		case begun.pointed, begun.isPointer, begun.apart(c, origin):
-			return nil
-		case p.Shared && q.Err == nil:
-			return keyalias.ErrAmbiguous
-		case !bytes.Equal(begun.prints.Fingerprint, c.Fingerprint) && !q.One([]any{new(int64)}, neverMade, p.Alias, c.Consumer):
-			home = p.Alias // a conflict must not lock the key
-			return nil
-		}
-
-		// A copy in another form learns the source of the alias from the pointer.
-		source := identity.Origin{Source: p.AliasSource}
-		pointer := callanswer.Pointer{Alias: p.Alias}.Encode()
-		insert(q, p.Key, identity.Prints{Content: source.Stamp(nil)}, callanswer.PointerKey, pointer, pointerLife)
-		return nil
-	})
-	return home, err
+	own, err := m.peek(ctx, c, p.Key)
+	switch {
+	case err != nil:
+		return "", err
+	case own.found:
+		return p.Key, nil
+	case p.Shared:
+		return "", keyalias.ErrAmbiguous
+	}
+	return p.Alias, nil
 }
 
 // errAliasBusy makes a message wait. Earlier releases would not find a second row for its key, and could repeat its call.

@@ -3,14 +3,15 @@ package inbox
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/compat/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 )
 
-// forget deletes a claim together with the other key of its message. That takes a transaction for each row. The other
-// key goes first, so an operator still finds the claim after an error, and can forget it again.
+// forget deletes a claim together with the other key of its message, if an earlier release has linked one. That takes a
+// transaction for each row. The other key goes first, so an operator still finds the claim after an error, and can forget
+// it again.
 func (b *Inbox) forget(ctx context.Context, c Claim, n Note) (found bool, err error) {
 	records, err := b.store.Lookup(ctx, []Claim{c})
 	if err != nil {
@@ -43,14 +44,15 @@ func (b *Inbox) forget(ctx context.Context, c Claim, n Note) (found bool, err er
 // linked returns the rows of the message that has the claim c.
 func (b *Inbox) linked(ctx context.Context, c Claim) ([]Claim, error) {
 	spare := keyalias.Spare(c)
-	links, err := b.store.Lookup(ctx, []Claim{keyalias.LinkOf(c), keyalias.LinkOf(spare)})
+	links, err := b.store.Lookup(ctx, []Claim{keyalias.LinkOf(c), keyalias.LinkOf(spare), spare})
 	if err != nil {
 		return nil, err
 	}
 
 	other := Claim{Consumer: c.Consumer, Key: keyalias.LinkTarget(links[0])}
-	if links[1].Found {
-		c, other.Key = spare, keyalias.LinkTarget(links[1])
+	if links[1].Found || links[2].Found {
+		c = spare
+		other.Key = keyalias.LinkTarget(links[1])
 	}
 	own := []Claim{c, keyalias.LinkOf(c)}
 	if other.Key == "" {

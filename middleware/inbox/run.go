@@ -25,9 +25,11 @@ type run struct {
 	session   driver.Session
 	committed bool
 
-	// claims are the rows that the run has tried to insert. For one message, the first row decides the outcome.
+	// claims are the rows that the run has tried to insert. For one message, its row decides the outcome.
 	claims   []claimRow
 	oneClaim [1]claimRow // the memory of claims, for one message
+	// unclaimedAlias is the message's alias in stored form, unless it has none or the table has that key.
+	unclaimedAlias string
 
 	// tx, scope and joined show the transaction to the outbox, the joining pools and the other packages.
 	tx     txn.Tx

@@ -20,7 +20,7 @@
 //   - In router/direct.go and middleware/stack.go, a delivery enters the stack.
 //   - This package has the loop for one delivery, and what follows each run.
 //   - middleware/inbox/do.go has the five steps of the transaction, and failure.go beside it classifies their errors. Key
-//     aliases (alias.go) replace the insert of step 2, and batches (batch.go) also replace step 1. Config.Already
+//     aliases (alias.go) are looked up before step 2, and batches (batch.go) replace steps 1 and 2. Config.Already
 //     (already.go) and hidden claims (hide.go) wrap step 3.
 //   - pgxinbox/session.go, or session.go and shortcut.go in inbox/internal/sqlstore, begin, claim and commit. If the reply
 //     to a COMMIT is lost, the claim of the retry waits for the old transaction.

@@ -5,8 +5,8 @@
 //
 // # Packages outside their layer
 //
-// The formats outboxrow and numbering store whole messages, so they belong to the delivery layer. internal/compat has the
-// code that follows older releases and Watermill. The modules sekaliprom and sekaliotel import internal/secret and internal/gauges.
+// The formats outboxrow and numbering store whole messages, so they belong to the delivery layer. The modules sekaliprom
+// and sekaliotel import internal/secret and internal/gauges.
 //
 // # Lists
 //

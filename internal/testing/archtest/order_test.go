@@ -28,7 +28,7 @@ var messagePath = [][]string{
 
 	// One transaction with its claim.
 	in("internal/core", "txn", "identity"),
-	{"internal/core/join", "internal/core/inboxlink", "internal/compat/keyalias"},
+	{"internal/core/join", "internal/core/inboxlink", "internal/core/keyalias"},
 	in("middleware/inbox/internal", "contention", "sqlstore"),
 	{"middleware/inbox", "middleware/inbox/internal/postgres"},
 	stores,

@@ -33,7 +33,6 @@
 // # Optional interfaces
 //
 //   - [Joiner] provides the pool that joins a handler's transaction.
-//   - [MultiSession] claims a second key, for a message whose key has an alias.
 //   - [PageStore] purges in the order of the table's pages.
 //   - [HeldStore] and [OrderStore] read the tables of ordered consumers.
 //   - [HistoryStore] searches the audit log, and [TopologyStore] records the names of dead letter and retry queues.

@@ -84,11 +84,8 @@ func (s *store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 	if c.Key == "" {
 		return &session{store: s}, driver.Record{Claim: c}, s.client.Ping(ctx).Err()
 	}
-	return s.await(ctx, openMark+rand.Text(), c, wait)
-}
 
-// await opens one claim with the token of a session, as soon as no other handler has it.
-func (s *store) await(ctx context.Context, token string, c driver.Claim, wait time.Duration) (driver.Session, driver.Record, error) {
+	token := openMark + rand.Text()
 	over := time.Now().Add(wait)
 	for {
 		session, records, err := s.begin(ctx, token, []driver.Claim{c})

@@ -4,20 +4,20 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"strconv"
-	"sync"
 	"testing"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/compat/keyalias"
+	"github.com/sekali-mq/sekali/internal/core/keyalias"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/redisinbox"
 )
 
@@ -56,7 +56,8 @@ func onStore(t *testing.T, box *inbox.Inbox) {
 	}
 	t.Run("forget", func(t *testing.T) { forget(newRig(t, box)) })
 	t.Run("batch", func(t *testing.T) { upgrade(newRig(t, box).inBatches()) })
-	t.Run("race", func(t *testing.T) { race(newRig(t, box)) })
+	t.Run("one claim", func(t *testing.T) { oneClaim(newRig(t, box)) })
+	t.Run("in a batch", func(t *testing.T) { inABatch(newRig(t, box).inBatches()) })
 }
 
 func onLedger(t *testing.T, box *inbox.Inbox, db *sql.DB) {
@@ -96,15 +97,39 @@ func upgrade(r *rig) {
 		r.ran(1, r.sendOld(s), r.send(s), r.send(s))
 	}
 
-	for _, s := range forms(r.t, "down") {
-		r.ran(1, r.send(s), r.sendOld(s))
-		r.refused(inbox.ErrConflict, r.sendOld(sent{ID: s.ID, Body: []byte("other")}))
+	// A copy that has met the old claim protects its resends.
+	r.ran(1, r.sendOld(upper("e", "m")), r.send(upper("e", "m")), r.send(upper("e", "resent")))
+}
+
+func oneClaim(r *rig) {
+	all := forms(r.t, "one")
+	for _, s := range all {
+		r.ran(1, r.send(s), r.send(s))
+	}
+	r.rows(len(all))
+}
+
+func inABatch(r *rig) {
+	r.inside = func(ctx context.Context) error {
+		if !txn.From(ctx).Batch {
+			r.t.Error("a message with an alias ran alone")
+		}
+		return nil
+	}
+	oneClaim(r)
+}
+
+func (r *rig) rows(want int) {
+	r.t.Helper()
+	stats, err := r.box.Stats(r.t.Context(), r.name)
+	if err != nil || stats.Claims != int64(want) {
+		r.t.Fatalf("the consumer has %d rows (%v), want %d", stats.Claims, err, want)
 	}
 }
 
 func sources(r *rig) {
 	north, south := knative("/north", "17"), knative("/south", "17")
-	r.ran(2, r.send(north), r.send(south), r.send(north), r.send(south), r.sendOld(north))
+	r.ran(2, r.send(north), r.send(south), r.send(north), r.send(south))
 
 	r.ran(1, r.sendOld(knative("/north", "18")))
 	for range 2 {
@@ -130,32 +155,24 @@ func unreadable(r *rig) {
 	r.ran(1, r.send(sent{"7", camel, nil})) // the message ID is that ID
 }
 
+func (r *rig) forget(key string) {
+	_, err := private.Of(r.box).Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
+	testkit.Must(r.t, err)
+}
+
 func forget(r *rig) {
 	s := upper("key", "alias")
 	for _, key := range []string{"key", "alias"} {
-		for _, first := range []func(sent) error{r.send, r.sendOld} {
-			r.ran(1, first(s), r.send(s))
-
-			_, err := private.Of(r.box).Forget(r.t.Context(), inbox.Claim{Consumer: r.name, Key: key}, inbox.Note{Who: "ana", Why: "test"})
-			testkit.Must(r.t, err)
-			if stats, err := r.box.Stats(r.t.Context(), r.name); err != nil || stats.Claims != 0 {
-				r.t.Fatalf("%d rows are left of %s: %v", stats.Claims, key, err)
-			}
-		}
+		r.ran(1, r.sendPrevious(s), r.send(s))
+		r.forget(key)
+		r.rows(0)
 	}
-}
 
-func race(r *rig) {
-	for i := range 10 {
-		s := upper([]string{"a", "z"}[i%2]+strconv.Itoa(i), "m"+strconv.Itoa(i)) // sorted before and after the alias
-
-		var both sync.WaitGroup
-		var errs [2]error
-		both.Go(func() { errs[0] = r.send(s) })
-		both.Go(func() { errs[1] = r.sendOld(s) })
-		both.Wait()
-		r.ran(1, errs[:]...)
-	}
+	// Nothing links these two claims.
+	r.ran(1, r.sendOld(s), r.send(s))
+	r.forget("key")
+	r.forget("alias")
+	r.ran(1, r.send(s))
 }
 
 // unanswered leaves a call open. No form of its message may send a second request.
@@ -163,29 +180,37 @@ func unanswered(r *rig, ledger *calls.Ledger) {
 	lost := errors.New("the answer was lost")
 	r.inside = func(context.Context) error { return lost }
 
-	for name, first := range map[string]func(sent) error{"new": r.send, "old": r.sendOld} {
-		s, plain := upper(name, name+"1"), sent{"p", map[string]string{"event_id": name}, []byte("{}")}
-		r.refused(lost, first(s))
-		for i, err := range []error{r.send(s), r.sendOld(s), r.send(upper(name, name+"2")), r.send(plain)} {
-			if err == nil {
-				r.t.Errorf("copy %d was acknowledged", i)
-			}
-		}
-		r.ran(1)
-
-		if open, err := ledger.List(r.t.Context(), calls.Filter{Key: name}); len(open) != 1 || open[0].Key != name {
-			r.t.Errorf("calls of key %s: %+v, %v", name, open, err)
-		}
+	s := upper("new", "new1")
+	r.refused(lost, r.send(s))
+	r.wait(s, upper("new", "new2"), lower("new", "p"))
+	r.ran(1)
+	if open, err := ledger.List(r.t.Context(), calls.Filter{Key: "new"}); len(open) != 1 || open[0].Key != "new" {
+		r.t.Errorf("calls of the key: %+v, %v", open, err)
 	}
+
+	old := upper("old", "old1")
+	r.refused(lost, r.sendOld(old))
+	r.wait(old)
+	r.ran(1)
 
 	r.refused(lost, r.send(knative("/north", "17")))
 	r.refused(lost, r.send(knative("/south", "17")))
 	r.ran(2)
 
 	r.inside = func(context.Context) error { return calls.NotMade(lost) }
-	r.refused(lost, r.send(upper("back", "b")))
+	r.refused(lost, r.sendOld(upper("back", "b")))
 	r.inside = func(context.Context) error { return nil }
-	r.ran(2, r.sendOld(upper("back", "b")), r.send(upper("back", "b")), r.send(upper("back", "c")))
+	r.ran(2, r.send(upper("back", "b")), r.send(upper("back", "b")), r.send(upper("back", "c")))
+}
+
+// wait checks that each message is neither acknowledged nor given up.
+func (r *rig) wait(all ...sent) {
+	r.t.Helper()
+	for _, s := range all {
+		if err := r.send(s); err == nil || inbox.ClassOf(err) == driver.Permanent {
+			r.t.Fatalf("message %s does not wait: %v", s.ID, err)
+		}
+	}
 }
 
 func verdicts(r *rig, db *sql.DB) {
@@ -195,7 +220,7 @@ func verdicts(r *rig, db *sql.DB) {
 	testkit.Must(r.t, err)
 
 	zipped := forms(r.t, "v")[1]
-	r.ran(4, r.send(knative("/north", "17")), r.sendOld(knative("/north", "18")), r.sendOld(zipped), r.send(upper("e", "1")))
+	r.ran(4, r.sendPrevious(knative("/north", "17")), r.sendOld(knative("/north", "18")), r.sendOld(zipped), r.send(upper("e", "1")))
 
 	for i, c := range []struct {
 		dead sent

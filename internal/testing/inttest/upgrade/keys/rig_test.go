@@ -7,12 +7,17 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/keyalias"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const rule = "header:event_id, cloudevents, json:/order/id, message-id"
@@ -74,12 +79,19 @@ type rig struct {
 	inside  func(ctx context.Context) error
 	runs    atomic.Int32
 	log     bytes.Buffer
+
+	// claims is box without its ledger of calls.
+	claims *inbox.Inbox
+	// sendPrevious sends to the release of format 8: to its process, or else to sendLinked.
+	sendPrevious func(sent) error
 }
 
 func newRig(t *testing.T, box *inbox.Inbox) *rig {
 	t.Helper()
 
 	r := &rig{t: t, name: t.Name(), box: box, inside: func(context.Context) error { return nil }}
+	r.claims = box
+	r.sendPrevious = r.sendLinked
 	key, err := inbox.ParseKey(rule)
 	testkit.Must(t, err)
 	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: r.name, Queue: r.name, KeyRule: rule}))
@@ -119,7 +131,67 @@ func (r *rig) send(s sent) error {
 	return err
 }
 
-// sendOld claims the message ID alone, as earlier releases do.
+// settled sends a message until it no longer has to wait for a copy, and meets no deadlock.
+func settled(send func(sent) error, s sent) error {
+	for deadline := time.Now().Add(time.Minute); ; {
+		err := send(s)
+		if err == nil || inbox.ClassOf(err) != driver.Transient || time.Now().After(deadline) {
+			return err
+		}
+	}
+}
+
+// sendLinked leaves the rows of format 8 for a new message whose key and alias are free: both claims, and their links.
+func (r *rig) sendLinked(s sent) error {
+	ctx := r.t.Context()
+	key, err := inbox.ParseKey(rule)
+	testkit.Must(r.t, err)
+	found, err := inbox.ReadKey(key, view{letter.ViewOf(s.message()), s.Headers})
+	testkit.Must(r.t, err)
+	keys := keyalias.KeysOf(found.Context(ctx), found.Key)
+
+	testkit.Must(r.t, r.send(s))
+	own := inbox.Claim{Consumer: r.name, Key: keys.Key}
+	records, err := r.box.Lookup(ctx, own)
+	testkit.Must(r.t, err)
+
+	alias := inbox.Claim{Consumer: r.name, Key: keys.Alias, Fingerprint: records[0].Fingerprint, Content: records[0].Content}
+	r.insert(keys.Stamp(alias), link(own, "\xa3"+keys.Alias), link(alias, "\xa1"+keys.Key))
+	return nil
+}
+
+// view lets a key rule find a header in any letter case, as it does for a consumer.
+type view struct {
+	inbox.Message
+
+	headers map[string]string
+}
+
+func (v view) HeaderNames(want string, match identity.HeaderMatch) []string {
+	return identity.HeaderNames(v.headers, want, match)
+}
+
+func link(from inbox.Claim, kindAndTarget string) inbox.Claim {
+	row := keyalias.LinkOf(from)
+	row.Fingerprint = []byte(kindAndTarget)
+	return row
+}
+
+func (r *rig) insert(rows ...inbox.Claim) {
+	testkit.Must(r.t, r.claims.Register(r.t.Context(), inbox.Consumer{Name: r.name, Queue: r.name, KeyRule: r.storedRule()}))
+	for _, row := range rows {
+		_, err := r.claims.Do(r.t.Context(), row, func(context.Context) error { return nil })
+		testkit.Must(r.t, err)
+	}
+}
+
+func (r *rig) storedRule() string {
+	c, _, err := r.box.Consumer(r.t.Context(), r.name)
+	testkit.Must(r.t, err)
+	return c.KeyRule
+}
+
+// sendOld claims the message ID alone, as format 2 did.
 func (r *rig) sendOld(s sent) error {
 	_, err := r.box.Do(r.t.Context(), inbox.Claim{Consumer: r.name, Key: s.ID, Fingerprint: inbox.Fingerprint(s.Body)}, r.run)
 	return err

@@ -1,34 +1,33 @@
-// Package keyalias links the key of a message to the key under which earlier releases claimed it. It is frozen.
+// Package keyalias reads the claims that earlier releases made under another key than a message has today.
 //
-// A message has an alias if earlier releases read another key from it.
+// Those releases could not read some encodings. With the rule "json:/id, message-id", they gave a gzipped body its message
+// ID as the key. That former key is the message's alias. A claim has no body, so no migration can compute its present key.
+// Instead, a message that has an alias looks it up before it claims its own key. Nothing claims an alias any more.
 //
-// Such a message claims both keys. The claim of the alias is an ordinary one, so that old instances find duplicates
-// and conflicts by it. Two more rows link the keys, one for each direction. They are claims, too, with the other key
-// in place of a fingerprint: so every store keeps, renames and purges them, without a migration.
+// # The stored rows
+//
+//   - The alias alone, from a release that knew no other key. It makes the message a duplicate.
+//   - Both keys, up to storage format 8, with a link in each direction. A link is a claim named sekali-alias:..., with
+//     the other key in place of a fingerprint. A linked alias decides nothing, because a copy would find its own key.
+//   - A Spare, for an event whose key was taken by the alias of another one.
 //
 // An alias can equal the key of another event, for instance if both order numbers and message IDs are counters. So a
-// claim records the source of its key (Origin). If the alias came first, the other event takes a Spare.
-//
-// # An example
-//
-// Earlier releases could not read some encodings. With the rule "json:/id, message-id", they gave a gzipped body its message
-// ID as the key. Suppose that these messages arrive in order:
+// claim records the source of its key (Origin). Suppose that format 8 has claimed the first of these messages:
 //
 //	message                              key  alias  result
-//	gzipped {"id":1}, message ID 2       1    2      runs
+//	gzipped {"id":1}, message ID 2       1    2      a duplicate
 //	plain {"id":2}                       2    none   runs, and is claimed as sekali-alias:...:spare
 //	no id, message ID 2, other content   2    none   a conflict
 //
 // The second message runs because its 2 comes from the body. The third is a conflict because its 2 is a message ID, like the
-// alias.
+// alias. So a spare is still claimed, but only while an old alias holds the key. The old row cannot make way instead:
+// during a rolling deploy, an instance of format 8 takes the spare, and the copies of a message must compete for one row.
 //
-// # Costs and limits
+// # Limits
 //
-//   - A message with an alias runs outside of batches. It takes four rows: both keys, and two links named sekali-alias:...
-//   - If an earlier release gets the second message of the example, it makes it a dead letter, or skips it if its content is
-//     equal.
 //   - If the second message is a call, it waits while the first call is unfinished.
-//   - Without the column content_print, only the order of the example is recognised, and only if the bodies differ.
+//   - Without the column content_print, a claim has no origin. If a message's alias is the key of another event, it then
+//     becomes a dead letter, or is skipped if their contents are equal.
 //   - If an earlier release claimed a message ID without its CloudEvents source, a message with that ID becomes a dead
 //     letter, because it may be a copy or another event.
 package keyalias
@@ -88,7 +87,7 @@ func (p Keys) Stamp(c driver.Claim) driver.Claim {
 }
 
 // Yields reports whether the existing claim of p.Key is the alias of another event. content is that of the claim,
-// marked says that a MarkLink leads from it, and differs that the message has other content.
+// marked says that a markLink leads from it, and differs that the message has other content.
 func (p Keys) Yields(content []byte, marked, differs bool) bool {
 	origin := identity.OriginOf(content)
 	switch {
@@ -101,29 +100,19 @@ func (p Keys) Yields(content []byte, marked, differs bool) bool {
 	return marked && differs && !p.Last
 }
 
-// LinkKind is the first byte of a link's fingerprint.
-type LinkKind byte
-
+// The first byte of a link's fingerprint is its kind. A third kind, 0xa2, leads from a claim that existed before to the
+// other key of a copy.
 const (
-	// MarkLink leads from an alias to the key that claimed it.
-	MarkLink LinkKind = 0xa1
-	// OwnLink leads from a key to the alias with which it was claimed.
-	OwnLink LinkKind = 0xa3
-	// CopyLink leads from a claim that existed before to the other key of a copy.
-	CopyLink LinkKind = 0xa2
+	// markLink leads from an alias to the key that claimed it.
+	markLink = 0xa1
+	// ownLink leads from a key to the alias with which it was claimed.
+	ownLink = 0xa3
 )
 
 // LinkOf returns the row to look up for the link of c.
 func LinkOf(c driver.Claim) driver.Claim {
 	sum := sha256.Sum256([]byte(c.Key))
 	return driver.Claim{Consumer: c.Consumer, Key: identity.LinkPrefix + hex.EncodeToString(sum[:16])}
-}
-
-// Link returns the row that leads from c to another key.
-func Link(c driver.Claim, kind LinkKind, to string) driver.Claim {
-	link := LinkOf(c)
-	link.Fingerprint = append([]byte{byte(kind)}, to...)
-	return link
 }
 
 // LinkTarget returns the key to which a link leads, or "".
@@ -134,9 +123,9 @@ func LinkTarget(link driver.Record) string {
 	return string(link.Fingerprint[1:])
 }
 
-// MadeAs reports whether the link of a claim has a kind. A link that is older than the claim is of a deleted one.
-func MadeAs(kind LinkKind, claim, link driver.Record) bool {
-	return claim.Found && LinkTarget(link) != "" && LinkKind(link.Fingerprint[0]) == kind &&
+// madeAs reports whether the link of a claim has a kind. A link that is older than the claim is of a deleted one.
+func madeAs(kind byte, claim, link driver.Record) bool {
+	return claim.Found && LinkTarget(link) != "" && link.Fingerprint[0] == kind &&
 		!link.ProcessedAt.Before(claim.ProcessedAt)
 }
 
@@ -175,16 +164,37 @@ func (p Keys) Rows(consumer string) []driver.Claim {
 
 // Lookup reads the committed state for the message that has the claim c.
 func (p Keys) Lookup(ctx context.Context, lookup Lookup, c driver.Claim) (*KeyState, error) {
-	r, err := lookup(ctx, p.Rows(c.Consumer)...)
+	states, err := LookupAll(ctx, lookup, c.Consumer, []*Keys{&p})
 	if err != nil {
 		return nil, err
 	}
 
-	s := &KeyState{Key: r[0], KeyLink: r[1], Spare: r[2], Message: identity.PrintsOf(c)}
-	if p.Alias != "" {
-		s.Alias, s.AliasLink = r[3], r[4]
+	states[0].Message = identity.PrintsOf(c)
+	return states[0], nil
+}
+
+// LookupAll reads the states of many messages at once. They lack the hashes of the messages.
+func LookupAll(ctx context.Context, lookup Lookup, consumer string, all []*Keys) ([]*KeyState, error) {
+	var rows []driver.Claim
+	for _, p := range all {
+		rows = append(rows, p.Rows(consumer)...)
 	}
-	return s, nil
+	records, err := lookup(ctx, rows...)
+	if err != nil {
+		return nil, err
+	}
+
+	states := make([]*KeyState, len(all))
+	for i, p := range all {
+		states[i] = &KeyState{Key: records[0], KeyLink: records[1], Spare: records[2]}
+		records = records[3:]
+		if p.Alias != "" {
+			states[i].Alias = records[0]
+			states[i].AliasLink = records[1]
+			records = records[2:]
+		}
+	}
+	return states, nil
 }
 
 // Differs reports whether a record was made by a message with other content.
@@ -193,30 +203,34 @@ func (s *KeyState) Differs(r driver.Record) bool {
 }
 
 // Marked reports whether the claim of the key is linked as an alias.
-func (s *KeyState) Marked() bool { return MadeAs(MarkLink, s.Key, s.KeyLink) }
+func (s *KeyState) Marked() bool { return madeAs(markLink, s.Key, s.KeyLink) }
 
 // Displaced reports whether the spare claim counts instead of the key.
 func (p Keys) Displaced(s *KeyState) bool {
 	return s.Key.Found && p.Yields(s.Key.Content, s.Marked(), s.Differs(s.Key)) ||
-		LinkTarget(s.AliasLink) == Spare(s.Key.Claim).Key
+		s.Spare.Found && LinkTarget(s.AliasLink) == Spare(s.Key.Claim).Key
 }
 
-// Foreign reports whether the claim of the alias was made by another event, from another source.
-func (p Keys) Foreign(s *KeyState) bool {
-	return s.Alias.Found && identity.OriginOf(s.Alias.Content).Apart(p.Origin(p.Alias), s.Differs(s.Alias))
+// AliasDecides reports whether the claim of the alias is this message's, if its key has none. A linked alias is not: a
+// copy with two keys would have claimed the key, too. Neither is a claim that another event made from another source.
+func (p Keys) AliasDecides(s *KeyState) bool {
+	linked := madeAs(markLink, s.Alias, s.AliasLink) || madeAs(ownLink, s.Alias, s.AliasLink)
+	foreign := identity.OriginOf(s.Alias.Content).Apart(p.Origin(p.Alias), s.Differs(s.Alias))
+	return s.Alias.Found && !linked && !foreign
 }
 
-// Deciding returns the record that says whether the message was processed. That of the alias does so only if a
-// message with one key has made it: a copy with two keys would have claimed the key, too.
+// Ambiguous reports whether an alias that decides may as well be another event's, see ErrAmbiguous.
+func (p Keys) Ambiguous(s *KeyState) bool { return p.Shared && !s.Alias.Split() }
+
+// Deciding returns the record that says whether the message was processed.
 func (p Keys) Deciding(s *KeyState) (_ driver.Record, ambiguous bool) {
 	key := s.Key
 	if p.Displaced(s) {
 		key = s.Spare
 	}
 
-	linked := MadeAs(MarkLink, s.Alias, s.AliasLink) || MadeAs(OwnLink, s.Alias, s.AliasLink)
-	if key.Found || !s.Alias.Found || linked || p.Foreign(s) {
+	if key.Found || !p.AliasDecides(s) {
 		return key, false
 	}
-	return s.Alias, p.Shared && !s.Alias.Split()
+	return s.Alias, p.Ambiguous(s)
 }

@@ -3,30 +3,13 @@ package sqlstore
 import (
 	"context"
 	"database/sql"
-	"time"
 
-	"github.com/sekali-mq/sekali/internal/compat/keyalias"
+	"github.com/sekali-mq/sekali/internal/core/keyalias"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-var (
-	_ driver.MultiSession = (*session)(nil)
-	_ keyalias.Renewer    = (*Admin)(nil)
-)
-
-// Claim implements driver.MultiSession.
-func (s *session) Claim(ctx context.Context, c driver.Claim, wait time.Duration) (driver.Record, error) {
-	proof := s.inserted
-	record, err := s.claim(c, wait)
-	if !record.New {
-		s.inserted = proof
-	}
-	if err != nil {
-		return record, Because(ctx, err)
-	}
-	return record, nil
-}
+var _ keyalias.Renewer = (*Admin)(nil)
 
 // Renew implements keyalias.Renewer.
 func (a *Admin) Renew(ctx context.Context, cs []driver.Claim) error {
