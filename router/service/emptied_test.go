@@ -20,7 +20,8 @@ func TestAServiceStartsOnEmptiedTablesWithAWarning(t *testing.T) {
 			until(t, "it is handled", func() bool { return count(t, db.Pool, "processed_messages") == 1 })
 			stop()
 
-			testkit.Exec(t, db.Pool, "DELETE FROM sekali_outbox", "DELETE FROM sekali_outbox_relay", "DELETE FROM sekali_schema")
+			testkit.Exec(t, db.Pool, "DELETE FROM sekali_outbox", "DELETE FROM sekali_outbox_relay", "DELETE FROM sekali_schema",
+				"DELETE FROM sekali_receipts")
 			for _, table := range []string{"sekali_consumers", "processed_messages"} {
 				_, err := service.Open(t.Context(), db, service.InProcess, service.Config{Name: "shop"})
 				mentions(t, err, table+" has rows", "#reset-the-database")

@@ -85,6 +85,7 @@ func runWatermill(t *testing.T, dialect string, d *migrated.Database) {
 	var duplicates, sent atomic.Int64
 	config := service.Config{
 		Name: "billing", AllowLoss: service.LossOnRestart, Keep: 30 * service.Day, KeepSent: service.Day, Logger: log.Logger(),
+		Alongside: []string{"shop"}, // the service of the recording
 	}
 	config.Hooks.Done = func(_ context.Context, e inbox.Event) {
 		if e.Outcome == inbox.Duplicate {
