@@ -27,7 +27,7 @@
 //
 //   - If the second message is a call, it waits while the first call is unfinished.
 //   - Without the column content_print, a claim has no origin. If a message's alias is the key of another event, it then
-//     becomes a dead letter, or is skipped if their contents are equal.
+//     becomes a dead letter, or is skipped if the table has fingerprints and theirs are equal.
 //   - If an earlier release claimed a message ID without its CloudEvents source, a message with that ID becomes a dead
 //     letter, because it may be a copy or another event.
 package keyalias
@@ -53,8 +53,8 @@ type Keys struct {
 	Shared bool
 }
 
-// ErrAmbiguous means that a Shared alias was claimed without a link.
-var ErrAmbiguous = errors.New("its ID was claimed without a CloudEvents source, so it may be a copy or another event: " +
+// ErrAmbiguous means that the claim of an alias does not show which event made it.
+var ErrAmbiguous = errors.New("its ID has a claim that does not show its source, so it may be a copy or another event: " +
 	"discard it if it took effect, or else redrive it with a new key")
 
 type keysKey struct{}
@@ -219,8 +219,14 @@ func (p Keys) AliasDecides(s *KeyState) bool {
 	return s.Alias.Found && !linked && !foreign
 }
 
-// Ambiguous reports whether an alias that decides may as well be another event's, see ErrAmbiguous.
-func (p Keys) Ambiguous(s *KeyState) bool { return p.Shared && !s.Alias.Split() }
+// Ambiguous reports whether an alias that decides may as well be another event's, see ErrAmbiguous. A claim without a
+// fingerprint and an origin has nothing by which to tell a message ID from an equal order number.
+func (p Keys) Ambiguous(s *KeyState) bool {
+	bare := len(s.Alias.Fingerprint) == 0 && len(s.Alias.Content) == 0
+	otherSource := p.AliasSource != p.Source
+
+	return (p.Shared || bare && otherSource) && !s.Alias.Split()
+}
 
 // Deciding returns the record that says whether the message was processed.
 func (p Keys) Deciding(s *KeyState) (_ driver.Record, ambiguous bool) {

@@ -92,6 +92,19 @@ func TestAnAliasDoesNotTakeTheKeyOfAnotherEvent(t *testing.T) {
 	})
 }
 
+func TestATableWithoutFingerprintsSkipsNoEventForItsAlias(t *testing.T) {
+	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	testkit.Exec(t, db, `CREATE TABLE processed_messages (consumer_name VARCHAR(100) NOT NULL,
+		message_key VARCHAR(200) NOT NULL, processed_at TIMESTAMP NOT NULL, PRIMARY KEY (consumer_name, message_key))`)
+	testkit.Must(t, testinbox.Migrate(t, "sqlite", db))
+	box, err := testinbox.Inbox(t, "sqlite", db, inbox.Config{Service: "shop"})
+	testkit.Must(t, err)
+
+	r := newRig(t, box)
+	r.ran(1, r.send(zipped("2", "9")), r.send(zipped("2", "9")))
+	r.refused(keyalias.ErrAmbiguous, r.send(zipped("1", "2")))
+}
+
 func plain(order, id string) sent { return sent{id, nil, []byte(`{"order":{"id":` + order + `}}`)} }
 
 func zipped(order, id string) sent {
