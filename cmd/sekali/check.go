@@ -38,8 +38,8 @@ their limits and policies, too.
 
 Run it as the service's database user. It then checks the schema's version and the
 privileges as the service's start does. A program that is wired by hand needs only
-some tables. So tables that this user may not write at all are only a remark,
-unless only services have run on the database.
+some tables. So once such a program has run on the database, tables that this user
+may not write at all are only a remark.
 
 It exits with status 3 if something can lose messages or process them twice. Each fault is
 one sentence with the fix. It never changes anything, and takes no message.`,
@@ -160,7 +160,7 @@ func (k *checker) inbox(ctx context.Context, o *openInbox, queues map[string]dri
 }
 
 // parts checks the tables beside an open inbox. A service needs all parts of the schema, but a program that is wired
-// by hand only those that it writes. So the lack of another part is a fault only if the user must be a service's.
+// by hand only those that it writes. So the lack of another part is only a remark where such a program may run.
 func (k *checker) parts(ctx context.Context, o *openInbox) {
 	ctx, cancel := context.WithTimeout(ctx, k.flags.timeout)
 	defer cancel()
@@ -171,8 +171,8 @@ func (k *checker) parts(ctx context.Context, o *openInbox) {
 		return
 	}
 
-	onlyServices, err := hasOnlyServices(ctx, o)
-	if err == nil && onlyServices {
+	byHand, err := mayBeWiredByHand(ctx, o)
+	if err == nil && !byHand {
 		err = refusal
 	}
 	var written []string
@@ -191,20 +191,23 @@ func (k *checker) parts(ctx context.Context, o *openInbox) {
 		"would not start: %s", source.Sentence(refusal)))
 }
 
-// hasOnlyServices reports whether programs have run on an inbox, and all of them use package service. Only that
-// package stores the release of an instance.
-func hasOnlyServices(ctx context.Context, o *openInbox) (bool, error) {
+// mayBeWiredByHand reports whether a program without package service may have run on an inbox. Only that package stores
+// the release of an instance. If nothing has run yet, the check is that of a service, so that it can precede a deploy.
+func mayBeWiredByHand(ctx context.Context, o *openInbox) (bool, error) {
 	keeper, ok := inboxlink.Of(o.box).Store.(sqldb.InboxStore)
 	if !ok {
-		return false, nil
+		return true, nil
 	}
 
-	var programs, services int
+	schema := keeper.ClaimsTable().Schema
+	var programs, services, consumers int
 	err := o.db.QueryRowContext(ctx, "SELECT count(DISTINCT service), "+
-		"count(DISTINCT CASE WHEN release_digest IS NOT NULL THEN service END) FROM "+
-		keeper.ClaimsTable().Schema+"sekali_instances").Scan(&programs, &services)
+		"count(DISTINCT CASE WHEN release_digest IS NOT NULL THEN service END), "+
+		"(SELECT count(*) FROM "+schema+"sekali_consumers) FROM "+schema+"sekali_instances",
+	).Scan(&programs, &services, &consumers)
 
-	return services > 0 && services == programs, err
+	instancesExpired := programs == 0 && consumers > 0
+	return programs > services || instancesExpired, err
 }
 
 // otherBrokers removes the queues that are not RabbitMQ's, and returns how many there were.

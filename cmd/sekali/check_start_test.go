@@ -172,6 +172,11 @@ func TestCheckTellsAProgramWiredByHandFromAService(t *testing.T) {
 				r.exec("GRANT " + privilege + " TO " + r.user)
 			}
 		}
+		r.agree("before the first start")
+
+		byHand, err := r.database(r.pool).Open(r.t.Context(), inbox.Config{Service: "stock"})
+		testkit.Must(r.t, err)
+		testkit.Must(r.t, byHand.Register(r.t.Context(), inbox.Consumer{Name: "loop", Queue: "loop", KeyRule: "message-id"}))
 		r.caller.call("inbox", "check").wants(exitDone, "ok inbox stock", "would not start", "sekali_calls")
 
 		r.exec("GRANT SELECT, INSERT ON sekali_responses TO " + r.user)
