@@ -86,14 +86,9 @@ func (m *caller) peek(ctx context.Context, c inbox.Claim, key string) (r peeked,
 }
 
 func (m *caller) peekIn(q *sqldb.Tx, c inbox.Claim, key string) (r peeked) {
-	content := "NULL"
-	if m.ledger.db.Catalog.Column("sekali_calls", "content_print") {
-		content = "content_print"
-	}
-
 	var state, callKey string
-	r.found = q.One([]any{&r.prints.Fingerprint, &r.prints.Content, &state, &callKey}, "SELECT fingerprint, "+content+
-		", state, call_key FROM sekali_calls WHERE message_key = ? AND consumer = ?", key, c.Consumer)
+	r.found = q.One([]any{&r.prints.Fingerprint, &r.prints.Content, &state, &callKey},
+		"SELECT fingerprint, content_print, state, call_key FROM sekali_calls WHERE message_key = ? AND consumer = ?", key, c.Consumer)
 	r.unfinished, r.isPointer = r.found && state != "done", callKey == callanswer.PointerKey
 	r.pointed = r.found &&
 		q.One([]any{new(int64)}, "SELECT id FROM sekali_calls WHERE "+isPointer+" AND answer = ?",

@@ -41,11 +41,7 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	c := db.Config
 	c.Service, c.Hooks, c.Logger = a.config.Name, c.Hooks.And(a.config.Hooks), cmp.Or(c.Logger, a.config.Logger)
 	c.Alongside = slices.Concat(c.Alongside, a.config.Alongside)
-	a.inbox, err = db.Open(ctx, c)
-	if !a.config.Outbox.AllowReadOnly { // one refusal has the grants of all parts
-		err = errors.Join(err, sqldb.CheckGrants(ctx, db.Pool))
-	}
-	if err != nil {
+	if a.inbox, err = db.Open(ctx, c); err != nil {
 		return err
 	}
 

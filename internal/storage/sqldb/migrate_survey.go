@@ -3,7 +3,6 @@ package sqldb
 import (
 	"context"
 	"database/sql"
-	"errors"
 )
 
 // Parts are the parts of the schema, under their names in sekali_schema. A service needs all of them. A program
@@ -37,27 +36,4 @@ func Survey(ctx context.Context, pool *sql.DB, table string, components ...strin
 		}
 	}
 	return d.Name, lags
-}
-
-// CheckGrants returns one error with every grant that this user lacks on the tables beside the outbox. The inbox is left
-// out, because its Open knows the names of its tables.
-func CheckGrants(ctx context.Context, pool *sql.DB) error {
-	db, err := Open(ctx, pool, "sekali_outbox")
-	if err != nil {
-		return err
-	}
-
-	var specs []TableSpec
-	for _, component := range Parts {
-		s, err := FindMigrations(component, db.Name, "")
-		if err != nil || component == "inbox" {
-			continue
-		}
-		for _, table := range tablesOf(s.steps()) {
-			specs = append(specs, TableSpec{Name: table})
-		}
-	}
-
-	report, err := db.Writable(ctx, specs...)
-	return errors.Join(err, report.Denied)
 }

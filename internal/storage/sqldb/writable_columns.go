@@ -40,7 +40,7 @@ func (d *Dialect) liveTables(ctx context.Context, tx *sql.Tx, schema string, spe
 		if len(t.columns) > 0 {
 			continue
 		}
-		presence, err := d.Find(ctx, tx, schema, d.quoted(t.Name), "")
+		presence, err := d.Find(ctx, tx, schema, d.quote(t.Name), "")
 		if err != nil {
 			return nil, err
 		}
@@ -61,7 +61,7 @@ func (d *Dialect) readColumns(ctx context.Context, tx *sql.Tx, schema string, ta
 		query := "SELECT " + strconv.Itoa(i) + ", "
 		switch d {
 		case Postgres:
-			args = append(args, qualified(`"`, schema, d.quoted(t.Name)))
+			args = append(args, qualified(`"`, schema, d.quote(t.Name)))
 			query += postgresColumns + "to_regclass($" + strconv.Itoa(len(args)) + "::text)"
 		case MySQL:
 			in := sql.NullString{String: schema, Valid: schema != ""}
@@ -90,13 +90,4 @@ func (d *Dialect) readColumns(ctx context.Context, tx *sql.Tx, schema string, ta
 		tables[i].columns = append(tables[i].columns, c)
 	}
 	return rows.Err()
-}
-
-// quoted returns a name as an identifier.
-func (d *Dialect) quoted(name string) string {
-	quote := `"`
-	if d == MySQL {
-		quote = "`"
-	}
-	return quote + strings.ReplaceAll(name, quote, quote+quote) + quote
 }

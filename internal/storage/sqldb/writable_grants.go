@@ -61,7 +61,7 @@ func (d *Dialect) grantNames(ctx context.Context, tx *sql.Tx, schema, name strin
 	if d == Postgres {
 		err = tx.QueryRowContext(ctx, `SELECT relnamespace::regnamespace::text || '.' || quote_ident(relname),
 			quote_ident(current_user) FROM pg_class WHERE oid = to_regclass($1::text)`,
-			qualified(`"`, schema, d.quoted(name))).Scan(&table, &user)
+			qualified(`"`, schema, d.quote(name))).Scan(&table, &user)
 		return table, user, err
 	}
 
@@ -73,9 +73,9 @@ func (d *Dialect) grantNames(ctx context.Context, tx *sql.Tx, schema, name strin
 		schema = database.String
 	}
 	if at := strings.LastIndexByte(user, '@'); at >= 0 {
-		user = d.quoted(user[:at]) + "@" + d.quoted(user[at+1:])
+		user = d.quote(user[:at]) + "@" + d.quote(user[at+1:])
 	}
-	return qualified("`", schema, d.quoted(name)), user, nil
+	return qualified("`", schema, d.quote(name)), user, nil
 }
 
 // addDeletePrivileges completes the privileges of MySQL's columns. Its catalog shows DELETE only grant by grant, and not
@@ -86,7 +86,7 @@ func addDeletePrivileges(ctx context.Context, tx *sql.Tx, schema string, tables 
 	var visible []liveTable
 	for _, t := range tables {
 		if len(t.columns) > 0 {
-			names = append(names, qualified("`", schema, MySQL.quoted(t.Name)))
+			names = append(names, qualified("`", schema, MySQL.quote(t.Name)))
 			visible = append(visible, t)
 		}
 	}
