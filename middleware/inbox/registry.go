@@ -122,7 +122,7 @@ func (b privateInbox) RegisterQueue(ctx context.Context, c Consumer, q inboxlink
 	b.registry.set(row, b.newPlan(row, origin), q.Derives)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
-	b.recorder.Watch(b, b.stalled)
+	b.recorder.Watch(b.Inbox, b.stalled) // the key by which report ends the watch
 	if row.Paused() {
 		b.config.Logger.WarnContext(ctx, "an operator paused the consumer: its messages wait until it is resumed", "consumer", c.Name, "by", row.PausedBy, "why", row.PausedWhy)
 	}
