@@ -12,6 +12,7 @@ func TestCheckCanAcceptAServerWithoutFsync(t *testing.T) {
 	s := newShop(t, place{dsn: func(t *testing.T) string {
 		return testkit.NewPostgresDatabase(t) + "&search_path=public,pg_catalog"
 	}})
+	s.call("migrate", "--apply").wants(exitDone)
 
 	// This function comes before the server's own, and answers as Neon does.
 	s.exec(`CREATE FUNCTION current_setting(text) RETURNS text LANGUAGE sql

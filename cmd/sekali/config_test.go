@@ -82,7 +82,7 @@ func TestNamedSystems(t *testing.T) {
 			}
 		}
 		only(stats(script.with(leftover...).with("SEKALI_CONFIG="+file)), "production", "and not $SEKALI_CONFIG")
-		for _, line := range []string{"migrate --print --dialect sqlite inbox", "help dlq", "dlq", "completion zsh", "--version"} {
+		for _, line := range []string{"migrate --print --dialect sqlite", "help dlq", "dlq", "completion zsh", "--version"} {
 			script.call(strings.Fields(line)...).wants(exitDone)
 		}
 	}

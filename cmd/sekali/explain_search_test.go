@@ -149,7 +149,7 @@ func TestExplainNeedsNoInbox(t *testing.T) {
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	c := caller{t: t, env: []string{"SEKALI_DB=" + places[0].dsn(t), "SEKALI_AMQP_URL=" + url}}
-	c.create("dlq")
+	c.call("migrate", "--apply").wants(exitDone)
 
 	channel := testkit.Channel(t, url)
 	testkit.Declare(t, channel, nil, "orders.dlq")

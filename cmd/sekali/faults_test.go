@@ -71,6 +71,8 @@ func TestAWrongPostgresIsOneSentenceWithTheFix(t *testing.T) {
 	c.call("dlq", "list", "--db", looking).sentence(exitFailed, "there is no table sekali_dead_letters", `run "sekali migrate --apply"`)
 	c.call("migrate", "--apply", "--db", looking).wants(exitFailed, "permission denied")
 	c.call("migrate", "--apply", "--db", dsn).wants(exitDone)
+	s.exec("GRANT SELECT ON sekali_schema, sekali_outbox_relay TO " + role) // their rows are part of the schema
+	t.Cleanup(func() { s.exec("DROP OWNED BY " + role) })
 	c.call("migrate", "--apply", "--inbox", "stock="+looking).wants(exitDone) // nothing is missing
 }
 

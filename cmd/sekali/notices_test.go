@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"net/http"
-	"strings"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -23,8 +22,6 @@ func TestStatusAndTheConsoleShowANotice(t *testing.T) {
 	testkit.Must(t, err)
 	t.Cleanup(func() { _ = app.Close() })
 
-	// The tables are those of the last release at first.
-	testkit.Exec(t, db, "ALTER TABLE sekali_instances DROP notices")
 	orders := service.Topic[int]{Name: "orders"}
 	service.Handle(app, orders, func(context.Context, int) error {
 		inboxlink.Of(app.Inbox()).History.Notify(history.Notice{Consumer: "orders", Text: "a risk: n <> 0"})
@@ -34,12 +31,6 @@ func TestStatusAndTheConsoleShowANotice(t *testing.T) {
 	t.Cleanup(func() { testkit.Must(t, app.Stop(context.Background())) })
 
 	testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return orders.Publish(ctx, app, 1) }))
-	testkit.Until(t, "a heartbeat", func() bool { return testkit.Count(t, db, "SELECT count(*) FROM sekali_history") > 0 })
-	if out := cli.call("status").wants(0).out; strings.Contains(out, "notice") {
-		t.Errorf("a table without the column has a notice:\n%s", out)
-	}
-
-	cli.call("migrate", "--apply").wants(0)
 	testkit.Until(t, "the notice", func() bool { return testkit.Count(t, db, "SELECT count(notices) FROM sekali_instances") > 0 })
 	cli.call("status").wants(0, "Notice: orders: a risk", "; 1 notice")
 	cli.call("status", "--json").wants(0, `"consumer":"orders","notice":"a risk`)

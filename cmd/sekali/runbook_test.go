@@ -224,7 +224,7 @@ var situations = map[string]func(d *desk){
 	},
 	"Erase personal data (GDPR)":              func(d *desk) { d.letters(1) },
 	"Without KeepSent":                        func(d *desk) { d.letters(1) },
-	"A database or the broker is unreachable": func(*desk) {},
+	"A database or the broker is unreachable": func(d *desk) { d.call("migrate", "--apply").wants(exitDone) },
 }
 
 // meanwhile is what happens between two commands.

@@ -66,7 +66,7 @@ func TestStatusReportsEachJobThatKeepsFailing(t *testing.T) {
 			a.send(events, "orders", "bad")
 		},
 		"sends redrives": func(a *millApp, _ message.Publisher) {
-			testkit.Exec(a.t, a.db, "DROP TABLE sekali_run_leases")
+			testkit.Exec(a.t, a.db, "ALTER TABLE sekali_run_leases RENAME COLUMN until TO renamed")
 		},
 		"relay of the outbox": func(a *millApp, _ message.Publisher) {
 			a.forbid("DELETE ON sekali_outbox_later")

@@ -53,6 +53,8 @@ type laneShop struct {
 	failing sync.Map // errors, by key
 	mu      sync.Mutex
 	handled []string
+
+	beforeRun func() // called between Open and Run, unless it is nil
 }
 
 func newLaneShop(s *shop, url string) *laneShop {
@@ -94,6 +96,9 @@ func (l *laneShop) start() (stop func()) {
 	}[l.place.name], l.broker, l.config)
 	testkit.Must(t, err)
 	service.Handle(app, orderSteps, l.handle, l.options)
+	if l.beforeRun != nil {
+		l.beforeRun()
+	}
 
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)

@@ -170,13 +170,14 @@ func TestAnAbortedDeployOfStoredRetriesStrandsNothingUnseen(t *testing.T) {
 
 	// An instance without the option runs on, while the registry has the traits of one that started later, and has ended.
 	l.exec("CREATE TABLE registered AS SELECT queue_topology, broker_traits FROM sekali_consumers")
-	l.exec("ALTER TABLE sekali_queued RENAME TO hidden") // like an older release, the instance must not move the rows
+	l.beforeRun = func() { l.exec("ALTER TABLE sekali_queued RENAME TO hidden") } // like an older release, it must not move the rows
 	l.config.StoredRetries = false
 	l.config.Router = router.Config{}
 	l.options = service.Options{}
 	l.start()
 	l.exec("UPDATE sekali_consumers SET (queue_topology, broker_traits) = (SELECT queue_topology, broker_traits FROM registered)")
 	l.exec("ALTER TABLE hidden RENAME TO sekali_queued")
+	l.beforeRun = nil
 
 	c.call("status").wants(exitLeft, `has 2 messages for queue "orders", and no running instance reads them`, "Config.StoredRetries")
 	l.call("dlq", "redrive", "--resume", run).wants(exitUsage, "Give --amqp URL")

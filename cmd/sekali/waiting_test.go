@@ -205,7 +205,7 @@ func TestAServiceWithoutAnInboxHasTimersButNoAuditLog(t *testing.T) {
 	atEvery(t, func(t *testing.T, p place) {
 		s := &shop{t: t, place: p, dsn: p.dsn(t)}
 		s.caller = caller{t: t, env: []string{"SEKALI_DB=" + s.dsn, "SEKALI_WHO=ada"}}
-		s.create("outbox")
+		caller{t: t, env: []string{"SEKALI_INBOX=" + s.dsn}}.create("outbox")
 		s.connect()
 		s.setTimer("pay", message.NewMessage("1", nil))
 

@@ -12,7 +12,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -138,23 +137,6 @@ func runOrdinaryService(t *testing.T, db inbox.Database, app *service.App, earli
 	}))
 	until(t, "all handlers have run", func() bool { return count(t, db.Pool, "processed_messages") == 8*(earlier+1) })
 	stop()
-}
-
-func TestAServiceWithoutOptionalTablesLogsNoWarning(t *testing.T) {
-	t.Parallel()
-	db := sqlite(t)
-	testkit.Must(t, db.Migrate(t.Context()))
-	testkit.Must(t, outbox.Migrate(t.Context(), db.Pool))
-	testkit.Must(t, dlq.Migrate(t.Context(), db.Pool))
-
-	app, err := service.Open(t.Context(), db, service.InProcess, quiet(t))
-	testkit.Must(t, err)
-	t.Cleanup(func() { app.Close() })
-	service.Handle(app, placed, ignore, byID)
-
-	send(t, app, placed.Name, `{"id":"1"}`)
-	start(t, app)
-	until(t, "the order is handled", func() bool { return count(t, db.Pool, "processed_messages") == 1 })
 }
 
 // loggedInbox opens an inbox with the consumer "stock".

@@ -25,17 +25,12 @@ func (a *App) returnStoredRetries(work *jobs.Runner) {
 	}
 
 	work.Go(jobs.ReturnedRetries.Name, func(ctx context.Context) error {
-		// A migration tool may have left the table out. After an error, as in a short outage, the job finds that out itself.
-		if exists, err := queued.Beside(ctx, a.link.Outbox); !exists && err == nil {
-			return nil
-		}
-
 		var db *sqldb.DB
 		work.Repeat(jobs.Job{Kind: jobs.ReturnedRetries, Step: func(ctx context.Context) (r jobs.Result) {
 			if db == nil {
 				db, r.Err = queued.Open(ctx, a.pool)
 			}
-			if r.Err != nil { // the table may be another service's
+			if r.Err != nil {
 				db = nil
 				return r
 			}

@@ -123,8 +123,12 @@ func lagError(dialect, table string, lags []Lag) error {
 	}
 
 	var hidden string
-	if dialect == MySQL.Name {
+	switch dialect {
+	case MySQL.Name:
 		hidden = "; MySQL also hides the tables on which this user has no privilege, so add --grant USER"
+	case Postgres.Name:
+		hidden = "; add --grant ROLE unless this role owns the tables, and if they have a schema of their own, " +
+			"put it on the role's search_path"
 	}
 
 	return fmt.Errorf(`the tables need a migration to schema version %d: %s; set Config.Migrate, or run "%s", `+
