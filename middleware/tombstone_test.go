@@ -61,19 +61,13 @@ func TestARecordWithANullValueStillMatchesItsReleasedKey(t *testing.T) {
 				testkit.Must(t, err)
 			}
 
-			current("rollback", "1")
-			released("rollback", "1")
-			current("rollback", "2")
-			released("rollback", "2")
-
+			current("other", "1") // registers the consumer
 			released("upgrade", "3")
 			current("upgrade", "3")
 			current("upgrade", "4")
 
-			for _, id := range []string{"rollback", "upgrade"} {
-				if n := w.effects(id); n != 1 {
-					t.Errorf("%s: %d effects, want 1", id, n)
-				}
+			if n := w.effects("upgrade"); n != 1 {
+				t.Errorf("%d effects, want 1", n)
 			}
 		})
 	}

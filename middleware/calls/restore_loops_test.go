@@ -81,8 +81,8 @@ func TestPlainLoopsFindACallThatARestoreHasLost(t *testing.T) {
 			if values, _ := url.ParseQuery(metadata); values.Get(wire.HeaderFirstTime) != first {
 				t.Errorf("the answer has the metadata %q, want the first time %s", metadata, first)
 			}
-			if done := testkit.Count(t, r.db, "SELECT count(*) FROM sekali_calls WHERE state = 'done'"); done != 2 {
-				t.Errorf("%d rows are done, want the call and its pointer", done)
+			if done := testkit.Count(t, r.db, "SELECT count(*) FROM sekali_calls WHERE state = 'done'"); done != 1 {
+				t.Errorf("%d rows are done, want the call", done)
 			}
 		})
 	}

@@ -1,6 +1,7 @@
 package kafka_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,16 +18,18 @@ var (
 	cancelledEvents = service.Topic[struct{}]{Name: "orders", Type: "cancelled", Codec: service.CloudEvents[struct{}]{}}
 )
 
-// event sends a CloudEvent in binary mode. Without data, Java's SDK sends a null value.
+// event sends a CloudEvent in binary mode. Without data, Java's SDK sends a null value. The header "shown" repeats the ID,
+// because a batch handler sees only the headers that can be propagated.
 func (a *recordApp) event(kind, id string, data []byte) {
-	a.produce("k", data, "ce_specversion", "1.0", "ce_source", "/shop", "ce_type", kind, "ce_id", id)
+	a.produce("k", data, "ce_specversion", "1.0", "ce_source", "/shop", "ce_type", kind, "ce_id", id, "shown", id)
 }
 
 // reports returns a handler that reports its name, the event's ID, and whether the record is a tombstone.
 func reports[T any](a *recordApp, name string) func(context.Context, T) error {
 	return func(ctx context.Context, _ T) error {
 		_, deleted := service.Tombstone(ctx)
-		a.seen <- fmt.Sprintf("%s %s %t", name, service.Header(ctx, "ce_id"), deleted)
+		id := cmp.Or(service.Header(ctx, "ce_id"), service.Header(ctx, "shown"))
+		a.seen <- fmt.Sprintf("%s %s %t", name, id, deleted)
 		return nil
 	}
 }
@@ -41,8 +44,13 @@ func TestAnEventWithoutDataReachesEachKindOfHandlerOnce(t *testing.T) {
 		},
 		"batch with TypeFrom": func(app *service.App, fn func(context.Context, struct{}) error) {
 			topic := service.Topic[struct{}]{Name: "orders", Type: "cancelled", TypeFrom: "header:ce_type"}
-			service.HandleBatch(app, topic, func(ctx context.Context, all []struct{}) error { return fn(ctx, all[0]) },
-				service.Options{Key: "header:ce_id"})
+			each := func(ctx context.Context, all []struct{}) (err error) {
+				for _, v := range all {
+					err = errors.Join(err, fn(ctx, v))
+				}
+				return err
+			}
+			service.HandleBatch(app, topic, each, service.Options{Key: "header:ce_id"})
 		},
 		"call": func(app *service.App, fn func(context.Context, struct{}) error) {
 			call := func(ctx context.Context, v struct{}) (int, error) { return 0, fn(ctx, v) }
@@ -52,7 +60,7 @@ func TestAnEventWithoutDataReachesEachKindOfHandlerOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			_, url := fakeWith(t, "orders")
-			a := openRecordApp(t, url)
+			a := openRecordApp(t, url, func(c *service.Config) { c.Propagate = []string{"shown"} })
 			a.event("cancelled", "1", nil)
 			a.event("cancelled", "1", nil)
 			a.event("cancelled", "1", []byte{})

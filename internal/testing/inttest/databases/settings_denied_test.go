@@ -46,7 +46,10 @@ var readers = map[string]func(t *testing.T) (*sql.DB, func() *inbox.Inbox){
 		must(t, mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}))
 		exec(t, db, "CREATE USER "+name+" IDENTIFIED BY '"+name+"'")
 		t.Cleanup(func() { exec(t, db, "DROP USER "+name) })
-		for _, table := range []string{"processed_messages", "sekali_consumers", "sekali_actions", "sekali_schema"} {
+		for _, table := range []string{
+			"processed_messages", "sekali_consumers", "sekali_actions", "sekali_processes", "sekali_history",
+			"sekali_instances", "sekali_crashes", "sekali_schema",
+		} {
 			exec(t, db, "GRANT SELECT ON "+table+" TO "+name)
 		}
 

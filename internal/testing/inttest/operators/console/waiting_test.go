@@ -168,7 +168,7 @@ func TestAnOperatorRunsARetryAndCancelsATimer(t *testing.T) {
 	b.click("reserve-1")
 	b.sees("the warehouse answered with status 503")
 	b.sees("until its backoff ends")
-	b.sees("(in ")
+	b.sees(" from now)")
 	b.fits("retry")
 	retry := evaluate[string](b, "location.href")
 

@@ -95,7 +95,8 @@ func TestAnAliasDoesNotTakeTheKeyOfAnotherEvent(t *testing.T) {
 func TestATableWithoutFingerprintsSkipsNoEventForItsAlias(t *testing.T) {
 	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
 	testkit.Exec(t, db, `CREATE TABLE processed_messages (consumer_name VARCHAR(100) NOT NULL,
-		message_key VARCHAR(200) NOT NULL, processed_at TIMESTAMP NOT NULL, PRIMARY KEY (consumer_name, message_key))`)
+		message_key VARCHAR(200) NOT NULL, processed_at TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP,
+		PRIMARY KEY (consumer_name, message_key))`)
 	testkit.Must(t, testinbox.Migrate(t, "sqlite", db))
 	box, err := testinbox.Inbox(t, "sqlite", db, inbox.Config{Service: "shop"})
 	testkit.Must(t, err)

@@ -202,11 +202,13 @@ func olderTables(s *store) {
 	}
 
 	s.must(alter("DROP COLUMN content_print"))
+	s.must(alter("ADD COLUMN own INTEGER")) // only a table of the user's opens without content_print
 	s.open(false)
 	s.want(inbox.Processed, "unmigrated", paid)
 	s.batch("unmigrated batch")
 	s.wantAsReleased("unmigrated")
 
+	s.must(alter("DROP COLUMN own"))
 	s.open(true)
 	s.wantAsReleased("unmigrated batch")
 	s.want(inbox.Processed, "migrated", paid)

@@ -14,8 +14,8 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// Such a service has started with Migrate before there was a table for responses.
-func TestAServiceThatMayNotCreateTheTableStarts(t *testing.T) {
+// A migration tool may have made the tables without recording their version.
+func TestAServiceWithMigrateStartsOnCompleteTablesThatItMayNotChange(t *testing.T) {
 	for _, driver := range []string{"postgres", "mysql"} {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
@@ -32,7 +32,7 @@ func TestAServiceThatMayNotCreateTheTableStarts(t *testing.T) {
 
 			open(source)
 			owner := testinbox.Open(t, driver, source)
-			testkit.Exec(t, owner, "DROP TABLE sekali_responses", "DELETE FROM sekali_schema WHERE component = 'endpoint'")
+			testkit.Exec(t, owner, "DELETE FROM sekali_schema WHERE component = 'endpoint'")
 
 			const grant = "GRANT SELECT, INSERT, UPDATE, DELETE ON "
 			if driver == "mysql" {
