@@ -57,7 +57,7 @@ func (a *app) migrateBackup(ctx context.Context, o openInbox, dryRun bool) error
 	}
 
 	version := reportOf(o, series, states).Version
-	a.printMigrateStep("%s has schema version %d, and needs version %d.", o.name, version, sqldb.SchemaVersion)
+	a.printMigrateStepf("%s has schema version %d, and needs version %d.", o.name, version, sqldb.SchemaVersion)
 	if dryRun {
 		return leftf("nothing was changed, and the other steps can be checked only after the migration: %s", command)
 	}
@@ -76,9 +76,9 @@ func (a *app) migrateBackup(ctx context.Context, o openInbox, dryRun bool) error
 		}
 	}
 
-	a.printMigrateStep("%s is migrated.", o.name)
+	a.printMigrateStepf("%s is migrated.", o.name)
 	if o.source.Kind != source.SQLite {
-		a.printMigrateStep("If its service does not own the tables, grant it the new ones: %s", command.Flag("--grant", "ROLE"))
+		a.printMigrateStepf("If its service does not own the tables, grant it the new ones: %s", command.Flag("--grant", "ROLE"))
 	}
 
 	return nil
@@ -96,6 +96,6 @@ func askOwner(ctx context.Context, o openInbox, command advice.Command) error {
 		"own role, and then recover again: %s", user, o.name, command.Flag("--grant", shell.Word(user)))
 }
 
-func (a *app) printMigrateStep(format string, args ...any) {
+func (a *app) printMigrateStepf(format string, args ...any) {
 	a.printStep(procedure.Line{Name: stepMigrate, Kind: procedure.Result, Text: advice.Textf(format, args...)})
 }

@@ -24,7 +24,7 @@ func (a *App) returnStoredRetries(work *jobs.Runner) {
 		return
 	}
 
-	work.Go(jobs.ReturnedRetries.Name, func(ctx context.Context) error {
+	work.Go(jobs.ReturnedRetries.Name, func(context.Context) error {
 		var db *sqldb.DB
 		work.Repeat(jobs.Job{Kind: jobs.ReturnedRetries, Step: func(ctx context.Context) (r jobs.Result) {
 			if db == nil {

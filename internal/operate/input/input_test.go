@@ -19,7 +19,7 @@ func refused(t *testing.T, input string, err error, words string) {
 func TestDurationsAsPeopleTypeThem(t *testing.T) {
 	const day = 24 * time.Hour
 	for text, want := range map[string]time.Duration{
-		"0": 0, "3m": 3 * time.Minute, "90d": 90 * day, " 90d\u00a0\r\n": 90 * day, "2w": 14 * day,
+		"0": 0, "3m": 3 * time.Minute, "90d": 90 * day, " 90d\u00a0\r\n": 90 * day, "2w": 14 * day, //nolint:gocritic // the spaces are the input
 		".5d": day / 2, "1d00h": day, "-1d12h": -36 * time.Hour, "106751d": 106751 * day,
 	} {
 		if got, err := ParseDuration(text); got != want || err != nil {

@@ -3,9 +3,10 @@
 package dropin
 
 import (
+	"time"
+
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
