@@ -34,7 +34,7 @@ func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) {
 	b.until("some entries", func() bool { return b.count("SELECT count(*) FROM entries") >= 50 })
 	sekali("migrate", "--apply")
 	change("pause")
-	b.until("the pause", func() bool { return running.Log.Count("paused by an operator") > 0 })
+	b.until("the pause", func() bool { return running.Log.Count("an operator paused the consumer") > 0 })
 	b.until("the last positions", func() bool {
 		return b.count("SELECT count(*) FROM sekali_offsets WHERE updated_at > UTC_TIMESTAMP(6) - INTERVAL 3 SECOND") == 0
 	})
