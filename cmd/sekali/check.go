@@ -192,7 +192,7 @@ func (k *checker) parts(ctx context.Context, o *openInbox) {
 }
 
 // mayBeWiredByHand reports whether a program without package service may have run on an inbox. Only that package stores
-// the release of an instance. If nothing has run yet, the check is that of a service, so that it can precede a deploy.
+// the release of an instance. If nothing has run yet, a service's rules apply, so that the check can precede a deploy.
 func mayBeWiredByHand(ctx context.Context, o *openInbox) (bool, error) {
 	keeper, ok := inboxlink.Of(o.box).Store.(sqldb.InboxStore)
 	if !ok {

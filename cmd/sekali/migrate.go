@@ -148,7 +148,7 @@ func (m migration) series(dialect string, parts []string) (sqldb.Series, error) 
 	return series, nil
 }
 
-// migrationTargets returns the databases of the inboxes, and then that of --db, which has no name.
+// migrationTargets returns the databases of the inboxes, and then the database of --db, which has no name.
 func (a *app) migrationTargets() ([]openInbox, error) {
 	given, err := a.givenInboxes()
 	if err != nil {
