@@ -144,6 +144,7 @@ func TestATypedValueGivesItsCleanResultOrIsShown(t *testing.T) {
 	t.Parallel()
 	s := newShop(t, places[0])
 	s.register("stock")
+	s.box.Ended(t.Context(), "stock") // or the first heartbeat changes a warning between two runs
 	s.collectsWith("stock", "order-17", message.Metadata{"tenant": "acme"})
 
 	for _, c := range []struct {
