@@ -38,14 +38,16 @@ func damaged() iter.Seq[[]byte] {
 	}
 }
 
-// The digest is that of a reader that validated with encoding/json, and whose keys and hashes are stored.
+// The digest is that of a reader that validated with encoding/json, and whose keys and hashes are stored. It leaves out the offset
+// of a syntax error, which encoding/json supplies: releases of Go point at different bytes of a bad escape sequence.
 func TestKeysHashesAndRefusalsNeverChange(t *testing.T) {
-	const want = "4bb66730a1907b970e3ab78013b260a0a524337d0397b5e1e2f2f0baf9f74f3f"
+	const want = "76ebc6d8c8b4687e59413e9a042dedc195c5bf0fece95b554eebfd967e3c9297"
 
 	digest := sha256.New()
 	for body := range damaged() {
 		text, converted, err := ConvertJSON(body)
-		fmt.Fprintf(digest, "%x %x %q %t %v\n", ValueHash(body), JSONHash(body), text, converted, err)
+		refusal, _, _ := strings.Cut(fmt.Sprint(err), " at byte ")
+		fmt.Fprintf(digest, "%x %x %q %t %s\n", ValueHash(body), JSONHash(body), text, converted, refusal)
 		if err != nil {
 			continue
 		}
