@@ -13,12 +13,12 @@ BENCHFLAGS ?=
 # Exporting it would expand the $ of a regular expression.
 unexport BENCHFLAGS
 GO_TOOL := $(CURDIR)/scripts/go-tool
-GOLANGCI_LINT := $(GO_TOOL) github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0
+GOLANGCI_LINT := $(GO_TOOL) github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.16.0
 ACTIONLINT := $(GO_TOOL) github.com/rhysd/actionlint/cmd/actionlint@v1.7.12
-GOVULNCHECK := $(GO_TOOL) golang.org/x/vuln/cmd/govulncheck@v1.10.0
+GOVULNCHECK := $(GO_TOOL) golang.org/x/vuln/cmd/govulncheck@v1.11.0
 GO_LICENSES := $(GO_TOOL) github.com/google/go-licenses/v2@v2.0.1
 # The version of .github/workflows/release.yml. Set GORELEASER=goreleaser if you have it installed.
-GORELEASER ?= $(GO_TOOL) github.com/goreleaser/goreleaser/v2@v2.11.2
+GORELEASER ?= $(GO_TOOL) github.com/goreleaser/goreleaser/v2@v2.20.7
 # Licences that companies can use without further questions.
 LICENCES := MIT,BSD-2-Clause,BSD-3-Clause,Apache-2.0,ISC,MPL-2.0
 # The published modules, and all modules: also those for tests, tools and examples with other dependencies.

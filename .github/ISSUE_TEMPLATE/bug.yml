@@ -22,6 +22,6 @@ body:
   - type: input
     attributes:
       label: Versions
-      placeholder: Sekali v0.1.0, Go 1.26, RabbitMQ 4.1, PostgreSQL 17 with pgx
+      placeholder: Sekali v0.1.0, Go 1.27, RabbitMQ 4.1, PostgreSQL 17 with pgx
     validations:
       required: true

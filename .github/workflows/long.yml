@@ -9,7 +9,7 @@ jobs:
   # One job for each part of "make test-long".
   part:
     runs-on: ubuntu-latest
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     timeout-minutes: 240
     strategy:
       fail-fast: false

@@ -15,9 +15,9 @@ jobs:
       - uses: actions/checkout@v5
         with: { fetch-depth: 0 }
       - uses: actions/setup-go@v6
-        with: { go-version: "1.26", check-latest: true, cache: false }
+        with: { go-version: "1.27", check-latest: true, cache: false }
       - uses: goreleaser/goreleaser-action@v6
-        with: { version: v2.11.2, args: release --clean }
+        with: { version: v2.20.7, args: release --clean }
         env:
           GITHUB_TOKEN: ${{ secrets.GITHUB_TOKEN }}
           GORELEASER_CURRENT_TAG: ${{ github.ref_name }} # the commit also has the tags of the plug-ins

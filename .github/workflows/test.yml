@@ -14,7 +14,7 @@ jobs:
   # and MySQL 8.4. The other jobs take their servers from Docker. In all jobs, the full matrix also runs on Kafka and the JMS brokers.
   debian:
     runs-on: ubuntu-latest
-    container: golang:1.26-bookworm
+    container: golang:1.27-bookworm
     timeout-minutes: 75 # with empty caches
     steps:
       - uses: actions/checkout@v5
@@ -75,7 +75,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
-        with: { go-version: "1.26", check-latest: true, cache-dependency-path: "**/go.sum" }
+        with: { go-version: "1.27", check-latest: true, cache-dependency-path: "**/go.sum" }
       - run: make portable
       - run: go run ./examples/quickstart
       - run: go run ./cmd/sekali --version
@@ -86,5 +86,5 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-go@v6
-        with: { go-version: "1.26", check-latest: true, cache-dependency-path: "**/go.sum" }
+        with: { go-version: "1.27", check-latest: true, cache-dependency-path: "**/go.sum" }
       - run: make vulnerabilities

@@ -2,7 +2,7 @@
 ARG IMAGE=apache/activemq-classic:5.18.3
 FROM $IMAGE AS official
 
-FROM eclipse-temurin:17-jdk AS compiler
+FROM eclipse-temurin:25-jdk AS compiler
 COPY --from=official /opt/apache-activemq/lib /jars
 COPY Forbidden.java /
 RUN javac --release 11 -proc:none -cp '/jars/*' -d /classes /Forbidden.java

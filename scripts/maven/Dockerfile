@@ -1,5 +1,5 @@
 # A server from Maven artifacts, for compose.yaml. The context is scripts, and FOLDER has the server's pom.xml.
-FROM maven:3.9-eclipse-temurin-17
+FROM maven:3.10-eclipse-temurin-25
 ARG FOLDER
 COPY jars maven/container.sh /scripts/
 COPY lib/locks.sh /scripts/lib/

@@ -19,7 +19,7 @@ import (
 	"github.com/go-chi/chi/v5"
 	"github.com/gofiber/fiber/v2"
 	"github.com/gofiber/fiber/v2/middleware/adaptor"
-	"github.com/labstack/echo/v4"
+	"github.com/labstack/echo/v5"
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -138,9 +138,9 @@ func onGin(s *shop) http.Handler {
 
 func onEcho(s *shop) http.Handler {
 	e := echo.New()
-	e.POST("/login", func(echo.Context) error { return nil })
+	e.POST("/login", func(*echo.Context) error { return nil })
 	EchoRoute(e, func(next echo.HandlerFunc) echo.HandlerFunc {
-		return func(c echo.Context) error {
+		return func(c *echo.Context) error {
 			r, ok := login(c.Request())
 			if !ok {
 				return echo.ErrUnauthorized
@@ -148,7 +148,7 @@ func onEcho(s *shop) http.Handler {
 			c.SetRequest(r)
 			return next(c)
 		}
-	}, s.idempotent, func(c echo.Context) error {
+	}, s.idempotent, func(c *echo.Context) error {
 		if err := s.order(c.Request().Context(), c.Param("shop")); err != nil {
 			return err
 		}

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/cenkalti/backoff/v5"
+	"github.com/cenkalti/backoff/v7"
 
 	"github.com/sekali-mq/sekali/internal/base/jitter"
 )
@@ -45,20 +45,18 @@ func Permanent(err error) error { return backoff.Permanent(err) }
 // first, the error has its cause, and the last failure that the end of ctx has not caused.
 func Retry(ctx context.Context, first, limit time.Duration, try func() error) error {
 	var last error
-	var isPermanent bool
 	_, err := backoff.Retry(ctx, func() (struct{}, error) {
 		err := try()
-		_, isPermanent = errors.AsType[*backoff.PermanentError](err)
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
 		return struct{}{}, err
 	}, backoff.WithBackOff(policy{New(first, limit)}), backoff.WithMaxElapsedTime(0))
-	if err == nil || isPermanent {
-		return err
+	if err == nil || errors.Is(err, backoff.ErrPermanent) {
+		return backoff.LastError(err)
 	}
 
-	return fmt.Errorf("%w: %w", err, last)
+	return fmt.Errorf("%w: %w", context.Cause(ctx), last)
 }
 
 // policy gives the library our waits, whose jitter a simulation can seed.

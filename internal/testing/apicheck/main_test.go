@@ -14,7 +14,7 @@ import (
 const release = `
 -- go.mod --
 module example.com/shop
-go 1.26
+go 1.27
 -- shop.go --
 package shop
 import "example.com/shop/internal/wire"
@@ -42,7 +42,7 @@ package extra
 func Extra() {}
 -- plugin/go.mod --
 module example.com/shop/plugin
-go 1.26
+go 1.27
 -- plugin/plugin.go --
 package plugin
 func Hooks() {}
@@ -114,7 +114,7 @@ func TestAdditionsAndPrivateChangesPass(t *testing.T) {
 const internals = `
 -- go.mod --
 module example.com/shop
-go 1.26
+go 1.27
 -- shop.go --
 package shop
 import "example.com/shop/internal/wire"
@@ -144,7 +144,7 @@ type Ticket struct{}
 type Verdict struct{ Valid bool }
 -- plugin/go.mod --
 module example.com/shop/plugin
-go 1.26
+go 1.27
 -- plugin/plugin.go --
 package plugin
 func Hooks() {}

@@ -3,6 +3,7 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -12,7 +13,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"go.yaml.in/yaml/v3"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/textfile"
@@ -174,9 +175,6 @@ func scalar(key, node *yaml.Node) (v Value, err error) {
 	return v, err
 }
 
-// syntaxLine finds the line in the parser's error. The rest may quote the file.
-var syntaxLine = regexp.MustCompile(`^yaml: line (\d+):`)
-
 // pasted reports whether a character is one that chats and word processors put in.
 func pasted(r rune) bool {
 	return !unicode.IsPrint(r) && r != '\t' || strings.ContainsRune("“”‘’", r)
@@ -204,11 +202,11 @@ func document(text string) (*yaml.Node, error) {
 	case err == nil:
 		return nil, fault(second.Line, "a second document begins: keep all systems in one")
 	case !errors.Is(err, io.EOF):
-		line := "1"
-		if found := syntaxLine.FindStringSubmatch(err.Error()); found != nil {
-			line = found[1]
+		line := 1
+		if syntax, ok := errors.AsType[*yaml.LoadError](err); ok { // its text may quote a password
+			line = max(cmp.Or(syntax.ContextMark.Line, syntax.Mark.Line), 1)
 		}
-		return nil, fmt.Errorf("%s: not valid YAML from about here: indent with spaces, and put values in single quotes", line)
+		return nil, fault(line, "not valid YAML from about here: indent with spaces, and put values in single quotes")
 	case len(first.Content) == 0 || first.Content[0].Tag == "!!null":
 		return nil, errNoSystems
 	}

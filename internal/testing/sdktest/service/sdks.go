@@ -12,7 +12,7 @@ import (
 	"github.com/midtrans/midtrans-go"
 	"github.com/midtrans/midtrans-go/coreapi"
 	"github.com/plutov/paypal/v4"
-	"github.com/stripe/stripe-go/v82"
+	"github.com/stripe/stripe-go/v87"
 
 	"github.com/sekali-mq/sekali/middleware/calls"
 )
@@ -70,7 +70,7 @@ func withStripeSearch() integration {
 
 	config.Find = func(ctx context.Context, key string) (*message.Message, error) {
 		query := stripe.SearchParams{Query: "metadata['call']:'" + key + "'"}
-		for intent, err := range client.V1PaymentIntents.Search(ctx, &stripe.PaymentIntentSearchParams{SearchParams: query}) {
+		for intent, err := range client.V1PaymentIntents.Search(ctx, &stripe.PaymentIntentSearchParams{SearchParams: query}).All(ctx) {
 			if err != nil {
 				return nil, err
 			}

@@ -5,28 +5,28 @@
   <version>0</version>
   <dependencies>
     <dependency>
-      <groupId>org.apache.activemq</groupId><artifactId>activemq-client</artifactId><version>6.3.3</version>
+      <groupId>org.apache.activemq</groupId><artifactId>activemq-client</artifactId><version>6.4.1</version>
     </dependency>
     <dependency>
-      <groupId>org.apache.artemis</groupId><artifactId>artemis-jakarta-client</artifactId><version>2.57.0</version>
+      <groupId>org.apache.artemis</groupId><artifactId>artemis-jakarta-client</artifactId><version>2.58.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>4.4.0</version>
     </dependency>
     <dependency>
-      <groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.17</version>
+      <groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.20</version>
     </dependency>
     <dependency>
-      <groupId>org.springframework.amqp</groupId><artifactId>spring-rabbit</artifactId><version>4.2.0</version>
+      <groupId>org.springframework.amqp</groupId><artifactId>spring-rabbit</artifactId><version>4.2.1</version>
     </dependency>
     <dependency>
-      <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.2.0</version>
+      <groupId>org.springframework.kafka</groupId><artifactId>spring-kafka</artifactId><version>4.2.1</version>
     </dependency>
     <dependency>
-      <groupId>org.springframework</groupId><artifactId>spring-jms</artifactId><version>7.1.0</version>
+      <groupId>org.springframework</groupId><artifactId>spring-jms</artifactId><version>7.1.1</version>
     </dependency>
     <dependency>
-      <groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>3.3.0</version>
+      <groupId>tools.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>3.3.1</version>
     </dependency>
   </dependencies>
 </project>
