@@ -103,3 +103,15 @@ func agree(t *testing.T, body []byte) {
 		}
 	}
 }
+
+func TestASyntaxErrorNamesItsByte(t *testing.T) {
+	for body, want := range map[string]string{
+		`{"a":1,}`:         "at byte 8 of 8",
+		`{"a":NaN "b":2}`:  "at byte 10 of 15",
+		`[-Infinity,tru ]`: "at byte 15 of 16",
+	} {
+		if _, _, err := ConvertJSON([]byte(body)); err == nil || !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("%s is refused with %q, want %q", body, err, want)
+		}
+	}
+}
