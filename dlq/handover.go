@@ -33,7 +33,7 @@ const (
 // Serve sends the redrives that the CLI records because it has no connection to b. The CLI records one run for each
 // queue. Serve takes those of these queues of b, and looks for them once a second until ctx ends.
 // Any number of instances may call it: if one stops or dies, another continues its runs. Package service calls it. On
-// RabbitMQ it returns at once, unless the service has StoredRetries.
+// RabbitMQ with retry queues, it returns at once.
 func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
 	pub := port.Queues(b)
 	if port.TraitsOf(b).CopiesPassRabbitMQ() || len(queues) == 0 {

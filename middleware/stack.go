@@ -269,7 +269,7 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 		case broker.ResultOf(err) == broker.Refused:
 			return driver.ConfigErrorf("find the dead letter queue", "messages that cannot be handled need a place: create the queue, "+
 				"name another one in DeadLetterTopic (not one that other teams share: a collector moves all its letters into "+
-				"your database), or in a service on RabbitMQ, set StoredRetries: %w", err)
+				"your database): %w", err)
 		default: // the broker is away
 			return &driver.Error{Op: "find the dead letter queue", Class: driver.Down, Err: err}
 		}

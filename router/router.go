@@ -152,7 +152,7 @@ func (r *Router) add(h handler, isNil bool) error {
 	}
 	if r.lacksDeadLetterQueue(queue) {
 		return fmt.Errorf("handle %q: Topology.DeadLetterQueue returns no name for queue %q, but dead letters need a place: "+
-			"return a name, or in package service, set StoredRetries", topic, queue)
+			"return a name", topic, queue)
 	}
 	r.handlers = append(r.handlers, h)
 	return nil

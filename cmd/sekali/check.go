@@ -33,8 +33,8 @@ func (a *app) inboxCheck() *cobra.Command {
 		Long: `Checks whether each inbox can do what it promises: that the database answers, has
 the right tables, keys and collations, and loses no commit in a crash. With --amqp,
 it also checks the queue of each consumer, its dead letter queue and its retry
-queues. A service with StoredRetries needs only the first. With --management, it checks
-their limits and policies, too.
+queues. A service needs only the first. With --management, it checks their limits
+and policies, too.
 
 Run it as the service's database user. It then checks the schema's version and the
 privileges as the service's start does. A program that is wired by hand needs only

@@ -127,7 +127,6 @@ func (m *movable) start() *service.App {
 }
 
 func (m *movable) storeRetries() {
-	m.config.StoredRetries = true
 	m.config.Router.Stack.InPlace = time.Nanosecond
 	m.config.Router.Stack.Delays = []time.Duration{time.Hour}
 }

@@ -94,11 +94,11 @@
 //     so a burst is no problem.
 //   - outbox_stuck begins after 1 minute instead of 5 if the relay reports an error, or if no queue takes the message. While
 //     an instance runs, a missing relay counts after 10 s, and not within 30 s of another instance's shutdown. The kind also
-//     covers rows of sekali_queued that nothing reads: rows that have been due for a minute, or that an aborted deploy of
-//     StoredRetries left.
+//     covers rows of sekali_queued that nothing reads: rows that have been due for a minute, or that an aborted upgrade
+//     has left to instances with retry queues.
 //   - unread lasts until the queue is empty or has a consumer. It also covers messages that wait for a retired consumer.
 //     outbox.Config.AllowUnread exempts a queue.
-//   - uncounted does not concern a service with StoredRetries.
+//   - uncounted does not concern a program that uses package service.
 //
 // For unread, the instance that runs the relay counts the queues of its topics every 15 s, while it sends to them or they
 // have messages. Any connected client counts as a consumer. On RabbitMQ, a count can renew a queue's x-expires, which
@@ -222,9 +222,9 @@
 // contain Base64, because the text may be in them in another form. With --json, a match is a line of the kind "match", and a
 // limit is a line of the kind "omitted".
 //
-// For a lane, "explain" shows the first 20 messages, which on RabbitMQ needs StoredRetries. If the lane's name is no key, it
-// also searches the open dead letters for that value of Options.Lane. A timer that an operator has cancelled is found in the
-// audit log by its name, event ID, correlation ID or causing key, but not by its body. A handler's Cancel leaves no record.
+// For a lane, "explain" shows the first 20 messages. If the lane's name is no key, it also searches the open dead letters
+// for that value of Options.Lane. A timer that an operator has cancelled is found in the audit log by its name, event ID,
+// correlation ID or causing key, but not by its body. A handler's Cancel leaves no record.
 //
 // # Stored retries and timers
 //
@@ -237,21 +237,22 @@
 // timers, so a list becomes a slow search if more than 1,000 of each wait there. --consumer and --queue are also slow among
 // that many retries, and so is a --name that as many timers share.
 //
-// With StoredRetries, "status" adds what is left in RabbitMQ's old retry queues of the default delays. It finds them while
+// For a service, "status" adds what is left in RabbitMQ's old retry queues of the default delays. It finds them while
 // the dead letter queue or the longest retry queue exists, so delete those two queues last. Once they are gone, RabbitMQ
 // logs each request for them.
 //
 // # Who sends a redrive
 //
-// The CLI and its console send dead letters themselves to RabbitMQ, and to ActiveMQ if they have its URL. In all other
-// cases, and with StoredRetries, the service sends them. The CLI then needs that service's database, and one instance must
-// handle all of the run's queues. If that instance shuts down, another continues within a second, and if it dies, after
-// about 10 s. Interrupting the CLI pauses such a run, but killing the CLI does not. In both cases, --resume follows the run
-// again.
+// A service sends its own redrives. The CLI then needs that service's database, and one instance must handle all of the
+// run's queues. If that instance shuts down, another continues within a second, and if it dies, after about 10 s.
+// Interrupting the CLI pauses such a run, but killing the CLI does not. In both cases, --resume follows the run again.
 //
-// On RabbitMQ, the running instances decide who sends, because a deploy can be aborted. If none of them has StoredRetries, a
+// The CLI and its console send dead letters themselves to ActiveMQ if they have its URL, and to a consumer with RabbitMQ's
+// retry queues, such as one of router.New. Redrive the letters of such a consumer separately from those of services.
+//
+// On RabbitMQ, the running instances decide who sends, because an upgrade can be aborted. If all of them use retry queues, a
 // redrive or --resume needs the URL, and "status" reports the rows that are left in sekali_queued. If no instance runs, the
-// latest start decides. Redrive the letters of a service with StoredRetries separately from the letters of other services.
+// latest start decides.
 //
 // "sekali dlq collect" takes all dead letters from RabbitMQ and ActiveMQ. From Artemis it takes the broker's own letters and
 // the unstorable letters, and from Kafka only the unstorable letters. On other brokers, only the service collects and

@@ -177,7 +177,7 @@ func startCustomerShop(t *testing.T, p place) *customerShop {
 		"PostgreSQL": pginbox.Database(s.db, pginbox.Config{}),
 		"MariaDB":    mysqlinbox.Database(s.db, mysqlinbox.Config{}),
 	}[p.name]
-	config := service.Config{Name: "shop", StoredRetries: true, Migrate: true, KeepSent: service.Day, Logger: silent.Logger}
+	config := service.Config{Name: "shop", Migrate: true, KeepSent: service.Day, Logger: silent.Logger}
 	config.Router.Stack = middleware.StackConfig{InPlace: time.Millisecond, Delays: []time.Duration{time.Hour}}
 
 	var err error

@@ -42,8 +42,8 @@ in any case: dead letters, stored retries, timers, unsent messages and, with Kee
 ones. Each has the command that opens it. Whole words come first, so order 12345 does not
 hide order 1234. Secrets are not searched. A processed message is found only by its key.
 
-Messages in the broker cannot be searched. Dead letters show once they are collected, and
-RabbitMQ's retries only for a service with StoredRetries.
+Messages in the broker cannot be searched. That includes RabbitMQ's retry queues, and dead
+letters until they are collected.
 
 It reads the newest 5000 messages of each table, and says if its answer is partial. If KEY
 is a known key, it looks for the text in the newest 500. With --full, it searches all of
@@ -105,7 +105,7 @@ It never changes anything, and takes nothing from the broker.`,
 
 // inRetryQueues says where else a message can be.
 var inRetryQueues = advice.Textf("Its message may wait in RabbitMQ's retry queues, which cannot be searched: %s counts "+
-	"them. With StoredRetries in service.Config, retries wait in the database, and show here.", advice.Status)
+	"them.", advice.Status)
 
 // explainLane prints the stored messages of a lane as "retries list" does.
 func (a *app) explainLane(name string, lane trace.Lane) {

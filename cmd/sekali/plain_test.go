@@ -194,7 +194,7 @@ func TestCollectCreatesNoTablesBesideOthers(t *testing.T) {
 	})
 }
 
-func TestShowNamesNoQueueThatAServiceWithStoredRetriesLacks(t *testing.T) {
+func TestShowNamesNoQueueThatAServiceLacks(t *testing.T) {
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[0]), testkit.NewVirtualHost(t))
 	l.start()

@@ -20,12 +20,12 @@ import (
 
 func (a *app) retriesCommand() *cobra.Command {
 	return group("retries", "Failed messages that wait in a database for their next attempt",
-		`A message whose handler has failed is retried after a backoff. On most brokers, it waits
-in the consumer's database. Later messages of its lane wait behind it, so that they keep their order. A lane is
+		`A message whose handler has failed is retried after a backoff. In a service, it waits
+in the database. Later messages of its lane wait behind it, so that they keep their order. A lane is
 the messages with one value of Options.Lane, with one Kafka record key, or of one message group.
 
-On RabbitMQ, that needs StoredRetries in service.Config. Without it, retries wait in the broker's retry queues.
-They cannot be listed or hurried: sekali status counts them.
+A program without package service, such as one with router.New, can use RabbitMQ's retry queues.
+Their messages cannot be listed or hurried: sekali status counts them.
 
 An ID is a number, or begins with "o" if the retry waits in the outbox. With several databases, it has the
 name of its inbox, as in mail:7. A retry that fails again gets a new ID.
@@ -130,8 +130,7 @@ func (a *app) listRetries(ctx context.Context, q waiting.RetryQuery) error {
 
 	unlisted := waiting.Unlisted(ctx, s)
 	if len(unlisted) > 0 && (q.Consumer == "" || slices.Contains(unlisted, q.Consumer)) {
-		a.stderr.Linef("sekali: the retries in RabbitMQ's retry queues cannot be listed. With StoredRetries, "+
-			"a service keeps its retries in the database instead. To count the retry queues' messages: %s", advice.Status)
+		a.stderr.Linef("sekali: the retries in RabbitMQ's retry queues cannot be listed. To count them: %s", advice.Status)
 	}
 
 	return err

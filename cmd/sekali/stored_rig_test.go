@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,16 +13,21 @@ import (
 	"sync"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -39,7 +45,7 @@ var (
 	errNoItem   = inbox.Permanent(errors.New("no such item"))
 )
 
-// laneShop is a service with StoredRetries and lanes. Its retries wait for an hour. Its caller has no URL of a broker.
+// laneShop is a service with lanes. Its retries wait for an hour. Its caller has no URL of a broker.
 type laneShop struct {
 	*shop
 
@@ -53,13 +59,11 @@ type laneShop struct {
 	failing sync.Map // errors, by key
 	mu      sync.Mutex
 	handled []string
-
-	beforeRun func() // called between Open and Run, unless it is nil
 }
 
 func newLaneShop(s *shop, url string) *laneShop {
 	l := &laneShop{shop: s, broker: url, owner: url, options: service.Options{Lane: "json:/order"}}
-	l.config = service.Config{Name: "stock", StoredRetries: true, Migrate: true, Keep: 30 * service.Day, Logger: silent.Logger}
+	l.config = service.Config{Name: "stock", Migrate: true, Keep: 30 * service.Day, Logger: silent.Logger}
 	l.config.Router.Stack = middleware.StackConfig{InPlace: time.Millisecond, Delays: []time.Duration{time.Hour}}
 	if url != service.InProcess {
 		l.raw = testkit.Channel(s.t, url)
@@ -80,6 +84,14 @@ func (l *laneShop) withURL() caller {
 	return caller{t: l.t, env: append(slices.Clone(l.env), "SEKALI_AMQP_URL="+l.broker)}
 }
 
+func (l *laneShop) database(pool *sql.DB) inbox.Database {
+	return map[string]inbox.Database{
+		"SQLite":     sqliteinbox.Database(pool, sqliteinbox.Config{}),
+		"PostgreSQL": pginbox.Database(pool, pginbox.Config{}),
+		"MariaDB":    mysqlinbox.Database(pool, mysqlinbox.Config{}),
+	}[l.place.name]
+}
+
 // start returns when an instance is ready, and has sent a heartbeat.
 func (l *laneShop) start() (stop func()) {
 	t := l.t
@@ -89,16 +101,9 @@ func (l *laneShop) start() (stop func()) {
 	pool, err := src.Open(context.Background(), false)
 	testkit.Must(t, err)
 
-	app, err := service.Open(t.Context(), map[string]inbox.Database{
-		"SQLite":     sqliteinbox.Database(pool, sqliteinbox.Config{}),
-		"PostgreSQL": pginbox.Database(pool, pginbox.Config{}),
-		"MariaDB":    mysqlinbox.Database(pool, mysqlinbox.Config{}),
-	}[l.place.name], l.broker, l.config)
+	app, err := service.Open(t.Context(), l.database(pool), l.broker, l.config)
 	testkit.Must(t, err)
 	service.Handle(app, orderSteps, l.handle, l.options)
-	if l.beforeRun != nil {
-		l.beforeRun()
-	}
 
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
@@ -112,12 +117,46 @@ func (l *laneShop) start() (stop func()) {
 	t.Cleanup(stop)
 
 	l.app = app
-	testkit.Until(t, "it runs", func() bool {
-		all, err := l.box.Processes(t.Context())
-		return app.Ready() == nil && err == nil && slices.ContainsFunc(all, history.Running)
-	})
+	testkit.Until(t, "it is ready", func() bool { return app.Ready() == nil })
+	l.awaitHeartbeat()
 
 	return stop
+}
+
+// startWithRetryQueues runs an instance that keeps its retries and dead letters in RabbitMQ, as those of an earlier release do.
+func (l *laneShop) startWithRetryQueues() (stop func()) {
+	t := l.t
+	t.Helper()
+	database := l.database(l.db)
+	database.Config.Service = l.config.Name
+	database.Config.Logger = silent.Logger
+	box, err := database.Open(t.Context(), database.Config)
+	testkit.Must(t, err)
+	release := releases.New(inboxlink.Of(box).History, func(error) bool { return false })
+	release.Set(orderSteps.Name, releases.Handlers{releases.AnyType: releases.NoShape})
+	testkit.Must(t, release.Register(t.Context()))
+
+	r, err := router.New(l.broker, box, router.Config{Topology: &rabbit.Topology{}, Logger: silent.Logger})
+	testkit.Must(t, err)
+	testkit.Must(t, r.Handle(orderSteps.Name, func(msg *message.Message) error {
+		var e orderStep
+		if err := json.Unmarshal(msg.Payload, &e); err != nil {
+			return err
+		}
+		return l.handle(msg.Context(), e)
+	}))
+
+	stop = testkit.Run(t, r.Run, r.Watermill().Running())
+	l.awaitHeartbeat()
+
+	return stop
+}
+
+func (l *laneShop) awaitHeartbeat() {
+	testkit.Until(l.t, "an instance has sent a heartbeat", func() bool {
+		all, err := l.box.Processes(l.t.Context())
+		return err == nil && slices.ContainsFunc(all, history.Running)
+	})
 }
 
 func (l *laneShop) handle(_ context.Context, e orderStep) error {
@@ -188,15 +227,20 @@ func (l *laneShop) wantHandled(keys ...string) {
 	}
 }
 
+// loggedIn returns a visitor who has logged in to the CLI's console.
+func loggedIn(c caller) visitor {
+	v, link := c.console()
+	v.sees(strings.TrimPrefix(link, v.base), http.StatusOK)
+
+	return v
+}
+
 // consoles returns a visitor of the CLI's console, and one of the latest instance's.
 func (l *laneShop) consoles(c caller) []visitor {
-	cli, link := c.console()
-	cli.sees(strings.TrimPrefix(link, cli.base), http.StatusOK)
-
 	server := httptest.NewServer(l.app.Handler(func(*http.Request) (string, error) { return "ada", nil }))
 	l.t.Cleanup(server.Close)
 
-	return []visitor{cli, {t: l.t, client: server.Client(), base: server.URL + "/sekali/"}}
+	return []visitor{loggedIn(c), {t: l.t, client: server.Client(), base: server.URL + "/sekali/"}}
 }
 
 // registered returns the registry's name for a queue on the service's broker.

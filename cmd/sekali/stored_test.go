@@ -12,7 +12,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -77,7 +76,7 @@ func TestOneCommandSaysWhyAStoredOrderWaits(t *testing.T) {
 	})
 }
 
-func TestAServiceWithStoredRetriesSendsItsRedrives(t *testing.T) {
+func TestAServiceSendsItsRedrives(t *testing.T) {
 	t.Parallel()
 	onBothBrokers(t, func(l *laneShop, c caller) {
 		l.start()
@@ -152,11 +151,10 @@ func TestEachConsoleHandsAStoredRedriveOver(t *testing.T) {
 	}
 }
 
-func TestAnAbortedDeployOfStoredRetriesStrandsNothingUnseen(t *testing.T) {
+func TestAnAbortedUpgradeFromRetryQueuesStrandsNothingUnseen(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[1]), testkit.NewVirtualHost(t))
-	stored, lanes := l.config, l.options
 	stop := l.start()
 	l.failing.Store("7-placed", errNoItem)
 	l.send("7-placed")
@@ -168,32 +166,25 @@ func TestAnAbortedDeployOfStoredRetriesStrandsNothingUnseen(t *testing.T) {
 	c := l.withURL()
 	run := l.offerRedrive(c)
 
-	// An instance without the option runs on, while the registry has the traits of one that started later, and has ended.
+	// An instance with retry queues runs on, while the registry has the traits of one that started later, and has ended.
 	l.exec("CREATE TABLE registered AS SELECT queue_topology, broker_traits FROM sekali_consumers")
-	l.beforeRun = func() { l.exec("ALTER TABLE sekali_queued RENAME TO hidden") } // like an older release, it must not move the rows
-	l.config.StoredRetries = false
-	l.config.Router = router.Config{}
-	l.options = service.Options{}
-	l.start()
+	l.startWithRetryQueues()
 	l.exec("UPDATE sekali_consumers SET (queue_topology, broker_traits) = (SELECT queue_topology, broker_traits FROM registered)")
-	l.exec("ALTER TABLE hidden RENAME TO sekali_queued")
-	l.beforeRun = nil
 
-	c.call("status").wants(exitLeft, `has 2 messages for queue "orders", and no running instance reads them`, "Config.StoredRetries")
+	c.call("status").wants(exitLeft, `has 2 messages for queue "orders", and no running instance reads them`, "Start an instance")
 	l.call("dlq", "redrive", "--resume", run).wants(exitUsage, "Give --amqp URL")
 	c.call("dlq", "redrive", "--resume", run).wants(exitDone, "1 sent")
 	l.wantHandled("7-placed")
 
 	l.failing.Store("8-placed", errNoItem)
 	l.send("8-placed")
-	l.awaitRows("sekali_dead_letters", 2)
+	testkit.Until(t, "the letter is in the broker", func() bool { return testkit.Depth(t, l.raw, "orders.dlq") == 1 })
+	c.call("dlq", "collect", "--until-empty").wants(exitDone)
 	l.failing.Clear()
 	l.call("dlq", "redrive", "2", "--why", "fixed").wants(exitUsage, "Give --amqp URL")
 	c.call("dlq", "redrive", "2", "--why", "fixed").wants(exitDone, "1 sent")
 	l.wantHandled("7-placed", "8-placed")
 
-	l.config = stored
-	l.options = lanes
 	l.start()
 	c.call("status").lacks("no running instance reads")
 }
@@ -233,24 +224,17 @@ func TestLettersThatNeedDifferentSendersGetARunEach(t *testing.T) {
 func TestStatusCountsWhatIsLeftInOldRetryQueues(t *testing.T) {
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[0]), testkit.NewVirtualHost(t))
-	stored, lanes := l.config, l.options
-	l.config.StoredRetries = false
-	l.options = service.Options{}
-	l.config.Router.Stack.Delays = nil
-	stop := l.start()
+	stop := l.startWithRetryQueues()
 
 	c := l.withURL()
-	c.call("explain", "1234").wants(exitFailed, "retry queues, which cannot be searched", "StoredRetries").lacks("check how it is written")
-	for _, v := range l.consoles(c) {
-		v.sees("retries?key=1234", http.StatusOK, "which cannot be searched", "StoredRetries", "!No message matches")
-		v.sees("key?key=1234", http.StatusOK, "which cannot be searched")
-	}
+	c.call("explain", "1234").wants(exitFailed, "retry queues, which cannot be searched").lacks("check how it is written")
+	v := loggedIn(c)
+	v.sees("retries?key=1234", http.StatusOK, "which cannot be searched", "!No message matches")
+	v.sees("key?key=1234", http.StatusOK, "which cannot be searched")
 	stop()
 
 	testkit.Must(t, l.raw.Publish("", "orders.retry.10m", false, false, amqp.Publishing{MessageId: "old"}))
 	testkit.Until(t, "the old retry waits", func() bool { return testkit.Depth(t, l.raw, "orders.retry.10m") == 1 })
-	l.config = stored
-	l.options = lanes
 	l.start()
 	l.block(errNoAnswer)
 	_, err := l.raw.QueueDelete("orders.dlq", false, false, false)
@@ -294,7 +278,7 @@ func TestStatusWaitsForAStandbyToTakeItsTurn(t *testing.T) {
 	l.withURL().call("status").wants(exitDone, "Healthy")
 }
 
-func TestCheckWantsOneQueueOfAServiceWithStoredRetries(t *testing.T) {
+func TestCheckWantsOneQueueOfAService(t *testing.T) {
 	t.Parallel()
 	check := func(l *laneShop) result {
 		return l.withURL().call("inbox", "check", "--management", testkit.RabbitMQManagement(l.t))

@@ -42,7 +42,7 @@
 // can see that only in the backup. If the service's first event came after the backup, the recovery stops after the first
 // records that publish again. A failover can lose the last second of a partition without stopping that partition.
 //
-// # RabbitMQ with StoredRetries and lanes
+// # RabbitMQ with lanes
 //
 // After a restore, one replayed message of each lane runs at a time, even with --window. If a message fails, only other
 // lanes overtake it. The rest of its lane's replay waits behind it, and then the lane's live messages. The flags "--skip
@@ -56,7 +56,7 @@
 //   - If a producer without KeepSent writes to the same lanes, its messages in the backup run after the replayed ones.
 //   - The flag --peek does not read a queue with lanes, because that would reorder it. Start the consumer, and compare
 //     again.
-//   - After a switch to StoredRetries, give the recovery the URL of RabbitMQ until the old retry queues are empty. Without
+//   - After a move from retry queues, give the recovery the URL of RabbitMQ until the old retry queues are empty. Without
 //     the URL, it does not look for lost events there.
 //
 // # Watermill applications

@@ -22,7 +22,7 @@ type laneEvent struct {
 	ID   string `json:"id"`
 }
 
-// storedRig is a rig on RabbitMQ whose services have StoredRetries. The consumer has key lanes.
+// storedRig is a rig on RabbitMQ whose consumer has key lanes.
 type storedRig struct {
 	*rig
 
@@ -45,7 +45,6 @@ func newStoredRig(t *testing.T, driver string) *storedRig {
 
 	for _, n := range []*node{r.orders, r.stock} {
 		n.url = r.url
-		n.config.StoredRetries = true
 		n.config.PubSub = true
 	}
 

@@ -18,7 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-var config = service.Config{Name: "shop", StoredRetries: true, Migrate: true, Keep: 30 * service.Day}
+var config = service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)

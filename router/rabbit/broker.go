@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -18,7 +19,8 @@ import (
 type transport struct {
 	*Connection
 
-	publisher *Publisher
+	publisher     *Publisher
+	givenTopology *Topology // without its defaults
 }
 
 var (
@@ -32,13 +34,15 @@ var (
 
 // NewBroker returns RabbitMQ as a broker, for a [broker.Wrapper]. [broker.As] finds all optional interfaces in it. It takes
 // over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
+//
+// OpenOn of package service changes the broker, so that it declares no retry queues. Do not share it with a router.
 func NewBroker(conn *Connection, c PublisherConfig) (broker.Broker, error) {
 	publisher, err := NewPublisher(conn, c)
 	if err != nil {
 		return nil, err
 	}
 
-	return &transport{Connection: conn, publisher: publisher}, nil
+	return &transport{Connection: conn, publisher: publisher, givenTopology: c.Topology}, nil
 }
 
 // Name returns the virtual host.
@@ -47,17 +51,34 @@ func (b *transport) Name() string { return b.vhost }
 // Queue returns that of Topics.
 func (b *transport) Queue(topic string) string { return b.publisher.config.Topics.Queue(topic) }
 
-// DeadLetterQueues returns that of the Topology, or the default one.
+// DeadLetterQueues returns that of the Topology, or the default one. The table has a dead letter queue even if the Topology
+// names none.
 func (b *transport) DeadLetterQueues(queue string) []string {
-	if t := b.publisher.config.Topology; t != nil {
-		return []string{t.DeadLetterQueue(queue)}
+	t := b.publisher.config.Topology
+	if t == nil || b.stored != nil && t.DeadLetterQueue(queue) == "" {
+		return []string{DeadLetterQueue(queue)}
 	}
 
-	return []string{DeadLetterQueue(queue)}
+	return []string{t.DeadLetterQueue(queue)}
 }
 
-// Subscriber returns a *Subscriber. For topics, its Prefetch defaults to [ReadAhead] if Concurrency is not set.
+// Count implements broker.Counter. It does not ask again for a missing dead letter queue, because the broker logs each
+// such request as an error.
+func (b *transport) Count(ctx context.Context, queue string) (broker.Count, error) {
+	if b.stored.lacks(queue) {
+		return broker.Count{Missing: true}, nil
+	}
+
+	return b.Connection.Count(ctx, queue)
+}
+
+// Subscriber returns a *Subscriber, unless the transport uses the table. For topics, its Prefetch defaults to [ReadAhead]
+// if Concurrency is not set.
 func (b *transport) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+	if b.stored != nil {
+		return b.stored.subscriber(c)
+	}
+
 	sub, err := b.newSubscriber(c)
 	if err != nil {
 		return nil, err
@@ -92,13 +113,26 @@ func (b *transport) ToTopics() broker.Publisher { return b.publisher.unclosable(
 
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
 func (b *transport) As(target any) bool {
-	own := traits.Set{VirtualHosts: true, WireForm: true, RetryQueues: true, ExactQueues: true, Scheme: "amqp"}
-	return port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection}, tableUser{b})
+	usesTable := b.stored != nil
+	own := traits.Set{
+		VirtualHosts: true, WireForm: true, ExactQueues: true, Scheme: "amqp", RetryQueues: !usesTable, DatabaseQueues: usesTable,
+	}
+	if port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection}, tableUser{b}) {
+		return true
+	}
+
+	return usesTable && port.Provide(target, b.stored)
 }
 
 // Capabilities implements broker.Capable.
 func (b *transport) Capabilities() broker.Capabilities {
-	return broker.Capabilities{Expiration: true, Replies: true, Redeliveries: true}
+	can := broker.Capabilities{Expiration: true, Replies: true, Redeliveries: true}
+	if b.stored != nil {
+		can.DatabaseQueues = true
+		can.LaneMetadata = wire.HeaderLane
+	}
+
+	return can
 }
 
 // ToQueues returns a *Publisher, see [Publisher.ToQueues].
@@ -153,8 +187,8 @@ func (b *transport) Delays(ctx context.Context, queue string, wanted []time.Dura
 
 	err = delayer.Check(ctx, queue)
 	if errors.Is(err, ErrNoQueue) {
-		b.config.Logger.Warn("there are no retry queues for delayed retry: create them, set Topology to have them declared, "+
-			"or in package service, set StoredRetries", "queue", queue, "err", err)
+		b.config.Logger.Warn("there are no retry queues for delayed retry: create them, or set Topology to have them declared",
+			"queue", queue, "err", err)
 		return nil, nil
 	}
 

@@ -47,9 +47,10 @@
 // consumers have a connection of their own, so they keep draining their queues, which helps to end the alarm. Events wait
 // in the outbox. The log has one error for each blocked connection, and Ready fails after 12 s.
 //
-// Without StoredRetries, a failed message stays unacknowledged, because its retry or dead letter cannot be published. It
-// frees its worker, its OrderBy lane and its share of the prefetch, so other messages continue. An instance buffers up to
-// 5,000 such messages or 64 MB for each queue. After that, the queue waits for the alarm to end. A shutdown requeues them.
+// A service stores its retries in its database meanwhile. With retry queues, a failed message stays unacknowledged,
+// because its retry or dead letter cannot be published. It frees its worker, its OrderBy lane and its share of the prefetch,
+// so other messages continue. An instance buffers up to 5,000 such messages or 64 MB for each queue. After that, the queue
+// waits for the alarm to end. A shutdown requeues them.
 //
 // # Deleted queues, exchanges and bindings
 //

@@ -5,13 +5,12 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/storage/format/traits"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -19,14 +18,39 @@ import (
 // tableUser implements port.TableUser.
 type tableUser struct{ broker *transport }
 
-// WithDatabaseQueues implements port.TableUser.
-func (u tableUser) WithDatabaseQueues() broker.Broker {
-	u.broker.stored = &storedBroker{transport: u.broker}
-	return u.broker.stored
+// UseTable implements port.TableUser.
+func (u tableUser) UseTable() []time.Duration {
+	b := u.broker
+	given := b.givenTopology
+	if b.stored == nil {
+		b.stored = &storedBroker{transport: b}
+		b.publisher.config.Topology, _ = given.besideTable().withDefaults() // NewBroker has validated it
+	}
+	if given == nil || len(given.RetrySteps) == 0 {
+		return nil
+	}
+
+	return given.RetrySteps
 }
 
-// storedBroker is RabbitMQ for a service with StoredRetries. It keeps the name of the virtual host, so the service keeps
-// its claims and its dead letters.
+// besideTable returns t without retry queues. The dead letter queue stays, for what the broker removes by a TTL or a limit.
+// By default a queue gets no delivery limit, because the count of crashes makes a poison message a dead letter. Nil stays nil.
+func (t *Topology) besideTable() *Topology {
+	if t == nil {
+		return nil
+	}
+
+	own := *t
+	own.RetrySteps = []time.Duration{}
+	if own.DeadLetterQueue == nil && own.DeliveryLimit <= 0 {
+		own.DeliveryLimit = -1
+	}
+
+	return &own
+}
+
+// storedBroker has the state and the optional interfaces that a transport gains when its retries and dead letters wait in
+// the database, as those of a service do. The transport keeps the name of its virtual host, and so its claims and letters.
 type storedBroker struct {
 	*transport
 
@@ -40,44 +64,16 @@ var (
 	_ port.ConsumerSetter = (*storedBroker)(nil)
 	_ port.KeyLaner       = (*storedBroker)(nil)
 	_ port.WireFormer     = (*storedBroker)(nil)
-	_ traits.Declarer     = (*storedBroker)(nil)
 )
 
-// Capabilities implements broker.Capable.
-func (b *storedBroker) Capabilities() broker.Capabilities {
-	can := b.transport.Capabilities()
-	can.DatabaseQueues = true
-	can.LaneMetadata = wire.HeaderLane
-
-	return can
-}
-
-// Traits implements traits.Declarer.
-func (b *storedBroker) Traits() traits.Set {
-	set := port.TraitsOf(b.transport)
-	set.RetryQueues = false
-	set.DatabaseQueues = true
-
-	return set
-}
-
-// DeadLetterQueues names a queue in the table. If the broker has a queue of that name, it is collected, too.
-func (b *storedBroker) DeadLetterQueues(queue string) []string {
-	if own := b.transport.DeadLetterQueues(queue); own[0] != "" {
-		return own
+// lacks reports whether a dead letter queue was found missing. b may be nil.
+func (b *storedBroker) lacks(queue string) bool {
+	if b == nil {
+		return false
 	}
+	_, absent := b.absent.Load(queue)
 
-	return []string{DeadLetterQueue(queue)}
-}
-
-// Count implements broker.Counter. It does not ask again for a missing dead letter queue, because the broker logs each
-// such request as an error.
-func (b *storedBroker) Count(ctx context.Context, queue string) (broker.Count, error) {
-	if _, absent := b.absent.Load(queue); absent {
-		return broker.Count{Missing: true}, nil
-	}
-
-	return b.transport.Count(ctx, queue)
+	return absent
 }
 
 // SetConsumer implements port.ConsumerSetter.
@@ -162,8 +158,8 @@ func (b *storedBroker) isOptional(deadLetterQueue string) bool {
 	return t == nil || t.DeadLetterQueue("any") == "" || b.isRefused(deadLetterQueue)
 }
 
-// hasOwnForm reports whether Sekali has declared an existing queue, for other values of StoredRetries or Lane, or in a
-// release that gave it no dead letter queue. A service can change between these without a warning.
+// hasOwnForm reports whether Sekali has declared an existing queue, with or without retry queues or a Lane, or in a
+// release that gave it no dead letter queue. A program can change between these without a warning.
 func (l *link) hasOwnForm(ctx context.Context, q queue, server int) bool {
 	kind, _ := q.args["x-queue-type"].(string)
 	usual, _ := (&Topology{QueueType: kind}).withDefaults()

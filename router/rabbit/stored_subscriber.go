@@ -34,8 +34,7 @@ type storedSubscriber struct {
 
 var _ pump.Direct = (*storedSubscriber)(nil)
 
-// Subscriber implements broker.Broker.
-func (b *storedBroker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+func (b *storedBroker) subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	plain, err := b.newSubscriber(c)
 	if err != nil {
 		return nil, err

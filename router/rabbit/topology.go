@@ -35,7 +35,7 @@ import (
 // Fewer RetrySteps need fewer queues. The last step repeats, so with 10 s and 10 min, 12 attempts span about 90 minutes.
 // After you remove a step, delete its queue once it is empty and no old instance runs.
 //
-// A service with StoredRetries declares no retry queues, and gives "orders" no delivery limit. If the handler has a Lane,
+// Package service declares no retry queues, and gives "orders" no delivery limit. If the handler has a Lane,
 // it adds x-single-active-consumer. If "orders" exists already, the service also runs without the permissions for
 // "orders.dlq". With NoDeclare, it collects that queue if it exists at the start, and the service may read it.
 //
@@ -53,11 +53,12 @@ type Topology struct {
 	// DeliveryLimit of the queue. Negative means none, if the broker allows that. Classic
 	// queues have none. Defaults to 20.
 	DeliveryLimit int
-	// DeadLetterQueue names the dead letter queue of a queue. Empty means none, which a
-	// service accepts only with StoredRetries. Defaults to the queue's name and ".dlq".
+	// DeadLetterQueue names the dead letter queue of a queue. Empty means none, which only
+	// package service accepts. Defaults to the queue's name and ".dlq".
 	DeadLetterQueue func(queue string) string
 	// RetrySteps are the delays that have a retry queue. An empty slice that is not nil means
-	// none. Defaults to DefaultRetrySteps: 5 s, 30 s, 2 min, 10 min and 1 h.
+	// none. A service takes them as its delays, without the queues. Defaults to DefaultRetrySteps:
+	// 5 s, 30 s, 2 min, 10 min and 1 h.
 	RetrySteps []time.Duration
 }
 

@@ -48,7 +48,6 @@ func TestWhichMessagesAreMarkedAfterAKill(t *testing.T) {
 
 			config := service.Config{Lane: service.NoLane}
 			if tt.lane {
-				config.StoredRetries = true
 				config.Handlers = map[string]service.HandlerConfig{"record": {Options: service.Options{Lane: "header:customer"}}}
 			}
 			app := s.service(config)

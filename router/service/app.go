@@ -41,7 +41,7 @@ type App struct {
 	letters *dlq.Letters
 	ledger  *calls.Ledger
 	order   *order.Store
-	broker  broker.Broker // of collectors, the console, and a relay without handlers
+	broker  broker.Broker // with the table around the transport
 	console *console.Handler
 	standby *history.Standby // reports refused writes until Run or Start
 	closers []io.Closer
@@ -68,7 +68,7 @@ type App struct {
 
 // Open opens the inbox, the outbox, the calls and the dead letters in db. broker is [InProcess], or the URL of RabbitMQ
 // (amqp), of ActiveMQ (stomp, see package activemq), or of a transport that the program imports, such as package
-// artemis or kafka. Open does not connect to it yet.
+// artemis or kafka. Open does not connect to it yet. On every broker, retries and dead letters wait in db.
 //
 // # Copies of a database
 //
@@ -96,11 +96,11 @@ type App struct {
 //     copy. Otherwise the service starts with a warning.
 //   - On another Kafka cluster, the partitions stop with topic-recreated until you run "sekali offsets accept".
 func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App, error) {
-	return open(ctx, db, chooseByURL(broker, c.StoredRetries), c)
+	return open(ctx, db, chooseByURL(broker), c)
 }
 
-// OpenOn is Open on any transport. Close the broker after the App. NoDeclare and RabbitMQ's settings in Config.Router
-// are refused: configure the broker itself.
+// OpenOn is Open on any transport. Give the broker to no router, and close it after the App. NoDeclare and RabbitMQ's
+// settings in Config.Router are refused: configure the broker itself.
 func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (*App, error) {
 	return open(ctx, db, chooseBroker(b), c)
 }

@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"fmt"
 	"reflect"
 	"sync"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
 )
@@ -40,7 +42,6 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 
 		ConcurrencyOf: c.concurrencyOf,
 		HasKeyLanes:   c.hasKeyLanes,
-		StoredRetries: c.StoredRetries,
 	})
 	if err != nil {
 		return err
@@ -60,15 +61,8 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		return errors.New("AllowLoss applies only to service.Watermill: remove it")
 	}
 
-	if port.CapabilitiesOf(a.broker).DatabaseQueues {
-		if a.broker, err = a.openQueues(ctx, a.broker); err != nil {
-			return err
-		}
-	}
-
-	if c.StoredRetries && tablequeue.Of(a.broker) == nil && !a.transport.NoHolds {
-		return errors.New("StoredRetries needs the URL of RabbitMQ in service.Open: remove it, or on another transport, " +
-			"pass the result of sqlqueue.Open to service.OpenOn")
+	if err := a.addTable(ctx); err != nil {
+		return err
 	}
 
 	a.builtRouter = sync.OnceValues(a.buildRouter)
@@ -78,6 +72,34 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 	_, err = a.builtRouter()
 
 	return err
+}
+
+// addTable puts the retries, redrives and dead letters of the transport into the service's database, unless the user has.
+// What the broker's own queues still have, from a release that kept retries there, is read as well.
+func (a *App) addTable(ctx context.Context) error {
+	if a.transport.NoTable || tablequeue.Of(a.broker) != nil {
+		return nil
+	}
+
+	if user, ok := broker.As[port.TableUser](a.broker); ok {
+		delays := user.UseTable()
+		if stack := &a.config.Router.Stack; stack.Delays == nil {
+			stack.Delays = delays
+		}
+	}
+	if port.TraitsOf(a.broker).CopiesPassRabbitMQ() { // its consumers would be registered as those of another broker
+		return fmt.Errorf("the wrapper %T hides RabbitMQ from the service: %s", a.broker, port.AddUnwrap)
+	}
+
+	table, err := sqlqueue.Open(ctx, a.pool, a.broker, sqlqueue.Config{
+		AllowLossOnCrash: a.config.Outbox.AllowLossOnCrash, Logger: a.config.Logger,
+	})
+	if err != nil {
+		return err
+	}
+	a.broker = table
+
+	return nil
 }
 
 func isNoLane(lane func(*message.Message) string) bool {
@@ -94,10 +116,6 @@ func (a *App) buildRouter() (*router.Router, error) {
 		if err := prepare(&a.config.Router, routes); err != nil {
 			return nil, err
 		}
-	}
-
-	if url := a.transport.RouterURL; url != "" {
-		return router.New(url, a.inbox, a.config.Router)
 	}
 
 	return router.NewOn(a.broker, a.inbox, a.config.Router)

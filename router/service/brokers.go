@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/activemq"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
+	"github.com/sekali-mq/sekali/router/internal/dropin"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -33,7 +34,7 @@ type choice struct {
 }
 
 // chooseByURL chooses for [Open]. For a URL without a transport, the opener returns the error.
-func chooseByURL(url string, storedRetries bool) choice {
+func chooseByURL(url string) choice {
 	var c choice
 	registered, err := scheme.Opener(url)
 
@@ -48,8 +49,6 @@ func chooseByURL(url string, storedRetries bool) choice {
 		c.open = urlOpener(url, registered)
 	case scheme.IsSTOMP(url):
 		c.open = urlOpener(url, newActiveMQ)
-	case storedRetries:
-		c.open = storedOpener(url)
 	default:
 		c.open = rabbitOpener(url)
 	}
@@ -77,13 +76,18 @@ func rabbitOpener(url string) opener {
 		}
 
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-			Topics: c.Topics, Topology: c.Topology,
+			Topics: c.Topics, Topology: c.Topology, Window: dropin.RelayWindow,
 		})
 		if err != nil {
 			return assembly.Transport{}, errors.Join(err, conn.Close())
 		}
 
-		return assembly.Transport{Broker: b, Owned: true, Router: c, RouterURL: url}, nil
+		// The broker has these settings, and router.NewOn refuses them.
+		c.Topics = rabbit.Topics{}
+		c.Topology = nil
+		c.Connection = rabbit.ConnectionConfig{}
+
+		return assembly.Transport{Broker: b, Owned: true, Router: c}, nil
 	}
 }
 
@@ -138,9 +142,6 @@ func openInProcess(s assembly.Service) (assembly.Transport, error) {
 	}
 
 	local := inprocess.NewRouted(standIn.Bindings, s.Logger)
-	if s.StoredRetries {
-		local = withDatabaseQueues(local)
-	}
 
 	return assembly.Transport{Broker: local, Owned: true, Router: standIn.Router(), Prepare: prepare, RelayDelivers: true}, nil
 }

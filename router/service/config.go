@@ -75,11 +75,6 @@ type Config struct {
 	// NoDeclare leaves queues, exchanges and topics to operators, with a URL of RabbitMQ, Artemis or Kafka.
 	// Defaults to false: missing ones are declared.
 	NoDeclare bool
-	// StoredRetries keeps the retries, redrives and dead letters of a service on RabbitMQ in its database, as they are on
-	// Kafka, Artemis and [Watermill]. A topic then needs no retry queues, and on another team's queue only the permission to
-	// read. Operators can find and run retries, and a handler can have Options.Lane. Set it in producers, too. Defaults to
-	// false: each topic also has five retry queues.
-	StoredRetries bool
 	// DB configures App.DB. Open sets its Strict, unless Lenient is set here or there. Defaults to the zero value.
 	DB inbox.DBConfig
 	// Lenient lets App.DB run statements without a transaction in their context. If a handler drops its context, such a
@@ -159,6 +154,10 @@ func (c Config) check(db inbox.Database) error {
 	}
 	if c.Router.Outbox != nil || c.Router.Stack.Outbox != nil || c.Router.Calls != nil {
 		errs = append(errs, errors.New("Router has an Outbox or Calls: remove them, the service opens its own"))
+	}
+	if c.Router.Stack.Delayer != nil {
+		errs = append(errs, errors.New("Router.Stack.Delayer is set, but a service keeps its retries in its database: "+
+			"remove it, and set the delays in Router.Stack.Delays"))
 	}
 
 	for _, name := range c.Propagate {

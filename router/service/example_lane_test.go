@@ -17,7 +17,7 @@ type OrderEvent struct {
 
 // The events of one order wait behind its retry, while other orders go on.
 func ExampleOptions_lane() {
-	app, shop := openShop(service.Config{Name: "stock", Concurrency: 8, StoredRetries: true}) // on SQLite and service.InProcess
+	app, shop := openShop(service.Config{Name: "stock", Concurrency: 8}) // on SQLite and service.InProcess
 	defer shop.close()
 
 	applied := make(chan OrderEvent, 3)

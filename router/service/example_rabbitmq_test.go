@@ -11,13 +11,13 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// On RabbitMQ with StoredRetries, each topic is one queue, and retries and dead letters wait in the database.
+// On RabbitMQ, each topic is one queue, and retries and dead letters wait in the database.
 func ExampleOpen_rabbitMQ() {
 	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
 	db := pginbox.Database(pool, pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{
-		Name: "stock", StoredRetries: true, Migrate: true,
+		Name: "stock", Migrate: true,
 	})
 	if err != nil {
 		log.Fatal(err)
@@ -42,7 +42,7 @@ func ExampleConfig_topicExchange() {
 
 // The existing queue "stock" is bound with two routing keys, and each key has its own handler.
 func ExampleTopic_routingKeys() {
-	app, shop := openShop(service.Config{Name: "stock", StoredRetries: true, NoDeclare: true})
+	app, shop := openShop(service.Config{Name: "stock", NoDeclare: true})
 	defer shop.close()
 	reserve := printing[OrderEvent]("reserve")
 	ship := printing[OrderEvent]("ship")

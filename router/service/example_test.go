@@ -30,7 +30,7 @@ func Example() {
 	db.SetMaxIdleConns(8) // one for each message that is handled at once, and a few for Sekali
 
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
-		Name: "shop", StoredRetries: true, Migrate: true, Keep: 30 * service.Day,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {
 		log.Fatal(err)

@@ -48,27 +48,6 @@ func TestAQueueWithTwoRoutingKeysHasAHandlerForEach(t *testing.T) {
 	s.wantQueues("stock")
 }
 
-func TestAMissingDeadLetterQueueOrRetryQueueNamesStoredRetries(t *testing.T) {
-	t.Parallel()
-	s := newStoredShop(t)
-	s.config.StoredRetries = false
-	run := func() string {
-		app := s.open()
-		service.Handle(app, orderEvents, s.book, service.Options{})
-		return fmt.Sprint(app.Run(t.Context()))
-	}
-
-	s.config.Router = router.Config{Topology: &rabbit.Topology{DeadLetterQueue: func(string) string { return "" }}}
-	testkit.Says(t, run(), "Topology.DeadLetterQueue returns no name", `"orders"`, "set StoredRetries")
-	s.wantQueues()
-
-	s.config.Router = router.Config{}
-	s.config.NoDeclare = true
-	testkit.Declare(t, s.raw, nil, "orders")
-	testkit.Says(t, run(), "orders.dlq", "set StoredRetries")
-	s.log.Line(t, "no retry queues", "set StoredRetries")
-}
-
 func TestASettingOfWatermillNamesWhatKeepsTheOrderHere(t *testing.T) {
 	t.Parallel()
 	_, err := service.Open(t.Context(), sqlite(t), service.InProcess, service.Config{Name: "shop", Migrate: true, Lane: service.NoLane})

@@ -48,7 +48,7 @@ type Options struct {
 	// Lane is a rule in the syntax of Key, such as "json:/order", or [WholeQueue]. The messages with one value run one at a
 	// time and in the order of their queue, also through retries, dead letters, deploys and crashes, while other values go
 	// on. One instance at a time then reads the queue. A message in which the rule finds nothing becomes a dead letter. It
-	// needs RabbitMQ, with Config.StoredRetries or package sekaliamqp, see docs/guides/ordering.md. Defaults to none.
+	// needs RabbitMQ, by its URL or with package sekaliamqp, see docs/guides/ordering.md. Defaults to none.
 	Lane string
 	// PassDeadLetters lets the later messages of a lane run when one has become a dead letter. A redrive then runs the
 	// letter after them. Setting it opens the lanes that wait already, and leaves their letters as they are.

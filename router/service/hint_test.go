@@ -13,16 +13,15 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// whereverRetriesWait runs a test with one retry delay, on each kind of place that keeps retries.
+// whereverRetriesWait runs a test with one retry delay, in process and on RabbitMQ.
 func whereverRetriesWait(t *testing.T, delay time.Duration, test func(t *testing.T, e effects)) {
 	t.Parallel()
 	delays := []time.Duration{delay}
 
-	for _, place := range []string{"in process", "retry queues", "stored retries"} {
+	for _, place := range []string{"in process", "RabbitMQ"} {
 		t.Run(place, func(t *testing.T) {
 			t.Parallel()
 			broker := service.InProcess
@@ -30,12 +29,9 @@ func whereverRetriesWait(t *testing.T, delay time.Duration, test func(t *testing
 				broker = testkit.NewVirtualHost(t)
 			}
 
-			config := service.Config{StoredRetries: place == "stored retries"}
+			var config service.Config
 			config.Router.Stack.Delays = delays
 			config.Router.Stack.InPlace = 2 * time.Hour // so that any wait of these tests could be made in place
-			if place == "retry queues" {
-				config.Router.Topology = &rabbit.Topology{RetrySteps: delays}
-			}
 			test(t, openEffects(t, broker, config))
 		})
 	}

@@ -21,7 +21,7 @@ import (
 func (a *App) holdsLanes(r route) bool {
 	o := r.queue.options
 	passes := o.PassDeadLetters || a.config.Router.PassDeadLetters
-	if passes || o.Order != nil || a.transport.NoHolds {
+	if passes || o.Order != nil || a.transport.NoTable {
 		return false
 	}
 

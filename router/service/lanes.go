@@ -74,14 +74,11 @@ func (a *App) setLanes() error {
 }
 
 func (a *App) setLanesOf(r route) error {
-	if a.transport.NoHolds && (a.config.StoredRetries || a.hostsRouter()) {
+	if a.transport.NoTable {
 		return nil
 	}
 
-	err := errors.ErrUnsupported
-	if table := tablequeue.Of(a.broker); table != nil {
-		err = table.SetKeyLanes(a.broker.Queue(r.Topic), r.queue.lane)
-	}
+	err := tablequeue.Of(a.broker).SetKeyLanes(a.broker.Queue(r.Topic), r.queue.lane)
 	if errors.Is(err, errors.ErrUnsupported) {
 		return errors.New(a.laneAlternative())
 	}
@@ -97,10 +94,6 @@ func (a *App) laneAlternative() string {
 		return "on Kafka, the record key is the lane: remove Lane, and set Topic.RecordKey in the producer"
 	case set.Addresses:
 		return "on Artemis, the message group is the lane: remove Lane, and set Topic.RecordKey in the producer"
-	case a.transport.RouterURL != "", a.transport.RelayDelivers, a.transport.NoHolds:
-		return "later messages can wait behind a retry only in the database: set Config.StoredRetries"
-	case set.VirtualHosts:
-		return "it needs a broker of its own: pass the URL of RabbitMQ to service.Open, and set Config.StoredRetries"
 	}
 
 	return "this transport cannot give a queue to one instance at a time: remove Lane, number the messages, and set Options.Order"

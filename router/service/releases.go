@@ -50,10 +50,6 @@ func (a *App) dispatchers() map[string]settle.Dispatcher {
 
 // withReading adds how this release reads a queue, which operators must know for each running instance.
 func (a *App) withReading(handlers releases.Handlers, o Options) releases.Handlers {
-	if !a.config.StoredRetries {
-		return handlers
-	}
-
 	handlers[releases.StoredRetries] = releases.NoShape
 	if o.Lane != "" {
 		handlers[releases.KeyLanes] = releases.NoShape

@@ -112,7 +112,6 @@ func (a *App) reportRisks(ctx context.Context) {
 func (a *App) startJobs(work *jobs.Runner) {
 	a.retain(work)
 	a.openLanes(work)
-	a.returnStoredRetries(work)
 	if !a.transport.NoRedrives {
 		work.Go(jobs.Redrives.Name, func(ctx context.Context) error {
 			a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...)

@@ -41,7 +41,6 @@ func TestAHeldLaneOnRabbitMQWaitsUntilItsLetterIsDone(t *testing.T) {
 // onRouter returns a service whose Watermill handler has a lane for each order.
 func (s *storedShop) onRouter(kind string) *service.App {
 	config := s.config
-	config.StoredRetries = false
 	config.Handlers = map[string]service.HandlerConfig{"book": {Options: byOrder}}
 	app := open(s.T, pginbox.Database(s.db, pginbox.Config{}), service.Watermill, config)
 	r, err := app.NewRouter(message.RouterConfig{}, nil)

@@ -18,10 +18,12 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -37,7 +39,7 @@ var (
 	errNoStock  = errors.New("the warehouse does not answer")
 )
 
-// storedShop has the servers of a service with StoredRetries. Its retries wait until the test runs them.
+// storedShop has the servers of a service on RabbitMQ. Its retries wait until the test runs them.
 type storedShop struct {
 	*testing.T
 
@@ -59,7 +61,7 @@ func newStoredShop(t *testing.T) *storedShop {
 	s.db = testkit.Pool(t, "postgres", s.dsn)
 	testkit.Exec(t, s.db, "CREATE TABLE effects (seq SERIAL, event TEXT)")
 	s.config = service.Config{
-		Name: "shop", StoredRetries: true, Concurrency: 4, Keep: 30 * service.Day, Logger: s.log.Logger(),
+		Name: "shop", Concurrency: 4, Keep: 30 * service.Day, Logger: s.log.Logger(),
 		Router: router.Config{Stack: middleware.StackConfig{InPlace: time.Millisecond, Delays: []time.Duration{time.Hour}}},
 	}
 	t.Cleanup(func() {
@@ -145,7 +147,7 @@ func (s *storedShop) wantQueues(want ...string) {
 	}
 }
 
-func TestStoredRetriesNeedNoRetryQueuesAndNoWarning(t *testing.T) {
+func TestAServiceNeedsNoRetryQueuesAndNoWarning(t *testing.T) {
 	t.Parallel()
 	s := newStoredShop(t)
 	producer := s.open()
@@ -163,13 +165,12 @@ func TestStoredRetriesNeedNoRetryQueuesAndNoWarning(t *testing.T) {
 	}
 }
 
-func TestAProducerWithoutTheOptionAddsNoQueues(t *testing.T) {
+func TestAProducerThatKnowsNoLanesAddsNoQueues(t *testing.T) {
 	t.Parallel()
 	s := newStoredShop(t)
 	s.start(byOrder)
 
 	s.config.Name = "checkout"
-	s.config.StoredRetries = false
 	producer := open(t, sqlite(t), s.broker, s.config)
 	start(t, producer)
 	testkit.Must(t, producer.InTx(t.Context(), func(ctx context.Context) error {
@@ -323,17 +324,24 @@ func TestMessagesNearTheDeliveryLimitKeepTheirOrder(t *testing.T) {
 	s.wantEffects("a1 a2 a3")
 }
 
+// declareWithRetryQueues declares the queues that a router or an earlier release has.
+func (s *storedShop) declareWithRetryQueues() {
+	conn, err := rabbit.NewConnection(s.broker, rabbit.ConnectionConfig{Logger: s.log.Logger()})
+	testkit.Must(s, err)
+	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{}})
+	testkit.Must(s, err)
+	defer b.Close()
+
+	declarer, _ := broker.As[broker.Declarer](b)
+	testkit.Must(s, declarer.Declare(s.Context(), orderEvents.Name, orderEvents.Name))
+}
+
 func TestTheOldQueuesAreCollectedAndCanBeDeleted(t *testing.T) {
 	t.Parallel()
 	s := newStoredShop(t)
-	stored := s.config
-	s.config.StoredRetries = false
-	s.config.Router = router.Config{}
-	_, stop := s.start(service.Options{})
-	stop()
+	s.declareWithRetryQueues()
 
-	s.config = stored
-	_, stop = s.start(byOrder)
+	_, stop := s.start(byOrder)
 	if s.log.Count("exists with other arguments") > 0 {
 		t.Error("the start warns of Sekali's own queue")
 	}
@@ -397,16 +405,13 @@ func TestLaneIsRefusedWithTheNameOfWhatWorks(t *testing.T) {
 
 	for want, c := range map[string]struct {
 		broker  string
-		stored  bool
 		options service.Options
 	}{
-		"set Config.StoredRetries": {"amqp://127.0.0.1:1/", false, byOrder},
-		"only in the database":     {service.InProcess, false, byOrder},
-		"set Options.Order":        {"stomp://127.0.0.1:1", false, byOrder},
-		"remove Lane":              {service.InProcess, true, numbered},
-		"Lane: ":                   {service.InProcess, true, service.Options{Lane: "order"}},
+		"set Options.Order": {"stomp://127.0.0.1:1", byOrder},
+		"remove Lane":       {service.InProcess, numbered},
+		"Lane: ":            {service.InProcess, service.Options{Lane: "order"}},
 	} {
-		app := open(t, sqlite(t), c.broker, service.Config{Name: "shop", StoredRetries: c.stored, Logger: new(testkit.Log).Logger()})
+		app := open(t, sqlite(t), c.broker, service.Config{Name: "shop", Logger: new(testkit.Log).Logger()})
 		service.Handle(app, orderEvents, func(context.Context, orderEvent) error { return nil }, c.options)
 		if err := app.Run(t.Context()); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

@@ -13,7 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
@@ -76,11 +75,4 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 	})
 
 	return err
-}
-
-// openQueues gives a transport its private queues in the database.
-func (a *App) openQueues(ctx context.Context, transport broker.Broker) (broker.Broker, error) {
-	return sqlqueue.Open(ctx, a.pool, transport, sqlqueue.Config{
-		AllowLossOnCrash: a.config.Outbox.AllowLossOnCrash, Logger: a.config.Logger,
-	})
 }

@@ -40,7 +40,7 @@ func TestTimedCountsOfAMessage(t *testing.T) {
 		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 1, allocations: 185},
 	} {
 		t.Run(driver, func(t *testing.T) {
-			r := newTripsRig(t, driver, false)
+			r := newTripsRig(t, driver)
 			if driver == "mysql" && !testkit.IsMariaDB(t) { // one statement in a request, and none cached
 				want = wanted{trips: 5, ordered: 9, withEvent: 7, goroutines: 1, allocations: 225}
 			}
@@ -67,18 +67,12 @@ func TestTimedCountsOfAMessage(t *testing.T) {
 			if got := r.usual("event").trips; got != want.withEvent {
 				t.Errorf("with an event, it takes %d round trips, want %d", got, want.withEvent)
 			}
+			if driver == "postgres" {
+				if got := r.usual("lane").trips; got != want.trips+1 {
+					t.Errorf("with a lane, it takes %d round trips, want %d", got, want.trips+1)
+				}
+			}
 		})
-	}
-}
-
-func TestTimedStoredRetriesCostNoRoundTripAndALaneOne(t *testing.T) {
-	const plain = 3
-	r := newTripsRig(t, "postgres", true)
-	if got := r.usual("plain").trips; got != plain {
-		t.Errorf("a message takes %d round trips, want %d", got, plain)
-	}
-	if got := r.usual("lane").trips; got != plain+1 {
-		t.Errorf("with a lane, it takes %d round trips, want %d", got, plain+1)
 	}
 }
 
@@ -98,7 +92,7 @@ type tripsRig struct {
 	sent  func() bool
 }
 
-func newTripsRig(t *testing.T, driver string, storedRetries bool) *tripsRig {
+func newTripsRig(t *testing.T, driver string) *tripsRig {
 	var direct string
 	plain, update := "postgres", "UPDATE stock SET n = n - 1 WHERE item = $1"
 	if driver == "mysql" {
@@ -114,7 +108,7 @@ func newTripsRig(t *testing.T, driver string, storedRetries bool) *tripsRig {
 	r.sent = func() bool { return count(t, db, "sekali_outbox") == 0 }
 	testkit.Declare(t, r.ch, nil, "reserved")
 
-	config := service.Config{Name: "shop", StoredRetries: storedRetries, Hooks: inbox.Hooks{Done: func(_ context.Context, e inbox.Event) {
+	config := service.Config{Name: "shop", Hooks: inbox.Hooks{Done: func(_ context.Context, e inbox.Event) {
 		if e.Outcome != inbox.Processed {
 			t.Errorf("%v: %v", e.Outcome, e.Err)
 		}
@@ -136,9 +130,7 @@ func newTripsRig(t *testing.T, driver string, storedRetries bool) *tripsRig {
 	}
 	service.Handle(app, service.Topic[order]{Name: "orders"}, handle, service.Options{Key: "json:/id"})
 	service.Handle(app, service.Topic[order]{Name: "steps"}, handle, service.Options{Key: "json:/id", Order: &ordering.Config{}})
-	if storedRetries {
-		service.Handle(app, service.Topic[order]{Name: "lanes"}, handle, service.Options{Key: "json:/id", Lane: "json:/id"})
-	}
+	service.Handle(app, service.Topic[order]{Name: "lanes"}, handle, service.Options{Key: "json:/id", Lane: "json:/id"})
 	start(t, app)
 
 	return r

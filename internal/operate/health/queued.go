@@ -109,8 +109,8 @@ func (h Health) mayUseTable(q queues.Queue) bool {
 	return hasRows || queues.TraitsOf(q.Status).DatabaseQueues
 }
 
-// isIgnoredBy reports whether the rows wait in vain for the running instances of q. After a start without StoredRetries,
-// they get time to move the rows back to RabbitMQ, which only an older release never does.
+// isIgnoredBy reports whether the rows wait in vain for the running instances of q. After a rollback to retry queues,
+// they get time, because the previous release moves the rows back to RabbitMQ.
 func (t tableQueue) isIgnoredBy(q queues.Queue) bool {
 	waitsLong := max(t.Overdue, t.Blocked) > strandedAfter
 	abortedDeploy := queues.TraitsOf(q.Status).DatabaseQueues
@@ -146,8 +146,8 @@ func (h Health) addTableQueues(p *problem.List) {
 
 		if at := slices.IndexFunc(h.Queues, t.isIgnoredBy); at >= 0 {
 			p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
-				"%s: table %s has %s for queue %q, and no running instance reads them, because none has Config.StoredRetries. "+
-					"Start an instance of this release: with the option it runs them, and without it moves them back to RabbitMQ",
+				"%s: table %s has %s for queue %q, and no running instance reads them, because all use RabbitMQ's retry "+
+					"queues. Start an instance of the service in this release, which runs them",
 				h.Queues[at].Label(), queued.Table, queues.AtLeast(t.Rows-t.Holds, "message", t.Partial), t.Queue)
 			continue
 		}

@@ -1,7 +1,7 @@
 package letters
 
-// On RabbitMQ, an operator's process publishes the redrives itself, unless the consumer has Config.StoredRetries. Such a
-// service writes them to its table: its user may lack the permission to publish, and a copy that is still in the
+// On RabbitMQ, an operator's process publishes the redrives itself, unless the consumer keeps its retries in the table.
+// A service writes them there: its user may lack the permission to publish, and a copy that is still in the
 // broker would let its held lane go on too early.
 
 import (
@@ -108,8 +108,8 @@ func hasLetters(ctx context.Context, s *system.System, f dlq.Filter) (bool, erro
 	return false, nil
 }
 
-// HandOverRun is HandOver for a run that continues. On RabbitMQ it decides anew, because a deploy may have set or removed
-// StoredRetries since the run began.
+// HandOverRun is HandOver for a run that continues. On RabbitMQ it decides anew, because an upgrade or a rollback may
+// have moved the retries since the run began.
 func HandOverRun(ctx context.Context, s *system.System, run dlq.Run, own string) (broker string, err error) {
 	if ServiceSends(run.Broker) {
 		isVirtualHost, err := IsVirtualHost(ctx, s, dlq.Filter{VirtualHost: run.Broker, Queue: cmp.Or(run.Queues...)})

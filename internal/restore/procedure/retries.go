@@ -135,7 +135,7 @@ func delaysInBroker(topology driver.Topology, sub *recovery.Subscription, broker
 	switch {
 	case !brokerDelays && !registered:
 		return nil
-	case set.VirtualHosts && set.DatabaseQueues: // its retry queues are from before StoredRetries, and most are missing
+	case set.VirtualHosts && set.DatabaseQueues: // its retry queues are from an earlier release, and most are missing
 		return slices.Compact(slices.Sorted(slices.Values(slices.Concat(topology.RetrySteps, settle.DefaultDelays()))))
 	case len(topology.DeadLetterQueues) == 0: // a consumer with the default queues records none
 		return settle.DefaultDelays()

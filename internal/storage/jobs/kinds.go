@@ -60,8 +60,6 @@ var (
 	UnreadQueues = &Kind{
 		Name: "the check for unread queues", First: 15 * time.Second, Every: 15 * time.Second, StopWait: 500 * time.Millisecond,
 	}
-	// ReturnedRetries moves stored retries back to RabbitMQ after a service has removed StoredRetries.
-	ReturnedRetries = &Kind{Name: "the return of stored retries", Every: 10 * time.Second, StopWait: untilDeadline}
 	// Rewiring looks whether a service that has moved from a middleware.Stack is moving back.
 	Rewiring = &Kind{Name: "the check for a move back", First: 2 * time.Second, Every: 2 * time.Second}
 )

@@ -8,7 +8,8 @@ import (
 
 // These subjects name no messages. They say how a release reads the queue, and have NoShape.
 const (
-	// StoredRetries says that the release also runs the queue's rows in table sekali_queued.
+	// StoredRetries says that the release also runs the queue's rows in table sekali_queued. Earlier releases could
+	// use RabbitMQ's retry queues instead.
 	StoredRetries Subject = "stored retries"
 	// KeyLanes says that only one instance at a time consumes from the queue.
 	KeyLanes Subject = "key lanes"

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -71,10 +72,10 @@ func (l *local) Capabilities() broker.Capabilities {
 	return can
 }
 
-// WithDatabaseQueues implements port.TableUser.
-func (l *local) WithDatabaseQueues() broker.Broker {
+// UseTable implements port.TableUser.
+func (l *local) UseTable() []time.Duration {
 	l.usesTable = true
-	return l
+	return nil
 }
 
 // SetKeyLanes implements port.KeyLaner. A queue has one reader here, so it needs no turn.

@@ -47,11 +47,11 @@ type LaneRuler interface {
 	LaneRule(queue string) string
 }
 
-// TableUser is the optional interface of a transport that can do without queues for retries and dead letters.
+// TableUser is the optional interface of a transport that works differently when retries and dead letters wait in the database.
 type TableUser interface {
-	// WithDatabaseQueues returns the transport with broker.Capabilities.DatabaseQueues. Call it before any other method,
-	// and use only the result afterwards.
-	WithDatabaseQueues() broker.Broker
+	// UseTable changes the transport in place, so that its wrappers stay in use. Call it before the transport declares or
+	// subscribes. It returns the retry delays that the transport was configured with, or nil.
+	UseTable() (delays []time.Duration)
 }
 
 // WireFormer is the optional interface of a transport with traits.Set.WireForm and DatabaseQueues.

@@ -29,7 +29,7 @@ type StandIn struct {
 func NewStandIn(service Service) *StandIn {
 	s := &StandIn{service: service, production: service.RouterOnRabbitMQ()}
 	s.production.Logger = slog.New(slog.DiscardHandler)
-	if t := s.production.Topology; t != nil && service.StoredRetries {
+	if t := s.production.Topology; t != nil {
 		stored := *t
 		stored.DeadLetterQueue = nil // it may return no name, which only a router without a table refuses
 		s.production.Topology = &stored
@@ -53,7 +53,6 @@ func (s *StandIn) Router() router.Config {
 
 	c.Stack.Consumer = ""
 	c.Stack.Queue = ""
-	c.Stack.Delayer = nil
 	c.Stack.DeadLetterTopic = nil
 
 	return c

@@ -30,8 +30,6 @@ type Service struct {
 	ConcurrencyOf func(consumer string) int
 	// HasKeyLanes reports whether a Watermill application has set Options.Lane for a consumer.
 	HasKeyLanes func(consumer string) bool
-	// StoredRetries is service.Config.StoredRetries.
-	StoredRetries bool
 	// Router is service.Config.Router, with the service's outbox and ledger of calls.
 	Router router.Config
 	Inbox  *inbox.Inbox
@@ -60,7 +58,7 @@ func (s Service) RouterOnRabbitMQ() router.Config {
 
 // Transport is a broker, and how a service runs on it. Only Broker and Router are required.
 type Transport struct {
-	// Broker gets queues in the service's database if its capabilities ask for them.
+	// Broker gets its queues for retries and dead letters in the service's database.
 	Broker broker.Broker
 	// Owned makes the service close Broker.
 	Owned bool
@@ -72,9 +70,6 @@ type Transport struct {
 
 	// Router replaces Service.Router.
 	Router router.Config
-	// RouterURL gives the router its own connection to RabbitMQ, so that the collectors and the web console, which use
-	// Broker, do not affect its readiness.
-	RouterURL string
 	// Prepare may change or refuse the configuration and the routes. It runs once, when a service with handlers starts.
 	// The router is built after it. Without Prepare, Open builds the router, and reports its configuration errors.
 	Prepare func(c *router.Config, routes []*Route) error
@@ -86,9 +81,8 @@ type Transport struct {
 	RelayDelivers bool
 	// NoRedrives leaves the redrives that the CLI hands over unsent.
 	NoRedrives bool
-	// NoHolds accepts StoredRetries and Options.Lane without a table. It is for a broker that stands in for one
-	// with lanes.
-	NoHolds bool
+	// NoTable leaves retries, lanes and dead letters to Broker. It is for a test's broker, which stands in for the table, too.
+	NoTable bool
 	// NoCrashCount turns off the search for messages that crash the process.
 	NoCrashCount bool
 	// NoReleases ignores the handlers of other instances, such as those of earlier tests in the same database.

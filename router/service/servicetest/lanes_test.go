@@ -19,7 +19,7 @@ import (
 )
 
 var (
-	storedConfig = service.Config{Name: "shop", Concurrency: 8, StoredRetries: true}
+	storedConfig = service.Config{Name: "shop", Concurrency: 8}
 	byItem       = service.Options{Lane: "json:/item"}
 )
 
@@ -179,12 +179,7 @@ func TestAMessageWithoutALaneFailsTheTest(t *testing.T) {
 	mentions(t, reported(t, shop, send("desk-1", ""), send("desk-2", "desk")), "has no lane", "json:/item")
 }
 
-func TestALaneWithoutStoredRetriesIsRefused(t *testing.T) {
-	t.Parallel()
-	mentions(t, refusalOf(t, config, needingDesk), "Lane", "set Config.StoredRetries")
-}
-
-func TestOnlyStoredRetriesDoWithoutADeadLetterQueue(t *testing.T) {
+func TestAServiceNeedsNoDeadLetterQueue(t *testing.T) {
 	t.Parallel()
 	c := storedConfig
 	c.Router.Topology = &rabbit.Topology{DeadLetterQueue: func(string) string { return "" }}
@@ -194,9 +189,6 @@ func TestOnlyStoredRetriesDoWithoutADeadLetterQueue(t *testing.T) {
 	if refusal := refusalOf(t, c, add); refusal != "" {
 		t.Error(refusal)
 	}
-
-	c.StoredRetries = false
-	mentions(t, refusalOf(t, c, add), "Topology.DeadLetterQueue", "set StoredRetries")
 }
 
 func TestSendArrivesWithTheRoutingKeyThatIsItsType(t *testing.T) {

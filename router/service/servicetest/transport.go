@@ -55,7 +55,7 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 	}
 
 	return assembly.Transport{
-		Broker: t.Broker, Router: config, Prepare: prepare, NoRedrives: true, NoHolds: true, NoCrashCount: true,
+		Broker: t.Broker, Router: config, Prepare: prepare, NoRedrives: true, NoTable: true, NoCrashCount: true,
 		NoReleases: true,
 		Host:       hosted.production.Host,
 		CheckHost:  func(context.Context) error { return hosted.production.Host.CheckMiddleware() },

@@ -62,7 +62,9 @@ func (p *program) openStored(ctx context.Context, c service.Config) (application
 
 // setField sets a field that older releases lack, because the program of -against must compile without it.
 func setField(config any, name string, value any) {
-	reflect.ValueOf(config).Elem().FieldByName(name).Set(reflect.ValueOf(value))
+	if field := reflect.ValueOf(config).Elem().FieldByName(name); field.IsValid() {
+		field.Set(reflect.ValueOf(value))
+	}
 }
 
 // onStoredQueues is an empty virtual host for a service with StoredRetries and Options.Lane.

@@ -90,9 +90,7 @@ func (p *program) open(ctx context.Context) (*service.App, error) {
 			return nil, err
 		}
 		return service.OpenOn(ctx, db, b, c)
-	case p.Stored:
-		c.StoredRetries = true
-	case strings.HasPrefix(p.Broker, "amqp"):
+	case !p.Stored && strings.HasPrefix(p.Broker, "amqp"):
 		c.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{retryDelay, time.Hour}}
 	}
 	c.PubSub = true

@@ -47,7 +47,7 @@ func serveLanes(ctx context.Context, in instance) error {
 	}
 	defer db.Close()
 
-	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, StoredRetries: true, Concurrency: 8}
+	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 8}
 	config.Router.Stack.Delays = []time.Duration{300 * time.Millisecond}
 	config.Router.Stack.MaxAttempts = 1000
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), in.Broker, config)

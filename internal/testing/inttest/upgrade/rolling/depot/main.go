@@ -12,6 +12,7 @@ import (
 	"log"
 	"log/slog"
 	"os"
+	"reflect"
 	"strings"
 	"sync"
 	"time"
@@ -72,7 +73,9 @@ func run(ctx context.Context) error {
 	config.Router.Stack.InPlace = time.Millisecond
 	options := service.Options{KeyFunc: inbox.KeyFunc("id", keyOf), MaxAttempts: 1000}
 	if *stored {
-		config.StoredRetries = true
+		if option := reflect.ValueOf(&config).Elem().FieldByName("StoredRetries"); option.IsValid() { // only b0b24ad7 has it
+			option.SetBool(true)
+		}
 		options.Lane = *lane
 	}
 
