@@ -58,7 +58,9 @@ func serveBacklog(ctx context.Context, t *tool) {
 	options := service.Options{Key: "json:/n"}
 	if settings.Path != onKafka {
 		options.Lane = "json:/key"
-		setField(&config, "StoredRetries", settings.Path == onLanes) // an earlier release needs it for lanes
+	}
+	if settings.Path == onLanes {
+		storeRetries(&config)
 	}
 	if settings.Path == onDropIn {
 		address = service.Watermill

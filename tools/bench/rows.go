@@ -173,8 +173,6 @@ var furtherRows = []system{
 	{name: "router.New", peer: "pgx", store: onPgx, run: onRouter(false)},
 	{name: "failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true}.run},
 	{name: "named failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true, names: true}.run},
-	{name: "stored retries", peer: "retry queues", store: onPgx, run: app{}.run},
-	{name: "retry queues", store: onPgx, run: app{retryQueues: true}.run},
 	{
 		name: "100 lanes", peer: "100 lanes, loop by hand", store: onPQ, needs: laneRules, slow: true, lanes: 100, workers: 8,
 		trip: time.Millisecond, far: true, run: app{lanes: true}.run,

@@ -37,8 +37,6 @@ type app struct {
 	lanes    bool // one for each customer
 	held     int  // messages of another group wait behind a gap
 
-	retryQueues bool // on RabbitMQ, in place of StoredRetries
-
 	adjust func(*service.Config) // may be nil
 
 	waits     time.Duration      // in the handler, after its write
@@ -101,8 +99,8 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	if !setField(&config, "Concurrency", w.concurrency()) {
 		config.Router.Concurrency = w.concurrency()
 	}
-	if w.onRabbitMQ() && !a.retryQueues {
-		setField(&config, "StoredRetries", true) // a release without it runs the program of its own README
+	if w.onRabbitMQ() {
+		storeRetries(&config)
 	}
 	config.Router.Prefetch = w.steadyPrefetch()
 	if a.event {
@@ -154,6 +152,9 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	}
 	return svc, write, func() { _ = svc.Close(); closePool() }, nil
 }
+
+// storeRetries makes a comparison with the release b0b24ad7 fair, which keeps its retries in RabbitMQ without this option.
+func storeRetries(config *service.Config) { setField(config, "StoredRetries", true) }
 
 // setField sets a field, and reports whether it exists: -against also builds this program with releases that lack it.
 func setField(pointer any, name string, value any) bool {

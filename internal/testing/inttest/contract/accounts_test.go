@@ -68,9 +68,7 @@ func (p *program) optionsOf(r route) (o service.Options) {
 	if r.topic != p.Prefix+jobs.Name { // the events need no order
 		return o
 	}
-	if p.laneRule != "" {
-		setField(&o, "Lane", p.laneRule)
-	}
+	o.Lane = p.laneRule
 
 	return p.withPassing(o)
 }

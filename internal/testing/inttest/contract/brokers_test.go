@@ -22,10 +22,8 @@ type server struct {
 	oneAtATime    bool // its subscriber delivers the next message after the ack
 	connect       func(address, service string) (broker.Broker, error)
 
-	// lanes is whether the transport keeps the order of a JMSXGroupID or record key, with retries in sekali_queued.
+	// lanes is whether the transport keeps the order of a JMSXGroupID or record key, or the service has Options.Lane.
 	lanes bool
-	// storedRetries is whether a service on RabbitMQ has StoredRetries.
-	storedRetries bool
 	// laneHeader carries the group of a job to a transport with lanes.
 	laneHeader string
 	// stalls is whether a running message can hold up a message of another key, however high the concurrency is.

@@ -84,9 +84,4 @@ func checkDecorator(b *bank) {
 	for id := range b.effects(done.Name) {
 		wantReport("to topic %s %s\n", b.settings.Prefix+done.Name, id)
 	}
-
-	lettersInBroker := !b.server.lanes
-	if lettersInBroker && b.reported("dead letter") > 0 {
-		wantReport("to queue %s ", b.producer.DeadLetterQueues(b.queue(jobs.Name))[0])
-	}
 }

@@ -13,8 +13,9 @@
 // decorated-* put each of our transports behind a user's wrapper, and check that no message bypasses it. The paths
 // mill-* are a Watermill application on each stock Pub/Sub, and mill-mariadb has its books in MariaDB. The paths *quorum
 // run on quorum queues that a team has declared without further arguments. The paths *mysql need MySQL in place of
-// MariaDB: "make test-mysql" runs them. The paths stored* have Config.StoredRetries and Options.Lane. On stored-classic and
-// stored-quorum, the service and the CLI may only read the jobs' queue, and no other queue exists but that of the events.
+// MariaDB: "make test-mysql" runs them. The paths bare and rabbitmq are the README's service, which has no lane, and the
+// paths lanes* have Options.Lane. On lanes-classic and lanes-quorum, the service and the CLI may only read the jobs' queue,
+// and no other queue exists but that of the events.
 //
 // The scenarios progress/silent-* cut one of two instances off without a reset. They need the tag long, and run in real time
 // on the paths that have inSilence. They mostly wait, so run them all at once:
@@ -67,7 +68,7 @@
 // In progress/silent-*, a proxy cuts the instance off from its database, its broker or both, inside a transaction and under
 // traffic. These scenarios have the README's settings in "make test-contract" and "make test-mysql", and .ci/run has one
 // with shortened timers. On RabbitMQ, the other instance must have all the work within two minutes, and the books must be
-// right. With PostgreSQL, that is checked for service.Open with and without StoredRetries and Options.Lane,
+// right. With PostgreSQL, that is checked for service.Open with and without Options.Lane,
 // middleware.NewStack, and sekaliamqp with and without lanes. With MySQL, it is checked for service.Open. On Kafka and
 // Artemis, with PostgreSQL, the books must be right after 90 s of silence. That the returned messages keep their order is
 // tested on RabbitMQ 3.10 and 4.2, on quorum and classic queues.

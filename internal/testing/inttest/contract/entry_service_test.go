@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"errors"
 	"net/http"
+	"reflect"
+	"strings"
 
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/service"
@@ -29,6 +31,16 @@ type application struct {
 func serviceAtURL(ctx context.Context, p *program) (application, error) {
 	c := p.serviceConfig()
 	c.PubSub = p.PubSub
+
+	return p.open(ctx, c)
+}
+
+func (p *program) open(ctx context.Context, c service.Config) (application, error) {
+	// With the flag -against, the release b0b24ad7 needs this option to keep its retries in the database.
+	if option := reflect.ValueOf(&c).Elem().FieldByName("StoredRetries"); option.IsValid() {
+		option.SetBool(strings.HasPrefix(p.Address, "amqp:"))
+	}
+
 	app, err := service.Open(ctx, p.database(), p.Address, c)
 	if err != nil {
 		return application{}, err

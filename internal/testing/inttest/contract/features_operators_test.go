@@ -105,7 +105,7 @@ func (s *shop) statusOfRetry() {
 	var r row
 	s.Until(s.t, "status shows the retry", func() bool {
 		r, _ = s.status(jobs.Name)
-		return r.retrying != "0" // on RabbitMQ, it passes from one retry queue to the next
+		return r.retrying != "0"
 	})
 	if r.retrying != "1" {
 		s.t.Errorf("one retry waits:\n%s", r.text)

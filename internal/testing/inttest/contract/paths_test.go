@@ -60,28 +60,28 @@ type gap struct {
 	reason    string
 }
 
-const storedEntry = "`service.Open` with `StoredRetries` and `Options.Lane`"
+const laneEntry = "`service.Open` with `Options.Lane`"
 
 var paths = []path{
 	{
 		name: "bare", broker: "RabbitMQ", entry: "`service.Open` with only `Name` and `Migrate`", tier: longTier,
-		server: onRabbitMQ, enter: withoutLocks(serviceAtURL), bare: true, gaps: []gap{noLanes},
-	},
-	{
-		name: "stored", broker: "RabbitMQ", entry: storedEntry,
-		server: onStoredQueues, enter: withLaneRule(storedOnOwnQueues), check: checkTwoQueues, inSilence: takeover,
-	},
-	{
-		name: "stored-classic", broker: "RabbitMQ, another team's classic queue", entry: storedEntry, tier: fullTier,
-		server: onTheirQueues(nil), enter: withLaneRule(storedOnTheirQueues),
-	},
-	{
-		name: "stored-quorum", broker: "RabbitMQ, another team's quorum queue", entry: storedEntry, tier: fullTier,
-		server: onTheirQueues(plainQuorum), enter: withLaneRule(storedOnTheirQueues),
+		server: onRabbitMQ, enter: withoutLocks(serviceAtURL), bare: true, gaps: []gap{noLanes}, check: checkTwoQueues,
 	},
 	{
 		name: "rabbitmq", broker: "RabbitMQ", entry: "`service.Open`",
-		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes}, inSilence: takeover,
+		server: onRabbitMQ, enter: serviceAtURL, gaps: []gap{noLanes}, check: checkTwoQueues, inSilence: takeover,
+	},
+	{
+		name: "lanes", broker: "RabbitMQ", entry: laneEntry,
+		server: onQueuesWithLanes, enter: withLaneRule(serviceAtURL), check: checkTwoQueues, inSilence: takeover,
+	},
+	{
+		name: "lanes-classic", broker: "RabbitMQ, another team's classic queue", entry: laneEntry, tier: fullTier,
+		server: onTheirQueues(nil), enter: withLaneRule(serviceOnTheirQueues),
+	},
+	{
+		name: "lanes-quorum", broker: "RabbitMQ, another team's quorum queue", entry: laneEntry, tier: fullTier,
+		server: onTheirQueues(plainQuorum), enter: withLaneRule(serviceOnTheirQueues),
 	},
 	{
 		name: "router", broker: "RabbitMQ", entry: "`router.New`",
@@ -245,7 +245,7 @@ var (
 )
 
 // mainPaths are the uses that most users have. CI runs all their scenarios, and the sweep runs on them.
-var mainPaths = []path{pathNamed("stored"), pathNamed("rabbitmq"), pathNamed("mill-pair-lanes")}
+var mainPaths = []path{pathNamed("rabbitmq"), pathNamed("lanes"), pathNamed("mill-pair-lanes")}
 
 func pathNamed(name string) path {
 	return paths[slices.IndexFunc(paths, func(p path) bool { return p.name == name })]

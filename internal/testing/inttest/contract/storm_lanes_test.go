@@ -29,9 +29,9 @@ type laneQueue struct {
 }
 
 var (
-	theirClassicQueue = laneQueue{"classic", "stored-classic", amqp.Table{"x-queue-type": "classic"}}
-	theirQuorumQueue  = laneQueue{"quorum", "stored-quorum", plainQuorum}
-	sekalisQueue      = laneQueue{"own", "stored", nil}
+	theirClassicQueue = laneQueue{"classic", "lanes-classic", amqp.Table{"x-queue-type": "classic"}}
+	theirQuorumQueue  = laneQueue{"quorum", "lanes-quorum", plainQuorum}
+	sekalisQueue      = laneQueue{"own", "lanes", nil}
 )
 
 // laneStorm is a bank with two instances whose repository relies on Options.Lane alone: it locks no account.

@@ -12,7 +12,7 @@ import (
 func (s *storm) drain() {
 	idle := func() bool {
 		return s.count(`(SELECT FROM sekali_outbox UNION ALL SELECT FROM sekali_outbox_later
-			UNION ALL SELECT FROM sekali_order_held) rows`) == 0 && (!s.server.lanes || s.count("sekali_queued") == 0)
+			UNION ALL SELECT FROM sekali_order_held UNION ALL SELECT FROM sekali_queued) rows`) == 0
 	}
 	s.settle("the outbox is empty, and nothing is held", idle)
 	for _, in := range s.running() {

@@ -77,11 +77,9 @@ func TestStormLosesAndDoublesNothing(t *testing.T) {
 		})
 		// A killed instance keeps its partitions and the leases of its retries for a while. A copy that came after the fix
 		// would resolve its letter without a redrive.
-		if server.lanes {
-			s.settle("the messages of killed instances have come again", func() bool {
-				return (server.admin == nil || s.atEnd()) && s.count("sekali_queued") == 0
-			})
-		}
+		s.settle("the messages of killed instances have come again", func() bool {
+			return (server.admin == nil || s.atEnd()) && s.count("sekali_queued") == 0
+		})
 		s.step("the backlog")
 
 		testkit.Exec(t, s.db, "INSERT INTO fixed DEFAULT VALUES")

@@ -92,10 +92,7 @@ func (b *sweptBank) keepRunning() {
 		b.t.Fatalf("the service has ended by itself, with %s", state)
 	}
 
-	b.endLeases(relayLease, laneLeases, turnLeases)
-	if b.serviceRedrives() {
-		b.endLeases(redriveLeases)
-	}
+	b.endLeases(relayLease, laneLeases, turnLeases, redriveLeases)
 	b.replaceInstance()
 }
 
@@ -106,10 +103,6 @@ const (
 	laneLeases    = "UPDATE sekali_queued SET due_at = now() WHERE holder <> ''"
 	turnLeases    = "UPDATE sekali_turns SET ends_at = now()"
 )
-
-// serviceRedrives reports whether the service holds the leases of a redrive, because the CLI has no URL of the broker,
-// or because redrives wait in the database.
-func (b *sweptBank) serviceRedrives() bool { return b.server.flags == nil || b.server.storedRetries }
 
 func (b *sweptBank) endLeases(statements ...string) {
 	for _, statement := range statements {
@@ -128,15 +121,11 @@ func (b *sweptBank) operate(isDone func() bool, command string, args ...string) 
 		status := cli.Cmd.ProcessState.ExitCode()
 		succeeded := isDone()
 
-		switch {
-		case status == 0 && !succeeded:
+		if status == 0 && !succeeded {
 			b.t.Fatalf("sekali dlq %s exits with status 0, but has not done its work:\n%s%s", command, &cli.Out, &cli.Log)
-		case status == 0:
-		case b.saboteur.hasKilled(cli), b.saboteur.hasStruck() && (status == failed || status == needsOperator):
-			if !b.serviceRedrives() {
-				b.endLeases(redriveLeases)
-			}
-		default:
+		}
+		struck := b.saboteur.hasKilled(cli) || b.saboteur.hasStruck() && (status == failed || status == needsOperator)
+		if status != 0 && !struck {
 			b.t.Fatalf("sekali dlq %s exits with status %d:\n%s%s", command, status, &cli.Out, &cli.Log)
 		}
 
@@ -232,9 +221,5 @@ func (b *sweptBank) resolveLateCopies() {
 const openLetters = `SELECT message_key, count(*) FROM sekali_dead_letters WHERE state IN ('waiting', 'parked') GROUP BY 1`
 
 func (b *sweptBank) tablesAreEmpty() bool {
-	if b.server.lanes && b.count("sekali_queued") > 0 {
-		return false
-	}
-
-	return b.count("sekali_outbox") == 0
+	return b.count("sekali_queued") == 0 && b.count("sekali_outbox") == 0
 }

@@ -74,7 +74,7 @@ func (s scenario) open() (*service.App, error) {
 	} else {
 		c.Router.Stack.Delays = delays
 	}
-	c.Router.Stack.InPlace = time.Millisecond // a call waits in a retry queue, as with a realistic Timeout
+	c.Router.Stack.InPlace = time.Millisecond // a call is retried from the database, as with a realistic Timeout
 	if s.Broker == service.Watermill {
 		c.Lane = service.NoLane
 	}

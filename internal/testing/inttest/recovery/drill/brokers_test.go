@@ -3,7 +3,6 @@
 package drill
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
@@ -18,12 +17,8 @@ type server struct {
 	// watermill names the services that are Watermill applications.
 	watermill []string
 	stock     stockTopic
-	// stored gives all services StoredRetries, and stock key lanes. Billing has those if stock is inLanes.
-	stored bool
-	// retrying counts the events of stock that wait for a retry in billing. It is nil if retries wait in the outbox.
-	retrying func() int
-	// loseRetries purges those events, and returns their number.
-	loseRetries func() int
+	// lanes gives stock key lanes. Billing has those if stock is inLanes.
+	lanes bool
 	// queued returns the bodies in a queue once no one consumes it, and leaves them there. It is nil if it cannot.
 	queued func(queue string) [][]byte
 	// lose destroys all queues, and returns the broker that is left or takes its place.
@@ -34,22 +29,6 @@ func onRabbitMQ(t *testing.T) server {
 	s := server{url: testkit.NewVirtualHost(t), reachable: true}
 	ch := testkit.Channel(t, s.url)
 
-	overRetries := func(count func(queue string) int) func() int {
-		return func() (n int) {
-			for _, queue := range testkit.Queues(t, s.url) {
-				if strings.Contains(queue, "stock_billing.retry.") {
-					n += count(queue)
-				}
-			}
-			return n
-		}
-	}
-	s.retrying = overRetries(func(queue string) int { return testkit.Depth(t, ch, queue) })
-	s.loseRetries = overRetries(func(queue string) int {
-		n, err := ch.QueuePurge(queue, false)
-		testkit.Must(t, err)
-		return n
-	})
 	s.queued = func(queue string) (bodies [][]byte) {
 		own := testkit.Channel(t, s.url)
 		testkit.Until(t, "the broker has noticed the kill", func() bool {

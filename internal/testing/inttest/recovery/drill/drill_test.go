@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -85,30 +84,33 @@ func TestARestoredServiceCatchesUpWithEveryEffectOnce(t *testing.T) {
 	}
 }
 
-// hasRetries reports whether a backup has retries for ActiveMQ's queues in its outbox. With these on their way, reconcile
-// can only count the missing messages, and not name them.
+// hasRetries reports whether a backup has stored retries. Their messages are unhandled after the restore, but not missing.
 func hasRetries(t *testing.T, backup database) bool {
 	db := backup.pool(t)
 	defer db.Close()
 
-	const forQueues = " WHERE topic LIKE 'Consumer.%'"
-	return testkit.Count(t, db, "SELECT count(*) FROM sekali_outbox_later"+forQueues) > 0 ||
-		testkit.Count(t, db, "SELECT count(*) FROM sekali_outbox"+forQueues) > 0
+	return testkit.Count(t, db, "SELECT count(*) FROM sekali_queued") > 0
 }
 
-// wantLostByAKill compares the list with what is neither in the database of stock nor in its queues.
+// wantLostByAKill compares the list with what stock has neither handled, nor in its queues, nor among its stored retries.
 func (s *shop) wantLostByAKill() {
 	s.t.Helper()
 	s.pause()
 	s.until("the relays have sent all", s.quiet())
 
-	var queued []string
+	var bodies [][]byte
 	for _, queue := range []string{"orders_stock", "confirmed_stock", "timeouts_stock"} {
-		for _, body := range s.server.queued(queue) {
-			var e event
-			testkit.Must(s.t, json.Unmarshal(body, &e))
-			queued = append(queued, e.at("stock"))
-		}
+		bodies = append(bodies, s.server.queued(queue)...)
+	}
+	for _, row := range selectAll(s.t, s.nodes["stock"].db, "SELECT payload FROM sekali_queued") {
+		bodies = append(bodies, []byte(row[0].String))
+	}
+
+	var queued []string
+	for _, body := range bodies {
+		var e event
+		testkit.Must(s.t, json.Unmarshal(body, &e))
+		queued = append(queued, e.at("stock"))
 	}
 	s.wantMissing(except(s.unhandled(), queued), "--peek", "1000")
 	s.resume()
@@ -133,17 +135,18 @@ func TestALostBrokerIsRefilled(t *testing.T) {
 	}
 }
 
+// lateRetries are the messages of billing that wait because its office is closed.
+const lateRetries = "sekali_queued WHERE holder = '' AND due_at > now() + interval '1 hour'"
+
 // loseBroker destroys the queues while messages wait for stock, and those of billing for a retry. Then the services run.
 func (s *shop) loseBroker() {
 	s.t.Helper()
 	billing := s.nodes["billing"].db
-	if s.server.retrying != nil {
-		testkit.Exec(s.t, billing, "INSERT INTO closed VALUES (1)")
-		s.pass(closedAfter)
-		s.until("messages wait for a retry", func() bool { return s.server.retrying() > 10 })
-		if got := s.missing("--grace", "10s"); len(got) > 0 {
-			s.t.Errorf("these wait for a retry, and are listed as missing: %q", got)
-		}
+	testkit.Exec(s.t, billing, "INSERT INTO closed VALUES (1)")
+	s.pass(closedAfter)
+	s.until("messages wait for a retry", func() bool { return s.count("billing", lateRetries) > 10 })
+	if got := s.missing("--grace", "10s"); len(got) > 0 {
+		s.t.Errorf("these wait for a retry, and are listed as missing: %q", got)
 	}
 
 	s.nodes["stock"].Kill()
@@ -168,16 +171,8 @@ func (s *shop) loseBroker() {
 	}
 	s.reach("billing", s.pass(closedAfter))
 
-	// These retries pass through billing every second. Those that it had at the loss are in the new queues.
-	if seen := time.Now(); s.server.loseRetries != nil {
-		s.until("no retry is left", func() bool {
-			if n := s.server.loseRetries(); n > 0 {
-				s.t.Logf("%d retries have outlived their queues", n)
-				seen = time.Now()
-			}
-			return time.Since(seen) > 3*retryDelay
-		})
-	}
+	// The retries have outlived the broker.
+	testkit.Exec(s.t, billing, "UPDATE sekali_queued SET due_at = created_at WHERE holder = ''")
 }
 
 func TestARecoveryThatIsKilledOrRepeatedChangesNothingMore(t *testing.T) {

@@ -14,7 +14,6 @@ import (
 
 	"github.com/sekali-mq/sekali/examples/brokers/nats"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -32,8 +31,8 @@ type settings struct {
 	// Watermill makes it an application with its own router and stock Pub/Subs.
 	Watermill bool       `json:"watermill"`
 	Stock     stockTopic `json:"stock"`
-	// Stored sets StoredRetries, and replaces Options.Order with Options.Lane in stock.
-	Stored bool `json:"stored"`
+	// Lanes replaces Options.Order with Options.Lane in stock.
+	Lanes bool `json:"lanes"`
 	// Second is the release after the restore, whose handlers publish other events.
 	Second bool `json:"second"`
 }
@@ -90,8 +89,6 @@ func (p *program) open(ctx context.Context) (*service.App, error) {
 			return nil, err
 		}
 		return service.OpenOn(ctx, db, b, c)
-	case !p.Stored && strings.HasPrefix(p.Broker, "amqp"):
-		c.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{retryDelay, time.Hour}}
 	}
 	c.PubSub = true
 

@@ -86,7 +86,7 @@ func (p *program) acceptOrders(publish handler) {
 func (p *program) stock() {
 	tell := func(ctx context.Context, e event) error { return stockEvents(e.What).Publish(ctx, p.app, e) }
 
-	service.Handle(p.app, orderEvents, p.reserve(tell), inOrder(p.Stored))
+	service.Handle(p.app, orderEvents, p.reserve(tell), inOrder(p.Lanes))
 
 	service.Handle(p.app, confirmed, p.confirm, service.Options{})
 
@@ -127,7 +127,7 @@ func (p *program) confirm(ctx context.Context, e event) error {
 
 // billing charges each picked order. It has a reminder, which the answer of its own call cancels.
 func (p *program) billing() {
-	ordered := inOrder(p.Stored && p.Stock == inLanes)
+	ordered := inOrder(p.Lanes && p.Stock == inLanes)
 	for _, what := range []string{"reserved", "noted", "expired"} {
 		service.Handle(p.app, stockEvents(what), p.effect, ordered)
 	}
@@ -159,7 +159,7 @@ func (p *program) settleCharge(ctx context.Context, e event) error {
 	return errors.Join(err, p.effect(ctx, e))
 }
 
-// invoice waits in a retry queue for long while the table closed has a row.
+// invoice is retried much later while the table closed has a row.
 func (p *program) invoice(ctx context.Context, e event) error {
 	var closed int
 	if err := p.app.DB().QueryRowContext(ctx, "SELECT count(*) FROM closed").Scan(&closed); err != nil {

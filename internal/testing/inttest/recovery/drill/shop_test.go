@@ -79,7 +79,7 @@ func (s *shop) start(name string) *node {
 	n.Broker = s.server.url
 	n.Watermill = slices.Contains(s.server.watermill, name)
 	n.Stock = s.server.stock
-	n.Stored = s.server.stored
+	n.Lanes = s.server.lanes
 	n.command = startService(s.t, n.settings)
 
 	return n

@@ -61,7 +61,7 @@ func TestReceiptsTellWhatClaimsCannot(t *testing.T) {
 		r.publish(plain, "held")
 		r.publish(keyed, "k held")
 		r.until("all are settled", func() bool {
-			return r.count("sekali_order_held") == 2 && r.count("sekali_dead_letters") == 2 && r.count("sekali_outbox_later") == 3
+			return r.count("sekali_order_held") == 2 && r.count("sekali_dead_letters") == 2 && r.count("sekali_queued") == 3
 		})
 		stop() // the last ones are written now
 

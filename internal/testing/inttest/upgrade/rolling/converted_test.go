@@ -30,8 +30,7 @@ func TestOldAndNewPairShareQueueAndClaims(t *testing.T) {
 // deployPairBeside replaces the release's build by the checkout on package sekaliamqp, and rolls back. The build tags
 // choose the Pub/Sub of the release's build.
 func deployPairBeside(t *testing.T, tags string) {
-	t.Chdir("../..")
-	const program = "./upgrade/rolling/converted"
+	const program = "./converted"
 	programs := map[string]string{
 		"old": release.BuildInModule(t, release.Previous, program, tags),
 		"new": release.BuildInModule(t, release.Checkout, program, "pair"),

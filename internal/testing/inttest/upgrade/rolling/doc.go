@@ -4,6 +4,6 @@
 // The program in service runs on RabbitMQ, and follows docs/upgrading.md, also as a role that is not the owner.
 // The program in bank shares stored lanes on Kafka and Artemis.
 // The program in converted moves from watermill-amqp to package sekaliamqp, and back. It also upgrades on sekaliamqp.
-// The program in depot turns StoredRetries on, and goes back to the release in two deploys. It also upgrades with
-// stored retries and lanes.
+// The program in depot moves its retries from RabbitMQ, ActiveMQ and NATS to the database, and goes back by each way of
+// docs/upgrading.md. It also upgrades with stored retries and lanes.
 package rolling

@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// The permissions page of the previous release names these for a service without KeepSent and StoredRetries.
+// The permissions page of the previous release names these for a service without KeepSent and stored retries.
 var (
 	releasedTables = strings.Fields(`processed_messages sekali_crashes sekali_consumers sekali_actions sekali_processes
 		sekali_history sekali_instances sekali_dead_letters sekali_dead_letter_events sekali_letter_originals

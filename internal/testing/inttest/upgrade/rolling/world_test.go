@@ -142,6 +142,7 @@ func (w *world) publish(id string) {
 
 func (w *world) empty() bool {
 	n := w.count("SELECT COUNT(*) FROM sekali_outbox_later") + w.count("SELECT COUNT(*) FROM sekali_outbox")
+	n += w.count("SELECT COUNT(*) FROM sekali_queued")
 	queues := []string{"orders", "charges", "events"}
 	if w.ordered {
 		n, queues = n+w.count("SELECT COUNT(*) FROM sekali_order_held"), append(queues, "changes")

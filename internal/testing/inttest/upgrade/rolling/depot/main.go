@@ -1,4 +1,4 @@
-// Depot is the program that the test of StoredRetries builds against a release and against the checkout. It records how
+// Depot is the program that the tests of stored retries build against a release and against the checkout. It records how
 // each message has arrived. The end of standard input stops it gracefully.
 package main
 
@@ -19,9 +19,13 @@ import (
 
 	_ "github.com/jackc/pgx/v5/stdlib" // driver "pgx"
 
+	"github.com/sekali-mq/sekali/examples/brokers/nats"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/activemq"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -29,10 +33,14 @@ var (
 	build     = flag.String("build", "", "name with which this instance signs its work")
 	driver    = flag.String("driver", "", "pgx or mysql")
 	dsn       = flag.String("dsn", "", "data source name")
-	brokerURL = flag.String("broker", "", "URL of RabbitMQ")
-	stored    = flag.Bool("stored", false, "set StoredRetries")
+	brokerURL = flag.String("broker", "", "URL of RabbitMQ, ActiveMQ or NATS")
+	topic     = flag.String("topic", "", "topic of the entries")
+	stored    = flag.Bool("stored", false, "set StoredRetries, which only the release has")
+	table     = flag.Bool("table", false, "pass the transport through sqlqueue.Open")
 	lane      = flag.String("lane", "", "set Options.Lane")
 )
+
+const serviceName = "depot"
 
 type entry struct {
 	Account int `json:"account"`
@@ -69,24 +77,21 @@ func run(ctx context.Context) error {
 		db = mysqlinbox.Database(pool, mysqlinbox.Config{})
 	}
 
-	config := service.Config{Name: "depot", Concurrency: 4, Migrate: true, Keep: 30 * service.Day}
+	config := service.Config{Name: serviceName, Concurrency: 4, Migrate: true, Keep: 30 * service.Day}
 	config.Router.Stack.InPlace = time.Millisecond
-	options := service.Options{KeyFunc: inbox.KeyFunc("id", keyOf), MaxAttempts: 1000}
 	if *stored {
-		if option := reflect.ValueOf(&config).Elem().FieldByName("StoredRetries"); option.IsValid() { // only b0b24ad7 has it
-			option.SetBool(true)
-		}
-		options.Lane = *lane
+		reflect.ValueOf(&config).Elem().FieldByName("StoredRetries").SetBool(true)
 	}
 
-	app, err := service.Open(ctx, db, *brokerURL, config)
+	app, err := open(ctx, pool, db, config)
 	if err != nil {
 		return err
 	}
 	defer app.Close()
 
+	options := service.Options{KeyFunc: inbox.KeyFunc("id", keyOf), MaxAttempts: 1000, Lane: *lane}
 	handler := func(ctx context.Context, e entry) error { return book(ctx, app.DB(), e) }
-	service.Handle(app, service.Topic[entry]{Name: "entries"}, handler, options)
+	service.Handle(app, service.Topic[entry]{Name: *topic}, handler, options)
 	if err := app.Start(ctx); err != nil {
 		return err
 	}
@@ -96,18 +101,46 @@ func run(ctx context.Context) error {
 	return app.Wait()
 }
 
+// open passes the URL of the broker if it can. A transport of its own lives until the process exits.
+func open(ctx context.Context, pool *sql.DB, db inbox.Database, config service.Config) (*service.App, error) {
+	var transport broker.Broker
+	var err error
+	switch {
+	case strings.HasPrefix(*brokerURL, "nats:"):
+		transport, err = nats.Open(*brokerURL, serviceName)
+	case *table:
+		transport, err = activemq.New(*brokerURL, activemq.Config{Service: serviceName})
+	default:
+		return service.Open(ctx, db, *brokerURL, config)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	if *table {
+		transport, err = sqlqueue.Open(ctx, pool, transport, sqlqueue.Config{})
+		if err != nil {
+			return nil, err
+		}
+	}
+
+	return service.OpenOn(ctx, db, transport, config)
+}
+
 func keyOf(m inbox.Message) (string, error) {
 	var described strings.Builder
 	for _, name := range []string{"number", "digest", "tags"} {
 		value, _ := m.Header(name)
 		fmt.Fprintf(&described, " %T=%[1]v", value)
 	}
-	typedHeaders.Store(m.MessageID(), described.String())
+	id, _ := m.Header("event_id")
+	key := fmt.Sprint(id)
+	typedHeaders.Store(key, described.String())
 
-	return m.MessageID(), nil
+	return key, nil
 }
 
-// book records an entry with the highest number that its account had. A frozen entry is retried every 5 s.
+// book records an entry with the highest number that its account had.
 func book(ctx context.Context, db *sql.DB, e entry) error {
 	var fault string
 	var previous int
@@ -123,6 +156,8 @@ func book(ctx context.Context, db *sql.DB, e entry) error {
 		return service.Permanent(errors.New("the entry is rejected"))
 	case "frozen":
 		return service.RetryAfter(errors.New("the account is frozen"), 5*time.Second)
+	case "postponed":
+		return service.RetryAfter(errors.New("the entry is postponed"), time.Hour)
 	}
 
 	metadata := service.Metadata(ctx)

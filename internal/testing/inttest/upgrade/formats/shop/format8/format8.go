@@ -1,6 +1,6 @@
 // Package format8 has three programs on RabbitMQ, which store what no earlier recording has:
 //
-//   - [Stock] has StoredRetries and lanes: retries and holds in a table, their leases, and the handlers of its release.
+//   - [Stock] has lanes: retries and holds in a table, their leases, and the handlers of its release.
 //   - [Till] gets compressed messages, whose claims and calls have aliases.
 //   - [Desk] is a Watermill application on package sekaliamqp, with events that no queue took.
 package format8

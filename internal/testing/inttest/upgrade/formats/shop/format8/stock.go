@@ -3,7 +3,6 @@ package format8
 import (
 	"context"
 	"fmt"
-	"reflect"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -43,11 +42,7 @@ type Stock struct {
 // OpenStock starts a release that has handlers for these message types.
 func OpenStock(t testing.TB, base *shop.Shop, types ...string) *Stock {
 	t.Helper()
-	var config service.Config
-	if option := reflect.ValueOf(&config).Elem().FieldByName("StoredRetries"); option.IsValid() { // only b0b24ad7 has it
-		option.SetBool(true)
-	}
-	s := &Stock{instance: open(t, base, base.URL, config)}
+	s := &Stock{instance: open(t, base, base.URL, service.Config{})}
 	s.DeclareQueue(Moves)
 
 	for _, name := range types {

@@ -2,7 +2,6 @@ package contract
 
 import (
 	"context"
-	"reflect"
 	"regexp"
 	"strings"
 	"testing"
@@ -12,11 +11,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
-	"github.com/sekali-mq/sekali/router/service"
 )
 
 const (
-	// accountRule is the Options.Lane of the jobs. The events have none, so they show stored retries without lanes.
+	// accountRule is the Options.Lane of the jobs. The events have none.
 	accountRule = "json:/group"
 	// eventExchange is all that a service on another team's queues may write to. It does not route to the jobs' queue.
 	eventExchange = "amq.direct"
@@ -34,48 +32,25 @@ func withLaneRule(enter entry) entry {
 	}
 }
 
-// storedOnOwnQueues is a service with StoredRetries that declares its queues.
-func storedOnOwnQueues(ctx context.Context, p *program) (application, error) {
-	return p.openStored(ctx, p.serviceConfig())
-}
-
-// storedOnTheirQueues is a service with StoredRetries for the server of onTheirQueues.
-func storedOnTheirQueues(ctx context.Context, p *program) (application, error) {
+// serviceOnTheirQueues is for the server of onTheirQueues.
+func serviceOnTheirQueues(ctx context.Context, p *program) (application, error) {
 	c := p.serviceConfig()
 	c.NoDeclare = true
 	c.Router.Topology = nil
 	c.Router.Topics = rabbit.Queues()
 	c.Router.Topics.Exchange = func(string) string { return eventExchange }
 
-	return p.openStored(ctx, c)
+	return p.open(ctx, c)
 }
 
-func (p *program) openStored(ctx context.Context, c service.Config) (application, error) {
-	setField(&c, "StoredRetries", true)
-	app, err := service.Open(ctx, p.database(), p.Address, c)
-	if err != nil {
-		return application{}, err
-	}
-
-	return p.asService(app), nil
-}
-
-// setField sets a field that older releases lack, because the program of -against must compile without it.
-func setField(config any, name string, value any) {
-	if field := reflect.ValueOf(config).Elem().FieldByName(name); field.IsValid() {
-		field.Set(reflect.ValueOf(value))
-	}
-}
-
-// onStoredQueues is an empty virtual host for a service with StoredRetries and Options.Lane.
-func onStoredQueues(t *testing.T, _ site) *server {
+// onQueuesWithLanes is an empty virtual host for a service with Options.Lane.
+func onQueuesWithLanes(t *testing.T, _ site) *server {
 	return keyLaneServer(testkit.NewVirtualHost(t))
 }
 
 func keyLaneServer(url string) *server {
 	s := rabbitMQServer(url, false)
 	s.lanes = true
-	s.storedRetries = true
 
 	return s
 }

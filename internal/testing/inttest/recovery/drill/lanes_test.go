@@ -8,15 +8,15 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// withStoredRetries is RabbitMQ for services with StoredRetries. Stock has key lanes, and billing has them if stock is inLanes.
-func withStoredRetries(stock stockTopic) func(*testing.T) server {
+// withLanes is RabbitMQ for a stock that has key lanes. Billing has them if stock is inLanes.
+func withLanes(stock stockTopic) func(*testing.T) server {
 	return func(t *testing.T) server {
 		s := onRabbitMQ(t)
-		return server{url: s.url, reachable: true, lose: s.lose, stock: stock, stored: true}
+		return server{url: s.url, reachable: true, lose: s.lose, stock: stock, lanes: true}
 	}
 }
 
-func TestARestoredServiceWithStoredRetriesKeepsTheOrderOfItsLanes(t *testing.T) {
+func TestARestoredServiceKeepsTheOrderOfItsLanes(t *testing.T) {
 	t.Parallel()
 	for _, run := range []struct {
 		name, restored, driver string
@@ -26,7 +26,7 @@ func TestARestoredServiceWithStoredRetriesKeepsTheOrderOfItsLanes(t *testing.T) 
 		{"mariadb-billing", "billing", mariadb, inLanes},
 	} {
 		t.Run(run.name, func(t *testing.T) {
-			s := newShop(t, withStoredRetries(run.stock), run.driver)
+			s := newShop(t, withLanes(run.stock), run.driver)
 			s.restoreAfterBurst(run.restored)
 			s.recover(run.restored)
 			s.finish()
@@ -34,20 +34,18 @@ func TestARestoredServiceWithStoredRetriesKeepsTheOrderOfItsLanes(t *testing.T) 
 	}
 }
 
-func TestTwoDatabasesWithStoredRetriesAreRecoveredTogether(t *testing.T) {
-	newShop(t, withStoredRetries(inLanes), postgres).recoverTogether("stock", "billing")
+func TestTwoDatabasesWithLanesAreRecoveredTogether(t *testing.T) {
+	newShop(t, withLanes(inLanes), postgres).recoverTogether("stock", "billing")
 }
 
-func TestALostBrokerIsRefilledWithoutTheStoredRetries(t *testing.T) {
-	const waiting = "sekali_queued WHERE topic = 'stock_billing' AND holder = '' AND due_at > now() + interval '1 hour'"
-
-	s := newShop(t, withStoredRetries(inLanes), postgres)
+func TestALostBrokerIsRefilledWithoutTheWaitingRetries(t *testing.T) {
+	s := newShop(t, withLanes(inLanes), postgres)
 	billing := s.nodes["billing"].db
 	testkit.Exec(t, billing, "INSERT INTO closed VALUES (1)")
 	s.pass(closedAfter)
 	s.pause()
 	s.until("only the retries of billing are left", s.quiet())
-	retries := s.count("billing", waiting)
+	retries := s.count("billing", lateRetries)
 	if retries == 0 {
 		t.Fatal("no retry waits")
 	}

@@ -1,0 +1,113 @@
+//go:build long
+
+package rolling
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/examples/brokers/nats"
+	"github.com/sekali-mq/sekali/examples/brokers/servers"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/activemq"
+)
+
+// depotBroker is the broker of one depot.
+type depotBroker struct {
+	destination
+
+	queue     string // of the service, which is also the name of its consumer
+	reachable bool   // by the CLI
+	// retryFault is the fault of an entry whose retry the release keeps outside sekali_queued. It is short on RabbitMQ, where
+	// no one can end the wait in a retry queue.
+	retryFault string
+
+	bind    func()             // routes the topic to the queue, once the service has declared that
+	arrival func(entry) string // what the program records for a message that is as publish has sent it
+	retries func() int         // those that wait in the broker
+}
+
+func depotOnRabbitMQ(t *testing.T) depotBroker {
+	const queue = "entries"
+	url := testkit.NewVirtualHost(t)
+	ch := testkit.Channel(t, url)
+
+	publish := func(entries []entry) {
+		for _, e := range entries {
+			headers := amqp.Table{
+				"event_id": e.String(), "number": int64(e.number), "digest": []byte{0, 255}, "tags": []any{true, int16(7)},
+			}
+			testkit.Must(t, ch.Publish("amq.topic", "entry."+e.String(), false, false, amqp.Publishing{
+				MessageId: e.String(), CorrelationId: "c" + e.String(), Body: e.body(), DeliveryMode: amqp.Persistent, Headers: headers,
+			}))
+		}
+	}
+
+	return depotBroker{
+		destination: destination{url, queue, publish}, queue: queue, reachable: true, retryFault: "frozen",
+		bind: func() { testkit.Must(t, ch.QueueBind(queue, "entry.#", "amq.topic", false, nil)) },
+		arrival: func(e entry) string {
+			return fmt.Sprintf("amq.topic entry.%s c%[1]s int64=%d []uint8=[0 255] []interface {}=[true 7]", e, e.number)
+		},
+		retries: func() (n int) {
+			if slices.Contains(testkit.Queues(t, url), queue+".retry.5s") {
+				n = testkit.Depth(t, ch, queue+".retry.5s")
+			}
+			return n
+		},
+	}
+}
+
+func depotOnActiveMQ(t *testing.T) depotBroker {
+	url := testkit.ActiveMQURL(t)
+	producer, err := activemq.New(url, activemq.Config{Service: "depot"})
+	testkit.Must(t, err)
+
+	b := depotBehind(t, producer, url, testkit.Name(t))
+	b.reachable = true
+
+	return b
+}
+
+func depotOnNATS(t *testing.T) depotBroker {
+	server, err := servers.StartNATS(t.TempDir())
+	testkit.Must(t, err)
+	t.Cleanup(server.Stop)
+	producer, err := nats.Open(server.Address(), "depot")
+	testkit.Must(t, err)
+
+	return depotBehind(t, producer, server.Address(), "entries")
+}
+
+// depotBehind returns a broker whose headers are text, and on which the release keeps a retry as a timer in its outbox.
+func depotBehind(t *testing.T, producer broker.Broker, url, topic string) depotBroker {
+	t.Cleanup(func() { producer.Close() })
+
+	publish := func(entries []entry) {
+		var msgs []*message.Message
+		for _, e := range entries {
+			msg := message.NewMessage(e.String(), e.body())
+			msg.Metadata = message.Metadata{
+				"event_id": e.String(), "amqp-correlation-id": "c" + e.String(), "number": strconv.Itoa(e.number),
+				"digest": "00ff", "tags": "a,b",
+			}
+			msgs = append(msgs, msg)
+		}
+		for _, err := range producer.ToTopics().PublishEach(t.Context(), topic, msgs...) {
+			testkit.Must(t, err)
+		}
+	}
+
+	return depotBroker{
+		destination: destination{url, topic, publish}, queue: producer.Queue(topic), retryFault: "postponed",
+		bind:    func() {},
+		arrival: func(e entry) string { return fmt.Sprintf("  c%s string=%d string=00ff string=a,b", e, e.number) },
+		retries: func() int { return 0 },
+	}
+}
