@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // LanePrefetch is the prefetch of each RabbitMQ queue with KeyLanes, whatever its consumer's settings are. A quorum queue
