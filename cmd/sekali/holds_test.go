@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -56,7 +57,7 @@ func TestOperatorsSeeAHeldLaneAndCannotPassItsLetter(t *testing.T) {
 	c.call("retries", "run", "1", "--why", "hurry").wants(exitFailed, "no such retry")
 	c.call("inbox", "retry-now", "stock", "--why", "hurry").wants(exitFailed, "no retry")
 
-	web := a.Handler(func(*http.Request) (string, error) { return "ada", nil })
+	web := a.Handler(console.For(a, func(*http.Request) (string, error) { return "ada", nil }))
 	for _, path := range []string{"/sekali/retries", "/sekali/retry?id=2"} {
 		page := httptest.NewRecorder()
 		web.ServeHTTP(page, httptest.NewRequest(http.MethodGet, path, nil))

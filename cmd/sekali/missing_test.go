@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router"
@@ -63,7 +64,7 @@ func visitConsole(t *testing.T, app *service.App, path, form string, status int,
 	}
 	r, w := httptest.NewRequestWithContext(t.Context(), method, path, strings.NewReader(form)), httptest.NewRecorder()
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	app.Handler(func(*http.Request) (string, error) { return "ada", nil }).ServeHTTP(w, r)
+	app.Handler(console.For(app, func(*http.Request) (string, error) { return "ada", nil })).ServeHTTP(w, r)
 
 	if w.Code != status {
 		t.Errorf("%s: status %d, want %d:\n%s", path, w.Code, status, w.Body)
@@ -101,7 +102,7 @@ func TestStatusAndTheConsoleShowWhatTheBrokerHasLost(t *testing.T) {
 			t.Errorf("no JSON: %s", line)
 		}
 	}
-	overview := producer.Handler(func(*http.Request) (string, error) { return "ada", nil })
+	overview := producer.Handler(console.For(producer, func(*http.Request) (string, error) { return "ada", nil }))
 	testkit.Until(t, "the overview shows the loss", func() bool { // it finishes a slow comparison in the background
 		w := httptest.NewRecorder()
 		overview.ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", http.NoBody))

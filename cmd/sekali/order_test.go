@@ -15,6 +15,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -144,7 +145,7 @@ func (o *orderedDesk) browse(path string, form url.Values, status int, words ...
 	}
 
 	w := httptest.NewRecorder()
-	o.app.Handler(func(*http.Request) (string, error) { return "ada", nil }).ServeHTTP(w, r)
+	o.app.Handler(console.For(o.app, func(*http.Request) (string, error) { return "ada", nil })).ServeHTTP(w, r)
 	if w.Code != status || slices.ContainsFunc(words, func(s string) bool { return !strings.Contains(w.Body.String(), s) }) {
 		o.t.Fatalf("%s: want %d with %q, got %d:\n%s", path, status, words, w.Code, w.Body)
 	}

@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -73,7 +74,7 @@ func TestTheConsoleOfAServiceShowsWhatItsBrokerKnows(t *testing.T) {
 	} {
 		r := newBranch(newShop(t, places[0]), counting{&memory{name: "nats"}, count}, "stock", 0)
 		page := httptest.NewRecorder()
-		r.app.Handler(func(*http.Request) (string, error) { return "ada", nil }).
+		r.app.Handler(console.For(r.app, func(*http.Request) (string, error) { return "ada", nil })).
 			ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
 
 		text := strings.Join(strings.Fields(page.Body.String()), " ")

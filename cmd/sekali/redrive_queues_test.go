@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -118,7 +119,7 @@ func (r *branch) consoles() []visitor {
 	cli, link := r.console()
 	cli.sees(strings.TrimPrefix(link, cli.base), http.StatusOK)
 
-	server := httptest.NewServer(r.app.Handler(func(*http.Request) (string, error) { return "ada", nil }))
+	server := httptest.NewServer(r.app.Handler(console.For(r.app, func(*http.Request) (string, error) { return "ada", nil })))
 	r.t.Cleanup(server.Close)
 
 	return []visitor{cli, {t: r.t, client: server.Client(), base: server.URL + "/sekali/"}}

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/pinned"
 )
@@ -80,7 +81,7 @@ func TestReleasedOutputOfRepairs(t *testing.T) {
 		"order release missing --why x --yes", "order advance stock --dry-run", "order advance stock --why x --yes",
 	)
 
-	server := httptest.NewServer(o.app.Handler(func(*http.Request) (string, error) { return "ada", nil }))
+	server := httptest.NewServer(o.app.Handler(console.For(o.app, func(*http.Request) (string, error) { return "ada", nil })))
 	defer server.Close()
 	v := &consoleVisit{transcript: s, client: server.Client(), base: server.URL}
 	v.client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }

@@ -12,6 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
 	"github.com/sekali-mq/sekali/internal/operate/groups"
@@ -104,8 +105,8 @@ func TestReleasedRoutesOfAService(t *testing.T) {
 		VALUES ('orders.stock', 'order-1', '1', 'k', 1, 1000, FALSE, 0, 'uncertain')`)
 
 	mux := http.NewServeMux()
-	mux.Handle("/sekali/", o.app.Handler(func(*http.Request) (string, error) { return "ada", nil }))
-	mux.Handle("/stranger/", o.app.Handler(func(*http.Request) (string, error) { return "", http.ErrNoCookie }))
+	mux.Handle("/sekali/", o.app.Handler(console.For(o.app, func(*http.Request) (string, error) { return "ada", nil })))
+	mux.Handle("/stranger/", o.app.Handler(console.For(o.app, func(*http.Request) (string, error) { return "", http.ErrNoCookie })))
 	mux.Handle("/probe/", o.app.Handler(nil))
 	server := httptest.NewServer(mux)
 	defer server.Close()

@@ -17,6 +17,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
@@ -237,7 +238,7 @@ func loggedIn(c caller) visitor {
 
 // consoles returns a visitor of the CLI's console, and one of the latest instance's.
 func (l *laneShop) consoles(c caller) []visitor {
-	server := httptest.NewServer(l.app.Handler(func(*http.Request) (string, error) { return "ada", nil }))
+	server := httptest.NewServer(l.app.Handler(console.For(l.app, func(*http.Request) (string, error) { return "ada", nil })))
 	l.t.Cleanup(server.Close)
 
 	return []visitor{loggedIn(c), {t: l.t, client: server.Client(), base: server.URL + "/sekali/"}}

@@ -18,6 +18,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -171,7 +172,7 @@ func TestAnOperatorRunsAWatermillApplicationWithoutItsBroker(t *testing.T) {
 	get := c.pages()
 	ada := func(*http.Request) (string, error) { return "ada", nil }
 	embedded := httptest.NewRecorder()
-	a.Handler(ada).ServeHTTP(embedded, httptest.NewRequest(http.MethodGet, "/sekali/", http.NoBody))
+	a.Handler(console.For(a, ada)).ServeHTTP(embedded, httptest.NewRequest(http.MethodGet, "/sekali/", http.NoBody))
 	for _, overview := range []string{get("/"), embedded.Body.String()} {
 		testkit.Says(t, overview, "reserve stock", "Not counted")
 		if strings.Contains(overview, ">Backlog<") || strings.Contains(overview, ">unknown<") {
@@ -181,7 +182,7 @@ func TestAnOperatorRunsAWatermillApplicationWithoutItsBroker(t *testing.T) {
 	testkit.Says(t, get("/letters?queue=reserve+stock+(watermill)"), "no such item", `"queue?name=reserve%20stock"`)
 	getEmbedded := func(path string) string {
 		page := httptest.NewRecorder()
-		a.Handler(ada).ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/sekali"+path, http.NoBody))
+		a.Handler(console.For(a, ada)).ServeHTTP(page, httptest.NewRequest(http.MethodGet, "/sekali"+path, http.NoBody))
 		return page.Body.String()
 	}
 	for _, page := range []string{scrape(t, get), scrape(t, getEmbedded)} {

@@ -10,8 +10,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/visit"
 )
 
-// ErrViewer is returned with a user's name by [Config].Authorize, or by the function given to Handler in package
-// service. That user may read every page, and change nothing.
+// ErrViewer is returned with a user's name by [Config].Authorize, or by the function given to [For]. That user may read
+// every page, and change nothing.
 var ErrViewer = errors.New("you are a viewer: ask an operator")
 
 // entry is embedded under a name that is not exported.
@@ -21,9 +21,6 @@ type entry = visit.Entry
 func (h *Handler) forVisit(v visit.Visit) http.Handler {
 	own := *h
 	own.system, own.memory, own.base = cmp.Or(v.System, h.system), cmp.Or(v.Memory, h.memory), v.Base
-	if v.Authorize != nil {
-		own.config.Authorize = v.Authorize
-	}
 
 	return &own
 }

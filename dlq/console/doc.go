@@ -2,8 +2,8 @@
 // Operators search, edit and redrive dead letters in it, run retries and timers, pause consumers, and resolve uncertain
 // calls.
 //
-// App.Handler of package [github.com/sekali-mq/sekali/router/service] serves it for one service, and "sekali console" for
-// several. You import this package to return [ErrViewer] from your login, or to mount the console without package service.
+// [For] returns the console of one service of package [github.com/sekali-mq/sekali/router/service], and "sekali console"
+// serves it for several. [New] is for a program without package service.
 //
 // # Access
 //
@@ -41,7 +41,7 @@
 //     applications.
 //   - A letter's type is its AMQP type, or a usual header such as ce-type, type or Watermill's name. The body is not
 //     consulted.
-//   - The title is the service's name in App.Handler. In "sekali console", it is the chosen system, or else the first
+//   - The title is the service's name with [For]. In "sekali console", it is the chosen system, or else the first
 //     database.
 //
 // # Limits

@@ -8,14 +8,15 @@ import (
 	"net/http"
 	"os"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 const operator = "operator"
 
-// console is the web console behind basic authentication. It needs a login even on loopback, which other users and
+// guardedConsole is the web console behind basic authentication. It needs a login even on loopback, which other users and
 // web pages can reach. Beyond loopback, put TLS in front of it, and give each operator a name for the audit log.
-func console(app *service.App, address net.Addr) http.Handler {
+func guardedConsole(app *service.App, address net.Addr) http.Handler {
 	password := os.Getenv("CONSOLE_PASSWORD")
 	if password == "" {
 		if tcp, ok := address.(*net.TCPAddr); !ok || !tcp.IP.IsLoopback() {
@@ -25,7 +26,7 @@ func console(app *service.App, address net.Addr) http.Handler {
 		fmt.Printf("Web console: http://%s/sekali/ (user %s, password %s)\n", address, operator, password)
 	}
 
-	pages := app.Handler(func(*http.Request) (string, error) { return operator, nil }) // only reached after the login
+	pages := console.For(app, func(*http.Request) (string, error) { return operator, nil }) // only reached after the login
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		user, given, _ := r.BasicAuth()

@@ -36,7 +36,7 @@ func TestTheConsoleNeedsALogin(t *testing.T) {
 func TestBeyondLoopbackTheConsoleIsOffByDefault(t *testing.T) {
 	t.Setenv("CONSOLE_PASSWORD", "")
 	w := httptest.NewRecorder()
-	console(nil, &net.TCPAddr{IP: net.IPv4zero, Port: 8080}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/sekali/", nil))
+	guardedConsole(nil, &net.TCPAddr{IP: net.IPv4zero, Port: 8080}).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/sekali/", nil))
 
 	if w.Code != http.StatusNotFound {
 		t.Errorf("status %d, want 404", w.Code)

@@ -68,7 +68,7 @@ func run(ctx context.Context, listener net.Listener) (err error) {
 	mux := http.NewServeMux()
 	mux.Handle("/", otelhttp.NewHandler(newShop(app, env.settings).routes(), "api"))
 	mux.Handle("/sekali/ready", app.Handler(nil)) // the probe needs no login
-	mux.Handle("/sekali/", console(app, listener.Addr()))
+	mux.Handle("/sekali/", guardedConsole(app, listener.Addr()))
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: 5 * time.Second}
 
 	fmt.Printf(`Send this twice. It makes one order, one charge and one mail:

@@ -10,14 +10,16 @@ import (
 	"github.com/sekali-mq/sekali/internal/gauges"
 )
 
-// Health adds the queue depths, open dead letters and problems of a *service.App or a *console.Handler. Collections
-// share a reading for some seconds. What cannot be read has no values, and is reported in sekali.problems.
-func (t *Telemetry) Health(app interface {
+// Health adds the queue depths, open dead letters and problems that a *console.Handler shows. For a service, write
+// Health(console.For(app, nil)), which serves no page.
+//
+// Collections share a reading for some seconds. What cannot be read has no values, and is reported in sekali.problems.
+func (t *Telemetry) Health(console interface {
 	Gauges(ctx context.Context) []gauges.Sample
 },
 ) error {
-	if absent(app) {
-		return errors.New("add the health metrics: app is nil: open it first")
+	if absent(console) {
+		return errors.New("add the health metrics: console is nil: open it first, with console.For")
 	}
 
 	var all []metric.Observable
@@ -31,7 +33,7 @@ func (t *Telemetry) Health(app interface {
 	}
 
 	_, err := t.meter.RegisterCallback(isolated("the health", func(ctx context.Context, to metric.Observer) error {
-		for _, s := range app.Gauges(ctx) {
+		for _, s := range console.Gauges(ctx) {
 			attributes := make([]attribute.KeyValue, len(s.Labels))
 			for i, value := range s.Labels {
 				attributes[i] = attribute.String(s.Family.Labels[i], value)

@@ -4,7 +4,8 @@
 //	metrics := sekaliprom.New()
 //	app, err := service.Open(ctx, database, brokerURL, service.Config{Name: "shop", Hooks: metrics.Hooks()})
 //	...
-//	prometheus.MustRegister(metrics, sekaliprom.Outbox(app.Outbox()), sekaliprom.Calls(app.Calls()), sekaliprom.Health(app))
+//	prometheus.MustRegister(metrics, sekaliprom.Outbox(app.Outbox()), sekaliprom.Calls(app.Calls()))
+//	prometheus.MustRegister(sekaliprom.Health(console.For(app, nil)))
 //
 // [Metrics] counts what this process does. [Outbox], [Calls] and [Order] read their tables at each scrape, and [Ready]
 // exports the readiness probe. [Health] adds what all instances of a service share: queue depths, open dead letters,
@@ -24,7 +25,7 @@
 //	...
 //	prometheus.MustRegister(metrics, sekaliprom.Outbox(out), sekaliprom.Calls(ledger))
 //
-// Health then takes a *console.Handler. [inbox.Hooks.And] combines these hooks with others.
+// Health then takes the result of console.New. [inbox.Hooks.And] combines these hooks with others.
 //
 // The package is a separate module. The [guide] has a dashboard and alerts for its metrics.
 //

@@ -9,8 +9,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/gauges"
 )
 
-// Health returns the queue depths, open dead letters and problems of a *service.App or a *console.Handler. Scrapes
-// share a reading, which is at most a minute old. What cannot be read has no series, and is reported in sekali_problems.
+// Health returns the queue depths, open dead letters and problems that a *console.Handler shows. For a service, write
+// Health(console.For(app, nil)), which serves no page.
+//
+// Scrapes share a reading, which is at most a minute old. What cannot be read has no series, and is reported in sekali_problems.
 // "sekali console" exports the same gauges. These need more explanation than their help texts give:
 //
 //   - sekali_healthy has the scope "system" or "service". It is 1 if there is a consumer, an endpoint or a running relay,
@@ -30,16 +32,16 @@ import (
 //   - The gauges of uncertain calls and of ordered groups have a series only while there are any.
 //
 // Beyond 50 queues without a consumer, the rest share the label "(other queues)".
-func Health(app interface {
+func Health(console interface {
 	Gauges(ctx context.Context) []gauges.Sample
 },
 ) prometheus.Collector {
-	if absent(app) {
-		refusal := prometheus.NewInvalidDesc(errors.New("sekaliprom.Health: app is nil: open it first"))
+	if absent(console) {
+		refusal := prometheus.NewInvalidDesc(errors.New("sekaliprom.Health: console is nil: open it first, with console.For"))
 		return reader{descriptions: []*prometheus.Desc{refusal}}
 	}
 
-	c := health{make(map[*gauges.Family]*prometheus.Desc), app.Gauges}
+	c := health{make(map[*gauges.Family]*prometheus.Desc), console.Gauges}
 	for _, f := range gauges.Families {
 		c.descriptions[f] = prometheus.NewDesc(f.PrometheusName(), f.Help, f.Labels, nil)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/gauges"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -114,6 +115,6 @@ func TestQueuesInTheDatabaseAreHealthyWithoutACounter(t *testing.T) {
 		return testkit.Count(t, db, "SELECT count(*) FROM sekali_processes") > 0
 	})
 	testkit.Until(t, "the service is healthy", func() bool {
-		return strings.Contains(gauges.Text(app.Gauges(t.Context())), `sekali_healthy{scope="service"} 1`)
+		return strings.Contains(gauges.Text(console.For(app, nil).Gauges(t.Context())), `sekali_healthy{scope="service"} 1`)
 	})
 }

@@ -11,7 +11,6 @@ import (
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
@@ -31,6 +30,8 @@ import (
 
 // App is one instance of a service.
 type App struct {
+	consoleLink
+
 	config  Config
 	inbox   *inbox.Inbox
 	db      *sql.DB
@@ -41,8 +42,7 @@ type App struct {
 	letters *dlq.Letters
 	ledger  *calls.Ledger
 	order   *order.Store
-	broker  broker.Broker // with the table around the transport
-	console *console.Handler
+	broker  broker.Broker    // with the table around the transport
 	standby *history.Standby // reports refused writes until Run or Start
 	closers []io.Closer
 
@@ -134,7 +134,7 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 	if err == nil {
 		outboxlink.Of(a.outbox).Written.Store(new(outboxlink.TopicSet))
 		a.losses = a.link.WatchLosses(a.config.Name, inboxlink.Of(a.inbox).Commits)
-		err = a.openConsole()
+		a.linkConsole()
 	}
 	if err != nil {
 		return nil, fmt.Errorf("open service: %w", secret.Error(errors.Join(err, a.Close())))

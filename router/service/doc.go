@@ -97,7 +97,7 @@
 // # Running and testing
 //
 // [App.Run] consumes, relays the outbox, collects dead letters and purges old claims. A service without message
-// handlers calls it, too, or its messages are not sent. [App.Handler] serves the web console and a readiness probe.
+// handlers calls it, too, or its messages are not sent. [App.Handler] serves a readiness probe, and can add the web console.
 //
 // An application that owns its process calls [App.Start] and [App.Stop] in place of Run. It then also starts during an
 // outage of the broker.

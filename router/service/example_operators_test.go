@@ -33,7 +33,7 @@ func ExampleApp_Handler_roles() {
 	}
 
 	mux := http.NewServeMux()
-	mux.Handle("/sekali/", app.Handler(func(r *http.Request) (string, error) {
+	mux.Handle("/sekali/", app.Handler(console.For(app, func(r *http.Request) (string, error) {
 		user, err := login(r)
 		if err != nil {
 			return "", err // refused
@@ -42,7 +42,7 @@ func ExampleApp_Handler_roles() {
 			return user.Name, console.ErrViewer
 		}
 		return user.Name, nil // an operator
-	}))
+	})))
 
 	status := func(session, method, path, form string) int {
 		r := httptest.NewRequest(method, path, strings.NewReader(form))

@@ -1,36 +1,31 @@
 package service
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"path"
 
-	"github.com/sekali-mq/sekali/dlq/console"
-	"github.com/sekali-mq/sekali/internal/operate/visit"
-	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/servicelink"
 )
 
-var errConsoleOff = errors.New("the console is off: pass an authorize function to app.Handler")
-
-// Handler serves the web console below any path that ends with a slash, and a readiness probe at "ready" below it.
+// Handler serves a readiness probe at "ready" below any path that ends with a slash. The probe needs no login.
 //
-// authorize returns the name of the operator, or an error to refuse the request. It guards reading, too, because
-// dead letters hold customers' data. With a name and [console.ErrViewer], the user may read, and change nothing. If
-// authorize is nil, only the probe is served. The probe needs no authorization.
-func (a *App) Handler(authorize func(r *http.Request) (operator string, err error)) http.Handler {
+// All other requests go to the web console, which [github.com/sekali-mq/sekali/dlq/console.For] returns. If console is nil,
+// they are refused, and the program does not link the console.
+//
+//	mux.Handle("/sekali/", app.Handler(nil))                         // only the probe
+//	mux.Handle("/sekali/", app.Handler(console.For(app, authorize))) // the probe and the web console
+func (a *App) Handler(console http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if path.Base(r.URL.Path) == "ready" {
+		switch {
+		case path.Base(r.URL.Path) == "ready":
 			a.serveReady(w)
-			return
+		case console == nil:
+			http.Error(w, "the console is off: pass console.For(app, authorize) to app.Handler", http.StatusForbidden)
+		default:
+			console.ServeHTTP(w, r)
 		}
-		if authorize == nil {
-			http.Error(w, errConsoleOff.Error(), http.StatusForbidden)
-			return
-		}
-
-		visit.Console(a.console, visit.Visit{Authorize: authorize}).ServeHTTP(w, r)
 	})
 }
 
@@ -44,16 +39,14 @@ func (a *App) serveReady(w http.ResponseWriter) {
 	fmt.Fprintln(w, "ready")
 }
 
-func (a *App) openConsole() (err error) {
-	c := console.Config{Broker: port.DepthsOf(a.broker), Publisher: port.Queues(a.broker)}
-	c.Outboxes, c.Logger = []console.Outbox{a.outbox}, a.config.Logger
-	c.Authorize = func(*http.Request) (string, error) { return "", errConsoleOff } // each Handler brings its own
-	c.Calls = []*calls.Ledger{a.ledger}
-	c.Order = append(c.Order, a.order)
+// consoleLink is embedded under a name that is not exported.
+type consoleLink = private.Link[*servicelink.Parts]
 
-	if a.console, err = console.New(a.letters, c); err == nil {
-		a.closers = append(a.closers, a.console)
+// linkConsole lets console.For find the service's parts. Close closes that console before the parts that it uses.
+func (a *App) linkConsole() {
+	parts := &servicelink.Parts{
+		Letters: a.letters, Outbox: a.outbox, Calls: a.ledger, Order: a.order, Broker: a.broker, Logger: a.config.Logger,
 	}
-
-	return err
+	a.consoleLink = private.To(parts)
+	a.closers = append(a.closers, parts)
 }

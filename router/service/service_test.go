@@ -214,28 +214,33 @@ func TestMistakesAreRefusedWithTheirFix(t *testing.T) {
 func TestTheConsoleNeedsAnOperatorAndTheProbeDoesNot(t *testing.T) {
 	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop"})
 	service.Handle(app, placed, ignore, byID)
-	get := func(authorize func(*http.Request) (string, error), path string, want int) {
+	get := func(pages http.Handler, path string, want int) {
 		t.Helper()
 		w := httptest.NewRecorder()
-		app.Handler(authorize).ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
+		app.Handler(pages).ServeHTTP(w, httptest.NewRequest(http.MethodGet, path, nil))
 		if w.Code != want {
 			t.Errorf("%s: status %d, want %d", path, w.Code, want)
 		}
 	}
+	operator := console.For(app, func(*http.Request) (string, error) { return "ana", nil })
+	expired := console.For(app, func(*http.Request) (string, error) { return "ana", errors.New("expired") })
 
 	get(nil, "/sekali/ready", http.StatusServiceUnavailable)
 	stop := start(t, app)
 	get(nil, "/sekali/ready", http.StatusOK)
+	get(expired, "/sekali/ready", http.StatusOK)
 	get(nil, "/sekali/", http.StatusForbidden)
-	get(func(*http.Request) (string, error) { return "ana", errors.New("expired") }, "/sekali/", http.StatusForbidden)
-	get(func(*http.Request) (string, error) { return "ana", nil }, "/sekali/", http.StatusOK)
+	get(console.For(app, nil), "/sekali/", http.StatusForbidden)
+	get(expired, "/sekali/", http.StatusForbidden)
+	get(operator, "/sekali/", http.StatusOK)
 	stop()
 	get(nil, "/sekali/ready", http.StatusServiceUnavailable)
 }
 
 func TestAViewerOfTheConsoleReadsAndChangesNothing(t *testing.T) {
 	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop"})
-	page := app.Handler(func(*http.Request) (string, error) { return "ana", fmt.Errorf("not on call: %w", console.ErrViewer) })
+	viewer := func(*http.Request) (string, error) { return "ana", fmt.Errorf("not on call: %w", console.ErrViewer) }
+	page := app.Handler(console.For(app, viewer))
 	for request, want := range map[string]int{"GET /sekali/": http.StatusOK, "POST /sekali/consumer": http.StatusForbidden} {
 		method, path, _ := strings.Cut(request, " ")
 		w := httptest.NewRecorder()

@@ -20,5 +20,8 @@ func To[T any](methods T) Link[T] { return Link[T]{methods} }
 
 func (l Link[T]) follow() T { return l.to }
 
+// Linked is a type that embeds a Link.
+type Linked[T any] interface{ follow() T }
+
 // Of returns the value that has the private methods of public.
-func Of[T any](public interface{ follow() T }) T { return public.follow() }
+func Of[T any](public Linked[T]) T { return public.follow() }

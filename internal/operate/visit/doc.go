@@ -1,2 +1,2 @@
-// Package visit lets the CLI and package service tell the web console who makes a request, and which system it shows.
+// Package visit lets the CLI tell the web console which system a request is about, and under which path.
 package visit

@@ -12,8 +12,6 @@ type Visit struct {
 	System *system.System
 	Memory *health.Memory // belongs to System
 	Base   string         // the console's path in the browser, with its last slash
-
-	Authorize func(*http.Request) (operator string, err error)
 }
 
 // Entry returns the console's handler for one request. A console.Handler embeds an Entry, to keep Visit out of its API.

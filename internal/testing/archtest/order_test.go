@@ -2,6 +2,8 @@ package archtest
 
 import (
 	"fmt"
+	"go/parser"
+	"go/token"
 	"path"
 	"slices"
 	"strings"
@@ -55,7 +57,7 @@ var messagePath = [][]string{
 	{"internal/core/orderview"},
 	{"middleware/order", "router/internal/direct", "router/internal/dropin", "router/internal/startup"},
 	in("router", "activemq", "artemis", "kafka", "pubsub", "rabbit"),
-	{"router", "router/sekaliamqp"},
+	{"internal/core/servicelink", "router", "router/sekaliamqp"},
 }
 
 var operatorsRules = [][]string{
@@ -84,6 +86,9 @@ var rigs = append(in("internal/testing", "apicheck", "archtest", "histories", "i
 	"middleware/inbox/internal/sqltest", "internal/core/join/blackbox", "internal/storage/crashes/blackbox",
 	"internal/storage/history/blackbox", "internal/storage/sqldb/blackbox", "internal/transport/port/blackbox")
 
+// operatorsCode is the web console, with the rules that it shares with the CLI.
+var operatorsCode = []string{"dlq/console", "internal/operate/...", "internal/restore/..."}
+
 // fences forbid imports that the order allows.
 var fences = []struct {
 	from, to []string
@@ -94,10 +99,7 @@ var fences = []struct {
 		[]string{"dlq/...", "internal/...", "middleware/..."}, []string{"router/..."},
 		"it knows a transport only as a broker.Broker",
 	},
-	{
-		[]string{"router/service"}, []string{"internal/restore/..."},
-		"a service obeys a recovery, and only its web console takes part in one",
-	},
+	{[]string{"router/service/..."}, operatorsCode, "only a program that mounts the web console should link it"},
 	{
 		[]string{"router/service"}, []string{"internal/testing/..."},
 		"a service does not know that it is tested: let the test kit supply an assembly.Transport",
@@ -171,9 +173,36 @@ func TestTheMessagePathLinksNothingOfRestoreOrOperate(t *testing.T) {
 	all := list(t)
 	for _, name := range slices.Concat(messagePath...) {
 		for _, dep := range all[path.Join(module, name)].Deps {
-			if matches([]string{"internal/operate/...", "internal/restore/..."}, folder(dep)) {
+			if matches(operatorsCode, folder(dep)) {
 				t.Errorf("%s depends on %s", name, folder(dep))
 			}
+		}
+	}
+}
+
+// A template can call any method by its name, so the linker keeps all exported methods of a program that has one.
+func TestTheREADMEProgramLinksNoConsoleAndNoTemplates(t *testing.T) {
+	const clause = "package main\n"
+	_, program, _ := strings.Cut(read(t, "README.md"), "```go\n"+clause)
+	file, err := parser.ParseFile(token.NewFileSet(), "README.md", clause+program, parser.ImportsOnly)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	all := list(t)
+	var deps []string
+	for _, spec := range file.Imports {
+		imported := strings.Trim(spec.Path.Value, `"`)
+		deps = append(deps, imported)
+		deps = append(deps, all[imported].Deps...)
+	}
+	if !slices.Contains(deps, path.Join(module, "internal/core/settle")) {
+		t.Fatalf("these are not the dependencies of a service: %q", deps)
+	}
+
+	for _, dep := range deps {
+		if matches(operatorsCode, folder(dep)) || dep == "text/template" {
+			t.Errorf("the README's program links %s", folder(dep))
 		}
 	}
 }

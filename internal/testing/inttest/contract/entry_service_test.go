@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"strings"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -101,7 +102,7 @@ func (p *program) adopt(app *service.App) application {
 
 	return application{
 		db: app.DB(), inTx: app.InTx, run: app.Run,
-		web: app.Handler(func(*http.Request) (string, error) { return "ada", nil }),
+		web: app.Handler(console.For(app, func(*http.Request) (string, error) { return "ada", nil })),
 		emit: func(ctx context.Context, topic service.Topic[job], j job) error {
 			topic.Name = p.Prefix + topic.Name
 			return topic.Publish(ctx, app, j)

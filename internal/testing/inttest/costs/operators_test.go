@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -237,7 +238,7 @@ func (d *desk) addLetters() {
 func (d *desk) page(path string, wants ...string) {
 	operator := func(*http.Request) (string, error) { return "ada", nil }
 	answer := httptest.NewRecorder()
-	d.app.Handler(operator).ServeHTTP(answer, httptest.NewRequestWithContext(d.Context(), http.MethodGet, path, nil))
+	d.app.Handler(console.For(d.app, operator)).ServeHTTP(answer, httptest.NewRequestWithContext(d.Context(), http.MethodGet, path, nil))
 	testkit.Says(d, answer.Body.String(), wants...)
 }
 

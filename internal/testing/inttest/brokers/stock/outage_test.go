@@ -15,6 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/examples/brokers/servers"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/gauges"
@@ -37,7 +38,7 @@ func openWatched(t *testing.T) *service.App {
 
 // gaugeOf returns the value of the first series that has a label, or -1.
 func gaugeOf(ctx context.Context, app *service.App, family *gauges.Family, label string) float64 {
-	for _, s := range app.Gauges(ctx) {
+	for _, s := range console.For(app, nil).Gauges(ctx) {
 		if s.Family == family && slices.Contains(s.Labels, label) {
 			return s.Value
 		}

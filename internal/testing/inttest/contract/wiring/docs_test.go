@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
@@ -52,7 +53,7 @@ func run(ctx context.Context) error {
 
 	prometheus.MustRegister(metrics, sekaliprom.Outbox(app.Outbox()), sekaliprom.Calls(app.Calls()))
 	http.Handle("/metrics", promhttp.Handler())
-	http.Handle("/sekali/", app.Handler(authorize)) // the web console, and /sekali/ready
+	http.Handle("/sekali/", app.Handler(console.For(app, authorize))) // the web console, and /sekali/ready
 	go func() { log.Fatal(http.ListenAndServe(os.Getenv("LISTEN"), nil)) }()
 
 	return app.Run(ctx)

@@ -52,12 +52,13 @@ func newSite(t *testing.T) *site {
 	s.deploy(func(int) error { return nil })
 
 	behind := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.app.Load().Handler(func(r *http.Request) (string, error) {
+		app := s.app.Load()
+		app.Handler(console.For(app, func(r *http.Request) (string, error) {
 			if user := r.Header.Get("X-User"); user != "ada" {
 				return user, console.ErrViewer
 			}
 			return "ada", nil
-		}).ServeHTTP(w, r)
+		})).ServeHTTP(w, r)
 	}))
 	t.Cleanup(behind.Close)
 

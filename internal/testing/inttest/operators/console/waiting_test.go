@@ -74,12 +74,12 @@ func newWarehouse(t *testing.T, failure string) *warehouse {
 	testkit.Run(t, app.Run, nil)
 	testkit.Until(t, "it is ready", func() bool { return app.Ready() == nil })
 
-	server := httptest.NewServer(app.Handler(func(*http.Request) (string, error) {
+	server := httptest.NewServer(app.Handler(console.For(app, func(*http.Request) (string, error) {
 		if w.viewer.Load() {
 			return "vic", console.ErrViewer
 		}
 		return "ada", nil
-	}))
+	})))
 	t.Cleanup(server.Close)
 	w.url = server.URL + prefix
 

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -45,10 +46,10 @@ func Example_tables() {
 // Queue depths, open dead letters and problems of a service.
 func Example_health() {
 	withPrometheus := func(app *service.App) {
-		prometheus.MustRegister(sekaliprom.Health(app))
+		prometheus.MustRegister(sekaliprom.Health(console.For(app, nil)))
 	}
 	withOpenTelemetry := func(app *service.App, telemetry *sekaliotel.Telemetry) error {
-		return telemetry.Health(app)
+		return telemetry.Health(console.For(app, nil))
 	}
 	_, _ = withPrometheus, withOpenTelemetry
 }

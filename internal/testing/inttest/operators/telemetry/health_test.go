@@ -13,6 +13,7 @@ import (
 	otelprometheus "go.opentelemetry.io/otel/exporters/prometheus"
 	sdkmetric "go.opentelemetry.io/otel/sdk/metric"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/gauges"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/alerts"
@@ -87,12 +88,12 @@ func TestHealthMetricsShareNoNameWithThoseOfAProcess(t *testing.T) {
 	}
 }
 
-func TestHealthMetricsOfANilAppAreRefused(t *testing.T) {
+func TestHealthMetricsOfANilConsoleAreRefused(t *testing.T) {
 	telemetry, err := sekaliotel.New(sekaliotel.Config{})
 	testkit.Must(t, err)
 
-	var app *service.App
-	for _, err := range []error{prometheus.NewRegistry().Register(sekaliprom.Health(app)), telemetry.Health(app)} {
+	var page *console.Handler
+	for _, err := range []error{prometheus.NewRegistry().Register(sekaliprom.Health(page)), telemetry.Health(page)} {
 		if err == nil || !strings.Contains(err.Error(), "open it first") {
 			t.Errorf("got %v", err)
 		}
@@ -128,7 +129,7 @@ func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
 	})
 
 	var text string
-	handler := app.Handler(func(*http.Request) (string, error) { return "prometheus", nil })
+	handler := app.Handler(console.For(app, func(*http.Request) (string, error) { return "prometheus", nil }))
 	testkit.Until(t, "the letter is counted", func() bool {
 		page := httptest.NewRecorder()
 		handler.ServeHTTP(page, httptest.NewRequestWithContext(ctx, http.MethodGet, "/ops/metrics", nil))
@@ -139,7 +140,7 @@ func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
 	if firing := alerts.Firing(t, text)[0]; len(firing) != 1 || firing[0].Name != "SekaliDeadLetters" {
 		t.Errorf("these alerts fire: %v\n%s", firing, text)
 	}
-	series := bothPlugIns(t, frozen(app.Gauges(ctx)))
+	series := bothPlugIns(t, frozen(console.For(app, nil).Gauges(ctx)))
 	for name, want := range map[string]float64{
 		"sekali_healthy scope=service":                        0,
 		"sekali_service_instances database=shop service=shop": 1,

@@ -188,7 +188,7 @@ func startLeakyService(t *testing.T) *leakyService {
 		Authorize: func(*http.Request) (string, error) { return "vic", console.ErrViewer },
 	})
 	testkit.Must(t, err)
-	s.operator = s.app.Handler(func(*http.Request) (string, error) { return "ann", nil })
+	s.operator = s.app.Handler(console.For(s.app, func(*http.Request) (string, error) { return "ann", nil }))
 
 	return s
 }

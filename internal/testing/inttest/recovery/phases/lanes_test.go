@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -88,7 +89,7 @@ func TestOperatorsFindAndEraseTheMessagesOfABlockedGroup(t *testing.T) {
 		})
 		visit := func(path string) string {
 			page := httptest.NewRecorder()
-			r.Handler(func(*http.Request) (string, error) { return "ada", nil }).
+			r.Handler(console.For(r, func(*http.Request) (string, error) { return "ada", nil })).
 				ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), http.MethodGet, path, nil))
 			return page.Body.String()
 		}
