@@ -1,23 +1,10 @@
 package middleware
 
 import (
-	"context"
-	"errors"
-	"fmt"
-
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
-	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
-	"github.com/sekali-mq/sekali/internal/secret"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // Config says how messages become claims. The zero value works with our RabbitMQ
@@ -57,50 +44,19 @@ type Config struct {
 	Outbox Outbox
 }
 
-func (c Config) withDefaults() (Config, error) {
-	var errs []error
-	if c.Key == nil {
-		c.Key = inbox.DefaultKey
+func (c Config) internal() stack.Config {
+	return stack.Config{
+		Key:               c.Key,
+		Consumer:          c.Consumer,
+		ConsumerIsHandler: c.ConsumerIsHandler,
+		Queue:             c.Queue,
+		Mode:              c.Mode,
+		Fingerprint:       c.Fingerprint,
+		ProcessUnclaimed:  c.ProcessUnclaimed,
+		Tombstones:        c.Tombstones,
+		IgnoreTombstones:  c.IgnoreTombstones,
+		Outbox:            c.Outbox,
 	}
-	if err := inbox.CheckKey(c.Key); err != nil {
-		errs = append(errs, fmt.Errorf("Key: %w", err))
-	}
-	if c.Consumer != "" && c.ConsumerIsHandler {
-		errs = append(errs, errors.New("Consumer and ConsumerIsHandler: set only one of them"))
-	}
-	if c.Tombstones && c.IgnoreTombstones {
-		errs = append(errs, errors.New("Tombstones and IgnoreTombstones: set only one of them"))
-	}
-	if c.Queue != "" && c.Consumer == "" {
-		errs = append(errs, errors.New("Queue without Consumer: name the consumer, too"))
-	}
-	return c, errors.Join(errs...)
-}
-
-// consumer names the consumer of the message that ctx belongs to.
-func (c Config) consumer(ctx context.Context) (string, error) {
-	handler := message.HandlerNameFromCtx(ctx)
-	switch {
-	case c.Consumer != "":
-		return c.Consumer, nil
-	case c.ConsumerIsHandler:
-		return handler, nil
-	}
-	if queue := queueOf(ctx); queue != "" {
-		return queue, nil
-	}
-	return handler, driver.ConfigErrorf("claim", "the subscriber of handler %q does not name its queue: set Config.ConsumerIsHandler if each handler has a queue of its own, or Config.Consumer", handler)
-}
-
-// checkOwner refuses a second handler with the same consumer name. handler is empty before the first message.
-func (c Config) checkOwner(b *inbox.Inbox, consumer, handler string) error {
-	if handler == "" || c.Queue != "" {
-		return nil
-	}
-	if owner := b.Owner(consumer, handler); owner != handler {
-		return driver.ConfigErrorf("claim", "handlers %q and %q share the consumer name %q, so each would skip the messages that the other has processed: set Config.ConsumerIsHandler, or give each handler a Consumer of its own; if both read the same queue, name it in Config.Queue", owner, handler, consumer)
-	}
-	return nil
 }
 
 // Idempotent is router middleware that runs each handler inside a claim, and does
@@ -110,31 +66,17 @@ func (c Config) checkOwner(b *inbox.Inbox, consumer, handler string) error {
 // It does not retry and makes no dead letters: everything but Processed, Duplicate and
 // Unclaimed is an error for the middleware around it. Most services want Stack, which
 // does all of that.
-type Idempotent struct {
-	config  Config
-	inbox   *inbox.Inbox
-	settler *settle.Settler
-}
+type Idempotent struct{ inner *stack.Idempotent }
 
 // NewIdempotent checks the configuration. Its errors name the fields.
 func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
-	c, err := c.withDefaults()
-	if b == nil {
-		err = errors.Join(err, errNoInbox)
-	}
+	inner, err := stack.NewIdempotent(b, c.internal())
 	if err != nil {
-		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
+		return nil, err
 	}
-	log := secret.Logger(nil)
-	settler := settle.New(settle.Config{
-		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
-		Tombstones: c.Tombstones, IgnoreTombstones: c.IgnoreTombstones,
-		Recovery: outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
-	})
-	return &Idempotent{config: c, inbox: b, settler: settler}, nil
-}
 
-var errNoInbox = errors.New("inbox is nil: open one first, for instance with pginbox.Open")
+	return &Idempotent{inner}, nil
+}
 
 // Middleware wraps a handler. Add it inside of everything that retries or turns errors
 // into nil (PoisonQueue): between it and the handler, that would commit the claim of a
@@ -144,57 +86,5 @@ var errNoInbox = errors.New("inbox is nil: open one first, for instance with pgi
 // a commit may acknowledge. Its Nack fails the run, as an error does. Metadata that the
 // handler sets is copied back after the commit.
 func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
-	h := &handler{fn: fn, inbox: i.inbox, prepare: func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
-		on, _ := broker.DeliveryOf(ctx)
-		if on.Broker != "" {
-			queue = wire.QueueName(on.Broker, queue)
-		}
-		row := inbox.Consumer{Name: consumer, Queue: queue, Mode: i.config.Mode}
-		if err := i.settler.Register(ctx, row, inboxlink.QueueInfo{}); err != nil {
-			return err
-		}
-		return i.config.subscribe(ctx, b, i.settler, consumer, handler, on.Broker)
-	}}
-	log := secret.Logger(nil)
-	h.gate = i.settler.Gate()
-	h.guard = watermillcheck.New(log, inboxlink.Of(i.inbox).History)
-	return func(msg *message.Message) ([]*message.Message, error) {
-		if letter.InApplication(msg.Context()) {
-			return nil, errInService
-		}
-		if watermillcheck.RejectRoutedPhantom(msg, log) {
-			return nil, nil
-		}
-		h.arrive(msg, i.config.Key)
-		consumer, err := i.config.consumer(msg.Context())
-		if err != nil {
-			return nil, err
-		}
-		d := &delivery{config: &i.config, msg: msg, handler: h}
-		if i.settler.Defer(msg.Context(), d, wire.Facts{}) {
-			return nil, nil
-		}
-
-		claim := inbox.Claim{Consumer: consumer}
-		out, err := i.settler.Once(msg.Context(), &claim, d, d.handle)
-		if err != nil {
-			return nil, err
-		}
-		i.settler.Note(claim, d, recovery.Receipt{Skipped: out == inbox.Unclaimed})
-		d.finish()
-		return nil, nil
-	}
-}
-
-// useOutbox says what to write.
-const useOutbox = "open one with outbox.Open, set Config.Outbox, and pass it to AddHandler as the publisher"
-
-// checkPublisher refuses a handler whose messages Watermill's router would publish after the commit: a
-// crash between the two would lose them.
-func (c Config) checkPublisher(ctx context.Context) error {
-	name := watermillcheck.Publisher(ctx)
-	if name == "" || c.Outbox != nil && name == c.Outbox.String() {
-		return nil
-	}
-	return driver.ConfigErrorf("handle", "handler %q has the publisher %s, which publishes after the commit, so a crash could lose messages: %s; if it publishes nothing, use AddConsumerHandler", message.HandlerNameFromCtx(ctx), name, useOutbox)
+	return i.inner.Middleware(fn)
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/stack"
 )
 
 // VirtualHoster is a publisher to one virtual host of RabbitMQ. The stack, the relay and a redrive need the host to
@@ -31,19 +33,4 @@ type Wrapper interface {
 }
 
 // PublisherAs returns the outermost publisher in p that is a T. It looks inside of Trust and of each Wrapper.
-func PublisherAs[T any](p Confirmed) (found T, ok bool) {
-	for layer := any(p); ; {
-		if found, ok = layer.(T); ok {
-			return found, true
-		}
-
-		switch outer := layer.(type) {
-		case trusted:
-			layer = outer.Publisher
-		case Wrapper:
-			layer = outer.Unwrap()
-		default:
-			return found, false
-		}
-	}
-}
+func PublisherAs[T any](p Confirmed) (found T, ok bool) { return stack.PublisherAs[T](p) }

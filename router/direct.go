@@ -10,10 +10,9 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -21,7 +20,7 @@ import (
 
 // shortcut returns a subscriber that calls the stack itself, if that is allowed, and otherwise that of h. Watermill's
 // router then only starts and stops the subscription.
-func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) message.Subscriber {
+func (r *Router) shortcut(h handler, queue string, stack *stack.Stack) message.Subscriber {
 	s := directSubscriber{Subscriber: h.sub, handler: queue, topic: port.TopicsOf(r.broker, h.topic)[0], log: r.config.Logger}
 	switch sub := h.sub.(type) { // a wrapper expects the messages in the channel
 	case *rabbit.Subscriber:
@@ -47,8 +46,8 @@ func (r *Router) shortcut(h handler, queue string, stack *middleware.Stack) mess
 
 // showPauses lets a subscriber on RabbitMQ take no delivery while the stack's consumer is paused. Behind a wrapper, it
 // learns that from the first delivery that waits.
-func (r *Router) showPauses(sub message.Subscriber, topic, queue string, stack *middleware.Stack) {
-	consumer := settle.ConsumerOf(stack, cmp.Or(r.stackConfig(queue).Consumer, queue))
+func (r *Router) showPauses(sub message.Subscriber, topic, queue string, stack *stack.Stack) {
+	consumer := stack.Consumer(cmp.Or(r.stackConfig(queue).Consumer, queue))
 	if own, ok := sub.(*rabbit.Subscriber); ok {
 		direct.SetConsumer(own, topic, consumer)
 	}

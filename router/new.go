@@ -10,11 +10,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
@@ -84,7 +83,7 @@ func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Router, error) {
 // suits one loop.
 func (r *Router) init(on broker.Broker, chosen int) (err error) {
 	c := r.config
-	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*middleware.Stack)}
+	r.broker, r.others = on, &others{router: r, stacks: make(map[string]*stack.Stack)}
 	r.history = inboxlink.Of(r.inbox).History
 	r.leftovers = new(history.Leftovers)
 	if keeper, ok := broker.As[history.LeftoverKeeper](on); ok {
@@ -101,13 +100,6 @@ func (r *Router) init(on broker.Broker, chosen int) (err error) {
 	r.sub, err = r.subscriber(min(chosen, c.Concurrency), c.Prefetch, c.OrderBy)
 
 	return err
-}
-
-// checkedOutbox passes the outbox's parts, even empty ones, to the stack of each queue, so that no stack repeats the
-// warning of outboxlink.OfConfigured.
-type checkedOutbox struct {
-	middleware.Outbox
-	outboxlink.Link
 }
 
 // subscriber returns a new subscriber. Run closes it.

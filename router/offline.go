@@ -9,8 +9,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -37,7 +37,7 @@ func (r *Router) checkHandler(ctx context.Context, h handler) error {
 	if c.Delayer == nil { // the broker chooses them
 		c.Delays = nil
 	}
-	if _, err := middleware.NewStack(h.inbox, port.Queues(r.broker), c); err != nil {
+	if _, err := stack.New(h.inbox, port.Queues(r.broker), stackOptions(c)); err != nil {
 		return err
 	}
 

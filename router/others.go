@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -51,9 +51,9 @@ type others struct {
 	arrivals sync.Map // an arrival for each *message.Message at work
 
 	mu     sync.Mutex
-	stacks map[string]*middleware.Stack // by queue
-	failed error                        // why Run must end
-	end    func() error                 // ends it
+	stacks map[string]*stack.Stack // by queue
+	failed error                   // why Run must end
+	end    func() error            // ends it
 }
 
 func (o *others) fail(err error) {
@@ -75,7 +75,7 @@ type subscriber struct {
 // middleware. In the messages of a Subscriber, it also has the stack of their queue.
 type binding struct {
 	router *Router
-	stack  *middleware.Stack
+	stack  *stack.Stack
 }
 
 type bindingKey struct{}

@@ -47,10 +47,8 @@ func (r *Router) Run(ctx context.Context) error {
 	r.lifetime = lifetime
 	r.plan = *startup.PlanOf(r)
 	if c := &r.config; c.Outbox != nil { // a wrapper may get its outbox after New
-		parts := outboxlink.OfConfigured(c.Outbox, c.Logger)
-		r.link = parts.Recovery
+		r.link = outboxlink.OfConfigured(c.Outbox, c.Logger).Recovery
 		r.link.ShowJobsIn(r.history)
-		c.Stack.Outbox = checkedOutbox{c.Outbox, outboxlink.To(parts)}
 	}
 	shutdown := cmp.Or(r.plan.Shutdown, startup.NewShutdown(r.config.CloseTimeout, r.config.Logger))
 	closeRouter := sync.OnceValue(func() error {

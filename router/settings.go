@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -152,9 +152,9 @@ func (r *Router) stackConfig(queue string) middleware.StackConfig {
 }
 
 // fingerprinter returns the Fingerprinter of the queue's handler if it can report a failure, and otherwise nil.
-func (r *Router) fingerprinter(queue string) settle.Fingerprinter {
+func (r *Router) fingerprinter(queue string) stack.Fingerprinter {
 	for _, h := range r.handlers {
-		if f, ok := h.config.Fingerprint.(settle.Fingerprinter); ok && r.broker.Queue(h.topic) == queue {
+		if f, ok := h.config.Fingerprint.(stack.Fingerprinter); ok && r.broker.Queue(h.topic) == queue {
 			return f
 		}
 	}

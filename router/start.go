@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
@@ -181,7 +182,7 @@ func nameOf(s message.Subscriber) string {
 }
 
 // stack makes the middleware for a queue, and registers its consumer.
-func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*middleware.Stack, error) {
+func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*stack.Stack, error) {
 	c := r.stackConfig(queue)
 	if c.DeadLetterTopic == nil {
 		c.DeadLetterTopic = func(queue string) string { return cmp.Or(r.broker.DeadLetterQueues(queue)...) }
@@ -189,18 +190,18 @@ func (r *Router) stack(ctx context.Context, box *inbox.Inbox, queue string) (*mi
 	if err := r.delay(ctx, queue, &c); err != nil {
 		return nil, err
 	}
-	stack, err := middleware.NewStack(box, port.SelectedQueues(r.broker, queue, r.selector(queue)), c)
+	o := stackOptions(c)
+	o.Recovery = r.link
+	o.Crashes = r.ledger
+	o.Fingerprinter = r.fingerprinter(queue)
+	o.Dispatcher = r.plan.Dispatchers[queue]
+	o.Guarded = r.plan.GuardedHandlers
+	if slices.Contains(r.plan.Processors, queue) {
+		o.Processor = &settle.Processor{Calls: box != r.inbox}
+	}
+	stack, err := stack.New(box, port.SelectedQueues(r.broker, queue, r.selector(queue)), o)
 	if err != nil {
 		return nil, err
-	}
-	settle.CountCrashes(stack, r.ledger)
-	settle.UseFingerprinter(stack, r.fingerprinter(queue))
-	settle.UseDispatcher(stack, r.plan.Dispatchers[queue])
-	if slices.Contains(r.plan.Processors, queue) {
-		settle.UseProcessor(stack, settle.Processor{Calls: box != r.inbox})
-	}
-	if r.plan.GuardedHandlers {
-		settle.TrustHandlers(stack)
 	}
 	if table := tablequeue.Of(r.broker); table != nil {
 		if err := table.StartLaneLocks(ctx, box); err != nil {
@@ -241,4 +242,28 @@ func (r *Router) delay(ctx context.Context, queue string, c *middleware.StackCon
 		c.Delayer = port.Delayer{Broker: d, Queue: queue, Delays: c.Delays}
 	}
 	return err
+}
+
+func stackOptions(c middleware.StackConfig) stack.Options {
+	return stack.Options{
+		Key:               c.Key,
+		Consumer:          c.Consumer,
+		ConsumerIsHandler: c.ConsumerIsHandler,
+		Queue:             c.Queue,
+		Mode:              c.Mode,
+		Fingerprint:       c.Fingerprint,
+		ProcessUnclaimed:  c.ProcessUnclaimed,
+		Tombstones:        c.Tombstones,
+		IgnoreTombstones:  c.IgnoreTombstones,
+		Outbox:            c.Outbox,
+		DeadLetterTopic:   c.DeadLetterTopic,
+		Delayer:           c.Delayer,
+		Delays:            c.Delays,
+		MaxAttempts:       c.MaxAttempts,
+		InPlace:           c.InPlace,
+		PublishTimeout:    c.PublishTimeout,
+		Logger:            c.Logger,
+		BatchBy:           c.BatchBy,
+		Order:             c.Order,
+	}
 }

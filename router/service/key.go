@@ -12,7 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -166,7 +166,7 @@ func (q *queue) typeBy(rule inbox.Key, m inbox.Message) (string, error) {
 		rule, found.Spelling))
 }
 
-var _ settle.Fingerprinter = (*queue)(nil)
+var _ stack.Fingerprinter = (*queue)(nil)
 
 // Fingerprint implements router.Fingerprinter. The router calls TryFingerprint in its place.
 func (q *queue) Fingerprint(msg *message.Message) []byte {
@@ -174,7 +174,7 @@ func (q *queue) Fingerprint(msg *message.Message) []byte {
 	return fingerprint
 }
 
-// TryFingerprint implements settle.Fingerprinter. It covers the content, and the type unless that is in the route.
+// TryFingerprint implements stack.Fingerprinter. It covers the content, and the type unless that is in the route.
 func (q *queue) TryFingerprint(msg *message.Message) ([]byte, error) {
 	var h *handler
 	kind, err := q.typeOf(viewOf(msg))

@@ -31,26 +31,6 @@ var errCrashes = inbox.Permanent(errors.New("the message crashes the process, wh
 	"handled no other message: look for a fatal error or an out-of-memory kill of the service, fix it, " +
 	"and then redrive"))
 
-// Link is embedded in a middleware.Stack, which it gives no exported name.
-type Link struct{ settler *Settler }
-
-// LinkTo returns the Link of a Settler.
-func LinkTo(s *Settler) Link { return Link{s} }
-
-func (l Link) settleLink() Link { return l }
-
-// Linked is a *middleware.Stack.
-type Linked interface{ settleLink() Link }
-
-// CountCrashes gives a stack its ledger, which may be nil. Call it before the first message.
-func CountCrashes(stack Linked, ledger *crashes.Ledger) { stack.settleLink().settler.ledger = ledger }
-
-// TrustHandlers tells a stack not to look for unsafe middleware inside its claims. Call it before Stack.Middleware.
-func TrustHandlers(stack Linked) { stack.settleLink().settler.trustsHandlers = true }
-
-// TrustsHandlers reports whether TrustHandlers was called.
-func (s *Settler) TrustsHandlers() bool { return s.trustsHandlers }
-
 // treatment is how a suspect runs.
 type treatment uint8
 

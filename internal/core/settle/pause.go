@@ -128,8 +128,7 @@ func (s *Settler) consumerView(consumer string, b *breaker) letter.Consumer {
 // Consumer implements letter.Handler.
 func (d *Delivery) Consumer() letter.Consumer { return d.consumerView(d.claim.Consumer, d.breaker) }
 
-// ConsumerOf returns what a subscription needs to know of a stack's consumer.
-func ConsumerOf(stack Linked, consumer string) letter.Consumer {
-	s := stack.settleLink().settler
+// ConsumerNamed returns what a subscription needs to know of a consumer.
+func (s *Settler) ConsumerNamed(consumer string) letter.Consumer {
 	return s.consumerView(consumer, s.breaker(consumer))
 }

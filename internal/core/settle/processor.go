@@ -17,15 +17,12 @@ type Processor struct {
 	Calls bool
 }
 
-// UseProcessor declares that the handler of a stack is a CQRS processor. Call it before the first message.
-func UseProcessor(stack Linked, p Processor) { stack.settleLink().settler.processor = &p }
-
 // doProcessor is Inbox.Do for a Processor. A message of a type that it ignores is no conflict.
 func (s *Settler) doProcessor(ctx context.Context, claim *inbox.Claim, handle Handler) (inbox.Outcome, error) {
 	claim.Content = identity.Dispatched(claim.Content)
 	out, err := s.config.Inbox.Do(ctx, *claim, handle)
 
-	canTry := !s.processor.Calls && !s.config.Ordered
+	canTry := !s.config.Processor.Calls && !s.config.Ordered
 	if out != inbox.Conflict || !errors.Is(err, identity.ErrOtherType) || !canTry {
 		return out, err
 	}

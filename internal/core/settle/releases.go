@@ -33,9 +33,6 @@ type Dispatcher interface {
 	Find(ctx context.Context, subjects []releases.Subject) (releases.Presence, error)
 }
 
-// UseDispatcher gives a stack its Dispatcher, which may be nil. Call it before the first message.
-func UseDispatcher(stack Linked, d Dispatcher) { stack.settleLink().settler.dispatcher = d }
-
 // Lack describes a message that has no handler in this release.
 type Lack struct {
 	// Subjects name the handlers that would take the message. Logs and dead letters show the first subject.
@@ -93,10 +90,10 @@ func (p Policy) mayAwaitRelease(facts wire.Facts, now time.Time) bool {
 
 // decideIfLacking comes before a run. decided is false if the message must run.
 func (d *Delivery) decideIfLacking() (next decision, decided bool) {
-	if d.dispatcher == nil {
+	if d.config.Dispatcher == nil {
 		return next, false
 	}
-	lack, lacks := d.dispatcher.Lacks(d.ctx, d.message)
+	lack, lacks := d.config.Dispatcher.Lacks(d.ctx, d.message)
 	if !lacks {
 		return next, false
 	}
@@ -144,7 +141,7 @@ func (d *Delivery) decideAfterRun(out inbox.Outcome, err error) decision {
 // misread is Dispatcher.Misread for the errors that blame the message. A call that may have made its request is left out,
 // because only its attempts limit the requests.
 func (d *Delivery) misread(err error) []releases.Subject {
-	if err == nil || d.dispatcher == nil {
+	if err == nil || d.config.Dispatcher == nil {
 		return nil
 	}
 
@@ -155,12 +152,12 @@ func (d *Delivery) misread(err error) []releases.Subject {
 		return nil
 	}
 
-	return d.dispatcher.Misread(d.message, err)
+	return d.config.Dispatcher.Misread(d.message, err)
 }
 
 // findRelease fails as a claim does that cannot reach the database, so the consumer pauses.
 func (d *Delivery) findRelease(subjects []releases.Subject) (releases.Presence, error) {
-	other, err := d.dispatcher.Find(d.ctx, subjects)
+	other, err := d.config.Dispatcher.Find(d.ctx, subjects)
 	if err == nil {
 		return other, nil
 	}

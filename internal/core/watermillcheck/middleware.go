@@ -132,6 +132,9 @@ func (a Application) middlewareOf(h Handler) []source {
 const SecondClaim = "the service already deduplicates its handlers: remove middleware.Stack and middleware.Idempotent " +
 	"from its router, and set their Consumer and Key in Config.Handlers"
 
+// claims recognises the method values of package middleware, and the closures that they return.
 func (s source) claims() bool {
-	return strings.Contains(s.name, "/sekali/middleware.(*Stack).") || strings.Contains(s.name, "/sekali/middleware.(*Idempotent).")
+	return strings.Contains(s.name, "/sekali/middleware.(*Stack).") ||
+		strings.Contains(s.name, "/sekali/middleware.(*Idempotent).") ||
+		strings.Contains(s.name, "/sekali/internal/core/stack.")
 }

@@ -45,6 +45,7 @@ var messagePath = [][]string{
 
 	// One delivery, from its arrival to its ack.
 	in("internal/core", "outboxlink", "settle"),
+	{"internal/core/stack"},
 	{"middleware", "internal/transport/scheme"},
 	in("internal/transport", "hostlist", "login", "port"),
 	in("internal/transport", "amqpdial", "drain", "hosted", "inprocess", "pump", "selector", "stomp"),

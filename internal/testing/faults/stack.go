@@ -41,7 +41,7 @@ func isEntry(function string) bool {
 // isOwnSender reports whether a func sends statements of Sekali's own: the ledger, which records a request of the handler,
 // and the stack, which runs on a goroutine of Watermill.
 func isOwnSender(function string) bool {
-	return strings.HasPrefix(function, module+"middleware/calls.") || strings.HasPrefix(function, module+"middleware.(*Stack)")
+	return strings.HasPrefix(function, module+"middleware/calls.") || strings.HasPrefix(function, module+"internal/core/stack.")
 }
 
 // creator returns the func that started this goroutine, and its line.

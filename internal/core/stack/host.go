@@ -1,4 +1,4 @@
-package middleware
+package stack
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 
 // registeredQueue returns the name of a queue in the registry, which includes the virtual host if it is known.
 func (s *Stack) registeredQueue(ctx context.Context, b *inbox.Inbox, consumer, queue string) (string, error) {
-	if p, ok := s.letters.(VirtualHoster); ok {
+	if p, ok := s.letters.(virtualHoster); ok {
 		return wire.QueueName(p.VirtualHost(), queue), nil
 	}
 
@@ -35,7 +35,7 @@ func (s *Stack) registeredQueue(ctx context.Context, b *inbox.Inbox, consumer, q
 
 // warnHiddenHost warns if a message comes from RabbitMQ, and the publisher does not name its virtual host.
 func (s *Stack) warnHiddenHost(ctx context.Context) {
-	_, known := PublisherAs[VirtualHoster](s.letters)
+	_, known := PublisherAs[virtualHoster](s.letters)
 	if d, ok := letter.FromContext(ctx); ok && d.VirtualHost != "" && !known {
 		s.config.Logger.WarnContext(ctx, "the publisher for dead letters hides its virtual host and its queues, "+
 			"so they are not checked: give its wrapper the method Unwrap() middleware.Confirmed")
@@ -44,7 +44,7 @@ func (s *Stack) warnHiddenHost(ctx context.Context) {
 
 // virtualHost returns that of the publisher, or else of the message, or "".
 func (s *Stack) virtualHost(ctx context.Context) string {
-	if p, ok := PublisherAs[VirtualHoster](s.letters); ok {
+	if p, ok := PublisherAs[virtualHoster](s.letters); ok {
 		return p.VirtualHost()
 	}
 	d, _ := broker.DeliveryOf(ctx)

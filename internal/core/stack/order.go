@@ -1,4 +1,4 @@
-package middleware
+package stack
 
 import (
 	"cmp"
@@ -15,13 +15,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Ordering makes a consumer handle each group's messages in the order of their numbers. Get one from Store.By of
-// package order. It is not for others to implement.
-type Ordering = settle.Ordering
-
-// StartOrder registers the consumer of a queue, and returns. Until ctx ends, held messages whose turn has come go back
-// to the queue, through the publisher of dead letters. A stack with an Order handles nothing before this call.
-// Without an Order, it does nothing.
+// StartOrder registers the consumer of a queue, and releases its held messages until ctx ends. Without an Order, it does
+// nothing.
 func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 	if s.config.Order == nil {
 		return nil

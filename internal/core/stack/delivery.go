@@ -1,4 +1,4 @@
-package middleware
+package stack
 
 import (
 	"bytes"
@@ -158,8 +158,8 @@ func (d *delivery) Fingerprint() ([]byte, error) {
 	}
 
 	msg := withoutRoute(d.msg, d.handler.gate.On())
-	if d.stack != nil && d.stack.settler.Fingerprinter() != nil {
-		return d.stack.settler.Fingerprinter().TryFingerprint(msg)
+	if d.stack != nil && d.stack.config.Fingerprinter != nil {
+		return d.stack.config.Fingerprinter.TryFingerprint(msg)
 	}
 	return d.config.Fingerprint(msg), nil
 }
