@@ -84,7 +84,8 @@ var stores = in("middleware/inbox", "mysqlinbox", "pginbox", "pgxinbox", "redisi
 
 // rigs serve the project's own tests. They may import every package, and no package in order may import them.
 var rigs = append(in("internal/testing", "apicheck", "archtest", "histories", "inttest/...", "sdktest/...", "sim", "testkit/..."),
-	"middleware/inbox/internal/sqltest", "internal/core/join/blackbox", "internal/storage/crashes/blackbox",
+	"middleware/inbox/internal/sqltest", "internal/core/identity/blackbox", "internal/core/join/blackbox",
+	"internal/storage/crashes/blackbox",
 	"internal/storage/history/blackbox", "internal/storage/sqldb/blackbox", "internal/transport/port/blackbox")
 
 // operatorsCode is the web console, with the rules that it shares with the CLI.

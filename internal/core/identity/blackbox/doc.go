@@ -1,0 +1,2 @@
+// Package blackbox tests the identity of messages through the public entry points, which import package identity.
+package blackbox

@@ -1,0 +1,326 @@
+package blackbox
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"log/slog"
+	"maps"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill"
+	stock "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
+	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/sekaliamqp"
+	"github.com/sekali-mq/sekali/router/service"
+)
+
+const (
+	queue = "orders"
+	body  = `{"id":"in-body","total":5}`
+	// declaredRule reads a typed header, the route and the message ID, as far as a path shows them to key rules.
+	declaredRule = "join(header:shop, header:amqp-routing-key, message-id), join(header:shop, message-id), json:/id"
+)
+
+// Claims are stored, so a path must give a message the key and the prints that earlier releases gave it. Otherwise a
+// duplicate runs again after an upgrade, or becomes a conflict. Never change an expected value.
+//
+// Each result has the key, and checksums of Claim.Fingerprint and Claim.Content. A second claim is that of a retry.
+func TestEveryPathKeepsItsReleasedClaims(t *testing.T) {
+	for name, c := range map[string]struct {
+		run                   func(*path)
+		byDefault, ifDeclared string
+	}{
+		"rabbit.Handle":                 {plainLoop, "", ""},
+		"stack on rabbit":               {stackOnRabbit, "", ""},
+		"stack on sekaliamqp":           {stackOnDropIn, "", ""},
+		"stack on a stock subscriber":   {stackOn(nil), "", ""},
+		"stack on a broker":             {stackOn(&broker.Delivery{Broker: "kafka"}), "", ""},
+		"stack on typed headers":        {stackOn(&broker.Delivery{Broker: "jms", Headers: map[string]any{"shop": 8}}), "", ""},
+		"stack on a broker of no name":  {stackOn(&broker.Delivery{}), "", ""},
+		"stack in an application":       {stackOn(&broker.Delivery{Broker: wire.Application}), "", ""},
+		"service":                       {typedHandler(""), "", ""},
+		"service with lanes":            {typedHandler("json:/id"), "", ""},
+		"batches on rabbit":             {batchHandler, "", ""},
+		"service with Watermill router": {application, "", ""},
+	} {
+		for declares, want := range map[bool]string{false: c.byDefault, true: c.ifDeclared} {
+			t.Run(fmt.Sprintf("%s/declares=%t", name, declares), func(t *testing.T) {
+				t.Parallel()
+				p := newPath(t, declares)
+				c.run(p)
+
+				if got := p.awaitClaims(); got != want {
+					t.Errorf("the claims are\n%s\nwant\n%s", got, want)
+				}
+			})
+		}
+	}
+}
+
+// path takes one message to a handler.
+type path struct {
+	*testing.T
+
+	db       inbox.Database
+	logger   *slog.Logger
+	config   middleware.StackConfig
+	declares bool // a key rule and a fingerprint
+	retries  bool // the first run fails, and a copy of the message comes back
+	claims   chan string
+}
+
+func newPath(t *testing.T, declares bool) *path {
+	pool := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	p := &path{
+		T: t, db: sqliteinbox.Database(pool, sqliteinbox.Config{}), logger: slog.New(slog.DiscardHandler),
+		declares: declares, claims: make(chan string, 10),
+	}
+	p.config.InPlace = time.Nanosecond
+	p.config.Logger = p.logger
+	if declares {
+		rule, err := inbox.ParseKey(declaredRule)
+		p.must(err)
+		p.config.Key = rule
+		p.config.Fingerprint = printOfAll
+	}
+
+	return p
+}
+
+// printOfAll covers all that a fingerprint func sees, except for what differs between runs or versions of RabbitMQ.
+func printOfAll(msg *message.Message) []byte {
+	metadata := maps.Clone(msg.Metadata)
+	maps.DeleteFunc(metadata, func(name, _ string) bool { return strings.HasPrefix(name, "x-") })
+	for name := range metadata {
+		if wire.Ours(name) {
+			metadata[name] = ""
+		}
+	}
+
+	return inbox.Fingerprint(fmt.Append(nil, msg.UUID, metadata, msg.Payload))
+}
+
+func (p *path) must(err error) {
+	p.Helper()
+	testkit.Must(p, err)
+}
+
+func (p *path) handle(ctx context.Context) error {
+	c, _ := inbox.Current(ctx)
+	p.claims <- fmt.Sprintf("%s %08x %08x", c.Key, crc32.ChecksumIEEE(c.Fingerprint), crc32.ChecksumIEEE(c.Content))
+	if p.retries && inbox.Attempt(ctx) == 1 {
+		return inbox.RetryAfter(errors.New("not yet"), time.Second)
+	}
+
+	return nil
+}
+
+func (p *path) handleMessage(msg *message.Message) error { return p.handle(msg.Context()) }
+
+// awaitClaims returns the claim of the first run, and that of the retry if it differs.
+func (p *path) awaitClaims() string {
+	next := func() string {
+		testkit.Until(p, "the handler has run", func() bool { return len(p.claims) > 0 })
+		return <-p.claims
+	}
+
+	first := next()
+	if p.retries {
+		if second := next(); second != first {
+			return first + "; " + second
+		}
+	}
+
+	return first
+}
+
+// produce sends the message to the queue. watermill-amqp's marshaler reads only headers that are text.
+func (p *path) produce(url string, shop any) {
+	p.must(testkit.Channel(p, url).PublishWithContext(p.Context(), "", queue, false, false, amqp.Publishing{
+		MessageId: "property", Type: "placed", ContentType: "application/json", CorrelationId: "c", Body: []byte(body),
+		Headers: amqp.Table{"shop": shop},
+	}))
+}
+
+func (p *path) open(url string, c service.Config) *service.App {
+	c.Name = "shop"
+	c.Migrate = true
+	c.Logger = p.logger
+	app, err := service.Open(p.Context(), p.db, url, c)
+	p.must(err)
+	p.Cleanup(func() { _ = app.Close() })
+
+	return app
+}
+
+func (p *path) inbox() *inbox.Inbox { return p.open(service.InProcess, service.Config{}).Inbox() }
+
+// connect returns a connection, and a publisher that declares the queue with one retry queue.
+func (p *path) connect(url string) (*rabbit.Connection, *rabbit.Publisher, *rabbit.Topology) {
+	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: p.logger})
+	p.must(err)
+	p.Cleanup(func() { _ = conn.Close() })
+
+	topology := &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{time.Second}}
+	letters, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: topology})
+	p.must(err)
+	p.Cleanup(func() { _ = letters.Close() })
+
+	return conn, letters, topology
+}
+
+// serve runs a stack on a Watermill router.
+func (p *path) serve(subscriber message.Subscriber, letters middleware.Confirmed) {
+	p.config.Consumer = queue
+	stack, err := middleware.NewStack(p.inbox(), letters, p.config)
+	p.must(err)
+
+	router := message.NewDefaultRouter(watermill.NopLogger{})
+	router.AddMiddleware(stack.Middleware)
+	router.AddConsumerHandler(queue, queue, subscriber, p.handleMessage)
+	testkit.Run(p, router.Run, router.Running())
+}
+
+func (p *path) dropIn(url string) message.Subscriber {
+	subscriber, err := sekaliamqp.NewSubscriber(stock.NewDurableQueueConfig(url), watermill.NopLogger{})
+	p.must(err)
+	p.Cleanup(func() { _ = subscriber.Close() })
+
+	return subscriber
+}
+
+func plainLoop(p *path) {
+	p.retries = true
+	url := testkit.NewVirtualHost(p)
+	_, letters, _ := p.connect(url)
+	c := rabbit.HandleConfig{Queue: queue, Letters: letters, Key: p.config.Key, InPlace: p.config.InPlace, Logger: p.logger}
+	if p.declares {
+		c.Fingerprint = func(d amqp.Delivery) []byte {
+			return inbox.Fingerprint(fmt.Append(nil, d.RoutingKey, d.Type, d.Headers["shop"], d.Body))
+		}
+	}
+	handle, err := rabbit.Handle(p.Context(), p.inbox(), c, func(ctx context.Context, _ amqp.Delivery) error { return p.handle(ctx) })
+	p.must(err)
+
+	deliveries, err := testkit.Channel(p, url).Consume(queue, "", false, false, false, false, nil)
+	p.must(err)
+	p.produce(url, int32(7))
+	for range 2 {
+		select {
+		case d := <-deliveries:
+			handle(d)
+		case <-time.After(testkit.Patience):
+			p.Fatal("no delivery has come")
+		}
+	}
+}
+
+func stackOnRabbit(p *path) {
+	p.retries = true
+	url := testkit.NewVirtualHost(p)
+	conn, letters, topology := p.connect(url)
+	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology})
+	p.must(err)
+	p.config.Delayer, err = rabbit.NewDelayer(letters, topology.RetrySteps)
+	p.must(err)
+
+	p.serve(subscriber, letters)
+	p.produce(url, int32(7))
+}
+
+func stackOnDropIn(p *path) {
+	url := testkit.NewVirtualHost(p)
+	p.serve(p.dropIn(url), middleware.Trust(discard{}))
+	p.produce(url, "7")
+}
+
+// stackOn delivers a message as every transport but RabbitMQ does. d is nil for a subscriber that is no Broker's.
+func stackOn(d *broker.Delivery) func(*path) {
+	return func(p *path) {
+		msg := message.NewMessage("uuid", []byte(body))
+		msg.Metadata = message.Metadata{"shop": "7", "amqp-message-id": "copied", "type": "placed", wire.HeaderWaits: "1"}
+		if d != nil {
+			d := *d
+			d.Queue = queue
+			d.Stopping = p.Context()
+			broker.SetDelivery(msg, d)
+		}
+
+		p.config.Consumer = queue
+		stack, err := middleware.NewStack(p.inbox(), middleware.Trust(discard{}), p.config)
+		p.must(err)
+		_, err = stack.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, p.handleMessage(msg) })(msg)
+		p.must(err)
+	}
+}
+
+// serviceConfig has the key rule and the fingerprint of the path.
+func (p *path) serviceConfig() (c service.Config) {
+	c.Router.Stack = p.config
+	return c
+}
+
+func (p *path) start(app *service.App, url string, shop any) {
+	p.must(app.Start(p.Context()))
+	p.produce(url, shop)
+}
+
+func typedHandler(lane string) func(*path) {
+	return func(p *path) {
+		p.retries = true
+		url := testkit.NewVirtualHost(p)
+		c := p.serviceConfig()
+		c.StoredRetries = true
+		app := p.open(url, c)
+		handle := func(ctx context.Context, _ []byte) error { return p.handle(ctx) }
+		service.Handle(app, service.Topic[[]byte]{Name: queue}, handle, service.Options{Lane: lane})
+		p.start(app, url, int32(7))
+	}
+}
+
+func batchHandler(p *path) {
+	url := testkit.NewVirtualHost(p)
+	conn, letters, topology := p.connect(url)
+	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology})
+	p.must(err)
+	stack, err := middleware.NewStack(p.inbox(), letters, p.config)
+	p.must(err)
+
+	router := message.NewDefaultRouter(watermill.NopLogger{})
+	router.AddConsumerHandler(queue, queue, subscriber, stack.Batch(func(_ context.Context, msgs []*message.Message) error {
+		return p.handleMessage(msgs[0])
+	}))
+	testkit.Run(p, router.Run, router.Running())
+	p.produce(url, int32(7))
+}
+
+func application(p *path) {
+	p.retries = true
+	url := testkit.NewVirtualHost(p)
+	c := p.serviceConfig()
+	c.Lane = service.NoLane
+	app := p.open(service.Watermill, c)
+	router, err := app.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	p.must(err)
+	router.AddConsumerHandler(queue, queue, p.dropIn(url), p.handleMessage)
+	p.start(app, url, "7")
+}
+
+type discard struct{}
+
+func (discard) Publish(string, ...*message.Message) error { return nil }
+func (discard) Close() error                              { return nil }
