@@ -8,7 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -17,7 +17,7 @@ func lastDelivery(from string, headers map[string]any) *message.Message {
 	until, stop := context.WithCancel(context.Background())
 	stop()
 
-	return delivered(from, &letter.Delivery{VirtualHost: "/", Headers: headers, Until: until})
+	return delivered(from, &inbound.AMQP{VirtualHost: "/", Headers: headers, Until: until})
 }
 
 func TestOnlyMessagesWithASignOfDeathNeedNoConfirmation(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -92,7 +92,7 @@ func (r *rig) oneByOne(pub *rabbit.Publisher) {
 		}
 		r.exec("UPDATE sekali_dead_letters SET state = 'sending', identity = NULL WHERE id = $1", l.ID)
 		msg := message.NewMessage(l.Message.UUID, l.Message.Body)
-		msg.SetContext(letter.WithDelivery(ctx, &letter.Delivery{Queue: l.Queue, Headers: l.Message.Headers, Body: l.Message.Body}))
+		msg.SetContext(inbound.WithAMQP(ctx, &inbound.AMQP{Queue: l.Queue, Headers: l.Message.Headers, Body: l.Message.Body}))
 		r.must(pub.PublishEach(ctx, l.Queue, msg)[0])
 		r.exec("UPDATE sekali_dead_letters SET state = 'sent' WHERE id = $1", l.ID)
 	}

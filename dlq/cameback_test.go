@@ -13,7 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -152,7 +152,7 @@ func race(t *testing.T, d database, letters int) {
 				h[wire.HeaderReason], h[wire.HeaderConsumer], h[wire.HeaderQueue] = "again", queue, queue
 				h[wire.HeaderFingerprint] = fmt.Sprintf("%x", inbox.Fingerprint(m.Payload))
 				h[wire.HeaderClaimedAt], h[wire.HeaderLetterKey] = claimed, m.Metadata["event_id"]
-				if err := r.collect(delivered(queue+".dlq", &letter.Delivery{Headers: h, Body: m.Payload})); err != nil {
+				if err := r.collect(delivered(queue+".dlq", &inbound.AMQP{Headers: h, Body: m.Payload})); err != nil {
 					t.Error(err)
 				}
 			}
@@ -191,7 +191,7 @@ func TestTheFirstFailureStays(t *testing.T) {
 			c.AcceptUnknown, c.Note = true, note
 			r.redrive(c)
 			m := r.again(r.pub.take()[0], "k")
-			d, _ := letter.FromContext(m.Context())
+			d, _ := inbound.AMQPOf(m.Context())
 			d.Headers[wire.HeaderFirstFailure] = r.clock().Format(time.RFC3339Nano)
 			r.must(r.collect(m))
 			if l = r.get(l.ID); l.State != dlq.Waiting || !l.FirstFailure.Equal(first) {
@@ -217,7 +217,7 @@ func TestALetterOfARenamedConsumerComesBack(t *testing.T) {
 		r.must(err)
 		r.redrive(all())
 		m := r.again(r.pub.take()[0], "key-0")
-		d, _ := letter.FromContext(m.Context())
+		d, _ := inbound.AMQPOf(m.Context())
 		d.Headers[wire.HeaderConsumer] = "stock"
 		if back := r.store(m); back.ID != id {
 			r.Errorf("it is letter %d now, and letter %d is %s", back.ID, id, r.get(id).State)

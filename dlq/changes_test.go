@@ -13,7 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -84,7 +84,7 @@ func TestRedrivesThatAreAllowedByNameMakeKeys(t *testing.T) {
 func TestALetterIsSentOnceIfNoConsumerRecognisesCopies(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		l := r.store(delivered("legacy.dlq", &letter.Delivery{Body: []byte("x")}))
+		l := r.store(delivered("legacy.dlq", &inbound.AMQP{Body: []byte("x")}))
 		if l.Queue != "legacy" {
 			r.Fatalf("%+v", l)
 		}
@@ -110,9 +110,9 @@ func TestALetterIsSentOnceIfNoConsumerRecognisesCopies(t *testing.T) {
 		if _, h := toWire(sent); h[wire.HeaderKey] != nil {
 			r.Errorf("given %v", h[wire.HeaderKey])
 		}
-		d, _ := letter.FromContext(sent.Context())
+		d, _ := inbound.AMQPOf(sent.Context())
 		_, h := toWire(sent)
-		r.store(delivered("legacy.dlq", &letter.Delivery{Body: d.Body, Headers: h}))
+		r.store(delivered("legacy.dlq", &inbound.AMQP{Body: d.Body, Headers: h}))
 		r.want(l.ID, dlq.Waiting)
 	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -94,7 +95,7 @@ func TestABatchWaitsForItsDatabaseInOrderAndRenewsLettersAtTheirLimit(t *testing
 	var renewed atomic.Int64
 	var batch []*message.Message
 	for _, key := range []string{"c", "at its limit", "b", "a"} {
-		d, _ := letter.FromContext(r.died(key, "body").Context())
+		d, _ := inbound.AMQPOf(r.died(key, "body").Context())
 		d.Keeper = renewingKeeper{renewed: &renewed}
 		d.Until = running //nolint:fatcontext // each message gets the same context, and none is derived
 		if key == "at its limit" {

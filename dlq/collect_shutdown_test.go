@@ -5,17 +5,17 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // idleKeeper marks a delivery as RabbitMQ's, with which the collector waits.
 type idleKeeper struct{}
 
-func (idleKeeper) HandledBy(letter.Handler) {}
-func (idleKeeper) WaitsFor(letter.Consumer) {}
-func (idleKeeper) Collected()               {}
-func (idleKeeper) Renew(bool) bool          { return false }
+func (idleKeeper) HandledBy(inbound.Handler) {}
+func (idleKeeper) WaitsFor(inbound.Consumer) {}
+func (idleKeeper) Collected()                {}
+func (idleKeeper) Renew(bool) bool           { return false }
 
 func TestAShutdownGivesAnUnstoredLetterBack(t *testing.T) {
 	t.Parallel()
@@ -25,7 +25,7 @@ func TestAShutdownGivesAnUnstoredLetterBack(t *testing.T) {
 
 	running, shutDown := context.WithCancel(t.Context())
 	defer shutDown()
-	d, _ := letter.FromContext(r.died("k", "body").Context())
+	d, _ := inbound.AMQPOf(r.died("k", "body").Context())
 	d.Keeper = idleKeeper{}
 	d.Until = running
 	msg := delivered(d.Queue, d)

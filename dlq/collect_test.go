@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -24,15 +25,15 @@ func TestALetterKeepsPropertiesHeadersAndBody(t *testing.T) {
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
 		at := time.Date(2026, 7, 1, 10, 0, 0, 0, time.UTC)
-		d := &letter.Delivery{
+		d := &inbound.AMQP{
 			Exchange: "ex", RoutingKey: "rk", Body: bytes.Repeat([]byte{0, 0xff, '\'', '\\'}, 50_000),
-			Properties: letter.Properties{
+			Properties: inbound.Properties{
 				ContentType: "application/json", ContentEncoding: "gzip", DeliveryMode: 1, Priority: 9, CorrelationID: "c\xff", ReplyTo: "r",
 				Expiration: "60000", MessageID: "m", Timestamp: at, Type: "t", UserID: "u", AppID: "a",
 			},
 			Headers: map[string]any{
 				"nil": nil, "bool": true, "i8": int8(-8), "u8": uint8(200), "i16": int16(-16), "u16": uint16(1), "i32": int32(-1), "u32": uint32(7),
-				"i64": int64(math.MaxInt64), "f32": float32(0.1), "f64": 0.1, "dec": letter.Decimal{Scale: 2, Value: 12345}, "text": "\x00\xff", "bytes": []byte{0, 1},
+				"i64": int64(math.MaxInt64), "f32": float32(0.1), "f64": 0.1, "dec": inbound.Decimal{Scale: 2, Value: 12345}, "text": "\x00\xff", "bytes": []byte{0, 1},
 				"at": at, "list": []any{int32(1), nil, map[string]any{"x": []any{"y"}}}, "table": map[string]any{"a": int64(1)},
 				"x-death": []any{map[string]any{"reason": "rejected", "queue": queue, "count": int64(1), "time": at, "exchange": "", "routing-keys": []any{queue}}},
 			},
@@ -141,7 +142,7 @@ func TestARedriveHeaderCountsOnlyForTheLetterThatWasSent(t *testing.T) {
 			"not a number":  {wire.HeaderRedrive: "x"},
 		} {
 			m := r.again(sent, "k")
-			d, _ := letter.FromContext(m.Context())
+			d, _ := inbound.AMQPOf(m.Context())
 			if name == "other content" {
 				d.Body = []byte("other")
 			}
@@ -184,7 +185,7 @@ func TestWhereALetterDied(t *testing.T) {
 		"a retry":                {map[string]any{wire.HeaderQueue: "a", wire.HeaderLastError: "away", "x-death": []any{death("a.retry.5s", "expired")}}, "a", dlq.Failed},
 		"broken x-death":         {map[string]any{"x-death": []any{"x", map[string]any{"queue": int64(7)}, nil}}, "7", dlq.Unexplained},
 	} {
-		l := r.store(delivered("orders.dlq", &letter.Delivery{Headers: c.headers, Body: []byte(name)}))
+		l := r.store(delivered("orders.dlq", &inbound.AMQP{Headers: c.headers, Body: []byte(name)}))
 		if l.Queue != c.queue || l.Reason != c.reason {
 			t.Errorf("%s: queue %q, reason %q", name, l.Queue, l.Reason)
 		}
@@ -194,7 +195,7 @@ func TestWhereALetterDied(t *testing.T) {
 func TestLettersFromUnknownQueuesAreKeptAndNotSent(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		l := r.store(delivered("legacy.dead", &letter.Delivery{Headers: map[string]any{"n": int64(1)}, Body: []byte("x")}))
+		l := r.store(delivered("legacy.dead", &inbound.AMQP{Headers: map[string]any{"n": int64(1)}, Body: []byte("x")}))
 		j := r.judge(l.ID)
 		if l.Queue != "" || l.Consumer != "" || j.Verdict != dlq.Unknown || j.Why == "" {
 			r.Errorf("%+v, %+v", l, j)

@@ -8,7 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -18,7 +18,7 @@ func TestLettersAreComparedByValueAndType(t *testing.T) {
 		const body = `{"a":1,"b":2}`
 		typed := func(kind, body string) *message.Message {
 			msg := r.died("k", body)
-			d, _ := letter.FromContext(msg.Context())
+			d, _ := inbound.AMQPOf(msg.Context())
 			d.Properties.Type = kind
 			return msg
 		}

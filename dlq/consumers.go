@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -116,8 +116,8 @@ func (v view) MessageID() string {
 	return cmp.Or(v.delivery().MessageID(), v.Message.header(metadataMessageID), v.Message.UUID)
 }
 
-func (v view) delivery() *letter.Delivery {
-	return &letter.Delivery{Properties: v.Message.Properties, Headers: v.Message.Headers}
+func (v view) delivery() *inbound.AMQP {
+	return &inbound.AMQP{Properties: v.Message.Properties, Headers: v.Message.Headers}
 }
 
 // Body implements inbox.Message.

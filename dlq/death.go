@@ -15,6 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/errorkind"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -57,7 +58,7 @@ const (
 func readDeath(msg *message.Message, queue, source string) (*death, error) {
 	d := &death{}
 	d.Source = cmp.Or(source, sourceOf(msg))
-	if on, ok := letter.FromContext(msg.Context()); ok {
+	if on, ok := inbound.AMQPOf(msg.Context()); ok {
 		d.amqp = true
 		d.VirtualHost = on.VirtualHost
 		d.Message = &Message{UUID: msg.UUID, Exchange: on.Exchange, RoutingKey: on.RoutingKey, Properties: on.Properties, Headers: on.Headers, Body: on.Body}
@@ -94,7 +95,7 @@ func readDeath(msg *message.Message, queue, source string) (*death, error) {
 
 // sourceOf returns the queue that has delivered a message.
 func sourceOf(msg *message.Message) string {
-	if on, ok := letter.FromContext(msg.Context()); ok {
+	if on, ok := inbound.AMQPOf(msg.Context()); ok {
 		return on.Queue
 	}
 	on, _ := broker.DeliveryOf(msg.Context())

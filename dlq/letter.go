@@ -3,6 +3,7 @@ package dlq
 import (
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -66,14 +67,14 @@ const (
 //	Type            string
 //	UserID          string
 //	AppID           string
-type Properties = letter.Properties
+type Properties = inbound.Properties
 
 // Decimal is the AMQP decimal in headers: Value / 10^Scale. Its method String returns plain notation, such as 123.45.
 // Its fields are:
 //
 //	Scale uint8
 //	Value int32
-type Decimal = letter.Decimal
+type Decimal = inbound.Decimal
 
 // Letter is one dead letter. Times are by the clock of the letters' database, unless the
 // field says otherwise. A zero time or an empty text means that it is not known.

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -32,11 +32,11 @@ func TestARedrivenMessageIsTheOneThatDied(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})
 	at := time.Date(2026, 7, 1, 10, 0, 0, 0, time.UTC)
-	l := r.store(delivered(queue+".dlq", &letter.Delivery{
+	l := r.store(delivered(queue+".dlq", &inbound.AMQP{
 		Exchange: "ex", RoutingKey: "rk", Body: []byte{0, 1, 2},
-		Properties: letter.Properties{MessageID: "m1", CorrelationID: "c", UserID: "alice", Expiration: "60000", Timestamp: at, Priority: 4, Type: "t"},
+		Properties: inbound.Properties{MessageID: "m1", CorrelationID: "c", UserID: "alice", Expiration: "60000", Timestamp: at, Priority: 4, Type: "t"},
 		Headers: map[string]any{
-			"event_id": int64(7), "list": []any{int32(1), nil}, "dec": letter.Decimal{Scale: 1, Value: 5}, "x-own": "kept", "nil": nil,
+			"event_id": int64(7), "list": []any{int32(1), nil}, "dec": inbound.Decimal{Scale: 1, Value: 5}, "x-own": "kept", "nil": nil,
 			"CC": []any{"copies"}, "BCC": []any{"blind"}, "x-death": []any{map[string]any{"queue": queue, "reason": "rejected", "count": int64(1), "time": at}},
 			"x-first-death-queue": "elsewhere", "x-delivery-count": int64(3), "reason_poisoned": "old",
 			wire.HeaderReason: "no stock", wire.HeaderQueue: queue, wire.HeaderConsumer: queue, wire.HeaderLetterKey: "7", wire.HeaderAttempt: "10",
@@ -50,7 +50,7 @@ func TestARedrivenMessageIsTheOneThatDied(t *testing.T) {
 		t.Fatalf("%d sent", len(sent))
 	}
 	props, headers := toWire(sent[0])
-	want := letter.Properties{MessageID: "m1", CorrelationID: "c", Timestamp: at, Priority: 4, Type: "t"}
+	want := inbound.Properties{MessageID: "m1", CorrelationID: "c", Timestamp: at, Priority: 4, Type: "t"}
 	if props != want {
 		t.Errorf("properties %+v", props)
 	}
@@ -60,7 +60,7 @@ func TestARedrivenMessageIsTheOneThatDied(t *testing.T) {
 	}
 	delete(headers, wire.HeaderHistory)
 	wantHeaders := map[string]any{
-		"event_id": int64(7), "list": []any{int32(1), nil}, "dec": letter.Decimal{Scale: 1, Value: 5}, "x-own": "kept", "nil": nil,
+		"event_id": int64(7), "list": []any{int32(1), nil}, "dec": inbound.Decimal{Scale: 1, Value: 5}, "x-own": "kept", "nil": nil,
 		wire.HeaderUserID: "alice", wire.HeaderExpiration: "60000", wire.HeaderRedrive: strconv.FormatInt(l.ID, 10),
 	}
 	if !reflect.DeepEqual(headers, wantHeaders) {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -191,7 +191,7 @@ func TestAKeyThatNoDatabaseCanStoreStopsNoRun(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
 		for _, key := range []string{"nul\x00in it", "bad \xff utf-8"} {
-			r.store(delivered(queue+".dlq", &letter.Delivery{Body: []byte(key), Headers: map[string]any{wire.HeaderKey: queue + "/" + key}}))
+			r.store(delivered(queue+".dlq", &inbound.AMQP{Body: []byte(key), Headers: map[string]any{wire.HeaderKey: queue + "/" + key}}))
 		}
 		c := all()
 		c.AsNew, c.Note = true, note

@@ -8,7 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/keyalias"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -16,9 +16,9 @@ import (
 // diedWithAlias stores a letter whose key is its event ID. Earlier releases missed that header, and took the message ID.
 func (r *rig) diedWithAlias(key, alias string) *dlq.Letter {
 	r.Helper()
-	return r.store(delivered(queue+".dlq", &letter.Delivery{
+	return r.store(delivered(queue+".dlq", &inbound.AMQP{
 		Headers:    map[string]any{"Event_Id": key, wire.HeaderConsumer: queue, wire.HeaderQueue: queue},
-		Properties: letter.Properties{MessageID: alias},
+		Properties: inbound.Properties{MessageID: alias},
 		Body:       []byte("x"),
 	}))
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -75,7 +75,7 @@ func TestRetentionKeepsAllClaimsIfKeysAreNotKnown(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})
 	r.must(r.box.Register(t.Context(), inbox.Consumer{Name: "custom", Queue: "custom", KeyRule: "func:mine"}))
-	r.store(delivered("custom.dlq", &letter.Delivery{Body: []byte("x")}))
+	r.store(delivered("custom.dlq", &inbound.AMQP{Body: []byte("x")}))
 	got, err := r.letters.Retain(t.Context(), dlq.RetainConfig{})
 	r.must(err)
 	if len(got.Kept) != 1 || !strings.Contains(got.Kept[0], "only its service can compute") {

@@ -19,6 +19,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -174,11 +175,11 @@ func (r *rig) died(key, body string, headers ...map[string]any) *message.Message
 			}
 		}
 	}
-	return delivered(queue+".dlq", &letter.Delivery{Headers: h, Body: []byte(body), Properties: letter.Properties{ContentType: "text/plain"}})
+	return delivered(queue+".dlq", &inbound.AMQP{Headers: h, Body: []byte(body), Properties: inbound.Properties{ContentType: "text/plain"}})
 }
 
 // delivered returns a message as our AMQP subscriber delivers it.
-func delivered(from string, d *letter.Delivery) *message.Message {
+func delivered(from string, d *inbound.AMQP) *message.Message {
 	d.Queue = from
 	msg := message.NewMessage(d.Properties.MessageID, d.Body)
 	for name, v := range d.Headers {
@@ -186,7 +187,7 @@ func delivered(from string, d *letter.Delivery) *message.Message {
 			msg.Metadata[name] = text
 		}
 	}
-	msg.SetContext(letter.WithDelivery(context.Background(), d))
+	msg.SetContext(inbound.WithAMQP(context.Background(), d))
 	return msg
 }
 
@@ -349,8 +350,8 @@ func (p *publisher) take() []*message.Message {
 }
 
 // toWire returns the message as rabbit's publisher sends it.
-func toWire(m *message.Message) (letter.Properties, map[string]any) {
-	d, ok := letter.FromContext(m.Context())
+func toWire(m *message.Message) (inbound.Properties, map[string]any) {
+	d, ok := inbound.AMQPOf(m.Context())
 	if !ok {
 		panic("the message has no delivery")
 	}
@@ -368,7 +369,7 @@ func (r *rig) again(m *message.Message, key string) *message.Message {
 	if key != "" {
 		h[wire.HeaderLetterKey] = inbox.StoredKey(key)
 	}
-	return delivered(queue+".dlq", &letter.Delivery{Headers: h, Body: m.Payload})
+	return delivered(queue+".dlq", &inbound.AMQP{Headers: h, Body: m.Payload})
 }
 
 var (

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -27,7 +27,7 @@ func TestRedriveKeepsTheFirstRoute(t *testing.T) {
 		}
 
 		_, headers := toWire(sent[0])
-		back := letter.Delivery{Queue: queue, RoutingKey: queue, Headers: headers}
+		back := inbound.AMQP{Queue: queue, RoutingKey: queue, Headers: headers}
 		if _, exchange, key := back.Origin(); exchange != "shop" || key != "order.paid" {
 			t.Errorf("%s: exchange %q, routing key %q", by, exchange, key)
 		}

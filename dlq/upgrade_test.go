@@ -8,7 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -86,7 +86,7 @@ func checkOldMessagesInFlight(r *rig) {
 	}
 
 	for _, host := range []string{"/", "shop"} {
-		m := delivered(queue+".dlq", &letter.Delivery{Headers: map[string]any{"a": true}, Body: []byte("body")})
+		m := delivered(queue+".dlq", &inbound.AMQP{Headers: map[string]any{"a": true}, Body: []byte("body")})
 		if l := r.store(onHost(host, m)); l.CopyOf != 5 {
 			r.Errorf("a second delivery was not recognised: %+v", l)
 		}
@@ -102,7 +102,7 @@ func checkOldMessagesInFlight(r *rig) {
 }
 
 func onHost(host string, m *message.Message) *message.Message {
-	d, _ := letter.FromContext(m.Context())
+	d, _ := inbound.AMQPOf(m.Context())
 	d.VirtualHost = host
 	return m
 }

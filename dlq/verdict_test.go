@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -186,8 +186,8 @@ func TestTheRegistryKnowsTheConsumerOfALetterFromTheBroker(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	each(t, func(r *rig) {
-		m := func(id string) *letter.Delivery {
-			return &letter.Delivery{Properties: letter.Properties{MessageID: id}, Body: []byte("x"), Headers: map[string]any{
+		m := func(id string) *inbound.AMQP {
+			return &inbound.AMQP{Properties: inbound.Properties{MessageID: id}, Body: []byte("x"), Headers: map[string]any{
 				"x-death": []any{map[string]any{"queue": queue, "reason": "delivery_limit", "count": int64(1), "time": time.Now()}},
 			}}
 		}
@@ -205,7 +205,7 @@ func TestOnlyTheServiceComputesAFuncKey(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})
 	r.must(r.box.Register(t.Context(), inbox.Consumer{Name: "custom", Queue: "custom", KeyRule: "func:mine"}))
-	l := r.store(delivered("custom.dlq", &letter.Delivery{Properties: letter.Properties{MessageID: "m"}, Body: []byte("x")}))
+	l := r.store(delivered("custom.dlq", &inbound.AMQP{Properties: inbound.Properties{MessageID: "m"}, Body: []byte("x")}))
 	if l.Consumer != "custom" || l.Key != "" || !strings.Contains(l.NoKey, "func:mine") {
 		t.Errorf("%+v", l)
 	}
@@ -219,7 +219,7 @@ func TestALetterRightAfterTheRegistrationHasItsConsumer(t *testing.T) {
 	each(t, func(r *rig) {
 		r.store(r.died("before", "x"))
 		r.must(r.box.Register(r.Context(), inbox.Consumer{Name: "late", Queue: "late", KeyRule: inbox.DefaultKey.String()}))
-		l := r.store(delivered("late.dlq", &letter.Delivery{Properties: letter.Properties{MessageID: "m1"}, Body: []byte("x"), Headers: map[string]any{
+		l := r.store(delivered("late.dlq", &inbound.AMQP{Properties: inbound.Properties{MessageID: "m1"}, Body: []byte("x"), Headers: map[string]any{
 			"x-death": []any{map[string]any{"queue": "late", "reason": "delivery_limit", "count": int64(1), "time": time.Now()}},
 		}}))
 		if l.Consumer != "late" || l.Key != "m1" {

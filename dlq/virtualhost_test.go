@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // hosted is a publisher to one virtual host.
@@ -22,7 +22,7 @@ func TestLettersOfTwoVirtualHostsAreNotMixed(t *testing.T) {
 	var letters []*dlq.Letter
 	for _, host := range []string{"one", "two"} {
 		m := r.died("k", "body")
-		d, _ := letter.FromContext(m.Context())
+		d, _ := inbound.AMQPOf(m.Context())
 		d.VirtualHost = host
 		letters = append(letters, r.store(m))
 	}

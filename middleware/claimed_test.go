@@ -5,7 +5,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -19,12 +19,11 @@ func TestObservedDeliveryDoesNotCountAsClaimed(t *testing.T) {
 		c.Mode = mode
 		handle := newWorld(t).stack(c).Middleware(func(*message.Message) ([]*message.Message, error) { return nil, nil })
 
-		var passage letter.Passage
-		passage.Chain = new(letter.Chain)
-		ctx := letter.WithDelivery(t.Context(), &letter.Delivery{Queue: topic, Passage: &passage})
+		var settlement inbound.Settlement
+		ctx := inbound.With(t.Context(), inbound.Delivery{Settlement: &settlement})
 		_, err := handle(message.NewMessageWithContext(ctx, "1", nil))
 		testkit.Must(t, err)
-		if claimed := passage.Claimed.Load(); claimed != (mode == inbox.Enforce) {
+		if claimed := settlement.Claimed.Load(); claimed != (mode == inbox.Enforce) {
 			t.Errorf("mode %v: claimed is %t", mode, claimed)
 		}
 	}

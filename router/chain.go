@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -35,9 +35,9 @@ func (o *others) outermost(h message.HandlerFunc) message.HandlerFunc {
 			return h(msg)
 		}
 
-		passage := letter.PassageOf(ctx) // only RabbitMQ's subscriber checks acks
-		if passage != nil {
-			passage.Chain.Claims.Store(true)
+		settlement := inbound.From(ctx).Settlement
+		if settlement.ChecksAcks() {
+			settlement.Chain.Claims.Store(true)
 		}
 		if other {
 			o.arrivals.Store(msg, arrival{ctx, msg.UUID})
@@ -48,8 +48,8 @@ func (o *others) outermost(h message.HandlerFunc) message.HandlerFunc {
 		if !errors.Is(err, inbox.Skip) {
 			return produced, err
 		}
-		if passage != nil {
-			passage.Accounted.Store(true)
+		if settlement.ChecksAcks() {
+			settlement.Accounted.Store(true)
 		}
 		return nil, nil
 	}

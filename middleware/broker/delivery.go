@@ -57,15 +57,12 @@ func SetDelivery(msg *message.Message, d Delivery) {
 		d.Route = msg.Metadata[firstRoute]
 	}
 
-	in := inbound.Message{Delivery: &d, Redelivered: d.Redelivered, UUID: msg.UUID, Metadata: msg.Metadata}
-	msg.SetContext(inbound.With(msg.Context(), in))
+	in := inbound.Delivery{UUID: msg.UUID, Metadata: msg.Metadata}
+	msg.SetContext(inbound.WithArrival(msg.Context(), in, inbound.Arrival(d)))
 }
 
 // DeliveryOf returns the Delivery in the context of a message or a handler. ok is false if its subscriber sets none.
 func DeliveryOf(ctx context.Context) (d Delivery, ok bool) {
-	if found, ok := inbound.From(ctx).Delivery.(*Delivery); ok {
-		return *found, true
-	}
-
-	return Delivery{}, false
+	in := inbound.From(ctx)
+	return Delivery(in.Arrived()), in.Arrival != nil
 }

@@ -39,7 +39,7 @@ func (a *attempt) event(c Claim, out Outcome, err error) Event {
 	elapsed := time.Since(a.began)
 	e := Event{
 		Claim: c, Outcome: out, WouldBe: out, Err: err,
-		Attempt: Attempt(a.caller), Redelivered: inbound.From(a.caller).Redelivered,
+		Attempt: Attempt(a.caller), Redelivered: inbound.From(a.caller).Arrived().Redelivered,
 		Duration: elapsed, Wait: elapsed, Handler: m.took, Age: m.age,
 	}
 

@@ -71,7 +71,8 @@ func waitForACopy(t *testing.T) {
 		})
 	}()
 	<-running
-	if out, err := box.Do(inbound.With(t.Context(), inbound.Message{Redelivered: true}), inbox.Claim{Consumer: "stock", Key: "a"}, nil); out != inbox.Duplicate || err != nil {
+	redelivered := inbound.WithArrival(t.Context(), inbound.Delivery{}, inbound.Arrival{Redelivered: true})
+	if out, err := box.Do(redelivered, inbox.Claim{Consumer: "stock", Key: "a"}, nil); out != inbox.Duplicate || err != nil {
 		t.Fatal(out, err)
 	}
 	first, copied := <-events, <-events

@@ -14,6 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -53,7 +54,7 @@ type consumer struct {
 }
 
 // Settle implements settle.Sequencer.
-func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
+func (c *consumer) Settle(ctx context.Context, in *inbound.Delivery, m settle.Holdable) {
 	t := c.turnOf(m)
 	if t == nil {
 		if c.warned.First("ungrouped") {
@@ -64,8 +65,8 @@ func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
 		return
 	}
 	t.noteCounter(ctx)
-	if on, ok := letter.FromContext(ctx); ok {
-		t.worker = on.Worker
+	if in.AMQP != nil {
+		t.worker = in.AMQP.Worker
 	}
 	if !t.settle() || !t.follow || c.config.ViaQueue {
 		return

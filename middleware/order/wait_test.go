@@ -6,7 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -21,7 +21,7 @@ func (w worker) Yield(wait func()) {
 }
 
 func (w worker) of(msg *message.Message) *message.Message {
-	msg.SetContext(letter.WithDelivery(msg.Context(), &letter.Delivery{Queue: "waits", Worker: w}))
+	msg.SetContext(inbound.WithAMQP(msg.Context(), &inbound.AMQP{Queue: "waits", Worker: w}))
 	return msg
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -73,7 +74,7 @@ func inheritsExpiration(cause context.Context, metadata url.Values) bool {
 	}
 
 	text := metadata.Get(expiration)
-	if d, ok := letter.FromContext(cause); ok && d.Properties.Expiration == text {
+	if d, ok := inbound.AMQPOf(cause); ok && d.Properties.Expiration == text {
 		return true
 	}
 	return text == letter.Incoming(cause, expiration) || text == letter.Incoming(cause, wire.HeaderExpiration)

@@ -69,7 +69,7 @@ func (s *subscription) endInOrder(ses *session) {
 
 // endsCarefulLoop reports whether the prefetch of one loop can widen after this delivery.
 func (s *subscription) endsCarefulLoop(it *item) bool {
-	harmless := s.harmless(&it.ctx.Delivery)
+	harmless := s.harmless(&it.ctx.AMQP)
 	s.alone = nil // a suspect that hangs keeps the only worker anyway
 	return harmless
 }

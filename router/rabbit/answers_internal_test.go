@@ -131,7 +131,7 @@ func TestAckWaitsOnlyWithAClaimAndWhileOthersAreAtWork(t *testing.T) {
 		s.pace.spare.Store(wideSpare)
 		ack := func(tag uint64, claimed bool) {
 			it := &item{tag: tag}
-			it.passage.Claimed.Store(claimed)
+			it.settlement.Claimed.Store(claimed)
 			l.answer(s.answer(it, true))
 		}
 
@@ -202,7 +202,7 @@ func TestABatchSharesAckFramesInWhateverOrderItsGoroutinesWake(t *testing.T) {
 		items := make([]item, BatchPrefetch)
 		for i := range items {
 			items[i].tag = uint64(i + 1)
-			items[i].passage.Batched.Store(true)
+			items[i].settlement.Batched.Store(true)
 			l.deliver(items[i].tag, true)
 		}
 

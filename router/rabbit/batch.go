@@ -62,7 +62,7 @@ func HandleBatch(ctx context.Context, b *inbox.Inbox, c HandleConfig, fn func(ct
 			a.take(d.DeliveryTag)
 			p := l.plain(d)
 			p.answers, p.parking, p.spot.consumer = a, &c.parking, c.parking.consumer
-			handling.Go(func() { batcher.Settle(&p.message, l.config.Consumer, p) })
+			handling.Go(func() { batcher.Settle(&p.message, l.config.Consumer, &p.message.Delivery, p) })
 		}
 		handling.Wait()
 		if channel.hasDied() { // a Close must not disturb a recovery

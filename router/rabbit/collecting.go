@@ -25,10 +25,10 @@ const (
 	quietTime = 100 * time.Millisecond
 )
 
-// Collected implements letter.Keeper.
+// Collected implements inbound.Keeper.
 func (it *item) Collected() { it.subscription.collects.Store(true) }
 
-// Collected implements letter.Keeper. The collector takes only Watermill messages.
+// Collected implements inbound.Keeper. The collector takes only Watermill messages.
 func (*plain) Collected() {}
 
 // keepsCounts reports whether a broker's dead letters keep their delivery count.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -72,7 +72,7 @@ func (d *Delayer) Check(ctx context.Context, queue string) error {
 //
 // After inbox.RetryAfter, the consumer delays a message again until its time has come.
 func (d *Delayer) Delay(ctx context.Context, msg *message.Message, want time.Duration) (time.Duration, error) {
-	del, ok := letter.FromContext(msg.Context())
+	del, ok := inbound.AMQPOf(msg.Context())
 	if !ok {
 		return 0, fmt.Errorf("delay message %q: %w", msg.UUID, errForeign)
 	}

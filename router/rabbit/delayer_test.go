@@ -9,7 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -42,7 +42,7 @@ func TestMessageIsDelayedSeveralTimes(t *testing.T) {
 	stays := rounds - 2 // the last one is in x-death
 	for round := range rounds {
 		msg := r.receive(msgs)
-		d, _ := letter.FromContext(msg.Context())
+		d, _ := inbound.AMQPOf(msg.Context())
 		if deaths, _ := d.Headers["x-death"].([]any); round == 0 {
 			stays += len(deaths) // RabbitMQ 3.13 empties that of a producer
 		}
@@ -65,9 +65,9 @@ func TestMessageIsDelayedSeveralTimes(t *testing.T) {
 }
 
 // plainMessage has the headers of a delivery.
-type plainMessage struct{ *letter.Delivery }
+type plainMessage struct{ *inbound.AMQP }
 
-func (m plainMessage) Body() []byte { return m.Delivery.Body }
+func (m plainMessage) Body() []byte { return m.AMQP.Body }
 
 // A message never waits longer than asked, unless the shortest delay is longer. Otherwise a
 // short outage would delay some messages for hours.

@@ -7,7 +7,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -50,7 +50,7 @@ func TestAQueueThatIsDeletedAndDeclaredAtOnceIsStillConsumed(t *testing.T) {
 				}
 				return msg
 			}
-			d, _ := letter.FromContext(pass("first").Context())
+			d, _ := inbound.AMQPOf(pass("first").Context())
 			ses := d.Worker.(*item).session
 
 			ses.needed.Add(1) // keeps the channel open

@@ -6,7 +6,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
@@ -64,7 +64,7 @@ func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T)
 			t.Run(way+", and "+name, func(t *testing.T) {
 				s := newSubscription(t.Context(), owner, c.queue, c.queue)
 				defer s.abandon()
-				s.consumer.Store(&letter.Consumer{Probe: func(context.Context) error { return nil }})
+				s.consumer.Store(&inbound.Consumer{Probe: func(context.Context) error { return nil }})
 
 				frames := newLedger(t)
 				frames.deliver(1, false)

@@ -18,7 +18,7 @@ import (
 	_ "modernc.org/sqlite"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -438,7 +438,7 @@ func TestWaitsOfALoopEndWithTheChannel(t *testing.T) {
 	box, _ := r.shop()
 	q := r.queue(nil)
 	handle, dlq := r.handle(box, rabbit.HandleConfig{Queue: q}, func(ctx context.Context, _ amqp.Delivery) error {
-		if d, ok := letter.FromContext(ctx); !ok || d.Queue != q {
+		if d, ok := inbound.AMQPOf(ctx); !ok || d.Queue != q {
 			t.Errorf("the context does not have the delivery: %+v", d)
 		}
 		return inbox.Permanent(errors.New("no stock"))

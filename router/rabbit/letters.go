@@ -9,6 +9,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -90,7 +91,7 @@ func (p *Publisher) marshalLetter(topic string, direct bool, msg *message.Messag
 	}
 
 	_, standard := p.config.Marshaler.(DefaultMarshaler)
-	switch d, received := letter.FromContext(msg.Context()); {
+	switch d, received := inbound.AMQPOf(msg.Context()); {
 	case received && (p.queues || standard || isRedrive(msg)):
 		return prepareMessage(exchange, key, again(d, msg.Metadata))
 	case p.queues || standard:

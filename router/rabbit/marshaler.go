@@ -12,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -100,7 +101,7 @@ func (DefaultMarshaler) Unmarshal(d amqp.Delivery) (*message.Message, error) {
 	msg := message.NewMessage(d.MessageId, d.Body)
 	for name, v := range d.Headers {
 		if dec, ok := v.(amqp.Decimal); ok {
-			v = letter.Decimal{Scale: dec.Scale, Value: dec.Value}
+			v = inbound.Decimal{Scale: dec.Scale, Value: dec.Value}
 		}
 		text, ok := letter.Text(v)
 		switch {
@@ -187,11 +188,11 @@ func property(name string) bool {
 
 // delivered returns the form of a delivery that needs no AMQP client. Nothing waits with it
 // after until has ended.
-func delivered(until context.Context, virtualHost, queue string, d *amqp.Delivery) letter.Delivery {
-	return letter.Delivery{
+func delivered(until context.Context, virtualHost, queue string, d *amqp.Delivery) inbound.AMQP {
+	return inbound.AMQP{
 		Until:       until,
 		VirtualHost: virtualHost, Queue: queue, Exchange: d.Exchange, RoutingKey: d.RoutingKey, Redelivered: d.Redelivered,
-		Properties: letter.Properties{
+		Properties: inbound.Properties{
 			ContentType: d.ContentType, ContentEncoding: d.ContentEncoding, DeliveryMode: d.DeliveryMode, Priority: d.Priority,
 			CorrelationID: d.CorrelationId, ReplyTo: d.ReplyTo, Expiration: d.Expiration, MessageID: d.MessageId,
 			Timestamp: d.Timestamp, Type: d.Type, UserID: d.UserId, AppID: d.AppId,
@@ -202,7 +203,7 @@ func delivered(until context.Context, virtualHost, queue string, d *amqp.Deliver
 
 // restore gives a retry or redrive the route and expiration of its first delivery. The user-id stays empty: handlers
 // trust it because the broker checks it, and anyone can write a header.
-func restore(d *amqp.Delivery, received *letter.Delivery) {
+func restore(d *amqp.Delivery, received *inbound.AMQP) {
 	if !received.CameBack() {
 		return
 	}
@@ -253,14 +254,14 @@ func neutralValue(v any) (_ any, changed bool) {
 			return out, true
 		}
 	case amqp.Decimal:
-		return letter.Decimal{Scale: v.Scale, Value: v.Value}, true
+		return inbound.Decimal{Scale: v.Scale, Value: v.Value}, true
 	}
 	return v, false
 }
 
 // again returns the message with which a delivery goes to another queue. set has the
 // present text headers of the message.
-func again(d *letter.Delivery, set map[string]string) amqp.Publishing {
+func again(d *inbound.AMQP, set map[string]string) amqp.Publishing {
 	props, headers := letter.Outgoing(d, set)
 	table := make(amqp.Table, len(headers))
 	maps.Copy(table, headers)

@@ -21,7 +21,7 @@ func (l *loop) ordered(fn func(ctx context.Context, d amqp.Delivery) error) (fun
 	return func(d amqp.Delivery) {
 		if d.Acknowledger != nil {
 			h := &holdable{plain: l.plain(d), fn: fn}
-			sequencer.Settle(&h.message, h)
+			sequencer.Settle(&h.message, &h.message.Delivery, h)
 		}
 	}, nil
 }
@@ -47,7 +47,7 @@ type holdable struct {
 
 // Held implements settle.Holdable.
 func (h *holdable) Held() letter.Held {
-	return letter.Held{UUID: h.d.MessageId, Payload: h.d.Body, Delivery: &h.message.Delivery}
+	return letter.Held{UUID: h.d.MessageId, Payload: h.d.Body, Delivery: &h.message.AMQP}
 }
 
 // Revive implements settle.Holdable.
@@ -73,7 +73,7 @@ func (h *holdable) Revive(held letter.Held) (settle.Holdable, error) {
 // SettleInTurn implements settle.Holdable.
 func (h *holdable) SettleInTurn(t settle.Turn) bool {
 	handle := func(ctx context.Context) error { return h.fn(ctx, h.forHandler()) }
-	h.settler.Delivery(&h.message, h.config.Consumer, h, handle).SettleInTurn(t)
+	h.settler.Delivery(&h.message, h.config.Consumer, &h.message.Delivery, h, handle).SettleInTurn(t)
 	return h.acked.Load()
 }
 

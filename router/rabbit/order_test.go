@@ -7,6 +7,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -23,7 +24,7 @@ func (h *holding) Bind(_ context.Context, c settle.Ordered) (settle.Sequencer, e
 	return h, nil
 }
 
-func (h *holding) Settle(_ context.Context, m settle.Holdable) { h.last = m }
+func (h *holding) Settle(_ context.Context, _ *inbound.Delivery, m settle.Holdable) { h.last = m }
 
 // Package order deletes the row of a held message when the loop reports that it was released or processed.
 func TestALoopReportsNoHeldMessageAsDoneThatItCouldNotPassOn(t *testing.T) {

@@ -102,7 +102,7 @@ func (s *subscription) adapt(ses *session, it *item, d *amqp.Delivery) error {
 
 	resized, shifted := s.resize(len(d.Body)), s.pace.note(d)
 	switch {
-	case s.careful && s.harmless(&it.ctx.Delivery), !s.careful && resized:
+	case s.careful && s.harmless(&it.ctx.AMQP), !s.careful && resized:
 		return s.widen(ses)
 	case s.careful || !shifted:
 		return nil
@@ -147,11 +147,11 @@ func (s *subscription) hand(ses *session, it *item) (err error) {
 // answer returns the answer for an item. Its ack may wait only if a second delivery would be skipped.
 func (s *subscription) answer(it *item, ack bool) answer {
 	a := answer{tag: it.tag, ack: ack}
-	if ack && it.passage.Claimed.Load() {
+	if ack && it.settlement.Batched.Load() {
+		a.spare = int(s.pace.batchSpare.Load())
+	} else if ack && it.settlement.Claimed.Load() {
 		s.pace.commits.Add(1)
 		a.spare = int(s.pace.spare.Load())
-	} else if ack && it.passage.Batched.Load() {
-		a.spare = int(s.pace.batchSpare.Load())
 	}
 	return a
 }

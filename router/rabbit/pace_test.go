@@ -8,7 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -23,7 +23,7 @@ func (r *rig) backlog(queue string, n int) {
 
 // commit acknowledges as the stack does after a commit.
 func commit(msg *message.Message) {
-	letter.PassageOf(msg.Context()).Claimed.Store(true)
+	inbound.From(msg.Context()).Settlement.Claimed.Store(true)
 	msg.Ack()
 	<-msg.Context().Done()
 }

@@ -127,7 +127,7 @@ func (l *link) awaitBlocked(ctx context.Context) bool {
 	}
 }
 
-// Park implements letter.Parker.
+// Park implements inbound.Parker.
 func (it *item) Park(ctx context.Context) bool {
 	if !it.subscription.owner.conn.publish.awaitBlocked(ctx) {
 		return false
@@ -137,7 +137,7 @@ func (it *item) Park(ctx context.Context) bool {
 	return true
 }
 
-// ParkNow implements letter.Parker. The item gives up its worker and its lane.
+// ParkNow implements inbound.Parker. The item gives up its worker and its lane.
 func (it *item) ParkNow() {
 	s := it.subscription
 	s.parking.enter(&it.spot, func() { s.vacate(it) })
@@ -155,7 +155,7 @@ func (s *subscription) crowded() bool {
 	return s.parking.holds((s.window() + 1) / 2)
 }
 
-// Park implements letter.Parker.
+// Park implements inbound.Parker.
 func (p *plain) Park(ctx context.Context) bool {
 	if !p.letters.wire.conn.publish.awaitBlocked(ctx) {
 		return false
@@ -165,7 +165,7 @@ func (p *plain) Park(ctx context.Context) bool {
 	return true
 }
 
-// ParkNow implements letter.Parker. The func of Handle returns then.
+// ParkNow implements inbound.Parker. The func of Handle returns then.
 func (p *plain) ParkNow() {
 	p.parking.enter(&p.spot, func() {
 		if p.detached != nil {

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 )
 
@@ -121,7 +122,7 @@ func (p *peek) take(ctx context.Context, ch *amqp.Channel, n int) (complete bool
 }
 
 func (p *peek) add(d *amqp.Delivery) {
-	received := &letter.Delivery{Redelivered: d.Redelivered, Headers: d.Headers}
+	received := &inbound.AMQP{Redelivered: d.Redelivered, Headers: d.Headers}
 	_, p.amidReturns = returns(received)
 	if letter.ReturnsFor(received).NearLimit() {
 		p.nearLimit = append(p.nearLimit, *d)

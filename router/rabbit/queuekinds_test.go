@@ -9,7 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -97,7 +97,7 @@ func TestSingleActiveConsumerKeepsTheOrderAtStartAndShutdown(t *testing.T) {
 				}
 				if i == 2 {
 					stop()
-					d, _ := letter.FromContext(msg.Context())
+					d, _ := inbound.AMQPOf(msg.Context())
 					<-d.Until.Done()
 					msgs = standby
 				}

@@ -10,6 +10,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -21,7 +22,7 @@ const (
 	renewRest = 10 * time.Second
 )
 
-// renewer publishes the copies of letter.Keeper.Renew for one queue, one at a time.
+// renewer publishes the copies of inbound.Keeper.Renew for one queue, one at a time.
 type renewer struct {
 	mu       sync.Mutex
 	failedAt time.Time
@@ -29,7 +30,7 @@ type renewer struct {
 }
 
 // renew reports whether the broker has confirmed a copy of d. from is the channel that delivered d.
-func (r *renewer) renew(conn *Connection, from *amqp.Channel, d *letter.Delivery, dead bool) bool {
+func (r *renewer) renew(conn *Connection, from *amqp.Channel, d *inbound.AMQP, dead bool) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
@@ -56,8 +57,8 @@ func (r *renewer) renew(conn *Connection, from *amqp.Channel, d *letter.Delivery
 
 // renewed returns the copy of a delivery. A live message keeps its first route, and a dead letter the broker's record
 // of its death.
-func renewed(d *letter.Delivery, dead bool) amqp.Publishing {
-	texts := d.Texts()
+func renewed(d *inbound.AMQP, dead bool) amqp.Publishing {
+	texts := letter.Texts(d)
 	if !dead {
 		texts[wire.HeaderQueue], texts[wire.HeaderExchange], texts[wire.HeaderRoutingKey] = d.Origin()
 		return again(d, texts)
@@ -88,21 +89,21 @@ func (c *Connection) publishCopy(queue string, p amqp.Publishing) error {
 	return errs[0]
 }
 
-// Renew implements letter.Keeper. With key lanes, a message moves to the table instead, see letter.Delivery.NeedsStoring.
+// Renew implements inbound.Keeper. With key lanes, a message moves to the table instead, see inbound.AMQP.NeedsStoring.
 func (it *item) Renew(dead bool) bool {
 	s := it.subscription
-	return s.turn == nil && s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.Delivery, dead)
+	return s.turn == nil && s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.AMQP, dead)
 }
 
-// Renew implements letter.Keeper.
+// Renew implements inbound.Keeper.
 func (p *plain) Renew(dead bool) bool {
 	ch, ok := p.d.Acknowledger.(*amqp.Channel)
-	return ok && p.renewer.renew(p.letters.wire.conn, ch, &p.message.Delivery, dead)
+	return ok && p.renewer.renew(p.letters.wire.conn, ch, &p.message.AMQP, dead)
 }
 
 // spare renews a delivery that no handler has got, if one more return would bring it close to its limit. It reports
 // whether the caller must acknowledge it. Without Sekali's middleware or collector, the limit stays the user's affair.
-func (s *subscription) spare(ses *session, d *letter.Delivery) (renewed bool) {
+func (s *subscription) spare(ses *session, d *inbound.AMQP) (renewed bool) {
 	if s.turn != nil { // the later messages of its lane would pass the copy
 		return false
 	}
@@ -116,7 +117,7 @@ func (s *subscription) spare(ses *session, d *letter.Delivery) (renewed bool) {
 
 // spareLetter renews a dead letter that has any delivery count, because the limit of its queue is not known. It reports
 // whether the caller must acknowledge it.
-func (s *subscription) spareLetter(ses *session, d *letter.Delivery) (renewed bool) {
+func (s *subscription) spareLetter(ses *session, d *inbound.AMQP) (renewed bool) {
 	counted := s.readsLetters(ses) && letter.ReturnsFor(d).Count > 0
 	return counted && s.renewer.renew(s.owner.conn, ses.ch, d, true)
 }

@@ -5,7 +5,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -20,7 +20,7 @@ func TestADeliveryIsRenewedOnlyIfItsQueueHasTheCopy(t *testing.T) {
 	defer conn.Close()
 
 	renew := func(queue string) bool {
-		return new(renewer).renew(conn, ch, &letter.Delivery{Queue: queue, Body: []byte("order")}, false)
+		return new(renewer).renew(conn, ch, &inbound.AMQP{Queue: queue, Body: []byte("order")}, false)
 	}
 
 	if !renew("orders") {

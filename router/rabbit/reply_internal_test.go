@@ -5,13 +5,13 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 func TestAReplyWithoutAnOutboxHasACorrelationID(t *testing.T) {
 	p := Publisher{config: PublisherConfig{Topics: Queues(), Marshaler: DefaultMarshaler{}}}
-	request := letter.Delivery{Properties: letter.Properties{ReplyTo: "answers", MessageID: "m-1"}}
-	msg := message.NewMessageWithContext(letter.WithDelivery(t.Context(), &request), "", nil)
+	request := inbound.AMQP{Properties: inbound.Properties{ReplyTo: "answers", MessageID: "m-1"}}
+	msg := message.NewMessageWithContext(inbound.WithAMQP(t.Context(), &request), "", nil)
 
 	for topic, want := range map[string]string{"answers": "m-1", "events": ""} {
 		if out, err := p.marshal(p.recipientOf(topic, msg), destination{}, msg); err != nil || out.CorrelationId != want {

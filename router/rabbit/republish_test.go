@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -65,7 +65,7 @@ func TestToQueuesKeepsEveryTypeAndProperty(t *testing.T) {
 	want[wire.HeaderAttempt] = "2"
 	want[wire.HeaderUserID] = u.Username
 	want[wire.HeaderExpiration] = "60000"
-	d, _ := letter.FromContext(msg.Context())
+	d, _ := inbound.AMQPOf(msg.Context())
 	if deaths, _ := d.Headers["x-death"].([]any); len(deaths) > 0 { // RabbitMQ 3.13 empties that of a producer
 		want[wire.HeaderHistory] = "2026-07-01T10:00:00Z expired \"other\" 1\n"
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -55,7 +55,7 @@ type storedBroker struct {
 	*transport
 
 	lanes     sync.Map // port.KeyLanes, by queue
-	consumers sync.Map // letter.Consumer, by topic
+	consumers sync.Map // inbound.Consumer, by topic
 	absent    sync.Map // the dead letter queues that the broker lacks or hides, as keys
 	refused   sync.Map // the dead letter queues that the broker has refused to declare, as keys
 }
@@ -77,7 +77,7 @@ func (b *storedBroker) lacks(queue string) bool {
 }
 
 // SetConsumer implements port.ConsumerSetter.
-func (b *storedBroker) SetConsumer(topic string, consumer letter.Consumer) {
+func (b *storedBroker) SetConsumer(topic string, consumer inbound.Consumer) {
 	b.consumers.Store(topic, consumer)
 }
 
@@ -113,7 +113,7 @@ func (b *storedBroker) InWireForm(queue string, msg *message.Message) (*message.
 	restore(&d, &received)
 
 	formed, err := DefaultMarshaler{}.Unmarshal(d)
-	formed.SetContext(letter.WithDelivery(msg.Context(), &received))
+	formed.SetContext(inbound.WithAMQP(msg.Context(), &received))
 
 	return formed, err
 }

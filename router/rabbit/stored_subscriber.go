@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -90,7 +90,7 @@ func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string)
 
 func (s *storedSubscriber) showPauses(sub *Subscriber, topic string) {
 	found, _ := s.broker.consumers.Load(topic)
-	consumer, _ := found.(letter.Consumer)
+	consumer, _ := found.(inbound.Consumer)
 	direct.SetConsumer(sub, topic, consumer)
 }
 
@@ -132,14 +132,15 @@ func pushAll(msgs <-chan *message.Message, lanes port.KeyLanes, feed *pump.Feed)
 		}
 		previous = d
 
-		received, _ := letter.FromContext(msg.Context())
-		feed.Push(pump.Item{Message: msg, Delivery: d, AMQP: received, Window: port.LanePrefetch, Done: func(acked bool) {
+		in := inbound.From(msg.Context())
+		done := func(acked bool) {
 			if acked {
 				msg.Ack()
 			} else {
 				msg.Nack() // its session has ended, and closing the channel returns it to its place
 			}
-		}})
+		}
+		feed.Push(pump.Item{Message: msg, Delivery: d, AMQP: in.AMQP, Settlement: in.Settlement, Window: port.LanePrefetch, Done: done})
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -31,7 +31,7 @@ func TestMessageArrivesAndIsAcked(t *testing.T) {
 	if !msg.Equals(want(out, map[string]string{wire.MetadataMessageID: "u1", rabbit.MetadataRoutingKey: q}, msg)) {
 		t.Errorf("got %q %v %q", msg.UUID, msg.Metadata, msg.Payload)
 	}
-	if d, _ := letter.FromContext(msg.Context()); d.Queue != q || "/"+d.VirtualHost != "/"+r.vhost() {
+	if d, _ := inbound.AMQPOf(msg.Context()); d.Queue != q || "/"+d.VirtualHost != "/"+r.vhost() {
 		t.Errorf("the delivery in the context is from %q in %q, want %q in %q", d.Queue, d.VirtualHost, q, r.vhost())
 	}
 	msg.Ack()
@@ -189,7 +189,7 @@ func TestStrangeMessagesReachTheHandlerOnce(t *testing.T) {
 		if string(msg.Payload) != name || msg.UUID != "id" {
 			t.Fatalf("%s: got %q with UUID %q", name, msg.Payload, msg.UUID)
 		}
-		d, ok := letter.FromContext(msg.Context())
+		d, ok := inbound.AMQPOf(msg.Context())
 		if !ok || len(d.Headers) != len(table) {
 			t.Errorf("%s: delivery in the context has headers %v, want those of %v", name, d.Headers, table)
 		}

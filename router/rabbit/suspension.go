@@ -10,11 +10,11 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // A consumer that can process nothing is suspended: it has no subscription on the broker, so its messages keep their
-// places, and no restart or consumer timeout counts towards their delivery limit. A letter.Probe says when that ends.
+// places, and no restart or consumer timeout counts towards their delivery limit. An inbound.Probe says when that ends.
 // The watcher of a session decides when it begins.
 
 // The waits between two probes of a suspended consumer.
@@ -24,7 +24,7 @@ const (
 )
 
 // mustSuspend reports whether a probe fails, and the queue can do without its consumer. probe may be nil.
-func (l *link) mustSuspend(ctx context.Context, queue string, probe letter.Probe) bool {
+func (l *link) mustSuspend(ctx context.Context, queue string, probe inbound.Probe) bool {
 	if probe == nil || probe(ctx) == nil || ctx.Err() != nil {
 		return false
 	}
@@ -35,7 +35,7 @@ func (l *link) mustSuspend(ctx context.Context, queue string, probe letter.Probe
 
 // staySuspended returns when probe passes or ctx ends. Meanwhile it keeps the queue from expiring, and gives the
 // result of each look for the queue to found.
-func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Probe, found func(error)) {
+func (l *link) staySuspended(ctx context.Context, queue string, probe inbound.Probe, found func(error)) {
 	l.owner.config.Logger.InfoContext(ctx, "not consuming until the pause or the database outage ends: "+
 		"messages stay in the queue, unless their TTL ends", "queue", queue)
 
@@ -64,8 +64,8 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe letter.Pro
 	}
 }
 
-// HandledBy implements letter.Keeper.
-func (it *item) HandledBy(handler letter.Handler) {
+// HandledBy implements inbound.Keeper.
+func (it *item) HandledBy(handler inbound.Handler) {
 	s := it.subscription
 	if known := s.consumer.Load(); known.Probe != nil {
 		return
@@ -76,8 +76,8 @@ func (it *item) HandledBy(handler letter.Handler) {
 	consumer.WatchBroker(s.owner.conn, s.owner.conn.Ready)
 }
 
-// WaitsFor implements letter.Keeper. The session's watcher decides what follows.
-func (it *item) WaitsFor(consumer letter.Consumer) { it.subscription.consumer.Store(&consumer) }
+// WaitsFor implements inbound.Keeper. The session's watcher decides what follows.
+func (it *item) WaitsFor(consumer inbound.Consumer) { it.subscription.consumer.Store(&consumer) }
 
 // The causes of session.wanted. After errSuspended, the channel is closed when its handlers have ended, and after
 // errAbandoned at once.
@@ -120,12 +120,12 @@ func (s *subscription) staySuspended() {
 	})
 }
 
-// HandledBy implements letter.Keeper. The loop's consumer is the user's, so nothing watches it.
-func (*plain) HandledBy(letter.Handler) {}
+// HandledBy implements inbound.Keeper. The loop's consumer is the user's, so nothing watches it.
+func (*plain) HandledBy(inbound.Handler) {}
 
-// WaitsFor implements letter.Keeper. The loop's consumer is the user's, so only the consumer timeout ends it. Before
+// WaitsFor implements inbound.Keeper. The loop's consumer is the user's, so only the consumer timeout ends it. Before
 // RabbitMQ 4.3, that closes the channel, see plain.Settle. Later versions cancel the consumer, and the wait is here.
-func (p *plain) WaitsFor(consumer letter.Consumer) {
+func (p *plain) WaitsFor(consumer inbound.Consumer) {
 	ch, _ := p.d.Acknowledger.(*amqp.Channel)
 	if _, cancelled := p.cancelled.Load(consumerID{ch, p.d.ConsumerTag}); cancelled {
 		p.awaitWorkable(consumer.Probe)
@@ -153,7 +153,7 @@ func (l *loop) noteCancels(ch *amqp.Channel, tags <-chan string) {
 }
 
 // awaitWorkable keeps a loop that has no consumer from consuming while probe fails.
-func (l *loop) awaitWorkable(probe letter.Probe) {
+func (l *loop) awaitWorkable(probe inbound.Probe) {
 	link := l.letters.wire.conn.publish
 	if link.mustSuspend(l.ctx, l.config.Queue, probe) {
 		link.staySuspended(l.ctx, l.config.Queue, probe, func(error) {}) // the loop finds a missing queue itself

@@ -7,7 +7,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // maxDepth is how deep arrays and tables may be nested, so that the client can read them.
@@ -85,7 +85,7 @@ func wireValue(value any, depth int) (any, int, error) {
 		return value, 4 + len(v), nil
 	case amqp.Decimal:
 		return v, 5, nil
-	case letter.Decimal:
+	case inbound.Decimal:
 		return amqp.Decimal{Scale: v.Scale, Value: v.Value}, 5, nil
 	case amqp.Table:
 		return wireNested(v, depth)

@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -57,7 +57,7 @@ func TestPresetsRouteAsTheTableSays(t *testing.T) {
 			pub := r.publisher(rabbit.PublisherConfig{Topics: c.topics("any"), Topology: topology})
 			r.must(pub.Publish("orders.paid", numbered(1)...))
 			msg := r.receive(msgs)
-			if d, _ := letter.FromContext(msg.Context()); d.Queue != c.queue {
+			if d, _ := inbound.AMQPOf(msg.Context()); d.Queue != c.queue {
 				t.Errorf("came from queue %q, want %q", d.Queue, c.queue)
 			}
 			msg.Ack()

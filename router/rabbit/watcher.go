@@ -6,6 +6,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/once"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -46,7 +47,7 @@ func (w *watcher) watch() {
 	}
 }
 
-func (w *watcher) look(consumer *letter.Consumer) {
+func (w *watcher) look(consumer *inbound.Consumer) {
 	waited := w.longestWait()
 
 	var pause error
@@ -88,7 +89,7 @@ func (w *watcher) longestWait() time.Duration {
 
 // leaveForOperator suspends the session, unless that could cost its queue, messages or their order. The operator may
 // count, purge or replace the queue, and none of that reaches prefetched messages.
-func (w *watcher) leaveForOperator(probe letter.Probe) {
+func (w *watcher) leaveForOperator(probe inbound.Probe) {
 	if !errors.Is(probe(w.session.until), inbox.ErrPaused) {
 		return
 	}

@@ -70,7 +70,7 @@ func (s *subscription) deliver(it *item, handling *atomic.Pointer[item]) {
 		return
 	}
 	if !s.offer(it) {
-		s.settle(it, s.spare(it.session, &it.ctx.Delivery))
+		s.settle(it, s.spare(it.session, &it.ctx.AMQP))
 		s.leave(it)
 		return
 	}
@@ -142,7 +142,7 @@ func (s *subscription) finish(it *item) {
 	case <-it.msg.Nacked():
 		s.requeue(it)
 	case <-s.messages.Done():
-		if s.spareLetter(it.session, &it.ctx.Delivery) {
+		if s.spareLetter(it.session, &it.ctx.AMQP) {
 			s.settle(it, true)
 			return
 		}
@@ -167,7 +167,7 @@ func (s *subscription) vacate(it *item) {
 	}
 }
 
-// Yield implements letter.Worker. The item comes before later deliveries, except one that waits for a worker already.
+// Yield implements inbound.Worker. The item comes before later deliveries, except one that waits for a worker already.
 func (it *item) Yield(wait func()) {
 	it.spot.mu.Lock() // so it does not vacate a worker that it does not have
 	defer it.spot.mu.Unlock()
@@ -187,7 +187,7 @@ func (s *subscription) giveBack(it *item) {
 	}
 
 	for ; it != nil; it = s.behind(it) {
-		s.settle(it, s.spare(it.session, &it.ctx.Delivery))
+		s.settle(it, s.spare(it.session, &it.ctx.AMQP))
 	}
 }
 

@@ -6,7 +6,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -20,7 +20,7 @@ func TestYieldedWorkerTakesAnotherMessageAndComesBack(t *testing.T) {
 	msgs := r.subscribe(sub, q)
 
 	first := r.receive(msgs)
-	d, _ := letter.FromContext(first.Context())
+	d, _ := inbound.AMQPOf(first.Context())
 	waited, back := make(chan struct{}), make(chan struct{})
 	go func() {
 		defer close(back)

@@ -14,7 +14,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	client "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -91,7 +91,7 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		ID: s.conn.Address() + " " + queue, Name: queue, Window: c.Concurrency, Ready: s.conn.Ready, Stop: stop,
 		Count:      func(ctx context.Context) (broker.Count, error) { return s.count(ctx, queue) },
 		CountOther: s.count,
-		Requeue:    func(ctx context.Context, d *letter.Delivery) error { return s.requeue(ctx, queue, d) },
+		Requeue:    func(ctx context.Context, d *inbound.AMQP) error { return s.requeue(ctx, queue, d) },
 	}
 	if call != nil {
 		call.Add(subscribed)

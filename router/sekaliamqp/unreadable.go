@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	client "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -16,7 +17,7 @@ import (
 )
 
 // requeue implements hosted.Queue.Requeue. The copy goes only to this queue, and keeps its first route in our headers.
-func (s *Subscriber) requeue(ctx context.Context, queue string, d *letter.Delivery) error {
+func (s *Subscriber) requeue(ctx context.Context, queue string, d *inbound.AMQP) error {
 	if err := s.tryMarshaler(queue, d); err != nil {
 		explained := fmt.Errorf("the Marshaler cannot read the message: %w; correct the Marshaler or the letter's body, and redrive", err)
 		if mayPass(err) {
@@ -25,8 +26,8 @@ func (s *Subscriber) requeue(ctx context.Context, queue string, d *letter.Delive
 		return inbox.Permanent(letter.Unfit(explained))
 	}
 
-	msg := message.NewMessageWithContext(letter.WithDelivery(ctx, d), d.MessageID(), d.Body)
-	msg.Metadata = d.Texts()
+	msg := message.NewMessageWithContext(inbound.WithAMQP(ctx, d), d.MessageID(), d.Body)
+	msg.Metadata = letter.Texts(d)
 	_, exchange, routingKey := d.Origin()
 	msg.Metadata[wire.HeaderQueue] = queue
 	msg.Metadata[wire.HeaderExchange] = exchange
@@ -43,7 +44,7 @@ func mayPass(err error) bool {
 	return asksForRetry || ofNetwork
 }
 
-func (s *Subscriber) tryMarshaler(queue string, d *letter.Delivery) (err error) {
+func (s *Subscriber) tryMarshaler(queue string, d *inbound.AMQP) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = errortext.Panic("panic", v)
@@ -59,7 +60,7 @@ func (s *Subscriber) tryMarshaler(queue string, d *letter.Delivery) (err error) 
 }
 
 // clientDelivery returns d in the types of amqp091-go.
-func clientDelivery(d *letter.Delivery) client.Delivery {
+func clientDelivery(d *inbound.AMQP) client.Delivery {
 	p := d.Properties
 	_, exchange, routingKey := d.Origin()
 
@@ -82,7 +83,7 @@ func clientTable(headers map[string]any) client.Table {
 
 func clientValue(value any) any {
 	switch v := value.(type) {
-	case letter.Decimal:
+	case inbound.Decimal:
 		return client.Decimal{Scale: v.Scale, Value: v.Value}
 	case map[string]any:
 		return clientTable(v)

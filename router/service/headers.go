@@ -41,7 +41,7 @@ func Metadata(ctx context.Context) message.Metadata {
 // WithHeader returns a context whose published messages get a header, unless their Topic sets it. List the name in
 // Config.Propagate of the consumers to pass it on from there. An empty value stops that.
 func WithHeader(ctx context.Context, name, value string) context.Context {
-	in := inbound.From(ctx)
+	in := *inbound.From(ctx)
 
 	headers := map[string]string{name: value}
 	for other, text := range in.Outgoing {

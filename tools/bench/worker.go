@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -100,9 +101,9 @@ func (w *worker) instance(ctx context.Context, deliveries <-chan delivery) (more
 					ctx = limited
 				}
 				if w.config.Batches {
-					batches.Settle(ctx, stormConsumer, m)
+					batches.Settle(ctx, stormConsumer, new(inbound.Delivery), m)
 				} else {
-					s.Delivery(ctx, stormConsumer, m, m.handle).Settle()
+					s.Delivery(ctx, stormConsumer, new(inbound.Delivery), m, m.handle).Settle()
 				}
 			})
 		case <-ctx.Done():

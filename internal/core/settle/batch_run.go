@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -50,7 +49,7 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 				each[n] = &contexts[n] //nolint:fatcontext // siblings, not nested
 				txn.Handling(each[n])
 			}
-			if err := inbound.LockLane(each...); err != nil {
+			if err := lockLane(batch, claimed, each); err != nil {
 				return err
 			}
 			defer context.AfterFunc(ctx, func() { b.warnStuck(ended, consumer) })()
@@ -73,6 +72,17 @@ func (b *Batcher[M]) runOnce(batch []*member[M]) (done []bool, failures inbox.Fa
 		shortages.noteCommit(shortagesBefore)
 	}
 	return done, failures, err
+}
+
+// lockLane takes the lane lock of the first claimed member that has one. each has the contexts of the claimed members.
+func lockLane[M Message](batch []*member[M], claimed []int, each []context.Context) error {
+	for n, i := range claimed {
+		if lock := batch[i].in.LockLane; lock != nil {
+			return lock(each[n])
+		}
+	}
+
+	return nil
 }
 
 // warnStuck tells operators about a handler that does not return although its context has ended.

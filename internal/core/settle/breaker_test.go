@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -256,7 +257,7 @@ func TestSlowProbeDoesNotStopOthers(t *testing.T) {
 		var first atomic.Bool
 		for range 6 {
 			wg.Go(func() {
-				s.Delivery(t.Context(), "c", &delivered{}, func(context.Context) error {
+				s.Delivery(t.Context(), "c", new(inbound.Delivery), &delivered{}, func(context.Context) error {
 					if first.CompareAndSwap(false, true) {
 						<-time.After(time.Hour)
 					} else if late := time.Since(back); late > time.Minute {
@@ -353,7 +354,7 @@ func TestSlowProbeDoesNotStopTheNextProbe(t *testing.T) {
 		})
 		var wg sync.WaitGroup
 		wg.Go(func() {
-			s.Delivery(t.Context(), "c", &delivered{}, func(context.Context) error { time.Sleep(time.Hour); return nil }).Settle()
+			s.Delivery(t.Context(), "c", new(inbound.Delivery), &delivered{}, func(context.Context) error { time.Sleep(time.Hour); return nil }).Settle()
 		})
 		time.Sleep(150 * time.Second)
 		s.one(t.Context(), &delivered{})

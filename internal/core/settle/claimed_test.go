@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -23,11 +24,11 @@ func TestOnlyADeliveryThatWouldBeSkippedCountsAsClaimed(t *testing.T) {
 		"dead letter": {inbox.Failed, inbox.Permanent(errBroken), false},
 		"retry":       {inbox.Failed, inbox.RetryAfter(errBroken, letter.MaxWait), false},
 	} {
-		var passage letter.Passage
+		var settlement inbound.Settlement
 		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return c.out, c.err })
-		d := s.one(letter.WithDelivery(t.Context(), &letter.Delivery{Passage: &passage}), &delivered{})
-		if !d.acked || passage.Claimed.Load() != c.claimed {
-			t.Errorf("%s: acked %t, claimed %t", name, d.acked, passage.Claimed.Load())
+		d := s.one(inbound.With(t.Context(), inbound.Delivery{Settlement: &settlement}), &delivered{})
+		if !d.acked || settlement.Claimed.Load() != c.claimed {
+			t.Errorf("%s: acked %t, claimed %t", name, d.acked, settlement.Claimed.Load())
 		}
 	}
 }

@@ -143,11 +143,11 @@ func TestAfterAFailedBatchEachMessageHasOneEffectOrOneCopy(t *testing.T) {
 
 			var arriving, settling sync.WaitGroup
 			arriving.Add(size)
-			ctx := inbound.With(t.Context(), inbound.Message{Batch: &arriving})
+			in := &inbound.Delivery{Batch: &arriving}
 			msgs := make([]keyed, size)
 			for i := range msgs {
 				msgs[i] = keyed{&delivered{}, idOf(strconv.Itoa(i))}
-				settling.Go(func() { batcher.Settle(ctx, "c", msgs[i]) })
+				settling.Go(func() { batcher.Settle(t.Context(), "c", in, msgs[i]) })
 			}
 			settling.Wait()
 

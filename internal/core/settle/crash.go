@@ -8,7 +8,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -68,14 +67,13 @@ func treat(marks []crashes.Mark) (how treatment, limit time.Duration) {
 
 // suspects reports whether a process may have died while it ran the message. A retry after a wait counts, because a
 // redelivered message can leave without a run: a call waits for the deadline of its interrupted request.
-func (s *Settler) suspects(ctx context.Context, f wire.Facts) bool {
+func (s *Settler) suspects(in *inbound.Delivery, f wire.Facts) bool {
 	if s.ledger == nil {
 		return false
 	}
 
-	in := inbound.From(ctx)
-	origin, _ := in.Origin.(*letter.Delivery)
-	if f.Waits > 0 || in.Redelivered || origin != nil && origin.Redelivered {
+	origin := in.Origin
+	if f.Waits > 0 || in.Arrived().Redelivered || origin != nil && origin.Redelivered {
 		return true
 	}
 
@@ -173,7 +171,7 @@ func (d *Delivery) unmarkRun(next decision) {
 
 	// A redelivery that waits without a run, as an interrupted call does, cannot crash with its mark. If the crash has also
 	// interrupted the relay, an unflagged copy comes first, and would crash each process without leaving a mark.
-	if next.action == delay && !s.handled && inbound.From(d.ctx).Redelivered {
+	if next.action == delay && !s.handled && d.in.Arrived().Redelivered {
 		d.ledger.ExpectCopies()
 	}
 

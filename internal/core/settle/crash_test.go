@@ -96,8 +96,8 @@ func counting(t *testing.T, marks string) (*Settler, *markTable) {
 
 func (s *Settler) redeliver(ctx context.Context, id string, handle func() error) *delivered {
 	m := keyed{&delivered{}, id}
-	ctx = inbound.With(ctx, inbound.Message{Redelivered: true})
-	s.Delivery(ctx, "c", m, func(context.Context) error { return handle() }).Settle()
+	in := &inbound.Delivery{Arrival: &inbound.Arrival{Redelivered: true}}
+	s.Delivery(ctx, "c", in, m, func(context.Context) error { return handle() }).Settle()
 	return m.delivered
 }
 
@@ -145,7 +145,7 @@ func TestCopiesAreRefusedButEachRedriveHasAFreshCount(t *testing.T) {
 		s.redeliver(t.Context(), "k", func() error { return nil })
 		message := func(redriven bool) keyed { return keyed{&delivered{before: wire.Facts{Redriven: redriven}}, "k"} }
 		refused := func(m keyed) bool {
-			s.Delivery(t.Context(), "c", m, func(context.Context) error { return nil }).Settle()
+			s.Delivery(t.Context(), "c", new(inbound.Delivery), m, func(context.Context) error { return nil }).Settle()
 			return m.letter.Reason != nil
 		}
 		if !refused(message(false)) || refused(message(true)) {
@@ -173,7 +173,7 @@ func TestACopyIsMarkedAfterARedeliveryHasWaitedWithoutARun(t *testing.T) {
 
 		s.once = runs
 		var marks []crashes.Mark
-		s.Delivery(t.Context(), "c", keyed{&delivered{}, "k"}, func(context.Context) error {
+		s.Delivery(t.Context(), "c", new(inbound.Delivery), keyed{&delivered{}, "k"}, func(context.Context) error {
 			marks, _ = table.state()
 			return nil
 		}).Settle()

@@ -13,9 +13,9 @@
 //
 // # The path of a message
 //
-// A broker.Delivery says how a message arrived, and a txn.Tx is the transaction that handles it. The path imports nothing of
-// internal/operate or internal/restore, and a delivery sees a recovery only through recovery.Gate. Read its code in this
-// order:
+// An inbound.Delivery says how a message arrived. This package takes it as an argument, and never from a context. A txn.Tx
+// is the transaction that handles the message. The path imports nothing of internal/operate or internal/restore, and a
+// delivery sees a recovery only through recovery.Gate. Read its code in this order:
 //
 //   - In router/direct.go and middleware/stack.go, a delivery enters the stack.
 //   - This package has the loop for one delivery, and what follows each run.

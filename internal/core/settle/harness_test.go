@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -98,7 +99,7 @@ func newSettler(p Policy, log *slog.Logger, run func(attempt int) (inbox.Outcome
 }
 
 func (s *Settler) one(ctx context.Context, d *delivered) *delivered {
-	s.Delivery(ctx, "c", d, func(context.Context) error { return nil }).Settle()
+	s.Delivery(ctx, "c", inbound.From(ctx), d, func(context.Context) error { return nil }).Settle()
 	return d
 }
 

@@ -7,7 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -88,7 +88,7 @@ func TestASuspectThatPanicsLetsOthersRunAgain(t *testing.T) {
 func TestAfterTheLongestPauseOnlyAConfirmedCopyReplacesADelivery(t *testing.T) {
 	for _, confirms := range []bool{true, false} {
 		synctest.Test(t, func(t *testing.T) {
-			ctx := letter.WithDelivery(t.Context(), &letter.Delivery{
+			ctx := inbound.WithAMQP(t.Context(), &inbound.AMQP{
 				Redelivered: true, Headers: map[string]any{"x-delivery-count": int64(1)}, Keeper: keeper{confirms},
 			})
 			s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errPaused })
@@ -118,7 +118,7 @@ func TestTheMessagesOfAFailedBatchGoOnAfterAnOutage(t *testing.T) {
 		msgs := []*delivered{{}, {}, {}}
 		var settling sync.WaitGroup
 		for _, m := range msgs {
-			d := s.Delivery(ctx, "c", m, func(context.Context) error { return nil })
+			d := s.Delivery(ctx, "c", inbound.From(ctx), m, func(context.Context) error { return nil })
 			d.semaphore = onePlace
 			settling.Go(d.Settle)
 		}

@@ -3,15 +3,13 @@ package settle
 import (
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // earlyBy is the rest of the backoff while a retry runs early, as the probe of its lane. Otherwise it is not positive.
 func (d *Delivery) earlyBy() time.Duration {
-	if s := inbound.From(d.ctx).Settlement; s != nil {
+	if s := d.in.Settlement; s != nil {
 		return time.Until(s.Due)
 	}
 
@@ -42,12 +40,12 @@ func (d *Delivery) failedEarly(r runResult, next decision) bool {
 // The retry of a lane's message hides the messages behind it, which might close the breaker. So it does become a dead
 // letter if no new message is left to probe with. The breaker still limits the rate of these letters.
 func (d *Delivery) spare(r runResult, letter decision) decision {
-	if s := inbound.From(d.ctx).Settlement; s != nil && s.BlocksAll != nil && s.BlocksAll() {
+	if s := d.in.Settlement; s != nil && s.BlocksAll != nil && s.BlocksAll() {
 		return letter
 	}
 
 	next := d.config.Policy.whileTripped(r, letter)
-	if on, _ := broker.DeliveryOf(d.ctx); on.Lane == "" || d.config.Ordered {
+	if d.in.Arrived().Lane == "" || d.config.Ordered {
 		return next
 	}
 

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -96,7 +96,7 @@ func (d departure) settle(ctx context.Context, publish func() error) *traced {
 		m.before = earlyRetry()
 	}
 	s := newSettler(d.policy, nil, func(int) (inbox.Outcome, error) { return inbox.Failed, d.err })
-	delivery := s.Delivery(ctx, "c", m, func(context.Context) error {
+	delivery := s.Delivery(ctx, "c", inbound.From(ctx), m, func(context.Context) error {
 		if d.exits {
 			runtime.Goexit()
 		}
@@ -190,7 +190,7 @@ func TestAPanicOfAPublishReturnsTheDeliveryOnce(t *testing.T) {
 	}
 }
 
-// alarm is the letter.Parker of a broker that blocks publishers.
+// alarm is the inbound.Parker of a broker that blocks publishers.
 type alarm struct{}
 
 func (alarm) Park(context.Context) bool { return true }
@@ -199,7 +199,7 @@ func (alarm) ParkNow()                  {}
 // A parked delivery has given up its worker and its lane, so its handler would run beside the next message of that lane.
 func TestAnEarlyRetryThatItsQueueRefusesRunsOnlyIfItStillHasItsWorker(t *testing.T) {
 	for name, c := range map[string]struct {
-		parker letter.Parker
+		parker inbound.Parker
 		runs   int
 		want   string
 	}{
@@ -213,8 +213,8 @@ func TestAnEarlyRetryThatItsQueueRefusesRunsOnlyIfItStillHasItsWorker(t *testing
 				return inbox.Processed, nil
 			})
 			m := newTraced(earlyRetry(), func() error { return broker.Refused.Errorf("queue is full") })
-			ctx := letter.WithDelivery(t.Context(), &letter.Delivery{Parker: c.parker})
-			s.Delivery(ctx, "c", m, func(context.Context) error { return nil }).Settle()
+			ctx := inbound.WithAMQP(t.Context(), &inbound.AMQP{Parker: c.parker})
+			s.Delivery(ctx, "c", inbound.From(ctx), m, func(context.Context) error { return nil }).Settle()
 
 			m.expect(t, name, c.want)
 			if runs != c.runs {
@@ -244,7 +244,7 @@ func TestADetachedDeliveryIsSettledOnlyWhenItsPublishEnds(t *testing.T) {
 				}
 
 				s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errBroken })
-				s.Delivery(ctx, "c", m, func(context.Context) error { return nil }).Settle()
+				s.Delivery(ctx, "c", inbound.From(ctx), m, func(context.Context) error { return nil }).Settle()
 				synctest.Wait()
 				m.expect(t, name+", during the alarm")
 
@@ -287,7 +287,7 @@ func TestTheRetryOfABatchReplacesADeliveryOnlyIfItIsConfirmed(t *testing.T) {
 
 			m := newTraced(wire.Facts{}, failFirst(c.failures, full))
 			asked := &inbox.Error{Class: driver.Plain, Claimed: true, Err: inbox.RetryAfter(errBroken, c.wait)}
-			settled := newSettler(delays(), nil, nil).Delivery(ctx, "c", m, nil).waitAfterBatch(asked)
+			settled := newSettler(delays(), nil, nil).Delivery(ctx, "c", inbound.From(ctx), m, nil).waitAfterBatch(asked)
 
 			m.expect(t, name, c.want...)
 			if settled != (c.want != nil) {
@@ -319,7 +319,7 @@ func TestAnOpenCallIsConcludedBeforeItsMessageBecomesADeadLetter(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			m := newTraced(wire.Facts{}, func() error { return nil })
 			m.delay = func(time.Duration) error { return broker.Refused.Errorf("queue is full") }
-			d := newSettler(delays(), nil, nil).Delivery(t.Context(), "c", m, nil)
+			d := newSettler(delays(), nil, nil).Delivery(t.Context(), "c", new(inbound.Delivery), m, nil)
 			d.call = openCall{c.conclusion}
 			d.leaveAs(decision{action: c.action, reason: errBroken})
 

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
@@ -33,7 +34,7 @@ type Ordered struct {
 
 // Sequencer settles the deliveries of one ordered consumer, in place of Delivery.Settle.
 type Sequencer interface {
-	Settle(ctx context.Context, m Holdable)
+	Settle(ctx context.Context, in *inbound.Delivery, m Holdable)
 }
 
 // Holdable is a message that can be stored and handled later.

@@ -3,7 +3,6 @@ package settle
 import (
 	"context"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -16,8 +15,8 @@ type Detachable interface {
 // publishOnce runs one try of a publish. If the broker blocks publishers meanwhile, the delivery is parked. A shutdown
 // then ends the try, which cannot succeed.
 func (d *Delivery) publishOnce(ctx context.Context, fn func(ctx context.Context) error) error {
-	on, ok := letter.FromContext(d.ctx)
-	if !ok || on.Parker == nil {
+	on := d.in.AMQP
+	if on == nil || on.Parker == nil {
 		return fn(ctx)
 	}
 
@@ -46,8 +45,8 @@ func (d *Delivery) publishOnce(ctx context.Context, fn func(ctx context.Context)
 // parkIfRefused parks a delivery whose dead letter the broker has refused, as for a missing permission or a full queue. It
 // may have no other way out until an operator acts, and must not hold up the messages behind it meanwhile.
 func (d *Delivery) parkIfRefused(err error) {
-	on, ok := letter.FromContext(d.ctx)
-	if !ok || on.Parker == nil || broker.ResultOf(err) != broker.Refused {
+	on := d.in.AMQP
+	if on == nil || on.Parker == nil || broker.ResultOf(err) != broker.Refused {
 		return
 	}
 

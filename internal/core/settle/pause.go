@@ -19,7 +19,7 @@ var errRenewed = errors.New("a copy of the message waits at the end of its queue
 // admit waits until the delivery may run. probe says that the run tests a paused consumer.
 func (d *Delivery) admit() (probe bool, err error) {
 	if d.breaker.paused() != nil {
-		returns := letter.ReturnsOf(d.ctx)
+		returns := d.returns()
 		returns.WaitsFor(d.Consumer())
 		if returns.NearLimit() && d.renew() { // before the wait, because a kill during it counts as a return
 			return false, errRenewed
@@ -31,6 +31,9 @@ func (d *Delivery) admit() (probe bool, err error) {
 	}
 	return d.breaker.admit(d.ctx, &d.pauseDeadline)
 }
+
+// returns says how the message stands towards the delivery limit of its queue.
+func (d *Delivery) returns() letter.Returns { return letter.ReturnsFor(d.in.Kept()) }
 
 // pauseReason returns the latest reason for the pause, or nil if the consumer runs.
 func (b *breaker) pauseReason() error {
@@ -63,13 +66,13 @@ func (d *Delivery) decideWithoutRun(err error) decision {
 
 // mayKeepItsPlace reports whether the broker lets the delivery wait on, and no later message could run in its place.
 func (d *Delivery) mayKeepItsPlace() bool {
-	return inbound.From(d.ctx).NoAckDeadline && d.Probe(d.claim.Consumer)(d.ctx) != nil
+	return d.in.NoAckDeadline && d.Probe(d.claim.Consumer)(d.ctx) != nil
 }
 
 // giveBack lets go of a delivery that has not failed. It reports whether a copy has replaced it, which must then be
 // acknowledged. A copy loses the message's place in the queue, so a single return, as at a shutdown, is preferred.
 func (d *Delivery) giveBack(reason error) (renewed bool) {
-	returns := letter.ReturnsOf(d.ctx)
+	returns := d.returns()
 	if returns.Count > 0 {
 		d.breaker.countsReturns.Store(true)
 	}
@@ -84,7 +87,7 @@ func (d *Delivery) giveBack(reason error) (renewed bool) {
 }
 
 func (d *Delivery) renew() (renewed bool) {
-	renewed = letter.ReturnsOf(d.ctx).Renew(false)
+	renewed = d.returns().Renew(false)
 	if renewed && !d.inReplay() { // a reconciliation must not take the message for lost when later ones pass it
 		d.receipt.RetryAt = time.Now()
 	}
@@ -93,7 +96,7 @@ func (d *Delivery) renew() (renewed bool) {
 
 // Probe returns the probe of a consumer, which finds an operator's pause and a database outage. It trips and resets the
 // circuit breaker as a delivery would. It passes during the pauses that only a message can end.
-func (s *Settler) Probe(consumer string) letter.Probe {
+func (s *Settler) Probe(consumer string) inbound.Probe {
 	return func(ctx context.Context) error {
 		limited, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
@@ -110,7 +113,7 @@ func (s *Settler) Probe(consumer string) letter.Probe {
 	}
 }
 
-func (s *Settler) consumerView(consumer string, b *breaker) letter.Consumer {
+func (s *Settler) consumerView(consumer string, b *breaker) inbound.Consumer {
 	awaitDatabase := func(ctx context.Context, patience time.Duration) error {
 		err := inboxlink.Of(s.config.Inbox).AwaitDatabase(ctx, consumer, patience)
 		if err != nil && ctx.Err() == nil {
@@ -119,16 +122,16 @@ func (s *Settler) consumerView(consumer string, b *breaker) letter.Consumer {
 		return err
 	}
 
-	return letter.Consumer{
+	return inbound.Consumer{
 		Probe: s.Probe(consumer), Pause: b.pauseReason, AwaitDatabase: awaitDatabase,
 		WatchBroker: inboxlink.Of(s.config.Inbox).History.WatchBroker,
 	}
 }
 
-// Consumer implements letter.Handler.
-func (d *Delivery) Consumer() letter.Consumer { return d.consumerView(d.claim.Consumer, d.breaker) }
+// Consumer implements inbound.Handler.
+func (d *Delivery) Consumer() inbound.Consumer { return d.consumerView(d.claim.Consumer, d.breaker) }
 
 // ConsumerNamed returns what a subscription needs to know of a consumer.
-func (s *Settler) ConsumerNamed(consumer string) letter.Consumer {
+func (s *Settler) ConsumerNamed(consumer string) inbound.Consumer {
 	return s.consumerView(consumer, s.breaker(consumer))
 }

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -29,7 +28,7 @@ func TestADeliveryWithoutAckDeadlineKeepsItsPlaceWhileNoMessageCanRun(t *testing
 					return nil
 				}
 
-				d := s.one(inbound.With(t.Context(), inbound.Message{NoAckDeadline: true}), &delivered{})
+				d := s.one(inbound.With(t.Context(), inbound.Delivery{NoAckDeadline: true}), &delivered{})
 				if keptPlace := d.wait == 0; !d.acked || keptPlace != concernsAll {
 					t.Errorf("%+v", d)
 				}
@@ -38,13 +37,13 @@ func TestADeliveryWithoutAckDeadlineKeepsItsPlaceWhileNoMessageCanRun(t *testing
 	}
 }
 
-// keeper is a letter.Keeper whose broker may refuse the copies.
+// keeper is an inbound.Keeper whose broker may refuse the copies.
 type keeper struct{ confirms bool }
 
-func (keeper) HandledBy(letter.Handler) {}
-func (keeper) WaitsFor(letter.Consumer) {}
-func (keeper) Collected()               {}
-func (k keeper) Renew(bool) bool        { return k.confirms }
+func (keeper) HandledBy(inbound.Handler) {}
+func (keeper) WaitsFor(inbound.Consumer) {}
+func (keeper) Collected()                {}
+func (k keeper) Renew(bool) bool         { return k.confirms }
 
 func TestAWaitingDeliveryIsAcknowledgedOnlyForAConfirmedCopy(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -60,7 +59,7 @@ func TestAWaitingDeliveryIsAcknowledgedOnlyForAConfirmedCopy(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				running, stop := context.WithTimeout(t.Context(), time.Minute)
 				defer stop()
-				ctx := letter.WithDelivery(running, &letter.Delivery{
+				ctx := inbound.WithAMQP(running, &inbound.AMQP{
 					Redelivered: c.redelivered, Headers: map[string]any{"x-delivery-count": c.returns}, Keeper: keeper{c.confirms},
 				})
 

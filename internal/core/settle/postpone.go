@@ -15,7 +15,8 @@ import (
 // the delays are fixed. Those of AMQP retry queues are, even if a wrapper hides that the delayer is a Stepper.
 func (d *Delivery) notBefore(next decision) time.Time {
 	wait, wanted := inbox.RetryDelay(next.reason)
-	if _, amqp := letter.FromContext(d.ctx); !amqp && !d.config.FixedDelays || !wanted || !next.attempt {
+	fixedDelays := d.in.AMQP != nil || d.config.FixedDelays
+	if !fixedDelays || !wanted || !next.attempt {
 		return time.Time{}
 	}
 	return time.Now().Add(wait)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -76,7 +77,7 @@ func (d *Delivery) interrupted(err error) bool {
 // the attempts and waits so far.
 //
 // It returns false if the phase is not known: the run then fails as in any outage.
-func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (deferred bool) {
+func (s *Settler) Defer(ctx context.Context, in *inbound.Delivery, m Message, counts wire.Facts) (deferred bool) {
 	if !s.gate.On() {
 		return false
 	}
@@ -84,7 +85,7 @@ func (s *Settler) Defer(ctx context.Context, m Message, counts wire.Facts) (defe
 	restore, err := s.gate.Restore(ctx)
 	for began := time.Now(); err == nil && restore.Phase != recovery.Done && !restore.Phase.Admits(isReplayed(m)); {
 		_ = m.Register(ctx) // so that operators see the consumer; the run meets an error again
-		cannotWait := time.Since(began) > letter.MaxWait || letter.ReturnsOf(ctx).NearLimit()
+		cannotWait := time.Since(began) > letter.MaxWait || letter.ReturnsFor(in.Kept()).NearLimit()
 		if restore.Phase == recovery.Replay || cannotWait {
 			// The relay may know already that the recovery has ended, and the message may be one that it has sent back.
 			current, readErr := s.gate.RestoreSince(ctx, time.Now())

@@ -7,6 +7,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -69,7 +70,7 @@ func settleBehind(ctx context.Context, gate recovery.Gate, write func() error) *
 		m.events = append(m.events, committed)
 		return inbox.Processed, nil
 	}
-	s.Delivery(ctx, "c", m, nil).Settle()
+	s.Delivery(ctx, "c", inbound.From(ctx), m, nil).Settle()
 
 	return m.traced
 }

@@ -9,8 +9,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -43,7 +41,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 	}()
 
 	// A probe that only waits for the database or an operator would stop the other queues again and again.
-	if entered && d.suspects(d.ctx, d.facts) && (!probe || !d.breaker.awaitsClaim()) {
+	if entered && d.suspects(d.in, d.facts) && (!probe || !d.breaker.awaitsClaim()) {
 		d.markRun()
 	}
 	if !entered || d.suspect != nil && d.ctx.Err() != nil {
@@ -155,13 +153,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	case next.action == ack:
 		d.receipt.Skipped = out == inbox.Unclaimed
 		claimed := out != inbox.Unclaimed && !private.Of(d.config.Inbox).Observes(d.claim.Consumer)
-		if p := letter.PassageOf(d.ctx); p != nil {
-			p.Claimed.Store(claimed)
-		}
-		if origin, ok := inbound.From(d.ctx).Origin.(*letter.Delivery); ok {
-			origin.Passage.Claimed.Store(claimed)
-		}
-		if s := inbound.From(d.ctx).Settlement; s != nil {
+		if s := d.in.Settlement; s != nil {
 			s.Claimed.Store(claimed)
 		}
 		d.breaker.countSuccess(out != inbox.Duplicate)

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -22,6 +22,7 @@ type Delivery struct {
 	*Settler
 
 	ctx     context.Context //nolint:containedctx // of the consumer: ends when it shuts down
+	in      *inbound.Delivery
 	message Message
 	handle  Handler
 	claim   inbox.Claim
@@ -58,15 +59,15 @@ type Delivery struct {
 // Delivery returns a delivery that handle can process. The caller must call Settle.
 //
 // ctx ends when the consumer shuts down. Handlers that are running can finish then;
-// deliveries that wait go back to the broker.
-func (s *Settler) Delivery(ctx context.Context, consumer string, m Message, handle func(ctx context.Context) error) *Delivery {
+// deliveries that wait go back to the broker. in is what the transport knows about m, and must not be nil.
+func (s *Settler) Delivery(ctx context.Context, consumer string, in *inbound.Delivery, m Message, handle Handler) *Delivery {
 	d := &Delivery{
-		Settler: s, ctx: ctx, message: m, handle: handle, breaker: s.breaker(consumer),
+		Settler: s, ctx: ctx, in: in, message: m, handle: handle, breaker: s.breaker(consumer),
 		claim: inbox.Claim{Consumer: consumer}, facts: wire.Before(m), started: time.Now(),
 		tally: s.history.Tally(consumer),
 	}
 	d.tally.Settled.Store(true)
-	letter.ReturnsOf(ctx).HandledBy(d)
+	d.returns().HandledBy(d)
 	if d.facts.Attempts+d.facts.Waits > 0 {
 		last, _ := m.Header(wire.HeaderLastError)
 		d.lastError, _ = last.(string)
@@ -121,7 +122,7 @@ func (d *Delivery) waitAndRun() decision {
 	began := time.Now()
 
 	// Step 2: wait while a recovery holds the consumer.
-	if d.Defer(d.ctx, d.message, d.facts) {
+	if d.Defer(d.ctx, d.in, d.message, d.facts) {
 		return decision{action: deferred}
 	}
 

@@ -6,6 +6,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -51,7 +52,7 @@ func TestALostConfirmHoldsAWorkerOnlyBriefly(t *testing.T) {
 			s.config.PublishTimeout = timeout
 
 			d, began := &silentOnce{}, time.Now()
-			s.Delivery(t.Context(), "c", d, func(context.Context) error { return nil }).Settle()
+			s.Delivery(t.Context(), "c", new(inbound.Delivery), d, func(context.Context) error { return nil }).Settle()
 			if took := time.Since(began); !d.acked || d.letter.Reason == nil || took.Truncate(time.Second) != want {
 				t.Errorf("PublishTimeout %s: %+v after %s", timeout, d, took)
 			}

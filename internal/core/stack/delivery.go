@@ -18,7 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -31,12 +30,12 @@ const (
 	jmsMessageID = "JMSMessageID"
 )
 
-// delivery is one Watermill message as package settle sees it. If the transport left
-// the typed delivery in the context, its headers and its message ID count; metadata is
-// only their text.
+// delivery is one Watermill message as package settle sees it. If the transport has typed
+// headers or an AMQP message ID, these count; metadata is only their text.
 type delivery struct {
 	config  *Config
 	msg     *message.Message
+	in      *inbound.Delivery // of msg
 	handler *handler
 	stack   *Stack // nil for Idempotent alone
 
@@ -56,23 +55,27 @@ type handler struct {
 	guard   *watermillcheck.Guard
 }
 
-// arrive prepares a message for its claim. While a service moves to a Broker, another subscriber may get the copies
-// that its new instances made. Its own copies keep their UUID.
-func (h *handler) arrive(msg *message.Message, rule inbox.Key) {
-	h.guard.Arrive(msg)
+// arrive prepares a message for its claim, and returns its delivery. While a service moves to a Broker, another
+// subscriber may get the copies that its new instances made. Its own copies keep their UUID.
+func (h *handler) arrive(msg *message.Message, rule inbox.Key) *inbound.Delivery {
+	in := inbound.From(msg.Context())
+	namesQueue := in.Arrived().Queue != ""
+	h.guard.Arrive(msg, in.Settlement)
 	// A service has noted the properties. A GoChannel can pass on the context of another handler's message.
-	if ctx := msg.Context(); queueOf(ctx) == "" && txn.From(ctx) == nil {
-		letter.NoteProperties(msg, letter.Hosted(ctx))
+	if ctx := msg.Context(); !namesQueue && txn.From(ctx) == nil {
+		letter.NoteProperties(msg, inbound.Hosted(ctx).AMQP)
 	}
 	if len(msg.Payload) == 0 && msg.Metadata[wire.RecordTombstone] != "" {
 		msg.Payload = nil // the table of dead letters does not tell nil from empty
-		if letter.IsEmptyEvent(rule, &delivery{msg: msg}) {
+		if letter.IsEmptyEvent(rule, &delivery{msg: msg, in: in}) {
 			delete(msg.Metadata, wire.RecordTombstone)
 		}
 	}
-	if queueOf(msg.Context()) == "" && copyid.Restore(msg) {
+	if !namesQueue && copyid.Restore(msg) {
 		delete(msg.Metadata, copyid.Header)
 	}
+
+	return in
 }
 
 // Register implements settle.Message.
@@ -94,8 +97,7 @@ func (d *delivery) Register(ctx context.Context) error {
 
 // Header implements inbox.Message.
 func (d *delivery) Header(name string) (any, bool) {
-	on, _ := broker.DeliveryOf(d.msg.Context())
-	if h, ok := letter.Header(on.Headers, name); ok {
+	if h, ok := inbound.Header(d.in.Arrived().Headers, name); ok {
 		return h, true
 	}
 	s, ok := d.msg.Metadata[name]
@@ -107,7 +109,7 @@ var _ identity.HeaderLister = (*delivery)(nil)
 // HeaderNames implements identity.HeaderLister.
 func (d *delivery) HeaderNames(want string, match identity.HeaderMatch) []string {
 	names := identity.HeaderNames(d.msg.Metadata, want, match)
-	if on, ok := broker.DeliveryOf(d.msg.Context()); ok {
+	if on := d.in.Arrival; on != nil {
 		names = append(names, identity.HeaderNames(on.Headers, want, match)...)
 	}
 	return names
@@ -115,12 +117,12 @@ func (d *delivery) HeaderNames(want string, match identity.HeaderMatch) []string
 
 // MessageID implements inbox.Message.
 func (d *delivery) MessageID() string {
-	if on, ok := letter.FromContext(d.msg.Context()); ok && on.MessageID() != "" {
+	if on := d.in.AMQP; on != nil && on.MessageID() != "" {
 		return on.MessageID()
 	}
-	on, _ := broker.DeliveryOf(d.msg.Context())
+	on := d.in.Arrived()
 	ownTransport := on.Broker != "" && on.Broker != wire.Application // an application keeps the keys that it had with a Stack
-	if ownTransport && letter.Ported(d.msg.Context()) && d.msg.UUID != "" {
+	if ownTransport && d.in.Ported() && d.msg.UUID != "" {
 		return d.msg.UUID // the metadata may be copied from another message
 	}
 	return cmp.Or(d.msg.Metadata[amqpMessageID], d.msg.Metadata[jmsMessageID], d.msg.UUID)
@@ -157,7 +159,7 @@ func (d *delivery) Fingerprint() ([]byte, error) {
 		return inbox.Fingerprint(d.msg.Payload), nil
 	}
 
-	msg := withoutRoute(d.msg, d.handler.gate.On())
+	msg := withoutRoute(d.msg, d.in, d.handler.gate.On())
 	if d.stack != nil && d.stack.config.Fingerprinter != nil {
 		return d.stack.config.Fingerprinter.TryFingerprint(msg)
 	}
@@ -166,21 +168,21 @@ func (d *delivery) Fingerprint() ([]byte, error) {
 
 // withoutRoute hides the route from a func that hashes all metadata: stored fingerprints lack it, and copies can come
 // by different routes. A producer's own headers with these names count.
-func withoutRoute(msg *message.Message, keepsSent bool) *message.Message {
+func withoutRoute(msg *message.Message, in *inbound.Delivery, keepsSent bool) *message.Message {
 	out := msg.Copy()
 	out.SetContext(msg.Context())
 	delete(out.Metadata, identity.TopicsHeader)
 	maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Derived(msg.Metadata, name) })
 	// A copy has the fingerprint of its original. Only copies from RabbitMQ's queues do not, whose fingerprints are stored.
-	on, typed := letter.FromContext(msg.Context())
-	if letter.Ported(msg.Context()) || typed && on.Stored || keepsSent || msg.Metadata[wire.HeaderReplay] != "" {
+	typed := in.AMQP != nil
+	if in.Ported() || typed && in.AMQP.Stored || keepsSent || msg.Metadata[wire.HeaderReplay] != "" {
 		maps.DeleteFunc(out.Metadata, func(name, _ string) bool { return wire.Ours(name) })
 	}
 
 	for _, name := range [...]string{wire.MetadataExchange, wire.MetadataRoutingKey} {
 		delete(out.Metadata, name)
 		if typed {
-			if text, sent := letter.Text(on.Headers[name]); sent {
+			if text, sent := letter.Text(in.AMQP.Headers[name]); sent {
 				out.Metadata[name] = text
 			}
 		}
@@ -207,16 +209,16 @@ func (d *delivery) DeadLetter(ctx context.Context, f wire.Facts) error {
 // with returns the message as it came, with the facts in its metadata.
 func (d *delivery) with(ctx context.Context, f wire.Facts) *message.Message {
 	f.Queue = d.config.queue(d.msg.Context(), "")
-	if on, ok := letter.FromContext(d.msg.Context()); ok {
+	if on := d.in.AMQP; on != nil {
 		f.Queue, f.Exchange, f.RoutingKey = on.Origin()
-	} else if on, ok := broker.DeliveryOf(d.msg.Context()); ok {
+	} else if on := d.in.Arrival; on != nil {
 		f.RoutingKey = on.Route
 	}
 	m := letter.Copy(d.msg)
 	m.SetContext(ctx)
 	f.Write(m.Metadata)
 	for name, value := range d.msg.Metadata {
-		if wire.Routing(name) && letter.Ported(d.msg.Context()) {
+		if wire.Routing(name) && d.in.Ported() {
 			m.Metadata[name] = value
 		}
 	}
@@ -235,8 +237,7 @@ func (d *delivery) Settle(ack bool) {
 
 // queueOf returns the queue that a Broker's subscriber read the message from, or "".
 func queueOf(ctx context.Context) string {
-	on, _ := broker.DeliveryOf(ctx)
-	return on.Queue
+	return inbound.From(ctx).Arrived().Queue
 }
 
 // queue names the queue of a message, for the registry and for its dead letters.
@@ -247,8 +248,10 @@ func (c Config) queue(ctx context.Context, fallback string) string {
 // handle calls the handler with a copy of the message. It may run more than once; the
 // last run counts.
 func (d *delivery) handle(ctx context.Context) error {
-	if err := inbound.LockLane(ctx); err != nil {
-		return err
+	if lock := d.in.LockLane; lock != nil {
+		if err := lock(ctx); err != nil {
+			return err
+		}
 	}
 
 	msg := d.forHandler(ctx)

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/base/shell"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -36,7 +36,7 @@ func (s *Stack) registeredQueue(ctx context.Context, b *inbox.Inbox, consumer, q
 // warnHiddenHost warns if a message comes from RabbitMQ, and the publisher does not name its virtual host.
 func (s *Stack) warnHiddenHost(ctx context.Context) {
 	_, known := PublisherAs[virtualHoster](s.letters)
-	if d, ok := letter.FromContext(ctx); ok && d.VirtualHost != "" && !known {
+	if d, ok := inbound.AMQPOf(ctx); ok && d.VirtualHost != "" && !known {
 		s.config.Logger.WarnContext(ctx, "the publisher for dead letters hides its virtual host and its queues, "+
 			"so they are not checked: give its wrapper the method Unwrap() middleware.Confirmed")
 	}

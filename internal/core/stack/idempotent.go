@@ -136,13 +136,13 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		if watermillcheck.RejectRoutedPhantom(msg, log) {
 			return nil, nil
 		}
-		h.arrive(msg, i.config.Key)
+		in := h.arrive(msg, i.config.Key)
 		consumer, err := i.config.consumer(msg.Context())
 		if err != nil {
 			return nil, err
 		}
-		d := &delivery{config: &i.config, msg: msg, handler: h}
-		if i.settler.Defer(msg.Context(), d, wire.Facts{}) {
+		d := &delivery{config: &i.config, msg: msg, in: in, handler: h}
+		if i.settler.Defer(msg.Context(), in, d, wire.Facts{}) {
 			return nil, nil
 		}
 

@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -50,11 +51,11 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 func (s *Stack) settleOrdered(ctx context.Context, consumer string, d *delivery) {
 	found, _ := s.ordered.Load(consumer)
 	if sequencer, ok := found.(settle.Sequencer); ok && d.handler.fn != nil {
-		sequencer.Settle(ctx, holdable{d, consumer})
+		sequencer.Settle(ctx, d.in, holdable{d, consumer})
 		return
 	}
 
-	s.settler.Delivery(ctx, consumer, d, func(context.Context) error {
+	s.settler.Delivery(ctx, consumer, d.in, d, func(context.Context) error {
 		if d.handler.fn == nil {
 			return driver.ConfigErrorf("handle", "%w", settle.ErrOrderedBatch)
 		}
@@ -71,12 +72,11 @@ type holdable struct {
 
 // Held implements settle.Holdable.
 func (h holdable) Held() letter.Held {
-	on, _ := letter.FromContext(h.msg.Context())
 	metadata := letter.Copy(h.msg).Metadata
-	if d, _ := broker.DeliveryOf(h.msg.Context()); letter.Ported(h.msg.Context()) { // see broker.SetDelivery
-		metadata[wire.HeaderQueue], metadata[wire.HeaderRoutingKey] = d.Queue, d.Route
+	if h.in.Ported() { // see broker.SetDelivery
+		metadata[wire.HeaderQueue], metadata[wire.HeaderRoutingKey] = h.in.Arrival.Queue, h.in.Arrival.Route
 	}
-	return letter.Held{UUID: h.msg.UUID, Metadata: metadata, Payload: h.msg.Payload, Delivery: on}
+	return letter.Held{UUID: h.msg.UUID, Metadata: metadata, Payload: h.msg.Payload, Delivery: h.in.AMQP}
 }
 
 // Revive implements settle.Holdable.
@@ -86,23 +86,25 @@ func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
 	}
 
 	ctx := h.msg.Context()
-	carrier, typed := letter.FromContext(ctx)
+	carrier := h.in.AMQP
+	typed := carrier != nil
 	if typed != (held.Delivery != nil) || typed && len(held.Metadata) == 0 {
 		return nil, letter.ErrOtherTransport
 	}
 	if typed {
 		on := *held.Delivery
 		on.Until, on.VirtualHost, on.Queue, on.Parker = carrier.Until, carrier.VirtualHost, carrier.Queue, carrier.Parker
-		ctx = letter.WithDelivery(ctx, &on)
+		ctx = inbound.WithAMQP(ctx, &on)
 	}
 
 	msg := message.NewMessageWithContext(ctx, held.UUID, held.Payload)
 	msg.Metadata = held.Metadata
 	markHeld(h.handler.gate, msg)
-	if on, ok := broker.DeliveryOf(ctx); ok && !typed { // its headers and its route are the carrier's
+	if on := h.in.Arrival; h.in.Ported() { // its headers and its route are the carrier's
 		broker.SetDelivery(msg, broker.Delivery{Broker: on.Broker, Queue: on.Queue, Stopping: on.Stopping})
 	}
-	return holdable{&delivery{config: h.config, msg: msg, handler: h.handler, stack: h.stack}, h.consumer}, nil
+	revived := &delivery{config: h.config, msg: msg, in: inbound.From(msg.Context()), handler: h.handler, stack: h.stack}
+	return holdable{revived, h.consumer}, nil
 }
 
 // SettleInTurn implements settle.Holdable.
@@ -110,6 +112,6 @@ func (h holdable) SettleInTurn(t settle.Turn) bool {
 	ctx, cancel := letter.UntilStopping(h.msg.Context())
 	defer cancel()
 
-	h.stack.settler.Delivery(ctx, h.consumer, h.delivery, h.handle).SettleInTurn(t)
+	h.stack.settler.Delivery(ctx, h.consumer, h.in, h.delivery, h.handle).SettleInTurn(t)
 	return h.acked
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -44,12 +43,12 @@ var _ settle.Deferrable = (*delivery)(nil)
 
 // Defer implements settle.Deferrable.
 func (d *delivery) Defer(ctx context.Context, f wire.Facts) error {
-	if on, _ := broker.DeliveryOf(d.msg.Context()); on.Lane != "" && d.stack != nil {
+	if d.in.Arrived().Lane != "" && d.stack != nil {
 		if keeper, ok := d.stack.config.Delayer.(settle.LaneKeeper); ok && keeper.KeepsLanes() {
 			_, err := d.Delay(ctx, f, 0) // in the outbox, its lane would overtake it after the recovery
 			return err
 		}
 	}
 
-	return d.handler.gate.Defer(ctx, d.with(ctx, f), queueOf(d.msg.Context()) != "")
+	return d.handler.gate.Defer(ctx, d.with(ctx, f), d.in.Arrived().Queue != "")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
@@ -145,7 +146,7 @@ func New(b *inbox.Inbox, letters broker.Publisher, c Options) (*Stack, error) {
 }
 
 // Consumer returns what a subscription needs to know of a consumer of this stack.
-func (s *Stack) Consumer(name string) letter.Consumer { return s.settler.ConsumerNamed(name) }
+func (s *Stack) Consumer(name string) inbound.Consumer { return s.settler.ConsumerNamed(name) }
 
 // Middleware wraps a handler.
 func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
@@ -172,11 +173,11 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 		if batches == nil { // a batch runs on a goroutine of its own
 			growStack()
 		}
-		h.arrive(msg, s.config.Key)
+		in := h.arrive(msg, s.config.Key)
 		ctx, cancel := letter.UntilStopping(msg.Context())
 		defer cancel()
 		consumer, _ := s.config.consumer(ctx) // delivery.Register returns the error
-		d := &delivery{config: &s.config.Config, msg: msg, handler: h, stack: s}
+		d := &delivery{config: &s.config.Config, msg: msg, in: in, handler: h, stack: s}
 		returned := false
 		defer func() {
 			if !returned && d.acked { // the handler called Goexit, which ends the router's goroutine, too
@@ -187,9 +188,9 @@ func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery])
 		case s.config.Order != nil:
 			s.settleOrdered(ctx, consumer, d)
 		case batches != nil:
-			batches.Settle(ctx, consumer, d)
+			batches.Settle(ctx, consumer, in, d)
 		default:
-			s.settler.Delivery(ctx, consumer, d, d.handle).Settle()
+			s.settler.Delivery(ctx, consumer, in, d, d.handle).Settle()
 		}
 		returned = true
 		if d.acked {

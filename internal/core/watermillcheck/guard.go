@@ -9,7 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/once"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -36,8 +36,8 @@ func New(log *slog.Logger, operators *history.Recorder) *Guard {
 	return &Guard{log: log, operators: operators}
 }
 
-// Arrive notes that a message has passed the middleware around the claim.
-func (g *Guard) Arrive(msg *message.Message) {
+// Arrive notes that a message has passed the middleware around the claim. s is that of its delivery, and may be nil.
+func (g *Guard) Arrive(msg *message.Message, s *inbound.Settlement) {
 	ctx := msg.Context()
 	g.first.Do(func() {
 		g.around, _ = callers()
@@ -50,10 +50,10 @@ func (g *Guard) Arrive(msg *message.Message) {
 	if g.around.has(stockInstantAck) { // the ack ends the context, and the message will not come again
 		msg.SetContext(context.WithoutCancel(ctx))
 	}
-	if p := letter.PassageOf(ctx); p != nil {
-		p.Accounted.Store(true)
-		p.Chain.Claims.Store(true)
-		p.Chain.Deduplicates.Store(g.around.has(stockDeduplicator))
+	if s.ChecksAcks() {
+		s.Accounted.Store(true)
+		s.Chain.Claims.Store(true)
+		s.Chain.Deduplicates.Store(g.around.has(stockDeduplicator))
 	}
 }
 

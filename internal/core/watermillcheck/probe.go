@@ -87,7 +87,7 @@ func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) 
 
 	inside := stock(g.inside.Load())
 	g.warnInside(ctx, inside, err)
-	again = again || inbox.Attempt(ctx) > 1 || inbound.From(ctx).Redelivered
+	again = again || inbox.Attempt(ctx) > 1 || inbound.From(ctx).Arrived().Redelivered
 
 	switch {
 	case err != nil:

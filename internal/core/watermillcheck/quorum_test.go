@@ -34,7 +34,7 @@ func TestAStackOnWatermillAMQPWarnsWithoutAMarshalerOfSekali(t *testing.T) {
 	warns := func() bool {
 		var log strings.Builder
 		logger := slog.New(slog.NewTextHandler(&log, nil))
-		New(logger, history.New(nil, "shop", "process", logger)).Arrive(msg)
+		New(logger, history.New(nil, "shop", "process", logger)).Arrive(msg, nil)
 		return strings.Contains(log.String(), "loses")
 	}
 	if !warns() {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -31,7 +31,7 @@ func TestARowFromRabbitMQHasItsDeliveryUnderANameThatIsMasked(t *testing.T) {
 	t.Parallel()
 	const name = "sekali-delivery-secret"
 	u := newFaultyQueue(t)
-	stored := func(row queued.Row) *letter.Delivery {
+	stored := func(row queued.Row) *inbound.AMQP {
 		testkit.Exec(t, u.pool.DB, "DELETE FROM sekali_queued")
 		testkit.Must(t, u.PutLast(t.Context(), row))
 
@@ -43,7 +43,7 @@ func TestARowFromRabbitMQHasItsDeliveryUnderANameThatIsMasked(t *testing.T) {
 		return outboxrow.ReadDelivery(values.Get(name), nil)
 	}
 
-	sent := letter.Delivery{RoutingKey: "order.placed"}
+	sent := inbound.AMQP{RoutingKey: "order.placed"}
 	row := rows("a1")[0]
 	row.AMQP = &sent
 	if got := stored(row); got == nil || got.RoutingKey != sent.RoutingKey {

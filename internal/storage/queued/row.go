@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -18,7 +19,7 @@ type Row struct {
 	Message *message.Message
 	// AMQP is nil unless the message came from RabbitMQ. It has what metadata cannot hold: the types of headers, and
 	// tables and arrays. Sekali's own headers are stored only in the metadata, where operators' commands change them.
-	AMQP *letter.Delivery
+	AMQP *inbound.AMQP
 	// Lane is the broker's group of the message, or "".
 	Lane string
 	// Key is the idempotency key of a retry, by which operators find it. It is only written.
@@ -78,7 +79,7 @@ func (r Row) content() []any {
 	}
 	metadata.Del(outboxrow.Typed) // any producer can write that header
 	if r.AMQP != nil {
-		typed, _ := outboxrow.Delivery(r.AMQP.WithOwnHeaders(nil)) // it can encode all types of AMQP
+		typed, _ := outboxrow.Delivery(letter.WithOwnHeaders(r.AMQP, nil)) // it can encode all types of AMQP
 		metadata.Set(outboxrow.Typed, typed)
 	}
 
@@ -95,7 +96,7 @@ func (r Row) content() []any {
 func (r *Row) setContent(eventID, uuid, metadata string, payload []byte) (stored url.Values) {
 	r.Message, stored = outboxrow.Message(eventID, uuid, metadata, payload)
 	if d := outboxrow.ReadDelivery(stored.Get(outboxrow.Typed), r.Message.Payload); d != nil {
-		r.AMQP = new(d.WithOwnHeaders(r.Message.Metadata))
+		r.AMQP = new(letter.WithOwnHeaders(d, r.Message.Metadata))
 	}
 
 	return stored

@@ -11,7 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -100,7 +100,7 @@ func (p Queues) Defer(ctx context.Context, msg *message.Message, direct bool) (e
 	}
 
 	copyid.Restore(msg)
-	if d, typed := letter.FromContext(msg.Context()); typed {
+	if d, typed := inbound.AMQPOf(msg.Context()); typed {
 		queue, msg.Payload = d.Queue, d.Body
 		msg.Metadata[wire.HeaderQueue] = queue
 		if private[outboxrow.Deferred][0], err = outboxrow.Delivery(*d); err != nil {

@@ -21,11 +21,14 @@ var messagePath = [][]string{
 	{"internal/base/shown"},
 	in("internal/storage/format", "callanswer", "errortext", "outage", "redriverow", "registryrow", "relaylease"),
 	{"internal/storage/format/errorkind"},
-	in("internal/core/message", "copyid", "encodetrace", "inbound"),
+	in("internal/core/message", "copyid", "encodetrace"),
 
 	// The interfaces of stores and brokers, and storage.
-	{"middleware/inbox/driver", "middleware/broker"},
-	in("internal/storage", "sqldb", "crashes", "history", "format/audit", "format/traits", "format/wire"),
+	{"middleware/inbox/driver"},
+	{"internal/storage/format/wire"},
+	{"internal/core/message/inbound"},
+	{"middleware/broker"},
+	in("internal/storage", "sqldb", "crashes", "history", "format/audit", "format/traits"),
 	in("internal/storage", "format/erasure", "jobs"),
 
 	// One transaction with its claim.

@@ -165,10 +165,7 @@ func (t *turn) deliver(posts []post, on *instance, redelivered bool) error {
 		msg.Payload = slices.Clone(msg.Payload)
 		msg.SetContext(withTurn(c.ctx, t))
 		broker.SetDelivery(msg, broker.Delivery{Queue: p.queue, Route: p.route, Redelivered: redelivered, Stopping: stopping})
-
-		in := inbound.From(msg.Context())
-		in.Batch = &batch
-		msg.SetContext(inbound.With(msg.Context(), in))
+		inbound.From(msg.Context()).Batch = &batch
 		msgs[i] = msg
 		c.out <- msg
 	}

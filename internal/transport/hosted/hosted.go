@@ -9,7 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -23,9 +23,9 @@ type Settings struct {
 	// Turn is port.KeyLanes.Turn, or nil. With it, only one instance at a time may read the queue.
 	Turn func(source string) port.Turn
 	// Consumer shows when the handler's consumer is paused. It may be zero.
-	Consumer letter.Consumer
+	Consumer inbound.Consumer
 	// Unreadable takes the deliveries that the application's marshaler cannot read. They bypass its decorators, and have
-	// the context of letter.WithHosted. It is nil without a service.
+	// the context of inbound.WithHosted. It is nil without a service.
 	Unreadable chan<- *message.Message
 }
 
@@ -40,7 +40,7 @@ type Queue struct {
 	// Window is the most messages that the subscription leaves unsettled.
 	Window int
 	// Requeue publishes a delivery of Settings.Unreadable to the queue again, if the marshaler can read it by now.
-	Requeue func(ctx context.Context, d *letter.Delivery) error
+	Requeue func(ctx context.Context, d *inbound.AMQP) error
 	// Count asks the broker.
 	Count func(ctx context.Context) (broker.Count, error)
 	// Ready is broker.Broker.Ready.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -25,20 +25,20 @@ var (
 // ownQueues has what the service and Sekali's own subscribers know of each other. Its maps are keyed by consumer.
 type ownQueues struct {
 	mu         sync.Mutex
-	consumers  map[string]letter.Consumer
+	consumers  map[string]inbound.Consumer
 	keyLanes   map[string]port.KeyLanes
 	subscribed map[string][]*Handler // their field queues does not change any more
 }
 
 func newOwnQueues() *ownQueues {
 	return &ownQueues{
-		consumers: make(map[string]letter.Consumer), keyLanes: make(map[string]port.KeyLanes),
+		consumers: make(map[string]inbound.Consumer), keyLanes: make(map[string]port.KeyLanes),
 		subscribed: make(map[string][]*Handler),
 	}
 }
 
 // SetConsumer implements port.ConsumerSetter.
-func (b *Broker) SetConsumer(name string, consumer letter.Consumer) {
+func (b *Broker) SetConsumer(name string, consumer inbound.Consumer) {
 	b.own.mu.Lock()
 	defer b.own.mu.Unlock()
 	b.own.consumers[name] = consumer

@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -42,7 +43,9 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 				itemOf := func(msg *message.Message) pump.Item {
 					item := b.item(name, h, b.withLane(msg, laneOf), msg)
 					if len(h.queues) > 0 { // a GoChannel can pass on the context of another delivery
-						item.Origin = letter.Hosted(msg.Context())
+						behind := inbound.Hosted(msg.Context())
+						item.Origin = behind.AMQP
+						item.Settlement = behind.Settlement
 						letter.NoteProperties(item.Message, item.Origin)
 					}
 					if settings.Turn != nil { // otherwise, another instance may get the next message of a lane

@@ -12,6 +12,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
@@ -27,8 +28,8 @@ import (
 
 // standIn returns the item for a message of hosted.Settings.Unreadable.
 func standIn(consumer string, h *Handler, received *message.Message) pump.Item {
-	origin := letter.Hosted(received.Context())
-	withoutBody := *origin
+	behind := inbound.Hosted(received.Context())
+	withoutBody := *behind.AMQP
 	withoutBody.Body = nil
 	encoded, _ := letter.Held{Delivery: &withoutBody}.Encode() // it knows all types of AMQP, and requeue refuses a part
 
@@ -40,7 +41,7 @@ func standIn(consumer string, h *Handler, received *message.Message) pump.Item {
 	from := &arrival{handler: h, values: context.Background()}
 	d := broker.Delivery{Broker: Name, Queue: consumer, Route: h.Topic}
 
-	return pump.Item{Message: msg, Delivery: d, Origin: origin, AddValues: from.addTo}
+	return pump.Item{Message: msg, Delivery: d, Origin: behind.AMQP, Settlement: behind.Settlement, AddValues: from.addTo}
 }
 
 var errNoRequeue = inbox.Permanent(errors.New("no marshaler has read this message yet, and only sekaliamqp's subscriber " +

@@ -6,7 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -64,7 +64,7 @@ type ReplayLaner interface {
 // ConsumerSetter is the optional interface of a transport whose subscribers can leave their queues during a pause.
 type ConsumerSetter interface {
 	// SetConsumer is called before Subscribe, with the same name.
-	SetConsumer(subscription string, consumer letter.Consumer)
+	SetConsumer(subscription string, consumer inbound.Consumer)
 }
 
 // OutageReporter is the optional interface of a transport with outages that must not make its instance unready.

@@ -13,7 +13,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -38,9 +37,9 @@ type Item struct {
 	Window int
 	// Origin is nil unless package rabbit has consumed the message for a Watermill application. Its Until then replaces
 	// Delivery.Stopping, so that the messages of a lost channel stop together, and none overtakes another.
-	Origin *letter.Delivery
+	Origin *inbound.AMQP
 	// AMQP is nil unless the message came from package rabbit for a service's own handler. Key rules and copies read it.
-	AMQP *letter.Delivery
+	AMQP *inbound.AMQP
 	// AddValues derives the context of each delivery. It may be nil.
 	AddValues func(ctx context.Context) context.Context
 	// Done is called once. Unless the message was acked, the broker must deliver it again.
@@ -139,13 +138,15 @@ func (e *entry) copyIn(ctx context.Context) *message.Message {
 	}
 	msg.SetContext(ctx)
 	broker.SetDelivery(msg, e.Delivery)
-	inbound.Attach(msg.Context(), e.Settlement, e, e.NoAckDeadline)
-	if e.Origin != nil {
-		inbound.AttachOrigin(msg.Context(), e.Origin)
-	}
+
+	in := inbound.From(msg.Context())
+	in.Settlement = e.Settlement
+	in.NoAckDeadline = e.NoAckDeadline
+	in.Origin = e.Origin
 	if e.AMQP != nil {
-		letter.Attach(msg.Context(), *e.AMQP)
+		in.SetAMQP(*e.AMQP)
 	}
+	msg.SetContext(&entryContext{Context: msg.Context(), entry: e, arrival: in.Arrival})
 
 	return msg
 }

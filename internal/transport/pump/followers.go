@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // Followers are the next messages of an unsettled message's Delivery.Lane. The receiver of that message may store them
@@ -19,7 +17,7 @@ type Followers struct {
 
 // FollowersOf reserves at most limit followers. The caller must call Settle before it acks or nacks msg.
 func FollowersOf(msg *message.Message, limit int) Followers {
-	first, ok := inbound.From(msg.Context()).Entry.(*entry)
+	first, ok := entryOf(msg)
 	if !ok {
 		return Followers{}
 	}

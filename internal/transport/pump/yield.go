@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // Place is the place of an unsettled message among the Concurrency of its feed. A receiver that has to wait can lend it
@@ -15,7 +13,7 @@ type Place struct{ entry *entry }
 // PlaceOf reports false if no other lane could use the place, or if the transport has named no Item.Window. With OrderBy,
 // a waiting message would hold up other keys that share its result.
 func PlaceOf(msg *message.Message) (place Place, canYield bool) {
-	e, ok := inbound.From(msg.Context()).Entry.(*entry)
+	e, ok := entryOf(msg)
 	canYield = ok && e.Window > 0 && e.feed.hasLanes() && e.feed.config.OrderBy == nil
 
 	return Place{e}, canYield

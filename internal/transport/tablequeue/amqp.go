@@ -9,6 +9,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -25,22 +26,22 @@ func (b *Broker) copyFor(queue string, msg *message.Message) (queued.Row, error)
 		return queued.Row{Message: msg}, nil
 	}
 
-	if _, typed := letter.FromContext(msg.Context()); !typed {
+	if _, typed := inbound.AMQPOf(msg.Context()); !typed {
 		var err error
 		if msg, err = b.wireForm.InWireForm(queue, msg); err != nil {
 			return queued.Row{}, err
 		}
 	}
-	received, _ := letter.FromContext(msg.Context())
+	received, _ := inbound.AMQPOf(msg.Context())
 
 	return typedRow(queue, msg.CopyWithContext(), received), nil
 }
 
 // typedRow changes the metadata of msg, and returns its row.
-func typedRow(queue string, msg *message.Message, received *letter.Delivery) queued.Row {
-	d := &letter.Delivery{Queue: queue, RoutingKey: queue, Properties: received.Properties, Body: msg.Payload}
+func typedRow(queue string, msg *message.Message, received *inbound.AMQP) queued.Row {
+	d := &inbound.AMQP{Queue: queue, RoutingKey: queue, Properties: received.Properties, Body: msg.Payload}
 	_, d.Headers = letter.Outgoing(received, msg.Metadata)
-	maps.Copy(msg.Metadata, d.Texts())
+	maps.Copy(msg.Metadata, letter.Texts(d))
 	delete(msg.Metadata, wire.HeaderNotBefore) // the row has its due time, which an operator can change
 
 	if exchange := msg.Metadata[wire.HeaderExchange]; exchange != "" {
@@ -52,7 +53,7 @@ func typedRow(queue string, msg *message.Message, received *letter.Delivery) que
 
 	noteLaneOfLetter(msg)
 
-	return queued.Row{Message: msg, AMQP: new(d.WithOwnHeaders(msg.Metadata))}
+	return queued.Row{Message: msg, AMQP: new(letter.WithOwnHeaders(d, msg.Metadata))}
 }
 
 // noteLaneOfLetter gives a dead letter a header with its lane. A live message has none, because a fingerprint may cover
@@ -66,7 +67,7 @@ func noteLaneOfLetter(msg *message.Message) {
 func isDead(msg *message.Message) bool { return msg.Metadata[wire.HeaderReason] != "" }
 
 // deliveryOf returns the AMQP delivery with which a row runs, or nil.
-func (u *queue) deliveryOf(row queued.Row, redelivered bool) *letter.Delivery {
+func (u *queue) deliveryOf(row queued.Row, redelivered bool) *inbound.AMQP {
 	if !u.typed || row.AMQP == nil {
 		return nil
 	}

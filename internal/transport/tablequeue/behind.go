@@ -7,6 +7,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -139,7 +140,7 @@ func (u *queue) rowOf(msg *message.Message) (queued.Row, error) {
 	d, _ := broker.DeliveryOf(msg.Context())
 	row := queued.Row{Message: msg.Copy()}
 	route := row.Message.Metadata
-	if received, ok := letter.FromContext(msg.Context()); ok && u.typed {
+	if received, ok := inbound.AMQPOf(msg.Context()); ok && u.typed {
 		route[wire.HeaderQueue], route[wire.HeaderExchange], route[wire.HeaderRoutingKey] = received.Origin()
 		row = typedRow(u.name, row.Message, received)
 	} else {

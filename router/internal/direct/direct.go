@@ -7,7 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // Handler takes the messages of a subscription in place of its channel, which is still closed at the end. It must ack
@@ -32,13 +32,13 @@ func Of(s subscriber, topic string) Handler {
 }
 
 // SetConsumer keeps the subscription of a topic from consuming while its consumer is paused. Call it before Subscribe.
-func SetConsumer(s subscriber, topic string, consumer letter.Consumer) {
+func SetConsumer(s subscriber, topic string, consumer inbound.Consumer) {
 	s.directHandlers().consumers.Store(topic, consumer)
 }
 
 // ConsumerOf returns the consumer of a topic, which may be zero.
-func ConsumerOf(s subscriber, topic string) letter.Consumer {
+func ConsumerOf(s subscriber, topic string) inbound.Consumer {
 	found, _ := s.directHandlers().consumers.Load(topic)
-	consumer, _ := found.(letter.Consumer)
+	consumer, _ := found.(inbound.Consumer)
 	return consumer
 }

@@ -44,18 +44,54 @@ func TestEveryPathKeepsItsReleasedClaims(t *testing.T) {
 		run                   func(*path)
 		byDefault, ifDeclared string
 	}{
-		"rabbit.Handle":                 {plainLoop, "", ""},
-		"stack on rabbit":               {stackOnRabbit, "", ""},
-		"stack on sekaliamqp":           {stackOnDropIn, "", ""},
-		"stack on a stock subscriber":   {stackOn(nil), "", ""},
-		"stack on a broker":             {stackOn(&broker.Delivery{Broker: "kafka"}), "", ""},
-		"stack on typed headers":        {stackOn(&broker.Delivery{Broker: "jms", Headers: map[string]any{"shop": 8}}), "", ""},
-		"stack on a broker of no name":  {stackOn(&broker.Delivery{}), "", ""},
-		"stack in an application":       {stackOn(&broker.Delivery{Broker: wire.Application}), "", ""},
-		"service":                       {typedHandler(""), "", ""},
-		"service with lanes":            {typedHandler("json:/id"), "", ""},
-		"batches on rabbit":             {batchHandler, "", ""},
-		"service with Watermill router": {application, "", ""},
+		"rabbit.Handle": {
+			plainLoop,
+			"property 40663fdf 01b7c2c2", "7|orders|property bfbf794b 6f555a9e",
+		},
+		"stack on rabbit": {
+			stackOnRabbit,
+			"property 40663fdf 01b7c2c2", "7|orders|property 39c0b5b1 6f555a9e; 7|orders|property 623c16a7 6f555a9e",
+		},
+		"stack on sekaliamqp": {
+			stackOnDropIn,
+			"property 40663fdf 01b7c2c2", "in-body b7653c9f 6f555a9e",
+		},
+		"stack on a stock subscriber": {
+			stackOn(nil),
+			"copied 40663fdf 2f41ea44", "7|copied 7bf06d71 41a37218",
+		},
+		"stack on a broker": {
+			stackOn(&broker.Delivery{Broker: "kafka"}),
+			"uuid 40663fdf 2f41ea44", "7|uuid 263c7adb 41a37218",
+		},
+		"stack on typed headers": {
+			stackOn(&broker.Delivery{Broker: "jms", Headers: map[string]any{"shop": 8}}),
+			"uuid 40663fdf 2f41ea44", "8|uuid 263c7adb 41a37218",
+		},
+		"stack on a broker of no name": {
+			stackOn(&broker.Delivery{}),
+			"copied 40663fdf 2f41ea44", "7|copied 263c7adb 41a37218",
+		},
+		"stack in an application": {
+			stackOn(&broker.Delivery{Broker: wire.Application}),
+			"copied 40663fdf 2f41ea44", "7|copied 263c7adb 41a37218",
+		},
+		"service": {
+			typedHandler(""),
+			"property 40663fdf 01b7c2c2", "7|orders|property 39c0b5b1 6f555a9e",
+		},
+		"service with lanes": {
+			typedHandler("json:/id"),
+			"property 40663fdf 01b7c2c2", "7|orders|property 39c0b5b1 6f555a9e",
+		},
+		"batches on rabbit": {
+			batchHandler,
+			"property 40663fdf d3d82949", "7|orders|property 39c0b5b1 5f65b722",
+		},
+		"service with Watermill router": {
+			application,
+			"property 40663fdf 01b7c2c2", "in-body b7653c9f 6f555a9e",
+		},
 	} {
 		for declares, want := range map[bool]string{false: c.byDefault, true: c.ifDeclared} {
 			t.Run(fmt.Sprintf("%s/declares=%t", name, declares), func(t *testing.T) {
@@ -283,9 +319,7 @@ func typedHandler(lane string) func(*path) {
 	return func(p *path) {
 		p.retries = true
 		url := testkit.NewVirtualHost(p)
-		c := p.serviceConfig()
-		c.StoredRetries = true
-		app := p.open(url, c)
+		app := p.open(url, p.serviceConfig())
 		handle := func(ctx context.Context, _ []byte) error { return p.handle(ctx) }
 		service.Handle(app, service.Topic[[]byte]{Name: queue}, handle, service.Options{Lane: lane})
 		p.start(app, url, int32(7))

@@ -8,6 +8,22 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
+// HasIncoming reports whether ctx is that of one incoming message.
+func HasIncoming(ctx context.Context) bool {
+	in := inbound.From(ctx)
+	return in.Arrival != nil || in.Metadata != nil
+}
+
+// Incoming returns a header of the message whose handler has this context, as text.
+func Incoming(ctx context.Context, name string) string {
+	if text := inbound.From(ctx).Metadata[name]; text != "" {
+		return text
+	}
+	d, _ := broker.DeliveryOf(ctx)
+	text, _ := Text(d.Headers[name])
+	return text
+}
+
 // IncomingAnyCase is Incoming for a header that key rules find in any letter case.
 func IncomingAnyCase(ctx context.Context, name string) string {
 	if text := Incoming(ctx, name); text != "" {

@@ -2,14 +2,11 @@
 // published again: to a retry queue, as a dead letter to a dead letter queue, or by a
 // redrive to the queue that it came from.
 //
-// It has a form of an AMQP delivery that loses nothing and needs no AMQP client, and the rule which headers may be
-// sent again (Outgoing). Their names are in package wire. Breaking that rule loses messages:
+// It has the rule which headers of an inbound.AMQP may be sent again (Outgoing). Their names are in package wire.
+// Breaking that rule loses messages:
 //
 //   - With an old x-death, RabbitMQ sees a cycle of dead letters and drops the message.
 //   - CC routes copies to other queues once more.
 //   - An expiration deletes a dead letter from the queue in which it waits.
 //   - The user-id of someone else closes the channel.
-//
-// Subscribers put the delivery into the context of each message (WithDelivery). Code
-// that needs a typed header or a property reads it there (FromContext).
 package letter

@@ -1,12 +1,12 @@
 package letter
 
 import (
-	"context"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -15,22 +15,8 @@ import (
 // property. But the type tells two events apart, and the message ID may be the only ID. So both are added to the metadata
 // after the application's decorators, where retries and dead letters keep them, and are hidden from the handler.
 
-type hostedKey struct{}
-
-// WithHosted adds the delivery behind a message of package sekaliamqp. Key rules do not see it, so they read only what
-// the application's marshaler has made.
-func WithHosted(ctx context.Context, d *Delivery) context.Context {
-	return context.WithValue(ctx, hostedKey{}, d)
-}
-
-// Hosted returns the argument of WithHosted, or nil.
-func Hosted(ctx context.Context) *Delivery {
-	d, _ := ctx.Value(hostedKey{}).(*Delivery)
-	return d
-}
-
 // NoteProperties sets wire.PropertyType and wire.PropertyMessageID. d may be nil.
-func NoteProperties(msg *message.Message, d *Delivery) {
+func NoteProperties(msg *message.Message, d *inbound.AMQP) {
 	if d == nil {
 		return
 	}

@@ -7,15 +7,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 func TestHeadersOfOneDeliveryAreNotSentAgain(t *testing.T) {
 	at := time.Date(2026, 7, 1, 10, 0, 0, 0, time.UTC)
-	d := &letter.Delivery{
+	d := &inbound.AMQP{
 		Queue: "orders",
-		Properties: letter.Properties{
+		Properties: inbound.Properties{
 			MessageID: "m1", UserID: "alice", Expiration: "60000", ContentType: "text/plain", Priority: 3, Timestamp: at,
 		},
 		Headers: map[string]any{
@@ -55,7 +56,7 @@ func TestHeadersOfOneDeliveryAreNotSentAgain(t *testing.T) {
 
 func TestHistoryIsLimited(t *testing.T) {
 	old := strings.Repeat("2026-01-01T00:00:00Z expired \"q\" 1\n", 200)
-	d := &letter.Delivery{Headers: map[string]any{
+	d := &inbound.AMQP{Headers: map[string]any{
 		"x-death":          []any{map[string]any{"reason": "newest", "queue": "q", "count": int64(1), "time": time.Time{}}},
 		wire.HeaderHistory: old,
 	}}
@@ -77,7 +78,7 @@ func TestTextOfEachHeaderType(t *testing.T) {
 		{int32(-32), "-32", true}, {uint32(4294967295), "4294967295", true}, {int64(1) << 62, "4611686018427387904", true},
 		{float32(0.1), "0.1", true}, {0.1, "0.1", true},
 		{time.Unix(1782900000, 0), "2026-07-01T10:00:00Z", true},
-		{letter.Decimal{Scale: 2, Value: 12345}, "123.45", true}, {letter.Decimal{Scale: 3, Value: -5}, "-0.005", true}, {letter.Decimal{Value: 7}, "7", true},
+		{inbound.Decimal{Scale: 2, Value: 12345}, "123.45", true}, {inbound.Decimal{Scale: 3, Value: -5}, "-0.005", true}, {inbound.Decimal{Value: 7}, "7", true},
 		{nil, "", false}, {[]any{1}, "", false}, {map[string]any{}, "", false},
 	} {
 		if got, ok := letter.Text(c.value); got != c.want || ok != c.ok {
@@ -87,11 +88,11 @@ func TestTextOfEachHeaderType(t *testing.T) {
 }
 
 func TestOriginIsTheFirstQueue(t *testing.T) {
-	d := &letter.Delivery{Queue: "q", Exchange: "e", RoutingKey: "k"}
+	d := &inbound.AMQP{Queue: "q", Exchange: "e", RoutingKey: "k"}
 	if q, e, k := d.Origin(); q != "q" || e != "e" || k != "k" {
 		t.Errorf("first delivery: %q %q %q", q, e, k)
 	}
-	d = &letter.Delivery{Queue: "q", RoutingKey: "q", Headers: map[string]any{
+	d = &inbound.AMQP{Queue: "q", RoutingKey: "q", Headers: map[string]any{
 		wire.HeaderQueue: "q", wire.HeaderExchange: "e", wire.HeaderRoutingKey: "k",
 	}}
 	if q, e, k := d.Origin(); q != "q" || e != "e" || k != "k" {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -13,7 +14,7 @@ type Held struct {
 	Metadata map[string]string
 	Payload  []byte
 	// Delivery is nil unless the message came from our AMQP transport.
-	Delivery *Delivery
+	Delivery *inbound.AMQP
 	// Duplicate: it was processed before, and waits only to use up its number.
 	Duplicate bool
 }
@@ -40,12 +41,12 @@ func (h Held) Release(ctx context.Context, queue string) (context.Context, map[s
 		return ctx, h.Metadata
 	}
 
-	texts := h.Delivery.Texts()
+	texts := Texts(h.Delivery)
 	texts[wire.HeaderQueue], texts[wire.HeaderExchange], texts[wire.HeaderRoutingKey] = h.Delivery.Origin()
 	for name, text := range h.Metadata {
 		if !wire.Ours(name) {
 			texts[name] = text
 		}
 	}
-	return WithDelivery(ctx, h.Delivery), texts
+	return inbound.WithAMQP(ctx, h.Delivery), texts
 }

@@ -6,11 +6,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // Texts returns our own text headers of a delivery. Change them, and pass them to Outgoing.
-func (d *Delivery) Texts() map[string]string {
+func Texts(d *inbound.AMQP) map[string]string {
 	texts := make(map[string]string)
 	for name, v := range d.Headers {
 		if text, ok := Text(v); ok && wire.Ours(name) {
@@ -21,7 +22,7 @@ func (d *Delivery) Texts() map[string]string {
 }
 
 // WithOwnHeaders returns a copy of d in which Sekali's headers are those of metadata.
-func (d *Delivery) WithOwnHeaders(metadata map[string]string) Delivery {
+func WithOwnHeaders(d *inbound.AMQP, metadata map[string]string) inbound.AMQP {
 	changed := *d
 	changed.Headers = make(map[string]any, len(d.Headers))
 	for name, value := range d.Headers {
@@ -45,7 +46,7 @@ func (d *Delivery) WithOwnHeaders(metadata map[string]string) Delivery {
 // to headers of ours. set has the present text headers of the message: our headers in it
 // replace those of the delivery, and our headers that are not in it are removed. Neither
 // d nor set is changed.
-func Outgoing(d *Delivery, set map[string]string) (Properties, map[string]any) {
+func Outgoing(d *inbound.AMQP, set map[string]string) (inbound.Properties, map[string]any) {
 	props, headers := d.Properties, make(map[string]any, len(d.Headers)+len(set))
 	maps.Copy(headers, d.Headers)
 	maps.DeleteFunc(headers, func(name string, v any) bool {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -16,9 +17,9 @@ func Passed(ctx context.Context, key string) map[string]string {
 	for _, name := range [...]string{wire.HeaderCorrelation, "traceparent", "tracestate", "baggage"} {
 		passed[name] = Incoming(ctx, name)
 	}
-	if d, ok := FromContext(ctx); ok {
-		key = cmp.Or(d.Properties.CorrelationID, key)
-	} else if Ported(ctx) {
+	if in := inbound.From(ctx); in.AMQP != nil {
+		key = cmp.Or(in.AMQP.Properties.CorrelationID, key)
+	} else if in.Ported() {
 		key = cmp.Or(Incoming(ctx, wire.MetadataCorrelation), key)
 	}
 	passed[wire.HeaderCorrelation] = cmp.Or(passed[wire.HeaderCorrelation], key)

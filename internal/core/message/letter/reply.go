@@ -12,7 +12,7 @@ import (
 
 // replyAddress returns where the sender of the message that ctx handles expects a reply, or "".
 func replyAddress(ctx context.Context) string {
-	if d, ok := FromContext(ctx); ok {
+	if d, ok := inbound.AMQPOf(ctx); ok {
 		return d.Properties.ReplyTo
 	}
 	return Incoming(ctx, wire.MetadataReplyTo)
@@ -40,7 +40,7 @@ func ReplyHeaders(ctx context.Context) map[string]string {
 
 // replyCorrelation returns the request's correlation ID, or else its message ID, as Spring's listeners do.
 func replyCorrelation(ctx context.Context) string {
-	if d, ok := FromContext(ctx); ok {
+	if d, ok := inbound.AMQPOf(ctx); ok {
 		return cmp.Or(d.Properties.CorrelationID, d.MessageID())
 	}
 	return cmp.Or(Incoming(ctx, wire.MetadataCorrelation), inbound.From(ctx).UUID, Incoming(ctx, "amqp-message-id"))

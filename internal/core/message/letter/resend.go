@@ -54,16 +54,10 @@ func IsQueue(ctx context.Context, topic string) bool {
 	return topic != "" && ResendOf(ctx).Queue == topic
 }
 
-// Ported reports whether the message of ctx came through a Broker other than RabbitMQ.
-func Ported(ctx context.Context) bool {
-	m := inbound.From(ctx)
-	return m.Delivery != nil && m.AMQP == nil
-}
-
-// Copy returns a copy of a consumed message. If that is Ported, the copy is marked for copyid.Renew.
+// Copy returns a copy of a consumed message. If its delivery is Ported, the copy is marked for copyid.Renew.
 func Copy(consumed *message.Message) *message.Message {
 	msg := consumed.Copy()
-	if Ported(consumed.Context()) {
+	if inbound.From(consumed.Context()).Ported() {
 		copyid.Mark(msg)
 	}
 

@@ -5,6 +5,8 @@ import (
 	"encoding/gob"
 	"maps"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
 
 // stored is the format of a held message: gob, without registered types. Never rename its fields.
@@ -17,7 +19,7 @@ type stored struct {
 
 	AMQP                        bool
 	Queue, Exchange, RoutingKey string
-	Properties                  Properties
+	Properties                  inbound.Properties
 	Headers                     value
 	Body                        []byte // only if Converted
 	Converted                   bool   // a marshaler or middleware changed the payload
@@ -28,7 +30,7 @@ type value struct {
 	Kind    string // empty for Basic
 	Basic   any
 	Time    time.Time
-	Decimal Decimal
+	Decimal inbound.Decimal
 	List    []value
 	Table   map[string]value
 }
@@ -67,7 +69,7 @@ func DecodeHeld(raw []byte) (Held, error) {
 	maps.Copy(h.Metadata, s.Metadata)
 	if s.AMQP {
 		headers, _ := s.Headers.unpack().(map[string]any)
-		h.Delivery = &Delivery{
+		h.Delivery = &inbound.AMQP{
 			Queue: s.Queue, Exchange: s.Exchange, RoutingKey: s.RoutingKey, Properties: s.Properties, Headers: headers, Body: s.Body,
 		}
 	}
@@ -78,7 +80,7 @@ func pack(header any) value {
 	switch header := header.(type) {
 	case time.Time:
 		return value{Kind: "time", Time: header}
-	case Decimal:
+	case inbound.Decimal:
 		return value{Kind: "decimal", Decimal: header}
 	case []any:
 		list := make([]value, len(header))

@@ -5,13 +5,14 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // Text returns the text form of a header value: decimals in plain notation, other values
 // as keys read them, see inbox.HeaderText. ok is false for nil, arrays and tables.
 func Text(v any) (text string, ok bool) {
-	if d, ok := v.(Decimal); ok {
+	if d, ok := v.(inbound.Decimal); ok {
 		return d.String(), true
 	}
 	return inbox.HeaderText(v)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -24,13 +25,13 @@ func Address(msg *message.Message, stored url.Values) {
 
 	ctx := letter.Resend{Queue: queue, Direct: stored.Has(Direct)}.In(context.Background())
 	if d := ReadDelivery(cmp.Or(stored.Get(Deferred), stored.Get(Typed)), msg.Payload); d != nil {
-		ctx = letter.WithDelivery(ctx, d)
+		ctx = inbound.WithAMQP(ctx, d)
 	}
 	msg.SetContext(ctx)
 }
 
 // ReadDelivery reverses Delivery. It returns nil for an empty or damaged text.
-func ReadDelivery(text string, payload []byte) *letter.Delivery {
+func ReadDelivery(text string, payload []byte) *inbound.AMQP {
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil || len(raw) == 0 {
 		return nil
@@ -45,7 +46,7 @@ func ReadDelivery(text string, payload []byte) *letter.Delivery {
 }
 
 // Delivery returns the value of Deferred or Typed for a delivery. Its body must become the payload of the row.
-func Delivery(d letter.Delivery) (string, error) {
+func Delivery(d inbound.AMQP) (string, error) {
 	d.Body = nil
 	raw, err := letter.Held{Delivery: &d}.Encode()
 

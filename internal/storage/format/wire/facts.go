@@ -27,7 +27,7 @@ type Facts struct {
 	// AwaitsRelease is when the message first waited for another release of its service. Zero if it never has. A dead
 	// letter does not keep it.
 	AwaitsRelease time.Time
-	// Queue, Exchange and RoutingKey that the message first came by, see Delivery.Origin.
+	// Queue, Exchange and RoutingKey that the message first came by, see inbound.AMQP.Origin.
 	Queue, Exchange, RoutingKey string
 
 	// Redriven reports that an operator sent the message again. Only Before sets it.

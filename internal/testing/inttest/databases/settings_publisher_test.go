@@ -10,7 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -101,12 +101,12 @@ func newStack(t *testing.T, s *shop.Shop, pub middleware.Confirmed, name string,
 
 func die(t *testing.T, stack *middleware.Stack, name string) {
 	t.Helper()
-	d := &letter.Delivery{
+	d := &inbound.AMQP{
 		VirtualHost: "shop", Queue: shop.Orders, Headers: map[string]any{"event_id": name, "name": name}, Body: body,
 	}
 	_, err := stack.Middleware(func(*message.Message) ([]*message.Message, error) {
 		return nil, shop.Fail(name, nil)
-	})(message.NewMessageWithContext(letter.WithDelivery(t.Context(), d), name, body))
+	})(message.NewMessageWithContext(inbound.WithAMQP(t.Context(), d), name, body))
 	must(t, err)
 }
 
