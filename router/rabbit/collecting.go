@@ -2,6 +2,8 @@ package rabbit
 
 import (
 	"context"
+	"iter"
+	"slices"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -70,9 +72,9 @@ func diedOfLimit(d *amqp.Delivery) bool {
 }
 
 // consumerWait returns the context that limits the wait for a new consumer. The broker may have sent it letters
-// already, so a reader of dead letters does not abandon it as soon as ctx ends.
+// or returned messages already, so a subscription that passes those on does not abandon it as soon as ctx ends.
 func (s *subscription) consumerWait(ctx context.Context, ses *session) (context.Context, context.CancelFunc) {
-	if s.mayReadLetters(ses) {
+	if s.mayReadLetters(ses) || s.hasTable {
 		return linger.Context(ctx, stopGrace)
 	}
 	return ctx, func() {}
@@ -141,7 +143,7 @@ func (s *subscription) stopsAsReader(ses *session) bool {
 // passOnPrefetched cancels the consumer of a stopping reader. The collector gets what was sent to it, or it is spared.
 func (s *subscription) passOnPrefetched(ses *session) {
 	for _, d := range s.cancelConsumer(ses) {
-		it := s.take(ses, &d)
+		it := s.take(ses.until, ses, &d)
 		if s.owner.config.OrderBy == nil || s.lanes.enter(it) {
 			s.giveBack(it)
 		}
@@ -149,30 +151,36 @@ func (s *subscription) passOnPrefetched(ses *session) {
 }
 
 // cancelConsumer is session.cancel without a risk for dead letters.
-//
-// The broker itself returns a delivery that is on its way when the cancel arrives. So a reader of dead letters waits
-// until its prefetch is full or its queue is empty. Meanwhile it sends no answer, which would make room for another one.
-func (s *subscription) cancelConsumer(ses *session) (left []amqp.Delivery) {
+func (s *subscription) cancelConsumer(ses *session) []amqp.Delivery {
 	if !s.readsLetters(ses) {
 		return ses.cancel()
 	}
 
 	ses.hold()
 	defer ses.release(&s.owner.stats.late)
-	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
-	defer cancel()
 
-	for room := ses.prefetch.Load() - ses.unanswered(); room > 0; {
-		d, came := s.awaitDelivery(ctx, ses)
-		if !came {
-			break
-		}
-		left = append(left, d)
-		if d.ConsumerTag == ses.tag {
-			room--
+	return append(slices.Collect(s.prefetched(ses, closeTimeout)), ses.cancel()...)
+}
+
+// prefetched yields the deliveries that were not taken, until the prefetch is full or the queue is empty. That includes
+// those that are on their way, which the broker would return at a cancel or a close. It waits at most for limit.
+//
+// The caller must hold the session's answers, because each would make room for another delivery.
+func (s *subscription) prefetched(ses *session, limit time.Duration) iter.Seq[amqp.Delivery] {
+	return func(yield func(amqp.Delivery) bool) {
+		ctx, cancel := context.WithTimeout(context.Background(), limit)
+		defer cancel()
+
+		for room := ses.prefetch.Load() - ses.unanswered(); room > 0; {
+			d, came := s.awaitDelivery(ctx, ses)
+			if !came || !yield(d) {
+				return
+			}
+			if d.ConsumerTag == ses.tag {
+				room--
+			}
 		}
 	}
-	return append(left, ses.cancel()...)
 }
 
 // awaitDelivery returns the next delivery of a consumer that has room, unless its queue is empty or does not answer.

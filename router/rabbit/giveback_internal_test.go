@@ -32,15 +32,15 @@ func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T)
 	cancel()
 
 	ways := map[string]func(*subscription, *session, *amqp.Delivery){
-		"it got no worker": func(s *subscription, ses *session, d *amqp.Delivery) { s.giveBack(s.take(ses, d)) },
+		"it got no worker": func(s *subscription, ses *session, d *amqp.Delivery) { s.giveBack(s.take(ses.until, ses, d)) },
 		"it got no handler": func(s *subscription, ses *session, d *amqp.Delivery) {
 			s.busy <- struct{}{}
-			s.start(s.take(ses, d))
+			s.start(s.take(ses.until, ses, d))
 			s.started.Wait()
 		},
 		"a service nacked it": func(s *subscription, ses *session, d *amqp.Delivery) {
 			s.dropin = &dropin.Settings{}
-			s.requeue(s.take(ses, d))
+			s.requeue(s.take(ses.until, ses, d))
 		},
 		"it was only prefetched": func(s *subscription, ses *session, d *amqp.Delivery) {
 			if !s.sparePrefetched(ses, d) {

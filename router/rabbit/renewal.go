@@ -89,7 +89,7 @@ func (c *Connection) publishCopy(queue string, p amqp.Publishing) error {
 	return errs[0]
 }
 
-// Renew implements inbound.Keeper. With key lanes, a message moves to the table instead, see inbound.AMQP.NeedsStoring.
+// Renew implements inbound.Keeper. With key lanes, a message moves to the table instead, see returned.go.
 func (it *item) Renew(dead bool) bool {
 	s := it.subscription
 	return s.turn == nil && s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.AMQP, dead)

@@ -39,6 +39,7 @@ type session struct {
 
 	sawSuspect bool        // the queue had counted suspectReturns for one of its deliveries
 	sawLetter  atomic.Bool // see noteLetter
+	wayOut     wayOut
 }
 
 // open opens a channel and consumes on it.

@@ -43,6 +43,7 @@ func (b *storedBroker) subscriber(c broker.SubscriberConfig) (message.Subscriber
 
 	s := &storedSubscriber{broker: b, config: c, plain: plain}
 	s.inLanes = pump.New(context.Background(), c, b.config.Logger, s.readLanes)
+	s.inLanes.DelayStops(port.StoreGrace)
 
 	return s, nil
 }
@@ -113,6 +114,7 @@ func (s *storedSubscriber) readLanes(_ context.Context, topic string, feed *pump
 	if err != nil {
 		return nil, errors.Join(err, reader.Close())
 	}
+	feed.BeforeStop(func() { _ = reader.Close() }) // the feed must still deliver the messages that move to the table
 
 	return func() {
 		pushAll(msgs, lanes, feed)

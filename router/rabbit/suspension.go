@@ -105,13 +105,13 @@ func (s *subscription) endSuspended(ses *session) {
 }
 
 func (s *subscription) mustSuspend(ctx context.Context) bool {
-	return s.owner.conn.consume.mustSuspend(ctx, s.queue, s.consumer.Load().Probe)
+	return s.owner.conn.consume.mustSuspend(ctx, s.queue, s.probeConsumer())
 }
 
 // staySuspended keeps Ready current, and declares a deleted queue again, as a consuming subscription does.
 func (s *subscription) staySuspended() {
 	s.alive.Note(nil)
-	s.owner.conn.consume.staySuspended(s.stopping, s.queue, s.consumer.Load().Probe, func(err error) {
+	s.owner.conn.consume.staySuspended(s.stopping, s.queue, s.probeConsumer(), func(err error) {
 		if errors.Is(err, ErrNoQueue) {
 			s.log.Error("the queue was deleted or has expired: find lost messages with sekali reconcile")
 			err = s.owner.SubscribeInitialize(s.topic)

@@ -102,7 +102,7 @@ func (s *subscription) offer(it *item) bool {
 		defer close(it.offered)
 	}
 
-	until := it.session.until
+	until := it.ctx.AMQP.Until
 	if s.direct != nil {
 		return until.Err() == nil
 	}

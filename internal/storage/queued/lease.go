@@ -35,7 +35,7 @@ type Page struct {
 	Next []Row
 	// Blocks reports that rows waited behind the front row when it was taken, whether or not Next has them.
 	Blocks bool
-	// Abandoned reports that the lease of an earlier holder has run out.
+	// Abandoned reports that the lease of an earlier holder has run out, or that the row has a returned message.
 	Abandoned bool
 	// Due is the end of a probe's backoff, by the clock of this process. It is zero if the row was due.
 	Due time.Time
@@ -123,11 +123,15 @@ func (h Holder) Release(ctx context.Context, pages []Page) error {
 	const release = "UPDATE " + Table + " SET holder = '', due_at = ? WHERE id IN ? AND holder = ?"
 
 	return h.db.Write(ctx, func(q *sqldb.Tx) error {
+		var abandoned []Page
 		for _, p := range pages {
-			if !p.Due.IsZero() {
+			if p.Abandoned {
+				abandoned = append(abandoned, p)
+			} else if !p.Due.IsZero() {
 				q.Exec(release, time.Until(p.Due), []int64{p.ID}, h.Name)
 			}
 		}
+		h.releaseAbandoned(q, abandoned)
 		q.Exec(release, time.Duration(0), frontIDs(pages), h.Name)
 
 		return nil

@@ -30,6 +30,8 @@ type Row struct {
 	InFront bool
 	// ID is only read.
 	ID int64
+
+	holder string // empty unless the row is written as abandoned
 }
 
 // LaneID is the value of the column lane. It is empty for a message without a lane.

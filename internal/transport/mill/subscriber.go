@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -15,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/intake"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -38,6 +40,20 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 		b.own.add(name, handlers)
 
 		return func() {
+			running, stop := context.WithCancel(feed.Stopping)
+			defer stop()
+			ended := make(chan struct{})
+			defer close(ended)
+			if hasOnlyOwnQueues(handlers) { // they stop first, because the feed must deliver what they move to the table
+				feed.BeforeStop(func() {
+					stop()
+					for _, h := range handlers {
+						h.stopQueues()
+					}
+					<-ended
+				})
+			}
+
 			var reading sync.WaitGroup
 			for _, h := range handlers {
 				itemOf := func(msg *message.Message) pump.Item {
@@ -55,13 +71,21 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 				}
 				reader := intake.NewReader(feed, h.window(c.Concurrency), itemOf, b.host.logger)
 				reader.StandInFor = func(msg *message.Message) pump.Item { return standIn(name, h, msg) }
-				reading.Go(func() { b.read(feed.Stopping, h, reader) })
+				reading.Go(func() { b.read(feed.Stopping, running, h, reader) })
 			}
 			reading.Wait()
 		}, nil
 	}
 
-	return pump.New(context.Background(), c, b.host.logger, source), nil
+	sub := pump.New(context.Background(), c, b.host.logger, source)
+	sub.DelayStops(port.StoreGrace)
+
+	return sub, nil
+}
+
+// hasOnlyOwnQueues reports whether all handlers use the subscriber of package sekaliamqp.
+func hasOnlyOwnQueues(handlers []*Handler) bool {
+	return !slices.ContainsFunc(handlers, func(h *Handler) bool { return len(h.queues) == 0 })
 }
 
 var errStockKeyLanes = driver.ConfigErrorf("subscribe", "Options.Lane needs the subscriber of package sekaliamqp: use "+
@@ -118,14 +142,15 @@ func (b *Broker) item(consumer string, h *Handler, msg, received *message.Messag
 }
 
 // read returns when the service, the handler or its subscription has stopped, and all its messages are settled.
-func (b *Broker) read(stopping context.Context, h *Handler, reader *intake.Reader) {
+// running ends when the service is asked to stop, and stopping when its feed does.
+func (b *Broker) read(stopping, running context.Context, h *Handler, reader *intake.Reader) {
 	reading, stop := context.WithCancel(stopping)
 	defer stop()
 	defer context.AfterFunc(h.wanted, stop)()
 
 	b.subscribers.add(fmt.Sprintf("the subscriber of handler %q", h.Name), func() bool { return reading.Err() == nil && h.isLost() })
 	reader.Read(reading, h.subscription)
-	if reading.Err() == nil { // as watermill-redisstream does at a message that it cannot unmarshal
+	if reading.Err() == nil && running.Err() == nil { // as watermill-redisstream does at a message that it cannot unmarshal
 		b.ended.Store(h)
 		b.host.logger.Error("a subscriber has closed its channel, so its handler gets no more messages: "+
 			"see the subscriber's log, and restart the service", "handler", h.Name, "topic", h.Topic)
@@ -134,7 +159,7 @@ func (b *Broker) read(stopping context.Context, h *Handler, reader *intake.Reade
 	h.subscription.Settle()
 	go h.subscription.Drain(nil)
 
-	if stopping.Err() == nil { // the other handlers go on
+	if running.Err() == nil { // the other handlers go on
 		h.subscription.Cancel()
 		h.end()
 	}

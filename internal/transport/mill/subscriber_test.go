@@ -23,7 +23,7 @@ func TestTheLogNamesASubscriptionThatEndsBeforeItsService(t *testing.T) {
 		h := &Handler{Name: "invoice", wanted: t.Context(), end: func() {}, subscription: intake.NewSubscription(t.Context())}
 		h.subscription.Messages = closed
 
-		NewBroker(NewHost(nil, logger), nil).read(service, h, intake.NewReader(nil, 1, nil, logger))
+		NewBroker(NewHost(nil, logger), nil).read(service, service, h, intake.NewReader(nil, 1, nil, logger))
 
 		if strings.Contains(log.String(), "handler=invoice") != want {
 			t.Errorf("the log must name the handler: %t\n%s", want, &log)

@@ -7,10 +7,12 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
-// LanePrefetch is the prefetch of each RabbitMQ queue with KeyLanes, whatever its consumer's settings are. A quorum queue
-// puts returned messages behind those that it has taken back before. So if a deploy lowered the prefetch, the next stop
-// would put the first messages behind later ones.
+// LanePrefetch is the prefetch of each RabbitMQ queue with KeyLanes, whatever its consumer's settings are. The consumer
+// must see past the messages of a busy lane.
 const LanePrefetch = 128
+
+// StoreGrace is how long a stopping subscription on RabbitMQ may move returned messages to the table.
+const StoreGrace = 5 * time.Second
 
 // KeyLanes are lanes that the broker knows nothing of, because a rule reads them from each message. Their order holds only
 // while one process reads the queue.

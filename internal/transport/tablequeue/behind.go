@@ -21,19 +21,17 @@ const storeBytes = 1 << 20
 // store moves a message of the broker to the table if it must not run now, and reports whether it has.
 func (m *merger) store(ctx context.Context, msg *message.Message, d broker.Delivery) (stored bool, err error) {
 	u := m.lanes
-	if u.laneOf(msg) != "" {
-		var behind bool
-		behind, err = m.awaitLane(ctx, msg, d)
-		if behind && err == nil {
-			stored, err = u.storeBehind(ctx, msg, d, m.storeLimit)
-		}
-	}
-	if !stored && err == nil && letter.ReturnsOf(msg.Context()).NeedsStoring {
-		err = u.storeInFront(ctx, msg)
-		stored = err == nil
+	if letter.ReturnsOf(msg.Context()).NeedsStoring {
+		err = u.storeReturned(ctx, msg, m.storeLimit)
+		return err == nil, err
 	}
 
-	return stored, err
+	behind, err := m.awaitLane(ctx, msg, d)
+	if !behind || err != nil {
+		return false, err
+	}
+
+	return u.storeBehind(ctx, msg, d, m.storeLimit)
 }
 
 // awaitLane reports whether the lane of a message may have rows. If it has, the message first waits in the waitingRoom.
@@ -56,24 +54,6 @@ func (m *merger) awaitLane(ctx context.Context, msg *message.Message, d broker.D
 	place.Yield(func() { m.room.wait(ctx, row.LaneID(), place, deadline) })
 
 	return true, ctx.Err()
-}
-
-// storeInFront saves a message from the delivery limit of its queue. A copy at the end of that queue would do so too, but
-// it needs the permission to write, and the later messages of its lane would pass it.
-func (u *queue) storeInFront(ctx context.Context, msg *message.Message) error {
-	row, err := u.rowOf(msg)
-	if err != nil {
-		return err
-	}
-	if row.Lane != "" {
-		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
-	}
-	defer u.signal()
-
-	lasting, cancel := linger.Context(ctx, lastWrite)
-	defer cancel()
-
-	return u.Put(lasting, 0, row)
 }
 
 // storeBehind stores a message of the broker if earlier messages of its lane are in the table. The same transaction takes
@@ -131,11 +111,9 @@ func (u *queue) rowsOf(first queued.Row, followers []*message.Message) []queued.
 	return rows
 }
 
+// rowOf fails only if the codec is unavailable. It then returns the row without its key.
 func (u *queue) rowOf(msg *message.Message) (queued.Row, error) {
 	key, err := keyOf(u.consumer.Load().Key, msg)
-	if err != nil {
-		return queued.Row{}, err
-	}
 
 	d, _ := broker.DeliveryOf(msg.Context())
 	row := queued.Row{Message: msg.Copy()}
@@ -150,5 +128,5 @@ func (u *queue) rowOf(msg *message.Message) (queued.Row, error) {
 	row.Lane = u.laneOf(msg)
 	row.Key = key
 
-	return row, nil
+	return row, err
 }

@@ -166,6 +166,7 @@ type queue struct {
 	keyLanes atomic.Pointer[keyLanes] // nil unless a rule gives its messages their lanes
 	lanes    laneCache
 	paces    paces
+	returned returnedRows
 	live     atomic.Int64  // the transport's messages that run, or wait for their run
 	wake     chan struct{} // rows may be due
 	probe    chan struct{} // it is time for a probe

@@ -70,11 +70,22 @@ func (m *merger) passLive(msg *message.Message) {
 		}
 	}
 
+	if m.keepsQueueOrder(msg) {
+		d, _ := broker.DeliveryOf(msg.Context())
+		m.lanes.returned.await(d.Stopping)
+	}
 	if m.lanes != nil {
 		m.lanes.live.Add(1)
 		defer m.lanes.live.Add(-1)
 	}
 	m.pass(msg)
+}
+
+// keepsQueueOrder reports whether a live message must run after the older ones of its queue. A message with a lane waits
+// only for the rows of that lane.
+func (m *merger) keepsQueueOrder(msg *message.Message) bool {
+	ordered := m.config.Concurrency <= 1 || m.config.OrderBy != nil
+	return ordered && m.lanes != nil && m.lanes.laneOf(msg) == ""
 }
 
 // pass calls the handler when the message may run.

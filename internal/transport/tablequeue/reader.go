@@ -205,6 +205,12 @@ func (r *reader) work(ctx context.Context) error {
 		return nil
 	}
 
+	wait, news := r.queue.returned.beforeLook()
+	if wait > 0 {
+		r.exchangeAt = time.Now().Add(wait)
+		return nil
+	}
+
 	demand := r.demand(ctx)
 	if withheld := r.queue.consumer.Load().Withheld; withheld != nil {
 		state, err := withheld(ctx)
@@ -214,7 +220,14 @@ func (r *reader) work(ctx context.Context) error {
 		demand.LastWithheld = state.LastQueued
 	}
 
-	return r.exchange(ctx, demand)
+	if err := r.exchange(ctx, demand); err != nil {
+		return err
+	}
+	if demand.Pages > 0 && !r.holdsAbandoned() {
+		r.queue.returned.noneLeft(news)
+	}
+
+	return nil
 }
 
 func (r *reader) demand(ctx context.Context) queued.Demand {

@@ -31,7 +31,7 @@ type AMQP struct {
 	Body []byte
 	// Stored says that the message has waited in the table sekali_queued, and comes from there.
 	Stored bool
-	// NeedsStoring says that the message is near the delivery limit of its queue, and must move to that table.
+	// NeedsStoring says that the message must move to that table instead of running, because its queue has taken it back.
 	NeedsStoring bool
 	// Until ends when nothing may wait with the message any longer, see letter.UntilStopping.
 	// Nil means that it never ends. It has no values.

@@ -11,6 +11,9 @@ type Probe func(ctx context.Context) error
 // Consumer is what a subscription knows of the code that processes its messages. The zero value knows nothing.
 type Consumer struct {
 	Probe Probe
+	// ProbeTable fails while the table of the consumer's retries takes no rows. It is nil for a consumer without that table,
+	// which therefore cannot take a delivery with NeedsStoring.
+	ProbeTable Probe
 	// Pause returns why the circuit breaker is open, or nil. Unlike Probe, it asks no server and changes nothing. It is
 	// nil for a consumer without a circuit breaker.
 	Pause func() error

@@ -54,6 +54,10 @@ func versionOf(t *testing.T, broker string) string {
 }
 
 func newShopAt(t *testing.T, broker string, moreArgs amqp.Table) *shop {
+	return newShopOn(t, broker, testkit.NewPostgresDatabase(t), moreArgs)
+}
+
+func newShopOn(t *testing.T, broker, dsn string, moreArgs amqp.Table) *shop {
 	s := &shop{T: t, broker: broker, tap: testkit.NewTap(t, broker), log: &testkit.Log{}, concurrency: 1}
 	s.death = "rejected"
 	t.Cleanup(func() {
@@ -72,7 +76,6 @@ func newShopAt(t *testing.T, broker string, moreArgs amqp.Table) *shop {
 	s.must(s.raw.Confirm(false))
 	testkit.Declare(t, s.raw, args, orders, deadLetters)
 
-	dsn := testkit.NewPostgresDatabase(t)
 	s.books = testkit.Pool(t, "postgres", dsn)
 	s.exec("CREATE TABLE effects (seq SERIAL, n INT)")
 	s.must(pginbox.Migrate(t.Context(), s.books, pginbox.Config{}))
@@ -119,6 +122,7 @@ func (s *shop) send(queue string, n int) {
 
 func (s *shop) sendNumber(queue string, n int) {
 	p := amqp.Publishing{MessageId: fmt.Sprint(queue, n), DeliveryMode: amqp.Persistent, Body: []byte(strconv.Itoa(n))}
+	p.Headers = amqp.Table{"lane": strconv.Itoa(n % laneCount)}
 	if queue == deadLetters {
 		death := amqp.Table{"queue": orders, "reason": "rejected", "count": int64(1), "time": time.Now(),
 			"exchange": "", "routing-keys": []any{orders}}

@@ -39,6 +39,10 @@ type scenario struct {
 	RecordKeys int
 	Instances  int
 	Publish    bool
+
+	// These are for RabbitMQ.
+	Quorum bool // otherwise the queue is a classic one
+	Lane   string
 }
 
 type event struct {
@@ -73,6 +77,9 @@ func (s scenario) open() (*service.App, error) {
 		c.Router.Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: delays}
 	} else {
 		c.Router.Stack.Delays = delays
+	}
+	if s.Quorum {
+		c.Router.Topology.QueueType = "quorum"
 	}
 	c.Router.Stack.InPlace = time.Millisecond // a call is retried from the database, as with a realistic Timeout
 	if s.Broker == service.Watermill {
@@ -164,6 +171,6 @@ func (s scenario) addHandlers(app *service.App, first, second service.Topic[even
 			return record(ctx, e)
 		}, service.Options{})
 	default:
-		service.Handle(app, first, record, service.Options{PassDeadLetters: true}) // on Kafka, records wait behind the poison
+		service.Handle(app, first, record, service.Options{Lane: s.Lane, PassDeadLetters: true}) // or lanes wait behind the poison
 	}
 }

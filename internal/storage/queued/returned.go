@@ -1,0 +1,83 @@
+package queued
+
+// A returned message is one that a process has got from its broker and has not settled, because it stopped or died. Such a
+// message is stored as a row whose lease has run out, which is the table's own record of the same event. So every release
+// runs it as a redelivery, and counts it as the possible cause of a crash.
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+)
+
+// noOne is the holder of a row that is abandoned from its beginning, or that was released before its redelivery had ended.
+const noOne = "no one"
+
+// PutReturned adds returned messages of one lane to its end, or adds one message that has no lane. As in PutBehind, a copy
+// of the retry in front counts as stored.
+func (u Queue) PutReturned(ctx context.Context, rows ...Row) error {
+	return u.db.Write(ctx, func(q *sqldb.Tx) error {
+		if lane := rows[0].LaneID(); lane != "" {
+			if front := u.lockFront(q, lane); front != 0 {
+				u.insert(q, u.withoutCopiesOf(q, front, rows), behindFront)
+				return nil
+			}
+		}
+
+		front := rows[0]
+		front.holder = noOne
+		u.insert(q, []Row{front}, inFrontNow)
+		u.insert(q, rows[1:], behindFront)
+
+		return nil
+	})
+}
+
+// On a full disk, a small row still fits into the free space of a page. So the rows of CheckRoom need new pages: the
+// short rows in the table itself, and the long row where the database keeps long values.
+const (
+	shortTrialRows  = 12
+	shortTrialBytes = 1500
+	longTrialBytes  = 16 << 10
+)
+
+var errTrialOver = errors.New("the trial rows are rolled back")
+
+// CheckRoom fails unless the table takes rows. It leaves none behind. hasAbandoned reports whether the queue has rows that
+// a Page would call Abandoned, or that a process holds.
+func (u Queue) CheckRoom(ctx context.Context) (hasAbandoned bool, err error) {
+	noise := make([]byte, longTrialBytes) // the database cannot compress it
+	_, _ = rand.Read(noise)               // it never fails
+	rows := slices.Repeat([]Row{{Message: message.NewMessage("", noise[:shortTrialBytes])}}, shortTrialRows)
+	rows = append(rows, Row{Message: message.NewMessage("", noise)})
+
+	err = u.db.Write(ctx, func(q *sqldb.Tx) error {
+		hasAbandoned = q.One([]any{new(int64)}, "SELECT id"+u.rows(byDue)+" AND due_at <= ? AND holder <> '' LIMIT 1", Lease)
+		u.insert(q, rows, behindFront)
+		if q.Err != nil {
+			return q.Err
+		}
+
+		return errTrialOver
+	})
+	if errors.Is(err, errTrialOver) {
+		return hasAbandoned, nil
+	}
+
+	return false, err
+}
+
+// releaseAbandoned is Release for abandoned pages. They stay abandoned, and stay ahead of the rows that became due later.
+func (h Holder) releaseAbandoned(q *sqldb.Tx, pages []Page) {
+	if len(pages) == 0 {
+		return
+	}
+
+	first := slices.MinFunc(pages, func(a, b Page) int { return a.place.due.Compare(b.place.due) })
+	q.Exec("UPDATE "+Table+" SET holder = ?, due_at = ? WHERE id IN ? AND holder = ?", noOne, first.place.due, frontIDs(pages), h.Name)
+}

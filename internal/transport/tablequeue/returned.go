@@ -1,0 +1,163 @@
+package tablequeue
+
+// The table is the way out for messages that their broker has taken back too often. Package rabbit decides which those are,
+// and flags them with NeedsStoring; its file returned.go explains why. This file stores them, and keeps their order.
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/pump"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// returnsEndAfter is the time without a returned message after which no further one is expected.
+const returnsEndAfter = 250 * time.Millisecond
+
+var _ port.ConsumerSetter = (*Broker)(nil)
+
+// SetConsumer implements port.ConsumerSetter. It passes the consumer on to the transport, with a probe of the table.
+func (b *Broker) SetConsumer(subscription string, consumer inbound.Consumer) {
+	transport, ok := broker.As[port.ConsumerSetter](b.Broker)
+	if !ok {
+		return
+	}
+
+	u := b.queue(b.Queue(subscription))
+	consumer.ProbeTable = func(ctx context.Context) error {
+		hasAbandoned, err := u.CheckRoom(ctx)
+		if err != nil && ctx.Err() == nil {
+			b.fail(u, err)
+		}
+		if hasAbandoned {
+			u.returned.expect()
+			u.signal()
+		}
+
+		return err
+	}
+	transport.SetConsumer(subscription, consumer)
+}
+
+// storeReturned stores a message that has the flag NeedsStoring, together with up to limit-1 later ones of its lane.
+func (u *queue) storeReturned(ctx context.Context, msg *message.Message, limit int) error {
+	row, _ := u.rowOf(msg) // waiting for the codec would leave the message to the delivery limit
+
+	var followers pump.Followers
+	if row.Lane != "" {
+		followers = pump.FollowersOf(msg, limit-1)
+		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
+	}
+	rows := u.rowsOf(row, followers.Messages)
+
+	defer u.signal()
+	u.returned.beginStore()
+	defer u.returned.endStore()
+
+	lasting, cancel := linger.Context(ctx, lastWrite)
+	defer cancel()
+	if err := u.withTypes().PutReturned(lasting, rows...); err != nil {
+		followers.Settle(0)
+		return err
+	}
+	followers.Settle(len(rows) - 1)
+
+	return nil
+}
+
+// returnedRows orders three things in a queue: storing returned messages, running their rows, and running live messages.
+//
+// Storing comes first. One of the rows may crash the process, which would return the messages that are not stored yet once
+// more. So the reader takes no rows while returned messages keep coming.
+//
+// Live messages come last if the consumer keeps the order of its queue, because the returned messages are older. They wait
+// until the reader holds no abandoned row, and has found no further one. They do not wait for the rows that another process
+// runs, because instances that share a queue have no common order.
+type returnedRows struct {
+	mu       sync.Mutex
+	finished chan struct{} // nil unless the table may have such rows; closed when they have run
+	news     int           // counts the reasons to look at the table again
+	storing  int           // transactions
+	lastNews time.Time
+}
+
+// expect notes that the table may have rows of returned messages, and that more may follow.
+func (r *returnedRows) expect() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.finished == nil {
+		r.finished = make(chan struct{})
+	}
+	r.news++
+	r.lastNews = time.Now()
+}
+
+func (r *returnedRows) beginStore() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.storing++
+}
+
+func (r *returnedRows) endStore() {
+	r.expect()
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.storing--
+}
+
+// beforeLook returns how long the reader must still wait before it takes rows, and the argument for noneLeft.
+func (r *returnedRows) beforeLook() (wait time.Duration, news int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.storing > 0 {
+		return returnsEndAfter, r.news
+	}
+
+	return returnsEndAfter - time.Since(r.lastNews), r.news
+}
+
+// noneLeft lets the live messages run, unless rows were stored since the reader began its look.
+func (r *returnedRows) noneLeft(news int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	if r.finished != nil && news == r.news {
+		close(r.finished)
+		r.finished = nil
+	}
+}
+
+// await returns when the rows have run, or when ctx ends.
+func (r *returnedRows) await(ctx context.Context) {
+	r.mu.Lock()
+	finished := r.finished
+	r.mu.Unlock()
+	if finished == nil {
+		return
+	}
+
+	select {
+	case <-finished:
+	case <-ctx.Done():
+	}
+}
+
+// holdsAbandoned reports whether a page that runs, or waits for its run, has a returned message or one of a dead process.
+func (r *reader) holdsAbandoned() bool {
+	for _, run := range r.running {
+		if run.page.Abandoned {
+			return true
+		}
+	}
+
+	return false
+}
