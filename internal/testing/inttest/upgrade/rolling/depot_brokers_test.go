@@ -31,6 +31,8 @@ type depotBroker struct {
 	bind    func()             // routes the topic to the queue, once the service has declared that
 	arrival func(entry) string // what the program records for a message that is as publish has sent it
 	retries func() int         // those that wait in the broker
+
+	publishBody func(entry, []byte) // only on RabbitMQ
 }
 
 func depotOnRabbitMQ(t *testing.T) depotBroker {
@@ -38,20 +40,24 @@ func depotOnRabbitMQ(t *testing.T) depotBroker {
 	url := testkit.NewVirtualHost(t)
 	ch := testkit.Channel(t, url)
 
+	publishBody := func(e entry, body []byte) {
+		headers := amqp.Table{
+			"event_id": e.String(), "number": int64(e.number), "digest": []byte{0, 255}, "tags": []any{true, int16(7)},
+		}
+		testkit.Must(t, ch.Publish("amq.topic", "entry."+e.String(), false, false, amqp.Publishing{
+			MessageId: e.String(), CorrelationId: "c" + e.String(), Body: body, DeliveryMode: amqp.Persistent, Headers: headers,
+		}))
+	}
 	publish := func(entries []entry) {
 		for _, e := range entries {
-			headers := amqp.Table{
-				"event_id": e.String(), "number": int64(e.number), "digest": []byte{0, 255}, "tags": []any{true, int16(7)},
-			}
-			testkit.Must(t, ch.Publish("amq.topic", "entry."+e.String(), false, false, amqp.Publishing{
-				MessageId: e.String(), CorrelationId: "c" + e.String(), Body: e.body(), DeliveryMode: amqp.Persistent, Headers: headers,
-			}))
+			publishBody(e, e.body())
 		}
 	}
 
 	return depotBroker{
 		destination: destination{url, queue, publish}, queue: queue, reachable: true, retryFault: "frozen",
-		bind: func() { testkit.Must(t, ch.QueueBind(queue, "entry.#", "amq.topic", false, nil)) },
+		publishBody: publishBody,
+		bind:        func() { testkit.Must(t, ch.QueueBind(queue, "entry.#", "amq.topic", false, nil)) },
 		arrival: func(e entry) string {
 			return fmt.Sprintf("amq.topic entry.%s c%[1]s int64=%d []uint8=[0 255] []interface {}=[true 7]", e, e.number)
 		},

@@ -96,14 +96,20 @@ func (d *depot) awaitWork(by build) {
 // fail sends an entry with a fault to each of the accounts. These entries are not sent twice.
 func (d *depot) fail(kind string, ofAccounts ...int) (failing []entry) {
 	for _, account := range ofAccounts {
-		d.sent[account]++
-		e := entry{account, d.sent[account]}
-		d.exec(fmt.Sprintf("INSERT INTO faults VALUES ('%s', %d, %d)", kind, e.account, e.number))
-		failing = append(failing, e)
+		failing = append(failing, d.nextWithFault(kind, account))
 	}
 	d.publish(failing)
 
 	return failing
+}
+
+// nextWithFault returns the next entry of an account, which the caller must publish.
+func (d *depot) nextWithFault(kind string, account int) entry {
+	d.sent[account]++
+	e := entry{account, d.sent[account]}
+	d.exec(fmt.Sprintf("INSERT INTO faults VALUES ('%s', %d, %d)", kind, e.account, e.number))
+
+	return e
 }
 
 func (d *depot) reject(ofAccounts ...int) []entry {

@@ -3,6 +3,8 @@
 package rolling
 
 import (
+	"bytes"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -26,7 +28,7 @@ func buildDepots(t *testing.T) depotBuilds {
 
 var withLane = []string{"-lane", "json:/account"}
 
-// A wayBack follows "Roll back" in docs/upgrading.md. It replaces the running instances of the checkout, which have stored
+// A wayBack follows "Rolling back" in docs/upgrading.md. It replaces the running instances of the checkout, which have stored
 // these retries, and returns when the retries have taken effect.
 type wayBack func(d *depot, b depotBuilds, running []*instance, retries []entry) (old []*instance)
 
@@ -44,13 +46,14 @@ func TestRetriesMoveToTheDatabaseAndBack(t *testing.T) {
 		addsLane bool
 		back     wayBack
 	}{
-		"rabbitmq":              {depotOnRabbitMQ, postgres, false, returnToRabbitMQ},
-		"rabbitmq-lane":         {depotOnRabbitMQ, postgres, true, storedLanes},
-		"rabbitmq-lane-mariadb": {depotOnRabbitMQ, mariaDB, true, storedLanes},
-		"activemq-drain":        {depotOnActiveMQ, postgres, false, drainTable},
-		"activemq-table":        {depotOnActiveMQ, postgres, false, redeploy("-table")},
-		"nats-drain":            {depotOnNATS, postgres, false, drainTable},
-		"nats-table":            {depotOnNATS, postgres, false, redeploy("-table")},
+		"rabbitmq":               {depotOnRabbitMQ, postgres, false, returnToRabbitMQ},
+		"rabbitmq-lane":          {depotOnRabbitMQ, postgres, true, storedLanes},
+		"rabbitmq-lane-mariadb":  {depotOnRabbitMQ, mariaDB, true, storedLanes},
+		"rabbitmq-large-mariadb": {depotOnRabbitMQ, mariaDB, false, drainLargeBodies},
+		"activemq-drain":         {depotOnActiveMQ, postgres, false, drainTable},
+		"activemq-table":         {depotOnActiveMQ, postgres, false, redeploy("-table")},
+		"nats-drain":             {depotOnNATS, postgres, false, drainTable},
+		"nats-table":             {depotOnNATS, postgres, false, redeploy("-table")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDepot(t, c.broker, c.database, b.cli)
@@ -121,6 +124,42 @@ func returnToRabbitMQ(d *depot, b depotBuilds, running []*instance, retries []en
 	running = d.deploy(running, b.old)
 	d.until("an empty table", func() bool { return d.count(storedRows) == 0 })
 	d.thaw(retries, b.old)
+
+	return running
+}
+
+// drainLargeBodies is returnToRabbitMQ after a retry and a letter whose bodies exceed max_allowed_packet.
+func drainLargeBodies(d *depot, b depotBuilds, running []*instance, retries []entry) []*instance {
+	const (
+		largestOnRabbitMQ = 16 << 20
+		largeRows         = "SELECT DISTINCT owner_id FROM sekali_queued_parts"
+		largeLetters      = "SELECT DISTINCT owner_id FROM sekali_letter_parts"
+	)
+	if d.count("SELECT @@max_allowed_packet") > largestOnRabbitMQ {
+		d.t.Skip("needs a max_allowed_packet that a message of RabbitMQ can exceed, as scripts/services sets it")
+	}
+	isDrained := func() bool { return len(d.column(largeRows))+len(d.column(largeLetters)) == 0 }
+
+	retry := d.nextWithFault("frozen", 0)
+	letter := d.nextWithFault("rejected", 1)
+	for _, e := range []entry{retry, letter} {
+		padding := bytes.Repeat([]byte(" "), largestOnRabbitMQ-len(e.body()))
+		d.broker.publishBody(e, slices.Concat(e.body(), padding))
+	}
+	d.until("a large letter", func() bool { return len(d.column(largeLetters)) > 0 })
+	d.awaitStored([]entry{retry})
+
+	d.thaw([]entry{retry}, b.head)
+	d.exec(fmt.Sprintf("DELETE FROM faults WHERE account = %d", letter.account))
+	d.sekali("dlq", "redrive", d.column(largeLetters)[0], "--yes", "--why", "rollback")
+	d.awaitBooked([]entry{letter}, b.head)
+	d.sekali("erase", letter.String(), "--yes", "--why", "rollback")
+	d.until("no body in parts", isDrained)
+
+	running = returnToRabbitMQ(d, b, running, retries)
+	if !isDrained() {
+		d.t.Error("the last instance of the checkout has left a body in parts")
+	}
 
 	return running
 }
