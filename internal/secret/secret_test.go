@@ -223,6 +223,32 @@ func TestALoggerMasksEveryPartOfALine(t *testing.T) {
 	}
 }
 
+func TestALoggerShortensEveryPartOfALine(t *testing.T) {
+	long := "begin " + strings.Repeat("é", 50_000) + " https://pay.test/?t=s3cr3t end"
+	cause := errors.New(long)
+	for name, write := range map[string]func(log *slog.Logger){
+		"message": func(log *slog.Logger) { log.Info(long) },
+		"with":    func(log *slog.Logger) { log.With("key", long).Info("") },
+		"text":    func(log *slog.Logger) { log.Info("", "key", long) },
+		"error":   func(log *slog.Logger) { log.Info("", "err", cause) },
+		"list":    func(log *slog.Logger) { log.Info("", "keys", []string{long}) },
+		"group":   func(log *slog.Logger) { log.Info("", slog.Group("in", "key", long)) },
+	} {
+		var out bytes.Buffer
+		write(Logger(slog.New(slog.NewJSONHandler(&out, nil))))
+
+		line := out.String()
+		if len(line) > maxLogText+200 || strings.Contains(line, "s3cr3t") || strings.Contains(line, `\ufffd`) {
+			t.Errorf("%s: a line of %d bytes ends with %q", name, len(line), line[len(line)-100:])
+		}
+		for _, part := range []string{"begin é", "bytes left out", " end"} {
+			if !strings.Contains(line, part) {
+				t.Errorf("%s: the line lacks %q", name, part)
+			}
+		}
+	}
+}
+
 func TestTheNameOfASharedQueueIsNoSecret(t *testing.T) {
 	for _, want := range []string{
 		"collect 'ActiveMQ.DLQ?from=orders'", "DLQ?from=orders&sig=xxxxx", "GET /pay?from=xxxxx", "http://a:1?from=xxxxx",
