@@ -70,3 +70,43 @@ func TestOneHolderAtATimeHasATurn(t *testing.T) {
 		}
 	})
 }
+
+func TestARivalForATurnGetsNoErrorAtAHigherDefaultIsolation(t *testing.T) {
+	t.Parallel()
+	for _, driver := range []string{"postgres", "pgx"} {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			ctx := t.Context()
+			pool := testkit.Pool(t, driver, testkit.NewPostgresDatabase(t)+"&default_transaction_isolation=serializable")
+			testkit.Must(t, queued.Tables.Migrate(ctx, pool))
+			db, err := queued.Open(ctx, pool)
+			testkit.Must(t, err)
+			turn := queued.NewQueue(db, "rabbitmq", "orders").Turn("orders")
+
+			// Ada's transaction is open while Bob first inserts the row, and then updates it.
+			for _, statement := range []string{
+				"INSERT INTO sekali_turns (id, holder, ends_at) VALUES ('94105f31a379104dbd5b0e0c9d7b887c', 'ada', now() + '1 h')",
+				"UPDATE sekali_turns SET ends_at = now() + '1 h'",
+			} {
+				testkit.Exec(t, pool, "UPDATE sekali_turns SET ends_at = now() - interval '1 h'")
+				ada, err := pool.BeginTx(ctx, nil)
+				testkit.Must(t, err)
+				_, err = ada.Exec(statement)
+				testkit.Must(t, err)
+
+				var bob sync.WaitGroup
+				bob.Go(func() {
+					if has, err := turn.Take(ctx, "bob", time.Hour); has || err != nil {
+						t.Errorf("beside %.6s, Bob has the turn: %t, %v", statement, has, err)
+					}
+				})
+				testkit.Until(t, "Bob waits for Ada", func() bool {
+					const waiting = "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'"
+					return testkit.Count(t, pool, waiting) > 0
+				})
+				testkit.Must(t, ada.Commit())
+				bob.Wait()
+			}
+		})
+	}
+}

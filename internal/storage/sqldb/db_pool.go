@@ -14,7 +14,7 @@ func (db *DB) Autocommit(ctx context.Context, text string) (rows int64, err erro
 	var sent bool
 	err = db.alone(ctx, db.timeout, func(ctx context.Context, conn *Conn) error {
 		sent = true
-		res, err := conn.ExecContext(ctx, text)
+		res, err := conn.ExecContext(ctx, db.atReadCommitted(text))
 		if err != nil {
 			return err
 		}
@@ -31,6 +31,18 @@ func (db *DB) Autocommit(ctx context.Context, text string) (rows int64, err erro
 	return rows, err
 }
 
+// atReadCommitted gives a statement without a transaction the level of Write and Read. At a higher default level, PostgreSQL
+// would fail a write that has waited for another one, and a read could make a handler's transaction fail. The server runs one
+// text as one transaction, and both drivers return the row count of its last statement.
+//
+// The writes of MySQL and SQLite see the newest rows at every level.
+func (db *DB) atReadCommitted(statement string) string {
+	if db.Dialect != Postgres {
+		return statement
+	}
+	return "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; " + statement
+}
+
 // Confirms reports whether the database says that a condition is true. It takes one round trip where Poll takes three
 // or four, so a poller asks it whether there is nothing to do. The condition is written as for Poll, without arguments.
 //
@@ -45,7 +57,7 @@ func (db *DB) confirms(ctx context.Context, condition string) (bool, error) {
 	condition = db.words.Replace(condition)
 	err := db.alone(ctx, ReplyTimeout, func(ctx context.Context, conn *Conn) error {
 		if db.Dialect == Postgres { // only Exec is one request in all modes of pgx
-			res, err := conn.ExecContext(ctx, "SELECT 1 WHERE "+condition)
+			res, err := conn.ExecContext(ctx, db.atReadCommitted("SELECT 1 WHERE "+condition))
 			if err == nil {
 				rows, err = res.RowsAffected()
 			}
