@@ -32,7 +32,10 @@ func (r *run) enterGate() error {
 	if !r.plan.registered {
 		return nil
 	}
-	return r.plan.flow.gate.Enter(r.caller, r.claim.Key)
+
+	var err error
+	r.place, err = r.plan.flow.gate.Enter(r.caller, r.claim.Key)
+	return err
 }
 
 // leaveGate tells the gate how the run has ended.
@@ -40,7 +43,7 @@ func (r *run) leaveGate(out Outcome, err error) {
 	f := &r.plan.flow
 	result := contention.Neutral
 	if r.plan.registered {
-		defer func() { f.gate.Leave(r.claim.Key, result) }()
+		defer func() { f.gate.Leave(r.place, result) }()
 	}
 
 	switch {

@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+	"github.com/sekali-mq/sekali/middleware/inbox/internal/contention"
 )
 
 // A run is one transaction of an attempt. It is also the context that the handler gets, see Value.
@@ -20,6 +21,7 @@ type run struct {
 	*attempt
 
 	cancel context.CancelFunc
+	place  contention.Place // at the consumer's gate
 	slot   sqldb.Slot
 	// session is nil before the transaction has begun, and from its commit or rollback on.
 	session   driver.Session

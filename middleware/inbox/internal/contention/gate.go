@@ -32,19 +32,31 @@ const (
 
 // Gate limits how many transactions of one consumer are open. Until the first conflict there is no limit. The zero
 // value is ready.
+//
+// A run that hangs must not keep its place: on a hot row the limit is 1, so all others would wait for it. When no run has left
+// for a while, the gate begins a new period. The runs of earlier periods are overdue, and no longer count towards the limit.
 type Gate struct {
 	mu      sync.Mutex
 	single  bool    // see Single
 	limit   float64 // 0 means none
-	running int
-	alone   bool // the running transaction must not get company
+	period  int
+	running int  // the runs of this period
+	overdue int  // the runs of earlier periods
+	alone   bool // the run of this period must not get company
 	waiting []*waiter
 	losses  map[string]int // conflicts in a row, by key
 	lost    time.Time      // of the last conflict
-	moved   time.Time      // when a run last left while others waited
+	moved   time.Time      // when the period began, or a run last left while others waited
+}
+
+// Place is the right to have one transaction open.
+type Place struct {
+	key    string
+	period int
 }
 
 type waiter struct {
+	place    Place // its period is set when admitted is closed
 	losses   int
 	admitted chan struct{}
 }
@@ -59,10 +71,10 @@ func (g *Gate) Single(single bool) {
 
 // Enter waits for a place, or returns the cause of ctx. A key that has conflicted goes first. Without an error, the
 // caller must call Leave.
-func (g *Gate) Enter(ctx context.Context, key string) error {
-	w := g.enqueue(key)
+func (g *Gate) Enter(ctx context.Context, key string) (Place, error) {
+	place, w := g.enqueue(key)
 	if w == nil {
-		return nil
+		return place, nil
 	}
 
 	timer := time.NewTimer(patience)
@@ -70,20 +82,20 @@ func (g *Gate) Enter(ctx context.Context, key string) error {
 	for {
 		select {
 		case <-w.admitted:
-			return nil
+			return w.place, nil
 		case <-timer.C:
 			timer.Reset(g.liftIfStuck())
 		case <-ctx.Done():
 			if !g.withdraw(w) {
-				g.Leave(key, Neutral)
+				g.Leave(w.place, Neutral)
 			}
-			return context.Cause(ctx)
+			return Place{}, context.Cause(ctx)
 		}
 	}
 }
 
-// enqueue returns nil if the run can begin at once.
-func (g *Gate) enqueue(key string) *waiter {
+// enqueue returns a place if the run can begin at once, and otherwise a waiter.
+func (g *Gate) enqueue(key string) (Place, *waiter) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
@@ -93,31 +105,35 @@ func (g *Gate) enqueue(key string) *waiter {
 
 	losses := g.losses[key]
 	if len(g.waiting) == 0 && g.take(losses) {
-		return nil
+		return Place{key: key, period: g.period}, nil
 	}
 
-	w := &waiter{losses, make(chan struct{})}
+	w := &waiter{place: Place{key: key}, losses: losses, admitted: make(chan struct{})}
 	at := slices.IndexFunc(g.waiting, func(other *waiter) bool { return other.losses < losses })
 	if at < 0 {
 		at = len(g.waiting)
 	}
 	g.waiting = slices.Insert(g.waiting, at, w)
 	g.admit()
-	return w
+	return Place{}, w
 }
 
 // take gives a run a place, if there is one.
 func (g *Gate) take(losses int) bool {
 	alone := losses >= aloneAfter && g.limit > 0
-	if g.running > 0 && (g.single || g.alone || alone || g.limit > 0 && g.running >= int(g.limit)) {
+	full := g.alone || alone || g.limit > 0 && g.running >= int(g.limit)
+	if g.running > 0 && full || g.single && g.running+g.overdue > 0 {
 		return false
 	}
-	g.running, g.alone = g.running+1, alone
+
+	g.running++
+	g.alone = alone
 	return true
 }
 
 func (g *Gate) admit() {
 	for len(g.waiting) > 0 && g.take(g.waiting[0].losses) {
+		g.waiting[0].place.period = g.period
 		close(g.waiting[0].admitted)
 		g.waiting = slices.Delete(g.waiting, 0, 1)
 	}
@@ -136,7 +152,7 @@ func (g *Gate) withdraw(w *waiter) bool {
 	return at >= 0
 }
 
-// liftIfStuck removes the limit if only slow runs hold the places. It returns when to look again.
+// liftIfStuck removes the limit and begins a period, if only slow runs hold the places. It returns when to look again.
 func (g *Gate) liftIfStuck() time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -144,20 +160,26 @@ func (g *Gate) liftIfStuck() time.Duration {
 	if left := patience - time.Since(g.moved); left > 0 {
 		return left
 	}
-	g.limit, g.alone = 0, false
+
+	g.period++
+	g.moved = time.Now()
+	g.overdue += g.running
+	g.running = 0
+	g.alone = false
+	g.limit = 0
 	g.admit()
 	return patience
 }
 
 // Leave ends what Enter began.
-func (g *Gate) Leave(key string, result Result) {
+func (g *Gate) Leave(place Place, result Result) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
 	if result == Conflicted {
-		g.lose(key)
+		g.lose(place.key)
 	} else {
-		delete(g.losses, key)
+		delete(g.losses, place.key)
 	}
 	if len(g.waiting) > 0 { // only a limit that holds runs back has proven itself
 		if g.moved = time.Now(); result == Committed && !g.single {
@@ -165,13 +187,18 @@ func (g *Gate) Leave(key string, result Result) {
 		}
 	}
 
-	g.running, g.alone = g.running-1, false
+	if place.period == g.period {
+		g.running--
+		g.alone = false
+	} else {
+		g.overdue--
+	}
 	g.admit()
 }
 
 func (g *Gate) lose(key string) {
-	if g.limit == 0 || g.limit > float64(g.running+1) {
-		g.limit = float64(g.running + 1)
+	if most := float64(g.running + g.overdue + 1); g.limit == 0 || g.limit > most {
+		g.limit = most
 	}
 	g.limit, g.lost = max(1, g.limit*shrinkage), time.Now()
 

@@ -25,7 +25,8 @@ func load(t *testing.T, g *Gate, messages, rows int, duration func(message int) 
 				random := rand.New(rand.NewPCG(7, uint64(n)))
 				row, key := &versions[random.IntN(rows)], fmt.Sprint(n)
 				for result, tries := Conflicted, int64(1); result == Conflicted; tries++ {
-					if err := g.Enter(t.Context(), key); err != nil {
+					place, err := g.Enter(t.Context(), key)
+					if err != nil {
 						t.Error(err)
 					}
 					read := row.Load()
@@ -33,7 +34,7 @@ func load(t *testing.T, g *Gate, messages, rows int, duration func(message int) 
 					if all.Add(1); row.CompareAndSwap(read, read+1) {
 						result = Committed
 					}
-					g.Leave(key, result)
+					g.Leave(place, result)
 					most.Store(max(most.Load(), tries))
 				}
 			}
@@ -80,32 +81,50 @@ func TestARunThatHangsHoldsOthersUpOnlyInOneLoop(t *testing.T) {
 			var g Gate
 			g.Single(single)
 			for _, result := range []Result{Conflicted, Conflicted} {
-				_ = g.Enter(t.Context(), "lost")
-				g.Leave("lost", result)
+				lost, _ := g.Enter(t.Context(), "lost")
+				g.Leave(lost, result)
 			}
-			_ = g.Enter(t.Context(), "hangs")
+			hangs, _ := g.Enter(t.Context(), "hangs")
 
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			began := time.Now()
-			err := g.Enter(ctx, "waits")
+			_, err := g.Enter(ctx, "waits")
 			if waited := time.Since(began); single != (err != nil) || !single && waited != patience {
 				t.Errorf("single %t: waited %s, error %v", single, waited, err)
 			}
 
-			g.Leave("hangs", Committed)
-			if want := map[bool]int{false: 1}[single]; g.running != want || len(g.waiting) > 0 {
+			g.Leave(hangs, Committed)
+			if want := map[bool]int{false: 1}[single]; g.running != want || g.overdue != 0 || len(g.waiting) > 0 {
 				t.Errorf("single %t: %d running, %d waiting", single, g.running, len(g.waiting))
 			}
 		})
 	}
 }
 
+func TestARunThatHangsDelaysAHotRowOnlyOnce(t *testing.T) {
+	const messages, each = 200, 5 * time.Millisecond
+
+	synctest.Test(t, func(t *testing.T) {
+		var g Gate
+		hangs, _ := g.Enter(t.Context(), "hangs")
+		runs, _, took := load(t, &g, messages, 1, func(int) time.Duration { return each })
+		if took > patience+2*messages*each || runs > 2*messages {
+			t.Errorf("%d runs took %s", runs, took)
+		}
+
+		g.Leave(hangs, Committed)
+		if g.running != 0 || g.overdue != 0 {
+			t.Errorf("%d running, %d overdue", g.running, g.overdue)
+		}
+	})
+}
+
 func TestOneConflictDoesNotSlowALaterBurst(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var g Gate
-		_ = g.Enter(t.Context(), "lost")
-		g.Leave("lost", Conflicted)
+		lost, _ := g.Enter(t.Context(), "lost")
+		g.Leave(lost, Conflicted)
 		<-time.After(calm + time.Second)
 
 		if _, _, took := load(t, &g, 32, 1<<20, func(int) time.Duration { return time.Second }); took > 2*time.Second {
