@@ -16,6 +16,8 @@ public class SpringProducer {
         CorrelationData sent = new CorrelationData();
         rabbitTemplate.convertAndSend("", "orders", order, message -> {
             message.getMessageProperties().setHeader("event_id", order.getEventId());
+            // Spring's default is 0. From RabbitMQ 4.3 on, messages without a priority would overtake this one.
+            message.getMessageProperties().setPriority(null);
             return message;
         }, sent);
         if (!sent.getFuture().get(10, TimeUnit.SECONDS).isAck() || sent.getReturned() != null) { // ack() since Spring AMQP 4

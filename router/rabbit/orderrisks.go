@@ -13,6 +13,9 @@ func (s *subscription) warnOfOrderRisks(ctx context.Context) {
 		return
 	}
 	args := s.owner.conn.consume.readArguments(ctx, s.queue)
+	if s.turn != nil && args["x-queue-type"] != "classic" {
+		s.noteAbsentPriority(ctx)
+	}
 	if args == nil {
 		return
 	}
@@ -38,6 +41,19 @@ func (s *subscription) warnOfOrderRisks(ctx context.Context) {
 		s.log.InfoContext(ctx, "the queue has no x-single-active-consumer, so its lanes keep their order through failures of "+
 			"instances, but not through the loss of a broker node")
 	}
+}
+
+// noteAbsentPriority names the setting that keeps the producers of a lane in order on RabbitMQ 4.3. Only they can correct it: the
+// broker has reordered the messages before it delivers them, and no priority that Sekali could send matches all clients.
+func (s *subscription) noteAbsentPriority(ctx context.Context) {
+	conn, err := s.owner.conn.consume.get(ctx)
+	if err != nil || !versionOf(conn.Properties["version"]).ranksAbsentPriority() {
+		return
+	}
+
+	s.log.InfoContext(ctx, "on this broker's quorum queues, a message without a priority overtakes one with the priority 0, "+
+		"which Spring AMQP and kombu send: if they share a lane with other producers, call setPriority(null) in Spring, "+
+		"and pass priority=None to kombu")
 }
 
 // notePriority warns when a queue with key lanes delivers its second priority. From RabbitMQ 4 on, every quorum queue obeys

@@ -30,5 +30,8 @@ func (v version) atLeast(major, minor int) bool {
 // keepsCounts reports whether a message keeps its delivery count when it becomes a dead letter.
 func (v version) keepsCounts() bool { return v.atLeast(4, 3) }
 
+// ranksAbsentPriority reports whether a quorum queue delivers a message without a priority before one with the priority 0.
+func (v version) ranksAbsentPriority() bool { return v.atLeast(4, 3) }
+
 // hasDelayedRetry reports whether a quorum queue can hold a returned message back.
 func (v version) hasDelayedRetry() bool { return v.atLeast(4, 3) }

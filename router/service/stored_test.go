@@ -385,6 +385,22 @@ func TestTheStartNamesWhatCanReorderMessages(t *testing.T) {
 	}
 }
 
+func TestTheStartNamesThePriorityOfProducersOnlyWhereItReordersALane(t *testing.T) {
+	t.Parallel()
+	s := newStoredShop(t)
+	s.start(byOrder)
+
+	// The broker itself shows whether a message without a priority ranks above a low one. 4.2 treats 1 as it does 0.
+	testkit.Declare(t, s.raw, amqp.Table{"x-queue-type": "quorum"}, "trial")
+	s.publish("", "trial", amqp.Publishing{MessageId: "low", Priority: 1})
+	s.publish("", "trial", amqp.Publishing{MessageId: "none"})
+	overtakes := testkit.Take(t, s.raw, "trial").MessageId == "none"
+
+	if named := s.log.Count("setPriority(null)") > 0; named != overtakes {
+		t.Errorf("a message without a priority overtakes: %t; the start names the setting: %t", overtakes, named)
+	}
+}
+
 func TestASecondConsumerOfAQueueWithLanesIsReported(t *testing.T) {
 	t.Parallel()
 	s := newStoredShop(t)
