@@ -29,7 +29,7 @@
 //	other queue or exchange deleted   declared again if there is a Topology; otherwise Ready names it
 //	handler nacks                     the message is requeued after a growing delay
 //	Close, context cancelled          no new messages; handlers can finish within CloseTimeout
-//	message cannot be read at all     the client closes the connection; the log names the cause
+//	headers that the client rejects   they are altered, and the stack makes the message a dead letter; see below
 //	publish: no queue bound           ErrUnroutable
 //	publish: exchange missing         ErrNoExchange
 //	publish: queue full               ErrRefused
@@ -64,6 +64,22 @@
 // permitted, although Sekali does not use it on RabbitMQ 4. [Handle] and [HandleBatch] lack this guard, so restart them
 // after you replace their queue.
 //
+// # Unreadable headers
+//
+// RabbitMQ delivers some headers at which amqp091-go closes its connection. A [Connection] alters them before the client
+// reads them, so the other messages go on:
+//
+//	a list or table of more than 8,192 values, or deeper than 32 levels   becomes a byte array with its AMQP encoding
+//	more than 8,192 headers                                               the last ones are removed
+//	headers that exceed frame_max, which is usually 128 KiB               the largest ones are removed
+//
+// The header sekali-altered says what was changed. Sekali's middleware makes such a message a dead letter, and a redrive
+// runs it with the altered headers. If the header that names its lane was removed, that letter holds no lane. A 64-bit
+// integer of the type 'L', which amqp091-go rejects too, is read as any other, and its message runs.
+//
+// [Handle] and [HandleBatch] read from your own connection, which such a message still closes. Use a [Subscriber] for a queue
+// whose producers may send one.
+//
 // # Priorities
 //
 // Set the metadata amqp-priority, in a service with Topic.Metadata or service.WithHeader. Prefetched messages are not
@@ -72,6 +88,9 @@
 // Quorum queues ignore priorities before RabbitMQ 4.0. There, give urgent messages their own topic, or declare a classic
 // queue with x-max-priority before the service first starts. From 4.0 to 4.2, quorum queues deliver two messages with a
 // priority above 4 for each other message, and 4.3 has strict priorities.
+//
+// On 4.3, a message without a priority counts as 4. Sekali sends none, while Spring AMQP and kombu send 0, so their messages
+// are overtaken. Where the order matters, call setPriority(null) in Spring, and pass priority=None to kombu.
 //
 // # Permissions
 //

@@ -17,12 +17,12 @@ func TestUnreadableMessageIsNamedAsTheCause(t *testing.T) {
 	t.Parallel()
 	for _, cause := range []*amqp.Error{amqp.ErrSyntax, amqp.ErrFrameTooLarge} {
 		err := unreadable(&amqp.Error{Code: amqp.FrameError, Reason: cause.Error()})
-		if !strings.Contains(err.Error(), "headers larger than frame_max") {
+		if !strings.Contains(err.Error(), "amqp091-go cannot read") {
 			t.Errorf("%v: %v", cause, err)
 		}
 	}
 	plain := &amqp.Error{Code: amqp.ConnectionForced, Reason: "shutdown"}
-	if err := unreadable(plain); !errors.Is(err, plain) || strings.Contains(err.Error(), "frame_max") {
+	if err := unreadable(plain); !errors.Is(err, plain) || strings.Contains(err.Error(), "amqp091-go") {
 		t.Errorf("got %v", err)
 	}
 }

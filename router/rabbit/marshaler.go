@@ -80,6 +80,7 @@ type Marshaler interface {
 //	sekali-claimed-at                                        when the last attempt had the claim
 //	sekali-died-at, sekali-history                           when it was given up, and its earlier queues
 //	sekali-dropped                                           headers that did not fit into the frame
+//	sekali-altered                                           what was changed in headers that the client cannot read
 //
 // # Replies
 //

@@ -185,14 +185,14 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 
 // countsForBreaker reports whether a dead letter may be a sign that the handler is broken. These are not:
 //
-//   - A missing key, which is the producer's fault.
+//   - A missing key or an unreadable header, which is the producer's fault.
 //   - A tombstone. A compacted topic can have many in a row.
 //   - A redrive or replay, which may fail again.
 //   - A message that a batch blamed while its other messages succeeded.
 //   - A message that has waited for another release. After a rollback, all of these fail together.
 func (d *Delivery) countsForBreaker(err error) bool {
 	hasWaited := !d.facts.AwaitsRelease.IsZero()
-	neverRan := errors.Is(err, inbox.ErrNoKey) || errors.Is(err, ErrTombstone)
+	neverRan := errors.Is(err, inbox.ErrNoKey) || errors.Is(err, ErrTombstone) || errors.Is(err, errAltered)
 	return !neverRan && !d.facts.Redriven && !d.inReplay() && !d.blamed && !hasWaited
 }
 

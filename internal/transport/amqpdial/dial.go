@@ -1,8 +1,10 @@
-// Package amqpdial connects to a node of a RabbitMQ cluster that answers.
+// Package amqpdial connects to a node of a RabbitMQ cluster that answers, and keeps messages that the client cannot read
+// from closing that connection.
 package amqpdial
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -123,8 +125,7 @@ func (d *Dialer) dialAddress(ctx context.Context, uri amqp.URI, login, addr stri
 
 	release := context.AfterFunc(ctx, func() { _ = tcp.Close() })
 	server := &greeted{Conn: tcp}
-	config.Dial = func(string, string) (net.Conn, error) { return socket{server}, nil }
-	conn, err := amqp.DialConfig(login, config)
+	conn, err := logIn(ctx, socket{server}, config, uri, login)
 	if !release() {
 		err = fmt.Errorf("log in at %s: %w", addr, os.ErrDeadlineExceeded)
 	}
@@ -137,6 +138,27 @@ func (d *Dialer) dialAddress(ctx context.Context, uri amqp.URI, login, addr stri
 	if beat := conn.Config.Heartbeat; beat > 0 {
 		_ = tcp.SetReadDeadline(time.Now().Add(beat * 3 / 2))
 	}
+
+	return conn, nil
+}
+
+// logIn opens an AMQP connection on a socket. It adds TLS itself, because the filter must read the decrypted frames.
+func logIn(ctx context.Context, raw socket, config amqp.Config, uri amqp.URI, login string) (*amqp.Connection, error) {
+	stream := secured(raw, config, uri)
+	if encrypted, ok := stream.(*tls.Conn); ok {
+		if err := encrypted.HandshakeContext(ctx); err != nil {
+			return nil, err
+		}
+		login = "amqp" + login[len("amqps"):] // otherwise the client would add TLS again
+	}
+
+	frames := newFilter(stream)
+	config.Dial = func(string, string) (net.Conn, error) { return frames, nil }
+	conn, err := amqp.DialConfig(login, config)
+	if err != nil {
+		return nil, err
+	}
+	frames.start(conn.Config.FrameSize)
 
 	return conn, nil
 }

@@ -1,7 +1,9 @@
 package amqpdial
 
 import (
+	"crypto/tls"
 	"errors"
+	"net"
 	"slices"
 	"strings"
 
@@ -22,6 +24,23 @@ func withTLS(config amqp.Config, uri amqp.URI) (amqp.Config, error) {
 	config.TLSClientConfig, err = files.Config(nil)
 
 	return config, err
+}
+
+// secured adds TLS to a connection if its URL asks for that.
+func secured(conn net.Conn, config amqp.Config, uri amqp.URI) net.Conn {
+	if uri.Scheme != "amqps" {
+		return conn
+	}
+
+	settings := new(tls.Config)
+	if config.TLSClientConfig != nil {
+		settings = config.TLSClientConfig.Clone()
+	}
+	if settings.ServerName == "" {
+		settings.ServerName = uri.Host
+	}
+
+	return tls.Client(conn, settings)
 }
 
 // explainTLS adds the fix to the error of a login, if a certificate may be the cause.

@@ -2,7 +2,6 @@ package amqpdial
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -84,23 +83,6 @@ func loginURI(raw string, user *url.Userinfo) (amqp.URI, error) {
 	}
 
 	return uri, nil
-}
-
-// secured adds TLS to a connection if its URL asks for that.
-func secured(conn net.Conn, config amqp.Config, uri amqp.URI) net.Conn {
-	if uri.Scheme != "amqps" {
-		return conn
-	}
-
-	settings := new(tls.Config)
-	if config.TLSClientConfig != nil {
-		settings = config.TLSClientConfig.Clone()
-	}
-	if settings.ServerName == "" {
-		settings.ServerName = uri.Host
-	}
-
-	return tls.Client(conn, settings)
 }
 
 // authentication returns the mechanism that a login with AMQP 0-9-1 prefers.

@@ -1,11 +1,6 @@
 package amqpdial_test
 
 import (
-	"crypto/tls"
-	"crypto/x509"
-	"io"
-	"net"
-	"net/http/httptest"
 	"net/url"
 	"testing"
 
@@ -14,37 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/amqpdial"
 )
-
-// behindTLS returns a URL that reaches a broker through one TLS connection, and the settings that trust it.
-func behindTLS(t *testing.T, broker string) (string, *tls.Config) {
-	u, err := url.Parse(broker)
-	testkit.Must(t, err)
-	plain, err := net.Dial("tcp", u.Host)
-	testkit.Must(t, err)
-	t.Cleanup(func() { _ = plain.Close() })
-
-	certified := httptest.NewTLSServer(nil) // it has a certificate for 127.0.0.1
-	certified.Close()
-	listener, err := tls.Listen("tcp", "127.0.0.1:0", &tls.Config{Certificates: certified.TLS.Certificates})
-	testkit.Must(t, err)
-	t.Cleanup(func() { _ = listener.Close() })
-	go func() {
-		client, err := listener.Accept()
-		if err != nil {
-			return
-		}
-		defer client.Close()
-		go func() { _, _ = io.Copy(plain, client) }()
-		_, _ = io.Copy(client, plain)
-	}()
-
-	roots := x509.NewCertPool()
-	roots.AddCert(certified.Certificate())
-	u.Scheme = "amqps"
-	u.Host = listener.Addr().String()
-
-	return u.String(), &tls.Config{RootCAs: roots}
-}
 
 func TestAVisitNeedsOnlyTheReadPermissionAndTakesNoMessage(t *testing.T) {
 	t.Parallel()
@@ -60,11 +24,11 @@ func TestAVisitNeedsOnlyTheReadPermissionAndTakesNoMessage(t *testing.T) {
 	testkit.Must(t, err)
 	confirm.Wait()
 
-	address, trust := behindTLS(t, testkit.NewUser(t, owner, "", "", "^orders"))
+	address := testkit.BehindTLS(t, testkit.NewUser(t, owner, "", "", "^orders"))
 	dialer := amqpdial.Dialer{
 		URLs:    []string{address},
 		Timeout: testkit.Patience,
-		Config:  func() amqp.Config { return amqp.Config{TLSClientConfig: trust} },
+		Config:  func() amqp.Config { return amqp.Config{} },
 	}
 	visitor, err := dialer.DialVisitor(t.Context(), nil)
 	testkit.Must(t, err)

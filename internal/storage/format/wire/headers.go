@@ -46,6 +46,8 @@ const (
 
 	// HeaderDropped names the headers that did not fit beside ours, separated by blanks.
 	HeaderDropped = Prefix + "dropped"
+	// HeaderAltered says what a transport has changed in headers that its client cannot read. No handler gets such a message.
+	HeaderAltered = Prefix + "altered"
 
 	// HeaderQueue is the queue that the message was consumed from.
 	HeaderQueue = Prefix + "queue"
