@@ -2,6 +2,7 @@ package settle
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -16,5 +17,6 @@ func (d *Delivery) isUnfit(err error) bool {
 	}
 
 	_, isSyntaxError := errors.AsType[*json.SyntaxError](err)
-	return isSyntaxError && !json.Valid(d.message.Body()) // the error may also be about the response of another service
+	_, isSyntaxErrorOfV2 := errors.AsType[*jsontext.SyntacticError](err)
+	return (isSyntaxError || isSyntaxErrorOfV2) && !json.Valid(d.message.Body()) // the error may also be about the response of another service
 }

@@ -2,6 +2,7 @@ package settle
 
 import (
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"testing"
 	"testing/synctest"
@@ -29,6 +30,7 @@ func TestUnfitMessagesOpenTheBreakerOnlyAfterAThousandLetters(t *testing.T) {
 	}{
 		"unfit":                           {"{}", []error{unfit}, 1000},
 		"the handler finds no JSON":       {"<order/>", []error{notJSON}, 1000},
+		"json/v2 finds no JSON":           {"<order/>", []error{jsonv2.Unmarshal([]byte("<order/>"), new(int))}, 1000},
 		"another service returns no JSON": {"{}", []error{notJSON}, 20},
 		"the handler fails for the rest":  {"{}", []error{unfit, errBroken}, 40},
 	} {
