@@ -10,8 +10,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/stomp"
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/router/activemq"
 )
 
@@ -88,6 +90,22 @@ func TestTheCLIWorksOnActiveMQ(t *testing.T) {
 	r.heard()
 	without := caller{t: t, env: r.env[:2]}
 	without.call("status").wants(exitDone, "running ? 0 0+", "set SEKALI_BROKER_URL to its stomp:// URL")
+}
+
+func TestCollectTakesTheLettersThatAServiceOnActiveMQHasLeftInItsDatabase(t *testing.T) {
+	t.Parallel()
+	r := onActiveMQ(t, testkit.ActiveMQURL(t), 0)
+	r.stop()
+	table, err := sqlqueue.Open(t.Context(), r.db, r.broker, sqlqueue.Config{})
+	testkit.Must(t, err)
+
+	for _, queue := range []string{r.service + ".dlq", r.service + ".dlq.unstorable"} {
+		dead := message.NewMessage(queue, []byte(`"dead"`))
+		dead.Metadata.Set(wire.HeaderQueue, r.service)
+		testkit.Must(t, table.ToQueues().PublishEach(t.Context(), queue, dead)[0])
+
+		r.call("dlq", "collect", queue, "--until-empty").wants(exitDone, "Collected 1 letter from "+queue+"; the queue is empty")
+	}
 }
 
 func TestWithActiveMQsURLTheQueuesOnRabbitMQAreNamed(t *testing.T) {

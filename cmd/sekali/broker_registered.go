@@ -56,7 +56,12 @@ func (a *app) withQueues(ctx context.Context, b *broker, db *sql.DB) (transport.
 		return b.port, nil
 	}
 
-	// The messages are as safe as in the outbox or the table of letters, which is in the same database.
+	return a.withTable(ctx, b, db)
+}
+
+// withTable adds the queues in db to a broker. Their messages are as safe as in the outbox or the table of letters, which is
+// in the same database.
+func (a *app) withTable(ctx context.Context, b *broker, db *sql.DB) (transport.Broker, error) {
 	return sqlqueue.Open(ctx, db, b.port, sqlqueue.Config{AllowLossOnCrash: true, Logger: a.logger()})
 }
 

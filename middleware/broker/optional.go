@@ -74,9 +74,9 @@ type Capabilities struct {
 	Redeliveries bool
 	// Selectors: the subscriber obeys SubscriberConfig.Selector. Without it, a handler with a selector is refused.
 	Selectors bool
-	// DatabaseQueues: retries, redrives and Sekali's dead letters wait in the service's database, see package sqlqueue.
-	// ToQueues may then refuse every message. For a queue that the broker cannot have, Subscribe must return
-	// errors.ErrUnsupported, and Count must report it as Missing.
+	// DatabaseQueues: the broker has no queues for retries, redrives and Sekali's dead letters, so a router needs package
+	// sqlqueue, which a service always uses. ToQueues may then refuse every message. For a queue that the broker cannot have,
+	// Subscribe must return errors.ErrUnsupported, and Count must report it as Missing.
 	DatabaseQueues bool
 	// LaneMetadata names the metadata whose value is the Delivery.Lane. With DatabaseQueues, the dead letters of one lane
 	// are then redriven one at a time.

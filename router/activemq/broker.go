@@ -35,8 +35,8 @@ var (
 //
 // A group waits for a failed message only while that message is retried in memory (InPlace), as after a deadlock or a
 // short RetryAfter. A delayed retry or a redrive runs outside the group, possibly beside another of the group's messages.
-// The exception is an event that Sekali has published with an explicit JMSXGroupID header: it returns to the end of its
-// group, unless the handler has a selector.
+// Without package service, there is one exception: an event that Sekali has published with an explicit JMSXGroupID header
+// returns to the end of its group, unless the handler has a selector.
 type Broker struct {
 	location
 

@@ -68,10 +68,10 @@
 //
 // # Selectors
 //
-// A selector on a virtual topic is refused. A handler with a selector gets its retries and redrives through a private
-// queue, such as orders.sekali-for.stock, so that no other reader takes them. From the broker's dead letter queue, the
-// service collects only the letters that match, and "sekali status" does not count that queue. service.InProcess and
-// package servicetest ignore the selector.
+// A selector on a virtual topic is refused. Retries and redrives that do not wait in the database reach a handler with a
+// selector through a private queue, such as orders.sekali-for.stock, so that no other reader takes them. From the
+// broker's dead letter queue, the service collects only the letters that match, and "sekali status" does not count that
+// queue. service.InProcess and package servicetest ignore the selector.
 //
 // The commands "sekali reconcile", "sekali replay" and "sekali recover" apply the selector to sent events. They understand
 // =, <>, IN, LIKE and IS NULL on JMSType, JMSCorrelationID and text properties, joined by AND, OR and NOT (...). With any

@@ -31,21 +31,25 @@
 //
 // # Topics
 //
-// A service reads each topic in a consumer group of its own. Its retries and dead letters must not reach other
-// services, so they have private topics, see [PrivateName]. For the service "stock" and the topic "orders":
+// A service reads each topic in a consumer group of its own. Its retries and dead letters must not reach other services.
+// Package service keeps them in the database, and a router in private topics, see [PrivateName]. For the service "stock"
+// and the topic "orders":
 //
 //	queue              has                    topic in the Pub/Sub
 //	orders.stock       events                 orders
 //	orders.stock       retries and redrives   PrivateName("orders.stock")
 //	orders.stock.dlq   dead letters           PrivateName("orders.stock.dlq")
 //
-// So the service reads "orders" in the group sekali-orders-stock-HASH, its retries have a topic of that name, and its dead
+// So a router reads "orders" in the group sekali-orders-stock-HASH, its retries have a topic of that name, and its dead
 // letters have sekali-orders-stock-dlq-HASH. Letters that the database refuses go to sekali-stock-dlq-unstorable-HASH.
 // These names keep the last 21 characters of the queue. The recipes create the topics.
 //
 // A retry has 11 headers or more, and an error text of up to 4 kB. SQS takes only 10 attributes, and Google Cloud Pub/Sub
-// 1,024 bytes in a value, so use [InDatabase] there. A service that has run with private topics first deploys
+// 1,024 bytes in a value, so give a router [InDatabase] there. One that has run with private topics first deploys
 // [MovingToDatabase], until they are empty.
+//
+// Package service writes nothing to the private topics, but reads what a router or an earlier release has left there. Set
+// [InDatabase] if there is nothing, and it needs no private topics.
 //
 // To move a hand-wired router with private topics of its own to a recipe, first drain those topics, because their names
 // change. Rename its consumer to the new queue, such as "orders.stock", or it starts without its claims. In the recipe, use

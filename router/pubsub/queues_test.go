@@ -63,15 +63,17 @@ func TestQueuesInTheDatabaseNeedOnlyTheRightToRead(t *testing.T) {
 	}
 }
 
-func TestAMoveToTheDatabaseDrainsThePrivateTopics(t *testing.T) {
+func TestAServiceDrainsThePrivateTopics(t *testing.T) {
 	t.Parallel()
-	s, retries := newServer(), pubsub.PrivateName("orders.stock")
-	testkit.Must(t, s.Publish(retries, message.NewMessage("retry", []byte("1"))))
-	testkit.Must(t, s.Publish(pubsub.PrivateName("orders.stock.dlq"), message.NewMessage("letter", []byte("2"))))
+	for _, queues := range []pubsub.Queues{pubsub.InTopics, pubsub.MovingToDatabase} {
+		s, retries, letters := newServer(), pubsub.PrivateName("orders.stock"), pubsub.PrivateName("orders.stock.dlq")
+		testkit.Must(t, s.Publish(retries, message.NewMessage("retry", []byte("1"))))
+		testkit.Must(t, s.Publish(letters, message.NewMessage("letter", []byte("2"))))
 
-	runFailing(t, open(t, s, s.newSubscriber, pubsub.Config{Queues: pubsub.MovingToDatabase}), 2)
-	if n := len(s.topics[retries]); n != 1 {
-		t.Errorf("the private topic has %d messages, want only the old retry", n)
+		runFailing(t, open(t, s, s.newSubscriber, pubsub.Config{Queues: queues}), 2)
+		if n := len(s.topics[retries]) + len(s.topics[letters]); n != 2 {
+			t.Errorf("the private topics have %d messages, want only the old retry and the old letter", n)
+		}
 	}
 }
 

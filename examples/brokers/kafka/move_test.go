@@ -39,12 +39,12 @@ func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	testkit.Must(t, err)
 	t.Cleanup(func() { newProducer.Close() })
 
-	t.Log("the recipe leaves a retry in the outbox, and one record in each private topic")
+	t.Log("the recipe leaves a retry in the database, and an earlier release one record in each private topic")
 	m.failing.Store(3)
 	stop := m.start(m.onRecipe(pubsub.InTopics))
 	m.send(oldProducer.ToTopics(), m.topic, 1, 2, 3) // at least one partition stays without a commit
 	m.await("effects", 2)
-	m.await("sekali_outbox_later", 1)
+	m.await(queued.Table, 1)
 	m.refused("still runs on the Kafka recipe", "stop all")
 	m.awaitNoLag()
 	stop()
@@ -65,7 +65,7 @@ func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	m.failing.Store(6)
 	m.send(oldProducer.ToTopics(), m.topic, 1, 6, 7, 8, 9, 10, 11)
 	m.leaveInOutbox(m.onRecipe(pubsub.MovingToDatabase), 12)
-	testkit.Exec(t, m.db, "UPDATE sekali_outbox_later SET send_at = 0")
+	testkit.Exec(t, m.db, "UPDATE "+queued.Table+" SET due_at = 0")
 	app := m.onTransport(m.url)
 	stop = m.start(app)
 	queues, err := sqlqueue.Open(t.Context(), m.db, newProducer, sqlqueue.Config{})

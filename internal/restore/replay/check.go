@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/times"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -198,7 +199,8 @@ func (r *Plan) obstacle() string {
 	case r.Subscription != nil:
 	case r.config.Queues == nil || r.system.VirtualHost() != r.Broker:
 		const unkept = "it does not have KeepSent, so the messages cannot go through its outbox: set that"
-		if r.Traits.DatabaseQueues && !r.Traits.VirtualHosts {
+		hasNoQueues := r.Traits.Scheme == "" || traits.Presume(r.Broker).DatabaseQueues // ActiveMQ takes them beside the table
+		if r.Traits.DatabaseQueues && !r.Traits.VirtualHosts && hasNoQueues {
 			return unkept // only its service can publish to its queue
 		}
 		return fmt.Sprintf("%s, or give the URL of its broker %q", unkept, r.Broker)

@@ -2,8 +2,8 @@
 // sekali_queued. A consumer then needs only the right to read its topic, and no limit of the broker applies to Sekali's
 // headers. Import the package only if you use package router without package service.
 //
-// Package service does this by itself for a transport with [broker.Capabilities.DatabaseQueues]. With package router,
-// wrap the transport:
+// Package service does this by itself, on every broker. With package router, wrap the transport. One with
+// [broker.Capabilities.DatabaseQueues] needs that:
 //
 //	b, err := sqlqueue.Open(ctx, db, transport, sqlqueue.Config{})
 //	...
