@@ -24,9 +24,14 @@ func (u tableUser) UseTable() []time.Duration {
 	given := b.givenTopology
 	if b.stored == nil {
 		b.stored = &storedBroker{transport: b}
-		b.publisher.config.Topology, _ = given.besideTable().withDefaults() // NewBroker has validated it
 	}
-	if given == nil || len(given.RetrySteps) == 0 {
+	if given == nil {
+		return nil
+	}
+
+	reduced, _ := given.besideTable().withDefaults() // NewBroker has validated it
+	*b.publisher.config.Topology = *reduced          // in place, because all publishers of the transport share it
+	if len(given.RetrySteps) == 0 {
 		return nil
 	}
 
@@ -34,12 +39,8 @@ func (u tableUser) UseTable() []time.Duration {
 }
 
 // besideTable returns t without retry queues. The dead letter queue stays, for what the broker removes by a TTL or a limit.
-// By default a queue gets no delivery limit, because the count of crashes makes a poison message a dead letter. Nil stays nil.
+// By default a queue gets no delivery limit, because the count of crashes makes a poison message a dead letter.
 func (t *Topology) besideTable() *Topology {
-	if t == nil {
-		return nil
-	}
-
 	own := *t
 	own.RetrySteps = []time.Duration{}
 	if own.DeadLetterQueue == nil && own.DeliveryLimit <= 0 {
