@@ -47,6 +47,7 @@ func TestAMessageThatCanStillComeIsNotSkipped(t *testing.T) {
 	o.call("dlq", "show", "2").wants(exitDone, "sekali order skip orders.changes killed 2")
 	skip("killed 2").wants(exitDone)
 
+	o.declare(orderedConsumer + ".retry.1h") // an earlier release has left it
 	o.put(orderedConsumer+".retry.1h", "retried", 2)
 	o.until("it waits for its retry", func() bool { return o.depth(orderedConsumer+".retry.1h") == 1 })
 	o.call("order", "list").wants(exitDone, "1 message for a retry")

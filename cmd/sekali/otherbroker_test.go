@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -50,18 +51,41 @@ func (m *memory) queue(name string) chan *message.Message {
 	return q.(chan *message.Message)
 }
 
-func (m *memory) PublishEach(ctx context.Context, queue string, msgs ...*message.Message) []error {
-	errs := make([]error, len(msgs))
-	for i, msg := range msgs {
-		if answer := m.answer.Load(); answer != nil && msg.Metadata["sekali-redrive"] != "" {
-			errs[i] = (*answer)(ctx)
-		}
-		if errs[i] == nil {
-			m.queue(queue) <- msg.Copy()
+func (m *memory) PublishEach(_ context.Context, queue string, msgs ...*message.Message) []error {
+	for _, msg := range msgs {
+		m.queue(queue) <- msg.Copy()
+	}
+
+	return make([]error, len(msgs))
+}
+
+// answering is a memory with its queues in a table. The memory's answer comes before each write of redrives.
+type answering struct {
+	transport.Broker
+
+	memory *memory
+}
+
+func (m *memory) withTable(t *testing.T, pool *sql.DB) transport.Broker {
+	testkit.Must(t, sqlqueue.Migrate(t.Context(), pool))
+	table, err := sqlqueue.Open(t.Context(), pool, m, sqlqueue.Config{Logger: silent.Logger})
+	testkit.Must(t, err)
+
+	return answering{table, m}
+}
+
+func (a answering) Unwrap() transport.Broker      { return a.Broker }
+func (a answering) ToQueues() transport.Publisher { return a }
+
+func (a answering) PublishEach(ctx context.Context, queue string, msgs ...*message.Message) []error {
+	answer := a.memory.answer.Load()
+	if answer != nil && len(msgs) > 0 && msgs[0].Metadata["sekali-redrive"] != "" {
+		if err := (*answer)(ctx); err != nil {
+			return slices.Repeat([]error{err}, len(msgs))
 		}
 	}
 
-	return errs
+	return a.Broker.ToQueues().PublishEach(ctx, queue, msgs...)
 }
 
 func (m *memory) Subscriber(transport.SubscriberConfig) (message.Subscriber, error) {
@@ -172,7 +196,11 @@ func (r *branch) start() {
 	c := service.Config{Name: r.service, Migrate: true, Keep: 30 * service.Day, Logger: cmp.Or(r.logger, silent.Logger)}
 	c.Outbox.Owner = r.service
 	c.Alongside = r.others
-	app, err := service.OpenOn(t.Context(), db, r.broker, c)
+	b := r.broker
+	if m, ok := b.(*memory); ok {
+		b = m.withTable(t, pool)
+	}
+	app, err := service.OpenOn(t.Context(), db, b, c)
 	testkit.Must(t, err)
 	service.Handle(app, r.topic, func(context.Context, string) error {
 		if !r.fixed.Load() {

@@ -27,7 +27,7 @@ func TestCommandsGiveNoAdviceForRabbitMQOnAnotherBroker(t *testing.T) {
 	const unasked = `1 queue of broker "nats", which the CLI cannot ask`
 
 	for _, got := range []result{
-		r.call("status").wants(exitLeft, "stock (nats) running ? 0 1+", unasked),
+		r.call("status").wants(exitLeft, "stock (nats) running ? 0 1", unasked),
 		r.call("dlq", "kinds").wants(exitDone, "stock (nats)", unasked),
 		r.call("dlq", "count").wants(exitDone, unasked),
 		r.call("dlq", "redrive", "1", "--dry-run").wants(exitDone, "not asked"),
@@ -41,7 +41,7 @@ func TestCommandsGiveNoAdviceForRabbitMQOnAnotherBroker(t *testing.T) {
 		}
 	}
 
-	r.call("status", "--amqp", testkit.NewVirtualHost(t)).wants(exitLeft, "running ? 0 1+", unasked)
+	r.call("status", "--amqp", testkit.NewVirtualHost(t)).wants(exitLeft, "running ? 0 1", unasked)
 	r.call("dlq", "collect", "dead:stock").wants(exitUsage, "On other brokers, only the service does this")
 	r.fixed.Store(true)
 	r.call("dlq", "redrive", "1", "--why", "edited").wants(exitDone, "1 sent")
@@ -78,8 +78,9 @@ func TestTheConsoleOfAServiceShowsWhatItsBrokerKnows(t *testing.T) {
 			ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))
 
 		text := strings.Join(strings.Fields(page.Body.String()), " ")
+		hasLetters := strings.Contains(want, "Dead letters")
 		if !strings.Contains(text, want) || strings.Contains(text, "unreachable") || strings.Contains(text, "there is no queue") ||
-			strings.Contains(text, "sekali dlq collect") || strings.Contains(text, "headline good") {
+			strings.Contains(text, "sekali dlq collect") || hasLetters && strings.Contains(text, "headline good") {
 			t.Errorf("want %q:\n%s", want, text)
 		}
 	}
@@ -137,7 +138,7 @@ func TestTheConsoleOfTheCLIHandsRedrivesOver(t *testing.T) {
 		text, _ := io.ReadAll(res.Body)
 		return string(text)
 	}
-	if text := shows(link, nil); !strings.Contains(text, "stock (nats)") || !strings.Contains(text, "<b>2 <small>or more") {
+	if text := shows(link, nil); !strings.Contains(text, "stock (nats)") || !strings.Contains(text, "<b>2</b>") {
 		t.Error(text)
 	}
 

@@ -179,7 +179,7 @@ func TestAnAbortedUpgradeFromRetryQueuesStrandsNothingUnseen(t *testing.T) {
 	l.failing.Store("8-placed", errNoItem)
 	l.send("8-placed")
 	testkit.Until(t, "the letter is in the broker", func() bool { return testkit.Depth(t, l.raw, "orders.dlq") == 1 })
-	c.call("dlq", "collect", "--until-empty").wants(exitDone)
+	c.call("dlq", "collect", "orders.dlq", "--until-empty").wants(exitDone)
 	l.failing.Clear()
 	l.call("dlq", "redrive", "2", "--why", "fixed").wants(exitUsage, "Give --amqp URL")
 	c.call("dlq", "redrive", "2", "--why", "fixed").wants(exitDone, "1 sent")

@@ -13,9 +13,12 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -40,12 +43,36 @@ func (r *rig) loseARetry(eventID func(string) string) *atomic.Int64 {
 
 	r.start().process(1)
 	r.stock.await("SELECT count(retry_at) FROM sekali_receipts", 1)
+	r.stock.await("SELECT count(*) FROM sekali_queued", 1)
 	r.loseAll(1)
 	testkit.Exec(r.t, r.stock.db, "DELETE FROM sekali_receipts")
 	fixed.Store(true)
 
 	return &effects
 }
+
+// moveToRetryQueue waits for n stored retries of a topic, and puts them into RabbitMQ, where an earlier release kept them.
+func (r *rig) moveToRetryQueue(topic string, n int) {
+	r.t.Helper()
+	ctx, b := r.t.Context(), r.config.Broker
+	queue := b.Queue(topic)
+	declarer, _ := broker.As[broker.Declarer](b)
+	testkit.Must(r.t, declarer.Declare(ctx, topic, queue))
+
+	r.stock.await("SELECT count(*) FROM sekali_queued", n)
+	table, err := queued.Open(ctx, r.stock.db)
+	testkit.Must(r.t, err)
+	_, err = queued.NewQueue(table, b.Name(), queue).Evict(ctx, func(row queued.Row) error {
+		ctx, metadata := letter.Held{Metadata: row.Message.Metadata, Delivery: row.AMQP}.Release(ctx, queue)
+		msg := message.NewMessageWithContext(ctx, row.Message.UUID, row.Message.Payload)
+		msg.Metadata = metadata
+		return b.ToQueues().PublishEach(ctx, rabbit.RetryQueue(queue, time.Hour), msg)[0]
+	})
+	testkit.Must(r.t, err)
+}
+
+// stored counts the retries and the uncollected dead letters.
+func (n *node) stored() int { return testkit.Count(n.t, n.db, "SELECT count(*) FROM sekali_queued") }
 
 func randomID(string) string { return rand.Text() }
 
@@ -100,8 +127,9 @@ func (b *lateReturns) Count(ctx context.Context, queue string) (broker.Count, er
 func TestALostEventInARetryQueueDoesNotRunBesideItsRepeat(t *testing.T) {
 	testkit.FullOnly(t)
 	r, move := rabbitRig(t)
-	r.config.Broker = &lateReturns{Broker: r.config.Broker}
 	effects := r.loseARetry(randomID)
+	r.moveToRetryQueue(reserved.Name, 1)
+	r.config.Broker = &lateReturns{Broker: r.config.Broker}
 	queue := r.config.Broker.Queue(reserved.Name)
 
 	r.recoveryTimesOut("--skip retries", queue+".retry.1h")
@@ -117,6 +145,7 @@ func TestARetryThatWasRepeatedUnderItsIDHoldsNoService(t *testing.T) {
 	testkit.FullOnly(t)
 	r, _ := rabbitRig(t)
 	r.loseARetry(nil)
+	r.moveToRetryQueue(reserved.Name, 1)
 	r.recoveryEnds(replay.Recovery{Wait: time.Minute}, true, "Recovered")
 
 	counter, _ := r.config.Broker.(broker.Counter)
@@ -129,6 +158,7 @@ func TestALostEventInADeadLetterQueueIsNamed(t *testing.T) {
 	testkit.FullOnly(t)
 	r, move := rabbitRig(t)
 	r.loseARetry(randomID)
+	r.moveToRetryQueue(reserved.Name, 1)
 	queue := r.config.Broker.Queue(reserved.Name)
 	move(queue+".retry.1h", queue+".dlq")
 
@@ -142,7 +172,7 @@ func TestALostEventAmongTheRetriesOfABackupIsWithheld(t *testing.T) {
 	r.loseARetry(randomID)
 
 	r.recoveryEnds(replay.Recovery{}, false, "withholds 1 event of the lost period")
-	if n := testkit.Count(t, r.stock.db, "SELECT count(*) FROM sekali_outbox_later"); n != 0 {
+	if n := r.stock.stored(); n != 0 {
 		t.Errorf("%d retries are left", n)
 	}
 }

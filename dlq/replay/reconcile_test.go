@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -106,32 +104,16 @@ func TestPrefetchedMessagesOfASlowOrPausedConsumerAreNotMissing(t *testing.T) {
 	r.lists(nil, 8)
 }
 
-// noCollector is a broker from which no one collects dead letters.
-type noCollector struct{ broker.Broker }
-
-func (b noCollector) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
-	sub, err := b.Broker.Subscriber(c)
-	if c.Queues {
-		sub = elsewhere{sub}
-	}
-
-	return sub, err
-}
-
-type elsewhere struct{ message.Subscriber }
-
-func (s elsewhere) Subscribe(ctx context.Context, queue string) (<-chan *message.Message, error) {
-	return s.Subscriber.Subscribe(ctx, queue+".elsewhere")
-}
-
 func TestRetriesAndUncollectedDeadLettersAreNotMissing(t *testing.T) {
 	r := newRig(t, "sqlite", uncounted)
-	r.stock.connect = func(service string) broker.Broker { return noCollector{r.connect(service)} }
 	r.start().setFail(func(_ context.Context, order string) error {
 		return map[string]error{"order-00001": errors.New("later"), "order-00002": inbox.Permanent(errors.New("never"))}[order]
 	})
 	r.place(2)
 	r.stock.await("SELECT count(*) FROM sekali_receipts", 2)
+	r.stock.await("SELECT count(*) FROM sekali_dead_letters", 1)
+	testkit.Until(t, "only the retry is stored", func() bool { return r.stock.stored() == 1 })
+	testkit.Exec(t, r.stock.db, "DELETE FROM sekali_dead_letters") // as if an earlier release had left it in the broker
 	r.pass(long)
 	r.process(1)
 	r.pass(long)
@@ -145,6 +127,8 @@ func TestARetryThatIsLeftDoesNotHideTheLostOnes(t *testing.T) {
 	r.start().setFail(func(context.Context, string) error { return inbox.RetryAfter(errors.New("later"), time.Hour) })
 	orders := r.place(3)
 	r.stock.await("SELECT count(*) FROM sekali_receipts", 3)
+	r.moveToRetryQueue(r.topic.Name, 3)
+	testkit.Exec(t, r.stock.db, "UPDATE sekali_consumers SET broker_traits = NULL") // as a consumer with retry queues records it
 	r.pass(long)
 
 	ch, queue := testkit.Channel(t, url), rabbit.RetryQueue(r.config.Broker.Queue(r.topic.Name), time.Hour)

@@ -75,7 +75,11 @@ func TestAConsumerThatRanWithoutTheSettingNeedsADeclaration(t *testing.T) {
 			r.refuses(replay.Options{}, "new IDs", "--intact", "--force")
 			b := r.config.Broker
 			r.config.Broker = nil
-			r.refuses(replay.Options{Intact: true}, "give the URL")
+			advice := "give the URL"
+			if name == "memory" { // it has no URL
+				advice = "does not have KeepSent"
+			}
+			r.refuses(replay.Options{Intact: true}, advice)
 			r.config.Broker = b
 			r.replays(replay.Options{Intact: true}, 2)
 			r.awaitClaims(2)

@@ -423,7 +423,7 @@ func TestRetriesFollowTheirConsumerToItsNewQueue(t *testing.T) {
 	}, service.Options{})
 	stop := s.start()
 	s.java.Send("queue://"+s.name, text("lamp"))
-	s.waitFor("sekali_outbox_later", 1)
+	s.waitFor("sekali_queued", 1)
 	stop()
 
 	queue, note := "Consumer.shop.VirtualTopic."+s.name, inbox.Note{Who: "test", Why: "fan-out", Stopped: true}
@@ -431,7 +431,7 @@ func TestRetriesFollowTheirConsumerToItsNewQueue(t *testing.T) {
 	testkit.Must(t, err)
 	_, err = s.Inbox().Change(t.Context(), queue, inbox.Change{Queue: new("/activemq/" + queue)}, note)
 	testkit.Must(t, err)
-	testkit.Exec(t, s.db, "UPDATE sekali_outbox_later SET send_at = now()")
+	testkit.Exec(t, s.db, "UPDATE sekali_queued SET due_at = now()")
 
 	s.open("", service.Config{PubSub: true})
 	service.Handle(s.App, service.Topic[order]{Name: s.name}, s.record, service.Options{})

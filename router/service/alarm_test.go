@@ -2,6 +2,7 @@ package service_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -16,6 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -74,6 +76,34 @@ func (f *flood) drains(n int64, alarm func(bool)) {
 	}
 }
 
+// leaves checks that all messages are settled under the alarm, as those of a service are, which needs no broker for that.
+func (f *flood) leaves(n int64) {
+	f.Helper()
+	until(f.T, "all messages are settled", func() bool { return f.done.Load() >= n && f.left.Load() >= n })
+	if done, left := f.done.Load(), f.left.Load(); done != n || left != n {
+		f.Errorf("%d messages ran and %d left, want %d each", done, left, n)
+	}
+}
+
+// router returns a router with retry queues. Its handler fails for good if the body is no JSON.
+func (f *flood) router(url string, c router.Config) *router.Router {
+	app := open(f.T, sqlite(f.T), service.InProcess, service.Config{Name: "shop", Hooks: f.hooks(), Logger: f.log.Logger()})
+	c.Topology = hourlyRetries().Topology
+	c.Logger = f.log.Logger()
+	r, err := router.New(url, app.Inbox(), c)
+	testkit.Must(f, err)
+
+	testkit.Must(f, r.Handle(f.topic.Name, func(msg *message.Message) error {
+		var body string
+		if err := json.Unmarshal(msg.Payload, &body); err != nil {
+			return inbox.Permanent(err)
+		}
+		return f.handle(msg.Context(), body)
+	}))
+
+	return r
+}
+
 func TestConsumersKeepDrainingUnderAnAlarm(t *testing.T) {
 	t.Parallel()
 	const later, broken = `"later"`, "{"
@@ -118,22 +148,37 @@ func TestConsumersKeepDrainingUnderAnAlarm(t *testing.T) {
 			f.fill(url, c.n, c.failing...)
 
 			alarm(true)
+			defer alarm(false)
 			start(t, app)
-			f.drains(int64(c.n), alarm)
+			f.leaves(int64(c.n))
+		})
+	}
+
+	for name, config := range map[string]router.Config{
+		"router":                {Concurrency: 4},
+		"router, one at a time": {Concurrency: 1},
+		"router, one lane":      {Concurrency: 4, OrderBy: func(*message.Message) string { return "lane" }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			const n = 20
+			f := &flood{T: t, topic: service.Topic[string]{Name: name}}
+			r := f.router(url, config)
+			f.fill(url, n, later, broken)
+
+			alarm(true)
+			defer testkit.Run(t, r.Run, nil)()
+			f.drains(n, alarm)
 		})
 	}
 
 	t.Run("a shutdown", func(t *testing.T) {
 		f := &flood{T: t, topic: service.Topic[string]{Name: "shutdown"}}
-		c := service.Config{Name: "shop", Router: hourlyRetries(), Logger: f.log.Logger()}
-		c.Router.CloseTimeout = 5 * time.Second
-		app := open(t, sqlite(t), url, c)
-		service.Handle(app, f.topic, f.handle, service.Options{Concurrency: 4})
+		r := f.router(url, router.Config{Concurrency: 4, CloseTimeout: 5 * time.Second})
 		f.fill(url, 2, later)
 
 		alarm(true)
 		defer alarm(false)
-		stop := start(t, app)
+		stop := testkit.Run(t, r.Run, nil)
 		f.log.Line(t, "accepts no messages")
 		until(t, "the good ones ran", func() bool { return f.done.Load() == 2 })
 		stop() // Run fails if a handler outlasts CloseTimeout

@@ -130,7 +130,7 @@ func TestACeleryTaskWaitsForItsETA(t *testing.T) {
 		}
 	}
 	countdown(time.Hour, later)
-	until(t, "the tasks wait", func() bool { return count(t, e.db, "sekali_outbox_later") == 3*later })
+	until(t, "the tasks wait", func() bool { return count(t, e.db, "sekali_queued") == 3*later })
 
 	countdown(200*time.Millisecond, 1)
 	e.ends(0, "early: false", "early: false", "early: false")

@@ -70,7 +70,7 @@ func TestMessagesSkipWatermillsRouterButHaveItsNames(t *testing.T) {
 	for _, queue := range []string{"one", "many"} {
 		p := amqp.Publishing{MessageId: "1", Body: []byte(`"text"`)}
 		testkit.Must(t, testkit.Channel(t, url).PublishWithContext(t.Context(), "", queue, false, false, p))
-		if got, want := <-seen, queue+" "+queue+" rabbit.Subscriber false"; got != want {
+		if got, want := <-seen, queue+" "+queue+" tablequeue.directSubscriber false"; got != want {
 			t.Errorf("handler, topic, subscriber, and whether Watermill called: %q, want %q", got, want)
 		}
 	}

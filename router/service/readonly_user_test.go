@@ -7,37 +7,51 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 var behindTheFailure = []string{"1", "2", "3", "4", "5"}
 
-func TestARetryThatTheUserMayNotPublishHoldsUpNoOtherMessage(t *testing.T) {
+func TestARetryThatTheUserMayNotPublishHoldsUpNoOtherMessageOfARouter(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	owner := testkit.NewVirtualHost(t)
 	ch := testkit.Channel(t, owner)
 	testkit.Declare(t, ch, nil, "orders", "orders.dlq", "orders.retry.1h")
 
-	c := service.Config{Name: "stock", NoDeclare: true}
-	c.Router.Stack.Delays = []time.Duration{time.Hour}
-	stock := listen(t, testkit.NewUser(t, owner, "^$", "^$", ".*"), c, "orders")
-	stop := start(t, stock.App)
+	var log testkit.Log
+	c := router.Config{Logger: log.Logger()}
+	c.Stack.Delays = []time.Duration{time.Hour}
+	_, box := testinbox.New(t, "sqlite")
+	stock, err := router.New(testkit.NewUser(t, owner, "^$", "^$", ".*"), box, c)
+	testkit.Must(t, err)
+
+	got := &listener{t: t, bodies: make(chan string, len(behindTheFailure))}
+	testkit.Must(t, stock.Handle("orders", func(msg *message.Message) error {
+		if string(msg.Payload) == "later" {
+			return inbox.RetryAfter(errors.New("not yet"), time.Hour)
+		}
+		got.bodies <- string(msg.Payload)
+		return nil
+	}))
+	stop := testkit.Run(t, stock.Run, stock.Watermill().Running())
 
 	began := time.Now()
 	publishTo(t, ch, "", "orders", "later")
 	for _, body := range behindTheFailure {
 		publishTo(t, ch, "", "orders", body)
 	}
-	stock.gets(behindTheFailure...)
+	got.gets(behindTheFailure...)
 	t.Logf("done after %s", time.Since(began))
 
-	stock.log.Line(t, "could not be published", "write permission on")
+	log.Line(t, "could not be published", "write permission on")
 	testkit.Poll(time.Minute, func() bool { return stock.Ready() != nil })
 	testkit.Says(t, fmt.Sprint(stock.Ready()), `write permission on "amq.default"`)
 

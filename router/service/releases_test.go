@@ -90,9 +90,10 @@ func (d *deploy) publish(app *service.App, topic service.Topic[Order], n int) {
 
 func (d *deploy) letters() int { return count(d.t, d.db.Pool, "sekali_dead_letters") }
 
-// settled reports that no message is left in the outbox, which is the queue of service.InProcess.
+// settled reports that no message is left in the outbox, which is the queue of service.InProcess, or among the retries
+// and uncollected letters.
 func (d *deploy) settled() bool {
-	const left = "SELECT (SELECT count(*) FROM sekali_outbox) + (SELECT count(*) FROM sekali_outbox_later)"
+	const left = "SELECT (SELECT count(*) FROM sekali_outbox) + (SELECT count(*) FROM sekali_queued)"
 	return testkit.Count(d.t, d.db.Pool, left) == 0
 }
 

@@ -2,6 +2,7 @@ package service_test
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"slices"
@@ -28,6 +29,7 @@ type listener struct {
 	*service.App
 
 	t      *testing.T
+	db     *sql.DB
 	log    testkit.Log
 	bodies chan string
 }
@@ -37,7 +39,9 @@ func listen(t *testing.T, url string, c service.Config, topics ...string) *liste
 	if c.Logger, c.Keep = l.log.Logger(), service.Day; !c.NoDeclare {
 		c.Router.Topology = hourlyRetries().Topology
 	}
-	l.App = open(t, sqlite(t), url, c)
+	db := sqlite(t)
+	l.db = db.Pool
+	l.App = open(t, db, url, c)
 
 	for _, topic := range topics {
 		service.Handle(l.App, service.Topic[[]byte]{Name: topic}, func(_ context.Context, body []byte) error {
@@ -118,7 +122,7 @@ func TestDeletedQueuesAndExchangesAreDeclaredAgain(t *testing.T) {
 	start(t, stock.App)
 
 	awaitCollectors(t, ch, "idle_stock.dlq", "busy_stock.dlq")
-	deleteQueues(t, ch, "idle_stock.dlq", "idle_stock.retry.1h", "busy_stock.dlq", "busy_stock.retry.1h", "main_stock")
+	deleteQueues(t, ch, "idle_stock.dlq", "busy_stock.dlq", "main_stock")
 	testkit.Must(t, ch.ExchangeDelete("exchange", false, false))
 	testkit.Must(t, ch.QueueUnbind("binding_stock", "", "binding", nil))
 
@@ -128,7 +132,7 @@ func TestDeletedQueuesAndExchangesAreDeclaredAgain(t *testing.T) {
 		send(t, stock.App, topic, "arrives")
 	}
 
-	for _, queue := range []string{"idle_stock.dlq", "idle_stock.retry.1h"} {
+	for _, queue := range []string{"idle_stock.dlq", "busy_stock.dlq"} {
 		if !testkit.Poll(time.Minute, func() bool { return queueExists(t, conn, queue) }) {
 			t.Fatalf("%s was not declared again, and Ready is %v", queue, stock.Ready())
 		}
@@ -136,7 +140,7 @@ func TestDeletedQueuesAndExchangesAreDeclaredAgain(t *testing.T) {
 	stock.gets("arrives", "arrives", "arrives")
 
 	stock.log.Line(t, "became a dead letter", "never")
-	if n := testkit.Depth(t, ch, "busy_stock.retry.1h"); n != 1 || stock.log.Count("could not be published") > 0 {
+	if n := count(t, stock.db, "sekali_queued WHERE topic = 'busy_stock'"); n != 1 || stock.log.Count("could not be published") > 0 {
 		t.Errorf("%d retries wait, want 1 without a failed publish:\n%s", n, &stock.log)
 	}
 	until(t, "it is ready", func() bool { return stock.Ready() == nil })
@@ -147,21 +151,20 @@ func TestWithNoDeclareReadyNamesWhatWasDeleted(t *testing.T) {
 	url := testkit.NewVirtualHost(t)
 	ch := testkit.Channel(t, url)
 	declare := func() {
-		testkit.Declare(t, ch, nil, "orders_stock", "graveyard", "orders_stock.retry.1h")
+		testkit.Declare(t, ch, nil, "orders_stock", "graveyard")
 		testkit.Must(t, ch.ExchangeDeclare("orders", "fanout", true, false, false, false, nil))
 	}
 	declare()
 
 	c := service.Config{Name: "stock", PubSub: true, NoDeclare: true}
-	c.Router.Stack.Delays = []time.Duration{time.Hour}
 	c.Router.Stack.DeadLetterTopic = func(string) string { return "graveyard" }
 	stock := listen(t, url, c, "orders")
 	start(t, stock.App)
 	awaitCollectors(t, ch, "graveyard")
 
-	deleteQueues(t, ch, "orders_stock", "graveyard", "orders_stock.retry.1h")
+	deleteQueues(t, ch, "orders_stock", "graveyard")
 	testkit.Must(t, ch.ExchangeDelete("orders", false, false))
-	for _, name := range []string{`queue "graveyard"`, `queue "orders_stock.retry.1h"`, `queue "orders_stock"`, `exchange "orders"`} {
+	for _, name := range []string{`queue "orders_stock"`, `exchange "orders"`} {
 		if !testkit.Poll(time.Minute, func() bool { return strings.Contains(fmt.Sprint(stock.Ready()), name) }) {
 			t.Fatalf("Ready does not name %s: %v", name, stock.Ready())
 		}

@@ -13,8 +13,8 @@ const EmptiedWarning = "Sekali's tables were emptied, as by a test's reset or a 
 
 // bookkeeping lists the tables without data of messages. An idle service fills them again while it stops.
 var bookkeeping = []string{
-	recordTable, "sekali_actions", "sekali_crashes", "sekali_history", "sekali_instances", "sekali_outbox_relay",
-	"sekali_outbox_topics", "sekali_processes", "sekali_turns",
+	recordTable, "sekali_actions", "sekali_crashes", "sekali_history", "sekali_instances", "sekali_lane_locks",
+	"sekali_outbox_relay", "sekali_outbox_topics", "sekali_processes", "sekali_turns",
 }
 
 // FilledTable returns a table of any component that has data, or "" if there is none. db must come from Tables.Open.

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -19,17 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router/service"
 )
-
-// delaying holds nothing back.
-type delaying struct{ broker.Broker }
-
-func (delaying) Delays(_ context.Context, _ string, wanted []time.Duration) ([]time.Duration, error) {
-	return wanted, nil
-}
-
-func (d delaying) Delay(ctx context.Context, queue string, msg *message.Message, _ time.Duration) error {
-	return d.ToQueues().PublishEach(ctx, queue, msg)[0]
-}
 
 // failsTwice fails the first delivery, and its retry for good.
 func failsTwice(repaired *atomic.Bool) func(context.Context, string) error {
@@ -47,37 +35,30 @@ func failsTwice(repaired *atomic.Bool) func(context.Context, string) error {
 }
 
 func TestCopiesArriveWithTheirFirstIdentity(t *testing.T) {
-	for name, wrap := range map[string]func(broker.Broker) broker.Broker{
-		"outbox":  func(b broker.Broker) broker.Broker { return b },
-		"delayer": func(b broker.Broker) broker.Broker { return delaying{b} },
-	} {
-		t.Run(name, func(t *testing.T) {
-			const uuid = "ID:a/b 1"
-			r, repaired := newRig(t, wrap), new(atomic.Bool)
-			service.Handle(r.App, orders, failsTwice(repaired), service.Options{})
-			r.start()
+	const uuid = "ID:a/b 1"
+	r, repaired := newRig(t), new(atomic.Bool)
+	service.Handle(r.App, orders, failsTwice(repaired), service.Options{})
+	r.start()
 
-			original := event(uuid, "apple", "CC", "ops", wire.MetadataCorrelation, "order-7")
-			r.publish(original)
-			l := r.letter()
-			if l.Key != uuid || l.Message.UUID != uuid || l.Attempts != 2 || l.Message.Properties.CorrelationID != "order-7" {
-				t.Fatalf("the letter has the key %q and %d attempts: %+v", l.Key, l.Attempts, l.Message)
-			}
-
-			// The redrive gets the transport's own publisher, and meets an outage.
-			repaired.Store(true)
-			r.server.Stop()
-			run, err := r.Letters().Redrive(t.Context(), startsAfterFailure{r.broker.ToQueues(), r.server.Start},
-				dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
-			if err != nil || run.Sent != 1 {
-				t.Fatalf("redrive: %+v, %v", run, err)
-			}
-			r.settled(uuid, inbox.Processed)
-
-			r.publish(original)
-			r.settled(uuid, inbox.Duplicate)
-		})
+	original := event(uuid, "apple", "CC", "ops", wire.MetadataCorrelation, "order-7")
+	r.publish(original)
+	l := r.letter()
+	if l.Key != uuid || l.Message.UUID != uuid || l.Attempts != 2 || l.Message.Properties.CorrelationID != "order-7" {
+		t.Fatalf("the letter has the key %q and %d attempts: %+v", l.Key, l.Attempts, l.Message)
 	}
+
+	// The redrive gets the transport's own publisher, and meets an outage.
+	repaired.Store(true)
+	r.server.Stop()
+	run, err := r.Letters().Redrive(t.Context(), startsAfterFailure{r.broker.ToQueues(), r.server.Start},
+		dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
+	if err != nil || run.Sent != 1 {
+		t.Fatalf("redrive: %+v, %v", run, err)
+	}
+	r.settled(uuid, inbox.Processed)
+
+	r.publish(original)
+	r.settled(uuid, inbox.Duplicate)
 }
 
 type startsAfterFailure struct {
@@ -98,16 +79,24 @@ func (p startsAfterFailure) PublishEach(ctx context.Context, queue string, msgs 
 // One that took over the key would be skipped as a duplicate.
 func TestNewMessageWithTheMetadataOfACopyIsNew(t *testing.T) {
 	r, seen := newRig(t), make(chan message.Metadata, 9)
+	var repaired atomic.Bool
 	service.Handle(r.App, orders, func(ctx context.Context, _ string) error {
 		if service.Metadata(ctx)[wire.HeaderAttempt] == "" {
 			return errors.New("not yet")
 		}
 		seen <- maps.Clone(service.Metadata(ctx))
+		if !repaired.Load() {
+			return inbox.Permanent(errors.New("no such item"))
+		}
 		return nil
 	}, service.Options{})
 	r.start()
 
 	r.publish(event("1", "apple", "JMSMessageID", "1", wire.HeaderKey, wire.GivenKey(queue, "given")))
+	r.letter()
+	repaired.Store(true)
+	_, err := r.Letters().Redrive(t.Context(), r.broker.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
+	testkit.Must(t, err)
 	r.settled("given", inbox.Processed)
 
 	for uuid, metadata := range map[string]message.Metadata{
@@ -185,14 +174,7 @@ func TestUnstorableLetterIsPutAside(t *testing.T) {
 	letter := event("1", "apple", wire.HeaderQueue, "no\x00name", wire.HeaderReason, "broken")
 	testkit.Must(t, r.broker.ToQueues().PublishEach(t.Context(), queue+".dlq", letter)[0])
 
-	sub, err := r.broker.Subscriber(broker.SubscriberConfig{Queues: true})
-	testkit.Must(t, err)
-	defer sub.Close()
-	aside, err := sub.Subscribe(t.Context(), queue+".dlq"+wire.Unstorable)
-	testkit.Must(t, err)
-
-	got := receive(t, aside)
-	if got.Ack(); got.UUID != "1" {
-		t.Errorf("it has the UUID %q", got.UUID)
-	}
+	testkit.Until(t, "it is aside", func() bool {
+		return testkit.Count(t, r.db, "SELECT count(*) FROM sekali_queued WHERE uuid = '1' AND topic LIKE '%.dlq.unstorable'") == 1
+	})
 }

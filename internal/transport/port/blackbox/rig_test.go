@@ -38,13 +38,10 @@ type rig struct {
 	events chan inbox.Event
 }
 
-func newRig(t *testing.T, wrap ...func(broker.Broker) broker.Broker) *rig {
+func newRig(t *testing.T) *rig {
 	t.Helper()
 	r := &rig{t: t, server: memorybroker.New(memorybroker.Faults{DropsKnownCopies: true}), events: make(chan inbox.Event, 100)}
 	r.broker = r.server.Connect("stock")
-	for _, fn := range wrap {
-		r.broker = fn(r.broker)
-	}
 
 	r.db = testkit.Pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "stock.db")))
 	var err error
