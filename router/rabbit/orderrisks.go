@@ -33,9 +33,9 @@ func (s *subscription) warnOfOrderRisks(ctx context.Context) {
 		s.log.WarnContext(ctx, "the queue has x-max-priority, so an urgent message overtakes the earlier ones of its lane: "+
 			"give all messages of a lane the same priority")
 	}
-	if (declaration{quorum: args}).hasLowLimit() {
-		s.log.WarnContext(ctx, "the queue has an x-delivery-limit below 10, and each stop or crash returns the prefetched "+
-			"messages, so the broker can take one out of its lane: use a queue with a higher limit")
+	if limit, declared := (declaration{quorum: args}).deliveryLimit(); declared && limit >= 0 && limit <= suspectReturns {
+		s.log.WarnContext(ctx, "the queue has an x-delivery-limit below 3, so the broker can drop a returned message "+
+			"before it has moved to the database: use a queue with a higher limit")
 	}
 	if !singleActive && args["x-queue-type"] == "quorum" {
 		s.log.InfoContext(ctx, "the queue has no x-single-active-consumer, so its lanes keep their order through failures of "+

@@ -153,7 +153,7 @@ func (s *subscription) storeAtStop(ses *session) {
 	}
 }
 
-// awaitAnswers reports whether all taken deliveries are settled or given back. It is false if the broker does not answer.
+// awaitAnswers reports whether the session is done with all taken deliveries. It is false if the broker does not answer.
 func awaitAnswers(ses *session) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), stopGrace)
 	defer cancel()

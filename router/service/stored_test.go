@@ -368,7 +368,7 @@ func TestTheStartNamesWhatCanReorderMessages(t *testing.T) {
 		options service.Options
 	}{
 		"x-max-priority":                       {amqp.Table{"x-max-priority": 5}, byOrder},
-		"x-delivery-limit below 10":            {amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 3}, byOrder},
+		"x-delivery-limit below 3":             {amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 2}, byOrder},
 		"not through the loss of a broker":     {amqp.Table{"x-queue-type": "quorum"}, byOrder},
 		"every instance runs stored retries: ": {amqp.Table{"x-single-active-consumer": true}, service.Options{Concurrency: 1}},
 	} {

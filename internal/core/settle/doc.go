@@ -35,6 +35,7 @@
 // messages below that limit, with watcher.go, suspension.go and renewal.go in router/rabbit. A suspension closes the
 // consumer's channel, and a renewal replaces a message with a confirmed copy. Each cause of a return has its protection:
 //
+//   - A service moves returned messages to its table, so they need no renewal, see returned.go in router/rabbit.
 //   - After a failed write, the dead letter collector repeats the write, and then suspends or renews.
 //   - At a stop, the collector stores its prefetched letters. It renews a letter with any delivery count instead of
 //     returning it, because RabbitMQ 4.3 keeps the count that the message had when it died.
@@ -44,7 +45,8 @@
 //   - A prefetch that narrows for a suspected crash renews the prefetched messages. One that narrows for slow handlers keeps
 //     the redelivered messages.
 //   - While a recovery holds the consumer, a message near its limit is deferred, so that restarts do not drop it.
-//   - On Artemis and ActiveMQ, a nack stays in the process, and the service collects what the broker gives up.
+//   - On Artemis and ActiveMQ, a nack stays in the process, a stop counts no attempt, and the service collects what the
+//     broker gives up.
 //
 // A suspended consumer probes the database to learn when it can work again. The probe writes a heartbeat and no claim,
 // because a Begin hook may need a message's tenant. Closing the channel returns the messages in their order, also on

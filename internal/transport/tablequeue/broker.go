@@ -39,7 +39,8 @@
 //
 // stored.go and stored_subscriber.go in router/rabbit connect RabbitMQ to the table. A row keeps the typed headers, the
 // properties, the exchange and the routing key, so a retry has the key and the fingerprint of its first delivery.
-// keylanes.go reads a message's lane, and router/rabbit/turn.go decides which instance reads a queue with lanes.
+// keylanes.go reads a message's lane, and router/rabbit/turn.go decides which instance reads a queue with lanes. returned.go
+// stores the messages that a quorum queue has taken back, before its delivery limit drops them.
 //
 // A consumer with lanes never nacks a message and never changes its prefetch, because a quorum queue would then return
 // messages in another order. At its end, it closes its channel first, and then releases its lease.

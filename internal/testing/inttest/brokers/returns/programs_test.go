@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
@@ -95,6 +96,31 @@ func asService(ctx context.Context, s *shop, db *sql.DB, started func(func() err
 	return app.Stop(context.Background())
 }
 
+// asRouter has no table, so it protects its messages only by leaving the queue, and by renewals.
+func asRouter(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
+	box, err := s.openInbox(ctx, db)
+	if err != nil {
+		return err
+	}
+	r, err := router.New(s.tap.URL, box, router.Config{Concurrency: s.concurrency, Logger: s.log.Logger()})
+	if err != nil {
+		return err
+	}
+	err = r.Handle(orders, func(msg *message.Message) error { return book(msg.Context(), string(msg.Payload)) })
+	if err != nil {
+		return err
+	}
+
+	go func() {
+		select {
+		case <-r.Watermill().Running():
+			started(r.Ready)
+		case <-ctx.Done():
+		}
+	}()
+	return r.Run(ctx)
+}
+
 // asApplication is a Watermill application on package sekaliamqp. All its messages have one lane.
 func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
@@ -116,11 +142,11 @@ func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func()
 	}
 	defer subscriber.Close()
 
-	router, err := app.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	mill, err := app.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	if err != nil {
 		return err
 	}
-	router.AddConsumerHandler(orders, orders, subscriber, func(msg *message.Message) error {
+	mill.AddConsumerHandler(orders, orders, subscriber, func(msg *message.Message) error {
 		return book(msg.Context(), string(msg.Payload))
 	})
 	if err := app.Start(ctx); err != nil {
@@ -246,14 +272,14 @@ func asCollector(ctx context.Context, s *shop, db *sql.DB, started func(func() e
 	}
 	defer sub.Close()
 
-	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	if err != nil {
 		return err
 	}
-	router.AddConsumerHandler("letters", deadLetters, sub, letters.Collector(dlq.CollectorConfig{}))
+	mill.AddConsumerHandler("letters", deadLetters, sub, letters.Collector(dlq.CollectorConfig{}))
 	go func() {
-		<-router.Running()
+		<-mill.Running()
 		started(conn.Ready)
 	}()
-	return router.Run(ctx)
+	return mill.Run(ctx)
 }

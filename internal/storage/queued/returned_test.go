@@ -1,0 +1,64 @@
+package queued_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+)
+
+func TestReturnedMessagesJoinTheEndOfTheirLane(t *testing.T) {
+	t.Parallel()
+	eachFault(t, func(t *testing.T, u *faultyQueue) {
+		u.add("a1")
+		testkit.Must(t, u.PutReturned(t.Context(), rows("a2", "a3")...))
+		_, _ = u.wantAllOrNothing("a1 (a2) (a3) b1@no one (b2)", func() error {
+			return u.PutReturned(t.Context(), rows("b1", "b2")...)
+		})
+	})
+}
+
+func TestReturnedMessagesStayAbandonedAndInOrderThroughARelease(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		ctx := t.Context()
+		pool, _ := testinbox.New(t, database)
+		testkit.Must(t, queued.Tables.Migrate(ctx, pool))
+		db, err := queued.Open(ctx, pool)
+		testkit.Must(t, err)
+		orders := queued.NewQueue(db, "rabbitmq", "orders")
+
+		if hasAbandoned, err := orders.CheckRoom(ctx); hasAbandoned || err != nil {
+			t.Fatalf("the empty queue has abandoned rows: %t, %v", hasAbandoned, err)
+		}
+		want := []string{"1", "2", "3"}
+		for _, row := range rows(want...) {
+			row.Lane = ""
+			testkit.Must(t, orders.PutReturned(ctx, row))
+		}
+
+		ada := queued.Holder{Queue: orders, Name: "ada"}
+		pages, err := ada.Exchange(ctx, nil, queued.Demand{Pages: 2})
+		testkit.Must(t, err)
+		testkit.Must(t, ada.Release(ctx, pages))
+		if hasAbandoned, err := orders.CheckRoom(ctx); !hasAbandoned || err != nil {
+			t.Fatalf("the queue has abandoned rows: %t, %v", hasAbandoned, err)
+		}
+
+		pages, err = queued.Holder{Queue: orders, Name: "bob"}.Exchange(ctx, nil, queued.Demand{Pages: 10})
+		testkit.Must(t, err)
+		var got []string
+		for _, page := range pages {
+			if page.Abandoned {
+				got = append(got, page.Message.UUID)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("the abandoned rows are %v, want %v", got, want)
+		}
+		if n := testkit.Count(t, pool, "SELECT count(*) FROM sekali_queued"); n != len(want) {
+			t.Errorf("the table has %d rows, so CheckRoom has left some", n)
+		}
+	})
+}
