@@ -6,9 +6,12 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -18,6 +21,17 @@ func (o *orderedDesk) put(queue, group string, number int64) {
 		"event_id": group + "/moved", "sekali_group": group, "sekali_number": number,
 		"x-death": []any{amqp.Table{"queue": orderedConsumer, "reason": "delivery_limit"}},
 	}}))
+}
+
+// storeRetry lets a message wait for an hour, of which its group has no note.
+func (o *orderedDesk) storeRetry() {
+	uri, err := amqp.ParseURI(o.url)
+	o.must(err)
+	table, err := queued.Open(o.t.Context(), o.db)
+	o.must(err)
+
+	retry := queued.Row{Message: message.NewMessage("retried", nil)}
+	o.must(queued.NewQueue(table, uri.Vhost, orderedConsumer).Put(o.t.Context(), time.Hour, retry))
 }
 
 func TestAMessageThatCanStillComeIsNotSkipped(t *testing.T) {
@@ -47,9 +61,7 @@ func TestAMessageThatCanStillComeIsNotSkipped(t *testing.T) {
 	o.call("dlq", "show", "2").wants(exitDone, "sekali order skip orders.changes killed 2")
 	skip("killed 2").wants(exitDone)
 
-	o.declare(orderedConsumer + ".retry.1h") // an earlier release has left it
-	o.put(orderedConsumer+".retry.1h", "retried", 2)
-	o.until("it waits for its retry", func() bool { return o.depth(orderedConsumer+".retry.1h") == 1 })
+	o.storeRetry()
 	o.call("order", "list").wants(exitDone, "1 message for a retry")
 	skip("retried 2").wants(exitUsage, "retry", "--yes")
 	web := form("web")
@@ -61,6 +73,7 @@ func TestAMessageThatCanStillComeIsNotSkipped(t *testing.T) {
 	o.holds(2, 2)
 
 	o.halt()
+	o.exec("DELETE FROM sekali_queued")
 	o.put(orderedConsumer+".dlq", "uncollected", 2)
 	o.until("it is in the dead letter queue", func() bool { return o.depth(orderedConsumer+".dlq") == 1 })
 	skip("uncollected 2 --yes").wants(exitFailed, "uncollected dead letter", "sekali dlq collect")

@@ -15,6 +15,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
 
@@ -86,6 +88,7 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 	brokerErr := err
 
 	letters := make(map[[2]string][]missingIn) // by database and consumer
+	stored := make(map[[2]string]int64)
 	for i := range gaps {
 		g := &gaps[i]
 		at := slices.IndexFunc(s.Databases, func(d system.Database) bool { return d.Name == g.Database && d.Order != nil })
@@ -95,6 +98,9 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 
 		store, owner := s.Databases[at].Order, [2]string{g.Database, g.Consumer}
 		if _, read := letters[owner]; !read {
+			if stored[owner], err = countStored(ctx, s.Databases[at], g.Consumer); err != nil {
+				return last, s.Databases[at].Explained(err)
+			}
 			if letters[owner], err = missing(ctx, s.Of(g.Database), store, g.Consumer); err != nil {
 				return last, err
 			}
@@ -105,12 +111,42 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 		}
 
 		last = InBrokerOf(queues, g.Consumer, brokerErr)
+		last.retrying += stored[owner]
 		if !g.explain(letters[owner], progress) && !g.Due() && g.Doubt == nil {
 			g.Doubt = last.Doubt()
 		}
 	}
 
 	return last, nil
+}
+
+// maxStored limits the count of a consumer's stored messages. One is enough for a doubt.
+const maxStored = 5000
+
+// countStored counts the retries of a consumer in its database, and the messages that wait behind them.
+func countStored(ctx context.Context, d system.Database, consumer string) (n int64, err error) {
+	if d.Link == nil {
+		return 0, nil
+	}
+	hasTable, err := queued.Beside(ctx, d.Link.Outbox)
+	if err != nil || !hasTable {
+		return 0, err
+	}
+	registered, _, err := d.Inbox.Consumer(ctx, consumer)
+	if err != nil {
+		return 0, err
+	}
+
+	host, queue := wire.SplitQueueName(registered.Queue)
+	err = d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+		for _, t := range queued.SummarizeFirst(q, maxStored) {
+			if t.Queue == queue && slices.Contains(queues.TableBrokers(host), t.Broker) {
+				n = t.Rows - t.Holds
+			}
+		}
+	})
+
+	return n, err
 }
 
 // missingIn is a dead letter that a group lacks, with the label of its table.
