@@ -110,7 +110,7 @@ func (q *tx) newSuffix(l *Letter) string {
 func (q *tx) unedited(l *Letter) (_ *Message, bodyPrint []byte) {
 	var envelope, body []byte
 	if q.One([]any{&envelope, &body}, "SELECT envelope, body FROM sekali_letter_originals WHERE letter_id = ? ORDER BY id LIMIT 1", l.ID) {
-		bodyPrint = inbox.Fingerprint(body)
+		bodyPrint = inbox.Fingerprint(q.wholeBody(l.ID, envelope, body))
 	} else {
 		envelope, bodyPrint = q.envelope(l.ID, nil), l.bodyPrint
 	}

@@ -150,8 +150,16 @@ func (q *tx) edit(l *Letter, e Edit, n Note, to editTarget) (changed bool, err e
 		return false, nil
 	}
 
-	q.Exec("INSERT INTO sekali_letter_originals (letter_id, message_key, queue, envelope, body) VALUES (?, ?, ?, ?, ?)",
-		l.ID, l.Key, l.Queue, before, notNil(l.Message.Body))
+	original := []field{
+		{"letter_id", l.ID}, {"message_key", l.Key}, {"queue", l.Queue}, {"envelope", before}, {"body", notNil(l.Message.Body)},
+	}
+	q.writeWithBody(original, func(stored []field) int64 {
+		statement, args := insertion("sekali_letter_originals", stored)
+		q.Exec(statement, args...)
+
+		return l.ID
+	})
+
 	event := Event{Letter: l.ID, What: "edited", State: l.State, Who: n.Who, Why: n.Why, Text: e.String()}
 	fields := append(d.facts(), []field{
 		{"queue", d.Queue}, {"virtual_host", d.VirtualHost}, {"consumer_name", d.Consumer}, {"body_print", d.bodyPrint},
@@ -305,6 +313,7 @@ func (l privateLetters) Original(ctx context.Context, id int64) (queue string, m
 	found := false
 	err = l.read(ctx, func(q *tx) {
 		found = q.One([]any{&queue, &envelope, &body}, "SELECT queue, envelope, body FROM sekali_letter_originals WHERE letter_id = ? ORDER BY id LIMIT 1", id)
+		body = q.wholeBody(id, envelope, body)
 	})
 	if err == nil && !found {
 		err = letter.ErrNotEdited

@@ -25,11 +25,12 @@ func (q *tx) pastVersions(l *Letter) (all []pastVersion) {
 	// which it appears first.
 	describedBody := make(map[string][]byte)
 
-	q.Each(func(scan func(...any)) {
+	for _, id := range q.selectIDs("SELECT id FROM sekali_letter_originals WHERE letter_id = ? ORDER BY id", l.ID) {
 		past := &death{Letter: *l}
 		var envelope, body []byte
-		scan(&past.Key, &past.Queue, &envelope, &body)
-		past.Message = readable(envelope, body)
+		q.One([]any{&past.Key, &past.Queue, &envelope, &body},
+			"SELECT message_key, queue, envelope, body FROM sekali_letter_originals WHERE id = ?", id)
+		past.Message = readable(envelope, q.wholeBody(l.ID, envelope, body))
 		past.readPrints()
 
 		written := past.Message.header(wire.HeaderFingerprint)
@@ -45,7 +46,7 @@ func (q *tx) pastVersions(l *Letter) (all []pastVersion) {
 			v.consumer = past.Message.consumerName()
 		}
 		all = append(all, v)
-	}, "SELECT message_key, queue, envelope, body FROM sekali_letter_originals WHERE letter_id = ? ORDER BY id", l.ID)
+	}
 
 	return all
 }

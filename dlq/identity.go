@@ -78,7 +78,7 @@ func (q *tx) arrival(l *Letter, c *registered) arrival {
 		return a
 	}
 
-	first.Message = readable(envelope, body)
+	first.Message = readable(envelope, q.wholeBody(l.ID, envelope, body))
 	first.readPrints()
 	if c != nil && (first.Key == "" || first.Queue != l.Queue && !first.hasKeyOf(c)) { // a copy gets its key by the present rule
 		first.Key, _ = c.keyOf(first)

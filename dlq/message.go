@@ -25,6 +25,7 @@ func (m *Message) encode() ([]byte, error) {
 
 // decodeMessage reads what encode wrote.
 func decodeMessage(b []byte) (*Message, error) {
+	b, _, _ = cutSplit(b)
 	if len(b) == 0 || b[0] != encodingVersion {
 		return nil, errors.New("the stored message is damaged, or of a later version than this program")
 	}

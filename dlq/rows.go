@@ -25,6 +25,7 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 		columns = append(columns, q.Time(column))
 	}
 	columns = append(columns, []string{"envelope", "body"}[:p]...)
+	envelopes := make(map[*Letter][]byte) // of the letters whose bodies were read
 	q.Each(func(scan func(...any)) {
 		l := &Letter{}
 		var now time.Time
@@ -35,6 +36,7 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 			sqldb.Micros{Into: &l.sentAt}, sqldb.Micros{Into: &l.FirstFailure}, sqldb.Micros{Into: &l.DiedAt}, sqldb.Micros{Into: &l.ClaimedAt}, sqldb.Micros{Into: &l.CollectedAt}, sqldb.Micros{Into: &l.ChangedAt}, sqldb.Micros{Into: &now},
 		}
 		scan(append(into, []any{&envelope, &body}[:p]...)...)
+		l.bodyPrint = unmarkedPrint(l.bodyPrint)
 		l.Error, l.Shape = masked(l.Error, l.Shape, l.Key)
 		l.Age = max(0, now.Sub(l.died()))
 		letters = append(letters, l)
@@ -47,7 +49,15 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 		}
 		l.Message.Body = body
 		l.readFirstError()
+		if p == withBody {
+			envelopes[l] = envelope
+		}
 	}, "SELECT "+strings.Join(columns, ", ")+" FROM sekali_dead_letters"+where, args...)
+
+	for l, envelope := range envelopes {
+		l.Message.Body = q.wholeBody(l.ID, envelope, l.Message.Body)
+	}
+
 	return letters
 }
 

@@ -168,11 +168,16 @@ func (s *search) candidates(q *tx) (ids []int64) {
 func (l privateLetters) Peek(ctx context.Context, id int64, limit int) (found *Letter, err error) {
 	defer explainf(&err, "get letter %d", id)
 
-	start := fmt.Sprintf("SELECT substr(body, 1, %d) FROM sekali_dead_letters WHERE id = ?", max(limit, 0))
+	start := fmt.Sprintf("SELECT envelope, substr(body, 1, %d) FROM sekali_dead_letters WHERE id = ?", max(limit, 0))
 	err = l.read(ctx, func(q *tx) {
 		if rows := q.letters(withHeaders, " WHERE id = ?", id); len(rows) == 1 && q.Err == nil {
 			found = rows[0]
-			q.One([]any{&found.Message.Body}, start, id)
+			var envelope, body []byte
+			q.One([]any{&envelope, &body}, start, id)
+			if len(body) < limit {
+				body = q.wholeBody(id, envelope, body)
+			}
+			found.Message.Body = body[:min(len(body), max(limit, 0))]
 		}
 	})
 	if err != nil || found == nil {

@@ -21,9 +21,19 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 	}
 	columns := fmt.Sprintf("id, message_key, error_text, envelope, substr(body, 1, %d)", limit)
 
+	note := func(id int64, found, truncated bool) {
+		if found {
+			ids = append(ids, id)
+		} else if truncated {
+			s.truncated++
+		}
+	}
+
+	// The parts of a body need a statement of their own, so such a letter ends the step. splitEnvelope is its envelope.
+	var splitEnvelope []byte
 	var last int64
 	q.Each(func(scan func(...any)) {
-		if last != 0 && (len(ids) == s.missing() || s.late()) {
+		if last != 0 && (splitEnvelope != nil || len(ids) == s.missing() || s.late()) {
 			s.reached = last
 			return
 		}
@@ -42,12 +52,18 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 		}
 
 		found, truncated := want.InBody(body, searchedBody)
-		if found || want.inEnvelope(&l) && want.inEnvelope(l.withoutSecrets()) {
-			ids = append(ids, last)
-		} else if truncated {
-			s.truncated++
+		found = found || want.inEnvelope(&l) && want.inEnvelope(l.withoutSecrets())
+		if _, _, inParts := cutSplit(envelope); inParts && !found {
+			splitEnvelope = envelope
+			return
 		}
+		note(last, found, truncated)
 	}, "SELECT "+columns+" FROM sekali_dead_letters WHERE id IN ?"+s.orderBy(), candidates)
+
+	if splitEnvelope != nil {
+		found, truncated := want.InBody(q.wholeBody(last, splitEnvelope, nil), searchedBody)
+		note(last, found, truncated)
+	}
 
 	return ids
 }

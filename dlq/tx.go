@@ -24,10 +24,31 @@ type field struct {
 	value  any
 }
 
+// bytesOf returns the value of a binary column, or nil if the fields lack it.
+func bytesOf(fields []field, column string) []byte {
+	for _, f := range fields {
+		if value, ok := f.value.([]byte); ok && f.column == column {
+			return value
+		}
+	}
+
+	return nil
+}
+
+func valuesOf(fields []field) (values []any) {
+	for _, f := range fields {
+		values = append(values, f.value)
+	}
+
+	return values
+}
+
 // insert adds a letter and returns its id.
 func (q *tx) insert(fields []field) (id int64) {
-	statement, args := insertion("sekali_dead_letters", fields)
-	return q.Insert(statement, args...)
+	return q.writeWithBody(fields, func(stored []field) int64 {
+		statement, args := insertion("sekali_dead_letters", stored)
+		return q.Insert(statement, args...)
+	})
 }
 
 // insertion returns the INSERT for rows that have the same columns.
@@ -48,6 +69,18 @@ func insertion(table string, rows ...[]field) (statement string, args []any) {
 
 // update changes fields of a letter.
 func (q *tx) update(id int64, fields []field) {
+	if bytesOf(fields, "body") == nil {
+		q.setColumns(id, q.keepSplit(id, fields))
+		return
+	}
+
+	q.writeWithBody(fields, func(stored []field) int64 {
+		q.setColumns(id, stored)
+		return id
+	})
+}
+
+func (q *tx) setColumns(id int64, fields []field) {
 	var set []string
 	var args []any
 	for _, f := range fields {

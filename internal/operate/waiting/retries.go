@@ -81,7 +81,7 @@ func (query RetryQuery) addStreams(q *sqldb.Tx, d *database, m *merge) {
 		if host == "/" { // the registry writes a broker without a name so, too
 			stored = append(stored, "")
 		}
-		sieve = sieve.And("broker IN ?", stored)
+		sieve = sieve.And("broker IN ?", queued.WithPartsMark(stored))
 	}
 	names := []string{queue}
 	if queue == "" {

@@ -59,7 +59,7 @@ func (u Queue) MostBlockedAmong(q *sqldb.Tx, limit, oldest int) []Blocked {
 	q.PreferIndexes()
 
 	return mostBlocked(q, limit, fmt.Sprintf(" FROM (SELECT id, broker, lane FROM %s WHERE topic = '%s' AND %s "+
-		"LIMIT %d) AS found WHERE broker = '%s'", hinted(q, byDue), u.topic, behindByAge(q), oldest, u.broker))
+		"LIMIT %d) AS found WHERE %s", hinted(q, byDue), u.topic, behindByAge(q), oldest, u.ofBroker(q.Dialect)))
 }
 
 func mostBlocked(q *sqldb.Tx, limit int, rows string) (blocked []Blocked) {
@@ -88,7 +88,8 @@ func Blocker(q *sqldb.Tx, id int64) (b Blocked) {
 	q.One([]any{&front, &isHold, &b.Group, &eventID, &uuid, &metadata, sqldb.Micros{Into: &b.Due}},
 		"SELECT f.id, f."+IsHold(q.Dialect)+", f.lane_name, f.event_id, f.uuid, f.metadata, "+
 			q.Time("CASE WHEN f.holder = '' OR f.due_at <= now() THEN f.due_at END")+
-			" FROM "+Table+" w JOIN "+Table+" f ON f.topic = w.topic AND f.broker = w.broker AND f.lane = w.lane"+
+			" FROM "+Table+" w JOIN "+Table+" f ON f.topic = w.topic AND f.lane = w.lane"+
+			" AND "+withoutMark("f.broker")+" = "+withoutMark("w.broker")+
 			" WHERE w.id = ? AND f.behind = 0 ORDER BY f.due_at DESC LIMIT 1", id)
 
 	stored, _ := url.ParseQuery(metadata)
@@ -105,14 +106,16 @@ func Blocker(q *sqldb.Tx, id int64) (b Blocked) {
 
 // MakeDue ends the wait of the front rows that meet a condition. The due time of a held row is its lease, and stays.
 func (u Queue) MakeDue(q *sqldb.Tx, condition string) int64 {
-	return q.Affected("UPDATE "+Table+" SET due_at = now()"+whereNotDue+condition, u.topic, u.broker)
+	return q.Affected("UPDATE " + Table + " SET due_at = now()" + u.whereNotDue() + condition)
 }
 
-const whereNotDue = " WHERE topic = ? AND broker = ? AND due_at > now() AND holder = '' AND "
+func (u Queue) whereNotDue() string {
+	return " WHERE " + u.Condition() + " AND due_at > now() AND holder = '' AND "
+}
 
 // CountNotDue returns the number and the highest ID of the rows that MakeDue would change.
 func (u Queue) CountNotDue(q *sqldb.Tx, condition string) (n, lastID int64) {
-	q.One([]any{&n, &lastID}, "SELECT count(*), coalesce(MAX(id), 0) FROM "+Table+whereNotDue+condition, u.topic, u.broker)
+	q.One([]any{&n, &lastID}, "SELECT count(*), coalesce(MAX(id), 0) FROM "+Table+u.whereNotDue()+condition)
 
 	return n, lastID
 }

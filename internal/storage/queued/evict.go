@@ -41,8 +41,8 @@ func (u Queue) evict(ctx context.Context, id int64, keep func(Row) error) (found
 	var eventID, uuid, metadata string
 	var payload []byte
 	err = u.db.Read(ctx, func(q *sqldb.Tx) {
-		found = q.One([]any{&eventID, &uuid, &metadata, &payload},
-			"SELECT event_id, uuid, metadata, payload FROM "+Table+" WHERE id = ?", id)
+		q.One([]any{&eventID, &uuid, &metadata}, "SELECT event_id, uuid, metadata FROM "+Table+" WHERE id = ?", id)
+		payload, found = Payload(q, id)
 	})
 	if err != nil || !found {
 		return false, err
@@ -57,6 +57,8 @@ func (u Queue) evict(ctx context.Context, id int64, keep func(Row) error) (found
 
 	return true, u.db.Write(ctx, func(q *sqldb.Tx) error {
 		q.Exec("DELETE FROM "+Table+" WHERE id = ?", id)
+		payloadParts.DeleteOrphans(q)
+
 		return nil
 	})
 }

@@ -39,8 +39,11 @@ type Page struct {
 	Abandoned bool
 	// Due is the end of a probe's backoff, by the clock of this process. It is zero if the row was due.
 	Due time.Time
+	// Size is the length of the front row's payload, which Demand.Memory has counted.
+	Size int
 
-	place place
+	place   place
+	inParts bool
 }
 
 func frontIDs(pages []Page) []int64 {
@@ -58,14 +61,28 @@ func (h Holder) Exchange(ctx context.Context, finished []Page, d Demand) (taken 
 		return nil, nil
 	}
 
+	forget := func() { // the pages of a transaction that has failed
+		if d.Memory != nil {
+			for _, p := range taken {
+				d.Memory.Release(p.Size)
+			}
+		}
+		taken = nil
+	}
+
 	err = h.db.Write(ctx, func(q *sqldb.Tx) error {
+		forget()
 		q.PreferIndexes()
 		h.finish(q, finished)
+		if slices.ContainsFunc(finished, func(p Page) bool { return p.inParts }) {
+			payloadParts.DeleteOrphans(q)
+		}
 		taken = h.take(q, d)
 
 		return nil
 	})
 	if err != nil {
+		forget()
 		return nil, err
 	}
 

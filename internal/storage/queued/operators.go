@@ -45,8 +45,8 @@ func EventIDs(ctx context.Context, db *sqldb.DB, queue string) (ids map[string]b
 func (u Queue) MoveTo(q *sqldb.Tx, to Queue) int64 {
 	const header = wire.HeaderQueue + "="
 
-	return q.Affected("UPDATE "+Table+" SET broker = ?, topic = ?, metadata = replace(metadata, ?, ?) "+
-		"WHERE topic = ? AND broker = ?", to.broker, to.topic, header+u.topic, header+to.topic, u.topic, u.broker)
+	return q.Affected("UPDATE "+Table+" SET "+setBroker+", topic = ?, metadata = replace(metadata, ?, ?) "+
+		"WHERE "+u.Condition(), to.broker, to.topic, header+u.topic, header+to.topic)
 }
 
 // MoveToOutbox makes all rows retries of the outbox, whose relay can send them to any broker. They are due at once, in the
@@ -58,6 +58,7 @@ func (u Queue) MoveToOutbox(q *sqldb.Tx) {
 	ids := sqldb.Column[int64](q, "SELECT id"+u.rows(byLane)+" ORDER BY behind, id FOR UPDATE")
 
 	for some := range slices.Chunk(ids, 1000) {
+		RefuseSplit(q, some)
 		q.Exec("INSERT INTO sekali_outbox ("+columns+") SELECT "+columns+" FROM "+Table+" WHERE id IN ? ORDER BY behind, id", some)
 		q.Exec(q.DeleteByID(Table)+"id IN ?", some)
 	}

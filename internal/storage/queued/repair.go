@@ -8,20 +8,23 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// Repair advances the lanes of all queues whose front rows were deleted without Finish, as by an erase. It reads
-// the whole table.
+// Repair advances the lanes of all queues whose front rows were deleted without Finish, as by an erase, and deletes the
+// parts of deleted rows. It reads the whole table.
 func Repair(db *sqldb.DB, q *sqldb.Tx) {
 	type orphan struct {
 		queue Queue
 		lane  LaneID
 	}
 
+	payloadParts.DeleteOrphans(q)
+
+	broker := withoutMark("broker")
 	var all []orphan
 	q.Each(func(scan func(...any)) {
 		o := orphan{queue: Queue{db: db}}
 		scan(&o.queue.broker, &o.queue.topic, &o.lane)
 		all = append(all, o)
-	}, "SELECT broker, topic, lane FROM "+Table+" GROUP BY broker, topic, lane HAVING min(behind) = 1")
+	}, "SELECT "+broker+", topic, lane FROM "+Table+" GROUP BY 1, 2, 3 HAVING min(behind) = 1")
 
 	for _, o := range all {
 		if isLiteral(o.queue.broker + o.queue.topic + string(o.lane)) {

@@ -76,7 +76,8 @@ func (u Queue) moveLiveRowsLast(q *sqldb.Tx, lane LaneID) {
 	u.lockFront(q, lane) // new live rows wait for this transaction
 	live := u.rows(byLane) + " AND lane = " + lane.literal() + " AND NOT " + isLeader(q.Dialect)
 	for _, id := range sqldb.Column[int64](q, "SELECT id"+live+" ORDER BY behind, id FOR UPDATE") {
-		q.Exec("INSERT INTO "+Table+" (behind, "+kept+") SELECT 1, "+kept+" FROM "+Table+" WHERE id = ?", id)
+		last := q.Insert("INSERT INTO "+Table+" (behind, "+kept+") SELECT 1, "+kept+" FROM "+Table+" WHERE id = ?", id)
+		payloadParts.Move(q, id, last)
 		q.Exec("DELETE FROM "+Table+" WHERE id = ?", id)
 	}
 	u.advance(q, lane)

@@ -23,7 +23,7 @@ func (u Queue) Append(q *sqldb.Tx, r Row) {
 }
 
 // Condition selects the rows of the queue.
-func (u Queue) Condition() string { return "topic = '" + u.topic + "' AND broker = '" + u.broker + "'" }
+func (u Queue) Condition() string { return "topic = '" + u.topic + "' AND " + u.ofBroker(u.db.Dialect) }
 
 // Front is a record that a recovery has read again, and that no earlier row of its lane holds up.
 type Front struct {

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
 // Row is one message of a queue.
@@ -66,8 +67,8 @@ func hashLane(kind, name string) LaneID {
 
 func (l LaneID) literal() string { return "'" + string(l) + "'" }
 
-// content returns the values of event_id, uuid, metadata and payload.
-func (r Row) content() []any {
+// content returns the values of event_id, uuid, metadata and payload. inParts is nil if the row has the whole payload.
+func (r Row) content(inParts *split) []any {
 	const eventID = "event_id"
 
 	metadata := make(url.Values, len(r.Message.Metadata)+1)
@@ -90,6 +91,10 @@ func (r Row) content() []any {
 		payload = []byte{}
 		metadata.Set(outboxrow.NilPayload, "1")
 	}
+	if inParts != nil {
+		payload = payload[:sqldb.HeadBytes]
+		metadata.Set(outboxrow.Parts, inParts.String())
+	}
 
 	return []any{url.QueryEscape(r.Message.Metadata[eventID]), url.QueryEscape(r.Message.UUID), metadata.Encode(), payload}
 }
@@ -102,6 +107,14 @@ func (r *Row) setContent(eventID, uuid, metadata string, payload []byte) (stored
 	}
 
 	return stored
+}
+
+// setPayload completes a row whose content was set without its payload.
+func (r *Row) setPayload(payload []byte) {
+	r.Message.Payload = payload
+	if r.AMQP != nil {
+		r.AMQP.Body = payload
+	}
 }
 
 // version3 returns the values of may_probe and owner_part.

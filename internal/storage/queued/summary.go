@@ -119,12 +119,12 @@ func summarizeRows(q *sqldb.Tx, rows string, args ...any) (all []Summary) {
 		s.Blocked = now.Sub(cmp.Or(stored, now))
 		s.Overdue = max(0, now.Sub(cmp.Or(due, now)))
 		all = append(all, s)
-	}, "SELECT broker, topic, count(*), count(*) - count(due_at), "+
+	}, "SELECT "+withoutMark("broker")+", topic, count(*), count(*) - count(due_at), "+
 		"count(CASE WHEN behind = 0 AND (due_at <= now() OR holder <> '') THEN 1 END), "+
 		"count(CASE WHEN behind = 0 AND "+IsRetry+" THEN 1 END), "+
 		"count(CASE WHEN "+IsHold(q.Dialect)+" THEN 1 END), "+
 		q.Time("min(CASE WHEN behind = 1 THEN created_at END)")+
-		", "+q.Time("min(due_at)")+", "+q.Now()+" FROM "+rows+" GROUP BY broker, topic ORDER BY broker", args...)
+		", "+q.Time("min(due_at)")+", "+q.Now()+" FROM "+rows+" GROUP BY 1, 2 ORDER BY 1", args...)
 
 	return all
 }
@@ -133,7 +133,7 @@ func summarizeRows(q *sqldb.Tx, rows string, args ...any) (all []Summary) {
 // summary, it looks at no more rows than that.
 func (s Summary) LastRetries(q *sqldb.Tx, limit int, visit func(metadata string, stored time.Time)) {
 	u := NewQueue(nil, s.Broker, s.Queue)
-	wanted := "broker = '" + u.broker + "' AND " + IsRetry
+	wanted := u.ofBroker(q.Dialect) + " AND " + IsRetry
 	rows := hinted(q, byDue) + " WHERE topic = ? AND due_at < " + Never(q.Dialect)
 	if !s.Partial {
 		rows += " AND " + wanted

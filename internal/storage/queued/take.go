@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/memory"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
@@ -13,12 +14,13 @@ import (
 )
 
 const (
-	// largeRow is the size above which a payload is read only with a front row.
-	largeRow = 128 << 10
 	// The pages of a holder share heldRows rows behind their front rows, but each may have leastRows.
 	heldRows  = 2048
 	leastRows = 16
 )
+
+// isSmall is the condition for a payload that is read together with others. A larger one is read only for a front row.
+var isSmall = fmt.Sprintf("length(payload) <= %d", memory.Small)
 
 // Demand says which pages to take.
 type Demand struct {
@@ -38,6 +40,9 @@ type Demand struct {
 	LastWithheld int64
 	// Cursor is read and advanced, unless it is nil.
 	Cursor *Cursor
+	// Memory counts the payload of each front row that is taken, and the caller releases it. Rows that do not fit stay in
+	// the table. Nil means no limit.
+	Memory *memory.Account
 }
 
 // take leases the probes, and the rows that have been due for longest.
@@ -64,10 +69,11 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 	}
 
 	if !d.ReplayedOnly {
-		pages = h.keepKeysApart(q, pages)
+		pages = d.readLarge(q, h.keepKeysApart(q, pages))
 		h.fill(q, pages, d)
 		endBeforeWithheld(pages, d.LastWithheld)
 	} else {
+		pages = d.readLarge(q, pages)
 		h.markBlocking(q, pages)
 	}
 	if len(pages) > 0 {
@@ -77,14 +83,40 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 	return pages
 }
 
+// readLarge gives the pages their large payloads. It returns the pages before the first one that does not fit into Memory.
+// That row stays due and comes first in the next search, so smaller rows cannot overtake it.
+func (d Demand) readLarge(q *sqldb.Tx, pages []Page) []Page {
+	for i := range pages {
+		p := &pages[i]
+		if d.Memory != nil && !d.Memory.TryTake(p.Size) {
+			if d.Cursor != nil {
+				*d.Cursor = Cursor{}
+			}
+			return pages[:i]
+		}
+
+		if p.Size > memory.Small {
+			payload, _ := Payload(q, p.ID) // the row is locked
+			p.setPayload(payload)
+		}
+	}
+
+	return pages
+}
+
+// readFronts returns pages that lack their payload if it is large.
 func readFronts(q *sqldb.Tx, from string, args ...any) (pages []Page) {
 	q.Each(func(scan func(...any)) {
 		var p Page
 		var lane, holder, eventID, uuid, metadata string
 		var payload []byte
 		var due, now time.Time
-		scan(&p.ID, &lane, &holder, &eventID, &uuid, &metadata, &payload, sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now})
+		scan(&p.ID, &lane, &holder, &eventID, &uuid, &metadata, &payload, &p.Size, &p.inParts,
+			sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now})
 
+		if p.inParts {
+			p.Size = max(p.Size, splitOf(metadata).size)
+		}
 		p.setContent(eventID, uuid, metadata, payload)
 		p.Lane = outboxrow.Decode(lane)
 		p.place = place{due, p.ID}
@@ -93,7 +125,8 @@ func readFronts(q *sqldb.Tx, from string, args ...any) (pages []Page) {
 			p.Due = time.Now().Add(due.Sub(now))
 		}
 		pages = append(pages, p)
-	}, "SELECT id, lane_name, holder, event_id, uuid, metadata, payload, "+q.Time("due_at")+", "+q.Now()+from, args...)
+	}, "SELECT id, lane_name, holder, event_id, uuid, metadata, CASE WHEN "+isSmall+" THEN payload END, length(payload), "+
+		isSplit+", "+q.Time("due_at")+", "+q.Now()+from, args...)
 
 	return pages
 }
@@ -129,8 +162,7 @@ func (u Queue) fill(q *sqldb.Tx, pages []Page, d Demand) {
 // then died after it stored a retry, which the rows must not pass.
 func (u Queue) readNext(q *sqldb.Tx, front Row, limit, bytes int) (rows []Row) {
 	lane := front.LaneID()
-	small := fmt.Sprintf("length(payload) <= %d", largeRow)
-	usable := small + " AND (" + u.front(lane) + " OFFSET 1) IS NULL"
+	usable := isSmall + " AND (" + u.front(lane) + " OFFSET 1) IS NULL"
 
 	ended := false
 	q.Each(func(scan func(...any)) {
@@ -146,7 +178,7 @@ func (u Queue) readNext(q *sqldb.Tx, front Row, limit, bytes int) (rows []Row) {
 			rows = append(rows, r)
 			bytes -= SizeOf(r)
 		}
-	}, "SELECT id, event_id, uuid, metadata, CASE WHEN "+small+" THEN payload END, "+usable+
+	}, "SELECT id, event_id, uuid, metadata, CASE WHEN "+isSmall+" THEN payload END, "+usable+
 		u.behind(lane.literal())+" LIMIT ?", limit)
 
 	return rows

@@ -74,23 +74,35 @@ func inLaneAfter(q *sqldb.Tx, lane LaneID, id int64) string {
 
 // Load visits the rows that still exist.
 func Load(q *sqldb.Tx, ids []int64, bodyBytes int, visit func(outboxrow.Waiting)) {
-	var holds []outboxrow.Waiting
+	var holds, inParts []outboxrow.Waiting
 	q.Each(func(scan func(...any)) {
 		var w outboxrow.Waiting
 		var hasHolder, isHold bool
 		scan(w.Targets(&w.Broker, &w.Lane, &w.LaneID, &w.Behind, &hasHolder, &isHold)...)
 
-		w.Broker = outboxrow.Decode(w.Broker)
+		broker, marked := strings.CutSuffix(w.Broker, partsMark)
+		w.Broker = outboxrow.Decode(broker)
 		w.Lane = outboxrow.Decode(w.Lane)
 		w.Held = hasHolder && w.Due.After(w.Now)
-		if isHold {
+		switch {
+		case isHold:
 			holds = append(holds, w)
-		} else {
+		case marked:
+			inParts = append(inParts, w)
+		default:
 			visit(w)
 		}
 	}, "SELECT "+outboxrow.WaitingColumns(q, "due_at", bodyBytes)+", broker, lane_name, lane, behind, holder <> '', "+
 		"("+IsHold(q.Dialect)+") IS TRUE FROM "+hinted(q, byID)+" WHERE id IN ?", ids)
 
+	for _, w := range inParts {
+		w.Size = int64(splitOf(w.Metadata).size)
+		if bodyBytes > len(w.Body) {
+			payload, _ := Payload(q, w.ID)
+			w.Body = payload[:min(len(payload), bodyBytes)]
+		}
+		visit(w)
+	}
 	for _, w := range holds {
 		w.Letter = LetterOf(q, w.ID)
 		visit(w)

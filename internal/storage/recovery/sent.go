@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -100,6 +101,15 @@ func (s *Store) SentPage(ctx context.Context, f SentFilter) (page []Sent, err er
 // load reads payloads, and removes the messages that got theirs from large.
 func (s *Store) load(q *sqldb.Tx, large map[int64]*message.Message) {
 	if len(large) == 0 {
+		return
+	}
+	if s.viewed == queued.Table { // its payloads can be in parts
+		for id, msg := range large {
+			if payload, found := queued.Payload(q, id); found {
+				msg.Payload = payload
+				delete(large, id)
+			}
+		}
 		return
 	}
 

@@ -46,7 +46,8 @@ var WrittenTables = []sqldb.TableSpec{
 type Store struct {
 	DB *sqldb.DB
 
-	view string // a subquery in place of sekali_sent, or empty
+	view   string // a subquery in place of sekali_sent, or empty
+	viewed string // the table behind view
 }
 
 // Open creates nothing.

@@ -57,7 +57,14 @@ func exceedsPacket(ctx context.Context, db *DB, args []any) bool {
 		return false
 	}
 
-	size := 1 << 10 // the statement's text, numbers and times
+	var limit int
+	err := db.Poll(ctx, func(q *Tx) { q.One([]any{&limit}, "SELECT @@max_allowed_packet") })
+	return err == nil && statementSize(args) > limit
+}
+
+// statementSize returns the most bytes that MySQL can receive for a statement with these arguments.
+func statementSize(args []any) int {
+	size := 4 << 10 // the statement's text, numbers and times
 	for _, arg := range args {
 		switch v := arg.(type) {
 		case string:
@@ -67,9 +74,7 @@ func exceedsPacket(ctx context.Context, db *DB, args []any) bool {
 		}
 	}
 
-	var limit int
-	err := db.Poll(ctx, func(q *Tx) { q.One([]any{&limit}, "SELECT @@max_allowed_packet") })
-	return err == nil && size > limit
+	return size
 }
 
 // escapedSize returns the size of a value that the driver writes into the statement, as with interpolateParams.

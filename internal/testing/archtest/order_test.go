@@ -16,7 +16,7 @@ var order = slices.Concat(messagePath, operatorsRules, entryPoints)
 var messagePath = [][]string{
 	// Utilities, and the encodings that need nothing else.
 	{"internal/secret", "internal/gauges"},
-	in("internal/base", "jitter", "linger", "once", "private", "shell", "stall", "textfile", "times"),
+	in("internal/base", "jitter", "linger", "memory", "once", "private", "shell", "stall", "textfile", "times"),
 	in("internal/base", "advice", "backoff"),
 	{"internal/base/shown"},
 	in("internal/storage/format", "callanswer", "errortext", "outage", "redriverow", "registryrow", "relaylease"),

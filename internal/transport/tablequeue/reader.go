@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/base/memory"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -44,6 +45,7 @@ type reader struct {
 	returned []queued.Page      // not released yet
 	lately   []time.Time        // when pages were finished within aheadTime
 	nextRows int                // the length of the next pages
+	payloads memory.Account     // of the front rows that are running
 	probes   prober
 	cursor   queued.Cursor
 	repaired queued.LaneID // the last lane that repair has checked
@@ -135,6 +137,7 @@ func (r *reader) drain(ctx context.Context, ticks <-chan time.Time) {
 func (r *reader) note(run *pageRun) {
 	page := run.page
 	delete(r.running, page.ID)
+	r.payloads.Release(page.Size)
 	r.probes.note(run)
 	if run.acked == 0 {
 		r.returned = append(r.returned, page)
@@ -233,7 +236,7 @@ func (r *reader) work(ctx context.Context) error {
 func (r *reader) demand(ctx context.Context) queued.Demand {
 	d := queued.Demand{
 		Pages: r.concurrency + r.ahead() - len(r.running), NextRows: r.nextRows, NextBytes: nextBytes,
-		Held: slices.Sorted(maps.Keys(r.running)),
+		Held: slices.Sorted(maps.Keys(r.running)), Memory: &r.payloads,
 	}
 	if d.Pages <= 0 {
 		return d

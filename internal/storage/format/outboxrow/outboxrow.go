@@ -33,6 +33,8 @@ const (
 	// Typed has the AMQP delivery of a row of sekali_queued, encoded as in Deferred. Its ending makes every release mask
 	// it, because a header may have credentials.
 	Typed = wire.Prefix + "delivery-secret"
+	// Parts has the digest and the size of a payload that a row of sekali_queued keeps in parts.
+	Parts = wire.Prefix + "parts"
 	// WasWithheld marks a row that a relay has set aside with WithheldReason.
 	WasWithheld = wire.Prefix + "withheld"
 )
@@ -43,7 +45,7 @@ func Message(eventID, uuid, metadata string, payload []byte) (msg *message.Messa
 	msg = &message.Message{UUID: Decode(uuid), Metadata: make(message.Metadata, len(stored)+1), Payload: payload}
 	for name := range stored {
 		switch name {
-		case NilPayload, RetryKey, Service, Route, Drops, Direct, Deferred, Typed, WasWithheld, wire.MetadataKeep:
+		case NilPayload, RetryKey, Service, Route, Drops, Direct, Deferred, Typed, Parts, WasWithheld, wire.MetadataKeep:
 		default:
 			msg.Metadata.Set(name, stored.Get(name))
 		}
