@@ -32,6 +32,7 @@ type session struct {
 	stopping context.Context
 	stop     context.CancelFunc
 	hasAcked atomic.Bool
+	arrivals *pump.Prefetch
 
 	// Only receive uses these.
 	side     *stomp.Conn  // for browsing
@@ -54,6 +55,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	n.overflow = redial.Fault{Of: s.broker.faults, Minor: s.fault.Minor}
 	n.stopping, n.stop = context.WithCancel(s.feed.Stopping)
 	context.AfterFunc(conn.Ended(), n.stop)
+	n.arrivals = s.feed.NewPrefetch(n.stopping, n.stop)
 
 	n.client = newClient(conn, s.broker.config.Timeout)
 	if s.queue != s.topic && n.lacksQueue(ctx) {
@@ -115,7 +117,7 @@ func (n *session) receive(f stomp.Frame, from stream) {
 	n.markSelected(msg.Metadata)
 
 	ack := stomp.Frame{Command: "ACK", Header: stomp.Header{"id": f.Header["ack"]}}
-	n.feed.Push(pump.Item{
+	n.arrivals.Push(pump.Item{
 		NoAckDeadline: true,
 
 		Message: msg,

@@ -37,7 +37,8 @@ type session struct {
 
 	stopping context.Context
 	stop     context.CancelFunc
-	pending  sync.WaitGroup // messages in the feed
+	arrivals *pump.Prefetch
+	pending  sync.WaitGroup // messages in arrivals or in the feed
 	accepted atomic.Uint32
 	hasAcked atomic.Bool
 	retiring atomic.Bool // it takes no more messages
@@ -104,6 +105,7 @@ func (n *session) run() error {
 
 	history.SetLeftover(&n.broker.leftovers, n.name, nil)
 	n.stopping, n.stop = context.WithCancel(n.feed.Stopping)
+	n.arrivals = n.feed.NewPrefetch(n.stopping, n.stop)
 	if n.topic != "" {
 		go n.watch(n.stopping)
 	} else if n.diedIn != "" || len(n.broker.nodes) > 1 {
@@ -220,9 +222,10 @@ func (n *session) push(received *amqp.Message, m *amqpraw.Message, suspect bool)
 		n.noteGroup(m.Properties.GroupSequence)
 	}
 
+	received.Data = nil // its ack does not need the body, which may have to leave the memory
 	n.unsettled.Add(1)
 	n.pending.Add(1)
-	n.feed.Push(pump.Item{Message: msg, Delivery: d, NoAckDeadline: true, Done: func(acked bool) {
+	n.arrivals.Push(pump.Item{Message: msg, Delivery: d, NoAckDeadline: true, Done: func(acked bool) {
 		defer n.pending.Done()
 		defer n.settleCredit()
 		if acked {

@@ -3,7 +3,6 @@ package rabbit
 import (
 	"context"
 	"iter"
-	"slices"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -142,8 +141,9 @@ func (s *subscription) stopsAsReader(ses *session) bool {
 
 // passOnPrefetched cancels the consumer of a stopping reader. The collector gets what was sent to it, or it is spared.
 func (s *subscription) passOnPrefetched(ses *session) {
-	for _, d := range s.cancelConsumer(ses) {
+	for d := range s.cancelConsumer(ses) {
 		it := s.take(ses.until, ses, &d)
+		it.awaitMemory(s.lastCall)
 		if s.owner.config.OrderBy == nil || s.lanes.enter(it) {
 			s.giveBack(it)
 		}
@@ -151,15 +151,15 @@ func (s *subscription) passOnPrefetched(ses *session) {
 }
 
 // cancelConsumer is session.cancel without a risk for dead letters.
-func (s *subscription) cancelConsumer(ses *session) []amqp.Delivery {
+func (s *subscription) cancelConsumer(ses *session) <-chan amqp.Delivery {
 	if !s.readsLetters(ses) {
-		return ses.cancel()
+		return s.gather(ses, ses.cancel())
 	}
 
 	ses.hold()
 	defer ses.release(&s.owner.stats.late)
 
-	return append(slices.Collect(s.prefetched(ses, closeTimeout)), ses.cancel()...)
+	return s.gather(ses, s.prefetched(ses, closeTimeout), ses.cancel())
 }
 
 // prefetched yields the deliveries that were not taken, until the prefetch is full or the queue is empty. That includes

@@ -107,8 +107,10 @@ func (s *subscription) adapt(ses *session, it *item, d *amqp.Delivery) error {
 	case s.careful || !shifted:
 		return nil
 	}
-	large := len(d.Body) > unsettledBytes/s.pace.widest
-	return s.replace(ses, func(d *amqp.Delivery) bool { return !large || d.Redelivered })
+	largest := unsettledBytes / s.pace.widest
+	return s.replace(ses, func(later *amqp.Delivery) bool {
+		return max(len(d.Body), len(later.Body)) <= largest || later.Redelivered
+	})
 }
 
 // review narrows the prefetch unless the last period was fast. busy says that a delivery waits for a worker.

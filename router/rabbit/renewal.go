@@ -136,7 +136,7 @@ func (s *subscription) sparePrefetched(ses *session, d *amqp.Delivery) (renewed 
 func (s *subscription) end(ses *session) {
 	if ses.sawSuspect && s.turn == nil || s.readsLetters(ses) {
 		ses.needed.Wait() // a single active consumer must not hand over while a handler runs
-		for _, d := range s.cancelConsumer(ses) {
+		for d := range s.cancelConsumer(ses) {
 			s.sparePrefetched(ses, &d)
 		}
 	}

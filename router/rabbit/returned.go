@@ -77,11 +77,14 @@ func (s *subscription) storeArrival(ses *session, d *amqp.Delivery) {
 
 // store delivers a message with the flag NeedsStoring. Rows run in the order in which they were stored, so it waits for the
 // result. Only with key lanes does it go on at once: their receiver keeps the order of each lane, and stores many messages
-// in one transaction.
+// in one transaction, as far as they fit into memory.
 func (s *subscription) store(until context.Context, ses *session, d *amqp.Delivery) {
 	it := s.take(until, ses, d)
 	it.ctx.AMQP.NeedsStoring = true
 	it.returned = nil
+	if s.turn != nil {
+		it.awaitMemory(until)
+	}
 
 	offered := s.offer(it)
 	if offered && s.direct != nil {
@@ -213,7 +216,7 @@ func (s *subscription) storePrefetched(ses *session) {
 	}
 
 	if !s.ordered || stored && len(left) == 0 {
-		for _, d := range ses.cancel() {
+		for d := range s.gather(ses, ses.cancel()) {
 			if !s.storeIfReturned(until, ses, &d) {
 				left = append(left, d.DeliveryTag)
 			}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -29,6 +30,7 @@ type session struct {
 	since      time.Time
 	guard      deletionGuard
 	noStream   bool            // see isStream
+	open       context.Context //nolint:containedctx // ends when the channel dies
 	until      context.Context //nolint:containedctx // ends when the channel dies or the subscription stops
 	answers
 
@@ -95,6 +97,7 @@ func (s *subscription) openChannel(ctx context.Context, ses *session, prefetch i
 	ses.to = ses.ch
 	ses.closed = ses.ch.NotifyClose(make(chan *amqp.Error, 1))
 	ses.cancels = watchCancels(ses.ch)
+	ses.open = whileOpen(context.WithoutCancel(ctx), ses.ch, nil)
 	if ses.tag, ses.deliveries, err = s.startConsumer(ctx, ses, prefetch, accepted); err != nil {
 		_ = ses.ch.Close()
 	}
@@ -131,7 +134,10 @@ func (s *subscription) startConsumer(
 	own := cmp.Or(s.dropin, &dropin.Settings{})
 	tag = nextTag(cmp.Or(own.Tag, s.owner.conn.config.Name))
 	deliveries, err = ses.guard.consume(ses.ch, s.queue, tag, prefetch, own.Exclusive, s.owner.config.ConsumeArguments, accepted)
-	return tag, deliveries, err
+	if err != nil {
+		return "", nil, err
+	}
+	return tag, s.spool(ses, deliveries), nil
 }
 
 // widen ends the careful start, and replaces the consumer, see harmless, resize and parking.
@@ -226,19 +232,20 @@ func (s *subscription) isStream(ctx context.Context, ses *session) bool {
 	return stream
 }
 
-// cancel ends the consumer, and returns the deliveries that were not taken.
-func (ses *session) cancel() (left []amqp.Delivery) {
-	ses.needed.Go(func() { _ = ses.ch.Cancel(ses.tag, false) })
-	late := time.After(closeTimeout)
-	for {
-		select {
-		case d, ok := <-ses.incoming():
-			if !ok {
-				return left
+// cancel ends the consumer, and yields the deliveries that were not taken. Collect them with subscription.gather.
+func (ses *session) cancel() iter.Seq[amqp.Delivery] {
+	return func(yield func(amqp.Delivery) bool) {
+		ses.needed.Go(func() { _ = ses.ch.Cancel(ses.tag, false) })
+		late := time.After(closeTimeout)
+		for {
+			select {
+			case d, ok := <-ses.incoming():
+				if !ok || !yield(d) {
+					return
+				}
+			case <-late: // the broker does not answer; it returns the others when the channel is closed
+				return
 			}
-			left = append(left, d)
-		case <-late: // the broker does not answer; it returns the others when the channel is closed
-			return left
 		}
 	}
 }

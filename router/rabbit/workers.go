@@ -160,6 +160,7 @@ func (s *subscription) leave(it *item) {
 
 // vacate gives the worker of an item to the next one in its lane, or frees it.
 func (s *subscription) vacate(it *item) {
+	it.releaseMemory()
 	if next := s.behind(it); next != nil {
 		s.start(next)
 	} else {

@@ -16,6 +16,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/base/memory"
 	"github.com/sekali-mq/sekali/internal/base/textfile"
 )
 
@@ -196,6 +197,7 @@ type socket struct{ net.Conn }
 
 // Read implements net.Conn.
 func (s socket) Read(p []byte) (int, error) {
+	memory.AwaitSpools()
 	n, err := s.Conn.Read(p)
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		_ = s.SetWriteDeadline(time.Now())

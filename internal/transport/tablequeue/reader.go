@@ -226,7 +226,7 @@ func (r *reader) work(ctx context.Context) error {
 	if err := r.exchange(ctx, demand); err != nil {
 		return err
 	}
-	if demand.Pages > 0 && !r.holdsAbandoned() {
+	if demand.Pages > 0 && !r.mayHaveAbandoned() {
 		r.queue.returned.noneLeft(news)
 	}
 

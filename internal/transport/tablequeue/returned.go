@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/base/memory"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
@@ -151,10 +152,11 @@ func (r *returnedRows) await(ctx context.Context) {
 	}
 }
 
-// holdsAbandoned reports whether a page that runs, or waits for its run, has a returned message or one of a dead process.
-func (r *reader) holdsAbandoned() bool {
+// mayHaveAbandoned reports whether a page that runs, or waits for its run, has a returned message or one of a dead process.
+// A large page counts, too, because such a row may have stayed in the table for lack of memory.
+func (r *reader) mayHaveAbandoned() bool {
 	for _, run := range r.running {
-		if run.page.Abandoned {
+		if run.page.Abandoned || run.page.Size > memory.Small {
 			return true
 		}
 	}
