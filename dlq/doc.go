@@ -55,7 +55,8 @@
 // "func:" rule, so under such a rule the letters that the broker itself has dead-lettered have no key.
 //
 // If the database rejects a letter, the collector logs the error and moves the letter to the queue "<dlq>.unstorable". On
-// Artemis and Kafka, that queue is in the table sekali_queued. An outage, a timeout or a conflict is not a rejection.
+// Artemis and Kafka, that queue is in the table sekali_queued. An outage, a timeout or a conflict is not a rejection. A body
+// above MySQL's max_allowed_packet is stored in parts.
 //
 // # What a redrive sends
 //

@@ -9,12 +9,10 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -69,14 +67,7 @@ func TestAMessageAboveThePacketLimitIsRetriedAndRedrivenWholeAndStopsNoOther(t *
 	}
 
 	repaired.Store(true)
-	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
-	testkit.Must(t, err)
-	defer conn.Close()
-	publisher, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	testkit.Must(t, err)
-	_, err = app.Letters().Redrive(t.Context(), publisher.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
-	testkit.Must(t, err)
-
+	redriveFor(t, app, url, errNoStock.Error())
 	until(t, "both messages have their claims", func() bool { return count(t, db, "processed_messages") == 2 })
 	if n := whole.Load(); n < 3 {
 		t.Errorf("the large message ran %d times, want its attempt, its retry and its redrive", n)

@@ -49,7 +49,6 @@ type Database struct {
 var optional = []string{
 	"sekali_calls", "sekali_order_held", "sekali_order_groups", "sekali_responses", "sekali_sent", "sekali_subscriptions",
 	"sekali_receipts", "sekali_restores", "sekali_queued", "sekali_offsets", "sekali_turns", "sekali_lane_locks",
-	"sekali_queued_parts", "sekali_letter_parts",
 }
 
 // CLI compiles the command sekali of the checkout.
