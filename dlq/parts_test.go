@@ -38,7 +38,8 @@ func TestALetterAboveThePacketLimitIsFoundAndRedrivenWhole(t *testing.T) {
 	l := r.store(r.died("ada", body))
 	small := r.store(r.died("bob", "another needle"))
 
-	page, err := private.Of(r.letters).Search(t.Context(), dlq.Query{Filter: dlq.Filter{All: true}, Text: "needle", Budget: patience})
+	query := dlq.Query{Filter: dlq.Filter{All: true}, Text: "needle", Budget: patience}
+	page, err := private.Of(r.letters).Search(t.Context(), query)
 	r.must(err)
 	if len(page.Letters) != 2 || page.Letters[0].ID != l.ID || page.Letters[1].ID != small.ID {
 		t.Errorf("the search found %d letters", len(page.Letters))
@@ -56,7 +57,7 @@ func TestALetterAboveThePacketLimitIsFoundAndRedrivenWhole(t *testing.T) {
 	r.wantBody("the letter that died again", r.get(l.ID).Message.Body, body)
 
 	// Releases before format 9 read only the envelopes that begin with a 1.
-	if n := testkit.Count(t, r.db, "SELECT count(*) FROM sekali_dead_letters WHERE ascii(envelope) = 1 AND message_key = 'ada'"); n > 0 {
+	if testkit.Count(t, r.db, "SELECT ascii(envelope) FROM sekali_dead_letters WHERE id = ?", l.ID) == 1 {
 		t.Error("an earlier release would redrive the beginning of the body")
 	}
 

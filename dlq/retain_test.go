@@ -138,7 +138,8 @@ func TestWhatCannotBeStoredIsPutAside(t *testing.T) {
 	var most int
 	r.must(r.db.QueryRowContext(t.Context(), "SELECT @@max_allowed_packet").Scan(&most))
 	collect := r.letters.Collector(dlq.CollectorConfig{Unstorable: aside})
-	m := r.died("huge", strings.Repeat("x", most+1000), map[string]any{"note": strings.Repeat("x", most)}) // only a body can be split
+	headers := map[string]any{"note": strings.Repeat("x", most)} // only a body can be stored in parts
+	m := r.died("huge", strings.Repeat("x", most+1000), headers)
 	r.must(collect(m))
 	if len(aside.sent) != 1 || aside.to[0] != queue+".dlq.unstorable" || len(aside.sent[0].Payload) != most+1000 || r.count(dlq.Filter{}) != 0 {
 		t.Errorf("%d put aside to %v, %d letters", len(aside.sent), aside.to, r.count(dlq.Filter{}))

@@ -5,6 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/memory"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -44,6 +47,16 @@ type Page struct {
 
 	place   place
 	inParts bool
+}
+
+// WithoutPayload returns a page that is enough for Exchange and Release, and does not keep a large payload in memory.
+func (p Page) WithoutPayload() Page {
+	if p.Size > memory.Small {
+		p.Message = &message.Message{UUID: p.Message.UUID, Metadata: p.Message.Metadata}
+		p.AMQP = nil
+	}
+
+	return p
 }
 
 func frontIDs(pages []Page) []int64 {

@@ -120,8 +120,11 @@ func TestOperatorsSeeAndEvictARowInPartsAsAnyOther(t *testing.T) {
 	if len(summaries) != 1 || summaries[0].Broker != "kafka" || summaries[0].Rows != 1 {
 		t.Errorf("the summaries are %+v", summaries)
 	}
-	if len(shown) != 1 || shown[0].Broker != "kafka" || shown[0].Size != int64(len(u.payload)) || !bytes.Equal(shown[0].Body, u.payload) {
-		t.Errorf("%d rows are shown, or not as they were stored", len(shown))
+	if len(shown) != 1 {
+		t.Fatalf("%d rows are shown", len(shown))
+	}
+	if w := shown[0]; w.Broker != "kafka" || w.Size != int64(len(u.payload)) || !bytes.Equal(w.Body, u.payload) {
+		t.Errorf("the row is shown with the broker %q, the size %d, and %d bytes", w.Broker, w.Size, len(w.Body))
 	}
 
 	err := u.write(u.MoveToOutbox)

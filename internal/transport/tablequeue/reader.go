@@ -45,6 +45,7 @@ type reader struct {
 	returned []queued.Page      // not released yet
 	lately   []time.Time        // when pages were finished within aheadTime
 	nextRows int                // the length of the next pages
+	largest  int                // the largest payload among the pages that were taken last
 	payloads memory.Account     // of the front rows that are running
 	probes   prober
 	cursor   queued.Cursor
@@ -135,7 +136,7 @@ func (r *reader) drain(ctx context.Context, ticks <-chan time.Time) {
 
 // note takes a page back from the feed.
 func (r *reader) note(run *pageRun) {
-	page := run.page
+	page := run.page.WithoutPayload() // the next exchange reads other payloads in its place
 	delete(r.running, page.ID)
 	r.payloads.Release(page.Size)
 	r.probes.note(run)
@@ -241,6 +242,9 @@ func (r *reader) demand(ctx context.Context) queued.Demand {
 	if d.Pages <= 0 {
 		return d
 	}
+	if r.largest > memory.Small { // MySQL reads each payload for its length, also of the rows that will not fit
+		d.Pages = min(d.Pages, max(1, memory.Limit/r.largest))
+	}
 
 	for _, run := range r.running {
 		d.NextBytes -= run.nextBytes
@@ -276,7 +280,11 @@ func (r *reader) exchange(ctx context.Context, d queued.Demand) error {
 	r.finished = nil
 	r.exchangeAt = time.Time{}
 
+	if len(pages) > 0 {
+		r.largest = 0
+	}
 	for _, page := range pages {
+		r.largest = max(r.largest, page.Size)
 		if page.Message.Metadata[wire.HeaderReplay] == wire.Reread {
 			r.rereadAt = time.Now()
 		}
