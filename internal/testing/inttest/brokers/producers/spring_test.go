@@ -13,7 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	_ "github.com/sekali-mq/sekali/router/artemis"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -117,11 +116,7 @@ func (p platform) serve(t *testing.T, url, queue string) *service.App {
 	})
 
 	config := service.Config{Name: "stock", Migrate: true, Logger: log.Logger()}
-	if delays := []time.Duration{10 * time.Millisecond}; p.template == "rabbit" {
-		config.Router.Topology = &rabbit.Topology{RetrySteps: delays}
-	} else {
-		config.Router.Stack.Delays = delays
-	}
+	config.Router.Stack.Delays = []time.Duration{10 * time.Millisecond}
 	db := sqliteinbox.Database(testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite")), sqliteinbox.Config{})
 	app, err := service.Open(t.Context(), db, url, config)
 	testkit.Must(t, err)

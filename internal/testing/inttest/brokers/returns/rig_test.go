@@ -44,7 +44,7 @@ type shop struct {
 	death       string     // the reason that the dead letters have
 	concurrency int
 	inBatches   bool // which promise no order
-	noDeclare   bool // there are no retry queues
+	noDeclare   bool // a loop then has no retry queues
 }
 
 func newShop(t *testing.T) *shop { return newShopAt(t, testkit.NewVirtualHost(t), nil) }

@@ -73,10 +73,9 @@ func (s scenario) open() (*service.App, error) {
 		database = mysqlinbox.Database(db, mysqlinbox.Config{})
 	}
 	c := service.Config{Name: "stock", Migrate: true, Keep: service.Day}
-	if delays := []time.Duration{time.Second}; strings.HasPrefix(s.Broker, "amqp:") {
-		c.Router.Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: delays}
-	} else {
-		c.Router.Stack.Delays = delays
+	c.Router.Stack.Delays = []time.Duration{time.Second}
+	if strings.HasPrefix(s.Broker, "amqp:") {
+		c.Router.Topology = &rabbit.Topology{QueueType: "classic"}
 	}
 	if s.Quorum {
 		c.Router.Topology.QueueType = "quorum"

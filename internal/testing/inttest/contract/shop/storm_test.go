@@ -101,7 +101,7 @@ func (r *rig) checkTables(orders int) {
 		"orders": orders, "orders WHERE state = 'paid'": orders,
 		"reservations": orders, "(SELECT DISTINCT order_id FROM reservations) r": orders,
 		fmt.Sprint("stock WHERE item = 'lamp' AND n = ", 5000-orders/2): 2,
-		"sekali_dead_letters": 0, "sekali_outbox_later": 0,
+		"sekali_dead_letters": 0, "sekali_outbox_later": 0, "sekali_queued": 0,
 	} {
 		if got := r.count(from); got != want {
 			r.t.Errorf("%s: %d rows, want %d", from, got, want)

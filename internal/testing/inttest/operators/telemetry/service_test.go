@@ -20,7 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -37,8 +36,7 @@ func traceAService(t *testing.T, broker string) {
 
 	var written atomic.Int64
 	c := service.Config{Name: "shop", Migrate: true, Logger: new(testkit.Log).Logger()}
-	c.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{200 * time.Millisecond}}
-	c.Router.Stack.Delays = c.Router.Topology.RetrySteps
+	c.Router.Stack.Delays = []time.Duration{200 * time.Millisecond}
 	c.Outbox.Hooks.Write = func(string, *message.Message) { written.Add(1) }
 	db := sqliteinbox.Database(testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite")), sqliteinbox.Config{})
 	app, err := service.Open(t.Context(), db, broker, otelservice.Instrument(telemetry, c))
@@ -74,7 +72,7 @@ func traceAService(t *testing.T, broker string) {
 
 	const want = 9 // the request, and a publish and a delivery for each of four messages
 	testkit.Until(t, "all spans have ended", func() bool {
-		ended := map[string]int{} // in process, the call's retry has a publish, too
+		ended := map[string]int{}
 		for _, s := range spans.Ended() {
 			ended[s.Name()]++
 		}

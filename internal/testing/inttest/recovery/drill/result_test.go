@@ -142,7 +142,7 @@ func (s *shop) faults(last int) (all []string) {
 	for _, name := range serviceNames {
 		for _, table := range []string{
 			"sekali_outbox", "sekali_outbox_later", "sekali_outbox_aside", "sekali_order_held", "sekali_dead_letters",
-			"sekali_calls WHERE state = 'uncertain'",
+			"sekali_queued", "sekali_calls WHERE state = 'uncertain'",
 			"sekali_restores WHERE phase <> 'done' AND id = (SELECT max(id) FROM sekali_restores)",
 		} {
 			if n := s.count(name, table); n > 0 {

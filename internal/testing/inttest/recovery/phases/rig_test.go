@@ -44,7 +44,7 @@ func inMemory(t *testing.T) transport {
 
 func onRabbitMQ(url string) transport {
 	return func(ctx context.Context, db inbox.Database, c service.Config) (*service.App, error) {
-		c.Router.Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}}
+		c.Router.Topology = &rabbit.Topology{QueueType: "classic"}
 		c.PubSub = c.Router.Topics.Queue == nil
 		return service.Open(ctx, db, url, c)
 	}
