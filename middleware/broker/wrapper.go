@@ -8,9 +8,10 @@ package broker
 // such as [Counter], find the inner implementation with [As].
 //
 // On RabbitMQ, wrap rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{}}), which declares queues as
-// service.Open does. Its retries go through [Delayer], not through the two publishers.
+// service.Open does. A router's retries go through [Delayer], not through the two publishers.
 //
-// Retries that wait in the database bypass the transport and its wrapper. To see them, wrap the result of sqlqueue.Open.
+// A service's retries wait in the database, and bypass the transport and its wrapper. To see them on another broker than
+// RabbitMQ, wrap the result of sqlqueue.Open.
 type Wrapper interface {
 	// Unwrap returns the inner broker, or nil to hide it on purpose.
 	Unwrap() Broker
