@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -30,6 +31,8 @@ var (
 	_ broker.Delayer   = (*transport)(nil)
 	_ broker.Counter   = (*transport)(nil)
 	_ broker.Capable   = (*transport)(nil)
+
+	_ port.ConsumerSetter = (*transport)(nil)
 )
 
 // NewBroker returns RabbitMQ as a broker, for a [broker.Wrapper]. [broker.As] finds all optional interfaces in it. It takes
@@ -70,6 +73,11 @@ func (b *transport) Count(ctx context.Context, queue string) (broker.Count, erro
 	}
 
 	return b.Connection.Count(ctx, queue)
+}
+
+// SetConsumer implements port.ConsumerSetter, for all subscribers of the connection.
+func (b *transport) SetConsumer(queue string, consumer inbound.Consumer) {
+	b.consumers.Store(queue, consumer)
 }
 
 // Subscriber returns a *Subscriber, unless the transport uses the table. For topics, its Prefetch defaults to [ReadAhead]

@@ -9,7 +9,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/router/internal/direct"
 )
 
 // From RabbitMQ 4.3 on, a message keeps its delivery count when it becomes a dead letter. A letter that died of the
@@ -50,7 +49,7 @@ func (s *subscription) readsLetters(ses *session) bool {
 
 // hasStack reports whether the subscription's handler is known to have Sekali's middleware, which a collector has not.
 func (s *subscription) hasStack() bool {
-	return s.chain.Claims.Load() || direct.ConsumerOf(s.owner, s.topic).Probe != nil
+	return s.chain.Claims.Load() || s.owner.consumerOf(s.queue).Probe != nil
 }
 
 // noteLetter records that a delivery has brought its count from the queue in which it died.

@@ -55,16 +55,14 @@ func (t *Topology) besideTable() *Topology {
 type storedBroker struct {
 	*transport
 
-	lanes     sync.Map // port.KeyLanes, by queue
-	consumers sync.Map // inbound.Consumer, by topic
-	absent    sync.Map // the dead letter queues that the broker lacks or hides, as keys
-	refused   sync.Map // the dead letter queues that the broker has refused to declare, as keys
+	lanes   sync.Map // port.KeyLanes, by queue
+	absent  sync.Map // the dead letter queues that the broker lacks or hides, as keys
+	refused sync.Map // the dead letter queues that the broker has refused to declare, as keys
 }
 
 var (
-	_ port.ConsumerSetter = (*storedBroker)(nil)
-	_ port.KeyLaner       = (*storedBroker)(nil)
-	_ port.WireFormer     = (*storedBroker)(nil)
+	_ port.KeyLaner   = (*storedBroker)(nil)
+	_ port.WireFormer = (*storedBroker)(nil)
 )
 
 // lacks reports whether a dead letter queue was found missing. b may be nil.
@@ -75,11 +73,6 @@ func (b *storedBroker) lacks(queue string) bool {
 	_, absent := b.absent.Load(queue)
 
 	return absent
-}
-
-// SetConsumer implements port.ConsumerSetter.
-func (b *storedBroker) SetConsumer(topic string, consumer inbound.Consumer) {
-	b.consumers.Store(topic, consumer)
 }
 
 // SetKeyLanes implements port.KeyLaner.

@@ -14,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router/internal/direct"
 )
 
 // sharedLookup is how long the messages of a session count as received together, and so share one query for the lanes that
@@ -50,7 +49,7 @@ func (b *storedBroker) subscriber(c broker.SubscriberConfig) (message.Subscriber
 
 // SetHandler implements pump.Direct.
 func (s *storedSubscriber) SetHandler(topic string, h pump.Handler) {
-	direct.Set(s.plain, topic, h)
+	s.plain.handlers.Store(topic, h)
 	s.inLanes.SetHandler(topic, h)
 }
 
@@ -68,7 +67,6 @@ func (s *storedSubscriber) Subscribe(ctx context.Context, topic string) (<-chan 
 		return s.inLanes.Subscribe(ctx, topic)
 	}
 
-	s.showPauses(s.plain, topic)
 	return s.plain.Subscribe(ctx, topic)
 }
 
@@ -89,12 +87,6 @@ func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string)
 	return msgs, err
 }
 
-func (s *storedSubscriber) showPauses(sub *Subscriber, topic string) {
-	found, _ := s.broker.consumers.Load(topic)
-	consumer, _ := found.(inbound.Consumer)
-	direct.SetConsumer(sub, topic, consumer)
-}
-
 // readLanes is the pump.Source of the queues with key lanes. The feed gets the whole prefetch, so that it can see past
 // the messages of a busy lane.
 func (s *storedSubscriber) readLanes(_ context.Context, topic string, feed *pump.Feed) (run func(), err error) {
@@ -108,7 +100,6 @@ func (s *storedSubscriber) readLanes(_ context.Context, topic string, feed *pump
 	}
 	reader.stored = true
 	reader.turnOf = lanes.Turn
-	s.showPauses(reader, topic)
 
 	msgs, err := reader.Subscribe(feed.Stopping, topic)
 	if err != nil {

@@ -18,7 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router/internal/direct"
 	"github.com/sekali-mq/sekali/router/internal/dropin"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -76,7 +75,6 @@ func (s *Subscriber) Subscribe(ctx context.Context, topic string) (<-chan *messa
 		return nil, fmt.Errorf("subscribe to %q: %w", topic, err)
 	}
 	if call != nil {
-		direct.SetConsumer(reader, topic, call.Settings.Consumer)
 		s.hosted.Store(true)
 	}
 
@@ -167,6 +165,7 @@ func (s *Subscriber) configFor(topic string, call *hosted.Call) rabbit.Subscribe
 	dropin.Set(&c, dropin.Settings{
 		InOrder: settings.Lanes || consume.Exclusive || singleActive, Exclusive: consume.Exclusive, Tag: consume.Consumer,
 		Lanes: settings.Lanes, Turn: settings.Turn, Unreadable: settings.Unreadable, CancelAtStop: call == nil,
+		Consumer: settings.Consumer,
 		Declare: func(ch *client.Channel, _ string) error {
 			return s.config.TopologyBuilder.BuildTopology(ch, names, s.config, s.logger)
 		},

@@ -24,8 +24,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 )
 
 // App is one instance of a service.
@@ -61,8 +61,8 @@ type App struct {
 	misread   once.Set[[3]string] // topics and types whose codec has warned
 
 	life        atomic.Pointer[lifetime]       // nil before Run and Start
-	builtRouter func() (*router.Router, error) // calls buildRouter once
-	router      atomic.Pointer[router.Router]  // nil before Run, and without handlers
+	builtEngine func() (*engine.Engine, error) // calls buildEngine once
+	engine      atomic.Pointer[engine.Engine]  // nil before Run, and without handlers
 	relaying    atomic.Bool                    // without handlers
 }
 

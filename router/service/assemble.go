@@ -14,8 +14,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 )
 
 // assemble puts a service whose tables are open on its transport. After an error, Close releases what it has opened.
@@ -65,11 +65,11 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		return err
 	}
 
-	a.builtRouter = sync.OnceValues(a.buildRouter)
-	if a.transport.Prepare != nil { // it needs the handlers, so the router is built at the start
+	a.builtEngine = sync.OnceValues(a.buildEngine)
+	if a.transport.Prepare != nil { // it needs the handlers, so the engine is built at the start
 		return nil
 	}
-	_, err = a.builtRouter()
+	_, err = a.builtEngine()
 
 	return err
 }
@@ -106,8 +106,8 @@ func isNoLane(lane func(*message.Message) string) bool {
 	return reflect.ValueOf(lane).Pointer() == reflect.ValueOf(NoLane).Pointer()
 }
 
-// buildRouter returns a router without handlers, which has not connected yet.
-func (a *App) buildRouter() (*router.Router, error) {
+// buildEngine returns an engine without consumers, which has not connected yet.
+func (a *App) buildEngine() (*engine.Engine, error) {
 	if prepare := a.transport.Prepare; prepare != nil {
 		routes := make([]*assembly.Route, len(a.routes))
 		for i := range a.routes {
@@ -118,5 +118,5 @@ func (a *App) buildRouter() (*router.Router, error) {
 		}
 	}
 
-	return router.NewOn(a.broker, a.inbox, a.config.Router)
+	return engine.NewOn(a.broker, a.inbox, engine.Config(a.config.Router))
 }

@@ -28,7 +28,9 @@ func (q *queue) handleBatch(ctx context.Context, msgs []*message.Message) error 
 	}
 
 	for _, p := range parts {
-		if _, err := q.run(q.contextOf(ctx, p), p.handler, p.msgs); err != nil {
+		partCtx := q.contextOf(ctx, p)
+		run := q.enter(partCtx, p.handler)
+		if err := run(partCtx, p.msgs); err != nil {
 			if len(parts) == 1 {
 				return err
 			}

@@ -82,7 +82,7 @@ func rabbitOpener(url string) opener {
 			return assembly.Transport{}, errors.Join(err, conn.Close())
 		}
 
-		// The broker has these settings, and router.NewOn refuses them.
+		// The broker has these settings, and engine.NewOn refuses them.
 		c.Topics = rabbit.Topics{}
 		c.Topology = nil
 		c.Connection = rabbit.ConnectionConfig{}

@@ -10,8 +10,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -154,7 +152,7 @@ func HandleCall[T, A any](
 	app *App, topic Topic[T], answers Topic[A], fn func(ctx context.Context, v T) (A, error), c calls.Config, o Options,
 ) {
 	r := app.callRoute(topic.Name, c)
-	r.Answers = answers.Name
+	r.PublishTo = answers.Name
 
 	add(app, topic, o, fn == nil, r, func(ctx context.Context, msgs []*message.Message) error {
 		v, err := topic.receive(app, msgs[0])
@@ -202,14 +200,7 @@ func FindBy[T, A any](
 
 func (a *App) singleRoute(topic string) route {
 	r := route{queue: a.newQueue(topic)}
-	r.Single = func(msg *message.Message) error {
-		tx := txn.From(msg.Context()) // the handler may replace the context
-		if _, err := r.queue.handle(msg); err != nil {
-			return err
-		}
-
-		return settle.SkipIfIgnored(tx)
-	}
+	r.Single = r.queue.handle
 
 	return r
 }
@@ -218,14 +209,8 @@ func (a *App) callRoute(topic string, c calls.Config) route {
 	c.Logger = cmp.Or(c.Logger, a.config.Logger)
 	r := route{queue: a.newQueue(topic)}
 	r.CallConfig = c
-	r.Call = func(msg *message.Message) ([]*message.Message, error) {
-		began, err := r.queue.handle(msg)
-		if !began {
-			err = calls.NotMade(err)
-		}
-
-		return nil, err
-	}
+	r.Call = r.queue.handleCall
+	r.queue.calls = true
 
 	return r
 }

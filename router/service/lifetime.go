@@ -15,7 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
-	"github.com/sekali-mq/sekali/router/internal/startup"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 )
 
 // maxSilence is how long Start waits for the answer to a login. RabbitMQ refuses a wrong password after 3 s.
@@ -23,7 +23,7 @@ const maxSilence = 5 * time.Second
 
 // lifetime is the one run of an App, by Run or by Start.
 type lifetime struct {
-	patience *startup.Patience // nil for Run
+	patience *engine.Patience // nil for Run
 	stop     context.CancelCauseFunc
 	stopping <-chan struct{} // closed when the service is told to stop
 	shutdown *jobs.Shutdown  // begins then
@@ -119,7 +119,7 @@ func (a *App) Start(ctx context.Context) error {
 	case <-ctx.Done():
 		l.stop(nil)
 		select {
-		case <-l.done: // the router has recorded the end of its consumers
+		case <-l.done: // the engine has recorded the end of its consumers
 		case <-time.After(time.Second):
 		}
 
@@ -186,8 +186,8 @@ func (a *App) Ready() error {
 	if a.relaying.Load() {
 		return secret.Error(errors.Join(a.broker.Ready(), a.outbox.Ready()))
 	}
-	if r := a.router.Load(); r != nil {
-		return r.Ready()
+	if e := a.engine.Load(); e != nil {
+		return e.Ready()
 	}
 
 	return errors.New("the service is starting or stopping")
@@ -202,7 +202,7 @@ func (a *App) begin(ctx context.Context, silence time.Duration) (context.Context
 	l.shutdown = a.newShutdown()
 	context.AfterFunc(ctx, func() { l.shutdown.Begin() })
 	if silence != 0 {
-		l.patience = &startup.Patience{Silence: silence, Waits: func(cause error) { a.noteWait(ctx, l, cause) }}
+		l.patience = &engine.Patience{Silence: silence, Waits: func(cause error) { a.noteWait(ctx, l, cause) }}
 	}
 	if !a.life.CompareAndSwap(nil, l) {
 		l.stop(nil)

@@ -91,6 +91,7 @@ func parser[T any](topic Topic[T], o Options) func(msg *message.Message) error {
 		}
 		identity.ContentPrint(viewOf(msg), r.Config.Fingerprint != nil)
 
-		return r.Single(&message.Message{UUID: msg.UUID, Metadata: msg.Metadata, Payload: bytes.Clone(msg.Payload)})
+		_, err := r.Single(&message.Message{UUID: msg.UUID, Metadata: msg.Metadata, Payload: bytes.Clone(msg.Payload)})
+		return err
 	}
 }

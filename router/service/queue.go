@@ -13,7 +13,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -29,6 +31,7 @@ type queue struct {
 	propagate  []string
 	fallback   func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
 
+	calls             bool // its handler is that of a call
 	ignoresTombstones bool // a handler or Config.Router.Stack has IgnoreTombstones
 
 	// Only the consumers of a Watermill router have these two.
@@ -219,27 +222,52 @@ func (q *queue) accept(msg *message.Message) (*handler, error) {
 	return h, err
 }
 
-// handle runs the handler of one message. began is false if the message did not reach it.
-func (q *queue) handle(msg *message.Message) (began bool, err error) {
+// handle runs the handler of one message, in the transaction of its claim.
+func (q *queue) handle(msg *message.Message) ([]*message.Message, error) {
 	h, err := q.accept(msg)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
 
-	return q.run(msg.Context(), h, []*message.Message{msg})
+	ctx := msg.Context() // the handler may replace it
+	run := q.enter(ctx, h)
+	if err := run(ctx, []*message.Message{msg}); err != nil {
+		return nil, err
+	}
+
+	return nil, settle.SkipIfIgnored(txn.From(ctx))
 }
 
-func (q *queue) run(ctx context.Context, h *handler, msgs []*message.Message) (began bool, err error) {
+// handleCall runs the handler of a call.
+func (q *queue) handleCall(msg *message.Message) ([]*message.Message, error) {
+	h, err := q.accept(msg)
+	if err != nil {
+		return nil, calls.NotMade(err)
+	}
+
+	run := q.enter(msg.Context(), h)
+	return nil, run(msg.Context(), []*message.Message{msg})
+}
+
+// enter notes a handler in the transaction of ctx, and returns the func that runs it inside its middleware.
+func (q *queue) enter(ctx context.Context, h *handler) func(ctx context.Context, msgs []*message.Message) error {
 	if tx := txn.From(ctx); tx != nil { // a call has none
 		tx.AllowIdle()
 		tx.Handler = h.Type
 	}
 
 	if len(h.middleware) == 0 {
-		return true, h.Run(ctx, msgs)
+		return h.Run
 	}
 
-	return h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
-		return h.Run(ctx, msgs)
-	})
+	return func(ctx context.Context, msgs []*message.Message) error {
+		began, err := h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
+			return h.Run(ctx, msgs)
+		})
+		if q.calls && !began {
+			return calls.NotMade(err)
+		}
+
+		return err
+	}
 }

@@ -33,21 +33,6 @@ func (a *App) registerRelease(ctx context.Context) {
 
 func (a *App) isDatabaseDown(err error) bool { return private.Of(a.inbox).Class(err) == driver.Down }
 
-// dispatchers returns the settle.Dispatcher of each queue.
-func (a *App) dispatchers() map[string]settle.Dispatcher {
-	if a.transport.NoReleases {
-		return nil
-	}
-
-	all := make(map[string]settle.Dispatcher)
-	for _, r := range a.routes {
-		name := a.broker.Queue(r.Topic)
-		all[name] = &dispatcher{queue: r.queue, name: name, releases: a.releases}
-	}
-
-	return all
-}
-
 // withReading adds how this release reads a queue, which operators must know for each running instance.
 func (a *App) withReading(handlers releases.Handlers, o Options) releases.Handlers {
 	handlers[releases.StoredRetries] = releases.NoShape

@@ -1,12 +1,10 @@
 package service
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -14,11 +12,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
-	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
-	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router/internal/startup"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 )
 
 // run does the work of the service until ctx ends.
@@ -52,52 +48,46 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := a.checkNewConsumers(ctx); err != nil {
 		return err
 	}
-	r, err := a.builtRouter()
+	e, err := a.builtEngine()
 	if err != nil {
 		return err
 	}
-	for _, route := range a.routes {
-		if err := route.AddTo(r); err != nil {
+	for _, r := range a.routes {
+		if err := e.Add(a.consumerOf(r)); err != nil {
 			return err
 		}
 	}
 
 	a.registerRelease(ctx)
-
-	subscribed := make(chan string, 1)
-	*startup.PlanOf(r) = startup.Plan{
-		Patience:         l.patience,
-		Shutdown:         l.shutdown,
-		Started:          func(queues string) { subscribed <- queues },
-		Direct:           true, // users cannot reach Watermill's router; their middleware runs inside the claim
-		HoldsLanes:       true,
-		GuardedHandlers:  a.hostsRouter(),
-		Processors:       a.processorQueues(),
-		Dispatchers:      a.dispatchers(),
-		SimulatedCrashes: a.transport.NoCrashCount,
-		InProcess:        a.transport.RelayDelivers,
-	}
-	a.router.Store(r)
-
-	collecting := sync.OnceValue(func() bool { return a.startCollectors(work, l) })
-	if a.transport.CollectFirst {
-		startup.PlanOf(r).Prepared = func() { collecting() }
-	}
-	work.Go("the start", func(ctx context.Context) error {
-		select {
-		case <-ctx.Done():
-		case queues := <-subscribed: // the queues exist now
+	a.engine.Store(e)
+	work.Fail(e.Run(ctx, engine.Options{
+		Patience:     l.patience,
+		Shutdown:     l.shutdown,
+		Collectors:   a.collectors(),
+		CollectFirst: a.transport.CollectFirst,
+		Subscribed: func(ctx context.Context) {
 			a.reportRisks(ctx)
 			a.startJobs(work)
-			if collecting() {
-				a.started(ctx, l, queues)
-			}
-		}
-		return nil
-	})
+		},
+		Started:       func(ctx context.Context, queues string) { a.started(ctx, l, queues) },
+		HoldsLanes:    true,
+		NoCrashCount:  a.transport.NoCrashCount,
+		RelayDelivers: a.transport.RelayDelivers,
+	}))
 
-	work.Fail(r.Run(ctx))
 	return a.recordExit(l, work.Stop(l.shutdown))
+}
+
+// consumerOf completes a route's consumer with what is known only at the start.
+func (a *App) consumerOf(r route) engine.Consumer {
+	c := r.Consumer
+	c.Guarded = a.hostsRouter()
+	c.Processor = a.hostsRouter() && a.transport.Host.HasProcessor(r.Topic)
+	if !a.transport.NoReleases {
+		c.Dispatcher = &dispatcher{queue: r.queue, name: a.broker.Queue(r.Topic), releases: a.releases}
+	}
+
+	return c
 }
 
 // reportRisks names what this release can lose or strand, although it runs.
@@ -145,7 +135,7 @@ func (a *App) relayOnly(work *jobs.Runner, l *lifetime) error {
 		return nil
 	})
 	work.Go("the start", func(ctx context.Context) error {
-		err := l.patience.Do(ctx, startup.Step{Broker: a.broker})
+		err := l.patience.Do(ctx, engine.Step{Broker: a.broker})
 		if err != nil && ctx.Err() == nil {
 			return fmt.Errorf("run: %w", err)
 		}
@@ -211,53 +201,14 @@ func (a *App) selectorOf(deadLetterQueue string) string {
 	return ""
 }
 
-// startCollectors moves dead letters to their table until the stop. It reports whether all queues are being read.
-func (a *App) startCollectors(work *jobs.Runner, l *lifetime) bool {
-	queues := a.allDeadLetterQueues()
-	subscribed := make(chan struct{}, len(queues))
-	for _, queue := range queues {
-		work.Go("the collector", func(ctx context.Context) error {
-			if err := a.collect(ctx, l, queue, subscribed); ctx.Err() == nil {
-				return fmt.Errorf("run: collect dead letters from %q: %w", queue, err)
-			}
-			return nil
+// collectors returns one for each dead letter queue.
+func (a *App) collectors() (all []engine.Collector) {
+	for _, queue := range a.allDeadLetterQueues() {
+		store := letter.CollectorOf(a.letters)(letter.Collecting{
+			Unstorable: port.Unstorable(a.broker), Unregistered: a.onForeignLetter(queue),
 		})
+		all = append(all, engine.Collector{Queue: queue, Selector: a.selectorOf(queue), Store: store})
 	}
 
-	for range queues {
-		select {
-		case <-subscribed:
-		case <-work.Context().Done():
-			return false
-		}
-	}
-
-	return true
-}
-
-// subscribeTimeout is how long the transports try to subscribe by default.
-const subscribeTimeout = 30 * time.Second
-
-// collect moves the dead letters of one queue. It always returns why it has ended.
-func (a *App) collect(ctx context.Context, l *lifetime, queue string, subscribed chan<- struct{}) error {
-	sub, err := a.broker.Subscriber(broker.SubscriberConfig{Queues: true, Concurrency: 1, Selector: a.selectorOf(queue)})
-	if err != nil {
-		return err
-	}
-	defer func() { _ = sub.Close() }()
-
-	var wait func() error
-	store := letter.CollectorOf(a.letters)(letter.Collecting{
-		Unstorable: port.Unstorable(a.broker), Unregistered: a.onForeignLetter(queue),
-	})
-	err = l.patience.Do(ctx, startup.Step{Limit: subscribeTimeout, Try: func() (err error) {
-		wait, err = drain.Start(ctx, sub, queue, drain.Config{Store: store})
-		return err
-	}})
-	if err != nil {
-		return err
-	}
-
-	subscribed <- struct{}{}
-	return cmp.Or(wait(), errors.New("the subscription has ended, the log has the cause"))
+	return all
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/router/internal/startup"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 )
 
 // closeWait limits how long Close waits for a service that no one has stopped or awaited.
@@ -27,10 +27,10 @@ func stopWithin(ctx context.Context) port.Stop {
 
 // closeDeadline is the end of a shutdown that begins now.
 func (a *App) closeDeadline() time.Time {
-	return time.Now().Add(cmp.Or(a.config.Router.CloseTimeout, startup.DefaultCloseTimeout))
+	return time.Now().Add(cmp.Or(a.config.Router.CloseTimeout, engine.DefaultCloseTimeout))
 }
 
-// relay runs a relay without a router until ctx ends.
+// relay runs a relay without an engine until ctx ends.
 func (a *App) relay(ctx context.Context) error {
 	relaying, stop := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer stop(nil)
@@ -40,7 +40,7 @@ func (a *App) relay(ctx context.Context) error {
 }
 
 func (a *App) newShutdown() *jobs.Shutdown {
-	return startup.NewShutdown(a.config.Router.CloseTimeout, a.config.Logger)
+	return engine.NewShutdown(a.config.Router.CloseTimeout, a.config.Logger)
 }
 
 // awaitStop is for a Close whose caller has not stopped the service, or has not waited for that.

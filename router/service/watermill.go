@@ -188,17 +188,6 @@ func (a *App) Publisher(name string, p message.Publisher) message.Publisher {
 
 func (a *App) hostsRouter() bool { return a.transport.Host != nil && a.transport.Host.HasRouter() }
 
-// processorQueues returns the queues whose handlers are CQRS processors.
-func (a *App) processorQueues() (queues []string) {
-	for _, r := range a.routes {
-		if a.hostsRouter() && a.transport.Host.HasProcessor(r.Topic) {
-			queues = append(queues, a.broker.Queue(r.Topic))
-		}
-	}
-
-	return queues
-}
-
 // startHost starts the application's router, and adds a route for each of its consumers.
 func (a *App) startHost(ctx context.Context, l *lifetime) error {
 	configs := a.config.Handlers

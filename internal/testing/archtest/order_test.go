@@ -59,9 +59,10 @@ var messagePath = [][]string{
 	// Features, transports and the router.
 	{"dlq", "middleware/calls", "middleware/endpoint", "middleware/outbox"},
 	{"internal/core/orderview"},
-	{"middleware/order", "router/internal/direct", "router/internal/dropin", "router/internal/startup"},
+	{"middleware/order", "router/internal/dropin"},
 	in("router", "activemq", "artemis", "kafka", "pubsub", "rabbit"),
-	{"internal/core/servicelink", "router", "router/sekaliamqp"},
+	{"internal/core/servicelink", "router/internal/engine", "router/sekaliamqp"},
+	{"router"},
 }
 
 var operatorsRules = [][]string{

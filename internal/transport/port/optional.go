@@ -63,8 +63,8 @@ type ReplayLaner interface {
 
 // ConsumerSetter is the optional interface of a transport whose subscribers can leave their queues during a pause.
 type ConsumerSetter interface {
-	// SetConsumer is called before Subscribe, with the same name.
-	SetConsumer(subscription string, consumer inbound.Consumer)
+	// SetConsumer is called before the queue is subscribed to.
+	SetConsumer(queue string, consumer inbound.Consumer)
 }
 
 // OutageReporter is the optional interface of a transport with outages that must not make its instance unready.

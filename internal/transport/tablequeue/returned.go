@@ -24,13 +24,13 @@ const returnsEndAfter = 250 * time.Millisecond
 var _ port.ConsumerSetter = (*Broker)(nil)
 
 // SetConsumer implements port.ConsumerSetter. It passes the consumer on to the transport, with a probe of the table.
-func (b *Broker) SetConsumer(subscription string, consumer inbound.Consumer) {
+func (b *Broker) SetConsumer(queue string, consumer inbound.Consumer) {
 	transport, ok := broker.As[port.ConsumerSetter](b.Broker)
 	if !ok {
 		return
 	}
 
-	u := b.queue(b.Queue(subscription))
+	u := b.queue(queue)
 	consumer.ProbeTable = func(ctx context.Context) error {
 		hasAbandoned, err := u.CheckRoom(ctx)
 		if err != nil && ctx.Err() == nil {
@@ -43,7 +43,7 @@ func (b *Broker) SetConsumer(subscription string, consumer inbound.Consumer) {
 
 		return err
 	}
-	transport.SetConsumer(subscription, consumer)
+	transport.SetConsumer(queue, consumer)
 }
 
 // storeReturned stores a message that has the flag NeedsStoring, together with up to limit-1 later ones of its lane.

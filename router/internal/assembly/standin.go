@@ -9,7 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/internal/startup"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -21,7 +21,7 @@ type StandIn struct {
 
 	service    Service
 	production router.Config
-	dryRun     *router.Router // validates routes, and never connects; nil if configErr is set
+	dryRun     *engine.Engine // validates routes, and never connects; nil if configErr is set
 	configErr  error
 }
 
@@ -35,7 +35,7 @@ func NewStandIn(service Service) *StandIn {
 		s.production.Topology = &stored
 	}
 
-	s.dryRun, s.configErr = router.New("amqps://in-process.invalid", service.Inbox, s.production)
+	s.dryRun, s.configErr = engine.New("amqps://in-process.invalid", service.Inbox, engine.Config(s.production))
 	if s.configErr == nil { // otherwise Topics may be incomplete
 		s.Bindings = inprocess.Routes{Topics: inprocess.Topics(s.production.Topics), Undeclared: service.NoDeclare}
 	}
@@ -79,7 +79,7 @@ func (s *StandIn) checkRoute(r Route) error {
 	r.Config.Selector = "" // a service for a JMS broker can run here, too
 	r.CallConfig.Logger = s.production.Logger
 
-	return r.AddTo(s.dryRun)
+	return s.dryRun.Add(r.Consumer)
 }
 
 // Adapt removes the settings of routes that do not apply in this process, and gives calls time to finish.
@@ -88,9 +88,9 @@ func (s *StandIn) Adapt(c *router.Config, routes []*Route) {
 		r.Config.Concurrency = 0
 		r.Config.Selector = "" // no other application shares a queue here
 
-		if r.Call != nil { // the router refuses a call that a shutdown would interrupt
+		if r.Call != nil { // the engine refuses a call that a shutdown would interrupt
 			needed := cmp.Or(r.CallConfig.Timeout, settle.DefaultCallTimeout) + time.Second
-			c.CloseTimeout = max(cmp.Or(c.CloseTimeout, startup.DefaultCloseTimeout), needed)
+			c.CloseTimeout = max(cmp.Or(c.CloseTimeout, engine.DefaultCloseTimeout), needed)
 		}
 	}
 }

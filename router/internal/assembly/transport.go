@@ -1,5 +1,5 @@
 // Package assembly is the seam between a service and what it runs on. An opener gets a [Service] and returns a
-// [Transport]: a broker with settings. Package service builds its router from these, whichever opener it has chosen.
+// [Transport]: a broker with settings. Package service builds its engine from these, whichever opener it has chosen.
 //
 // Package servicetest passes its own opener to service.OpenOn, and shares [StandIn] with service.InProcess. So package
 // service does not know that it is tested, and imports nothing from internal/testing.
@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -71,7 +72,7 @@ type Transport struct {
 	// Router replaces Service.Router.
 	Router router.Config
 	// Prepare may change or refuse the configuration and the routes. It runs once, when a service with handlers starts.
-	// The router is built after it. Without Prepare, Open builds the router, and reports its configuration errors.
+	// The engine is built after it. Without Prepare, Open builds the engine, and reports its configuration errors.
 	Prepare func(c *router.Config, routes []*Route) error
 
 	// CollectFirst starts the collectors before the handlers. It is for a broker on which a dead letter queue may exist
@@ -87,6 +88,23 @@ type Transport struct {
 	NoCrashCount bool
 	// NoReleases ignores the handlers of other instances, such as those of earlier tests in the same database.
 	NoReleases bool
+}
+
+// Route is the consumer of one topic. Its func passes each message through the user's middleware to one of the Handlers.
+type Route struct {
+	engine.Consumer
+
+	Handlers []*Handler
+	// Lane is the rule of service.Options.Lane, or nil.
+	Lane inbox.Key
+}
+
+// Handler is a user's func without its type parameters.
+type Handler struct {
+	// Type is the declared type of its messages, or "".
+	Type string
+	// Run decodes and handles. Only a batch has several messages.
+	Run func(ctx context.Context, msgs []*message.Message) error
 }
 
 // Opener is a broker that brings its own settings to service.OpenOn.

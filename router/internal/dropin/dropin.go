@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -23,6 +24,8 @@ type Settings struct {
 	// Declare takes the place of the Topology of a publisher or subscriber.
 	Declare func(ch *amqp.Channel, topic string) error
 
+	// Consumer keeps a subscriber from consuming while it is paused. It is zero outside of a service.
+	Consumer inbound.Consumer
 	// InOrder makes a concurrent subscriber keep one consumer, and pass messages on in the order of their queue.
 	InOrder bool
 	// Lanes says that the application keeps the order of each lane in its database. It needs InOrder.

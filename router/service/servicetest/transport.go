@@ -126,24 +126,23 @@ func observe(r *assembly.Route, nameOf func(context.Context, *assembly.Handler) 
 			return faults.ObserverOf(msgs[0].Context()).Observe(ctx, run)
 		}
 	case inner.Call != nil:
-		r.Call = func(msg *message.Message) (answers []*message.Message, err error) {
-			err = runObserved(msg, func(msg *message.Message) (err error) {
-				answers, err = inner.Call(msg)
-				return err
-			})
-			return answers, err
-		}
+		r.Call = observed(inner.Call)
 	default:
-		r.Single = func(msg *message.Message) error { return runObserved(msg, inner.Single) }
+		r.Single = observed(inner.Single)
 	}
 }
 
-func runObserved(msg *message.Message, handle message.NoPublishHandlerFunc) error {
-	ctx := msg.Context()
-	defer msg.SetContext(ctx)
+func observed(handle message.HandlerFunc) message.HandlerFunc {
+	return func(msg *message.Message) (produced []*message.Message, err error) {
+		ctx := msg.Context()
+		defer msg.SetContext(ctx)
 
-	return faults.ObserverOf(ctx).Observe(ctx, func(ctx context.Context) error {
-		msg.SetContext(ctx)
-		return handle(msg)
-	})
+		err = faults.ObserverOf(ctx).Observe(ctx, func(ctx context.Context) (err error) {
+			msg.SetContext(ctx)
+			produced, err = handle(msg)
+			return err
+		})
+
+		return produced, err
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
+	"github.com/sekali-mq/sekali/router/internal/engine"
 )
 
 // application runs a Watermill application on the test's broker. Every service gets one, because its transport is opened
@@ -71,12 +72,12 @@ func (a *application) check(routes []*assembly.Route) error {
 	}
 
 	c.Logger = slog.New(slog.DiscardHandler)
-	dryRun, err := router.NewOn(a.broker, a.service.Inbox, c)
+	dryRun, err := engine.NewOn(a.broker, a.service.Inbox, engine.Config(c))
 	if err != nil {
 		return err
 	}
 	for _, r := range routes {
-		if err := r.AddTo(dryRun); err != nil {
+		if err := dryRun.Add(r.Consumer); err != nil {
 			return err
 		}
 	}

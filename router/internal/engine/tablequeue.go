@@ -1,54 +1,51 @@
-package router
+package engine
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
-	"github.com/sekali-mq/sekali/router/internal/startup"
 )
 
 // prepareTable describes a registered consumer to a broker whose private queues are in the database.
-func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.StackConfig) error {
-	table := tablequeue.Of(r.broker)
+func (e *Engine) prepareTable(ctx context.Context, c *consumer, o stack.Options) error {
+	table := tablequeue.Of(e.broker)
 	if table == nil {
 		return nil
 	}
-	if err := r.checkHolds(table, queue, c); err != nil {
+	if err := e.checkHolds(table, c); err != nil {
 		return err
 	}
 
-	all, err := inboxlink.Of(r.inbox).Registry.Consumers(ctx)
+	all, err := inboxlink.Of(e.inbox).Registry.Consumers(ctx)
 	if err != nil {
-		return &driver.Error{Op: "start", Class: private.Of(r.inbox).Class(err), Err: err}
+		return &driver.Error{Op: "start", Class: private.Of(e.inbox).Class(err), Err: err}
 	}
-	if err := r.checkTableOwner(ctx, all, queue); err != nil {
+	if err := e.checkTableOwner(ctx, all, c.queue); err != nil {
 		return err
 	}
 
 	var row inbox.Consumer
 	for _, other := range all {
-		if other.Name == cmp.Or(c.Consumer, queue) {
+		if other.Name == e.nameOf(c.queue) {
 			row = other
 		}
 	}
 
-	return table.Prepare(ctx, queue, tablequeue.Consumer{
-		Numbered: c.Order != nil, FormerNames: row.FormerNames, Key: c.Key, CheckCommits: r.link.CheckCommits,
-		Batches:  slices.ContainsFunc(r.handlers, func(h handler) bool { return h.batch != nil && r.broker.Queue(h.topic) == queue }),
-		Withheld: r.link.WithheldOnCopy,
+	return table.Prepare(ctx, c.queue, tablequeue.Consumer{
+		Numbered: o.Order != nil, FormerNames: row.FormerNames, Key: o.Key, CheckCommits: e.link.CheckCommits,
+		Batches:  c.Batch != nil,
+		Withheld: e.link.WithheldOnCopy,
 		Recovering: func(ctx context.Context) bool {
-			restore, err := r.link.Restore(ctx)
+			restore, err := e.link.Restore(ctx)
 			return err == nil && restore.Phase != recovery.Done // the consumer asks again before each run
 		},
 	})
@@ -56,25 +53,25 @@ func (r *Router) prepareTable(ctx context.Context, queue string, c middleware.St
 
 // checkHolds refuses lanes that would pass their dead letters, unless the user has declared that. Only a service has the
 // table of dead letters, for which a lane waits.
-func (r *Router) checkHolds(table *tablequeue.Broker, queue string, c middleware.StackConfig) error {
-	hasLanes := port.CapabilitiesOf(table).LaneMetadata != "" && c.Order == nil
-	if !hasLanes || r.config.PassDeadLetters || startup.PlanOf(r).HoldsLanes {
+func (e *Engine) checkHolds(table *tablequeue.Broker, c *consumer) error {
+	hasLanes := port.CapabilitiesOf(table).LaneMetadata != "" && !e.isOrdered(c)
+	if !hasLanes || e.config.PassDeadLetters || e.options.HoldsLanes {
 		return nil
 	}
 
 	return driver.ConfigErrorf("start", "on queue %q, the later messages of a key or group would pass its dead letter: "+
-		"to let them wait, use service.OpenOn; to let them pass, set Config.PassDeadLetters", queue)
+		"to let them wait, use service.OpenOn; to let them pass, set Config.PassDeadLetters", c.queue)
 }
 
 // checkTableOwner refuses a queue in the database that another service reads.
-func (r *Router) checkTableOwner(ctx context.Context, all []inbox.Consumer, queue string) error {
-	registered := wire.QueueName(tablequeue.Of(r.broker).Name(), queue)
+func (e *Engine) checkTableOwner(ctx context.Context, all []inbox.Consumer, queue string) error {
+	registered := wire.QueueName(tablequeue.Of(e.broker).Name(), queue)
 	for _, other := range all {
-		if other.Queue != registered || other.Service == private.Of(r.inbox).Service() || other.Paused() {
+		if other.Queue != registered || other.Service == private.Of(e.inbox).Service() || other.Paused() {
 			continue
 		}
 
-		retired, err := inboxlink.Retired(ctx, r.inbox)
+		retired, err := inboxlink.Retired(ctx, e.inbox)
 		if err != nil {
 			return err
 		}
@@ -88,17 +85,17 @@ func (r *Router) checkTableOwner(ctx context.Context, all []inbox.Consumer, queu
 }
 
 // recheckTableOwners finds a service that has registered since this start read the registry.
-func (r *Router) recheckTableOwners(ctx context.Context) error {
-	if tablequeue.Of(r.broker) == nil {
+func (e *Engine) recheckTableOwners(ctx context.Context) error {
+	if tablequeue.Of(e.broker) == nil {
 		return nil
 	}
 
-	all, err := r.inbox.Consumers(ctx)
+	all, err := e.inbox.Consumers(ctx)
 	if err != nil {
 		return fmt.Errorf("run: %w", err)
 	}
-	for _, c := range r.running {
-		if err := r.checkTableOwner(ctx, all, c.queue); err != nil {
+	for _, c := range e.consumers {
+		if err := e.checkTableOwner(ctx, all, c.queue); err != nil {
 			return fmt.Errorf("run: %w", err)
 		}
 	}

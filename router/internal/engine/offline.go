@@ -1,7 +1,6 @@
-package router
+package engine
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -16,20 +15,19 @@ import (
 
 // checkWithoutBroker returns the configuration errors that a start can find during an outage of the broker. So a
 // rollout stops now, and not when the broker is back.
-func (r *Router) checkWithoutBroker(ctx context.Context) error {
-	for _, h := range r.handlers {
-		if err := r.checkHandler(ctx, h); err != nil {
-			return fmt.Errorf("run: handler of %q: %w", h.topic, err)
+func (e *Engine) checkWithoutBroker(ctx context.Context) error {
+	for _, h := range e.consumers {
+		if err := e.checkHandler(ctx, h); err != nil {
+			return fmt.Errorf("run: handler of %q: %w", h.Topic, err)
 		}
 	}
 
 	return nil
 }
 
-func (r *Router) checkHandler(ctx context.Context, h handler) error {
-	queue := r.broker.Queue(h.topic)
-	c := r.stackConfig(queue)
-	if h.batch != nil && c.Order != nil {
+func (e *Engine) checkHandler(ctx context.Context, h *consumer) error {
+	c := e.stackOptions(h)
+	if h.Batch != nil && c.Order != nil {
 		return settle.ErrOrderedBatch
 	}
 
@@ -37,11 +35,11 @@ func (r *Router) checkHandler(ctx context.Context, h handler) error {
 	if c.Delayer == nil { // the broker chooses them
 		c.Delays = nil
 	}
-	if _, err := stack.New(h.inbox, port.Queues(r.broker), stackOptions(c)); err != nil {
+	if _, err := stack.New(h.inbox, port.Queues(e.broker), c); err != nil {
 		return err
 	}
 
-	row, found, err := h.inbox.Consumer(ctx, cmp.Or(c.Consumer, queue))
+	row, found, err := h.inbox.Consumer(ctx, e.nameOf(h.queue))
 	if err != nil || !found {
 		return nil //nolint:nilerr // the start asks again
 	}

@@ -1,4 +1,4 @@
-package startup
+package engine
 
 import (
 	"context"

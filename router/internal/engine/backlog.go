@@ -1,7 +1,6 @@
-package router
+package engine
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -17,21 +16,21 @@ import (
 )
 
 // firstHeartbeat writes the first heartbeat before the first message, which may kill the process. It waits briefly at most.
-func (r *Router) firstHeartbeat(ctx context.Context) {
-	_ = r.sampleQueues(ctx, nil, nil) // for the limits; only a counter can fail
+func (e *Engine) firstHeartbeat(ctx context.Context) {
+	_ = e.sampleQueues(ctx, nil, nil) // for the limits; only a counter can fail
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 
 	done := make(chan struct{})
 	go func() {
-		r.heartbeat()
+		e.heartbeat()
 		close(done)
 
-		if r.others.expected { // these handlers register their consumers when they subscribe
+		if e.attaches { // these consumers are registered when they subscribe
 			select {
-			case <-r.router.Running():
-				r.heartbeat()
-			case <-r.lifetime.Done():
+			case <-e.options.Receiver.Running():
+				e.heartbeat()
+			case <-e.lifetime.Done():
 			}
 		}
 	}()
@@ -41,26 +40,25 @@ func (r *Router) firstHeartbeat(ctx context.Context) {
 	}
 }
 
-func (r *Router) heartbeat() {
-	for _, box := range r.inboxes() {
+func (e *Engine) heartbeat() {
+	for _, box := range e.inboxes() {
 		inboxlink.Of(box).Heartbeat()
 	}
 }
 
 // depthsJob records the depths of the handlers' queues.
-func (r *Router) depthsJob() jobs.Job {
-	counter, _ := broker.As[broker.Counter](r.broker)
+func (e *Engine) depthsJob() jobs.Job {
+	counter, _ := broker.As[broker.Counter](e.broker)
 	behind := make(map[string]*tablequeue.BehindCounter)
-	if table := tablequeue.Of(r.broker); table != nil {
-		for _, h := range r.handlers {
-			queue := r.broker.Queue(h.topic)
-			behind[queue] = table.BehindCounter(queue)
+	if table := tablequeue.Of(e.broker); table != nil {
+		for _, h := range e.consumers {
+			behind[h.queue] = table.BehindCounter(h.queue)
 		}
 	}
 
-	differsByHandler := port.TraitsOf(r.broker).OpaquePubSubs
+	differsByHandler := port.TraitsOf(e.broker).OpaquePubSubs
 	return jobs.Job{Kind: jobs.QueueDepths, Step: func(ctx context.Context) jobs.Result {
-		if err := r.sampleQueues(ctx, counter, behind); errors.Is(err, errors.ErrUnsupported) && !differsByHandler {
+		if err := e.sampleQueues(ctx, counter, behind); errors.Is(err, errors.ErrUnsupported) && !differsByHandler {
 			counter = nil
 		}
 		return jobs.Result{}
@@ -68,7 +66,7 @@ func (r *Router) depthsJob() jobs.Job {
 }
 
 // sampleQueues returns the last error of the counter, which may be nil.
-func (r *Router) sampleQueues(
+func (e *Engine) sampleQueues(
 	ctx context.Context, counter broker.Counter, behind map[string]*tablequeue.BehindCounter,
 ) (last error) {
 	ctx, cancel := context.WithTimeout(ctx, history.Every)
@@ -76,16 +74,16 @@ func (r *Router) sampleQueues(
 
 	var empty map[string]bool // in the table
 	var transport broker.Counter
-	if table := tablequeue.Of(r.broker); table != nil {
+	if table := tablequeue.Of(e.broker); table != nil {
 		empty = table.EmptyQueues(ctx, slices.Sorted(maps.Keys(behind)))
 		if counter == broker.Counter(table) { // and not a wrapper's own count
 			transport, _ = broker.As[broker.Counter](table.Broker)
 		}
 	}
 
-	for _, h := range r.handlers {
-		queue := r.broker.Queue(h.topic)
-		s := history.Sample{Waiting: -1, MaxDelay: h.config.MaxDelay}
+	for _, h := range e.consumers {
+		queue := h.queue
+		s := history.Sample{Waiting: -1, MaxDelay: h.Config.MaxDelay}
 		if counter != nil {
 			count := counter.Count
 			if empty[queue] && transport != nil {
@@ -106,7 +104,7 @@ func (r *Router) sampleQueues(
 
 		s.At = time.Now()
 		if s.Waiting >= 0 || s.Behind > 0 || s.MaxDelay != 0 {
-			r.history.Sample(cmp.Or(r.stackConfig(queue).Consumer, queue), s)
+			e.history.Sample(e.nameOf(queue), s)
 		}
 	}
 

@@ -1,4 +1,4 @@
-package router
+package engine
 
 import (
 	"testing"
@@ -25,7 +25,7 @@ func TestOnlyTheQueueOfASubscriptionIsCheckedForDeletion(t *testing.T) {
 	t.Parallel()
 	for topic, want := range map[string]bool{"orders": false, "queue://orders": false, "events": true} {
 		b := new(anycastBroker)
-		(&Router{broker: b}).reportDeleted(t.Context(), topic)
+		(&Engine{broker: b}).reportDeleted(t.Context(), topic)
 		if b.asked != want {
 			t.Errorf("%s: checked is %v, want %v", topic, b.asked, want)
 		}

@@ -1,0 +1,83 @@
+package engine
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// setUpCall gives the consumer of a Call its own inbox, and the subscriber for calls.
+func (e *Engine) setUpCall(c *consumer) (err error) {
+	c.CallConfig.Logger = cmp.Or(c.CallConfig.Logger, e.config.Logger)
+	c.CallConfig.Timeout = cmp.Or(c.CallConfig.Timeout, settle.DefaultCallTimeout)
+
+	if e.config.Calls == nil {
+		return errors.New("there is no ledger, the table that records calls: open one with calls.Open, and set Config.Calls")
+	}
+	if c.CallConfig.Timeout >= e.config.CloseTimeout {
+		return fmt.Errorf("the Timeout of a call is %s and CloseTimeout %s, so a shutdown would interrupt calls: "+
+			"make the Timeout shorter", c.CallConfig.Timeout, e.config.CloseTimeout)
+	}
+
+	if c.inbox, err = e.callInbox(c); err != nil {
+		return err
+	}
+	if c.PublishTo == "" {
+		c.Call = withoutAnswers(c.Topic, c.Call)
+	}
+
+	if e.calls == nil {
+		e.calls, err = e.subscriber(e.config.CallConcurrency, 0, e.config.OrderBy)
+	}
+	c.subscriber = e.calls
+
+	return err
+}
+
+// withoutAnswers fails a call that returns messages, because they have no topic.
+func withoutAnswers(topic string, call message.HandlerFunc) message.HandlerFunc {
+	return func(msg *message.Message) ([]*message.Message, error) {
+		answers, err := call(msg)
+		if err == nil && len(answers) > 0 {
+			err = fmt.Errorf("the handler of %q returned messages: tell HandleCall where they go", topic)
+		}
+		return nil, err
+	}
+}
+
+// callInbox returns the inbox of a call's handler, which also publishes the answers of searches and operators.
+func (e *Engine) callInbox(c *consumer) (*inbox.Inbox, error) {
+	outbox := e.config.Outbox
+	if c.PublishAnswer == nil {
+		return e.config.Calls.Inbox(e.inbox, outbox, c.PublishTo, c.CallConfig)
+	}
+
+	own := ownAnswers{Publisher: outbox, Link: outboxlink.To(outboxlink.Of(outbox)), publish: c.PublishAnswer}
+
+	return e.config.Calls.Inbox(e.inbox, own, c.Topic, c.CallConfig)
+}
+
+// ownAnswers is an outbox for a handler that chooses the topic and the publisher of its answers.
+type ownAnswers struct {
+	message.Publisher
+	outboxlink.Link
+
+	publish func(answer *message.Message) error
+}
+
+// Publish implements message.Publisher.
+func (o ownAnswers) Publish(_ string, answers ...*message.Message) error {
+	for _, answer := range answers {
+		if err := o.publish(answer); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}

@@ -1,0 +1,69 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/jobs"
+	"github.com/sekali-mq/sekali/internal/transport/drain"
+	"github.com/sekali-mq/sekali/middleware/broker"
+)
+
+// subscribeTimeout is how long the transports try to subscribe by default.
+const subscribeTimeout = 30 * time.Second
+
+// Collector moves the dead letters of one queue to their table.
+type Collector struct {
+	Queue string
+	// Selector tells the service's letters from others in the queue. Defaults to none: all letters.
+	Selector string
+	Store    drain.Store
+}
+
+// startCollectors runs the collectors until the stop. It reports whether all their queues are being read.
+func (e *Engine) startCollectors(work *jobs.Runner) bool {
+	collectors := e.options.Collectors
+	subscribed := make(chan struct{}, len(collectors))
+	for _, c := range collectors {
+		work.Go("the collector", func(ctx context.Context) error {
+			if err := e.collect(ctx, c, subscribed); ctx.Err() == nil {
+				return fmt.Errorf("run: collect dead letters from %q: %w", c.Queue, err)
+			}
+			return nil
+		})
+	}
+
+	for range collectors {
+		select {
+		case <-subscribed:
+		case <-work.Context().Done():
+			return false
+		}
+	}
+
+	return true
+}
+
+// collect always returns why it has ended.
+func (e *Engine) collect(ctx context.Context, c Collector, subscribed chan<- struct{}) error {
+	sub, err := e.broker.Subscriber(broker.SubscriberConfig{Queues: true, Concurrency: 1, Selector: c.Selector})
+	if err != nil {
+		return err
+	}
+	defer func() { _ = sub.Close() }()
+
+	var wait func() error
+	err = e.options.Patience.Do(ctx, Step{Limit: subscribeTimeout, Try: func() (err error) {
+		wait, err = drain.Start(ctx, sub, c.Queue, drain.Config{Store: c.Store})
+		return err
+	}})
+	if err != nil {
+		return err
+	}
+
+	subscribed <- struct{}{}
+	return cmp.Or(wait(), errors.New("the subscription has ended, the log has the cause"))
+}

@@ -1,0 +1,89 @@
+package engine
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/history"
+	"github.com/sekali-mq/sekali/internal/storage/offsets"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
+)
+
+// Ready returns nil while the consumers handle messages, and otherwise what is wrong.
+func (e *Engine) Ready() error {
+	if !e.isRunning() || e.closing.Load() {
+		return errors.New("the service is starting or stopping")
+	}
+	errs := []error{e.broker.Ready(), e.relayReady()}
+	for _, b := range e.inboxes() {
+		errs = append(errs, b.Ready())
+	}
+	for _, c := range e.consumers {
+		errs = append(errs, c.ended())
+	}
+	return secret.Error(errors.Join(errs...))
+}
+
+// isRunning reports whether the Receiver has subscribed.
+func (e *Engine) isRunning() bool {
+	if !e.receiving.Load() {
+		return false
+	}
+
+	select {
+	case <-e.options.Receiver.Running():
+		return true
+	default:
+		return false
+	}
+}
+
+func (e *Engine) relayReady() error {
+	if o, ok := e.config.Outbox.(readyReporter); ok {
+		return o.Ready()
+	}
+	return nil
+}
+
+func (c *consumer) ended() error {
+	select {
+	case <-c.stopped():
+		return fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue)
+	default:
+		return nil
+	}
+}
+
+// stallsUnlessStopping looks for the stop again afterwards, because a stop that begins meanwhile ends the consumers, which is no stall.
+// run is the context of Run.
+func (e *Engine) stallsUnlessStopping(run context.Context) []history.Stall {
+	all := e.stalls()
+	if e.closing.Load() || run.Err() != nil {
+		return nil
+	}
+	return all
+}
+
+// stalls is Ready for the log and for operators. The inboxes watch their handlers themselves.
+func (e *Engine) stalls() []history.Stall {
+	if e.closing.Load() {
+		return nil
+	}
+
+	all := append(history.Stalled(history.Broker, "", port.Stall(e.broker)), history.Stalled(history.Relay, "", e.relayReady())...)
+	if !e.isRunning() {
+		return all
+	}
+	for _, c := range e.consumers {
+		err := cmp.Or(c.ended(), offsets.LinkOf(e.broker).Wait(c.queue), history.Leftover(e.leftovers, c.queue))
+		if table := tablequeue.Of(e.broker); table != nil && err == nil {
+			err = table.LaneProblem(c.queue)
+		}
+		all = append(all, history.Stalled(history.Subscription, e.nameOf(c.queue), err)...)
+	}
+	return all
+}

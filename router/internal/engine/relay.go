@@ -1,0 +1,75 @@
+package engine
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/internal/transport/unread"
+)
+
+// readyReporter is an outbox that reports a stalled relay, as *outbox.Outbox does.
+type readyReporter interface{ Ready() error }
+
+// subscribed waits for the start, and reports whether every handler has its queue. An event that is sent earlier
+// misses the queues that are not bound yet.
+func (e *Engine) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
+	select {
+	case <-e.options.Receiver.Running(): // also after a start that failed or was interrupted, see Subscribe
+		return ctx.Err() == nil && e.failed() == nil
+	case <-stopped:
+		return false
+	}
+}
+
+// relay sends the messages of the outbox until stop is called. If it cannot, it stops the consumers.
+func (e *Engine) relay(ctx context.Context) (stop func() error) {
+	relaying, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	ended := make(chan error, 1)
+	go func() {
+		if !e.subscribed(ctx, relaying.Done()) {
+			<-relaying.Done()
+			e.countUnsent(ctx)
+			ended <- nil
+			return
+		}
+		if e.config.Outbox == nil {
+			ended <- nil
+			return
+		}
+
+		stopWatching := unread.Watch(ctx, e.config.Outbox, e.broker, e.inbox)
+		err := e.runRelay(relaying)
+		stopWatching()
+		if err != nil {
+			err = fmt.Errorf("run: outbox: %w", err)
+			go func() { _ = e.stop() }() // Run waits for it, too
+		}
+		ended <- err
+	}()
+	return sync.OnceValue(func() error {
+		left := max(e.config.CloseTimeout-time.Since(e.closedAt), lastEvents)
+		how := port.StopOf(ctx).By(time.Now().Add(left))
+		how.CountOnly = e.options.RelayDelivers
+		cancel(how)
+		return <-ended
+	})
+}
+
+func (e *Engine) runRelay(ctx context.Context) error {
+	return e.config.Outbox.Relay(port.WithService(ctx, private.Of(e.inbox).Service()), port.Topics(e.broker, e.inbox))
+}
+
+// countUnsent has the outbox warn of its messages if the engine was stopped before its relay could begin.
+func (e *Engine) countUnsent(ctx context.Context) {
+	if e.config.Outbox == nil || ctx.Err() == nil {
+		return
+	}
+
+	how := port.StopOf(ctx).By(time.Now().Add(e.config.CloseTimeout))
+	how.CountOnly = true
+	_ = e.runRelay(how.Context(ctx)) // it sends nothing
+}
