@@ -246,7 +246,7 @@ func (c Config) queue(ctx context.Context, fallback string) string {
 }
 
 // handle calls the handler with a copy of the message. It may run more than once; the
-// last run counts.
+// last run counts. Package watermillcheck looks for the name of this method in stack traces.
 func (d *delivery) handle(ctx context.Context) error {
 	if lock := d.in.LockLane; lock != nil {
 		if err := lock(ctx); err != nil {
@@ -256,7 +256,9 @@ func (d *delivery) handle(ctx context.Context) error {
 
 	msg := d.forHandler(ctx)
 	ctx = msg.Context() // the handler may change that of msg
-	produced, err := d.handler.guard.Call(d.handler.fn, msg, d.ran)
+	run := d.handler.guard.Begin(msg, d.ran)
+	produced, err := d.handler.fn(msg)
+	err = run.End(produced, err)
 	d.copy, d.ran = nil, true
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 )
 
 // ReasonPoisoned is the metadata in which Watermill's PoisonQueue leaves the error that it turned into success. Remove
-// that of an earlier delivery before Call.
+// that of an earlier delivery before Begin.
 const ReasonPoisoned = "reason_poisoned"
 
 // Guard watches the other middleware of one handler. It is safe for concurrent use.
@@ -57,15 +57,37 @@ func (g *Guard) Arrive(msg *message.Message, s *inbound.Settlement) {
 	}
 }
 
-// Call runs the handler inside its claim. again says that this delivery has run before.
-func (g *Guard) Call(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {
-	ctx := msg.Context() // the handler may replace it
-	produced, err := g.probe(fn, msg, again)
-	if _, poisoned := msg.Metadata[ReasonPoisoned]; poisoned && err == nil {
-		return nil, driver.ConfigErrorf("handle", "a poison queue between the claim and the handler %q turned its error "+
-			"into success: remove it, the stack makes dead letters itself", message.HandlerNameFromCtx(ctx))
+// Run is one run of a handler inside its claim.
+type Run struct {
+	guard *Guard
+	msg   *message.Message
+	ctx   context.Context // of msg at the beginning, because the handler may replace it
+	probe *probeContext   // nil unless the run is probed
+	again bool
+}
+
+// Begin is called just before the handler gets msg. again says that this delivery has run before.
+func (g *Guard) Begin(msg *message.Message, again bool) Run {
+	r := Run{guard: g, msg: msg, ctx: msg.Context(), again: again}
+	if g.probesNextRun() {
+		r.probe = &probeContext{Context: r.ctx}
+		msg.SetContext(r.probe)
 	}
-	return produced, err
+
+	return r
+}
+
+// End returns the error of the handler. It also fails the run if middleware inside the claim has made its commit unsafe.
+func (r Run) End(produced []*message.Message, err error) error {
+	if r.probe != nil {
+		err = r.checkProbe(produced, err)
+	}
+	if _, poisoned := r.msg.Metadata[ReasonPoisoned]; poisoned && err == nil {
+		return driver.ConfigErrorf("handle", "a poison queue between the claim and the handler %q turned its error "+
+			"into success: remove it, the stack makes dead letters itself", message.HandlerNameFromCtx(r.ctx))
+	}
+
+	return err
 }
 
 // warnAround names the middleware around the claim that loses messages. A plain router has no start that could be

@@ -52,7 +52,7 @@ func callers() (all, direct stock) {
 		if first {
 			direct = all
 		}
-		if !more || strings.HasSuffix(frame.Function, "watermillcheck.(*Guard).probe") {
+		if !more || strings.HasSuffix(frame.Function, "/stack.(*delivery).handle") {
 			return all, direct
 		}
 	}

@@ -67,18 +67,15 @@ func (p *probeContext) hidesTries() bool {
 // StopProbing leaves the middleware inside the claim unwatched. Call it before the first message.
 func (g *Guard) StopProbing() { g.probes.Store(maxProbes) }
 
-// probe runs the handler, and fails the run if middleware inside the claim has made its commit unsafe. Only the first
-// runs are probed, unless they found such middleware.
-func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) ([]*message.Message, error) {
+// probesNextRun is true for the first runs, and for all if these have found unsafe middleware.
+func (g *Guard) probesNextRun() bool {
 	const watched = stockRetry | stockDeduplicator | stockDuplicator | stockIgnoreErrors | stockRequestReply
-	if g.probes.Load() >= maxProbes && !stock(g.inside.Load()).has(watched) {
-		return fn(msg)
-	}
+	return g.probes.Load() < maxProbes || stock(g.inside.Load()).has(watched)
+}
 
-	ctx := msg.Context()
-	p := &probeContext{Context: ctx}
-	msg.SetContext(p)
-	produced, err := fn(msg)
+// checkProbe is End for what the probe has seen.
+func (r Run) checkProbe(produced []*message.Message, err error) error {
+	g, p, ctx := r.guard, r.probe, r.ctx
 
 	g.inside.Or(p.seen.Load())
 	if g.probes.Add(1) > maxProbes || err == nil && p.used.Load() {
@@ -87,26 +84,26 @@ func (g *Guard) probe(fn message.HandlerFunc, msg *message.Message, again bool) 
 
 	inside := stock(g.inside.Load())
 	g.warnInside(ctx, inside, err)
-	again = again || inbox.Attempt(ctx) > 1 || inbound.From(ctx).Arrived().Redelivered
+	again := r.again || inbox.Attempt(ctx) > 1 || inbound.From(ctx).Arrived().Redelivered
 
 	switch {
 	case err != nil:
-		return nil, err
+		return err
 	case inside.has(stockDuplicator):
-		return nil, driver.ConfigErrorf("handle",
+		return driver.ConfigErrorf("handle",
 			"Watermill's Duplicator runs the handler twice in one transaction: add it before the stack")
 	case inside.has(stockIgnoreErrors):
-		return nil, driver.ConfigErrorf("handle", "Watermill's IgnoreErrors would commit the writes of a failed handler: "+
+		return driver.ConfigErrorf("handle", "Watermill's IgnoreErrors would commit the writes of a failed handler: "+
 			"remove it, and return nil to commit or inbox.Skip to roll back")
 	case p.hidesTries():
-		return nil, driver.ConfigErrorf("handle", "Watermill's Retry could repeat writes inside one transaction: "+
+		return driver.ConfigErrorf("handle", "Watermill's Retry could repeat writes inside one transaction: "+
 			"remove it, or add it before Sekali's middleware")
 	case p.repeated.Load():
-		return nil, errors.New("rolled back, because Watermill's Retry kept the writes of a failed try: remove it")
+		return errors.New("rolled back, because Watermill's Retry kept the writes of a failed try: remove it")
 	case inside.has(stockDeduplicator) && again && !p.used.Load() && len(produced) == 0:
-		return nil, inbox.Permanent(errors.New("Watermill's Deduplicator may have dropped this retry: remove the Deduplicator, and redrive the message"))
+		return inbox.Permanent(errors.New("Watermill's Deduplicator may have dropped this retry: remove the Deduplicator, and redrive the message"))
 	}
-	return produced, nil
+	return nil
 }
 
 func (g *Guard) warnInside(ctx context.Context, inside stock, err error) {
