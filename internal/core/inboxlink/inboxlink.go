@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -60,16 +61,8 @@ func (p *Parts) ReturnConnections() {
 // Subscription is a consumer with one of its topics.
 type Subscription struct{ Consumer, Topic string }
 
-// Link is embedded in an inbox.Inbox.
-type Link struct{ parts *Parts }
+// Owner is the target of an inbox's private link.
+type Owner interface{ Parts() *Parts }
 
-// To returns the value to embed.
-func To(parts *Parts) Link { return Link{parts} }
-
-func (l Link) inboxParts() *Parts { return l.parts }
-
-// Inbox is an *inbox.Inbox.
-type Inbox interface{ inboxParts() *Parts }
-
-// Of returns the parts of an inbox.
-func Of(box Inbox) *Parts { return box.inboxParts() }
+// Of returns the parts of an *inbox.Inbox.
+func Of[T Owner](box private.Linked[T]) *Parts { return private.Of(box).Parts() }

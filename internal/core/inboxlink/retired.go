@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -14,7 +15,7 @@ type Retirements map[string]time.Time
 func (r Retirements) Has(consumer string) bool { return !r[consumer].IsZero() }
 
 // Retired returns the consumers that an operator has retired, and that have not run since.
-func Retired(ctx context.Context, box Inbox) (Retirements, error) {
+func Retired[T Owner](ctx context.Context, box private.Linked[T]) (Retirements, error) {
 	store, ok := Of(box).Store.(sqldb.InboxStore)
 	if !ok {
 		return nil, nil
