@@ -25,7 +25,7 @@ func TestARefusedStartDoesNotWaitForHandlersThatNeverRan(t *testing.T) {
 	start(t, release(service.Options{}))()
 	testkit.Exec(t, db.Pool, claimForEachConsumer)
 	err := release(byID).Run(t.Context())
-	if mentions(t, err, "accept-key-rule"); err != nil && strings.Contains(err.Error(), "close timeout") {
+	if mentions(t, err, "accept-key-rule"); err != nil && strings.Contains(err.Error(), "CloseTimeout") {
 		t.Errorf("Run has waited: %v", err)
 	}
 }

@@ -1,0 +1,31 @@
+package engine
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
+
+	"github.com/sekali-mq/sekali/middleware"
+)
+
+type namedOutbox struct{ middleware.Outbox }
+
+func (namedOutbox) String() string { return "outbox" }
+
+func TestWatermillsGettersFindTheNamesOfASubscription(t *testing.T) {
+	t.Parallel()
+	s := Subscription{
+		Queue: "orders_stock", Topic: "orders", Subscriber: new(gochannel.GoChannel), PublishTo: "reserved", Outbox: namedOutbox{},
+	}
+	ctx := namesOf(s, new(anycastBroker)).addTo(t.Context())
+
+	got := fmt.Sprint([]string{
+		message.HandlerNameFromCtx(ctx), message.SubscriberNameFromCtx(ctx), message.SubscribeTopicFromCtx(ctx),
+		message.PublisherNameFromCtx(ctx), message.PublishTopicFromCtx(ctx),
+	})
+	if want := "[orders_stock gochannel.GoChannel orders outbox reserved]"; got != want {
+		t.Errorf("the names are %s, want %s", got, want)
+	}
+}
