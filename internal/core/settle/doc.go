@@ -17,7 +17,8 @@
 // is the transaction that handles the message. The path imports nothing of internal/operate or internal/restore, and a
 // delivery sees a recovery only through recovery.Gate. Read its code in this order:
 //
-//   - In router/direct.go and middleware/stack.go, a delivery enters the stack.
+//   - router/internal/engine/receiver.go takes a message from its subscriber, and internal/core/stack passes it on to this
+//     package.
 //   - This package has the loop for one delivery, and what follows each run.
 //   - middleware/inbox/do.go has the five steps of the transaction, and failure.go beside it classifies their errors. Key
 //     aliases (alias.go) are looked up before step 2, and batches (batch.go) replace steps 1 and 2. Config.Already
