@@ -28,7 +28,8 @@ type receiver struct {
 
 func newReceiver(e *engine.Engine) *receiver {
 	r := &receiver{engine: e}
-	r.router, _ = message.NewRouter(message.RouterConfig{CloseTimeout: e.CloseWait()}, newLogger(e.Logger())) // it accepts any config
+	config := message.RouterConfig{CloseTimeout: e.CloseWait()}
+	r.router, _ = message.NewRouter(config, newLogger(e.Logger())) // it accepts any config
 	r.router.AddMiddleware(r.outermost)
 
 	return r

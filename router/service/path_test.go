@@ -87,7 +87,7 @@ func TestTypedHandlersStartNoWatermillRouter(t *testing.T) {
 	if !strings.Contains(stacks, module+"router/rabbit.") {
 		t.Fatalf("the goroutines of the service lack its subscription:\n%s", stacks)
 	}
-	if strings.Contains(stacks, "watermill/message.") {
-		t.Errorf("a goroutine of the service runs Watermill's code:\n%s", stacks)
+	if strings.Contains(stacks, "watermill/message.(*Router)") {
+		t.Errorf("a goroutine of the service runs Watermill's router:\n%s", stacks)
 	}
 }

@@ -63,7 +63,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	work.Fail(e.Run(ctx, engine.Options{
 		Patience:     l.patience,
 		Shutdown:     l.shutdown,
-		Collectors:   a.collectors(),
+		Collectors:   a.collectors,
 		CollectFirst: a.transport.CollectFirst,
 		Subscribed: func(ctx context.Context) {
 			a.reportRisks(ctx)

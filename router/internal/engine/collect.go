@@ -25,7 +25,11 @@ type Collector struct {
 
 // startCollectors runs the collectors until the stop. It reports whether all their queues are being read.
 func (e *Engine) startCollectors(work *jobs.Runner) bool {
-	collectors := e.options.Collectors
+	if e.options.Collectors == nil {
+		return true
+	}
+
+	collectors := e.options.Collectors()
 	subscribed := make(chan struct{}, len(collectors))
 	for _, c := range collectors {
 		work.Go("the collector", func(ctx context.Context) error {

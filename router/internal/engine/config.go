@@ -37,7 +37,8 @@ type Config struct {
 func (c Config) withDefaults(b *inbox.Inbox) (Config, error) {
 	var err error
 	if c.Concurrency < 0 || c.CallConcurrency < 0 || c.StartTimeout < 0 || c.CloseTimeout < 0 {
-		err = fmt.Errorf("Concurrency is %d, CallConcurrency %d, StartTimeout %s, CloseTimeout %s: must not be negative", c.Concurrency, c.CallConcurrency, c.StartTimeout, c.CloseTimeout)
+		err = fmt.Errorf("Concurrency is %d, CallConcurrency %d, StartTimeout %s, CloseTimeout %s: must not be negative",
+			c.Concurrency, c.CallConcurrency, c.StartTimeout, c.CloseTimeout)
 	}
 	c.Concurrency = cmp.Or(c.Concurrency, 1)
 	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)

@@ -70,8 +70,9 @@ type Options struct {
 	// Shutdown is the deadline that the engine shares with its owner. Defaults to a deadline of its own.
 	Shutdown *jobs.Shutdown
 
-	// Collectors start when the consumers have subscribed. Defaults to none.
-	Collectors []Collector
+	// Collectors returns those to start when the consumers have subscribed. It is called only after their queues were
+	// declared, because a transport may learn its dead letter queues from the broker. Defaults to nil: there are none.
+	Collectors func() []Collector
 	// CollectFirst starts them before the consumers subscribe. Defaults to false.
 	CollectFirst bool
 

@@ -58,8 +58,8 @@ func (c *consumer) ended() error {
 	}
 }
 
-// stallsUnlessStopping looks for the stop again afterwards, because a stop that begins meanwhile ends the consumers, which is no stall.
-// run is the context of Run.
+// stallsUnlessStopping looks for the stop again afterwards, because a stop that begins meanwhile ends the consumers, which is
+// no stall. run is the context of Run.
 func (e *Engine) stallsUnlessStopping(run context.Context) []history.Stall {
 	all := e.stalls()
 	if e.closing.Load() || run.Err() != nil {
@@ -74,7 +74,8 @@ func (e *Engine) stalls() []history.Stall {
 		return nil
 	}
 
-	all := append(history.Stalled(history.Broker, "", port.Stall(e.broker)), history.Stalled(history.Relay, "", e.relayReady())...)
+	all := history.Stalled(history.Broker, "", port.Stall(e.broker))
+	all = append(all, history.Stalled(history.Relay, "", e.relayReady())...)
 	if !e.isRunning() {
 		return all
 	}

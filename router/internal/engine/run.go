@@ -122,7 +122,8 @@ func (e *Engine) consume(work *jobs.Runner) error {
 	defer context.AfterFunc(ctx, func() { _ = e.stop() })() // shutDown gets its result
 	err := cmp.Or(e.options.Receiver.Run(ctx), e.failed())
 	if err == nil && ctx.Err() == nil {
-		err = fmt.Errorf("run: the consumers of all queues have ended (%s), the log has the cause", strings.Join(e.queues(), ", "))
+		err = fmt.Errorf("run: the consumers of all queues have ended (%s), the log has the cause",
+			strings.Join(e.queues(), ", "))
 	}
 
 	return err

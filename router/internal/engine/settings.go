@@ -44,7 +44,8 @@ func (e *Engine) Configure(topic string, c ConsumerConfig) error {
 	case i < 0:
 		return fmt.Errorf("configure %q: the topic has no handler: call Handle first", topic)
 	case c.MaxAttempts < 0 || c.Concurrency < 0:
-		return fmt.Errorf("configure %q: MaxAttempts is %d, Concurrency %d: must not be negative", topic, c.MaxAttempts, c.Concurrency)
+		return fmt.Errorf("configure %q: MaxAttempts is %d, Concurrency %d: must not be negative",
+			topic, c.MaxAttempts, c.Concurrency)
 	case c.Tombstones && c.IgnoreTombstones:
 		return fmt.Errorf("configure %q: Tombstones and IgnoreTombstones: set only one of them for a topic", topic)
 	case c.Concurrency > 0 && e.consumers[i].Batch != nil:
