@@ -33,11 +33,11 @@ func (c *SubscriberConfig) resolveReadAhead() bool {
 // as other consumers do: in RabbitMQ 3, a classic queue with a single active consumer stops if that one is replaced.
 // Only a quorum queue counts returns.
 func (s *subscription) mustNarrow(ses *session, d *amqp.Delivery) bool {
-	if !s.owner.ahead || s.careful || !isSuspect(d) || s.readsLetters(ses) {
+	if !s.owner.ahead || s.careful.active || !isSuspect(d) || s.readsLetters(ses) {
 		return false
 	}
 
-	s.careful, s.narrows, s.suspects = true, true, 0
+	s.careful.begin()
 	return true
 }
 
@@ -50,7 +50,7 @@ func isSuspect(d *amqp.Delivery) bool {
 // narrow ends the session with the wide prefetch.
 func (s *subscription) narrow(ses *session) {
 	s.log.Info("messages that came back twice now run alone, because one of them may crash the process")
-	s.narrows = false
+	s.careful.narrows = false
 	s.endInOrder(ses)
 }
 
@@ -67,19 +67,12 @@ func (s *subscription) endInOrder(ses *session) {
 	}
 }
 
-// endsCarefulLoop reports whether the prefetch of one loop can widen after this delivery.
-func (s *subscription) endsCarefulLoop(it *item) bool {
-	harmless := s.harmless(&it.ctx.AMQP)
-	s.alone = nil // a suspect that hangs keeps the only worker anyway
-	return harmless
-}
-
 // widenBeforeAck has the consumer replaced while no handler runs and no other delivery is under way. So the order
 // stays, and a queue with a single active consumer can pass to another instance without an overlap.
 func (s *subscription) widenBeforeAck(it *item) {
 	done := make(chan struct{})
 	select {
-	case s.idle <- done:
+	case s.careful.idle <- done:
 		<-done
 	case <-it.session.until.Done():
 	}

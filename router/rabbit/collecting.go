@@ -3,6 +3,7 @@ package rabbit
 import (
 	"context"
 	"iter"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -25,8 +26,14 @@ const (
 	quietTime = 100 * time.Millisecond
 )
 
+// collector is what a subscription knows of the collector of dead letters. It is safe for concurrent use.
+type collector struct {
+	seen       atomic.Bool                   // the collector has got a message, so it is the subscription's handler
+	lastAtStop atomic.Pointer[chan struct{}] // see startAtStop
+}
+
 // Collected implements inbound.Keeper.
-func (it *item) Collected() { it.subscription.collects.Store(true) }
+func (it *item) Collected() { it.subscription.collector.seen.Store(true) }
 
 // Collected implements inbound.Keeper. The collector takes only Watermill messages.
 func (*plain) Collected() {}
@@ -38,18 +45,18 @@ func keepsCounts(conn *amqp.Connection) bool {
 
 // mayReadLetters is true for a collector, and on RabbitMQ 4.3 for a subscription that may turn out to be one.
 func (s *subscription) mayReadLetters(ses *session) bool {
-	return s.collects.Load() || keepsCounts(ses.conn) && !s.hasStack()
+	return s.collector.seen.Load() || keepsCounts(ses.conn) && !s.hasStack()
 }
 
 // readsLetters reports whether a session's deliveries are dead letters. Until the collector has got one, only the
 // broker's record of a death shows that.
 func (s *subscription) readsLetters(ses *session) bool {
-	return s.collects.Load() || ses.sawLetter.Load() && !s.hasStack()
+	return s.collector.seen.Load() || ses.sawLetter.Load() && !s.hasStack()
 }
 
 // hasStack reports whether the subscription's handler is known to have Sekali's middleware, which a collector has not.
 func (s *subscription) hasStack() bool {
-	return s.chain.Claims.Load() || s.owner.consumerOf(s.queue).Probe != nil
+	return s.receiver.chain.Claims.Load() || s.owner.consumerOf(s.queue).Probe != nil
 }
 
 // noteLetter records that a delivery has brought its count from the queue in which it died.
@@ -81,23 +88,23 @@ func (s *subscription) consumerWait(ctx context.Context, ses *session) (context.
 // storesAtStop reports whether the subscription is stopping, and still gives a session's deliveries to its collector.
 func (s *subscription) storesAtStop(ses *session) bool {
 	stopping := s.stopping.Err() != nil && s.lastCall.Err() == nil
-	return stopping && s.collects.Load() && !ses.suspended() && !ses.ch.IsClosed()
+	return stopping && s.collector.seen.Load() && !ses.suspended() && !ses.ch.IsClosed()
 }
 
 // startAtStop gives an item a worker as soon as one is free. If none is within stopGrace, it gives the item back.
 // Each item waits for the one before it, so that the collector gets them in the order of the queue.
 func (s *subscription) startAtStop(it *item) {
 	passed := make(chan struct{})
-	previous := s.lastAtStop.Swap(&passed)
+	previous := s.collector.lastAtStop.Swap(&passed)
 
-	s.started.Go(func() {
+	s.workers.started.Go(func() {
 		defer close(passed)
 		if previous != nil {
 			<-*previous
 		}
 
 		select {
-		case s.busy <- struct{}{}:
+		case s.workers.busy <- struct{}{}:
 			s.startInTurn(it)
 		case <-s.lastCall.Done():
 			s.giveBack(it)
@@ -112,7 +119,7 @@ func (s *subscription) offerAtStop(it *item) bool {
 	}
 
 	select {
-	case s.out <- it.msg:
+	case s.receiver.out <- it.msg:
 		return true
 	case <-s.lastCall.Done():
 		return false
@@ -143,7 +150,7 @@ func (s *subscription) passOnPrefetched(ses *session) {
 	for d := range s.cancelConsumer(ses) {
 		it := s.take(ses.until, ses, &d)
 		it.awaitMemory(s.lastCall)
-		if s.owner.config.OrderBy == nil || s.lanes.enter(it) {
+		if s.owner.config.OrderBy == nil || s.workers.lanes.enter(it) {
 			s.giveBack(it)
 		}
 	}

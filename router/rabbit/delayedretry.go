@@ -30,7 +30,7 @@ func (q *queueInfo) delayedRetryAdvice() string {
 
 // warnOfDelayedRetry warns if a subscription keeps the order of a queue that was declared with a delayed retry.
 func (s *subscription) warnOfDelayedRetry(ctx context.Context) {
-	if !s.ordered || s.owner.forLetters {
+	if !s.ordered || s.forLetters {
 		return
 	}
 	link := s.owner.conn.consume

@@ -35,18 +35,6 @@ func (l *link) declareBy(ctx context.Context, own *dropin.Settings, topic string
 	return nil
 }
 
-// handlerContext returns the context from which each message derives its own.
-func (s *subscription) handlerContext() context.Context {
-	if s.dropin == nil || !s.dropin.CancelAtStop {
-		return s.messages
-	}
-
-	ctx, cancel := context.WithCancel(s.messages)
-	context.AfterFunc(s.stopping, cancel)
-
-	return ctx
-}
-
 // firstLink returns the link that transport.Connect dials. The other one is dialled only if something needs it.
 func (c *Connection) firstLink() *link {
 	if own := dropin.Of(&c.config); own != nil && own.Consumes {

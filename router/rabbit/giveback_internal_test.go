@@ -34,9 +34,9 @@ func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T)
 	ways := map[string]func(*subscription, *session, *amqp.Delivery){
 		"it got no worker": func(s *subscription, ses *session, d *amqp.Delivery) { s.giveBack(s.take(ses.until, ses, d)) },
 		"it got no handler": func(s *subscription, ses *session, d *amqp.Delivery) {
-			s.busy <- struct{}{}
+			s.workers.busy <- struct{}{}
 			s.start(s.take(ses.until, ses, d))
-			s.started.Wait()
+			s.workers.started.Wait()
 		},
 		"a service nacked it": func(s *subscription, ses *session, d *amqp.Delivery) {
 			s.dropin = &dropin.Settings{}
@@ -64,7 +64,7 @@ func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T)
 			t.Run(way+", and "+name, func(t *testing.T) {
 				s := newSubscription(t.Context(), owner, c.queue, c.queue)
 				defer s.abandon()
-				s.consumer.Store(&inbound.Consumer{Probe: func(context.Context) error { return nil }})
+				s.suspension.consumer.Store(&inbound.Consumer{Probe: func(context.Context) error { return nil }})
 
 				frames := newLedger(t)
 				frames.deliver(1, false)
@@ -80,8 +80,8 @@ func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T)
 
 				frames.lock.Lock()
 				defer frames.lock.Unlock()
-				if frames.frames != 1 || len(s.busy) > 0 {
-					t.Errorf("the delivery got %d answers, and keeps %d workers", frames.frames, len(s.busy))
+				if frames.frames != 1 || len(s.workers.busy) > 0 {
+					t.Errorf("the delivery got %d answers, and keeps %d workers", frames.frames, len(s.workers.busy))
 				}
 				if c.copied {
 					expectQueue(t, ch, "a")
@@ -102,9 +102,9 @@ func TestADeliveryFreesItsWorkerOnceWhetherItIsParkedOrNot(t *testing.T) {
 		"parked by two publishes": {before: 2},
 		"parked after its end":    {after: 1},
 	} {
-		s := &subscription{owner: &Subscriber{}, busy: make(chan struct{}, 3)}
-		for range cap(s.busy) {
-			s.busy <- struct{}{}
+		s := &subscription{owner: &Subscriber{}, workers: newWorkers(3)}
+		for range cap(s.workers.busy) {
+			s.workers.busy <- struct{}{}
 		}
 		it := &item{subscription: s}
 		park := func(times int) {
@@ -113,12 +113,12 @@ func TestADeliveryFreesItsWorkerOnceWhetherItIsParkedOrNot(t *testing.T) {
 			}
 		}
 
-		s.started.Add(1)
+		s.workers.started.Add(1)
 		park(c.before)
 		s.leave(it)
 		park(c.after)
 
-		if freed := cap(s.busy) - len(s.busy); freed != 1 || s.parking.holds(1) {
+		if freed := cap(s.workers.busy) - len(s.workers.busy); freed != 1 || s.parking.holds(1) {
 			t.Errorf("%s: it freed %d workers, and is still parked: %t", name, freed, s.parking.holds(1))
 		}
 	}

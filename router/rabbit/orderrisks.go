@@ -2,18 +2,19 @@ package rabbit
 
 import (
 	"context"
+	"log/slog"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 )
 
 // warnOfOrderRisks names the arguments of a queue that undo what a service with its retries in the database has asked for.
 func (s *subscription) warnOfOrderRisks(ctx context.Context) {
-	oneLoop := s.owner.stored && s.owner.config.Concurrency == 1
-	if s.turn == nil && !oneLoop {
+	oneLoop := s.stored && s.owner.config.Concurrency == 1
+	if s.keyLanes == nil && !oneLoop {
 		return
 	}
 	args := s.owner.conn.consume.readArguments(ctx, s.queue)
-	if s.turn != nil && args["x-queue-type"] != "classic" {
+	if s.keyLanes != nil && args["x-queue-type"] != "classic" {
 		s.noteAbsentPriority(ctx)
 	}
 	if args == nil {
@@ -21,7 +22,7 @@ func (s *subscription) warnOfOrderRisks(ctx context.Context) {
 	}
 
 	singleActive, _ := args[amqp.SingleActiveConsumerArg].(bool)
-	if s.turn == nil {
+	if s.keyLanes == nil {
 		if singleActive {
 			s.log.WarnContext(ctx, "the queue has a single active consumer, but every instance runs stored retries: "+
 				"if a retry must not run beside other messages, set Options.Lane, to a rule or to service.WholeQueue")
@@ -58,13 +59,13 @@ func (s *subscription) noteAbsentPriority(ctx context.Context) {
 
 // notePriority warns when a queue with key lanes delivers its second priority. From RabbitMQ 4 on, every quorum queue obeys
 // priorities, so the start cannot know this.
-func (s *subscription) notePriority(priority uint8) {
-	if s.firstPriority == nil {
-		s.firstPriority = new(priority)
+func (k *keyLanes) notePriority(log *slog.Logger, priority uint8) {
+	if k.firstPriority == nil {
+		k.firstPriority = new(priority)
 	}
-	if priority != *s.firstPriority && !s.warnedOfPriorities {
-		s.warnedOfPriorities = true
-		s.log.Warn("the messages have different priorities, so one can overtake the earlier messages of its lane: " +
+	if priority != *k.firstPriority && !k.warnedOfPriorities {
+		k.warnedOfPriorities = true
+		log.Warn("the messages have different priorities, so one can overtake the earlier messages of its lane: " +
 			"give all messages of a lane the same priority")
 	}
 }

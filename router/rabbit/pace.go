@@ -85,26 +85,26 @@ func (p *pace) note(d *amqp.Delivery) (changed bool) {
 // window returns the prefetch for the next consumer.
 func (s *subscription) window() int {
 	switch {
-	case s.careful || s.pace.gear == draining:
+	case s.careful.active || s.pace.gear == draining:
 		return 1
 	case s.pace.gear == wide:
 		return s.pace.widest
 	}
-	return s.prefetch
+	return s.fit.prefetch
 }
 
 // adapt replaces the consumer if a delivery calls for another prefetch.
 func (s *subscription) adapt(ses *session, it *item, d *amqp.Delivery) error {
 	if s.ordered {
-		it.widens = s.careful && s.endsCarefulLoop(it)
+		it.widens = s.careful.active && s.careful.endsLoopWith(&it.ctx.AMQP)
 		return nil
 	}
 
-	resized, shifted := s.resize(len(d.Body)), s.pace.note(d)
+	resized, shifted := s.fit.resize(len(d.Body)), s.pace.note(d)
 	switch {
-	case s.careful && s.harmless(&it.ctx.AMQP), !s.careful && resized:
+	case s.careful.active && s.careful.endsWith(&it.ctx.AMQP), !s.careful.active && resized:
 		return s.widen(ses)
-	case s.careful || !shifted:
+	case s.careful.active || !shifted:
 		return nil
 	}
 	largest := unsettledBytes / s.pace.widest
@@ -134,7 +134,7 @@ func (s *subscription) review(ses *session, busy bool) error {
 func (s *subscription) hand(ses *session, it *item) (err error) {
 	for err == nil && ses.until.Err() == nil {
 		select {
-		case s.busy <- struct{}{}:
+		case s.workers.busy <- struct{}{}:
 			s.startInTurn(it)
 			return nil
 		case <-s.pace.review:

@@ -147,10 +147,10 @@ func (it *item) ParkNow() {
 // only when it has no others, which could be overtaken.
 func (s *subscription) crowded() bool {
 	switch {
-	case s.careful:
+	case s.careful.active:
 		return s.parking.holds(1)
 	case s.ordered:
-		return s.parking.holds(s.prefetch)
+		return s.parking.holds(s.fit.prefetch)
 	}
 	return s.parking.holds((s.window() + 1) / 2)
 }

@@ -92,7 +92,7 @@ func (c *Connection) publishCopy(queue string, p amqp.Publishing) error {
 // Renew implements inbound.Keeper. With key lanes, a message moves to the table instead, see returned.go.
 func (it *item) Renew(dead bool) bool {
 	s := it.subscription
-	return s.turn == nil && s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.AMQP, dead)
+	return s.keyLanes == nil && s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.AMQP, dead)
 }
 
 // Renew implements inbound.Keeper.
@@ -104,10 +104,10 @@ func (p *plain) Renew(dead bool) bool {
 // spare renews a delivery that no handler has got, if one more return would bring it close to its limit. It reports
 // whether the caller must acknowledge it. Without Sekali's middleware or collector, the limit stays the user's affair.
 func (s *subscription) spare(ses *session, d *inbound.AMQP) (renewed bool) {
-	if s.turn != nil { // the later messages of its lane would pass the copy
+	if s.keyLanes != nil { // the later messages of its lane would pass the copy
 		return false
 	}
-	if s.consumer.Load().Probe == nil || !letter.ReturnsFor(d).NearLimit() {
+	if s.suspension.consumer.Load().Probe == nil || !letter.ReturnsFor(d).NearLimit() {
 		return s.spareLetter(ses, d)
 	}
 
@@ -134,7 +134,7 @@ func (s *subscription) sparePrefetched(ses *session, d *amqp.Delivery) (renewed 
 
 // end is session.end for a session that may have prefetched deliveries near their limit.
 func (s *subscription) end(ses *session) {
-	if ses.sawSuspect && s.turn == nil || s.readsLetters(ses) {
+	if ses.sawSuspect && s.keyLanes == nil || s.readsLetters(ses) {
 		ses.needed.Wait() // a single active consumer must not hand over while a handler runs
 		for d := range s.cancelConsumer(ses) {
 			s.sparePrefetched(ses, &d)

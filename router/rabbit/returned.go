@@ -13,7 +13,7 @@ package rabbit
 //   - In a queue with key lanes, it moves after its first return, so that a crash cannot change the order either.
 //   - At a stop, each message that has come back before moves, including those that are only prefetched.
 //
-// While the table takes no rows, the subscription does not consume, see subscription.probeConsumer.
+// While the table takes no rows, the subscription does not consume, see suspension.probe.
 //
 // The subscription does not write the rows itself, because wrappers and decorators may change a message on its way to the
 // handler, and rows do not pass through them. It delivers the message with the flag NeedsStoring, and package tablequeue
@@ -29,7 +29,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
@@ -64,7 +63,7 @@ func countedReturns(d *amqp.Delivery) int64 {
 // storesOnArrival reports whether a delivery moves to the table without a run.
 func (s *subscription) storesOnArrival(d *amqp.Delivery) bool {
 	n := countedReturns(d)
-	return s.hasTable && (n >= suspectReturns || n > 0 && s.turn != nil)
+	return s.hasTable && (n >= suspectReturns || n > 0 && s.keyLanes != nil)
 }
 
 // storeArrival moves a delivery to the table. While the table fails, the session waits, and so returns nothing.
@@ -82,13 +81,13 @@ func (s *subscription) store(until context.Context, ses *session, d *amqp.Delive
 	it := s.take(until, ses, d)
 	it.ctx.AMQP.NeedsStoring = true
 	it.returned = nil
-	if s.turn != nil {
+	if s.keyLanes != nil {
 		it.awaitMemory(until)
 	}
 
 	offered := s.offer(it)
-	if offered && s.direct != nil {
-		s.direct(it.msg)
+	if offered && s.receiver.direct != nil {
+		s.receiver.direct(it.msg)
 	}
 	ses.wayOut.pending.Go(func() {
 		switch {
@@ -102,7 +101,7 @@ func (s *subscription) store(until context.Context, ses *session, d *amqp.Delive
 		}
 	})
 
-	if s.turn == nil {
+	if s.keyLanes == nil {
 		ses.wayOut.pending.Wait()
 	}
 }
@@ -144,8 +143,8 @@ func (s *subscription) storeAtStop(ses *session) {
 		s.storePrefetched(ses)
 	}
 
-	s.started.Wait()
-	onlyFreshFollow := s.turn != nil && ses.wayOut.sawFresh // returned messages come first, and there is no other consumer
+	s.workers.started.Wait()
+	onlyFreshFollow := s.keyLanes != nil && ses.wayOut.sawFresh // returned messages come first, and there is no other consumer
 	if onlyFreshFollow || !awaitAnswers(ses) {
 		return
 	}
@@ -228,22 +227,5 @@ func (s *subscription) storePrefetched(ses *session) {
 		for _, tag := range left {
 			_ = ses.ch.Nack(tag, false, true) // a closed channel has returned it already
 		}
-	}
-}
-
-// probeConsumer returns the probe that must pass before the subscription consumes, or nil. With a table, that includes
-// its taking rows: otherwise each restart would return messages that have no way out.
-func (s *subscription) probeConsumer() inbound.Probe {
-	probe := s.consumer.Load().Probe
-	if probe == nil || s.probeTable == nil {
-		return probe
-	}
-
-	return func(ctx context.Context) error {
-		if err := probe(ctx); err != nil {
-			return err
-		}
-
-		return s.probeTable(ctx)
 	}
 }

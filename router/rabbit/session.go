@@ -50,7 +50,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	if err != nil {
 		return nil, err
 	}
-	turn, err := s.takeTurn(ctx, conn)
+	turn, err := s.keyLanes.takeTurn(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
@@ -77,7 +77,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		return nil, s.explain(err)
 	}
 	if turn != nil {
-		s.sessions.Go(func() { s.holdTurn(turn, ses.ch) })
+		s.sessions.Go(func() { s.keyLanes.holdTurn(turn, ses.ch) })
 	}
 	ses.wanted, ses.suspend = context.WithCancelCause(s.stopping)
 	ses.until = whileOpen(ses.wanted, ses.ch, nil)
@@ -140,9 +140,9 @@ func (s *subscription) startConsumer(
 	return tag, s.spool(ses, deliveries), nil
 }
 
-// widen ends the careful start, and replaces the consumer, see harmless, resize and parking.
+// widen ends the careful start, and replaces the consumer, see carefulStart, sizeFit and parking.
 func (s *subscription) widen(ses *session) error {
-	s.careful = false
+	s.careful.active = false
 	return s.replace(ses, nil)
 }
 

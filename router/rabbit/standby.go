@@ -21,13 +21,13 @@ const standbyLimit = time.Second
 // standsBy reports whether the result of an attempt to consume means that the subscription must wait for its turn. It
 // logs the beginning of that wait.
 func (s *subscription) standsBy(err error) bool {
-	wasStandby := s.standby
-	s.standby = errors.Is(err, errNotOurTurn) || s.dropin != nil && inExclusiveUse(err)
-	if s.standby && !wasStandby {
+	wasStandby := s.reopening.standby
+	s.reopening.standby = errors.Is(err, errNotOurTurn) || s.dropin != nil && inExclusiveUse(err)
+	if s.reopening.standby && !wasStandby {
 		s.log.Info("the queue allows only one consumer and has one, so this subscriber is waiting for its turn")
 	}
 
-	return s.standby
+	return s.reopening.standby
 }
 
 // inExclusiveUse tells that refusal from a missing permission, which has the same code. The broker cuts off the end of a

@@ -5,7 +5,7 @@ import "testing"
 // Large messages must not fill the memory, and one of them must not slow the consumer down for long.
 func TestPrefetchFollowsTheSizeOfMessages(t *testing.T) {
 	t.Parallel()
-	s := &subscription{owner: &Subscriber{config: SubscriberConfig{Prefetch: 500}}, prefetch: 500}
+	s := sizeFit{configured: 500, prefetch: 500}
 	for _, c := range []struct{ size, times, changes, prefetch int }{
 		{200, 2000, 0, 500},
 		{0, 10, 0, 500},

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -22,6 +23,39 @@ const (
 	resumeFirst = 200 * time.Millisecond
 	resumeLimit = 2 * time.Second
 )
+
+// suspension is what a subscription knows to decide whether it should be on its queue. It is safe for concurrent use.
+type suspension struct {
+	consumer   atomic.Pointer[inbound.Consumer] // never nil, but it may be zero
+	probeTable inbound.Probe                    // of the first consumer; may be nil
+	leftAt     atomic.Pointer[time.Time]        // when it last left its queue for an outage; nil if it never has
+}
+
+// probe returns the check that must pass before the subscription consumes, or nil. With a table, that includes
+// its taking rows: otherwise each restart would return messages that have no way out.
+func (s *suspension) probe() inbound.Probe {
+	probe := s.consumer.Load().Probe
+	if probe == nil || s.probeTable == nil {
+		return probe
+	}
+
+	return func(ctx context.Context) error {
+		if err := probe(ctx); err != nil {
+			return err
+		}
+
+		return s.probeTable(ctx)
+	}
+}
+
+// noteLeave records that the subscription leaves its queue for an outage.
+func (s *suspension) noteLeave() { s.leftAt.Store(new(time.Now())) }
+
+// leftWithin reports whether the latest noteLeave is more recent than d.
+func (s *suspension) leftWithin(d time.Duration) bool {
+	leftAt := s.leftAt.Load()
+	return leftAt != nil && time.Since(*leftAt) < d
+}
 
 // mustSuspend reports whether a probe fails, and the queue can do without its consumer. probe may be nil.
 func (l *link) mustSuspend(ctx context.Context, queue string, probe inbound.Probe) bool {
@@ -67,17 +101,19 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe inbound.Pr
 // HandledBy implements inbound.Keeper.
 func (it *item) HandledBy(handler inbound.Handler) {
 	s := it.subscription
-	if known := s.consumer.Load(); known.Probe != nil {
+	if known := s.suspension.consumer.Load(); known.Probe != nil {
 		return
 	}
 
 	consumer := handler.Consumer()
-	s.consumer.Store(&consumer)
+	s.suspension.consumer.Store(&consumer)
 	consumer.WatchBroker(s.owner.conn, s.owner.conn.Ready)
 }
 
 // WaitsFor implements inbound.Keeper. The session's watcher decides what follows.
-func (it *item) WaitsFor(consumer inbound.Consumer) { it.subscription.consumer.Store(&consumer) }
+func (it *item) WaitsFor(consumer inbound.Consumer) {
+	it.subscription.suspension.consumer.Store(&consumer)
+}
 
 // The causes of session.wanted. After errSuspended, the channel is closed when its handlers have ended, and after
 // errAbandoned at once.
@@ -105,13 +141,13 @@ func (s *subscription) endSuspended(ses *session) {
 }
 
 func (s *subscription) mustSuspend(ctx context.Context) bool {
-	return s.owner.conn.consume.mustSuspend(ctx, s.queue, s.probeConsumer())
+	return s.owner.conn.consume.mustSuspend(ctx, s.queue, s.suspension.probe())
 }
 
 // staySuspended keeps Ready current, and declares a deleted queue again, as a consuming subscription does.
 func (s *subscription) staySuspended() {
 	s.alive.Note(nil)
-	s.owner.conn.consume.staySuspended(s.stopping, s.queue, s.probeConsumer(), func(err error) {
+	s.owner.conn.consume.staySuspended(s.stopping, s.queue, s.suspension.probe(), func(err error) {
 		if errors.Is(err, ErrNoQueue) {
 			s.log.Error("the queue was deleted or has expired: find lost messages with sekali reconcile")
 			err = s.owner.SubscribeInitialize(s.topic)

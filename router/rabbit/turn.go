@@ -20,7 +20,9 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
+	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
@@ -41,6 +43,30 @@ var (
 		"stop what reads it without Options.Lane")
 )
 
+// keyLanes takes turns with the other instances on a queue that has key lanes.
+type keyLanes struct {
+	turn  port.Turn
+	link  *link // counts the consumers
+	queue string
+
+	// These belong to the goroutine that takes deliveries, see notePriority.
+	firstPriority      *uint8
+	warnedOfPriorities bool
+}
+
+// keyLanesOf returns nil for a queue without key lanes.
+func keyLanesOf(s *Subscriber, queue string) *keyLanes {
+	if s.turnOf == nil {
+		return nil
+	}
+	turn := s.turnOf(wire.QueueName(s.conn.vhost, queue))
+	if turn == nil {
+		return nil
+	}
+
+	return &keyLanes{turn: turn, link: s.conn.consume, queue: queue}
+}
+
 // heldTurn is the lease of one session.
 type heldTurn struct {
 	port.Turn
@@ -49,22 +75,22 @@ type heldTurn struct {
 }
 
 // takeTurn returns nil for a queue without key lanes. If conn may not consume, the error is errNotOurTurn.
-func (s *subscription) takeTurn(ctx context.Context, conn *amqp.Connection) (*heldTurn, error) {
-	if s.turn == nil {
+func (k *keyLanes) takeTurn(ctx context.Context, conn *amqp.Connection) (*heldTurn, error) {
+	if k == nil {
 		return nil, nil
 	}
-	if err := s.checkUnread(ctx); err != nil {
+	if err := k.checkUnread(ctx); err != nil {
 		return nil, err
 	}
 
 	// If this process freezes before its basic.consume, the broker closes conn before the lease ends.
-	t := &heldTurn{Turn: s.turn, holder: rand.Text()}
+	t := &heldTurn{Turn: k.turn, holder: rand.Text()}
 	has, err := t.Take(ctx, t.holder, 3*conn.Config.Heartbeat+turnLease)
 	if err == nil && !has {
 		return nil, errNotOurTurn
 	}
 	if err == nil {
-		err = s.checkUnread(ctx) // the first count is older than the lease
+		err = k.checkUnread(ctx) // the first count is older than the lease
 	}
 	if err != nil {
 		t.release()
@@ -75,9 +101,9 @@ func (s *subscription) takeTurn(ctx context.Context, conn *amqp.Connection) (*he
 }
 
 // checkUnread returns errNotOurTurn unless the broker has truly counted no consumer.
-func (s *subscription) checkUnread(ctx context.Context) error {
+func (k *keyLanes) checkUnread(ctx context.Context) error {
 	began := time.Now()
-	q, err := s.count(ctx)
+	q, err := k.count(ctx)
 	if err != nil {
 		return err
 	}
@@ -90,57 +116,56 @@ func (s *subscription) checkUnread(ctx context.Context) error {
 	return nil
 }
 
-func (s *subscription) count(ctx context.Context) (amqp.Queue, error) {
-	l := s.owner.conn.consume
-	return l.declaredOn(ctx, s.queue, l.onIdleChannel)
+func (k *keyLanes) count(ctx context.Context) (amqp.Queue, error) {
+	return k.link.declaredOn(ctx, k.queue, k.link.onIdleChannel)
 }
 
 // awaitUnread returns when the queue has no consumer or cannot be counted, or when the subscription stops. It reports a
 // consumer that has had no lease for longer than the broker needs to drop a frozen process.
-func (s *subscription) awaitUnread() {
-	defer s.turn.Report(nil)
+func (k *keyLanes) awaitUnread(stopping context.Context, alive *stall.Meter) {
+	defer k.turn.Report(nil)
 
 	leaseSeen, asked := time.Now(), time.Now()
 	for {
-		q, err := s.count(s.stopping)
+		q, err := k.count(stopping)
 		if err != nil || q.Consumers == 0 {
 			return
 		}
-		s.alive.Note(nil) // a rolling deploy stops the active instance only after this one is ready
+		alive.Note(nil) // a rolling deploy stops the active instance only after this one is ready
 
 		if time.Since(asked) >= letter.LeaveAfter/6 {
 			asked = time.Now()
-			if s.mayBeTaken() {
+			if k.mayBeTaken(stopping) {
 				leaseSeen = asked
-				s.turn.Report(nil)
+				k.turn.Report(nil)
 			} else if asked.Sub(leaseSeen) >= 2*letter.LeaveAfter {
-				s.turn.Report(errStranger)
+				k.turn.Report(errStranger)
 			}
 		}
-		if backoff.Sleep(s.stopping, turnPoll) != nil {
+		if backoff.Sleep(stopping, turnPoll) != nil {
 			return
 		}
 	}
 }
 
 // mayBeTaken is false only if the database says that no one has the lease.
-func (s *subscription) mayBeTaken() bool {
-	ctx, cancel := context.WithTimeout(s.stopping, turnLease/4)
+func (k *keyLanes) mayBeTaken(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, turnLease/4)
 	defer cancel()
-	taken, err := s.turn.IsTaken(ctx)
+	taken, err := k.turn.IsTaken(ctx)
 
 	return taken || err != nil
 }
 
 // holdTurn renews the lease until the channel is closed, which returns all its deliveries. Only then may another begin.
-func (s *subscription) holdTurn(t *heldTurn, ch *amqp.Channel) {
+func (k *keyLanes) holdTurn(t *heldTurn, ch *amqp.Channel) {
 	defer t.release()
 	defer t.Report(nil)
 
 	open := whileOpen(context.Background(), ch, nil)
 	for open.Err() == nil {
 		t.keepFor(turnLease, turnLease/4)
-		if q, err := s.count(open); q.Consumers > 1 {
+		if q, err := k.count(open); q.Consumers > 1 {
 			t.Report(errSecondConsumer)
 		} else if err == nil {
 			t.Report(nil)

@@ -43,7 +43,7 @@ func newWatcher(s *subscription, ses *session) *watcher {
 // watch returns when the session ends.
 func (w *watcher) watch() {
 	for backoff.Sleep(w.session.until, watchEvery) == nil {
-		w.look(w.subscription.consumer.Load())
+		w.look(w.subscription.suspension.consumer.Load())
 	}
 }
 
@@ -112,7 +112,7 @@ func (w *watcher) leaveForOperator(probe inbound.Probe) {
 func (w *watcher) leaveLate() {
 	w.oldestSince = time.Now() // if it stays, it waits as long before it asks again
 	if w.subscription.mustSuspend(w.session.until) {
-		w.subscription.leftAt.Store(new(time.Now()))
+		w.subscription.suspension.noteLeave()
 		w.session.suspend(errSuspended)
 	}
 }
@@ -128,7 +128,7 @@ func (w *watcher) leaveEarly(lost error) {
 	}
 
 	s.log.Warn("the database is unavailable, so this instance gives its messages back for other instances", "err", lost)
-	s.leftAt.Store(new(time.Now()))
+	s.suspension.noteLeave()
 	if w.mustAwaitRuns() {
 		w.session.suspend(errSuspended)
 	} else {
@@ -140,7 +140,7 @@ func (w *watcher) leaveEarly(lost error) {
 func (w *watcher) reasonToStay() string {
 	s := w.subscription
 	holdsReturned := w.session.lastReturned.Load() >= w.oldest
-	if leftAt := s.leftAt.Load(); holdsReturned && leftAt != nil && time.Since(*leftAt) < w.suspendAfter {
+	if holdsReturned && s.suspension.leftWithin(w.suspendAfter) {
 		return "they were returned recently, and each return can count towards a delivery limit"
 	}
 	if w.wouldReorder() {
@@ -160,7 +160,7 @@ func (w *watcher) reasonToStay() string {
 
 	// The last consumer of a quorum queue would cost its messages a return, and no one would take them over. A queue with a
 	// single active consumer does not count those that wait, so its consumer always leaves.
-	if !declared.isSharedQuorum() || s.turn != nil { // a standby with key lanes is no consumer
+	if !declared.isSharedQuorum() || s.keyLanes != nil { // a standby with key lanes is no consumer
 		return ""
 	}
 	queue, err := s.owner.conn.consume.declared(w.session.until, s.queue)
@@ -207,6 +207,3 @@ func (w *watcher) declaration() (declared declaration, answered bool) {
 	}
 	return *w.declared, true
 }
-
-// hasLanes reports whether the application keeps the order of each lane in its database, also through retries.
-func (s *subscription) hasLanes() bool { return s.turn != nil || s.dropin != nil && s.dropin.Lanes }

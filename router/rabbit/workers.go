@@ -3,23 +3,37 @@ package rabbit
 import (
 	"context"
 	"runtime"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
-// A worker is a place in subscription.busy. Each item that gets one has a goroutine to itself, which a handler may block
-// or end. That goroutine then takes further items, because a new one would have to grow its stack again.
+// workers limits how many messages of a subscription are with handlers. It is safe for concurrent use.
+//
+// A worker is a place in busy. Each item that gets one has a goroutine to itself, which a handler may block or end. That
+// goroutine then takes further items, because a new one would have to grow its stack again.
+type workers struct {
+	busy    chan struct{}  // has a place for each worker
+	toIdle  chan *item     // unbuffered, see work
+	lanes   lanes          // unused without SubscriberConfig.OrderBy
+	started sync.WaitGroup // the items between start and leave
+	running atomic.Int64   // handlers
+}
+
+func newWorkers(n int) workers {
+	return workers{busy: make(chan struct{}, n), toIdle: make(chan *item), lanes: lanes{waiting: make(map[string][]*item)}}
+}
 
 // goroutineLife is how long a goroutine takes items. After that time, an idle subscription has none for its workers.
 const goroutineLife = 5 * time.Second
 
 // start delivers an item that has a worker. It never blocks.
 func (s *subscription) start(it *item) {
-	s.started.Add(1)
+	s.workers.started.Add(1)
 	select {
-	case s.toIdle <- it:
+	case s.workers.toIdle <- it:
 	default:
 		go s.work(it)
 	}
@@ -27,8 +41,7 @@ func (s *subscription) start(it *item) {
 
 // startInTurn is start. If the order must hold, it returns only when the item has been offered.
 func (s *subscription) startInTurn(it *item) {
-	forCollector := s.owner.forLetters || s.collects.Load()
-	inOrder := forCollector || s.turn != nil || s.dropin != nil && s.dropin.InOrder
+	inOrder := s.offersInOrder() || s.collector.seen.Load()
 	if !inOrder || it.unreadable {
 		s.start(it)
 		return
@@ -55,7 +68,7 @@ func (s *subscription) work(it *item) {
 	for {
 		s.deliver(it, &handling)
 		select {
-		case it = <-s.toIdle:
+		case it = <-s.workers.toIdle:
 		case <-life.Done():
 			return
 		}
@@ -76,8 +89,8 @@ func (s *subscription) deliver(it *item, handling *atomic.Pointer[item]) {
 	}
 
 	s.owner.stats.delivered.Add(1)
-	s.running.Add(1)
-	if s.direct == nil {
+	s.workers.running.Add(1)
+	if s.receiver.direct == nil {
 		s.finish(it)
 		return
 	}
@@ -85,7 +98,7 @@ func (s *subscription) deliver(it *item, handling *atomic.Pointer[item]) {
 	handling.Store(it)
 	defer s.finishOnce(handling)
 	if s.messages.Err() == nil { // otherwise the watch in work may have missed the item
-		s.direct(it.msg)
+		s.receiver.direct(it.msg)
 	}
 }
 
@@ -103,14 +116,14 @@ func (s *subscription) offer(it *item) bool {
 	}
 
 	until := it.ctx.AMQP.Until
-	if s.direct != nil {
+	if s.receiver.direct != nil {
 		return until.Err() == nil
 	}
 	if until.Err() != nil {
 		return s.offerAtStop(it)
 	}
 
-	var out chan<- *message.Message = s.out
+	var out chan<- *message.Message = s.receiver.out
 	if it.unreadable {
 		out = s.dropin.Unreadable
 	}
@@ -126,7 +139,7 @@ func (s *subscription) offer(it *item) bool {
 // finish waits for the answer of a handler, and passes it on.
 func (s *subscription) finish(it *item) {
 	defer s.leave(it)
-	defer s.running.Add(-1)
+	defer s.workers.running.Add(-1)
 
 	select {
 	case <-it.msg.Acked():
@@ -135,7 +148,8 @@ func (s *subscription) finish(it *item) {
 			return
 		}
 		s.owner.stats.acked.Add(1)
-		if s.nacks.Store(0); it.widens {
+		s.receiver.nacks.Store(0)
+		if it.widens {
 			s.widenBeforeAck(it)
 		}
 		s.settle(it, true)
@@ -152,7 +166,7 @@ func (s *subscription) finish(it *item) {
 
 // leave ends what start began.
 func (s *subscription) leave(it *item) {
-	defer s.started.Done()
+	defer s.workers.started.Done()
 	if parked := s.parking.leave(&it.spot); !parked {
 		s.vacate(it)
 	}
@@ -164,7 +178,7 @@ func (s *subscription) vacate(it *item) {
 	if next := s.behind(it); next != nil {
 		s.start(next)
 	} else {
-		<-s.busy
+		<-s.workers.busy
 	}
 }
 
@@ -173,7 +187,7 @@ func (it *item) Yield(wait func()) {
 	it.spot.mu.Lock() // so it does not vacate a worker that it does not have
 	defer it.spot.mu.Unlock()
 
-	if busy := it.subscription.busy; !it.spot.left && !it.spot.parked {
+	if busy := it.subscription.workers.busy; !it.spot.left && !it.spot.parked {
 		<-busy
 		defer func() { busy <- struct{}{} }()
 	}
@@ -197,5 +211,5 @@ func (s *subscription) behind(it *item) *item {
 	if s.owner.config.OrderBy == nil {
 		return nil
 	}
-	return s.lanes.next(it)
+	return s.workers.lanes.next(it)
 }
