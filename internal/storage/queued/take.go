@@ -38,6 +38,8 @@ type Demand struct {
 	ReplayedOnly bool
 	// LastWithheld leaves the rows up to this ID in the table, on a copy of the database.
 	LastWithheld int64
+	// InStoredOrder takes the due rows that were stored first, instead of those that have been due for longest.
+	InStoredOrder bool
 	// Cursor is read and advanced, unless it is nil.
 	Cursor *Cursor
 	// Memory counts the payload of each front row that is taken, and the caller releases it. Rows that do not fit stay in
@@ -64,8 +66,12 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 	}
 	if room := d.Pages - len(pages); room > 0 {
 		from := h.rows(byDue) + " AND due_at <= now()" + wanted
-		cursor := cmp.Or(d.Cursor, new(Cursor))
-		pages = append(pages, cursor.readDue(q, from, held, room)...)
+		if d.InStoredOrder {
+			pages = append(pages, readFronts(q, from+" ORDER BY id LIMIT ? FOR UPDATE SKIP LOCKED", held, room)...)
+		} else {
+			cursor := cmp.Or(d.Cursor, new(Cursor))
+			pages = append(pages, cursor.readDue(q, from, held, room)...)
+		}
 	}
 
 	if !d.ReplayedOnly {

@@ -22,7 +22,11 @@ const storeBytes = 1 << 20
 func (m *merger) store(ctx context.Context, msg *message.Message, d broker.Delivery) (stored bool, err error) {
 	u := m.lanes
 	if letter.ReturnsOf(msg.Context()).NeedsStoring {
-		err = u.storeReturned(ctx, msg, m.storeLimit)
+		limit := m.storeLimit
+		if m.isLoopWithLanes() {
+			limit = 1
+		}
+		err = u.storeReturned(ctx, msg, limit)
 		return err == nil, err
 	}
 

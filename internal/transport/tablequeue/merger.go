@@ -41,12 +41,25 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 		m.storeLimit = storeRows
 		m.room = newWaitingRoom(m.lanes.Queue)
 	}
+	if m.isLoopWithLanes() { // an earlier process may have stopped amid its returned messages
+		m.lanes.returned.expect()
+		m.lanes.signal()
+	}
 
 	return m
 }
 
+func (m *merger) isLoopWithLanes() bool {
+	return m.lanes != nil && m.lanes.isLoopWithLanes(m.config.Concurrency)
+}
+
 // passLive stores a message of the transport if it must wait in the table, or else passes it on.
 func (m *merger) passLive(msg *message.Message) {
+	if m.isLoopWithLanes() && !letter.ReturnsOf(msg.Context()).NeedsStoring { // it must not join its lane's rows, either
+		d, _ := broker.DeliveryOf(msg.Context())
+		m.lanes.returned.await(d.Stopping)
+	}
+
 	for m.lanes != nil && (m.lanes.laneOf(msg) != "" || letter.ReturnsOf(msg.Context()).NeedsStoring) {
 		d, _ := broker.DeliveryOf(msg.Context())
 		if risk := m.broker.risks.TakeLaneRisk(d.Queue); risk != "" {

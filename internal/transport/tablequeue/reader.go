@@ -239,6 +239,11 @@ func (r *reader) demand(ctx context.Context) queued.Demand {
 		Pages: r.concurrency + r.ahead() - len(r.running), NextRows: r.nextRows, NextBytes: nextBytes,
 		Held: slices.Sorted(maps.Keys(r.running)), Memory: &r.payloads,
 	}
+	if r.restoresQueueOrder() {
+		d.Pages = 1 - len(r.running)
+		d.NextBytes = 0
+		d.InStoredOrder = true
+	}
 	if d.Pages <= 0 {
 		return d
 	}

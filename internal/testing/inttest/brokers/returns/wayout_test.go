@@ -61,7 +61,7 @@ func replace(w *worker, old instance) instance {
 
 func TestThreeGracefulRestartsKeepTheOrder(t *testing.T) {
 	t.Parallel()
-	inSetups(t, func(w *worker) {
+	restart := func(w *worker) {
 		n := testkit.Size(30, 200)
 		w.send(orders, n)
 		w.slow.Store(true)
@@ -71,7 +71,13 @@ func TestThreeGracefulRestartsKeepTheOrder(t *testing.T) {
 
 		w.finish(n)
 		w.wantPromisedOrder()
-	}, "own/loop", "sekaliamqp/loop")
+	}
+
+	inSetups(t, restart, "own/loop", "sekaliamqp/loop")
+	t.Run("own/loop with lanes", func(t *testing.T) {
+		t.Parallel()
+		restart(newWorker(newShop(t), setup{ownQueue: true, concurrency: 1, lane: byLane}))
+	})
 }
 
 func TestATakeoverFromALargerPrefetchKeepsTheOrder(t *testing.T) {
