@@ -48,7 +48,7 @@ type lifetime struct {
 // With Config.Keep, one of the instances purges the claims of this service's handlers every 12 to 24 hours. It also
 // deletes the finished calls and closed dead letters of the whole database, after Keep or 30 days, whichever is longer.
 //
-// An idle instance makes at most 10 round trips a second to its database, however many handlers it has. It makes more
+// An idle instance makes at most 11 round trips a second to its database, however many handlers it has. It makes more
 // while messages wait, such as held ones, and on MySQL with autocommit off.
 func (a *App) Run(ctx context.Context) error {
 	ctx, l, err := a.begin(ctx, 0)

@@ -27,7 +27,7 @@ import (
 
 const (
 	// mostTrips in a second are allowed to an idle instance.
-	mostTrips = 10
+	mostTrips = 11
 	// settling is how long a relay takes to slow down.
 	settling = 5 * time.Second
 )
