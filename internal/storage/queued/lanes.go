@@ -198,6 +198,7 @@ func (u Queue) advanceAll(q *sqldb.Tx, lanes []LaneID) {
 
 // promote moves rows to the front, and reports whether all of them were still behind.
 func (u Queue) promote(q *sqldb.Tx, ids ...int64) bool {
-	update := "UPDATE " + u.table(byID) + " SET behind = 0, due_at = now() WHERE id IN ? AND behind = 1"
+	const due = "CASE WHEN holder = '' THEN now() ELSE created_at END" // see returned.go
+	update := "UPDATE " + u.table(byID) + " SET behind = 0, due_at = " + due + " WHERE id IN ? AND behind = 1"
 	return len(ids) == 0 || q.Affected(update, ids) == int64(len(ids))
 }

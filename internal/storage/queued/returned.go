@@ -3,6 +3,9 @@ package queued
 // A returned message is one that a process has got from its broker and has not settled, because it stopped or died. Such a
 // message is stored as a row whose lease has run out, which is the table's own record of the same event. So every release
 // runs it as a redelivery, and counts it as the possible cause of a crash.
+//
+// When such a row reaches the front of its lane, it is due since the time at which it was stored. So a holder that takes
+// them one by one gets the returned messages of all lanes in the order of their queue.
 
 import (
 	"context"
@@ -21,6 +24,11 @@ const noOne = "no one"
 // PutReturned adds returned messages of one lane to its end, or adds one message that has no lane. As in PutBehind, a copy
 // of the retry in front counts as stored.
 func (u Queue) PutReturned(ctx context.Context, rows ...Row) error {
+	rows = slices.Clone(rows)
+	for i := range rows {
+		rows[i].holder = noOne
+	}
+
 	return u.db.Write(ctx, func(q *sqldb.Tx) error {
 		if lane := rows[0].LaneID(); lane != "" {
 			if front := u.lockFront(q, lane); front != 0 {
@@ -29,9 +37,7 @@ func (u Queue) PutReturned(ctx context.Context, rows ...Row) error {
 			}
 		}
 
-		front := rows[0]
-		front.holder = noOne
-		u.insert(q, []Row{front}, inFrontNow)
+		u.insert(q, rows[:1], inFrontNow)
 		u.insert(q, rows[1:], behindFront)
 
 		return nil

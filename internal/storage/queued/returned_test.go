@@ -20,7 +20,7 @@ func TestReturnedMessagesJoinTheEndOfTheirLane(t *testing.T) {
 	})
 }
 
-func TestReturnedMessagesStayAbandonedAndInOrderThroughARelease(t *testing.T) {
+func TestReturnedMessagesOfAllLanesStayAbandonedAndInOrderThroughARelease(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		ctx := t.Context()
 		pool, _ := testinbox.New(t, database)
@@ -32,32 +32,34 @@ func TestReturnedMessagesStayAbandonedAndInOrderThroughARelease(t *testing.T) {
 		if hasAbandoned, err := orders.CheckRoom(ctx); hasAbandoned || err != nil {
 			t.Fatalf("the empty queue has abandoned rows: %t, %v", hasAbandoned, err)
 		}
-		want := []string{"1", "2", "3"}
+		want := []string{"a1", "a2", "b1", "c1", "b2", "a3"}
 		for _, row := range rows(want...) {
-			row.Lane = ""
 			testkit.Must(t, orders.PutReturned(ctx, row))
 		}
 
+		one := queued.Demand{Pages: 1, NextRows: 10, NextBytes: 1 << 20, OneLoop: true}
 		ada := queued.Holder{Queue: orders, Name: "ada"}
-		pages, err := ada.Exchange(ctx, nil, queued.Demand{Pages: 2})
+		pages, err := ada.Exchange(ctx, nil, one)
 		testkit.Must(t, err)
 		testkit.Must(t, ada.Release(ctx, pages))
 		if hasAbandoned, err := orders.CheckRoom(ctx); !hasAbandoned || err != nil {
 			t.Fatalf("the queue has abandoned rows: %t, %v", hasAbandoned, err)
 		}
 
-		pages, err = queued.Holder{Queue: orders, Name: "bob"}.Exchange(ctx, nil, queued.Demand{Pages: 10})
-		testkit.Must(t, err)
 		var got []string
-		for _, page := range pages {
-			if page.Abandoned {
-				got = append(got, page.Message.UUID)
+		bob := queued.Holder{Queue: orders, Name: "bob"}
+		pages = nil
+		for range len(want) + 1 {
+			pages, err = bob.Exchange(ctx, pages, one)
+			testkit.Must(t, err)
+			if len(pages) == 1 && pages[0].Abandoned {
+				got = append(got, pages[0].Message.UUID)
 			}
 		}
 		if !slices.Equal(got, want) {
-			t.Errorf("the abandoned rows are %v, want %v", got, want)
+			t.Errorf("the abandoned rows came as %v, want %v", got, want)
 		}
-		if n := testkit.Count(t, pool, "SELECT count(*) FROM sekali_queued"); n != len(want) {
+		if n := testkit.Count(t, pool, "SELECT count(*) FROM sekali_queued"); n != 0 {
 			t.Errorf("the table has %d rows, so CheckRoom has left some", n)
 		}
 	})

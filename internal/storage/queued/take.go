@@ -28,6 +28,8 @@ type Demand struct {
 	Pages int
 	// NextRows limits Page.Next. When all pages together have NextBytes there, further pages have only a front row.
 	NextRows, NextBytes int
+	// OneLoop gives an abandoned page no further rows, because an older message of another lane may come next.
+	OneLoop bool
 	// Probes are rows of FindProbes. They come before the rows that are due.
 	Probes []int64
 	// Held are the front rows that the holder has already. Their lease can run out during an outage.
@@ -38,8 +40,6 @@ type Demand struct {
 	ReplayedOnly bool
 	// LastWithheld leaves the rows up to this ID in the table, on a copy of the database.
 	LastWithheld int64
-	// InStoredOrder takes the due rows that were stored first, instead of those that have been due for longest.
-	InStoredOrder bool
 	// Cursor is read and advanced, unless it is nil.
 	Cursor *Cursor
 	// Memory counts the payload of each front row that is taken, and the caller releases it. Rows that do not fit stay in
@@ -66,12 +66,8 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 	}
 	if room := d.Pages - len(pages); room > 0 {
 		from := h.rows(byDue) + " AND due_at <= now()" + wanted
-		if d.InStoredOrder {
-			pages = append(pages, readFronts(q, from+" ORDER BY id LIMIT ? FOR UPDATE SKIP LOCKED", held, room)...)
-		} else {
-			cursor := cmp.Or(d.Cursor, new(Cursor))
-			pages = append(pages, cursor.readDue(q, from, held, room)...)
-		}
+		cursor := cmp.Or(d.Cursor, new(Cursor))
+		pages = append(pages, cursor.readDue(q, from, held, room)...)
 	}
 
 	if !d.ReplayedOnly {
@@ -157,7 +153,8 @@ func (u Queue) fill(q *sqldb.Tx, pages []Page, d Demand) {
 	share := max(leastRows, heldRows/max(1, len(pages)+len(d.Held)))
 	room := d.NextBytes
 	for i, p := range pages {
-		if p.Blocks && p.Due.IsZero() && room > 0 {
+		frontOnly := !p.Due.IsZero() || p.Abandoned && d.OneLoop
+		if p.Blocks && !frontOnly && room > 0 {
 			pages[i].Next = u.readNext(q, p.Row, min(share, d.NextRows), room)
 			room -= SizeOf(pages[i].Next...)
 		}

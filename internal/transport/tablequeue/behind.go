@@ -23,7 +23,7 @@ func (m *merger) store(ctx context.Context, msg *message.Message, d broker.Deliv
 	u := m.lanes
 	if letter.ReturnsOf(msg.Context()).NeedsStoring {
 		limit := m.storeLimit
-		if m.isLoopWithLanes() {
+		if m.config.Concurrency <= 1 { // followers would pass the messages of other lanes
 			limit = 1
 		}
 		err = u.storeReturned(ctx, msg, limit)

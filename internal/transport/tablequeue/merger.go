@@ -41,26 +41,19 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 		m.storeLimit = storeRows
 		m.room = newWaitingRoom(m.lanes.Queue)
 	}
-	if m.isLoopWithLanes() { // an earlier process may have stopped amid its returned messages
-		m.lanes.returned.expect()
-		m.lanes.signal()
-	}
 
 	return m
 }
 
-func (m *merger) isLoopWithLanes() bool {
-	return m.lanes != nil && m.lanes.isLoopWithLanes(m.config.Concurrency)
-}
-
 // passLive stores a message of the transport if it must wait in the table, or else passes it on.
 func (m *merger) passLive(msg *message.Message) {
-	if m.isLoopWithLanes() && !letter.ReturnsOf(msg.Context()).NeedsStoring { // it must not join its lane's rows, either
+	returned := letter.ReturnsOf(msg.Context()).NeedsStoring
+	if !returned && m.keepsQueueOrder(msg) {
 		d, _ := broker.DeliveryOf(msg.Context())
 		m.lanes.returned.await(d.Stopping)
 	}
 
-	for m.lanes != nil && (m.lanes.laneOf(msg) != "" || letter.ReturnsOf(msg.Context()).NeedsStoring) {
+	for m.lanes != nil && (returned || m.lanes.laneOf(msg) != "") {
 		d, _ := broker.DeliveryOf(msg.Context())
 		if risk := m.broker.risks.TakeLaneRisk(d.Queue); risk != "" {
 			m.broker.logger.Warn(risk, "queue", d.Queue)
@@ -83,10 +76,6 @@ func (m *merger) passLive(msg *message.Message) {
 		}
 	}
 
-	if m.keepsQueueOrder(msg) {
-		d, _ := broker.DeliveryOf(msg.Context())
-		m.lanes.returned.await(d.Stopping)
-	}
 	if m.lanes != nil {
 		m.lanes.live.Add(1)
 		defer m.lanes.live.Add(-1)
@@ -94,11 +83,14 @@ func (m *merger) passLive(msg *message.Message) {
 	m.pass(msg)
 }
 
-// keepsQueueOrder reports whether a live message must run after the older ones of its queue. A message with a lane waits
-// only for the rows of that lane.
+// keepsQueueOrder reports whether a live message must run after the older ones of its queue. Unless there is only one
+// loop, a message with a lane waits only for the rows of that lane.
 func (m *merger) keepsQueueOrder(msg *message.Message) bool {
-	ordered := m.config.Concurrency <= 1 || m.config.OrderBy != nil
-	return ordered && m.lanes != nil && m.lanes.laneOf(msg) == ""
+	if m.lanes == nil {
+		return false
+	}
+
+	return m.config.Concurrency <= 1 || m.config.OrderBy != nil && m.lanes.laneOf(msg) == ""
 }
 
 // pass calls the handler when the message may run.

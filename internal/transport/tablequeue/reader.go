@@ -157,7 +157,9 @@ func (r *reader) note(run *pageRun) {
 		r.exchangeWithin(0)
 		return
 	}
-	r.lately = append(r.lately, time.Now())
+	if r.concurrency > 1 || !page.Abandoned { // a page that is taken ahead would pass the next row of this lane
+		r.lately = append(r.lately, time.Now())
+	}
 	r.exchangeWithin(deleteWithin)
 	r.refill()
 }
@@ -237,12 +239,7 @@ func (r *reader) work(ctx context.Context) error {
 func (r *reader) demand(ctx context.Context) queued.Demand {
 	d := queued.Demand{
 		Pages: r.concurrency + r.ahead() - len(r.running), NextRows: r.nextRows, NextBytes: nextBytes,
-		Held: slices.Sorted(maps.Keys(r.running)), Memory: &r.payloads,
-	}
-	if r.restoresQueueOrder() {
-		d.Pages = 1 - len(r.running)
-		d.NextBytes = 0
-		d.InStoredOrder = true
+		Held: slices.Sorted(maps.Keys(r.running)), Memory: &r.payloads, OneLoop: r.concurrency == 1,
 	}
 	if d.Pages <= 0 {
 		return d

@@ -72,20 +72,6 @@ func (u *queue) storeReturned(ctx context.Context, msg *message.Message, limit i
 	return nil
 }
 
-// isLoopWithLanes reports whether a consumer has key lanes, and also keeps the order of its whole queue.
-//
-// Lanes are usually stored and run in pages, each of which has many rows of one lane. That would turn the returned messages
-// a1 b1 a2 into a1 a2 b1. So such a consumer stores them one by one, which gives them rising IDs, and then runs one row at a
-// time in the order of the IDs. Only a lane's first row shows that it was returned, so this lasts until no row is due.
-func (u *queue) isLoopWithLanes(concurrency int) bool {
-	return concurrency <= 1 && u.keyLanes.Load() != nil
-}
-
-// restoresQueueOrder reports whether the reader must run its rows as isLoopWithLanes describes.
-func (r *reader) restoresQueueOrder() bool {
-	return r.queue.isLoopWithLanes(r.concurrency) && r.queue.returned.areExpected()
-}
-
 // returnedRows orders three things in a queue: storing returned messages, running their rows, and running live messages.
 //
 // Storing comes first. One of the rows may crash the process, which would return the messages that are not stored yet once
@@ -112,13 +98,6 @@ func (r *returnedRows) expect() {
 	}
 	r.news++
 	r.lastNews = time.Now()
-}
-
-func (r *returnedRows) areExpected() bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	return r.finished != nil
 }
 
 func (r *returnedRows) beginStore() {
@@ -177,7 +156,7 @@ func (r *returnedRows) await(ctx context.Context) {
 // A large page counts, too, because such a row may have stayed in the table for lack of memory.
 func (r *reader) mayHaveAbandoned() bool {
 	for _, run := range r.running {
-		if run.page.Abandoned || run.page.Size > memory.Small || r.restoresQueueOrder() {
+		if run.page.Abandoned || run.page.Size > memory.Small {
 			return true
 		}
 	}

@@ -122,7 +122,7 @@ func (s *shop) send(queue string, n int) {
 
 func (s *shop) sendNumber(queue string, n int) {
 	p := amqp.Publishing{MessageId: fmt.Sprint(queue, n), DeliveryMode: amqp.Persistent, Body: []byte(strconv.Itoa(n))}
-	p.Headers = amqp.Table{"lane": strconv.Itoa(n % laneCount)}
+	p.Headers = amqp.Table{"lane": strconv.Itoa(laneOf(n))}
 	if queue == deadLetters {
 		death := amqp.Table{"queue": orders, "reason": "rejected", "count": int64(1), "time": time.Now(),
 			"exchange": "", "routing-keys": []any{orders}}

@@ -23,11 +23,10 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// A message's lane is its number modulo laneCount.
-const (
-	laneCount = 5
-	byLane    = "header:lane"
-)
+const byLane = "header:lane"
+
+// laneOf gives each of five lanes two numbers in a row. So neither running lane by lane, nor in turns, keeps the queue's order.
+func laneOf(n int) int { return (n + 1) / 2 % 5 }
 
 // setup is how a service reads the queue.
 type setup struct {
@@ -39,15 +38,16 @@ type setup struct {
 
 // setups has our own queue and another team's, each with and without lanes.
 var setups = map[string]setup{
-	"own/loop":           {ownQueue: true, concurrency: 1},
-	"own/concurrent":     {ownQueue: true, concurrency: 4},
-	"own/lanes":          {ownQueue: true, concurrency: 4, lane: byLane},
-	"theirs/loop":        {concurrency: 1},
-	"theirs/concurrent":  {concurrency: 4},
-	"theirs/lanes":       {concurrency: 4, lane: byLane},
-	"theirs/whole queue": {concurrency: 1, lane: service.WholeQueue},
-	"sekaliamqp/loop":    {concurrency: 1, watermill: true},
-	"sekaliamqp/lanes":   {concurrency: 4, lane: byLane, watermill: true},
+	"own/loop":             {ownQueue: true, concurrency: 1},
+	"own/concurrent":       {ownQueue: true, concurrency: 4},
+	"own/lanes":            {ownQueue: true, concurrency: 4, lane: byLane},
+	"theirs/loop":          {concurrency: 1},
+	"theirs/concurrent":    {concurrency: 4},
+	"theirs/lanes":         {concurrency: 4, lane: byLane},
+	"theirs/loop of lanes": {concurrency: 1, lane: byLane},
+	"theirs/whole queue":   {concurrency: 1, lane: service.WholeQueue},
+	"sekaliamqp/loop":      {concurrency: 1, watermill: true},
+	"sekaliamqp/lanes":     {concurrency: 4, lane: byLane, watermill: true},
 }
 
 // inSetups runs a test in all setups under the tag long, and otherwise in the quick ones.
@@ -93,7 +93,7 @@ func (w *worker) handle(ctx context.Context, n int) error {
 	if w.before != nil {
 		w.before(ctx, n)
 	}
-	if w.failing.Load() && n%laneCount == 1 {
+	if w.failing.Load() && laneOf(n) == 1 {
 		return errors.New("the warehouse does not answer")
 	}
 	if w.slow.Load() {
@@ -204,9 +204,10 @@ func (w *worker) wantLanesInOrder() {
 		return
 	}
 
-	lanes := make(map[int64][]int64)
+	lanes := make(map[int][]int64)
 	for _, n := range w.effects() {
-		lanes[n%laneCount] = append(lanes[n%laneCount], n)
+		lane := laneOf(int(n))
+		lanes[lane] = append(lanes[lane], n)
 	}
 	for lane, got := range lanes {
 		if !slices.IsSorted(got) {

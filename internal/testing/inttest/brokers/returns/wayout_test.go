@@ -61,7 +61,7 @@ func replace(w *worker, old instance) instance {
 
 func TestThreeGracefulRestartsKeepTheOrder(t *testing.T) {
 	t.Parallel()
-	restart := func(w *worker) {
+	inSetups(t, func(w *worker) {
 		n := testkit.Size(30, 200)
 		w.send(orders, n)
 		w.slow.Store(true)
@@ -71,13 +71,7 @@ func TestThreeGracefulRestartsKeepTheOrder(t *testing.T) {
 
 		w.finish(n)
 		w.wantPromisedOrder()
-	}
-
-	inSetups(t, restart, "own/loop", "sekaliamqp/loop")
-	t.Run("own/loop with lanes", func(t *testing.T) {
-		t.Parallel()
-		restart(newWorker(newShop(t), setup{ownQueue: true, concurrency: 1, lane: byLane}))
-	})
+	}, "own/loop", "theirs/loop of lanes", "sekaliamqp/loop")
 }
 
 func TestATakeoverFromALargerPrefetchKeepsTheOrder(t *testing.T) {
@@ -106,7 +100,7 @@ func TestAStoredMessageStaysASuspectOfCrashes(t *testing.T) {
 		w.returnAll(orders, n, 2)
 
 		w.before = func(ctx context.Context, number int) {
-			if d, _ := broker.DeliveryOf(ctx); !d.Redelivered && (w.lane == "" || number == 1) {
+			if d, _ := broker.DeliveryOf(ctx); !d.Redelivered {
 				w.Errorf("message %d runs as a first delivery", number)
 			}
 		}
