@@ -32,6 +32,7 @@ type item struct {
 
 // take makes the message of a delivery. Nothing may wait with the message after until has ended.
 func (s *subscription) take(until context.Context, ses *session, d *amqp.Delivery) *item {
+	takesOver := s.soleConsumer && !ses.hasTaken()
 	ses.take(d.DeliveryTag)
 	ses.active.Store(true)
 	if d.Redelivered {
@@ -48,6 +49,8 @@ func (s *subscription) take(until context.Context, ses *session, d *amqp.Deliver
 		it.ctx.AMQP.Parker, it.ctx.AMQP.Worker = it, it
 	}
 	it.ctx.AMQP.Keeper = it
+	it.ctx.AMQP.SoleConsumer = s.soleConsumer
+	it.ctx.AMQP.TakesOver = takesOver
 	if letter.ReturnsFor(&it.ctx.AMQP).NearLimit() {
 		ses.sawNearLimit.Store(s.keyLanes == nil)
 	}

@@ -8,7 +8,9 @@ import (
 )
 
 // warnOfOrderRisks names the arguments of a queue that undo what a service with its retries in the database has asked for.
+// It also notes a single active consumer, because reading the arguments is costly.
 func (s *subscription) warnOfOrderRisks(ctx context.Context) {
+	s.soleConsumer = s.dropin != nil && s.dropin.InOrder
 	oneLoop := s.stored && s.owner.config.Concurrency == 1
 	if s.keyLanes == nil && !oneLoop {
 		return
@@ -23,6 +25,7 @@ func (s *subscription) warnOfOrderRisks(ctx context.Context) {
 
 	singleActive, _ := args[amqp.SingleActiveConsumerArg].(bool)
 	if s.keyLanes == nil {
+		s.soleConsumer = singleActive
 		if singleActive {
 			s.log.WarnContext(ctx, "the queue has a single active consumer, but every instance runs stored retries: "+
 				"if a retry must not run beside other messages, set Options.Lane, to a rule or to service.WholeQueue")

@@ -22,11 +22,7 @@ const storeBytes = 1 << 20
 func (m *merger) store(ctx context.Context, msg *message.Message, d broker.Delivery) (stored bool, err error) {
 	u := m.lanes
 	if letter.ReturnsOf(msg.Context()).NeedsStoring {
-		limit := m.storeLimit
-		if m.config.Concurrency <= 1 { // followers would pass the messages of other lanes
-			limit = 1
-		}
-		err = u.storeReturned(ctx, msg, limit)
+		err = m.storeReturned(ctx, msg)
 		return err == nil, err
 	}
 

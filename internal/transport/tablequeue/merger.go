@@ -49,8 +49,7 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 func (m *merger) passLive(msg *message.Message) {
 	returned := letter.ReturnsOf(msg.Context()).NeedsStoring
 	if !returned && m.keepsQueueOrder(msg) {
-		d, _ := broker.DeliveryOf(msg.Context())
-		m.lanes.returned.await(d.Stopping)
+		m.awaitReturned(msg)
 	}
 
 	for m.lanes != nil && (returned || m.lanes.laneOf(msg) != "") {

@@ -229,11 +229,8 @@ func (r *reader) work(ctx context.Context) error {
 	if err := r.exchange(ctx, demand); err != nil {
 		return err
 	}
-	if demand.Pages > 0 && !r.mayHaveAbandoned() {
-		r.queue.returned.noneLeft(news)
-	}
 
-	return nil
+	return r.noteReturnedEnd(ctx, demand, news)
 }
 
 func (r *reader) demand(ctx context.Context) queued.Demand {

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/base/memory"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -20,6 +21,14 @@ import (
 
 // returnsEndAfter is the time without a returned message after which no further one is expected.
 const returnsEndAfter = 250 * time.Millisecond
+
+// loopLane has the returned messages of a loop that is the sole consumer of its queue. Every instance runs rows, and a lane
+// makes them run these one after the other. It exists only in the table: its messages are delivered without a lane, so none
+// waits for the retry or the dead letter of another.
+const loopLane = "(returned messages)"
+
+// loopLanePoll is how often a reader looks whether another instance has finished loopLane.
+const loopLanePoll = 100 * time.Millisecond
 
 var _ port.ConsumerSetter = (*Broker)(nil)
 
@@ -46,13 +55,20 @@ func (b *Broker) SetConsumer(queue string, consumer inbound.Consumer) {
 	transport.SetConsumer(queue, consumer)
 }
 
-// storeReturned stores a message that has the flag NeedsStoring, together with up to limit-1 later ones of its lane.
-func (u *queue) storeReturned(ctx context.Context, msg *message.Message, limit int) error {
+// storeReturned stores a message that has the flag NeedsStoring, together with the later ones of its lane.
+func (m *merger) storeReturned(ctx context.Context, msg *message.Message) error {
+	u := m.lanes
 	row, _ := u.rowOf(msg) // waiting for the codec would leave the message to the delivery limit
 
 	var followers pump.Followers
+	oneLoop := m.config.Concurrency <= 1
+	if row.Lane != "" && !oneLoop { // in a loop, followers would pass the messages of other lanes
+		followers = pump.FollowersOf(msg, m.storeLimit-1)
+	}
+	if row.Lane == "" && oneLoop && inbound.From(msg.Context()).Kept().SoleConsumer {
+		row.Lane = loopLane
+	}
 	if row.Lane != "" {
-		followers = pump.FollowersOf(msg, limit-1)
 		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
 	}
 	rows := u.rowsOf(row, followers.Messages)
@@ -72,14 +88,37 @@ func (u *queue) storeReturned(ctx context.Context, msg *message.Message, limit i
 	return nil
 }
 
+// awaitReturned lets a live message wait for the returned messages that are older. A sole consumer that takes over may find
+// rows that its predecessor has stored at its stop.
+func (m *merger) awaitReturned(msg *message.Message) {
+	u := m.lanes
+	d, _ := broker.DeliveryOf(msg.Context())
+	if received := inbound.From(msg.Context()).Kept(); received != nil && received.TakesOver {
+		if has, _ := u.hasLoopLane(d.Stopping); has { // the run meets an error again
+			u.returned.expect()
+			u.signal()
+		}
+	}
+
+	u.returned.await(d.Stopping)
+}
+
+// hasLoopLane reports whether a row of loopLane is due or runs.
+func (u *queue) hasLoopLane(ctx context.Context) (bool, error) {
+	lane := queued.LiveLaneID(loopLane)
+	draining, err := u.Draining(ctx, []queued.LaneID{lane})
+
+	return draining[lane], err
+}
+
 // returnedRows orders three things in a queue: storing returned messages, running their rows, and running live messages.
 //
 // Storing comes first. One of the rows may crash the process, which would return the messages that are not stored yet once
 // more. So the reader takes no rows while returned messages keep coming.
 //
 // Live messages come last if the consumer keeps the order of its queue, because the returned messages are older. They wait
-// until the reader holds no abandoned row, and has found no further one. They do not wait for the rows that another process
-// runs, because instances that share a queue have no common order.
+// until the reader holds no abandoned row, and has found no further one. Except for loopLane, they do not wait for the
+// rows that another process runs, because instances that share a queue have no common order.
 type returnedRows struct {
 	mu       sync.Mutex
 	finished chan struct{} // nil unless the table may have such rows; closed when they have run
@@ -98,6 +137,13 @@ func (r *returnedRows) expect() {
 	}
 	r.news++
 	r.lastNews = time.Now()
+}
+
+func (r *returnedRows) areExpected() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	return r.finished != nil
 }
 
 func (r *returnedRows) beginStore() {
@@ -150,6 +196,24 @@ func (r *returnedRows) await(ctx context.Context) {
 	case <-finished:
 	case <-ctx.Done():
 	}
+}
+
+// noteReturnedEnd follows an exchange. It lets the live messages run if no returned message is left.
+func (r *reader) noteReturnedEnd(ctx context.Context, d queued.Demand, news int) error {
+	if d.Pages <= 0 || !r.queue.returned.areExpected() || r.mayHaveAbandoned() {
+		return nil
+	}
+
+	if d.OneLoop && !d.ReplayedOnly {
+		runsElsewhere, err := r.queue.hasLoopLane(ctx)
+		if runsElsewhere || err != nil {
+			r.exchangeWithin(loopLanePoll)
+			return err
+		}
+	}
+	r.queue.returned.noneLeft(news)
+
+	return nil
 }
 
 // mayHaveAbandoned reports whether a page that runs, or waits for its run, has a returned message or one of a dead process.

@@ -33,6 +33,9 @@ type AMQP struct {
 	Stored bool
 	// NeedsStoring says that the message must move to that table instead of running, because its queue has taken it back.
 	NeedsStoring bool
+	// SoleConsumer says that the queue is known to deliver to one consumer at a time, so its order holds across instances.
+	// TakesOver marks the first delivery to such a consumer.
+	SoleConsumer, TakesOver bool
 	// Until ends when nothing may wait with the message any longer, see letter.UntilStopping.
 	// Nil means that it never ends. It has no values.
 	Until context.Context //nolint:containedctx // belongs to the delivery

@@ -102,7 +102,11 @@ func asRouter(ctx context.Context, s *shop, db *sql.DB, started func(func() erro
 	if err != nil {
 		return err
 	}
-	r, err := router.New(s.tap.URL, box, router.Config{Concurrency: s.concurrency, Logger: s.log.Logger()})
+	config := router.Config{Logger: s.log.Logger()}
+	if s.concurrency > 1 { // the default loop reads ahead
+		config.Concurrency = s.concurrency
+	}
+	r, err := router.New(s.tap.URL, box, config)
 	if err != nil {
 		return err
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 
+	amqp "github.com/rabbitmq/amqp091-go"
+
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -72,6 +74,31 @@ func TestThreeGracefulRestartsKeepTheOrder(t *testing.T) {
 		w.finish(n)
 		w.wantPromisedOrder()
 	}, "own/loop", "theirs/loop of lanes", "sekaliamqp/loop")
+}
+
+// Each successor stands by before its predecessor stops, and so it sees the stored messages before it gets the queue.
+func TestHandoversOfASingleActiveConsumerKeepTheOrder(t *testing.T) {
+	t.Parallel()
+	const n = 50
+	s := newShopAt(t, testkit.NewVirtualHost(t), amqp.Table{"x-single-active-consumer": true})
+	w := newWorker(s, setup{concurrency: 1})
+	w.send(orders, n)
+	w.slow.Store(true)
+
+	active := w.startBusy()
+	for range 3 {
+		before := w.entered.Load()
+		next := w.start(w.run)
+		active.stop()
+		testkit.Until(t, "a handler runs", func() bool { return w.entered.Load() > before })
+		active = next
+	}
+
+	w.slow.Store(false)
+	w.start(w.run)
+	active.stop()
+	w.wantAll(orders, n)
+	w.wantOrder()
 }
 
 func TestATakeoverFromALargerPrefetchKeepsTheOrder(t *testing.T) {
