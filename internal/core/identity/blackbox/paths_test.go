@@ -50,7 +50,7 @@ func TestEveryPathKeepsItsReleasedClaims(t *testing.T) {
 		},
 		"stack on rabbit": {
 			stackOnRabbit,
-			"property 40663fdf 01b7c2c2", "7|orders|property 39c0b5b1 6f555a9e; 7|orders|property 623c16a7 6f555a9e",
+			"property 40663fdf 01b7c2c2", "7|orders|property 39c0b5b1 6f555a9e; 7|orders|property a47961c8 6f555a9e",
 		},
 		"stack on sekaliamqp": {
 			stackOnDropIn,
@@ -58,7 +58,7 @@ func TestEveryPathKeepsItsReleasedClaims(t *testing.T) {
 		},
 		"stack on a stock subscriber": {
 			stackOn(nil),
-			"copied 40663fdf 2f41ea44", "7|copied 7bf06d71 41a37218",
+			"copied 40663fdf 2f41ea44", "7|copied e99fc900 41a37218",
 		},
 		"stack on a broker": {
 			stackOn(&broker.Delivery{Broker: "kafka"}),
@@ -137,15 +137,14 @@ func newPath(t *testing.T, declares bool) *path {
 	return p
 }
 
-// printOfAll covers all that a fingerprint func sees, except for what differs between runs or versions of RabbitMQ.
+// printOfAll covers all that a fingerprint func sees, except for headers that differ between runs or versions of RabbitMQ.
+// Two counts stand for Sekali's headers, which some paths hide.
 func printOfAll(msg *message.Message) []byte {
 	metadata := maps.Clone(msg.Metadata)
-	maps.DeleteFunc(metadata, func(name, _ string) bool { return strings.HasPrefix(name, "x-") })
-	for name := range metadata {
-		if wire.Ours(name) {
-			metadata[name] = ""
-		}
-	}
+	maps.DeleteFunc(metadata, func(name, _ string) bool {
+		marksCopy := name == wire.HeaderAttempt || name == wire.HeaderWaits
+		return strings.HasPrefix(name, "x-") || wire.Ours(name) && !marksCopy
+	})
 
 	return inbox.Fingerprint(fmt.Append(nil, msg.UUID, metadata, msg.Payload))
 }
