@@ -133,7 +133,9 @@ func pushAll(msgs <-chan *message.Message, lanes port.KeyLanes, feed *pump.Feed)
 				msg.Nack() // its session has ended, and closing the channel returns it to its place
 			}
 		}
-		feed.Push(pump.Item{Message: msg, Delivery: d, AMQP: in.AMQP, Settlement: in.Settlement, Window: port.LanePrefetch, Done: done})
+		feed.Push(pump.Item{
+			Message: msg, Delivery: d, AMQP: in.AMQP, Settlement: in.Settlement, Window: port.LanePrefetch, Done: done,
+		})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -23,7 +24,9 @@ func TestMessagesRunAloneAfterAnUnknownCommitOfTheirBatch(t *testing.T) {
 	batch := make([]*member[*delivered], batchFew+1)
 	for i := range batch {
 		claim := inbox.Claim{Consumer: "c", Key: fmt.Sprint(i)}
-		batch[i] = &member[*delivered]{ctx: t.Context(), message: new(delivered), claim: claim, done: make(chan bool, 1)}
+		batch[i] = &member[*delivered]{
+			ctx: t.Context(), in: new(inbound.Delivery), message: new(delivered), claim: claim, done: make(chan bool, 1),
+		}
 	}
 
 	lost := db.LoseCommit("processed_messages", false)

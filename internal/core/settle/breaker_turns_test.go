@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -24,7 +25,7 @@ func TestANewMessageProbesAfterOneRetryOfBadMessages(t *testing.T) {
 		var probed atomic.Int32
 		for range 8 {
 			go func() {
-				retry := &Delivery{Settler: s, ctx: ctx, breaker: b, facts: wire.Facts{Waits: 1}}
+				retry := &Delivery{Settler: s, ctx: ctx, in: new(inbound.Delivery), breaker: b, facts: wire.Facts{Waits: 1}}
 				if probe, _ := retry.admit(); probe {
 					probed.Add(1)
 					b.endProbe(false)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -28,7 +29,9 @@ func TestSearchIsolatesFailingMessagesCheaply(t *testing.T) {
 		batch := make([]*member[*delivered], size)
 		for i := range batch {
 			claim := inbox.Claim{Consumer: "c", Key: fmt.Sprint(round, "-", i)}
-			batch[i] = &member[*delivered]{ctx: t.Context(), message: new(delivered), claim: claim, done: make(chan bool, 2)}
+			batch[i] = &member[*delivered]{
+				ctx: t.Context(), in: new(inbound.Delivery), message: new(delivered), claim: claim, done: make(chan bool, 2),
+			}
 		}
 		bad := make(map[*delivered]bool)
 		for _, i := range random.Perm(size)[:failing] {

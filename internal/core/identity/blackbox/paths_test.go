@@ -38,6 +38,9 @@ const (
 // Claims are stored, so a path must give a message the key and the prints that earlier releases gave it. Otherwise a
 // duplicate runs again after an upgrade, or becomes a conflict. Never change an expected value.
 //
+// On sekaliamqp, the AMQP properties type and message-id count. Some releases did not read them, and a test of that
+// package shows that their claims still match.
+//
 // Each result has the key, and checksums of Claim.Fingerprint and Claim.Content. A second claim is that of a retry.
 func TestEveryPathKeepsItsReleasedClaims(t *testing.T) {
 	for name, c := range map[string]struct {
