@@ -23,12 +23,12 @@ var knowBrokers = slices.Concat(
 var notAKind = map[string][]string{
 	// A flag or a column has this name.
 	"cmd/sekali": {`"amqp"`, `"amqp"`, `"amqp"`, `"amqp"`, `a.flags.broker != ""`, `a.flags.broker != ""`},
-	"dlq":        {`"amqp"`, `"amqp"`, `on.Broker != ""`}, // and see middleware
+	"dlq":        {`"amqp"`, `"amqp"`, `on.Broker != ""`}, // and see stack
 
 	// A live broker or a Delivery may lack a name. RabbitMQ has one there: its virtual host.
-	"dlq/console":    {`own == ""`},
-	"middleware":     {`on.Broker != ""`, `on.Broker != ""`},
-	"router/service": {`a.broker.Name() == ""`},
+	"dlq/console":         {`own == ""`},
+	"internal/core/stack": {`on.Broker != ""`, `on.Broker != ""`},
+	"router/service":      {`a.broker.Name() == ""`},
 	"internal/transport/port": {
 		`b.Name() == ""`, `name != ""`, `name != ""`, `r.broker == ""`,
 		`b.(broker.Counter)`, // b is a dlq.Broker

@@ -16,6 +16,7 @@ import (
 var besideThePath = map[string]string{
 	"dlq.Letters: privateLink":                     "operators",
 	"dlq.Letters: linkedAccounts":                  "operators and collectors",
+	"dlq/console.Handler: entry":                   "the web console",
 	"middleware/calls.Ledger: privateLink":         "calls",
 	"middleware/endpoint.Store: privateLink":       "HTTP requests",
 	"middleware/order.Store: privateLink":          "ordered consumers",
