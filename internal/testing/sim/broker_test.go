@@ -17,8 +17,6 @@ import (
 // brokerServer has the queues. It duplicates and reorders messages, as the contract of broker.Broker allows.
 type brokerServer struct {
 	world     *world
-	delays    bool     // it can delay retries; otherwise they wait in the outbox
-	noQueues  bool     // retries, redrives and dead letters wait in table sekali_queued
 	lanes     *laneLog // takes the place of all queues, unless it is nil
 	onPublish func(topic string, msg *message.Message)
 	refusing  atomic.Bool // publishes to topics fail
@@ -49,9 +47,6 @@ type entry struct {
 	epoch       int
 	redelivered bool
 }
-
-// hasTableQueues chooses the seeds that set noQueues.
-func hasTableQueues(seed uint64) bool { return seed%3 == 0 }
 
 func newBrokerServer(w *world) *brokerServer {
 	b := &brokerServer{world: w, queues: map[string]*queue{}, bindings: map[string][]*queue{}}
@@ -193,7 +188,6 @@ func (b *brokerServer) dispatch(q *queue) {
 		e, up := q.ready[0], b.up
 		s := pick(b.world.rand(q.name, e.label), free...)
 		q.ready, s.credit = q.ready[1:], s.credit-1
-		s.process.inFlight.Add(1)
 		f, r := s.process.operation(site{atDelivery, q.name}, e.label)
 		s.deliveries.Go(func() { s.deliver(up, e, f, r) })
 	}

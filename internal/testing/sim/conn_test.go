@@ -67,8 +67,6 @@ func (c *conn) roundTrip(ctx context.Context, s site, q query) reply {
 	if !c.IsValid() {
 		return reply{err: driver.ErrBadConn}
 	}
-	c.process.inFlight.Add(1)
-	defer c.process.inFlight.Add(-1)
 
 	f, r := c.process.operation(s, describeArgs(q.args)+deliveryOf(ctx))
 	before, after, slow := r.latency(), time.Duration(0), r.upTo(100*time.Millisecond, time.Second, time.Second, 12*time.Second)
@@ -235,7 +233,6 @@ func (c *conn) BeginTx(ctx context.Context, _ driver.TxOptions) (driver.Tx, erro
 
 	c.session.with(func() { c.session.inTx = true })
 	c.tx, c.lastWrite = ctx, ""
-	c.process.inFlight.Add(1)
 
 	return c, nil
 }
@@ -266,7 +263,6 @@ func (c *conn) Rollback() error {
 
 func (c *conn) leaveTx() {
 	c.tx = context.Background()
-	c.process.inFlight.Add(-1)
 }
 
 func (c *conn) IsValid() bool {

@@ -89,7 +89,7 @@
 // # What it cannot see
 //
 //   - The dead letters of lanes are not redriven, and Kafka's stored positions are not used.
-//   - Health is checked with one incident at a time, with retries in the outbox, and without unread topics.
+//   - Health is checked with one incident at a time, and without unread topics.
 //   - SQLite has one writer, so there are no row locks, deadlocks, isolation levels or commits out of ID order.
 //   - The other stores and the real transports do not run.
 //   - All clocks agree. The goroutines of a killed process unwind, and package variables survive.
@@ -112,8 +112,8 @@
 //
 // A seed belongs to one version of the code: one more statement shifts all later times and faults. So give each bug that
 // a seed finds a test of its own. Go's scheduler and select are not seeded. They matter only if goroutines compete at the
-// same simulated nanosecond, which gives a few seeds more than one history. So it is with each third seed, whose queues
-// are in a table. If a failure does not repeat, use -count 10.
+// same simulated nanosecond, which gives a few seeds more than one history. If a failure does not repeat, use
+// -count 10.
 //
 // # What it needs from Sekali
 //

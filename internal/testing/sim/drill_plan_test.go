@@ -58,7 +58,6 @@ type traits struct {
 	ordered      bool // the ledger books the invoices of each account in order
 
 	billings, concurrency, attempts int
-	brokerDelays                    bool
 }
 
 const (
@@ -78,7 +77,6 @@ func newTraits(seed uint64) traits {
 		confirmAfter: pick(r, "invoiced", "reserved", "filed"), timer: pick(r, noTimer, fromOrder, fromClock),
 		unkeptWriter: r.chance(0.3), shopConsumes: r.chance(0.5), ordered: r.chance(0.25),
 		billings: pick(r, 1, 1, 1, 2), concurrency: pick(r, 1, 4, 32), attempts: pick(r, 2, 3, 8),
-		brokerDelays: r.chance(0.5),
 	}
 
 	// Few seeds have several flaws, because an order that is listed for one flaw hides the others.
@@ -106,7 +104,6 @@ func newTraits(seed uint64) traits {
 	case 4:
 		t.paymentID = pick(r, randomID, randomID, sequenceID)
 		t.throttled = true
-		t.brokerDelays = true
 		t.longStep = t.failing == "" && r.chance(0.5)
 	}
 	if t.rolledBack > 0 || t.throttled {

@@ -46,8 +46,7 @@ type drill struct {
 func newDrill(w *world, t traits, files map[string]*storage) *drill {
 	d := &drill{world: w, traits: t}
 	d.provider = newProvider(w, plan{contract: contract{findAfter: 2 * time.Second}, slowCalls: 0.1})
-	w.broker.noQueues = hasTableQueues(w.seed)
-	w.broker.delays, w.broker.onPublish = d.brokerDelays, d.events.add
+	w.broker.onPublish = d.events.add
 
 	deploy := func(name string, replicas int, setUp func(*instance)) *deployment {
 		s := &deployment{db: newDatabase(w, name, files[name]), replicas: replicas, setUp: setUp}

@@ -56,9 +56,8 @@ type ownership struct {
 	unsettled int
 }
 
-// addLaneLog makes all subscriptions to topics read one log, and keeps the private queues in a table.
+// addLaneLog makes all subscriptions to topics read one log.
 func (b *brokerServer) addLaneLog(partitions, prefetch int, offsets bool) *laneLog {
-	b.noQueues = true
 	b.lanes = &laneLog{server: b, offsets: offsets, prefetch: prefetch}
 	for range partitions {
 		b.lanes.partitions = append(b.lanes.partitions, new(logPartition))

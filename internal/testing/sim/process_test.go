@@ -18,7 +18,6 @@ type process struct {
 	ctx        context.Context // also ends with SIGTERM
 	kill, stop context.CancelFunc
 
-	inFlight       atomic.Int64 // deliveries, statements and transactions
 	partitionUntil atomic.Int64 // in the world's elapsed time
 }
 

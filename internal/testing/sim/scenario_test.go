@@ -16,7 +16,6 @@ type plan struct {
 	shops, billings       int
 	concurrency, attempts int
 	keepSent              bool
-	brokerDelays          bool
 	viaQueue              bool
 
 	contract      contract
@@ -35,7 +34,7 @@ func newPlan(seed uint64) plan {
 	r := seeded(seed, "plan")
 	p := plan{
 		shops: pick(r, 1, 1, 2), billings: pick(r, 1, 2, 2), concurrency: pick(r, 1, 4, 32), attempts: pick(r, 1, 2, 4, 12),
-		keepSent: r.chance(0.4), brokerDelays: r.chance(0.5), viaQueue: r.chance(0.5),
+		keepSent: r.chance(0.4), viaQueue: r.chance(0.5),
 		contract: pick(r, contracts...), onlyTransport: r.chance(0.5), slowCalls: pick(r, 0.1, 0.5),
 		orders: pick(r, 8, 12, 20), accounts: pick(r, 1, 2, 4), load: pick(r, 200*time.Millisecond, 2*time.Second, 6*time.Second),
 		faultFree: r.chance(0.04), downtime: r.chance(0.08),
@@ -64,8 +63,7 @@ type scenario struct {
 func newScenario(w *world, p plan, files map[string]*storage) *scenario {
 	s := &scenario{world: w, plan: p}
 	s.provider = newProvider(w, p)
-	w.broker.noQueues = hasTableQueues(w.seed)
-	w.broker.delays, w.broker.onPublish = p.brokerDelays, s.checkPublish
+	w.broker.onPublish = s.checkPublish
 
 	deploy := func(name string, replicas int, setUp func(*instance)) *deployment {
 		d := &deployment{db: newDatabase(w, name, files[name]), replicas: replicas, setUp: setUp}

@@ -116,9 +116,6 @@ func TestSeedsRepeatTheirHistory(t *testing.T) {
 	files, wanted, tolerated := filesOf(schema, "shop", "billing"), testkit.Size(2, 20), testkit.Size(4, 8)
 	var differ []uint64
 	for seed := *firstSeed; wanted > 0; seed++ {
-		if hasTableQueues(seed) { // their readers start at one instant, in the order of a map in Watermill
-			continue
-		}
 		if _, known := digests[seed]; !known {
 			digests[seed] = simulate(t, seed, files, nil).digest
 		}

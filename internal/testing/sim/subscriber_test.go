@@ -84,42 +84,15 @@ func (s *subscriber) Subscribe(ctx context.Context, name string) (<-chan *messag
 		b.mu.Unlock()
 
 		time.AfterFunc(s.config.CloseTimeout, abandon)
-		if !s.config.Queues {
-			s.awaitIdle()
-		}
 		sub.deliveries.Wait()
 	})
 
 	return sub.out, nil
 }
 
-// awaitIdle makes all subscriptions of a process end together, after its handlers. Watermill's Router.Close holds a mutex
-// while it waits for handlers, and each subscription that ends waits for that mutex. That would stop the clock.
-func (s *subscriber) awaitIdle() {
-	s.watchIdle.Do(func() {
-		go func() {
-			defer close(s.idle)
-
-			abandonAt := time.Now().Add(s.config.CloseTimeout)
-			for idlePolls := 0; idlePolls < 3; {
-				time.Sleep(67 * time.Millisecond)
-				if idlePolls++; s.process.inFlight.Load() > 0 || s.server.noQueues { // inFlight lacks the table's rows
-					idlePolls = 0
-				}
-				if time.Now().After(abandonAt) {
-					time.Sleep(2 * time.Second) // until Watermill has given up
-					return
-				}
-			}
-		}()
-	})
-	<-s.idle
-}
-
 // deliver follows one delivery until it is settled. up ends with the broker's next outage.
 func (s *subscription) deliver(up context.Context, e entry, f fault, r *rng) {
 	p := s.process
-	defer p.inFlight.Add(-1)
 
 	// When the channel closes, the broker requeues an unacknowledged message, although its handler may still run.
 	channel, closeChannel := context.WithCancel(p.life)

@@ -3,7 +3,6 @@ package sim
 import (
 	"context"
 	"errors"
-	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -16,7 +15,6 @@ var (
 	errNoConfirm  = errors.New("the connection was lost before the confirm")
 
 	_ broker.Counter = (*transport)(nil)
-	_ broker.Delayer = delayingTransport{}
 )
 
 // transport is the connection of one process to the broker.
@@ -24,18 +22,10 @@ type transport struct {
 	server  *brokerServer
 	process *process
 	service string
-
-	watchIdle sync.Once // see awaitIdle
-	idle      chan struct{}
 }
 
 func (b *brokerServer) connect(p *process, service string) broker.Broker {
-	t := &transport{server: b, process: p, service: service, idle: make(chan struct{})}
-	if b.delays {
-		return delayingTransport{t}
-	}
-
-	return t
+	return &transport{server: b, process: p, service: service}
 }
 
 func (t *transport) Name() string                           { return "sim" }
@@ -44,10 +34,6 @@ func (t *transport) DeadLetterQueues(queue string) []string { return []string{qu
 func (t *transport) ToTopics() broker.Publisher             { return publisher{t, t.server.storeInTopic} }
 func (t *transport) ToQueues() broker.Publisher             { return publisher{t, t.server.storeInQueue} }
 func (t *transport) Close() error                           { return nil }
-
-func (t *transport) Capabilities() broker.Capabilities {
-	return broker.Capabilities{DatabaseQueues: t.server.noQueues}
-}
 
 func (t *transport) Ready() error {
 	t.server.mu.Lock()
@@ -78,16 +64,6 @@ func (t *transport) Count(_ context.Context, name string) (broker.Count, error) 
 	return broker.Count{Waiting: len(q.ready) + q.arriving, Consumers: len(q.subscriptions)}, nil
 }
 
-type delayingTransport struct{ *transport }
-
-func (t delayingTransport) Delays(_ context.Context, _ string, wanted []time.Duration) ([]time.Duration, error) {
-	return wanted, nil
-}
-
-func (t delayingTransport) Delay(ctx context.Context, queue string, msg *message.Message, d time.Duration) error {
-	return publisher{t.transport, t.server.storeInQueue}.publish(ctx, queue, msg, d)
-}
-
 type publisher struct {
 	*transport
 
@@ -97,13 +73,13 @@ type publisher struct {
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) []error {
 	errs := make([]error, len(msgs))
 	for i, msg := range msgs {
-		errs[i] = p.publish(ctx, name, msg, 0)
+		errs[i] = p.publish(ctx, name, msg)
 	}
 
 	return errs
 }
 
-func (p publisher) publish(ctx context.Context, name string, msg *message.Message, delay time.Duration) error {
+func (p publisher) publish(ctx context.Context, name string, msg *message.Message) error {
 	if !p.process.alive() {
 		return broker.NotSent.Errorf("%w", broker.ErrClosed)
 	}
@@ -112,6 +88,7 @@ func (p publisher) publish(ctx context.Context, name string, msg *message.Messag
 		return broker.NotSent.Errorf("%w", err)
 	}
 
+	var delay time.Duration
 	slow := r.upTo(time.Second, 12*time.Second)
 	switch f {
 	case refused:
@@ -126,7 +103,7 @@ func (p publisher) publish(ctx context.Context, name string, msg *message.Messag
 	case timeout:
 		return errors.Join(errNoConfirm, p.process.wait(ctx, tcpTimeout))
 	case appliedLate:
-		delay += slow
+		delay = slow
 	default:
 	}
 	if err := p.store(name, msg.Copy(), delay); err != nil {
