@@ -65,13 +65,13 @@ func (e effects) raw(topic, body string, headers ...string) {
 	})
 }
 
-// settled waits until the outbox is empty, with that many lines and dead letters. It returns the lines in the order of
-// their commits, and the errors of the letters.
+// settled waits until the outbox is empty and all letters are collected, with that many lines and dead letters. It returns
+// the lines in the order of their commits, and the errors of the letters.
 func (e effects) settled(lines, letters int) (written []string, causes string) {
 	e.t.Helper()
 	until(e.t, "all messages are settled", func() bool {
 		return count(e.t, e.db, "sekali_outbox") == 0 && count(e.t, e.db, "effects") >= lines &&
-			count(e.t, e.db, "sekali_dead_letters") >= letters
+			count(e.t, e.db, "sekali_queued WHERE topic LIKE '%.dlq'") == 0 && count(e.t, e.db, "sekali_dead_letters") >= letters
 	})
 
 	rows, err := e.db.Query("SELECT line FROM effects ORDER BY n")
