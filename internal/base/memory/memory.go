@@ -24,7 +24,7 @@ var process struct {
 	sync.Mutex
 
 	held     int
-	released chan struct{} // closed at the next release; nil while nobody waits for one
+	released chan struct{} // closed at the next release; nil while no one waits for one
 }
 
 // Account counts the bodies of one source. Its zero value is empty, and it is safe for concurrent use.
