@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// Limit is the sum for all accounts. Handlers, drivers and the garbage collector need about ten times as much.
-	Limit = 32 << 20
+	// Limit is the sum for all accounts. Handlers, drivers and the garbage collector need over ten times as much.
+	Limit = 24 << 20
 	// Small is the size up to which a body is not counted, and never waits. The limits on messages bound those bodies.
 	Small = 128 << 10
 )
