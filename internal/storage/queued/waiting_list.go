@@ -78,10 +78,11 @@ func Load(q *sqldb.Tx, ids []int64, bodyBytes int, visit func(outboxrow.Waiting)
 	q.Each(func(scan func(...any)) {
 		var w outboxrow.Waiting
 		var hasHolder, isHold bool
-		scan(w.Targets(&w.Broker, &w.Lane, &w.LaneID, &w.Behind, &hasHolder, &isHold)...)
+		var column string
+		scan(w.Targets(&column, &w.Lane, &w.LaneID, &w.Behind, &hasHolder, &isHold)...)
 
-		broker, marked := strings.CutSuffix(w.Broker, partsMark)
-		w.Broker = outboxrow.Decode(broker)
+		encoded, marked := strings.CutSuffix(column, partsMark)
+		w.Broker = outboxrow.Decode(encoded)
 		w.Lane = outboxrow.Decode(w.Lane)
 		w.Held = hasHolder && w.Due.After(w.Now)
 		switch {
