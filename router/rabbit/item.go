@@ -67,6 +67,7 @@ func (s *subscription) take(until context.Context, ses *session, d *amqp.Deliver
 		s.logUnreadable(err)
 		it.msg, _ = DefaultMarshaler{}.Unmarshal(*d)
 	}
+	keepAlteredNote(it.msg, d)
 	it.ctx.Context, it.cancel = context.WithCancel(s.handlers) //nolint:fatcontext // each message has a new one
 	it.msg.SetContext(&it.ctx)
 	if s.dropin != nil {

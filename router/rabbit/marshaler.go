@@ -123,6 +123,19 @@ func (DefaultMarshaler) Unmarshal(d amqp.Delivery) (*message.Message, error) {
 	return msg, nil
 }
 
+// keepAlteredNote gives a message the header wire.HeaderAltered of its delivery, which an application's marshaler may leave out.
+func keepAlteredNote(msg *message.Message, d *amqp.Delivery) {
+	note, altered := d.Headers[wire.HeaderAltered].(string)
+	if !altered {
+		return
+	}
+
+	if msg.Metadata == nil {
+		msg.Metadata = message.Metadata{}
+	}
+	msg.Metadata[wire.HeaderAltered] = note
+}
+
 // properties returns the metadata name and the text of each property.
 func properties(d *amqp.Delivery) [14][2]string {
 	number := func(n uint8) string {

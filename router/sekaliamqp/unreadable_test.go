@@ -102,3 +102,28 @@ func TestAnUnreadableMessageHoldsUpNoOther(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAlteredMessageIsADeadLetterAlthoughTheMarshalerReadsNoHeaders(t *testing.T) {
+	s := newShop(t)
+	s.config.Marshaler = sealed{failure: new(atomic.Pointer[error])}
+	s.declare("orders")
+	for i, ids := range [][]any{slices.Repeat([]any{true}, 9000), {true}} {
+		s.must(s.raw.Publish("orders", "eu", false, false, client.Publishing{
+			MessageId: fmt.Sprint(i), Body: fmt.Append(nil, "#", i), Headers: client.Table{"version": int16(1), "ids": ids},
+		}))
+	}
+
+	app := s.service(service.Config{Lane: service.NoLane})
+	handled := make(chan string, 2)
+	s.router(app).AddConsumerHandler("book", "orders", open(s, sekaliamqp.NewSubscriber), func(msg *message.Message) error {
+		handled <- msg.UUID
+		return nil
+	})
+	s.must(app.Start(t.Context()))
+
+	if first := <-handled; first != "1" {
+		t.Fatalf("the handler has got message %s", first)
+	}
+	s.log.Line(t, "dead letter", "ids", "turned into bytes")
+	s.must(app.Stop(t.Context()))
+}
