@@ -175,6 +175,7 @@ func TestUnstorableLetterIsPutAside(t *testing.T) {
 	testkit.Must(t, r.broker.ToQueues().PublishEach(t.Context(), queue+".dlq", letter)[0])
 
 	testkit.Until(t, "it is aside", func() bool {
-		return testkit.Count(t, r.db, "SELECT count(*) FROM sekali_queued WHERE uuid = '1' AND topic LIKE '%.dlq.unstorable'") == 1
+		const isCopyOfLetter = "instr(metadata, 'sekali-first-id=' || uuid || '%2F1&') > 0" // on this broker, it has a new UUID
+		return testkit.Count(t, r.db, "SELECT count(*) FROM sekali_queued WHERE topic LIKE '%.dlq.unstorable' AND "+isCopyOfLetter) == 1
 	})
 }
