@@ -83,6 +83,9 @@ linters:
         - G204 # tests and tools run the project's own programs
         - G304 # tools read the files that they are told to
         - G404 # jitter and test ports need no secrecy
+    modernize:
+      disable:
+        - embedlit # a literal that names the embedded type shows where its fields belong
     gocritic:
       disabled-checks:
         - exitAfterDefer # a demo that ends has nothing left to clean up

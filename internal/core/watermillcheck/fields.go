@@ -26,11 +26,11 @@ func at(v reflect.Value, names ...string) reflect.Value {
 	for v.Kind() == reflect.Pointer || v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}
-	if len(names) == 0 {
-		return v
+	for _, name := range names {
+		v = at(field(v, name))
 	}
 
-	return at(field(v, names[0]), names[1:]...)
+	return v
 }
 
 // isUnset is false for a missing field, so an unknown version of a library is not refused.
