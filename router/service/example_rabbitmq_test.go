@@ -16,9 +16,7 @@ func ExampleOpen_rabbitMQ() {
 	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
 	db := pginbox.Database(pool, pginbox.Config{})
 
-	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{
-		Name: "stock", Migrate: true,
-	})
+	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{Name: "stock", Migrate: true})
 	if err != nil {
 		log.Fatal(err)
 	}
