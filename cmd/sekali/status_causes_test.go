@@ -101,7 +101,7 @@ func TestAReadOnlyDatabaseIsNoReasonToStartAService(t *testing.T) {
 	ada.sees("metrics", http.StatusOK, `kind="silent"`, `!kind="absent"`)
 }
 
-func TestAMessageThatClosesTheConnectionIsNamedAsTheCause(t *testing.T) {
+func TestStatusNamesAMessageThatTheClientCannotRead(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[0]), testkit.NewVirtualHost(t))
@@ -115,17 +115,10 @@ func TestAMessageThatClosesTheConnectionIsNamedAsTheCause(t *testing.T) {
 	unreadable := amqp.Publishing{MessageId: "1", Body: []byte("{}"), Headers: amqp.Table{"numbers": numbers}}
 	testkit.Must(t, l.raw.Publish("", orderSteps.Name, false, false, unreadable))
 
-	const cause = "that this client cannot read"
-	testkit.Until(t, "the connection has closed", func() bool {
-		status := l.withURL().call("status").both
-		wantsProse(t, status, "!start its service")
-		return strings.Contains(status, "absent")
-	})
-	testkit.Until(t, "the instance has reported its stall", func() bool {
-		return l.rows("sekali_instances WHERE stalls LIKE '%"+cause+"%'") > 0
-	})
-	wantsProse(t, l.withURL().call("status").wants(exitLeft).both, cause, "!start its service")
-	wantsProse(t, l.withURL().overviewAndMetrics(), cause, "!start its service")
+	testkit.Until(t, "the message is a dead letter", func() bool { return l.rows("sekali_dead_letters") == 1 })
+	want := []string{"1 dead letter", "cannot read the message", "!absent", "!start its service"}
+	wantsProse(t, l.withURL().call("status").wants(exitLeft).both, append(want, orderSteps.Name, "numbers")...)
+	wantsProse(t, l.withURL().overviewAndMetrics(), want...)
 }
 
 func TestAPausedConsumerIsNotFailing(t *testing.T) {

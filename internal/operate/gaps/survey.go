@@ -164,7 +164,7 @@ func (r *release) readBroker(ctx context.Context) error {
 	r.broker = groups.InBrokerOf(queues, r.Row.Name, err)
 	r.report.Asked = r.broker.Asked
 
-	return nil
+	return r.broker.AddStored(ctx, r.DB, r.Row.Name)
 }
 
 func (r *release) readLetters(ctx context.Context) error {

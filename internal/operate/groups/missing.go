@@ -120,12 +120,20 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 	return last, nil
 }
 
+// AddStored adds the retries of a consumer that wait in its database.
+func (b *InBroker) AddStored(ctx context.Context, d system.Database, consumer string) error {
+	n, err := countStored(ctx, d, consumer)
+	b.retrying += n
+
+	return err
+}
+
 // maxStored limits the count of a consumer's stored messages. One is enough for a doubt.
 const maxStored = 5000
 
 // countStored counts the retries of a consumer in its database, and the messages that wait behind them.
 func countStored(ctx context.Context, d system.Database, consumer string) (n int64, err error) {
-	if d.Link == nil {
+	if d.Inbox == nil || d.Link == nil {
 		return 0, nil
 	}
 	hasTable, err := queued.Beside(ctx, d.Link.Outbox)
