@@ -162,6 +162,7 @@ func (s *shop) wholePurge(claims int) counts {
 	}
 	old := claims / 60
 	s.reopen()
+	s.exec("ALTER TABLE processed_messages SET (autovacuum_enabled = false)") // the deletions would start it, and its pages count
 	s.addClaims(claims, old)
 
 	before := pages()
