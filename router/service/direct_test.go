@@ -160,3 +160,28 @@ func TestRunReturnsWhileAHandlerHangs(t *testing.T) {
 		t.Errorf("a delivery was not released:\n%s", log.String())
 	}
 }
+
+// opaqueBroker is a wrapper without Unwrap.
+type opaqueBroker struct{ broker.Broker }
+
+func TestAWrapperThatHidesRabbitMQIsRefused(t *testing.T) {
+	t.Parallel()
+	logger := new(testkit.Log).Logger()
+	conn, err := rabbit.NewConnection(testkit.NewVirtualHost(t), rabbit.ConnectionConfig{Logger: logger})
+	testkit.Must(t, err)
+	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{})
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, b.Close()) })
+
+	_, err = service.OpenOn(t.Context(), sqlite(t), opaqueBroker{b}, service.Config{Name: "shop", Migrate: true, Logger: logger})
+	testkit.Says(t, fmt.Sprint(err), "opaqueBroker", "Unwrap")
+}
+
+func TestADelayerIsRefused(t *testing.T) {
+	t.Parallel()
+	config := service.Config{Name: "shop", Migrate: true}
+	config.Router.Stack.Delayer = new(rabbit.Delayer)
+
+	_, err := service.Open(t.Context(), sqlite(t), service.InProcess, config)
+	testkit.Says(t, fmt.Sprint(err), "set the delays in Router.Stack.Delays")
+}
