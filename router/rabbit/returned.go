@@ -69,7 +69,7 @@ func (s *subscription) storesOnArrival(d *amqp.Delivery) bool {
 // storeArrival moves a delivery to the table. While the table fails, the session waits, and so returns nothing.
 func (s *subscription) storeArrival(ses *session, d *amqp.Delivery) {
 	if ses.wayOut.until == nil {
-		ses.wayOut.until, _ = linger.Context(ses.until, port.StoreGrace) // every session ends
+		ses.wayOut.until, _ = linger.Context(ses.until, port.StoreGrace) //nolint:fatcontext // it is set once, and every session ends
 	}
 	s.store(ses.wayOut.until, ses, d)
 }

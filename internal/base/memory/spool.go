@@ -17,7 +17,7 @@ var disk sync.RWMutex
 // that buffers deliveries without limit, or a network that is faster than the disk would fill that buffer.
 func AwaitSpools() {
 	disk.RLock()
-	disk.RUnlock() //nolint:gocritic,staticcheck // it only waits
+	disk.RUnlock() //nolint:staticcheck // it only waits
 }
 
 // Spool is a queue for the messages that a broker has sent ahead. It keeps their bodies in temporary files if they do not
