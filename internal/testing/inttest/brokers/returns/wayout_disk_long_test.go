@@ -46,7 +46,7 @@ func TestTwentyFiveRestartsOnAFullDiskLoseNothing(t *testing.T) {
 
 // mountSmallDisk skips the test unless it may mount a file system.
 func mountSmallDisk(t *testing.T) (path string) {
-	path, err := os.MkdirTemp("", "sekali-disk") //nolint:usetesting // PostgreSQL's user cannot enter t.TempDir
+	path, err := os.MkdirTemp("", "sekali-disk") // PostgreSQL's user cannot enter t.TempDir
 	testkit.Must(t, err)
 	t.Cleanup(func() { _ = os.Remove(path) })
 
