@@ -217,13 +217,14 @@ func TestALaneGoesOnAfterItsRetryWasDeleted(t *testing.T) {
 func TestOnlyAnExpiredLeaseIsARedelivery(t *testing.T) {
 	eachDatabase(t, func(t *testing.T, r *rig) {
 		testkit.Must(t, r.open(t, "stock").ToQueues().PublishEach(t.Context(), queue, event("a", 0))[0])
-		for _, killed := range []bool{false, true, false} {
-			if killed {
+		// A stop makes no redelivery, and ends none: the row must still run before the live messages of its queue.
+		for i, start := range []struct{ afterKill, redelivered bool }{{false, false}, {false, false}, {true, true}, {false, true}} {
+			if start.afterKill {
 				r.exec("UPDATE sekali_queued SET holder = 'killed'")
 			}
 			in := r.start(broker.SubscriberConfig{})
-			if d, _ := broker.DeliveryOf(in.expect("a-0").Context()); d.Redelivered != killed {
-				t.Errorf("Redelivered is %t, want %t", d.Redelivered, killed)
+			if d, _ := broker.DeliveryOf(in.expect("a-0").Context()); d.Redelivered != start.redelivered {
+				t.Errorf("start %d: Redelivered is %t, want %t", i, d.Redelivered, start.redelivered)
 			}
 			in.stop()
 		}
