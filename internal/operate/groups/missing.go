@@ -88,7 +88,7 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 	brokerErr := err
 
 	letters := make(map[[2]string][]missingIn) // by database and consumer
-	stored := make(map[[2]string]int64)
+	pending := make(map[[2]string]InBroker)
 	for i := range gaps {
 		g := &gaps[i]
 		at := slices.IndexFunc(s.Databases, func(d system.Database) bool { return d.Name == g.Database && d.Order != nil })
@@ -98,9 +98,12 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 
 		store, owner := s.Databases[at].Order, [2]string{g.Database, g.Consumer}
 		if _, read := letters[owner]; !read {
-			if stored[owner], err = countStored(ctx, s.Databases[at], g.Consumer); err != nil {
+			found := InBrokerOf(queues, g.Consumer, brokerErr)
+			if err := found.AddStored(ctx, s.Databases[at], g.Consumer); err != nil {
 				return last, s.Databases[at].Explained(err)
 			}
+			pending[owner] = found
+
 			if letters[owner], err = missing(ctx, s.Of(g.Database), store, g.Consumer); err != nil {
 				return last, err
 			}
@@ -110,8 +113,7 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 			return last, err
 		}
 
-		last = InBrokerOf(queues, g.Consumer, brokerErr)
-		last.retrying += stored[owner]
+		last = pending[owner]
 		if !g.explain(letters[owner], progress) && !g.Due() && g.Doubt == nil {
 			g.Doubt = last.Doubt()
 		}
@@ -120,41 +122,31 @@ func findMissing(ctx context.Context, s *system.System, gaps []Gap) (last InBrok
 	return last, nil
 }
 
-// AddStored adds the retries of a consumer that wait in its database.
-func (b *InBroker) AddStored(ctx context.Context, d system.Database, consumer string) error {
-	n, err := countStored(ctx, d, consumer)
-	b.retrying += n
-
-	return err
-}
-
 // maxStored limits the count of a consumer's stored messages. One is enough for a doubt.
 const maxStored = 5000
 
-// countStored counts the retries of a consumer in its database, and the messages that wait behind them.
-func countStored(ctx context.Context, d system.Database, consumer string) (n int64, err error) {
+// AddStored adds the retries of a consumer in its database, and the messages that wait behind them.
+func (b *InBroker) AddStored(ctx context.Context, d system.Database, consumer string) error {
 	if d.Inbox == nil || d.Link == nil {
-		return 0, nil
+		return nil
 	}
 	hasTable, err := queued.Beside(ctx, d.Link.Outbox)
 	if err != nil || !hasTable {
-		return 0, err
+		return err
 	}
 	registered, _, err := d.Inbox.Consumer(ctx, consumer)
 	if err != nil {
-		return 0, err
+		return err
 	}
 
 	host, queue := wire.SplitQueueName(registered.Queue)
-	err = d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) {
+	return d.Link.Outbox.Read(ctx, func(q *sqldb.Tx) {
 		for _, t := range queued.SummarizeFirst(q, maxStored) {
 			if t.Queue == queue && slices.Contains(queues.TableBrokers(host), t.Broker) {
-				n = t.Rows - t.Holds
+				b.retrying += t.Rows - t.Holds
 			}
 		}
 	})
-
-	return n, err
 }
 
 // missingIn is a dead letter that a group lacks, with the label of its table.
