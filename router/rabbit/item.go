@@ -104,8 +104,9 @@ func (s *subscription) settle(it *item, ack bool) {
 
 // returnsByClosing reports whether a session is about to close its channel with its consumer still on it. That consumer
 // would get a nacked delivery again. A stopping reader of dead letters closes its channel, too, and nacks would shuffle
-// a quorum queue.
+// a quorum queue. A session with a table keeps its consumer at a stop until it has stored the returned messages, and a
+// nack before that would cost a message two of its few returns.
 func (s *subscription) returnsByClosing(ses *session) bool {
-	keepsOrder := s.ordered || s.forLetters || s.collector.seen.Load()
-	return ses.suspended() || keepsOrder && s.stopping.Err() != nil || s.neverNacks()
+	staysAtStop := s.ordered || s.hasTable || s.forLetters || s.collector.seen.Load()
+	return ses.suspended() || staysAtStop && s.stopping.Err() != nil || s.neverNacks()
 }

@@ -152,7 +152,7 @@ func TestRestartsWhileTheTableTakesNoRowsReturnNothing(t *testing.T) {
 			w.exec("CREATE TRIGGER refuse BEFORE INSERT ON sekali_queued FOR EACH ROW EXECUTE FUNCTION refuse()")
 			return func() { w.exec("DROP FUNCTION refuse CASCADE") }
 		})
-	}, "own/loop", "theirs/lanes", "sekaliamqp/lanes")
+	}, "own/loop", "theirs/concurrent", "theirs/lanes", "sekaliamqp/lanes")
 }
 
 // restartOnAFullDisk fills the disk under a running instance, some of whose n messages then fail.
