@@ -79,13 +79,20 @@ func TestAReadOnlyDatabaseIsNoReasonToStartAService(t *testing.T) {
 	conn, err := s.db.Conn(t.Context())
 	testkit.Must(t, err)
 	defer conn.Close()
-	for _, statement := range []string{
-		`ALTER DATABASE "` + database.Path[1:] + `" SET default_transaction_read_only = on`,
-		`SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()`,
-	} {
-		_, err = conn.ExecContext(t.Context(), statement)
-		testkit.Must(t, err)
-	}
+	_, err = conn.ExecContext(t.Context(), `ALTER DATABASE "`+database.Path[1:]+`" SET default_transaction_read_only = on`)
+	testkit.Must(t, err)
+
+	// A session that is logging in may have read the old setting, and shows in pg_stat_activity only later. Until then, it
+	// has a lock on its database.
+	testkit.Until(t, "no session is logging in", func() bool {
+		var n int
+		testkit.Must(t, conn.QueryRowContext(t.Context(), "SELECT count(*) FROM pg_locks JOIN pg_database d ON d.oid = objid "+
+			"WHERE classid = 'pg_database'::regclass AND datname = current_database()").Scan(&n))
+		return n == 0
+	})
+	_, err = conn.ExecContext(t.Context(), "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity "+
+		"WHERE datname = current_database() AND pid <> pg_backend_pid()")
+	testkit.Must(t, err)
 
 	// The service leaves its queue, and cannot record why. So does one whose circuit breaker opens, in some runs.
 	stop()
