@@ -248,7 +248,7 @@
 // Interrupting the CLI pauses such a run, but killing the CLI does not. In both cases, --resume follows the run again.
 //
 // The CLI and its console send dead letters themselves to ActiveMQ if they have its URL, and to a consumer with RabbitMQ's
-// retry queues, such as one of router.New. Redrive the letters of such a consumer separately from those of services.
+// retry queues, such as one of router.New. Redrive the letters of such a consumer separately from a service's letters.
 //
 // On RabbitMQ, the running instances decide who sends, because an upgrade can be aborted. If all of them use retry queues, a
 // redrive or --resume needs the URL, and "status" reports the rows that are left in sekali_queued. If no instance runs, the

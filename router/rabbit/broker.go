@@ -54,7 +54,7 @@ func (b *transport) Name() string { return b.vhost }
 // Queue returns that of Topics.
 func (b *transport) Queue(topic string) string { return b.publisher.config.Topics.Queue(topic) }
 
-// DeadLetterQueues returns that of the Topology, or the default one. The table has a dead letter queue even if the Topology
+// DeadLetterQueues returns the Topology's queue, or the default one. The table has a dead letter queue even if the Topology
 // names none.
 func (b *transport) DeadLetterQueues(queue string) []string {
 	t := b.publisher.config.Topology

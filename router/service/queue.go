@@ -31,7 +31,7 @@ type queue struct {
 	propagate  []string
 	fallback   func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
 
-	calls             bool // its handler is that of a call
+	calls             bool // its handler makes a call
 	ignoresTombstones bool // a handler or Config.Router.Stack has IgnoreTombstones
 
 	// Only the consumers of a Watermill router have these two.

@@ -36,7 +36,7 @@ func New(log *slog.Logger, operators *history.Recorder) *Guard {
 	return &Guard{log: log, operators: operators}
 }
 
-// Arrive notes that a message has passed the middleware around the claim. s is that of its delivery, and may be nil.
+// Arrive notes that a message has passed the middleware around the claim. s is its delivery's Settlement, and may be nil.
 func (g *Guard) Arrive(msg *message.Message, s *inbound.Settlement) {
 	ctx := msg.Context()
 	g.first.Do(func() {

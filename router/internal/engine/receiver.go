@@ -45,7 +45,7 @@ type Subscription struct {
 // messages.
 func (e *Engine) CloseWait() time.Duration { return e.config.CloseTimeout + time.Second }
 
-// Logger returns that of the Config, or its default.
+// Logger returns Config.Logger, or the default logger.
 func (e *Engine) Logger() *slog.Logger { return e.config.Logger }
 
 // Subscribe calls subscribe, and ends the run if that fails. After a failure or a stop, it returns a closed channel, so the

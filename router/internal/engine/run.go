@@ -159,7 +159,7 @@ func (e *Engine) shutDown(ctx context.Context, cause error, stopRelay func() err
 	return errors.Join(cause, e.explainClosing(closing, recorded.Load(), shutdown.Overran()))
 }
 
-// explainClosing returns the error of a stop. closing is that of the Receiver and the subscribers, recorded says that
+// explainClosing returns the error of a stop. closing is the error of the Receiver and the subscribers, recorded says that
 // the database has taken the last heartbeat, and overran that the stop has given up on a step.
 func (e *Engine) explainClosing(closing error, recorded, overran bool) error {
 	n := e.abandoned()
@@ -200,7 +200,7 @@ func (e *Engine) abandoned() (n int64) {
 	return n
 }
 
-// inboxes returns that of the service, and one for each Call.
+// inboxes returns the service's inbox, and one for each Call.
 func (e *Engine) inboxes() []*inbox.Inbox {
 	all := []*inbox.Inbox{e.inbox}
 	for _, h := range e.consumers {

@@ -86,7 +86,7 @@ func (c *AMQPContext) Set(received AMQP) {
 	c.Delivery = Delivery{Arrival: &c.arrival, AMQP: &c.AMQP}
 }
 
-// WithAMQP replaces the delivery of a context by that of an AMQP message.
+// WithAMQP returns a context whose delivery is an AMQP message.
 func WithAMQP(ctx context.Context, received *AMQP) context.Context {
 	c := new(AMQPContext)
 	c.Context = ctx

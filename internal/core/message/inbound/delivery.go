@@ -13,7 +13,7 @@ import (
 // Several goroutines may read a Delivery, so only its transport changes it, and only before it hands the message on.
 // Other code changes a copy, and passes that to With.
 type Delivery struct {
-	// Arrival is nil unless the subscriber is that of a Broker.
+	// Arrival is nil unless a Broker's subscriber has delivered the message.
 	Arrival *Arrival
 	// AMQP is nil unless the message came from package rabbit. Key rules and copies read it.
 	AMQP *AMQP

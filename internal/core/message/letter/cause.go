@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// HasIncoming reports whether ctx is that of one incoming message.
+// HasIncoming reports whether ctx belongs to one incoming message.
 func HasIncoming(ctx context.Context) bool {
 	in := inbound.From(ctx)
 	return in.Arrival != nil || in.Metadata != nil
