@@ -49,6 +49,19 @@ func TestAllGroupsAreReleasedWithOneCommand(t *testing.T) {
 	o.applied("broken", 2)
 }
 
+func TestNoGroupIsReleasedPastAStoredRetry(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	o := newDesk(t, places[0]).ordered()
+	o.send("retried", 2)
+	o.holds(1, 1)
+	o.exec("UPDATE sekali_order_held SET held_at = held_at - 3600000000")
+	o.storeRetry()
+
+	o.do("order release orders.changes").wants(exitLeft, "Released 0 groups", "1 message for a retry")
+	o.holds(1, 1)
+}
+
 func TestAProducerThatRepeatsNumbersIsRepaired(t *testing.T) {
 	t.Parallel()
 	o := newDesk(t, places[0]).ordered()
