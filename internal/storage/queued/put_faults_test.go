@@ -85,6 +85,16 @@ func TestARowThatTheTableRejectsIsRefusedWithItsTransaction(t *testing.T) {
 	u.wantState("")
 }
 
+func TestATableThatRejectsEveryRowRefusesNoMessage(t *testing.T) {
+	t.Parallel()
+	u := newFaultyQueue(t)
+	testkit.Exec(t, u.pool.DB, "CREATE TRIGGER rejects BEFORE INSERT ON sekali_queued BEGIN SELECT RAISE(ABORT, 'no'); END")
+
+	if err := u.PutLast(t.Context(), rows("a1")...); broker.ResultOf(err) != broker.NotSent {
+		t.Errorf("the result is %s: %v", broker.ResultOf(err), err)
+	}
+}
+
 func TestBatchesLeavesOutNoRowAfterAFailedLookup(t *testing.T) {
 	t.Parallel()
 	eachFault(t, func(t *testing.T, u *faultyQueue) {
