@@ -13,15 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// dead is how status shows n collected letters. Without the broker, it cannot know whether there are more.
-func (s *shop) dead(n int) string {
-	if s.server.flags == nil {
-		return fmt.Sprint(n, "+")
-	}
-
-	return strconv.Itoa(n)
-}
-
 // statusOfOutage stops the broker for good.
 func (s *shop) statusOfOutage() {
 	s.server.down()
@@ -32,7 +23,7 @@ func (s *shop) statusOfOutage() {
 
 func (s *shop) healthy() {
 	s.t.Helper()
-	if r, status := s.status(jobs.Name); status != 0 || r.state != "running" || r.dead != s.dead(0) {
+	if r, status := s.status(jobs.Name); status != 0 || r.state != "running" || r.dead != "0" {
 		s.t.Errorf("sekali status exits with status %d for a healthy service:\n%s", status, r.text)
 	}
 }
@@ -55,7 +46,7 @@ func (s *shop) console() {
 	s.Until(s.t, "the letter is collected", func() bool { return s.count("sekali_dead_letters") == 1 })
 	id := strconv.Itoa(testkit.Count(s.t, s.db, "SELECT id FROM sekali_dead_letters"))
 
-	if r, status := s.status(jobs.Name); status != 3 || r.dead != s.dead(1) {
+	if r, status := s.status(jobs.Name); status != 3 || r.dead != "1" {
 		s.t.Errorf("sekali status exits with status %d for one dead letter:\n%s", status, r.text)
 	}
 	shown := strings.Join(strings.Fields(s.must(0, "dlq", "show", id)), " ") // the CLI wraps long lines
