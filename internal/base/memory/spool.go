@@ -154,7 +154,11 @@ func (s *spooling[T]) load(w *spooled[T]) error {
 func (s *spooling[T]) removeFirst() {
 	s.account.Release(s.waiting[0].counted)
 	s.waiting[0] = spooled[T]{} // the array must not keep the body alive
-	s.waiting = s.waiting[1:]
+	if len(s.waiting) == 1 {
+		s.waiting = s.waiting[:0] // the next message reuses the array
+	} else {
+		s.waiting = s.waiting[1:]
+	}
 }
 
 func (s *spooling[T]) dropWaiting() {
