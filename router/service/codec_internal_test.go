@@ -2,8 +2,11 @@ package service
 
 import (
 	"encoding/json"
+	"math/rand/v2"
+	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 )
@@ -71,4 +74,47 @@ func FuzzTheJSONCodec(f *testing.F) {
 		_, _ = jsonCodec[[]node]{}.Decode(body)
 		_, _ = JSONAt[*node]("/0").Decode(body)
 	})
+}
+
+func TestOnePassDecodesAsEncodingJSON(t *testing.T) {
+	t.Parallel()
+	type plain struct {
+		ID     string
+		Count  int `json:"n,string"`
+		At     time.Time
+		Wait   time.Duration
+		Pair   [2]int
+		Bytes  []byte
+		Prices map[int]float64
+		Rest   any
+		Next   *plain
+	}
+	type ambiguous struct { // only json.Unmarshal finds a field for "id"
+		ID   string
+		Also string `json:"iD"`
+	}
+
+	names := strings.Fields("ID id iD n at wait pair bytes prices rest next other")
+	values := strings.Fields(`null true 7 1.5 1e400 "7" "a" "YQ==" "2027-01-08T09:00:00Z" "2027-01-08T9:00:00Z" ` +
+		`[] [1,2,3] {} {"1":2,"1":3} {"id":"b"} nul [1,`)
+	random := rand.New(rand.NewPCG(5, 6))
+	for range 5000 {
+		var members []string
+		for range random.IntN(4) {
+			members = append(members, `"`+names[random.IntN(len(names))]+`":`+values[random.IntN(len(values))])
+		}
+		body := []byte("{" + strings.Join(members, ",") + "}")
+
+		decodesAlike[plain](t, body)
+		decodesAlike[ambiguous](t, body)
+	}
+}
+
+func decodesAlike[T any](t *testing.T, body []byte) {
+	t.Helper()
+	var got, want T
+	accepted := json.Unmarshal(body, &want) == nil
+	if decodesAsItIs(body, &got) != accepted || accepted && !reflect.DeepEqual(got, want) {
+		t.Fatalf("%s gives %+v, want %+v and accepted %t", body, got, want, accepted)
+	}
 }

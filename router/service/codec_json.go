@@ -66,7 +66,7 @@ func (c jsonCodec[T]) Decode(body []byte) (T, error) {
 
 func (c jsonCodec[T]) read(body []byte, h headers) (v T, warning string, err error) {
 	text := body
-	if c.declared || !identity.ValidText(body) || json.Unmarshal(body, &v) != nil {
+	if c.declared || !identity.ValidText(body) || !decodesAsItIs(body, &v) {
 		if text, err = c.find(body, h); err != nil {
 			return v, "", err
 		}

@@ -2,6 +2,7 @@ package service
 
 import (
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
@@ -48,6 +49,20 @@ func unmarshalNumbers[T any](text []byte) (v T, err error) {
 	}
 
 	return v, nil
+}
+
+// onePass has the rules of json.Unmarshal, except for its errors. For those, that func reads the whole text twice.
+var onePass = jsonv2.JoinOptions(json.DefaultOptionsV1(), json.ReportErrorsWithLegacySemantics(false))
+
+// decodesAsItIs reports whether json.Unmarshal accepts a body, and gives v the same value. onePass also refuses a few types
+// that json.Unmarshal takes, such as a struct with a malformed tag.
+func decodesAsItIs[T any](body []byte, v *T) bool {
+	if jsonv2.Unmarshal(body, v, onePass) == nil {
+		return true
+	}
+
+	*v = *new(T)
+	return json.Unmarshal(body, v) == nil
 }
 
 // unmarshalFinite rewrites whole numbers only if it must, because a decimal type may keep their scale.
