@@ -20,7 +20,11 @@ func (r *rig) loseInTurn(n int) (orders []string) {
 	r.t.Helper()
 	r.start()
 	for range n {
-		orders = append(orders, r.process(1)...)
+		order := r.process(1)[0]
+		orders = append(orders, order)
+
+		// The relay keeps an event some time after its delivery. Two events that it keeps together have one sent_at.
+		r.orders.await("SELECT count(*) FROM sekali_sent WHERE event_id = '"+order+"'", 1)
 		testkit.Until(r.t, "the clock has moved", func() bool { // SQLite counts milliseconds
 			now := fmt.Sprint("SELECT count(*) FROM sekali_sent WHERE sent_at >= ", time.Now().UnixMilli())
 			return r.driver != "sqlite" || testkit.Count(r.t, r.orders.db, now) == 0
