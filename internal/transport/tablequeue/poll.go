@@ -4,7 +4,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
@@ -20,9 +19,9 @@ const pollEvery = time.Second
 type poller struct {
 	starting sqldb.Mutex // one first look at a time
 
-	mu              sync.Mutex
-	pollAt, probeAt time.Time
-	budget          backoff.Budget // for the polls that find nothing due
+	// Broker.mu guards these two.
+	readers int
+	stop    func() // ends the polling goroutine, and waits for it
 }
 
 // firstLook wakes a new reader if rows are due already.
@@ -35,37 +34,76 @@ func (p *poller) firstLook(ctx context.Context, u *queue) {
 	}
 }
 
-// watch includes a queue in the polls until stop is called.
-func (b *Broker) watch(u *queue) (stop func()) {
-	add := func(n int) {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		u.readers += n
-	}
-	add(1)
+// watch includes a queue in the polls until unwatch is called. One goroutine polls as long as any queue has a reader.
+func (b *Broker) watch(u *queue) (unwatch func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
 
-	return func() { add(-1) }
+	u.readers++
+	b.poller.readers++
+	if b.poller.readers == 1 {
+		b.poller.stop = b.startPolling()
+	}
+
+	return func() {
+		b.mu.Lock()
+		u.readers--
+		b.poller.readers--
+		isLast := b.poller.readers == 0
+		stop := b.poller.stop
+		b.mu.Unlock()
+
+		if isLast {
+			stop()
+		}
+	}
 }
 
-// poll wakes the readers of the queues that have due rows, unless another reader has just done that.
-func (b *Broker) poll(ctx context.Context) {
-	p := &b.poller
-	if !p.mu.TryLock() {
+func (b *Broker) startPolling() (stop func()) {
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+
+		ticker := time.NewTicker(pollEvery)
+		defer ticker.Stop()
+
+		var pace pollPace
+		for {
+			select {
+			case <-ticker.C:
+				b.poll(ctx, &pace)
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+
+	return func() {
+		cancel()
+		<-ended
+	}
+}
+
+// pollPace is what the polling goroutine remembers between two polls.
+type pollPace struct {
+	probeAt time.Time
+	budget  backoff.Budget // for the polls that find nothing due
+}
+
+// poll wakes the readers of the queues that have due rows.
+func (b *Broker) poll(ctx context.Context, p *pollPace) {
+	watched := b.watched()
+	if len(watched) == 0 || !p.budget.Allows() {
 		return
 	}
-	defer p.mu.Unlock()
 
 	now := time.Now()
-	if now.Before(p.pollAt) || !p.budget.Allows() {
-		return
-	}
-	p.pollAt = now.Add(pollEvery * 9 / 10)
 	probes := now.After(p.probeAt)
 	if probes {
 		p.probeAt = now.Add(probeEvery - pollEvery/2)
 	}
 
-	watched := b.watched()
 	all := make([]queued.Queue, len(watched))
 	for i, u := range watched {
 		all[i] = u.Queue

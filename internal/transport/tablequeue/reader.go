@@ -104,16 +104,44 @@ func (r *reader) run() {
 		case <-r.queue.wake:
 			r.refill()
 		case <-r.queue.probe:
-			r.repair(ctx)
-			r.probes.allowOne()
-			r.refill()
-		case <-ticker.C:
-			r.broker.poll(stopping)
+			r.probe(ctx)
+		case <-ticker.C: // leases may need a renewal
 		case <-stopping.Done():
 		}
+		r.takeSignals(ctx)
 	}
 
 	r.drain(context.WithoutCancel(ctx), ticker.C)
+}
+
+// takeSignals takes all that has happened since the last exchange. A select picks only one ready channel, at random, so
+// one exchange now serves the signals that would otherwise cause one each.
+func (r *reader) takeSignals(ctx context.Context) {
+	for len(r.done) > 0 {
+		r.note(<-r.done)
+	}
+	if received(r.queue.wake) {
+		r.refill()
+	}
+	if received(r.queue.probe) {
+		r.probe(ctx)
+	}
+}
+
+func received(signal <-chan struct{}) bool {
+	select {
+	case <-signal:
+		return true
+	default:
+		return false
+	}
+}
+
+// probe lets one blocked lane try again early.
+func (r *reader) probe(ctx context.Context) {
+	r.repair(ctx)
+	r.probes.allowOne()
+	r.refill()
 }
 
 // drain settles pages until the feed has none.
