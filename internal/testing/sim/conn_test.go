@@ -81,6 +81,9 @@ func (c *conn) roundTrip(ctx context.Context, s site, q query) reply {
 		after = tcpTimeout
 	}
 
+	w := c.process.world
+	before += w.placeOf(arrival{w.elapsed() + before, q.text})
+
 	c.wait(ctx, before)
 	if isWrite(q.text) && c.session.db.readOnly.Load() {
 		return reply{err: errReadOnly}

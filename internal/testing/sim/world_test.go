@@ -29,6 +29,8 @@ type world struct {
 	phase  phase
 	visits map[site]int
 	result result
+
+	arrivals map[arrival]time.Duration // the next place
 }
 
 type result struct {
@@ -49,6 +51,7 @@ func newWorld(seed uint64, trace io.Writer) *world {
 	w := &world{seed: seed, trace: trace, phase: noFaults, began: time.Now(), visits: map[site]int{}}
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	w.result.counts = map[string]int{}
+	w.arrivals = map[arrival]time.Duration{}
 	w.broker = newBrokerServer(w)
 
 	return w
@@ -104,6 +107,23 @@ func (w *world) operation(who string, s site, detail string) (fault, *rng) {
 	}
 
 	return f, r
+}
+
+// arrival is a statement that reaches a database at some instant.
+type arrival struct {
+	at   time.Duration
+	text string
+}
+
+// placeOf returns how many equal statements already arrive in that instant, as when two readers of one process begin a
+// transaction together. A bubble fires equal timers in random order, so each statement waits that many nanoseconds more.
+func (w *world) placeOf(a arrival) time.Duration {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	place := w.arrivals[a]
+	w.arrivals[a]++
+
+	return place
 }
 
 // failf records the violation of an invariant.
