@@ -165,9 +165,10 @@
 //
 // # Status: queues with lanes
 //
-// On RabbitMQ, one instance at a time reads a queue with Options.Lane. The other instances stand by, and are healthy. If no
-// instance reads the queue, as in a deploy or for 10 s after a kill, "status" waits 15 s for a standby before it reports the
-// consumer as absent. A silent instance counts as disconnected after 2 minutes without a stall.
+// On RabbitMQ, one instance at a time reads a queue with Options.Lane. "status" names it. The others stand by, and are
+// healthy. In JSON, the queue's instances have the field reads or stands_by. If no instance reads the queue, as in a deploy
+// or for 10 s after a kill, "status" waits 15 s for a standby before it reports the consumer as absent. A silent instance
+// counts as disconnected after 2 minutes without a stall.
 //
 // A program without Options.Lane that reads such a queue makes the consumer stalled. That takes a minute if all instances
 // stand by, and seconds if the program reads beside the active instance.

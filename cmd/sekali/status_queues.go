@@ -260,6 +260,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 		table.Notef("Nothing handles its messages%s: %s", since, why)
 		table.Notef("%s", h.Caution(s))
 	}
+	table.Notef("%s", health.Standby(s))
 	if s.MoveTo != "" {
 		table.Notef("This is a former queue: %s", s.MoveAdvice())
 	}
@@ -279,7 +280,7 @@ func (a *app) notes(table *report.Table, h health.Health, s queues.Queue) {
 	switch {
 	case len(s.Stops) > 0, s.Delay.OfStored:
 	case s.Delay.Behind && !s.Untouched:
-		table.Notef("It is %s", s.Delay.Advice())
+		table.Notef("It is %s", s.DelayAdvice())
 	case s.Delay.Known && s.Delay.Value >= time.Minute:
 		table.Notef("A new message waits for about %s.", s.Delay.String())
 	}

@@ -99,6 +99,9 @@ func (q *queueRow) ErrorShown() bool {
 	return q.LastError != nil && q.Retries.Count > 0 && len(q.Retries.Errors) > 0 && q.Retries.Errors[0].Text == q.LastError.Text
 }
 
+// Standby names the instance that reads a queue with lanes.
+func (q *queueRow) Standby() advice.Text { return health.Standby(q.Queue) }
+
 // AfterFailures explains the count of its failed messages.
 func (q *queueRow) AfterFailures() []advice.Text { return health.AfterFailures(q.Queue) }
 

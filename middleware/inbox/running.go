@@ -2,8 +2,6 @@ package inbox
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -18,12 +16,6 @@ const (
 	// heartbeatDue is when the next heartbeat of a healthy process has arrived, and heartbeatPoll how often to look.
 	heartbeatDue, heartbeatPoll = ReportEvery + 2*time.Second, 100 * time.Millisecond
 )
-
-// processName returns the name of this process in the table of processes.
-func processName() string {
-	host, _ := os.Hostname()
-	return fmt.Sprintf("%.150s/%d", host, os.Getpid())
-}
 
 func processNames(all []Process) string {
 	names := make([]string, len(all))
@@ -42,7 +34,7 @@ func (b *Inbox) running(ctx context.Context, consumer string) ([]Process, error)
 // othersRunning is running without this process.
 func (b *Inbox) othersRunning(ctx context.Context, consumer string) ([]Process, error) {
 	all, err := b.running(ctx, consumer)
-	own := func(p Process) bool { return registryrow.ParseProcess(p.Name).Name == processName() }
+	own := func(p Process) bool { return registryrow.ParseProcess(p.Name).Name == history.ProcessName() }
 	return slices.DeleteFunc(all, own), err
 }
 

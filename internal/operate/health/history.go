@@ -93,6 +93,7 @@ func (h *Health) readConsumers(ctx context.Context, d system.Database) error {
 			return !in.Running && in.Exit == nil && hour.Now.Sub(in.Seen) <= history.SilentAfter // a killed one still counts as running
 		})
 	}
+	h.readTurns(ctx, d)
 	h.addSilent(d.Name, processes)
 	h.explainExits(d.Name, hour)
 	h.addRestarts(d.Name, hour)

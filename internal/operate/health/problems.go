@@ -105,7 +105,7 @@ func (h Health) keepsUp(p *problem.List) {
 			p.Addf(q.Problem(problem.InConsumer, problem.KindBacklog), "%s: a backlog of %s, and the running consumer takes none: "+
 				"look for another client that holds the queue, or restart the service", q.Label(), advice.Plural(q.Delay.Waiting, "message"))
 		case q.Delay.Behind && !q.Delay.OfStored:
-			p.Addf(q.Problem(problem.InConsumer, problem.KindBehind), "%s: %s", q.Label(), q.Delay.Advice())
+			p.Addf(q.Problem(problem.InConsumer, problem.KindBehind), "%s: %s", q.Label(), q.DelayAdvice())
 		}
 	}
 	h.addTableQueues(p)

@@ -111,10 +111,16 @@ func (d Delay) String() string {
 	return fmt.Sprintf("%.1fh", d.Value.Hours())
 }
 
-// Advice says how far a consumer is Behind, and what helps.
-func (d Delay) Advice() advice.Text {
-	return advice.Textf("about %s behind, with %s at %.0f a minute, and a MaxDelay of %s: find what slows its handler, or add "+
-		"instances or Concurrency. To follow it: %s", d.String(), advice.Plural(d.Waiting, "message"), d.PerMinute, d.Limit,
+// DelayAdvice says how far a consumer is Behind, and what helps.
+func (q Queue) DelayAdvice() advice.Text {
+	remedy := "add instances or Concurrency"
+	if q.Reading.KeyLanes { // further instances would only stand by
+		remedy = "raise Concurrency"
+	}
+
+	d := q.Delay
+	return advice.Textf("about %s behind, with %s at %.0f a minute, and a MaxDelay of %s: find what slows its handler, or %s. "+
+		"To follow it: %s", d.String(), advice.Plural(d.Waiting, "message"), d.PerMinute, d.Limit, remedy,
 		advice.Status.Flags("--watch"))
 }
 
@@ -255,6 +261,10 @@ type Instance struct {
 	Stalls  []history.Stall `json:"stalls,omitempty"`
 	// Unrecorded says that it writes no history, so its counts and stalls are not known.
 	Unrecorded bool `json:"unrecorded,omitempty"`
+	// Reads says that it has the turn of a queue with key lanes. Only the Instances of a Queue have it set.
+	Reads bool `json:"reads,omitempty"`
+	// StandsBy says that another instance has that turn.
+	StandsBy bool `json:"stands_by,omitempty"`
 	// Late says that it has missed a heartbeat, so it may have been killed. JSON shows that by Seen.
 	Late bool `json:"-"`
 }
