@@ -37,10 +37,15 @@ and unsent messages that it caused, and prints that journey as a tree, with up t
 messages of each database. KEY can also be a correlation id, a lane, or a group of an
 ordered consumer.
 
+If a key rule is a join or KeyBy, it finds the keys that contain KEY as their first or
+second part, such as 1234|paid for 1234. It prints their history in all services: what was
+processed, and what waits. It looks for a second part behind at most 200 first parts, and
+with --full for any part of all keys. Event IDs and hashed keys cannot be found this way.
+
 It then lists the other messages that contain KEY in an ID, an error, a header or the body,
 in any case: dead letters, stored retries, timers, unsent messages and, with KeepSent, sent
 ones. Each has the command that opens it. Whole words come first, so order 12345 does not
-hide order 1234. Secrets are not searched. A processed message is found only by its key.
+hide order 1234. Secrets are not searched.
 
 Messages in the broker cannot be searched. That includes RabbitMQ's retry queues, and dead
 letters until they are collected.
@@ -51,7 +56,7 @@ them, for as long as --timeout allows. If it finds nothing about the key,
 it searches all of them for the key, but not for the text.
 
 The exit status tells a script whether the key is known. So it is 1 if no message has the
-key, even if the search has found messages that contain it as a text. With --db alone, a
+key, even if the search has found messages or keys that contain it. With --db alone, a
 whole word counts, too, because the letters of other services have no keys.
 It never changes anything, and takes nothing from the broker.`,
 		Example: "  sekali explain 4711\n  sekali explain ada@example.com --full\n  sekali explain order-4711 --json",
@@ -68,10 +73,11 @@ It never changes anything, and takes nothing from the broker.`,
 			}
 
 			e := trace.Explain(c.Context(), system, key, trace.Reach{Full: full})
+			a.explainHistory(&e)
 			if e.Journey.Beyond(key) {
 				a.explainJourney(e.Journey)
 			}
-			a.explainClaims(e.Claims, e.NoKeyNote())
+			a.explainClaims(&e)
 			a.explainGaps(e.Gaps)
 			a.explainGroups(e.Groups)
 			a.explainCalls(e.Calls)
@@ -140,6 +146,8 @@ type explained struct {
 	Step   *trace.Step        `json:"step,omitempty"`
 	Gap    *groups.Gap        `json:"gap,omitempty"`
 	Group  *trace.Group       `json:"group,omitempty"`
+	// History is an entry in the history of the keys that contain the text.
+	History *trace.Entry `json:"history,omitempty"`
 	// Retry is a stored message of the lane with this name.
 	Retry *retryOut `json:"retry,omitempty"`
 	// Partial is a search that has left out older rows.
@@ -200,10 +208,10 @@ func (a *app) explainStep(s *trace.Step, branch, indent string) {
 	}
 }
 
-func (a *app) explainClaims(claims []trace.Claim, noKeyNote string) {
+func (a *app) explainClaims(e *trace.Explanation) {
 	table, found := a.out.Table("CONSUMER", "CLAIM"), false
 	var without []string
-	for _, c := range claims {
+	for _, c := range e.Claims {
 		line := explained{Kind: "claim", Claim: new(newClaimOut(c.Database, c.Record))}
 		if !c.Found {
 			without = append(without, c.Claim.Consumer)
@@ -219,10 +227,11 @@ func (a *app) explainClaims(claims []trace.Claim, noKeyNote string) {
 	if found {
 		table.End("")
 	}
-	if len(without) > 0 {
+	historyAnswers := len(e.History) > 0 && !found
+	if len(without) > 0 && !historyAnswers {
 		a.out.Linef("")
 		consumers := report.Printable(strings.Join(without, ", "))
-		if noKeyNote != "" {
+		if noKeyNote := e.NoKeyNote(); noKeyNote != "" {
 			a.out.Wrap("", advice.Textf("This text is not the key of a claim at %s. %s", consumers, noKeyNote))
 		} else {
 			a.out.Wrap("", advice.Textf("No claim under this key: %s", consumers))

@@ -24,17 +24,21 @@ type matchOut struct {
 // counted if there is a better answer, unless listParts is set.
 func (a *app) explainSearch(e *trace.Explanation, listParts bool) (hidesParts bool) {
 	text := report.Printable(a.secrets.Hide(strings.TrimSpace(e.Chain)))
-	if len(e.Search.Words) > 0 {
+	words := e.WordsBesideHistory()
+	if a.flags.json { // scripts read the lines of one kind
+		words = e.Search.Words
+	}
+	if len(words) > 0 {
 		a.out.Linef("\nMessages that contain %s", text)
 	}
-	for _, m := range e.Search.Words {
+	for _, m := range words {
 		a.explainMatch(m)
 	}
 
 	if len(e.Search.Parts) == 0 {
 		return false
 	}
-	if hasBetter := e.Known() || len(e.Search.Words) > 0; hasBetter && !listParts {
+	if hasBetter := e.Known() || len(e.Search.Words)+len(e.History) > 0; hasBetter && !listParts {
 		a.out.Linef("\nOther messages have %s only inside a longer word or number.", text)
 		return true
 	}
@@ -135,7 +139,7 @@ func notKnown(e *trace.Explanation, hasInbox bool) error {
 	if e.Lane.Searched { // an operator who has just repaired an order asks for its lane again
 		why += ", and no message waits in a lane of this name"
 	}
-	if len(e.Search.Words) > 0 {
+	if len(e.Search.Words)+len(e.History) > 0 {
 		return failf("the search has found this text, see above. The exit status is 1 only because %s", why)
 	}
 	if !hasInbox {

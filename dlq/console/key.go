@@ -16,6 +16,9 @@ type keyPage struct {
 	Full bool // all rows were searched
 }
 
+// HistoryNote says what the history cannot have.
+func (keyPage) HistoryNote() string { return trace.HistoryNote }
+
 // key answers: what became of this message?
 func (h *Handler) key(ctx context.Context, r *http.Request) (view, error) {
 	p := keyPage{Key: strings.TrimSpace(r.FormValue("key"))}

@@ -37,16 +37,17 @@ func (e *Explanation) NamesOthers() bool {
 		slices.ContainsFunc(e.Journey.keys(), func(key string) bool { return isKey(key) && len(e.Journey.find(key).Facts) > 0 }) ||
 		len(e.Calls)+len(e.Actions) > 0
 
-	return !hasOwn && (e.Known() || len(e.Search.Words) > 0)
+	return !hasOwn && (e.Known() || len(e.Search.Words)+len(e.History) > 0)
 }
 
 // NoKeyNote keeps the lack of claims from reading as "never processed", if no message is known to have the typed text as its
-// key. An order number has no claim even after all messages of the order were processed. It is empty otherwise.
+// key. An order number has no claim even after all messages of the order were processed. It is empty otherwise, and
+// beside a History, which has its own note.
 func (e *Explanation) NoKeyNote() string {
-	if len(e.Claims) == 0 || e.Known() && !e.NamesOthers() {
+	if len(e.Claims) == 0 || len(e.History) > 0 || e.Known() && !e.NamesOthers() {
 		return ""
 	}
 
 	return "Messages that contain this text may still have been processed: a processed message is found only by its " +
-		"idempotency key, such as its event_id, and not by an order number or other text in it."
+		"idempotency key, or by a part of a key that join or KeyBy has made. An order number finds no event ID and no hashed key."
 }

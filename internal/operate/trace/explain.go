@@ -41,6 +41,9 @@ type Explanation struct {
 	Groups []Group
 	// Lane has this name. Letters has its open dead letters, unless the name is also a key.
 	Lane Lane
+	// History has what happened to the keys that have this text as a part, such as 1234|paid, and what waits. It is in the
+	// order of time, and empty without such a key.
+	History []Entry
 	// Search has the other messages that contain the key as a text.
 	Search Search
 
@@ -120,9 +123,9 @@ func (e *Explanation) Known() bool {
 type Reach struct {
 	// MaxLetters limits the dead letters with the key itself. Defaults to all.
 	MaxLetters int
-	// Full searches all rows for the key, and for the text as long as the system's Timeout allows. Without it, the older
-	// rows are searched for the key only if the newest system.RowLimit have nothing, since only all rows can prove that a
-	// key is not Known.
+	// Full searches all rows for the key, and all rows and claims for the text as long as the system's Timeout allows.
+	// Without it, the older rows are searched for the key only if the newest system.RowLimit have nothing, since only all
+	// rows can prove that a key is not Known.
 	Full bool
 }
 
@@ -286,7 +289,7 @@ func (e *Explanation) readLetters(ctx context.Context, s *system.System, t syste
 		}
 
 		all = append(all, r.Letter)
-		e.Journey.addLetter(r.Letter, r.Causes, s.Label(t.Name), s.Ref(t.Name, r.Letter.ID))
+		e.Journey.addLetter(r.Letter, r.Causes, s.Label(t.Name))
 	}
 	slices.SortFunc(all, func(a, b *dlq.Letter) int { return cmp.Compare(a.ID, b.ID) })
 

@@ -58,15 +58,19 @@ func (e *Explanation) readOrder(ctx context.Context, d system.Database, key stri
 				e.Gaps = append(e.Gaps, g)
 			}
 			if step := e.Journey.find(f.Key); step != nil {
-				step.Facts = append(step.Facts, Fact{
-					What: "held", Where: g.Consumer, Text: "held, its group waits for " + g.Missing(), At: g.Since,
-					Database: d.Name, Stuck: time.Since(g.Since) > groups.MaxGapAge,
-				})
+				step.Facts = append(step.Facts, heldFact(g))
 			}
 		}
 	}
 
 	return e.readGroups(ctx, d, key)
+}
+
+func heldFact(g groups.Gap) Fact {
+	return Fact{
+		What: "held", Where: g.Consumer, Text: "held, its group waits for " + g.Missing(), At: g.Since,
+		Database: g.Database, Stuck: time.Since(g.Since) > groups.MaxGapAge,
+	}
 }
 
 // heldKeys are the keys under which the erased message, or one that it caused, can be held.

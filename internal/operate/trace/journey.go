@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/waiting"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -96,13 +97,18 @@ func (j *Journey) step(cause *Step, s Step) *Step {
 	return &s
 }
 
-func (j *Journey) addLetter(l *dlq.Letter, causes, table, ref string) {
+func (j *Journey) addLetter(l *dlq.Letter, causes, table string) {
 	step := j.reach(causes, l.Key)
-	step.Facts = append(step.Facts, Fact{
-		What: "letter", Where: cmp.Or(l.Consumer, l.Queue), At: cmp.Or(l.DiedAt, l.CollectedAt), Letter: l.ID,
-		Text: fmt.Sprintf("dead letter %s, %s", ref, l.State), Database: table,
-		Stuck: l.State == dlq.Waiting || l.State == dlq.Parked,
-	})
+	row := waiting.Ref{Database: table, ID: l.ID}
+	step.Facts = append(step.Facts, letterFact(cmp.Or(l.Consumer, l.Queue), cmp.Or(l.DiedAt, l.CollectedAt), l.State, row))
+}
+
+func letterFact(where string, at time.Time, state dlq.State, row waiting.Ref) Fact {
+	return Fact{
+		What: "letter", Where: where, At: at, Letter: row.ID, Database: row.Database,
+		Text:  fmt.Sprintf("dead letter %s, %s", system.Ref(row.Database, row.ID), state),
+		Stuck: state == dlq.Waiting || state == dlq.Parked,
+	}
 }
 
 func (j *Journey) addUnsent(u Unsent) {
@@ -164,21 +170,28 @@ func (j *Journey) readClaims(ctx context.Context, d system.Database, consumers [
 	return nil
 }
 
-func (s *Step) addClaim(c Claim) {
+func (c Claim) fact() Fact {
 	f := Fact{What: "processed", Where: c.Claim.Consumer, Text: "processed", At: c.ProcessedAt, Database: c.Database}
 	if c.Split() {
 		f.What, f.Text, f.Stuck = "split", "processed only in part", true
 	}
 
+	return f
+}
+
+func (s *Step) addClaim(c Claim) {
+	f := c.fact()
 	s.Facts = slices.DeleteFunc(s.Facts, func(old Fact) bool { return old.What == "unknown" && old.Where == f.Where })
 	s.Facts = append(s.Facts, f)
 }
 
-func (s *Step) addCall(c Call) {
-	s.Facts = append(s.Facts, Fact{
+func (s *Step) addCall(c Call) { s.Facts = append(s.Facts, c.fact()) }
+
+func (c Call) fact() Fact {
+	return Fact{
 		What: "call", Where: c.Consumer, Text: fmt.Sprintf("call %d, %s", c.ID, c.State), At: c.First,
 		Database: c.Database, Stuck: c.State == "uncertain",
-	})
+	}
 }
 
 // finish orders the facts. The step of the typed key goes if that was only a correlation id.

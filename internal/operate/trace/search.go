@@ -80,6 +80,8 @@ type Match struct {
 	Excerpt Excerpt `json:"excerpt"`
 	// Whole is false if the text is only inside a longer word, number or UUID.
 	Whole bool `json:"whole"`
+
+	inHistory bool
 }
 
 // IsDue reports whether At is a due time.
@@ -102,11 +104,18 @@ func (s Search) Found() bool { return len(s.Words)+len(s.Parts) > 0 }
 type textSearch struct {
 	Search
 
+	text string
 	term term
 	full bool
 	// rowLimit is how many rows of each table are searched.
 	rowLimit int
 	kept     map[matchClass]int
+
+	// history has the entries that the search has found, and storedInHistory counts those that are no claims or calls.
+	history         []Entry
+	storedInHistory int
+	// causes has the hashed keys of the claims in history.
+	causes map[string]bool
 }
 
 // matchClass has its own limit of matches, so that many sent messages cannot displace one dead letter.
@@ -123,19 +132,25 @@ type cursor struct {
 	searched int
 }
 
-// searchText fills e.Search. A failure is an Omission and no Unknown, because it changes nothing about the key itself.
+// searchText fills e.Search and e.History. A failure is an Omission and no Unknown, because it changes nothing about
+// the key itself.
 func (e *Explanation) searchText(ctx context.Context, s *system.System, full bool) {
 	text := strings.TrimSpace(e.Chain)
 	if text == "" {
 		return
 	}
 
-	search := &textSearch{term: newTerm(text), full: full, rowLimit: system.RowLimit, kept: make(map[matchClass]int)}
+	search := &textSearch{
+		text: text, term: newTerm(text), full: full, rowLimit: system.RowLimit,
+		kept: make(map[matchClass]int), causes: make(map[string]bool),
+	}
 	if full {
 		search.rowLimit = math.MaxInt - 1
 	} else if e.Known() {
 		search.rowLimit = rowsBesideKey
 	}
+
+	search.searchKeys(ctx, s, e)
 
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
@@ -169,6 +184,7 @@ func (e *Explanation) searchText(ctx context.Context, s *system.System, full boo
 	}
 
 	e.Search = search.sorted()
+	e.completeHistory(text, search.history)
 }
 
 // readTables takes one step in each table in turn, so that a large table cannot use up the time of the others.
@@ -215,6 +231,8 @@ func (s *textSearch) step(ctx context.Context, c *cursor) (more bool) {
 
 // add searches one message.
 func (s *textSearch) add(database string, c candidate) {
+	inHistory := s.addToHistory(database, c)
+
 	f := s.term.examine(c.Searchable)
 	if f.truncated {
 		s.omit(OmittedLarge, "").Count++
@@ -239,6 +257,7 @@ func (s *textSearch) add(database string, c candidate) {
 	m := Match{
 		Kind: c.kind, Row: waiting.Ref{Database: database, InOutbox: c.inOutbox, ID: c.ID},
 		Key: c.Label, Place: c.Place, State: c.State, At: c.At, Field: f.field, Excerpt: f.excerpt, Whole: f.whole,
+		inHistory: inHistory,
 	}
 	if m.Whole {
 		s.Words = append(s.Words, m)

@@ -28,6 +28,19 @@ const (
 	// OmittedWords and OmittedParts: Count further matches were found, and not kept.
 	OmittedWords OmissionReason = "more"
 	OmittedParts OmissionReason = "more-parts"
+
+	// In the next four, Tables are consumers.
+
+	// OmittedFirstParts: their keys have more than Count first parts, so the text may be the second part of others.
+	OmittedFirstParts OmissionReason = "first-parts"
+	// OmittedCollation: only a full search finds a part of their keys, see sqldb.KeyReader.
+	OmittedCollation OmissionReason = "collation"
+	// OmittedNoRanges: their store is no SQL database, and finds only whole keys.
+	OmittedNoRanges OmissionReason = "whole-keys"
+	// OmittedHistory: the history has only Count of their entries.
+	OmittedHistory OmissionReason = "more-history"
+	// OmittedCalls: the Tables have more than Count unfinished calls.
+	OmittedCalls OmissionReason = "calls"
 )
 
 // Omission is a reason why a search for a text is partial. A search has at most one for each reason.
@@ -54,6 +67,17 @@ func (o Omission) String() string {
 	case OmittedEncoded:
 		return o.counted("body is", "bodies are") +
 			" binary, encrypted or partly in Base64, and may have the text in a form that cannot be searched"
+	case OmittedFirstParts:
+		return fmt.Sprintf("the keys of %s have more than %d different first parts. All keys that begin with the text were "+
+			"searched, but not all that have it in second place", tables, o.Count)
+	case OmittedCollation:
+		return fmt.Sprintf(`the keys of %s were not searched for the text, because their column message_key lacks COLLATE "C"`, tables)
+	case OmittedNoRanges:
+		return fmt.Sprintf("the keys of %s were not searched for the text, because their store finds only whole keys", tables)
+	case OmittedHistory:
+		return fmt.Sprintf("the history has only %d entries for each of these: %s", o.Count, tables)
+	case OmittedCalls:
+		return fmt.Sprintf("the text was searched only in the oldest %d of these: %s", o.Count, tables)
 	case OmittedWords:
 		return o.counted("older match is", "older matches are") + " not shown"
 	default:
@@ -70,7 +94,9 @@ func (o Omission) counted(one, several string) string {
 }
 
 func (o Omission) endsWithFullSearch() bool {
-	return o.Reason == OmittedOlder || o.Reason == OmittedWords || o.Reason == OmittedParts
+	return slices.Contains([]OmissionReason{
+		OmittedOlder, OmittedWords, OmittedParts, OmittedFirstParts, OmittedCollation, OmittedHistory, OmittedCalls,
+	}, o.Reason)
 }
 
 // omit returns the omission with a reason, and adds the name of a table to it unless that is empty.

@@ -21,6 +21,8 @@ type candidate struct {
 
 	kind     MatchKind
 	inOutbox bool // see waiting.Ref
+	// cause is the key, or its hash, of the message whose handler has published this one.
+	cause string
 	// skip is set for a row that the explanation has already, that has no message, or that another service owns.
 	skip bool
 }
@@ -53,7 +55,8 @@ func (e *Explanation) letterTables(s *system.System) (tables []searchedTable) {
 		read := func(ctx context.Context, below int64, rows int, visit func(candidate)) error {
 			return letter.ScanOf(t.Letters)(ctx, below, rows, waiting.SearchedBody+1, func(m letter.Searchable) {
 				shown := slices.ContainsFunc(e.Letters, func(l Letter) bool { return l.In == label && l.ID == m.ID })
-				visit(candidate{Searchable: m, kind: MatchLetter, skip: shown})
+				cause, _ := letter.Text(m.Headers[wire.HeaderCauseKey])
+				visit(candidate{Searchable: m, kind: MatchLetter, cause: cause, skip: shown})
 			})
 		}
 		tables = append(tables, searchedTable{"dead letters", label, read})
@@ -134,7 +137,7 @@ func (e *Explanation) candidateOf(d waiting.Source, kind MatchKind, r storedRow)
 	key := stored.Get(outboxrow.RetryKey)
 	eventID := outboxrow.Decode(r.eventID)
 
-	c := candidate{Searchable: r.Searchable, kind: kind}
+	c := candidate{Searchable: r.Searchable, kind: kind, cause: stored.Get(wire.HeaderCauseKey)}
 	c.Label = cmp.Or(key, eventID, msg.UUID)
 	c.Place = outboxrow.Decode(r.topic)
 	c.Names = []letter.Named{{Name: "key", Text: key}, {Name: "event ID", Text: eventID}, {Name: "UUID", Text: msg.UUID}}

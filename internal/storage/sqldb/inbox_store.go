@@ -22,6 +22,8 @@ type InboxStore interface {
 	ClaimsTable() ClaimsTable
 	// ClaimOwners returns the consumer names that have rows in the table, registered or not.
 	ClaimOwners(ctx context.Context) ([]string, error)
+	// ReadKeys calls read in one read-only transaction, which only ctx limits.
+	ReadKeys(ctx context.Context, read func(KeyReader) error) error
 	// NeverHadKeys reports that a consumer has no claim, call, held message or ordered group, and still has its first
 	// horizon. It returns false if the first horizon is not recorded.
 	NeverHadKeys(ctx context.Context, c driver.Consumer) (bool, error)

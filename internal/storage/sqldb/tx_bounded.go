@@ -19,11 +19,14 @@ func (q *Tx) BeforeNewest(table string, rows int) (id int64) {
 // range for a third of the table, and then reads all of it.
 func IDsAfter(id int64) string { return fmt.Sprintf("id > %d AND id <= %d", id, int64(math.MaxInt64)) }
 
+// PreferIndexes is the statement of [Tx.PreferIndexes].
+const PreferIndexes = "SELECT set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true), " +
+	"set_config('jit', 'off', true)"
+
 // PreferIndexes makes PostgreSQL walk indexes for the rest of the transaction. A backlog grows faster than its
 // statistics, by which it may scan or sort a whole table to find the few rows before a LIMIT.
 func (q *Tx) PreferIndexes() {
 	if q.Dialect == Postgres {
-		q.Exec("SELECT set_config('enable_sort', 'off', true), set_config('enable_seqscan', 'off', true), " +
-			"set_config('jit', 'off', true)")
+		q.Exec(PreferIndexes)
 	}
 }

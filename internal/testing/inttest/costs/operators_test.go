@@ -124,6 +124,39 @@ func TestOperatorsCostsDoNotGrowWithHandlers(t *testing.T) {
 	}
 }
 
+func TestAnOrdersHistoryCostsTheSameAmongMoreClaims(t *testing.T) {
+	orderJob := job{"explain of an order", func(d *desk) { d.page("/key?key=1234", "1234|paid", "order.paid|1234") }, counts{1, 1}}
+	for _, driver := range drivers {
+		for _, statistics := range testkit.Size([]string{"analysed"}, []string{"analysed", "analysed while empty"}) {
+			t.Run(driver+"/"+statistics, func(t *testing.T) {
+				t.Parallel()
+				var desks []*desk
+				for _, claims := range []int{10_000, testkit.Size(50_000, 1_000_000)} {
+					d := newDesk(t, driver, 2, claims/4)
+					d.addOrders()
+					if statistics == "analysed" {
+						d.analyseTables("processed_messages")
+					}
+					desks = append(desks, d)
+				}
+
+				compareJobs(t, desks[0], desks[1], orderJob)
+			})
+		}
+	}
+}
+
+// addOrders adds four claims for each number. One consumer has the order first in its keys, and the other one second.
+func (d *desk) addOrders() {
+	d.exec("UPDATE sekali_consumers SET key_rule = 'join(json:/a, json:/b)'")
+	for _, claim := range []string{
+		"'handler0', concat(n, '|placed')", "'handler0', concat(n, '|paid')",
+		"'handler1', concat('order.placed|', n)", "'handler1', concat('order.paid|', n)",
+	} {
+		d.exec("INSERT INTO processed_messages (consumer_name, message_key, processed_at) SELECT " + claim + ", now() FROM numbers")
+	}
+}
+
 func compareJobs(t *testing.T, small, large *desk, jobs ...job) {
 	for _, j := range jobs {
 		base := small.cost(j)

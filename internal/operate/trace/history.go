@@ -1,0 +1,304 @@
+package trace
+
+// A half-done order has two halves: claims for the events that were processed, and rows for those that wait. A History
+// shows both, from all databases. It only informs: many customers can share a part of a key, so an erase never uses it.
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// HistoryNote says what a History cannot have.
+const HistoryNote = "A processed message is missing here if its claim was purged, or if its key is an event ID or a hash. " +
+	"Messages in the broker are missing, too."
+
+// Entry is one line of the history of a text, such as an order number.
+type Entry struct {
+	Fact
+
+	Key string `json:"key"`
+	// Due says that At is when the message is due, and not when something happened.
+	Due bool `json:"due,omitempty"`
+	// Row is set for the letters, retries, timers, set-aside messages and calls that an operator can open.
+	Row waiting.Ref `json:"-"`
+}
+
+// historyLimit is how many claims of each consumer a history has, and how many stored messages.
+func historyLimit(full bool) int {
+	if full {
+		return 10 * journeyLimit
+	}
+
+	return journeyLimit
+}
+
+// searchKeys finds the claims and the unfinished calls whose keys have the text as a part.
+func (s *textSearch) searchKeys(ctx context.Context, sys *system.System, e *Explanation) {
+	if !wire.PlainText(s.text) { // such a key is stored as a hash
+		return
+	}
+
+	for _, d := range sys.Databases {
+		if d.Inbox == nil || slices.ContainsFunc(e.Unknown, d.Unreachable(system.PartInbox, nil).SamePart) {
+			continue
+		}
+
+		limited, cancel := context.WithTimeout(ctx, sys.Timeout)
+		if err := s.searchKeysOf(limited, d, e.Claims); err != nil {
+			s.omitAfter(limited, searchedTable{what: "keys of processed messages", database: sys.Label(d.Name)}, d.Explained(err))
+		}
+		cancel()
+	}
+}
+
+// searchKeysOf searches one database. Only a full search includes the consumers that have the text as a whole key in known.
+func (s *textSearch) searchKeysOf(ctx context.Context, d system.Database, known []Claim) error {
+	consumers, err := d.Inbox.Consumers(ctx)
+	consumers = slices.DeleteFunc(consumers, func(c inbox.Consumer) bool {
+		isWholeKey := slices.ContainsFunc(known, func(k Claim) bool { return k.Found && k.Database == d.Name && k.Claim.Consumer == c.Name })
+		return !mayHaveParts(c.KeyRule) || isWholeKey && !s.full
+	})
+	if err != nil || len(consumers) == 0 {
+		return err
+	}
+
+	store, isSQL := inboxlink.Of(d.Inbox).Store.(sqldb.InboxStore)
+	if !isSQL {
+		for _, c := range consumers {
+			s.omit(OmittedNoRanges, c.Name)
+		}
+		return nil
+	}
+
+	var claims []inbox.Claim
+	err = store.ReadKeys(ctx, func(reader sqldb.KeyReader) error {
+		for _, c := range consumers {
+			keys, err := s.keysOf(reader, c.Name)
+			if err != nil {
+				return err
+			}
+			for _, key := range keys {
+				claims = append(claims, inbox.Claim{Consumer: c.Name, Key: key})
+			}
+		}
+
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	records, err := d.Inbox.Lookup(ctx, claims...)
+	if err != nil {
+		return err
+	}
+	for _, r := range records {
+		if r.Found { // or it was purged meanwhile
+			s.history = append(s.history, Entry{Fact: Claim{r, d.Name}.fact(), Key: r.Claim.Key})
+			s.causes[wire.HashKey(r.Claim.Key)] = true
+		}
+	}
+
+	return s.searchCalls(ctx, d)
+}
+
+func (s *textSearch) keysOf(reader sqldb.KeyReader, consumer string) (keys []string, err error) {
+	search := partSearch{reader: reader, consumer: consumer, text: s.text, limit: historyLimit(s.full)}
+	switch {
+	case s.full:
+		err = search.readAll()
+	case !reader.SortsByBytes():
+		s.omit(OmittedCollation, consumer)
+	default:
+		var complete bool
+		complete, err = search.readRanges()
+		if err == nil && !complete {
+			s.omit(OmittedFirstParts, consumer).Count = maxFirstParts
+		}
+	}
+
+	if len(search.found) > search.limit {
+		s.omit(OmittedHistory, consumer).Count = search.limit
+		return search.found[:search.limit], err
+	}
+
+	return search.found, err
+}
+
+// searchCalls leaves out the calls that are done, because they have claims.
+func (s *textSearch) searchCalls(ctx context.Context, d system.Database) error {
+	if d.Calls == nil {
+		return nil
+	}
+
+	for _, state := range []string{"uncertain", "open", "made"} {
+		found, err := d.Calls.List(ctx, calls.Filter{State: state, Limit: s.rowLimit + 1})
+		if err != nil {
+			return err
+		}
+		if len(found) > s.rowLimit {
+			s.omit(OmittedCalls, state+" calls of "+d.Name).Count = s.rowLimit
+		}
+
+		for _, call := range found {
+			if hasPart(call.Key, s.text) {
+				row := waiting.Ref{Database: d.Name, ID: call.ID}
+				s.history = append(s.history, Entry{Fact: Call{call, d.Name}.fact(), Key: call.Key, Row: row})
+			}
+		}
+	}
+
+	return nil
+}
+
+// addToHistory keeps a stored message whose key has the text as a part, or that the handler of such a key has published.
+func (s *textSearch) addToHistory(database string, c candidate) (added bool) {
+	if !hasPart(c.Label, s.text) && !s.causes[wire.HashKey(c.cause)] {
+		return false
+	}
+
+	s.storedInHistory++
+	if limit := historyLimit(s.full); s.storedInHistory > limit {
+		if s.storedInHistory == limit+1 {
+			s.omit(OmittedHistory, "stored messages").Count = limit
+		}
+		return false
+	}
+
+	row := waiting.Ref{Database: database, InOutbox: c.inOutbox, ID: c.ID}
+	s.history = append(s.history, c.entry(row))
+
+	return true
+}
+
+func (c candidate) entry(row waiting.Ref) Entry {
+	fact := Fact{What: string(c.kind), Where: c.Place, Text: c.kind.Noun(), At: c.At, Database: row.Database}
+	entry := Entry{Fact: fact, Key: c.Label}
+	switch c.kind {
+	case MatchLetter:
+		entry.Fact = letterFact(c.Place, c.At, dlq.State(c.State), row)
+		entry.Row = row
+	case MatchRetry:
+		retry := waiting.Retry{Error: wire.MaskReason(c.Error)}
+		if c.At.IsZero() {
+			retry.State = waiting.Behind
+		}
+		entry.Text = retryText(retry)
+		entry.Due = !c.At.IsZero()
+		entry.Row = row
+	case MatchTimer:
+		entry.Due = true
+		entry.Row = row
+	case MatchAside:
+		entry.Stuck = true
+		entry.Row = row
+	case MatchUncollected:
+		entry.Stuck = true
+	case MatchAction:
+		entry.Text = c.State
+	case MatchUnsent, MatchSent:
+	}
+
+	return entry
+}
+
+// WordsBesideHistory returns the matches of whole words that the History does not show.
+func (e *Explanation) WordsBesideHistory() []Match {
+	return slices.DeleteFunc(slices.Clone(e.Search.Words), func(m Match) bool { return m.inHistory })
+}
+
+// completeHistory adds what the explanation has found by key, lane or group to the entries of a search, and sorts them.
+// Without any key that has the text as a part, there is no history, because it would only repeat the explanation.
+func (e *Explanation) completeHistory(text string, found []Entry) {
+	entries := slices.Concat(e.journeyEntries(), e.laneEntries())
+	if len(found) == 0 && !slices.ContainsFunc(entries, func(entry Entry) bool { return hasPart(entry.Key, text) }) {
+		return
+	}
+
+	for _, entry := range found {
+		isRepeated := slices.ContainsFunc(entries, func(known Entry) bool { return known.Key == entry.Key && known.Fact == entry.Fact })
+		if !isRepeated {
+			entries = append(entries, entry)
+		}
+	}
+
+	// A message without a time waits for an earlier one, so it comes last.
+	slices.SortStableFunc(entries, func(a, b Entry) int {
+		if a.At.IsZero() || b.At.IsZero() {
+			return b.At.Compare(a.At)
+		}
+		return a.At.Compare(b.At)
+	})
+	e.History = entries
+}
+
+// journeyEntries leaves the dead letters to laneEntries, which has those of the lane, too.
+func (e *Explanation) journeyEntries() (entries []Entry) {
+	for _, key := range e.Journey.keys() {
+		for _, f := range e.Journey.find(key).Facts {
+			if f.What != "unknown" && f.What != "letter" && f.What != "held" {
+				entries = append(entries, Entry{Fact: f, Key: key, Due: f.What == "timer"})
+			}
+		}
+	}
+	for _, g := range e.Gaps {
+		entries = append(entries, Entry{Fact: heldFact(g), Key: g.Group})
+	}
+
+	return entries
+}
+
+func (e *Explanation) laneEntries() (entries []Entry) {
+	for _, l := range e.Letters {
+		row := waiting.Ref{Database: l.In, ID: l.ID}
+		fact := letterFact(cmp.Or(l.Consumer, l.Queue), cmp.Or(l.DiedAt, l.CollectedAt), l.State, row)
+		entries = append(entries, Entry{Fact: fact, Key: l.Key, Row: row})
+	}
+
+	for _, r := range e.Lane.Retries {
+		inJourney := slices.ContainsFunc(e.Unsent, func(u Unsent) bool {
+			return u.Topic == r.Queue && cmp.Or(u.Key, u.EventID) == r.Label()
+		})
+		if inJourney {
+			continue
+		}
+
+		fact := Fact{What: string(MatchRetry), Where: cmp.Or(r.Consumer, r.Queue), Text: retryText(r), Database: r.Ref.Database}
+		if r.State != waiting.Behind {
+			fact.At = r.Due
+		}
+		entries = append(entries, Entry{Fact: fact, Key: r.Label(), Due: !fact.At.IsZero(), Row: r.Ref})
+	}
+
+	return entries
+}
+
+func retryText(r waiting.Retry) string {
+	switch {
+	case r.Letter != nil:
+		return "waits behind dead letter " + r.Letter.String()
+	case r.State == waiting.Behind:
+		return "waits behind an earlier message"
+	case r.State == waiting.Running:
+		return "runs now"
+	case r.State == waiting.Recovering:
+		return "waits for the end of a recovery"
+	case r.Error != "":
+		firstLine, _, _ := strings.Cut(r.Error, "\n")
+		return fmt.Sprintf("waits for a retry: %.100s", firstLine)
+	}
+
+	return "waits to run"
+}
