@@ -20,7 +20,10 @@ import (
 //     A name may differ in its letter case. Other unknown members are ignored, and so is a misspelt one beside the right one.
 //   - A body that has no field of the type becomes a dead letter. So does {}, unless each field is a pointer or is omitted
 //     if empty.
-//   - The body null, or a body in another format, becomes a dead letter.
+//   - [] is accepted for an empty map or struct, as PHP writes it. Inside a value, {} is accepted for an empty slice.
+//   - A type without data, such as struct{}, also takes null and an empty body.
+//   - A string takes a body that is declared as text or XML as it is, unless that body is a JSON string.
+//   - Otherwise the body null, or a body in another format, becomes a dead letter.
 //   - A body that is not UTF-8 is decoded by the charset in its content type or content encoding. Valid UTF-8 stays as it
 //     is, whatever its label.
 //   - Invalid text, NaN or Infinity makes a dead letter if it would reach the value.

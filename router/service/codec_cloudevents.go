@@ -104,7 +104,7 @@ func (c CloudEvents[T]) read(body []byte, h headers) (v T, warning string, err e
 		}
 
 		_, wantsJSON := codec.(jsonCodec[T])
-		if body, err = e.data(wantsJSON && elem(reflect.TypeFor[T]()).Kind() == reflect.String); err != nil {
+		if body, err = e.data(wantsJSON && isString[T]()); err != nil {
 			return v, "", err
 		}
 		h, absent = headers{wire.MetadataContentType: e.text("datacontenttype")}, body == nil
@@ -113,6 +113,9 @@ func (c CloudEvents[T]) read(body []byte, h headers) (v T, warning string, err e
 			if err := e.checkSpelling(); err != nil {
 				return v, "", err
 			}
+		}
+		if absent && wantsJSON { // as plain text, it would pass for the empty string
+			h = nil
 		}
 	}
 

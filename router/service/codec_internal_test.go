@@ -65,7 +65,7 @@ func FuzzTheJSONCodec(f *testing.F) {
 	}
 	for _, body := range []string{
 		` [ {"myName":"a"} , null ] `, `[{"list":[[],[{"x":NaN}],[{}]],"by_key":{"\\":{}}}]`, `[{"list":null,"list":[]}]`,
-		`"[{}]"`, `[]`, "[{\"my\xffname\":1}]",
+		`"[{}]"`, `[]`, `[[],{"list":[{},[[ ]]],"by_key":[]}]`, "[{\"my\xffname\":1}]",
 	} {
 		f.Add([]byte(body))
 	}

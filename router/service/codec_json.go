@@ -64,23 +64,45 @@ func (c jsonCodec[T]) Decode(body []byte) (T, error) {
 	return v, err
 }
 
+// read tries JSON first, whatever the content type says: many producers label JSON as text/plain.
 func (c jsonCodec[T]) read(body []byte, h headers) (v T, warning string, err error) {
+	v, warning, err = c.readJSON(body, h)
+	if err == nil || c.pointer != "" {
+		return v, warning, err
+	}
+
+	switch {
+	case isSignal[T]() && len(bytes.TrimSpace(body)) == 0:
+		return c.readJSON([]byte("{}"), nil)
+	case isString[T]() && isPlainText(h):
+		quoted, err := quoteText(body, h)
+		if err != nil {
+			return v, "", err
+		}
+		return c.readJSON(quoted, nil)
+	}
+
+	return v, "", err
+}
+
+func (c jsonCodec[T]) readJSON(body []byte, h headers) (v T, warning string, err error) {
 	text := body
 	if c.declared || !identity.ValidText(body) || !decodesAsItIs(body, &v) {
 		if text, err = c.find(body, h); err != nil {
 			return v, "", err
 		}
 
-		if v, err = unmarshal[T](text); err != nil && c.declared {
+		if v, text, err = unmarshal[T](text); err != nil && c.declared {
 			if inner := embedded(text); inner != nil {
-				text = inner
-				v, err = unmarshal[T](text)
+				v, text, err = unmarshal[T](inner)
 			}
 		}
 	}
 
 	text = bytes.TrimSpace(text)
 	switch {
+	case string(text) == "null" && isSignal[T]():
+		return jsonCodec[T]{}.readJSON([]byte("{}"), nil)
 	case string(text) == "null" && c.pointer != "": // Unmarshal reports success, and leaves the zero value
 		return v, "", fmt.Errorf("the value at %q is null: if the producer sends such messages, as Debezium does for a "+
 			"delete, give service.JSONAt the pointer to the envelope, and the type its fields", c.pointer)

@@ -106,14 +106,12 @@ func (w *spellingWalk) elements(s *shape, own ownDecoder) *misspelling {
 func (w *spellingWalk) object(s *shape, own ownDecoder) *misspelling {
 	object := w.Text[w.At:]
 	var suspects []misspelling
-	likely := 0 // producers usually write the members in the order of the fields
 
 	w.Enter()
 	for w.More() {
 		start := w.At
 		quoted := w.Name()
-		i, misspelt := s.lookUp(quoted, likely)
-		likely = i + 1
+		i, misspelt := s.lookUp(quoted)
 
 		if i >= 0 && !misspelt && s.fields[i].nested != nil {
 			if found := w.value(shapeOf(s.fields[i].nested), own); found != nil {
@@ -184,13 +182,9 @@ func (m *misspelling) within(step string) *misspelling {
 	return m
 }
 
-// lookUp returns the field that a member fills or misspells, or -1. It tries the likely field first, and copies only
-// unusual names.
-func (s *shape) lookUp(quoted []byte, likely int) (i int, misspelt bool) {
+// lookUp returns the field that a member fills or misspells, or -1. It copies only unusual names.
+func (s *shape) lookUp(quoted []byte) (i int, misspelt bool) {
 	name := quoted[1 : len(quoted)-1]
-	if likely < len(s.fields) && s.fields[likely].name == string(name) {
-		return likely, false
-	}
 	if i, exact := s.byName[string(name)]; exact {
 		return i, false
 	}

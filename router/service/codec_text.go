@@ -2,8 +2,10 @@ package service
 
 import (
 	"bytes"
+	"encoding/json/jsontext"
 	"errors"
 	"fmt"
+	"reflect"
 	"strings"
 	"unicode/utf8"
 
@@ -31,6 +33,38 @@ func jsonText(body []byte, h headers) ([]byte, error) {
 	}
 
 	return text, err
+}
+
+func isString[T any]() bool { return elem(reflect.TypeFor[T]()).Kind() == reflect.String }
+
+// isPlainText reports whether the content type declares text that is not JSON, such as text/plain or application/xml.
+func isPlainText(h headers) bool {
+	media := identity.MediaType(h)
+	isText := strings.HasPrefix(media, "text/") || strings.HasSuffix(media, "/xml") || strings.HasSuffix(media, "+xml")
+
+	return isText && !isJSON(media)
+}
+
+// quoteText returns a body of plain text as a JSON string.
+func quoteText(body []byte, h headers) ([]byte, error) {
+	text, err := identity.Text(body)
+	if err != nil && !utf8.Valid(body) {
+		return nil, err
+	}
+	if err != nil { // "x^2" begins as zlib does
+		text = body
+	}
+	if decoded, ok := identity.Transcode(h, text, transcode); ok {
+		text = decoded
+	}
+
+	quoted, err := jsontext.AppendQuote(nil, text)
+	if err != nil {
+		return nil, errors.New("the text is invalid in its charset: send UTF-8, or name the right charset in the " +
+			`content type, as in "text/plain; charset=ISO-8859-1"`)
+	}
+
+	return quoted, nil
 }
 
 // transcode is the identity.Transcoder of all charsets.

@@ -2,11 +2,14 @@ package service
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
@@ -16,15 +19,15 @@ import (
 var errLost = errors.New("the value would differ from the body")
 
 // unmarshal is json.Unmarshal for all that key rules accept: NaN, whole numbers such as 17.0, and invalid text. It
-// fails if the value would have a substitute for any of them.
-func unmarshal[T any](text []byte) (T, error) {
-	v, err := unmarshalNumbers[T](text)
+// fails if the value would have a substitute for any of them. decoded is the text as unmarshalEmpties has read it.
+func unmarshal[T any](text []byte) (v T, decoded []byte, err error) {
+	v, text, err = unmarshalEmpties[T](text)
 	if err == nil && !identity.ValidText(text) && lostText(reflect.ValueOf(&v), make(map[reference]bool)) {
-		return v, fmt.Errorf("%w: it has text that is invalid in its charset, or half a surrogate pair: send UTF-8, or "+
+		return v, text, fmt.Errorf("%w: it has text that is invalid in its charset, or half a surrogate pair: send UTF-8, or "+
 			`name the right charset in the content type, as in "application/json; charset=ISO-8859-1"`, errLost)
 	}
 
-	return v, err
+	return v, text, err
 }
 
 func unmarshalNumbers[T any](text []byte) (v T, err error) {
@@ -69,22 +72,63 @@ func decodesAsItIs[T any](body []byte, v *T) bool {
 func unmarshalFinite[T any](text []byte) (v T, err error) {
 	err = json.Unmarshal(text, &v)
 	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && strings.HasPrefix(wrong.Value, "number ") {
-		v = *new(T)
-		err = json.Unmarshal(identity.ReplaceLiterals(text, func(literal string) string {
+		text = identity.ReplaceLiterals(text, func(literal string) string {
 			if literal == "true" || literal == "false" {
 				return literal
 			}
 			return identity.WholeNumber(literal)
-		}), &v)
+		})
+		v = *new(T)
+		err = json.Unmarshal(text, &v)
+	}
+	if err != nil {
+		return v, explainMember[T](text, err)
 	}
 
-	if wrong, ok := errors.AsType[*json.UnmarshalTypeError](err); ok && wrong.Value == "string" && wrong.Field != "" {
-		if zero := reflect.Zero(wrong.Type); zero.CanInt() || zero.CanUint() || zero.CanFloat() {
-			err = fmt.Errorf(`%w: if the producer quotes this number, add ",string" to the field's tag`, err)
-		}
+	return v, nil
+}
+
+// explainMember adds the member and the likely fix to an error of json.Unmarshal. That func names no member if a method
+// has failed, such as that of time.Time, but the errors of onePass always do.
+func explainMember[T any](text []byte, err error) error {
+	failed, ok := errors.AsType[*jsonv2.SemanticError](jsonv2.Unmarshal(text, new(T), onePass))
+	if !ok || failed.JSONPointer == "" || failed.GoType == nil {
+		return err
 	}
 
-	return v, err
+	wrong, wrongType := errors.AsType[*json.UnmarshalTypeError](err)
+	if !wrongType || wrong.Field == "" {
+		err = fmt.Errorf("the member %.200q: %w", failed.JSONPointer, err)
+	}
+
+	value, _ := identity.Find(text, slices.Collect(failed.JSONPointer.Tokens()))
+	if fix := likelyFix(failed.JSONKind, value, elem(failed.GoType)); fix != "" {
+		return fmt.Errorf("%w: %s", err, fix)
+	}
+
+	return err
+}
+
+// likelyFix returns what to do about a value that does not fit a field of type t, or "". The value may be nil.
+func likelyFix(sent jsontext.Kind, value []byte, t reflect.Type) string {
+	zero := reflect.Zero(t)
+	isNumber := zero.CanInt() || zero.CanUint() || zero.CanFloat()
+	isComposite := t.Kind() == reflect.Struct || isContainer(t)
+
+	switch {
+	case t == reflect.TypeFor[time.Time]():
+		return "time.Time reads only RFC 3339, with a time zone: give the field a type that reads the producer's format"
+	case shapeOf(t).custom:
+		return ""
+	case sent == '"' && isNumber:
+		return `if the producer quotes this number, add ",string" to the field's tag`
+	case sent == '0' && t.Kind() == reflect.String:
+		return "the producer sends a number: give the field a numeric type, or json.Number, which also takes a quoted one"
+	case sent == '"' && isComposite && len(value) > 0 && embedded(value) != nil:
+		return "the string holds JSON that was encoded twice: correct the producer, or take a string and decode it yourself"
+	}
+
+	return ""
 }
 
 // reference identifies a pointer, map or slice, to end cycles.
