@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
@@ -28,7 +29,7 @@ import (
 
 func (a *app) outboxRelay() *cobra.Command {
 	var pubSub bool
-	var exchange, owner, environmentName string
+	var exchange, serviceExchange, owner, environmentName string
 	var wait time.Duration
 	c := &cobra.Command{
 		Use:   "relay",
@@ -37,18 +38,19 @@ func (a *app) outboxRelay() *cobra.Command {
 until you interrupt it. If another relay runs, it waits, and takes over when that
 one stops.
 
-A topic is the name of a queue, unless you give --pubsub or --topic-exchange. Use
-what the services use. On RabbitMQ, exchanges and queues must exist. ActiveMQ and Artemis
+A topic is the name of a queue, unless you give --exchange, --topic-exchange or --pubsub.
+Use what the services use. On RabbitMQ, exchanges and queues must exist. ActiveMQ and Artemis
 need --pubsub or --pubsub=false. On Kafka, it needs no flag, and creates missing topics. On other
 brokers, only a service can relay.
 
 It never deletes a row before the broker has stored the message, unless no queue
 takes it and its service has named the topic in outbox.Config.OptionalTopics.`,
 		Example: `  sekali outbox relay
-  sekali outbox relay --topic-exchange events`,
+  sekali outbox relay --exchange events`,
 		Args: noOperands,
 	}
 	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is a fanout exchange, a virtual topic or a multicast address, as with PubSub")
+	c.Flags().StringVar(&serviceExchange, "exchange", "", "a topic is a routing key of this `exchange`, or KEY@OTHER, as with Config.Exchange")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")
 	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long to retry a message that no queue takes, before it is set aside")
 	c.Flags().StringVar(&owner, "owner", "", "send the messages of the service with this `name` in outbox.Config.Owner")
@@ -58,6 +60,12 @@ takes it and its service has named the topic in outbox.Config.OptionalTopics.`,
 		switch {
 		case pubSub && exchange != "":
 			return usagef("--pubsub and --topic-exchange: choose one")
+		case serviceExchange != "" && (pubSub || exchange != ""):
+			return usagef("--exchange excludes --pubsub and --topic-exchange: choose one")
+		case serviceExchange != "":
+			config.Topics = rabbit.TopicExchange(serviceExchange, "")
+			config.Topics.Exchange = func(topic string) string { return wire.ParseRoute(topic, serviceExchange).Exchange }
+			config.Topics.RoutingKey = func(topic string) string { return wire.ParseRoute(topic, serviceExchange).Key }
 		case pubSub:
 			config.Topics = rabbit.PubSub("")
 		case exchange != "":
@@ -71,13 +79,13 @@ takes it and its service has named the topic in outbox.Config.OptionalTopics.`,
 			return err
 		}
 		url, _ := a.brokerURL()
-		needsExchanges := exchange != ""
+		needsExchanges := exchange != "" || serviceExchange != ""
 		switch on := scheme.Traits(url); {
 		case on.VirtualHosts, on.Scheme == "": // connecting explains an unknown scheme
 		case on.Log && needsExchanges:
-			return usagef("%s has only topics: remove --topic-exchange", scheme.Product(url))
+			return usagef("%s has only topics: remove --topic-exchange and --exchange", scheme.Product(url))
 		case !on.Log && (needsExchanges || !c.Flags().Changed("pubsub")):
-			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, and no --topic-exchange",
+			return usagef("on %s, give --pubsub or --pubsub=false as the services have PubSub, and no --topic-exchange or --exchange",
 				scheme.Product(url))
 		}
 		if err := a.declareRelayEnvironment(c.Context(), o, environmentName); err != nil {

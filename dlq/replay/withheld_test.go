@@ -22,7 +22,12 @@ type reporter struct {
 }
 
 func (r *rig) report(topic service.Topic[string]) *reporter {
+	return r.reportWith(topic, func(*node) {})
+}
+
+func (r *rig) reportWith(topic service.Topic[string], configure func(*node)) *reporter {
 	report := &reporter{node: r.node("report")}
+	configure(report.node)
 	report.handle = func(app *service.App) {
 		service.Handle(app, topic, func(_ context.Context, body string) error {
 			report.mu.Lock()

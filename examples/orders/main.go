@@ -1,5 +1,5 @@
-// Command orders is the service of the [guide]: two message types, a timer and a call. It needs the
-// environment variables DATABASE_URL (PostgreSQL, with the table of schema.sql), BROKER_URL and COURIER_URL.
+// Command orders is the service of the [guide]: one queue for the events of an order, a timer and a call. It needs the
+// environment variables DATABASE_URL (PostgreSQL, with the table of schema.sql), BROKER_URL (RabbitMQ) and COURIER_URL.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/service.md
 package main
@@ -18,7 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-var config = service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
+var config = service.Config{Name: "shop", Exchange: "events", Migrate: true, Keep: 30 * service.Day}
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)

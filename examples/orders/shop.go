@@ -12,7 +12,9 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-type Order struct{ ID string }
+type Order struct {
+	ID string `json:"order"`
+}
 
 type Label struct {
 	Order string `json:"order"`
@@ -20,9 +22,9 @@ type Label struct {
 }
 
 var (
-	placed  = service.Topic[Order]{Name: "orders", Type: "placed"}
-	paid    = service.Topic[Order]{Name: "orders", Type: "paid"}
-	overdue = service.Topic[Order]{Name: "orders.overdue"}
+	placed  = service.Topic[Order]{Name: "order.placed"}
+	paid    = service.Topic[Order]{Name: "order.paid"}
+	overdue = service.Topic[Order]{Name: "order.overdue"}
 	book    = service.Topic[Order]{Name: "courier.book"}
 	booked  = service.Topic[Label]{Name: "courier.booked"}
 )
@@ -34,11 +36,12 @@ type Shop struct {
 
 func setUp(app *service.App, courier string) {
 	s := Shop{app, courier}
-	service.Handle(app, placed, s.place, service.Options{})
-	service.Handle(app, paid, s.pay, service.Options{})
-	service.Handle(app, overdue, s.expire, service.Options{})
+	byOrder := service.Options{Lane: "json:/order"}
+	service.Handle(app, placed, s.place, byOrder)
+	service.Handle(app, paid, s.pay, byOrder)
+	service.Handle(app, overdue, s.expire, byOrder)
 	service.HandleCall(app, book, booked, s.bookLabel, service.CallConfig{Remembers: service.Day}, service.Options{})
-	service.Handle(app, booked, s.saveLabel, service.Options{})
+	service.Handle(app, booked, s.saveLabel, byOrder)
 }
 
 func (s Shop) place(ctx context.Context, o Order) error {
@@ -49,10 +52,8 @@ func (s Shop) place(ctx context.Context, o Order) error {
 	return overdue.PublishAt(ctx, s.app, time.Now().Add(time.Hour), "pay-"+o.ID, o)
 }
 
-// pay inserts the order if its message overtakes that of place.
 func (s Shop) pay(ctx context.Context, o Order) error {
-	_, err := s.app.DB().ExecContext(ctx,
-		"INSERT INTO orders VALUES ($1, 'paid') ON CONFLICT (id) DO UPDATE SET state = 'paid'", o.ID)
+	_, err := s.app.DB().ExecContext(ctx, "UPDATE orders SET state = 'paid' WHERE id = $1", o.ID)
 	if err != nil {
 		return err
 	}

@@ -282,7 +282,7 @@ func outgoingMetadata(cause context.Context, claim inbox.Claim, topic string, ms
 			if value == topic {
 				metadata.Set(name, value)
 			}
-		case wire.HeaderSendKey, wire.HeaderSendTombstone, wire.HeaderSendPublisher:
+		case wire.HeaderSendKey, wire.HeaderSendTombstone, wire.HeaderSendPublisher, wire.HeaderSendExchange:
 			metadata.Set(name, value)
 		default:
 			if !wire.Ours(name) && !wire.Broker(name) && !wire.Derived(msg.Metadata, name) {

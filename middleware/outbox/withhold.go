@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -29,7 +30,7 @@ func (r *relay) withhold(ctx context.Context, page []*row) (rest []*row, err err
 
 	var withheld []*row
 	for _, row := range page {
-		if slices.Contains(guarded, decode(row.topic)) && outboxrow.NeedsComparison(row.metadata) && encoded(row.eventID) {
+		if wire.Subscribed(guarded).MayRead(decode(row.topic)) && outboxrow.NeedsComparison(row.metadata) && encoded(row.eventID) {
 			withheld = append(withheld, row)
 		} else {
 			rest = append(rest, row)

@@ -33,6 +33,7 @@ var (
 	_ broker.Capable   = (*transport)(nil)
 
 	_ port.ConsumerSetter = (*transport)(nil)
+	_ port.Binder         = (*transport)(nil)
 )
 
 // NewBroker returns RabbitMQ as a broker, for a [broker.Wrapper]. [broker.As] finds all optional interfaces in it. It takes
@@ -78,6 +79,21 @@ func (b *transport) Count(ctx context.Context, queue string) (broker.Count, erro
 // SetConsumer implements port.ConsumerSetter, for all subscribers of the connection.
 func (b *transport) SetConsumer(queue string, consumer inbound.Consumer) {
 	b.consumers.Store(queue, consumer)
+}
+
+// Bind implements port.Binder, for all subscribers of the connection.
+func (b *transport) Bind(subscription string, topics []string) {
+	b.bindings.Store(subscription, topics)
+}
+
+// boundTo returns the topics that the queue of a subscription gets.
+func (c *Connection) boundTo(subscription string) []string {
+	found, _ := c.bindings.Load(subscription)
+	if topics, ok := found.([]string); ok {
+		return topics
+	}
+
+	return []string{subscription}
 }
 
 // Subscriber returns a *Subscriber, unless the transport uses the table. For topics, its Prefetch defaults to [ReadAhead]

@@ -5,14 +5,32 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
-	"slices"
-	"strings"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // otherKind reads the kind of an existing exchange from the broker's refusal to declare it. AMQP cannot ask for it.
 var otherKind = regexp.MustCompile(`^PRECONDITION_FAILED - inequivalent arg 'type'(?:.* but current is '([^']+)'$)?`)
+
+// declareExchanges declares the exchanges that a subscription reads, and returns the bindings that its queue needs.
+func (l *link) declareExchanges(ctx context.Context, topics Topics, subscription string) (bindings []wire.Route, err error) {
+	for _, topic := range l.owner.boundTo(subscription) {
+		exchange := topics.Exchange(topic)
+		if exchange == "" {
+			continue
+		}
+
+		key, err := l.declareExchange(ctx, topics, topic, true)
+		if err != nil {
+			return nil, err
+		}
+		bindings = append(bindings, wire.Route{Key: key, Exchange: exchange})
+	}
+
+	return bindings, nil
+}
 
 // declareExchange declares the exchange of a topic, or accepts the one that exists. It returns the key with which a
 // consumer binds to it.
@@ -61,7 +79,7 @@ func lookForExchange(ch *amqp.Channel, name string) error {
 func (c *Connection) adapt(topics Topics, topic, kind, key string, consume bool) (string, error) {
 	wanted := topics.ExchangeKind
 	wantsAll := wanted == amqp.ExchangeFanout && key == "" || wanted == amqp.ExchangeTopic && key == "#"
-	pattern := slices.ContainsFunc(strings.Split(key, "."), func(word string) bool { return word == "*" || word == "#" })
+	pattern := wire.Route{Key: key}.IsPattern()
 
 	var fault string
 	switch {

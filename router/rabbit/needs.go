@@ -6,6 +6,8 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // repairTimeout limits the declaring of what was deleted.
@@ -13,9 +15,9 @@ const repairTimeout = 30 * time.Second
 
 // needs is what one consumer needs on the broker besides its queue, see upkeep.
 type needs struct {
-	until         context.Context // ends with the consumer
-	queue         string
-	exchange, key string // of its binding; empty if it has none, or if the exchange was never seen
+	until    context.Context // ends with the consumer
+	queue    string
+	bindings []wire.Route // without those whose exchange was never seen
 
 	// Only with a Topology:
 	queues  []string // for its retries and dead letters
@@ -27,11 +29,9 @@ type needs struct {
 // needs returns those of a subscription that was prepared.
 func (s *subscription) needs(ctx context.Context) (n *needs, err error) {
 	l, topics, t := s.owner.conn.consume, s.owner.config.Topics, s.owner.config.Topology
-	n = &needs{until: s.stopping, queue: s.queue, exchange: topics.Exchange(s.topic)}
+	n = &needs{until: s.stopping, queue: s.queue}
 	if t == nil {
-		if n.exchange != "" && l.findExchange(ctx, n.exchange) != nil { // operators have bound the queue elsewhere
-			n.exchange = ""
-		}
+		n.bindings = l.findExchanges(ctx, topics, s.topic)
 		if s.dropin != nil {
 			n.declare = func(ctx context.Context) error { return l.declareBy(ctx, s.dropin, s.topic) }
 			n.unknownBindings = true
@@ -40,11 +40,23 @@ func (s *subscription) needs(ctx context.Context) (n *needs, err error) {
 	}
 
 	n.queues = slices.DeleteFunc(t.letterQueues(s.queue), s.owner.conn.stored.isRefused)
-	n.declare = func(ctx context.Context) error { return t.declare(ctx, l, topics, s.topic, true) }
-	if n.exchange != "" {
-		n.key, err = l.declareExchange(ctx, topics, s.topic, true)
-	}
+	n.declare = func(ctx context.Context) error { return t.declare(ctx, l, topics, s.topic) }
+	n.bindings, err = l.declareExchanges(ctx, topics, s.topic)
+
 	return n, err
+}
+
+// findExchanges returns the exchanges of a subscription, as bindings without keys. It leaves out a missing one, because
+// operators have then bound the queue elsewhere.
+func (l *link) findExchanges(ctx context.Context, topics Topics, subscription string) (found []wire.Route) {
+	for _, topic := range l.owner.boundTo(subscription) {
+		b := wire.Route{Exchange: topics.Exchange(topic)}
+		if b.Exchange != "" && !slices.Contains(found, b) && l.findExchange(ctx, b.Exchange) == nil {
+			found = append(found, b)
+		}
+	}
+
+	return found
 }
 
 // needs returns those of a consume loop. Its own queue is left to it: it may declare that with other arguments.
@@ -68,17 +80,22 @@ func (n *needs) deleted(in *inspection) string {
 		}
 	}
 
-	ask := func(ch *amqp.Channel) error { return ch.QueueBind(n.queue, n.key, n.exchange, false, nil) }
-	if n.unknownBindings {
-		ask = func(ch *amqp.Channel) error { return lookForExchange(ch, n.exchange) }
+	for _, b := range n.bindings {
+		ask := func(ch *amqp.Channel) error { return ch.QueueBind(n.queue, b.Key, b.Exchange, false, nil) }
+		if n.unknownBindings {
+			ask = func(ch *amqp.Channel) error { return lookForExchange(ch, b.Exchange) }
+		}
+		if n.until.Err() != nil || !in.notFound(ask) {
+			continue
+		}
+
+		if in.lacksQueue(n.queue) { // the subscription declares it when it opens its consumer again
+			return ""
+		}
+		return b.Exchange
 	}
-	switch {
-	case n.exchange == "" || n.until.Err() != nil || !in.notFound(ask):
-		return ""
-	case in.lacksQueue(n.queue): // the subscription declares it when it opens its consumer again
-		return ""
-	}
-	return n.exchange
+
+	return ""
 }
 
 // inspection asks one connection for queues and exchanges, on one channel as long as all exist.

@@ -64,7 +64,7 @@ func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 	ctx, cancel := context.WithTimeout(s.stopping, limit)
 	defer cancel()
 	if t := s.owner.config.Topology; t != nil {
-		if err := t.declare(ctx, s.owner.conn.consume, s.owner.config.Topics, s.topic, true); err != nil {
+		if err := t.declare(ctx, s.owner.conn.consume, s.owner.config.Topics, s.topic); err != nil {
 			return nil, err
 		}
 	}

@@ -144,5 +144,5 @@ func (f *confirmer) declareMissing(ctx context.Context, topic string, t *Topolog
 			return err
 		}
 	}
-	return t.declare(ctx, f.conn.publish, topics, topic, false)
+	return t.declareTarget(ctx, f.conn.publish, topics, topic)
 }

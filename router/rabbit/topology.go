@@ -163,24 +163,25 @@ func deadLetter(args amqp.Table, to string, quorum bool) {
 	}
 }
 
-// declare declares everything for a topic, durable.
-func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic string, consume bool) error {
-	exchange, name := topics.Exchange(topic), ""
-	if consume || exchange == "" {
-		var err error
-		if name, err = topics.queue(topic); err != nil {
-			return err
-		}
+// declareTarget declares what a publisher needs for a topic: its exchange, or else its queue.
+func (t *Topology) declareTarget(ctx context.Context, l *link, topics Topics, topic string) error {
+	if topics.Exchange(topic) == "" {
+		return t.declare(ctx, l, topics, topic)
 	}
-	var key string
-	if exchange != "" {
-		var err error
-		if key, err = l.declareExchange(ctx, topics, topic, consume); err != nil {
-			return err
-		}
+	_, err := l.declareExchange(ctx, topics, topic, false)
+
+	return err
+}
+
+// declare declares the queue of a subscription with its exchanges and bindings, all durable. It removes no binding.
+func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic string) error {
+	name, err := topics.queue(topic)
+	if err != nil {
+		return err
 	}
-	if name == "" {
-		return nil
+	bindings, err := l.declareExchanges(ctx, topics, topic)
+	if err != nil {
+		return err
 	}
 	if err := l.checkUnescaped(ctx, topic, name); err != nil {
 		return err
@@ -188,15 +189,16 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 	if err := t.declareQueues(ctx, l, name); err != nil {
 		return err
 	}
-	if exchange == "" {
-		return nil
+
+	for _, b := range bindings {
+		err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+			return ch.QueueBind(name, b.Key, b.Exchange, false, nil)
+		})
+		if err != nil {
+			return fmt.Errorf("bind queue %q to exchange %q: %w", name, b.Exchange, explainDenied(err))
+		}
 	}
-	err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
-		return ch.QueueBind(name, key, exchange, false, nil)
-	})
-	if err != nil {
-		return fmt.Errorf("bind queue %q to exchange %q: %w", name, exchange, explainDenied(err))
-	}
+
 	return nil
 }
 

@@ -89,8 +89,13 @@ func (u *upkeep) check(conn *amqp.Connection) error {
 			if name := n.deleted(in); name != "" {
 				errs = append(errs, u.repair(n.until, n, name))
 			}
-		} else if n.exchange != "" && in.notFound(func(ch *amqp.Channel) error { return lookForExchange(ch, n.exchange) }) {
-			errs = append(errs, fmt.Errorf("exchange %q was deleted: create it again, and bind %q to it", n.exchange, n.queue))
+			continue
+		}
+
+		for _, b := range n.bindings {
+			if in.notFound(func(ch *amqp.Channel) error { return lookForExchange(ch, b.Exchange) }) {
+				errs = append(errs, fmt.Errorf("exchange %q was deleted: create it again, and bind %q to it", b.Exchange, n.queue))
+			}
 		}
 	}
 

@@ -52,7 +52,12 @@ type App struct {
 	releases *releases.Registry
 	declared map[string]*declaredTypes // by consumer
 
-	addedRoutes []route // that earlier releases of the service did not have; set by Run
+	// routesByName is false if the user's Topics or broker choose the routing keys.
+	routesByName bool
+
+	// Run finds what earlier releases of the service did not have.
+	addedRoutes   []route
+	addedBindings []string // of the shared queue
 
 	routes    []route
 	endpoints []string // consumers of Idempotent
@@ -107,6 +112,7 @@ func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (
 
 func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App, error) {
 	a := &App{config: c.withDefaults(), pool: db.Pool, declared: make(map[string]*declaredTypes)}
+	a.routesByName = len(chosen.addresses) > 0 && c.Router.Topics.RoutingKey == nil
 	a.once.first = make(chan struct{}, 1)
 	if db.OwnsPool {
 		a.closers = append(a.closers, db.Pool)

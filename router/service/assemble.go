@@ -32,6 +32,7 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 
 	a.transport, err = open(assembly.Service{
 		URLConfig:   broker.URLConfig{Service: c.Name, PubSub: c.PubSub, NoDeclare: c.NoDeclare, Logger: c.Logger},
+		Exchange:    c.Exchange,
 		Concurrency: c.Concurrency,
 		Router:      c.Router,
 		Inbox:       a.inbox,

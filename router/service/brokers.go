@@ -91,9 +91,16 @@ func rabbitOpener(url string) opener {
 	}
 }
 
+var errNoExchanges = errors.New("Exchange needs the URL of RabbitMQ: on another broker, give the events one Topic.Name and " +
+	"each its own Topic.Type, and set PubSub if several services read them")
+
 // urlOpener is for a transport that takes all its settings from its URL and a broker.URLConfig.
 func urlOpener(url string, newBroker broker.Opener) opener {
 	return func(s assembly.Service) (assembly.Transport, error) {
+		if s.Exchange != "" {
+			return assembly.Transport{}, errNoExchanges
+		}
+
 		b, err := newBroker(url, s.URLConfig)
 		if err != nil {
 			return assembly.Transport{}, err
@@ -118,6 +125,9 @@ func newActiveMQ(url string, c broker.URLConfig) (broker.Broker, error) {
 func brokerOpener(b broker.Broker) opener {
 	return func(s assembly.Service) (assembly.Transport, error) {
 		const onlyURL = "%s applies only to a URL: remove it, and configure the broker itself"
+		if s.Exchange != "" {
+			return assembly.Transport{}, errNoExchanges
+		}
 		if s.PubSub {
 			return assembly.Transport{}, fmt.Errorf(onlyURL, "PubSub")
 		}

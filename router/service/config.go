@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -44,6 +45,12 @@ type Config struct {
 	KeepSent time.Duration
 	// Hooks see every outcome, for metrics and traces. Defaults to none.
 	Hooks inbox.Hooks
+	// Exchange is a topic exchange of RabbitMQ, see docs/guides/rabbitmq.md. The Name of each Topic is then a routing key,
+	// and all handlers of Handle share one queue, which is bound with their keys and patterns. The Name "key@other" is a key
+	// of another exchange, and "queue@" is a plain queue. Defaults to none: each topic is a queue.
+	Exchange string
+	// Queue names the shared queue of Exchange, and its consumer. Defaults to Name.
+	Queue string
 	// PubSub gives each service a queue of its own for a topic, so that all of them get every event. Set it in producers
 	// and consumers. On RabbitMQ it is short for rabbit.PubSub(Name) in Router.Topics. It makes virtual topics on
 	// ActiveMQ, and multicast addresses on Artemis. Defaults to false: a topic is one queue, except on Kafka and with
@@ -148,6 +155,15 @@ func (c Config) check(db inbox.Database) error {
 	if c.PubSub && c.Router.Topics.Queue != nil {
 		errs = append(errs, errors.New("PubSub and Router.Topics both choose the queues' names: remove one"))
 	}
+	if c.Exchange != "" && (c.PubSub || c.Router.Topics.Queue != nil) {
+		errs = append(errs, errors.New("Exchange chooses the queues and their bindings: remove PubSub and Router.Topics"))
+	}
+	if strings.Contains(c.Exchange, "@") {
+		errs = append(errs, fmt.Errorf("Exchange is %q, but @ separates a routing key from its exchange: use Router.Topics", c.Exchange))
+	}
+	if c.Queue != "" && c.Exchange == "" {
+		errs = append(errs, errors.New("Queue is the queue of an exchange: set Exchange, or name the queue in Topic.Name"))
+	}
 	if c.NoDeclare && c.Router.Topology != nil {
 		errs = append(errs, errors.New("NoDeclare leaves the queues to operators, but Router.Topology declares them: "+
 			"remove Topology if operators create the queues, and otherwise NoDeclare"))
@@ -177,6 +193,14 @@ func (c Config) withDefaults() Config {
 	c.Outbox.KeepSent = cmp.Or(c.KeepSent, c.Outbox.KeepSent)
 	c.Outbox.Service = cmp.Or(c.Outbox.Service, c.Outbox.Owner, c.Name)
 	c.Outbox.Hooks.Write = propagating(c.Propagate, c.Outbox.Hooks.Write)
+
+	if c.Exchange != "" {
+		c.Queue = cmp.Or(c.Queue, c.Name)
+		c.Router.Topics = c.exchangeTopics()
+	}
+	if c.Exchange != "" && c.Outbox.KeepSent > 0 {
+		c.Outbox.Hooks.Write = namingExchange(c.Exchange, c.Outbox.Hooks.Write)
+	}
 
 	r := &c.Router
 	r.Concurrency = cmp.Or(c.Concurrency, r.Concurrency)

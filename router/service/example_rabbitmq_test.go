@@ -6,8 +6,6 @@ import (
 	"log"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -23,31 +21,27 @@ func ExampleOpen_rabbitMQ() {
 	defer app.Close()
 }
 
-// All topics are routing keys of the topic exchange "events". A handler's topic may be a pattern, such as "orders.*".
-func ExampleConfig_topicExchange() {
-	config := service.Config{Name: "stock", Router: router.Config{Topics: rabbit.TopicExchange("events", "stock")}}
+// The service reads one queue, "stock", which is bound to the exchange "events" with the routing keys of its handlers.
+func ExampleConfig_exchange() {
+	config := service.Config{Name: "stock", Exchange: "events", Migrate: true}
 	app, shop := openShop(config) // service.Open, on SQLite and service.InProcess
-	defer shop.close()
-
-	service.Handle(app, service.Topic[Order]{Name: "orders.*"}, printing[Order]("orders.* got"), service.Options{})
-
-	shop.deliver("orders.paid", "e-1", `{"id":"o-1","item":"lamp"}`)
-	shop.deliver("orders.cancelled", "e-2", `{"id":"o-2","item":"desk"}`)
-	// Output:
-	// orders.* got {ID:o-1 Item:lamp}
-	// orders.* got {ID:o-2 Item:desk}
-}
-
-// The existing queue "stock" is bound with two routing keys, and each key has its own handler.
-func ExampleTopic_routingKeys() {
-	app, shop := openShop(service.Config{Name: "stock", NoDeclare: true})
 	defer shop.close()
 	reserve := printing[OrderEvent]("reserve")
 	ship := printing[OrderEvent]("ship")
 
-	placed := service.Topic[OrderEvent]{Name: "stock", Type: "order.placed", TypeFrom: "header:amqp-routing-key"}
-	paid := service.Topic[OrderEvent]{Name: "stock", Type: "order.paid", TypeFrom: "header:amqp-routing-key"}
-	options := service.Options{Key: "join(header:amqp-routing-key, json:/order)", Lane: "json:/order"}
+	placed := service.Topic[OrderEvent]{Name: "order.placed"}
+	paid := service.Topic[OrderEvent]{Name: "order.paid"}
+	options := service.Options{
+		Key:  "join(json:/order, header:amqp-routing-key)", // identifies one event
+		Lane: "json:/order",                                // the events with one value stay in order
+	}
 	service.Handle(app, placed, reserve, options)
 	service.Handle(app, paid, ship, options)
+
+	shop.deliver("order.placed", "e-1", `{"order":"1234"}`)
+	shop.deliver("order.placed", "e-2", `{"order":"1234"}`) // a duplicate
+	shop.deliver("order.paid", "e-3", `{"order":"1234"}`)
+	// Output:
+	// reserve {Order:1234 State:}
+	// ship {Order:1234 State:}
 }

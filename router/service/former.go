@@ -24,7 +24,7 @@ func (a *App) checkOtherServices(known registry, added []route) error {
 	seen := map[string]bool{a.config.Name: true}
 	for _, r := range added {
 		for _, c := range known.consumers {
-			if seen[c.Service] || slices.Contains(a.config.Alongside, c.Service) || !a.mayReplace(known, c, r.Topic) {
+			if seen[c.Service] || slices.Contains(a.config.Alongside, c.Service) || !a.mayReplaceFor(known, c, r) {
 				continue
 			}
 
@@ -112,6 +112,15 @@ func (a *App) checkFormerHandlers(ctx context.Context, known registry, added []r
 		"set its former name as its Consumer in Config.Handlers; if none was renamed, add %[2]q to Config.Alongside, "+
 		"or retire each removed one with sekali inbox retire",
 		a.queuesOf(added), unhandled)
+}
+
+// mayReplaceFor is mayReplace for all that a route reads.
+func (a *App) mayReplaceFor(known registry, c inbox.Consumer, r route) bool {
+	hasRead := func(topic string) bool {
+		return slices.Contains(known.bindings[c.Name], topic) || a.hasReadBinding(known, c, a.config.routeOf(topic))
+	}
+
+	return a.mayReplace(known, c, r.Topic) || slices.ContainsFunc(r.Bound, hasRead)
 }
 
 // mayReplace reports whether a new consumer of a topic could be the successor of c, because that has read the topic.

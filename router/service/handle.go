@@ -90,8 +90,9 @@ type route struct {
 // Handle sets the handler of a topic. What fn writes and publishes with its context takes effect once for each key.
 // After an error, that is rolled back and retried. A body that cannot be decoded becomes a dead letter.
 //
-// Topics with one Name and different Types can each have a handler. These share a queue, its claims and its ordering,
-// so their Options must agree, except for Middleware, Fingerprint and the func of KeyBy.
+// With [Config.Exchange], all handlers of Handle share a queue. Without it, Topics with one Name and different Types do.
+// Such handlers also share their claims and their ordering, so their Options must agree, except for Middleware, Fingerprint
+// and the func of KeyBy.
 //
 // [App.Run] reports wrong arguments. Handle panics if Run was called already.
 func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) error, o Options) {
@@ -240,11 +241,16 @@ func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, r
 	h.shape = topic.shape()
 	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)
 
-	var keyErr error
-	h.key, keyErr = o.keyOf()
-
 	r.Topic = topic.Name
-	if err := cmp.Or(a.checkRoute(r, o, isNil), keyErr, typeErr, a.addRoute(r, h, o)); err != nil {
+	routeErr := a.checkRoute(r, o, isNil)
+	if routeErr == nil && a.config.Exchange != "" {
+		routeErr = a.config.bind(&r, h, topic.Type != "" || topic.TypeFrom != "")
+	}
+
+	var keyErr error
+	h.key, keyErr = o.keyOf(r.queue.shared)
+
+	if err := cmp.Or(routeErr, keyErr, typeErr, a.addRoute(r, h, o)); err != nil {
 		return fmt.Errorf("handle %q: %w", topic.Name, err)
 	}
 
@@ -253,7 +259,7 @@ func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, r
 
 // newHandler returns a handler that knows only which type of message it takes. It is not nil after an error.
 func (t Topic[T]) newHandler() (h *handler, err error) {
-	h = &handler{optional: t.Type == ""}
+	h = &handler{topic: t.Name, optional: t.Type == ""}
 	h.Type = t.declaredType()
 	h.envelope, _ = t.codec().(typeReader)
 	h.typeFrom, err = t.typeRule()
@@ -297,6 +303,9 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 	a.releases.Set(a.broker.Queue(r.Topic), a.withReading(r.queue.handlersOfRelease(), r.queue.options))
 
 	r.Handlers = append(r.Handlers, &h.Handler)
+	if a.config.Exchange != "" {
+		r.Bound = append(r.Bound, h.binding.String())
+	}
 	r.Config.Tombstones = r.queue.tombstones != nil
 	r.Config.IgnoreTombstones = r.Config.IgnoreTombstones || o.IgnoreTombstones
 	r.Config.MaxDelay, r.Config.Selector = o.MaxDelay, o.Selector

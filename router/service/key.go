@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -14,23 +15,44 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // KeyBy returns a rule for Options.KeyFunc that takes the idempotency key from the decoded value. Build a key of several
 // parts with inbox.FrameKey. If the topic has a Type, the key begins with it, so the types of a queue need not differ in
-// their IDs. A Type that is renamed is a new one.
+// their IDs. A Type that is renamed is a new one. On the shared queue of Config.Exchange, the type is the routing key.
 //
 // The database records the name. If you change f so that it returns other keys, change the name.
 func (t Topic[T]) KeyBy(name string, f func(v T) string) inbox.Key {
-	kind := t.declaredType()
 	if name == "" || f == nil {
 		return inbox.KeyFunc(name, nil) // Run reports it
 	}
+
+	const byType = " by type"
+	kind := t.declaredType()
+	ownName := name
 	if kind != "" {
-		name += " by type"
+		ownName += byType
+	}
+	own := t.keyFunc(ownName, f, func(inbox.Message) string { return kind })
+	if inbox.CheckKey(own) != nil {
+		return own // Run reports it
 	}
 
+	routingKey := func(m inbox.Message) string { return headerText(m, wire.MetadataRoutingKey) }
+
+	return topicKey{Key: own, onSharedQueue: t.keyFunc(name+byType, f, routingKey)}
+}
+
+// topicKey is a rule of KeyBy, which is made before the handler's queue is known.
+type topicKey struct {
+	inbox.Key
+
+	onSharedQueue inbox.Key
+}
+
+func (t Topic[T]) keyFunc(name string, f func(v T) string, typeOf func(inbox.Message) string) inbox.Key {
 	return inbox.KeyFunc(name, func(m inbox.Message) (string, error) {
 		v, err := t.decode(forCodec(m))
 		if err != nil {
@@ -38,6 +60,7 @@ func (t Topic[T]) KeyBy(name string, f func(v T) string) inbox.Key {
 		}
 
 		key := f(v)
+		kind := typeOf(m)
 		if kind == "" || strings.TrimSpace(key) == "" {
 			return key, nil
 		}
@@ -95,12 +118,15 @@ func hiddenField(v any) (name string) {
 }
 
 // keyOf returns the rule that the options name, or nil.
-func (o Options) keyOf() (inbox.Key, error) {
+func (o Options) keyOf(onSharedQueue bool) (inbox.Key, error) {
+	byTopic, isKeyBy := o.KeyFunc.(topicKey)
 	switch {
 	case o.Key != "" && o.KeyFunc != nil:
 		return nil, errors.New("Key and KeyFunc: set only one of them")
 	case o.Key != "":
 		return inbox.ParseKey(o.Key)
+	case isKeyBy && onSharedQueue:
+		return byTopic.onSharedQueue, nil
 	}
 
 	return o.KeyFunc, inbox.CheckKey(o.KeyFunc)
@@ -119,7 +145,13 @@ var (
 )
 
 // TypeFrom implements letter.TypedRule.
-func (k keyByType) TypeFrom() inbox.Key { return k.queue.handlers[0].typeFrom }
+func (k keyByType) TypeFrom() inbox.Key {
+	if k.queue.hasSeveralExchanges() {
+		return wholeRouteRule
+	}
+
+	return k.queue.handlers[0].typeFrom
+}
 
 // KeyFor implements identity.KeyChooser.
 func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
@@ -170,17 +202,17 @@ var _ stack.Fingerprinter = (*queue)(nil)
 
 // Fingerprint implements router.Fingerprinter. The router calls TryFingerprint in its place.
 func (q *queue) Fingerprint(msg *message.Message) []byte {
-	fingerprint, _ := q.TryFingerprint(msg)
+	fingerprint, _ := q.TryFingerprint(msg, msg)
 	return fingerprint
 }
 
 // TryFingerprint implements stack.Fingerprinter. It covers the content, and the type unless that is in the route.
-func (q *queue) TryFingerprint(msg *message.Message) ([]byte, error) {
+func (q *queue) TryFingerprint(received, msg *message.Message) ([]byte, error) {
 	var h *handler
-	kind, err := q.typeOf(viewOf(msg))
-	if err == nil || !q.typed() {
-		h, _ = q.handlerOf(kind)
+	if kind, err := q.typeOf(viewOf(received)); err == nil || !q.typed() {
+		h = q.find(kind)
 	}
+	kind, _ := q.declaredTypeOf(viewOf(msg))
 
 	content, err := q.content(h, msg)
 	if err != nil {
@@ -188,6 +220,12 @@ func (q *queue) TryFingerprint(msg *message.Message) ([]byte, error) {
 	}
 
 	return inbox.Fingerprint(fmt.Appendf(nil, "%q%s", kind, content)), nil
+}
+
+// HashesOnlyBody implements stack.Fingerprinter. The type of a message on the shared queue is in its route.
+func (q *queue) HashesOnlyBody() bool {
+	hasOwn := func(h *handler) bool { return h.fingerprint != nil }
+	return q.shared && q.fallback == nil && !slices.ContainsFunc(q.handlers, hasOwn)
 }
 
 // content returns what the handler's Fingerprint chooses, or else that of the Config, or else a hash of the body.

@@ -1,8 +1,11 @@
 package service
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -97,4 +100,33 @@ func (a *App) laneAlternative() string {
 	}
 
 	return "this transport cannot give a queue to one instance at a time: remove Lane, number the messages, and set Options.Order"
+}
+
+// reportSplitLanes warns of queues that have the same lane rule. The events of one order may then be split between them,
+// and overtake each other. But the queues may just as well be independent, so the start goes on.
+func (a *App) reportSplitLanes(ctx context.Context) {
+	byRule := make(map[string][]route)
+	for _, r := range a.routes {
+		if r.queue.lane != nil && r.queue.options.Lane != WholeQueue && r.Single != nil {
+			rule := r.queue.lane.String()
+			byRule[rule] = append(byRule[rule], r)
+		}
+	}
+
+	for _, rule := range slices.Sorted(maps.Keys(byRule)) {
+		routes := byRule[rule]
+		readsOtherTopics := func(r route) bool {
+			return !a.hostsRouter() || !slices.Equal(r.queue.watermillTopics, routes[0].queue.watermillTopics)
+		}
+		if !slices.ContainsFunc(routes[1:], readsOtherTopics) {
+			continue
+		}
+
+		oneQueue := "set Config.Exchange, and make each Topic's Name a routing key"
+		if a.hostsRouter() {
+			oneQueue = "bind one queue to all these topics, and give it one handler"
+		}
+		a.config.Logger.WarnContext(ctx, "a lane keeps the order within one queue, so the messages of these queues can "+
+			"overtake each other; if they belong together, "+oneQueue, "lane", rule, "queues", a.queuesOf(routes))
+	}
 }

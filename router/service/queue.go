@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
@@ -31,6 +32,7 @@ type queue struct {
 	propagate  []string
 	fallback   func(msg *message.Message) []byte // the fingerprint of Config.Router.Stack, or nil
 
+	shared            bool // it is the queue of Config.Exchange, where the route of a message chooses its handler
 	calls             bool // its handler makes a call
 	ignoresTombstones bool // a handler or Config.Router.Stack has IgnoreTombstones
 
@@ -46,6 +48,8 @@ type queue struct {
 type handler struct {
 	assembly.Handler
 
+	topic    string     // the Name of its Topic
+	binding  wire.Route // only with Config.Exchange
 	optional bool       // only Topic.Metadata declares the Type, so a message need not have it
 	empty    bool       // its value has no data, as struct{}
 	shape    string     // see shapeDigest
@@ -73,8 +77,11 @@ func (q *queue) add(h *handler, o Options) error {
 
 	first, shared := q.handlers[0], q.options
 	sameOrder := o.Order == shared.Order || o.Order != nil && shared.Order != nil && *o.Order == *shared.Order
+	isTaken := slices.ContainsFunc(q.handlers, func(other *handler) bool { return other.Type == h.Type })
 	switch {
-	case slices.ContainsFunc(q.handlers, func(other *handler) bool { return other.Type == h.Type }):
+	case isTaken && q.shared:
+		return errors.New("the routing key already has a handler: call both functions from one")
+	case isTaken:
 		return errors.New("the topic already has a handler: call both functions from one, or give each Topic its own Type")
 	case ruleText(h.typeFrom) != ruleText(first.typeFrom):
 		return errors.New("its handlers share a queue: give their Topics the same TypeFrom")
@@ -111,6 +118,15 @@ func (q *queue) typed() bool { return len(q.handlers) > 1 || q.handlers[0].Type 
 
 // typeOf returns "" for a message without a type.
 func (q *queue) typeOf(m inbox.Message) (string, error) {
+	if q.shared {
+		return q.typeByRoute(m), nil
+	}
+
+	return q.declaredTypeOf(m)
+}
+
+// declaredTypeOf reads the type from the place that the Topics name.
+func (q *queue) declaredTypeOf(m inbox.Message) (string, error) {
 	if rule := q.handlers[0].typeFrom; rule != nil {
 		return q.typeBy(rule, m)
 	}
@@ -178,13 +194,16 @@ func (q *queue) handlerOf(kind string) (*handler, error) {
 	}
 
 	switch {
+	case q.ignores(kind):
+		q.noteIgnored(kind)
+		return nil, inbox.Skip
+	case q.shared:
+		return nil, unfit(fmt.Errorf("the message has the routing key %.200q, and the handlers of queue %q take %q: add a "+
+			"handler for it, remove its binding from the queue, or set Options.IgnoreOtherTypes", kind, q.topic, q.kinds()))
 	case kind == "":
 		return nil, unfit(fmt.Errorf("the message has no type in %s, and the handlers of %q take %q: send the "+
 			"type, set Topic.TypeFrom, or add a handler whose Topic has no Type",
 			cmp.Or(ruleText(q.handlers[0].typeFrom), typePlaces), q.topic, q.kinds()))
-	case q.ignores(kind):
-		q.noteIgnored(kind)
-		return nil, inbox.Skip
 	}
 
 	return nil, unfit(fmt.Errorf("the message has the type %.200q, and the handlers of %q take %q: add a "+
@@ -261,7 +280,7 @@ func (q *queue) enter(ctx context.Context, h *handler) func(ctx context.Context,
 	}
 
 	return func(ctx context.Context, msgs []*message.Message) error {
-		began, err := h.middleware.run(ctx, Incoming{Topic: q.topic, Messages: msgs}, func(ctx context.Context) error {
+		began, err := h.middleware.run(ctx, Incoming{Topic: cmp.Or(h.topic, q.topic), Messages: msgs}, func(ctx context.Context) error {
 			return h.Run(ctx, msgs)
 		})
 		if q.calls && !began {

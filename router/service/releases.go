@@ -60,11 +60,27 @@ func (q *queue) handlersOfRelease() releases.Handlers {
 	for _, h := range q.handlers {
 		all[releases.Type(h.Type)] = h.shape
 	}
+	if q.shared {
+		q.addBindings(all)
+	}
 	if h := q.find(""); h != nil {
 		all[releases.Type("")] = h.shape
 	}
 
 	return all
+}
+
+// addBindings adds the subjects under which a release without a binding looks for it. That release knows only the routing
+// key of a message, so it finds a pattern only as a handler that may take any type.
+func (q *queue) addBindings(all releases.Handlers) {
+	for _, h := range q.handlers {
+		if h.binding.IsPattern() {
+			all[releases.AnyType] += h.Type + " "
+			continue
+		}
+		key := releases.Type(h.binding.Key)
+		all[key] = cmp.Or(all[key], h.shape)
+	}
 }
 
 // dispatcher tells package settle which messages a queue has no handler for.

@@ -66,6 +66,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		Collectors:   a.collectors,
 		CollectFirst: a.transport.CollectFirst,
 		Subscribed: func(ctx context.Context) {
+			a.recordBindings(ctx)
 			a.reportRisks(ctx)
 			a.startJobs(work)
 		},
@@ -95,6 +96,7 @@ func (a *App) reportRisks(ctx context.Context) {
 	a.reportStranded(ctx)
 	a.reportStandbyRetries(ctx)
 	a.reportEarlyEvents(ctx)
+	a.reportSplitLanes(ctx)
 	a.reportForeignLetters(ctx)
 }
 

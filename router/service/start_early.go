@@ -3,8 +3,11 @@ package service
 import (
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // reportEarlyEvents names the new consumers that may have missed events of their own instance. Call it when the queues exist.
@@ -13,23 +16,23 @@ import (
 // outbox. If a topic has other queues, the broker confirms its events, although the new queue is not bound yet.
 func (a *App) reportEarlyEvents(ctx context.Context) {
 	written := outboxlink.Of(a.outbox).Written.Swap(nil).Take()
-	sharesTopics := a.hostsRouter() || a.config.PubSub
-	if !sharesTopics {
-		return
-	}
-
-	for _, r := range a.addedRoutes {
-		topics := []string{r.Topic}
-		if a.hostsRouter() {
-			topics = r.queue.watermillTopics
-		}
-
-		for _, topic := range topics {
-			if written[topic] {
+	report := func(queue string, reads wire.Subscribed) {
+		for _, topic := range slices.Sorted(maps.Keys(written)) {
+			if reads.MayRead(topic) {
 				a.warnOperators(ctx, fmt.Sprintf("this instance published to topic %q before the queue of its new consumer "+
 					"existed, so that consumer may have missed those events: check its first effects, and publish only "+
-					"after Start has returned", topic), []string{a.broker.Queue(r.Topic)})
+					"after Start has returned", topic), []string{queue})
 			}
+		}
+	}
+
+	report(a.config.Queue, a.addedBindings)
+	for _, r := range a.addedRoutes {
+		switch {
+		case a.hostsRouter():
+			report(a.broker.Queue(r.Topic), r.queue.watermillTopics)
+		case a.config.PubSub || a.config.Exchange != "":
+			report(a.broker.Queue(r.Topic), r.Topics())
 		}
 	}
 }

@@ -25,7 +25,7 @@ import (
 
 // Topic is a named stream of values of one type.
 type Topic[T any] struct {
-	// Name of the topic. Config.Router.Topics maps it to an exchange and a queue. Required.
+	// Name of the topic: a queue, or with Config.Exchange a routing key. Required.
 	Name string
 	// Type tells this Topic's messages from others with the same Name. It is published as the AMQP property or JMSType,
 	// and a handler gets only messages that have it. Defaults to rabbit.MetadataType in Metadata; without both, a topic's
@@ -77,6 +77,9 @@ func (t Topic[T]) Publish(ctx context.Context, app *App, v T) error {
 func (t Topic[T]) publishable(ctx context.Context, app *App, method string, v T) (*message.Message, error) {
 	if t.Name == "" {
 		return nil, errors.New("publish: the topic has no Name: set it")
+	}
+	if err := app.checkRoutable(t.Name, t.Type, t.TypeFrom); err != nil {
+		return nil, err
 	}
 	if err := checkScope(ctx, "publish", t.Name); err != nil {
 		return nil, app.refuseWrite(method, err)

@@ -161,7 +161,7 @@ func (d *delivery) Fingerprint() ([]byte, error) {
 
 	msg := withoutRoute(d.msg, d.in, d.handler.gate.On())
 	if d.stack != nil && d.stack.config.Fingerprinter != nil {
-		return d.stack.config.Fingerprinter.TryFingerprint(msg)
+		return d.stack.config.Fingerprinter.TryFingerprint(d.msg, msg)
 	}
 	return d.config.Fingerprint(msg), nil
 }
@@ -191,7 +191,13 @@ func withoutRoute(msg *message.Message, in *inbound.Delivery, keepsSent bool) *m
 }
 
 // CustomFingerprint implements settle.Message.
-func (d *delivery) CustomFingerprint() bool { return d.config.Fingerprint != nil }
+func (d *delivery) CustomFingerprint() bool {
+	if d.stack != nil && d.stack.config.Fingerprinter != nil {
+		return !d.stack.config.Fingerprinter.HashesOnlyBody()
+	}
+
+	return d.config.Fingerprint != nil
+}
 
 // Delay implements settle.Message.
 func (d *delivery) Delay(ctx context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {

@@ -62,7 +62,11 @@ type Delayer interface {
 // Fingerprinter is a Config.Fingerprint that can fail. After an error, nothing is claimed: a substitute would be stored, and
 // would make each later copy a conflict.
 type Fingerprinter interface {
-	TryFingerprint(msg *message.Message) ([]byte, error)
+	// TryFingerprint hashes content, which is the received message without its route.
+	TryFingerprint(received, content *message.Message) ([]byte, error)
+	// HashesOnlyBody reports that messages with equal bodies are copies, as they are without a Fingerprinter. Tools that
+	// lack the Fingerprinter can then compare a message with a claim.
+	HashesOnlyBody() bool
 }
 
 func (c Options) withDefaults() (Options, error) {

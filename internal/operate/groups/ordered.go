@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -64,6 +65,9 @@ func OrderedIn(ctx context.Context, s *system.System, d system.Database) (all []
 		for _, sub := range subscriptions {
 			if slices.Contains(o.names(), sub.Consumer) {
 				o.Topics = append(o.Topics, sub.Topic)
+				if key := wire.ParseRoute(sub.Topic, "").Key; key != sub.Topic { // its producer may not name the exchange
+					o.Topics = append(o.Topics, key)
+				}
 			}
 		}
 		all = append(all, o)

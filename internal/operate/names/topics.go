@@ -21,7 +21,7 @@ func MistypedTopic(ctx context.Context, s *system.System, label, typed string, n
 
 	known, complete := queues.KnownTopics(ctx, s)
 	known = slices.DeleteFunc(known, func(topic string) bool { return slices.Contains(notMeant, topic) })
-	isKnown := slices.ContainsFunc(known, func(pattern string) bool { return wire.Matches(pattern, typed) })
+	isKnown := slices.ContainsFunc(known, func(pattern string) bool { return wire.MayRead(pattern, typed) })
 	if isKnown || !complete || !input.IsTypo(typed, known) {
 		return nil
 	}

@@ -232,7 +232,7 @@ func KnownTopics(ctx context.Context, s *system.System) (known []string, complet
 type topics []string
 
 func (t topics) has(topic string) bool {
-	return slices.ContainsFunc(t, func(pattern string) bool { return wire.Matches(pattern, topic) })
+	return slices.ContainsFunc(t, func(pattern string) bool { return wire.MayRead(pattern, topic) })
 }
 
 // isOne reports whether all are spellings of the first topic.

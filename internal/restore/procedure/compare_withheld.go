@@ -67,6 +67,17 @@ func newWithheldRound(config Config, receivers []examined, logs map[*database]de
 	return w
 }
 
+// hasUndecided reports whether an undecided event of a database matches a guarded topic, which may be a pattern.
+func (w *withheldRound) hasUndecided(d *database, guarded string) bool {
+	for at := range w.undecided {
+		if at.database == d.Name && wire.MayRead(guarded, at.topic) {
+			return true
+		}
+	}
+
+	return false
+}
+
 // decideDatabase decides a database's withheld events, and ends the guard of each topic that needs none any more.
 func (w *withheldRound) decideDatabase(ctx context.Context, s step, d *database, timersLeft bool) error {
 	position := recovery.SentFilter{Bodies: true} // eachPage advances it, so no event is decided twice
@@ -82,7 +93,7 @@ func (w *withheldRound) decideDatabase(ctx context.Context, s step, d *database,
 	free := filter(guarded, func(name string) bool {
 		topic := guardedTopic{
 			name:         name,
-			hasUndecided: w.undecided[databaseTopic{d.Name, name}] != nil,
+			hasUndecided: w.hasUndecided(d, name),
 			resumed:      d.restore.Phase == recovery.Done,
 			timersLeft:   timersLeft,
 		}
@@ -147,7 +158,7 @@ func (w *withheldRound) reliesOnLanes(m recovery.Sent) bool {
 	return slices.ContainsFunc(w.protected, func(r examined) bool {
 		inRecordLane := keyed && r.Traits.DatabaseQueues && !r.Traits.VirtualHosts // RabbitMQ ignores the record key
 		inLane := r.Traits.OpaquePubSubs || r.HasKeyLanes() || inRecordLane
-		return inLane && r.Ordered == nil && slices.Contains(r.Topics, m.Topic)
+		return inLane && r.Ordered == nil && r.MayRead(m.Topic)
 	})
 }
 

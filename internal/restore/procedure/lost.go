@@ -98,7 +98,7 @@ func describeWithheld(result compared) findings {
 			strings.Join(slices.Sorted(maps.Keys(u.atRisk)), ", "), howToDecide(at.database))
 
 		for _, r := range result.receivers {
-			if (r.intact || u.atRisk[r.Consumer]) && r.Ordered != nil && slices.Contains(r.Topics, at.topic) {
+			if (r.intact || u.atRisk[r.Consumer]) && r.Ordered != nil && r.MayRead(at.topic) {
 				text = advice.Textf("%s Newer messages of their groups wait in %s: see %s.",
 					text, r.Consumer, advice.OrderList.In(r.Database))
 			}

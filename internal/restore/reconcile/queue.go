@@ -197,7 +197,7 @@ func (q *queueState) sentAfter(ctx context.Context, after cursor) (n int, err er
 		}
 		for _, m := range page {
 			after[p] = m.ID
-			if q.reaches(m.Broker) {
+			if q.gets(m) && q.reaches(m.Broker) {
 				n++
 			}
 		}

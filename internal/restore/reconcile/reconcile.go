@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"hash/maphash"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // ErrNotKept means that no database shows a sign of KeepSent.
@@ -245,13 +247,18 @@ func (c *Comparison) conclude(q *queueState) {
 // noteTopics says what the first pass has not found, or has left out.
 func (c *Comparison) noteTopics() {
 	for _, topic := range c.Topics {
-		switch elsewhere := c.elsewhere[topic]; {
-		case elsewhere != nil:
+		matches := func(sent string) bool { return wire.MayRead(topic, sent) }
+		elsewhere := slices.Sorted(maps.Keys(c.elsewhere))
+		if i := slices.IndexFunc(elsewhere, matches); i >= 0 {
+			producer := c.elsewhere[elsewhere[i]].name
 			c.Notef("%s has sent %q to another broker than %q, which is left out: if the consumer has moved, see %s",
-				elsewhere.name, topic, c.Broker, advice.Reconcile.With(c.Consumer).Flag("--from=", elsewhere.name))
-		case !c.seen[topic] && c.Selection.Newest == 0:
+				producer, elsewhere[i], c.Broker, advice.Reconcile.With(c.Consumer).Flag("--from=", producer))
+			continue
+		}
+
+		if c.Selection.Newest == 0 && !slices.ContainsFunc(slices.Collect(maps.Keys(c.seen)), matches) {
 			c.Notef("no given database has sent %q in this period: if it had messages, give its producer's database, "+
-				"and set KeepSent there; for a pattern, name the topics with --topic", topic)
+				"and set KeepSent there", topic)
 		}
 	}
 

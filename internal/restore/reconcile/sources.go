@@ -76,7 +76,13 @@ func (e *evidence) add(c *Comparison, m *Kept) {
 	if !slices.Contains(e.sources, source) {
 		e.sources = append(e.sources, source)
 	}
-	if !c.hidesRoute(m.Broker) || m.State == Expired {
+	if !c.needsProof(m.Sent) {
+		if m.Message.Metadata[wire.HeaderSendExchange] != "" { // it vouches for the source's events that lack the header
+			e.counts[outcome{source: source, received: true}]++
+		}
+		return
+	}
+	if m.State == Expired {
 		return
 	}
 
@@ -123,7 +129,10 @@ func (c *Comparison) findUnproven(ctx context.Context) ([]Source, error) {
 	}
 
 	// The only source of a topic counts, unless the consumer gets its messages from somewhere else.
-	sole := func(s Source) bool { return !e.hasRival(s) && !c.evidence.hasRival(s) }
+	// A source that matches only a pattern or a binding's key may well use another exchange.
+	sole := func(s Source) bool {
+		return slices.Contains(c.Topics, s.Topic) && !e.hasRival(s) && !c.evidence.hasRival(s)
+	}
 	if len(c.Selection.From) == 0 && slices.ContainsFunc(doubted, sole) {
 		stats, err := c.Site.Inbox.Stats(ctx, c.Consumer)
 		if err != nil || stats.Claims > 0 {
@@ -175,7 +184,7 @@ func (c *Comparison) leavesOut(m *Kept) bool {
 // Doubts reports whether the consumer may not be meant to get an event that a database has published after Compare.
 func (c *Comparison) Doubts(producer string, m *Kept) bool {
 	source := sourceOf(producer, m.Sent)
-	hidden := c.hidesRoute(m.Broker) || source.Publisher != ""
+	hidden := c.needsProof(m.Sent) || source.Publisher != ""
 
 	switch {
 	case !hidden || c.Selection.AllSources || c.evidence == nil:
@@ -189,7 +198,7 @@ func (c *Comparison) Doubts(producer string, m *Kept) bool {
 
 func (c *Comparison) noteUnproven() {
 	for _, s := range c.Unproven {
-		c.Notef("it has never received %s, which may go to another broker, and is left out: if it reads that, see %s",
+		c.Notef("it has never received %s, which may go to another broker or exchange, and is left out: if it reads that, see %s",
 			s.String(), advice.Reconcile.With(c.Consumer).Flag("--from=", s.From()))
 	}
 }

@@ -75,9 +75,12 @@ func (sc *Scope) TopicsUntil(ctx context.Context, until time.Time) (all []KeptTo
 	return all, nil
 }
 
+// MayRead reports whether a topic matches one of the consumer's names, routing keys or patterns.
+func (c *Comparison) MayRead(topic string) bool { return wire.Subscribed(c.Topics).MayRead(topic) }
+
 // Reads reports whether the consumer gets the messages of a topic.
 func (c *Comparison) Reads(t recovery.SentTopic) bool {
-	return slices.Contains(c.Topics, t.Topic) && c.reaches(t.Broker)
+	return c.MayRead(t.Topic) && c.reaches(t.Broker)
 }
 
 // MovedFrom reports that a former queue of the consumer would have got a topic that its present one does not.

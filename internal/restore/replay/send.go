@@ -146,6 +146,10 @@ func (r *Plan) publish(ctx context.Context, msgs []*reconcile.Kept, pace *Pace) 
 	copies := make([]*message.Message, len(msgs))
 	for i, m := range msgs {
 		copies[i] = m.Replayed(r.Queue)
+		if route, known := r.RouteOf(m.Sent); known {
+			copies[i].Metadata[wire.HeaderExchange] = route.Exchange
+			copies[i].Metadata[wire.HeaderRoutingKey] = route.Key
+		}
 		if r.Subscription == nil {
 			r.prepareDirect(copies[i])
 		}

@@ -2,10 +2,11 @@ package recovery
 
 import (
 	"context"
-	"net/url"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -27,13 +28,20 @@ func (s *Store) Relaying(ctx context.Context) (yes bool, err error) {
 }
 
 // Unsent counts the rows for some topics that were written to the outbox until a time, and are still there.
-func (s *Store) Unsent(ctx context.Context, topics []string, until time.Time) (int64, error) {
-	stored := make([]string, len(topics))
-	for i, topic := range topics {
-		stored[i] = url.QueryEscape(topic)
-	}
+func (s *Store) Unsent(ctx context.Context, topics wire.Subscribed, until time.Time) (total int64, err error) {
+	err = s.DB.Read(ctx, func(q *sqldb.Tx) {
+		total = 0
+		q.Each(func(scan func(...any)) {
+			var topic string
+			var n int64
+			scan(&topic, &n)
+			if topics.MayRead(outboxrow.Decode(topic)) {
+				total += n
+			}
+		}, "SELECT topic, count(*) FROM sekali_outbox WHERE created_at <= ? GROUP BY topic", until)
+	})
 
-	return s.count(ctx, "SELECT count(*) FROM sekali_outbox WHERE topic IN ? AND created_at <= ?", stored, until)
+	return total, err
 }
 
 // Deferred counts the messages that arrived during a recovery, and are not back in their queues.

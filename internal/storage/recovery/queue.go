@@ -26,6 +26,9 @@ const (
 
 const eventID = "event_id"
 
+// replayedHeaders are the only headers of Sekali that a replayed message keeps.
+var replayedHeaders = []string{wire.HeaderExchange, wire.HeaderRoutingKey, wire.HeaderExpiration, wire.HeaderKey}
+
 // Replayed returns the message that a replay publishes to a queue, with ToQueue or with a broker's ToQueues. queue is
 // the broker's name for it, without a virtual host.
 func (m Sent) Replayed(queue string) *message.Message {
@@ -41,7 +44,7 @@ func replayed(queue string, sent *message.Message) *message.Message {
 	msg := sent.Copy()
 	wire.AsRecord(msg.Metadata)
 	maps.DeleteFunc(msg.Metadata, func(name, _ string) bool {
-		return wire.Ours(name) && name != wire.HeaderRoutingKey && name != wire.HeaderExpiration && name != wire.HeaderKey
+		return wire.Ours(name) && !slices.Contains(replayedHeaders, name)
 	})
 	if ms := sent.Metadata[wire.HeaderSendExpiration]; ms != "" { // the handler sees it, and the broker does not
 		msg.Metadata[wire.HeaderExpiration] = ms

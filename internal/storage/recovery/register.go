@@ -196,6 +196,17 @@ func (l *Link) Subscribe(ctx context.Context, consumer, broker, topic string, on
 	return nil
 }
 
+// NoteQueueName makes Subscribe ignore a name. The messages of a bound queue show it in place of their topics.
+func (l *Link) NoteQueueName(consumer, name string) {
+	if !l.On() {
+		return
+	}
+	found, _ := l.consumers.Load(consumer)
+	if c, ok := found.(*registered); ok {
+		c.topics.Store(name, true)
+	}
+}
+
 func (s *Store) subscribe(ctx context.Context, sub Subscription, only bool) error {
 	const table, own = "sekali_subscriptions", " WHERE consumer = ? AND topic "
 

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -42,6 +43,7 @@ type Sent struct {
 
 // SentFilter selects sent messages. The zero value selects all.
 type SentFilter struct {
+	// Topics select the messages that they may read, see wire.Subscribed.
 	Topics []string
 	// Since is inclusive, and Until is exclusive.
 	Since, Until time.Time
@@ -55,7 +57,7 @@ type SentFilter struct {
 
 // SentPage returns the next messages, with rising ids. A page may be short anywhere, and is empty only at the end.
 func (s *Store) SentPage(ctx context.Context, f SentFilter) (page []Sent, err error) {
-	where, args := s.condition(f)
+	where := s.condition(f)
 	payload := "0, NULL"
 	if f.Bodies {
 		payload = fmt.Sprintf("length(payload), CASE WHEN length(payload) <= %d THEN payload END", smallPayload)
@@ -65,6 +67,11 @@ func (s *Store) SentPage(ctx context.Context, f SentFilter) (page []Sent, err er
 
 	var read func(q *sqldb.Tx, ids string) (more bool)
 	read = func(q *sqldb.Tx, ids string) (more bool) {
+		topics, args, found := s.topicCondition(q, ids, f.Topics)
+		if !found {
+			return true
+		}
+
 		var size int
 		large := make(map[int64]*message.Message)
 		q.Each(func(scan func(...any)) {
@@ -82,7 +89,7 @@ func (s *Store) SentPage(ctx context.Context, f SentFilter) (page []Sent, err er
 				large[m.ID] = m.Message
 			}
 			page, size = append(page, m), size+length+len(metadata)
-		}, query+" WHERE "+ids+where, args...)
+		}, query+" WHERE "+ids+topics+where, args...)
 
 		if s.load(q, large); len(large) > 0 && q.Err == nil { // erased or expired meanwhile
 			page = nil
@@ -133,7 +140,7 @@ type SentTopic struct {
 // Topics returns the topics of the messages that were sent since a time, which may be zero. It reads all of these.
 func (s *Store) Topics(ctx context.Context, since time.Time) ([]SentTopic, error) {
 	f := SentFilter{Since: since}
-	where, args := s.condition(f)
+	where := s.condition(f)
 	found := make(map[[2]string]SentTopic)
 
 	err := s.windows(ctx, f, func(q *sqldb.Tx, ids string) (more bool) {
@@ -150,7 +157,7 @@ func (s *Store) Topics(ctx context.Context, since time.Time) ([]SentTopic, error
 			}
 			found[key] = t
 		}, "SELECT topic, broker, count(*), "+q.Time("min(sent_at)")+", "+q.Time("max(sent_at)")+
-			" FROM "+s.sent()+" WHERE "+ids+where+" GROUP BY topic, broker", args...)
+			" FROM "+s.sent()+" WHERE "+ids+where+" GROUP BY topic, broker")
 
 		return true
 	})
@@ -166,14 +173,7 @@ func (s *Store) Topics(ctx context.Context, since time.Time) ([]SentTopic, error
 func (s *Store) sent() string { return cmp.Or(s.view, s.DB.Schema+"sekali_sent") }
 
 // condition continues one on ids. Its times are expressions, so that no planner leaves the primary key for their index.
-func (s *Store) condition(f SentFilter) (where string, args []any) {
-	if len(f.Topics) > 0 {
-		stored := make([]string, len(f.Topics))
-		for i, topic := range f.Topics {
-			stored[i] = url.QueryEscape(topic)
-		}
-		where, args = " AND topic IN ?", append(args, stored)
-	}
+func (s *Store) condition(f SentFilter) (where string) {
 	if !f.Since.IsZero() {
 		where += fmt.Sprintf(" AND %s >= %d", s.DB.Time("sent_at"), f.Since.UnixMicro())
 	}
@@ -181,7 +181,33 @@ func (s *Store) condition(f SentFilter) (where string, args []any) {
 		where += fmt.Sprintf(" AND %s < %d", s.DB.Time("sent_at"), f.Until.UnixMicro())
 	}
 
-	return where, args
+	return where
+}
+
+// topicCondition continues a condition on ids. SQL cannot apply a binding's pattern, so the topics of these rows are read
+// first if necessary. It returns false if none of them is subscribed.
+func (s *Store) topicCondition(q *sqldb.Tx, ids string, subscribed wire.Subscribed) (where string, args []any, found bool) {
+	if len(subscribed) == 0 {
+		return "", nil, true
+	}
+
+	var stored []string
+	if subscribed.ArePlain() {
+		var withExchange []string // "key%" begins "key%40exchange"
+		for _, topic := range subscribed {
+			stored = append(stored, url.QueryEscape(topic))
+			withExchange = append(withExchange, url.QueryEscape(topic)+"%")
+		}
+		return " AND (topic IN ? OR substr(topic, 1, instr(topic, '%40')) IN ?)", []any{stored, withExchange}, true
+	}
+
+	for _, topic := range sqldb.Column[string](q, "SELECT DISTINCT topic FROM "+s.sent()+" WHERE "+ids) {
+		if subscribed.MayRead(outboxrow.Decode(topic)) {
+			stored = append(stored, topic)
+		}
+	}
+
+	return " AND topic IN ?", []any{stored}, len(stored) > 0
 }
 
 // windows calls read with conditions on rising ranges of ids, each in a transaction of its own, until it returns false.

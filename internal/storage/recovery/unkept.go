@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -49,8 +50,15 @@ func (s *Store) NoteUnkept(q *sqldb.Tx, broker string, topics []string) {
 		today.AddDate(0, 0, -unkeptDays).Format(dayLayout))
 }
 
-// Unkept returns the recorded periods of a topic, oldest first.
+// Unkept returns the recorded periods of a subscribed topic, oldest first. Only digests of topics are recorded, so a
+// pattern has the periods of all topics.
 func (s *Store) Unkept(ctx context.Context, topic string) (all []Unkept, err error) {
+	route := wire.ParseRoute(topic, "")
+	byKey := "%" + nameDigest(route.Key)
+	if route.IsPattern() {
+		byKey = "2%" // the year tells these rows from marks
+	}
+
 	err = s.DB.Read(ctx, func(q *sqldb.Tx) {
 		all = nil
 		q.Each(func(scan func(...any)) {
@@ -58,7 +66,8 @@ func (s *Store) Unkept(ctx context.Context, topic string) (all []Unkept, err err
 			scan(&u.Broker, sqldb.Micros{Into: &u.Since}, sqldb.Micros{Into: &u.Until})
 			all = append(all, u)
 		}, "SELECT message_key, "+q.Time("noted_at")+", "+q.Time("retry_at")+
-			" FROM sekali_receipts WHERE consumer = '' AND event_id LIKE ? ORDER BY noted_at", "%"+nameDigest(topic))
+			" FROM sekali_receipts WHERE consumer = '' AND (event_id LIKE ? OR event_id LIKE ?) ORDER BY noted_at",
+			"%"+nameDigest(topic), byKey)
 	})
 
 	return all, err

@@ -102,7 +102,7 @@ func (a *App) receive(ctx context.Context, publish func(ctx context.Context, s S
 	for _, e := range sent {
 		routed := a.route(e)
 		if len(routed) == 0 {
-			return nil, fmt.Errorf("no handler gets the topic %q: check its Name, and Config.Router.Topics", e.Topic)
+			return nil, fmt.Errorf("no handler gets the topic %q: check its Name, and Config.Exchange or Router.Topics", e.Topic)
 		}
 		keepRoutingKey(sender.encoded, routed)
 		jobs = append(jobs, routed...)

@@ -27,6 +27,7 @@ type local struct {
 	unhandled once.Set[string] // topics that the log has
 	usesTable bool
 	lanes     sync.Map // port.KeyLanes, by queue
+	bindings  sync.Map // see Bind, by queue
 
 	mu     sync.Mutex
 	queues map[string]*localQueue
@@ -80,6 +81,32 @@ func (l *local) UseTable() []time.Duration {
 
 // SetKeyLanes implements port.KeyLaner. A queue has one reader here, so it needs no turn.
 func (l *local) SetKeyLanes(queue string, lanes port.KeyLanes) { l.lanes.Store(queue, lanes) }
+
+// Bind implements port.Binder.
+func (l *local) Bind(subscription string, topics []string) { l.bindings.Store(subscription, topics) }
+
+func (l *local) boundTo(queue string) []string {
+	found, _ := l.bindings.Load(queue)
+	if topics, ok := found.([]string); ok {
+		return topics
+	}
+
+	return []string{queue}
+}
+
+// withFirstRoute returns a replayed message with its route. Unless the replay has named an exchange, the message has its
+// topic in place of a routing key.
+func (l *local) withFirstRoute(queue string, msg *message.Message) *message.Message {
+	key := msg.Metadata[wire.HeaderRoutingKey]
+	exchange, routed := msg.Metadata[wire.HeaderExchange]
+	if !routed {
+		return cmp.Or(l.routes.Route(l.boundTo(queue), key, msg), msg)
+	}
+	msg.Metadata[wire.MetadataExchange] = exchange
+	msg.Metadata[wire.MetadataRoutingKey] = key
+
+	return msg
+}
 
 func (l *local) laneOf(queue string, msg *message.Message) string {
 	found, _ := l.lanes.Load(queue)
@@ -155,7 +182,7 @@ func (l *local) PublishEach(ctx context.Context, topic string, msgs ...*message.
 	for i, msg := range msgs {
 		o := offer{msg: msg.Copy(), route: topic}
 		if msg.Metadata[wire.HeaderReplay] != "" { // it gets the route of its first delivery
-			o.msg = cmp.Or(l.routes.Route(topic, msg.Metadata[wire.HeaderRoutingKey], msg), o.msg)
+			o.msg = l.withFirstRoute(topic, o.msg)
 		}
 		errs[i] = l.publish(ctx, topic, o)
 	}

@@ -36,14 +36,15 @@ func (r Routes) topics() Topics {
 	return r.Topics
 }
 
-// Route returns a copy of a published message as the subscriber of a topic would get it, or nil.
-func (r Routes) Route(subscribed, published string, msg *message.Message) *message.Message {
-	if !r.reaches(subscribed, published) {
+// Route returns a copy of a published message as a queue that is bound to some topics would get it, or nil.
+func (r Routes) Route(bound []string, published string, msg *message.Message) *message.Message {
+	if !slices.ContainsFunc(bound, func(subscribed string) bool { return r.reaches(subscribed, published) }) {
 		return nil
 	}
 
 	t, routed := r.topics(), msg.Copy()
 	wire.AsRecord(routed.Metadata)
+	delete(routed.Metadata, wire.HeaderSendExchange)
 	if exchange := t.Exchange(published); exchange != "" {
 		routed.Metadata.Set(wire.MetadataExchange, exchange)
 	}
@@ -78,9 +79,20 @@ func (r Routes) reaches(subscribed, published string) bool {
 const maxName = 255
 
 // Check refuses a subscription whose names RabbitMQ refuses.
-func (r Routes) Check(topic string) error {
+func (r Routes) Check(subscription string, bound []string) error {
+	for _, topic := range bound {
+		if err := r.checkBinding(r.topics().Queue(subscription), topic); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+func (r Routes) checkBinding(queue, topic string) error {
 	t := r.topics()
-	queue, exchange, kind := t.Queue(topic), t.Exchange(topic), t.ExchangeKind
+	exchange := t.Exchange(topic)
+	kind := t.ExchangeKind
 	knownKind := strings.HasPrefix(kind, "x-") || slices.Contains([]string{"", "direct", "fanout", "topic", "headers"}, kind)
 
 	switch {

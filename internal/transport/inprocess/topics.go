@@ -33,7 +33,7 @@ func (t topics) fanOut(ctx context.Context, topic string, msg *message.Message) 
 
 	delivered := false
 	for _, queue := range subscribed {
-		routed := t.routes.Route(queue, topic, msg)
+		routed := t.routes.Route(t.boundTo(queue), topic, msg)
 		if routed == nil && queue == topic { // a test feeds its handler so, whatever the producers in production use
 			routed = msg.Copy()
 			t.logOnce(ctx, slog.LevelWarn, topic, "on RabbitMQ, this topic would not reach its own handler: if it should, "+

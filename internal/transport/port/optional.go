@@ -67,6 +67,12 @@ type ConsumerSetter interface {
 	SetConsumer(queue string, consumer inbound.Consumer)
 }
 
+// Binder is the optional interface of a transport with exchanges.
+type Binder interface {
+	// Bind makes the queue of a subscription get these topics in place of its own. It is called before Declare.
+	Bind(subscription string, topics []string)
+}
+
 // OutageReporter is the optional interface of a transport with outages that must not make its instance unready.
 type OutageReporter interface {
 	// Outage does not wait for the broker. Call it every few seconds.

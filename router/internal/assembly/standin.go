@@ -72,7 +72,7 @@ func (s *StandIn) Check(routes []*Route) error {
 }
 
 func (s *StandIn) checkRoute(r Route) error {
-	if err := s.Bindings.Check(r.Topic); err != nil {
+	if err := s.Bindings.Check(r.Topic, r.Topics()); err != nil {
 		return err
 	}
 

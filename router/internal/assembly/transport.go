@@ -25,6 +25,8 @@ type Service struct {
 	// URLConfig has the service's name and logger, PubSub and NoDeclare.
 	broker.URLConfig
 
+	// Exchange is service.Config.Exchange, which Router.Topics has already.
+	Exchange string
 	// Concurrency is service.Config.Concurrency.
 	Concurrency int
 	// ConcurrencyOf returns the concurrency that a Watermill application has set for a consumer, or 0.
@@ -97,6 +99,15 @@ type Route struct {
 	Handlers []*Handler
 	// Lane is the rule of service.Options.Lane, or nil.
 	Lane inbox.Key
+}
+
+// Topics returns the topics that the route's queue gets.
+func (r Route) Topics() []string {
+	if r.Bound != nil {
+		return r.Bound
+	}
+
+	return []string{r.Topic}
 }
 
 // Handler is a user's func without its type parameters.

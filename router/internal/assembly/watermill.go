@@ -15,6 +15,10 @@ import (
 
 // OpenWatermill opens the transport of a Watermill application. Package servicetest applies its defaults and refusals, too.
 func OpenWatermill(s Service) (Transport, error) {
+	if s.Exchange != "" {
+		return Transport{}, errors.New("Exchange does not apply to service.Watermill: remove it, and set Exchange and " +
+			"QueueBind in the configuration of your subscribers")
+	}
 	if s.PubSub || s.NoDeclare {
 		return Transport{}, errors.New("PubSub and NoDeclare do not apply to service.Watermill: " +
 			"remove them, and configure your subscribers and publishers")

@@ -19,6 +19,8 @@ import (
 type Consumer struct {
 	Topic  string
 	Config ConsumerConfig
+	// Bound are the topics that its queue is bound to, in place of Topic. It needs a port.Binder. Defaults to none.
+	Bound []string
 
 	// Single handles one message in a transaction.
 	Single message.HandlerFunc

@@ -78,6 +78,10 @@ func (e *Engine) prepareInTime(ctx context.Context, c *consumer) error {
 
 // declare creates the queue of a consumer, or looks for it, if the broker can.
 func (e *Engine) declare(ctx context.Context, c *consumer) error {
+	if binder, ok := broker.As[port.Binder](e.broker); ok && c.Bound != nil {
+		binder.Bind(c.Topic, c.Bound)
+	}
+
 	d, ok := broker.As[broker.Declarer](e.broker)
 	if !ok {
 		return nil
@@ -156,12 +160,18 @@ func (e *Engine) register(ctx context.Context, c *consumer) (*stack.Stack, error
 
 // declareTopics records the subscriptions before the first message, which a lost broker may never deliver.
 func (e *Engine) declareTopics(ctx context.Context, c *consumer) error {
-	for i, topic := range port.TopicsOf(e.broker, c.Topic) {
+	topics := c.Bound
+	if topics == nil {
+		topics = port.TopicsOf(e.broker, c.Topic)
+	}
+
+	for i, topic := range topics {
 		replacesAll := i == 0 && e.config.Stack.Queue == ""
 		if err := e.link.Subscribe(ctx, e.nameOf(c.queue), e.broker.Name(), topic, replacesAll); err != nil {
 			return err
 		}
 	}
+	e.link.NoteQueueName(e.nameOf(c.queue), port.TopicsOf(e.broker, c.Topic)[0])
 
 	return nil
 }

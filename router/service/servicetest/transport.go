@@ -76,7 +76,9 @@ func (unrelayed) Relay(ctx context.Context, _ middleware.Confirmed) error {
 
 func subscriptionOf(r *assembly.Route, bindings inprocess.Routes) faults.Subscription {
 	c := faults.Subscription{Topic: r.Topic, Lane: laneOf(r), Batch: r.Batch != nil}
-	c.Route = func(topic string, msg *message.Message) *message.Message { return bindings.Route(r.Topic, topic, msg) }
+	c.Route = func(topic string, msg *message.Message) *message.Message {
+		return bindings.Route(r.Topics(), topic, msg)
+	}
 	for _, h := range r.Handlers {
 		c.Handlers = append(c.Handlers, handlerName(r, h))
 	}

@@ -40,6 +40,8 @@ const (
 	HeaderSendKey = Prefix + "send-key"
 	// HeaderSendTombstone makes an event without a payload a tombstone.
 	HeaderSendTombstone = Prefix + "send-tombstone"
+	// HeaderSendExchange is the exchange of the service that has written a kept event, see ParseRoute. It stays in the database.
+	HeaderSendExchange = Prefix + "send-exchange"
 	// HeaderSendPartition is the partition that a reply must reach: 4 bytes, big-endian.
 	HeaderSendPartition = Prefix + "send-partition"
 )

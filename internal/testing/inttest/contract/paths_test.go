@@ -84,6 +84,10 @@ var paths = []path{
 		server: onTheirQueues(plainQuorum), enter: withLaneRule(serviceOnTheirQueues),
 	},
 	{
+		name: "exchange", broker: "RabbitMQ, one queue on two exchanges", entry: "`service.Open` with `Exchange` and `Options.Lane`",
+		server: onExchanges, enter: withLaneRule(serviceOnExchanges), check: checkTwoQueues,
+	},
+	{
 		name: "router", broker: "RabbitMQ", entry: "`router.New`",
 		server: onRabbitMQ, enter: fromParts(newRouter), withoutService: true, gaps: []gap{noLanes},
 	},

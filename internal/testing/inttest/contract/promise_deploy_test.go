@@ -119,7 +119,12 @@ func (b *bank) offerToOneRelease() (letters int) {
 	if b.settings.IgnoreOtherTypes {
 		letters = 1
 	}
-	b.offer(refund, fee)
+	send := func() { b.offer(refund, fee) }
+	if b.server.withBinding == nil {
+		send()
+	} else {
+		b.server.withBinding(refundType, send)
+	}
 	b.awaitLetters(letters)
 
 	last := b.job("z", 0)

@@ -63,6 +63,11 @@ func discardStaysSettled(b *bank) {
 
 // eventOfTask runs a program that starts the service, publishes an event, and stops at once.
 func eventOfTask(b *bank) {
+	if b.server.withBinding != nil { // only a consumer binds its queue
+		b.start()
+		b.stopAll()
+	}
+
 	var events []job
 	for range 3 { // the relay may be quicker than one stop
 		event := b.job("a", 0)

@@ -36,6 +36,11 @@ type depotBroker struct {
 }
 
 func depotOnRabbitMQ(t *testing.T) depotBroker {
+	return depotOnExchange(t, func(e entry) string { return "entry." + e.String() })
+}
+
+// depotOnExchange publishes each entry to amq.topic.
+func depotOnExchange(t *testing.T, routingKey func(entry) string) depotBroker {
 	const queue = "entries"
 	url := testkit.NewVirtualHost(t)
 	ch := testkit.Channel(t, url)
@@ -44,7 +49,7 @@ func depotOnRabbitMQ(t *testing.T) depotBroker {
 		headers := amqp.Table{
 			"event_id": e.String(), "number": int64(e.number), "digest": []byte{0, 255}, "tags": []any{true, int16(7)},
 		}
-		testkit.Must(t, ch.Publish("amq.topic", "entry."+e.String(), false, false, amqp.Publishing{
+		testkit.Must(t, ch.Publish("amq.topic", routingKey(e), false, false, amqp.Publishing{
 			MessageId: e.String(), CorrelationId: "c" + e.String(), Body: body, DeliveryMode: amqp.Persistent, Headers: headers,
 		}))
 	}
@@ -59,7 +64,7 @@ func depotOnRabbitMQ(t *testing.T) depotBroker {
 		publishBody: publishBody,
 		bind:        func() { testkit.Must(t, ch.QueueBind(queue, "entry.#", "amq.topic", false, nil)) },
 		arrival: func(e entry) string {
-			return fmt.Sprintf("amq.topic entry.%s c%[1]s int64=%d []uint8=[0 255] []interface {}=[true 7]", e, e.number)
+			return fmt.Sprintf("amq.topic %s c%s int64=%d []uint8=[0 255] []interface {}=[true 7]", routingKey(e), e, e.number)
 		},
 		retries: func() (n int) {
 			if slices.Contains(testkit.Queues(t, url), queue+".retry.5s") {

@@ -19,6 +19,7 @@ import (
 
 	_ "github.com/jackc/pgx/v5/stdlib" // driver "pgx"
 
+	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/examples/brokers/nats"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
@@ -38,6 +39,7 @@ var (
 	stored    = flag.Bool("stored", false, "set StoredRetries, which only the release has")
 	table     = flag.Bool("table", false, "pass the transport through sqlqueue.Open")
 	lane      = flag.String("lane", "", "set Options.Lane")
+	layout    = flag.String("layout", "", `how the queue gets routing keys: "types", "queues" or "exchange"`)
 )
 
 const serviceName = "depot"
@@ -82,6 +84,7 @@ func run(ctx context.Context) error {
 	if *stored {
 		reflect.ValueOf(&config).Elem().FieldByName("StoredRetries").SetBool(true)
 	}
+	topics := applyLayout(&config)
 
 	app, err := open(ctx, pool, db, config)
 	if err != nil {
@@ -91,7 +94,9 @@ func run(ctx context.Context) error {
 
 	options := service.Options{KeyFunc: inbox.KeyFunc("id", keyOf), MaxAttempts: 1000, Lane: *lane}
 	handler := func(ctx context.Context, e entry) error { return book(ctx, app.DB(), e) }
-	service.Handle(app, service.Topic[entry]{Name: *topic}, handler, options)
+	for _, topic := range topics {
+		service.Handle(app, topic, handler, options)
+	}
 	if err := app.Start(ctx); err != nil {
 		return err
 	}
@@ -99,6 +104,29 @@ func run(ctx context.Context) error {
 
 	context.AfterFunc(ctx, func() { _ = app.Stop(context.Background()) }) // Wait returns the error
 	return app.Wait()
+}
+
+// applyLayout returns the topics to handle. With a layout, the entries come from the exchange amq.topic, by two routing keys.
+func applyLayout(config *service.Config) []service.Topic[entry] {
+	const exchange, even, odd = "amq.topic", "entry.even", "entry.odd"
+
+	switch *layout {
+	case "types": // one queue, which the test declares and binds
+		config.NoDeclare = true
+		return []service.Topic[entry]{
+			{Name: *topic, Type: even, TypeFrom: "header:amqp-routing-key"},
+			{Name: *topic, Type: odd, TypeFrom: "header:amqp-routing-key"},
+		}
+	case "queues":
+		config.Router.Topics = rabbit.TopicExchange(exchange, serviceName)
+	case "exchange": // only the checkout has these fields
+		reflect.ValueOf(config).Elem().FieldByName("Exchange").SetString(exchange)
+		reflect.ValueOf(config).Elem().FieldByName("Queue").SetString(*topic)
+	default:
+		return []service.Topic[entry]{{Name: *topic}}
+	}
+
+	return []service.Topic[entry]{{Name: even}, {Name: odd}}
 }
 
 // open passes the URL of the broker if it can. A transport of its own lives until the process exits.

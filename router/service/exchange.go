@@ -1,0 +1,148 @@
+package service
+
+// With Config.Exchange, the handlers of Handle are one route, which has the name of the queue. The routing key is the type
+// of a message, as it is for a Topic with TypeFrom "header:amqp-routing-key". So a service that has declared its queue and
+// bindings itself, with such Topics, keeps its claims and fingerprints when it sets Exchange.
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/rabbit"
+)
+
+const routingKeySource = "header:" + wire.MetadataRoutingKey
+
+// The texts are valid rules.
+var (
+	routingKeyRule, _ = inbox.ParseKey(routingKeySource)
+	wholeRouteRule, _ = inbox.ParseKey(routingKeySource + ", header:" + wire.MetadataExchange)
+)
+
+// routeOf is for a service with an Exchange.
+func (c Config) routeOf(topic string) wire.Route { return wire.ParseRoute(topic, c.Exchange) }
+
+// exchangeTopics translates Exchange and Queue for RabbitMQ. A call or a batch has a queue to itself, with the name that
+// rabbit.TopicExchange gives it.
+func (c Config) exchangeTopics() rabbit.Topics {
+	key := func(topic string) string { return c.routeOf(topic).Key }
+
+	return rabbit.Topics{
+		ExchangeKind: cmp.Or(c.Router.Topics.ExchangeKind, "topic"),
+		Exchange:     func(topic string) string { return c.routeOf(topic).Exchange },
+		RoutingKey:   key,
+		BindingKey:   key,
+		Queue: func(topic string) string {
+			r := c.routeOf(topic)
+			switch {
+			case topic == c.Queue:
+				return c.Queue
+			case r.Exchange == "":
+				return r.Key
+			default:
+				return rabbit.TopicExchange(r.Exchange, c.Name).Queue(r.Key)
+			}
+		},
+	}
+}
+
+// namingExchange returns the outbox's hook for a service with KeepSent. A recovery then knows which bindings a kept event
+// has matched, although its topic may not name the exchange.
+func namingExchange(exchange string, then func(string, *message.Message)) func(string, *message.Message) {
+	return func(topic string, msg *message.Message) {
+		if then != nil {
+			then(topic, msg)
+		}
+		msg.Metadata.Set(wire.HeaderSendExchange, exchange)
+	}
+}
+
+// bind gives a handler its binding, and moves a handler of Handle to the shared queue.
+func (c Config) bind(r *route, h *handler, hasOwnType bool) error {
+	binding := c.routeOf(h.topic)
+	if binding.Key == "" && h.topic != "" && binding.Exchange == "" {
+		return errors.New(`the topic names no queue: write "QUEUE@", or a routing key`)
+	}
+	if r.Single == nil || binding.Exchange == "" {
+		if h.topic == c.Queue || binding == (wire.Route{Key: c.Queue}) {
+			return fmt.Errorf("it needs a queue to itself, but %q is the service's shared queue: set another Config.Queue", c.Queue)
+		}
+		h.binding = binding
+		return nil
+	}
+	if hasOwnType {
+		return errors.New("with Config.Exchange, the routing key chooses the handler: make it the Name, and remove Type and TypeFrom")
+	}
+
+	h.binding = binding
+	h.Type = binding.String()
+	if binding.Exchange == c.Exchange {
+		h.Type = binding.Key
+	}
+	h.optional = false
+	h.typeFrom = routingKeyRule
+	r.Topic = c.Queue
+	r.queue.topic = c.Queue
+	r.queue.shared = true
+
+	return nil
+}
+
+// typeByRoute returns the Type of the handler for a message of the shared queue, or else its routing key. A whole key wins
+// over the patterns, of which the first one counts.
+//
+// A message can come from an exchange that no handler names, as when that exchange is bound to ours. A whole key then still
+// finds its handler. A pattern does not, or "#" would take the events that a newer release has bound.
+func (q *queue) typeByRoute(m inbox.Message) string {
+	arrived := wire.Route{Key: headerText(m, wire.MetadataRoutingKey), Exchange: headerText(m, wire.MetadataExchange)}
+	matches := [...]func(binding wire.Route) bool{
+		func(b wire.Route) bool { return b == arrived },
+		func(b wire.Route) bool { return b.Exchange == arrived.Exchange && wire.Matches(b.Key, arrived.Key) },
+		func(b wire.Route) bool { return b.Key == arrived.Key },
+	}
+
+	for _, match := range matches {
+		for _, h := range q.handlers {
+			if match(h.binding) {
+				return h.Type
+			}
+		}
+	}
+
+	return arrived.Key
+}
+
+func headerText(m inbox.Message, name string) string {
+	value, _ := m.Header(name)
+	text, _ := inbox.HeaderText(value)
+
+	return text
+}
+
+// hasSeveralExchanges reports whether two events can differ in nothing but their exchanges.
+func (q *queue) hasSeveralExchanges() bool {
+	first := q.handlers[0].binding.Exchange
+	return slices.ContainsFunc(q.handlers, func(h *handler) bool { return h.binding.Exchange != first })
+}
+
+// checkRoutable refuses a topic whose messages would not get the routing key that it stands for.
+func (a *App) checkRoutable(name, kind, typeFrom string) error {
+	if a == nil { // as in a unit test that calls a handler directly
+		return nil
+	}
+	if a.config.Exchange != "" && a.config.routeOf(name).IsPattern() {
+		return fmt.Errorf("publish: %q is a pattern: publish with a Topic whose Name is one routing key", name)
+	}
+	if a.routesByName && typeFrom == routingKeySource && kind != "" && kind != name {
+		return fmt.Errorf("publish: the message for %q would not get the routing key %q: set Config.Exchange, and make "+
+			"the routing key the Topic's Name", name, kind)
+	}
+
+	return nil
+}
