@@ -135,11 +135,15 @@ func (t Topic[T]) read(msg *message.Message) (v T, warning string, err error) {
 
 // decodeError means that a body does not fit the Go type of its topic.
 type decodeError struct {
-	into  reflect.Type
+	into  reflect.Type // nil if it is unknown
 	cause error
 }
 
 func (e *decodeError) Error() string {
+	if e.into == nil {
+		return fmt.Sprintf("decode the body: %v", e.cause)
+	}
+
 	return fmt.Sprintf("decode the body as %s: %v", e.into, e.cause)
 }
 

@@ -38,7 +38,9 @@ type queue struct {
 
 	// Only the consumers of a Watermill router have these two.
 	watermillTopics []string
-	declared        *declaredTypes // may be nil
+	// build stands for the unknown Go types of a CQRS processor without DeclareTypes, see buildDigest.
+	build    string
+	declared *declaredTypes // may be nil
 
 	logger  *slog.Logger
 	ignored once.Set[string] // the types that the log has

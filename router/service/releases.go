@@ -54,7 +54,7 @@ func (q *queue) handlersOfRelease() releases.Handlers {
 	}
 
 	if !q.typed() {
-		all[releases.AnyType] = q.handlers[0].shape
+		all[releases.AnyType] = cmp.Or(q.build, q.handlers[0].shape)
 		return all
 	}
 	for _, h := range q.handlers {

@@ -106,12 +106,9 @@ var errNoHost = errors.New("the service has a broker of its own: pass service.Wa
 // Throttle holds a database connection while it waits. Each rejection by CircuitBreaker, RandomFail or RandomPanic counts
 // as an attempt, so it can end in a dead letter.
 //
-// Retry and DelayOnError have no effect, and neither has ShouldRetry: set Delays and MaxAttempts in Config.Router.Stack.
-// Retry's OnRetriesExhausted runs after each failed attempt, as middleware outside of Retry does, so neither sees only
-// final failures.
-//
-// The start refuses Deduplicator and its PublisherDecorator, Duplicator, IgnoreErrors, PoisonQueue, PoisonQueueWithFilter,
-// watermill-sql's DelayedRequeuer, and retry.Middleware(fn) as the handler's function.
+// DelayOnError has no effect, and the start refuses Retry: set Delays and MaxAttempts in Config.Router.Stack, and return
+// [Permanent] in place of ShouldRetry. It also refuses Deduplicator and its PublisherDecorator, Duplicator, IgnoreErrors,
+// PoisonQueue, PoisonQueueWithFilter and watermill-sql's DelayedRequeuer.
 //
 // Your own middleware must derive its context from msg.Context(), call the handler at most once, and wait for it. Otherwise
 // the attempt fails. If the middleware hides the handler's error or calls Nack, the attempt is rolled back and retried. If
@@ -126,6 +123,13 @@ var errNoHost = errors.New("the service has a broker of its own: pass service.Wa
 //
 // Every instance runs stored retries, also the standby of a single active or exclusive consumer. With [NoLane], two
 // messages of such a queue can therefore run at once. To prevent that, set Config.Lane to [OneLane].
+//
+// # CQRS bodies that cannot be decoded
+//
+// Such a message becomes a dead letter after one run. While another release runs that may decode it, it waits instead, see
+// [DeclareTypes]. For a processor without that declaration, every other build of the program counts as such a release, and
+// only the errors of encoding/json, time.Time and Protocol Buffers are recognised. So declare the types if you have a
+// marshaler or an UnmarshalJSON of your own, or let it return [Permanent].
 //
 // # CQRS types that share a key
 //
@@ -256,9 +260,19 @@ func (a *App) addConsumer(c *mill.Consumer) error {
 
 	r.queue.watermillTopics = c.Topics()
 	r.queue.declared = a.declared[c.Name]
+	isProcessor := a.transport.Host.HasProcessor(c.Name)
+	if isProcessor && r.queue.declared == nil {
+		r.queue.build = buildDigest()
+	}
 
 	run := func(ctx context.Context, msgs []*message.Message) error {
 		began, err := c.Handle(ctx, msgs[0])
+		if err != nil && began && isProcessor {
+			if undecodable := r.queue.declared.asUndecodable(msgs[0], err); undecodable != nil {
+				err = undecodable
+				began = false
+			}
+		}
 		if err != nil && !began && config.Call != nil {
 			return calls.NotMade(err)
 		}

@@ -89,7 +89,7 @@ func middlewareCases(t *testing.T) map[string]middlewareCase {
 	testkit.Must(t, err)
 	filtered, err := stock.PoisonQueueWithFilter(nil, "poison", func(error) bool { return true })
 	testkit.Must(t, err)
-	retry := stock.Retry{MaxRetries: 3, InitialInterval: time.Hour, MaxInterval: time.Hour}
+	retry := stock.Retry{MaxRetries: 3, InitialInterval: time.Hour, ShouldRetry: func(stock.RetryParams) bool { return false }}
 
 	var seen atomic.Bool
 	var nacks atomic.Int32
@@ -102,13 +102,13 @@ func middlewareCases(t *testing.T) map[string]middlewareCase {
 		"RandomFail":     {middleware: onFirstRun(stock.RandomFail(1)), effects: 1},
 		"RandomPanic":    {middleware: onFirstRun(stock.RandomPanic(1)), effects: 1},
 		"Recoverer":      {middleware: stock.Recoverer, effects: 1},
-		"Retry":          {middleware: retry.Middleware, effects: 1},
 		"Throttle":       {middleware: stock.NewThrottle(1000, time.Second).Middleware, effects: 1},
 		"Timeout":        {middleware: stock.Timeout(testkit.Patience), effects: 1},
 
 		"Deduplicator":          {middleware: (&stock.Deduplicator{Repository: &keyMemory{}}).Middleware, refusal: "Deduplicator"},
 		"Duplicator":            {middleware: stock.Duplicator, refusal: "Duplicator"},
 		"IgnoreErrors":          {middleware: stock.NewIgnoreErrors(nil).Middleware, refusal: "IgnoreErrors"},
+		"Retry":                 {middleware: retry.Middleware, refusal: "service.Permanent(err) where ShouldRetry"},
 		"PoisonQueue":           {middleware: poison, refusal: "PoisonQueue"},
 		"PoisonQueueWithFilter": {middleware: filtered, refusal: "service.Permanent"},
 

@@ -52,7 +52,7 @@ func TestADelayPassesTheOutboxAndTheStartNamesWhatDoesNot(t *testing.T) {
 	a := newApplication(t, sqlite(t), service.Config{Logger: log.Logger()})
 	type decorator struct{ message.Publisher }
 
-	a.router.AddMiddleware(middleware.Retry{}.Middleware)
+	a.router.AddMiddleware(new(middleware.DelayOnError).Middleware)
 	a.router.AddHandler("plan", "orders", a.pubSub, "later", decorator{a.pubSub}, func(msg *message.Message) ([]*message.Message, error) {
 		msg.SetContext(delay.WithContext(msg.Context(), delay.For(8*time.Second)))
 		return []*message.Message{msg}, nil
@@ -67,7 +67,7 @@ func TestADelayPassesTheOutboxAndTheStartNamesWhatDoesNot(t *testing.T) {
 	a.send("orders", "1")
 	testkit.Says(t, <-delays, "8s")
 	log.Line(t, "a decorator inside the outbox", "plan")
-	log.Line(t, "Retry and DelayOnError have no effect", "plan", "remind")
+	log.Line(t, "DelayOnError has no effect", "plan", "remind")
 }
 
 // closeWatcher notes that a subscriber was closed, which is when Kafka's commits its last offsets.

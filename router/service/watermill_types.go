@@ -26,7 +26,7 @@ type TypeMarshaler interface {
 }
 
 // DeclareTypes says which types a handler of [App.NewRouter] takes, such as a CQRS event group, whose types Sekali cannot
-// see. types are the handlers of that group, or one value of each type.
+// see. types are its CQRS handlers, or one value of each type.
 //
 // In a rolling deploy, an instance then leaves a message to another release that has declared its type, or that decodes it
 // into other fields. Both releases need the declaration, so deploy it before you add a type, see
@@ -75,6 +75,9 @@ func DeclareTypes[T any](app *App, handler string, marshaler TypeMarshaler, type
 		if h, ok := values[i].(groupHandler); ok {
 			values[i] = h.NewEvent()
 		}
+		if h, ok := values[i].(commandHandler); ok {
+			values[i] = h.NewCommand()
+		}
 	}
 
 	if err := app.declareTypes(handler, marshaler, values); err != nil {
@@ -84,6 +87,9 @@ func DeclareTypes[T any](app *App, handler string, marshaler TypeMarshaler, type
 
 // groupHandler is the part of cqrs.GroupEventHandler that shows its type.
 type groupHandler interface{ NewEvent() any }
+
+// commandHandler is the part of cqrs.CommandHandler that shows its type.
+type commandHandler interface{ NewCommand() any }
 
 func (a *App) declareTypes(handler string, marshaler TypeMarshaler, values []any) error {
 	if a.transport.Host == nil {

@@ -20,8 +20,6 @@ const (
 type unsafeMiddleware struct {
 	file, receiver string
 	reason         string
-	// onlyByHand says that it does no harm in AddMiddleware, where it cannot repeat the handler.
-	onlyByHand bool
 }
 
 var refusedMiddleware = []unsafeMiddleware{
@@ -45,15 +43,17 @@ var refusedMiddleware = []unsafeMiddleware{
 			"remove it, the service keeps retries and dead letters; in place of a filter, return service.Permanent(err); " +
 			"if something reads the poison topic, publish an event after the last attempt",
 	},
-	{
-		file: "retry.go", receiver: "Retry", onlyByHand: true,
-		reason: "Watermill's Retry around the handler's function repeats its writes in one transaction: remove it, the service retries",
-	},
+	{file: "retry.go", receiver: "Retry", reason: replacesRetry},
 }
+
+const replacesRetry = "Watermill's Retry cannot repeat a handler inside its transaction, so the service would retry " +
+	"against its settings: remove it, set Delays and MaxAttempts in Config.Router.Stack, " +
+	"and return service.Permanent(err) where ShouldRetry returns false"
 
 func (m unsafeMiddleware) matches(s source) bool {
 	return strings.HasSuffix(s.file, stockMiddleware+"/"+m.file) ||
-		strings.HasSuffix(s.name, stockMiddleware+"."+m.receiver+".Middleware-fm")
+		strings.HasSuffix(s.name, stockMiddleware+"."+m.receiver+".Middleware-fm") ||
+		strings.HasSuffix(s.name, stockMiddleware+".(*"+m.receiver+").Middleware-fm")
 }
 
 // CheckMiddleware refuses the stock middleware and publisher decorators that give wrong results inside a claim.
@@ -74,7 +74,7 @@ func (a Application) CheckMiddleware() error {
 	for _, m := range refusedMiddleware {
 		refuse(m.reason, func(h Handler) bool {
 			byHand := m.matches(sourceOf(reflect.ValueOf(h.Func)))
-			return byHand || !m.onlyByHand && slices.ContainsFunc(a.middlewareOf(h), m.matches)
+			return byHand || slices.ContainsFunc(a.middlewareOf(h), m.matches)
 		})
 	}
 	refuse(SecondClaim, func(h Handler) bool { return slices.ContainsFunc(a.middlewareOf(h), source.claims) })
@@ -87,23 +87,17 @@ func (a Application) CheckMiddleware() error {
 	return errors.Join(errs...)
 }
 
-// ignoredMiddleware is stock middleware whose settings the service's retries replace.
-var ignoredMiddleware = []unsafeMiddleware{
-	{file: "retry.go", receiver: "Retry"},
-	{file: "retry.go", receiver: "(*Retry)"},
-	{file: "delay_on_error.go", receiver: "(*DelayOnError)"},
-}
+// delayOnError only sets metadata for a requeuer, which the service's retries replace.
+var delayOnError = unsafeMiddleware{file: "delay_on_error.go", receiver: "DelayOnError"}
 
 // IgnoredMiddleware warns of the stock middleware that has no effect.
 func (a Application) IgnoredMiddleware() []Warning {
 	var f findings
 	for _, h := range a.Handlers {
-		r := reporter{to: &f, subject: fmt.Sprintf("handler %q", h.Name)}
-		for _, m := range ignoredMiddleware {
-			if slices.ContainsFunc(a.middlewareOf(h), m.matches) {
-				r.warn("Watermill's Retry and DelayOnError have no effect, and by default the service first retries after 5 s: " +
-					"remove them, and set Delays and MaxAttempts in Config.Router.Stack")
-			}
+		if slices.ContainsFunc(a.middlewareOf(h), delayOnError.matches) {
+			r := reporter{to: &f, subject: fmt.Sprintf("handler %q", h.Name)}
+			r.warn("Watermill's DelayOnError has no effect, and by default the service first retries after 5 s: " +
+				"remove it, and set Delays in Config.Router.Stack")
 		}
 	}
 

@@ -99,7 +99,7 @@ func (h *Host) Start(ctx context.Context, c StartConfig) ([]*Consumer, error) {
 
 	started := make(chan error, 2)
 	h.router.AddPlugin(func(*message.Router) error {
-		h.router.AddMiddleware(h.noteIgnored)
+		h.router.AddMiddleware(h.watchProcessor)
 		started <- h.probes.run(ctx, c.Closed)
 		return <-h.verdict
 	})

@@ -3,6 +3,7 @@ package mill
 import (
 	"context"
 	"slices"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -19,31 +20,53 @@ func (h *Host) HasProcessor(consumer string) bool {
 // IsEventGroup reports whether the handler is a CQRS event group.
 func (h *Handler) IsEventGroup() bool { return watermillcheck.IsEventGroup(h.fn) }
 
-// offered is a context that equals no other.
-type offered struct{ context.Context }
+// markerContext shows what a CQRS processor did with a message. If it has dispatched the message, it has replaced the
+// context, for cqrs.OriginalMessageFromCtx. If no one has used the context, the processor's handler has done no I/O.
+type markerContext struct {
+	context.Context
 
-// noteIgnored runs inside the application's middleware, and sets txn.Tx.Ignored. A processor replaces the context of each
-// message that it passes to a handler, for cqrs.OriginalMessageFromCtx.
-func (h *Host) noteIgnored(next message.HandlerFunc) message.HandlerFunc {
+	used atomic.Bool
+}
+
+// Done implements context.Context.
+func (m *markerContext) Done() <-chan struct{} {
+	m.used.Store(true)
+	return m.Context.Done()
+}
+
+// Value implements context.Context.
+func (m *markerContext) Value(key any) any {
+	if _, isGuard := key.(attemptKey); !isGuard {
+		m.used.Store(true)
+	}
+	return m.Context.Value(key)
+}
+
+// watchProcessor runs inside the application's middleware. It sets txn.Tx.Ignored, and marks the errors of the marshaler.
+func (h *Host) watchProcessor(next message.HandlerFunc) message.HandlerFunc {
 	return func(msg *message.Message) ([]*message.Message, error) {
 		ctx := msg.Context()
-		tx := txn.From(ctx)
-		if tx == nil || !h.processors[message.HandlerNameFromCtx(ctx)] {
+		if !h.processors[message.HandlerNameFromCtx(ctx)] {
 			return next(msg)
 		}
 
-		given := &offered{ctx}
-		if tx.Trial { // a handler stops at its first statement or request
+		tx := txn.From(ctx) // nil in a call
+		marker := &markerContext{Context: ctx}
+		if tx != nil && tx.Trial { // a handler stops at its first statement or request
 			ended, cancel := context.WithCancel(ctx)
 			cancel()
-			given = &offered{ended}
+			marker.Context = ended
 		}
 
-		msg.SetContext(given)
+		msg.SetContext(marker)
 		produced, err := next(msg)
-		if err == nil && msg.Context() == given {
+		dispatched := msg.Context() != marker
+		if err == nil && !dispatched && tx != nil {
 			tx.Ignored.Store(true)
 			msg.SetContext(ctx)
+		}
+		if err != nil && !marker.used.Load() && isMarshalerError(err, msg.Payload) {
+			err = undecodableError{err}
 		}
 
 		return produced, err

@@ -31,7 +31,7 @@ var namedHabits = []habit{
 	},
 	{
 		name: "`Retry` sets delays and attempts", wire: retriesSoon, want: "14 runs",
-		named: "Retry and DelayOnError have no effect", fix: "`Delays`, `MaxAttempts`",
+		named: "Watermill's Retry cannot repeat", fix: "`Delays`, `MaxAttempts`",
 	},
 	{
 		name: "a bus's decorator reads the context", wire: decoratedBus, want: "ada",
