@@ -1,6 +1,7 @@
-// Package middleware makes the handlers of a Watermill router idempotent, and adds retries and dead letters. Use it
-// directly if you wire the router, the outbox relay and the purge by hand. Otherwise, App.NewRouter of package
-// [github.com/sekali-mq/sekali/router/service] does that for a Watermill application.
+// Package middleware makes the handlers of a Watermill router idempotent. [Idempotent] only deduplicates, and leaves
+// retries and dead letters to your router; its Example is the place to start. The rest of this page is about [Stack], which
+// adds both. App.NewRouter of package [github.com/sekali-mq/sekali/router/service] wires a Stack, the outbox relay and the
+// purge for you.
 //
 // # Guarantee
 //
@@ -20,8 +21,7 @@
 // msg.Context(). Each handler needs its own consumer name; with the subscriber of package rabbit, it defaults to the
 // name of the queue. Without a [Delayer], a message that still fails after [StackConfig.InPlace] becomes a dead letter.
 //
-// [Stack.Batch] handles many messages in one transaction. [Idempotent] only deduplicates, for routers that have their
-// own retries and dead letters.
+// [Stack.Batch] handles many messages in one transaction.
 //
 // On RabbitMQ, publisher.ToQueues() publishes the dead letters, and rabbit.NewDelayer needs the subscriber of package
 // rabbit. [Trust] adapts other publishers. If Java producers send over AMQP 1.0, read the payload with rabbit.Body.

@@ -148,7 +148,7 @@ func ExampleConfig() {
 }
 
 // A service that has retries and dead letters of its own needs only the claim.
-func ExampleIdempotent() {
+func ExampleIdempotent_Middleware() {
 	shop := openShop() // an inbox and an outbox on SQLite, and a router on GoChannel
 	defer shop.close()
 	router := shop.router

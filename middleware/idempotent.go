@@ -1,21 +1,25 @@
 package middleware
 
 import (
+	"database/sql"
+	"sync"
+
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Config says how messages become claims. The zero value works with our RabbitMQ
-// subscriber, which names the consumer.
+// Config says how messages become claims. The zero value works for [Idempotent], and for a
+// [Stack] on the subscriber of package rabbit.
 type Config struct {
 	// Key is the rule that gives the idempotency key. Defaults to inbox.DefaultKey: the
 	// event_id header, then source and id of a CloudEvent, then the broker's message ID.
 	Key inbox.Key
 	// Consumer is the name under which keys are remembered. Use one name for each
 	// handler: two handlers with one name would skip each other's messages. Defaults to
-	// the queue if the subscriber names it (ours does). Otherwise it is required.
+	// the queue on the subscriber of package rabbit; on others, Idempotent takes the handler's
+	// name, and a Stack requires it.
 	Consumer string
 	// ConsumerIsHandler names the consumer after Watermill's handler instead. Use it if
 	// each handler has a queue of its own, as event processors do. Defaults to false.
@@ -39,8 +43,8 @@ type Config struct {
 	// IgnoreTombstones acknowledges tombstones without an effect. Defaults to false.
 	IgnoreTombstones bool
 	// Outbox keeps the messages that handlers return, see package outbox. Pass it to
-	// Watermill's AddHandler as the publisher, too. Defaults to nil: handlers cannot return
-	// messages.
+	// Watermill's AddHandler as the publisher, too. Defaults to nil: Idempotent stores them
+	// with the claim, and the handlers of a Stack cannot return messages.
 	Outbox Outbox
 }
 
@@ -59,14 +63,22 @@ func (c Config) internal() stack.Config {
 	}
 }
 
-// Idempotent is router middleware that runs each handler inside a claim, and does
-// nothing else. It commits before it returns, so that the router acknowledges after
-// the commit.
+// Idempotent is router middleware that runs each handler in a transaction with its claim, and skips duplicates. It commits
+// before it returns, so that the router acknowledges after the commit.
 //
 // It does not retry and makes no dead letters: everything but Processed, Duplicate and
-// Unclaimed is an error for the middleware around it. Most services want Stack, which
-// does all of that.
-type Idempotent struct{ inner *stack.Idempotent }
+// Unclaimed is an error for the middleware around it. [Stack] does all of that.
+//
+// # Events
+//
+// The messages that a handler returns, or gives to [Idempotent.Publisher], commit with its claim. They are published after
+// the commit and before the ack. If that fails, or the process dies, the broker redelivers the handler's message. So each
+// duplicate publishes the stored events again, with the same UUIDs, but without the values of their contexts. They stay in
+// the table sekali_responses until their claim is purged.
+type Idempotent struct {
+	inner *stack.Idempotent
+	db    func() *sql.DB
+}
 
 // NewIdempotent checks the configuration. Its errors name the fields.
 func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
@@ -75,12 +87,34 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 		return nil, err
 	}
 
-	return &Idempotent{inner}, nil
+	db := sync.OnceValue(func() *sql.DB {
+		joined, err := b.DB(inbox.DBConfig{Strict: true})
+		if err != nil {
+			panic(err)
+		}
+		return joined
+	})
+
+	return &Idempotent{inner: inner, db: db}, nil
 }
 
-// Middleware wraps a handler. Add it inside of everything that retries or turns errors
-// into nil (PoisonQueue): between it and the handler, that would commit the claim of a
-// failed message.
+// DB returns the pool for the handlers' repositories, whose statements join the transaction in msg.Context(). It is
+// [inbox.Inbox.DB] with Strict, so it refuses a statement without a transaction, unless its context has [inbox.AllowPool].
+// DB panics if the store does not use database/sql.
+func (i *Idempotent) DB() *sql.DB { return i.db() }
+
+// Publisher wraps p for buses, and for handlers that publish themselves. A message with the context of a running handler
+// is sent after that handler's commit, and a message from outside a transaction is sent at once. name is stored with the
+// events, so keep it the same in all releases.
+//
+// Call Publisher before the router runs. It panics if name is taken, or if the inbox is not in an SQL database.
+func (i *Idempotent) Publisher(name string, p message.Publisher) message.Publisher {
+	return i.inner.Publisher(name, p)
+}
+
+// Middleware wraps a handler. Add it after Retry and PoisonQueue, so that each attempt has a transaction of its own. In
+// the other order, a run that was repeated or poisoned is rolled back. Do not add middleware of your own after it that
+// turns errors into nil, because that commits the claim of a failed message.
 //
 // The handler gets a copy of the message. Its Ack does not reach the broker, because only
 // a commit may acknowledge. Its Nack fails the run, as an error does. Metadata that the

@@ -3,7 +3,6 @@ package endpoint
 import (
 	"context"
 	"database/sql"
-	"embed"
 	"errors"
 	"fmt"
 	"strings"
@@ -12,15 +11,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/erasure"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/responses"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-//go:embed schema
-var schema embed.FS
-
-var migrations = sqldb.NewTables("endpoint", schema, nil)
+var migrations = responses.Migrations
 
 var responsesTable = sqldb.TableSpec{
 	Name: sqldb.ResponsesTable, Inserted: "message_key, consumer, fingerprint, status, header, body, stored_at",
@@ -78,16 +75,7 @@ func Schema(dialect string) (string, error) {
 
 // upsert returns the statement that writes a response. It replaces one whose claim was forgotten.
 func (s *Store) upsert(c inbox.Claim, r *response) (statement string, args []any) {
-	replace := "ON CONFLICT (message_key, consumer) DO UPDATE SET fingerprint = excluded.fingerprint, " +
-		"status = excluded.status, header = excluded.header, body = excluded.body, stored_at = excluded.stored_at"
-	if s.db.MySQL() {
-		replace = "ON DUPLICATE KEY UPDATE fingerprint = VALUES(fingerprint), " +
-			"status = VALUES(status), header = VALUES(header), body = VALUES(body), stored_at = VALUES(stored_at)"
-	}
-
-	statement = "INSERT INTO " + s.table + " (message_key, consumer, fingerprint, status, header, body, stored_at) " +
-		"VALUES (?, ?, ?, ?, ?, ?, now()) " + replace
-	return statement, []any{
+	return responses.Upsert(s.db.Dialect, s.table), []any{
 		sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer), c.Fingerprint, r.status, r.edits.encode(), r.body,
 	}
 }

@@ -71,7 +71,8 @@ func (p *purge) deleteResponses(ctx context.Context) error {
 	}
 
 	row, _, err := p.b.store.Consumer(ctx, p.step.Consumer)
-	for more := row.KeyRule == identity.RequestRule; more && err == nil; {
+	mayHaveSome := row.KeyRule == identity.RequestRule || p.done.Deleted > 0 // the events of a handler are stored there, too
+	for more := mayHaveSome; more && err == nil; {
 		began := time.Now()
 		if more, err = store.PurgeResponses(ctx, row.Name, p.step.Cutoff); more && err == nil {
 			err = pause(ctx, p.o.pauseAfter(time.Since(began)))

@@ -110,3 +110,6 @@ func OfConfigured(outbox any, log *slog.Logger) *Parts {
 
 	return Of(outbox)
 }
+
+// PublisherName is the name that Watermill's router gives an outbox.
+const PublisherName = "sekali outbox"

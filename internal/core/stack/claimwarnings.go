@@ -21,7 +21,8 @@ func (d *delivery) warnOfWrongClaims(ctx context.Context, consumer string) {
 		d.handler.guard.Warn(ctx, "two handlers of one topic share their claims, so only one of them gets each message: "+
 			"unless they compete for one queue, give each its own Consumer and Queue", "other", first, "consumer", consumer)
 	}
-	if !d.config.ConsumerIsHandler {
+	namedAfterHandler := d.config.ConsumerIsHandler || d.config.Consumer == "" && queueOf(ctx) == ""
+	if !namedAfterHandler {
 		return
 	}
 

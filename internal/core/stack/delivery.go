@@ -39,10 +39,16 @@ type delivery struct {
 	handler *handler
 	stack   *Stack // nil for Idempotent alone
 
+	// Only Idempotent sets these, see event.
+	keepsReturned bool
+	pending       *pendingEvents
+
 	scan  identity.Scan
 	copy  *message.Message // what the handler got, if it succeeded
 	acked bool
 	ran   bool
+
+	poisoned bool // the run is rolled back, and Idempotent acknowledges the message
 }
 
 // handler is one handler of a router.
@@ -84,7 +90,7 @@ func (d *delivery) Register(ctx context.Context) error {
 		return nil
 	}
 	consumer, err := d.config.consumer(ctx)
-	if err == nil {
+	if err == nil && !d.keepsReturned {
 		err = d.config.checkPublisher(ctx)
 	}
 	if err == nil {
@@ -264,8 +270,12 @@ func (d *delivery) handle(ctx context.Context) error {
 	ctx = msg.Context() // the handler may change that of msg
 	run := d.handler.guard.Begin(msg, d.ran)
 	produced, err := d.handler.fn(msg)
+	d.poisoned = d.stack == nil && run.IsInPoisonQueue(err)
 	err = run.End(produced, err)
 	d.copy, d.ran = nil, true
+	if d.poisoned {
+		return errPoisoned
+	}
 	if err != nil {
 		return err
 	}
@@ -294,8 +304,13 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	return msg
 }
 
-// publish writes the messages that the handler returned into the outbox. Watermill's router gets none.
+// publish writes the messages that the handler returned into the outbox, or keeps them for the claim's own row.
 func (d *delivery) publish(ctx context.Context, produced []*message.Message) error {
+	if d.keepsReturned {
+		d.pending.add(event{Returned: true}, produced)
+		return nil
+	}
+
 	topic := message.PublishTopicFromCtx(ctx)
 	if d.config.Outbox == nil || topic == "" {
 		return driver.ConfigErrorf("handle", "handler %q returned messages, and there is no outbox that keeps them: %s", message.HandlerNameFromCtx(ctx), useOutbox)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -32,6 +34,10 @@ type Config struct {
 	Tombstones        bool
 	IgnoreTombstones  bool
 	Outbox            Outbox
+
+	// handlerIsDefault names the consumer after the handler if the subscriber names no queue. A Stack cannot do that,
+	// because it registers its consumer before it has seen a handler.
+	handlerIsDefault bool
 }
 
 // Outbox is the part of a middleware.Outbox that a handler uses.
@@ -72,6 +78,9 @@ func (c Config) consumer(ctx context.Context) (string, error) {
 	if queue := queueOf(ctx); queue != "" {
 		return queue, nil
 	}
+	if c.handlerIsDefault && handler != "" {
+		return handler, nil
+	}
 	return handler, driver.ConfigErrorf("claim", "the subscriber of handler %q does not name its queue: set Config.ConsumerIsHandler if each handler has a queue of its own, or Config.Consumer", handler)
 }
 
@@ -91,6 +100,10 @@ type Idempotent struct {
 	config  Config
 	inbox   *inbox.Inbox
 	settler *settle.Settler
+
+	events        *eventStore // nil without an SQL database
+	publishers    sync.Map    // the targets of Publisher, by name
+	hasPublishers atomic.Bool
 }
 
 // NewIdempotent checks the configuration. Its errors name the fields.
@@ -102,14 +115,17 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	if err != nil {
 		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
 	}
+	c.handlerIsDefault = true
 	log := secret.Logger(nil)
 	settler := settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
 		Tombstones: c.Tombstones, IgnoreTombstones: c.IgnoreTombstones,
 		Recovery: outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
 	})
-	return &Idempotent{config: c, inbox: b, settler: settler}, nil
+	return &Idempotent{config: c, inbox: b, settler: settler, events: newEventStore(b)}, nil
 }
+
+var errPoisoned = inbox.Permanent(errors.New("the handler has failed, and Watermill's PoisonQueue has its message"))
 
 var errNoInbox = errors.New("inbox is nil: open one first, for instance with pginbox.Open")
 
@@ -141,19 +157,22 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		if err != nil {
 			return nil, err
 		}
-		d := &delivery{config: &i.config, msg: msg, in: in, handler: h}
+		d := &delivery{config: &i.config, msg: msg, in: in, handler: h, keepsReturned: i.keepsReturned(msg.Context())}
 		if i.settler.Defer(msg.Context(), in, d, wire.Facts{}) {
 			return nil, nil
 		}
 
 		claim := inbox.Claim{Consumer: consumer}
-		out, err := i.settler.Once(msg.Context(), &claim, d, d.handle)
+		out, events, err := i.claim(d, &claim)
+		if d.poisoned {
+			return nil, nil
+		}
 		if err != nil {
 			return nil, err
 		}
 		i.settler.Note(claim, d, recovery.Receipt{Skipped: out == inbox.Unclaimed})
 		d.finish()
-		return nil, nil
+		return i.send(msg.Context(), events)
 	}
 }
 

@@ -83,8 +83,9 @@ func (r Run) End(produced []*message.Message, err error) error {
 		err = r.checkProbe(produced, err)
 	}
 	if _, poisoned := r.msg.Metadata[ReasonPoisoned]; poisoned && err == nil {
+		r.guard.inside.Or(uint32(stockPoisonQueue)) // see IsInPoisonQueue
 		return driver.ConfigErrorf("handle", "a poison queue between the claim and the handler %q turned its error "+
-			"into success: remove it, the stack makes dead letters itself", message.HandlerNameFromCtx(r.ctx))
+			"into success: add it before Sekali's middleware, or remove it if you use a Stack", message.HandlerNameFromCtx(r.ctx))
 	}
 
 	return err

@@ -18,6 +18,8 @@ const (
 	stockDuplicator
 	stockIgnoreErrors
 	stockInstantAck
+	stockPoisonQueue
+	stockPoisoning // PoisonQueue is publishing the failed message
 	stockRetry
 	stockRequestReply
 	stockSavepoint
@@ -32,6 +34,7 @@ var stockFiles = map[string]stock{
 	"/message/router/middleware/duplicator.go":    stockDuplicator,
 	"/message/router/middleware/ignore_errors.go": stockIgnoreErrors,
 	"/message/router/middleware/instant_ack.go":   stockInstantAck,
+	"/message/router/middleware/poison.go":        stockPoisonQueue,
 	"/message/router/middleware/retry.go":         stockRetry,
 	"/components/requestreply/handler.go":         stockRequestReply,
 	"/middleware/inbox/savepoint.go":              stockSavepoint,
@@ -48,6 +51,9 @@ func callers() (all, direct stock) {
 			if strings.HasSuffix(frame.File, file) {
 				all |= s
 			}
+		}
+		if strings.HasSuffix(frame.Function, stockMiddleware+".poisonQueue.publishPoisonMessage") {
+			all |= stockPoisoning
 		}
 		if first {
 			direct = all

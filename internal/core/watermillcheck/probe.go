@@ -26,6 +26,8 @@ type probeContext struct {
 	tried    atomic.Bool   // Retry has begun a try
 	dirty    atomic.Bool   // a try asked for the transaction
 	repeated atomic.Bool   // and another try followed
+
+	poisonUsedTx atomic.Bool // the publisher of a PoisonQueue asked for the transaction
 }
 
 // Deadline implements context.Context. The Deduplicator calls it.
@@ -48,12 +50,17 @@ func (p *probeContext) Done() <-chan struct{} {
 
 // Value implements context.Context.
 func (p *probeContext) Value(key any) any {
+	all, _ := callers()
+	p.seen.Or(uint32(all & (stockPoisonQueue | stockPoisoning)))
+
 	switch key.(type) {
 	case driver.HandleKey, txn.Key:
-		all, _ := callers()
 		p.seen.Or(uint32(all))
 		p.used.Store(true)
 		p.dirty.Store(p.tried.Load())
+		if all.has(stockPoisoning) {
+			p.poisonUsedTx.Store(true)
+		}
 	}
 	return p.Context.Value(key)
 }
@@ -64,12 +71,22 @@ func (p *probeContext) hidesTries() bool {
 	return stock(p.seen.Load()).has(stockRetry) && p.used.Load() && !p.tried.Load()
 }
 
+// IsInPoisonQueue reports whether a PoisonQueue inside the claim has published the message in a way that survives a
+// rollback. err is the result of the run. A publisher that has asked for the transaction may have written to it.
+func (r Run) IsInPoisonQueue(err error) bool {
+	if err != nil || r.probe == nil {
+		return false
+	}
+
+	return stock(r.probe.seen.Load()).has(stockPoisoning) && !r.probe.poisonUsedTx.Load()
+}
+
 // StopProbing leaves the middleware inside the claim unwatched. Call it before the first message.
 func (g *Guard) StopProbing() { g.probes.Store(maxProbes) }
 
 // probesNextRun is true for the first runs, and for all if these have found unsafe middleware.
 func (g *Guard) probesNextRun() bool {
-	const watched = stockRetry | stockDeduplicator | stockDuplicator | stockIgnoreErrors | stockRequestReply
+	const watched = stockRetry | stockDeduplicator | stockDuplicator | stockIgnoreErrors | stockRequestReply | stockPoisonQueue
 	return g.probes.Load() < maxProbes || stock(g.inside.Load()).has(watched)
 }
 

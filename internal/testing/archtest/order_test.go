@@ -29,7 +29,7 @@ var messagePath = [][]string{
 	{"internal/core/message/inbound"},
 	{"middleware/broker"},
 	in("internal/storage", "sqldb", "crashes", "history", "format/audit", "format/traits"),
-	in("internal/storage", "format/erasure", "jobs"),
+	in("internal/storage", "format/erasure", "jobs", "responses"),
 
 	// One transaction with its claim.
 	in("internal/core", "txn", "identity"),

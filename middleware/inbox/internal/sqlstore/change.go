@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -70,7 +69,7 @@ func (a *Admin) Rename(ctx context.Context, name string, edit driver.EditConsume
 		moved, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 			return "UPDATE " + a.t.Claims + " SET " + keepTime + "consumer_name = " + b.Text(row.Name) + " WHERE consumer_name = " + b.Text(name)
 		})
-		if err == nil && row.KeyRule == identity.RequestRule {
+		if err == nil {
 			err = a.renameResponses(ctx, tx, name, row.Name)
 		}
 		if also := driver.RenameOf(ctx); also != nil && err == nil {

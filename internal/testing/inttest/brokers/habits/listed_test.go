@@ -75,6 +75,11 @@ var listedHabits = []habit{
 		listed: "marshalers", unfixed: "nobody", fix: "pass the value as metadata",
 	},
 	{
+		name: "a route's decorator reads the request's context", wire: decoratedRoute, want: "ada",
+		listed: "Publisher decorators", named: "a decorator inside the outbox", unfixed: "nobody",
+		fix: "decorate the result of `app.Publisher`",
+	},
+	{
 		name: "`requestreply` returns an error", on: withoutSQL, wire: repliesWithError, want: "not yet",
 		listed: "`requestreply`", unfixed: "timeout", fix: "`AckCommandErrors`",
 	},
@@ -150,6 +155,25 @@ func busWithoutContext(w *world) func() string {
 			msg.SetContext(service.AllowPool(w.t.Context()))
 		}
 		return w.outcome(orders.Publish(w.topic("orders"), msg))
+	}
+}
+
+func decoratedRoute(w *world) func() string {
+	var events message.Publisher
+	if w.mode == fixed {
+		events = tenantPublisher{w.publisher()}
+	} else {
+		events = w.outboxed(tenantPublisher{w.server.publisher(w.t)})
+	}
+	w.watch("events", accountOf)
+
+	return func() string {
+		request := context.WithValue(w.t.Context(), tenantKey{}, "ada")
+		publish := func(ctx context.Context) error { return events.Publish(w.topic("events"), newMessage(ctx, "a")) }
+		if w.mode == plain {
+			return w.outcome(publish(request))
+		}
+		return w.outcome(w.first().app.InTx(request, publish))
 	}
 }
 
