@@ -47,7 +47,7 @@ func (d *declaredTypes) failsAgain(msg *message.Message, t reflect.Type, err err
 
 	again := d.marshaler.Unmarshal(msg.Copy(), reflect.New(t).Interface())
 
-	return again != nil && reflect.DeepEqual(rootCause(again), rootCause(err))
+	return again != nil && reflect.DeepEqual(rootCause(again), rootCause(err)) //nolint:govet // the errors of two calls are never identical
 }
 
 func rootCause(err error) error {
@@ -65,7 +65,7 @@ var buildDigest = sync.OnceValue(func() string {
 
 	hash := sha256.New()
 	path, _ := os.Executable()
-	if file, err := os.Open(path); err == nil { //nolint:gosec // it is the program itself
+	if file, err := os.Open(path); err == nil {
 		_, _ = io.CopyN(hash, file, head)
 		_ = file.Close()
 	}
