@@ -162,6 +162,7 @@ func TestConflictIsADeadLetter(t *testing.T) {
 	if r := w.letters[0].Metadata[wire.HeaderReason]; !strings.Contains(r, inbox.ErrConflict.Error()) {
 		t.Errorf("reason %q", r)
 	}
+	testkit.Says(t, w.letters[0].Metadata[wire.HeaderReason], "set StackConfig.Fingerprint")
 	if w.effects("e") != 1 || w.count(inbox.Conflict) != 1 {
 		t.Errorf("%d effects, outcomes %v", w.effects("e"), w.outcomes())
 	}

@@ -11,7 +11,8 @@ import (
 var (
 	// ErrNoKey means that no source of the key rule returned a key.
 	ErrNoKey = errors.New("message has no idempotency key: send an event_id header or a message id, or choose a business key")
-	// ErrConflict means that the key was processed before with other content.
+	// ErrConflict means that the key was processed before with other content. If a producer changes its resends, as with a
+	// timestamp, make Claim.Fingerprint from the stable part of the message, and leave Claim.Content empty.
 	ErrConflict = errors.New(errortext.Conflict)
 	// ErrSplit means that the claim was committed without all of its writes, because a
 	// handler ended the transaction itself. In a batch, all claims are then marked as split. In a batch, and in a

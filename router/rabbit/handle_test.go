@@ -139,6 +139,25 @@ func TestLoopWithTopology(t *testing.T) {
 	}
 }
 
+func TestTheConflictOfALoopNamesItsFingerprint(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	box, _ := r.shop()
+	q := r.queue(nil)
+	handle, dlq := r.handle(box, rabbit.HandleConfig{Queue: q}, write)
+	deliveries, err := r.channel().Consume(q, "loop", false, false, false, false, nil)
+	r.must(err)
+
+	for _, body := range []string{`{"attempt":1}`, `{"attempt":2}`} {
+		r.send(q, amqp.Publishing{MessageId: "1", Body: []byte(body)})
+		handle(<-deliveries)
+	}
+
+	d, _ := r.get(dlq)
+	reason, _ := d.Headers[wire.HeaderReason].(string)
+	testkit.Says(t, reason, "set HandleConfig.Fingerprint", `["attempt"]`)
+}
+
 func TestLoopHandlesEachMessageOnce(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)

@@ -130,4 +130,9 @@ func TestAClaimThatWasMadeWithoutThePropertiesStillMatches(t *testing.T) {
 	if !errors.Is(errs[4], inbox.ErrConflict) || len(runs) != 3 {
 		t.Errorf("another type has the result %v, and %d messages ran; want a conflict, and 3", errs[4], len(runs))
 	}
+
+	otherBody := onlyID
+	otherBody.Body = []byte(`{"a":1}`)
+	errs = consume(open(s, sekaliamqp.NewSubscriber), otherBody)
+	testkit.Says(t, fmt.Sprint(errs[0]), "middleware.Config.Fingerprint covers")
 }

@@ -82,6 +82,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 // consumerOf completes a route's consumer with what is known only at the start.
 func (a *App) consumerOf(r route) engine.Consumer {
 	c := r.Consumer
+	c.FingerprintSetting = a.fingerprintSetting(r.queue)
 	c.Guarded = a.hostsRouter()
 	c.Processor = a.hostsRouter() && a.transport.Host.HasProcessor(r.Topic)
 	if !a.transport.NoReleases {

@@ -119,6 +119,7 @@ func (d *Delivery) acquire() (release func()) {
 // decide applies the policy to the result of a run, and updates the counts of the message and of the breaker. final
 // says that the handler cannot run again on this goroutine.
 func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
+	err = d.ExplainConflict(out, err, d.claim.Key, d.message)
 	d.noteFailure(err)
 	if !final && d.interrupted(err) {
 		return decision{action: pause}

@@ -120,7 +120,8 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	settler := settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
 		Tombstones: c.Tombstones, IgnoreTombstones: c.IgnoreTombstones,
-		Recovery: outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
+		Fingerprint: settle.FingerprintSetting{Name: "middleware.Config.Fingerprint", IsSet: c.Fingerprint != nil},
+		Recovery:    outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler, events: newEventStore(b)}, nil
 }
@@ -168,7 +169,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 			return nil, nil
 		}
 		if err != nil {
-			return nil, err
+			return nil, i.settler.ExplainConflict(out, err, claim.Key, d)
 		}
 		i.settler.Note(claim, d, recovery.Receipt{Skipped: out == inbox.Unclaimed})
 		d.finish()

@@ -45,6 +45,8 @@ type Options struct {
 	Crashes *crashes.Ledger
 	// Fingerprinter takes the place of Fingerprint, which must be set, too. Defaults to nil.
 	Fingerprinter Fingerprinter
+	// FingerprintSetting is settle.Config.Fingerprint. Defaults to the field of middleware.StackConfig.
+	FingerprintSetting settle.FingerprintSetting
 	// Dispatcher is settle.Config.Dispatcher.
 	Dispatcher settle.Dispatcher
 	// Processor is settle.Config.Processor.
@@ -136,12 +138,14 @@ func New(b *inbox.Inbox, letters broker.Publisher, c Options) (*Stack, error) {
 	}
 	s := &Stack{config: c, inbox: b, letters: letters}
 	_, fixed := c.Delayer.(settle.Stepper)
+	ownSetting := settle.FingerprintSetting{Name: "StackConfig.Fingerprint", IsSet: c.Fingerprint != nil}
 	s.settler = settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed, Ordered: c.Order != nil, FixedDelays: fixed,
 		Tombstones: c.Tombstones, IgnoreTombstones: c.IgnoreTombstones,
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays, Probes: defaultDelays},
 		PublishTimeout: c.PublishTimeout, Recovery: c.Recovery, Logger: c.Logger,
 		Crashes: c.Crashes, Dispatcher: c.Dispatcher, Processor: c.Processor,
+		Fingerprint: cmp.Or(c.FingerprintSetting, ownSetting),
 	})
 	if c.Delayer == nil && c.Delays == nil {
 		c.Logger.Warn("delayed retry is off: a message that still fails after InPlace becomes a dead letter; set a Delayer to try it again later", "in_place", c.InPlace)

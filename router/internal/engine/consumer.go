@@ -36,6 +36,8 @@ type Consumer struct {
 	// PublishTo.
 	PublishAnswer func(answer *message.Message) error
 
+	// FingerprintSetting is named by the letter of a conflict. Defaults to the field of package router.
+	FingerprintSetting settle.FingerprintSetting
 	// Dispatcher says which messages only another release of the service may handle. Defaults to nil: none.
 	Dispatcher settle.Dispatcher
 	// Processor says that the handler is one of Watermill's CQRS processors.

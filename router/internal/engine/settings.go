@@ -134,6 +134,12 @@ func (e *Engine) stackOptions(c *consumer) stack.Options {
 		o.Fingerprinter, _ = own.Fingerprint.(stack.Fingerprinter)
 	}
 
+	setting := settle.FingerprintSetting{Name: "HandlerConfig.Fingerprint", IsSet: o.Fingerprint != nil}
+	if own.Fingerprint == nil {
+		setting.Name = "Config.Stack.Fingerprint"
+	}
+	o.FingerprintSetting = cmp.Or(c.FingerprintSetting, setting)
+
 	return o
 }
 
