@@ -24,7 +24,9 @@ func (p *pair) UnmarshalJSON(text []byte) error {
 }
 
 // validated decodes into its own fields.
-type validated struct{ Notes map[string]string }
+type validated struct {
+	Notes map[string]string `json:"notes"`
+}
 
 func (v *validated) UnmarshalJSON(text []byte) error {
 	type plain validated
@@ -62,7 +64,7 @@ func TestAnEmptyListAndAnEmptyMapStandForEachOther(t *testing.T) {
 			name: "beside fields that take arrays", body: `{"notes":[],"raw":[],"any":[],"pair":[]}`, handler: asCart,
 			gets: `{"notes":{},"raw":[],"any":[],"pair":{"Length":0}}`,
 		},
-		{name: "UnmarshalJSON", body: `{"notes":[]}`, handler: as[validated](nil), gets: `{"Notes":{}}`},
+		{name: "UnmarshalJSON", body: `{"notes":[]}`, handler: as[validated](nil), gets: `{"notes":{}}`},
 		{name: "in a map", body: `{"a":[],"b":{"c":[]}}`, handler: as[map[string]map[string]address](nil), gets: `{"a":{},"b":{"c":{}}}`},
 		{name: "the whole body", body: `[]`, handler: as[map[string]int](nil), gets: `{}`},
 		{name: "in a string", body: `{"data":"{\"notes\":[]}"}`, handler: as(service.JSONAt[cart]("/data")), gets: `{"notes":{}}`},

@@ -1,11 +1,10 @@
 package settle
 
 import (
+	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -22,8 +21,7 @@ type FingerprintSetting struct {
 // ExplainConflict adds the remedy to the error of a run whose message has other content than its claim. It returns every
 // other error as it is.
 func (s *Settler) ExplainConflict(out inbox.Outcome, err error, key string, m inbox.Message) error {
-	// A conflict of types or topics goes on with its own remedy.
-	if out != inbox.Conflict || err == nil || !strings.HasSuffix(err.Error(), errortext.Conflict) {
+	if out != inbox.Conflict || !isContentConflict(err) {
 		return err
 	}
 
@@ -44,4 +42,11 @@ func (s *Settler) ExplainConflict(out inbox.Outcome, err error, key string, m in
 	}
 
 	return fmt.Errorf("%w, or changed a resend; if resends differ, %s to compare only their stable part%s", err, remedy, guess)
+}
+
+// isContentConflict reports whether the cause of err is inbox.ErrConflict itself. A conflict of types or topics wraps that
+// error, and has its own remedy.
+func isContentConflict(err error) bool {
+	e, ok := errors.AsType[*inbox.Error](err)
+	return ok && e.Err == inbox.ErrConflict //nolint:errorlint // see above
 }
