@@ -15,7 +15,7 @@
 // run on quorum queues that a team has declared without further arguments. The paths *mysql need MySQL in place of
 // MariaDB: "make test-mysql" runs them. The paths bare and rabbitmq are the README's service, which has no lane, and the
 // paths lanes* have Options.Lane. On lanes-classic and lanes-quorum, the service and the CLI may only read the jobs' queue,
-// and no other queue exists but that of the events.
+// and no other queue exists but that of the events. The path exchange has Config.Exchange: jobs and events share one queue.
 //
 // The scenarios progress/silent-* cut one of two instances off without a reset. They need the tag long, and run in real time
 // on the paths that have inSilence. They mostly wait, so run them all at once:

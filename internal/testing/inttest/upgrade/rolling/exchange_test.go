@@ -18,7 +18,6 @@ func depotOnTwoKeys(t *testing.T) depotBroker {
 
 // The release reads one queue that the team has declared and bound, and lets the routing key be the type.
 func TestAQueueWithItsOwnBindingsMovesToExchangeAndBack(t *testing.T) {
-	t.Parallel()
 	testkit.RabbitMQ(t)
 	b := buildDepots(t)
 	d := newDepot(t, depotOnTwoKeys, databases[1], b.cli)
@@ -49,7 +48,6 @@ func TestAQueueWithItsOwnBindingsMovesToExchangeAndBack(t *testing.T) {
 
 // The release has a queue and a consumer for each routing key. The test runs the commands that the refused starts print.
 func TestQueuesOfATopicExchangeJoinOnlyWithTheirClaims(t *testing.T) {
-	t.Parallel()
 	testkit.RabbitMQ(t)
 	b := buildDepots(t)
 	d := newDepot(t, depotOnTwoKeys, databases[1], b.cli)
