@@ -3,7 +3,6 @@
 package rolling
 
 import (
-	"os/exec"
 	"regexp"
 	"slices"
 	"strings"
@@ -60,13 +59,18 @@ func TestQueuesOfATopicExchangeJoinOnlyWithTheirClaims(t *testing.T) {
 
 	flags := []string{"-layout", "exchange"}
 	for _, want := range []string{"copy-claims", "accept-queue"} {
-		refusal, err := exec.CommandContext(t.Context(), b.head.executable, d.arguments(b.head, flags)...).CombinedOutput()
-		if err == nil || !strings.Contains(string(refusal), want) {
-			t.Fatalf("the start is not refused with %s: %v\n%s", want, err, refusal)
-		}
-		for _, command := range regexp.MustCompile(`sekali ([^&]*?) --why "[^"]*"`).FindAllStringSubmatch(string(refusal), -1) {
+		refused := d.launch(b.head, flags)
+		d.awaitExit(refused, 1)
+		refusal := refused.Log.String()
+		testkit.Says(t, refusal, want)
+		for _, command := range regexp.MustCompile(`sekali ([^&]*?) --why "[^"]*"`).FindAllStringSubmatch(refusal, -1) {
 			d.sekali(append(strings.Fields(strings.ReplaceAll(command[1], "'", "")), "--why", "one queue", "--yes")...)
 		}
+	}
+
+	for _, queue := range []string{"depot.entry.even@amq.topic", "depot.entry.odd@amq.topic"} {
+		_, err := testkit.Channel(t, d.broker.url).QueueDelete(queue, false, false, false)
+		testkit.Must(t, err)
 	}
 
 	running := d.start(b.head, flags...)
