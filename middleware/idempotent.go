@@ -74,7 +74,7 @@ func (c Config) internal() stack.Config {
 // The messages that a handler returns, or gives to [Idempotent.Publisher], commit with its claim. They are published after
 // the commit and before the ack. If that fails, or the process dies, the broker redelivers the handler's message. So each
 // duplicate publishes the stored events again, with the same UUIDs, but without the values of their contexts. They stay in
-// the table sekali_responses until their claim is purged.
+// the table sekali_responses until their claim is purged, or their key is erased.
 type Idempotent struct {
 	inner *stack.Idempotent
 	db    func() *sql.DB

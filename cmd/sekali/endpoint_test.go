@@ -45,7 +45,7 @@ func TestOperatingAnHTTPEndpoint(t *testing.T) {
 		s.call("explain", "alice/a").wants(exitDone, "shop.http", "processed at")
 
 		s.asks, s.answers = true, "y\n"
-		s.call("erase", "alice/a", "--why", "ticket 7").wants(exitDone, "This deletes", "1 HTTP response", "again at shop.http")
+		s.call("erase", "alice/a", "--why", "ticket 7").wants(exitDone, "This deletes", "1 stored response", "again at shop.http")
 		s.asks = false
 		s.call("actions").wants(exitDone, wire.HashKey("alice/a"), "responses: 1").lacks("alice/a")
 		post("a", http.StatusGone)
@@ -74,4 +74,18 @@ func TestPauseSaysWhatHappensToAJob(t *testing.T) {
 	testkit.Must(t, s.box.Register(t.Context(), inbox.Consumer{Name: "once:invoices", KeyRule: identity.RequestRule}))
 
 	s.call("pause", "once:invoices", "--why", "repair").wants(exitDone, "calls of Once return an error")
+}
+
+func TestEraseDeletesTheEventsThatThePlainMiddlewareKeeps(t *testing.T) {
+	t.Parallel()
+	everywhere(t, func(t *testing.T, s *shop) {
+		s.create("endpoint")
+		testkit.Exec(t, s.db, "INSERT INTO sekali_responses (message_key, consumer, fingerprint, status, header, body, stored_at) "+
+			"VALUES ('order-1', 'stock', '', 0, '', '[]', CURRENT_TIMESTAMP)")
+
+		s.call("erase", "order-1", "--why", "ticket 7", "--yes").wants(exitDone, "1 stored response")
+		if n := testkit.Count(t, s.db, "SELECT count(*) FROM sekali_responses"); n > 0 {
+			t.Error("the events have stayed")
+		}
+	})
 }

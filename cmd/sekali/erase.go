@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/report"
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
@@ -177,16 +178,22 @@ func (a *app) printErased(done trace.Erased) {
 	a.out.Linef("This command never erases messages in the broker, or data in your own tables.")
 }
 
-// addResponses opens the responses of each inbox that has an HTTP endpoint. The others need no privilege on that table.
+// addResponses opens the responses of each inbox. They have the answers of HTTP endpoints, and the events of handlers behind
+// middleware.Idempotent. An inbox without endpoints needs no privilege on that table.
 func (a *app) addResponses(ctx context.Context, s *system.System, l *openLetters) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout*time.Duration(len(l.inboxes)))
 	defer cancel()
 
 	for i, o := range l.inboxes {
 		consumers, err := o.box.Consumers(ctx)
-		if slices.ContainsFunc(consumers, servesHTTP) {
+		if err == nil && o.db != nil {
 			s.Databases[i].Responses, err = endpoint.Open(ctx, o.db)
 			err = o.unlessHidden(ctx, err, sqldb.ErrNoResponsesTable, "endpoint", sqldb.ResponsesTable)
+
+			isUnusable := inbox.ClassOf(err) == driver.Config || sqldb.IsDenied(err)
+			if isUnusable && !slices.ContainsFunc(consumers, servesHTTP) {
+				continue
+			}
 		}
 		if err != nil && !errors.Is(err, sqldb.ErrNoResponsesTable) {
 			s.AddUnknown(system.PartResponses, o.name, o.source.Explain(err))

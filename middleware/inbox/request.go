@@ -71,12 +71,17 @@ func (p *purge) deleteResponses(ctx context.Context) error {
 	}
 
 	row, _, err := p.b.store.Consumer(ctx, p.step.Consumer)
-	mayHaveSome := row.KeyRule == identity.RequestRule || p.done.Deleted > 0 // the events of a handler are stored there, too
-	for more := mayHaveSome; more && err == nil; {
+	isEndpoint := row.KeyRule == identity.RequestRule
+	mayHaveEvents := p.done.Deleted > 0 // middleware.Idempotent stores them there
+	for more := isEndpoint || mayHaveEvents; more && err == nil; {
 		began := time.Now()
 		if more, err = store.PurgeResponses(ctx, row.Name, p.step.Cutoff); more && err == nil {
 			err = pause(ctx, p.o.pauseAfter(time.Since(began)))
 		}
 	}
+	if !isEndpoint && sqldb.IsDenied(err) { // other consumers need no privilege on that table
+		return nil
+	}
+
 	return err
 }

@@ -70,7 +70,7 @@ func (e Erased) String() string {
 	add(e.Unsent-e.kinds.total(), "stored message") // their kinds are not known, see Erased.erase
 	add(e.Sent, "sent message")
 	add(e.Held, "held message")
-	add(e.Responses, "HTTP response")
+	add(e.Responses, "stored response")
 
 	return cmp.Or(strings.Join(parts, ", "), "no message")
 }
