@@ -1,6 +1,7 @@
 package middleware_test
 
 import (
+	"context"
 	"database/sql"
 	"errors"
 	"maps"
@@ -105,5 +106,69 @@ func TestAMessageThatIsPoisonedInsideItsClaimIsAcknowledgedOnlyIfItsCopySurvives
 				t.Error("the failed message has a claim")
 			}
 		})
+	}
+}
+
+func TestAnEventWithoutTheContextOfItsHandlerIsRefused(t *testing.T) {
+	t.Parallel()
+	once, _ := openIdempotent(t, sqliteOfShop(t))
+	sent := 0
+	events := once.Publisher("events", publisherFunc(func(*message.Message) error {
+		sent++
+		return nil
+	}))
+
+	var late *message.Message
+	_, err := once.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+		late = message.NewMessageWithContext(msg.Context(), "late", nil)
+		return nil, events.Publish("reserved", message.NewMessage("forgotten", nil))
+	})(message.NewMessage("1", nil))
+	if err == nil || events.Publish("reserved", late) == nil || sent > 0 {
+		t.Fatalf("%d events have left, and the run has ended with %v", sent, err)
+	}
+	testkit.Says(t, err.Error(), "SetContext", "AllowPool")
+
+	testkit.Must(t, events.Publish("reserved", message.NewMessageWithContext(inbox.AllowPool(t.Context()), "route", nil)))
+	if sent != 1 {
+		t.Error("the event of a route has not left")
+	}
+}
+
+func TestAFailedPublishAfterTheCommitNeverPoisonsItsMessage(t *testing.T) {
+	t.Parallel()
+	once, _ := openIdempotent(t, sqliteOfShop(t))
+	ctx, stop := context.WithCancel(t.Context())
+	tries := 0
+	events := once.Publisher("events", publisherFunc(func(*message.Message) error {
+		tries++
+		if tries == 2 {
+			stop()
+		}
+		if tries < 4 {
+			return errors.New("the broker is unavailable")
+		}
+		return nil
+	}))
+	poison, err := mill.PoisonQueue(publisherFunc(func(*message.Message) error {
+		t.Error("the committed message is poisoned")
+		return nil
+	}), "poison")
+	testkit.Must(t, err)
+	handle := poison(once.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+		return nil, events.Publish("reserved", message.NewMessageWithContext(msg.Context(), "event", nil))
+	}))
+
+	interrupted := message.NewMessageWithContext(ctx, "1", nil)
+	_, err = handle(interrupted)
+	testkit.Must(t, err)
+	if interrupted.Ack() {
+		t.Fatal("the message is acknowledged without its event")
+	}
+
+	redelivered := message.NewMessage("1", nil)
+	_, err = handle(redelivered)
+	testkit.Must(t, err)
+	if !redelivered.Ack() || tries != 4 {
+		t.Errorf("the redelivery has ended after %d tries", tries)
 	}
 }

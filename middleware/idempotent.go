@@ -72,9 +72,9 @@ func (c Config) internal() stack.Config {
 // # Events
 //
 // The messages that a handler returns, or gives to [Idempotent.Publisher], commit with its claim. They are published after
-// the commit and before the ack. If that fails, or the process dies, the broker redelivers the handler's message. So each
-// duplicate publishes the stored events again, with the same UUIDs, but without the values of their contexts. They stay in
-// the table sekali_responses until their claim is purged, or their key is erased.
+// the commit and before the ack. A publish that fails is repeated. If the process ends first, the broker redelivers the
+// handler's message. So each duplicate publishes the stored events again, with the same UUIDs, but without the values of
+// their contexts. They stay in the table sekali_responses until their claim is purged, or their key is erased.
 type Idempotent struct {
 	inner *stack.Idempotent
 	db    func() *sql.DB
@@ -104,8 +104,9 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 func (i *Idempotent) DB() *sql.DB { return i.db() }
 
 // Publisher wraps p for buses, and for handlers that publish themselves. A message with the context of a running handler
-// is sent after that handler's commit, and a message from outside a transaction is sent at once. name is stored with the
-// events, so keep it the same in all releases.
+// is sent after that handler's commit. Other messages are refused, because each retry of a handler that forgot its context
+// would send one more. In routes and jobs, give a message [inbox.AllowPool] as its context, and it is sent at once. name is
+// stored with the events, so keep it the same in all releases.
 //
 // Call Publisher before the router runs. It panics if name is taken, or if the inbox is not in an SQL database.
 func (i *Idempotent) Publisher(name string, p message.Publisher) message.Publisher {

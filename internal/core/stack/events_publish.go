@@ -4,15 +4,23 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
+
+// The waits between two tries to publish an event.
+const (
+	firstSendWait   = 50 * time.Millisecond
+	longestSendWait = 10 * time.Second
 )
 
 // pendingKey is the context key under which a run's pendingEvents reach a publisher, which has no other argument.
@@ -41,6 +49,10 @@ type afterCommit struct {
 
 // Publish implements message.Publisher.
 func (p *afterCommit) Publish(topic string, msgs ...*message.Message) error {
+	if len(msgs) == 0 {
+		return nil
+	}
+
 	for _, msg := range msgs {
 		pending, inRun := msg.Context().Value(pendingKey{p.owner}).(*pendingEvents)
 		if !inRun {
@@ -58,8 +70,19 @@ func (p *afterCommit) Publish(topic string, msgs ...*message.Message) error {
 	if errs := letter.RefuseUncommitted(context.Background(), slices.Repeat([]string{topic}, len(msgs)), msgs); errs != nil {
 		return errs[0]
 	}
+	if !slices.ContainsFunc(msgs, mayLeaveAtOnce) {
+		return driver.ConfigErrorf("publish", "the message to %q was not sent, because it lacks the context of a running "+
+			"handler, whose retries would send it again: call SetContext(msg.Context()) on it, and publish before the "+
+			"handler returns; in routes and jobs, give it inbox.AllowPool(ctx)", topic)
+	}
 
 	return p.Publisher.Publish(topic, msgs...)
+}
+
+// mayLeaveAtOnce reports whether a message is known to be no event of a handler that may still fail.
+func mayLeaveAtOnce(msg *message.Message) bool {
+	_, poisoned := msg.Metadata[watermillcheck.ReasonPoisoned]
+	return poisoned || txn.ScopeOf(msg.Context()).AllowPool
 }
 
 // keepsReturned reports whether the messages that the handler of ctx returns are stored with its claim.
@@ -98,11 +121,17 @@ func (i *Idempotent) claim(d *delivery, c *inbox.Claim) (inbox.Outcome, []event,
 }
 
 // send publishes the events of a committed run, and returns those that are for the router's publisher.
-func (i *Idempotent) send(ctx context.Context, events []event) ([]*message.Message, error) {
+//
+// It tries until the message's context ends, and then nacks the message. An error would reach the router's PoisonQueue,
+// whose dead letter looks like a failed run, although only its events are missing.
+func (i *Idempotent) send(cause *message.Message, events []event) ([]*message.Message, error) {
+	ctx := cause.Context()
 	var returned []*message.Message
 	for _, e := range events {
 		if e.Returned {
-			returned = append(returned, e.message(ctx))
+			msg := e.message(ctx)
+			msg.SetContext(txn.WithAllowPool(msg.Context())) // the router's publisher may be an afterCommit
+			returned = append(returned, msg)
 			continue
 		}
 
@@ -112,8 +141,17 @@ func (i *Idempotent) send(ctx context.Context, events []event) ([]*message.Messa
 			return nil, driver.ConfigErrorf("publish", "a stored event is for the publisher %q: "+
 				"pass that name to Idempotent.Publisher", e.Publisher)
 		}
-		if err := target.Publish(e.Topic, e.message(ctx)); err != nil {
-			return nil, fmt.Errorf("publish to %q after the commit, which the next delivery repeats: %w", e.Topic, err)
+
+		err := backoff.Retry(ctx, firstSendWait, longestSendWait, func() error {
+			err := target.Publish(e.Topic, e.message(ctx))
+			if err != nil {
+				i.logger.ErrorContext(ctx, "cannot publish a committed event, trying again", "topic", e.Topic, "err", err)
+			}
+			return err
+		})
+		if err != nil {
+			cause.Nack()
+			return nil, nil //nolint:nilerr // see above
 		}
 	}
 

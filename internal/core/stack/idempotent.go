@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"sync/atomic"
 
@@ -100,6 +101,7 @@ type Idempotent struct {
 	config  Config
 	inbox   *inbox.Inbox
 	settler *settle.Settler
+	logger  *slog.Logger
 
 	events        *eventStore // nil without an SQL database
 	publishers    sync.Map    // the targets of Publisher, by name
@@ -123,7 +125,7 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 		Fingerprint: settle.FingerprintSetting{Name: "middleware.Config.Fingerprint", IsSet: c.Fingerprint != nil},
 		Recovery:    outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
 	})
-	return &Idempotent{config: c, inbox: b, settler: settler, events: newEventStore(b)}, nil
+	return &Idempotent{config: c, inbox: b, settler: settler, logger: log, events: newEventStore(b)}, nil
 }
 
 var errPoisoned = inbox.Permanent(errors.New("the handler has failed, and Watermill's PoisonQueue has its message"))
@@ -173,7 +175,7 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		}
 		i.settler.Note(claim, d, recovery.Receipt{Skipped: out == inbox.Unclaimed})
 		d.finish()
-		return i.send(msg.Context(), events)
+		return i.send(msg, events)
 	}
 }
 
