@@ -45,7 +45,19 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 		if err != nil {
 			return err
 		}
-		if err := a.sure(c.Context(), n, !f.chooses(), "This "+change.verb+" "+plural(n, "letter")+shares(all)); err != nil {
+		var opensLanes string
+		if change.done == string(dlq.Discarded) {
+			if opensLanes, err = letters.OpensLanes(c.Context(), all, change.from); err != nil {
+				return l.explain(err)
+			}
+		}
+		question := "This " + change.verb + " " + plural(n, "letter") + shares(all)
+		if opensLanes != "" && a.canAsk() {
+			err = a.confirm(c.Context(), question+". "+opensLanes)
+		} else {
+			err = a.sure(c.Context(), n, !f.chooses(), question)
+		}
+		if err != nil {
 			return err
 		}
 		if err := a.confirmChoices(c.Context(), l, all); err != nil {
@@ -82,6 +94,9 @@ func (a *app) changeLetters(c *cobra.Command, change letterChange) *cobra.Comman
 				return
 			}
 			a.out.Linef("%s %s.", plural(n, "letter"), change.done)
+			if opensLanes != "" {
+				a.out.Linef("%s.", opensLanes)
+			}
 			if len(named) > 0 && len(named) != len(ids) {
 				a.out.Linef("IDs: %s", strings.Join(named, " "))
 			}

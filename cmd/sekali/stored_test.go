@@ -125,7 +125,7 @@ func TestAnEditOrADiscardOpensAStoredLane(t *testing.T) {
 		l.send("7-placed", "7-paid")
 		l.awaitRows("sekali_queued WHERE behind = 1", 1)
 		l.awaitRows("sekali_dead_letters WHERE state = 'waiting'", 1)
-		c.call("dlq", "discard", "2", "--why", "cancelled", "-y").wants(exitDone)
+		c.call("dlq", "discard", "2", "--why", "cancelled", "-y").wants(exitDone, "lane run without it")
 		l.wantHandled("1234-corrected", "1234-paid", "7-paid")
 	})
 }

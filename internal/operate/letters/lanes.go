@@ -54,7 +54,7 @@ func warnLanes(ctx context.Context, s *system.System, p *Preflight, f dlq.Filter
 		}
 
 		f.Queue = t.Queue
-		found, err := hasOpenLanes(ctx, s, f)
+		found, err := hasLane(ctx, s, f, false)
 		if err != nil {
 			return err
 		}
@@ -78,8 +78,23 @@ func warnLanes(ctx context.Context, s *system.System, p *Preflight, f dlq.Filter
 	return nil
 }
 
-// hasOpenLanes reports whether a letter has a lane that does not wait for it.
-func hasOpenLanes(ctx context.Context, s *system.System, f dlq.Filter) (bool, error) {
+// OpensLanes tells an operator what a discard of these letters sets off. It is empty unless one of them holds its lane.
+func OpensLanes(ctx context.Context, all []Choice, from []dlq.State) (string, error) {
+	for _, one := range all {
+		holds, err := hasLane(ctx, one.System, one.Within(from...), true)
+		if err != nil {
+			return "", err
+		}
+		if holds {
+			return "The later messages of a discarded letter's lane run without it, and a reopen cannot restore their order", nil
+		}
+	}
+
+	return "", nil
+}
+
+// hasLane reports whether a letter has a lane that waits for it, or with held false, a lane that does not.
+func hasLane(ctx context.Context, s *system.System, f dlq.Filter, held bool) (bool, error) {
 	if len(f.States) == 0 {
 		f.States = []dlq.State{dlq.Waiting, dlq.Sending}
 	}
@@ -108,7 +123,7 @@ func hasOpenLanes(ctx context.Context, s *system.System, f dlq.Filter) (bool, er
 		return false, err
 	}
 	for l, lane := range lanes {
-		if !isHeld(ctx, s, l, lane) {
+		if isHeld(ctx, s, l, lane) == held {
 			return true, nil
 		}
 	}
