@@ -142,6 +142,8 @@ func TestTheRelaySendsToExchanges(t *testing.T) {
 	for _, use := range []struct{ exchange, kind, key, topic, flags string }{
 		{"orders.paid", amqp.ExchangeFanout, "", "orders.paid", "--pubsub"},
 		{"events", amqp.ExchangeTopic, "orders.*", "orders.sent", "--topic-exchange events"},
+		{"shop", amqp.ExchangeTopic, "order.paid", "order.paid", "--exchange shop"},
+		{"payments", amqp.ExchangeTopic, "card.refused", "card.refused@payments", "--exchange shop"},
 	} {
 		queue := "of." + use.exchange
 		d.declare(queue)
