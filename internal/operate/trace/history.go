@@ -124,7 +124,7 @@ func (s *textSearch) keysOf(reader sqldb.KeyReader, consumer string) (keys []str
 	default:
 		var complete bool
 		complete, err = search.readRanges()
-		if err == nil && !complete {
+		if err == nil && !complete && !search.foundAsFirstPart() {
 			s.omit(OmittedFirstParts, consumer).Count = maxFirstParts
 		}
 	}

@@ -82,6 +82,12 @@ func (s *partSearch) keep(keys ...string) {
 	}
 }
 
+// foundAsFirstPart reports that the consumer's keys begin with such texts, so that no one will miss their second parts.
+func (s *partSearch) foundAsFirstPart() bool {
+	outer, _ := s.spellings()
+	return slices.ContainsFunc(s.found, func(key string) bool { return strings.HasPrefix(key, outer+separator) })
+}
+
 // readAll finds the text in any place, and with any collation, but reads all claims of the consumer.
 func (s *partSearch) readAll() error {
 	outer, inner := s.spellings()
