@@ -152,7 +152,7 @@ func TestExplainFindsAPartOfAKeyInEachPlace(t *testing.T) {
 			s.process("tenants", "y|1")
 			partial := s.call("explain", "77").wants(exitFailed, "tenants have more than 200").lacks("z|77")
 			s.call(partial.pasted("sekali explain")...).wants(exitFailed, "z|77").lacks("Partial")
-			s.call("explain", "78").wants(exitFailed, "78|1").lacks("Partial") // it is a first part
+			s.call("explain", "1078").wants(exitFailed, "1078|1").lacks("Partial") // it is a first part
 		})
 	}
 }
