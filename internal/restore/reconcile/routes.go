@@ -41,8 +41,10 @@ func (c *Comparison) arrivalOf(m recovery.Sent) (arrival, bool) {
 		binding := wire.ParseRoute(topic, "")
 		namesExchange := binding.Key != topic
 		switch {
-		case isNamed && namesExchange && binding.Exchange == sent.Exchange:
+		case isNamed && binding.Exchange == sent.Exchange: // a plain name stands for a queue, as "queue@" does
 			return arrival{route: sent, certain: true}, true
+		case !isNamed && binding == wire.Route{Key: m.Topic}:
+			return arrival{certain: true}, true
 		case isNamed && namesExchange: // another exchange
 		case isNamed:
 			guess.route = sent
