@@ -110,6 +110,21 @@ func (c StackConfig) internal() stack.Options {
 //   - a type without a handler, or a missing or unreadable type;
 //   - a body that the topic's codec, the Marshaler of sekaliamqp, or the marshaler of DeclareTypes cannot decode;
 //   - a body that is not JSON, if the handler decodes it and returns the error of encoding/json.
+//
+// A dead letter does not count at all if it comes from a redrive, or if its idempotency key is missing or was used for
+// other content.
+//
+// An open breaker keeps trying single messages. One that fails normally waits for a retry, up to 30 times, instead of
+// becoming a dead letter. But if all other messages wait behind retries in their lanes, each failed try becomes a dead
+// letter.
+//
+// # Retry queues
+//
+// The delays of RabbitMQ's retry queues are fixed: a RetryAfter of 11 minutes waits in the 10-minute queue and then in
+// shorter ones. That counts as one attempt, and can end up to 5 s late.
+//
+// If the retry queues do not exist, the consumer retries a failed message for up to 5 s (InPlace), and then makes it a
+// dead letter. That also happens to each message that an open circuit breaker tries.
 type Stack struct{ inner *stack.Stack }
 
 // NewStack checks the configuration. Its errors name the fields. letters publishes the

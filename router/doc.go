@@ -76,6 +76,15 @@
 //   - on SQLite, with a wrapped driver, with NoShortcuts, or behind Pgpool-II;
 //   - on MySQL and MariaDB with Galera, a proxy that shares connections, a pool of one connection, or autocommit=0.
 //
+// # Slow networks and frozen instances
+//
+// On RabbitMQ and ActiveMQ, a start on a slow network can take longer than StartTimeout, because the broker's last replies
+// queue behind the prefetched messages. For large messages, lower Prefetch.
+//
+// Other instances take over the stored retries of a killed instance after 10 s. A frozen instance, such as a paused VM, also
+// keeps its database locks until the database ends its transactions, by default after 62 s. Messages that must follow its
+// open ones stall for about 60 to 90 s, and so can the other messages of the instance that takes over.
+//
 // See the guides for [Watermill] and [RabbitMQ].
 //
 // [Watermill]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/watermill.md

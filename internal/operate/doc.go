@@ -23,4 +23,11 @@
 //
 // In internal/restore, package replay imports reconcile, and procedure imports both. Problems are counted as they are
 // printed, so no step can print one and leave the exit status at 0.
+//
+// # What the tools leave out
+//
+//   - The history does not record which messages an error came from, so "sekali erase" clears the errors of all consumers.
+//   - The tools do not read the messages in retry queues, because each read counts as a delivery.
+//   - The web console does not use server-sent events, because proxies buffer them.
+//   - A URL's query values are not masked by name, because a name does not show whether its value is secret.
 package operate

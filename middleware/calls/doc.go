@@ -65,6 +65,8 @@
 // then. So Remembers and Find count for that call only with StableKey, or if the handler has used a key for all other
 // messages. A new process waits three times Timeout to see the handler use a key.
 //
+//   - A graceful shutdown waits for running calls, and does not cancel their contexts.
+//   - The redrive of a call whose outcome is unknown repeats the request only if that is safe.
 //   - A clock that jumps can delay a call, but never repeats it.
 //   - If you add Remembers, it applies only to new calls.
 //   - Before you add FindBy, make sure that the open calls have sent the reference.
@@ -88,7 +90,7 @@
 //   - A repeat must have the same parameters, so do not include the current time.
 //   - Status 429, and 401 for a missing API key, come before Stripe's idempotency layer, so return [NotMade].
 //   - Stripe replays a 500 for its key, and may complete the payment later. Without a search, the call is uncertain after
-//     its last attempt.
+//     its last attempt. The payment may also complete after a search has found nothing; if that matters, set no FindBy.
 //   - For FindBy, send your reference, such as the order number, as metadata. The search can lag by an hour, so FindAfter
 //     must be at least that. After a restore, FindBy also delays new calls by FindAfter.
 //
@@ -129,3 +131,16 @@
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/calls.md
 package calls
+
+// The ledger follows these rules:
+//
+//   - If the database fails after the response has arrived, the response stays in memory while its transaction is retried.
+//   - A failover can change the database's clock. So a request's deadline has passed only if the caller's clock agrees.
+//   - [NotMade] covers only the latest request, because a status 429 for a repeat says nothing about the first request.
+//   - With OnlyTransport, a mark commits before the first request, so a call without that mark was never made.
+//   - The consumer's key rule starts with "call", so a process that would ignore the ledger is refused at its start.
+//   - Recorded keys are in the column answer, which is free while a call is open.
+
+// SDKs generate their own idempotency keys, and net/http resends requests by itself. So Transport records the key that is
+// really sent, and stops resends with httptrace, which works below any Base transport. Marking a body as not replayable
+// would stop net/http from resending it, but would change a GET on HTTP/2.

@@ -84,3 +84,8 @@
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/http.md
 package endpoint
+
+// Each consumer registers the rule by which it reads keys. All HTTP endpoints register the same rule, whatever they
+// declare, because every release of Sekali recognises an endpoint by it.
+//
+// The caller is not hashed in the stored key, so that operators can type that key to look it up.

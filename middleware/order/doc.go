@@ -72,3 +72,10 @@
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/ordering.md
 package order
+
+// Further facts about a group are extra rows in the table of positions, which older releases ignore. An early message that is
+// already known to be a duplicate is stored with a mark that says so. It can wait for its turn longer than the key of its
+// original is retained, and would otherwise run again.
+
+// A background job could run held messages itself when their turn has come. It republishes them instead, so that the
+// broker's delivery limit can stop a message that crashes the process.

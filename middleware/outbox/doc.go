@@ -205,3 +205,9 @@
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/outbox.md
 package outbox
+
+// A row's service and route are in the message's metadata, which, unlike a context value, survives Message.Copy. The mark
+// that [Declare] puts on a header includes a random value of the process, so it is void in a message from another process.
+
+// The relay rereads recent rows. Tracking each gap in the row IDs is slower than that, and loses the order around large
+// transactions.

@@ -18,7 +18,8 @@
 // if two brokers share a database.
 //
 // The parameter dlq says where the broker itself puts dead letters: in one queue (ActiveMQ.DLQ, the default), in one for
-// each queue (* is that queue's name), or nowhere (none). The parameter groups=true sets [Config.Groups].
+// each queue (* is that queue's name), or nowhere (none). The parameter groups=true sets [Config.Groups]:
+// the service takes one message of a group at a time, and the broker counts several consumers for each instance.
 //
 // For the other settings of [Config], such as the heartbeat timeout or the size limit, create the broker yourself:
 //
@@ -64,7 +65,9 @@
 // and, for JMSType, type.
 //
 // STOMP cannot carry an ObjectMessage, StreamMessage or BlobMessage, a missing body or empty text, a map with NaN or
-// control characters, a text with a wrong content-length property, or an oversize message.
+// control characters, a text with a wrong content-length property, or an oversize message. If such a message is persistent and
+// was sent to a queue, it moves to the broker's dead letter queue, where "sekali status" counts it as uncollected. Others
+// stay in their queue, and with dlq=none they all do. More than 100 of them block the queue, and fail Ready.
 //
 // # Selectors
 //
@@ -99,3 +102,6 @@
 // [limits]: https://github.com/sekali-mq/sekali/blob/main/docs/design/limits.md#activemq
 // [move]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/changing-consumers.md#move-a-service-to-another-broker
 package activemq
+
+// ActiveMQ confirms messages for a virtual topic that has no queue, so the transport asks the statistics plug-in around
+// each batch.

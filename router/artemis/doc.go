@@ -101,6 +101,17 @@
 //   - An address with the policy DROP is not noticed, and loses events when it is full.
 //   - The broker creates a missing queue if the user has createDurableQueue, even with NoDeclare or for a reply.
 //
+// # Exceptions
+//
+// Turn compressLargeMessage off in Core clients that send a BytesMessage, because Artemis truncates such a body for AMQP
+// clients. The service leaves that message in its queue, and "sekali status" reports it.
+//
+// Sekali does not notice events that a queue discards by its own settings, such as a filter, ring-size or
+// purge-on-no-consumers. Retries and graceful shutdowns do not count toward max-delivery-attempts.
+//
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/artemis.md
 // [permissions]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/permissions.md#artemis
 package artemis
+
+// Artemis confirms a message that reaches no queue, and attaching a link can create a queue that the broker later deletes.
+// So the transport looks up and creates queues through the broker's management address.

@@ -101,3 +101,9 @@
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/kafka.md
 // [procedures]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/kafka.md
 package kafka
+
+// This package does not use franz-go's admin package kadm, which commits without a member's generation, lists offsets by
+// cached metadata, and asks for an epoch's end without fencing a former leader.
+//
+// Sekali lists the unfinished records above the position, because a list of the finished ones would grow without bound
+// while one key is stuck.

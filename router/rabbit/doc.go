@@ -134,6 +134,12 @@
 // Your queues stay as they are. A classic queue has no delivery limit to stop a message that crashes its consumer.
 // router.New counts such crashes itself, but on your own router, consider a quorum queue.
 //
+// # Order after a move to the database
+//
+// A service moves returned messages to its database, where they keep the order of their lane or loop. That also holds when
+// it takes over from a consumer with a larger prefetch. A loop on a queue with a single active consumer keeps its order across
+// instances, too, if the service has the configure permission.
+//
 // See the guides for [RabbitMQ], for [a Watermill router] and for [a plain AMQP loop].
 //
 // [permissions]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/permissions.md

@@ -56,6 +56,9 @@
 //	config.Publish.ConfirmDelivery = true
 //	config.Publish.ChannelPoolSize = 64
 //
+// Its publisher loses a pooled channel if the connection breaks while it reopens the channel. Once all channels are gone,
+// events wait and Ready fails until you restart the instance.
+//
 // On RabbitMQ 4, a quorum queue by default drops a message at its 21st return, and watermill-amqp can reach that limit in
 // two ways. First, it nacks a message in a loop if its marshaler fails, and Sekali never sees that message. Both stock
 // marshalers fail on the header x-delivery-count, which each redelivery has, and rabbit.TextHeaders prevents that. Let a
@@ -99,3 +102,13 @@
 //
 // Subscribe refuses a stream, and a queue without a name.
 package sekaliamqp
+
+// The service passes its settings to the subscriber in the context of Subscribe, because nothing else gets past an
+// application's decorators. Each publisher and subscriber has its own connection, because RabbitMQ answers some mistakes
+// by closing the whole connection.
+//
+// Watermill's marshalers read no AMQP property. The type and the message ID are therefore added to the metadata behind the
+// application's decorators, under names that no existing key rule or fingerprint reads.
+//
+// A delivery that the marshaler cannot read becomes a dead letter. Its redrive returns the raw delivery to the queue,
+// because only there does it pass the marshaler and the subscriber's decorators again.

@@ -28,6 +28,8 @@ import (
 //     is, whatever its label.
 //   - Invalid text, NaN or Infinity makes a dead letter if it would reach the value.
 //   - 17.0 is accepted for an integer.
+//   - A number for a string needs json.Number, and a quoted number needs ",string" in the field's tag. A time must be in RFC
+//     3339. JSON inside a string is decoded only by [JSONAt], on the way to its pointer.
 type Codec[T any] interface {
 	Encode(v T) ([]byte, error)
 	Decode(body []byte) (T, error)

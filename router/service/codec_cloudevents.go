@@ -25,6 +25,10 @@ const structuredJSON = "application/cloudevents+json"
 //
 // It reads structured JSON and binary mode, and publishes structured JSON. The id is the event_id, and the type is the
 // topic's Type, or else its Name. There is no time, so a value that is published again with its EventID is a duplicate.
+//
+// The CloudEvents SDKs for Java and Go read Sekali's events from Kafka by the header content-type, which Sekali's Kafka
+// transport adds. On a Watermill Pub/Sub, set it to application/cloudevents+json in Topic.Metadata. On JMS brokers, an
+// event is a TextMessage, whose body the Go SDK's AMQP binding does not read.
 type CloudEvents[T any] struct {
 	// Source of published events, a URI reference. Other consumers take events with equal source and id for duplicates.
 	// Defaults to "/" and the topic's Name.

@@ -45,6 +45,15 @@ func askOldTable(store *pginbox.Config) {
 }
 
 // A service keeps its claims apart from its predecessor's table, and stops writing to that table in a second release.
+//
+//  1. If your table is named processed_messages, set Table in pginbox.Config to sekali_claims. The CLI then needs --table
+//     sekali_claims.
+//  2. Keep your insert, through app.DB(). Your row protects both releases, so deploy beside the old instances, and then
+//     stop them.
+//  3. In the next release, replace the insert with pginbox.Config.Already, a function that looks each new key up in your
+//     table. From then on, the old release must never run again.
+//  4. Remove Already and your table when no old duplicate can arrive. Until then, batch handlers get one message at a
+//     time.
 func ExampleConfig_besideATable() {
 	shop := newDemo() // a SQLite database
 	defer shop.close()

@@ -8,6 +8,11 @@ import (
 )
 
 // Debezium repeats changes after a restart, with new timestamps.
+//
+//   - To decode only the new row, use JSONAt with /after. If Debezium sends schemas, begin every pointer with /payload,
+//     also for the outbox event router.
+//   - A repeated snapshot has new keys, so write its rows (Op is r) with an upsert.
+//   - A truncate and the rows of an incremental snapshot have no such key, and become dead letters.
 func ExampleJSONAt_debezium() {
 	app, shop := openShop(shopConfig) // service.Open, on SQLite and service.InProcess
 	defer shop.close()

@@ -54,3 +54,19 @@
 // RabbitMQ 3, where only a nack sends a message to the back. In an outage, the channel is closed without waiting for a
 // statement that hangs, as a lost connection would do. ADR 35 has the reasons.
 package settle
+
+// These ways to avoid returns were rejected:
+//
+//   - If rabbit.Handle blocked during a pause, the program would never start its other consumers or its HTTP server.
+//   - Sekali does not cancel a consumer that the user has opened, because many consume loops would then end for good.
+//   - A timer at each place where a delivery can wait would miss an SQL statement that hangs. Instead, one watcher for
+//     each channel measures the age of the oldest unacknowledged delivery.
+//   - Consumers on Kafka and Artemis are not suspended, because leaving the queue would have the same effect there as a
+//     crash.
+
+// A codec's outage opens the circuit breaker, see ADR 34. Two details follow from that:
+//
+//   - Hashing the raw body while it cannot be decoded would store a different hash than usual, so each resend would count
+//     as a conflict.
+//   - The circuit breaker does not open for a codec's error after a call has sent its request to another service. With
+//     MayRepeat, each probe of the breaker would repeat that request.

@@ -20,3 +20,12 @@
 //
 // A recovery marks the topics whose repeated events it compares in sekali_receipts.
 package recovery
+
+// These simpler designs would not work, see also ADRs 24 and 27:
+//
+//   - Storing the copy of a sent message in Publish, instead of in the outbox relay, would cost a statement for each
+//     message.
+//   - After a restore, a call to another service cannot simply be repeated with its derived idempotency key. A refusal
+//     that the restored database has forgotten may have changed the key.
+//   - Recording skipped messages as processed would change the meaning of Skip, so they get a receipt in a separate table.
+//   - Comparing a claim's timestamp would raise false alarms, because key aliases and users' statements change it.

@@ -23,3 +23,8 @@
 // The header sekali-awaits-release has the time of a message's first wait. It limits the wait, and keeps the message from
 // being skipped when the other release is gone.
 package releases
+
+// Querying the releases for each ignored message would cost three round trips.
+//
+// The retries of a waiting message have no growing backoff. Beside a single canary, few retries reach the new release, so
+// a message may need many.

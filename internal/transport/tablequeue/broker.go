@@ -44,6 +44,15 @@
 //
 // A consumer with lanes never nacks a message and never changes its prefetch, because a quorum queue would then return
 // messages in another order. At its end, it closes its channel first, and then releases its lease.
+//
+// # Rejected designs
+//
+//   - A redriven message does not join its key's normal lane, because the retry in front often waits for that very
+//     message.
+//   - Dead letters are not written straight into sekali_dead_letters, which can be in another database. The collector that
+//     moves them there also merges copies, and sets aside letters that cannot be stored.
+//   - Checking the lane inside the handler's transaction would cost each message a statement, and need code in every
+//     store.
 package tablequeue
 
 import (

@@ -53,7 +53,8 @@
 //
 // Above READ COMMITTED, PostgreSQL also shows an older transaction no rows of a table that a migration has rewritten,
 // truncated or replaced. The store checks for that before each run ends, at the cost of one round trip, and repeats the run.
-// InTx returns a transient error instead.
+// InTx returns a transient error instead. The check asks pg_class, because pg_locks alone cannot show which tables a handler
+// has used: a rollback to a savepoint releases locks.
 //
 // # Drivers
 //

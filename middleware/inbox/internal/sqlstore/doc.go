@@ -31,4 +31,20 @@
 //
 // The connections take turns at passing through the pool. A pool with the default of two idle connections would close the
 // others if all came back together.
+//
+// The pool's limits do not decide how long a connection is kept. sql.DB has no getters for them, so that would need its
+// private fields and its mutex.
+//
+// # The savepoint before MySQL's claim
+//
+// Omitting that SAVEPOINT would save a round trip, but a frozen server would then block handlers for their whole Deadline. A
+// savepoint never waits for a lock, so a 5 s timeout on it detects the freeze. The claim's INSERT cannot do that job, because
+// MySQL has no lock timeout for a single statement.
 package sqlstore
+
+// These ways to save further round trips were rejected:
+//
+//   - Sending one message's COMMIT together with the next message's INSERT would make the first message's ack wait for the
+//     second one's lock.
+//   - With COMMIT AND CHAIN on PostgreSQL, now() would be the time of the previous commit, and could go backwards between
+//     messages.
