@@ -42,6 +42,20 @@
 //   - Without [Config.FromZero], a message with number 0 becomes a dead letter. Its group waits, or is stopped if number 1
 //     was applied.
 //
+// # Stopped groups
+//
+// Fix the cause, run "sekali order release --stopped", and redrive the group's letters. If the release cannot tell a
+// group's next number, set it with "sekali order start".
+//
+//   - If a restored producer has used a number twice, stop it. The next number is the lowest among the group's letters.
+//     After the redrive, run "sekali order advance", and start the producer.
+//   - If the topic, its stream or the producer's database has changed, keep the new counter, and wait until the old
+//     counter's messages are applied. The next number is 1.
+//   - If two topics or producers number one group, give them one stream in one database. Remove group and number from the
+//     dropped counter's letters, and redrive each at its place. The group goes on with the remaining counter's next number.
+//   - If number 0 came after number 1, set FromZero, apply message 0 by hand, and discard its letter, which names the next
+//     number.
+//
 // # Shared counters
 //
 // Services in one database share the counters of a stream, even if each has its own outbox Owner. If two of them use one
