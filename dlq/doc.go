@@ -15,6 +15,9 @@
 // The consumer's claims give each letter a [Verdict]. A redrive sends no letter that may have been processed, unless an
 // operator sets [RedriveConfig.AcceptUnknown] or [RedriveConfig.AsNew].
 //
+// A letter's age, which is compared with its consumer's horizon, is the age of its last attempt. So a duplicate that
+// arrives after its claim was purged is new to a redrive, as it is to the consumer.
+//
 // # Use without package service
 //
 // Keep "sekali dlq collect" running, or add a collector to a Watermill router:
@@ -58,6 +61,11 @@
 // Artemis and Kafka, that queue is in the table sekali_queued. An outage, a timeout or a conflict is not a rejection. A body
 // above MySQL's max_allowed_packet is stored in parts.
 //
+// If the database fails, "sekali dlq collect" keeps trying, with --until-empty for about 5 s. When it gives up, it returns
+// its prefetched letters to their place in the queue. The exception is a quorum queue's letter with a delivery count, which
+// RabbitMQ 4.2 also gives to a letter that was rejected in a quorum queue. A return could drop that letter, so it moves to
+// the end of the queue, with a warning.
+//
 // # What a redrive sends
 //
 // A redriven message keeps its message ID, key and headers, and its count of attempts is reset. It loses its expiration, and
@@ -67,6 +75,11 @@
 // Only one run at a time sends to a queue. After a crash, the run's queues stay reserved for up to a minute. If a crash or a
 // lost confirm leaves it unknown whether a letter was sent, the letter is sent again only if it has a key and a consumer
 // with Sekali, which can skip the copy. An operator decides about the other letters.
+//
+// A run takes only the letters that its plan has shown. It leaves out and names a letter that someone has edited, parked,
+// discarded or redriven since. An override, such as [RedriveConfig.AcceptUnknown], no longer applies to a letter whose
+// verdict has changed. After a run is cancelled, its letters cannot be changed for 31 s, because a process that was only
+// suspended could still publish its batch.
 //
 // A consumer without Sekali on RabbitMQ gets the letter with its original routing key, from the fanout exchange
 // QUEUE.sekali-redrive. Only its queue is bound to that exchange, so it can also retry by publishing to the delivery's
@@ -91,6 +104,9 @@
 // queue of its consumer before "sekali inbox accept-queue", repeat the edit to restore its verdict. A letter that was edited
 // twice is [Processed] if a claim fits only the version in between, but a redrive leaves it open, because that edit may have
 // been a mistake.
+//
+// So a letter that its first consumer has processed stays processed after a move. If the new consumer replaces the first,
+// close the letter with --trust-key. If it does different work, send the letter with "--verdict processed --as-new".
 //
 // # Failure modes
 //

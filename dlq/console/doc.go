@@ -19,6 +19,10 @@
 // only rows that are still as shown, and takes effect once, also if it is sent to two consoles. A change continues if the
 // browser leaves.
 //
+// "Release all" takes the first gap of up to 1,000 groups that had waited for a minute when the page was loaded. The editor
+// of a letter offers a text field only for a body in UTF-8 without control characters. The page "Missing" refuses a replay
+// if messages are missing that are older than those which it has compared, and names the command.
+//
 // # Links to pages
 //
 // Your own tools can link to these paths below the console's address:
