@@ -34,8 +34,8 @@ prefetch. The number of missing messages is exact without --peek. A broker that 
 loss only after later traffic.
 
 The period begins at the consumer's horizon: its first registration, unless a purge or an
-operator has moved it. If a queue is bound by a pattern, or to several topics, name
-them with --topic.
+operator has moved it. If a queue has bindings that its service does not declare, name
+their topics with --topic.
 
 It exits with status 3 if a message is missing or a claim is split, and with 1 if
 something is unreachable or no chosen consumer can be compared.`

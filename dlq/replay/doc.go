@@ -24,6 +24,24 @@
 // sent again with the same IDs, or accept their loss, and then add --force. If the consumer had a backlog at the time of
 // its backup, give --backup-at.
 //
+// # Changes after the backup
+//
+// Repeat the changes of consumers that a restore has undone, and start the latest version of the service.
+//
+//   - After a new key rule, give --key-rule-changed, with the time when the old version stopped. Kafka's records also need
+//     --force, and their events and calls take effect twice.
+//   - After a move to another queue or broker, run the "sekali replay" that the recovery prints.
+//   - After a purge, a moved horizon or a new key function, give --backup-at and --force. With a new key function, repeated
+//     events get new IDs.
+//
+// If the backup is from before a consumer's retirement, retire it again before the recovery. If you need its lost effects,
+// recover with its handler deployed instead.
+//
+// # Conflicts
+//
+// If a restore has lost both messages of a conflict, the recovery replays the earlier one first, although the other
+// services may have acted on the later one. Compare "sekali explain KEY" with their tables, and repair one side.
+//
 // # Kafka
 //
 // A restored consumer reads to the end of each partition, because the lost database may have run records after the group's
