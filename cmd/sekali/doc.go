@@ -108,6 +108,9 @@
 //   - messages that bypass the outbox, or whose relay runs outside a service or a router;
 //   - RabbitMQ queues behind an exchange that no given service has ever consumed, because AMQP cannot list bindings.
 //
+// The search for missing messages stops after 10 s, or 1.5 s with more than 10 queues, and says so. A longer --timeout
+// extends that time in proportion.
+//
 // With more than 10 queues, --watch and the console look for missing messages and new .unstorable queues only every 30 s.
 //
 // # Status: rates and rare words
@@ -130,6 +133,9 @@
 //   - A notice lasts until its instance ends. Neither a notice nor a consumer in observe mode is a problem, so they do
 //     not change the exit status.
 //   - A consumer without Sekali has a row only while one of its letters is in the table.
+//
+// "status" reports a removed HTTP endpoint for an hour, and a removed job never, so these need retiring only if they are
+// paused.
 //
 // # Status: silent instances
 //
@@ -223,6 +229,10 @@
 // contain Base64, because the text may be in them in another form. With --json, a match is a line of the kind "match", and a
 // limit is a line of the kind "omitted".
 //
+// The history of an order finds a claim by the first part of its key at the same cost among any number of claims. A later
+// part than the second needs --full, which reads all claims, and so does a PostgreSQL table without COLLATE "C". In Redis,
+// only whole keys are found. "sekali erase" ignores these matches.
+//
 // For a lane, "explain" shows the first 20 messages. If the lane's name is no key, it also searches the open dead letters
 // for that value of Options.Lane. A timer that an operator has cancelled is found in the audit log by its name, event ID,
 // correlation ID or causing key, but not by its body. A handler's Cancel leaves no record.
@@ -248,6 +258,9 @@
 // run's queues. If that instance shuts down, another continues within a second, and if it dies, after about 10 s.
 // Interrupting the CLI pauses such a run, but killing the CLI does not. In both cases, --resume follows the run again.
 //
+// If the CLI was killed before an instance took its run, "status" names the waiting run. A new redrive of the queue pauses
+// that run once it has waited for 10 s.
+//
 // The CLI and its console send dead letters themselves to ActiveMQ if they have its URL, and to a consumer with RabbitMQ's
 // retry queues, such as one of router.New. Redrive the letters of such a consumer separately from a service's letters.
 //
@@ -258,6 +271,27 @@
 // "sekali dlq collect" takes all dead letters from RabbitMQ and ActiveMQ. From Artemis it takes the broker's own letters and
 // the unstorable letters, and from Kafka only the unstorable letters. On other brokers, only the service collects and
 // counts, and only its own console shows uncollected letters.
+//
+// Only the service can run a KeyFunc, so redrive its letters without a key without --ramp. A letter in which the function
+// still finds no key comes back, and needs "--verdict unknown --as-new".
+//
+// # Login proxies
+//
+// The [guide] configures nginx for "sekali console". According to their source code and manuals, other proxies have these
+// values for --user-header and --groups-header:
+//
+//   - oauth2-proxy, as the reverse proxy, has X-Forwarded-Email and X-Forwarded-Groups. It sends the secret with
+//     injectRequestHeaders of --alpha-config.
+//   - Authelia has Remote-User and Remote-Groups, if your proxy copies them from its response. Your proxy also sends the
+//     secret.
+//   - Pomerium, with pass_identity_headers and jwt_claims_headers, has X-Pomerium-Claim-Email and X-Pomerium-Claim-Groups.
+//     It sends the secret with set_request_headers.
+//
+// # Copies of a database
+//
+// To tell a failover from a copy, each service remembers its last 12 database servers and broker nodes. It records a
+// failover within five minutes, also without a restart. A service with a new Name is compared with the other services of
+// the database. "sekali recover" never decides about a copy by itself, because a drill runs on a real copy.
 //
 // # Several tables of dead letters
 //
