@@ -4,6 +4,20 @@
 //
 // Producers publish {"id": 1} to the exchange "orders" with a routing key such as "acme.paid". They know no shards.
 //
+// # Move a tenant
+//
+// A tenant's claims must move with its business data, or a late duplicate takes effect again.
+//
+//  1. Redrive or discard the tenant's dead letters, and wait for its retries in sekali_queued. Neither of them moves.
+//  2. Run "sekali pause" for the tenant's consumers in the old database. Deploy without the tenant, and wait until all
+//     old instances have exited.
+//  3. Copy the business data. Then copy each consumer with its claims, calls, ordered groups, held messages and Kafka
+//     positions, as in "./copy-consumer shop.acme.paid@orders OLD_DATABASE_URL NEW_DATABASE_URL".
+//  4. Resume the consumers in the new database, and deploy the tenant there. Leave them paused in the old database, to
+//     stop outdated instances.
+//  5. Keep an outbox relay running on the old database until the tenant's events and timers are sent. Cancel in the new
+//     database does not reach these timers.
+//
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/production.md
 package main
 

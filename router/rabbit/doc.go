@@ -52,6 +52,17 @@
 // so other messages continue. An instance buffers up to 5,000 such messages or 64 MB for each queue. After that, the queue
 // waits for the alarm to end. A shutdown requeues them.
 //
+// # Login with a client certificate
+//
+// For auth_mechanism=external in the URL, or [ConnectionConfig.External], the broker needs the plugin
+// rabbitmq_auth_mechanism_ssl, EXTERNAL in auth_mechanisms, and ssl_cert_login_from = common_name. Each node's certificate
+// must be valid for its host in the URL.
+//
+// # Frozen nodes
+//
+// A freeze can crash that node's replica of a quorum queue. The queue then accepts nothing during the next freeze, but no
+// message is lost. While a queue has no majority of replicas, only the instances that publish become unready.
+//
 // # Deleted queues, exchanges and bindings
 //
 // Consumers check and repair their topology every 8 s. The messages of a deleted queue are lost, and until the repair, the

@@ -97,8 +97,14 @@
 //
 // Connect to the coordinator. Distribute your own tables, and keep Sekali's as ordinary tables there. If a transaction
 // writes to only one worker, Citus commits on that worker first, so a failure could leave an effect without its claim. To
-// prevent that, create the table sekali_citus as the [steps for Citus] show. The store then forces a two-phase commit with
-// DELETE FROM sekali_citus, which costs a round trip, and pginbox runs with NoShortcuts.
+// prevent that, run this once in the schema of the claims, and restart your services:
+//
+//	CREATE TABLE sekali_citus ();
+//	GRANT DELETE ON sekali_citus TO PUBLIC;
+//	SELECT citus_add_local_table_to_metadata('sekali_citus');
+//
+// The store then forces a two-phase commit with DELETE FROM sekali_citus, which costs a round trip, and pginbox runs with
+// NoShortcuts. If you publish to the outbox in a transaction that you began yourself, send that statement, too.
 //
 // Only Open looks for Citus. It refuses a layout that does not work, and names the fix. Leave citus.use_citus_managed_tables
 // off, and switch citus.propagate_set_commands on only with SET LOCAL.
@@ -137,6 +143,5 @@
 //
 // [documentation]: https://docs.aws.amazon.com/AmazonRDS/latest/UserGuide/rds-proxy-pinning.html
 // [databases]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/databases.md
-// [steps for Citus]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/production.md#citus
 // [failover]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/production.md
 package pginbox

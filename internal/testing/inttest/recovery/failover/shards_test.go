@@ -155,7 +155,7 @@ func (s *shardedShop) expect(db *sql.DB, tenant string, after int) {
 	})
 }
 
-// moveAcme follows "Move a tenant" in docs/operations/production.md, and then resends all earlier orders.
+// moveAcme follows "Move a tenant" in examples/shards/main.go, and then resends all earlier orders.
 func (s *shardedShop) moveAcme() {
 	t := s.t
 	setPaused := func(db *sql.DB, consumer string, paused bool) {
