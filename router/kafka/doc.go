@@ -98,6 +98,49 @@
 // whenever it gives a partition up. So the old consumer repeats records only after a kill, or if there was a backlog or a
 // slow handler.
 //
+// # Changing clusters
+//
+// The [procedures] move a service to a mirrored topic. These cases need more:
+//
+//   - If the old cluster is gone, give "sekali offsets set" the flag "--to group" or a time in place of --mirror-of. From
+//     claims and timestamps, it counts the records that may repeat or be lost.
+//   - If the mirror renames the topic, as from orders to old.orders, deploy that name. Before you set the positions, run
+//     "sekali inbox rename orders.stock old.orders.stock --stopped", and "sekali inbox accept-queue old.orders.stock
+//     /kafka/old.orders.stock --leave-behind".
+//   - If your idempotency keys contain offsets, they must also contain sekali_record_time. Stop the producers, and let the
+//     consumer catch up before you pause it. Records that the mirror sends twice run twice.
+//
+// Sekali uses leader epochs to notice a log that was truncated and has grown again. That fails on a server without epochs,
+// and can fail after a restore of the whole cluster.
+//
+// # Coming from the watermill-kafka recipe
+//
+// A service on the recipe in examples/brokers/kafka keeps its consumer groups, consumer names, claims, retries and dead
+// letters. Services can move one at a time, because the recipe and this transport read each other's records. The transport
+// differs in four ways:
+//
+//   - With Concurrency above 1, records keep the order of their key, and no longer of their whole partition.
+//   - It hashes keys as Java does, so most values of Topic.Group change their partition once. If consumers without
+//     Options.Order rely on the order, let them catch up before the new instances start.
+//   - An event without Group or RecordKey has a null record key, where the recipe sent its UUID.
+//   - Tombstones become dead letters, unless the handler takes or ignores them.
+//
+// To move:
+//
+//  1. Upgrade all instances to this release, which writes nothing more to the recipe's private topics.
+//  2. Wait until these topics are drained: the groups whose names end in "-own" have no lag. Retries that wait in the
+//     outbox need no draining.
+//  3. Replace the recipe and service.OpenOn with this import and service.Open. Config.Name must be the name that the
+//     recipe got. Give the URL start=oldest, which applies only to a group without offsets, and no group. If you named
+//     the broker "kafka:eu", add the path /eu.
+//  4. Stop all old instances, and then start the new ones, with the same Kafka user. The two clients cannot share a
+//     group, so Run returns an error while an old instance runs, and while a private topic has unread records.
+//  5. When you no longer need a rollback, delete the private topics. If there is one for unstorable dead letters, save
+//     its records first: nothing drains or checks it.
+//
+// To roll back, stop all new instances, and start the build of step 1. If you later move again, the partitions stop,
+// because the recipe has advanced the group. Run "sekali offsets accept CONSUMER group-ahead" for each consumer.
+//
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/kafka.md
 // [procedures]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/kafka.md
 package kafka

@@ -1,6 +1,6 @@
 // Package kafka is the recipe for Kafka, with watermill-kafka. Copy it, and add your login and TLS.
 //
-// New programs use the transport [github.com/sekali-mq/sekali/router/kafka] instead. Its guide shows how to move.
+// New programs use the transport [github.com/sekali-mq/sekali/router/kafka] instead. Its comment shows how to move.
 package kafka
 
 import (

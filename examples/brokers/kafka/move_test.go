@@ -31,7 +31,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// It follows docs/upgrading/older.md#from-the-watermill-kafka-recipe.
+// It follows "Coming from the watermill-kafka recipe" in the comment of package router/kafka.
 func TestServiceMovesToTheTransportAndBack(t *testing.T) {
 	m := newMove(t)
 	oldProducer := m.recipe(pubsub.InTopics)
