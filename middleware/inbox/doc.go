@@ -67,6 +67,15 @@
 //   - it has taken another lock, or has only updated the table, and does not replace a column that it has read;
 //   - it writes only if a column that it sets is unchanged, as with a version.
 //
+// Transactions that search a table and insert into it take turns at that table, so a slow one delays the others. The turn
+// is also the only protection of a read whose rows cannot be locked: a subquery, a union, a read that calls a function
+// which may write, and on PostgreSQL an aggregate or the nullable side of an outer join. It holds off only the transactions
+// that take it, too. On MySQL and MariaDB, it is a named lock (GET_LOCK).
+//
+// Some reads cannot be compared with a second execution, such as those in a batch of pgxinbox.Tx, or a join whose other
+// table the handler has written. A handler is then run again with locks before such reads. InTx goes on without that check,
+// and its later calls in the process take the locks.
+//
 // The [limits] have the conflicts that the text of a statement does not show.
 //
 // # Isolation levels
@@ -111,10 +120,22 @@
 //	other transactions                at most 1 h, except for migrations and renames
 //
 // If an instance is frozen or cut off, the server ends its transactions, and so frees their locks. It ends a handler's
-// transaction after a silence of Deadline + 2 s, a migration after 15 s, and the others after at most 1 min, with two
-// exceptions that the [limits] name. If the session has a shorter idle_in_transaction_session_timeout or wait_timeout, that
+// transaction after a silence of Deadline + 2 s, a migration after 15 s, and the others after at most 1 min, with the
+// exceptions below. If the session has a shorter idle_in_transaction_session_timeout or wait_timeout, that
 // stays. On MySQL and MariaDB, setting this limit and restoring it takes two round trips. A wait_timeout in the DSN that is
 // as short saves them.
+//
+// Some transactions can stay open for longer:
+//
+//   - Most read-only transactions, and the heartbeat on MySQL, have no timeout, which would cost round trips.
+//   - If the connection is cut in the middle of a request or a large result, the transaction keeps its locks until the
+//     server's own network timeout, such as TCP keepalive, ends it.
+//   - If an argument's Value method panics inside database/sql, the log says "a transaction has not ended for 10 s".
+//     Restart the process to release its locks. This affects [SQLTx], prepared statements, slices of such arguments, and
+//     pgx's JSON encoding. A panic in pgx's CopyFrom crashes the process.
+//
+// A pooler such as PgBouncer that has no free connection for 30 s looks like a lost database. If you stop an instance while
+// its database does not answer, your own pgxpool.Pool.Close can take 15 s.
 //
 // # Migrations and changes to the tables
 //
@@ -125,6 +146,10 @@
 // If the process of that session has fallen silent, the server ends the session after 15 s, and handlers that waited for its
 // table go on. If "sekali migrate --apply" fails for a lock or a privilege, end the transaction that has the lock or grant
 // the privilege, and repeat the command. A service refuses tables that, according to sekali_schema, need a later release.
+//
+// A program without package service may create only the parts that it uses, with outbox.Migrate and the like. "sekali
+// migrate" lists the other parts as due. With --schema, it marks that schema with a comment on the table sekali_schema, by
+// which later migrations find the tables.
 //
 // A script from "sekali migrate --print" can run again on the tables that it has made, as after "goose reset". The
 // exceptions are an upgrade on SQLite and the upgrade from version 1: for these, drop the development database instead.

@@ -90,6 +90,9 @@
 // Watermill's delay.Message also schedules a message, to the second and without a name. A delay or an expiration that
 // equals the incoming message's applies only after Declare.
 //
+// At SERIALIZABLE on PostgreSQL, cancelling a timer locks a whole page of an index. Handlers that cancel and schedule
+// timers with neighbouring names can then fail each other, and are retried.
+//
 // # Running the relay
 //
 // Packages service and router run the relay. Otherwise, run "sekali outbox relay", or call [Outbox.Relay] in any

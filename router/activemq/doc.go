@@ -88,8 +88,10 @@
 //
 // If a virtual topic's queue was deleted while the service was stopped, the service reports that at its next start. With
 // KeepSent, "sekali status" then reports a problem only while sent events are missing. If the broker crashes within 5 s of
-// a service's first start, it forgets the virtual topic's empty queue until the service reconnects. The [limits] list the
-// deletions that are not reported.
+// a service's first start, it forgets the virtual topic's empty queue until the service reconnects.
+//
+// The service misses a deletion if the broker lacks the statistics plug-in, or if a producer recreates the queue first. If a
+// queue is deleted while a running service is disconnected, only the log says so, and only for a virtual topic.
 //
 // # Switching from RabbitMQ
 //
@@ -99,7 +101,6 @@
 // pair.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/jms.md
-// [limits]: https://github.com/sekali-mq/sekali/blob/main/docs/design/limits.md#activemq
 // [move]: https://github.com/sekali-mq/sekali/blob/main/docs/operations/changing-consumers.md#move-a-service-to-another-broker
 package activemq
 
