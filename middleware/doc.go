@@ -107,6 +107,17 @@
 // handlers, so that they share their claims. Then switch the producers, and remove the old handler when its group has read
 // the whole topic. The [guide] has the query for that.
 //
+// # From a service back to a Stack
+//
+//  1. Run "sekali inbox accept-queue" with the old queue, for each consumer.
+//  2. Wait about 5 s, until the instances on package service log "the consumers were moved back". If you start the version
+//     with the stack earlier, its outbox relay exits with an error.
+//  3. Start the instances with the stack, and then stop the others. If the version with the stack has no relay, timers stay
+//     unsent.
+//  4. Run the commands again. They turn the service's retries, which a stack cannot read, into dead letters.
+//  5. Redrive these letters. One that waited behind another message's retry needs --accept-unknown, and has lost its place
+//     in the order.
+//
 // See the [guide].
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/watermill.md
