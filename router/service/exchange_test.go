@@ -300,7 +300,8 @@ func TestOneLaneRuleOnTwoQueuesIsReported(t *testing.T) {
 		for _, name := range []string{"created", "cancelled"} {
 			service.Handle(app, service.Topic[Order]{Name: name}, ignore, service.Options{Lane: "json:/id"})
 		}
-		start(t, app)()
+		testkit.Must(t, app.Start(t.Context())) // unlike Ready, it waits for the warnings
+		testkit.Must(t, app.Stop(t.Context()))
 
 		if warned := log.Count("set Config.Exchange") > 0; warned != warns {
 			t.Errorf("with the exchange %q, the log is:\n%s", exchange, &log)
