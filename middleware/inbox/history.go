@@ -18,8 +18,23 @@ const (
 
 // history returns the consumer's actions of some kinds, newest first. It follows renames, and leaves out what an
 // earlier owner of a name did.
-func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (found []driver.Action, err error) {
+func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) ([]driver.Action, error) {
 	all, err := b.actionsOf(ctx, searchedActions, kinds...)
+	return historyIn(all, consumer, kinds), err
+}
+
+// kindsAtStart are the actions that every registration looks at.
+var kindsAtStart = []string{audit.ActionHost, audit.ActionQueue, audit.ActionOrdering, audit.ActionFirstOrdering}
+
+// historyAtStart is history for some of kindsAtStart. The consumers of a start share one read, see inboxlink.Listing.
+func (b *Inbox) historyAtStart(ctx context.Context, consumer string, kinds ...string) ([]driver.Action, error) {
+	all, err := b.listing.Actions(func() ([]driver.Action, error) {
+		return b.actionsOf(ctx, searchedActions, kindsAtStart...)
+	})
+	return historyIn(all, consumer, kinds), err
+}
+
+func historyIn(all []driver.Action, consumer string, kinds []string) (found []driver.Action) {
 	for _, a := range all {
 		if a.Consumer == consumer && slices.Contains(kinds, a.Action) {
 			found = append(found, a)
@@ -29,10 +44,10 @@ func (b *Inbox) history(ctx context.Context, consumer string, kinds ...string) (
 		case renamed && a.Consumer == consumer:
 			consumer = from
 		case renamed && from == consumer:
-			return found, err
+			return found
 		}
 	}
-	return found, err
+	return found
 }
 
 // actionsOf returns at least the renames and the actions of some kinds, newest first. limit is for a store that cannot choose.
@@ -47,6 +62,7 @@ func (b *Inbox) actionsOf(ctx context.Context, limit int, kinds ...string) ([]dr
 func (b *Inbox) record(ctx context.Context, consumer, action, detail, why string) error {
 	ctx, cancel := context.WithTimeout(ctx, recordTimeout)
 	defer cancel()
+	defer b.listing.ForgetActions()
 
 	_, err := b.store.Change(ctx, consumer, func(row Consumer, _ time.Time) (Consumer, []driver.Action, error) {
 		return row, []driver.Action{Note{Who: "sekali", Why: why}.action(action, consumer, detail)}, nil

@@ -27,7 +27,7 @@ func (b *Inbox) checkHost(ctx context.Context, op string, row Consumer, host str
 		return nil
 	}
 
-	actions, err := b.history(ctx, row.Name, audit.ActionHost, audit.ActionQueue)
+	actions, err := b.historyAtStart(ctx, row.Name, audit.ActionHost, audit.ActionQueue)
 	switch recorded := len(actions) > 0 && actions[0].Action == audit.ActionHost; {
 	case recorded && host != "/":
 		return driver.ConfigErrorf(op, `%w %q of virtual host "/", and this is host %q: `+movedOrNew, identity.ErrOtherQueue,

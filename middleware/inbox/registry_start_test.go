@@ -15,16 +15,22 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// listCounter counts the reads of the whole registry.
+// listCounter counts the reads of the whole registry, and of the audit log.
 type listCounter struct {
 	driver.Store
 
-	reads atomic.Int64
+	reads, logReads atomic.Int64
 }
 
 func (s *listCounter) Consumers(ctx context.Context) ([]driver.Consumer, error) {
 	s.reads.Add(1)
 	return s.Store.Consumers(ctx)
+}
+
+func (s *listCounter) History(ctx context.Context, kinds ...string) ([]driver.Action, error) {
+	s.logReads.Add(1)
+	log, _ := s.Store.(driver.HistoryStore) // every SQL store is one
+	return log.History(ctx, kinds...)
 }
 
 // starting returns a further instance, whose start lasts until the test ends.
@@ -53,6 +59,26 @@ func TestAStartReadsTheRegistryOnce(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestARestartReadsTheOrderingsOnce(t *testing.T) {
+	t.Parallel()
+	_, first := testinbox.New(t, "sqlite")
+	names := []string{"orders", "payments", "refunds"}
+	for _, name := range names {
+		testkit.Must(t, first.Register(t.Context(), ofOwnQueue(name)))
+		testkit.Must(t, private.Of(first).RegisterOrder(t.Context(), name, "rule of "+name))
+	}
+
+	store := &listCounter{Store: inboxlink.Of(first).Store}
+	box := private.Of(starting(t, store, "shop"))
+	for _, name := range names {
+		testkit.Must(t, box.RegisterOrder(t.Context(), name, "rule of "+name))
+	}
+	testkit.Says(t, fmt.Sprint(box.RegisterOrder(t.Context(), "refunds", "other")), `ordering "rule of refunds"`)
+	if n := store.logReads.Load(); n != 1 {
+		t.Errorf("the restart has read the audit log %d times", n)
+	}
 }
 
 func TestAStartSeesWhatHappensToItsLaterConsumers(t *testing.T) {

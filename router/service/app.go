@@ -118,6 +118,8 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 		a.closers = append(a.closers, db.Pool)
 	}
 
+	defer sqldb.ShareReads(db.Pool)()
+
 	err := c.check(db)
 	if err == nil && c.Migrate {
 		err = a.migrate(ctx, db)

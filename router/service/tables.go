@@ -56,6 +56,9 @@ func (a *App) openTables(ctx context.Context, db inbox.Database) (err error) {
 		return err
 	}
 	a.link = outboxlink.Of(a.outbox).Recovery
+	if _, err := a.link.Store(ctx); err != nil { // the start needs it, and now the pool shares its reads
+		return err
+	}
 	a.link.ShowJobsIn(inboxlink.Of(a.inbox).History)
 	outboxlink.Of(a.outbox).Refusals.ShowIn(inboxlink.Of(a.inbox).History) // with pgx, the inbox has another pool
 	a.standby = inboxlink.Of(a.inbox).History.StandBy()

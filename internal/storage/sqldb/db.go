@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 )
@@ -39,18 +38,28 @@ func Open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	db := &DB{Dialect: d, pool: pool, checked: new(sync.Map), timeout: DefaultTimeout}
-	var exists bool
-	if err := d.ask(ctx, pool, strings.ReplaceAll(d.settings, "our_table", table), &db.settings, &db.Schema, &db.Loss, &exists); err != nil {
-		return nil, fmt.Errorf("read the settings of the database: %w", err)
+
+	return d.open(ctx, pool, table)
+}
+
+func (d *Dialect) open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
+	s, err := d.findSession(ctx, pool, table)
+	if err != nil {
+		return nil, err
 	}
-	if !exists {
+
+	return d.newDB(pool, s, table)
+}
+
+func (d *Dialect) newDB(pool *sql.DB, s *session, table string) (*DB, error) {
+	if !s.hasTable {
 		return nil, fmt.Errorf("%s: %w", table, ErrNoTable)
 	}
-	if d.MySQL() {
-		if err := d.ask(ctx, pool, "SELECT @@wait_timeout", &db.waitTimeout); err != nil {
-			return nil, fmt.Errorf("read the settings of the database: %w", err)
-		}
+
+	db := &DB{
+		Dialect: d, Schema: s.schema, Loss: s.loss.String,
+		pool: pool, checked: new(sync.Map), settings: s.firstStatement,
+		timeout: DefaultTimeout, waitTimeout: s.waitTimeout,
 	}
 	if d == SQLite {
 		db.lock = "UPDATE " + table + " SET id = id WHERE 1 = 0"
@@ -67,7 +76,7 @@ func (db *DB) WithTimeout(timeout time.Duration) *DB {
 
 // Beside opens another table on the same pool.
 func (db *DB) Beside(ctx context.Context, table string) (*DB, error) {
-	return Open(ctx, db.pool, table)
+	return db.open(ctx, db.pool, table)
 }
 
 // Hidden is CheckHidden for another component on the same pool.

@@ -8,6 +8,10 @@ import (
 
 // Writable reads from the catalog whether tables accept our rows.
 func (db *DB) Writable(ctx context.Context, tables ...TableSpec) (r WriteReport, err error) {
+	if db.areKnownWritable(ctx, db.pool, tables) {
+		return WriteReport{}, nil
+	}
+
 	err = db.Read(ctx, func(q *Tx) {
 		tx, _ := q.sql.(*sql.Tx) // Read always begins one
 		r, q.Err = db.CheckWritable(ctx, tx, "", tables...)

@@ -36,4 +36,7 @@ func (d *Dialect) BeginCheck(ctx context.Context, db *sql.DB) (*TimedTx, error) 
 
 // RenewSessions closes the idle connections of db. A session of MySQL keeps the defaults from its beginning, and does
 // not show whether a value comes from them or from the data source name.
-func (d *Dialect) RenewSessions(db *sql.DB) { d.dropIdle(db) }
+func (d *Dialect) RenewSessions(db *sql.DB) {
+	d.dropIdle(db)
+	forgetSession(db)
+}

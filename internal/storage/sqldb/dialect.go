@@ -27,6 +27,7 @@ type Dialect struct {
 	micros, at, text string
 	// settings is a SELECT of three texts, and of whether our_table exists. The first text begins every transaction:
 	// it undoes what others left on a pooled connection. The others are DB.Schema and DB.Loss.
+	// The dialect's own fields of a session follow.
 	settings string
 
 	// begin opens the transaction of a migration, which other migrations wait for. Its DDL waits so long
@@ -54,6 +55,14 @@ func detect(ctx context.Context, pool *sql.DB) (*Dialect, error) {
 	if pool == nil {
 		return nil, errors.New("db is nil: open the database first")
 	}
+	if o := currentOpening(pool).Load(); o != nil {
+		return remember(&o.dialect, func() (*Dialect, error) { return askVersion(ctx, pool) })
+	}
+
+	return askVersion(ctx, pool)
+}
+
+func askVersion(ctx context.Context, pool *sql.DB) (*Dialect, error) {
 	var version string
 	err := undetected.ask(ctx, pool, "SELECT version()", &version)
 	switch {

@@ -21,6 +21,10 @@ const unlockTimeout = 5 * time.Second
 // Run is Apply for a service that starts. If the tables are complete, it is no error that this user cannot record their
 // version.
 func (s Migrations) Run(ctx context.Context, db *sql.DB) error {
+	if s.isKnownCurrent(db) {
+		return nil
+	}
+
 	err := s.Apply(ctx, db)
 	if IsDenied(err) || IsLocked(err) {
 		if state, failed := s.inspect(ctx, db, true); failed == nil && state.complete() {
@@ -38,6 +42,7 @@ func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 	if err != nil || idle {
 		return err
 	}
+	defer forgetReads(db)
 
 	s.Home = state.home
 	// Without the privilege, the steps are denied, and Run accepts complete tables.

@@ -36,40 +36,59 @@ type transaction interface {
 
 // catalog reads the schema in which tables are created. With search, it prefers the one in which
 // PostgreSQL's search path finds the main table.
-func (s Migrations) catalog(ctx context.Context, tx transaction, search bool) (Catalog, error) {
-	objects, err := s.objects(ctx, tx, search)
-	if err != nil {
+func (s Migrations) catalog(ctx context.Context, tx transaction, search bool) (c Catalog, err error) {
+	query, args := s.Dialect.catalog(s.Schema, cmp.Or(s.Table, s.main()), s.otherTables(), search)
+	if c.objects, err = readObjects(ctx, tx, s.main(), query, args); err != nil {
 		return Catalog{}, fmt.Errorf("list the tables: %w", err)
 	}
-	c := Catalog{objects: objects, rowZero: make(map[string]bool)}
-
-	// On PostgreSQL, a statement without the privilege would end the transaction.
-	read := func(table, columns, where string, into ...any) {
-		if err != nil || !c.Table(table) || objects[object{table, "denied", ""}] {
-			return
-		}
-		err = tx.QueryRowContext(ctx, s.rename("SELECT "+columns+" FROM "+table+" WHERE "+where)).Scan(into...)
-		if IsDenied(err) {
-			err = nil
-		}
+	if c.rowZero, err = s.findRowsZero(ctx, tx, c); err != nil {
+		return Catalog{}, err
 	}
 
-	for _, step := range s.steps() {
-		if step.seeds != "" {
-			var rows int
-			read(step.seeds, "count(*)", "id = 0", &rows)
-			c.rowZero[step.seeds] = rows > 0
-		}
-	}
-	read(recordTable, "coalesce(max(version), 0), coalesce(max(oldest_reader), 0)", "component = '"+s.Component+"'",
-		&c.record.version, &c.record.oldestReader)
-
+	err = s.readRow(ctx, tx, c, recordTable, "coalesce(max(version), 0), coalesce(max(oldest_reader), 0)",
+		"component = '"+s.Component+"'", &c.record.version, &c.record.oldestReader)
 	return c, err
 }
 
-func (s Migrations) objects(ctx context.Context, tx transaction, search bool) (map[object]bool, error) {
-	main := s.main()
-	query, args := s.Dialect.catalog(s.Schema, cmp.Or(s.Table, main), s.otherTables(), search)
+// findRowsZero reports for each table that a migration seeds whether it has that row.
+func (s Migrations) findRowsZero(ctx context.Context, tx transaction, c Catalog) (map[string]bool, error) {
+	found := make(map[string]bool)
+	for _, step := range s.steps() {
+		if step.seeds == "" {
+			continue
+		}
+
+		var rows int
+		if err := s.readRow(ctx, tx, c, step.seeds, "count(*)", "id = 0", &rows); err != nil {
+			return nil, err
+		}
+		found[step.seeds] = rows > 0
+	}
+	return found, nil
+}
+
+// readRow leaves into alone if the table is missing, or if the user may not read it.
+func (s Migrations) readRow(
+	ctx context.Context, tx transaction, c Catalog, table, columns, where string, into ...any,
+) error {
+	if !c.readable(table) {
+		return nil
+	}
+
+	err := tx.QueryRowContext(ctx, s.rename("SELECT "+columns+" FROM "+table+" WHERE "+where)).Scan(into...)
+	if IsDenied(err) {
+		return nil
+	}
+	return err
+}
+
+// readable reports whether to try a SELECT. On PostgreSQL, one without the privilege would end the transaction.
+func (c Catalog) readable(table string) bool {
+	return c.Table(table) && !c.objects[object{table, "denied", ""}]
+}
+
+// readObjects runs a query of Dialect.catalog. main is the name of its main table in the files.
+func readObjects(ctx context.Context, tx transaction, main, query string, args []any) (map[object]bool, error) {
 	rows, err := tx.QueryContext(ctx, query, args...)
 	if err != nil {
 		return nil, err
@@ -89,10 +108,13 @@ func (s Migrations) objects(ctx context.Context, tx transaction, search bool) (m
 	return objects, rows.Err()
 }
 
+// ofAllComponents is the condition on a name that selects all our tables, except the table of claims.
+const ofAllComponents = "LIKE 'sekali%'"
+
 // otherTables returns the condition on a name that selects the catalog's tables beside the main one.
 func (s Migrations) otherTables() string {
 	if s.allComponents {
-		return "LIKE 'sekali%'"
+		return ofAllComponents
 	}
 
 	names := append([]string{recordTable}, s.Former...)

@@ -21,15 +21,15 @@ var bookkeeping = []string{
 func (db *DB) FilledTable(ctx context.Context) (filled string, err error) {
 	var tables []string
 	for o := range db.Catalog.objects {
-		if o.kind == "" && !slices.Contains(bookkeeping, o.table) {
+		if o.kind == "" && o.table != defaultClaimsTable && !slices.Contains(bookkeeping, o.table) {
 			tables = append(tables, o.table)
 		}
 	}
 	slices.Sort(tables)
 
 	err = db.Read(ctx, func(q *Tx) {
-		if q.HasColumn("processed_messages", "") { // under another name, its consumers are in the registry
-			tables = append(tables, "processed_messages")
+		if q.HasColumn(defaultClaimsTable, "") { // under another name, its consumers are in the registry
+			tables = append(tables, defaultClaimsTable)
 		}
 		for _, table := range tables {
 			if q.One([]any{new(int)}, "SELECT 1 FROM "+table+" LIMIT 1") {

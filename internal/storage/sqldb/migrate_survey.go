@@ -31,7 +31,7 @@ func Survey(ctx context.Context, pool *sql.DB, table string, components ...strin
 		if err != nil {
 			continue
 		}
-		if state, err := s.inspect(ctx, pool, true); err == nil && (!state.complete() || state.emptied()) {
+		if state, err := s.find(ctx, pool); err == nil && (!state.complete() || state.emptied()) {
 			lags = append(lags, Lag{Component: component, Version: state.Version, Emptied: state.emptied()})
 		}
 	}

@@ -24,7 +24,9 @@ var MySQL = &Dialect{
 	text:      "CAST(%s AS BINARY)",
 	settings: "SELECT concat('USE `', replace(DATABASE(), '`', '``'), '`'), concat('`', replace(DATABASE(), '`', '``'), '`.'), CASE WHEN @@GLOBAL.innodb_flush_log_at_trx_commit NOT IN (1, 3) " +
 		"THEN 'innodb_flush_log_at_trx_commit is not 1' WHEN @@GLOBAL.log_bin = 1 AND @@GLOBAL.sync_binlog <> 1 THEN 'sync_binlog is not 1' ELSE '' END, " +
-		"EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'our_table')",
+		"EXISTS (SELECT 1 FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name = 'our_table'), " +
+		"@@wait_timeout, @@sql_mode, @@sql_safe_updates = 1, " +
+		"@@GLOBAL.log_bin = 1 AND @@sql_log_bin = 1 AND @@binlog_format = 'STATEMENT'",
 
 	begin: func(time.Duration) string { return "START TRANSACTION" },
 	lock:  lockMySQL,

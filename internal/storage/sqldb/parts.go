@@ -25,7 +25,8 @@ func CheckParts(ctx context.Context, pool *sql.DB, table string, readOnly bool, 
 	beyondInbox := slices.ContainsFunc(lags, func(l Lag) bool { return l.Component != "inbox" })
 
 	var grants []string
-	if dialect != SQLite.Name && dialect != "" && !readOnly {
+	hasPrivileges := dialect != SQLite.Name && dialect != ""
+	if hasPrivileges && !readOnly && !partsAreKnownWritable(ctx, pool, dialect, table, parts) {
 		err := eachPart(ctx, pool, table, parts, func(ctx context.Context, tx *sql.Tx, s Migrations, tables []liveTable) error {
 			missing, err := s.Dialect.missingGrants(ctx, tx, s.Schema, tables)
 			grants = append(grants, missing...)
@@ -41,6 +42,23 @@ func CheckParts(ctx context.Context, pool *sql.DB, table string, readOnly bool, 
 	}
 
 	return errors.Join(lagError(dialect, table, lags), deniedError(grants))
+}
+
+// partsAreKnownWritable is Dialect.areKnownWritable for the tables of the parts that the program links.
+func partsAreKnownWritable(ctx context.Context, pool *sql.DB, dialect, table string, parts []string) bool {
+	var specs []TableSpec
+	for _, part := range parts {
+		s, err := FindMigrations(part, dialect, table)
+		if err != nil {
+			continue
+		}
+		if s.Schema != "" {
+			return false
+		}
+		specs = append(specs, s.tableSpecs()...)
+	}
+
+	return dialects[dialect].areKnownWritable(ctx, pool, specs)
 }
 
 // WrittenParts returns the parts of which this user may write at least one table. A program that is wired by hand uses

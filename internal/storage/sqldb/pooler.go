@@ -57,12 +57,10 @@ var ErrBytea = errors.New("bytea_output is escape, which the driver cannot read 
 	"add bytea_output=hex to the connection string, or ALTER ROLE ... SET bytea_output = hex")
 
 // CheckBytea returns ErrBytea if binary columns cannot be read. The modes of pgx for poolers get them as text,
-// and know only the hex format.
-func CheckBytea(ctx context.Context, tx *sql.Tx) error {
-	var format string
-	err := tx.QueryRowContext(ctx, "SELECT current_setting('bytea_output')").Scan(&format)
-	if err != nil || format == "hex" {
-		return err
+// and know only the hex format. format is the transaction's bytea_output.
+func CheckBytea(ctx context.Context, tx *sql.Tx, format string) error {
+	if format == "hex" {
+		return nil
 	}
 
 	var sample []byte

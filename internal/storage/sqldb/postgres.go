@@ -22,7 +22,7 @@ var Postgres = &Dialect{
 	settings: `SELECT 'SET LOCAL search_path = ' || s.name || '; SET LOCAL client_encoding = ''UTF8''; SET LOCAL jit = off; SET LOCAL synchronous_commit = ' ||
 			replace(replace(current_setting('synchronous_commit'), 'off', 'on'), 'local', 'on'),
 			s.name || '.', CASE current_setting('fsync') WHEN 'off' THEN 'fsync is off' ELSE '' END,
-			to_regclass('our_table') IS NOT NULL
+			to_regclass('our_table') IS NOT NULL, current_setting('bytea_output')
 			FROM (SELECT coalesce((SELECT quote_ident(nspname) FROM pg_namespace n JOIN pg_class c ON c.relnamespace = n.oid WHERE c.oid = to_regclass('our_table')), 'public') AS name) s`,
 
 	begin: func(wait time.Duration) string {

@@ -55,11 +55,19 @@ func (t Tables) Migrate(ctx context.Context, pool *sql.DB) error {
 
 // Open is the func Open, but it also checks the schema version, and sets DB.Catalog.
 func (t Tables) Open(ctx context.Context, pool *sql.DB, table string) (*DB, error) {
-	if err := checkSession(ctx, pool, t.component); err != nil {
+	d, err := detect(ctx, pool)
+	if err != nil {
+		return nil, err
+	}
+	s, err := d.findSession(ctx, pool, table)
+	if err != nil {
+		return nil, err
+	}
+	if err := d.checkSession(ctx, pool, s, t.component); err != nil {
 		return nil, err
 	}
 
-	db, err := Open(ctx, pool, table)
+	db, err := d.newDB(pool, s, table)
 	if err != nil {
 		return nil, err
 	}

@@ -24,13 +24,20 @@ func (t liveTable) missingPrivileges() []string {
 	})
 }
 
+// deniedSequence returns the index of a column whose sequence this user may not use, or -1.
+func (t liveTable) deniedSequence() int {
+	return slices.IndexFunc(t.columns, func(c column) bool { return c.deniedSequence.Valid })
+}
+
+func (t liveTable) lacksGrant() bool {
+	return len(t.missingPrivileges()) > 0 || t.deniedSequence() >= 0
+}
+
 // missingGrants returns the statements that give this user what it lacks.
 func (d *Dialect) missingGrants(ctx context.Context, tx *sql.Tx, schema string, tables []liveTable) ([]string, error) {
 	var grants []string
 	for _, t := range tables {
-		privileges := t.missingPrivileges()
-		sequence := slices.IndexFunc(t.columns, func(c column) bool { return c.deniedSequence.Valid })
-		if t.presence == Missing || len(privileges) == 0 && sequence < 0 {
+		if t.presence == Missing || !t.lacksGrant() {
 			continue
 		}
 
@@ -38,10 +45,10 @@ func (d *Dialect) missingGrants(ctx context.Context, tx *sql.Tx, schema string, 
 		if err != nil {
 			return nil, err
 		}
-		if len(privileges) > 0 {
+		if privileges := t.missingPrivileges(); len(privileges) > 0 {
 			grants = append(grants, fmt.Sprintf("GRANT %s ON %s TO %s;", strings.Join(privileges, ", "), table, user))
 		}
-		if sequence >= 0 {
+		if sequence := t.deniedSequence(); sequence >= 0 {
 			name := t.columns[sequence].deniedSequence.String
 			grants = append(grants, fmt.Sprintf("GRANT USAGE ON SEQUENCE %s TO %s;", name, user))
 		}

@@ -142,7 +142,7 @@ func newStore(ctx context.Context, db *sql.DB, c Config, m manner) (*sqlstore.St
 	}
 	_ = tx.Rollback() // the rest needs its connection
 	d := cl.backend()
-	if !c.NoShortcuts {
+	if !c.NoShortcuts && !c.AllowReadOnly {
 		d.Shortcuts = cl.shortcuts(ctx, db, t)
 	}
 	if d.Shortcuts != nil {

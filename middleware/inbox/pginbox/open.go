@@ -59,15 +59,12 @@ func openInbox(ctx context.Context, db *sql.DB, c Config, eager bool) (*inbox.In
 	}
 	c.Logger = secret.Logger(c.Logger)
 	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pginbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
-	claims := claimer{commit: server.Commit}
+	claims := claimer{commit: server.Commit, idle: server.Idle}
 	if err == nil {
 		err = claims.learnDriver(ctx, db)
 	}
 	if err == nil {
 		err = sqldb.Postgres.CheckDriver(ctx, db, c.Logger)
-	}
-	if err == nil {
-		claims.idle, err = postgres.CheckFailover(ctx, db, c.Logger)
 	}
 	if err == nil && !claims.pq {
 		err = postgres.CheckPooler(ctx, db)

@@ -60,10 +60,6 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	c.Logger = secret.Logger(c.Logger)
 	db := stdlib.OpenDBFromPool(pool)
 	server, err := postgres.Check(ctx, db, &t, postgres.CheckOptions{Package: "pgxinbox", Op: opOpen, AllowLossOnCrash: c.AllowLossOnCrash, AllowReadOnly: c.AllowReadOnly, Logger: c.Logger})
-	var idle postgres.Idle
-	if err == nil {
-		idle, err = postgres.CheckFailover(ctx, db, c.Logger)
-	}
 	if err == nil && pool.Config().MaxConns > 1 {
 		err = postgres.CheckPooler(ctx, db)
 	}
@@ -80,7 +76,7 @@ func Open(ctx context.Context, pool *pgxpool.Pool, c Config) (*inbox.Inbox, erro
 	}
 	err = errors.Join(err, db.Close())
 	store := newStore(pool, t, c, server)
-	store.idle = idle
+	store.idle = server.Idle
 	store.prepares = prepares
 	if err == nil {
 		err = store.Ready(ctx, "pgxinbox")

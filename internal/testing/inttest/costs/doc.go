@@ -5,6 +5,15 @@
 // they include the effect of settings and cached plans. The tag long adds MySQL or MariaDB, and further conditions.
 // The race detector would add more background work to each count, so the tests are not built with it.
 //
+// # A restart, and a command
+//
+// The README's program needs about 160 round trips to PostgreSQL from Open to its first message, and 12 for each further
+// handler. On MariaDB, these are 185 and 17. Nearly all are checks in transactions of their own: each handler reads its
+// row of the registry, and makes a trial write to the table of retries before it subscribes.
+//
+// "sekali dlq list" needs 94 and 74. Half of them connect and check the inbox, and pgx describes each new statement in a
+// round trip of its own.
+//
 // # Sizes of rows
 //
 // These are the used pages of new tables after 10,000 messages, 1,000 letters and 300 commands, with random UUIDs as keys

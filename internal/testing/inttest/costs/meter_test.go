@@ -29,6 +29,7 @@ type meter struct {
 	*testing.T
 
 	driver string
+	source string // of pool
 	proxy  *faultproxy.Proxy
 	pool   *sql.DB // it keeps every connection, so its size is the most that were needed at once
 	admin  *sql.DB // not counted
@@ -51,7 +52,8 @@ func newMeter(t *testing.T, driver string) *meter {
 
 	server := address.FindStringSubmatch(source)[1]
 	m.proxy = faultproxy.New(t, server)
-	m.pool = testkit.Pool(t, driver, strings.Replace(source, server, m.proxy.Addr(), 1))
+	m.source = strings.Replace(source, server, m.proxy.Addr(), 1)
+	m.pool = testkit.Pool(t, driver, m.source)
 	m.pool.SetMaxIdleConns(keepAll)
 
 	return m

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/join"
@@ -34,6 +35,8 @@ type Server struct {
 	Commit SyncCommit
 	// Isolation is the default of the pool.
 	Isolation sql.IsolationLevel
+	// Idle is the pool's limit for a silent client.
+	Idle Idle
 	// TwoPhase is a statement that each transaction must send, so that Citus commits it on all nodes or on none. It is
 	// empty on other servers.
 	TwoPhase string
@@ -59,6 +62,7 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 	if _, err := live(*t, o).Check(ctx, tx, t, o.Logger); err != nil {
 		return Server{}, err
 	}
+	warnOfFrozenHost(ctx, begun.Conn, o.Logger)
 	if found.citus {
 		if found.TwoPhase, err = checkCitus(ctx, tx, *t, o); err != nil {
 			return Server{}, err
@@ -85,12 +89,15 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error
 	var commit SyncCommit
 	var version int
 	var standby, readOnly, citus bool
-	var server, fsync, isolation string
-	if err := tx.QueryRowContext(ctx, `SELECT current_setting('server_version_num')::int, pg_is_in_recovery(),
+	var server, fsync, isolation, byteaOutput string
+	var idleMicros int64
+	row := tx.QueryRowContext(ctx, `SELECT current_setting('server_version_num')::int, pg_is_in_recovery(),
 		current_setting('default_transaction_read_only') = 'on', current_setting('server_encoding'),
 		current_setting('fsync'), current_setting('synchronous_commit'),
-		current_setting('default_transaction_isolation'), to_regclass('pg_catalog.pg_dist_partition') IS NOT NULL`,
-	).Scan(&version, &standby, &readOnly, &server, &fsync, &commit, &isolation, &citus); err != nil {
+		current_setting('default_transaction_isolation'), to_regclass('pg_catalog.pg_dist_partition') IS NOT NULL,
+		current_setting('bytea_output'), `+Micros("current_setting('"+idle+"')::interval"))
+	err := row.Scan(&version, &standby, &readOnly, &server, &fsync, &commit, &isolation, &citus, &byteaOutput, &idleMicros)
+	if err != nil {
 		return Server{}, err
 	}
 	var errs []error
@@ -102,7 +109,7 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error
 	case readOnly && !o.AllowReadOnly:
 		errs = append(errs, errors.New("default_transaction_read_only is on for this user or database, but an inbox must write: ALTER ROLE ... SET default_transaction_read_only = off"))
 	}
-	if err := sqldb.CheckBytea(ctx, tx); errors.Is(err, sqldb.ErrBytea) {
+	if err := sqldb.CheckBytea(ctx, tx, byteaOutput); errors.Is(err, sqldb.ErrBytea) {
 		errs = append(errs, err)
 	} else if err != nil {
 		return Server{}, err
@@ -123,5 +130,8 @@ func checkServer(ctx context.Context, tx *sql.Tx, o CheckOptions) (Server, error
 	case commit == "off", commit == "local": // local would not wait for a synchronous standby
 		commit = "on"
 	}
-	return Server{Commit: commit, Isolation: join.ParseLevel(isolation), citus: citus}, nil
+	return Server{
+		Commit: commit, Isolation: join.ParseLevel(isolation), Idle: Idle(time.Duration(idleMicros) * time.Microsecond),
+		citus: citus,
+	}, nil
 }

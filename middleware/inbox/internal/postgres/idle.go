@@ -2,7 +2,6 @@ package postgres
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"log/slog"
 	"math"
@@ -15,22 +14,12 @@ import (
 // Idle is the idle_in_transaction_session_timeout of a pool's sessions. 0 means none.
 type Idle time.Duration
 
-// CheckFailover reads Idle, and warns about a URL with which the driver cannot leave a frozen server.
-func CheckFailover(ctx context.Context, db *sql.DB, log *slog.Logger) (_ Idle, err error) {
-	tx, err := sqldb.Postgres.BeginCheck(ctx, db)
-	if err != nil {
-		return 0, err
-	}
-	defer tx.End(&err)
-
-	if tx.Conn.StaysOnFirstHost() {
+// warnOfFrozenHost warns about a URL with which the driver cannot leave a frozen server.
+func warnOfFrozenHost(ctx context.Context, conn *sqldb.Conn, log *slog.Logger) {
+	if conn.StaysOnFirstHost() {
 		log.WarnContext(ctx, "the database URL has several hosts, but the driver would wait for one that is frozen: "+
 			"add connect_timeout=2 to the URL")
 	}
-
-	var micros int64
-	err = tx.QueryRowContext(ctx, "SELECT "+Micros("current_setting('"+idle+"')::interval")).Scan(&micros)
-	return Idle(time.Duration(micros) * time.Microsecond), err
 }
 
 // within returns a limit that only a frozen instance reaches: any other has ended its transaction with ctx. A shorter

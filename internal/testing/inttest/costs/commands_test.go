@@ -1,0 +1,50 @@
+//go:build !race
+
+package costs
+
+import (
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+)
+
+// The counts include the handshakes of the connections, which are longer on some servers.
+func TestRoundTripsOfCommands(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	cli := filepath.Join(t.TempDir(), "sekali")
+	build := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-s -w", "-o", cli, "./cmd/sekali")
+	build.Dir = "../../../.."
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+
+	for driver, limits := range map[string]map[string]int{
+		postgres: {"dlq list": 100, "retries list": 140}, // measured: 94 and 132
+		mysql:    {"dlq list": 80, "retries list": 110},  // 74 and 103
+	} {
+		t.Run(driver, func(t *testing.T) {
+			s := newShop(t, driver, 1)
+			s.open()
+			s.start()
+			s.must(s.app.Close())
+
+			for command, limit := range limits {
+				args := append(strings.Fields(command), "--inbox", "shop="+s.source)
+				cost := lowest(2, func() counts {
+					return s.measure(func() {
+						if out, err := exec.CommandContext(t.Context(), cli, args...).CombinedOutput(); err != nil {
+							t.Fatalf("%s: %v: %s", command, err, out)
+						}
+					})
+				})
+				if cost.trips > limit {
+					t.Errorf("%s takes %d round trips, want at most %d", command, cost.trips, limit)
+				}
+			}
+		})
+	}
+}
