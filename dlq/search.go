@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -50,8 +51,7 @@ func (l privateLetters) Search(ctx context.Context, q searchQuery) (p searchPage
 			return searchPage{}, err
 		}
 
-		s.page.Letters = append(s.page.Letters, found...)
-		s.page.Next, s.page.Truncated = s.reached, s.page.Truncated+s.truncated
+		s.addToPage(found)
 		if s.page.Next == 0 || s.missing() == 0 || s.late() {
 			return s.page, nil
 		}
@@ -77,11 +77,42 @@ type search struct {
 
 	// Results of the current step.
 	reached   int64
-	truncated int
+	truncated []int64 // see searchPage.Truncated
 }
 
 func (s *search) late() bool   { return !time.Now().Before(s.deadline) }
 func (s *search) missing() int { return s.query.Filter.Limit - len(s.page.Letters) }
+
+// wanted returns how many letters a step should find. Their verdicts are checked afterwards, and may rule out all of
+// them. Judging costs as many round trips for one letter as for hundreds.
+func (s *search) wanted() int {
+	if len(s.query.Filter.Verdicts) > 0 {
+		return max(s.missing(), pageSize)
+	}
+
+	return s.missing()
+}
+
+// addToPage ends a step. If it has found more letters than the page has room for, the next page begins with the rest.
+func (s *search) addToPage(found []*Letter) {
+	if len(found) > s.missing() {
+		found = found[:s.missing()]
+		s.reached = found[len(found)-1].ID
+		s.truncated = slices.DeleteFunc(s.truncated, s.isUnreached)
+	}
+
+	s.page.Letters = append(s.page.Letters, found...)
+	s.page.Next = s.reached
+	s.page.Truncated += len(s.truncated)
+}
+
+func (s *search) isUnreached(id int64) bool {
+	if s.query.Order == NewestFirst {
+		return id < s.reached
+	}
+
+	return id > s.reached
+}
 
 func (s *search) readsMessages() bool { return s.query.Text != "" || len(s.query.Filter.Headers) > 0 }
 
@@ -95,7 +126,7 @@ func (s *search) orderBy() string {
 
 // step searches the next letters. It always advances.
 func (s *search) step(q *tx) []*Letter {
-	s.truncated = 0
+	s.truncated = nil
 	ids := s.candidates(q)
 	if len(ids) > 0 && s.readsMessages() {
 		ids = s.matchMessages(q, ids)
@@ -145,7 +176,7 @@ func (s *search) candidates(q *tx) (ids []int64) {
 		where, args = where+" AND dead_since < ?", append(args, s.query.Until)
 	}
 
-	limit, size := min(s.missing(), stepLetters), "0"
+	limit, size := min(s.wanted(), stepLetters), "0"
 	if s.readsMessages() {
 		limit, size = stepLetters, "size + length(envelope)"
 	}

@@ -25,7 +25,7 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 		if found {
 			ids = append(ids, id)
 		} else if truncated {
-			s.truncated++
+			s.truncated = append(s.truncated, id)
 		}
 	}
 
@@ -33,7 +33,7 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 	var splitEnvelope []byte
 	var last int64
 	q.Each(func(scan func(...any)) {
-		if last != 0 && (splitEnvelope != nil || len(ids) == s.missing() || s.late()) {
+		if last != 0 && (splitEnvelope != nil || len(ids) == s.wanted() || s.late()) {
 			s.reached = last
 			return
 		}
