@@ -7,7 +7,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/keyalias"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -22,7 +21,8 @@ type aliasJudge struct {
 	letter    *Letter
 	consumer  *registered
 	judgement *Judgement
-	claim     *inbox.Record // of the letter's key
+	claim     *inbox.Record  // of the letter's key
+	pair      *keyalias.Keys // of its message
 }
 
 func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge) error {
@@ -31,22 +31,55 @@ func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge)
 		letters = append(letters, judges[id].letter)
 	}
 
-	return l.readPairs(ctx, letters, func(id int64) inbox.Key { return judges[id].consumer.key },
-		func(id int64, p *keyalias.Keys) error { return judges[id].judge(ctx, l, p) })
+	var consumers []*registered // in a fixed order
+	concerned := make(map[*registered][]aliasJudge)
+	ruleOf := func(id int64) inbox.Key { return judges[id].consumer.key }
+	err := l.readPairs(ctx, letters, ruleOf, func(id int64, p *keyalias.Keys) error {
+		j := judges[id]
+		j.pair = p
+		if !j.isConcerned() {
+			return nil
+		}
+
+		if concerned[j.consumer] == nil {
+			consumers = append(consumers, j.consumer)
+		}
+		concerned[j.consumer] = append(concerned[j.consumer], j)
+
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, c := range consumers {
+		if err := l.judgePairs(ctx, c, concerned[c]); err != nil {
+			return err
+		}
+	}
+
+	return nil
 }
 
-// readPairs visits the letters whose messages have a pair of keys. It loads only the bodies that a key rule asks for.
+// readPairs visits the letters whose messages have a pair of keys. It loads a body only if the key rule asks for it, and
+// the letter has no memo.
 func (l *Letters) readPairs(
 	ctx context.Context, letters []*Letter, ruleOf func(id int64) inbox.Key, visit func(int64, *keyalias.Keys) error,
 ) error {
 	for _, p := range []part{withHeaders, withBody} {
 		var needBody []*Letter
 		err := l.eachLoaded(ctx, p, letters, func(stored *Letter) error {
-			m := &bodyProbe{view: view{&death{Letter: *stored}}}
-			found, _ := letter.ReadKey(ruleOf(stored.ID), m) // without a key, there is no alias
-			if m.asked && p != withBody {
+			rule := ruleOf(stored.ID)
+			pair, known := stored.memoizedPair(rule)
+			if !known {
+				var needsBody bool
+				pair, needsBody = stored.readPair(rule)
+				known = !needsBody || p == withBody
+			}
+
+			if !known {
 				needBody = append(needBody, stored)
-			} else if pair := keyalias.KeysOf(found.Context(ctx), inbox.StoredKey(found.Key)); pair != nil {
+			} else if pair != nil {
 				return visit(stored.ID, pair)
 			}
 
@@ -61,47 +94,53 @@ func (l *Letters) readPairs(
 	return nil
 }
 
-func (j aliasJudge) judge(ctx context.Context, l *Letters, p *keyalias.Keys) error {
+// isConcerned reports whether another claim than that of the letter's key may decide the verdict.
+func (j aliasJudge) isConcerned() bool {
+	p := j.pair
 	if key, _ := j.letter.claim(); key != p.Key && key != p.Alias { // an operator can give a third one
-		return nil
+		return false
 	}
 
-	to := j.judgement
-	if p.Alias == "" && (!j.claim.Found || !p.Yields(j.claim.Content, true, to.Verdict == Conflict)) {
-		return nil
-	}
+	return p.Alias != "" || j.claim.Found && p.Yields(j.claim.Content, true, j.judgement.Verdict == Conflict)
+}
 
-	state, err := p.Lookup(ctx, j.consumer.inbox.Lookup, inbox.Claim{Consumer: j.consumer.Name, Fingerprint: j.letter.Fingerprint})
+// judgePairs looks up the claims under both keys of a consumer's letters, and corrects their verdicts.
+func (l *Letters) judgePairs(ctx context.Context, c *registered, judges []aliasJudge) error {
+	var pairs []*keyalias.Keys
+	for _, j := range judges {
+		pairs = append(pairs, j.pair)
+	}
+	states, err := keyalias.LookupAll(ctx, c.inbox.Lookup, c.Name, pairs)
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc([]inbox.Record{state.Key, state.Spare, state.Alias}, j.letter.needsContent) {
-		contents, err := l.contents(ctx, []*Letter{j.letter})
-		if err != nil {
-			return err
-		}
-		state.Message.Content = contents[j.letter.ID]
+
+	var needs contentNeeds
+	for i, j := range judges {
+		needs.add(j.letter, states[i].Key, states[i].Spare, states[i].Alias)
+	}
+	contents, err := l.contents(ctx, needs)
+	if err != nil {
+		return err
 	}
 
-	record, ambiguous := p.Deciding(state)
-	if ambiguous {
-		to.Verdict, to.Compared, to.Why = Conflict, false, keyalias.ErrAmbiguous.Error()
-		return nil
+	for i, j := range judges {
+		states[i].Message = identity.Prints{Fingerprint: j.letter.Fingerprint, Content: contents[j.letter.ID]}
+		j.conclude(states[i])
 	}
 
-	to.Verdict, to.Compared, to.Why = j.letter.verdict(record, state.Message.Content, to.at)
 	return nil
 }
 
-// bodyProbe notes whether a key rule reads the body.
-type bodyProbe struct {
-	view
+func (j aliasJudge) conclude(state *keyalias.KeyState) {
+	to := j.judgement
+	record, ambiguous := j.pair.Deciding(state)
+	if ambiguous {
+		to.Verdict = Conflict
+		to.Compared = false
+		to.Why = keyalias.ErrAmbiguous.Error()
+		return
+	}
 
-	asked bool
-}
-
-// Body implements inbox.Message.
-func (p *bodyProbe) Body() []byte {
-	p.asked = true
-	return p.view.Body()
+	to.Verdict, to.Compared, to.Why = j.letter.verdict(record, state.Message.Content, to.at)
 }

@@ -174,6 +174,7 @@ func (d *death) assign(all []registered) {
 	if err == nil {
 		d.Consumer, d.former = c.Name, c.FormerNames
 		d.current = c.Queue == d.registeredQueue()
+		d.keyMemo = d.memoize(c)
 	} else if storedText(name, driver.MaxConsumerBytes) {
 		d.Consumer = name
 	}

@@ -132,7 +132,7 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 			continue
 		}
 		if c.keyError == nil {
-			aliases[letter.ID] = aliasJudge{letter, c, j, &claims[i]}
+			aliases[letter.ID] = aliasJudge{letter: letter, consumer: c, judgement: j, claim: &claims[i]}
 		}
 		up := lookups[c.name]
 		up.claims, up.of = append(up.claims, inbox.Claim{Consumer: c.Name, Key: key}), append(up.of, i)
@@ -153,13 +153,11 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 			return nil, fmt.Errorf("inbox %q: %w", name, err)
 		}
 
-		var undecided []*Letter
+		var needs contentNeeds
 		for n, record := range records {
-			if letter := letters[up.of[n]]; letter.needsContent(record) {
-				undecided = append(undecided, letter)
-			}
+			needs.add(letters[up.of[n]], record)
 		}
-		contents, err := l.contents(ctx, undecided)
+		contents, err := l.contents(ctx, needs)
 		if err != nil {
 			return nil, err
 		}

@@ -2,6 +2,7 @@ package dlq
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -17,6 +18,9 @@ const (
 	withBody
 )
 
+// messageColumns are those that withHeaders adds, and those that withBody adds to them.
+var messageColumns = []string{"envelope, key_memo", "body"}
+
 // letters reads letters. where is the rest of the SELECT.
 func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 	columns := []string{"id, state, queue, virtual_host, source, consumer_name, message_key, no_key, fingerprint, guessed, reason, error_text, kind, shape, attempts, " +
@@ -24,7 +28,7 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 	for _, column := range []string{"sent_at", "first_failure", "died_at", "claimed_at", "collected_at", "changed_at", "now()"} {
 		columns = append(columns, q.Time(column))
 	}
-	columns = append(columns, []string{"envelope", "body"}[:p]...)
+	columns = append(columns, messageColumns[:p]...)
 	envelopes := make(map[*Letter][]byte) // of the letters whose bodies were read
 	q.Each(func(scan func(...any)) {
 		l := &Letter{}
@@ -35,7 +39,8 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 			&l.Seen, &l.Redrives, &l.Run, &l.CopyOf, &l.MergedInto, &l.Size, &l.bodyPrint, &l.amqp, &l.sentKey,
 			sqldb.Micros{Into: &l.sentAt}, sqldb.Micros{Into: &l.FirstFailure}, sqldb.Micros{Into: &l.DiedAt}, sqldb.Micros{Into: &l.ClaimedAt}, sqldb.Micros{Into: &l.CollectedAt}, sqldb.Micros{Into: &l.ChangedAt}, sqldb.Micros{Into: &now},
 		}
-		scan(append(into, []any{&envelope, &body}[:p]...)...)
+		message := [][]any{{&envelope, &l.keyMemo}, {&body}}
+		scan(append(into, slices.Concat(message[:p]...)...)...)
 		l.bodyPrint = unmarkedPrint(l.bodyPrint)
 		l.Error, l.Shape = masked(l.Error, l.Shape, l.Key)
 		l.Age = max(0, now.Sub(l.died()))

@@ -167,6 +167,7 @@ func (d *death) facts() []field {
 		{"message_key", d.Key}, {"no_key", d.NoKey}, {"fingerprint", d.Fingerprint}, {"guessed", d.FingerprintGuessed},
 		{"reason", d.Reason}, {"error_text", d.Error}, {"kind", d.Kind}, {"shape", d.Shape}, {"attempts", d.Attempts},
 		{"first_failure", d.FirstFailure}, {"died_at", d.DiedAt}, {"claimed_at", d.ClaimedAt}, {"envelope", d.envelope},
+		{"key_memo", d.keyMemo},
 	}
 }
 

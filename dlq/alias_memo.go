@@ -1,0 +1,96 @@
+package dlq
+
+// A verdict needs both keys of a letter's message, see aliasJudge. With a rule such as "json:/id" they are in the body,
+// and reading all bodies would make the verdicts of many letters slow. So the collector, which has the body at hand,
+// stores the keys in the column key_memo.
+//
+// A memo begins with a digest of everything that its keys depend on. After an edit, also by a release that does not know
+// the column, or under another rule, the digest no longer fits. The keys are then read from the body, as they are for
+// a letter without a memo.
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"fmt"
+
+	"github.com/sekali-mq/sekali/internal/core/keyalias"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// memoVersion must rise when letter.ReadKey finds other keys in any message. That outdates all memos.
+const memoVersion = 1
+
+// readPair returns the pair of keys in the letter's message, or nil. needsBody reports that the rule has read the body.
+func (l *Letter) readPair(rule inbox.Key) (_ *keyalias.Keys, needsBody bool) {
+	m := &bodyProbe{view: view{&death{Letter: *l}}}
+	found, _ := letter.ReadKey(rule, m) // without a key, there is no alias
+
+	return keyalias.KeysOf(found.Context(context.Background()), inbox.StoredKey(found.Key)), m.asked
+}
+
+// bodyProbe notes whether a key rule reads the body.
+type bodyProbe struct {
+	view
+
+	asked bool
+}
+
+// Body implements inbox.Message.
+func (p *bodyProbe) Body() []byte {
+	p.asked = true
+	return p.view.Body()
+}
+
+// memoize returns the memo for a new letter, or nil if its consumer's rule is a func or needs only headers.
+func (d *death) memoize(c *registered) []byte {
+	if c.keyError != nil {
+		return nil
+	}
+
+	stored := d.Letter
+	stored.Message = readable(d.envelope, d.Message.Body) // the envelope rounds times
+	pair, needsBody := stored.readPair(c.key)
+	if !needsBody {
+		return nil
+	}
+
+	memo := stored.memoDigest(c.key)
+	if pair == nil {
+		return memo
+	}
+
+	memo = appendText(memo, pair.Key)
+	memo = appendText(memo, pair.Alias)
+
+	return fmt.Append(memo, pair.Source, pair.AliasSource, pair.Last, pair.Shared)
+}
+
+// memoizedPair returns what readPair would find in the whole message. ok is false if the letter has no memo that fits.
+func (l *Letter) memoizedPair(rule inbox.Key) (_ *keyalias.Keys, ok bool) {
+	if len(l.keyMemo) == 0 {
+		return nil, false
+	}
+	rest, fits := bytes.CutPrefix(l.keyMemo, l.memoDigest(rule))
+	if !fits || len(rest) == 0 {
+		return nil, fits
+	}
+
+	r := &reader{b: rest}
+	pair := &keyalias.Keys{}
+	pair.Key = string(r.take(r.length()))
+	pair.Alias = string(r.take(r.length()))
+	_, err := fmt.Sscan(string(r.b), &pair.Source, &pair.AliasSource, &pair.Last, &pair.Shared)
+
+	return pair, err == nil && !r.failed
+}
+
+// memoDigest covers the rule and all that a view shows to it. It needs a letter with its headers.
+func (l *Letter) memoDigest(rule inbox.Key) []byte {
+	envelope, _ := l.Message.encode() // it was decoded from one
+	inputs := fmt.Appendf(nil, "%d %q %t %q %x ", memoVersion, rule.String(), l.amqp, l.VirtualHost, l.bodyPrint)
+	sum := sha256.Sum256(append(inputs, envelope...))
+
+	return sum[:16]
+}
