@@ -4,17 +4,38 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
+	"strconv"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// scanNewest implements letter.Scan. It reads each row once, and holds one message at a time.
+// scanStep limits the letters of one statement of ScanIDs, which can have large bodies.
+const scanStep = 50
+
+// scanNewest implements letter.Scan. Its statement has an argument, because lib/pq would otherwise get the bodies in hex.
 func (l *Letters) scanNewest(ctx context.Context, below int64, rows, bodyBytes int, visit func(letter.Searchable)) error {
+	return l.scan(ctx, bodyBytes, visit, " WHERE id < ? ORDER BY id DESC LIMIT "+strconv.Itoa(rows), below)
+}
+
+// ScanIDs visits the letters with these IDs that exist, each with bodyBytes of its body.
+func (l privateLetters) ScanIDs(ctx context.Context, ids []int64, bodyBytes int, visit func(letter.Searchable)) error {
+	for some := range slices.Chunk(ids, scanStep) {
+		if err := l.scan(ctx, bodyBytes, visit, " WHERE id IN ?", some); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// scan reads each row once, and holds one message at a time. where is the rest of the SELECT.
+func (l *Letters) scan(ctx context.Context, bodyBytes int, visit func(letter.Searchable), where string, args ...any) error {
 	return l.read(ctx, func(q *tx) {
 		q.PreferIndexes()
 		statement := fmt.Sprintf("SELECT id, queue, state, message_key, error_text, %s, envelope, substr(body, 1, %d) "+
-			"FROM sekali_dead_letters WHERE id < %d ORDER BY id DESC LIMIT %d", q.Time("collected_at"), bodyBytes, below, rows)
+			"FROM sekali_dead_letters%s", q.Time("collected_at"), bodyBytes, where)
 
 		q.Each(func(scan func(...any)) {
 			var s letter.Searchable
@@ -34,7 +55,7 @@ func (l *Letters) scanNewest(ctx context.Context, below int64, rows, bodyBytes i
 			s.Names = searchedNames(key, m)
 			s.Headers = m.Headers
 			visit(s)
-		}, statement)
+		}, statement, args...)
 	})
 }
 

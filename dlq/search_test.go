@@ -3,6 +3,7 @@ package dlq_test
 import (
 	"bytes"
 	"compress/gzip"
+	"compress/zlib"
 	"errors"
 	"fmt"
 	"slices"
@@ -43,6 +44,62 @@ func TestSearch(t *testing.T) {
 	})
 }
 
+func TestTheDatabaseRulesOutNoBodyWithTheText(t *testing.T) {
+	t.Parallel()
+	var deflated bytes.Buffer
+	w := zlib.NewWriter(&deflated)
+	w.Write([]byte("deflated"))
+	w.Close()
+
+	cases := []struct{ text, body string }{
+		{"Capitals", `{"a":"CAPITALS"}`},
+		{"deflated", deflated.String()},
+		{"le", "L\x00e\x00"},
+		{"be", "\x00B\x00e"},
+		{"bom", "\xfe\xff\x00b\x00o\x00m"},
+		{"ada@x", `{"a":"ada\u0040x"}`},
+		{"zz", `{"a":"\u005Az"}`},
+		{"istanbul", "İSTANBUL"},
+		{"300k", "300\u212a"},
+		{`say "c:\tmp/50%_"`, `"say \"c:\\tmp\/50%_\""`},
+		{"иван", "ИВАН"},
+		{"after zero", "\x0a\x03\x00\xff\\after ZERO"},
+		{"what?", "What?"},
+		{"47-11", `{"order":"47-11"}`},
+		{"+62", `{"phone":"\u002B62"}`},
+		{strings.Repeat("long ", 30), strings.Repeat("LONG ", 30)},
+	}
+	each(t, func(r *rig) {
+		for i, c := range cases {
+			r.must(r.collect(r.died(fmt.Sprint(i), c.body)))
+		}
+		for i, c := range cases {
+			if keys, _ := r.search(dlq.Query{Text: c.text}); !slices.Contains(keys, fmt.Sprint(i)) {
+				r.Errorf("%q is not found in %q", c.text, c.body)
+			}
+		}
+	})
+}
+
+func TestPagesByVerdictMissNothing(t *testing.T) {
+	t.Parallel()
+	each(t, func(r *rig) {
+		for _, key := range []string{"a", "b", "c", "d", "e"} {
+			r.must(r.collect(r.died(key, "text")))
+		}
+		r.process("b", "text")
+
+		unprocessed := dlq.Filter{Verdicts: []dlq.Verdict{dlq.New}, Limit: 3}
+		for order, want := range map[dlq.Order]string{dlq.OldestFirst: "a c d e", dlq.NewestFirst: "e d c a"} {
+			for _, text := range []string{"", "text"} {
+				if keys, _ := r.search(dlq.Query{Filter: unprocessed, Text: text, Order: order}); strings.Join(keys, " ") != want {
+					r.Errorf("with the text %q: found %q, want %q", text, keys, want)
+				}
+			}
+		}
+	})
+}
+
 func searchFindsTextAsPeopleTypeIt(r *rig) {
 	var zipped bytes.Buffer
 	w := gzip.NewWriter(&zipped)
@@ -53,7 +110,7 @@ func searchFindsTextAsPeopleTypeIt(r *rig) {
 	r.store(r.died("python", `{"name":"M\u00dcLLER \ud83d\ude00","url":"a\/b"} \u12`))
 	r.store(r.died("gzip", zipped.String()))
 	r.store(r.died("utf16", "\xff\xfeM\x00\xfc\x00l\x00l\x00e\x00r\x00"))
-	last := r.store(r.died("tagged", "", map[string]any{"tenant": "Globex", "account": int64(987654321)}))
+	last := r.store(r.died("tagged", "", map[string]any{"tenant": "Globex", "account": int64(987654321), "trial": false}))
 
 	noon := time.Date(2020, 1, 1, 13, 0, 0, 0, time.FixedZone("CET", 3600))
 	tenant := dlq.Filter{Headers: map[string]string{"tenant": "Globex"}}
@@ -68,6 +125,7 @@ func searchFindsTextAsPeopleTypeIt(r *rig) {
 		{dlq.Query{Text: "UTF16"}, "utf16"},
 		{dlq.Query{Text: "globex"}, "tagged"},
 		{dlq.Query{Text: "987654321"}, "tagged"},
+		{dlq.Query{Text: "False"}, "tagged"},
 		{dlq.Query{Filter: tenant, Text: "müller"}, ""},
 		{dlq.Query{Filter: tenant, Since: last.CollectedAt.In(noon.Location())}, "tagged"},
 		{dlq.Query{Filter: tenant, Since: last.CollectedAt.Add(time.Second)}, ""},

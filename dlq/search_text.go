@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/secret"
@@ -15,11 +16,16 @@ const searchedBody = 4 << 20
 
 // matchMessages keeps the candidates that have the text and the headers. It holds one message at a time.
 func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
-	want, limit := needle{letter.NewNeedle(s.query.Text)}, 0
+	want := needle{letter.NewNeedle(s.query.Text)}
+	inScalar := mayBeInScalar(s.query.Text)
+	bodyColumn := "NULL"
+	var args []any
 	if s.query.Text != "" {
-		limit = searchedBody + 1
+		var mayMatch string
+		mayMatch, args = bodySieve(q.Dialect, s.query.Text)
+		bodyColumn = fmt.Sprintf("CASE WHEN %s THEN substr(body, 1, %d) END", mayMatch, searchedBody+1)
 	}
-	columns := fmt.Sprintf("id, message_key, error_text, envelope, substr(body, 1, %d)", limit)
+	statement := "SELECT id, message_key, error_text, envelope, " + bodyColumn + " FROM sekali_dead_letters WHERE id IN ?" + s.orderBy()
 
 	note := func(id int64, found, truncated bool) {
 		if found {
@@ -43,6 +49,9 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 		if scan(&last, &l.Key, &l.Error, &envelope, &body); q.Err != nil {
 			return
 		}
+		if body == nil && !inScalar && !want.In(l.Key) && !want.In(l.Error) && !want.In(string(envelope)) {
+			return // most letters end here, and decoding is slow
+		}
 		if l.Message, q.Err = decodeMessage(envelope); q.Err != nil {
 			q.Err = fmt.Errorf("letter %d: %w", last, q.Err)
 			return
@@ -58,7 +67,7 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 			return
 		}
 		note(last, found, truncated)
-	}, "SELECT "+columns+" FROM sekali_dead_letters WHERE id IN ?"+s.orderBy(), candidates)
+	}, statement, append(args, candidates)...)
 
 	if splitEnvelope != nil {
 		found, truncated := want.InBody(q.wholeBody(last, splitEnvelope, nil), searchedBody)
@@ -66,6 +75,15 @@ func (s *search) matchMessages(q *tx, candidates []int64) (ids []int64) {
 	}
 
 	return ids
+}
+
+// mayBeInScalar reports whether a text can be part of a number, a time or a truth value. An envelope has headers of these
+// types in binary, and all others as they are.
+func mayBeInScalar(text string) bool {
+	const truthValues = "true false"
+	text = strings.ToLower(text)
+
+	return strings.Trim(text, "0123456789+-.:@etz") == "" || strings.Contains(truthValues, text)
 }
 
 // needle looks for a text in the parts of a letter.

@@ -166,34 +166,38 @@ func (a *app) idsWithText(
 	ctx context.Context, c letters.Choice, f filter, words *trace.WordCheck, states []dlq.State,
 ) (ids []int64, _ error) {
 	const most = 10_000 // in a dlq.Filter
+	const step = 1000
 
 	for q := (letters.Query{Filter: c.Within(states...), Text: f.text}); ; {
+		q.Filter.Limit = step
+		if f.Limit > 0 {
+			q.Filter.Limit = min(step, f.Limit-len(ids))
+		}
 		p, err := private.Of(c.Letters).Search(ctx, q)
 		if err != nil {
 			return nil, err
 		}
 		a.sayTruncated(p.Truncated)
 
+		var found []int64
 		for _, l := range p.Letters {
 			if f.sends && len(f.refs) == 0 && l.CopyOf != 0 && l.Key == "" { // its ID would count as the operator's decision
 				a.stderr.Linef("sekali: letter %s stays, because it may be a copy: redrive it by its id", c.Ref("", l.ID))
 				continue
 			}
-			keeps, err := words.Keeps(ctx, c.System, l.ID)
-			if err != nil {
-				return nil, err
-			}
-			if !keeps {
-				continue
-			}
+			found = append(found, l.ID)
+		}
+		kept, err := words.Kept(ctx, c.System, found)
+		if err != nil {
+			return nil, err
+		}
 
-			ids = append(ids, l.ID)
-			if len(ids) > most {
-				return nil, usagef("--text finds too many letters for one command: add --limit %d, and repeat it", most)
-			}
-			if len(ids) == f.Limit {
-				return ids, nil
-			}
+		ids = append(ids, kept...)
+		if len(ids) > most {
+			return nil, usagef("--text finds too many letters for one command: add --limit %d, and repeat it", most)
+		}
+		if f.Limit > 0 && len(ids) == f.Limit {
+			return ids, nil
 		}
 		if q.After = p.Next; p.Next == 0 {
 			return ids, nil

@@ -165,7 +165,8 @@ func (s *textSearch) searchCalls(ctx context.Context, d system.Database) error {
 
 // addToHistory keeps a stored message whose key has the text as a part, or that the handler of such a key has published.
 func (s *textSearch) addToHistory(database string, c candidate) (added bool) {
-	if !hasPart(c.Label, s.text) && !s.causes[wire.HashKey(c.cause)] {
+	isEffect := len(s.causes) > 0 && s.causes[wire.HashKey(c.cause)]
+	if !hasPart(c.Label, s.text) && !isEffect {
 		return false
 	}
 

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
-	"strings"
 	"unicode/utf8"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -114,22 +113,46 @@ const longBase64 = 40
 // isEncoded reports whether a body is binary or has Base64 in it, as Protobuf and encrypted bodies do. Texts may still be
 // found in such a body, but their absence proves nothing.
 func isEncoded(body []byte) bool {
-	isControl := func(r rune) bool { return r < ' ' && r != '\t' && r != '\r' && r != '\n' }
+	isControl := func(c byte) bool { return c < ' ' && c != '\t' && c != '\r' && c != '\n' }
 	uncut := body[:max(0, len(body)-utf8.UTFMax)] // its last character may be cut
 	for len(uncut) > 0 && !utf8.RuneStart(body[len(uncut)]) {
 		uncut = uncut[:len(uncut)-1]
 	}
-	if bytes.ContainsFunc(body, isControl) || !utf8.Valid(uncut) {
+	if slices.ContainsFunc(body, isControl) || !utf8.Valid(uncut) || hasLongBase64(body) {
 		return true
 	}
 
+	return len(body) < 2*longBase64 && onlyBase64.Match(body)
+}
+
+// hasLongBase64 looks for longBase64 characters of Base64 in a row, with both cases and a digit. A search runs it on every
+// body, so it checks each possible run from its end: in JSON, the first few bytes mostly rule that run out.
+func hasLongBase64(body []byte) bool {
 	const capitals, smalls, digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz", "0123456789"
-	separates := func(r rune) bool { return !strings.ContainsRune(smalls+digits+capitals+"+/", r) }
-	for run := range bytes.FieldsFuncSeq(body, separates) {
-		if len(run) >= longBase64 && bytes.ContainsAny(run, capitals) && bytes.ContainsAny(run, smalls) && bytes.ContainsAny(run, digits) {
+
+	for len(body) >= longBase64 {
+		start := longBase64
+		for start > 0 && isBase64(body[start-1]) {
+			start--
+		}
+		if start > 0 {
+			body = body[start:]
+			continue
+		}
+
+		end := longBase64
+		for end < len(body) && isBase64(body[end]) {
+			end++
+		}
+		if run := body[:end]; bytes.ContainsAny(run, capitals) && bytes.ContainsAny(run, smalls) && bytes.ContainsAny(run, digits) {
 			return true
 		}
+		body = body[end:]
 	}
 
-	return len(body) < 2*longBase64 && onlyBase64.Match(body)
+	return false
+}
+
+func isBase64(c byte) bool {
+	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9' || c == '+' || c == '/'
 }

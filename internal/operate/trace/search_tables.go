@@ -114,8 +114,8 @@ func (e *Explanation) searchedRows(d waiting.Source, t rowTable) searchedTable {
 		err := d.DB.Read(ctx, func(q *sqldb.Tx) {
 			q.PreferIndexes()
 			statement := fmt.Sprintf("SELECT id, event_id, topic, uuid, metadata, substr(payload, 1, %d), %s, %s, "+
-				"CASE WHEN %s THEN 1 ELSE 0 END FROM %s WHERE id < %d ORDER BY id DESC LIMIT %d",
-				waiting.SearchedBody+1, q.Time(t.at), t.title, t.leftOut, t.name, below, rows)
+				"CASE WHEN %s THEN 1 ELSE 0 END FROM %s WHERE id < ? ORDER BY id DESC LIMIT %d",
+				waiting.SearchedBody+1, q.Time(t.at), t.title, t.leftOut, t.name, rows)
 
 			q.Each(func(scan func(...any)) {
 				var r storedRow
@@ -123,7 +123,7 @@ func (e *Explanation) searchedRows(d waiting.Source, t rowTable) searchedTable {
 				if q.Err == nil {
 					visit(e.candidateOf(d, t.kind, r))
 				}
-			}, statement)
+			}, statement, below) // without an argument, lib/pq would get the bodies in hex
 		})
 
 		return d.Explained(err)

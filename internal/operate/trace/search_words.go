@@ -2,8 +2,10 @@ package trace
 
 import (
 	"context"
+	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
@@ -24,27 +26,29 @@ type WordCheck struct {
 	example advice.Text
 }
 
-// Keeps reports whether a letter of s.Letters stays among the results.
-func (w *WordCheck) Keeps(ctx context.Context, s *system.System, id int64) (bool, error) {
+// Kept returns the IDs of those letters of s.Letters that stay among the results, in their order.
+func (w *WordCheck) Kept(ctx context.Context, s *system.System, ids []int64) ([]int64, error) {
 	if w.Text == "" {
-		return true, nil
+		return ids, nil
 	}
 
 	t := newTerm(w.Text)
 	t.bodyBytes = letterBodyBytes
-	var f finding
-	err := letter.ScanOf(s.Letters)(ctx, id+1, 1, t.bodyBytes+1, func(m letter.Searchable) {
-		if m.ID == id { // or it was deleted meanwhile
-			f = t.examine(m)
-		}
-	})
+	findings := make(map[int64]finding)
+	err := private.Of(s.Letters).ScanIDs(ctx, ids, t.bodyBytes+1, func(m letter.Searchable) { findings[m.ID] = t.examine(m) })
+	if err != nil {
+		return nil, err
+	}
+
+	return slices.DeleteFunc(slices.Clone(ids), func(id int64) bool { return !w.keeps(s, id, findings[id]) }), nil
+}
+
+func (w *WordCheck) keeps(s *system.System, id int64, f finding) bool {
 	switch {
-	case err != nil:
-		return false, err
 	case f.whole || !f.found: // the text can be in a masked secret
-		return true, nil
+		return true
 	case w.WholeWord:
-		return false, nil
+		return false
 	}
 
 	w.inside++
@@ -52,32 +56,33 @@ func (w *WordCheck) Keeps(ctx context.Context, s *system.System, id int64) (bool
 		w.example = advice.Textf("letter %s (%s: %s)", s.Ref("", id), letter.Printable(f.field), letter.Printable(f.excerpt.String()))
 	}
 
-	return true, nil
+	return true
 }
 
-// Sift applies Keeps to a page of letters.Search. A table that cannot be read loses its letters, and is added to p.Unread.
+// Sift applies Kept to a page of letters.Search. A table that cannot be read loses its letters, and is added to p.Unread.
 func (w *WordCheck) Sift(ctx context.Context, s *system.System, p *letters.Page) {
-	if w.Text == "" {
-		return
-	}
-
-	var kept []letters.Listed
-	for _, l := range p.Letters {
-		keeps := false
-		part, err := s.In(l.In)
-		if err == nil {
-			keeps, err = w.Keeps(ctx, part, l.ID)
-		}
-		if keeps {
-			kept = append(kept, l)
-		}
-		for _, t := range s.Tables() {
-			if err != nil && s.Label(t.Name) == l.In {
-				p.Unread = system.AppendUnknown(p.Unread, t.Unreachable(err))
+	for _, t := range s.Tables() {
+		label := s.Label(t.Name)
+		var ids []int64
+		for _, l := range p.Letters {
+			if l.In == label {
+				ids = append(ids, l.ID)
 			}
 		}
+		if w.Text == "" || len(ids) == 0 {
+			continue
+		}
+
+		var kept []int64
+		part, err := s.In(label)
+		if err == nil {
+			kept, err = w.Kept(ctx, part, ids)
+		}
+		if err != nil {
+			p.Unread = system.AppendUnknown(p.Unread, t.Unreachable(err))
+		}
+		p.Letters = slices.DeleteFunc(p.Letters, func(l letters.Listed) bool { return l.In == label && !slices.Contains(kept, l.ID) })
 	}
-	p.Letters = kept
 }
 
 // Warning describes the kept letters that have the text only inside a longer word, or is nil if there are none. remedy

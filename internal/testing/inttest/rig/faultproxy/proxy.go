@@ -24,6 +24,7 @@ type Proxy struct {
 	interceptor *interceptor
 
 	trips    atomic.Int64
+	answered atomic.Int64
 	accepted atomic.Int64
 	pipes    sync.WaitGroup
 
@@ -139,6 +140,9 @@ func (p *Proxy) Slow(d time.Duration) {
 // a client waited for the network. Requests sent together, without waiting for answers in between, count once. A test takes the
 // difference of two calls.
 func (p *Proxy) RoundTrips() int64 { return p.trips.Load() }
+
+// AnsweredBytes returns how many bytes the server has sent.
+func (p *Proxy) AnsweredBytes() int64 { return p.answered.Load() }
 
 // Connections returns how many connections the proxy has accepted.
 func (p *Proxy) Connections() int64 { return p.accepted.Load() }

@@ -116,6 +116,7 @@ func (t *toxic) answers(stub *toxics.ToxicStub, c *conn) {
 		if !ok {
 			return
 		}
+		c.proxy.answered.Add(int64(len(chunk.Data)))
 		pass, fault := c.answer()
 		if fault != nil {
 			fault.strike(c)

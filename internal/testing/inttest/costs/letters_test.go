@@ -1,0 +1,149 @@
+//go:build !race
+
+package costs
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/operate/trace"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+)
+
+// letterTable has letters of the consumer "orders", whose keys are in their bodies.
+type letterTable struct {
+	*meter
+
+	box    *inbox.Inbox
+	system *system.System
+}
+
+func TestVerdictsAndSearchesReadNoBodies(t *testing.T) {
+	const (
+		count     = 60
+		bodyBytes = 20_000
+	)
+
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			table := newLetterTable(t, driver)
+			padding := strings.Repeat("x", bodyBytes)
+			for n := range count {
+				key := fmt.Sprint(n)
+				switch n % 3 {
+				case 0:
+					table.add(key, `{"id":"`+key+`","note":"`+padding+`"}`)
+				case 1: // older releases read another key in it
+					table.add(key, `{"id":`+key+`.0,"note":"`+padding+`"}`)
+				case 2:
+					table.process(key, table.add(key, `{"id":"`+key+`","note":"`+padding+`"}`))
+				}
+			}
+
+			conflicts := dlq.Filter{Verdicts: []dlq.Verdict{dlq.Conflict}, Limit: 1}
+			processed := dlq.Filter{Verdicts: []dlq.Verdict{dlq.Processed}}
+			for _, c := range []struct {
+				name        string
+				do          func() int
+				want        int
+				trips       int
+				letterBytes int64
+			}{
+				{"a count by verdict", func() int { return table.countOf(processed) }, count / 3, 45, 2000},
+				{"a list by verdict", func() int { return table.list(letters.Query{Filter: conflicts}) }, 0, 52, 2000},
+				{"a search for a word", func() int { return table.list(letters.Query{Text: "Ada@example.com"}) }, 0, 14, 500},
+				{"a search for a number", func() int { return table.list(letters.Query{Text: "7700123456"}) }, 0, 14, 500},
+				// The check for whole words reads the bodies that were found.
+				{"a search with many matches", func() int { return table.list(letters.Query{Text: "note"}) }, 50, 60, 2 * bodyBytes},
+			} {
+				tripsBefore := table.proxy.RoundTrips()
+				bytesBefore := table.proxy.AnsweredBytes()
+				got := c.do()
+				trips := int(table.proxy.RoundTrips() - tripsBefore)
+				letterBytes := (table.proxy.AnsweredBytes() - bytesBefore) / count
+
+				t.Logf("%s: %d round trips, %d bytes for each letter", c.name, trips, letterBytes)
+				if got != c.want || trips > c.trips || letterBytes > c.letterBytes {
+					t.Errorf("%s finds %d: want %d, with at most %d trips and %d bytes", c.name, got, c.want, c.trips, c.letterBytes)
+				}
+			}
+		})
+	}
+}
+
+func newLetterTable(t *testing.T, driver string) *letterTable {
+	table := &letterTable{meter: newMeter(t, driver)}
+	logger := new(testkit.Log).Logger()
+	table.must(testinbox.Migrate(t, driver, table.pool))
+	table.must(dlq.Migrate(t.Context(), table.pool))
+
+	var err error
+	table.box, err = testinbox.Inbox(t, driver, table.pool, inbox.Config{Service: "shop", Logger: logger})
+	table.must(err)
+	table.must(table.box.Register(t.Context(), inbox.Consumer{Name: "orders", Queue: "orders", KeyRule: "json:/id, message-id"}))
+
+	opened, err := dlq.Open(t.Context(), table.pool, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": table.box}, Logger: logger})
+	table.must(err)
+	table.system = &system.System{Letters: opened, Timeout: testkit.Patience}
+
+	return table
+}
+
+// add collects a letter, and returns its body.
+func (l *letterTable) add(key, body string) string {
+	msg := message.NewMessage("uuid-"+key, []byte(body))
+	msg.Metadata = message.Metadata{
+		wire.HeaderReason: "no stock", wire.HeaderConsumer: "orders", wire.HeaderQueue: "orders", wire.HeaderLetterKey: key,
+		wire.HeaderFingerprint: fmt.Sprintf("%x", inbox.Fingerprint(msg.Payload)),
+	}
+	l.must(l.system.Letters.Collector(dlq.CollectorConfig{})(msg))
+
+	return body
+}
+
+func (l *letterTable) process(key, body string) {
+	claim := inbox.Claim{Consumer: "orders", Key: key}
+	claim.Fingerprint, claim.Content = inbox.Fingerprints(onlyBody(body))
+	_, err := l.box.Do(l.Context(), claim, func(context.Context) error { return nil })
+	l.must(err)
+}
+
+func (l *letterTable) countOf(f dlq.Filter) int {
+	n, err := l.system.Letters.Count(l.Context(), f)
+	l.must(err)
+
+	return int(n)
+}
+
+// list reads one page as the CLI and the web console do, and returns the number of its letters.
+func (l *letterTable) list(q letters.Query) int {
+	q.Budget = time.Hour
+	page, err := letters.Search(l.Context(), l.system, q, "")
+	l.must(err)
+
+	words := trace.WordCheck{Text: q.Text}
+	words.Sift(l.Context(), l.system, &page)
+	if len(page.Unread) > 0 {
+		l.Fatal(page.Unread)
+	}
+
+	return len(page.Letters)
+}
+
+type onlyBody string
+
+func (onlyBody) MessageID() string         { return "" }
+func (onlyBody) Header(string) (any, bool) { return nil, false }
+func (b onlyBody) Body() []byte            { return []byte(b) }
