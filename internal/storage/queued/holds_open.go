@@ -31,24 +31,10 @@ type hold struct {
 
 func (h hold) laneID() LaneID { return LiveLaneID(h.lane) }
 
-// OpenLanes deletes the holds whose letters have run, were discarded or are gone, and returns how many. One statement
-// finds the holds that are worth a look.
-func (u Queue) OpenLanes(ctx context.Context, letters Letters) (opened int, err error) {
-	var holds []hold
-	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
-		holds = nil
-		q.Each(func(scan func(...any)) {
-			var h hold
-			var broker, queue string
-			scan(&h.id, &h.lane, &h.letter, &h.mergedInto, &broker, &queue)
-
-			h.lane = outboxrow.Decode(h.lane)
-			h.sentTo = NewQueue(u.db, broker, queue)
-			holds = append(holds, h)
-		}, "SELECT h.id, h.lane_name, h.held_for, coalesce(l.merged_into, 0), coalesce(l.virtual_host, ''), coalesce(l.queue, '') "+
-			"FROM (SELECT id, lane_name, held_for"+u.holds()+") AS h LEFT JOIN "+letters.Schema+LettersTable+" l "+
-			"ON l.id = h.held_for WHERE l.id IS NULL OR l.state IN ('sent', 'resolved', 'discarded')")
-	})
+// OpenLanes deletes the holds whose letters have run, were discarded or are gone, and returns how many. The caller passes
+// the same search each time.
+func (u Queue) OpenLanes(ctx context.Context, letters Letters, search *HoldSearch) (opened int, err error) {
+	holds, err := search.next(ctx, u, letters)
 	if err != nil {
 		return 0, err
 	}

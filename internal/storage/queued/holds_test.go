@@ -84,7 +84,7 @@ func TestAHoldWaitsForARedriveWhereverItIs(t *testing.T) {
 		uncollected := queued.NewQueue(db, "kafka", "new.dlq")
 		wantOpened := func(want int, while string) {
 			t.Helper()
-			if n, err := renamed.OpenLanes(ctx, queued.Letters{Uncollected: uncollected}); n != want || err != nil {
+			if n, err := renamed.OpenLanes(ctx, queued.Letters{Uncollected: uncollected}, new(queued.HoldSearch)); n != want || err != nil {
 				t.Fatalf("opened %d lanes while %s: %v", n, while, err)
 			}
 			testkit.Exec(t, pool, "DELETE FROM sekali_queued WHERE topic <> 'new'")

@@ -39,7 +39,9 @@ func (u *faultyQueue) holdForLetter(state string) queued.Letters {
 func TestAHoldEndsTogetherWithTheAdvanceOfItsLane(t *testing.T) {
 	t.Parallel()
 	for name, open := range map[string]func(*faultyQueue, queued.Letters) (int, error){
-		"OpenLanes":    func(u *faultyQueue, l queued.Letters) (int, error) { return u.OpenLanes(u.t.Context(), l) },
+		"OpenLanes": func(u *faultyQueue, l queued.Letters) (int, error) {
+			return u.OpenLanes(u.t.Context(), l, new(queued.HoldSearch))
+		},
 		"OpenAllLanes": func(u *faultyQueue, _ queued.Letters) (int, error) { return u.OpenAllLanes(u.t.Context()) },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -66,7 +68,7 @@ func TestNoFailureOpensALaneWhoseRedriveHasYetToRun(t *testing.T) {
 		testkit.Must(t, u.PutLast(t.Context(), queued.Row{Message: redrive, Lane: queued.RedriveLane("a")}))
 
 		u.failing(func() error {
-			_, err := u.OpenLanes(t.Context(), letters)
+			_, err := u.OpenLanes(t.Context(), letters, new(queued.HoldSearch))
 			return err
 		})
 		u.wantState("hold (a2) (a3) a1")

@@ -78,6 +78,7 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 	lasting, cancel := linger.Context(ctx, lastWrite)
 	defer cancel()
 	stored, err := u.withTypes().PutBehind(lasting, rows...)
+	u.writes.Add(int64(len(rows)))
 	if !stored {
 		followers.Settle(0)
 		return false, err

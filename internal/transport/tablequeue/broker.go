@@ -178,6 +178,7 @@ type queue struct {
 	paces    paces
 	returned returnedRows
 	live     atomic.Int64  // the transport's messages that run, or wait for their run
+	writes   atomic.Int64  // grows when this process stores or finishes rows
 	wake     chan struct{} // rows may be due
 	probe    chan struct{} // it is time for a probe
 

@@ -158,6 +158,7 @@ func (b *Broker) put(ctx context.Context, u *queue, wait time.Duration, write fu
 	}
 
 	err := write()
+	u.writes.Add(1)
 	switch {
 	case err != nil && ctx.Err() == nil:
 		b.fail(u, err)

@@ -304,6 +304,7 @@ func (r *reader) exchange(ctx context.Context, d queued.Demand) error {
 	if err != nil {
 		return err
 	}
+	r.queue.writes.Add(int64(len(r.finished)))
 	r.finished = nil
 	r.exchangeAt = time.Time{}
 

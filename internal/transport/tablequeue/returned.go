@@ -79,6 +79,7 @@ func (m *merger) storeReturned(ctx context.Context, msg *message.Message) error 
 
 	lasting, cancel := linger.Context(ctx, lastWrite)
 	defer cancel()
+	u.writes.Add(int64(len(rows)))
 	if err := u.withTypes().PutReturned(lasting, rows...); err != nil {
 		followers.Settle(0)
 		return err
