@@ -97,6 +97,9 @@ func inFlight(t *testing.T, r *rig) {
 		handlers = handlers[:1]
 	}
 
+	// After this request, the copies in the other process take the store's shortcut.
+	want(t, send(other.shop(), request("earlier", "{}")), 201, "1 alice {}", false)
+
 	first := sendLater(h, request("k", "{}"))
 	<-entered
 	began := time.Now()
@@ -112,7 +115,7 @@ func inFlight(t *testing.T, r *rig) {
 	close(release)
 	want(t, <-first, 201, "1 alice {}", false)
 	want(t, send(other.shop(), request("k", "{}")), 201, "1 alice {}", true)
-	r.has(1, 1)
+	r.has(2, 2)
 }
 
 func keyReused(t *testing.T, r *rig) {
@@ -311,6 +314,7 @@ func handlerLocksWait(t *testing.T, r *rig) {
 		}
 	})
 	want(t, send(h, request("k", "{}")), 200, "", false)
+	want(t, send(h, request("shortcut", "{}")), 200, "", false)
 }
 
 // callersStayApart draws callers and keys from pieces that could run together, or be equal for a database.

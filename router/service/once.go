@@ -37,6 +37,7 @@ type onceConsumers struct {
 //
 // While another call runs fn for the key, Once waits for its outcome, or until ctx ends. After a deadlock or a
 // serialization failure, fn runs again: for 10 s or 20 runs, whichever is longer. The store's Deadline limits each run.
+// fn can also run again for the reasons that [inbox.Inbox.Do] lists, so it must have no effect outside the transaction.
 //
 // During a recovery from a restore, Once returns an error and does not run fn, which would see the backup's data.
 // The recovery needs the service to run, so do not let such an error prevent its start.

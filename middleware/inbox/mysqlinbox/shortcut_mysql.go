@@ -23,6 +23,8 @@ func (c *claimer) mysqlShortcuts() *sqlstore.Shortcuts {
 		Reset:       "ROLLBACK",
 		ProvesApart: true,
 		Restore:     c.restore,
+
+		IgnoresClaimWait: true,
 	}
 }
 

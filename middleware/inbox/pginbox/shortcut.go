@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/postgres"
@@ -43,7 +44,8 @@ func begin(level sql.IsolationLevel) string {
 // claimAfterBegin sends the limits with BEGIN. pgx takes no other statement in the text of a query.
 func (c claimer) claimAfterBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim driver.Claim, level sql.IsolationLevel, wait time.Duration) (i sqlstore.Inserted, err error) {
 	ctx, tx := sc.Tx()
-	limits := c.idle.Limits(ctx, wait)
+	claimWait := txn.ClaimWait(ctx, wait)
+	limits := c.idle.Limits(ctx, claimWait)
 	err = sc.Begin(func() error {
 		_, err := tx.ExecContext(ctx, begin(level)+"; "+limits.Locks+limits.Idle)
 		return err
@@ -60,6 +62,11 @@ func (c claimer) claimAfterBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim 
 	if i, err = c.insertOn(sc, claim, statement, args); err != nil {
 		return i, err
 	}
+	if claimWait != wait {
+		if _, err := tx.ExecContext(ctx, postgres.Limit(postgres.Locks, wait)); err != nil {
+			return i, err
+		}
+	}
 	return i, sc.Keep("")
 }
 
@@ -72,7 +79,8 @@ func (c claimer) claimWithBegin(sc *sqlstore.Shortcut, t sqlstore.Table, claim d
 	if !sc.Inherited() || !sc.CanKeep() { // other users of the pool, or of a pooler, may have changed the session
 		start = begin(level) + " READ WRITE"
 	}
-	text := start + "; " + postgres.Limit(postgres.Locks, min(wait, sqlstore.ShortcutWait)) + limits.Idle +
+	claimWait := min(txn.ClaimWait(ctx, wait), sqlstore.ShortcutWait)
+	text := start + "; " + postgres.Limit(postgres.Locks, claimWait) + limits.Idle +
 		c.insertion(sc, t, claim) + "; " + limits.Locks
 
 	err = sc.Begin(func() error {

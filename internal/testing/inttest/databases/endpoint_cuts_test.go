@@ -50,6 +50,14 @@ func commit(store string) string {
 	return "COMMIT\x00"
 }
 
+// shortcutCommit is commit for a request with a key, unless it is the first of its endpoint.
+func shortcutCommit(store string) string {
+	if store == "mariadb" {
+		return "/* COMMIT */"
+	}
+	return commit(store)
+}
+
 func throughProxy(t *testing.T, store, source string) (*faultproxy.Proxy, string) {
 	if store == "mariadb" {
 		config, err := mysql.ParseDSN(source)
@@ -167,10 +175,12 @@ func onEachStore(t *testing.T, test func(t *testing.T, store, source string, sol
 
 func TestACutAtCommitNeitherLosesNorDoublesAnOrder(t *testing.T) {
 	onEachStore(t, func(t *testing.T, store, source string, sold func(int)) {
-		s, orders := openEndpoint(t, store, source, sql.LevelDefault, nil), 0
+		s := openEndpoint(t, store, source, sql.LevelDefault, nil)
+		s.retry(t, "first")
+		orders := 1
 		for name, lose := range map[string]func(string, int) *faultproxy.Fault{"request": s.proxy.LoseRequest, "reply": s.proxy.LoseAnswer} {
 			var fault *faultproxy.Fault
-			s.beforeCommit.Store(new(func() { fault = lose(commit(store), 1) }))
+			s.beforeCommit.Store(new(func() { fault = lose(shortcutCommit(store), 1) }))
 			first := s.post(name)
 			select {
 			case <-fault.Struck():
@@ -230,7 +240,7 @@ func TestOrdersPostedToTwoInstancesAtOnceTakeEffectOnce(t *testing.T) {
 			all.Go(func() {
 				for i := range each {
 					if lose := []func(string, int) *faultproxy.Fault{a.proxy.LoseRequest, b.proxy.LoseAnswer}; i%4 == client {
-						lose[i/4%2](commit(store), 1)
+						lose[i/4%2](shortcutCommit(store), 1)
 					}
 
 					key, other := fmt.Sprint(client, "-", i), make(chan string, 1)

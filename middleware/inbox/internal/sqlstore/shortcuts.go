@@ -22,6 +22,8 @@ const ShortcutWait = time.Second
 type Shortcuts struct {
 	// Claim is Backend.Claim for a claim with a key, but it also begins the transaction.
 	Claim func(sc *Shortcut, t Table, c driver.Claim, level sql.IsolationLevel, wait time.Duration) (Inserted, error)
+	// IgnoresClaimWait: Claim cannot wait less than the handler does. So a request, whose client waits, takes no shortcut.
+	IgnoresClaimWait bool
 	// Commit sends guards, the proof if there was none, and COMMIT. It fails unless it has committed.
 	Commit func(ctx context.Context, sc *Shortcut, conn DriverConn, guards string, proved bool) error
 	// Rollback returns a text that rolls back, and then runs guards.
@@ -83,7 +85,10 @@ func IsBare(conn any, pkg string) bool {
 // admits reports whether a run takes a shortcut. Its *sql.Tx would not accept statements of the user's pool, so the
 // consumer must have done without one so far, and the run must be repeatable if it asks for one after all.
 func (ss *Shortcuts) admits(tx *txn.Tx, c driver.Claim) bool {
-	if ss == nil || tx == nil || !tx.Repeatable || tx.Repeated || tx.ClaimWait != 0 || c.Key == "" {
+	if ss == nil || tx == nil || !tx.Repeatable || tx.Repeated || c.Key == "" {
+		return false
+	}
+	if tx.ClaimWait != 0 && ss.IgnoresClaimWait {
 		return false
 	}
 	if p := ss.pause.Load(); p != nil && time.Since(p.since) < p.length {

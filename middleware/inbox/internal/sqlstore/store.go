@@ -81,7 +81,7 @@ func (s *Store) Begin(ctx context.Context, c driver.Claim, wait time.Duration) (
 	if shortcuts.admits(tx, c) {
 		began := time.Now()
 		session, err := s.try(ctx, wait, level, true, claimOnShortcut)
-		left := wait - time.Since(began)
+		left := txn.ClaimWait(ctx, wait) - time.Since(began)
 		switch class := s.d.Class(err); {
 		case err == nil:
 			return session, record, nil
