@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"golang.org/x/time/rate"
@@ -349,14 +347,11 @@ func (r *runner) begin(ctx context.Context, page []*Letter, judged []Judgement, 
 			ids[e.State] = append(ids[e.State], l.ID)
 			events = append(events, e)
 		}
-		for _, state := range slices.Sorted(maps.Keys(ids)) {
-			q.close(state, ids[state])
-		}
+		q.close(Parked, ids[Parked])
+		q.close(Resolved, ids[Resolved])
+		q.close(Sending, ids[Sending], field{"run_id", r.run.ID}, field{"sent_key", ""})
 		if len(givenUp) > 0 { // each letter counts once
 			q.Exec("UPDATE sekali_dead_letters SET run_id = '' WHERE id IN ?", givenUp)
-		}
-		if len(items) > 0 {
-			q.Exec("UPDATE sekali_dead_letters SET run_id = ?, sent_key = '' WHERE id IN ?", r.run.ID, ids[Sending])
 		}
 		for _, it := range items {
 			if it.given != "" {

@@ -11,9 +11,7 @@ import (
 // joinStoredKind gives d the kind that an older release computes, as long as letters of that kind wait. So an upgrade
 // splits no kind, and the ids that operators have noted stay right. Those releases gave one kind to several statuses and
 // panics, so d joins only if it has the codes and the place of the kind's oldest letter.
-func (q *tx) joinStoredKind(d *death) {
-	const oldest = "SELECT error_text FROM sekali_dead_letters WHERE state = ? AND kind = ? ORDER BY failed_since LIMIT 1"
-
+func (q *tx) joinStoredKind(d *death, known oldestErrors) {
 	for _, shape := range slices.Compact([]string{errorkind.Plain(d.Error, d.Key), errorkind.Error(d.Error, d.Key)}) {
 		if shape == d.Shape {
 			continue
@@ -24,14 +22,33 @@ func (q *tx) joinStoredKind(d *death) {
 		hostless.VirtualHost = ""
 
 		for _, kind := range slices.Compact([]string{old.kind(), hostless.kind()}) {
-			var text string
-			if q.One([]any{&text}, oldest, Waiting, kind) && codesAndPlace(text) == codesAndPlace(d.Error) {
+			if text := known.of(q, kind); text != nil && codesAndPlace(*text) == codesAndPlace(d.Error) {
 				d.Shape = old.Shape
 				d.Kind = old.kind()
 				return
 			}
 		}
 	}
+}
+
+// oldestErrors remembers the error of each kind's oldest waiting letter. It is valid until the next write.
+type oldestErrors map[string]*string
+
+// of returns nil if no letter of the kind waits.
+func (known oldestErrors) of(q *tx, kind string) *string {
+	const oldest = "SELECT error_text FROM sekali_dead_letters WHERE state = ? AND kind = ? ORDER BY failed_since LIMIT 1"
+
+	if text, asked := known[kind]; asked {
+		return text
+	}
+
+	text := new(string)
+	if !q.One([]any{text}, oldest, Waiting, kind) {
+		text = nil
+	}
+	known[kind] = text
+
+	return text
 }
 
 func codesAndPlace(text string) string {

@@ -45,7 +45,7 @@ func (l *Letters) store(ctx context.Context, deaths ...*death) error {
 // storeOne updates the letter that a redrive sent, merges a copy into a waiting letter of the same claim, or adds a letter.
 func (l *Letters) storeOne(q *tx, d *death) {
 	d.merged = false
-	q.joinStoredKind(d)
+	q.joinStoredKind(d, oldestErrors{})
 	if q.back(d) {
 		return
 	}
@@ -124,9 +124,10 @@ func (l *Letters) insertNew(q *tx, deaths []*death) {
 
 	var rows [][]field
 	var identities []string
+	known := oldestErrors{}
 	for _, d := range deaths {
 		d.merged = false
-		q.joinStoredKind(d)
+		q.joinStoredKind(d, known)
 		rows = append(rows, markLinked(d.row(d.identity, 0)))
 		identities = append(identities, d.identity)
 	}
@@ -251,10 +252,14 @@ func (q *tx) wait(id int64, identity string, fields []field) (merged int64) {
 
 func mergedText(id int64) string { return fmt.Sprintf("letter %d of the same claim waits", id) }
 
-// close sets letters to a state in which they do not wait. A letter without a key keeps its
-// identity, so that copies find it.
-func (q *tx) close(to State, ids []int64) {
-	if len(ids) > 0 {
-		q.Exec("UPDATE sekali_dead_letters SET state = ?, identity = CASE WHEN message_key = '' THEN identity ELSE NULL END, changed_at = now() WHERE id IN ?", to, ids)
+// close sets letters to a state in which they do not wait, together with other fields: each UPDATE of a row writes to all
+// indexes. A letter without a key keeps its identity, so that copies find it.
+func (q *tx) close(to State, ids []int64, fields ...field) {
+	if len(ids) == 0 {
+		return
 	}
+
+	set, args := assignments(append(fields, field{"state", to}))
+	q.Exec("UPDATE sekali_dead_letters SET "+set+", identity = CASE WHEN message_key = '' THEN identity ELSE NULL END, "+
+		"changed_at = now() WHERE id IN ?", append(args, ids)...)
 }

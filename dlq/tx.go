@@ -81,10 +81,16 @@ func (q *tx) update(id int64, fields []field) {
 }
 
 func (q *tx) setColumns(id int64, fields []field) {
-	var set []string
-	var args []any
+	set, args := assignments(fields)
+	q.Exec("UPDATE sekali_dead_letters SET "+set+" WHERE id = ?", append(args, id)...)
+}
+
+// assignments returns the SET clause for fields.
+func assignments(fields []field) (set string, args []any) {
+	var all []string
 	for _, f := range fields {
-		set, args = append(set, f.column+" = ?"), append(args, f.value)
+		all = append(all, f.column+" = ?")
 	}
-	q.Exec("UPDATE sekali_dead_letters SET "+strings.Join(set, ", ")+" WHERE id = ?", append(args, id)...)
+
+	return strings.Join(all, ", "), valuesOf(fields)
 }
