@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -143,6 +144,29 @@ func TestAPeekDropsNoMessageAtItsLimit(t *testing.T) {
 		t.Errorf("it has read %d of %d messages", len(head), n)
 	}
 	r.wantReady(q, n)
+}
+
+func TestOnlyAQueueThatLosesNoLettersIsCollectedInLargeBatches(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	b, err := rabbit.NewBroker(r.conn, rabbit.PublisherConfig{})
+	r.must(err)
+	defer b.Close()
+	limits, _ := broker.As[port.LetterLimits](b)
+
+	for name, c := range map[string]struct {
+		queue    string
+		survives bool
+	}{
+		"classic":       {r.queue(amqp.Table{"x-queue-type": "classic"}), true},
+		"default limit": {r.queue(amqp.Table{"x-queue-type": "quorum"}), !r.is43()},
+		"low limit":     {r.queue(amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": 1}), false},
+		"unknown":       {"missing.dlq", false},
+	} {
+		if got := limits.SurvivesKill(t.Context(), c.queue); got != c.survives {
+			t.Errorf("%s: the letters survive a kill: %t", name, got)
+		}
+	}
 }
 
 func TestCheckNamesThePolicyForADeadLetterQueueWithoutTheManagementAPI(t *testing.T) {

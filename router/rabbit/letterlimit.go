@@ -29,6 +29,24 @@ func (l letterLimits) LimitHint(ctx context.Context, queue string) string {
 		"that died of such a limit: " + info.withoutLimit()
 }
 
+// SurvivesKill implements port.LetterLimits. Before RabbitMQ 4.3, a letter begins with no returns, and the careful start
+// protects it from repeated kills unless the limit is low.
+func (l letterLimits) SurvivesKill(ctx context.Context, queue string) bool {
+	link := l.conn.consume
+	conn, err := link.get(ctx)
+	if err != nil {
+		return false
+	}
+	declared, err := link.readDeclaration(ctx, queue)
+	if err != nil {
+		return false
+	}
+
+	mayBeAtLimit := keepsCounts(conn) || declared.hasLowLimit()
+
+	return !mayBeAtLimit || !declared.mayDropAtLimit()
+}
+
 // mayDropAtLimit reports whether the queue may have a delivery limit, and no dead letter exchange. From RabbitMQ 4 on,
 // a quorum queue has a limit by default.
 func (d declaration) mayDropAtLimit() bool {

@@ -7,11 +7,27 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/drain"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// BatchSize is how many letters of a queue the CLI and the console store at once. It is small, because on RabbitMQ 4.3
-// a collector that is killed can lose the letters that it holds.
-const BatchSize = 8
+const (
+	// BatchSize is how many letters of any queue the CLI and the console may store at once. It is small, because on
+	// RabbitMQ 4.3 a collector that is killed can lose the letters that it holds.
+	BatchSize = 8
+	// largeBatch is for a queue that is known to lose none.
+	largeBatch = 100
+)
+
+// SubscriberFor configures the subscriber of a Collector.
+func SubscriberFor(ctx context.Context, b broker.Broker, queue string) broker.SubscriberConfig {
+	if limits, ok := broker.As[port.LetterLimits](b); ok && limits.SurvivesKill(ctx, queue) {
+		// The next batch arrives while one is stored.
+		return broker.SubscriberConfig{Queues: true, Concurrency: largeBatch, Prefetch: 2 * largeBatch}
+	}
+
+	return broker.SubscriberConfig{Queues: true, Concurrency: BatchSize}
+}
 
 // Collector moves the letters of one queue.
 type Collector struct {
@@ -27,9 +43,9 @@ type Collector struct {
 }
 
 // Run collects until ctx ends. With UntilEmpty, it also ends when the queue is empty, or when a letter could not be
-// stored.
-func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber) error {
-	config := drain.Config{Store: c.storeCounted, BatchSize: BatchSize}
+// stored. batchSize is the concurrency of sub, see SubscriberFor.
+func (c *Collector) Run(ctx context.Context, from Source, sub message.Subscriber, batchSize int) error {
+	config := drain.Config{Store: c.storeCounted, BatchSize: batchSize}
 	if c.UntilEmpty {
 		config.Empty = func(ctx context.Context) (bool, error) {
 			now := []Depth{{Queue: c.Queue}}

@@ -43,6 +43,8 @@ func (d declaring) PublishEach(ctx context.Context, queue string, msgs ...*messa
 type LetterLimits interface {
 	// LimitHint says how the queue may lose letters, with the fix. It returns "" if there is no such risk, or no answer.
 	LimitHint(ctx context.Context, queue string) string
+	// SurvivesKill reports whether the letters that a killed reader holds are known to return to the queue.
+	SurvivesKill(ctx context.Context, queue string) bool
 }
 
 // LimitHint returns the hint of a transport with LetterLimits, or "".
