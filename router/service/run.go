@@ -208,7 +208,7 @@ func (a *App) selectorOf(deadLetterQueue string) string {
 func (a *App) collectors() (all []engine.Collector) {
 	for _, queue := range a.allDeadLetterQueues() {
 		store := letter.CollectorOf(a.letters)(letter.Collecting{
-			Unstorable: port.Unstorable(a.broker), Unregistered: a.onForeignLetter(queue),
+			Unstorable: port.Unstorable(a.broker), Unregistered: a.onForeignLetter(queue), Concurrent: true,
 		})
 		all = append(all, engine.Collector{Queue: queue, Selector: a.selectorOf(queue), Store: store})
 	}

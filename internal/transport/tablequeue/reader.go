@@ -25,6 +25,9 @@ const (
 	aheadPages = 256
 	// deleteWithin is how long finished rows wait for others.
 	deleteWithin = 100 * time.Millisecond
+	// gatherLetters is how long a reader of dead letters takes no rows after it has emptied its queue. The letters of a
+	// burst then share their transactions.
+	gatherLetters = 100 * time.Millisecond
 	// nextBytes limits the rows that a reader holds behind front rows.
 	nextBytes = 16 << 20
 )
@@ -52,6 +55,7 @@ type reader struct {
 	repaired queued.LaneID // the last lane that repair has checked
 
 	exchangeAt time.Time // zero while there is no reason for an exchange
+	takeAt     time.Time // see gatherLetters
 	renewAt    time.Time
 	rereadAt   time.Time // when it last took a record that a recovery had read again
 }
@@ -239,6 +243,12 @@ func (r *reader) work(ctx context.Context) error {
 		return nil
 	}
 
+	if time.Now().Before(r.takeAt) {
+		err := r.exchange(ctx, queued.Demand{})
+		r.exchangeAt = r.takeAt
+		return err
+	}
+
 	wait, news := r.queue.returned.beforeLook()
 	if wait > 0 {
 		r.exchangeAt = time.Now().Add(wait)
@@ -307,6 +317,11 @@ func (r *reader) exchange(ctx context.Context, d queued.Demand) error {
 	r.queue.writes.Add(int64(len(r.finished)))
 	r.finished = nil
 	r.exchangeAt = time.Time{}
+
+	emptied := len(pages) > 0 && len(pages) < d.Pages
+	if emptied && r.route == "" {
+		r.takeAt = time.Now().Add(gatherLetters)
+	}
 
 	if len(pages) > 0 {
 		r.largest = 0

@@ -13,7 +13,7 @@ import (
 
 // Subscriber implements broker.Broker. A subscription has the messages of the transport, and the rows of its queue.
 func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
-	live, err := b.Broker.Subscriber(c)
+	live, err := b.Broker.Subscriber(liveConfig(c))
 	if err != nil {
 		return nil, err
 	}
@@ -24,6 +24,17 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 	}
 
 	return s, nil
+}
+
+// liveConfig configures the transport's half of a subscription. A reader of dead letters can set a Prefetch below its
+// Concurrency, to get many rows at once, but only that many messages of the broker.
+func liveConfig(c broker.SubscriberConfig) broker.SubscriberConfig {
+	if c.Queues && c.Prefetch > 0 && c.Prefetch < c.Concurrency {
+		c.Concurrency = c.Prefetch
+		c.Prefetch = 0
+	}
+
+	return c
 }
 
 type subscriber struct {

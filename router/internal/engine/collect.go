@@ -9,11 +9,16 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // subscribeTimeout is how long the transports try to subscribe by default.
 const subscribeTimeout = 30 * time.Second
+
+// storedLetterBatch is how many letters a collector moves at once from a queue in the database. Several instances collect
+// side by side, and a redrive restores the order of a lane only among 200 neighbouring letters.
+const storedLetterBatch = 32
 
 // Collector moves the dead letters of one queue to their table.
 type Collector struct {
@@ -53,7 +58,13 @@ func (e *Engine) startCollectors(work *jobs.Runner) bool {
 
 // collect always returns why it has ended.
 func (e *Engine) collect(ctx context.Context, c Collector, subscribed chan<- struct{}) error {
-	sub, err := e.broker.Subscriber(broker.SubscriberConfig{Queues: true, Concurrency: 1, Selector: c.Selector})
+	config := broker.SubscriberConfig{Queues: true, Concurrency: 1, Selector: c.Selector}
+	if tablequeue.Of(e.broker) != nil {
+		config.Concurrency = storedLetterBatch
+		config.Prefetch = 1 // the broker's own letters come singly, because it could reorder or drop those of a batch
+	}
+
+	sub, err := e.broker.Subscriber(config)
 	if err != nil {
 		return err
 	}
@@ -61,7 +72,7 @@ func (e *Engine) collect(ctx context.Context, c Collector, subscribed chan<- str
 
 	var wait func() error
 	err = e.options.Patience.Do(ctx, Step{Limit: subscribeTimeout, Try: func() (err error) {
-		wait, err = drain.Start(ctx, sub, c.Queue, drain.Config{Store: c.Store})
+		wait, err = drain.Start(ctx, sub, c.Queue, drain.Config{Store: c.Store, BatchSize: config.Concurrency})
 		return err
 	}})
 	if err != nil {

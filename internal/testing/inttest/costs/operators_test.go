@@ -183,9 +183,11 @@ func (d *desk) cost(j job) counts {
 	return least
 }
 
-// newDesk leaves one real row of each kind, and the numbers with which to copy them so many times.
-func newDesk(t *testing.T, driver string, handlers, rows int) *desk {
-	const poison = "4"
+// poison is the payload that becomes a dead letter at once.
+const poison = "4"
+
+// openDesk returns a desk whose shop still runs. Its messages have no lanes.
+func openDesk(t *testing.T, driver string, handlers int) *desk {
 	d := &desk{shop: newShop(t, driver, handlers), processedKey: watermill.NewUUID()}
 	d.reopen()
 	d.analyseTables(operatorTables)
@@ -204,6 +206,12 @@ func newDesk(t *testing.T, driver string, handlers, rows int) *desk {
 	}
 	d.must(d.app.Start(d.Context()))
 
+	return d
+}
+
+// newDesk leaves one real row of each kind, and the numbers with which to copy them so many times.
+func newDesk(t *testing.T, driver string, handlers, rows int) *desk {
+	d := openDesk(t, driver, handlers)
 	d.event()
 	d.must(d.pubSub.Publish(busy.Name, message.NewMessage(d.processedKey, []byte(succeeds))))
 	d.send(neverWorks)
