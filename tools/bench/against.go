@@ -17,7 +17,8 @@ mkdir -p "$2/$commit" && cd "$2/$commit"
 [ -e .extracted ] || git -C "$top" archive "$commit" | tar -x
 touch .extracted
 rm -rf tools/bench && cp -r "$top/tools/bench" tools/bench
-rm -f tools/bench/{storm,worker,manners,kafka_lanes*,backlog*}.go # no row needs them, and they follow today's interfaces
+rm -f tools/bench/{storm,worker,manners,kafka_lanes*,backlog*,operations*}.go # no row needs them, and they follow today's interfaces
+rm tools/bench/{rivals,river,dbos}.go # peers run in the checkout, and the commit's go.mod may lack their libraries
 [ -d router/artemis ] || rm tools/bench/artemis.go
 [ -d router/sekaliamqp ] || rm tools/bench/{conversion,sekaliamqp}.go
 [ -d router/kafka ] || rm tools/bench/kafka*.go

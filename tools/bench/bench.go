@@ -5,6 +5,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"math"
 	"os"
 	"regexp"
 	"runtime"
@@ -66,6 +67,14 @@ func (w work) settle() {
 	w.meter.settle(0)
 }
 
+// withoutTurns returns the work of an AMQP loop that only stores messages. The workers behind it take the turns.
+func (w work) withoutTurns() work {
+	w.gate = newGate()
+	w.gate.allow(math.MaxInt32)
+
+	return w
+}
+
 // scenario is a measurement without a peer, which makes its own rounds.
 type scenario struct {
 	name string
@@ -75,12 +84,12 @@ type scenario struct {
 var scenarios []scenario
 
 func bench(ctx context.Context, t *tool) {
-	rounds := t.flags.Int("rounds", 5, "rounds of the stored lanes; medians count")
+	rounds := t.flags.Int("rounds", 5, "rounds of the operations and the stored lanes; medians count")
 	messages := t.flags.Int("messages", 6400, "timed messages of each variant, in all turns together")
 	turn := t.flags.Int("turn", 10*workers, "messages of a turn; batches get six times as many, and slow systems fewer")
 	trip := t.flags.Duration("trip", 0, "latency added to each round trip to the database, such as 500us, in rows without their own")
 	tolerance := t.flags.Float64("tolerance", 0.2, "share by which the measured latency may differ from the wanted one")
-	only := t.flags.String("only", "", "regular expression for the names of the rows; . runs all; the default is those of the table")
+	only := t.flags.String("only", "", "regular expression for the names of the rows; . runs all; the default is those of the tables")
 	local := t.flags.Bool("local", false, "leave out the rows that have added latency")
 	against := t.flags.String("against", "", "also compare each row with itself at this `commit`")
 	withPeers := t.flags.Bool("peers", true, "compare each row with its peers")
@@ -88,12 +97,15 @@ func bench(ctx context.Context, t *tool) {
 	t.flags.StringVar(&files.CPU, "cpuprofile", "", "`file` for a CPU profile of one row's turns, in the checkout")
 	t.flags.StringVar(&files.Memory, "memprofile", "", "`file` for an allocation profile of the same; it distorts the times")
 	t.parse()
-	names, err := regexp.Compile(cmp.Or(*only, tableRows()))
+	names, err := regexp.Compile(cmp.Or(*only, tableRows()+"|^"+operationsRow+"$"))
 	t.must(err)
 
 	rows := slices.DeleteFunc(chooseRows(names), func(s system) bool { return *local && s.trip > 0 })
 	rows = withoutImpossible(rows)
 	chosen := slices.DeleteFunc(slices.Clone(scenarios), func(s scenario) bool { return !names.MatchString(s.name) })
+	if *only == "" && (*against != "" || !*withPeers) {
+		chosen = nil // the operations are compared only with their baselines
+	}
 	switch {
 	case len(rows)+len(chosen) == 0:
 		t.Fatalf("no row matches %q: see tools/bench/rows.go", *only)
@@ -132,6 +144,7 @@ func bench(ctx context.Context, t *tool) {
 		s.run(ctx, t, *rounds, *messages)
 	}
 	t.addPeerTable()
+	t.addOperationTable()
 	t.addCommitTable(rows, *against)
 }
 

@@ -30,6 +30,7 @@ type delayLine struct {
 	early   time.Duration   // makes up for the mean lateness of the thread
 	held    [2]time.Duration
 	packets [2]int
+	trips   int
 
 	buffer  [1 << 16]byte
 	control [64]byte
@@ -40,6 +41,7 @@ type lane struct {
 	from, to  int
 	direction int
 	waiting   []packet
+	asked     *bool // shared by both lanes: the last packet came from the client
 }
 
 // packet ends its connection if it has no data.
@@ -61,7 +63,8 @@ func (d *delayLine) join(client, server net.Conn) error {
 
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, l := range []*lane{{from: a, to: b}, {from: b, to: a, direction: 1}} {
+	asked := new(bool)
+	for _, l := range []*lane{{from: a, to: b, asked: asked}, {from: b, to: a, direction: 1, asked: asked}} {
 		d.lanes[int32(l.from)] = l
 		err = errors.Join(err,
 			unix.SetsockoptInt(l.from, unix.SOL_SOCKET, unix.SO_TIMESTAMPNS_NEW, 1),
@@ -138,10 +141,20 @@ func (d *delayLine) receive(l *lane) {
 	}
 	if n > 0 && (d.cut == 0 || rand.IntN(d.cut) > 0) {
 		p.data = bytes.Clone(d.buffer[:n])
+		d.countTrip(l)
 	} else {
 		_ = unix.EpollCtl(d.epoll, unix.EPOLL_CTL_DEL, l.from, nil)
 	}
 	l.waiting = append(l.waiting, p)
+}
+
+// countTrip counts the first packet of each answer.
+func (d *delayLine) countTrip(l *lane) {
+	fromClient := l.direction == 0
+	if *l.asked && !fromClient {
+		d.trips++
+	}
+	*l.asked = fromClient
 }
 
 func (d *delayLine) send(l *lane, arrivedBy time.Time) {
@@ -173,13 +186,17 @@ func (d *delayLine) close(l *lane) {
 	}
 }
 
-// takeMean returns how long a packet was held on average, summed over both directions, and starts a new count.
-func (d *delayLine) takeMean() (trip time.Duration) {
+// takeUsage starts a new count. The added latency is how long a packet was held on average, summed over both directions.
+func (d *delayLine) takeUsage() (usage linkUsage) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for direction, held := range d.held {
-		trip += held / time.Duration(max(1, d.packets[direction]))
+		usage.Added += held / time.Duration(max(1, d.packets[direction]))
 	}
-	d.held, d.packets = [2]time.Duration{}, [2]int{}
-	return trip
+	usage.RoundTrips = d.trips
+
+	d.held = [2]time.Duration{}
+	d.packets = [2]int{}
+	d.trips = 0
+	return usage
 }

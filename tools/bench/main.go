@@ -78,11 +78,7 @@ func run(ctx context.Context, name string, c command) (code int) {
 	t.json = t.flags.Bool("json", false, "print the report as JSON")
 	defer func() {
 		v := recover()
-		for len(t.cleanup) > 0 {
-			last := t.cleanup[len(t.cleanup)-1]
-			t.cleanup = t.cleanup[:len(t.cleanup)-1]
-			last()
-		}
+		t.cleanUpTo(0)
 		if f, ok := v.(failure); ok {
 			fmt.Fprintln(os.Stderr, name+":", f.error)
 			code = 1
@@ -97,6 +93,15 @@ func run(ctx context.Context, name string, c command) (code int) {
 		return 1
 	}
 	return 0
+}
+
+// cleanUpTo runs the latest functions of Cleanup, until so many are left.
+func (t *tool) cleanUpTo(left int) {
+	for len(t.cleanup) > left {
+		last := t.cleanup[len(t.cleanup)-1]
+		t.cleanup = t.cleanup[:len(t.cleanup)-1]
+		last()
+	}
 }
 
 // parse reads the flags after the command's name.

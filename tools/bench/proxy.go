@@ -40,13 +40,21 @@ func away(t *tool, database string, each time.Duration, cut int) string {
 	return newLink(t, database, each, cut).url
 }
 
-// added returns the mean latency that the link has added to a round trip since the last call, in microseconds.
-func (l link) added(t *tool) float64 {
-	var mean time.Duration
-	t.must(l.process.in.Encode(nil))
-	t.must(l.process.out.Decode(&mean))
-	return float64(mean.Microseconds())
+// linkUsage is what has passed a link.
+type linkUsage struct {
+	Added      time.Duration // to a round trip, on average
+	RoundTrips int           // how often the server began to answer, however many packets the request and the answer had
 }
+
+// take returns the usage since the last call.
+func (l link) take(t *tool) (usage linkUsage) {
+	t.must(l.process.in.Encode(nil))
+	t.must(l.process.out.Decode(&usage))
+	return usage
+}
+
+// added returns the mean latency that the link has added to a round trip since the last take, in microseconds.
+func (l link) added(t *tool) float64 { return float64(l.take(t).Added.Microseconds()) }
 
 // addedLatency ends the names of the figures that come from link.added.
 const addedLatency = ", added latency"
@@ -62,7 +70,7 @@ func (r *report) checkLatency(trip time.Duration, tolerance float64) {
 	}
 }
 
-// proxy serves until its input ends. It answers each line with the latency that it has added.
+// proxy serves until its input ends. It answers each line with a linkUsage.
 func proxy(_ context.Context, t *tool) {
 	each, err := time.ParseDuration(os.Args[3])
 	t.must(err)
@@ -78,7 +86,7 @@ func proxy(_ context.Context, t *tool) {
 	go line.run()
 	go func() {
 		for in.Decode(new(struct{})) == nil {
-			_ = out.Encode(line.takeMean())
+			_ = out.Encode(line.takeUsage())
 		}
 		os.Exit(0)
 	}()

@@ -57,3 +57,45 @@ func TestWrongLatencyIsAFault(t *testing.T) {
 		t.Errorf("faults: %q", r.Faults)
 	}
 }
+
+func TestLinkCountsEachAnswerOnce(t *testing.T) {
+	needsLinux(t)
+	const requests = 3
+	const answerSize = 1 << 20 // many packets
+
+	server, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer server.Close()
+	go func() {
+		conn, err := server.Accept()
+		if err != nil {
+			return
+		}
+		defer conn.Close()
+		for range requests {
+			conn.Read(make([]byte, 1))
+			conn.Write(make([]byte, answerSize))
+		}
+	}()
+
+	var run tool
+	l := newLink(&run, "@"+server.Addr().String(), 0, 0)
+	defer l.process.Process.Kill()
+	conn, err := net.Dial("tcp", l.url[1:])
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+
+	for range requests {
+		conn.Write([]byte{0})
+		if _, err := io.CopyN(io.Discard, conn, answerSize); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if trips := l.take(&run).RoundTrips; trips != requests {
+		t.Errorf("counted %d round trips, want %d", trips, requests)
+	}
+}

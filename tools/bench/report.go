@@ -22,6 +22,8 @@ type report struct {
 	Notes []string `json:"notes,omitempty"`
 	// Faults are broken promises. With any, the program ends with 1.
 	Faults []string `json:"faults"`
+
+	operations []operation // that were measured, in their order
 }
 
 // figure has one value for each round. The median counts.

@@ -16,6 +16,8 @@ type system struct {
 	name   string
 	peer   string       // the system that its rate is divided by
 	floor  string       // a second such system, which it should far exceed
+	rivals []string     // the same job on other libraries
+	label  string       // of a rival, in the figures of its row
 	store  string       // the key in stores
 	mySQL  bool         // its server is MySQL in place of MariaDB
 	broker *otherBroker // nil for RabbitMQ
@@ -29,6 +31,7 @@ type system struct {
 	events  bool // it publishes one for each message, and its turn lasts until they are relayed
 	apart   int  // with ordering, the distance of a group's events in the queue
 	lanes   int  // the messages have so many customers, in turn
+	ahead   int  // messages that it takes from the broker before it handles them
 	fails   failing
 
 	killed  bool          // another process has consumed its queue before it, and was killed
@@ -54,18 +57,22 @@ func (s system) requirement() string {
 }
 
 // peers returns the names of the systems that its rate is divided by. A name may be empty.
-func (s system) peers() []string { return []string{s.peer, s.floor} }
+func (s system) peers() []string { return append([]string{s.peer, s.floor}, s.rivals...) }
 
 // labelOf returns how the figures of this row name one of its peers.
 func (s system) labelOf(peer string) string {
 	if peer == s.peer && systemNamed(peer).byHand() {
 		return handWritten
 	}
-	return strings.TrimPrefix(peer, s.name+" ")
+	return cmp.Or(systemNamed(peer).label, strings.TrimPrefix(peer, s.name+" "))
 }
 
-// handWritten labels the figures of a row's hand-written peer.
-const handWritten = "by hand"
+// The labels of the figures of a row's peers.
+const (
+	handWritten = "by hand"
+	riverLabel  = "River"
+	dbosLabel   = "DBOS"
+)
 
 // turnSize adapts the messages of a turn to the system's speed.
 func (s system) turnSize(messages int) int {
@@ -116,8 +123,38 @@ func withDistant(local ...system) []system {
 	return all
 }
 
+// concurrent is in the names of the systems that concurrentCopies returns.
+const concurrent = ", 8 at once"
+
+// concurrentCopies returns a copy of each named row and of its peer, with a concurrency of 8 and a database 1 ms away.
+func concurrentCopies(rows ...string) (copies []system) {
+	for _, s := range pathsWithPeers {
+		if !slices.Contains(rows, strings.TrimSuffix(s.name, " "+handWritten)) {
+			continue
+		}
+
+		s.name += concurrent + distant
+		if s.peer != "" {
+			s.peer += concurrent + distant
+		}
+		s.workers = 8
+		s.trip = time.Millisecond
+		copies = append(copies, s)
+	}
+
+	return copies
+}
+
+// The rows of the README's program.
+const (
+	readmeRow = "lib/pq"
+	eventRow  = "event, lib/pq"
+)
+
 // systems are all rows and their peers. Other files add those that not every commit can build.
-var systems = slices.Concat(withDistant(pathsWithPeers...), furtherRows, writeBackRows(), guardedRows())
+var systems = slices.Concat(
+	withDistant(pathsWithPeers...), concurrentCopies(readmeRow, eventRow), furtherRows, writeBackRows(), guardedRows(),
+)
 
 // pathsWithPeers are measured without latency and at 1 ms. The rows of package service have the README's settings.
 var pathsWithPeers = []system{

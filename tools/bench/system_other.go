@@ -34,4 +34,4 @@ type delayLine struct{}
 func newDelayLine(time.Duration, int) (*delayLine, error) { return nil, errNoDelayLine }
 func (*delayLine) join(_, _ net.Conn) error               { return errNoDelayLine }
 func (*delayLine) run()                                   {}
-func (*delayLine) takeMean() time.Duration                { return 0 }
+func (*delayLine) takeUsage() linkUsage                   { return linkUsage{} }

@@ -3,25 +3,33 @@ package main
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 )
 
-// recommendedPaths are the lines of the table in docs/design/performance.md. Each is measured at 1 ms and without latency.
-var recommendedPaths = []struct{ row, title string }{
-	{"lib/pq", "the README's program, lib/pq"},
-	{"pgx", "the same on pgx"},
-	{"MariaDB", "the same on MariaDB"},
-	{"MySQL", "the same on MySQL"},
-	{"Watermill, lib/pq", "a Watermill application, lib/pq"},
-	{"sekaliamqp, lib/pq", "the same on `sekaliamqp`"},
-	{"sekaliamqp, lib/pq, after a kill", "the same after a kill"},
-	{"event, lib/pq", "with an event, lib/pq"},
-	{"ordered, lib/pq", "ordering, lib/pq"},
-	{"lanes", "100 lanes, lib/pq"},
-	{"batches", "batches of 250, pgx"},
-	{"Kafka", "Kafka, pgx"},
-	{"ActiveMQ", "ActiveMQ, pgx"},
-	{"Artemis", "Artemis, pgx"},
+// recommendedPaths are the lines of the first table in docs/design/performance.md. Each is measured at 1 ms and without
+// latency, except that a row with its own concurrency exists only at 1 ms.
+var recommendedPaths = []struct{ row, peer, title string }{
+	{readmeRow, handWritten, "the README's program, lib/pq"},
+	{readmeRow + concurrent, handWritten, "the same, 8 at once"},
+	{readmeRow, riverLabel, "the README's program/River"},
+	{readmeRow + concurrent, riverLabel, "the same, 8 at once"},
+	{readmeRow, dbosLabel, "the README's program/DBOS"},
+	{readmeRow + concurrent, dbosLabel, "the same, 8 at once"},
+	{"pgx", handWritten, "the README's program on pgx"},
+	{"MariaDB", handWritten, "the same on MariaDB"},
+	{"MySQL", handWritten, "the same on MySQL"},
+	{"Watermill, lib/pq", handWritten, "a Watermill application, lib/pq"},
+	{"sekaliamqp, lib/pq", handWritten, "the same on `sekaliamqp`"},
+	{"sekaliamqp, lib/pq, after a kill", handWritten, "the same after a kill"},
+	{eventRow, handWritten, "with an event, lib/pq"},
+	{eventRow + concurrent, handWritten, "the same, 8 at once"},
+	{"ordered, lib/pq", handWritten, "ordering, lib/pq"},
+	{"lanes", handWritten, "100 lanes, lib/pq"},
+	{"batches", handWritten, "batches of 250, pgx"},
+	{"Kafka", handWritten, "Kafka, pgx"},
+	{"ActiveMQ", handWritten, "ActiveMQ, pgx"},
+	{"Artemis", handWritten, "Artemis, pgx"},
 }
 
 // tableRows returns a regular expression for the rows of recommendedPaths.
@@ -40,16 +48,17 @@ func (r *report) addPeerTable() {
 	for _, path := range recommendedPaths {
 		local := path.row
 		far := path.row + distant
-		localRatio := r.ratioCell(local, handWritten, "rate")
-		farRatio := r.ratioCell(far, handWritten, "rate")
+		localRatio := r.ratioCell(local, path.peer, "rate")
+		farRatio := r.ratioCell(far, path.peer, "rate")
 		if localRatio == "" && farRatio == "" {
 			continue
 		}
 
+		whole := func(row, kind string) string { return r.pairCell(row, path.peer, kind, "%.0f") }
 		lines = append(lines, []string{
 			path.title,
-			farRatio, r.pairCell(far, "rate", "%.0f"), r.pairCell(far, "round trips", "%.2g"),
-			localRatio, r.pairCell(local, "rate", "%.0f"), r.pairCell(local, clientTime, "%.0f"), r.pairCell(local, totalTime, "%.0f"),
+			farRatio, whole(far, "rate"), r.pairCell(far, path.peer, "round trips", "%.2g"),
+			localRatio, whole(local, "rate"), whole(local, clientTime), whole(local, totalTime),
 		})
 	}
 
@@ -57,6 +66,46 @@ func (r *report) addPeerTable() {
 		"Sekali/peer", "**ratio at 1 ms**", "messages/s", "round trips",
 		"**ratio without latency**", "messages/s", "client, µs", "total, µs",
 	}, lines)
+}
+
+// operationsRow is the scenario of the second table in docs/design/performance.md.
+const operationsRow = "operations"
+
+// timeRatio ends the name of the figure that divides an operation's time by its baseline's.
+const timeRatio = ", ratio of times"
+
+// operation is a line of the second table.
+type operation struct{ name, baseline string }
+
+func (r *report) addOperation(o operation) {
+	if !slices.Contains(r.operations, o) {
+		r.operations = append(r.operations, o)
+	}
+}
+
+// addOperationTable compares the operations with their baselines, by the medians of the rounds.
+func (r *report) addOperationTable() {
+	var lines [][]string
+	for _, o := range r.operations {
+		pair := func(kind string) string {
+			own := r.figure(o.name + " [checkout], " + kind)
+			plain := r.figure(o.name + " [" + handWritten + "], " + kind)
+
+			return rounded(own.Value) + "/" + rounded(plain.Value)
+		}
+		lines = append(lines, []string{o.name, o.baseline, rounded(r.figure(o.name + timeRatio).Value), pair("time"), pair("round trips")})
+	}
+
+	r.addTable([]string{"operation", "baseline", "**ratio of times**", "ms", "round trips"}, lines)
+}
+
+// rounded returns two significant digits, or a whole number.
+func rounded(v float64) string {
+	if v >= 10 {
+		return fmt.Sprintf("%.0f", v)
+	}
+
+	return fmt.Sprintf("%.2g", v)
 }
 
 // addCommitTable compares the rows with themselves at the commit of -against.
@@ -84,9 +133,9 @@ func (r *report) ratioCell(row, other, kind string) string {
 }
 
 // pairCell returns a row's figure and its peer's.
-func (r *report) pairCell(row, kind, format string) string {
+func (r *report) pairCell(row, label, kind, format string) string {
 	own := r.figure(row + " [checkout], " + kind)
-	peer := r.figure(row + " [" + handWritten + "], " + kind)
+	peer := r.figure(row + " [" + label + "], " + kind)
 	if own == nil || peer == nil {
 		return ""
 	}

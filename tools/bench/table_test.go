@@ -9,8 +9,19 @@ import (
 
 func TestEachRecommendedPathHasAHandWrittenPeerAtBothDistances(t *testing.T) {
 	rows := chooseRows(regexp.MustCompile(tableRows()))
-	if len(rows) != 2*len(recommendedPaths) {
-		t.Fatalf("%d rows for %d paths", len(rows), len(recommendedPaths))
+	for _, path := range recommendedPaths {
+		names := []string{path.row + distant}
+		if !strings.HasSuffix(path.row, concurrent) {
+			names = append(names, path.row)
+		}
+
+		for _, name := range names {
+			i := slices.IndexFunc(rows, func(row system) bool { return row.name == name })
+			isPeer := func(peer string) bool { return peer != "" && rows[i].labelOf(peer) == path.peer }
+			if i < 0 || !slices.ContainsFunc(rows[i].peers(), isPeer) {
+				t.Errorf("there is no row %q with the peer %q", name, path.peer)
+			}
+		}
 	}
 
 	for _, row := range rows {
@@ -18,8 +29,23 @@ func TestEachRecommendedPathHasAHandWrittenPeerAtBothDistances(t *testing.T) {
 		if !peer.byHand() || peer.trip != row.trip || peer.store != row.store || peer.mySQL != row.mySQL {
 			t.Errorf("%q is no peer of %q", peer.name, row.name)
 		}
-		if row.trip > 0 && (!row.oneLoop || !peer.oneLoop) {
+		if strings.Contains(row.name, concurrent) {
+			if row.workers != 8 || peer.workers != 8 || row.oneLoop || peer.oneLoop {
+				t.Errorf("%q or its peer does not handle 8 messages at once", row.name)
+			}
+		} else if row.trip > 0 && (!row.oneLoop || !peer.oneLoop) {
 			t.Errorf("%q or its peer is concurrent", row.name)
+		}
+	}
+}
+
+func TestRivalsHaveTheConcurrencyAndLatencyOfTheirRow(t *testing.T) {
+	for _, row := range systems {
+		for _, name := range row.rivals {
+			rival := systemNamed(name)
+			if rival.trip != row.trip || rival.newWork("").concurrency() != row.newWork("").concurrency() {
+				t.Errorf("%q has other settings than %q", name, row.name)
+			}
 		}
 	}
 }
@@ -39,7 +65,7 @@ func TestTheTableHasOnlyWhatWasMeasured(t *testing.T) {
 		t.Fatalf("tables: %q", r.Tables)
 	}
 	lines := slices.Collect(strings.Lines(r.Tables[0]))
-	const want = "| the same on pgx | 1.25 ± 0.00 | 250/200 |  |  |  |  |  |\n"
+	const want = "| the README's program on pgx | 1.25 ± 0.00 | 250/200 |  |  |  |  |  |\n"
 	if len(lines) != 3 || lines[2] != want {
 		t.Errorf("table:\n%s", r.Tables[0])
 	}

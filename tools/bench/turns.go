@@ -97,6 +97,7 @@ func (c *contender) start(t *tool, s schedule) {
 	if c.system.killed {
 		surplus += 2 * workers // for the process that is killed
 	}
+	surplus += c.system.ahead
 	size := c.system.turnSize(s.messages)
 	t.must(process.in.Encode(variantConfig{
 		System:   c.system.name,
