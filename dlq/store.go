@@ -259,7 +259,7 @@ func (q *tx) close(to State, ids []int64, fields ...field) {
 		return
 	}
 
-	set, args := assignments(append(fields, field{"state", to}))
+	set, args := assignments(append([]field{{"state", to}}, fields...))
 	q.Exec("UPDATE sekali_dead_letters SET "+set+", identity = CASE WHEN message_key = '' THEN identity ELSE NULL END, "+
 		"changed_at = now() WHERE id IN ?", append(args, ids)...)
 }

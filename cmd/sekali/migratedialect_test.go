@@ -91,7 +91,7 @@ func TestTheScriptFromVersion8LocksNoTableThatItLeavesAlone(t *testing.T) {
 	handler, err := db.BeginTx(t.Context(), nil)
 	testkit.Must(t, err)
 	defer handler.Rollback()
-	_, err = handler.Exec("LOCK processed_messages, sekali_outbox_later, sekali_dead_letters IN ROW EXCLUSIVE MODE")
+	_, err = handler.Exec("LOCK processed_messages, sekali_outbox_later, sekali_dead_letter_events IN ROW EXCLUSIVE MODE")
 	testkit.Must(t, err)
 
 	script := migrateWithoutDatabase(t, "migrate --print --from 8 --dialect postgres", exitDone)
