@@ -114,6 +114,7 @@ func TestAPauseLeavesAllMessagesInTheQueueBesideAStoredRetry(t *testing.T) {
 
 	resume := pause(s)
 	s.log.Line(t, "consumer paused by an operator")
+	testkit.Until(t, "the consumer has left", func() bool { return s.queue(orders).Consumers == 0 })
 	s.send(orders, backlog)
 	testkit.Until(t, "all messages are in the queue", func() bool {
 		q := s.queue(orders)
