@@ -18,7 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 func (a *app) eraseCommand() *cobra.Command {
@@ -179,22 +178,19 @@ func (a *app) printErased(done trace.Erased) {
 }
 
 // addResponses opens the responses of each inbox. They have the answers of HTTP endpoints, and the events of handlers behind
-// middleware.Idempotent. An inbox without endpoints needs no privilege on that table.
+// middleware.Idempotent. Any consumer may have such events, so a table that cannot be read is reported.
 func (a *app) addResponses(ctx context.Context, s *system.System, l *openLetters) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout*time.Duration(len(l.inboxes)))
 	defer cancel()
 
 	for i, o := range l.inboxes {
-		consumers, err := o.box.Consumers(ctx)
-		if err == nil && o.db != nil {
-			s.Databases[i].Responses, err = endpoint.Open(ctx, o.db)
-			err = o.unlessHidden(ctx, err, sqldb.ErrNoResponsesTable, "endpoint", sqldb.ResponsesTable)
-
-			isUnusable := inbox.ClassOf(err) == driver.Config || sqldb.IsDenied(err)
-			if isUnusable && !slices.ContainsFunc(consumers, servesHTTP) {
-				continue
-			}
+		if o.db == nil {
+			continue
 		}
+
+		responses, err := endpoint.Open(ctx, o.db)
+		s.Databases[i].Responses = responses
+		err = o.unlessHidden(ctx, err, sqldb.ErrNoResponsesTable, "endpoint", sqldb.ResponsesTable)
 		if err != nil && !errors.Is(err, sqldb.ErrNoResponsesTable) {
 			s.AddUnknown(system.PartResponses, o.name, o.source.Explain(err))
 		}

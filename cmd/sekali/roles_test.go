@@ -167,7 +167,11 @@ func TestTheRoleOfOperatorsCanDoTheirWork(t *testing.T) {
 		}
 
 		// MariaDB then hides the table, which must not pass for "nothing is kept".
-		d.exec("REVOKE ALL ON sekali_sent FROM " + regexp.MustCompile(`(\w+):\w+@`).FindStringSubmatch(c.env[0])[1])
-		c.call("erase", "order-2", "--why", "x", "--yes").wants(exitFailed, "sekali_sent", "GRANT")
+		role := regexp.MustCompile(`(\w+):\w+@`).FindStringSubmatch(c.env[0])[1]
+		for _, table := range []string{"sekali_responses", "sekali_sent"} {
+			d.exec("REVOKE ALL ON " + table + " FROM " + role)
+			c.call("erase", "order-2", "--why", "x", "--yes").wants(exitFailed, table, "GRANT")
+			d.exec("GRANT SELECT, INSERT, UPDATE, DELETE ON " + table + " TO " + role)
+		}
 	})
 }
