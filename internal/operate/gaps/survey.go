@@ -117,7 +117,7 @@ func (r *release) missed(topic string, m inbox.Message) (*waitingGroup, int64) {
 
 	sameCounter := p.Counter != 0 && p.Counter == g.counter()
 	forAQueue := numbering.Headers(m)(wire.HeaderQueue) != ""
-	if !sameCounter && !forAQueue && len(r.Topics) > 0 && !slices.Contains(r.Topics, topic) {
+	if !sameCounter && !forAQueue && len(r.Topics) > 0 && !wire.Subscribed(r.Topics).MayRead(topic) {
 		return nil, 0
 	}
 

@@ -99,6 +99,6 @@ func needsGuard(topic guardedTopic, protected []examined, c Config) bool {
 
 	return slices.ContainsFunc(protected, func(r examined) bool {
 		hasLostEvents := len(r.lost.Events) > 0 && !r.guessed
-		return slices.Contains(r.Topics, topic.name) && mayHaveUnderOtherID(r, c) && (hasLostEvents || moreWorkComes)
+		return r.MayRead(topic.name) && mayHaveUnderOtherID(r, c) && (hasLostEvents || moreWorkComes)
 	})
 }

@@ -80,6 +80,8 @@ func TestCompareGuardsATopicWhileMoreWorkCouldDoubleAnEvent(t *testing.T) {
 	clean := examined{receiver: receiverOf("stock"), drained: true}
 	queued := examined{receiver: receiverOf("stock")}
 	lost := examined{receiver: receiverOf("stock"), drained: true, lost: oneLost}
+	byPattern := examined{receiver: receiverOf("stock"), drained: true, lost: oneLost}
+	byPattern.Topics = []string{"order.*"}
 
 	for name, tt := range map[string]struct {
 		topic  guardedTopic
@@ -90,6 +92,7 @@ func TestCompareGuardsATopicWhileMoreWorkCouldDoubleAnEvent(t *testing.T) {
 		"nothing lost":        {guardedTopic{}, clean, Config{}, false},
 		"undecided":           {guardedTopic{hasUndecided: true, resumed: true}, clean, skip(stepLost), true},
 		"lost":                {guardedTopic{resumed: true}, lost, Config{}, true},
+		"lost by a pattern":   {guardedTopic{name: "order.paid", resumed: true}, byPattern, Config{}, true},
 		"lost elsewhere":      {guardedTopic{name: "other"}, lost, Config{}, false},
 		"accepted":            {guardedTopic{resumed: true}, lost, skip(stepLost), false},
 		"accepted on hold":    {guardedTopic{}, lost, skip(stepLost), true},

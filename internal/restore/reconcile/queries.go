@@ -168,7 +168,7 @@ func (c *Comparison) StatesOf(ctx context.Context, rows []recovery.Sent) ([]*Kep
 	for _, m := range rows {
 		// A consumer that cannot be compared may have a selector that is not understood.
 		selected := c.NotCompared != nil || c.selects(m.Message.Metadata)
-		if selected && c.gets(m) && c.reaches(m.Broker) {
+		if selected && c.MayRead(m.Topic) && c.gets(m) && c.reaches(m.Broker) {
 			m.Message = m.Message.Copy()
 			own = append(own, &Kept{Sent: m, LocalAt: m.At})
 		}

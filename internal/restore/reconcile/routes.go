@@ -19,7 +19,7 @@ type arrival struct {
 	certain bool
 }
 
-// arrivalOf returns false if no subscription of the consumer gets the message.
+// arrivalOf returns false if no subscription of the consumer gets the message. One whose topics are not known may get any.
 func (c *Comparison) arrivalOf(m recovery.Sent) (arrival, bool) {
 	exchange := m.Message.Metadata[wire.HeaderSendExchange]
 	isNamed := exchange != ""
@@ -27,7 +27,7 @@ func (c *Comparison) arrivalOf(m recovery.Sent) (arrival, bool) {
 	if isNamed {
 		sent = wire.ParseRoute(m.Topic, exchange)
 	}
-	if slices.Contains(c.Topics, m.Topic) {
+	if len(c.Topics) == 0 || slices.Contains(c.Topics, m.Topic) {
 		return arrival{route: sent, certain: true}, true
 	}
 
