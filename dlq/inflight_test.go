@@ -77,7 +77,7 @@ func TestASuspendedRunDoesNotPublishWhatWasDiscardedAfterItsCancel(t *testing.T)
 	})
 	var marked atomic.Bool
 	pool.Set(faultdb.Faults{Statement: func(_ context.Context, text string) error {
-		if strings.Contains(text, "SET run_id") {
+		if strings.Contains(text, "SET state = $1, run_id") {
 			marked.Store(true)
 		}
 		if strings.HasPrefix(text, "SELECT") && strings.Contains(text, "WHERE id IN") && marked.CompareAndSwap(true, false) {
