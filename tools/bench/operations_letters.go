@@ -38,7 +38,7 @@ func (s *site) collect(ctx context.Context) {
 	s.await(ctx, countLetters, before+s.size)
 
 	s.t.must(publish(ctx, s.rabbit, plainQueue, orders(s.size, 0, 0)...))
-	plain := s.consumeByHand(ctx, plainQueue, s.size, collectByHand)
+	plain := s.consumeByHand(ctx, s.size, collectByHand)
 	s.compare(operation{"`dlq collect`, for each letter", "one INSERT and one ack for up to 250"}, s.size, own, plain)
 }
 
@@ -150,7 +150,7 @@ func (s *site) redrive(ctx context.Context) {
 	defer ch.Close()
 	s.t.must(ch.Confirm(false))
 	sending := s.measure(func() { s.withPool(func(db *sql.DB) { s.redriveByHand(ctx, db, ch) }) })
-	plain := s.consumeByHand(ctx, plainQueue, letters, byHandSQL())
+	plain := s.consumeByHand(ctx, letters, byHandSQL())
 	plain.elapsed += sending.elapsed
 	plain.trips += sending.trips
 

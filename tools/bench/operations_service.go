@@ -72,14 +72,14 @@ func (s *site) handleHeld(
 }
 
 // consumeByHand runs a consumer without Sekali until it has acknowledged so many messages.
-func (s *site) consumeByHand(ctx context.Context, queue string, messages int, run func(context.Context, work) error) (e expense) {
+func (s *site) consumeByHand(ctx context.Context, messages int, run func(context.Context, work) error) (e expense) {
 	w := s.work
-	w.Queue = queue
+	w.Queue = plainQueue
 	w.meter = newMeter(0, messages)
 
 	e = s.measure(func() {
 		w.start()
-		measure(ctx, s.t, system{name: queue + " by hand", run: run}, w)
+		measure(ctx, s.t, system{name: plainQueue + " by hand", run: run}, w)
 	})
 	e.elapsed = w.elapsed // without its shutdown
 
@@ -109,7 +109,7 @@ func (s *site) burst(ctx context.Context) {
 	i.stop()
 
 	s.t.must(publish(ctx, s.rabbit, plainQueue, orders(s.size, 0, burstCustomers)...))
-	plain := s.consumeByHand(ctx, plainQueue, s.size, failByHand)
+	plain := s.consumeByHand(ctx, s.size, failByHand)
 	s.compare(operation{"a burst of dead letters, for each message", "a claim, its rollback and an INSERT"}, s.size, own, plain)
 }
 
@@ -218,7 +218,7 @@ func (s *site) restart(ctx context.Context, name string, handlers int) {
 	}
 
 	s.t.must(publish(ctx, s.rabbit, plainQueue, orders(1, 0, 0)...))
-	plain := s.consumeByHand(ctx, plainQueue, 1, byHandSQL(update))
+	plain := s.consumeByHand(ctx, 1, byHandSQL(update))
 	s.checkEffects(ctx, 1)
 	s.compare(operation{name, "one hand-written consumer"}, 1, own, plain)
 }
