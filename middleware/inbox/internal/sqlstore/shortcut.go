@@ -67,7 +67,7 @@ func (s *session) newShortcut(level sql.IsolationLevel) (*Shortcut, error) {
 		return nil, err
 	}
 	sc.conn = conn
-	sc.life, sc.kill = context.WithCancel(context.Background())
+	sc.life, sc.kill = context.WithCancel(context.Background()) // #nosec G118 -- kill runs through context.AfterFunc
 	return sc, nil
 }
 
