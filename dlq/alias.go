@@ -94,7 +94,7 @@ func (l *Letters) readPairs(
 	return nil
 }
 
-// isConcerned reports whether another claim than that of the letter's key may decide the verdict.
+// isConcerned reports whether the letter's verdict may depend on the claim of a key other than its own.
 func (j aliasJudge) isConcerned() bool {
 	p := j.pair
 	if key, _ := j.letter.claim(); key != p.Key && key != p.Alias { // an operator can give a third one

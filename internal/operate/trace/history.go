@@ -245,7 +245,7 @@ func (e *Explanation) completeHistory(text string, found []Entry) {
 	e.History = entries
 }
 
-// journeyEntries leaves the dead letters to laneEntries, which has those of the lane, too.
+// journeyEntries omits dead letters. laneEntries lists them, together with the other dead letters of their lane.
 func (e *Explanation) journeyEntries() (entries []Entry) {
 	for _, key := range e.Journey.keys() {
 		for _, f := range e.Journey.find(key).Facts {

@@ -26,7 +26,7 @@ const (
 
 var unescapePart = strings.NewReplacer("~0", "~", innerSeparator, separator)
 
-// mayHaveParts reports whether any source of a registered key rule is a join or a function, such as that of KeyBy.
+// mayHaveParts reports whether a key rule can make keys of several parts: with a join, or with a function such as KeyBy's.
 func mayHaveParts(rule string) bool {
 	return strings.Contains(rule, "join(") || strings.Contains(rule, "func:")
 }

@@ -12,7 +12,7 @@ type KeyReader interface {
 	// SortsByBytes reports whether keys with the same beginning are neighbours in the primary key. That is false for an
 	// existing table on PostgreSQL that has the collation of a language.
 	SortsByBytes() bool
-	// InRanges follows the primary key, and returns the first limit keys of each range. Those of a single range are sorted.
+	// InRanges follows the primary key, and returns the first limit keys of each range. With one range, the keys are sorted.
 	InRanges(consumer string, limit int, ranges ...KeyRange) ([]string, error)
 	// Containing reads all claims of a consumer, and calls visit for the keys that contain one of the texts, until it
 	// returns false. SQLite ignores the case of letters.
