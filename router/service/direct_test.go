@@ -138,8 +138,14 @@ func TestRunReturnsWhileAHandlerHangs(t *testing.T) {
 	var log testkit.Log
 	c := service.Config{Name: "shop", Router: hourlyRetries(), Logger: log.Logger()}
 	c.Router.CloseTimeout = 100 * time.Millisecond
-	lane := make(chan struct{}, 2)
-	c.Router.OrderBy = func(*message.Message) string { lane <- struct{}{}; return "lane" }
+	secondArrived, noteSecond := context.WithCancel(t.Context())
+	defer noteSecond()
+	c.Router.OrderBy = func(msg *message.Message) string { // it can be called several times for a message
+		if string(msg.Payload) == `"second"` {
+			noteSecond()
+		}
+		return "lane"
+	}
 	db := testkit.Pool(t, "pgx", testkit.NewPostgresDatabase(t)) // on SQLite, the shutdown would wait for the handler's lock
 	app := open(t, pginbox.Database(db, pginbox.Config{}), url, c)
 
@@ -153,7 +159,11 @@ func TestRunReturnsWhileAHandlerHangs(t *testing.T) {
 	ch := fillQueue(t, url, "one", "first", "second")
 
 	ctx, cancel := context.WithCancel(t.Context())
-	go func() { <-begun; <-lane; <-lane; cancel() }()
+	go func() {
+		<-begun
+		<-secondArrived.Done()
+		cancel()
+	}()
 	testkit.Says(t, fmt.Sprint(app.Run(ctx)), "1 handlers", "CloseTimeout")
 	until(t, "both are back", func() bool { return testkit.Depth(t, ch, "one") == 2 })
 	if strings.Contains(log.String(), "a channel stays open") {
