@@ -176,10 +176,15 @@ test-features: PACKAGES = $(WITH_LONG_TESTS)
 test-features: EXCEPT := $(SIMULATION) $(CONTRACT) $(STORMS) $(RELEASES) $(RECOVERY) $(REPOSITORIES) $(DELIVERY)
 test-million: PACKAGES := $(MILLION)
 $(LONG_PARTS): TAGS := long
-$(LONG_PARTS): MODE := -timeout 2h $(call side_by_side,1) -skip AMillion
-test-sweep: MODE := -count 1 -v -timeout 2h -run '^TestSweep$$' -whole
+$(LONG_PARTS): MODE := $(call side_by_side,1) -skip AMillion
+test-sweep: MODE := -count 1 -v -run '^TestSweep$$' -whole
 test-delivery: MODE += $(RACE)
 test-million: MODE := -count 1 -v -run AMillion
+
+# The limit for one package. A test that hangs must print its goroutines before continuous integration gives up on the run.
+TIMEOUT := 15m
+test-full test-guarantees: TIMEOUT := 30m
+$(LONG_PARTS) test-race test-sweep: TIMEOUT := 2h
 
 # Under -short, tests do without Java, PgBouncer, the browser, nginx and promtool.
 test-full test-race $(LONG_PARTS): SERVERS += pgbouncer activemq activemq6 artemis kafka
@@ -191,7 +196,7 @@ test-guarantees test-sweep: SERVERS := postgres rabbitmq
 $(ON_REAL_SERVERS) $(LONG_PARTS):
 	@$(if $(VERSIONS),$(USE_VERSIONS)) $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 GORACE="atexit_sleep_ms=0 $${GORACE:-}" \
 		SEKALI_SERVICES=required scripts/services run $(SERVERS) -- $(if $(VERSIONS),$(CHECK_VERSIONS)) \
-		$(GO_TEST) $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout 70m $(MODE) $(TESTFLAGS)
+		$(GO_TEST) $(call side_by_side,2) -vet=off -shuffle=on -parallel 8 -timeout $(TIMEOUT) $(MODE) $(TESTFLAGS)
 
 # Few tests are busy enough to hand a connection on, so the linker forces it, also in the programs that they build.
 HAND_ON := -ldflags=-X=$(SEKALI)/internal/storage/sqldb.forceAll=on
