@@ -10,9 +10,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
-	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/base/shell"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
@@ -42,20 +40,19 @@ func (a *App) swapBindings(ctx context.Context, bindings map[string][]string) (m
 	return store.SwapTopics(ctx, bindings)
 }
 
-// recordBindings needs registered consumers. If it fails, the next start checks the same bindings again.
-func (a *App) recordBindings(ctx context.Context) {
+// recordBindings needs registered consumers. It must succeed before the first delivery: otherwise a topic could have claims
+// here, and later leave the shared queue unnoticed.
+func (a *App) recordBindings(ctx context.Context) error {
 	r, shares := a.sharedRoute()
 	if !shares {
-		return
+		return nil
 	}
 
-	lasting, end := linger.Context(ctx, time.Second) // the queue has had messages, even if the service stops at once
-	defer end()
-	limited, cancel := context.WithTimeout(lasting, inbox.ReportEvery) // a rename may have locked the registry
-	defer cancel()
-	if _, err := a.swapBindings(limited, map[string][]string{r.Topic: r.Bound}); err != nil && ctx.Err() == nil {
-		a.config.Logger.WarnContext(ctx, "the start cannot record the bindings of its queue", "queue", r.Topic, "err", err)
+	if _, err := a.swapBindings(ctx, map[string][]string{r.Topic: r.Bound}); err != nil {
+		return fmt.Errorf("run: record the bindings of queue %q: %w", r.Topic, err)
 	}
+
+	return nil
 }
 
 // newBindings returns the bindings of the shared queue that its last start did not have.

@@ -191,7 +191,7 @@ func TestKeyByAndFingerprintByFollowTheRoutingKey(t *testing.T) {
 func TestABindingWithoutAHandlerStaysAndMakesLetters(t *testing.T) {
 	t.Parallel()
 	s := newExchangeShop(t)
-	startAndStop(t, s.handling("order.placed", "order.paid"))
+	start(t, s.handling("order.placed", "order.paid"))()
 	app := s.handling("order.placed")
 	start(t, app)
 
@@ -233,17 +233,25 @@ func TestDeletedBindingsAndExchangesAreRepaired(t *testing.T) {
 	s.wantEffects("order.*@legacy:a1 card.refused@payments:a2")
 }
 
-// startAndStop lets a service record its bindings. Ready can return nil before that, while Start waits for it.
-func startAndStop(t *testing.T, app *service.App) {
-	t.Helper()
-	testkit.Must(t, app.Start(t.Context()))
-	testkit.Must(t, app.Stop(t.Context()))
+func TestNoEventIsHandledBeforeTheBindingsAreRecorded(t *testing.T) {
+	t.Parallel()
+	s := newExchangeShop(t)
+	start(t, s.handling("order.placed"))()
+	s.sendTo("events", "order.placed", "a", 1)
+
+	testkit.Exec(t, s.db, "ALTER TABLE sekali_consumers ADD CONSTRAINT refused CHECK (topics NOT LIKE '%order.paid%')")
+	failsWith(t, s.handling("order.placed", "order.paid").Start(t.Context()), `record the bindings of queue "shop"`)
+	s.await(0, "effects")
+
+	testkit.Exec(t, s.db, "ALTER TABLE sekali_consumers DROP CONSTRAINT refused")
+	start(t, s.handling("order.placed", "order.paid"))
+	s.wantEffects("order.placed:a1")
 }
 
 func TestATopicCannotLeaveTheSharedQueueWithoutItsClaims(t *testing.T) {
 	t.Parallel()
 	s := newExchangeShop(t)
-	startAndStop(t, s.handling("order.placed", "order.paid"))
+	start(t, s.handling("order.placed", "order.paid"))()
 
 	withBatch := func() *service.App {
 		app := s.handling("order.placed")
@@ -254,7 +262,7 @@ func TestATopicCannotLeaveTheSharedQueueWithoutItsClaims(t *testing.T) {
 	failsWith(t, withBatch().Start(t.Context()), `new queue "shop.order.paid@events"`, `messages of "shop"`)
 
 	s.config.Alongside = []string{"shop"}
-	startAndStop(t, withBatch())
+	start(t, withBatch())()
 	s.wantQueues("shop", "shop.dlq", "shop.order.paid@events", "shop.order.paid@events.dlq")
 
 	s.config.Alongside = nil

@@ -65,8 +65,8 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		Shutdown:     l.shutdown,
 		Collectors:   a.collectors,
 		CollectFirst: a.transport.CollectFirst,
+		Registered:   a.recordBindings,
 		Subscribed: func(ctx context.Context) {
-			a.recordBindings(ctx)
 			a.reportRisks(ctx)
 			a.startJobs(work)
 		},

@@ -76,6 +76,9 @@ type Options struct {
 	// CollectFirst starts them before the consumers subscribe. Defaults to false.
 	CollectFirst bool
 
+	// Registered is called when every consumer is in the registry, and before any subscribes. Its error is one of the
+	// start. Defaults to nil.
+	Registered func(ctx context.Context) error
 	// Subscribed is called when every consumer has its queue. Defaults to nil.
 	Subscribed func(ctx context.Context)
 	// Started is called after that, when the collectors read their queues, too. It gets a text about the consumers.

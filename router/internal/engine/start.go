@@ -58,8 +58,23 @@ func (e *Engine) prepareAll(ctx context.Context) error {
 	if len(errs) > 0 {
 		return errors.Join(errs...)
 	}
+	if err := e.recheckTableOwners(ctx); err != nil {
+		return err
+	}
 
-	return e.recheckTableOwners(ctx)
+	return e.reportRegistered(ctx)
+}
+
+// reportRegistered calls Options.Registered, with a StartTimeout of its own.
+func (e *Engine) reportRegistered(ctx context.Context) error {
+	if e.options.Registered == nil {
+		return nil
+	}
+
+	limited, cancel := context.WithTimeout(ctx, e.config.StartTimeout)
+	defer cancel()
+
+	return e.options.Registered(limited)
 }
 
 // prepareInTime has a StartTimeout of its own, so that a start does not fail for its number of handlers.
