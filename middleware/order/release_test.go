@@ -8,8 +8,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/orderview"
 	"github.com/sekali-mq/sekali/internal/operate/gaps"
+	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/order"
+	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 func TestBulkRelease(t *testing.T) {
@@ -23,6 +26,28 @@ func TestBulkRelease(t *testing.T) {
 		t.Run("waits for the replay to a restored consumer", w.restoredConsumer)
 		t.Run("completes a replay from a producer that was restored", w.filledLater)
 	})
+}
+
+func TestAReleasePassesNoUnsentMessageThatAPatternMatches(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, "sqlite", time.Hour)
+	testkit.Must(t, recovery.Tables.Migrate(t.Context(), w.db))
+	out := w.producerWith(t, outbox.Config{KeepSent: time.Hour}).out // only then are subscriptions recorded
+	w.system = system.New(w.letters, time.Minute)
+	w.system.AddDatabase(system.Stores{Name: "stock", Inbox: w.box, Order: w.store, Outbox: out})
+
+	r := w.consumer(t, "bound", order.Config{}, "matched", "unmatched")
+	testkit.Exec(t, w.db, "INSERT INTO sekali_subscriptions (consumer, topic, broker, outbox_owner) VALUES ('bound', 'order.*', '', '')")
+	r.deliver(event("matched", 2), event("unmatched", 2))
+	for group, topic := range map[string]string{"matched": "order.paid", "unmatched": "card.refused"} {
+		headers := url.Values{order.GroupHeader: {group}, order.NumberHeader: {"1"}}.Encode()
+		testkit.Exec(t, w.db, "INSERT INTO sekali_outbox_later (event_id, topic, uuid, metadata, payload, send_at, name) "+
+			"VALUES ('e', '"+topic+"', 'u', '"+headers+"', '', '2999-01-01', '')")
+	}
+
+	got := counts(w.release(r, gaps.Selection{Anyway: true}, true))
+	says(t, got, "1 groups, 1 gaps")
+	says(t, got, `"matched" at number 1: it is in the outbox of stock`)
 }
 
 func (w world) severalGaps(t *testing.T) {
