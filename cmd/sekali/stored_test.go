@@ -237,6 +237,11 @@ func TestStatusCountsWhatIsLeftInOldRetryQueues(t *testing.T) {
 	testkit.Until(t, "the old retry waits", func() bool { return testkit.Depth(t, l.raw, "orders.retry.10m") == 1 })
 	l.start()
 	l.block(errNoAnswer)
+	testkit.Until(t, "the collector has subscribed, which a start needs", func() bool {
+		q, err := l.raw.QueueDeclarePassive("orders.dlq", true, false, false, false, nil)
+		testkit.Must(t, err)
+		return q.Consumers > 0
+	})
 	_, err := l.raw.QueueDelete("orders.dlq", false, false, false)
 	testkit.Must(t, err)
 
