@@ -33,8 +33,8 @@ var promises = []promise{
 		text: "Each message takes effect once, through duplicates, failures, crashes and deploys. " +
 			"With package `service`, a message that only the new release understands " +
 			"[waits for it](../operations/changing-consumers.md#add-a-type-or-change-a-body). " +
-			"On watermill-amqp, about ten restarts of a paused consumer can lose messages, unless you " +
-			"[raise its quorum queue's delivery limit](../guides/watermill.md#exceptions).",
+			"On watermill-amqp, a quorum queue's delivery limit can lose messages, so the start refuses it unless you " +
+			"[accept that](../guides/watermill.md#keep-a-pubsub-that-can-lose-messages).",
 		scenarios: []scenario{
 			{name: "copies", play: copiesAndFailures},
 			{name: "kills", play: killsAndDeploys},
