@@ -66,32 +66,32 @@ func (l *Letters) judgeAliases(ctx context.Context, judges map[int64]aliasJudge)
 func (l *Letters) readPairs(
 	ctx context.Context, letters []*Letter, ruleOf func(id int64) inbox.Key, visit func(int64, *keyalias.Keys) error,
 ) error {
-	for _, p := range []part{withHeaders, withBody} {
-		var needBody []*Letter
-		err := l.eachLoaded(ctx, p, letters, func(stored *Letter) error {
-			rule := ruleOf(stored.ID)
-			pair, known := stored.memoizedPair(rule)
-			if !known {
-				var needsBody bool
-				pair, needsBody = stored.readPair(rule)
-				known = !needsBody || p == withBody
-			}
-
-			if !known {
-				needBody = append(needBody, stored)
-			} else if pair != nil {
-				return visit(stored.ID, pair)
-			}
-
-			return nil
-		})
-		if err != nil {
+	var needBody []*Letter
+	for some := range slices.Chunk(letters, compareLetters) {
+		var sources []keySource
+		if err := l.read(ctx, func(q *tx) { sources = q.keySources(some) }); err != nil {
 			return err
 		}
-		letters = needBody
+
+		for _, source := range sources {
+			pair, needsBody, err := source.pair(ruleOf(source.letter.ID))
+			if needsBody {
+				needBody = append(needBody, source.letter)
+			} else if pair != nil {
+				err = visit(source.letter.ID, pair)
+			}
+			if err != nil {
+				return err
+			}
+		}
 	}
 
-	return nil
+	return l.eachLoaded(ctx, withBody, needBody, func(stored *Letter) error {
+		if pair, _ := stored.readPair(ruleOf(stored.ID)); pair != nil {
+			return visit(stored.ID, pair)
+		}
+		return nil
+	})
 }
 
 // isConcerned reports whether the letter's verdict may depend on the claim of a key other than its own.

@@ -56,7 +56,7 @@ func (d *death) memoize(c *registered) []byte {
 		return nil
 	}
 
-	memo := stored.memoDigest(c.key)
+	memo := keySource{letter: &stored, envelope: d.envelope}.memoDigest(c.key)
 	if pair == nil {
 		return memo
 	}
@@ -67,12 +67,51 @@ func (d *death) memoize(c *registered) []byte {
 	return fmt.Append(memo, pair.Source, pair.AliasSource, pair.Last, pair.Shared)
 }
 
+// keySource has the few columns on which the keys of a letter depend, apart from its body. Reading whole letters again, and
+// decoding their headers, would take half of the time of a verdict.
+type keySource struct {
+	letter   *Letter // only its ID, Size, VirtualHost, amqp and bodyPrint
+	envelope []byte  // without the prefix for a body in parts
+	memo     []byte
+}
+
+func (q *tx) keySources(letters []*Letter) (sources []keySource) {
+	const columns = "id, size, virtual_host, amqp, body_print, envelope, key_memo"
+
+	q.Each(func(scan func(...any)) {
+		l := &Letter{}
+		s := keySource{letter: l}
+		scan(&l.ID, &l.Size, &l.VirtualHost, &l.amqp, &l.bodyPrint, &s.envelope, &s.memo)
+		l.bodyPrint = unmarkedPrint(l.bodyPrint)
+		s.envelope, _, _ = cutSplit(s.envelope)
+		sources = append(sources, s)
+	}, "SELECT "+columns+" FROM sekali_dead_letters WHERE id IN ?", ids(letters))
+
+	return sources
+}
+
+// pair returns the keys in the memo, or else in the headers. If needsBody is true, neither has them.
+func (s keySource) pair(rule inbox.Key) (pair *keyalias.Keys, needsBody bool, err error) {
+	if memoized, ok := s.memoizedPair(rule); ok {
+		return memoized, false, nil
+	}
+
+	s.letter.Message, err = decodeMessage(s.envelope)
+	if err != nil {
+		return nil, false, fmt.Errorf("letter %d: %w", s.letter.ID, err)
+	}
+	pair, needsBody = s.letter.readPair(rule)
+	s.letter.Message = nil // the caller may keep many letters
+
+	return pair, needsBody, nil
+}
+
 // memoizedPair returns what readPair would find in the whole message. ok is false if the letter has no memo that fits.
-func (l *Letter) memoizedPair(rule inbox.Key) (_ *keyalias.Keys, ok bool) {
-	if len(l.keyMemo) == 0 {
+func (s keySource) memoizedPair(rule inbox.Key) (_ *keyalias.Keys, ok bool) {
+	if len(s.memo) == 0 {
 		return nil, false
 	}
-	rest, fits := bytes.CutPrefix(l.keyMemo, l.memoDigest(rule))
+	rest, fits := bytes.CutPrefix(s.memo, s.memoDigest(rule))
 	if !fits || len(rest) == 0 {
 		return nil, fits
 	}
@@ -86,11 +125,11 @@ func (l *Letter) memoizedPair(rule inbox.Key) (_ *keyalias.Keys, ok bool) {
 	return pair, err == nil && !r.failed
 }
 
-// memoDigest covers the rule and all that a view shows to it. It needs a letter with its headers.
-func (l *Letter) memoDigest(rule inbox.Key) []byte {
-	envelope, _ := l.Message.encode() // it was decoded from one
+// memoDigest covers the rule and all that a view shows to it.
+func (s keySource) memoDigest(rule inbox.Key) []byte {
+	l := s.letter
 	inputs := fmt.Appendf(nil, "%d %q %t %q %x ", memoVersion, rule.String(), l.amqp, l.VirtualHost, l.bodyPrint)
-	sum := sha256.Sum256(append(inputs, envelope...))
+	sum := sha256.Sum256(append(inputs, s.envelope...))
 
 	return sum[:16]
 }

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
@@ -101,7 +102,7 @@ func (v view) Header(name string) (any, bool) {
 	if h, ok := v.delivery().Header(name); ok {
 		return h, true
 	}
-	if v.amqp {
+	if v.amqp && strings.HasPrefix(name, metadataPrefix) {
 		p, ok := v.Message.metadata()[name]
 		return p, ok
 	}
@@ -123,7 +124,11 @@ func (v view) delivery() *inbound.AMQP {
 // Body implements inbox.Message.
 func (v view) Body() []byte { return v.Message.Body }
 
-const metadataMessageID = "amqp-message-id"
+const (
+	// metadataPrefix begins all names in the result of Message.metadata.
+	metadataPrefix    = "amqp-"
+	metadataMessageID = "amqp-message-id"
+)
 
 // metadata returns the properties under the names that our AMQP marshaler gives them.
 func (m *Message) metadata() map[string]string {

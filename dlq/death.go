@@ -29,6 +29,7 @@ type death struct {
 	Letter
 
 	envelope []byte   // the message without its body, encoded
+	keyMemo  []byte   // see memoize
 	identity string   // what copies have in common
 	redriven int64    // the letter that it says it was; 0 if it was never sent by a redrive
 	merged   bool     // into a waiting letter
@@ -191,7 +192,9 @@ func (d *death) assign(all []registered) {
 			d.NoKey = errorText(fmt.Sprintf("key rule %q: %v", c.KeyRule, err))
 		}
 	}
-	d.Shape = errorkind.Cause(d.Error, d.Key, m.Body)
+	if d.Error != "" { // Cause parses the body, and a letter that the broker has given up has no error
+		d.Shape = errorkind.Cause(d.Error, d.Key, m.Body)
+	}
 	d.Kind = d.kind()
 	d.identity = d.identify()
 }

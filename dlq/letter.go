@@ -142,7 +142,6 @@ type Letter struct {
 	Message *Message `json:"-"`
 
 	bodyPrint []byte    // recognises the body
-	keyMemo   []byte    // see memoize; it is read with the headers
 	amqp      bool      // the message came from AMQP, with typed headers
 	sentKey   string    // key that the last run gave it; "" if it kept its own
 	sentAt    time.Time // when sentKey was made, by the clock of the consumer's database

@@ -2,7 +2,6 @@ package dlq
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,8 +17,8 @@ const (
 	withBody
 )
 
-// messageColumns are those that withHeaders adds, and those that withBody adds to them.
-var messageColumns = []string{"envelope, key_memo", "body"}
+// messageColumns are the one that withHeaders adds, and the one that withBody adds to it.
+var messageColumns = []string{"envelope", "body"}
 
 // letters reads letters. where is the rest of the SELECT.
 func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
@@ -39,8 +38,8 @@ func (q *tx) letters(p part, where string, args ...any) (letters []*Letter) {
 			&l.Seen, &l.Redrives, &l.Run, &l.CopyOf, &l.MergedInto, &l.Size, &l.bodyPrint, &l.amqp, &l.sentKey,
 			sqldb.Micros{Into: &l.sentAt}, sqldb.Micros{Into: &l.FirstFailure}, sqldb.Micros{Into: &l.DiedAt}, sqldb.Micros{Into: &l.ClaimedAt}, sqldb.Micros{Into: &l.CollectedAt}, sqldb.Micros{Into: &l.ChangedAt}, sqldb.Micros{Into: &now},
 		}
-		message := [][]any{{&envelope, &l.keyMemo}, {&body}}
-		scan(append(into, slices.Concat(message[:p]...)...)...)
+		message := []any{&envelope, &body}
+		scan(append(into, message[:p]...)...)
 		l.bodyPrint = unmarkedPrint(l.bodyPrint)
 		l.Error, l.Shape = masked(l.Error, l.Shape, l.Key)
 		l.Age = max(0, now.Sub(l.died()))
