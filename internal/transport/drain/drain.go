@@ -19,6 +19,9 @@ import (
 // quiet is how long no message may come from an empty queue before a subscription ends.
 const quiet = 300 * time.Millisecond
 
+// busyPause is how soon a loop notices that it has settled its last message. That costs no request to the broker.
+const busyPause = 20 * time.Millisecond
+
 // requeueTime lets a quorum queue count returned messages again. The broker does not confirm that.
 const requeueTime = 100 * time.Millisecond
 
@@ -203,11 +206,12 @@ func (l *loop) settle(msg *message.Message, storeErr error) {
 func (l *loop) stopWhenEmpty(ctx context.Context) error {
 	defer l.stop()
 
+	wait := l.quiet
 	for emptyAt, before, since := int64(-1), int64(0), time.Now(); ; {
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(l.quiet):
+		case <-time.After(wait):
 		}
 
 		taken := l.taken.Load()
@@ -220,9 +224,11 @@ func (l *loop) stopWhenEmpty(ctx context.Context) error {
 			before, since = taken, time.Now()
 		}
 		if busy {
+			wait = busyPause
 			continue
 		}
 
+		wait = l.quiet
 		empty, err := l.Empty(ctx)
 		switch {
 		case err != nil && ctx.Err() == nil && (l.Patience == 0 || !errors.Is(err, errors.ErrUnsupported)):
