@@ -178,7 +178,7 @@ func (a *app) planAll(ctx context.Context, l *openLetters, f redriveFlags) (plan
 	return plans, a.ifNothingPlanned(ctx, l, f.Filter, found, plans)
 }
 
-func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error) {
+func (a *app) plan(ctx context.Context, p *planned, dryRun, collecting bool) (err error) {
 	p.config.Filter.VirtualHost = p.via.host() // the publisher reaches no other queues
 	p.system = p.via.of(a.redriveSystem(ctx, p.letters, p.via.broker))
 	p.shown = letters.Choice{System: p.system, Filter: p.config.Filter}
@@ -190,6 +190,8 @@ func (a *app) plan(ctx context.Context, p *planned, collecting bool) (err error)
 	preflight := letters.Check
 	if collecting {
 		preflight = letters.CheckCollecting
+	} else if a.flags.yes && !dryRun {
+		preflight = p.shown.CheckUnasked
 	}
 
 	show, end := a.stderr.Progress("looking up what was processed")

@@ -22,7 +22,7 @@ func (a *app) planRuns(ctx context.Context, whose *openLetters, table planned, d
 		if p.via, err = a.sender(ctx, whose, f, dryRun); err != nil {
 			return p, err
 		}
-		if err := a.plan(ctx, &p, collecting); err != nil {
+		if err := a.plan(ctx, &p, dryRun, collecting); err != nil {
 			return p, err
 		}
 

@@ -89,6 +89,13 @@ func preflight(
 		return Preflight{}, err
 	}
 
+	return checkPlan(ctx, s, c, plan, collected)
+}
+
+// checkPlan finds what is in the way of a plan. It asks about all letters of c.Filter, also if the plan has only a sample.
+func checkPlan(
+	ctx context.Context, s *system.System, c dlq.RedriveConfig, plan dlq.Plan, collected []queues.Queue,
+) (Preflight, error) {
 	p, names := Preflight{Plan: plan}, slices.Collect(maps.Keys(plan.Queues))
 	for _, q := range collected {
 		p.Uncollected += int64(q.Uncollected())

@@ -21,10 +21,14 @@ func (p Preflight) WithoutSekali() bool {
 
 func (t Target) isRegistered() bool { return t.status.Consumer != "" }
 
+func (p Preflight) hasUnregistered() bool {
+	return slices.ContainsFunc(p.Targets, func(t Target) bool { return !t.isRegistered() })
+}
+
 // warnRoutingKeys says which letters would reach a consumer without Sekali under their queue's name, because
 // their first routing key is unknown.
 func (p *Preflight) warnRoutingKeys(ctx context.Context, s *system.System, c dlq.RedriveConfig) error {
-	if p.Plan.Sent == 0 || !slices.ContainsFunc(p.Targets, func(t Target) bool { return !t.isRegistered() }) {
+	if p.Plan.Sent == 0 || !p.hasUnregistered() {
 		return nil
 	}
 	ids, err := plainRoutes(ctx, s, c.Filter)

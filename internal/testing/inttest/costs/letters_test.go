@@ -4,6 +4,7 @@ package costs
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -12,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/trace"
@@ -81,6 +83,70 @@ func TestVerdictsAndSearchesReadNoBodies(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARedriveWithoutAQuestionJudgesOnlyASampleFirst(t *testing.T) {
+	const (
+		count = 1600
+		trips = 90 // judging all letters takes twice as many
+	)
+
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			table := newLetterTable(t, driver)
+			table.addUnprocessed("orders", count)
+			all := dlq.RedriveConfig{Filter: dlq.Filter{All: true}}
+
+			p, used := table.checkUnasked(all)
+			t.Logf("%d round trips", used)
+			if p.Plan.Looked != count || p.Plan.Sent >= count || len(p.Targets) != 1 || used > trips {
+				t.Errorf("the plan is %+v, want a sample of %d letters in at most %d round trips", p.Plan, count, trips)
+			}
+
+			overriding := all
+			overriding.AcceptUnknown = true
+			if p, _ := table.checkUnasked(overriding); p.Plan.Sent != count {
+				t.Errorf("with an override, the plan is %+v, want all letters", p.Plan)
+			}
+
+			table.must(table.box.Register(t.Context(), inbox.Consumer{Name: "mail", Queue: "mail", KeyRule: "message-id"}))
+			table.addUnprocessed("mail", 1)
+			if p, _ := table.checkUnasked(all); p.Plan.Sent != count+1 || len(p.Targets) != 2 {
+				t.Errorf("the plan is %+v, want the queue that the sample lacks, too", p.Plan)
+			}
+		})
+	}
+}
+
+// addUnprocessed collects letters that have the verdict New. The queue is also the name of their consumer.
+func (l *letterTable) addUnprocessed(queue string, count int) {
+	now, err := l.box.Clock(l.Context())
+	l.must(err)
+
+	var batch []*message.Message
+	for n := range count {
+		key := fmt.Sprint("order-", n)
+		msg := message.NewMessage(key, []byte(`{"id":"`+key+`"}`))
+		msg.Metadata = message.Metadata{
+			wire.HeaderReason: "no stock", wire.HeaderConsumer: queue, wire.HeaderQueue: queue, wire.HeaderLetterKey: key,
+			wire.HeaderClaimedAt: now.Format(time.RFC3339Nano),
+		}
+		batch = append(batch, msg)
+	}
+	l.must(errors.Join(letter.CollectorOf(l.system.Letters)(letter.Collecting{})(batch)...))
+}
+
+func (l *letterTable) checkUnasked(c dlq.RedriveConfig) (_ letters.Preflight, trips int) {
+	choice := letters.Choice{System: l.system, Filter: c.Filter}
+	l.must(choice.Show(l.Context(), letters.Sendable...))
+	c.Filter = choice.Filter
+
+	before := l.proxy.RoundTrips()
+	p, err := choice.CheckUnasked(l.Context(), l.system, c)
+	l.must(err)
+
+	return p, int(l.proxy.RoundTrips() - before)
 }
 
 func newLetterTable(t *testing.T, driver string) *letterTable {
