@@ -70,6 +70,7 @@ type Judgement struct {
 	lateKey     string    // in stored form, see findLateKeys
 
 	keyHasNoClaim bool // although the verdict is Processed, see judgePast
+	neverEdited   bool // mayHaveVersions has found that out, so judgePast need not ask again
 
 	consumer *registered // whose claims judge the letter; nil if there is none
 	family   *family     // nil if its event has one version

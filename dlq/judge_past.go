@@ -67,7 +67,7 @@ func (l *Letters) judgePast(ctx context.Context, all []registered, moves *queueM
 func (l *Letters) versionsOfUnproven(ctx context.Context, letters []*Letter, judged []Judgement) (map[int64][]pastVersion, error) {
 	var unproven []*Letter
 	for i, one := range letters {
-		if judged[i].Verdict != Processed && judged[i].Verdict != Split {
+		if judged[i].Verdict != Processed && judged[i].Verdict != Split && !judged[i].neverEdited {
 			unproven = append(unproven, one)
 		}
 	}
