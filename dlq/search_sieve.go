@@ -4,10 +4,12 @@ package dlq
 // can rule out most bodies, which then need not be sent. It looks for a pattern that every plain body with the text
 // fits: for "Müller & Sohn", that is "%m%ller & sohn%". It also passes the bodies that it cannot read.
 //
-// Headers and errors get no such sieve. The speed of a search would show whether their secrets contain the text.
+// Headers and errors get no such sieve. The speed of a search would show whether their secrets contain the text. A Filter
+// asks for the whole value of a header, so headerSieve shows no more than its result does.
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -79,4 +81,25 @@ func sievePattern(text string) (pattern string, escapes []any) {
 	}
 
 	return strings.TrimSuffix(pattern, "%") + "%", escapes
+}
+
+// headerSieve continues a WHERE with a condition that is true for every letter that has these headers. It looks for the
+// bytes that Message.encode writes for them. Of a value that can be a number or a time, only the name is known.
+func headerSieve(d *sqldb.Dialect, headers map[string]string) (conditions string, args []any) {
+	has := d.HasBytes("envelope")
+	for _, name := range slices.Sorted(maps.Keys(headers)) {
+		value := headers[name]
+		if mayBeInScalar(value) {
+			conditions += " AND " + has
+			args = append(args, appendText(nil, name))
+			continue
+		}
+
+		conditions += " AND (" + has + " OR " + has + ")"
+		for _, tag := range []byte{tagText, tagBytes} {
+			args = append(args, appendText(append(appendText(nil, name), tag), value))
+		}
+	}
+
+	return conditions, args
 }

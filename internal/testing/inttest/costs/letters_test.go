@@ -56,6 +56,8 @@ func TestVerdictsAndSearchesReadNoBodies(t *testing.T) {
 
 			conflicts := dlq.Filter{Verdicts: []dlq.Verdict{dlq.Conflict}, Limit: 1}
 			processed := dlq.Filter{Verdicts: []dlq.Verdict{dlq.Processed}}
+			inLane := dlq.Filter{Headers: map[string]string{wire.HeaderLane: "customer-7"}}
+			withKey := dlq.Filter{Headers: map[string]string{wire.HeaderLetterKey: "7", wire.HeaderReason: "no stock"}}
 			for _, c := range []struct {
 				name        string
 				do          func() int
@@ -64,6 +66,8 @@ func TestVerdictsAndSearchesReadNoBodies(t *testing.T) {
 				letterBytes int64
 			}{
 				{"a count by verdict", func() int { return table.countOf(processed) }, count / 3, 45, 2000},
+				{"a count by a missing header", func() int { return table.countOf(inLane) }, 0, 8, 100},
+				{"a count by a text and a number", func() int { return table.countOf(withKey) }, 1, 8, 2000},
 				{"a list by verdict", func() int { return table.list(letters.Query{Filter: conflicts}) }, 0, 52, 2000},
 				{"a search for a word", func() int { return table.list(letters.Query{Text: "Ada@example.com"}) }, 0, 14, 500},
 				{"a search for a number", func() int { return table.list(letters.Query{Text: "7700123456"}) }, 0, 14, 500},
