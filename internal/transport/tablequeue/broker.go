@@ -86,6 +86,7 @@ type Broker struct {
 	end      context.CancelFunc
 	poller   poller
 	recorder atomic.Pointer[history.Recorder]
+	letters  atomic.Pointer[sqldb.DB] // of the dead letters; nil before the first Hold
 
 	positions *offsets.Link // nil unless the transport has partitions
 	risks     port.LaneWarner
