@@ -37,7 +37,7 @@ type Aside struct {
 // after.
 func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, error) {
 	var all []Aside
-	err := o.db.Read(ctx, func(q *sqldb.Tx) {
+	err := o.db.ReadAlone(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			var a Aside
 			var r row
@@ -45,7 +45,8 @@ func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, er
 			a.Topic, a.Message = r.message()
 			a.Reason = secret.Mask(decode(a.Reason))
 			all = append(all, a)
-		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE "+o.owner.visible()+" AND id > ? ORDER BY id LIMIT ?", after, limit)
+		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE "+
+			o.owner.visible()+fmt.Sprintf(" AND id > %d ORDER BY id LIMIT %d", after, limit))
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read the messages that were set aside: %w", err)

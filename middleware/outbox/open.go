@@ -165,7 +165,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	if _, err := o.Aside(ctx, 0, 1); err != nil { // the tables were made by another release, or not all of them
 		return nil, driver.ConfigErrorf(op, "%w", err)
 	}
-	err = found.Read(ctx, func(q *sqldb.Tx) {
+	err = found.ReadAlone(ctx, func(q *sqldb.Tx) {
 		q.One([]any{&o.name}, selectName)
 		if q.MySQL() {
 			q.One([]any{&o.maxPacket}, "SELECT @@max_allowed_packet")

@@ -23,7 +23,7 @@ type place struct {
 
 // readPlace reads the facts that this role may read.
 func readPlace(ctx context.Context, db *sqldb.DB) (p place, err error) {
-	err = db.Read(ctx, func(q *sqldb.Tx) {
+	err = db.ReadAlone(ctx, func(q *sqldb.Tx) {
 		if q.MySQL() {
 			q.One([]any{&p.database, &p.server}, "SELECT lower(database()), concat(@@hostname, ':', @@port)")
 		} else {

@@ -128,7 +128,7 @@ const recordRow = " WHERE id = -1"
 
 // readRecord returns the record and its stored form, which is empty if there is none.
 func readRecord(ctx context.Context, db *sqldb.DB) (r record, stored string, err error) {
-	err = db.Read(ctx, func(q *sqldb.Tx) { r, stored = selectRecord(q, "") })
+	err = db.ReadAlone(ctx, func(q *sqldb.Tx) { r, stored = selectRecord(q, "") })
 	return r, stored, err
 }
 

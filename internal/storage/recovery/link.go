@@ -105,7 +105,7 @@ func (l *Link) StoreInUse(ctx context.Context) (*Store, error) {
 	}
 
 	var inUse bool
-	err = store.DB.Poll(ctx, func(q *sqldb.Tx) {
+	err = store.DB.PollAlone(ctx, func(q *sqldb.Tx) {
 		hasRows := func(table string) string { return "EXISTS (SELECT 1 FROM " + store.DB.Schema + table + ")" }
 		q.One([]any{&inUse},
 			"SELECT "+hasRows("sekali_subscriptions")+" OR "+hasRows("sekali_restores")+" OR "+hasRows("sekali_sent"))

@@ -36,7 +36,7 @@ func (r Restore) Repeats(first time.Time) bool { return r.ID != 0 && !first.Afte
 
 // Restore returns the latest restore.
 func (s *Store) Restore(ctx context.Context) (r Restore, err error) {
-	err = s.DB.Poll(ctx, func(q *sqldb.Tx) { r = s.RestoreIn(q) })
+	err = s.DB.PollAlone(ctx, func(q *sqldb.Tx) { r = s.RestoreIn(q) })
 
 	return r, err
 }

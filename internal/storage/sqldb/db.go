@@ -25,6 +25,8 @@ type DB struct {
 	settings string    // the first statement of each transaction
 	lock     string    // takes the write lock of a database that has only one
 
+	sendsTexts bool // see Dialect.sendsTexts
+
 	timeout     time.Duration // of each transaction
 	waitTimeout int           // of MySQL's sessions, in seconds
 }
@@ -58,7 +60,7 @@ func (d *Dialect) newDB(pool *sql.DB, s *session, table string) (*DB, error) {
 
 	db := &DB{
 		Dialect: d, Schema: s.schema, Loss: s.loss.String,
-		pool: pool, checked: new(sync.Map), settings: s.firstStatement,
+		pool: pool, checked: new(sync.Map), settings: s.firstStatement, sendsTexts: s.sendsTexts,
 		timeout: DefaultTimeout, waitTimeout: s.waitTimeout,
 	}
 	if d == SQLite {

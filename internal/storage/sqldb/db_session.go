@@ -18,7 +18,9 @@ type session struct {
 	loss                   sql.NullString // MariaDB has a mode in which '' is NULL
 	hasTable               bool
 
-	byteaOutput string // of PostgreSQL
+	// These are PostgreSQL's.
+	byteaOutput string
+	sendsTexts  bool
 
 	// These are MySQL's.
 	waitTimeout               int
@@ -50,6 +52,8 @@ func (d *Dialect) readSession(ctx context.Context, pool *sql.DB, table string) (
 	if err := d.ask(ctx, pool, strings.ReplaceAll(d.settings, "our_table", table), into...); err != nil {
 		return nil, fmt.Errorf("read the settings of the database: %w", err)
 	}
+	s.sendsTexts = d == Postgres && d.sendsTexts(ctx, pool)
+
 	return s, nil
 }
 

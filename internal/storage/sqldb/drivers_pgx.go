@@ -3,6 +3,7 @@ package sqldb
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"os"
 	"reflect"
 	"regexp"
@@ -23,6 +24,20 @@ func findPgx(conn any) (pgx reflect.Value, ok bool) {
 		}
 	})
 	return pgx, pgx.IsValid()
+}
+
+// PgxMode returns the DefaultQueryExecMode of a driver's connection, such as "cache statement", or "" if it is unknown.
+func PgxMode(conn any) string {
+	pgx, ok := findPgx(conn)
+	if !ok {
+		return ""
+	}
+
+	mode := field(result(pgx.MethodByName("Config")), "DefaultQueryExecMode")
+	if !mode.IsValid() {
+		return ""
+	}
+	return fmt.Sprint(mode)
 }
 
 // closePgx closes the pgx connection in a layer. Otherwise it would return to its pgxpool.Pool.

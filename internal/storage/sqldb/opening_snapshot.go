@@ -41,6 +41,9 @@ func (d *Dialect) sharedSnapshot(ctx context.Context, pool *sql.DB) (*opening, *
 		found = snapshot{}
 	}
 	o.snapshot.Store(&found)
+	if len(found.tables) > 0 { // another database would not have understood the statements
+		o.dialect.Store(d)
+	}
 
 	return o, &found
 }

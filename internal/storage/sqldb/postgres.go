@@ -1,7 +1,9 @@
 package sqldb
 
 import (
+	"encoding/hex"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 )
@@ -34,17 +36,25 @@ var Postgres = &Dialect{
 		AND database = (SELECT oid FROM pg_database WHERE datname = current_database())
 		AND (classid::bigint << 32) + objid::bigint = ` + postgresLock,
 	catalog: func(schema, main, others string, search bool) (string, []any) {
-		return `WITH t AS (
+		// With arguments, lib/pq would need a second round trip.
+		values := strings.NewReplacer("$1", PostgresLiteral(schema), "$2", PostgresLiteral(main),
+			"$3", strconv.FormatBool(search && schema == ""))
+		return values.Replace(`WITH t AS (
 				SELECT oid, CASE WHEN relname = $2::text::name THEN '' ELSE relname::text END AS name FROM pg_class
 				WHERE (relname = $2::text::name OR relname ` + others + `) AND relkind NOT IN ('i', 'I', 'S') AND relnamespace = coalesce(
 					(SELECT relnamespace FROM pg_class WHERE $3::boolean AND oid = to_regclass(quote_ident($2::text))),
 					(SELECT oid FROM pg_namespace WHERE nspname = coalesce(nullif($1::text, '')::name, current_schema()))))
 			SELECT name, 'column', attname::text FROM t JOIN pg_attribute ON attrelid = t.oid WHERE attnum > 0 AND NOT attisdropped
 			UNION ALL SELECT name, 'index', i.relname::text FROM t JOIN pg_index ON indrelid = t.oid JOIN pg_class i ON i.oid = indexrelid
-			UNION ALL SELECT name, 'denied', '' FROM t WHERE NOT has_table_privilege(oid, 'SELECT')`,
-			[]any{schema, main, search && schema == ""}
+			UNION ALL SELECT name, 'denied', '' FROM t WHERE NOT has_table_privilege(oid, 'SELECT')`), nil
 	},
 	afterRecordTable: ";\nGRANT SELECT ON " + recordTable + " TO PUBLIC",
+}
+
+// PostgresLiteral returns the name of a table or schema as an expression of type text. It means the same with every
+// setting of standard_conforming_strings and every client_encoding.
+func PostgresLiteral(name string) string {
+	return PostgresUTF8("decode('" + hex.EncodeToString([]byte(name)) + "', 'hex')")
 }
 
 // The bits 1, 2 and 4 of tgtype mean FOR EACH ROW, BEFORE and INSERT.

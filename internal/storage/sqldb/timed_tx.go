@@ -32,11 +32,7 @@ func (d *Dialect) Begin(ctx context.Context, db *sql.DB, o sql.TxOptions, timeou
 			return nil, err
 		}
 
-		t := &TimedTx{Conn: conn, ctx: ctx, cancel: func() {}}
-		if conn.limited() {
-			t.ctx, t.cancel = context.WithTimeoutCause(ctx, timeout, ErrUnresponsive) //nolint:fatcontext // each one is made from ctx
-			conn.watch(t.ctx)
-		}
+		t := conn.withTimeout(ctx, timeout)
 		// BEGIN waits in the queue of a busy pooler, so later tries get more time.
 		if err = conn.Within(ReplyTimeout<<min(try-1, 1), func() error { return t.begin(o) }); err == nil {
 			return t, nil
@@ -53,6 +49,17 @@ func (d *Dialect) Begin(ctx context.Context, db *sql.DB, o sql.TxOptions, timeou
 			d.dropIdle(db)
 		}
 	}
+}
+
+// withTimeout returns a TimedTx that has not begun yet. The caller must call End.
+func (c *Conn) withTimeout(ctx context.Context, timeout time.Duration) *TimedTx {
+	t := &TimedTx{Conn: c, ctx: ctx, cancel: func() {}}
+	if c.limited() {
+		t.ctx, t.cancel = context.WithTimeoutCause(ctx, timeout, ErrUnresponsive)
+		c.watch(t.ctx)
+	}
+
+	return t
 }
 
 // Context is for the statements of the transaction. It ends with the timeout.

@@ -21,8 +21,9 @@ const (
 // sends nothing more, and Write or Read returns that error. So its users need not check each
 // statement.
 //
-// It is the only way to bind arguments or read rows. Drivers prepare and execute such statements in two requests.
-// Outside a transaction, a pooler can send the second one to another server, where it runs another client's statement.
+// Drivers prepare and execute a statement with arguments or rows in two requests. Outside a transaction, a pooler can
+// send the second one to another server, where it runs another client's statement. So such statements need a Tx, except
+// for those that Dialect.TryAlone can send.
 type Tx struct {
 	*Dialect
 
@@ -32,6 +33,9 @@ type Tx struct {
 	ctx      context.Context //nolint:containedctx // of the transaction
 	sql      openTx
 	executor Executor // in place of sql, see Dialect.On
+
+	// lone replaces query where each statement has a transaction of its own, see DB.ReadAlone.
+	lone func(text string, args []any, row func(*sql.Rows) error) error
 }
 
 // Write runs fn in a transaction. If a statement fails, it runs fn again: the database rolled back the
@@ -147,18 +151,32 @@ func (q *Tx) Each(row func(scan func(into ...any)), text string, args ...any) {
 	if q.Err != nil {
 		return
 	}
+
 	text, args = q.Compose(text, args...)
+	q.Err = q.query(text, args, func(rows *sql.Rows) error {
+		row(func(into ...any) { q.Err = rows.Scan(into...) })
+		return q.Err
+	})
+}
+
+// query sends a composed statement, and calls row until that returns an error.
+func (q *Tx) query(text string, args []any, row func(*sql.Rows) error) error {
+	if q.lone != nil {
+		return q.lone(text, args, row)
+	}
+
 	rows, err := q.sql.QueryContext(q.ctx, text, args...)
-	if q.Err = err; err != nil {
-		return
+	if err != nil {
+		return err
 	}
 	defer func() { _ = rows.Close() }()
-	for q.Err == nil && rows.Next() {
-		row(func(into ...any) { q.Err = rows.Scan(into...) })
+
+	for rows.Next() {
+		if err := row(rows); err != nil {
+			return err
+		}
 	}
-	if q.Err == nil {
-		q.Err = rows.Err()
-	}
+	return rows.Err()
 }
 
 // One reads a result of at most one row.

@@ -18,9 +18,10 @@ import (
 
 // claimer inserts claims.
 type claimer struct {
-	pq              bool // the driver is lib/pq
-	bare            bool // it is lib/pq or pgx, without a wrapper
-	reportsRollback bool // see sqldb.ReportsRollback
+	pq              bool   // the driver is lib/pq
+	bare            bool   // it is lib/pq or pgx, without a wrapper
+	reportsRollback bool   // see sqldb.ReportsRollback
+	pgxMode         string // see sqldb.PgxMode
 	commit          postgres.SyncCommit
 	idle            postgres.Idle
 	prepared        string // the claim's statement for PREPARE

@@ -66,22 +66,25 @@ func openInbox(ctx context.Context, db *sql.DB, c Config, eager bool) (*inbox.In
 	if err == nil {
 		err = sqldb.Postgres.CheckDriver(ctx, db, c.Logger)
 	}
-	if err == nil && !claims.pq {
+	if err == nil && claims.mayNameStatements() {
 		err = postgres.CheckPooler(ctx, db)
 	}
 	if err == nil && !c.AllowPoolHooks {
 		postgres.WarnOfPoolHook(ctx, db, c.Logger)
 	}
-	c.NoShortcuts = c.NoShortcuts || c.AllowReadOnly || !claims.bare // a wrapper may rely on seeing BeginTx
+	c.NoShortcuts = c.NoShortcuts || !claims.bare // a wrapper may rely on seeing BeginTx
 	backend := claims.backend()
 	if server.TwoPhase != "" {
 		c.NoShortcuts = true
 		commitInTwoPhases(backend, server.TwoPhase)
 	}
-	if err == nil && !c.NoShortcuts {
+	if err == nil && !c.NoShortcuts && !c.AllowReadOnly {
 		c.NoShortcuts, err = postgres.BehindPgpool(ctx, db)
 	}
 	if err == nil && !c.NoShortcuts {
+		backend.LoneRead = claims.loneRead(server.Isolation)
+	}
+	if err == nil && !c.NoShortcuts && !c.AllowReadOnly {
 		backend.Shortcuts = claims.shortcuts(ctx, db, t)
 		backend.MarkShortcut = postgres.MarkShortcut()
 	}
@@ -136,6 +139,7 @@ func (c *claimer) learnDriver(ctx context.Context, db *sql.DB) error {
 	return conn.Raw(func(raw any) error {
 		c.pq, c.reportsRollback = isPQ(raw), sqldb.ReportsRollback(raw)
 		c.bare = sqlstore.IsBare(raw, "github.com/lib/pq") || sqlstore.IsBare(raw, "github.com/jackc/pgx/v5/stdlib")
+		c.pgxMode = sqldb.PgxMode(raw)
 		return nil
 	})
 }

@@ -35,6 +35,25 @@ func (c claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *s
 	return shortcuts
 }
 
+// loneRead returns Backend.LoneRead for lib/pq and pgx without a wrapper. poolLevel is the default of the pool.
+//
+// pgx takes no other statement in the text of a query, so it can only read at that level. In the mode "describe exec",
+// it prepares a query in one request and runs it in another, which a pooler can send to another server.
+func (c claimer) loneRead(poolLevel sql.IsolationLevel) func(string) string {
+	switch {
+	case c.pq: // its statements have no arguments, see bind
+		return func(statement string) string { return sqldb.LoneReadOnly + statement }
+	case poolLevel > sql.LevelReadCommitted, c.pgxMode == "", c.pgxMode == "describe exec":
+		return nil
+	}
+	return func(statement string) string { return statement }
+}
+
+// mayNameStatements reports whether the driver may keep prepared statements on the server, which some poolers lose.
+func (c claimer) mayNameStatements() bool {
+	return !c.pq && (c.pgxMode == "" || c.pgxMode == "cache statement")
+}
+
 // begin fails if somebody has left the connection in a transaction that has run a query: only a new one can be made NOT
 // DEFERRABLE.
 func begin(level sql.IsolationLevel) string {

@@ -13,10 +13,10 @@ func TestRoundTripsOfARestart(t *testing.T) {
 		driver                string
 		handlers, open, start int
 	}{
-		{postgres, 1, 80, 130},  // measured: 76 and 92
-		{postgres, 20, 80, 300}, // 76 and 233
+		{postgres, 1, 48, 100},  // measured: 44 and 65
+		{postgres, 20, 48, 150}, // 44 and 84
 		{mysql, 1, 92, 165},     // 86 and 118
-		{mysql, 20, 92, 350},    // 86 and 268
+		{mysql, 20, 92, 290},    // 86 and 205
 	} {
 		t.Run(fmt.Sprint(c.driver, "/", c.handlers), func(t *testing.T) {
 			t.Parallel()

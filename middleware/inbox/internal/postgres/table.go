@@ -4,16 +4,18 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/internal/sqlstore"
 )
 
 // live describes the table of claims.
 func live(t sqlstore.Table, o CheckOptions) sqlstore.Live {
+	name := sqldb.PostgresLiteral(t.Claims) // with an argument, lib/pq would need a second round trip
+
 	return sqlstore.Live{
 		Package: o.Package,
-		Args:    []any{t.Claims},
-		Faults: `WITH t AS (SELECT oid, relkind, relpersistence, $1::text AS name FROM pg_class WHERE oid = to_regclass($1::text))
+		Faults: `WITH t AS (SELECT oid, relkind, relpersistence, ` + name + ` AS name FROM pg_class WHERE oid = to_regclass(` + name + `))
 			SELECT 'is a ' || CASE relkind WHEN 'v' THEN 'view' WHEN 'm' THEN 'materialized view' WHEN 'f' THEN 'foreign table' ELSE 'relation of kind ' || relkind::text END ||
 				': claims need a table of their own, set Table to another name' FROM t WHERE relkind NOT IN ('r', 'p')
 			UNION ALL SELECT 'is unlogged, so a crash empties it: ALTER TABLE ' || name || ' SET LOGGED' FROM t WHERE relpersistence = 'u'
@@ -26,14 +28,14 @@ func live(t sqlstore.Table, o CheckOptions) sqlstore.Live {
 				WHERE ` + strconv.FormatBool(o.AllowReadOnly) + ` AND NOT has_table_privilege(oid, 'SELECT')`, // CheckWritable checks a writer
 		Columns: `SELECT lower(a.attname::text), a.atttypid::regtype::text, CASE WHEN NOT c.collisdeterministic THEN 'nondeterministic' END, CASE WHEN a.atttypmod > 4 THEN a.atttypmod - 4 ELSE 0 END,
 				a.attnotnull AND NOT a.atthasdef AND a.attidentity = '', CASE WHEN a.atthasdef THEN 'a default' END
-			FROM pg_attribute a LEFT JOIN pg_collation c ON c.oid = a.attcollation WHERE a.attrelid = to_regclass($1::text) AND a.attnum > 0 AND NOT a.attisdropped`,
+			FROM pg_attribute a LEFT JOIN pg_collation c ON c.oid = a.attcollation WHERE a.attrelid = to_regclass(` + name + `) AND a.attnum > 0 AND NOT a.attisdropped`,
 		Keys: `SELECT i.indexrelid::regclass::text, string_agg(coalesce(a.attname::text, 'an expression') || CASE WHEN i.indpred IS NULL THEN '' ELSE ' of some rows' END, ',' ORDER BY a.attname),
 				CASE WHEN NOT i.indisvalid THEN 'which is not valid: REINDEX INDEX ' || i.indexrelid::regclass
 					WHEN NOT i.indimmediate THEN 'which is deferrable, so it is checked too late: create it again without DEFERRABLE'
 					WHEN NOT bool_and(coalesce(c.collisdeterministic, true)) THEN 'which has a nondeterministic collation, so different keys look alike: create it again with COLLATE "C"' END
 			FROM pg_index i CROSS JOIN LATERAL unnest(i.indkey::int2[], i.indcollation::oid[]) WITH ORDINALITY k(attnum, coll, n)
 			LEFT JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.attnum LEFT JOIN pg_collation c ON c.oid = k.coll
-			WHERE i.indrelid = to_regclass($1::text) AND i.indisunique AND k.n <= i.indnkeyatts GROUP BY i.indexrelid, i.indisvalid, i.indimmediate, i.indpred`,
+			WHERE i.indrelid = to_regclass(` + name + `) AND i.indisunique AND k.n <= i.indnkeyatts GROUP BY i.indexrelid, i.indisvalid, i.indimmediate, i.indpred`,
 		Fault: func(c sqlstore.Column) string {
 			reason, change := columnFault(c)
 			if reason == "" {

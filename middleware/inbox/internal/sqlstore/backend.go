@@ -53,6 +53,9 @@ type Backend struct {
 	Shortcuts *Shortcuts
 	// MarkShortcut saves round trips of the marks that count crashes. Defaults to nil: they take a transaction.
 	MarkShortcut *MarkShortcut
+	// LoneRead returns a SELECT, whose values come from Bind, as a text for sqldb.Dialect.TryAlone. Defaults to nil: each
+	// read takes a transaction.
+	LoneRead func(statement string) string
 
 	// Enter waits until a transaction may begin. Defaults to nil: any number at once.
 	Enter func(ctx context.Context, wait time.Duration) (leave func(), err error)

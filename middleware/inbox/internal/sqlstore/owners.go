@@ -26,13 +26,11 @@ func (a *Admin) ClaimOwners(ctx context.Context) (names []string, err error) {
 		query = "SELECT " + a.d.Text("consumer_name") + " FROM " + a.t.Claims + " GROUP BY consumer_name"
 	}
 
-	err = a.read(ctx, "list the consumers that have claims", func(ctx context.Context, tx *sql.Tx) error {
-		return Each(ctx, tx, query, nil, func(rows *sql.Rows) error {
-			var name string
-			err := rows.Scan(&name)
-			names = append(names, name)
-			return err
-		})
+	err = a.query(ctx, "list the consumers that have claims", sqldb.DefaultTimeout, query, nil, func(rows *sql.Rows) error {
+		var name string
+		err := rows.Scan(&name)
+		names = append(names, name)
+		return err
 	})
 	return names, err
 }

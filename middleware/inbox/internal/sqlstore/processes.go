@@ -64,19 +64,17 @@ func (a *Admin) Processes(ctx context.Context) (all []driver.Process, err error)
 	text, at := a.d.Text, a.d.Time
 	statement := "SELECT " + text("consumer") + ", " + text("process") + ", " + text("stopped") + ", " + at("since") + ", " + at("seen") + ", " + a.d.Now() + " - " + at("seen") +
 		" FROM " + a.t.Processes + " ORDER BY consumer, process"
-	err = a.read(ctx, "read the states of the processes", func(ctx context.Context, tx *sql.Tx) error {
-		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
-			var p driver.Process
-			var since, seen sql.NullInt64
-			var silent int64
-			err := rows.Scan(&p.Consumer, &p.Name, &p.Stopped, &since, &seen, &silent)
-			if p.Stopped == wasEnded {
-				p.Stopped, p.Ended = "", true
-			}
-			p.Since, p.Seen, p.Silent = micros(since), micros(seen), max(0, time.Duration(silent)*time.Microsecond)
-			all = append(all, p)
-			return err
-		})
+	err = a.query(ctx, "read the states of the processes", sqldb.DefaultTimeout, statement, nil, func(rows *sql.Rows) error {
+		var p driver.Process
+		var since, seen sql.NullInt64
+		var silent int64
+		err := rows.Scan(&p.Consumer, &p.Name, &p.Stopped, &since, &seen, &silent)
+		if p.Stopped == wasEnded {
+			p.Stopped, p.Ended = "", true
+		}
+		p.Since, p.Seen, p.Silent = micros(since), micros(seen), max(0, time.Duration(silent)*time.Microsecond)
+		all = append(all, p)
+		return err
 	})
 	return all, err
 }

@@ -16,24 +16,22 @@ var _ driver.TopologyStore = (*Admin)(nil)
 func (a *Admin) Topologies(ctx context.Context) (map[string]driver.Topology, error) {
 	all := make(map[string]driver.Topology)
 
-	err := a.read(ctx, "read the registry", func(ctx context.Context, tx *sql.Tx) error {
-		statement := "SELECT " + a.d.Text("name") + ", " + a.d.Text("queue_topology") + ", " + a.d.Text("broker_traits") +
-			" FROM " + a.t.Consumers + " WHERE queue_topology IS NOT NULL"
+	statement := "SELECT " + a.d.Text("name") + ", " + a.d.Text("queue_topology") + ", " + a.d.Text("broker_traits") +
+		" FROM " + a.t.Consumers + " WHERE queue_topology IS NOT NULL"
 
-		return Each(ctx, tx, statement, nil, func(rows *sql.Rows) error {
-			var name, text string
-			var bound sql.NullString
-			if err := rows.Scan(&name, &text, &bound); err != nil {
-				return err
-			}
-
-			var t driver.Topology
-			err := json.Unmarshal([]byte(text), &t)
-			t.Traits = registryrow.BoundTraits(text, bound.String)
-			all[name] = t
-
+	err := a.query(ctx, "read the registry", sqldb.DefaultTimeout, statement, nil, func(rows *sql.Rows) error {
+		var name, text string
+		var bound sql.NullString
+		if err := rows.Scan(&name, &text, &bound); err != nil {
 			return err
-		})
+		}
+
+		var t driver.Topology
+		err := json.Unmarshal([]byte(text), &t)
+		t.Traits = registryrow.BoundTraits(text, bound.String)
+		all[name] = t
+
+		return err
 	})
 	return all, err
 }
