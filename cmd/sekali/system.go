@@ -42,7 +42,9 @@ func (o openInbox) ledger(ctx context.Context) (*calls.Ledger, error) {
 func (a *app) addDatabase(ctx context.Context, s *system.System, o openInbox) {
 	ctx, cancel := context.WithTimeout(ctx, a.flags.timeout)
 	defer cancel()
-	defer sqldb.ShareReads(o.db)()
+	if !a.lists { // a list shares them already
+		defer sqldb.ShareReads(o.db)()
+	}
 	d := system.Stores{Name: o.name, Inbox: o.box, Pool: o.db, Explain: o.source.Explain}
 
 	box, err := outbox.Open(ctx, o.db, outbox.Config{AllowLossOnCrash: true, AllowReadOnly: true, Logger: a.logger()})

@@ -37,11 +37,34 @@ func (s Source) Open(ctx context.Context, create bool) (*sql.DB, error) {
 	}
 	db.SetMaxOpenConns(maxConnections)
 	db.SetMaxIdleConns(maxConnections)
-	if err := db.PingContext(ctx); err != nil {
+
+	readable, err := s.firstRequest(ctx, db)
+	if err != nil {
 		_ = db.Close()
 		return nil, explain(s.String(), err, server)
 	}
+	if !readable {
+		_ = db.Close()
+		s.Brief = false
+		return s.Open(ctx, create)
+	}
+
 	return db, nil
+}
+
+// firstRequest is a ping that also reports whether db can read binary columns. As text, pgx knows only their hex format.
+func (s Source) firstRequest(ctx context.Context, db *sql.DB) (readable bool, err error) {
+	if !s.Brief || s.Kind != Postgres {
+		return true, db.PingContext(ctx)
+	}
+
+	result, err := db.ExecContext(ctx, "SELECT WHERE current_setting('bytea_output') = 'hex'")
+	if err != nil {
+		return false, err
+	}
+	rows, err := result.RowsAffected()
+
+	return rows == 1, err
 }
 
 func (s Source) pool(ctx context.Context) (*sql.DB, error) {
@@ -62,6 +85,9 @@ func (s Source) pool(ctx context.Context) (*sql.DB, error) {
 		}
 		if c.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement && c.DescriptionCacheCapacity > 0 {
 			c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // named statements fail behind PgBouncer
+			if s.Brief {
+				c.DefaultQueryExecMode = pgx.QueryExecModeExec
+			}
 		}
 		return stdlib.OpenDB(*c), nil
 	case MySQL:

@@ -14,7 +14,8 @@ func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for range 2 { // the second one finds what the first one left on the server
+	for _, brief := range []bool{false, false, true} { // each finds what the earlier ones left on the server
+		s.Brief = brief
 		db, err := s.Open(t.Context(), true)
 		if err != nil {
 			t.Fatal(err)
@@ -26,6 +27,24 @@ func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
 		}
 		if _, err := s.Inbox(t.Context(), db, Options{}); err != nil {
 			t.Fatal(err)
+		}
+	}
+}
+
+func TestABriefCommandReadsBytesInBothFormats(t *testing.T) {
+	database := testkit.NewPostgresDatabase(t)
+	for _, format := range []string{"hex", "escape"} {
+		s, err := Parse("--db", database+"&bytea_output="+format)
+		testkit.Must(t, err)
+		s.Brief = true
+		db, err := s.Open(t.Context(), false)
+		testkit.Must(t, err)
+		t.Cleanup(func() { _ = db.Close() })
+
+		var got []byte
+		testkit.Must(t, db.QueryRowContext(t.Context(), "SELECT decode('00ff', 'hex')").Scan(&got))
+		if string(got) != "\x00\xff" {
+			t.Errorf("%s: got %q", format, got)
 		}
 	}
 }

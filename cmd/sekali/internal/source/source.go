@@ -37,6 +37,9 @@ type Source struct {
 	Kind Kind
 	// Address may be shown: host:port/database, or the file.
 	Address string
+	// Brief is for a command that sends each statement only once, and changes nothing. It saves PostgreSQL's round trip
+	// for describing a statement, but binary values travel as text, at twice their size. Defaults to false.
+	Brief bool
 
 	dsn string
 }

@@ -23,8 +23,8 @@ func TestRoundTripsOfCommands(t *testing.T) {
 	}
 
 	for driver, limits := range map[string]map[string]int{
-		postgres: {"dlq list": 100, "retries list": 140}, // measured: 94 and 132
-		mysql:    {"dlq list": 80, "retries list": 110},  // 74 and 103
+		postgres: {"dlq list": 48, "retries list": 53}, // measured: 43 and 48
+		mysql:    {"dlq list": 73, "retries list": 76}, // 67 and 69
 	} {
 		t.Run(driver, func(t *testing.T) {
 			s := newShop(t, driver, 1)
