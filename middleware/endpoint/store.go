@@ -113,7 +113,7 @@ func (s *Store) load(ctx context.Context, c inbox.Claim) (*response, error) {
 	var r response
 	var header []byte
 	var found bool
-	err := s.db.Poll(ctx, func(q *sqldb.Tx) {
+	err := s.db.WithLiterals().PollAlone(ctx, func(q *sqldb.Tx) {
 		found = q.One([]any{&r.status, &header, &r.body},
 			"SELECT status, header, body FROM "+s.table+" WHERE message_key = ? AND consumer = ? AND fingerprint = ?",
 			sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer), c.Fingerprint)

@@ -185,7 +185,7 @@ func (t *table) staysIdle(ctx context.Context, where string) (bool, error) {
 
 // read returns the first rows that meet a condition.
 func (t *table) read(ctx context.Context, where string) (page []*row, err error) {
-	err = t.db.Poll(ctx, func(q *sqldb.Tx) {
+	err = t.db.PollAlone(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			r := new(row)
 			scan(&r.id, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.size, &r.payload)

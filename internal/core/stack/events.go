@@ -3,9 +3,7 @@ package stack
 import (
 	"bytes"
 	"context"
-	"database/sql"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"sync"
 
@@ -101,7 +99,7 @@ func (p *pendingEvents) close() []event {
 
 // eventStore keeps events in the table of responses.
 type eventStore struct {
-	inbox   *inbox.Inbox
+	store   sqldb.InboxStore
 	dialect *sqldb.Dialect
 }
 
@@ -112,7 +110,7 @@ func newEventStore(b *inbox.Inbox) *eventStore {
 		return nil
 	}
 
-	return &eventStore{inbox: b, dialect: store.ClaimsTable().Dialect}
+	return &eventStore{store: store, dialect: store.ClaimsTable().Dialect}
 }
 
 const createResponses = "if the table " + sqldb.ResponsesTable + " is missing, call middleware.Open, or run: " +
@@ -142,22 +140,16 @@ func (s *eventStore) save(ctx context.Context, c inbox.Claim, events []event) er
 
 // load returns the events of a committed claim.
 func (s *eventStore) load(ctx context.Context, c inbox.Claim) ([]event, error) {
-	text, args := s.dialect.Compose("SELECT body FROM "+sqldb.ResponsesTable+" WHERE message_key = ? AND consumer = ?",
-		sqldb.UTF8(inbox.StoredKey(c.Key)), sqldb.UTF8(c.Consumer))
+	body, err := s.store.ResponseBody(ctx, c.Consumer, inbox.StoredKey(c.Key))
+	if err != nil {
+		return nil, fmt.Errorf("read the events of a duplicate: %w; %s", err, createResponses)
+	}
+	if body == nil {
+		return nil, nil
+	}
 
 	var events []event
-	err := s.inbox.InTx(ctx, func(ctx context.Context) error {
-		var body []byte
-		err := txn.From(ctx).QueryRow(ctx, text, args...).Scan(&body)
-		if errors.Is(err, sql.ErrNoRows) {
-			return nil
-		}
-		if err != nil {
-			return fmt.Errorf("%w; %s", err, createResponses)
-		}
-		return json.Unmarshal(body, &events)
-	})
-	if err != nil {
+	if err := json.Unmarshal(body, &events); err != nil {
 		return nil, fmt.Errorf("read the events of a duplicate: %w", err)
 	}
 

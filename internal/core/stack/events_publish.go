@@ -34,9 +34,16 @@ func (i *Idempotent) Publisher(name string, target message.Publisher) message.Pu
 	if _, taken := i.publishers.LoadOrStore(name, target); taken {
 		panic(fmt.Sprintf("publisher %q: the name is taken: share the first result, or choose another name", name))
 	}
-	i.hasPublishers.Store(true)
 
 	return &afterCommit{Publisher: target, owner: i, name: name}
+}
+
+func (i *Idempotent) hasPublishers() bool {
+	for range i.publishers.Range {
+		return true
+	}
+
+	return false
 }
 
 // afterCommit holds back the messages of a running handler.
@@ -93,7 +100,7 @@ func (i *Idempotent) keepsReturned(ctx context.Context) bool {
 
 // claim runs the handler inside its claim, and returns the events that are due after the commit.
 func (i *Idempotent) claim(d *delivery, c *inbox.Claim) (inbox.Outcome, []event, error) {
-	if !d.keepsReturned && !i.hasPublishers.Load() {
+	if !d.keepsReturned && !i.hasPublishers() {
 		out, err := i.settler.Once(d.msg.Context(), c, d, d.handle)
 		return out, nil, err
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
-	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -103,9 +102,8 @@ type Idempotent struct {
 	settler *settle.Settler
 	logger  *slog.Logger
 
-	events        *eventStore // nil without an SQL database
-	publishers    sync.Map    // the targets of Publisher, by name
-	hasPublishers atomic.Bool
+	events     *eventStore // nil without an SQL database
+	publishers sync.Map    // the targets of Publisher, by name
 }
 
 // NewIdempotent checks the configuration. Its errors name the fields.

@@ -50,6 +50,8 @@ type Tx struct {
 	Checked *sync.Map
 	// Unseen is true once the user's code has taken the *sql.Tx, whose statements Sekali does not see.
 	Unseen atomic.Bool
+	// Internal is true if the run calls only Sekali's own code, which never takes the *sql.Tx.
+	Internal atomic.Bool
 	// Published belongs to the outbox.
 	Published Published
 

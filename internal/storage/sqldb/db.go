@@ -29,6 +29,7 @@ type DB struct {
 
 	timeout     time.Duration // of each transaction
 	waitTimeout int           // of MySQL's sessions, in seconds
+	literals    bool          // see WithLiterals
 }
 
 // ErrNoTable means that the database does not have our tables.

@@ -30,6 +30,8 @@ type InboxStore interface {
 	// CopyClaims gives to the claims of from that it lacks, with their times and fingerprints, unless one of the two
 	// rows has changed. It adds the action to the audit log in the same transaction.
 	CopyClaims(ctx context.Context, from, to driver.Consumer, action driver.Action) (copied int64, err error)
+	// ResponseBody returns the body that was stored with a claim, or nil. key is in stored form.
+	ResponseBody(ctx context.Context, consumer, key string) ([]byte, error)
 	// PurgeResponses deletes some of a consumer's responses from before cutoff. more reports that others may be left.
 	PurgeResponses(ctx context.Context, consumer string, cutoff time.Time) (more bool, err error)
 

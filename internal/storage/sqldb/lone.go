@@ -11,7 +11,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"reflect"
 	"time"
 )
 
@@ -60,11 +59,7 @@ func (d *Dialect) TryAlone(
 // sendsTexts reports whether the driver of pool is lib/pq, which can query with a text of several statements. A wrapper
 // around it may rely on seeing each transaction.
 func (d *Dialect) sendsTexts(ctx context.Context, pool *sql.DB) bool {
-	isPQ := func(v any) bool {
-		t := reflect.TypeOf(v)
-		return t != nil && t.Kind() == reflect.Pointer && t.Elem().PkgPath() == "github.com/lib/pq"
-	}
-	if !isPQ(pool.Driver()) {
+	if !IsBarePQ(pool.Driver()) {
 		return false
 	}
 
@@ -74,11 +69,11 @@ func (d *Dialect) sendsTexts(ctx context.Context, pool *sql.DB) bool {
 	}
 	defer conn.Release(nil)
 
-	return isPQ(conn.Driver)
+	return IsBarePQ(conn.Driver)
 }
 
 // ReadAlone is Read for SELECTs that lock nothing, and need not share a transaction. On lib/pq, each of them takes one
-// round trip if it has no arguments. fn may only use Tx.Each and Tx.One.
+// round trip if it has no arguments, or with WithLiterals. fn may only use Tx.Each and Tx.One.
 func (db *DB) ReadAlone(ctx context.Context, fn func(q *Tx)) error {
 	return db.readAlone(ctx, db.Read, fn)
 }
@@ -101,8 +96,9 @@ func (db *DB) readAlone(ctx context.Context, inTransaction reader, fn func(q *Tx
 
 	q := &Tx{Dialect: db.Dialect, ctx: ctx}
 	q.lone = func(text string, args []any, row func(*sql.Rows) error) error {
-		if len(args) == 0 {
-			if done, err := db.TryAlone(ctx, db.pool, db.timeout, settings+text, nil, row); done {
+		inlined, ok := Inline(text, args)
+		if len(args) == 0 || ok && db.literals {
+			if done, err := db.TryAlone(ctx, db.pool, db.timeout, settings+inlined, nil, row); done {
 				return err
 			}
 		}

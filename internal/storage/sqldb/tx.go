@@ -100,6 +100,9 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 		return true, err
 	}
 	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
+	if db.literals && db.sendsTexts {
+		q.sql = inliningTx{t.Tx}
+	}
 	err = fn(q)
 	switch {
 	case errors.Is(q.Err, ErrRepeated):

@@ -30,7 +30,7 @@
 // until its connection keeps it prepared, and then one. With pgx's adapter, a message costs three. Other drivers need
 // an extra round trip, which checks the transaction before COMMIT.
 //
-// On these two drivers, the store reads its registry without BEGIN and COMMIT, unless NoShortcuts is set.
+// On these two drivers, the store reads its registry and single claims without BEGIN and COMMIT, unless NoShortcuts is set.
 //
 // With the driver's own transactions, a message costs one round trip more: three on lib/pq, and four with pgx's adapter. The
 // comment of [inbox.Config.NoShortcuts] says when Sekali uses them, and which statements it keeps prepared. pgx keeps

@@ -11,7 +11,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
 
 // Each piece of work is done twice: through Sekali, and by hand with BEGIN, the least statements that it needs, and COMMIT.
@@ -61,11 +68,12 @@ func TestRoundTripsOutsideAHandler(t *testing.T) {
 			}{
 				// InTx cannot repeat its function, so it takes no shortcut, and sends its timeouts by themselves.
 				{"InTx", inTx(insert), []string{order}, trips{5, 4}, trips{8, 4}},
-				{"InTx with an event", inTx(publish), []string{order, event}, trips{7, 6}, trips{10, 6}},
+				{"InTx with an event", inTx(publish), []string{order, event}, trips{6, 6}, trips{10, 6}},
 				{"Once", once, []string{claim, order}, trips{3, 6}, trips{3, 6}},
 				{"a request", func() { post(rand.Text()) }, []string{claim, order, response}, trips{4, 8}, trips{4, 8}},
 				// The response is read after the commit that confirms the claim, in a second transaction.
-				{"a replay", func() { post("repeated") }, []string{claim, replay}, trips{7, 6}, trips{9, 6}},
+				{"a replay", func() { post("repeated") }, []string{claim, replay}, trips{4, 6}, trips{9, 6}},
+				{"a duplicate with a Publisher", s.duplicate(), []string{claim, replay}, trips{4, 6}, trips{8, 6}},
 			} {
 				want := c.postgres
 				if driver == mysql {
@@ -78,6 +86,66 @@ func TestRoundTripsOutsideAHandler(t *testing.T) {
 			}
 		})
 	}
+}
+
+// By hand, a call commits its intent, and afterwards its claim and its result: 4 and 6 round trips on these drivers.
+func TestRoundTripsOfACall(t *testing.T) {
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			s := newShop(t, driver, 0)
+			box := s.plainInbox()
+			s.must(calls.Migrate(t.Context(), s.pool))
+			ledger, err := calls.Open(t.Context(), s.pool)
+			s.must(err)
+			box, err = ledger.Inbox(box, nil, "", calls.Config{MayRepeat: true})
+			s.must(err)
+			s.must(box.Register(t.Context(), inbox.Consumer{Name: "mails"}))
+
+			got := s.fewestTrips(func() {
+				claim := inbox.Claim{Consumer: "mails", Key: rand.Text()}
+				_, err := box.Do(t.Context(), claim, func(context.Context) error { return nil })
+				s.must(err)
+			})
+			if want := map[string]int{postgres: 10, mysql: 18}[driver]; got != want {
+				t.Errorf("%d round trips, want %d", got, want)
+			}
+		})
+	}
+}
+
+// plainInbox opens an inbox without a service.
+func (m *meter) plainInbox() *inbox.Inbox {
+	config := inbox.Config{Service: "plain"}
+	database := pginbox.Database(m.pool, pginbox.Config{Config: config})
+	if m.driver == mysql {
+		database = mysqlinbox.Database(m.pool, mysqlinbox.Config{Config: config})
+	}
+	box, err := middleware.Open(m.Context(), database)
+	m.must(err)
+
+	return box
+}
+
+// duplicate returns a function that delivers a processed message to the plain middleware, which looks for its events.
+func (m *meter) duplicate() (deliver func()) {
+	idempotent, err := middleware.NewIdempotent(m.plainInbox(), middleware.Config{Consumer: "plain", Queue: "plain"})
+	m.must(err)
+	idempotent.Publisher("events", newPubSub())
+	handle := idempotent.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+		_, err := idempotent.DB().ExecContext(msg.Context(), "INSERT INTO orders VALUES (1)")
+		return nil, err
+	})
+
+	deliver = func() {
+		msg := message.NewMessage("repeated", nil)
+		msg.Metadata.Set("event_id", "repeated")
+		_, err := handle(msg)
+		m.must(err)
+	}
+	deliver()
+
+	return deliver
 }
 
 // endpoint returns a function that sends a request with a key to an idempotent handler.

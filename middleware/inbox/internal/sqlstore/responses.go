@@ -12,6 +12,18 @@ import (
 // responseStep is small, because each response can have a megabyte.
 const responseStep = 200
 
+// ResponseBody implements sqldb.InboxStore.
+func (a *Admin) ResponseBody(ctx context.Context, consumer, key string) (body []byte, err error) {
+	b := a.d.Bind()
+	statement := "SELECT body FROM " + sqldb.ResponsesTable +
+		" WHERE message_key = " + b.Text(key) + " AND consumer = " + b.Text(consumer)
+
+	err = a.query(ctx, "read "+sqldb.ResponsesTable, sqldb.ServiceTimeout, statement, b.Args, func(rows *sql.Rows) error {
+		return rows.Scan(&body)
+	})
+	return body, err
+}
+
 // PurgeResponses implements sqldb.InboxStore.
 func (a *Admin) PurgeResponses(ctx context.Context, consumer string, cutoff time.Time) (more bool, err error) {
 	old := func(b *sqldb.Binder) string {

@@ -19,32 +19,59 @@ type Rows interface {
 
 // ReadRecords reads the result of Dialect.Lookup.
 func ReadRecords(rows Rows, cs []driver.Claim) ([]driver.Record, error) {
-	records := make([]driver.Record, len(cs))
-	seen := 0
+	result := newLookupResult(cs)
 	for rows.Next() {
-		var n, found int
-		var fingerprint, content []byte
-		var at, age, horizon sql.NullInt64
-		if err := rows.Scan(&n, &found, &fingerprint, &content, &at, &age, &horizon); err != nil {
+		if err := result.scan(rows); err != nil {
 			return nil, err
-		}
-		if n < 0 || n >= len(cs) {
-			return nil, fmt.Errorf("row for claim %d of %d", n, len(cs))
-		}
-		seen++
-		records[n] = driver.Record{Claim: cs[n], Found: found != 0, Horizon: micros(horizon)}
-		if records[n].Found {
-			records[n].Fingerprint, records[n].Content, records[n].ProcessedAt = fingerprint, content, micros(at)
-			records[n].Age = max(0, time.Duration(age.Int64)*time.Microsecond)
 		}
 	}
 	if err := rows.Err(); err != nil {
 		return nil, err
 	}
-	if seen != len(cs) {
-		return nil, fmt.Errorf("%d rows for %d claims", seen, len(cs))
+	return result.complete()
+}
+
+// lookupResult collects the rows of Dialect.Lookup.
+type lookupResult struct {
+	claims  []driver.Claim
+	records []driver.Record
+	seen    int
+}
+
+func newLookupResult(cs []driver.Claim) *lookupResult {
+	return &lookupResult{claims: cs, records: make([]driver.Record, len(cs))}
+}
+
+// scan reads the current row.
+func (r *lookupResult) scan(rows Rows) error {
+	var n, found int
+	var fingerprint, content []byte
+	var at, age, horizon sql.NullInt64
+	if err := rows.Scan(&n, &found, &fingerprint, &content, &at, &age, &horizon); err != nil {
+		return err
 	}
-	return records, nil
+	if n < 0 || n >= len(r.claims) {
+		return fmt.Errorf("row for claim %d of %d", n, len(r.claims))
+	}
+
+	record := driver.Record{Claim: r.claims[n], Found: found != 0, Horizon: micros(horizon)}
+	if record.Found {
+		record.Fingerprint = fingerprint
+		record.Content = content
+		record.ProcessedAt = micros(at)
+		record.Age = max(0, time.Duration(age.Int64)*time.Microsecond)
+	}
+	r.records[n] = record
+	r.seen++
+	return nil
+}
+
+// complete returns the records, unless a claim had no row.
+func (r *lookupResult) complete() ([]driver.Record, error) {
+	if r.seen != len(r.claims) {
+		return nil, fmt.Errorf("%d rows for %d claims", r.seen, len(r.claims))
+	}
+	return r.records, nil
 }
 
 // ReadInserted reads keys and processed_at in microseconds, as a Dialect.ClaimAll can ask for them.

@@ -79,7 +79,7 @@ func (s *session) Commit(ctx context.Context) error {
 	switch {
 	case err == nil && s.ctx.Err() == nil:
 		s.committed = true
-		if sent {
+		if sent || s.handle.Join().Tx().Internal.Load() {
 			s.store.d.Shortcuts.learn(s.consumer, false)
 		}
 		return nil
