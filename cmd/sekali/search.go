@@ -74,9 +74,10 @@ func (s *search) query(f dlq.Filter, order dlq.Order) (letters.Query, error) {
 	return q, errors.Join(errs...)
 }
 
-// search visits up to f.Limit letters of all tables, and reports its progress on standard error. next is for --after.
+// search visits up to f.Limit letters of all tables page by page, and reports its progress on standard error. next is for
+// --after.
 func (a *app) search(
-	ctx context.Context, l *openLetters, s search, f dlq.Filter, o dlq.Order, visit func(letters.Listed) error,
+	ctx context.Context, l *openLetters, s search, f dlq.Filter, o dlq.Order, visit func([]letters.Listed) error,
 ) (found int, next string, unread []system.Unknown, err error) {
 	q, err := s.query(f, o)
 	if err != nil {
@@ -107,11 +108,9 @@ func (a *app) search(
 				unread = append(unread, u)
 			}
 		}
-		for _, letter := range p.Letters {
-			if err := visit(letter); err != nil {
-				return found, "", unread, err
-			}
-			found++
+		found += len(p.Letters)
+		if err := visit(p.Letters); err != nil {
+			return found, "", unread, err
 		}
 
 		a.sayTruncated(p.Truncated)

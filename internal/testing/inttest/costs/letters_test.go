@@ -73,6 +73,7 @@ func TestVerdictsAndSearchesReadNoBodies(t *testing.T) {
 				{"a search for a number", func() int { return table.list(letters.Query{Text: "7700123456"}) }, 0, 14, 500},
 				// The check for whole words reads the bodies that were found.
 				{"a search with many matches", func() int { return table.list(letters.Query{Text: "note"}) }, 50, 60, 2 * bodyBytes},
+				{"a list with bodies", table.export, 50, 60, 2 * bodyBytes},
 			} {
 				tripsBefore := table.proxy.RoundTrips()
 				bytesBefore := table.proxy.AnsweredBytes()
@@ -210,6 +211,19 @@ func (l *letterTable) list(q letters.Query) int {
 	}
 
 	return len(page.Letters)
+}
+
+// export reads one page with its bodies, and returns the number of whole ones.
+func (l *letterTable) export() (whole int) {
+	page, err := letters.Search(l.Context(), l.system, letters.Query{Budget: time.Hour}, "")
+	l.must(err)
+	l.must(letters.EachBody(l.Context(), l.system, page.Letters, func(found letters.Listed, body []byte) {
+		if int64(len(body)) == found.Size && strings.Contains(string(body[:12]), found.Key) {
+			whole++
+		}
+	}))
+
+	return whole
 }
 
 type onlyBody string
