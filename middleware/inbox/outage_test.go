@@ -29,7 +29,7 @@ func TestAPurgeKeepsClaimsWhileHeldMessagesCannotBeRead(t *testing.T) {
 	_, err := box.Do(t.Context(), claim, noEffect)
 	testkit.Must(t, err)
 	testkit.Exec(t, pool.DB, "UPDATE processed_messages SET processed_at = 1",
-		"CREATE TABLE sekali_order_held AS SELECT 'stock' AS consumer, 'k' AS message_key")
+		"CREATE TABLE sekali_order_held AS SELECT 'stock' AS consumer, 'g' AS group_key, 'k' AS message_key")
 
 	pool.Fail("FROM sekali_order_held", faultdb.ErrLost)
 	if _, err := box.Purge(t.Context(), "stock", inbox.PurgeOptions{Keep: time.Hour}); !errors.Is(err, faultdb.ErrLost) {

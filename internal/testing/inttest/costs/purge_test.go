@@ -88,6 +88,42 @@ func TestThePurgeDoesNotGrowWithHandlers(t *testing.T) {
 	}
 }
 
+func TestAPurgeAsksForHeldMessagesOnceInEachStep(t *testing.T) {
+	t.Parallel()
+	const claims = 6000
+
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			s := newPurgedShop(t, driver, 1)
+			s.reopen()
+			s.addClaims(claims, claims)
+			purge := func(o inbox.PurgeOptions, wantDeleted int64) counts {
+				o.Keep = time.Hour
+				o.Batch = claims + 1
+				return s.measure(func() {
+					purged, err := s.app.Inbox().Purge(t.Context(), "handler0", o)
+					if err != nil || purged.Deleted != wantDeleted {
+						t.Fatalf("purged %+v, want %d deleted claims: %v", purged, wantDeleted, err)
+					}
+				})
+			}
+
+			noneIsOld := purge(inbox.PurgeOptions{DryRun: true, Until: time.Now().Add(-50 * 24 * time.Hour)}, 0)
+			allAreOld := purge(inbox.PurgeOptions{DryRun: true}, claims)
+			const oneTransaction = 10
+			t.Logf("%d round trips without old claims, and %d with them", noneIsOld.trips, allAreOld.trips)
+			if allAreOld.trips > noneIsOld.trips+oneTransaction {
+				t.Errorf("want at most %d further round trips", oneTransaction)
+			}
+
+			s.exec("INSERT INTO sekali_order_held (consumer, group_key, number, digest, message_key, message, held_at) " +
+				"SELECT 'handler0', 'g', n, '', md5(concat(n)), '', now() FROM numbers WHERE mod(n, 3) = 0")
+			purge(inbox.PurgeOptions{}, claims-claims/3)
+		})
+	}
+}
+
 func (c counts) times(factor int) counts { return counts{factor * c.trips, factor * c.reads} }
 
 func growsAtMost(t *testing.T, work string, factor int, small, large counts) {
