@@ -42,7 +42,7 @@ type Comparison struct {
 	Ordered *numbering.Consumer
 	// Cutoff is the time before which claims may be missing, as after a purge, or zero.
 	Cutoff time.Time
-	// Actions has the time of the latest audit record of each kind.
+	// Actions has the time of the latest audit record of each kind in datedActions.
 	Actions map[string]time.Time
 	// FormerRules and FormerQueues are oldest first.
 	FormerRules  []FormerRule

@@ -15,11 +15,18 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 )
+
+// datedActions are the kinds in Comparison.Actions. They are rare, while other kinds have an entry for each message.
+var datedActions = []string{
+	audit.ActionKeyRule, audit.ActionQueue, audit.ActionResume,
+	audit.ActionReplay, audit.ActionReplayEnd, audit.ActionReplayCopies,
+}
 
 // Scope is what a Selection means in a System.
 type Scope struct {
@@ -223,7 +230,7 @@ func (sc *Scope) addConsumers(ctx context.Context, at *Site) (names []string, er
 		c.Registration.FormerNames = slices.Clone(c.Names)
 		c.Names = append(c.Names, row.Name)
 		if at.Audit != nil {
-			if c.Actions, err = at.Audit.Latest(ctx, c.Names); err != nil {
+			if c.Actions, err = at.Audit.Latest(ctx, c.Names, datedActions...); err != nil {
 				return nil, err
 			}
 			if err := c.readChanges(ctx); err != nil {

@@ -51,8 +51,8 @@ func (a *Audit) Keys(ctx context.Context, names []string, action string, since t
 	return keys, err
 }
 
-// Latest returns when each kind of action was last recorded for a consumer with these names.
-func (a *Audit) Latest(ctx context.Context, names []string) (map[string]time.Time, error) {
+// Latest returns when each of some kinds of action was last recorded for a consumer with these names.
+func (a *Audit) Latest(ctx context.Context, names []string, kinds ...string) (map[string]time.Time, error) {
 	latest := make(map[string]time.Time)
 	err := a.db.Read(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(...any)) {
@@ -60,7 +60,7 @@ func (a *Audit) Latest(ctx context.Context, names []string) (map[string]time.Tim
 			var at time.Time
 			scan(&action, sqldb.Micros{Into: &at})
 			latest[action] = at
-		}, "SELECT action, "+q.Time("max(at)")+" FROM sekali_actions WHERE consumer IN ? GROUP BY action", names)
+		}, "SELECT action, "+q.Time("max(at)")+" FROM sekali_actions WHERE consumer IN ? AND action IN ? GROUP BY action", names, kinds)
 	})
 
 	return latest, err

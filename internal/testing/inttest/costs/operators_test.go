@@ -107,6 +107,31 @@ func TestOperatorsCostsDoNotGrowWithRows(t *testing.T) {
 	}
 }
 
+func TestAStatusDoesNotReadTheEntriesOfBulkActions(t *testing.T) {
+	t.Parallel()
+	const entries = 30_000 // a comparison reads the newest 10,000
+
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			d := newDesk(t, driver, 1, entries)
+			add := func(condition string) counts {
+				d.exec("INSERT INTO sekali_actions (at, who, why, action, consumer, message_key, detail) " +
+					"SELECT now(), 'ada', 'a gap', 'order release', 'handler0', concat(n), '' FROM numbers WHERE " + condition)
+				d.analyseTables("sekali_actions")
+				return d.cost(statusJob)
+			}
+
+			small := add("n <= 10000")
+			large := add("n > 10000")
+			t.Logf("%+v, then %+v", small, large)
+			if large.reads > small.reads+small.reads/5 {
+				t.Error("status reads more of a longer audit log")
+			}
+		})
+	}
+}
+
 func TestOperatorsCostsDoNotGrowWithHandlers(t *testing.T) {
 	const handlers = 50
 	for _, driver := range testkit.Size(nil, drivers) {

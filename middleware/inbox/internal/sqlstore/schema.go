@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"embed"
 	"regexp"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -10,7 +11,8 @@ import (
 // names of tables in the files of a store.
 var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 
-const actionClaimIndex = "sekali_actions_claim"
+// actionIndexes begins the name of each index of the audit log.
+const actionIndexes = ActionTable + "_"
 
 // Migrations are a store's files, in its folder schema, for the names of t.
 func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
@@ -27,7 +29,7 @@ func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
 			switch {
 			case name == DefaultTable:
 				return t.Claims
-			case t.Schema == "", name == actionClaimIndex: // an index is always in the schema of its table
+			case t.Schema == "", strings.HasPrefix(name, actionIndexes): // an index is always in the schema of its table
 				return quote(name)
 			}
 			return quote(t.Schema) + "." + quote(name)
