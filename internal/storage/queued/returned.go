@@ -63,7 +63,8 @@ func (u Queue) CheckRoom(ctx context.Context) (hasAbandoned bool, err error) {
 	rows = append(rows, Row{Message: message.NewMessage("", noise)})
 
 	err = u.db.Write(ctx, func(q *sqldb.Tx) error {
-		hasAbandoned = q.One([]any{new(int64)}, "SELECT id"+u.rows(byDue)+" AND due_at <= ? AND holder <> '' LIMIT 1", Lease)
+		hasAbandoned = q.One([]any{new(int64)}, "SELECT id"+u.rows(byDue)+" AND due_at <= "+indexBound(q, "?")+
+			" AND holder <> '' ORDER BY due_at LIMIT 1", Lease)
 		u.insert(q, rows, behindFront)
 		if q.Err != nil {
 			return q.Err

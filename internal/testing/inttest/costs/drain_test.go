@@ -9,6 +9,56 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 )
 
+func TestLooksAtTheClockDoNotReadABacklog(t *testing.T) {
+	t.Parallel()
+	const few, many = 2000, 20_000
+
+	measure := func(t *testing.T, driver string, rows int) map[string]counts {
+		s := newShop(t, driver, 1)
+		s.open()
+		s.start()
+		analysed(s, rows)
+		s.reopen()
+
+		db, err := queued.Open(t.Context(), s.pool)
+		s.must(err)
+		queue := queued.NewQueue(db, "watermill", "handler0")
+		cost := func(look func() error) counts {
+			return lowest(2, func() counts { return s.measure(func() { s.must(look()) }) })
+		}
+
+		costs := make(map[string]counts)
+		costs["the count of ready rows"] = cost(func() error {
+			_, err := queue.Ready(t.Context())
+			return err
+		})
+		costs["the check for room"] = cost(func() error {
+			_, err := queue.CheckRoom(t.Context())
+			return err
+		})
+
+		// Under the old name, the index still has the entries of the old due times.
+		s.exec("UPDATE sekali_queued SET topic = 'draining', due_at = created_at")
+		queue = queued.NewQueue(db, "watermill", "draining")
+		costs["the search for probes while all rows are due"] = cost(func() error {
+			_, _, err := queue.FindProbes(t.Context(), "", 0, 1)
+			return err
+		})
+
+		return costs
+	}
+
+	for _, driver := range drivers {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			small := measure(t, driver, few)
+			for look, cost := range measure(t, driver, many) {
+				growsAtMost(t, look, flat, small[look], cost)
+			}
+		})
+	}
+}
+
 // MySQL is left out, because its counters do not include deleted rows.
 func TestABacklogDrainsInLinearTimeDuringABackup(t *testing.T) {
 	t.Parallel()
