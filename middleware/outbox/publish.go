@@ -27,8 +27,7 @@ import (
 // A context without a transaction is refused. On a handler's goroutine, that fails the run even if the error is ignored.
 //
 // With pgxinbox, a handler's rows travel with COMMIT, or go before its next statement. If the database refuses one, the
-// run fails then. pginbox does the same with the last call of Publish, but repeats a run whose row is refused. There,
-// and in InTx on lib/pq, a row is part of the statement's text, which the server may log. NoShortcuts prevents that.
+// run fails then.
 //
 // Rows are written at once in InTx, in a repository's transaction, after a savepoint, and above 32 kB.
 //

@@ -35,8 +35,8 @@ func TestTimedCountsOfAMessage(t *testing.T) {
 	type wanted struct{ trips, ordered, withEvent, goroutines, allocations int }
 	for driver, want := range map[string]wanted{
 		"pgxpool":  {trips: 3, ordered: 4, withEvent: 3, goroutines: 0, allocations: 160},
-		"postgres": {trips: 3, ordered: 4, withEvent: 3, goroutines: 1, allocations: 210},
-		"pgx":      {trips: 4, ordered: 5, withEvent: 4, goroutines: 1, allocations: 225},
+		"postgres": {trips: 3, ordered: 4, withEvent: 4, goroutines: 1, allocations: 210},
+		"pgx":      {trips: 4, ordered: 5, withEvent: 5, goroutines: 1, allocations: 225},
 		"mysql":    {trips: 3, ordered: 5, withEvent: 4, goroutines: 1, allocations: 185},
 	} {
 		t.Run(driver, func(t *testing.T) {

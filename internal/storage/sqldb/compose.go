@@ -28,16 +28,22 @@ type UTF8 string
 // long from now.
 func (d *Dialect) Compose(text string, args ...any) (string, []any) {
 	b := Binder{Dialect: d, Args: make([]any, 0, len(args))}
+	composed := b.compose(text, args)
+
+	return composed, b.Args
+}
+
+func (b *Binder) compose(text string, args []any) string {
 	var composed strings.Builder
 	composed.Grow(2 * len(text))
-	part, rest, found := strings.Cut(d.words.Replace(text), "?")
+	part, rest, found := strings.Cut(b.Dialect.words.Replace(text), "?")
 	for i := 0; found; i++ {
 		composed.WriteString(part)
 		composed.WriteString(b.argument(args[i]))
 		part, rest, found = strings.Cut(rest, "?")
 	}
 	composed.WriteString(part)
-	return composed.String(), b.Args
+	return composed.String()
 }
 
 func (b *Binder) argument(v any) string {

@@ -2,16 +2,26 @@ package sqldb
 
 import "testing"
 
-func TestInlineWritesOnlyLiteralsThatEverySessionReadsAlike(t *testing.T) {
-	const text = `INSERT INTO "a$1".t VALUES ('$2', $1, $2::bigint, $3, $4)`
-	const want = `INSERT INTO "a$1".t VALUES ('$2', 'a$2', '-5'::bigint, E'\\x0027'::bytea, 'true')`
-	if got, ok := Inline(text, []any{"a$2", int64(-5), []byte("\x00'"), true}); !ok || got != want {
-		t.Errorf("got %s, %t", got, ok)
-	}
-
-	for _, arg := range []any{"it's", `a\b`, "a;b", "é", "\n", []byte(nil), make([]byte, inlineBytes+1), 1.5, nil} {
-		if got, ok := Inline("SELECT $1", []any{arg}); ok {
-			t.Errorf("%T is inlined: %.50s", arg, got)
+func TestLiteralsKeepTextAsText(t *testing.T) {
+	q := &Tx{Dialect: Postgres, literals: true}
+	for _, c := range []struct {
+		value any
+		want  string
+	}{
+		{"a?$1", `'a?$1'`},
+		{int64(-5), `'-5'`},
+		{true, `'true'`},
+		{nil, `NULL`},
+		{[]byte(nil), `NULL`},
+		{[]byte{}, `E'\\x'::bytea`},
+		{[]int{1, 2}, `('1', '2')`},
+		{"a'", `textin(textout(convert_from(E'\\x6127'::bytea, 'UTF8')))`},
+		{`\`, `textin(textout(convert_from(E'\\x5c'::bytea, 'UTF8')))`},
+		{"é", `textin(textout(convert_from(E'\\xc3a9'::bytea, 'UTF8')))`},
+	} {
+		got, args := q.compose("SELECT ?, ?", []any{c.value, 1})
+		if want := "SELECT " + c.want + ", '1'"; got != want || len(args) > 0 {
+			t.Errorf("%#v gives %s with %v, want %s", c.value, got, args, want)
 		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"reflect"
 	"time"
 )
 
@@ -59,7 +60,7 @@ func (d *Dialect) TryAlone(
 // sendsTexts reports whether the driver of pool is lib/pq, which can query with a text of several statements. A wrapper
 // around it may rely on seeing each transaction.
 func (d *Dialect) sendsTexts(ctx context.Context, pool *sql.DB) bool {
-	if !IsBarePQ(pool.Driver()) {
+	if !isPQ(pool.Driver()) {
 		return false
 	}
 
@@ -69,7 +70,17 @@ func (d *Dialect) sendsTexts(ctx context.Context, pool *sql.DB) bool {
 	}
 	defer conn.Release(nil)
 
-	return IsBarePQ(conn.Driver)
+	return isPQ(conn.Driver)
+}
+
+// isPQ reports whether a driver or its connection is lib/pq's.
+func isPQ(v any) bool {
+	t := reflect.TypeOf(v)
+	if t != nil && t.Kind() == reflect.Pointer {
+		t = t.Elem()
+	}
+
+	return t != nil && t.PkgPath() == "github.com/lib/pq"
 }
 
 // ReadAlone is Read for SELECTs that lock nothing, and need not share a transaction. On lib/pq, each of them takes one
@@ -94,11 +105,10 @@ func (db *DB) readAlone(ctx context.Context, inTransaction reader, fn func(q *Tx
 	// As in the BEGIN of lib/pq, READ WRITE makes a standby refuse the statement, so its connections are closed.
 	settings := loneLevel + "READ WRITE; " + db.settings + "; "
 
-	q := &Tx{Dialect: db.Dialect, ctx: ctx}
+	q := &Tx{Dialect: db.Dialect, ctx: ctx, literals: db.literals}
 	q.lone = func(text string, args []any, row func(*sql.Rows) error) error {
-		inlined, ok := Inline(text, args)
-		if len(args) == 0 || ok && db.literals {
-			if done, err := db.TryAlone(ctx, db.pool, db.timeout, settings+inlined, nil, row); done {
+		if len(args) == 0 {
+			if done, err := db.TryAlone(ctx, db.pool, db.timeout, settings+text, nil, row); done {
 				return err
 			}
 		}

@@ -1,7 +1,6 @@
 package sqldb
 
 import (
-	"encoding/hex"
 	"fmt"
 	"strconv"
 	"strings"
@@ -37,7 +36,7 @@ var Postgres = &Dialect{
 		AND (classid::bigint << 32) + objid::bigint = ` + postgresLock,
 	catalog: func(schema, main, others string, search bool) (string, []any) {
 		// With arguments, lib/pq would need a second round trip.
-		values := strings.NewReplacer("$1", PostgresLiteral(schema), "$2", PostgresLiteral(main),
+		values := strings.NewReplacer("$1", PostgresText(schema), "$2", PostgresText(main),
 			"$3", strconv.FormatBool(search && schema == ""))
 		return values.Replace(`WITH t AS (
 				SELECT oid, CASE WHEN relname = $2::text::name THEN '' ELSE relname::text END AS name FROM pg_class
@@ -49,12 +48,6 @@ var Postgres = &Dialect{
 			UNION ALL SELECT name, 'denied', '' FROM t WHERE NOT has_table_privilege(oid, 'SELECT')`), nil
 	},
 	afterRecordTable: ";\nGRANT SELECT ON " + recordTable + " TO PUBLIC",
-}
-
-// PostgresLiteral returns the name of a table or schema as an expression of type text. It means the same with every
-// setting of standard_conforming_strings and every client_encoding.
-func PostgresLiteral(name string) string {
-	return PostgresUTF8("decode('" + hex.EncodeToString([]byte(name)) + "', 'hex')")
 }
 
 // The bits 1, 2 and 4 of tgtype mean FOR EACH ROW, BEFORE and INSERT.

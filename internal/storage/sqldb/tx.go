@@ -33,6 +33,7 @@ type Tx struct {
 	ctx      context.Context //nolint:containedctx // of the transaction
 	sql      openTx
 	executor Executor // in place of sql, see Dialect.On
+	literals bool     // see DB.WithLiterals
 
 	// lone replaces query where each statement has a transaction of its own, see DB.ReadAlone.
 	lone func(text string, args []any, row func(*sql.Rows) error) error
@@ -99,10 +100,7 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 	if err := db.start(t, writes); err != nil {
 		return true, err
 	}
-	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx}
-	if db.literals && db.sendsTexts {
-		q.sql = inliningTx{t.Tx}
-	}
+	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx, literals: db.literals}
 	err = fn(q)
 	switch {
 	case errors.Is(q.Err, ErrRepeated):
@@ -129,7 +127,7 @@ func (q *Tx) Exec(text string, args ...any) (res sql.Result) {
 		return nil
 	}
 
-	text, args = q.Compose(text, args...)
+	text, args = q.compose(text, args)
 	if q.executor != nil {
 		res, q.Err = q.executor.Exec(q.ctx, text, args...)
 	} else {
@@ -155,7 +153,7 @@ func (q *Tx) Each(row func(scan func(into ...any)), text string, args ...any) {
 		return
 	}
 
-	text, args = q.Compose(text, args...)
+	text, args = q.compose(text, args)
 	q.Err = q.query(text, args, func(rows *sql.Rows) error {
 		row(func(into ...any) { q.Err = rows.Scan(into...) })
 		return q.Err

@@ -61,7 +61,7 @@ func (d *Dialect) readColumns(ctx context.Context, tx *sql.Tx, schema string, ta
 		query := "SELECT " + strconv.Itoa(i) + ", "
 		switch d {
 		case Postgres:
-			query += postgresColumns + "to_regclass(" + PostgresLiteral(qualified(`"`, schema, d.quote(t.Name))) + ")"
+			query += postgresColumns + "to_regclass(" + PostgresText(qualified(`"`, schema, d.quote(t.Name))) + ")"
 		case MySQL:
 			in := sql.NullString{String: schema, Valid: schema != ""}
 			args = append(args, in, t.Name, in, t.Name)

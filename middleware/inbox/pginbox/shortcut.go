@@ -19,14 +19,14 @@ import (
 // shortcuts is for lib/pq and pgx without a wrapper. pgx keeps prepared statements by itself.
 func (c claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *sqlstore.Shortcuts {
 	if !c.pq {
-		return &sqlstore.Shortcuts{Claim: c.claimAfterBegin, Commit: commit, Rollback: rollback, QueuesWrite: true}
+		return &sqlstore.Shortcuts{Claim: c.claimAfterBegin, Commit: commit, Rollback: rollback}
 	}
 
 	b := postgres.Parameters()
 	b.String = func(b *sqldb.Binder, s string) string { return b.Value(s) + "::text" }
 	c.prepared = c.statement(b, t, driver.Claim{})
 	shortcuts := &sqlstore.Shortcuts{
-		Claim: c.claimWithBegin, Commit: commitByTag, Rollback: rollback, QueuesWrite: true,
+		Claim: c.claimWithBegin, Commit: commitByTag, Rollback: rollback,
 		Guard: guard, Stale: stale, Crowded: sqldb.IsPoolerError,
 	}
 	if sqldb.Postgres.Direct(ctx, db, "SELECT pg_backend_pid()") {

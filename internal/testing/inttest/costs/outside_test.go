@@ -68,7 +68,7 @@ func TestRoundTripsOutsideAHandler(t *testing.T) {
 			}{
 				// InTx cannot repeat its function, so it takes no shortcut, and sends its timeouts by themselves.
 				{"InTx", inTx(insert), []string{order}, trips{5, 4}, trips{8, 4}},
-				{"InTx with an event", inTx(publish), []string{order, event}, trips{6, 6}, trips{10, 6}},
+				{"InTx with an event", inTx(publish), []string{order, event}, trips{7, 6}, trips{10, 6}},
 				{"Once", once, []string{claim, order}, trips{3, 6}, trips{3, 6}},
 				{"a request", func() { post(rand.Text()) }, []string{claim, order, response}, trips{4, 8}, trips{4, 8}},
 				// The response is read after the commit that confirms the claim, in a second transaction.

@@ -71,7 +71,7 @@ func Check(ctx context.Context, db *sql.DB, t *sqlstore.Table, o CheckOptions) (
 	if t.Schema == "" { // a search_path that somebody left on a pooled connection cannot lead to another table
 		var schema string
 		if err := tx.QueryRowContext(ctx, `SELECT nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
-			WHERE c.oid = to_regclass(`+sqldb.PostgresLiteral(t.Claims)+`)`).Scan(&schema); err != nil {
+			WHERE c.oid = to_regclass(`+sqldb.PostgresText(t.Claims)+`)`).Scan(&schema); err != nil {
 			return Server{}, err
 		}
 		*t = t.In(schema, sqlstore.QuoteDouble)

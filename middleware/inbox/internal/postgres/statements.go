@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
@@ -28,27 +27,22 @@ func Parameters() *sqldb.Binder { return &sqldb.Binder{Dialect: sqldb.Postgres} 
 // Literals writes values into the text. They mean the same with every client_encoding and every setting of
 // standard_conforming_strings.
 func Literals() *sqldb.Binder {
-	bytes := func(p []byte) string { return `E'\\x` + hex.EncodeToString(p) + "'::bytea" }
 	return &sqldb.Binder{
 		Literal: func(v any) string {
 			if p, ok := v.([]byte); ok && p != nil {
-				return bytes(p)
+				return sqldb.PostgresBytes(p)
 			} else if ok {
 				return "NULL"
 			}
 			return fmt.Sprint(v)
 		},
 		String: func(_ *sqldb.Binder, s string) string {
-			if needsEscape(s) {
-				return sqldb.PostgresUTF8(bytes([]byte(s)))
+			if sqldb.NeedsEscape(s) {
+				return sqldb.PostgresText(s)
 			}
 			return "'" + s + "'::text" // the server plans it faster
 		},
 	}
-}
-
-func needsEscape(s string) bool {
-	return strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' || r == '\'' || r == '\\' })
 }
 
 // Execute returns the EXECUTE of a prepared Claim. Its arguments are Values as literals, without the casts.
@@ -68,7 +62,7 @@ func Execute(name string, t sqlstore.Table, c driver.Claim) string {
 }
 
 func appendText(text []byte, s string) []byte {
-	if needsEscape(s) {
+	if sqldb.NeedsEscape(s) {
 		return append(text, Literals().Text(s)...)
 	}
 	text = append(text, '\'')

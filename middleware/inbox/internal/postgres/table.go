@@ -11,7 +11,7 @@ import (
 
 // live describes the table of claims.
 func live(t sqlstore.Table, o CheckOptions) sqlstore.Live {
-	name := sqldb.PostgresLiteral(t.Claims) // with an argument, lib/pq would need a second round trip
+	name := sqldb.PostgresText(t.Claims) // with an argument, lib/pq would need a second round trip
 
 	return sqlstore.Live{
 		Package: o.Package,

@@ -42,9 +42,6 @@ type handle struct {
 	cancels      []func()    // of results, and of relay
 	relay        *sql.Tx     // see PrepareContext
 	results      results
-
-	queued  *queuedWrite // it goes before the next statement, or with COMMIT
-	hasStmt bool         // the handler may have a *sql.Stmt, whose executions do not pass enter
 }
 
 // close makes the handle unusable, and closes results. An open one would block the
@@ -70,19 +67,8 @@ func (h *handle) close() {
 	}
 }
 
-// enter admits one call, and sends the write that must go before it. If err is nil, the caller must call h.calls.RUnlock.
+// enter admits one call. If err is nil, the caller must call h.calls.RUnlock.
 func (h *handle) enter(query string) (v join.Verdict, err error) {
-	if v, err = h.permit(query); err != nil {
-		return v, err
-	}
-	if err = h.sendQueued(); err != nil {
-		h.calls.RUnlock()
-	}
-	return v, err
-}
-
-// permit is the part of enter that sends nothing.
-func (h *handle) permit(query string) (v join.Verdict, err error) {
 	h.calls.RLock()
 	h.mu.Lock()
 	defer h.mu.Unlock()

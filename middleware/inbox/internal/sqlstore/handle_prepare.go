@@ -26,10 +26,6 @@ func (h *handle) PrepareContext(ctx context.Context, query string) (*sql.Stmt, e
 
 // prepare returns a statement of the transaction itself.
 func (h *handle) prepare(ctx context.Context, query string) (*sql.Stmt, error) {
-	h.mu.Lock()
-	h.hasStmt = true
-	h.mu.Unlock()
-
 	v, err := h.enter(query)
 	if err != nil {
 		return nil, err

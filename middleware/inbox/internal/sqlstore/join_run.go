@@ -112,12 +112,6 @@ func (j *joined) Exec(ctx context.Context, query string, args ...any) (sql.Resul
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.join.Note(query)
-
-	if j.handle.session.inlines() {
-		if inlined, ok := sqldb.Inline(query, args); ok {
-			return j.handle.exec(ctx, nil, inlined, nil)
-		}
-	}
 	return j.handle.exec(ctx, nil, query, args)
 }
 

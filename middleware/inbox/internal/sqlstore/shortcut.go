@@ -43,7 +43,6 @@ type Shortcut struct {
 
 	// The rest belongs to one transaction.
 	session *session
-	began   time.Time
 	unbind  func() bool // detaches life from the session's context
 	plain   bool        // see Plain; only then may statements use kept
 	reused  []*keptStmt
@@ -82,7 +81,6 @@ func (s *session) openShortcut(sc *Shortcut, level sql.IsolationLevel) (err erro
 
 	s.shortcut = sc
 	sc.session = s
-	sc.began = time.Now()
 	sc.unbind = context.AfterFunc(s.ctx, sc.kill)
 	s.tx, err = sc.conn.BeginTx(s.ctx, nil)
 	return err
@@ -178,13 +176,7 @@ func (c *shortcutConn) Commit() error {
 		ctx = Unwatched(ctx, ctx)
 	}
 	guards := sc.guards()
-	before := guards
-	write := s.handle.takeQueued()
-	if write != nil {
-		before += write.inlined + "; "
-	}
-
-	err := sc.shortcuts.Commit(ctx, sc, c.raw, before, s.proved)
+	err := sc.shortcuts.Commit(ctx, sc, c.raw, guards, s.proved)
 	switch {
 	case err == nil:
 		return nil
@@ -193,8 +185,6 @@ func (c *shortcutConn) Commit() error {
 		return fmt.Errorf("%w", err) // the bare error of a context would say that COMMIT was not sent
 	case guards != "" && (sc.shortcuts.Stale(err) || sqldb.IsDenied(err)): // after the rollback, a guard has other settings
 		_ = sc.outdate(err)
-	case write != nil:
-		s.repeatIfRefused(err)
 	}
 	sc.handsOn = false
 	sc.rollback()

@@ -28,8 +28,6 @@ type Shortcuts struct {
 	Commit func(ctx context.Context, sc *Shortcut, conn DriverConn, guards string, proved bool) error
 	// Rollback returns a text that rolls back, and then runs guards.
 	Rollback func(guards string) string
-	// QueuesWrite: the guards of Commit may end with a result of sqldb.Inline, see queuedWrite.
-	QueuesWrite bool
 
 	// Chained is a claim that a connection prepares before it is handed on. Defaults to "": it needs none.
 	Chained string
