@@ -80,6 +80,7 @@ func (s Source) pool(ctx context.Context) (*sql.DB, error) {
 		}
 		s.findPrimary(&c.Config, timeout)
 		c.Tracer = refusals{}
+		delete(c.RuntimeParams, "binary_parameters") // lib/pq needs it behind a pooler, but pgx would pass it to the server
 		if c.RuntimeParams["application_name"] == "" {
 			c.RuntimeParams["application_name"] = "sekali"
 		}

@@ -9,7 +9,7 @@ import (
 
 func TestOneCommandAfterAnotherWorksBehindPgBouncer(t *testing.T) {
 	testkit.FullOnly(t)
-	s, err := Parse("--db", testkit.BehindPgBouncer(t, testkit.NewPostgresDatabase(t)))
+	s, err := Parse("--db", testkit.BehindPgBouncer(t, testkit.NewPostgresDatabase(t), "binary_parameters=yes"))
 	if err != nil {
 		t.Fatal(err)
 	}
