@@ -30,6 +30,8 @@ type InboxStore interface {
 	// CopyClaims gives to the claims of from that it lacks, with their times and fingerprints, unless one of the two
 	// rows has changed. It adds the action to the audit log in the same transaction.
 	CopyClaims(ctx context.Context, from, to driver.Consumer, action driver.Action) (copied int64, err error)
+	// OldestQueued returns when the oldest row of some queues was stored in sekali_queued, or zero if there is none.
+	OldestQueued(ctx context.Context, queues []string) (time.Time, error)
 	// ResponseBody returns the body that was stored with a claim, or nil. key is in stored form.
 	ResponseBody(ctx context.Context, consumer, key string) ([]byte, error)
 	// PurgeResponses deletes some of a consumer's responses from before cutoff. more reports that others may be left.
