@@ -158,7 +158,7 @@ func (d *Dialect) areKnownWritable(ctx context.Context, pool *sql.DB, specs []Ta
 }
 
 func (d *Dialect) readLiveTables(ctx context.Context, pool *sql.DB, specs []TableSpec) (_ map[string]liveTable, err error) {
-	tx, err := d.Begin(ctx, pool, sql.TxOptions{ReadOnly: true}, DefaultTimeout)
+	tx, err := d.beginPrivilegeCheck(ctx, pool)
 	if err != nil {
 		return nil, err
 	}

@@ -79,7 +79,7 @@ func WrittenParts(ctx context.Context, pool *sql.DB, table string) (parts []stri
 	return parts, err
 }
 
-// eachPart calls fn with the tables of each of the parts that the program links, in one read-only transaction.
+// eachPart calls fn with the tables of each of the parts that the program links, in one transaction.
 func eachPart(
 	ctx context.Context, pool *sql.DB, table string, parts []string,
 	fn func(ctx context.Context, tx *sql.Tx, s Migrations, tables []liveTable) error,
@@ -88,7 +88,7 @@ func eachPart(
 	if err != nil {
 		return err
 	}
-	tx, err := d.Begin(ctx, pool, sql.TxOptions{ReadOnly: true}, DefaultTimeout)
+	tx, err := d.beginPrivilegeCheck(ctx, pool)
 	if err != nil {
 		return err
 	}

@@ -85,6 +85,12 @@ func (d *Dialect) grantNames(ctx context.Context, tx *sql.Tx, schema, name strin
 	return qualified("`", schema, d.quote(name)), user, nil
 }
 
+// beginPrivilegeCheck begins a transaction that changes nothing. On MySQL it must not be read-only: the server would refuse
+// to explain a DELETE, and with rejectReadOnly the driver then closes the connection.
+func (d *Dialect) beginPrivilegeCheck(ctx context.Context, pool *sql.DB) (*TimedTx, error) {
+	return d.Begin(ctx, pool, sql.TxOptions{ReadOnly: d != MySQL}, DefaultTimeout)
+}
+
 // addDeletePrivileges completes the privileges of MySQL's columns. Its catalog shows DELETE only grant by grant, and not
 // at all if it comes from a role. So the server is asked to explain a DELETE from all tables, and only if it refuses
 // that, from each.
