@@ -94,9 +94,11 @@ func (l *local) boundTo(queue string) []string {
 	return []string{queue}
 }
 
-// withFirstRoute returns a replayed message with its route. Unless the replay has named an exchange, the message has its
-// topic in place of a routing key.
-func (l *local) withFirstRoute(queue string, msg *message.Message) *message.Message {
+var _ port.ReplayRouter = (*local)(nil)
+
+// WithFirstRoute implements port.ReplayRouter. Unless the replay has named an exchange, the message has its topic in place
+// of a routing key.
+func (l *local) WithFirstRoute(queue string, msg *message.Message) *message.Message {
 	key := msg.Metadata[wire.HeaderRoutingKey]
 	exchange, routed := msg.Metadata[wire.HeaderExchange]
 	if !routed {
@@ -182,7 +184,7 @@ func (l *local) PublishEach(ctx context.Context, topic string, msgs ...*message.
 	for i, msg := range msgs {
 		o := offer{msg: msg.Copy(), route: topic}
 		if msg.Metadata[wire.HeaderReplay] != "" { // it gets the route of its first delivery
-			o.msg = l.withFirstRoute(topic, o.msg)
+			o.msg = l.WithFirstRoute(topic, o.msg)
 		}
 		errs[i] = l.publish(ctx, topic, o)
 	}

@@ -54,6 +54,12 @@ type TableUser interface {
 	UseTable() (delays []time.Duration)
 }
 
+// ReplayRouter is the optional interface of a transport without a WireFormer whose deliveries have a route in their metadata.
+type ReplayRouter interface {
+	// WithFirstRoute returns a replayed message with the route of its first delivery. It may change msg.
+	WithFirstRoute(queue string, msg *message.Message) *message.Message
+}
+
 // WireFormer is the optional interface of a transport with traits.Set.WireForm and DatabaseQueues.
 type WireFormer interface {
 	// InWireForm returns a message without an AMQP delivery, such as a replayed event, as the queue would deliver it.

@@ -13,6 +13,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -23,7 +24,7 @@ func (b *Broker) copyFor(queue string, msg *message.Message) (queued.Row, error)
 			msg = msg.CopyWithContext()
 			noteLaneOfLetter(msg)
 		}
-		return queued.Row{Message: msg}, nil
+		return queued.Row{Message: b.withFirstRoute(queue, msg)}, nil
 	}
 
 	if _, typed := inbound.AMQPOf(msg.Context()); !typed {
@@ -35,6 +36,22 @@ func (b *Broker) copyFor(queue string, msg *message.Message) (queued.Row, error)
 	received, _ := inbound.AMQPOf(msg.Context())
 
 	return typedRow(queue, msg.CopyWithContext(), received), nil
+}
+
+// withFirstRoute completes a replayed message, which goes to the table without passing the transport.
+func (b *Broker) withFirstRoute(queue string, msg *message.Message) *message.Message {
+	if msg.Metadata[wire.HeaderReplay] == "" || msg.Metadata[wire.MetadataRoutingKey] != "" {
+		return msg
+	}
+	router, ok := broker.As[port.ReplayRouter](b.Broker)
+	if !ok {
+		return msg
+	}
+
+	routed := router.WithFirstRoute(queue, msg.Copy())
+	routed.SetContext(msg.Context())
+
+	return routed
 }
 
 // typedRow changes the metadata of msg, and returns its row.
