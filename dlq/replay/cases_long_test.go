@@ -155,7 +155,7 @@ func TestKeysAreReadFromBodiesAsTheConsumerDoes(t *testing.T) {
 	r.stock.await("SELECT count(*) FROM processed_messages WHERE message_key IN ('1', '2')", 2)
 	r.lacks(0)
 
-	testkit.Exec(t, r.stock.db, "DELETE FROM processed_messages WHERE message_key NOT IN ('1', '2.0')")
+	testkit.Exec(t, r.stock.db, "UPDATE processed_messages SET message_key = '2.0' WHERE message_key = '2'")
 	r.lacks(0)
 	r.lose("1", "2.0")
 	r.lacks(2)
