@@ -60,7 +60,8 @@ func (d *Dialect) TryAlone(
 // sendsTexts reports whether the driver of pool is lib/pq, which can query with a text of several statements. A wrapper
 // around it may rely on seeing each transaction.
 func (d *Dialect) sendsTexts(ctx context.Context, pool *sql.DB) bool {
-	if !isPQ(pool.Driver()) {
+	const pq = "github.com/lib/pq"
+	if !IsOfPackage(pool.Driver(), pq) {
 		return false
 	}
 
@@ -70,17 +71,17 @@ func (d *Dialect) sendsTexts(ctx context.Context, pool *sql.DB) bool {
 	}
 	defer conn.Release(nil)
 
-	return isPQ(conn.Driver)
+	return IsOfPackage(conn.Driver, pq)
 }
 
-// isPQ reports whether a driver or its connection is lib/pq's.
-func isPQ(v any) bool {
+// IsOfPackage reports whether a driver or a connection has a type of the package with this import path.
+func IsOfPackage(v any, path string) bool {
 	t := reflect.TypeOf(v)
 	if t != nil && t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
 
-	return t != nil && t.PkgPath() == "github.com/lib/pq"
+	return t != nil && t.PkgPath() == path
 }
 
 // ReadAlone is Read for SELECTs that lock nothing, and need not share a transaction. On lib/pq, each of them takes one

@@ -4,13 +4,13 @@ import (
 	"context"
 	"database/sql"
 	driversql "database/sql/driver"
-	"reflect"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -78,8 +78,7 @@ type DriverConn interface {
 // BeginTx and Commit, so it gets no shortcuts.
 func IsBare(conn any, pkg string) bool {
 	_, ok := conn.(DriverConn)
-	t := reflect.TypeOf(conn)
-	return ok && t.Kind() == reflect.Pointer && t.Elem().PkgPath() == pkg
+	return ok && sqldb.IsOfPackage(conn, pkg)
 }
 
 // admits reports whether a run takes a shortcut. Its *sql.Tx would not accept statements of the user's pool, so the
