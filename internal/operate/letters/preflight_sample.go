@@ -17,7 +17,7 @@ import (
 const planSample = 500
 
 // CheckUnasked is Check for a redrive of the Choice that begins without a question. Plan.Looked counts all letters, but
-// the other numbers of the Plan may be those of a sample. It judges all letters if an override needs their verdicts, if
+// the Plan's other numbers may count only a sample. It judges all letters if an override needs their verdicts, if
 // the sample sends nothing to one of their queues, or if a fault or warning could quote the sample's numbers.
 func (c Choice) CheckUnasked(ctx context.Context, s *system.System, config dlq.RedriveConfig) (Preflight, error) {
 	overrides := config.AsNew || config.AcceptUnknown || config.TrustKey

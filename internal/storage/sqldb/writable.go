@@ -35,9 +35,8 @@ type WriteReport struct {
 // Err returns all faults. An Open that may write refuses them, so that no statement meets them later.
 func (r WriteReport) Err() error { return errors.Join(r.Broken, r.Denied) }
 
-// CheckWritable examines tables in a schema; "" is that of the session. It changes nothing, but on MySQL, tx must
-// not be read-only, see beginPrivilegeCheck.
-// If all is well, it sends one statement, and on MySQL two.
+// CheckWritable examines tables in a schema; "" means the session's schema. It changes nothing, but on MySQL, tx must
+// not be read-only, see beginPrivilegeCheck. If all is well, it sends one statement, and on MySQL two.
 func (d *Dialect) CheckWritable(ctx context.Context, tx *sql.Tx, schema string, tables ...TableSpec) (WriteReport, error) {
 	found, err := d.liveTables(ctx, tx, schema, tables)
 	if err != nil {
