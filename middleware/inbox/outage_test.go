@@ -6,10 +6,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // openFaulty returns an inbox with the consumer "stock", whose database fails where the test says.
@@ -38,6 +40,23 @@ func TestAPurgeKeepsClaimsWhileHeldMessagesCannotBeRead(t *testing.T) {
 
 	if out, err := box.Do(t.Context(), claim, noEffect); out != inbox.Duplicate {
 		t.Errorf("the held copy is %s (%v), want a duplicate", out, err)
+	}
+}
+
+func TestAPurgeThatMayNotReadHeldMessagesRefusesOnlyAnOrderedConsumer(t *testing.T) {
+	for rule, wantDeleted := range map[string]int64{"": 1, "json:/order": 0} {
+		pool, box := openFaulty(t)
+		testkit.Must(t, private.Of(box).RegisterOrder(t.Context(), "stock", rule))
+		_, err := box.Do(t.Context(), inbox.Claim{Consumer: "stock", Key: "k"}, noEffect)
+		testkit.Must(t, err)
+		testkit.Exec(t, pool.DB, "UPDATE processed_messages SET processed_at = 1",
+			"CREATE TABLE sekali_order_held AS SELECT 'stock' AS consumer, 'g' AS group_key, 'k' AS message_key")
+
+		pool.Fail("FROM sekali_order_held", driver.ConfigErrorf("read", "permission denied"))
+		purged, err := box.Purge(t.Context(), "stock", inbox.PurgeOptions{Keep: time.Hour})
+		if purged.Deleted != wantDeleted || (err != nil) != (wantDeleted == 0) {
+			t.Errorf("with the rule %q, it deleted %d claims and returned %v, want %d", rule, purged.Deleted, err, wantDeleted)
+		}
 	}
 }
 
