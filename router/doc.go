@@ -61,8 +61,8 @@
 // Which messages are marked depends on whether the broker flags redeliveries:
 //
 //   - Sekali's transports for RabbitMQ and ActiveMQ Classic, and sekaliamqp, have that flag. They mark first deliveries only
-//     for a minute after they have found the mark of another process, or a redelivery has had to wait
-//     without running. On sekaliamqp, that lasts up to 15 minutes if the marked
+//     for a minute after they have found the mark of another process, or a redelivery has had to wait without running.
+//     At the start, any mark of the last 15 minutes counts. On sekaliamqp, the marking lasts up to 15 minutes if the marked
 //     message ran alone.
 //   - On other brokers and in Watermill applications, the instances watch each other in the database every 3 s. They mark
 //     every message that has no such flag for 15 minutes after a crash, and for up to 35 s after they start beside a running

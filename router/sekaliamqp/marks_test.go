@@ -19,11 +19,12 @@ import (
 func TestWhichMessagesAreMarkedAfterAKill(t *testing.T) {
 	for name, tt := range map[string]struct {
 		stock, redelivered, renewed bool
-		lane                        bool
+		lane, crashed               bool
 		marks                       int
 	}{
 		"a first delivery":               {marks: 0},
 		"a first delivery in a lane":     {lane: true, marks: 0},
+		"a first delivery after a crash": {crashed: true, marks: 1},
 		"a redelivery":                   {redelivered: true, marks: 1},
 		"a redelivery in a lane":         {redelivered: true, lane: true, marks: 1},
 		"a copy that has lost its flag":  {renewed: true, marks: 1},
@@ -54,6 +55,9 @@ func TestWhichMessagesAreMarkedAfterAKill(t *testing.T) {
 			instances := crashes.Subject(nil, "shop")
 			_, err := s.db.ExecContext(s.Context(), "INSERT INTO sekali_crashes VALUES ($1, 'killed', false, now() - interval '10s')", instances)
 			s.must(err)
+			if tt.crashed {
+				testkit.Exec(s, s.db, "INSERT INTO sekali_crashes VALUES ('a stored retry', 'killed', false, now())")
+			}
 
 			var subscriber message.Subscriber
 			if tt.stock {
@@ -64,7 +68,7 @@ func TestWhichMessagesAreMarkedAfterAKill(t *testing.T) {
 			}
 			marks := make(chan int, 1)
 			s.router(app).AddConsumerHandler("record", "orders", subscriber, func(*message.Message) error {
-				marks <- testkit.Count(s, s.db, "SELECT count(*) FROM sekali_crashes WHERE subject <> '"+instances+"'")
+				marks <- testkit.Count(s, s.db, "SELECT count(*) FROM sekali_crashes WHERE owner <> 'killed' AND subject <> '"+instances+"'")
 				return nil
 			})
 

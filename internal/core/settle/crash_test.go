@@ -72,6 +72,11 @@ func (s *markTable) ChangeMarks(_ context.Context, c crashes.Change) error {
 	return nil
 }
 
+func (s *markTable) HasMarks(context.Context, time.Duration, string) (bool, error) {
+	marks, _ := s.state()
+	return len(marks) > 0, nil
+}
+
 func (s *markTable) state() (marks []crashes.Mark, transactions int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -17,6 +17,10 @@ func (s fixedMarks) ChangeMarks(_ context.Context, c Change) error {
 	return nil
 }
 
+func (s fixedMarks) HasMarks(context.Context, time.Duration, string) (bool, error) {
+	return len(s) > 0, nil
+}
+
 func TestHowLongFirstDeliveriesAreSuspectsAfterAMarkWasFound(t *testing.T) {
 	for name, tt := range map[string]struct {
 		alone, watches bool

@@ -31,6 +31,22 @@ func (l *Ledger) ExpectCopies() {
 	l.metMark.Store(new(time.Now()))
 }
 
+// LookBack precedes the first delivery, and expects copies if another process may have died during a run. No flagged
+// redelivery reports a death during a stored retry, and the retry itself comes again only after its lease. A copy can
+// be quicker. The marks of living processes count, too, because they look the same.
+func (l *Ledger) LookBack(ctx context.Context, service string) {
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+
+	found, err := l.store.HasMarks(ctx, waryAfterDeath, Subject(nil, service))
+	if err != nil {
+		l.log.Debug("the marks that count crashes were not read", "err", err)
+	}
+	if found {
+		l.ExpectCopies()
+	}
+}
+
 func isWithin(event *time.Time, span time.Duration) bool {
 	return event != nil && time.Since(*event) < span
 }

@@ -94,8 +94,12 @@ func (e *Engine) run(work *jobs.Runner) error {
 // consume handles messages until the consumers are stopped, or have all ended.
 func (e *Engine) consume(work *jobs.Runner) error {
 	ctx := work.Context()
-	if e.ledger != nil && !port.CapabilitiesOf(e.broker).Redeliveries {
-		e.ledger.Watch(ctx, private.Of(e.inbox).Service())
+	if e.ledger != nil {
+		service := private.Of(e.inbox).Service()
+		e.ledger.LookBack(ctx, service)
+		if !port.CapabilitiesOf(e.broker).Redeliveries {
+			e.ledger.Watch(ctx, service)
+		}
 	}
 	e.receiving.Store(true)
 	e.history.Watch(e, func() []history.Stall { return e.stallsUnlessStopping(ctx) })

@@ -64,3 +64,37 @@ func TestOnlyDeathsLeaveMarks(t *testing.T) {
 		}
 	})
 }
+
+func TestAStartExpectsCopiesOnlyAfterARecentMarkOnAMessage(t *testing.T) {
+	testinbox.Each(t, func(t *testing.T, database string) {
+		db, box := testinbox.New(t, database)
+		store := inboxlink.Of(box).Crashes
+		expectsCopies := func() bool {
+			started := crashes.Open(store, slog.Default())
+			defer started.Close(t.Context())
+			started.LookBack(t.Context(), "shop")
+			return started.WaryOfCopies()
+		}
+		earlier := crashes.Open(store, slog.Default())
+		defer earlier.Close(t.Context())
+
+		earlier.Watch(t.Context(), "shop")
+		if expectsCopies() {
+			t.Error("the mark of an instance makes first deliveries suspects")
+		}
+
+		earlier.MarkFirst(t.Context(), "poison")
+		if !expectsCopies() {
+			t.Error("a copy of a marked message would run without a mark")
+		}
+
+		longAgo := "'2001-01-01'"
+		if database == "sqlite" {
+			longAgo = "1"
+		}
+		testkit.Exec(t, db, "UPDATE sekali_crashes SET seen = "+longAgo)
+		if expectsCopies() {
+			t.Error("an old mark makes first deliveries suspects")
+		}
+	})
+}
