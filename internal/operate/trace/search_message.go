@@ -49,10 +49,7 @@ func (t term) examine(m letter.Searchable) (f finding) {
 	if t.In(m.Error) {
 		f.look(t, "error", wire.MaskReason(m.Error))
 	}
-	for _, name := range slices.Sorted(maps.Keys(m.Headers)) {
-		if !slices.ContainsFunc(headerTexts(m.Headers[name]), t.In) {
-			continue
-		}
+	for _, name := range t.headersWith(m.Headers) {
 		masked := secret.Headers(map[string]any{name: m.Headers[name]})
 		for _, text := range headerTexts(masked[name]) {
 			f.look(t, "header "+name, text)
@@ -65,6 +62,18 @@ func (t term) examine(m letter.Searchable) (f finding) {
 	}
 
 	return f
+}
+
+// headersWith returns the sorted names of the headers whose values contain the term.
+func (t term) headersWith(headers map[string]any) (names []string) {
+	for name, value := range headers {
+		if slices.ContainsFunc(headerTexts(value), t.In) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+
+	return names
 }
 
 // examineBody also finds ada@example.com in JSON's ada\u0040example.com, and in a form's ada%40example.com.

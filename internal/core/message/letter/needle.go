@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"errors"
 	"strings"
+	"unicode"
 	"unicode/utf16"
 	"unicode/utf8"
 
@@ -12,13 +13,31 @@ import (
 )
 
 // Needle is a text that an operator searches for, in any case.
-type Needle struct{ lower string }
+type Needle struct {
+	lower string
+	// caseless is the longest part that has only one spelling, such as "-17" in "order-17". It rules out most texts, which
+	// then need no conversion to lower case.
+	caseless string
+}
 
 // NewNeedle returns the Needle for a text. The empty text is found everywhere.
-func NewNeedle(text string) Needle { return Needle{strings.ToLower(text)} }
+func NewNeedle(text string) Needle {
+	n := Needle{lower: strings.ToLower(text)}
+
+	mayHaveCase := func(r rune) bool { return r >= utf8.RuneSelf || unicode.IsLetter(r) }
+	for part := range strings.FieldsFuncSeq(text, mayHaveCase) {
+		if len(part) > len(n.caseless) {
+			n.caseless = part
+		}
+	}
+
+	return n
+}
 
 // In reports whether a text contains the needle.
-func (n Needle) In(text string) bool { return strings.Contains(strings.ToLower(text), n.lower) }
+func (n Needle) In(text string) bool {
+	return strings.Contains(text, n.caseless) && strings.Contains(strings.ToLower(text), n.lower)
+}
 
 // InBody searches the first limit bytes of a body, which may be compressed, in UTF-16, or JSON with escapes.
 func (n Needle) InBody(body []byte, limit int) (found, truncated bool) {
