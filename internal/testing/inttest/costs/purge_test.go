@@ -124,6 +124,35 @@ func TestAPurgeAsksForHeldMessagesOnceInEachStep(t *testing.T) {
 	}
 }
 
+// After a large discard, PostgreSQL's statistics still say that no letter is finished.
+func TestDeletingOldLettersReadsEachOnlyAFewTimes(t *testing.T) {
+	t.Parallel()
+	const letters, readsForALetter = 20_000, 5
+
+	s := newPurgedShop(t, postgres, 1)
+	s.reopen()
+	s.addNumbers(letters)
+	s.addLetters()
+	s.analysePurged()
+	s.exec("UPDATE sekali_dead_letters SET state = 'discarded' WHERE consumer_name = 'handler0'")
+	rowsRead := func() int {
+		s.reads()
+		return s.count("SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables WHERE relname = 'sekali_dead_letters'")
+	}
+
+	before := rowsRead()
+	noClaims := func(inbox.Consumer) bool { return false }
+	_, err := s.app.Letters().Retain(t.Context(), dlq.RetainConfig{Letters: time.Hour, Only: noClaims})
+	s.must(err)
+	read := rowsRead() - before
+
+	left := s.count("SELECT count(*) FROM sekali_dead_letters WHERE state = 'discarded'")
+	t.Logf("%d rows were read", read)
+	if left > 0 || read > readsForALetter*letters {
+		t.Errorf("%d letters are left: want none, after at most %d rows", left, readsForALetter*letters)
+	}
+}
+
 func (c counts) times(factor int) counts { return counts{factor * c.trips, factor * c.reads} }
 
 func growsAtMost(t *testing.T, work string, factor int, small, large counts) {
