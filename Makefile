@@ -52,6 +52,10 @@ RACE := -race -gcflags="all=-dwarf=false -d=checkptr=0 -l" -gcflags="std=-dwarf=
 	-gcflags="$(SEKALI)/...=-dwarf=false -d=checkptr=1 -l" \
 	$(foreach package,$(UNINSTRUMENTED),-gcflags="$(package)=-dwarf=false -race=false")
 
+# Without instrumentation, the compiler would call allocators that the race detector does not see. It would then take a new
+# object for the old one at the same address, and report races between them.
+test-race-quick test-race test-delivery: export GOEXPERIMENT := nosizespecializedmalloc
+
 # The packages that take longest start first, so that none of them runs alone at the end.
 LONGEST := cmd/sekali router/service dlq/replay middleware/sekalitest dlq router/service/servicetest middleware/outbox \
 	$(addprefix internal/testing/inttest/,operators/console databases/transactions costs brokers/returns brokers/producers \
