@@ -36,7 +36,7 @@ var Postgres = &Dialect{
 		AND (classid::bigint << 32) + objid::bigint = ` + postgresLock,
 	catalog: func(schema, main, others string, search bool) (string, []any) {
 		// With arguments, lib/pq would need a second round trip.
-		values := strings.NewReplacer("$1", PostgresText(schema), "$2", PostgresText(main),
+		values := strings.NewReplacer("$1", postgresValue(schema), "$2", postgresValue(main),
 			"$3", strconv.FormatBool(search && schema == ""))
 		return values.Replace(`WITH t AS (
 				SELECT oid, CASE WHEN relname = $2::text::name THEN '' ELSE relname::text END AS name FROM pg_class

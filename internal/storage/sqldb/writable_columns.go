@@ -3,7 +3,7 @@ package sqldb
 import (
 	"context"
 	"database/sql"
-	"strconv"
+	"fmt"
 	"strings"
 )
 
@@ -55,25 +55,8 @@ func (d *Dialect) liveTables(ctx context.Context, tx *sql.Tx, schema string, spe
 
 // readColumns fills in the columns of all tables with one statement.
 func (d *Dialect) readColumns(ctx context.Context, tx *sql.Tx, schema string, tables []liveTable) error {
-	var queries []string
-	var args []any
-	for i, t := range tables {
-		query := "SELECT " + strconv.Itoa(i) + ", "
-		switch d {
-		case Postgres:
-			query += postgresColumns + "to_regclass(" + PostgresText(qualified(`"`, schema, d.quote(t.Name))) + ")"
-		case MySQL:
-			in := sql.NullString{String: schema, Valid: schema != ""}
-			args = append(args, in, t.Name, in, t.Name)
-			query += mysqlColumns
-		default:
-			args = append(args, t.Name)
-			query += sqliteColumns
-		}
-		queries = append(queries, query)
-	}
-
-	rows, err := tx.QueryContext(ctx, strings.Join(queries, " UNION ALL "), args...)
+	query, args := d.columnsQuery(schema, tables)
+	rows, err := tx.QueryContext(ctx, query, args...)
 	if err != nil {
 		return err
 	}
@@ -89,4 +72,30 @@ func (d *Dialect) readColumns(ctx context.Context, tx *sql.Tx, schema string, ta
 		tables[i].columns = append(tables[i].columns, c)
 	}
 	return rows.Err()
+}
+
+// columnsQuery selects the index of a table, and then the fields of a column.
+func (d *Dialect) columnsQuery(schema string, tables []liveTable) (query string, args []any) {
+	var parts []string
+	for i, t := range tables {
+		switch d {
+		case Postgres:
+			parts = append(parts, fmt.Sprintf("(%d, to_regclass(%s))", i, postgresValue(qualified(`"`, schema, d.quote(t.Name)))))
+		case MySQL:
+			in := sql.NullString{String: schema, Valid: schema != ""}
+			args = append(args, in, t.Name, in, t.Name)
+			parts = append(parts, fmt.Sprintf("SELECT %d, %s", i, mysqlColumns))
+		default:
+			args = append(args, t.Name)
+			parts = append(parts, fmt.Sprintf("SELECT %d, %s", i, sqliteColumns))
+		}
+	}
+	if d != Postgres {
+		return strings.Join(parts, " UNION ALL "), args
+	}
+
+	// PostgreSQL takes longer to plan this SELECT than to run it, so all tables share one. OFFSET keeps the planner from
+	// calling its functions on other tables, which this user may not be allowed to name.
+	return "SELECT wanted.n, found.* FROM (VALUES " + strings.Join(parts, ", ") + ") AS wanted (n, relation), " +
+		"LATERAL (SELECT " + postgresColumns + "wanted.relation OFFSET 0) AS found", nil
 }
