@@ -135,8 +135,9 @@ func TestACQRSBodyWaitsForTheReleaseThatDecodesIt(t *testing.T) {
 
 	for name, d := range deploys {
 		until(t, name+": the new release has handled it", func() bool { return d.handled.Load() == 1 })
-		if d.waits.Load() == 0 || count(t, d.db.Pool, "sekali_dead_letters") != 0 {
-			t.Errorf("%s: want a wait and no letter, got %d waits", name, d.waits.Load())
+		const mostWaits = 20 // an old release that takes its own retries again waits hundreds of times
+		if n := d.waits.Load(); n == 0 || n > mostWaits || count(t, d.db.Pool, "sekali_dead_letters") != 0 {
+			t.Errorf("%s: want a few waits and no letter, got %d waits", name, n)
 		}
 	}
 }

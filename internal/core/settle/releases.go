@@ -17,8 +17,9 @@ import (
 const (
 	// releaseWaitLimit is how long a message waits for another release. Afterwards it becomes a dead letter.
 	releaseWaitLimit = 15 * time.Minute
-	// releaseWaitStep is the longest delay of one wait. It does not grow, because any instance may get the retry: beside
-	// one canary, a message needs many tries.
+	// releaseWaitStep is the delay of one wait. It does not grow, because any instance may get the retry: beside one
+	// canary, a message needs many tries. Nor is it as short as the policy's delays can be: an instance takes such a retry
+	// itself, before any other has polled for it.
 	releaseWaitStep = 5 * time.Second
 )
 
@@ -176,7 +177,7 @@ func (d *Delivery) awaitRelease(reason error) decision {
 		d.facts.AwaitsRelease = time.Now()
 	}
 
-	next := decision{action: delay, wait: min(d.config.Policy.Delays[0], releaseWaitStep), reason: reason, bypassesBreaker: true}
+	next := decision{action: delay, wait: releaseWaitStep, reason: reason, bypassesBreaker: true}
 	if rest := d.earlyBy(); rest > 0 { // it ran as the probe of its lane, and keeps its backoff
 		next.wait = rest
 		next.mayProbe = true

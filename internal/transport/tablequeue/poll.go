@@ -11,8 +11,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// pollEvery is how often an idle process asks for due rows, with one statement for all its queues.
-const pollEvery = time.Second
+const (
+	// pollEvery is how often an idle process asks for due rows, with one statement for all its queues.
+	pollEvery = time.Second
+	// pollAfterWork follows a poll that has found due rows. It shifts this process's polls against those of the others.
+	// Otherwise the same process could be first each time, also for a message that waits for another release.
+	pollAfterWork = pollEvery * 2 / 3
+)
 
 // poller is the work that all readers of a Broker share. A reader that wakes takes a connection, so the poller wakes
 // only the readers that have work.
@@ -72,7 +77,11 @@ func (b *Broker) startPolling() (stop func()) {
 		for {
 			select {
 			case <-ticker.C:
-				b.poll(ctx, &pace)
+				if b.poll(ctx, &pace) {
+					ticker.Reset(pollAfterWork)
+				} else {
+					ticker.Reset(pollEvery)
+				}
 			case <-ctx.Done():
 				return
 			}
@@ -91,11 +100,11 @@ type pollPace struct {
 	budget  backoff.Budget // for the polls that find nothing due
 }
 
-// poll wakes the readers of the queues that have due rows.
-func (b *Broker) poll(ctx context.Context, p *pollPace) {
+// poll wakes the readers of the queues that have due rows, and reports whether there are any.
+func (b *Broker) poll(ctx context.Context, p *pollPace) (anyDue bool) {
 	watched := b.watched()
 	if len(watched) == 0 || !p.budget.Allows() {
-		return
+		return false
 	}
 
 	now := time.Now()
@@ -113,10 +122,11 @@ func (b *Broker) poll(ctx context.Context, p *pollPace) {
 		if ctx.Err() == nil {
 			b.fail(watched[0], err) // always the same queue, so that an outage is logged once
 		}
-		return
+		return false
 	}
 
-	if !slices.ContainsFunc(work, func(w queued.Work) bool { return w.Due }) {
+	anyDue = slices.ContainsFunc(work, func(w queued.Work) bool { return w.Due })
+	if !anyDue {
 		p.budget.Spend(now)
 	}
 
@@ -128,6 +138,8 @@ func (b *Broker) poll(ctx context.Context, p *pollPace) {
 			u.signal()
 		}
 	}
+
+	return anyDue
 }
 
 // watched returns the queues that have readers, sorted by name.
