@@ -75,11 +75,10 @@ func TestVerdictsAndSearchesReadNoBodies(t *testing.T) {
 				{"a search with many matches", func() int { return table.list(letters.Query{Text: "note"}) }, 50, 60, 2 * bodyBytes},
 				{"a list with bodies", table.export, 50, 60, 2 * bodyBytes},
 			} {
-				tripsBefore := table.proxy.RoundTrips()
 				bytesBefore := table.proxy.AnsweredBytes()
 				got := c.do()
-				trips := int(table.proxy.RoundTrips() - tripsBefore)
 				letterBytes := (table.proxy.AnsweredBytes() - bytesBefore) / count
+				trips := table.leastTrips(func() { c.do() })
 
 				t.Logf("%s: %d round trips, %d bytes for each letter", c.name, trips, letterBytes)
 				if got != c.want || trips > c.trips || letterBytes > c.letterBytes {
@@ -122,6 +121,15 @@ func TestARedriveWithoutAQuestionJudgesOnlyASampleFirst(t *testing.T) {
 			}
 		})
 	}
+}
+
+// leastTrips leaves out the inbox's heartbeats, which use the same pool.
+func (l *letterTable) leastTrips(work func()) int {
+	return lowest(3, func() counts {
+		before := l.proxy.RoundTrips()
+		work()
+		return counts{trips: int(l.proxy.RoundTrips() - before)}
+	}).trips
 }
 
 // addUnprocessed collects letters that have the verdict New. The queue is also the name of their consumer.
