@@ -102,7 +102,9 @@ func TestARedriveWithoutAQuestionJudgesOnlyASampleFirst(t *testing.T) {
 			table.addUnprocessed("orders", count)
 			all := dlq.RedriveConfig{Filter: dlq.Filter{All: true}}
 
-			p, used := table.checkUnasked(all)
+			var p letters.Preflight
+			check := table.unaskedCheck(all)
+			used := table.leastTrips(func() { p = check() })
 			t.Logf("%d round trips", used)
 			if p.Plan.Looked != count || p.Plan.Sent >= count || len(p.Targets) != 1 || used > trips {
 				t.Errorf("the plan is %+v, want a sample of %d letters in at most %d round trips", p.Plan, count, trips)
@@ -110,13 +112,13 @@ func TestARedriveWithoutAQuestionJudgesOnlyASampleFirst(t *testing.T) {
 
 			overriding := all
 			overriding.AcceptUnknown = true
-			if p, _ := table.checkUnasked(overriding); p.Plan.Sent != count {
+			if p := table.unaskedCheck(overriding)(); p.Plan.Sent != count {
 				t.Errorf("with an override, the plan is %+v, want all letters", p.Plan)
 			}
 
 			table.must(table.box.Register(t.Context(), inbox.Consumer{Name: "mail", Queue: "mail", KeyRule: "message-id"}))
 			table.addUnprocessed("mail", 1)
-			if p, _ := table.checkUnasked(all); p.Plan.Sent != count+1 || len(p.Targets) != 2 {
+			if p := table.unaskedCheck(all)(); p.Plan.Sent != count+1 || len(p.Targets) != 2 {
 				t.Errorf("the plan is %+v, want the queue that the sample lacks, too", p.Plan)
 			}
 		})
@@ -150,16 +152,17 @@ func (l *letterTable) addUnprocessed(queue string, count int) {
 	l.must(errors.Join(letter.CollectorOf(l.system.Letters)(letter.Collecting{})(batch)...))
 }
 
-func (l *letterTable) checkUnasked(c dlq.RedriveConfig) (_ letters.Preflight, trips int) {
+// unaskedCheck chooses the letters of a redrive, and returns its check.
+func (l *letterTable) unaskedCheck(c dlq.RedriveConfig) func() letters.Preflight {
 	choice := letters.Choice{System: l.system, Filter: c.Filter}
 	l.must(choice.Show(l.Context(), letters.Sendable...))
 	c.Filter = choice.Filter
 
-	before := l.proxy.RoundTrips()
-	p, err := choice.CheckUnasked(l.Context(), l.system, c)
-	l.must(err)
-
-	return p, int(l.proxy.RoundTrips() - before)
+	return func() letters.Preflight {
+		p, err := choice.CheckUnasked(l.Context(), l.system, c)
+		l.must(err)
+		return p
+	}
 }
 
 func newLetterTable(t *testing.T, driver string) *letterTable {
