@@ -42,6 +42,9 @@ type Host struct {
 	verdict  chan error // lets the router's Run go on, or fails it
 	decide   sync.Once  // sends the verdict
 	ended    chan struct{}
+	// expectEnd cancels the context of the router's Run, but not those of its handlers. Otherwise the router logs an error
+	// if they end before its Close.
+	expectEnd context.CancelFunc
 }
 
 // NewHost returns a Host without a router. Its publishers write to outbox.
@@ -103,10 +106,12 @@ func (h *Host) Start(ctx context.Context, c StartConfig) ([]*Consumer, error) {
 		started <- h.probes.run(ctx, c.Closed)
 		return <-h.verdict
 	})
+	var running context.Context
+	running, h.expectEnd = context.WithCancel(ctx)
 	h.starting.Store(true)
 	go func() {
 		defer close(h.ended)
-		started <- cmp.Or(h.router.Run(ctx), unexpected("it has not run its plugins"))
+		started <- cmp.Or(h.router.Run(running), unexpected("it has not run its plugins"))
 		c.Closed()
 	}()
 	if err := <-started; err != nil {
@@ -165,6 +170,7 @@ func (h *Host) Stop() {
 
 	h.decide.Do(func() { h.verdict <- errors.New("the service has not started") })
 	closeSubscribers(h.probes.handlers, h.logger)
+	h.expectEnd()
 	for _, handler := range h.probes.handlers {
 		handler.end()
 	}
