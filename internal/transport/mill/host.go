@@ -42,9 +42,9 @@ type Host struct {
 	verdict  chan error // lets the router's Run go on, or fails it
 	decide   sync.Once  // sends the verdict
 	ended    chan struct{}
-	// expectEnd cancels the context of the router's Run, but not those of its handlers. Otherwise the router logs an error
-	// if they end before its Close.
-	expectEnd context.CancelFunc
+	// cancelRun cancels the context that Start passes to router.Run. The handlers have another context, and go on. Without
+	// this call, Watermill logs an error if all handlers end before router.Close has begun.
+	cancelRun context.CancelFunc
 }
 
 // NewHost returns a Host without a router. Its publishers write to outbox.
@@ -107,7 +107,7 @@ func (h *Host) Start(ctx context.Context, c StartConfig) ([]*Consumer, error) {
 		return <-h.verdict
 	})
 	var running context.Context
-	running, h.expectEnd = context.WithCancel(ctx)
+	running, h.cancelRun = context.WithCancel(ctx)
 	h.starting.Store(true)
 	go func() {
 		defer close(h.ended)
@@ -170,7 +170,7 @@ func (h *Host) Stop() {
 
 	h.decide.Do(func() { h.verdict <- errors.New("the service has not started") })
 	closeSubscribers(h.probes.handlers, h.logger)
-	h.expectEnd()
+	h.cancelRun()
 	for _, handler := range h.probes.handlers {
 		handler.end()
 	}
