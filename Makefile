@@ -89,7 +89,7 @@ with_tests = $(sort $(dir $(shell grep -rlE --include='*_test.go' '$(1)' .)))
 MESSAGE_PATH := $(addprefix ./,router/service router/rabbit middleware/outbox middleware/inbox router/sekaliamqp \
 	internal/core/settle internal/transport/tablequeue internal/transport/pump)
 
-# The tests that test-full leaves to the next two targets. The guarantees run whole services as processes, and a timed test
+# The tests that test and test-full leave to the next two targets. The guarantees run whole services as processes, and a timed test
 # needs each healthy step to end within a short timeout.
 GUARANTEES := ^TestContract$$|^TestSweep$$|^TestTheTutorialWorksAsWritten$$
 TIMED := ^TestTimed
@@ -128,7 +128,7 @@ test-full: ## Run the full matrix: all packages, the costly tests, and shared lo
 test-guarantees: ## Run the whole contract on the three main paths, a sample of the sweep, and the tutorial
 test-timed: ## Run the tests of short timeouts, one at a time
 test-race-quick: cc ## Run the quick tests of the message path with the race detector
-test: MODE := -short $(call side_by_side,4)
+test: MODE := -short $(call side_by_side,4) -skip '$(TIMED)'
 test-full: MODE := $(FEW_AT_ONCE) -skip '$(GUARANTEES)|$(TIMED)'
 test-guarantees: MODE := -run '$(GUARANTEES)'
 test-timed: MODE := -p 1 -parallel 1 -run '$(TIMED)'
