@@ -38,7 +38,7 @@ func continueService(t *testing.T, r recording, d shop.Database) {
 	r.compareView(t, s.View())
 
 	// The deadlines and leases have passed, even if this clock is behind that of the recording.
-	for _, column := range []string{"sekali_calls SET until_at", "sekali_order_groups SET sweep_at"} {
+	for _, column := range []string{"sekali_calls SET until_at", "sekali_order_groups SET sweep_at", "sekali_queued SET due_at"} {
 		_, err := s.DB.Exec("UPDATE " + column + " = (SELECT min(send_at) FROM sekali_outbox_later)")
 		shop.Must(t, err)
 	}
@@ -50,6 +50,9 @@ func continueService(t *testing.T, r recording, d shop.Database) {
 	s.AddHandlers()
 	stop := s.Run()
 	checkPrintsAndAliases(t, s)
+	if r.format() < 9 {
+		checkClaimedAlias(t, s)
+	}
 	continueGroups(t, s)
 	continueCalls(t, s)
 	s.CountInStream(2)
@@ -69,7 +72,6 @@ func continueService(t *testing.T, r recording, d shop.Database) {
 func checkPrintsAndAliases(t *testing.T, s *format3.Service) {
 	otherType := format3.Plain("printed")
 	otherType.Type = "cancelled"
-	byAlias := amqp.Publishing{MessageId: "former key", Body: format3.Aliased().Body}
 
 	for _, c := range []struct {
 		what, key string
@@ -79,12 +81,17 @@ func checkPrintsAndAliases(t *testing.T, s *format3.Service) {
 		{"the same JSON in another encoding", "printed", format3.Reencoded("printed"), inbox.Duplicate},
 		{"the same body with another type", "printed", otherType, inbox.Conflict},
 		{"a copy with an alias", "aliased", format3.Aliased(), inbox.Duplicate},
-		{"a copy that has only the alias", "former key", byAlias, inbox.Duplicate},
 		{"a copy of a CloudEvent", inbox.FrameKey("/north", "17"), format3.CloudEvent("/north"), inbox.Duplicate},
 		{"its ID from another source", inbox.FrameKey("/south", "17"), format3.CloudEvent("/south"), inbox.Processed},
 	} {
 		want(t, c.what, s.Deliver(format3.Checkouts.Name, c.key, c.msg), c.outcome)
 	}
+}
+
+// checkClaimedAlias is for the releases that claimed both keys of a message. Since format 9, an alias is only looked up.
+func checkClaimedAlias(t *testing.T, s *format3.Service) {
+	byAlias := amqp.Publishing{MessageId: "former key", Body: format3.Aliased().Body}
+	want(t, "a copy that has only the alias", s.Deliver(format3.Checkouts.Name, "former key", byAlias), inbox.Duplicate)
 }
 
 // continueGroups sends what each group waits for, copies of held and of processed messages, and a number that is done.

@@ -107,7 +107,7 @@ func continueRecovery(t *testing.T, r recording) {
 
 	c, service := s.Services()
 	restore := replay.Recovery{Restored: []string{"shop"}, At: restoredAt(t, d), Wait: time.Minute}
-	hasMarkToAccept := slices.Contains([]string{recovering6, recovering7, recovering8}, r.release)
+	hasMarkToAccept := slices.Contains([]string{recovering6, recovering7, recovering8, recovering9}, r.release)
 	if hasMarkToAccept {
 		log := new(testkit.Log)
 		c.Logger = log.Logger()

@@ -17,10 +17,15 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// afterMigrate runs a test on migrated tables, with a broker that has none of the recorded messages yet.
+// afterMigrate is onConnected for a whole test of make test-full.
 func afterMigrate(t *testing.T, release string, test func(t *testing.T, r recording, base *shop.Shop)) {
 	testkit.FullOnly(t)
 	t.Parallel()
+	onConnected(t, release, test)
+}
+
+// onConnected runs a test on migrated tables, with a broker that has none of the recorded messages yet.
+func onConnected(t *testing.T, release string, test func(t *testing.T, r recording, base *shop.Shop)) {
 	eachRecording(t, release, func(t *testing.T, r recording) {
 		base := shop.Open(t, r.loadTables(t))
 		base.Connect(shop.VirtualHost)
@@ -29,34 +34,36 @@ func afterMigrate(t *testing.T, release string, test func(t *testing.T, r record
 }
 
 func TestStoredRetriesAndHeldLanesOfFormat8Continue(t *testing.T) {
-	afterMigrate(t, stored8, func(t *testing.T, r recording, base *shop.Shop) {
-		s := format8.OpenStock(t, base, format8.Booked, format8.Refunded)
-		r.compareView(t, s.View())
-		checkPurgeAfterOutage(t, s)
-		checkTurn(t, s)
+	afterMigrate(t, stored8, continueStored)
+}
 
-		s.Faults = map[string]error{"typed-1": service.Permanent(sql.ErrNoRows)}
-		s.SendMoves("done", 1)
-		s.SendMoves("held", 3)
-		s.SendMoves("retried", 1, 4)
-		s.SendMoves("leased", 3)
-		stop := s.Run()
+func continueStored(t *testing.T, r recording, base *shop.Shop) {
+	s := format8.OpenStock(t, base, format8.Booked, format8.Refunded)
+	r.compareView(t, s.View())
+	checkPurgeAfterOutage(t, s)
+	checkTurn(t, s)
 
-		s.AwaitRows(2, "SELECT id FROM applied WHERE id IN ('retried-4', 'leased-3')")
-		s.AwaitRows(1, "SELECT id FROM sekali_queued WHERE event_id = 'held-3'")
-		want(t, "effects of the held lane", s.Column(t, "SELECT id FROM applied WHERE account = 'held'"), nil)
-		want(t, "leases of the killed instance", s.Column(t, "SELECT id FROM sekali_turns WHERE holder = 'killed'"), nil)
-		s.AwaitRows(2, "SELECT id FROM sekali_dead_letters")
-		checkStoredDelivery(t, s.Letter(dlq.Filter{Key: "typed-1"}))
+	s.Faults = map[string]error{"typed-1": service.Permanent(sql.ErrNoRows)}
+	s.SendMoves("done", 1)
+	s.SendMoves("held", 3)
+	s.SendMoves("retried", 1, 4)
+	s.SendMoves("leased", 3)
+	stop := s.Run()
 
-		s.Redrive(dlq.RedriveConfig{Filter: dlq.Filter{Key: "held-1"}})
-		s.AwaitRows(3, "SELECT id FROM applied WHERE account = 'held'")
-		stop()
+	s.AwaitRows(2, "SELECT id FROM applied WHERE id IN ('retried-4', 'leased-3')")
+	s.AwaitRows(1, "SELECT id FROM sekali_queued WHERE event_id = 'held-3'")
+	want(t, "effects of the held lane", s.Column(t, "SELECT id FROM applied WHERE account = 'held'"), nil)
+	want(t, "leases of the killed instance", s.Column(t, "SELECT id FROM sekali_turns WHERE holder = 'killed'"), nil)
+	s.AwaitRows(2, "SELECT id FROM sekali_dead_letters")
+	checkStoredDelivery(t, s.Letter(dlq.Filter{Key: "typed-1"}))
 
-		want(t, "effects", s.Applied(), []string{
-			"done-1", "held-1", "held-2", "held-3", "leased-1", "leased-2", "leased-3",
-			"retried-1", "retried-2", "retried-3", "retried-4",
-		})
+	s.Redrive(dlq.RedriveConfig{Filter: dlq.Filter{Key: "held-1"}})
+	s.AwaitRows(3, "SELECT id FROM applied WHERE account = 'held'")
+	stop()
+
+	want(t, "effects", s.Applied(), []string{
+		"done-1", "held-1", "held-2", "held-3", "leased-1", "leased-2", "leased-3",
+		"retried-1", "retried-2", "retried-3", "retried-4",
 	})
 }
 
@@ -114,30 +121,32 @@ func TestAMessageWaitsForTheHandlerOfFormat8(t *testing.T) {
 }
 
 func TestEventsThatFormat8SetAsideAreSent(t *testing.T) {
-	afterMigrate(t, aside8, func(t *testing.T, r recording, base *shop.Shop) {
-		s := format8.OpenDesk(t, base)
-		r.compareView(t, s.View())
+	afterMigrate(t, aside8, continueAside)
+}
 
-		s.Repaired = true
-		s.DeclareQueue(format8.Unread)
-		s.DeclareQueue(format8.Audits)
-		stop := s.Run()
+func continueAside(t *testing.T, r recording, base *shop.Shop) {
+	s := format8.OpenDesk(t, base)
+	r.compareView(t, s.View())
 
-		aside, err := s.App.Outbox().Aside(t.Context(), 0, 100)
-		shop.Must(t, err)
-		for _, event := range aside {
-			shop.Must(t, s.App.Outbox().Retry(t.Context(), shop.Note, event.ID))
-		}
-		s.SendTicket("first", format8.Unread) // a copy
-		s.RedriveAll()
-		s.AwaitRows(1, "SELECT id FROM applied WHERE id = 'unreadable'")
-		s.AwaitRows(0, "SELECT id FROM sekali_outbox UNION ALL SELECT id FROM sekali_outbox_aside")
-		stop()
+	s.Repaired = true
+	s.DeclareQueue(format8.Unread)
+	s.DeclareQueue(format8.Audits)
+	stop := s.Run()
 
-		want(t, "effects", s.Applied(), []string{"first", "refused", "second", "sent", "unreadable"})
-		want(t, "events of the unread topic", takeBodies(base, format8.Unread), []string{"first", "second"})
-		want(t, "events of the topic that lost its queue", takeBodies(base, format8.Audits), []string{"refused", "unreadable"})
-	})
+	aside, err := s.App.Outbox().Aside(t.Context(), 0, 100)
+	shop.Must(t, err)
+	for _, event := range aside {
+		shop.Must(t, s.App.Outbox().Retry(t.Context(), shop.Note, event.ID))
+	}
+	s.SendTicket("first", format8.Unread) // a copy
+	s.RedriveAll()
+	s.AwaitRows(1, "SELECT id FROM applied WHERE id = 'unreadable'")
+	s.AwaitRows(0, "SELECT id FROM sekali_outbox UNION ALL SELECT id FROM sekali_outbox_aside")
+	stop()
+
+	want(t, "effects", s.Applied(), []string{"first", "refused", "second", "sent", "unreadable"})
+	want(t, "events of the unread topic", takeBodies(base, format8.Unread), []string{"first", "second"})
+	want(t, "events of the topic that lost its queue", takeBodies(base, format8.Audits), []string{"refused", "unreadable"})
 }
 
 func takeBodies(s *shop.Shop, queue string) (bodies []string) {

@@ -6,6 +6,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
@@ -17,7 +18,9 @@ func TestEachFormatIsRefusedUntilTheCLIHasMigratedIt(t *testing.T) {
 	for _, release := range releases {
 		eachRecording(t, release, func(t *testing.T, r recording) {
 			d := r.loadDump(t)
-			r.checkRefusals(t, d)
+			if r.format() < sqldb.SchemaVersion {
+				r.checkRefusals(t, d)
+			}
 
 			mustRun(t, d, "migrate", "--apply")
 			mustRun(t, d, "migrate") // it fails if anything is due

@@ -1,6 +1,7 @@
 package formats
 
 import (
+	"bytes"
 	"database/sql"
 	"encoding/json"
 	"os"
@@ -14,7 +15,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/go-sql-driver/mysql"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
@@ -34,6 +34,7 @@ const (
 	release6 = "bc2cf063"
 	release7 = "37dab8ea"
 	release8 = "b0b24ad7"
+	release9 = "44de440e"
 
 	// The recordings of the program in shop/format3.
 	service3 = release3 + "/service"
@@ -45,6 +46,7 @@ const (
 	recovering6 = release6 + "/recovering"
 	recovering7 = release7 + "/recovering"
 	recovering8 = release8 + "/recovering"
+	recovering9 = release9 + "/recovering"
 	// The recording of the program in shop/format5.
 	lanes5 = release5 + "/lanes"
 	// The recordings of the programs in shop/format6.
@@ -56,13 +58,20 @@ const (
 	stored8  = release8 + "/stored"
 	aliases8 = release8 + "/aliases"
 	aside8   = release8 + "/aside"
+	// The recordings of the programs in shop/format9.
+	plain9     = release9 + "/plain"
+	handWired9 = release9 + "/handwired"
+	parts9     = release9 + "/parts"
+	withheld9  = release9 + "/withheld"
+	exchange9  = release9 + "/exchange"
 )
 
-var releases = []string{release1, release2, release3, release4, release5, release6, release7, release8}
+var releases = []string{release1, release2, release3, release4, release5, release6, release7, release8, release9}
 
 // backdatedFolders are the recordings whose times are moved into the past, see backdate.
 var backdatedFolders = []string{
 	"kept", "recovering", "lanes", "watermill", "takeover", "holds", "stored", "aliases", "calls", "aside",
+	"plain", "handwired", "parts", "withheld", "exchange",
 }
 
 // recording is what one release left on one database.
@@ -73,13 +82,24 @@ type recording struct {
 }
 
 func eachRecording(t *testing.T, release string, test func(t *testing.T, r recording)) {
-	for _, driver := range testkit.Sample(t, shop.Drivers...) {
+	eachRecordingOn(t, release, shop.Drivers, test)
+}
+
+// eachRecordingOn is eachRecording for what only some databases store.
+func eachRecordingOn(t *testing.T, release string, drivers []string, test func(t *testing.T, r recording)) {
+	for _, driver := range testkit.Sample(t, drivers...) {
 		t.Run(strings.ReplaceAll(release, "/", "-")+"-"+driver, func(t *testing.T) {
 			t.Parallel()
 			backdated := slices.Contains(backdatedFolders, path.Base(release))
 			test(t, recording{release: release, driver: driver, backdated: backdated})
 		})
 	}
+}
+
+// format returns the number of the storage format.
+func (r recording) format() int {
+	release, _, _ := strings.Cut(r.release, "/")
+	return slices.Index(releases, release) + 1
 }
 
 func (r recording) file(t *testing.T, ending string) []byte {
@@ -120,24 +140,47 @@ func (r recording) loadTables(t *testing.T) shop.Database {
 	return d
 }
 
-// loadDump restores the tables as the release left them.
+// loadDump restores the tables as the release left them, for an upgrade in place.
 func (r recording) loadDump(t *testing.T) shop.Database {
 	t.Helper()
-	d := shop.NewDatabase(t, r.driver)
-	dsn := d.DSN
-	if r.driver == "mysql" {
-		config, err := mysql.ParseDSN(dsn)
-		shop.Must(t, err)
-		config.MultiStatements = true
-		dsn = config.FormatDSN()
+	d := r.loadCopy(t)
+	if bytes.Contains(r.file(t, ".sql"), []byte("sekali_outbox_relay")) {
+		forgetPlace(t, d)
 	}
 
-	db, err := sql.Open(r.driver, dsn)
-	shop.Must(t, err)
-	defer db.Close()
-	_, err = db.Exec(testkit.PortableDump(r.file(t, ".sql")))
-	shop.Must(t, err)
 	return d
+}
+
+// loadCopy restores the dump to a new database. Since format 9, a service takes that for a copy, and withholds its work.
+func (r recording) loadCopy(t *testing.T) shop.Database {
+	t.Helper()
+	d := shop.NewDatabase(t, r.driver)
+	d.Load(t, r.file(t, ".sql"))
+
+	return d
+}
+
+// forgetPlace lets a new database pass for the recorded one. It removes the database's identity and addresses from the
+// record of package environment, and keeps what the release has withheld.
+func forgetPlace(t *testing.T, d shop.Database) {
+	t.Helper()
+	update := "UPDATE sekali_outbox_relay SET holder = ? WHERE id = -1"
+	if d.Driver == "postgres" {
+		update = strings.Replace(update, "?", "$1", 1)
+	}
+
+	for _, stored := range d.Column(t, "SELECT holder FROM sekali_outbox_relay WHERE id = -1") {
+		var members map[string]json.RawMessage
+		shop.Must(t, json.Unmarshal([]byte(stored), &members))
+		for _, name := range []string{"cluster", "database", "services"} {
+			delete(members, name)
+		}
+
+		rest, err := json.Marshal(members)
+		shop.Must(t, err)
+		_, err = d.DB.Exec(update, string(rest))
+		shop.Must(t, err)
+	}
 }
 
 // queues returns the recorded messages. The time for which a retry waits has passed, whatever this clock shows.

@@ -2,7 +2,6 @@ package formats
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -19,7 +18,7 @@ import (
 func (r recording) checkRefusals(t *testing.T, d shop.Database) {
 	ctx := t.Context()
 	before := contents(t, d)
-	format := slices.Index(releases, r.release) + 1
+	format := r.format()
 
 	refusals := make(map[string]error)
 	_, refusals["inbox"] = d.OpenInbox(ctx)

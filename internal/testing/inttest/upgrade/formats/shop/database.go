@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/go-sql-driver/mysql"
 	_ "github.com/lib/pq" // driver "postgres"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -41,6 +42,24 @@ func NewDatabase(t testing.TB, driver string) Database {
 	Must(t, err)
 	t.Cleanup(func() { db.Close() })
 	return Database{driver, dsn, db}
+}
+
+// Load runs the statements of a dump. It uses a connection of its own, because a dump changes the settings of its session.
+func (d Database) Load(t testing.TB, dump []byte) {
+	t.Helper()
+	dsn := d.DSN
+	if d.Driver == "mysql" {
+		config, err := mysql.ParseDSN(dsn)
+		Must(t, err)
+		config.MultiStatements = true
+		dsn = config.FormatDSN()
+	}
+
+	db, err := sql.Open(d.Driver, dsn)
+	Must(t, err)
+	defer db.Close()
+	_, err = db.Exec(testkit.PortableDump(dump))
+	Must(t, err)
 }
 
 // MigrateInbox calls Migrate of the database's store.

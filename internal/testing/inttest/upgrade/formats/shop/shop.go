@@ -115,14 +115,20 @@ func Fail(string, *message.Message) error { return inbox.Permanent(sql.ErrNoRows
 // Collect moves all that is in Dead to the table.
 func (s *Shop) Collect() {
 	s.t.Helper()
+	s.CollectFrom(Dead)
+}
+
+// CollectFrom moves all that is in a dead letter queue to the table.
+func (s *Shop) CollectFrom(queue string) {
+	s.t.Helper()
 	ctx, stop := context.WithTimeout(s.t.Context(), timeout)
 	defer stop()
 
-	n := s.Depth(Dead)
+	n := s.Depth(queue)
 	sub, err := rabbit.NewSubscriber(s.conn, rabbit.SubscriberConfig{Concurrency: 1})
 	Must(s.t, err)
 	defer sub.Close()
-	msgs, err := sub.Subscribe(ctx, Dead)
+	msgs, err := sub.Subscribe(ctx, queue)
 	Must(s.t, err)
 
 	for range n {

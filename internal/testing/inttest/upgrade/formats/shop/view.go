@@ -2,6 +2,8 @@ package shop
 
 import (
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
 	"reflect"
 	"strconv"
@@ -19,8 +21,8 @@ type View map[string]Fields
 // Fields has every exported field of a value as text, by its path.
 type Fields map[string]string
 
-// View reads the consumers, claims, dead letters and runs.
-func (s *Shop) View() View {
+// InboxView reads the consumers and claims.
+func (s *Shop) InboxView() View {
 	t, ctx, v := s.t, s.t.Context(), View{}
 	t.Helper()
 
@@ -35,6 +37,14 @@ func (s *Shop) View() View {
 		claims = append(claims, found...)
 	}
 	Add(v, "claim", claims)
+
+	return v
+}
+
+// View adds the dead letters and runs.
+func (s *Shop) View() View {
+	t, ctx, v := s.t, s.t.Context(), s.InboxView()
+	t.Helper()
 
 	for listed, err := range s.Letters.Each(ctx, dlq.Filter{States: dlq.States()}, dlq.OldestFirst) {
 		Must(t, err)
@@ -85,7 +95,7 @@ func (f Fields) add(path, kind string, v reflect.Value) {
 		f[path] = kind + value.UTC().Format(time.RFC3339Nano)
 		return
 	case []byte:
-		f[path] = fmt.Sprintf("%s%x", kind, value)
+		f[path] = kind + describeBytes(value)
 		return
 	}
 
@@ -109,4 +119,14 @@ func (f Fields) add(path, kind string, v reflect.Value) {
 		quoted := strconv.Quote(fmt.Sprint(v))
 		f[path] = kind + quoted[1:len(quoted)-1]
 	}
+}
+
+// describeBytes keeps the view of a large body small.
+func describeBytes(value []byte) string {
+	const longestShown = 64 << 10
+	if len(value) > longestShown {
+		return fmt.Sprintf("%d bytes with the SHA-256 %x", len(value), sha256.Sum256(value))
+	}
+
+	return hex.EncodeToString(value)
 }

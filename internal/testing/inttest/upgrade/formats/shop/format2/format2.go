@@ -82,18 +82,11 @@ func (s *Shop) Call(name string, c calls.Config, request func(ctx context.Contex
 	return box.Do(s.t.Context(), shop.Claim("pay", name), request)
 }
 
-// View adds the audit rows, originals, refused messages and calls. It omits the audit rows of a migration.
+// View adds the audit rows, originals, refused messages and calls.
 func (s *Shop) View() shop.View {
 	t, ctx, v := s.t, s.t.Context(), s.Shop.View()
 	t.Helper()
-
-	ofMigration := func(a driver.Action) bool { return a.Action == "upgrade" }
-	actions, err := private.Of(s.Inbox).Actions(ctx, 100)
-	shop.Must(t, err)
-	shop.Add(v, "action", slices.DeleteFunc(actions, ofMigration))
-	actions, err = private.Of(s.Letters).Actions(ctx, 100)
-	shop.Must(t, err)
-	shop.Add(v, "letter-action", slices.DeleteFunc(actions, ofMigration))
+	AddActions(t, v, s.Shop)
 
 	queue, original, err := private.Of(s.Letters).Original(ctx, s.Named("came-back").IDs[0])
 	if !errors.Is(err, letter.ErrNotEdited) {
@@ -114,4 +107,16 @@ func (s *Shop) View() shop.View {
 	shop.Must(t, err)
 	shop.Add(v, "call", all)
 	return v
+}
+
+// AddActions adds the audit rows to a view. It omits the rows of a migration.
+func AddActions(t testing.TB, v shop.View, s *shop.Shop) {
+	t.Helper()
+	ofMigration := func(a driver.Action) bool { return a.Action == "upgrade" }
+	actions, err := private.Of(s.Inbox).Actions(t.Context(), 100)
+	shop.Must(t, err)
+	shop.Add(v, "action", slices.DeleteFunc(actions, ofMigration))
+	actions, err = private.Of(s.Letters).Actions(t.Context(), 100)
+	shop.Must(t, err)
+	shop.Add(v, "letter-action", slices.DeleteFunc(actions, ofMigration))
 }

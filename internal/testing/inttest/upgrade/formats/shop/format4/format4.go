@@ -16,7 +16,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format2"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/router"
@@ -55,12 +54,6 @@ type Service struct {
 
 	t        testing.TB
 	endpoint http.Handler
-}
-
-// Migrate creates or upgrades the tables that only format 4 has.
-func Migrate(t testing.TB, d shop.Database) {
-	t.Helper()
-	shop.Must(t, errors.Join(endpoint.Migrate(t.Context(), d.DB), replay.Migrate(t.Context(), d.DB)))
 }
 
 // Open starts on the tables as they are, and declares the queues. The shop must be connected.

@@ -7,22 +7,32 @@ import (
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format2"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
+
+// newServiceDatabase returns a database with all of Sekali's tables.
+func newServiceDatabase(t *testing.T, driver string) shop.Database {
+	d := shop.NewDatabase(t, driver)
+	app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, service.Config{Name: "shop", Migrate: true})
+	shop.Must(t, err)
+	shop.Must(t, app.Close())
+
+	return d
+}
 
 func TestWriteService(t *testing.T) {
 	for _, driver := range shop.Drivers {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
-			ctx, d := t.Context(), shop.NewDatabase(t, driver)
-			shop.Must(t, errors.Join(d.MigrateInbox(ctx), dlq.Migrate(ctx, d.DB), outbox.Migrate(ctx, d.DB),
-				calls.Migrate(ctx, d.DB), order.Migrate(ctx, d.DB)))
+			ctx := t.Context()
+			d := newServiceDatabase(t, driver)
 			for _, table := range []string{
 				"applied (turn INTEGER NOT NULL, name VARCHAR(50) NOT NULL, version INTEGER NOT NULL)",
 				"requests (body VARCHAR(50) NOT NULL, sent_key VARCHAR(200) NOT NULL)",
@@ -42,7 +52,7 @@ func TestWriteService(t *testing.T) {
 			writeRequests(t, s)
 			stop()
 
-			shop.Must(t, s.App.Order().Skip(ctx, format3.Changes.Name, "skipped", 1, shop.Note))
+			shop.Must(t, private.Of(s.App.Order()).Skip(ctx, format3.Changes.Name, "skipped", 1, shop.Note))
 			writeUnsent(t, format3.Open(t, base))
 
 			queues := []string{format3.Events.Name}
@@ -52,6 +62,11 @@ func TestWriteService(t *testing.T) {
 			record(t, "service", base, s.View(), queues...)
 		})
 	}
+}
+
+// retriesOf returns the query for the stored retries of a queue.
+func retriesOf(queue string) string {
+	return "SELECT id FROM sekali_queued WHERE topic = '" + queue + "' AND metadata NOT LIKE '%sekali-reason=%'"
 }
 
 func writeKeys(s *format3.Service) {
@@ -66,7 +81,7 @@ func writeKeys(s *format3.Service) {
 }
 
 func writeGroups(t *testing.T, s *format3.Service) {
-	shop.Must(t, s.App.Order().Start(t.Context(), format3.Changes.Name, "joined late", 8, shop.Note))
+	shop.Must(t, private.Of(s.App.Order()).Start(t.Context(), format3.Changes.Name, "joined late", 8, shop.Note))
 	s.SendNumbered("gap", 1, 4, 3, 3)
 	s.SendNumbered(format3.OddGroup, 1, 3)
 	s.SendNumbered("typed", 2)
@@ -89,22 +104,19 @@ func writeRequests(t *testing.T, s *format3.Service) {
 	for _, name := range format3.OpenCalls {
 		s.Publish(format3.Charges.Name, format3.Plain(name))
 	}
-	shop.Await(t, "the retries", func() bool { return s.Depth(format3.RetryQueue(format3.Charges.Name)) == len(format3.OpenCalls) })
+	s.AwaitRows(len(format3.OpenCalls), retriesOf(format3.Charges.Name))
 
 	s.Publish(format3.Mails.Name, format3.Plain("mail"))
 	shop.Await(t, "an uncertain call", func() bool {
 		time.Sleep(time.Second) // its Timeout
-		for _, p := range s.Take(format3.RetryQueue(format3.Mails.Name)) {
-			p.Expiration = ""
-			s.Publish(format3.Mails.Name, p)
-		}
+		testkit.Exec(t, s.DB, "UPDATE sekali_queued SET due_at = created_at WHERE event_id = 'mail'")
 		return len(s.Column(t, "SELECT id FROM sekali_dead_letters")) == 3
 	})
 
 	mails, err := s.App.Calls().List(t.Context(), calls.Filter{Key: "mail"})
 	shop.Must(t, err)
 	answer, metadata := []byte(`{"name":"mail"}`), map[string]string{"receipt": "100% ☕"}
-	shop.Must(t, s.App.Calls().ResolveMadeWithMetadata(t.Context(), mails[0].ID, answer, metadata, shop.Note))
+	shop.Must(t, private.Of(s.App.Calls()).ResolveMadeWithMetadata(t.Context(), mails[0].ID, answer, metadata, shop.Note))
 	s.AwaitRows(0, "SELECT id FROM sekali_outbox")
 }
 

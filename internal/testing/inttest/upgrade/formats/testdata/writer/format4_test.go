@@ -4,20 +4,15 @@ package writer
 
 import (
 	"context"
-	"errors"
 	"testing"
 	"time"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/erase"
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format4"
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
-	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 // recordFormat4 records what write leaves of a new service. write returns an instance that does not run.
@@ -25,10 +20,7 @@ func recordFormat4(t *testing.T, folder string, write func(*testing.T, *shop.Sho
 	for _, driver := range shop.Drivers {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
-			ctx, d := t.Context(), shop.NewDatabase(t, driver)
-			shop.Must(t, errors.Join(d.MigrateInbox(ctx), dlq.Migrate(ctx, d.DB), outbox.Migrate(ctx, d.DB),
-				calls.Migrate(ctx, d.DB), order.Migrate(ctx, d.DB)))
-			format4.Migrate(t, d)
+			d := newServiceDatabase(t, driver)
 			for _, table := range []string{
 				"applied (name VARCHAR(50) NOT NULL, version INTEGER NOT NULL)",
 				"requests (name VARCHAR(50) NOT NULL, sent_key VARCHAR(200) NOT NULL)",
@@ -98,7 +90,7 @@ func writeSent(t *testing.T, s *format4.Service) {
 	}
 
 	for _, queue := range append([]string{format4.Sales.Name}, format4.Calls...) {
-		shop.Await(t, "the retry of "+queue, func() bool { return s.Depth(format3.RetryQueue(queue)) == 1 })
+		s.AwaitRows(1, retriesOf(queue))
 	}
 	s.AwaitRows(len(format4.Requests)+4, "SELECT name FROM applied")
 	s.AwaitRows(1, "SELECT id FROM sekali_order_held")
@@ -131,7 +123,7 @@ func TestWriteRecovering(t *testing.T) {
 			r := replay.Recovery{Restored: []string{"shop"}, Start: start, Wait: time.Minute}
 			ended <- replay.Recover(ctx, c, r, shop.Note, service)
 		}()
-		shop.Await(t, "the retry", func() bool { return len(ended) > 0 || s.Depth(format3.RetryQueue(format4.Sales.Name)) == 1 })
+		shop.Await(t, "the retry", func() bool { return len(ended) > 0 || len(s.Column(t, retriesOf(format4.Sales.Name))) == 1 })
 		interrupt()
 		t.Log(<-ended)
 

@@ -5,7 +5,6 @@ package writer
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"os/exec"
 	"sync"
 	"sync/atomic"
@@ -13,6 +12,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
@@ -33,7 +33,7 @@ func init() { markRecovery = markSentLate }
 
 // markSentLate stores that withheld events went out behind newer ones.
 func markSentLate(t *testing.T, d shop.Database) {
-	store, err := recovery.Open(t.Context(), d.DB, slog.Default())
+	store, err := recovery.Open(t.Context(), d.DB)
 	shop.Must(t, err)
 	restore, err := store.Restore(t.Context())
 	shop.Must(t, err)
@@ -204,7 +204,7 @@ func writeChangedLetters(t *testing.T, s *format5.Service, k *format5.Kafka, sek
 
 	s.AwaitRows(3, "SELECT name FROM applied")
 	s.AwaitRows(0, "SELECT id FROM sekali_queued")
-	_, err = s.Letters.Erase(t.Context(), "erased-1", shop.Note)
+	_, err = private.Of(s.Letters).Erase(t.Context(), "erased-1", shop.Note)
 	shop.Must(t, err)
 }
 

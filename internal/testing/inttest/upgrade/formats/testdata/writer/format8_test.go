@@ -14,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format5"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format8"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -91,10 +90,10 @@ func TestWriteAliases(t *testing.T) {
 		s.Sell(format8.GzippedSale("both", "alias of both"))
 		s.Sell(format8.GzippedSale("forgotten", "alias of forgotten"))
 
-		// The key of the second sale is the alias of the first.
+		// The key of the second sale is the alias of the first. Up to format 8, the second got a spare row.
 		s.Sell(format8.GzippedSale("first", "spare"))
 		s.Sell(format8.PlainSale("spare"))
-		s.AwaitRows(1, "SELECT message_key FROM processed_messages WHERE message_key LIKE 'sekali-alias:%:spare'")
+		s.AwaitRows(1, "SELECT message_key FROM processed_messages WHERE message_key = 'spare'")
 
 		// Format 2 claimed only the message ID. A release that has never seen a copy has kept that claim as it was.
 		old := format8.GzippedSale("old", "only key of old")
@@ -107,12 +106,12 @@ func TestWriteAliases(t *testing.T) {
 
 		s.Publish(format8.Sales, format8.GzippedSale("retried", "alias of retried"))
 		s.Publish(format8.Charges, format8.GzippedSale("open", "alias of open"))
-		retries := []string{format3.RetryQueue(format8.Sales), format3.RetryQueue(format8.Charges)}
-		shop.Await(t, "the retries", func() bool { return s.Depth(retries[0]) == 1 && s.Depth(retries[1]) == 1 })
-		s.AwaitRows(1, "SELECT id FROM sekali_calls WHERE message_key = 'alias of open' AND requests = 1")
+		s.AwaitRows(1, retriesOf(format8.Sales))
+		s.AwaitRows(1, retriesOf(format8.Charges))
+		s.AwaitRows(1, "SELECT id FROM sekali_calls WHERE message_key = 'open' AND requests = 1")
 		stop()
 
-		record(t, "aliases", base, s.View(), retries...)
+		record(t, "aliases", base, s.View())
 	})
 }
 
@@ -120,15 +119,16 @@ func TestWriteAliases(t *testing.T) {
 func TestWriteOpenCalls(t *testing.T) {
 	eachConnectedShop(t, func(t *testing.T, base *shop.Shop) {
 		testkit.Exec(t, base.DB, "CREATE TABLE requests (id VARCHAR(50), sent_key VARCHAR(200))")
-		charge := func(answered bool, ends string, messages ...amqp.Publishing) *format8.Till {
+		charge := func(answered bool, messages ...amqp.Publishing) *format8.Till {
 			s := format8.OpenTill(t, base)
 			s.Repaired = answered
 			defer s.Run()()
 
+			settled := func() int { return s.Depth(format8.Receipts) + len(s.Column(t, retriesOf(format8.Charges))) }
 			for _, p := range messages {
-				before := s.Depth(ends)
+				before := settled()
 				s.Publish(format8.Charges, p)
-				shop.Await(t, "a message in "+ends, func() bool { return s.Depth(ends) > before })
+				shop.Await(t, "an answer or a retry", func() bool { return settled() > before })
 			}
 			return s
 		}
@@ -137,12 +137,12 @@ func TestWriteOpenCalls(t *testing.T) {
 		old := format8.GzippedSale("old", "only key of old")
 		old.Headers = amqp.Table{wire.HeaderKey: wire.GivenKey(format8.Charges, old.MessageId)}
 
-		retries := format3.RetryQueue(format8.Charges)
-		charge(false, retries, format8.GzippedSale("both", "alias of both"), old, format8.PlainSale("taken"))
-		charge(true, format8.Receipts, format8.GzippedSale("first", "spare"), format8.GzippedSale("second", "taken"))
-		s := charge(false, retries, format8.PlainSale("spare"))
-		s.AwaitRows(1, "SELECT id FROM sekali_calls WHERE message_key LIKE 'sekali-alias:%:spare' AND state = 'open'")
+		charge(false, format8.GzippedSale("both", "alias of both"), old, format8.PlainSale("taken"))
+		charge(true, format8.GzippedSale("first", "spare"), format8.GzippedSale("second", "taken"))
+		s := charge(false, format8.PlainSale("spare"))
+		s.AwaitRows(1, "SELECT id FROM sekali_calls WHERE message_key = 'spare' AND state = 'open'")
 
+		testkit.Exec(t, s.DB, "DELETE FROM sekali_queued") // the tests deliver each message themselves
 		record(t, "calls", base, s.View())
 	})
 }
@@ -154,7 +154,8 @@ func TestWriteAside(t *testing.T) {
 		stop := s.Run()
 
 		s.SendTicket("sent", format8.Audits)
-		s.AwaitRows(1, "SELECT topic FROM sekali_outbox_topics WHERE routed_at IS NOT NULL")
+		shop.Await(t, "the first event", func() bool { return s.Depth(format8.Audits) == 1 })
+		s.AwaitRows(0, "SELECT id FROM sekali_outbox")
 		_, err := s.Channel.QueueDelete(format8.Audits, false, false, false)
 		shop.Must(t, err)
 

@@ -80,11 +80,36 @@ func dump(t *testing.T, d shop.Database) string {
 			"WHERE table_schema = DATABASE() AND table_name = '"+table+"' AND is_generated = 'NEVER' ORDER BY ordinal_position")
 		var literals []string
 		for _, c := range columns { // printable ASCII is quoted, all else is hex
-			literals = append(literals, fmt.Sprintf("IF(BINARY %s REGEXP '[^ -~]', CONCAT('0x', HEX(%[1]s)), QUOTE(%[1]s))", c))
+			quoted := fmt.Sprintf("IF(LENGTH(%s) > 65535, CONCAT('CONCAT(', QUOTE(%[1]s), ')'), QUOTE(%[1]s))", c) // see shortenRuns
+			literals = append(literals, fmt.Sprintf("IF(BINARY %s REGEXP '[^ -~]', CONCAT('0x', HEX(%[1]s)), %s)", c, quoted))
 		}
 		if rows := d.Column(t, "SELECT CONCAT_WS(', ', "+strings.Join(literals, ", ")+") FROM "+table); len(rows) > 0 {
 			fmt.Fprintf(&text, "INSERT INTO %s (%s) VALUES\n(%s);\n", table, strings.Join(columns, ", "), strings.Join(rows, "),\n("))
 		}
 	}
-	return text.String()
+	return shortenRuns(text.String())
+}
+
+// shortenRuns keeps the dump of a large body small. It replaces each long run of one lower-case letter by a REPEAT, so
+// CONCAT('xaaa…az') becomes CONCAT('x', REPEAT('a', 5000), 'z'). Only the values that dump puts into a CONCAT may have such runs.
+func shortenRuns(text string) string {
+	const shortestRun = 1000
+
+	var short strings.Builder
+	for text != "" {
+		first := text[0]
+		n := 1
+		for n < len(text) && text[n] == first {
+			n++
+		}
+
+		if n >= shortestRun && 'a' <= first && first <= 'z' {
+			fmt.Fprintf(&short, "', REPEAT('%c', %d), '", first, n)
+		} else {
+			short.WriteString(text[:n])
+		}
+		text = text[n:]
+	}
+
+	return short.String()
 }

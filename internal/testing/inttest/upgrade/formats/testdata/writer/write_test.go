@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -51,7 +52,7 @@ func writeClaims(t *testing.T, s *shop.Shop) {
 			shop.Must(t, err)
 		}
 	}
-	_, err := s.Inbox.Forget(ctx, shop.Claim("invoices", "forgotten"), shop.Note)
+	_, err := private.Of(s.Inbox).Forget(ctx, shop.Claim("invoices", "forgotten"), shop.Note)
 	shop.Must(t, err)
 
 	_, err = s.Inbox.Rename(ctx, "invoices", "billing", inbox.Note{Who: "budi", Why: "a better name", Stopped: true})
