@@ -29,7 +29,7 @@ type Setup struct {
 	Tool string
 	// Dialect is "postgres", "mysql" or "sqlite".
 	Dialect string
-	// Previous begins with the recording of the previous release, without the tables that were optional in it.
+	// Previous begins with the recording of the previous schema, without the tables that were optional in it.
 	Previous bool
 	// Schema is PostgreSQL's schema for Sekali's tables. Only the role has it on its search path, behind public.
 	Schema string
@@ -45,7 +45,11 @@ type Database struct {
 	cli string
 }
 
-// optional lists the tables that a service of the previous release could lack.
+// previousSchema is the last release whose schema is older than the checkout's. It is not always release.Previous: the
+// files would have nothing to upgrade in a database that is up to date.
+const previousSchema = "b0b24ad7"
+
+// optional lists the tables that a service of that release could lack.
 var optional = []string{
 	"sekali_calls", "sekali_order_held", "sekali_order_groups", "sekali_responses", "sekali_sent", "sekali_subscriptions",
 	"sekali_receipts", "sekali_restores", "sekali_queued", "sekali_offsets", "sekali_turns", "sekali_lane_locks",
@@ -103,7 +107,7 @@ func newSource(t *testing.T, dialect string) string {
 
 func restore(t *testing.T, dialect, dsn string) {
 	const testdata = "../../upgrade/formats/testdata" // from the folder of a test
-	dump, err := os.ReadFile(filepath.Join(testdata, release.Previous.Short(), dialect+".sql"))
+	dump, err := os.ReadFile(filepath.Join(testdata, previousSchema, dialect+".sql"))
 	testkit.Must(t, err)
 
 	if dialect == "mysql" {

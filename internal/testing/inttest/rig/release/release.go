@@ -19,8 +19,8 @@ import (
 type Version string
 
 const (
-	// Previous is the last release, and the only one from which a rolling deploy is supported. It wrote storage format 8.
-	Previous Version = "b0b24ad7085d5e669d205bf26d250d9aac014c76"
+	// Previous is the last release, and the only one from which a rolling deploy is supported. It wrote storage format 9.
+	Previous Version = "44de440ef9de2dfb2b97e540526787638f2f0d1c"
 	// Checkout is the working tree, with its uncommitted changes.
 	Checkout Version = "checkout"
 )

@@ -41,7 +41,9 @@ func TestEachEventRunsOnceBesideTheRelease(t *testing.T) {
 			}
 
 			for name, scenario := range collisions {
-				run(name, scenario)
+				if name != "copies" { // it needs the claim of an alias, which no release after format 8 writes
+					run(name, scenario)
+				}
 			}
 			run("deploy and rollback", deployAndRollBack)
 			run("at once", copiesOnBoth)
@@ -100,6 +102,10 @@ func deployAndRollBack(r *rig) {
 
 	for _, s := range append(forms(r.t, "down"), knative("/north", "16")) {
 		r.ran(1, r.send(s), r.sendPrevious(s), r.send(s))
+	}
+
+	// Only a message whose key is in its headers keeps that key with another body.
+	for _, s := range []sent{forms(r.t, "down")[0], knative("/north", "16")} {
 		s.Body = []byte("other")
 		r.refused(inbox.ErrConflict, r.sendPrevious(s))
 	}
@@ -110,7 +116,7 @@ func deployAndRollBack(r *rig) {
 	r.ran(1, r.send(south), r.sendPrevious(south))
 	r.ran(1, r.sendPrevious(east), r.send(east))
 
-	// The release claims an alias that is the key of an event with the same body.
+	// An alias is the key of another event with the same body.
 	r.ran(2, r.send(upper("2", "3")), r.sendPrevious(upper("1", "2")))
 	r.ran(0, r.send(upper("1", "2")), r.sendPrevious(upper("2", "3")))
 
@@ -123,7 +129,7 @@ func deployAndRollBack(r *rig) {
 func copiesOnBoth(r *rig) {
 	for i := range 40 {
 		n := strconv.Itoa(i)
-		first := upper([]string{"a", "z"}[i%2]+n, "m"+n) // the release claims its keys in sorted order
+		first := upper([]string{"a", "z"}[i%2]+n, "m"+n) // the key sorts before or after its alias
 
 		for _, s := range []sent{first, upper("m"+n, "other"+n)} {
 			var both sync.WaitGroup

@@ -82,7 +82,7 @@ type rig struct {
 
 	// claims is box without its ledger of calls.
 	claims *inbox.Inbox
-	// sendPrevious sends to the release of format 8: to its process, or else to sendLinked.
+	// sendPrevious sends to an earlier release: to the process of the previous one, or else to sendLinked for format 8.
 	sendPrevious func(sent) error
 }
 

@@ -4,7 +4,6 @@ package rolling
 
 import (
 	"fmt"
-	"slices"
 	"strconv"
 	"testing"
 
@@ -24,13 +23,9 @@ type depotBroker struct {
 
 	queue     string // of the service, which is also the name of its consumer
 	reachable bool   // by the CLI
-	// retryFault is the fault of an entry whose retry the release keeps outside sekali_queued. It is short on RabbitMQ, where
-	// no one can end the wait in a retry queue.
-	retryFault string
 
 	bind    func()             // routes the topic to the queue, once the service has declared that
 	arrival func(entry) string // what the program records for a message that is as publish has sent it
-	retries func() int         // those that wait in the broker
 
 	publishBody func(entry, []byte) // only on RabbitMQ
 }
@@ -60,17 +55,11 @@ func depotOnExchange(t *testing.T, routingKey func(entry) string) depotBroker {
 	}
 
 	return depotBroker{
-		destination: destination{url, queue, publish}, queue: queue, reachable: true, retryFault: "frozen",
+		destination: destination{url, queue, publish}, queue: queue, reachable: true,
 		publishBody: publishBody,
 		bind:        func() { testkit.Must(t, ch.QueueBind(queue, "entry.#", "amq.topic", false, nil)) },
 		arrival: func(e entry) string {
 			return fmt.Sprintf("amq.topic %s c%s int64=%d []uint8=[0 255] []interface {}=[true 7]", routingKey(e), e, e.number)
-		},
-		retries: func() (n int) {
-			if slices.Contains(testkit.Queues(t, url), queue+".retry.5s") {
-				n = testkit.Depth(t, ch, queue+".retry.5s")
-			}
-			return n
 		},
 	}
 }
@@ -96,7 +85,7 @@ func depotOnNATS(t *testing.T) depotBroker {
 	return depotBehind(t, producer, server.Address(), "entries")
 }
 
-// depotBehind returns a broker whose headers are text, and on which the release keeps a retry as a timer in its outbox.
+// depotBehind returns a broker whose headers are text.
 func depotBehind(t *testing.T, producer broker.Broker, url, topic string) depotBroker {
 	t.Cleanup(func() { producer.Close() })
 
@@ -116,9 +105,8 @@ func depotBehind(t *testing.T, producer broker.Broker, url, topic string) depotB
 	}
 
 	return depotBroker{
-		destination: destination{url, topic, publish}, queue: producer.Queue(topic), retryFault: "postponed",
+		destination: destination{url, topic, publish}, queue: producer.Queue(topic),
 		bind:    func() {},
 		arrival: func(e entry) string { return fmt.Sprintf("  c%s string=%d string=00ff string=a,b", e, e.number) },
-		retries: func() int { return 0 },
 	}
 }

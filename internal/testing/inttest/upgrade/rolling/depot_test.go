@@ -63,7 +63,7 @@ func (d *depot) end(running []*instance) {
 	d.stage("drain")
 	d.loaded = false
 	d.until("all entries", func() bool { return d.count("SELECT count(*) FROM entries") >= d.total() })
-	d.until("no message to wait", func() bool { return d.count(storedRows)+d.count(timers)+d.broker.retries() == 0 })
+	d.until("no message to wait", func() bool { return d.count(storedRows)+d.count(timers) == 0 })
 	d.sekali("status")
 	for _, in := range running {
 		d.stop(in)

@@ -21,7 +21,7 @@ func TestAQueueWithItsOwnBindingsMovesToExchangeAndBack(t *testing.T) {
 	b := buildDepots(t)
 	d := newDepot(t, depotOnTwoKeys, databases[1], b.cli)
 	testkit.Declare(t, testkit.Channel(t, d.broker.url), nil, d.broker.queue)
-	byTypes := slices.Concat([]string{"-stored", "-layout", "types"}, withLane)
+	byTypes := slices.Concat([]string{"-layout", "types"}, withLane)
 
 	d.stage("the release leaves claims, retries and dead letters")
 	running := d.begin(b.old, byTypes...)
@@ -40,7 +40,8 @@ func TestAQueueWithItsOwnBindingsMovesToExchangeAndBack(t *testing.T) {
 	d.stage("the rollback")
 	retries = d.fail("postponed", 6, 7)
 	d.awaitStored(retries)
-	running = redeploy(byTypes...)(d, b, running, retries)
+	running = d.deploy(running, b.old, byTypes...)
+	d.hurry(retries, b.old)
 	d.publish([]entry{{4, d.sent[4]}})
 	d.end(running)
 }

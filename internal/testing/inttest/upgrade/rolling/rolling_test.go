@@ -32,6 +32,7 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 	testkit.RabbitMQ(t)
 	old := build{"old", release.Build(t, release.Previous, "service")}
 	head := build{"new", release.Build(t, release.Checkout, "service")}
+	oldCLI := release.CLI(t, release.Previous)
 	cli := release.CLI(t, release.Checkout)
 
 	for _, d := range databases {
@@ -47,16 +48,10 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 			upgradeAndRollBack(w, old, head)
 		})
 
-		// The migration creates tables that the grants of this role do not name.
+		// A migration may create tables that the grants of this role do not name.
 		t.Run("role-"+d.name, func(t *testing.T) {
 			w := newWorld(t, "service", d, cli)
-			w.useReleasedRole(old)
-			upgradeAndRollBack(w, old, head)
-		})
-		t.Run("late-grant-"+d.name, func(t *testing.T) {
-			w := newWorld(t, "service", d, cli)
-			w.useReleasedRole(old)
-			w.grantsLate = true
+			w.useReleasedRole(old, oldCLI)
 			upgradeAndRollBack(w, old, head)
 		})
 	}

@@ -43,7 +43,6 @@ type world struct {
 	cli            string // the executable of the checkout
 	migratesItself bool   // a new instance migrates the tables, and not the CLI
 	role           string // of the instances; empty if they run as the owner
-	grantsLate     bool   // the first migration leaves the role without privileges on the new tables
 	ownerDSN       string
 	serviceDSN     string
 
@@ -144,12 +143,15 @@ func (w *world) empty() bool {
 	n := w.count("SELECT COUNT(*) FROM sekali_outbox_later") + w.count("SELECT COUNT(*) FROM sekali_outbox")
 	n += w.count("SELECT COUNT(*) FROM sekali_queued")
 	queues := []string{"orders", "charges", "events"}
+	suffixes := []string{".retry.1s", "", ".dlq"}
 	if w.ordered {
-		n, queues = n+w.count("SELECT COUNT(*) FROM sekali_order_held"), append(queues, "changes")
+		n += w.count("SELECT COUNT(*) FROM sekali_order_held")
+		queues = append(queues, "changes")
+		suffixes = suffixes[1:] // a service has no retry queues
 	}
 
 	for _, queue := range queues {
-		for _, suffix := range []string{".retry.1s", "", ".dlq"} {
+		for _, suffix := range suffixes {
 			q, err := w.channel.QueueDeclarePassive(queue+suffix, true, false, false, false, nil)
 			w.must(err)
 			n += q.Messages

@@ -14,7 +14,6 @@ import (
 	"log"
 	"log/slog"
 	"os"
-	"reflect"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -94,13 +93,7 @@ func run(ctx context.Context) error {
 	}
 
 	handler := func(ctx context.Context, e entry) error { return book(ctx, app.DB(), e) }
-	var options service.Options
-	for name, value := range map[string]bool{"HoldLanes": *hold, "PassDeadLetters": !*hold} { // a release has at most one
-		if field := reflect.ValueOf(&options).Elem().FieldByName(name); field.IsValid() {
-			field.SetBool(value)
-		}
-	}
-	service.Handle(app, service.Topic[entry]{Name: *topic}, handler, options)
+	service.Handle(app, service.Topic[entry]{Name: *topic}, handler, service.Options{PassDeadLetters: !*hold})
 	if err := app.Start(ctx); err != nil {
 		return err
 	}

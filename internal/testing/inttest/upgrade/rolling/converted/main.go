@@ -43,7 +43,7 @@ func run(ctx context.Context, name, dsn string, config amqp.Config) error {
 	defer db.Close()
 
 	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
-		Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 4, Lane: service.NoLane,
+		Name: "shop", Migrate: true, Keep: 30 * service.Day, Concurrency: 4, Lane: service.NoLane, AllowLoss: allowedLoss,
 	})
 	if err != nil {
 		return err

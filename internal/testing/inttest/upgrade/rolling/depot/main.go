@@ -12,7 +12,6 @@ import (
 	"log"
 	"log/slog"
 	"os"
-	"reflect"
 	"strings"
 	"sync"
 	"time"
@@ -20,12 +19,10 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // driver "pgx"
 
 	"github.com/sekali-mq/sekali/examples/brokers/nats"
-	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router/activemq"
+	_ "github.com/sekali-mq/sekali/router/activemq" // for its URLs
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -36,8 +33,6 @@ var (
 	dsn       = flag.String("dsn", "", "data source name")
 	brokerURL = flag.String("broker", "", "URL of RabbitMQ, ActiveMQ or NATS")
 	topic     = flag.String("topic", "", "topic of the entries")
-	stored    = flag.Bool("stored", false, "set StoredRetries, which only the release has")
-	table     = flag.Bool("table", false, "pass the transport through sqlqueue.Open")
 	lane      = flag.String("lane", "", "set Options.Lane")
 	layout    = flag.String("layout", "", `how the queue gets routing keys: "types", "queues" or "exchange"`)
 )
@@ -81,12 +76,9 @@ func run(ctx context.Context) error {
 
 	config := service.Config{Name: serviceName, Concurrency: 4, Migrate: true, Keep: 30 * service.Day}
 	config.Router.Stack.InPlace = time.Millisecond
-	if *stored {
-		reflect.ValueOf(&config).Elem().FieldByName("StoredRetries").SetBool(true)
-	}
 	topics := applyLayout(&config)
 
-	app, err := open(ctx, pool, db, config)
+	app, err := open(ctx, db, config)
 	if err != nil {
 		return err
 	}
@@ -119,9 +111,9 @@ func applyLayout(config *service.Config) []service.Topic[entry] {
 		}
 	case "queues":
 		config.Router.Topics = rabbit.TopicExchange(exchange, serviceName)
-	case "exchange": // only the checkout has these fields
-		reflect.ValueOf(config).Elem().FieldByName("Exchange").SetString(exchange)
-		reflect.ValueOf(config).Elem().FieldByName("Queue").SetString(*topic)
+	case "exchange":
+		config.Exchange = exchange
+		config.Queue = *topic
 	default:
 		return []service.Topic[entry]{{Name: *topic}}
 	}
@@ -130,26 +122,14 @@ func applyLayout(config *service.Config) []service.Topic[entry] {
 }
 
 // open passes the URL of the broker if it can. A transport of its own lives until the process exits.
-func open(ctx context.Context, pool *sql.DB, db inbox.Database, config service.Config) (*service.App, error) {
-	var transport broker.Broker
-	var err error
-	switch {
-	case strings.HasPrefix(*brokerURL, "nats:"):
-		transport, err = nats.Open(*brokerURL, serviceName)
-	case *table:
-		transport, err = activemq.New(*brokerURL, activemq.Config{Service: serviceName})
-	default:
+func open(ctx context.Context, db inbox.Database, config service.Config) (*service.App, error) {
+	if !strings.HasPrefix(*brokerURL, "nats:") {
 		return service.Open(ctx, db, *brokerURL, config)
 	}
+
+	transport, err := nats.Open(*brokerURL, serviceName)
 	if err != nil {
 		return nil, err
-	}
-
-	if *table {
-		transport, err = sqlqueue.Open(ctx, pool, transport, sqlqueue.Config{})
-		if err != nil {
-			return nil, err
-		}
 	}
 
 	return service.OpenOn(ctx, db, transport, config)
