@@ -92,6 +92,7 @@
 //   - Health is checked with one incident at a time, and without unread topics.
 //   - SQLite has one writer, so there are no row locks, deadlocks, isolation levels or commits out of ID order.
 //   - The other stores and the real transports do not run.
+//   - Goroutines switch only when they block, so a race between two statements of Go needs the race detector.
 //   - All clocks agree. The goroutines of a killed process unwind, and package variables survive.
 //   - Under faults, only billing is restored, and its handlers publish the same events when they run again.
 //   - A drill's operator repairs no table, so a listed order is only checked for its payment and for double effects.
@@ -111,14 +112,38 @@
 // search for VIOLATION, FAULT and the order's ID.
 //
 // A seed belongs to one version of the code: one more statement shifts all later times and faults. So give each bug that
-// a seed finds a test of its own. Go's scheduler and select are not seeded. They matter only if goroutines compete at the
-// same simulated nanosecond, which gives a few seeds more than one history. If a failure does not repeat, use
-// -count 10.
+// a seed finds a test of its own.
+//
+// # Why a seed repeats its history
+//
+// The history of a seed is its operations, with their order and their simulated times. TestSeedsRepeatTheirHistory runs
+// seeds of each scenario twice, and fails on any difference: 2 seeds of each, and 50 with the tag long.
+//
+//	go test ./internal/testing/sim -run SeedsRepeat/lanes -v -sim.seeds 200   # or faults, drills, health
+//
+// A bubble simulates only the clock. If one event wakes two handlers, they race for the writers' queue of their process,
+// and Go's runtime picks the winner: by preemption, by the random order of timers and of a select's cases, or by the
+// order of the map in which a context keeps its children. Go has no way to seed these choices.
+//
+// So TestMain builds the tests again, with the edits of runtime_patch_test.go as an overlay for the runtime, and runs that
+// program. Its goroutines run until they block, first in, first out, and the simulated time seeds the runtime's random
+// choices. The garbage collector runs only between seeds. GOROOT is not changed; the edited files are in the directory
+// sekali-sim of the user's cache. The first build compiles about 50 packages again, and later ones only link.
+//
+// The tests run on the stock runtime, where some seeds have several histories, in these cases:
+//   - With -race or -cover, on 32-bit processors, or with a toolchain that the go command has downloaded.
+//     TestSeedsRepeatTheirHistory is skipped.
+//   - If the second build fails, as when a release of Go has changed an edited line. TestSeedsRepeatTheirHistory fails.
+//
+// The order of a map depends on Go's hash function, so a seed may have another history on another kind of processor.
+// The seeds of one run share package variables and SQLite's connections. If a seed repeats alone, but differs in a range
+// of seeds, look there first.
 //
 // # What it needs from Sekali
 //
 //   - Jitter comes from package jitter, and IDs from crypto/rand or package uuid.
-//   - Requests are not sent in the iteration order of a map.
+//   - No decision depends on an address, on the real clock, or on what an earlier run has left in a package variable.
+//   - No goroutine spins. None is preempted, and within an instant a select may pick the same ready case each time.
 //   - A lock that is held during a request is a sqldb.Mutex or a channel. A wait for a sync.Mutex stops the bubble's
 //     clock; the test then prints the waiting goroutines.
 package sim

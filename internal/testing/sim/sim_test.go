@@ -1,10 +1,12 @@
 package sim
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -35,11 +37,6 @@ func defaultSeeds() uint64 {
 	return testkit.Size[uint64](12, coveringSeeds)
 }
 
-func raceEnabled() bool {
-	info, ok := debug.ReadBuildInfo()
-	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
-}
-
 // command returns the command that runs one seed, from the root of the repository.
 func command(test string, seed uint64) string {
 	flags := "-count 1 -v"
@@ -60,7 +57,16 @@ func traceOutput() io.Writer {
 }
 
 func TestMain(m *testing.M) {
-	runtime.GOMAXPROCS(1) // hardly two goroutines run at the same simulated instant
+	flag.Parse()
+	if !onDeterministicRuntime() {
+		exitCode, err := rerunDeterministically()
+		if err == nil {
+			os.Exit(exitCode)
+		}
+		errRuntime = err
+	}
+
+	runtime.GOMAXPROCS(1) // goroutines must take turns
 	debug.SetGCPercent(800)
 	go watchClock()
 
@@ -71,9 +77,6 @@ func TestMain(m *testing.M) {
 		file.close()
 	}
 }
-
-// digests has the history of each seed that has run, which saves TestSeedsRepeatTheirHistory its first run.
-var digests = map[uint64]uint64{}
 
 func TestInvariantsHoldUnderFaults(t *testing.T) {
 	files, counts, ran := filesOf(schema, "shop", "billing"), map[string]int{}, 0
@@ -89,7 +92,6 @@ func TestInvariantsHoldUnderFaults(t *testing.T) {
 			}
 
 			ran++
-			digests[seed] = r.digest
 			for what, n := range r.counts {
 				counts[what] += n
 			}
@@ -106,23 +108,59 @@ func TestInvariantsHoldUnderFaults(t *testing.T) {
 	}
 }
 
-// Go's scheduler decides the history of a few seeds, see the package's documentation. This test tolerates them. It fails
-// for a cause that affects most seeds, such as math/rand or statements in the order of a map.
+// A family is one of the simulation's scenarios.
+type family struct {
+	name string
+	test string // the test that checks its invariants
+	run  func(t *testing.T, seed uint64) result
+}
+
+var families = []family{
+	{"faults", "TestInvariantsHoldUnderFaults", func(t *testing.T, seed uint64) result {
+		return simulate(t, seed, filesOf(schema, "shop", "billing"), nil)
+	}},
+	{"drills", "TestRecoverTellsTheTruthAboutTheBooks", func(t *testing.T, seed uint64) result {
+		files := filesOf(drillSchema, "shop", "billing", "ledger")
+		return inWorld(t, seed, nil, func(w *world) { newDrill(w, newTraits(seed), files).run() })
+	}},
+	{"health", "TestHealthIsRedOnlyWhenWorkStalls", func(t *testing.T, seed uint64) result {
+		files := filesOf(schema, "shop", "billing")
+		return inWorld(t, seed, nil, func(w *world) { newShift(w, newShiftPlan(seed), files).run() })
+	}},
+	{"lanes", "TestLanesKeepTheirOrderAndCatchUp", func(t *testing.T, seed uint64) result {
+		file := filesOf(schema, "shop")["shop"]
+		return inWorld(t, seed, nil, func(w *world) { newBank(w, newBankPlan(seed), file).run() })
+	}},
+}
+
+// digests has the digest of each seed that has run, by the name of its subtest. So the run of a family's own test counts
+// as the first run of TestSeedsRepeatTheirHistory.
+var digests = map[string]uint64{}
+
 func TestSeedsRepeatTheirHistory(t *testing.T) {
-	if raceEnabled() {
-		t.Skip("the race detector randomises the scheduler")
+	if errors.Is(errRuntime, errStockRuntime) {
+		t.Skip(errRuntime)
+	}
+	if errRuntime != nil {
+		t.Fatal(errRuntime)
 	}
 
-	files, wanted, tolerated := filesOf(schema, "shop", "billing"), testkit.Size(2, 20), testkit.Size(4, 8)
-	var differ []uint64
-	for seed := *firstSeed; wanted > 0; seed++ {
-		if _, known := digests[seed]; !known {
-			digests[seed] = simulate(t, seed, files, nil).digest
-		}
-		if digests[seed] == simulate(t, seed, files, nil).digest {
-			wanted--
-		} else if differ = append(differ, seed); len(differ) > tolerated {
-			t.Fatalf("seeds %v had two histories; compare two runs of: %s -sim.trace", differ, command("Invariants", seed))
+	for _, f := range families {
+		for i := range seedsOr(2, 50) {
+			seed := *firstSeed + i
+			t.Run(fmt.Sprint(f.name, "/", seed), func(t *testing.T) {
+				first, known := digests[fmt.Sprint(f.test, "/", seed)]
+				if !known {
+					first = f.run(t, seed).digest
+				}
+
+				second := f.run(t, seed).digest
+				t.Logf("digest %016x", second)
+				if first != second {
+					t.Errorf("the seed had two histories, %016x and %016x; compare two runs of: %s -sim.trace",
+						first, second, command(f.test, seed))
+				}
+			})
 		}
 	}
 }
@@ -154,6 +192,10 @@ func simulate(t *testing.T, seed uint64, files map[string]*storage, trace io.Wri
 
 // inWorld calls run in a new world. It panics if a goroutine is left behind.
 func inWorld(t *testing.T, seed uint64, trace io.Writer, run func(*world)) (r result) {
+	if onDeterministicRuntime() {
+		defer pauseCollector()()
+	}
+
 	var restore func()
 	defer func() { restore() }() // only synctest.Test waits for the handlers of killed processes
 
@@ -164,6 +206,19 @@ func inWorld(t *testing.T, seed uint64, trace io.Writer, run func(*world)) (r re
 		run(w)
 		r = w.close()
 	})
+	digests[t.Name()] = r.digest
 
 	return r
+}
+
+// pauseCollector turns garbage collection off, because it interrupts goroutines at times that depend on the machine.
+func pauseCollector() (resume func()) {
+	percent := debug.SetGCPercent(-1)
+	limit := debug.SetMemoryLimit(math.MaxInt64)
+	runtime.GC()
+
+	return func() {
+		debug.SetMemoryLimit(limit)
+		debug.SetGCPercent(percent)
+	}
 }

@@ -35,7 +35,7 @@ type world struct {
 
 type result struct {
 	violations []string
-	digest     uint64 // of each operation and its time; equal digests mean equal histories
+	digest     uint64 // of the operations, their order and their times; equal digests mean equal histories
 	operations int
 	elapsed    time.Duration
 	counts     map[string]int // of faults, operators' actions and Sekali's warnings
@@ -91,7 +91,7 @@ func (w *world) operation(who string, s site, detail string) (fault, *rng) {
 
 	w.mu.Lock()
 	f := w.drawFault(s, r)
-	w.result.digest += r.next() // a sum ignores the order within an instant
+	w.result.digest = new(rng(w.result.digest ^ r.next())).next()
 	w.result.operations++
 	hot := w.result.operations == maxOperations
 	w.mu.Unlock()
