@@ -68,7 +68,6 @@ type App struct {
 	life        atomic.Pointer[lifetime]       // nil before Run and Start
 	builtEngine func() (*engine.Engine, error) // calls buildEngine once
 	engine      atomic.Pointer[engine.Engine]  // nil before Run, and without handlers
-	relaying    atomic.Bool                    // without handlers
 }
 
 // Open opens the inbox, the outbox, the calls and the dead letters in db. broker is [InProcess], or the URL of RabbitMQ

@@ -27,7 +27,7 @@ type lifetime struct {
 	stop     context.CancelCauseFunc
 	stopping <-chan struct{} // closed when the service is told to stop
 	shutdown *jobs.Shutdown  // begins then
-	started  atomic.Bool     // its queues exist
+	started  atomic.Bool     // the whole start is done
 	finished sync.Once       // by Close
 
 	up      chan struct{} // closed when the service consumes, or waits for its broker
@@ -80,7 +80,7 @@ func (a *App) endIfFailed(err error) error {
 	return err
 }
 
-// Start does the work of [App.Run] in the background, until [App.Stop]. It returns when every handler has its queue,
+// Start does the work of [App.Run] in the background, until [App.Stop]. It returns when the whole start is done,
 // also if an operator has paused a consumer. ctx limits only the start: if it ends first, the service stops.
 //
 // If the broker is unavailable, Start succeeds, and the service connects later. Meanwhile endpoints and InTx work, their
@@ -172,25 +172,32 @@ func (a *App) Wait() error {
 	return a.endIfFailed(l.err)
 }
 
-// Ready returns nil while the service runs and nothing is paused or stalled, and otherwise what is wrong.
+// Ready returns nil from the end of the start until the stop, while nothing is paused or stalled. Otherwise it returns what
+// is wrong. At the end of the start, every handler has its queue, dead letters are being collected, and the instance has
+// sent its first heartbeat and logged its warnings.
 func (a *App) Ready() error {
-	if l := a.life.Load(); l != nil {
-		if closed(l.done) && l.err != nil {
-			return fmt.Errorf("the service has ended: %w", l.err)
-		}
-		if cause := l.waiting.Load(); cause != nil {
-			return secret.Error(*cause)
-		}
+	l := a.life.Load()
+	if l == nil {
+		return engine.ErrNotRunning
+	}
+	if closed(l.done) && l.err != nil {
+		return fmt.Errorf("the service has ended: %w", l.err)
+	}
+	if cause := l.waiting.Load(); cause != nil {
+		return secret.Error(*cause)
+	}
+	if !l.started.Load() {
+		return engine.ErrNotRunning
 	}
 
-	if a.relaying.Load() {
-		return secret.Error(errors.Join(a.broker.Ready(), a.outbox.Ready()))
-	}
 	if e := a.engine.Load(); e != nil {
 		return e.Ready()
 	}
+	if closed(l.stopping) {
+		return engine.ErrNotRunning
+	}
 
-	return errors.New("the service is starting or stopping")
+	return secret.Error(errors.Join(a.broker.Ready(), a.outbox.Ready()))
 }
 
 // begin returns the context of the App's only run. If silence is not 0, that run waits for its broker.

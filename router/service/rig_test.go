@@ -3,7 +3,6 @@ package service_test
 import (
 	"context"
 	"database/sql"
-	"sync"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -14,7 +13,7 @@ import (
 )
 
 func sqlite(t *testing.T) inbox.Database {
-	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	db := testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite"))
 	return sqliteinbox.Database(db, sqliteinbox.Config{})
 }
 
@@ -27,21 +26,7 @@ func open(t *testing.T, db inbox.Database, broker string, c service.Config) *ser
 	return app
 }
 
-func start(t *testing.T, app *service.App) (stop func()) {
-	ctx, cancel := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	running.Go(func() {
-		if err := app.Run(ctx); err != nil {
-			t.Error(err)
-		}
-	})
-
-	stop = func() { cancel(); running.Wait() }
-	t.Cleanup(stop)
-	until(t, "the service is ready", func() bool { return app.Ready() == nil })
-
-	return stop
-}
+var start = testkit.Serve
 
 func until(t *testing.T, what string, condition func() bool) {
 	t.Helper()

@@ -126,8 +126,12 @@ func (a *App) recordExit(l *lifetime, err error) error {
 
 // relayOnly runs a service without handlers.
 func (a *App) relayOnly(work *jobs.Runner, l *lifetime) error {
-	defer a.relaying.Store(false)
 	stopWatchingRelay := a.watchRelay()
+	heartbeat := make(chan struct{})
+	go func() { // at once, because a rolling deploy may soon end the other instances
+		defer close(heartbeat)
+		inboxlink.Of(a.inbox).Heartbeat()
+	}()
 	stopWatchingQueues := unread.Watch(work.Context(), a.outbox, a.broker, a.inbox)
 
 	work.Go("the relay", a.relay)
@@ -138,12 +142,15 @@ func (a *App) relayOnly(work *jobs.Runner, l *lifetime) error {
 		return nil
 	})
 	work.Go("the start", func(ctx context.Context) error {
-		err := l.patience.Do(ctx, engine.Step{Broker: a.broker})
-		if err != nil && ctx.Err() == nil {
+		if err := l.patience.Do(ctx, engine.Step{Broker: a.broker}); err != nil && ctx.Err() == nil {
 			return fmt.Errorf("run: %w", err)
 		}
-		if err == nil {
-			a.relaying.Store(true)
+
+		select {
+		case <-heartbeat:
+		case <-ctx.Done():
+		}
+		if ctx.Err() == nil {
 			a.started(ctx, l, "")
 		}
 		return nil
@@ -164,7 +171,6 @@ func (a *App) watchRelay() (stop func()) {
 	recorder.Watch(a, func() []history.Stall {
 		return append(history.Stalled(history.Broker, "", port.Stall(a.broker)), history.Stalled(history.Relay, "", a.outbox.Ready())...)
 	})
-	go inboxlink.Of(a.inbox).Heartbeat() // a rolling deploy may end the other instances before the first heartbeat
 
 	return func() {
 		recorder.Unwatch(a)

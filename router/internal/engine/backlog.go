@@ -15,16 +15,19 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// firstHeartbeat writes the first heartbeat before the first message, which may kill the process. It waits briefly at most.
-func (e *Engine) firstHeartbeat(ctx context.Context) {
+// firstHeartbeat writes the first heartbeat before the first message, which may kill the process. A slow database holds
+// the messages up for a second at most. The result is closed when the database has answered, or the write has timed out.
+func (e *Engine) firstHeartbeat(ctx context.Context) (finished <-chan struct{}) {
 	_ = e.sampleQueues(ctx, nil, nil) // for the limits; only a counter can fail
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 
-	done := make(chan struct{})
+	written := make(chan struct{})
+	complete := make(chan struct{})
 	go func() {
+		defer close(complete)
 		e.heartbeat()
-		close(done)
+		close(written)
 
 		if e.attaches { // these consumers are registered when they subscribe
 			select {
@@ -35,9 +38,11 @@ func (e *Engine) firstHeartbeat(ctx context.Context) {
 		}
 	}()
 	select {
-	case <-done:
+	case <-written:
 	case <-ctx.Done():
 	}
+
+	return complete
 }
 
 func (e *Engine) heartbeat() {

@@ -81,8 +81,8 @@ type Options struct {
 	Registered func(ctx context.Context) error
 	// Subscribed is called when every consumer has its queue. Defaults to nil.
 	Subscribed func(ctx context.Context)
-	// Started is called after that, when the collectors read their queues, too. It gets a text about the consumers.
-	// Defaults to nil: the engine logs that text.
+	// Started is called when the whole start is done: the collectors read their queues, too, and the first heartbeat is
+	// over. It gets a text about the consumers. Defaults to nil: the engine logs that text.
 	Started func(ctx context.Context, queues string)
 
 	// HoldsLanes says that the owner lets lanes wait behind their dead letters, which the engine cannot do itself.

@@ -13,10 +13,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 )
 
+// ErrNotRunning is why a service is not ready before the end of its start, and from the beginning of its stop.
+var ErrNotRunning = errors.New("the service is starting or stopping")
+
 // Ready returns nil while the consumers handle messages, and otherwise what is wrong.
 func (e *Engine) Ready() error {
 	if !e.isRunning() || e.closing.Load() {
-		return errors.New("the service is starting or stopping")
+		return ErrNotRunning
 	}
 	errs := []error{e.broker.Ready(), e.relayReady()}
 	for _, b := range e.inboxes() {

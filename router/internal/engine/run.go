@@ -103,7 +103,7 @@ func (e *Engine) consume(work *jobs.Runner) error {
 	}
 	e.receiving.Store(true)
 	e.history.Watch(e, func() []history.Stall { return e.stallsUnlessStopping(ctx) })
-	e.firstHeartbeat(ctx)
+	heartbeat := e.firstHeartbeat(ctx)
 
 	collecting := sync.OnceValue(func() bool { return e.startCollectors(work) })
 	if e.options.CollectFirst {
@@ -116,8 +116,14 @@ func (e *Engine) consume(work *jobs.Runner) error {
 		if e.options.Subscribed != nil {
 			e.options.Subscribed(ctx)
 		}
-		if collecting() {
+		if !collecting() {
+			return nil
+		}
+
+		select {
+		case <-heartbeat:
 			e.announce(ctx)
+		case <-ctx.Done():
 		}
 		return nil
 	})

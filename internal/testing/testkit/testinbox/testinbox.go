@@ -20,18 +20,17 @@ import (
 
 var shop = inbox.Config{Service: "shop"}
 
-// Databases make an empty database, and return it with its inbox.
+// Databases make a database that has only the tables of an inbox, and return it with that inbox.
 var Databases = map[string]func(t testing.TB) (*sql.DB, *inbox.Inbox, error){
 	"lib/pq":  onDriver("postgres"),
 	"mariadb": onDriver("mysql"),
 	"sqlite":  onDriver("sqlite"),
 	"pgx": func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
-		pool, err := pgxpool.New(t.Context(), NewSource(t, "pgx"))
+		pool, err := pgxpool.New(t.Context(), NewMigratedSource(t, "pgx", "inbox"))
 		testkit.Must(t, err)
 		t.Cleanup(pool.Close)
 		db := stdlib.OpenDBFromPool(pool)
 		t.Cleanup(func() { testkit.Must(t, db.Close()) })
-		testkit.Must(t, pgxinbox.Migrate(t.Context(), pool, pgxinbox.Config{}))
 		box, err := pgxinbox.Open(t.Context(), pool, pgxinbox.Config{Config: shop})
 		return db, box, err
 	},
@@ -39,8 +38,7 @@ var Databases = map[string]func(t testing.TB) (*sql.DB, *inbox.Inbox, error){
 
 func onDriver(driver string) func(testing.TB) (*sql.DB, *inbox.Inbox, error) {
 	return func(t testing.TB) (*sql.DB, *inbox.Inbox, error) {
-		db := Open(t, driver, NewSource(t, driver))
-		testkit.Must(t, Migrate(t, driver, db))
+		db := Open(t, driver, NewMigratedSource(t, driver, "inbox"))
 		box, err := Inbox(t, driver, db, shop)
 		return db, box, err
 	}
