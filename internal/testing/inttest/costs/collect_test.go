@@ -32,10 +32,10 @@ func TestABurstOfDeadLettersIsCollectedInOrderWithFewRoundTrips(t *testing.T) {
 				}
 			}
 
-			before := d.proxy.RoundTrips()
-			unlock()
-			d.awaitNone("sekali_queued")
-			trips := d.proxy.RoundTrips() - before
+			trips := d.tripsOf(func() {
+				unlock()
+				d.awaitNone("sekali_queued")
+			})
 
 			t.Logf("%d letters: %d round trips", letters, trips)
 			if trips > letters*tripsEach {

@@ -35,11 +35,11 @@ func TestRoundTripsOfCommands(t *testing.T) {
 			for command, limit := range limits {
 				args := append(strings.Fields(command), "--inbox", "shop="+s.source)
 				cost := lowest(2, func() counts {
-					return s.measure(func() {
-						if out, err := exec.CommandContext(t.Context(), cli, args...).CombinedOutput(); err != nil {
-							t.Fatalf("%s: %v: %s", command, err, out)
-						}
-					})
+					before := s.proxy.RoundTrips() // the CLI has a pool of its own
+					if out, err := exec.CommandContext(t.Context(), cli, args...).CombinedOutput(); err != nil {
+						t.Fatalf("%s: %v: %s", command, err, out)
+					}
+					return counts{trips: int(s.proxy.RoundTrips() - before)}
 				})
 				if cost.trips > limit {
 					t.Errorf("%s takes %d round trips, want at most %d", command, cost.trips, limit)

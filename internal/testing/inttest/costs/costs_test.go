@@ -47,6 +47,7 @@ func (s *shop) idle() {
 const flat = 2
 
 func TestCostsDoNotGrowWithRows(t *testing.T) {
+	testkit.FullOnly(t)
 	const rows, factor = 2000, 10
 	type condition struct {
 		name       string
@@ -78,6 +79,7 @@ func TestCostsDoNotGrowWithRows(t *testing.T) {
 }
 
 func TestCostsDoNotGrowWithHandlers(t *testing.T) {
+	testkit.FullOnly(t)
 	const handlers = 50
 	// Each background job may need a connection at the same moment, whatever the number of handlers.
 	const mostConnections = 12

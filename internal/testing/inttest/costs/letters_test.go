@@ -125,13 +125,9 @@ func TestARedriveWithoutAQuestionJudgesOnlyASampleFirst(t *testing.T) {
 	}
 }
 
-// leastTrips leaves out the inbox's heartbeats, which use the same pool.
+// leastTrips leaves out what only the first use of a connection costs.
 func (l *letterTable) leastTrips(work func()) int {
-	return lowest(3, func() counts {
-		before := l.proxy.RoundTrips()
-		work()
-		return counts{trips: int(l.proxy.RoundTrips() - before)}
-	}).trips
+	return lowest(3, func() counts { return counts{trips: l.tripsOf(work)} }).trips
 }
 
 // addUnprocessed collects letters that have the verdict New. The queue is also the name of their consumer.

@@ -9,9 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	_ "github.com/go-sql-driver/mysql"
-	_ "github.com/lib/pq"
-
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -31,8 +28,9 @@ type meter struct {
 	driver string
 	source string // of pool
 	proxy  *faultproxy.Proxy
-	pool   *sql.DB // it keeps every connection, so its size is the most that were needed at once
-	admin  *sql.DB // not counted
+	trips  tripCounter // of pool
+	pool   *sql.DB     // it keeps every connection, so its size is the most that were needed at once
+	admin  *sql.DB     // not counted
 }
 
 // address finds host and port in a URL or a data source name.
@@ -53,7 +51,7 @@ func newMeter(t *testing.T, driver string) *meter {
 	server := address.FindStringSubmatch(source)[1]
 	m.proxy = faultproxy.New(t, server)
 	m.source = strings.Replace(source, server, m.proxy.Addr(), 1)
-	m.pool = testkit.Pool(t, driver, m.source)
+	m.pool = m.trips.pool(t, driver, m.source)
 	m.pool.SetMaxIdleConns(keepAll)
 
 	return m
@@ -67,12 +65,18 @@ func (m *meter) count(query string) int    { m.Helper(); return testkit.Count(m,
 
 func (m *meter) connections() int { return m.pool.Stats().OpenConnections }
 
-// measure includes the background work that happens to run beside work.
+// tripsOf returns the pool's round trips during work. It leaves heartbeats out, but not the polls of a running service.
+func (m *meter) tripsOf(work func()) int {
+	before := m.trips.work.Load()
+	work()
+
+	return int(m.trips.work.Load() - before)
+}
+
+// measure is tripsOf with the reads of the whole database.
 func (m *meter) measure(work func()) counts {
 	readsBefore := m.reads()
-	tripsBefore := m.proxy.RoundTrips()
-	work()
-	trips := int(m.proxy.RoundTrips() - tripsBefore)
+	trips := m.tripsOf(work)
 
 	return counts{trips: trips, reads: m.reads() - readsBefore}
 }

@@ -62,6 +62,7 @@ func (j job) growing(trips, reads int) job {
 }
 
 func TestOperatorsCostsDoNotGrowWithRows(t *testing.T) {
+	testkit.FullOnly(t)
 	const factor = 10
 	type stage struct {
 		name string

@@ -185,10 +185,5 @@ func (m *meter) withPlaceholder(statement string) string {
 
 // fewestTrips does not count reads, because that would take the pool's connections between two samples.
 func (m *meter) fewestTrips(work func()) int {
-	return lowest(12, func() counts {
-		before := m.proxy.RoundTrips()
-		work()
-
-		return counts{trips: int(m.proxy.RoundTrips() - before)}
-	}).trips
+	return lowest(12, func() counts { return counts{trips: m.tripsOf(work)} }).trips
 }

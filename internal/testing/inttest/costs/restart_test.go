@@ -5,10 +5,13 @@ package costs
 import (
 	"fmt"
 	"testing"
+
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
 // The limits leave room for longer handshakes, and for the background jobs that begin with a start.
 func TestRoundTripsOfARestart(t *testing.T) {
+	testkit.FullOnly(t)
 	for _, c := range []struct {
 		driver                string
 		handlers, open, start int
