@@ -216,6 +216,7 @@ func pauseCollector() (resume func()) {
 	percent := debug.SetGCPercent(-1)
 	limit := debug.SetMemoryLimit(math.MaxInt64)
 	runtime.GC()
+	runtime.GC() // only the second collection empties a sync.Pool of what the seed before has left in it
 
 	return func() {
 		debug.SetMemoryLimit(limit)
