@@ -38,8 +38,8 @@ side_by_side = -p $(shell expr $$(getconf _NPROCESSORS_ONLN) + $(1))
 SEKALI := github.com/sekali-mq/sekali
 QUICK_BUILD := $(shell go env GOFLAGS) '-gcflags=$(SEKALI)/...=-dwarf=false -l' \
 	$(foreach package,internal/testing/faults middleware/sekalitest,-gcflags=$(SEKALI)/$(package)=-dwarf=false)
-ON_REAL_SERVERS := test test-full test-guarantees test-timed test-race-quick test-race test-sweep
-$(ON_REAL_SERVERS) test-short test-mysql-quick lint portable: export GOFLAGS := $(QUICK_BUILD)
+ON_REAL_SERVERS := $(addprefix test-,race-quick quick conformance guarantees matrix processes timed race sweep) test
+$(ON_REAL_SERVERS) test-short test-mysql-store test-mysql-quick lint portable: export GOFLAGS := $(QUICK_BUILD)
 
 # The race detector leaves out SQLite and its C library, which are C made into Go, and packages that only compute on text. In
 # internal/sync, it skips only a mutex's own atomic operations: the mutex still reports each Lock and Unlock.
@@ -74,36 +74,45 @@ IN_MEMORY := $(shell [ -z "$${SEKALI_SERVICES_DIR:-}" ] && df -Pk /dev/shm 2>/de
 TEMP_IN_MEMORY := $(if $(IN_MEMORY),$(shell [ -n "$${TMPDIR:-}" ] || \
 	awk '$$2 == "/dev/shm" { runs = $$4 !~ /noexec/ } END { if (runs) print "TMPDIR=/dev/shm" }' /proc/mounts 2>/dev/null))
 
-# The packages that have the quick tests of the invariants.
-INVARIANTS = $(or $(shell awk '/^I[0-9]+ / { print $$2 }' internal/testing/archtest/invariants.txt), \
-	$(error internal/testing/archtest/invariants.txt names no tests))
+# The packages that have the quick tests of the invariants, and an expression for the names of these tests.
+INVARIANTS_FILE := internal/testing/archtest/invariants.txt
+INVARIANTS = $(or $(shell awk '/^I[0-9]+ / { print "./" $$2 }' $(INVARIANTS_FILE)),$(error $(INVARIANTS_FILE) names no tests))
+INVARIANT_TESTS = $(shell awk '/^I[0-9]+ / { for (i = 3; i <= NF; i++) if ($$i !~ "/") { printf "%s^Test%s$$", bar, $$i; bar = "|" } }' \
+	$(INVARIANTS_FILE))
 
-# What "make test" covers. Most of its time goes into compiling and linking, so each package counts.
-FIRST_CHECK = $(addprefix ./,internal/testing/sim dlq $(addprefix middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \
-	$(INVARIANTS) internal/testing/inttest/contract examples/quickstart)
+# The code that runs for each message. "make test" has its tests of the invariants, and test-race-quick the other quick tests.
+MESSAGE_PATH := $(addprefix ./,router/service router/rabbit middleware/outbox middleware/inbox router/sekaliamqp \
+	internal/core/settle internal/transport/tablequeue internal/transport/pump)
+
+# The packages whose quick tests "make test" runs. Most of its time goes into compiling and linking, so each package counts.
+FIRST_CHECK = $(SIMULATION) ./dlq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox sqliteinbox) \
+	$(filter-out $(MESSAGE_PATH),$(INVARIANTS)) $(CONTRACT) ./examples/quickstart
+
+# The brokers whose conformance suite needs Java. The suites of the other brokers and of the stores are among the quick tests.
+JAVA_BROKERS := ./router/activemq ./router/artemis ./router/kafka
 
 # The packages whose test files match an expression.
 with_tests = $(sort $(dir $(shell grep -rlE --include='*_test.go' '$(1)' .)))
 
-# What test-race-quick covers: the code that runs for each message.
-MESSAGE_PATH := $(addprefix ./,router/service router/rabbit middleware/outbox middleware/inbox router/sekaliamqp \
-	internal/core/settle internal/transport/tablequeue internal/transport/pump)
-
-# The tests that test and test-full leave to the next two targets. The guarantees run whole services as processes, and a timed test
-# needs each healthy step to end within a short timeout.
-GUARANTEES := ^TestContract$$|^TestSweep$$|^TestTheTutorialWorksAsWritten$$
+# Tests with a target of their own. The contract runs whole services as processes, and a timed test needs each healthy step to end
+# within a short timeout.
+WHOLE_CONTRACT := ^TestContract$$
+PROCESSES := ^TestSweep$$|^TestTheTutorialWorksAsWritten$$|^TestContractWithoutLanes$$
 TIMED := ^TestTimed
 
 # What test-short leaves out: tools, and examples whose libraries take long to compile.
 FULL_ONLY := ./examples/more/... ./internal/testing/apicheck/... ./tools/...
 
-# A target can set servers, their versions as packages of conda-forge, build tags, packages to leave out, and further flags.
+# A target can set servers, their versions as packages of conda-forge, build tags, packages to leave out, packages of which only
+# the tests of the invariants run, and further flags.
 SERVERS := postgres mariadb rabbitmq
 VERSIONS :=
 TAGS :=
 EXCEPT :=
+SAMPLED :=
 MODE :=
-GO_TEST = env MODULES='$(MODULES)' PACKAGES='$(PACKAGES)' EXCEPT='$(EXCEPT)' TAGS='$(TAGS)' scripts/go-test
+GO_TEST = env MODULES='$(MODULES)' PACKAGES='$(PACKAGES)' EXCEPT='$(EXCEPT)' TAGS='$(TAGS)' \
+	SAMPLED='$(SAMPLED)' SAMPLE='$(INVARIANT_TESTS)' scripts/go-test
 
 # docs/reference/versions.md lists these versions.
 RABBITMQ_4 := rabbitmq-server=4.2.5
@@ -122,23 +131,36 @@ test-short: ## Run the quick tests that need no servers
 # Few tests run at once, so that the product's own timers do not expire. Compilers and linkers get the time that they leave.
 FEW_AT_ONCE := $(call side_by_side,1) -parallel 6 -toolexec 'nice -n 19'
 
-.PHONY: $(ON_REAL_SERVERS)
+# .ci/run has the first five targets and test-mysql-store. No test is in two of them.
+.PHONY: $(ON_REAL_SERVERS) test-full
 test: ## Check each invariant, each SQL store and the contract on real servers, which it starts and stops
-test-full: ## Run the full matrix: all packages, the costly tests, and shared logic on more stores
-test-guarantees: ## Run the whole contract on the three main paths, a sample of the sweep, and the tutorial
+test-race-quick: cc ## Run the other quick tests of the message path, with the race detector
+test-quick: ## Run the quick tests of all other packages
+test-conformance: ## Run the conformance suite on ActiveMQ, Artemis and Kafka
+test-guarantees: ## Run the whole contract on a service and on a Watermill router
+test-full: test-matrix ## Run what .ci/run leaves out: the next three targets and test-mysql-quick; with PACKAGES, only test-matrix
+test-matrix: ## Run all packages with their costly tests, and shared logic on more stores
+test-processes: ## Run the whole contract without lanes, a sample of the sweep, and the tutorial
 test-timed: ## Run the tests of short timeouts, one at a time
-test-race-quick: cc ## Run the quick tests of the message path with the race detector
-test: MODE := -short $(call side_by_side,4) -skip '$(TIMED)'
-test-full: MODE := $(FEW_AT_ONCE) -skip '$(GUARANTEES)|$(TIMED)'
-test-guarantees: MODE := -run '$(GUARANTEES)'
+test: MODE := -short -skip '$(TIMED)'
+test-race-quick: MODE = -short $(FEW_AT_ONCE) $(RACE) -skip '$(TIMED)|$(INVARIANT_TESTS)'
+test-quick: MODE := -short $(FEW_AT_ONCE) -skip '$(TIMED)'
+test-conformance: MODE := -run '^TestConformance'
+test-guarantees: MODE := -run '$(WHOLE_CONTRACT)'
+test-matrix: MODE := $(FEW_AT_ONCE) -skip '$(WHOLE_CONTRACT)|$(PROCESSES)|$(TIMED)'
+test-processes: MODE := -run '$(PROCESSES)'
 test-timed: MODE := -p 1 -parallel 1 -run '$(TIMED)'
-test-race-quick: MODE := -short $(FEW_AT_ONCE) $(RACE) -skip '$(TIMED)'
 test-race: MODE := -p 2 -parallel 4 $(RACE)
 ifeq ($(origin PACKAGES),file)
+test-full: test-processes test-timed test-mysql-quick
 test: PACKAGES = $(FIRST_CHECK)
-test-guarantees: PACKAGES = $(CONTRACT) $(CONTRACT)/shop
-test-timed: PACKAGES = $(call with_tests,^func TestTimed)
+test: SAMPLED := $(MESSAGE_PATH)
 test-race-quick: PACKAGES = $(MESSAGE_PATH)
+test-quick: EXCEPT = $(FIRST_CHECK) $(MESSAGE_PATH)
+test-conformance: PACKAGES := $(JAVA_BROKERS)
+test-guarantees: PACKAGES = $(CONTRACT)
+test-processes: PACKAGES = $(CONTRACT) $(CONTRACT)/shop
+test-timed: PACKAGES = $(call with_tests,^func TestTimed)
 test-short: EXCEPT := $(FULL_ONLY)
 endif
 test-race test-contract test-sweep: VERSIONS := $(RABBITMQ_4)
@@ -187,14 +209,15 @@ test-million: MODE := -count 1 -v -run AMillion
 
 # The limit for one package. A test that hangs must print its goroutines before continuous integration gives up on the run.
 TIMEOUT := 15m
-test-full test-guarantees: TIMEOUT := 30m
+test-matrix test-processes test-guarantees: TIMEOUT := 30m
 $(LONG_PARTS) test-race test-sweep: TIMEOUT := 2h
 
 # Under -short, tests do without Java, PgBouncer, the browser, nginx and promtool.
-test-full test-race $(LONG_PARTS): SERVERS += pgbouncer activemq activemq6 artemis kafka
-test-full test-race $(LONG_PARTS): chromium nginx prometheus
+test-matrix test-race $(LONG_PARTS): SERVERS += pgbouncer activemq activemq6 artemis kafka
+test-matrix test-race $(LONG_PARTS): chromium nginx prometheus
 test-timed: SERVERS += activemq artemis kafka
-test-guarantees test-sweep: SERVERS := postgres rabbitmq
+test-conformance: SERVERS := activemq activemq6 artemis kafka
+test-guarantees test-processes test-sweep: SERVERS := postgres rabbitmq
 
 # By default, each process with the race detector sleeps for a second when it exits, and the tests start hundreds. Vet is part of lint.
 $(ON_REAL_SERVERS) $(LONG_PARTS):
@@ -258,10 +281,15 @@ test-oldest-brokers:
 		scripts/services run --instance $@ $(SERVERS) activemq artemis kafka -- $(CHECK_VERSIONS) \
 		$(GO_TEST) -count 1 -vet=off -shuffle=on -parallel 8 -timeout 40m $(TESTFLAGS)
 
-.PHONY: test-mysql-quick test-mysql
+.PHONY: test-mysql-store test-mysql-quick test-mysql
 test-mysql-quick test-mysql: VERSIONS := $(MYSQL_8) $(RABBITMQ_4)
-test-mysql-quick: ## Run the store's suite and the quick contract on MySQL 8.4, which it installs with micromamba
-	@$(ON_VERSIONS) bash -c 'go test "$$@" ./middleware/inbox/mysqlinbox && \
+test-mysql-store: VERSIONS := $(MYSQL_8)
+test-mysql-store: SERVERS := mariadb
+test-mysql-store: ## Run the store's conformance suite on MySQL 8.4, which it installs with micromamba
+	@$(ON_VERSIONS) go test -count 1 -vet=off -shuffle=on -parallel 8 -run '^TestInbox$$' $(TESTFLAGS) ./middleware/inbox/mysqlinbox
+
+test-mysql-quick: ## Run the store's other tests and the quick contract on MySQL 8.4
+	@$(ON_VERSIONS) bash -c 'go test -skip "^TestInbox$$" "$$@" ./middleware/inbox/mysqlinbox && \
 		go -C internal/testing/inttest test -v -run QuickScenarios/mysql "$$@" ./contract' \
 		$@ -count 1 -vet=off -shuffle=on -parallel 8 $(TESTFLAGS)
 

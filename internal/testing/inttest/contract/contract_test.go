@@ -116,14 +116,27 @@ var promises = []promise{
 
 var tryGaps = flag.Bool("gaps", false, "also run the scenarios that a path is declared to fail")
 
-// TestContract runs every scenario on the main paths and the bare ones, and with the tag long on all paths.
+// TestContract runs every scenario on a service and on a Watermill router, and with the tag long on all paths.
 func TestContract(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	all := testkit.Size(slices.Concat(mainPaths, barePaths), paths)
+	all := testkit.Size(lanePaths, paths)
 	if *against == "" { // that program is built without the tag long
 		all = slices.Concat(all, portPaths)
 	}
+
+	playAll(t, all)
+}
+
+func TestContractWithoutLanes(t *testing.T) {
+	if testkit.Size(false, true) {
+		t.Skip("with the tag long, TestContract has these paths")
+	}
+
+	playAll(t, slices.Concat([]path{defaultPath}, barePaths))
+}
+
+func playAll(t *testing.T, all []path) {
+	testkit.FullOnly(t)
+	t.Parallel()
 
 	for _, p := range all {
 		for _, promise := range promises {
@@ -164,7 +177,7 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 	}
 }
 
-// TestAShortSilence stands for the silent scenarios in CI. On its path, the whole queue waits for the silent instance.
+// TestAShortSilence stands for the silent scenarios without the tag long. On its path, the whole queue waits for the silent instance.
 func TestAShortSilence(t *testing.T) {
 	testkit.FullOnly(t)
 	testkit.Heavy(t)

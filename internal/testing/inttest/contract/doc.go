@@ -1,7 +1,9 @@
 // Package contract holds what Sekali promises on every path, which is an entry point on a broker. Each promise is a few
 // scenarios. They run one program as processes on PostgreSQL, and compare its books with a model. The program is this
-// package's test binary. CI runs all scenarios on mainPaths and barePaths, and two on most other paths. The tag long has all scenarios on
-// all paths, as PATH/PROMISE/SCENARIO. Run this command and the later ones in internal/testing/inttest, which is a module:
+// package's test binary. CI runs all scenarios on lanePaths, and "make test-full" adds defaultPath and barePaths. Most other
+// paths get two scenarios. The tag long has all scenarios on all paths, as PATH/PROMISE/SCENARIO.
+//
+// Run this command and the later ones in internal/testing/inttest, which is a module:
 //
 //	go test -tags long ./contract -run 'Contract/^kafka$/lane'
 //
@@ -66,8 +68,8 @@
 // # What the silent faults and the storm of lanes check
 //
 // In progress/silent-*, a proxy cuts the instance off from its database, its broker or both, inside a transaction and under
-// traffic. These scenarios have the README's settings in "make test-contract" and "make test-mysql", and .ci/run has one
-// with shortened timers. On RabbitMQ, the other instance must have all the work within two minutes, and the books must be
+// traffic. These scenarios have the README's settings in "make test-contract" and "make test-mysql", and
+// "make test-full" has one with shortened timers. On RabbitMQ, the other instance must have all the work within two minutes, and the books must be
 // right. With PostgreSQL, that is checked for service.Open with and without Options.Lane,
 // middleware.NewStack, and sekaliamqp with and without lanes. With MySQL, it is checked for service.Open. On Kafka and
 // Artemis, with PostgreSQL, the books must be right after 90 s of silence. That the returned messages keep their order is

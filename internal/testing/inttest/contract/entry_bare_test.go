@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// barePaths leave out every optional setting. CI runs all their scenarios.
+// barePaths leave out every optional setting. "make test-full" runs all their scenarios.
 var barePaths = []path{pathNamed("bare"), pathNamed("mill-bare")}
 
 // bareConfig is all that a service needs. Its hooks set nothing: they let the test watch and hold messages.

@@ -36,7 +36,7 @@ type tier int
 
 const (
 	shortTier tier = iota // with -short
-	fullTier              // without -short, when CI has RabbitMQ 4, the JMS brokers and Kafka
+	fullTier              // without -short, when the JMS brokers and Kafka run
 	longTier              // only with all scenarios: the path needs a server of its own, or another path has its transport
 )
 
@@ -248,8 +248,14 @@ var (
 	}
 )
 
-// mainPaths are the uses that most users have. CI runs all their scenarios, and the sweep runs on them.
-var mainPaths = []path{pathNamed("rabbitmq"), pathNamed("lanes"), pathNamed("mill-pair-lanes")}
+var (
+	// defaultPath is the README's service.
+	defaultPath = pathNamed("rabbitmq")
+	// lanePaths are a service and a Watermill router that skip no promise. CI runs all their scenarios.
+	lanePaths = []path{pathNamed("lanes"), pathNamed("mill-pair-lanes")}
+	// mainPaths are the uses that most users have. The sweep runs on them.
+	mainPaths = slices.Concat([]path{defaultPath}, lanePaths)
+)
 
 func pathNamed(name string) path {
 	return paths[slices.IndexFunc(paths, func(p path) bool { return p.name == name })]
