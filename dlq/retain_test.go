@@ -95,7 +95,7 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 	t.Parallel()
 	for _, d := range testkit.Sample(t, databases...) {
 		t.Run(d.name, func(t *testing.T) {
-			db := d.open(t)
+			db := d.empty(t)
 			if _, err := dlq.Open(t.Context(), db, dlq.Config{}); err == nil || !strings.Contains(err.Error(), "dlq.Migrate") {
 				t.Errorf("without tables: %v", err)
 			}
@@ -132,6 +132,7 @@ func TestOpenSaysWhatIsWrong(t *testing.T) {
 
 // A letter that the database refuses must neither block its queue forever nor be lost.
 func TestWhatCannotBeStoredIsPutAside(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t, databases[2], dlq.Config{})
 	aside := &publisher{}

@@ -37,8 +37,9 @@ var boxConfig = inbox.Config{Service: "test", Logger: slog.New(slog.DiscardHandl
 // database is one kind of database for letters and an inbox.
 type database struct {
 	name string
-	open func(t testing.TB) *sql.DB
-	box  func(t testing.TB, db *sql.DB) (*inbox.Inbox, error)
+	// open returns the database of a rig, which may have its tables already. empty returns one without tables.
+	open, empty func(t testing.TB) *sql.DB
+	box         func(t testing.TB, db *sql.DB) (*inbox.Inbox, error)
 	// mark is the first placeholder.
 	mark string
 	// aged makes all claims 100 days older.
@@ -57,7 +58,10 @@ var databases = []database{
 func onDriver(name, driver, mark, aged string) database {
 	return database{
 		name: name, mark: mark, aged: aged,
-		open: func(t testing.TB) *sql.DB { return pool(t, driver, testinbox.NewSource(t, driver)) },
+		open: func(t testing.TB) *sql.DB {
+			return pool(t, driver, testinbox.NewMigratedSource(t, driver, "inbox", "dlq"))
+		},
+		empty: func(t testing.TB) *sql.DB { return pool(t, driver, testinbox.NewSource(t, driver)) },
 		box: func(t testing.TB, db *sql.DB) (*inbox.Inbox, error) {
 			if err := testinbox.Migrate(t, driver, db); err != nil {
 				return nil, err
@@ -284,7 +288,7 @@ func (r *rig) history(id int64) string {
 
 // all chooses all letters, without a limit of the rate.
 func all() dlq.RedriveConfig {
-	return dlq.RedriveConfig{Filter: dlq.Filter{All: true}, Rate: -1, Lease: time.Second}
+	return dlq.RedriveConfig{Filter: dlq.Filter{All: true}, Rate: -1}
 }
 
 func (r *rig) redrive(c dlq.RedriveConfig) dlq.Run {

@@ -95,13 +95,13 @@ func TestUpgradeSurvivesAKillAfterEachStatement(t *testing.T) {
 		d := databases[i]
 		t.Run(d.name, func(t *testing.T) {
 			t.Parallel()
-			fresh, printed := d.open(t), newOldTables(t, d)
+			fresh, printed := d.empty(t), newOldTables(t, d)
 			printed.must(dlq.Migrate(t.Context(), fresh))
 			printed.fill()
 			upgradeByScript(printed)
 
 			c := &cutter{driver: fresh.Driver(), dsn: dsn(t), reached: map[string]bool{}}
-			d.open = func(t testing.TB) *sql.DB { return pool(t, printed.dialect, c.dsn) }
+			d.empty = func(t testing.TB) *sql.DB { return pool(t, printed.dialect, c.dsn) }
 			o, cut := newOldTables(t, d), sql.OpenDB(c)
 			defer cut.Close()
 			o.fill()

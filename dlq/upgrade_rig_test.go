@@ -28,7 +28,7 @@ const oldEnvelope = "\x01\x01\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x0
 
 func newOldTables(t testing.TB, d database) oldTables {
 	dialects := map[string]string{"postgres": "postgres", "pgx": "postgres", "mariadb": "mysql", "sqlite": "sqlite"}
-	o := oldTables{&rig{TB: t, of: d, db: d.open(t)}, dialects[d.name]}
+	o := oldTables{&rig{TB: t, of: d, db: d.empty(t)}, dialects[d.name]}
 
 	text, err := os.ReadFile("testdata/format1/" + o.dialect + ".sql")
 	o.must(err)

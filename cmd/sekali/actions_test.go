@@ -73,7 +73,7 @@ func TestEachActionDoesWhatWasShownOnce(t *testing.T) {
 	t.Parallel()
 	t.Run("the table is complete", testTableIsComplete)
 
-	for _, p := range actionPlaces(t) {
+	for _, p := range actionPlaces() {
 		for _, a := range allActions() {
 			if a.needsServer && p.name == "SQLite" {
 				continue
@@ -84,6 +84,10 @@ func TestEachActionDoesWhatWasShownOnce(t *testing.T) {
 				t.Run("twice", func(t *testing.T) { newTrial(t, p, a).twice() })
 				if a.meddle != nil {
 					t.Run("changed meanwhile", func(t *testing.T) { newTrial(t, p, a).changedMeanwhile() })
+				}
+
+				if testing.Short() { // each write needs two more databases
+					return
 				}
 
 				// SQLite has no connection to cut, and MariaDB changes a schema without a COMMIT.

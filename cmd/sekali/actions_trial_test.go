@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"html"
 	"net/http"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,23 +14,9 @@ import (
 )
 
 // actionPlaces returns PostgreSQL, and with the tag "long" all databases. Each new database has all tables.
-func actionPlaces(t *testing.T) []place {
-	migrated := func(t *testing.T, dsn string) string {
-		operator := caller{t: t, env: []string{"SEKALI_INBOX=stock=" + dsn}}
-		operator.create("inbox", "dlq", "outbox", "calls", "order", "queues")
-		return dsn
-	}
-
-	// A copy of a database takes a tenth of the time of its migrations.
-	template, err := url.Parse(migrated(t, places[1].dsn(t)))
-	testkit.Must(t, err)
-	postgres := places[1]
-	postgres.dsn = func(t *testing.T) string { return testkit.CopyPostgresDatabase(t, template.Path[1:]) }
-
-	all := []place{postgres}
-	for _, p := range testkit.Size(nil, []place{places[0], places[2]}) {
-		empty := p.dsn
-		p.dsn = func(t *testing.T) string { return migrated(t, empty(t)) }
+func actionPlaces() (all []place) {
+	for _, p := range testkit.Size(places[1:2], places) {
+		p.dsn = func(t *testing.T) string { return p.migrated(t, "inbox", "dlq", "outbox", "calls", "order", "queues") }
 		all = append(all, p)
 	}
 

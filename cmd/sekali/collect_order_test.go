@@ -59,6 +59,7 @@ func (p *plainTeam) wantInOrder(n int) {
 }
 
 func TestRejectedLettersKeepTheirOrderThroughAFailedWrite(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const n = 60
 	team := newPlainTeam(t, places[1], "quorum")

@@ -141,6 +141,7 @@ func TestTheConsoleSaysWhichDatabaseItCannotRead(t *testing.T) {
 }
 
 func TestTheConsoleCollectsAndRedrivesInEachDatabase(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	shops, c := threeDatabases(t)
 	broker := testkit.NewVirtualHost(t)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -16,7 +17,7 @@ func TestTheConsoleTellsTheTimersOfSeveralDatabasesApart(t *testing.T) {
 	c := caller{t: t, env: []string{"SEKALI_WHO=ada"}}
 	apps := make(map[string]*millApp)
 	for _, name := range []string{"stock", "mail"} {
-		a := newMillApp(t, places[0].dsn(t), service.Config{Name: name})
+		a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: name})
 		pubSub := newGoChannel()
 		a.Publisher("events", pubSub)
 		a.handle("remind "+name, "overdue", pubSub, a.write)

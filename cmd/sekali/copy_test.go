@@ -226,6 +226,7 @@ func (m *movable) startOnCopy(pooled bool) *service.App {
 const withheldOnCopy = "1 unsent event, 1 timer, 1 queued message"
 
 func TestACopyWithholdsItsWaitingWorkUntilAnOperatorDecides(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, c := range testkit.SampleMap(t, map[string]struct {
 		driver string
@@ -441,6 +442,7 @@ func TestACopyWithholdsItsHeldMessagesAndRedrives(t *testing.T) {
 }
 
 func TestARecoveryWaitsForTheDecisionAboutACopy(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	m := newMovable(t, "postgres")
 	m.config.KeepSent = time.Hour

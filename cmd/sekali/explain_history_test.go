@@ -57,6 +57,7 @@ func (s *shop) addClaims(consumer, format string, n int) {
 }
 
 func TestExplainShowsBothHalvesOfAnOrderInAllServices(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[1]), testkit.NewVirtualHost(t))
 	l.options.Key = "join(json:/order, json:/step)"

@@ -141,6 +141,7 @@ var pastedForms = []string{
 }
 
 func TestATypedValueGivesItsCleanResultOrIsShown(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t, places[0])
 	s.register("stock")

@@ -21,6 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -184,17 +185,28 @@ func (r result) line() map[string]any {
 type place struct {
 	name string
 	dsn  func(t *testing.T) string
+	// migrated is dsn with the tables of some components. It may be nil.
+	migrated func(t *testing.T, components ...string) string
 	// aged makes the claims of the key "old" older.
 	aged string
 }
 
 var places = []place{
 	{"SQLite", func(t *testing.T) string { return filepath.Join(t.TempDir(), "shop.db") },
+		func(t *testing.T, components ...string) string { return testinbox.NewMigratedFile(t, components...) },
 		"UPDATE processed_messages SET processed_at = processed_at - 2 * 24 * 3600 * 1000 WHERE message_key = 'old'"},
 	{"PostgreSQL", func(t *testing.T) string { return testkit.NewPostgresDatabase(t) },
+		migratedOn("postgres"),
 		"UPDATE processed_messages SET processed_at = processed_at - interval '2 days' WHERE message_key = 'old'"},
 	{"MariaDB", func(t *testing.T) string { return testkit.NewMariaDBDatabase(t) },
+		migratedOn("mysql"),
 		"UPDATE processed_messages SET processed_at = processed_at - INTERVAL 2 DAY WHERE message_key = 'old'"},
+}
+
+func migratedOn(driver string) func(*testing.T, ...string) string {
+	return func(t *testing.T, components ...string) string {
+		return testinbox.NewMigratedSource(t, driver, components...)
+	}
 }
 
 // everywhere runs a test on each kind of database.
@@ -231,10 +243,16 @@ var silent = source.Options{Logger: slog.New(slog.DiscardHandler)}
 
 func newShop(t *testing.T, p place) *shop {
 	t.Helper()
-	s := &shop{t: t, place: p, dsn: p.dsn(t)}
+	s := &shop{t: t, place: p}
+	if p.migrated != nil {
+		s.dsn = p.migrated(t, "inbox", "dlq")
+	} else {
+		s.dsn = p.dsn(t)
+	}
 	s.caller = caller{t: t, env: []string{"SEKALI_INBOX=stock=" + s.dsn, "SEKALI_WHO=ada"}}
-	s.create("inbox")
-	s.create("dlq")
+	if p.migrated == nil {
+		s.create("inbox", "dlq")
+	}
 	src := s.connect()
 	var err error
 	if s.box, err = src.Inbox(t.Context(), s.db, silent); err != nil {

@@ -13,13 +13,14 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestOperatorsSeeAHeldLaneAndCannotPassItsLetter(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{
 		Name: "stock", Lane: func(*message.Message) string { return "ada" },
 	})
 	pubSub := newGoChannel()

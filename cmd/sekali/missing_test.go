@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -39,15 +38,12 @@ func (k keeper) start(handles bool) (app *service.App, stop func()) {
 		service.Handle(app, keptOrders, func(context.Context, string) error { return nil }, service.Options{})
 	}
 
-	ctx, cancel := context.WithCancel(k.t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(ctx) }()
+	stopRun := testkit.Serve(k.t, app)
 	stop = sync.OnceFunc(func() {
-		cancel()
-		testkit.Must(k.t, errors.Join(<-ended, app.Close()))
+		stopRun()
+		testkit.Must(k.t, app.Close())
 	})
 	k.t.Cleanup(stop)
-	testkit.Until(k.t, "the service is ready", func() bool { return app.Ready() == nil })
 
 	return app, stop
 }

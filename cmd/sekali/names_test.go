@@ -10,13 +10,14 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestCommandsTakeTheNameThatAnAlertPrints(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	pubSub := newGoChannel()
 	events := a.Publisher("events", pubSub)
 	fail := func(msg *message.Message) error {
@@ -59,7 +60,7 @@ func TestCommandsTakeTheNameThatAnAlertPrints(t *testing.T) {
 
 func TestEachTransportNamesTheUnknownParametersOfItsURL(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	c := caller{t: t, env: []string{"SEKALI_INBOX_STOCK=" + a.dsn}}
 	for _, scheme := range []string{"kafka", "stomp", "artemis"} {
 		c.call("status", "--broker", scheme+"://127.0.0.1:1?acks=1&retries=2").wants(exitUsage, `"acks"`, `"retries"`)
@@ -75,7 +76,7 @@ func TestALetterOfAnOldPoisonQueueIsPointedToItsHandlersQueue(t *testing.T) {
 		Headers: amqp.Table{"topic_poisoned": "orders", "handler_poisoned": "reserve", "reason_poisoned": "no such item"},
 		Body:    []byte("a1"),
 	}))
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	c := caller{t: t, env: []string{"SEKALI_INBOX_STOCK=" + a.dsn, "SEKALI_AMQP_URL=" + url, "SEKALI_WHO=ada"}}
 	c.call("dlq", "collect", "poison", "--until-empty").wants(exitDone)
 

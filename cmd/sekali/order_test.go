@@ -64,16 +64,9 @@ func (d *desk) ordered() *orderedDesk {
 		return err
 	})
 
-	ctx, cancel := context.WithCancel(d.t.Context())
-	var running sync.WaitGroup
-	running.Go(func() {
-		if err := o.app.Run(ctx); err != nil {
-			d.t.Error(err)
-		}
-	})
-	o.halt = sync.OnceFunc(func() { cancel(); running.Wait(); o.app.Close() })
+	stop := testkit.Serve(d.t, o.app)
+	o.halt = sync.OnceFunc(func() { stop(); o.app.Close() })
 	d.t.Cleanup(o.halt)
-	d.until("the service is ready", func() bool { return o.app.Ready() == nil })
 
 	return o
 }

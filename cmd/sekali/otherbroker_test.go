@@ -213,18 +213,10 @@ func (r *branch) start() {
 		r.more(app)
 	}
 
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(ctx) }()
-	r.app, r.pool, r.stop = app, pool, sync.OnceFunc(func() {
-		cancel()
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
-	})
-	stop := r.stop
-	t.Cleanup(func() { stop(); app.Close(); pool.Close() })
-	r.until("it runs", func() bool { return app.Ready() == nil })
+	t.Cleanup(func() { app.Close(); pool.Close() })
+	r.app = app
+	r.pool = pool
+	r.stop = testkit.Serve(t, app)
 }
 
 func (r *branch) until(what string, done func() bool) {

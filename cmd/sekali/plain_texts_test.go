@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -63,7 +64,7 @@ func TestExplainDoesNotCallATextThatIsNoKeyUnprocessed(t *testing.T) {
 
 func TestStatusDoesNotOfferRetriesAsTheRemedyForAHeldLane(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{
 		Name: "stock", Lane: func(m *message.Message) string { return "order-" + string(m.Payload[:1]) },
 	})
 	pubSub := newGoChannel()

@@ -55,8 +55,7 @@ func (k *keeping) run(name string, db *sql.DB, handle func(*service.App)) (app *
 	testkit.Must(k.t, err)
 	k.t.Cleanup(func() { _ = app.Close() })
 	handle(app)
-	stop = testkit.Run(k.t, app.Run, nil)
-	testkit.Until(k.t, name+" is ready", func() bool { return app.Ready() == nil })
+	stop = testkit.Serve(k.t, app)
 
 	return app, stop
 }
@@ -136,6 +135,7 @@ func (r result) missing() (ids []string) {
 }
 
 func TestReconcileNamesTheCommandThatRepairsALoss(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	k := newKeeping(t)
 	k.place(15)

@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -103,7 +104,7 @@ func TestTheHandoverOfTheRelayIsNoProblem(t *testing.T) {
 
 func TestAWatermillApplicationIsFineRightAfterItsStart(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	a.handle("reserve", "orders", newGoChannel(), a.write)
 	a.start()
 
@@ -120,7 +121,7 @@ func TestAServiceOnKafkaIsFineRightAfterItsStart(t *testing.T) {
 
 func TestTheLettersOfAWatermillApplicationComeWithoutAWarning(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	a.handle("reserve", "orders", newGoChannel(), a.write)
 	a.start()
 
@@ -131,7 +132,7 @@ func TestTheLettersOfAWatermillApplicationComeWithoutAWarning(t *testing.T) {
 func TestErrorRepliesCountAsFailures(t *testing.T) {
 	t.Parallel()
 	type reservation struct{ N int }
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	pubSub := newGoChannel()
 
 	backend, err := requestreply.NewPubSubBackend(requestreply.PubSubBackendConfig{

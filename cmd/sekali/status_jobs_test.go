@@ -10,6 +10,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -83,7 +84,7 @@ func TestStatusReportsEachJobThatKeepsFailing(t *testing.T) {
 	} {
 		t.Run(says, func(t *testing.T) {
 			t.Parallel()
-			a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+			a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 			pubSub := newGoChannel()
 			events := a.Publisher("events", pubSub)
 			a.handle("reserve", "orders", pubSub, func(*message.Message) error {
@@ -100,7 +101,7 @@ func TestStatusReportsEachJobThatKeepsFailing(t *testing.T) {
 
 func TestStatusReportsAFailingPurgeOfSentEvents(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock", KeepSent: time.Second})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock", KeepSent: time.Second})
 	pubSub := newGoChannel()
 	events := a.Publisher("events", pubSub)
 	a.handle("reserve", "orders", pubSub, a.write)

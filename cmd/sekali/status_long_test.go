@@ -31,12 +31,8 @@ func runService(t testing.TB, db inbox.Database, broker string, c service.Config
 	testkit.Must(t, err)
 	declare(app)
 
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(t.Context()) }()
-	t.Cleanup(func() { testkit.Must(t, errors.Join(<-ended, app.Close())) })
-	if !testkit.Poll(10*time.Minute, func() bool { return app.Ready() == nil || len(ended) > 0 }) || len(ended) > 0 {
-		t.Fatal("the service is not ready:", app.Ready())
-	}
+	t.Cleanup(func() { testkit.Must(t, app.Close()) })
+	testkit.Serve(t, app)
 
 	return app
 }

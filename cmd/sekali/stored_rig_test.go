@@ -106,20 +106,15 @@ func (l *laneShop) start() (stop func()) {
 	testkit.Must(t, err)
 	service.Handle(app, orderSteps, l.handle, l.options)
 
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(ctx) }()
+	l.app = app
+	stopRun := testkit.Serve(t, app)
 	stop = sync.OnceFunc(func() {
-		cancel()
-		if err := errors.Join(<-ended, app.Close(), pool.Close()); err != nil {
+		stopRun()
+		if err := errors.Join(app.Close(), pool.Close()); err != nil {
 			t.Error(err)
 		}
 	})
 	t.Cleanup(stop)
-
-	l.app = app
-	testkit.Until(t, "it is ready", func() bool { return app.Ready() == nil })
-	l.awaitHeartbeat()
 
 	return stop
 }

@@ -131,6 +131,7 @@ func TestAnEditOrADiscardOpensAStoredLane(t *testing.T) {
 }
 
 func TestEachConsoleHandsAStoredRedriveOver(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[1]), testkit.NewVirtualHost(t))
 	l.readOnly(nil)
@@ -263,6 +264,7 @@ func TestTheRowsOfAServiceMoveToItsNewVirtualHost(t *testing.T) {
 }
 
 func TestStatusWaitsForAStandbyToTakeItsTurn(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	l := newLaneShop(newShop(t, places[1]), testkit.NewVirtualHost(t))
 	l.start()()

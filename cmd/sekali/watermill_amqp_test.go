@@ -16,6 +16,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
@@ -63,7 +64,7 @@ func TestStatusLeadsToTheEventsThatNoQueueTook(t *testing.T) {
 	}
 
 	settings := outbox.Config{UnroutableWait: time.Millisecond, OptionalTopics: []string{"page views"}}
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop", Outbox: settings})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "shop", Outbox: settings})
 	events := a.Publisher("events", opened(t, sekaliamqp.NewPublisher, config))
 	a.start()
 	c := a.operator()
@@ -108,7 +109,7 @@ func TestTheRedriveOfAnUnreadableMessagePassesItsMarshaler(t *testing.T) {
 	broken := new(atomic.Bool)
 	broken.Store(true)
 	config.Marshaler = reversing{broken: broken}
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop", Lane: service.NoLane})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "shop", Lane: service.NoLane})
 	a.handle("mail", "orders", opened(t, sekaliamqp.NewSubscriber, config), a.write)
 	a.start()
 	c := a.operator()
@@ -155,7 +156,7 @@ func TestAnEventDoesNotLeaveThroughAnotherServicesPublisherOfTheSameName(t *test
 
 func TestStatusNamesAMiddlewareThatDropsMessages(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "shop"})
 	pubSub := newGoChannel()
 	a.handle("mail", "orders", pubSub, a.write)
 	a.router.AddMiddleware(func(message.HandlerFunc) message.HandlerFunc {
@@ -169,7 +170,7 @@ func TestStatusNamesAMiddlewareThatDropsMessages(t *testing.T) {
 
 func TestStatusNamesWhatLosesMessagesAroundAPlainStack(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "shop"}) // for its inbox
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "shop"}) // for its inbox
 	letters := middleware.Trust(opened(t, sekaliamqp.NewPublisher, pubSubConfig(t)))
 	stack, err := middleware.NewStack(a.Inbox(), letters, middleware.StackConfig{Config: middleware.Config{Consumer: "mail"}})
 	testkit.Must(t, err)

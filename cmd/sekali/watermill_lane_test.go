@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -20,7 +21,7 @@ func TestRetriesAndRedrivesHaveTheContextValuesOfTheirLane(t *testing.T) {
 		key, _ := msg.Context().Value(recordKey{}).([]byte)
 		return string(key)
 	}
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock", Lane: keyOf})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock", Lane: keyOf})
 	pubSub := newGoChannel()
 	events := a.Publisher("events", pubSub)
 

@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -41,7 +42,7 @@ func newMillPair(t *testing.T, lane func(*message.Message) string) *millPair {
 	t.Helper()
 	pubSub := newGoChannel()
 	p := &millPair{broker: &lossyPublisher{Publisher: pubSub}, lane: lane}
-	p.orders = newMillApp(t, places[0].dsn(t), service.Config{Name: "orders"})
+	p.orders = newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "orders"})
 	p.eu = p.orders.Publisher("eu", p.broker)
 	p.us = p.orders.Publisher("us", newGoChannel())
 	p.openStock(places[0].dsn(t), pubSub)
@@ -121,7 +122,7 @@ func TestAReplayAsksWhichWatermillPublishersAConsumerReads(t *testing.T) {
 
 func TestAHandlerThatForwardsToAnotherBrokerGetsNoReplayOfItsOutput(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "bridge"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "bridge"})
 	from := newGoChannel()
 	to := a.Publisher("far", newGoChannel())
 	a.handle("forward", "orders", from, func(msg *message.Message) error {

@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -25,7 +26,7 @@ func (c caller) awaitStatusWith(texts ...string) (r result) {
 
 func TestStatusReportsARoutesRefusedEventWhileItsInstanceIsReady(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	pubSub := newGoChannel()
 	events := a.Publisher("events", pubSub)
 	a.handle("reserve", "orders", pubSub, a.write)

@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -83,19 +84,7 @@ func (a *millApp) write(msg *message.Message) error {
 	return err
 }
 
-func (a *millApp) start() (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- a.Run(ctx) }()
-	stop = sync.OnceFunc(func() {
-		cancel()
-		testkit.Must(a.t, <-ended)
-	})
-	a.t.Cleanup(stop)
-	testkit.Until(a.t, "it runs", func() bool { return a.Ready() == nil || len(ended) > 0 })
-
-	return stop
-}
+func (a *millApp) start() (stop func()) { return testkit.Serve(a.t, a) }
 
 // send publishes in one transaction, and waits for the relay.
 func (a *millApp) send(p message.Publisher, topic, words string) {
@@ -135,7 +124,7 @@ func (a *millApp) backUp() string {
 
 func TestAnOperatorRunsAWatermillApplicationWithoutItsBroker(t *testing.T) {
 	t.Parallel()
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "stock"})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	pubSub := newGoChannel()
 	events := a.Publisher("events", pubSub)
 	var fixed atomic.Bool
@@ -235,7 +224,7 @@ func TestTheFoundAnswerOfAWatermillCallGoesToItsHandlersPublisher(t *testing.T) 
 		return message.NewMessage("", []byte("found")), nil
 	}
 	call := &service.CallConfig{Timeout: 100 * time.Millisecond, Find: find, FindAfter: time.Millisecond}
-	a := newMillApp(t, places[0].dsn(t), service.Config{Name: "billing", Handlers: map[string]service.HandlerConfig{"charge": {Call: call}}})
+	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "billing", Handlers: map[string]service.HandlerConfig{"charge": {Call: call}}})
 	requests := newGoChannel()
 	answers := newGoChannel()
 	bus := a.Publisher("requests", requests)

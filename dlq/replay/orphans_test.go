@@ -73,6 +73,7 @@ func TestRecoverFindsEventsThatWereNotPublishedAgain(t *testing.T) {
 
 // The restored producer has no consumers, so the recovery does not wait for stock, which is stopped.
 func TestRecoverWarnsOfLostRequestsInTheQueueOfAStoppedConsumer(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, on := range map[string]func(*testing.T) connect{"uncounted": uncounted, "RabbitMQ": onRabbitMQ} {
 		t.Run(name, func(t *testing.T) {

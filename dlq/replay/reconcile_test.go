@@ -122,6 +122,7 @@ func TestRetriesAndUncollectedDeadLettersAreNotMissing(t *testing.T) {
 }
 
 func TestARetryThatIsLeftDoesNotHideTheLostOnes(t *testing.T) {
+	testkit.FullOnly(t)
 	var url string
 	r := newRig(t, "sqlite", func(t *testing.T) connect { url = testkit.NewVirtualHost(t); return rabbitAt(t, url) })
 	r.start().setFail(func(context.Context, string) error { return inbox.RetryAfter(errors.New("later"), time.Hour) })

@@ -33,6 +33,7 @@ func (b *bank) find(_ context.Context, reference string) (any, bool, error) {
 }
 
 func TestFindByDecidesRepeatedWorkOnlyWithAStableReference(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const orders = 3
 	for name, c := range map[string]struct {

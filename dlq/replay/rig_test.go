@@ -15,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -121,7 +120,7 @@ func newRig(t *testing.T, driver string, on func(*testing.T) connect) *rig {
 }
 
 func (r *rig) node(name string) *node {
-	db := testinbox.Open(r.t, r.driver, testinbox.NewSource(r.t, r.driver))
+	db := testinbox.Open(r.t, r.driver, testinbox.NewServiceSource(r.t, r.driver))
 	config := service.Config{Name: name, Migrate: true, KeepSent: service.Day, Logger: quiet}
 
 	return &node{t: r.t, name: name, driver: r.driver, db: db, connect: r.connect, config: config}
@@ -185,19 +184,12 @@ func (n *node) start() {
 		n.handle(app)
 	}
 
-	stop := testkit.Run(n.t, app.Run, nil)
+	stop := testkit.Serve(n.t, app)
 	n.stop = sync.OnceFunc(func() {
 		stop()
 		testkit.Must(n.t, b.Close())
 	})
 	n.t.Cleanup(func() { n.stop(); _ = app.Close() })
-	testkit.Until(n.t, n.name+" is ready", func() bool { return app.Ready() == nil })
-	if n.handle != nil {
-		testkit.Until(n.t, n.name+" reports", func() bool {
-			all, _ := app.Inbox().Processes(n.t.Context())
-			return slices.ContainsFunc(all, history.Running)
-		})
-	}
 }
 
 func (n *node) open(db inbox.Database, b broker.Broker) (*service.App, error) {

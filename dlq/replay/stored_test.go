@@ -108,6 +108,7 @@ func (r *storedRig) restoreEmpty() {
 func (r *storedRig) queue() string { return r.config.Broker.Queue(r.events.Name) }
 
 func TestARestoredLaneWaitsBehindItsFailingMessageWhileTheOthersGoOn(t *testing.T) {
+	testkit.FullOnly(t)
 	onEachStored(t, func(t *testing.T, r *storedRig) {
 		r.failWith("a2", errors.New("out of stock"))
 		r.start()

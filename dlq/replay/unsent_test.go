@@ -21,6 +21,7 @@ func (n *node) unsend(eventID, table, names, values string) {
 }
 
 func TestRecoverKeepsALaneInOrderFromKeptEventsThroughTheOutboxToTimers(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		consumes, starts, twoTopics bool

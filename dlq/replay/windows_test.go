@@ -54,6 +54,7 @@ func TestRecoverKeepsTheOrderOfSendingInOneQueue(t *testing.T) {
 }
 
 func TestAFailingMessageIsOvertakenAndListedUntilItIsAccepted(t *testing.T) {
+	testkit.FullOnly(t)
 	onEach(t, uncounted, func(t *testing.T, r *rig) {
 		orders := r.loseInTurn(4)
 		var failures atomic.Int64
@@ -84,6 +85,7 @@ func TestAFailingMessageIsOvertakenAndListedUntilItIsAccepted(t *testing.T) {
 }
 
 func TestManyDeadLettersOfAReplayDoNotHoldTheService(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "sqlite", uncounted)
 	orders := r.start().process(133)
 	r.stock.stop()
@@ -99,6 +101,7 @@ func TestManyDeadLettersOfAReplayDoNotHoldTheService(t *testing.T) {
 }
 
 func TestAMessageWaitsForWhatEarlierOnesCauseInItsService(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, shared := range map[string]bool{"own topic": false, "topic that another service reads": true} {
 		t.Run(name, func(t *testing.T) {

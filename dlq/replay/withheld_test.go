@@ -88,6 +88,7 @@ func (r *rig) reservesWith(eventID func(order string) string) {
 }
 
 func TestEventsThatAReleaseGivesOtherIDsWaitForADecision(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, driver := range []string{"sqlite", "postgres", "mysql"} {
 		t.Run(driver, func(t *testing.T) {
@@ -111,6 +112,7 @@ func TestEventsThatAReleaseGivesOtherIDsWaitForADecision(t *testing.T) {
 }
 
 func TestLostEventsInAQueueAreComparedWhenItHasDrained(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "sqlite", onRabbitMQ)
 	report := r.report(reserved)
 	report.stop()
@@ -133,6 +135,7 @@ func TestLostEventsInAQueueAreComparedWhenItHasDrained(t *testing.T) {
 }
 
 func TestAnEventWhoseSequenceNumberHasMovedOnIsWithheld(t *testing.T) {
+	testkit.FullOnly(t)
 	r := newRig(t, "sqlite", uncounted)
 	report := r.report(reserved)
 	r.reservesWith(func(string) string { return "1" })
@@ -146,6 +149,7 @@ func TestAnEventWhoseSequenceNumberHasMovedOnIsWithheld(t *testing.T) {
 }
 
 func TestARecoveryIsNotFinishedBeforeTheLostTimersHaveFiredAgain(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for _, driver := range []string{"sqlite", "postgres", "mysql"} {
 		t.Run(driver, func(t *testing.T) {

@@ -42,9 +42,8 @@ func serviceKeepsOrder(t *testing.T, broker string) {
 		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, change{version}) }))
 	}
 
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(t.Context()) }()
-	t.Cleanup(func() { testkit.Must(t, <-ended); app.Close() })
+	t.Cleanup(func() { app.Close() })
+	testkit.Serve(t, app)
 
 	says(t, []int{receive(t, got), receive(t, got)}, "[1 2]")
 	testkit.Must(t, private.Of(app.Order()).Skip(t.Context(), "changes", "a", 3, note))

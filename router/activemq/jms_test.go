@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/jms"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -46,7 +47,7 @@ func newShop(t *testing.T, parameters string, c service.Config) *shop {
 
 func shopOn(t *testing.T, on server, parameters string, c service.Config) *shop {
 	s := &shop{t: t, url: on.url, java: jms.New(t, on.openWire), log: new(testkit.Log), name: testkit.Name(t)}
-	s.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
+	s.db = testkit.Pool(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 	testkit.Exec(t, s.db, "CREATE TABLE effects (item text, n bigint)")
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -73,12 +74,7 @@ func (s *shop) record(ctx context.Context, o order) error {
 }
 
 func (s *shop) start() (stop func()) {
-	running := make(chan struct{})
-	close(running)
-	stop = testkit.Run(s.t, s.Run, running)
-	testkit.Until(s.t, "the service is ready", func() bool { return s.Ready() == nil })
-
-	return stop
+	return testkit.Serve(s.t, s)
 }
 
 func (s *shop) count(from string) int { return testkit.Count(s.t, s.db, "SELECT count(*) FROM "+from) }

@@ -41,7 +41,7 @@ type recordApp struct {
 }
 
 func openRecordApp(t *testing.T, url string, changes ...func(*service.Config)) *recordApp {
-	pool := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	pool := testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite"))
 	a := &recordApp{t: t, url: url, db: sqliteinbox.Database(pool, sqliteinbox.Config{}), seen: make(chan string, 100)}
 
 	c := service.Config{Name: "stock", Migrate: true, Logger: a.log.Logger()}

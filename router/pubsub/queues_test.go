@@ -24,7 +24,7 @@ import (
 
 // runFailing runs a service whose handler fails twice for each order, and waits for its dead letters.
 func runFailing(t *testing.T, b broker.Broker, letters int) *sql.DB {
-	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	db := testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite"))
 	c := service.Config{Name: "stock", Migrate: true, Logger: new(testkit.Log).Logger()}
 	c.Router.Stack.Delays = []time.Duration{time.Millisecond}
 	app, err := service.OpenOn(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), b, c)
@@ -34,7 +34,7 @@ func runFailing(t *testing.T, b broker.Broker, letters int) *sql.DB {
 	service.Handle(app, service.Topic[int]{Name: "orders"}, func(context.Context, int) error {
 		return errors.New("out of stock")
 	}, service.Options{MaxAttempts: 2})
-	defer testkit.Run(t, app.Run, nil)()
+	defer testkit.Serve(t, app)()
 	testkit.Until(t, "the dead letters are stored", func() bool {
 		return testkit.Count(t, db, "SELECT count(*) FROM sekali_dead_letters") == letters
 	})
@@ -105,7 +105,7 @@ func TestQueuesInTheDatabaseAreHealthyWithoutACounter(t *testing.T) {
 	t.Parallel()
 	s := newServer()
 	b := open(t, s, s.newSubscriber, pubsub.Config{Queues: pubsub.InDatabase})
-	db := testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+	db := testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite"))
 	c := service.Config{Name: "stock", Migrate: true, Logger: new(testkit.Log).Logger()}
 	app, err := service.OpenOn(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), b, c)
 	testkit.Must(t, err)

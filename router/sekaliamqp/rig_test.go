@@ -15,6 +15,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/pubsub"
@@ -98,7 +99,7 @@ func (s *shop) awaitDepth(topic string, n int) {
 }
 
 func (s *shop) service(c service.Config) *service.App {
-	s.db = testkit.PoolOf(s, 16, "postgres", testkit.NewPostgresDatabase(s))
+	s.db = testkit.PoolOf(s, 16, "postgres", testinbox.NewServiceSource(s, "postgres"))
 	c.Name = "shop"
 	c.Migrate = true
 	c.Keep = 30 * service.Day

@@ -105,6 +105,7 @@ func (f *flood) router(url string, c router.Config) *router.Router {
 }
 
 func TestConsumersKeepDrainingUnderAnAlarm(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const later, broken = `"later"`, "{"
 	url, alarm := testkit.BrokerWithAlarm(t)

@@ -48,7 +48,7 @@ func TestSlowHandlersShareABacklogEvenly(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			url, source := testkit.NewVirtualHost(t), testinbox.NewSource(t, "postgres")
+			url, source := testkit.NewVirtualHost(t), testinbox.NewServiceSource(t, "postgres")
 			topic, ch := service.Topic[bool]{Name: "work"}, testkit.Channel(t, url)
 			depth := func() int { return testkit.Depth(t, ch, topic.Name) }
 

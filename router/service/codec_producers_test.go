@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -54,6 +55,7 @@ func event(name, members string, headers ...string) []reading {
 }
 
 func TestBodiesOfOtherProducersAreDecodedOrRefusedWithTheCodec(t *testing.T) {
+	testkit.FullOnly(t)
 	type change struct {
 		Op     string `json:"op"`
 		Before *Order `json:"before"`

@@ -29,17 +29,17 @@ import (
 
 var serializable = map[string]func(t *testing.T) inbox.Database{
 	"lib/pq": func(t *testing.T) inbox.Database {
-		db := testinbox.Open(t, "postgres", testinbox.NewSource(t, "postgres"))
+		db := testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 		return pginbox.Database(db, pginbox.Config{Isolation: sql.LevelSerializable})
 	},
 	"pgx": func(t *testing.T) inbox.Database {
-		pool, err := pgxpool.New(t.Context(), testinbox.NewSource(t, "pgx")+"&pool_max_conns=16")
+		pool, err := pgxpool.New(t.Context(), testinbox.NewServiceSource(t, "pgx")+"&pool_max_conns=16")
 		testkit.Must(t, err)
 		t.Cleanup(pool.Close)
 		return pgxinbox.Database(pool, pgxinbox.Config{Isolation: pgx.Serializable})
 	},
 	"mariadb": func(t *testing.T) inbox.Database {
-		db := testinbox.Open(t, "mysql", testinbox.NewSource(t, "mysql"))
+		db := testinbox.Open(t, "mysql", testinbox.NewServiceSource(t, "mysql"))
 		return mysqlinbox.Database(db, mysqlinbox.Config{Isolation: sql.LevelSerializable})
 	},
 }

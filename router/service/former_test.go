@@ -83,6 +83,7 @@ func (o oneQueue) Traits() traits.Set  { return traits.Presume(o.name) }
 func (o oneQueue) Queue(string) string { return o.queue }
 
 func TestAMoveWithinAnArtemisAddressDoesNotForgetTheClaims(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const unrelated = "if none does" // the refusal that does not claim a move
 	type reader struct{ broker, service, topic, queue string }

@@ -22,6 +22,7 @@ func keyedBy(t *testing.T, db inbox.Database, rule string) *service.App {
 }
 
 func TestAKeyRuleThatFoundNoKeyIsReplacedAtTheStart(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, store := range testkit.SampleMap(t, untunedStores) {
 		t.Run(name, func(t *testing.T) {
@@ -43,6 +44,7 @@ func TestAKeyRuleThatFoundNoKeyIsReplacedAtTheStart(t *testing.T) {
 }
 
 func TestAKeyRuleThatMayHaveKeysNeedsAnOperator(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	action := func(name string) string {
 		return "INSERT INTO sekali_actions (at, who, why, action, consumer, message_key, detail) " +

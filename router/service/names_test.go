@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -35,7 +36,7 @@ func serviceOn(t *testing.T, db inbox.Database, url string, c service.Config, to
 
 // forKeepSent returns a database that can keep sent messages.
 func forKeepSent(t *testing.T) inbox.Database {
-	return pginbox.Database(testkit.Pool(t, "pgx", testkit.NewPostgresDatabase(t)), pginbox.Config{})
+	return pginbox.Database(testkit.Pool(t, "pgx", testinbox.NewServiceSource(t, "postgres")), pginbox.Config{})
 }
 
 func TestAnotherNameIsRefusedUnlessItIsASecondService(t *testing.T) {
@@ -113,6 +114,7 @@ func TestAnotherNameDoesNotForgetTheKeysOfRequests(t *testing.T) {
 }
 
 func TestAHandlerThatIsAddedAfterTheAdoptionDoesNotObserve(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, pubSub := range map[string]bool{"with PubSub": true, "without PubSub": false} {
 		t.Run(name, func(t *testing.T) {

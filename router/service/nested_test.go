@@ -25,13 +25,13 @@ func onEachStore(t *testing.T, test func(t *testing.T, db inbox.Database)) {
 	for name, database := range testkit.SampleMap(t, map[string]func(t *testing.T) inbox.Database{
 		"sqlite": sqlite,
 		"postgres": func(t *testing.T) inbox.Database {
-			return pginbox.Database(testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), pginbox.Config{})
+			return pginbox.Database(testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres")), pginbox.Config{})
 		},
 		"mariadb": func(t *testing.T) inbox.Database {
 			return mysqlinbox.Database(testinbox.Open(t, "mysql", testkit.NewMariaDBDatabase(t)), mysqlinbox.Config{})
 		},
 		"pgx": func(t *testing.T) inbox.Database {
-			pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
+			pool, err := pgxpool.New(t.Context(), testinbox.NewServiceSource(t, "postgres"))
 			testkit.Must(t, err)
 			t.Cleanup(pool.Close)
 			return pgxinbox.Database(pool, pgxinbox.Config{})

@@ -98,7 +98,7 @@ func TestOnceWaitsForTheOutcomeOfAnotherCall(t *testing.T) {
 
 func TestOnceRepeatsARunAfterASerializationFailure(t *testing.T) {
 	t.Parallel()
-	pool := testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))
+	pool := testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 	testkit.Exec(t, pool, "CREATE TABLE stock (n INT)", "INSERT INTO stock VALUES (0)")
 	db := pginbox.Database(pool, pginbox.Config{Isolation: sql.LevelSerializable})
 	app := open(t, db, service.InProcess, service.Config{Name: "shop"})
@@ -118,7 +118,7 @@ func TestOnceRepeatsARunAfterASerializationFailure(t *testing.T) {
 func TestTheWaitForAnotherCallDoesNotUseUpTheRepeatsOfOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pool := faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite"))
+		pool := faultdb.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite"))
 		var conflicts atomic.Int64
 		pool.Set(faultdb.Faults{Statement: func(_ context.Context, text string) error {
 			if strings.Contains(text, "INSERT") && strings.Contains(text, "processed_messages") && conflicts.Add(-1) >= 0 {

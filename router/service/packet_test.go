@@ -17,6 +17,7 @@ import (
 )
 
 func TestAMessageAboveThePacketLimitIsRetriedAndRedrivenWholeAndStopsNoOther(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const largestOnRabbitMQ = 16 << 20
 	db := testkit.Pool(t, "mysql", testkit.NewMariaDBDatabase(t))

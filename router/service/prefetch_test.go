@@ -35,7 +35,7 @@ func TestThePrefetchOfAHandlerThatRunsOneMessageAtATime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			url := testkit.NewVirtualHost(t)
-			pool := testinbox.Open(t, "postgres", testinbox.NewSource(t, "postgres"))
+			pool := testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 			c.config.Name = "shop"
 			c.config.Logger = new(testkit.Log).Logger()
 			app := open(t, pginbox.Database(pool, pginbox.Config{}), url, c.config)

@@ -127,6 +127,7 @@ func (d *deploy) age(by time.Duration, ended bool) {
 
 // The new release publishes before it runs, so the old one gets all its messages.
 func TestAnOldReleaseLeavesTheNewOneItsMessages(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	numbered := service.Topic[numberedOrder]{Name: "orders"}
 	untyped := service.Topic[Order]{Name: "orders"}
@@ -227,14 +228,15 @@ func (d *deploy) countAll(_ context.Context, all []Order) error {
 
 // The old release has ignored the type a moment ago, and remembers that no other release has its handler.
 func TestTheFirstMessagesOfAnIgnoredTypeWaitOnEveryStore(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, database := range map[string]func(*testing.T) inbox.Database{
 		"sqlite": sqlite,
 		"postgres": func(t *testing.T) inbox.Database {
-			return pginbox.Database(testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), pginbox.Config{})
+			return pginbox.Database(testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres")), pginbox.Config{})
 		},
 		"pgx": func(t *testing.T) inbox.Database {
-			pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
+			pool, err := pgxpool.New(t.Context(), testinbox.NewServiceSource(t, "postgres"))
 			testkit.Must(t, err)
 			t.Cleanup(pool.Close)
 			return pgxinbox.Database(pool, pgxinbox.Config{})
@@ -264,6 +266,7 @@ func TestTheFirstMessagesOfAnIgnoredTypeWaitOnEveryStore(t *testing.T) {
 }
 
 func TestJobsAndEndpointsRegisterTheReleaseBeforeTheyPublish(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, run := range map[string]func(t *testing.T, app *service.App, publish func(context.Context) error){
 		"Once": func(t *testing.T, app *service.App, publish func(context.Context) error) {
@@ -313,6 +316,7 @@ func TestAfterARollbackTheWaitingMessagesAreLettersAndTheBreakerStaysClosed(t *t
 }
 
 func TestAnIgnoredTypeOfAReleaseThatHasStopped(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		older, killed bool
@@ -374,7 +378,7 @@ func TestAnotherReleaseDelaysOnlyWhatItCanHandle(t *testing.T) {
 
 func TestAReleaseRegistersAfterAnOutageOfTheDatabase(t *testing.T) {
 	t.Parallel()
-	source := testkit.NewPostgresDatabase(t)
+	source := testinbox.NewServiceSource(t, "postgres")
 	d := &deploy{t: t, db: pginbox.Database(testinbox.Open(t, "postgres", source), pginbox.Config{})}
 	start(t, d.instance(ignoring, orderPaid))
 

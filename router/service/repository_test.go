@@ -49,11 +49,11 @@ func withNotes(t *testing.T, test func(t *testing.T, n notes), stores ...string)
 			case "sqlite":
 				db = sqlite(t)
 			case "postgres":
-				db = pginbox.Database(testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), pginbox.Config{})
+				db = pginbox.Database(testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres")), pginbox.Config{})
 			case "mariadb":
 				db = mysqlinbox.Database(testinbox.Open(t, "mysql", testkit.NewMariaDBDatabase(t)), mysqlinbox.Config{})
 			default:
-				pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
+				pool, err := pgxpool.New(t.Context(), testinbox.NewServiceSource(t, "postgres"))
 				testkit.Must(t, err)
 				t.Cleanup(pool.Close)
 				db, n.pgx = pgxinbox.Database(pool, pgxinbox.Config{}), pgxinbox.DB(pool, inbox.DBConfig{Strict: true})

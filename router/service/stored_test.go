@@ -17,6 +17,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -57,7 +58,7 @@ func newStoredShop(t *testing.T) *storedShop {
 	s := &storedShop{T: t, broker: testkit.NewVirtualHost(t), log: new(testkit.Log)}
 	s.raw = testkit.Channel(t, s.broker)
 	testkit.Must(t, s.raw.Confirm(false))
-	s.dsn = testkit.NewPostgresDatabase(t)
+	s.dsn = testinbox.NewServiceSource(t, "postgres")
 	s.db = testkit.Pool(t, "postgres", s.dsn)
 	testkit.Exec(t, s.db, "CREATE TABLE effects (seq SERIAL, event TEXT)")
 	s.config = service.Config{

@@ -16,6 +16,7 @@ import (
 func longList() amqp.Table { return amqp.Table{"ids": slices.Repeat([]any{int32(7)}, 9000)} }
 
 func TestAMessageWithUnreadableHeadersIsADeadLetterAndItsNeighboursRun(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, c := range map[string]struct{ otherTeam, lanes, tls bool }{
 		"our queue":                   {},

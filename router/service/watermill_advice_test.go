@@ -58,6 +58,7 @@ func TestTheAdviceForABusWithoutSetContextWorks(t *testing.T) {
 }
 
 func TestTheAdviceForARepositorysIsolationWorks(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	type begin func(ctx context.Context, app *service.App) error
 	viaSQL := func(ctx context.Context, app *service.App) error {
@@ -78,7 +79,7 @@ func TestTheAdviceForARepositorysIsolationWorks(t *testing.T) {
 	}
 
 	t.Run("postgres", func(t *testing.T) {
-		db := testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))
+		db := testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 		check(t, "set Isolation: sql.LevelRepeatableRead in pginbox.Config", pginbox.Database(db, pginbox.Config{}),
 			pginbox.Database(db, pginbox.Config{Isolation: sql.LevelRepeatableRead}), viaSQL)
 	})
@@ -89,7 +90,7 @@ func TestTheAdviceForARepositorysIsolationWorks(t *testing.T) {
 			mysqlinbox.Database(db, mysqlinbox.Config{Isolation: sql.LevelRepeatableRead}), viaSQL)
 	})
 	t.Run("pgx", func(t *testing.T) {
-		pool, err := pgxpool.New(t.Context(), testkit.NewPostgresDatabase(t))
+		pool, err := pgxpool.New(t.Context(), testinbox.NewServiceSource(t, "postgres"))
 		testkit.Must(t, err)
 		t.Cleanup(pool.Close)
 		check(t, "set Isolation: pgx.RepeatableRead in pgxinbox.Config", pgxinbox.Database(pool, pgxinbox.Config{}),

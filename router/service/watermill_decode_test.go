@@ -82,6 +82,7 @@ func (a *application) sendOrder(body string) {
 }
 
 func TestACQRSBodyThatCannotBeDecodedIsALetterAfterOneRun(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, c := range processorCases {
 		t.Run(name, func(t *testing.T) {

@@ -83,6 +83,7 @@ func allowing(loss service.Loss) amqpChange {
 }
 
 func TestEachFixThatARefusalNamesStartsWithoutAWarning(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 

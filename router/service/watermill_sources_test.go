@@ -64,6 +64,7 @@ func startOn(t *testing.T, db inbox.Database, c service.Config, subscribers ...m
 }
 
 func TestTheStartAndStatusNameAQueueThatAHandlerHasLeft(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for kind := range amqpSubscribers {
 		t.Run(kind, func(t *testing.T) {
@@ -123,7 +124,7 @@ func TestTheStartAndStatusNameAQueueThatAHandlerHasLeft(t *testing.T) {
 
 func TestTheStartNamesAConsumerGroupThatAHandlerHasLeft(t *testing.T) {
 	t.Parallel()
-	pool := testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))
+	pool := testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 	db := pginbox.Database(pool, pginbox.Config{})
 	warningsFor := func(group string) int {
 		subscriber, err := wmsql.NewSubscriber(wmsql.BeginnerFromStdSQL(pool), wmsql.SubscriberConfig{

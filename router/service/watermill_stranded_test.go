@@ -31,11 +31,12 @@ func warningsOfStart(t *testing.T, db inbox.Database, c service.Config, topics m
 }
 
 func TestTheStartNamesARenamedTopicOnce(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, database := range map[string]func(*testing.T) inbox.Database{
 		"sqlite": sqlite,
 		"postgres": func(t *testing.T) inbox.Database {
-			return pginbox.Database(testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t)), pginbox.Config{})
+			return pginbox.Database(testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres")), pginbox.Config{})
 		},
 		"mariadb": func(t *testing.T) inbox.Database {
 			return mysqlinbox.Database(testinbox.Open(t, "mysql", testkit.NewMariaDBDatabase(t)), mysqlinbox.Config{})

@@ -217,10 +217,7 @@ func (m *move) withHandler(app *service.App, err error) *service.App {
 
 func (m *move) start(app *service.App) (stop func()) {
 	m.t.Helper()
-	stop = testkit.Run(m.t, app.Run, nil)
-	testkit.Until(m.t, "the service is ready", func() bool { return app.Ready() == nil })
-
-	return stop
+	return testkit.Serve(m.t, app)
 }
 
 func (m *move) refused(words ...string) {

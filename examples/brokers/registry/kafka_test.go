@@ -63,7 +63,7 @@ func (f format[T]) startShop(t *testing.T) *shop {
 		MaxAttempts: maxAttempts,
 		Concurrency: 8,
 	})
-	testkit.Run(t, s.app.Run, nil)
+	testkit.Serve(t, s.app)
 
 	return s
 }

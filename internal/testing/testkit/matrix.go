@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// FullOnly skips the test under -short, which "make test" sets. It is for a costly test whose feature has a cheaper
-// test, too.
+// FullOnly skips the test under -short, which leaves it out of continuous integration. It is for a costly test whose
+// feature has a cheaper test, too.
 func FullOnly(t testing.TB) {
 	t.Helper()
 	if testing.Short() {

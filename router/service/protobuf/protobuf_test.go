@@ -41,7 +41,7 @@ func withMaps(t *testing.T) *typepb.Option {
 
 func TestAValueWithAMapIsADuplicateOfItself(t *testing.T) {
 	outcomes := make(chan inbox.Outcome, 100)
-	db := sqliteinbox.Database(testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite")), sqliteinbox.Config{})
+	db := sqliteinbox.Database(testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite")), sqliteinbox.Config{})
 	app, err := service.Open(t.Context(), db, service.InProcess, service.Config{
 		Name: "shop", Migrate: true, Logger: new(testkit.Log).Logger(),
 		Hooks: inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { outcomes <- e.Outcome }},
@@ -63,9 +63,7 @@ func TestAValueWithAMapIsADuplicateOfItself(t *testing.T) {
 			return nil
 		}, service.Options{})
 	}
-	running := make(chan struct{})
-	close(running)
-	testkit.Run(t, app.Run, running)
+	testkit.Serve(t, app)
 
 	for _, topic := range topics {
 		for range 10 {

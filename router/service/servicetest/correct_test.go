@@ -64,6 +64,7 @@ func TestACallThatMayRepeatPasses(t *testing.T) {
 
 // A cut at the group's first statement must not stop the group. The two types give another result in each order, so only the ordering keeps them from racing.
 func TestTypesAndOrderApply(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	group := func(o Order) string { return o.Item }
 	doubled := service.Topic[Order]{Name: "stock", Type: "doubled", Group: group}
@@ -88,6 +89,7 @@ func TestTypesAndOrderApply(t *testing.T) {
 }
 
 func TestPatternsMiddlewareBatchesAndRetriesApply(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	noted := service.Topic[Order]{Name: "audit", Type: "noted", EventID: func(o Order) string { return o.ID }}
 	c := service.Config{Name: "shop", Propagate: []string{"via"}, Router: router.Config{Topics: rabbit.TopicExchange("events", "shop")}}

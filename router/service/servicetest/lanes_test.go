@@ -62,6 +62,7 @@ func wantJournal(t *testing.T, shop *servicetest.Service, want string) {
 }
 
 func TestAReadAndAWriteAreSafeOnlyWithinALane(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, c := range map[string]struct {
 		lane  string
@@ -91,6 +92,7 @@ func TestAReadAndAWriteAreSafeOnlyWithinALane(t *testing.T) {
 }
 
 func TestALaneIsKeptOnAWatermillRouter(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	c := service.Config{Name: "shop", Handlers: map[string]service.HandlerConfig{"reserve": {Options: byItem}}}
 	shop := servicetest.New(t, testkit.Postgres(t), declaredPostgres, schema, c, func(app *service.App, _ *sql.DB) http.Handler {
@@ -108,6 +110,7 @@ func TestALaneIsKeptOnAWatermillRouter(t *testing.T) {
 }
 
 func TestAMessageThatWaitsInItsLaneTakesPartInNoRace(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	setUp := func(app *service.App, _ *sql.DB) http.Handler {
 		service.Handle(app, placed, func(ctx context.Context, o Order) error {
@@ -192,6 +195,7 @@ func TestAServiceNeedsNoDeadLetterQueue(t *testing.T) {
 }
 
 func TestSendArrivesWithTheRoutingKeyThatIsItsType(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	placed := service.Topic[Order]{Name: "stock", Type: "order.placed", TypeFrom: "header:amqp-routing-key"}
 	paid := service.Topic[Order]{Name: "stock", Type: "order.paid", TypeFrom: "header:amqp-routing-key"}

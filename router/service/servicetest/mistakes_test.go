@@ -21,6 +21,7 @@ import (
 
 // PostgreSQL is in TestDocsShowTheReportOfARace.
 func TestALostUpdateIsFoundOnMariaDB(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	shop := servicetest.New(t, testkit.MariaDB(t), declaredMariaDB, schema, config, reserving(readThenWrite("")))
 	got := reported(t, shop, twoOrders()...)

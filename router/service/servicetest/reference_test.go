@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -17,6 +18,7 @@ import (
 )
 
 func TestAReferenceThatDiffersBetweenRunsIsNoted(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	random := func(context.Context, string) (string, error) { return rand.Text(), nil }
 	errReached := errors.New("the call is reached") // ends Deliver before the slow faults of a call

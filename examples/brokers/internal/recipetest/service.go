@@ -74,7 +74,7 @@ func Service(t *testing.T, b broker.Broker) {
 		return err
 	}))
 
-	stop := testkit.Run(t, app.Run, nil)
+	stop := testkit.Serve(t, app)
 	testkit.Until(t, "the dead letters", func() bool {
 		letters, err := app.Letters().Count(ctx, dlq.Filter{})
 		return err == nil && letters == n

@@ -134,6 +134,7 @@ func (s *quorumShop) finish(orders int) {
 type ownMarshaler struct{ wamqp.Marshaler }
 
 func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, stock := range testkit.SampleMap(t, map[string]wamqp.Marshaler{
 		"default":     wamqp.DefaultMarshaler{},

@@ -71,6 +71,7 @@ func (s closesInBackground) Close() error {
 }
 
 func TestSekaliAMQPPassesWatermillsSuite(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	for name, setup := range suiteSetups {
 		t.Run(name, func(t *testing.T) {

@@ -39,7 +39,7 @@ func newStartRig(t *testing.T, broker string, handles bool) *startRig {
 	u, err := url.Parse(broker)
 	testkit.Must(t, err)
 	r := &startRig{t: t, url: u, proxy: faultproxy.New(t, u.Host), handles: handles, handled: make(chan string, 9)}
-	r.db, r.topic.Name = testinbox.Open(t, "sqlite", testinbox.NewSource(t, "sqlite")), testkit.Name(t)
+	r.db, r.topic.Name = testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite")), testkit.Name(t)
 	u.Host = r.proxy.Addr()
 
 	return r

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -36,7 +37,8 @@ type dialect struct {
 
 var dialects = map[store]dialect{
 	onPostgres: {
-		driver: "postgres", newDatabase: testkit.NewPostgresDatabase,
+		driver:      "postgres",
+		newDatabase: func(t testing.TB) string { return testinbox.NewServiceSource(t, "postgres") },
 		database: func(db *sql.DB, c inbox.Config) inbox.Database {
 			return pginbox.Database(db, pginbox.Config{Config: c})
 		},

@@ -56,8 +56,7 @@ func startOnKafka(t *testing.T, driver string, topics int) *idleOnKafka {
 			return nil
 		}, service.Options{})
 	}
-	testkit.Run(t, app.Run, nil)
-	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(t, app)
 
 	for _, topic := range all {
 		testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return topic.Publish(ctx, app, 1) }))

@@ -120,8 +120,7 @@ func (s idleService) start(t *testing.T, r route) *service.App {
 		}))
 	}
 
-	testkit.Run(t, app.Run, nil)
-	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(t, app)
 	testkit.Until(t, "a relay leads", func() bool {
 		target, err := app.Outbox().Target(t.Context())
 		return err == nil && target != ""

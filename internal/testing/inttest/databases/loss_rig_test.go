@@ -96,8 +96,7 @@ func (r *lossRig) start(keepSent time.Duration) (app *service.App, post func()) 
 	idempotent := app.Idempotent(endpoint.Config{Caller: func(*http.Request) string { return "ada" }})
 	api := idempotent(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 
-	testkit.Run(r, app.Run, nil)
-	testkit.Until(r, "the service is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(r, app)
 
 	return app, func() {
 		request := httptest.NewRequestWithContext(r.Context(), http.MethodPost, "/", nil)

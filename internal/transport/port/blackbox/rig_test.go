@@ -58,12 +58,7 @@ func newRig(t *testing.T) *rig {
 
 func (r *rig) start() (stop func()) {
 	r.t.Helper()
-	running := make(chan struct{})
-	close(running)
-	stop = testkit.Run(r.t, r.Run, running)
-	testkit.Until(r.t, "the service is ready", func() bool { return r.Ready() == nil })
-
-	return stop
+	return testkit.Serve(r.t, r)
 }
 
 func event(uuid, body string, metadata ...string) *message.Message {

@@ -58,7 +58,7 @@ func newDepot(t *testing.T, db *sql.DB, fingerprint *service.Fingerprint, handle
 }
 
 func depotDatabase(t *testing.T) *sql.DB {
-	return testinbox.Open(t, "postgres", testkit.NewPostgresDatabase(t))
+	return testinbox.Open(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 }
 
 func (d *depot) write(ctx context.Context) error {

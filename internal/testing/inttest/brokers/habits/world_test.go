@@ -21,6 +21,7 @@ import (
 	"github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -69,7 +70,7 @@ func newWorld(t *testing.T, server pubSub, m mode) *world {
 	w.config.AllowLoss = server.loses
 	w.config.Router.Stack.Delays = []time.Duration{100 * time.Millisecond}
 
-	w.pool = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
+	w.pool = testkit.Pool(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 	testkit.Exec(t, w.pool, "CREATE TABLE effects (n serial, word text)")
 	w.producer = server.publisher(t)
 	w.others = message.NewDefaultRouter(nil)

@@ -83,7 +83,7 @@ func answerEvents(t *testing.T, url, in, out string) *atomic.Int32 {
 	service.Handle(app, service.Topic[eventData]{Name: in, Type: "placed", Codec: codec}, func(ctx context.Context, d eventData) error {
 		return answers[d.ID].Publish(ctx, app, d)
 	}, service.Options{})
-	testkit.Run(t, app.Run, nil)
+	testkit.Serve(t, app)
 
 	return duplicates
 }

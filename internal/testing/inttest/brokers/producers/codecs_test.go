@@ -39,10 +39,7 @@ func TestAHandlerGetsTheValueOfAnAMQP10Message(t *testing.T) {
 		orders <- o
 		return nil
 	}, service.Options{Key: "json:/id, message-id", MaxAttempts: 1})
-	running := make(chan struct{})
-	close(running)
-	testkit.Run(t, app.Run, running)
-	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(t, app)
 
 	sender := amqp10Sender(t, broker)
 	send := func(m amqp10.Message) inbox.Event {

@@ -130,10 +130,7 @@ func (p platform) serve(t *testing.T, url, queue string) *service.App {
 		return p.topic(service.Header(ctx, "amqp-reply-to")).Publish(ctx, app, springOrder{o.ID, item})
 	}, service.Options{})
 
-	running := make(chan struct{})
-	close(running)
-	testkit.Run(t, app.Run, running)
-	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(t, app)
 
 	return app
 }

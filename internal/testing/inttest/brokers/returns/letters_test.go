@@ -56,6 +56,7 @@ func slowLetters(s *shop) func() {
 }
 
 func TestLettersAtTheirLimitSurviveStopsAndAnOutage(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const letters, stops = 400, 25
 

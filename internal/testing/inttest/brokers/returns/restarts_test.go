@@ -9,6 +9,7 @@ import (
 )
 
 func TestRestartsLoseNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	const restarts = 25
 	const paused, unstored = "consumer paused", "dead letter could not be stored"

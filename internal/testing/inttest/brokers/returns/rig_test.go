@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/faultproxy"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 )
@@ -54,7 +55,7 @@ func versionOf(t *testing.T, broker string) string {
 }
 
 func newShopAt(t *testing.T, broker string, moreArgs amqp.Table) *shop {
-	return newShopOn(t, broker, testkit.NewPostgresDatabase(t), moreArgs)
+	return newShopOn(t, broker, testinbox.NewServiceSource(t, "postgres"), moreArgs)
 }
 
 func newShopOn(t *testing.T, broker, dsn string, moreArgs amqp.Table) *shop {

@@ -11,6 +11,7 @@ import (
 )
 
 func TestSevenRestartsUnderADeliveryLimitOfThreeLoseNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	inSetups(t, func(w *worker) {
 		n := testkit.Size(40, 200)
@@ -32,6 +33,7 @@ func TestSevenRestartsUnderADeliveryLimitOfThreeLoseNothing(t *testing.T) {
 }
 
 func TestADeployOfFourInstancesUnderADeliveryLimitOfThreeLosesNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	inSetups(t, func(w *worker) {
 		n := testkit.Size(60, 200)
@@ -62,6 +64,7 @@ func replace(w *worker, old instance) instance {
 }
 
 func TestThreeGracefulRestartsKeepTheOrder(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	inSetups(t, func(w *worker) {
 		n := testkit.Size(30, 200)
@@ -102,6 +105,7 @@ func TestHandoversOfASingleActiveConsumerKeepTheOrder(t *testing.T) {
 }
 
 func TestATakeoverFromALargerPrefetchKeepsTheOrder(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	inSetups(t, func(w *worker) {
 		n, prefetch := testkit.Size(150, 300), testkit.Size(140, 250)
@@ -144,6 +148,7 @@ func TestAStoredMessageStaysASuspectOfCrashes(t *testing.T) {
 }
 
 func TestRestartsWhileTheTableTakesNoRowsReturnNothing(t *testing.T) {
+	testkit.FullOnly(t)
 	t.Parallel()
 	inSetups(t, func(w *worker) {
 		w.limitDeliveries(3)

@@ -55,7 +55,7 @@ func TestEachKindOfHandlerCountsCrashes(t *testing.T) {
 // run restarts the service after each crash, until all messages are done.
 func (s scenario) run(t *testing.T, mostDeaths int) {
 	s.Driver = cmp.Or(s.Driver, "pgx")
-	s.Database = testinbox.NewSource(t, s.Driver)
+	s.Database = testinbox.NewServiceSource(t, s.Driver)
 	s.Topic = testkit.Name(t)
 	db := testkit.Pool(t, s.Driver, s.Database)
 	testkit.Exec(t, db, "CREATE TABLE effects (n INTEGER)")

@@ -119,9 +119,8 @@ func startProducer(t *testing.T, broker string) *service.App {
 	app, err := service.Open(t.Context(), db, broker, service.Config{Name: "web", Migrate: true})
 	testkit.Must(t, err)
 
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(t.Context()) }()
-	t.Cleanup(func() { testkit.Must(t, <-ended); app.Close() })
+	t.Cleanup(func() { app.Close() })
+	testkit.Serve(t, app)
 
 	return app
 }

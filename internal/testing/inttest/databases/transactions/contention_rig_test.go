@@ -23,6 +23,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -71,7 +72,7 @@ func newWorld(t *testing.T, store string) *world {
 		w.dsn = testkit.NewMariaDBDatabase(t)
 		w.admin = testkit.Pool(t, mariaDB, w.dsn)
 	} else {
-		w.dsn = testkit.NewPostgresDatabase(t)
+		w.dsn = testinbox.NewServiceSource(t, "postgres")
 		w.admin = testkit.Pool(t, libPQ, w.dsn)
 	}
 	w.channel = testkit.Channel(t, w.broker)
@@ -237,8 +238,7 @@ func (in *instance) serve(all ...repository) *instance {
 }
 
 func (in *instance) start() *instance {
-	in.stop = testkit.Run(in.t, in.Run, nil)
-	testkit.Until(in.t, "the start", func() bool { return in.Ready() == nil })
+	in.stop = testkit.Serve(in.t, in)
 	return in
 }
 

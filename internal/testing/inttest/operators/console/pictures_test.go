@@ -204,8 +204,7 @@ func (f *fleet) run(app *service.App, queues []string) {
 			return history.Counts{Processed: int64(n), Duplicate: rand.Int64N(int64(n/15) + 1)}
 		})
 	}
-	testkit.Run(f, app.Run, nil)
-	testkit.Until(f, "it is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(f, app)
 }
 
 // record invents traffic: the counts of each heartbeat, by how many minutes ago it was. It goes on until the test ends.

@@ -18,6 +18,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -47,7 +48,7 @@ type site struct {
 func newSite(t *testing.T) *site {
 	t.Helper()
 	s := &site{tab: &tab{ctx: browser(t), shop: &shop{T: t}, name: "ada"}, stop: func() {}}
-	s.db, s.broker = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t)), testkit.NewVirtualHost(t)
+	s.db, s.broker = testkit.Pool(t, "postgres", testinbox.NewServiceSource(t, "postgres")), testkit.NewVirtualHost(t)
 	s.user.Store("ada")
 	s.deploy(func(int) error { return nil })
 
@@ -115,8 +116,7 @@ func (s *site) deploy(handle func(order int) error, setups ...func(*service.App)
 
 	s.app.Store(app)
 	s.stop()
-	s.stop = testkit.Run(s, app.Run, nil)
-	testkit.Until(s, "it is ready", func() bool { return app.Ready() == nil })
+	s.stop = testkit.Serve(s, app)
 	s.letters = app.Letters()
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -50,7 +51,7 @@ type warehouse struct {
 func newWarehouse(t *testing.T, failure string) *warehouse {
 	t.Helper()
 	w := &warehouse{shop: &shop{T: t}, transport: memorybroker.New(memorybroker.Faults{Groups: true}).Connect("shop")}
-	w.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
+	w.db = testkit.Pool(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 	testkit.Exec(t, w.db, "CREATE TABLE effects (what text)")
 
 	c := service.Config{Name: "shop", Migrate: true, KeepSent: service.Day, Logger: silent}
@@ -71,8 +72,7 @@ func newWarehouse(t *testing.T, failure string) *warehouse {
 	}, service.Options{})
 	service.Handle(app, orderChanges, func(context.Context, orderChange) error { return nil },
 		service.Options{Order: &order.Config{Group: "json:/order", Number: "json:/version"}})
-	testkit.Run(t, app.Run, nil)
-	testkit.Until(t, "it is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(t, app)
 
 	server := httptest.NewServer(app.Handler(console.For(app, func(*http.Request) (string, error) {
 		if w.viewer.Load() {

@@ -118,12 +118,8 @@ func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
 		return inbox.Permanent(errors.New("no such product"))
 	}, service.Options{})
 
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(ctx) }()
-	t.Cleanup(func() { stop(); testkit.Must(t, <-ended) })
-	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
-	testkit.Must(t, app.InTx(ctx, func(ctx context.Context) error { return placed.Publish(ctx, app, "7") }))
+	testkit.Serve(t, app)
+	testkit.Must(t, app.InTx(t.Context(), func(ctx context.Context) error { return placed.Publish(ctx, app, "7") }))
 	testkit.Until(t, "the letter is collected", func() bool {
 		return testkit.Count(t, pool, "SELECT count(*) FROM sekali_dead_letters") > 0
 	})
@@ -132,7 +128,7 @@ func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
 	handler := app.Handler(console.For(app, func(*http.Request) (string, error) { return "prometheus", nil }))
 	testkit.Until(t, "the letter is counted", func() bool {
 		page := httptest.NewRecorder()
-		handler.ServeHTTP(page, httptest.NewRequestWithContext(ctx, http.MethodGet, "/ops/metrics", nil))
+		handler.ServeHTTP(page, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/ops/metrics", nil))
 		text = page.Body.String()
 		return strings.Contains(text, `kind="dead_letters"`) && strings.Contains(text, `service="shop"} 1`)
 	})
@@ -140,7 +136,7 @@ func TestAServiceExportsItsDeadLettersAndTheyAlert(t *testing.T) {
 	if firing := alerts.Firing(t, text)[0]; len(firing) != 1 || firing[0].Name != "SekaliDeadLetters" {
 		t.Errorf("these alerts fire: %v\n%s", firing, text)
 	}
-	series := bothPlugIns(t, frozen(console.For(app, nil).Gauges(ctx)))
+	series := bothPlugIns(t, frozen(console.For(app, nil).Gauges(t.Context())))
 	for name, want := range map[string]float64{
 		"sekali_healthy scope=service":                        0,
 		"sekali_service_instances database=shop service=shop": 1,

@@ -176,11 +176,7 @@ func startLeakyService(t *testing.T) *leakyService {
 		return "", err
 	}, calls.Config{Timeout: time.Second}, service.Options{MaxAttempts: 2})
 
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- s.app.Run(ctx) }()
-	t.Cleanup(func() { stop(); testkit.Must(t, <-ended) })
-	testkit.Until(t, "the service is ready", func() bool { return s.app.Ready() == nil })
+	testkit.Serve(t, s.app)
 
 	s.letters, err = dlq.Open(t.Context(), s.db.Pool, dlq.Config{AllowLossOnCrash: true, Logger: s.log.Logger()})
 	testkit.Must(t, err)

@@ -58,11 +58,7 @@ func traceAService(t *testing.T, broker string) {
 		return nil
 	}, service.Options{})
 
-	ctx, stop := context.WithCancel(t.Context())
-	ended := make(chan error, 1)
-	go func() { ended <- app.Run(ctx) }()
-	t.Cleanup(func() { stop(); testkit.Must(t, <-ended) })
-	testkit.Until(t, "the service is ready", func() bool { return app.Ready() == nil })
+	testkit.Serve(t, app)
 
 	request, root := provider.Tracer("test").Start(t.Context(), "POST")
 	for range 2 {

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -51,7 +50,7 @@ func onRabbitMQ(url string) transport {
 }
 
 func newDatabase(t *testing.T, driver string) inbox.Database {
-	db := testinbox.Open(t, driver, testinbox.NewSource(t, driver))
+	db := testinbox.Open(t, driver, testinbox.NewServiceSource(t, driver))
 	switch driver {
 	case "sqlite":
 		return sqliteinbox.Database(db, sqliteinbox.Config{})
@@ -122,13 +121,7 @@ func open(t *testing.T, db inbox.Database, on transport, change ...func(*service
 
 func (r *rig) start() (stop func()) {
 	r.t.Helper()
-	var ended atomic.Bool
-	stop = testkit.Run(r.t, func(ctx context.Context) error { defer ended.Store(true); return r.Run(ctx) }, nil)
-	if r.until("the service is ready", func() bool { return r.Ready() == nil || ended.Load() }); ended.Load() {
-		r.t.FailNow()
-	}
-
-	return stop
+	return testkit.Serve(r.t, r)
 }
 
 func (r *rig) until(what string, condition func() bool) {

@@ -13,7 +13,6 @@ import (
 )
 
 func TestEachFormatIsRefusedUntilTheCLIHasMigratedIt(t *testing.T) {
-	testkit.FullOnly(t)
 	t.Parallel()
 	for _, release := range releases {
 		eachRecording(t, release, func(t *testing.T, r recording) {
