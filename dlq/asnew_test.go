@@ -92,7 +92,6 @@ func allAsNew() dlq.RedriveConfig {
 
 // After a restore, the operator knows that the letter needs an edit, and leaves out the redrive that failed.
 func TestAnEditDoesNotChangeTheNewKey(t *testing.T) {
-	testkit.FullOnly(t)
 	t.Parallel()
 	eachDriver(t, func(r *rig) {
 		r.process("k", "first")

@@ -169,6 +169,22 @@ func TestAProcessedLetterGoesToAnotherConsumerOnlyOnRequest(t *testing.T) {
 	})
 }
 
+func TestAMovedCopyIsProcessedIfItsFirstLetterWasProcessedAsNew(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, databases[3], dlq.Config{})
+	r.register(inbox.Consumer{Name: "mail", Queue: "mail", KeyRule: inbox.DefaultKey.String()})
+	r.process("k", "first")
+	newKey := r.asNew(r.store(r.died("k", "second", keptByProducer())))
+
+	resent := r.store(r.died("k", "second", keptByProducer()))
+	r.editLetter(resent.ID, dlq.Edit{Queue: "mail"})
+	r.process(newKey, "second")
+
+	if j := r.judge(resent.ID); j.Verdict != dlq.Processed || !strings.Contains(j.Why, `consumer "orders"`) {
+		t.Errorf("the verdict is %s: %s", j.Verdict, j.Why)
+	}
+}
+
 func TestASecondEditRemembersTheClaimOfTheFirst(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, databases[3], dlq.Config{})

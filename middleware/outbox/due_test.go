@@ -2,6 +2,7 @@ package outbox_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -48,4 +49,15 @@ func TestFutureTimersAreNotRead(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestTimersThatAreDueTogetherFireInTheOrderOfTheirTimes(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		r := newFaultyRig(t, outbox.Config{})
+		r.overdue("late", "early", "also-early")
+		testkit.Exec(t, r.db, "UPDATE sekali_outbox_later SET send_at = 2 WHERE uuid = 'late'")
+
+		same(t, "confirmed", r.relayAll(), []string{"early", "also-early", "late"})
+	})
 }

@@ -43,3 +43,13 @@ func TestAPauseThatHoldsUpNoMessageIsNotReported(t *testing.T) {
 		}
 	})
 }
+
+// Each notice of a phase that admits messages ends the hold, also if none has begun.
+func TestTheEndOfAHoldThatNeverBeganChangesNothing(t *testing.T) {
+	b := newBreaker(slog.New(slog.DiscardHandler), func(why error) { t.Errorf("operators are shown %v", why) })
+	b.hold(nil)
+
+	if !b.mu.TryLock() {
+		t.Error("the breaker stays locked, so the next message would wait forever")
+	}
+}

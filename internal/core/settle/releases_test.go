@@ -1,11 +1,14 @@
 package settle
 
 import (
+	"context"
 	"testing"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 func TestAMessageThatWasMeantForAHandlerIsNeverSkipped(t *testing.T) {
@@ -42,5 +45,30 @@ func TestAMessageThatWasMeantForAHandlerIsNeverSkipped(t *testing.T) {
 		if got := policy.judgeLack(c.fallback, c.other, c.facts, now); got != c.want {
 			t.Errorf("%s: verdict %d, want %d", name, got, c.want)
 		}
+	}
+}
+
+// otherReleaseRuns has a handler for each message, and finds a running release with another Go type for it.
+type otherReleaseRuns struct{}
+
+func (otherReleaseRuns) Lacks(context.Context, inbox.Message) (Lack, bool) { return Lack{}, false }
+
+func (otherReleaseRuns) Misread(inbox.Message, error) []releases.Subject {
+	return make([]releases.Subject, 1)
+}
+
+func (otherReleaseRuns) Find(context.Context, []releases.Subject) (releases.Presence, error) {
+	return releases.Running, nil
+}
+
+func TestAMessageThatDoesNotFitWaitsForTheReleaseThatMayReadIt(t *testing.T) {
+	s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
+		return inbox.Failed, &inbox.Error{Op: "handle", Class: driver.Permanent, Claimed: true, Err: errBroken}
+	})
+	s.config.Dispatcher = otherReleaseRuns{}
+
+	d := s.one(t.Context(), new(delivered))
+	if d.letter.Reason != nil || d.facts.AwaitsRelease.IsZero() || d.facts.Attempts != 0 {
+		t.Errorf("want a wait that costs no attempt; got the retry %+v and the letter %+v", d.facts, d.letter)
 	}
 }
