@@ -159,3 +159,35 @@ func TestAMessagePausesBetweenFailedReadsOfAReplaysPhase(t *testing.T) {
 		m.expect(t, "after the replay", committed, acked)
 	})
 }
+
+// noting is the gate of a service without a recovery. It keeps the receipts by event ID.
+type noting struct {
+	recovering
+
+	receipts map[string]recovery.Receipt
+}
+
+func (g noting) Note(_, eventID string, r recovery.Receipt) { g.receipts[eventID] = r }
+
+// identified is a delivery with the event ID "e1".
+type identified struct{ *delivered }
+
+func (m identified) Header(name string) (any, bool) {
+	if name == "event_id" {
+		return "e1", true
+	}
+	return m.delivered.Header(name)
+}
+
+// Without a claim and a receipt, a recovery would take the message for a lost one.
+func TestASkippedMessageLeavesAReceipt(t *testing.T) {
+	gate := noting{receipts: map[string]recovery.Receipt{}}
+	s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Unclaimed, nil })
+	s.gate = gate
+
+	m := identified{new(delivered)}
+	s.Delivery(t.Context(), "c", inbound.From(t.Context()), m, func(context.Context) error { return nil }).Settle()
+	if !m.acked || !gate.receipts["e1"].Skipped {
+		t.Errorf("acknowledged: %t, with the receipts %+v", m.acked, gate.receipts)
+	}
+}

@@ -83,3 +83,17 @@ func TestTheOldestRowCountsFromTheDayOfItsRecord(t *testing.T) {
 		}
 	})
 }
+
+func TestABlockedLaneNamesItsFrontByItsEventID(t *testing.T) {
+	t.Parallel()
+	u := newFaultyQueue(t)
+	lane := rows("a1", "a2")
+	lane[0].Message.Metadata.Set("event_id", "order-17")
+	testkit.Must(t, u.PutLast(t.Context(), lane...))
+
+	var blocked []queued.Blocked
+	testkit.Must(t, u.db.Read(t.Context(), func(q *sqldb.Tx) { blocked = u.MostBlocked(q, 1, false) }))
+	if len(blocked) != 1 || blocked[0].Key != "order-17" {
+		t.Errorf("the blocked lanes are %+v", blocked)
+	}
+}
