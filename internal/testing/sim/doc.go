@@ -141,7 +141,7 @@
 //
 // # What it needs from Sekali
 //
-//   - Jitter comes from package jitter, and IDs from crypto/rand or package uuid.
+//   - Jitter comes from package jitter, and IDs from crypto/rand or package uuid. Each seed resets both.
 //   - No decision depends on an address, on the real clock, or on what an earlier run has left in a package variable.
 //   - No goroutine spins. None is preempted, and within an instant a select may pick the same ready case each time.
 //   - A lock that is held during a request is a sqldb.Mutex or a channel. A wait for a sync.Mutex stops the bubble's

@@ -4,7 +4,9 @@ import (
 	"crypto/rand"
 	"strconv"
 	"sync"
+	"testing"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"github.com/google/uuid"
 )
@@ -66,11 +68,18 @@ type entropy struct {
 	reads map[int]int // at that instant, by size
 }
 
+// lastUUIDTime is the time of the last UUID of version 7. Package uuid keeps its IDs rising, and offers no way to reset it.
+// Each world begins at the same time, so its IDs would continue those of the longest world before it.
+//
+//go:linkname lastUUIDTime github.com/google/uuid.lastV7time
+var lastUUIDTime int64
+
 // replaceEntropy seeds crypto/rand and package uuid for the whole program.
 func replaceEntropy(w *world) (restore func()) {
 	original := rand.Reader
 	rand.Reader = &entropy{world: w, reads: map[int]int{}}
 	uuid.SetRand(rand.Reader)
+	lastUUIDTime = 0
 
 	return func() {
 		rand.Reader = original
@@ -99,4 +108,20 @@ func (e *entropy) Read(into []byte) (int, error) {
 	}
 
 	return len(into), nil
+}
+
+func TestAWorldGetsTheSameIDsWhateverRanBeforeIt(t *testing.T) {
+	idAfter := func(wait time.Duration) (id uuid.UUID) {
+		inWorld(t, 1, nil, func(w *world) {
+			w.sleep(wait)
+			id = must(uuid.NewV7())
+		})
+		return id
+	}
+
+	first := idAfter(time.Second)
+	idAfter(1000 * time.Hour)
+	if again := idAfter(time.Second); again != first {
+		t.Errorf("the ID is %s, and was %s", again, first)
+	}
 }

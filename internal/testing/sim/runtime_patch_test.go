@@ -54,6 +54,14 @@ var runtimeEdits = []runtimeEdit{
 	},
 	{"runtime/time.go", `t.rand = cheaprand()`, `t.rand = uint32(` + bubbleRandom("len(ts.heap)") + `)`},
 
+	// A select starts its timers in the order of their channels' addresses, which would shape the heap of timers. So it
+	// starts them all with its first case, in the order in which it has polled them.
+	{
+		"runtime/select.go", "if c.timer != nil {\n\t\t\tblockTimerChan(c)",
+		"if casei == lockorder[0] {\n" +
+			"for _, i := range pollorder { if scases[i].c.timer != nil { blockTimerChan(scases[i].c) } }",
+	},
+
 	// This generator is behind math/rand, the first entry of a range over a map, and the waiter that database/sql serves
 	// next. It does not count its calls, because a cache that is filled in the first run would make the second one differ.
 	{
