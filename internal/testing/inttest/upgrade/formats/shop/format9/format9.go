@@ -22,7 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// Columns are those of the table "applied", which has the effects of Service.
+// Columns defines the columns of the table "applied", which has the effects of Service.
 const Columns = "id VARCHAR(50), attempt INTEGER, digest VARCHAR(64)"
 
 // Job is the body of all messages of Service.

@@ -26,7 +26,7 @@ const (
 	Invoices = "invoices"
 )
 
-// PlainColumns are those of Plain's table "applied". A row has a purchase, and the UUIDs that its run gave its events.
+// PlainColumns defines the columns of Plain's table "applied". A row has a purchase, and the UUIDs that its run gave its events.
 const PlainColumns = "id VARCHAR(50), shipment VARCHAR(50), invoice VARCHAR(50)"
 
 // Silent is the purchase that causes no event.
