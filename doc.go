@@ -32,6 +32,9 @@
 //   - [github.com/sekali-mq/sekali/middleware/sekaliprom]: metrics for Prometheus, in a module of its own
 //   - [github.com/sekali-mq/sekali/middleware/sekaliotel]: metrics and traces for OpenTelemetry, in a module of its own
 //   - [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice]: adds these to a service's configuration
+//   - [github.com/sekali-mq/sekali/router]: the prefetch, timeouts and retry policy of a service's consumers
+//   - [github.com/sekali-mq/sekali/router/rabbit]: layouts of exchanges and queues on RabbitMQ
+//   - [github.com/sekali-mq/sekali/router/activemq]: the settings for ActiveMQ Classic that its URL lacks
 //
 // # Operators and their tools
 //
@@ -41,18 +44,14 @@
 //   - [github.com/sekali-mq/sekali/dlq/erase]: erases personal data
 //   - [github.com/sekali-mq/sekali/dlq/replay]: finds and replays the messages that a restore has lost
 //
-// # Programs that wire the parts by hand
+// # Programs that keep their router or loop
 //
-// Package service is built from these packages. Use them directly if you keep your own consumer loop, or need a part alone.
+// These packages deduplicate without a service, and leave retries and dead letters to your program.
 //
+//   - [github.com/sekali-mq/sekali/middleware]: Watermill middleware that skips duplicates
 //   - [github.com/sekali-mq/sekali/middleware/inbox]: runs a function in a transaction that records its key
-//   - [github.com/sekali-mq/sekali/middleware/outbox]: sends a message after its transaction has committed
-//   - [github.com/sekali-mq/sekali/middleware]: the inbox, retries and dead letters as Watermill middleware
-//   - [github.com/sekali-mq/sekali/router]: a Watermill router with that middleware, on one broker
-//   - [github.com/sekali-mq/sekali/router/rabbit]: the transport for RabbitMQ, also for your own amqp091-go loop
-//   - [github.com/sekali-mq/sekali/router/activemq]: the transport for ActiveMQ Classic
-//   - [github.com/sekali-mq/sekali/middleware/broker/sqlqueue]: keeps a broker's retries and dead letters in the database
 //   - [github.com/sekali-mq/sekali/middleware/inbox/redisinbox]: deduplicates in Redis, without the guarantee of a transaction
+//   - [github.com/sekali-mq/sekali/middleware/outbox]: sends a message after its transaction has committed
 //   - [github.com/sekali-mq/sekali/middleware/sekalitest]: tests one handler under duplicates and lost connections
 //
 // # Authors of a transport or a store

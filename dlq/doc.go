@@ -1,5 +1,5 @@
 // Package dlq keeps dead letters in a table, finds out which of them were processed after all, and redrives the others
-// to the queues they died in. You need it to work on dead letters from Go code, or to collect them on your own router.
+// to the queues they died in. You need it to work on dead letters from Go code.
 // Package [github.com/sekali-mq/sekali/router/service] collects the letters by itself, and returns the table from
 // App.Letters. Operators use "sekali dlq", or the web console of package [github.com/sekali-mq/sekali/dlq/console].
 //
@@ -20,27 +20,20 @@
 //
 // # Use without package service
 //
-// Keep "sekali dlq collect" running, or add a collector to a Watermill router:
+// Keep "sekali dlq collect" running. The dead letter queue then stays empty, so an alert on its depth stops firing: watch
+// [Letters.Count] instead. To open the table, and redrive the letters of a queue:
 //
 //	letters, err := dlq.Open(ctx, db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"orders": box}}) // after dlq.Migrate
 //	...
-//	router.AddConsumerHandler("letters", "orders.dlq", sub, letters.Collector(dlq.CollectorConfig{}))
-//
-// The dead letter queue then stays empty, so an alert on its depth stops firing: watch [Letters.Count] instead. To
-// redrive the letters of a queue:
-//
 //	c := dlq.RedriveConfig{Filter: dlq.Filter{Queue: "orders"}, Ramp: true}
 //	plan, err := letters.Plan(ctx, c) // the dry run
 //	...
 //	run, err := letters.Redrive(ctx, pub.ToQueues(), c)
 //
-// [Letters.Resume] continues a run that has paused or crashed. The CLI cannot send to a broker such as Kafka, so it
-// only records its redrives there: call [Letters.Serve] in each instance to send them.
+// [Letters.Resume] continues a run that has paused or crashed.
 //
-// Call [Letters.Retain] daily. It deletes old claims and closed letters, and keeps the claims that open letters need.
-// Without [RetainConfig.Only], it also purges the consumers of other services. Set [RetainConfig.Uncollected] if dead
-// letters can still be in their queues. If you call [inbox.Inbox.Purge] instead, set its option Stay to
-// [Letters.Needs].
+// Run "sekali inbox purge" and "sekali dlq purge" daily. They delete old claims and closed letters, and keep the claims that
+// open letters need. If you call [inbox.Inbox.Purge] instead, set its option Stay to [Letters.Needs].
 //
 // # Collecting
 //

@@ -89,13 +89,13 @@
 //   - behind compares Options.MaxDelay with the queue's depth divided by the consumer's rate, and with the time for which
 //     rows of sekali_queued have been due or behind a retry. A negative MaxDelay exempts the queue from behind and from
 //     backlog.
-//   - backlog needs messages that have waited for 15 s. Each instance of package service or router counts its queues every
+//   - backlog needs messages that have waited for 15 s. Each instance of a service counts its queues every
 //     20 s. If none does, "status" watches the queue for 15 s. A backlog on the broker counts once it has lasted for 45 s,
 //     so a burst is no problem.
 //   - outbox_stuck begins after 1 minute instead of 5 if the relay reports an error, or if no queue takes the message. While
 //     an instance runs, a missing relay counts after 10 s, and not within 30 s of another instance's shutdown. The kind also
 //     covers rows of sekali_queued that nothing reads: rows that have been due for a minute, or that an aborted upgrade
-//     has left to instances with retry queues.
+//     has left to instances without package service.
 //   - unread lasts until the queue is empty or has a consumer. It also covers messages that wait for a retired consumer.
 //     outbox.Config.AllowUnread exempts a queue.
 //   - uncounted does not concern a program that uses package service.
@@ -139,10 +139,10 @@
 //
 // # Status: silent instances
 //
-// Each instance writes a heartbeat to the database when it starts, and then every 10 s. With a middleware.Stack on your own
-// router, the first heartbeat comes 2 s after the consumer has registered. After 15 s without one, "status" marks the
-// instance as overdue, or drops it from the list if it has a successor. After 30 s without a heartbeat or a shutdown, the
-// instance is silent. An instance that has lost only its broker still sends heartbeats, and reports itself as stalled.
+// Each instance writes a heartbeat to the database when it starts, and then every 10 s. Without package service, the first
+// heartbeat comes 2 s after the consumer has registered. After 15 s without one, "status" marks the instance as overdue, or
+// drops it from the list if it has a successor. After 30 s without a heartbeat or a shutdown, the instance is silent. An
+// instance that has lost only its broker still sends heartbeats, and reports itself as stalled.
 //
 // A silent instance was killed, or it runs and cannot reach the database. If it runs, it can keep its prefetched messages,
 // its partitions on Kafka or its message groups on Artemis. WAITING then ends with "+", and the JSON has "holds_prefetched".
@@ -164,10 +164,9 @@
 // backlog for 45 s.
 //
 // "status" cannot tell which of the broker's consumers is whose, so it may blame a killed instance for another program that
-// reads the same queue. With one of Watermill's subscribers, or with a Stack or rabbit.Handle and no broker URL, it cannot
-// see whether an instance is connected, so an instance that is cut off can go unreported once another one has started. If
-// you run your own router, call the inbox's Ended when it ends. Otherwise a scale-down looks like a kill, and is a problem
-// for 90 s.
+// reads the same queue. With one of Watermill's subscribers, or with neither package service nor a broker URL, it cannot see
+// whether an instance is connected, so an instance that is cut off can go unreported once another one has started. Without
+// package service, a scale-down looks like a kill, and is a problem for 90 s.
 //
 // # Status: queues with lanes
 //
@@ -261,10 +260,10 @@
 // If the CLI was killed before an instance took its run, "status" names the waiting run. A new redrive of the queue pauses
 // that run once it has waited for 10 s.
 //
-// The CLI and its console send dead letters themselves to ActiveMQ if they have its URL, and to a consumer with RabbitMQ's
-// retry queues, such as one of router.New. Redrive the letters of such a consumer separately from a service's letters.
+// The CLI and its console send dead letters themselves to ActiveMQ if they have its URL, and to a consumer on RabbitMQ that
+// is not part of a service. Redrive the letters of such a consumer separately from a service's letters.
 //
-// On RabbitMQ, the running instances decide who sends, because an upgrade can be aborted. If all of them use retry queues, a
+// On RabbitMQ, the running instances decide who sends, because an upgrade can be aborted. If none of them is a service, a
 // redrive or --resume needs the URL, and "status" reports the rows that are left in sekali_queued. If no instance runs, the
 // latest start decides.
 //

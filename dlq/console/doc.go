@@ -67,7 +67,7 @@
 //	defer page.Close()
 //	mux.Handle("/sekali/", page)
 //
-// Set [Config.Outboxes], [Config.Calls] and [Config.Order] to show these, too. The pages work without JavaScript.
+// Set [Config.Outboxes] to show outboxes, too. The pages work without JavaScript.
 //
 // See the [guide].
 //

@@ -9,8 +9,7 @@
 //     docs/dashboards.
 //   - A background job, with its interval and its stop, is declared in internal/storage/jobs/kinds.go. The text of its
 //     failure is in health/recurring.go.
-//   - A move between middleware.Stack and service.Watermill involves rewire.go in router/service, in dlq and in package
-//     queues.
+//   - A service takes over the claims of a consumer that ran without one in rewire.go of router/service.
 //   - takeover.go and handback.go in router/kafka take a consumer group over and hand it back. Package health has the
 //     confirmation.
 //   - State inside a text column, such as a lease's holder or an audit detail, has its package in internal/storage/format. A
@@ -27,7 +26,7 @@
 // # What the tools leave out
 //
 //   - The history does not record which messages an error came from, so "sekali erase" clears the errors of all consumers.
-//   - The tools do not read the messages in retry queues, because each read counts as a delivery.
+//   - The tools do not read the messages in old retry queues, because each read counts as a delivery.
 //   - The web console does not use server-sent events, because proxies buffer them.
 //   - A URL's query values are not masked by name, because a name does not show whether its value is secret.
 package operate

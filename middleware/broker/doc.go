@@ -33,11 +33,10 @@
 //   - [Connector] tells an outage from a refused login. Without it, Start of package service waits only if
 //     Subscribe does, and it cannot check the login of a service without handlers.
 //   - [Declarer] creates queues at startup. Without it, they must exist, or be created on first use.
-//   - [Delayer] holds a router's retries back. Without it, they wait in the outbox. Those of a service wait in its database.
 //   - [Counter] counts waiting messages. Without it, the web console shows no queue depths, and the purge does not
 //     wait for uncollected dead letters.
 //   - [Capable] announces expiration and replies. Without it, the outbox sets aside events that expire, and a reply
-//     address must be a topic. It also announces selectors, and that the broker has no queues for retries.
+//     address must be a topic. It also announces selectors, and that the broker has no private queues.
 //
 // Sekali finds them with [As]. A decorator of a Broker must be a [Wrapper], or it hides them.
 //

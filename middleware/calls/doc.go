@@ -19,24 +19,11 @@
 //
 // After a restore of the database, only [Config.FindBy] can prove that an older message has had no effect.
 //
-// # Use without package service
+// # The handler of a call
 //
-// The ledger and the outbox must be in the database of the inbox. With package router:
-//
-//	ledger, err := calls.Open(ctx, db) // after calls.Migrate
-//	...
-//	svc, err := router.New(url, box, router.Config{Outbox: out, Calls: ledger})
-//	...
-//	err = svc.HandleCall("courier.book", "courier.answered", calls.Config{Remembers: 24 * time.Hour}, book)
-//
-// Another handler decides to make the call, and publishes to "courier.book" through the outbox. book sends the request,
-// and returns the response as a message, also if it is a refusal. It may call the outbox's Publish, but not PublishAt
-// or Cancel, which need a transaction. [Config.Timeout] must be shorter than the router's CloseTimeout.
-//
-// On your own Watermill router or with rabbit.Handle, pass the result of [Ledger.Inbox] as the inbox. A bare
-// [inbox.Inbox.Do] has no message to give to FindBy, so FindBy does not work there.
-//
-// Delete finished calls with [Ledger.Purge], and rename a consumer that makes calls with [Ledger.Rename].
+// Another handler decides to make the call, and publishes a message for it through the outbox. The call's handler sends the
+// request, and returns the response, also if it is a refusal. It may publish, but not schedule or cancel a timer, which needs
+// a transaction. [Config.Timeout] must be shorter than the service's Router.CloseTimeout.
 //
 // # States and waits
 //
@@ -69,7 +56,7 @@
 //   - The redrive of a call whose outcome is unknown repeats the request only if that is safe.
 //   - A clock that jumps can delay a call, but never repeats it.
 //   - If you add Remembers, it applies only to new calls.
-//   - Before you add FindBy, make sure that the open calls have sent the reference.
+//   - Before you add FindBy, make sure that the open calls have sent the reference, or they are repeated.
 //   - If you add MayRepeat, a redrive sends the calls that are uncertain. Instances without it can still make calls
 //     uncertain.
 //   - A finished call that was purged can recur once its claim is purged, too. With KeepSent, it recurs under the same key.

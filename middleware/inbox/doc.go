@@ -13,9 +13,7 @@
 // # Use without package service
 //
 // The Open function of a store returns an [Inbox]. To keep a Watermill router, pass it to package
-// [github.com/sekali-mq/sekali/middleware], and to keep a loop on amqp091-go, to
-// [github.com/sekali-mq/sekali/router/rabbit.Handle]. Both add retries and dead letters. Any other loop calls
-// [Inbox.Do]:
+// [github.com/sekali-mq/sekali/middleware]. A consumer loop calls [Inbox.Do]. Retries and dead letters are then your own:
 //
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}}) // after pginbox.Migrate
 //	...
@@ -29,8 +27,7 @@
 //	})
 //
 // Acknowledge the message only if Do returns no error. The pool of [Inbox.DB] joins the transaction in the context, and
-// [Tx] returns that transaction itself. [Inbox.InTx] gives HTTP handlers and jobs a transaction without a claim, and
-// [Inbox.DoBatch] claims many messages in one.
+// [Tx] returns that transaction itself. [Inbox.InTx] gives HTTP handlers and jobs a transaction without a claim.
 //
 // # Failure modes
 //
@@ -53,7 +50,7 @@
 //     [ErrConflict] and [ErrSplit] need an operator.
 //   - [Inbox.DoUnclaimed], for messages that have no key and must run all the same.
 //   - [Inbox.Owner], to find two handlers with one consumer name, and [Inbox.MaxConnections], to limit the concurrency.
-//   - [Inbox.Ready] for a readiness probe, and [Inbox.Ended] at shutdown.
+//   - [Inbox.Ready] for a readiness probe.
 //
 // # Concurrent writers
 //
@@ -171,9 +168,9 @@
 //
 // # Retention and administration
 //
-// Without package service, nothing deletes old claims: call [Inbox.Purge] daily for each consumer. A copy whose claim
-// was purged takes effect again. If you collect dead letters, call [github.com/sekali-mq/sekali/dlq.Letters.Retain]
-// instead, which keeps the claims that open letters need.
+// Without package service, nothing deletes old claims: call [Inbox.Purge] daily for each consumer. A copy whose claim was
+// purged takes effect again. If you collect dead letters, run "sekali inbox purge" instead, which keeps the claims that open
+// letters need.
 //
 // [Inbox.Lookup] and [Inbox.Stats] read claims, whose keys have the form of [StoredKey]. All times are by the database's
 // clock, see [Inbox.Clock]. [Inbox.Change] pauses a consumer, or accepts its new queue or key rule, and [Inbox.Rename]

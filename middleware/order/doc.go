@@ -23,7 +23,7 @@
 // for up to 100 ms. On RabbitMQ, the first few such messages of a group free their workers meanwhile.
 //
 // If [Config.MaxHeld] messages are held already, an early message is retried later, which costs no attempt either. It
-// becomes a dead letter after 30 such waits, or at once if there are no delayed retries.
+// becomes a dead letter after 30 such waits.
 //
 // # Reused and invalid numbers
 //
@@ -62,17 +62,10 @@
 // topic name for different consumers, give each its own Stream. Otherwise set Stream to the topic's name, which keeps the
 // counters and ends the warning about sharing.
 //
-// # Use without package service
+// # Contexts and copied headers
 //
-// Open the store in the database of the inbox, and put the result of [Store.By] into the field Order of
-// router.HandlerConfig, [middleware.StackConfig] or rabbit.HandleConfig:
-//
-//	groups, err := order.Open(ctx, db) // after order.Migrate
-//	...
-//	err = svc.Configure("orders", router.HandlerConfig{Order: groups.By(order.Config{})}) // after svc.Handle
-//
-// On your own Watermill router, also call [middleware.Stack.StartOrder]. If middleware around the stack puts values
-// such as a tenant into the context, set [Config.ViaQueue].
+// A held message runs in the delivery of its predecessor, with the values of that context. If a subscriber decorator puts
+// values such as a tenant into the context, set [Config.ViaQueue].
 //
 // A message that copies the headers of the incoming one gets a new number from the outbox, unless you pass
 // [NumberHeader] to outbox.Declare.

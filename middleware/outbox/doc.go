@@ -44,8 +44,7 @@
 // [Outbox.Publish] writes in the transaction that the context of the message has. So give a new message the handler's
 // context, with message.NewMessageWithContext or SetContext.
 //
-//   - With package router, set Config.Outbox, and return the messages from a handler of HandleAndPublish.
-//   - On your own Watermill router, set [middleware.Config.Outbox], and pass the outbox to AddHandler as the publisher.
+//   - With [middleware.Idempotent], set [middleware.Config.Outbox], and pass the outbox to AddHandler as the publisher.
 //   - With an event bus or a command bus, make the outbox its publisher, and pass it the handler's context.
 //
 // A message without an event_id gets one. So does a message that has copied the event_id of the incoming one, which the
@@ -95,7 +94,7 @@
 //
 // # Running the relay
 //
-// Packages service and router run the relay. Otherwise, run "sekali outbox relay", or call [Outbox.Relay] in any
+// A service runs the relay. Otherwise, run "sekali outbox relay", or call [Outbox.Relay] in any
 // process:
 //
 //	err = out.Relay(ctx, publisher) // until ctx ends
@@ -129,7 +128,7 @@
 // the outbox for the next start, and a warning counts it. The time that it has depends on what stops it:
 //
 //   - The context of [Outbox.Relay] ends, or "sekali outbox relay" is stopped: 10 s.
-//   - The context of App.Run of package service ends: what the handlers have left of the router's CloseTimeout, and at least
+//   - The context of App.Run of package service ends: what the handlers have left of Router.CloseTimeout, and at least
 //     1 s.
 //   - App.Stop: the same time, but only until shortly before the deadline of Stop's context.
 //   - App.Close, which sends the messages that were published after the stop: what is left of that time, or all of it again

@@ -18,12 +18,10 @@
 //	telemetry, err := sekaliotel.New(sekaliotel.Config{})
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: telemetry.Hooks()}})
 //	out, err := outbox.Open(ctx, db, outbox.Config{Hooks: outbox.Hooks{Write: telemetry.Write, Publish: telemetry.Publish}})
-//	svc, err := router.New(url, box, router.Config{Outbox: out})
-//	svc.Watermill().AddMiddleware(telemetry.Middleware)
+//	router.AddMiddleware(telemetry.Middleware)
 //
-// Wrap a batch handler in [Telemetry.Batch], and a handler on plain amqp091-go in [Telemetry.Handle] or
-// [Telemetry.HandleBatch]. Outside of a handler, call msg.SetContext(ctx) before you write a message to the outbox. If
-// you publish without the outbox, inject the headers yourself:
+// Add that middleware before Idempotent. Outside of a handler, call msg.SetContext(ctx) before you write a message to the
+// outbox. If you publish without the outbox, inject the headers yourself:
 //
 //	telemetry.Propagator().Inject(ctx, propagation.MapCarrier(msg.Metadata))
 //

@@ -23,7 +23,7 @@
 //
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: metrics.Hooks()}})
 //	...
-//	prometheus.MustRegister(metrics, sekaliprom.Outbox(out), sekaliprom.Calls(ledger))
+//	prometheus.MustRegister(metrics, sekaliprom.Outbox(out))
 //
 // Health then takes the result of console.New. [inbox.Hooks.And] combines these hooks with others.
 //

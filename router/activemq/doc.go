@@ -1,6 +1,6 @@
 // Package activemq connects a service to ActiveMQ Classic, over STOMP, so that it can exchange messages with JMS clients.
 // Most programs only pass a stomp:// URL to Open of package [github.com/sekali-mq/sekali/router/service]. Import this
-// package if you need the settings of [Config], or run a router of your own. The [guide] has the usual case.
+// package if you need the settings of [Config]. The [guide] has the usual case.
 //
 // # Guarantee
 //
@@ -26,7 +26,7 @@
 //	b, err := activemq.New(url, activemq.Config{Service: "shop", TLS: tlsConfig})
 //	...
 //	defer b.Close()
-//	app, err := service.OpenOn(ctx, database, b, service.Config{Name: "shop"}) // or router.NewOn
+//	app, err := service.OpenOn(ctx, database, b, service.Config{Name: "shop"})
 //
 // # Limits of the broker
 //

@@ -8,7 +8,7 @@
 // Each event is durable, and counts as sent only after the broker has accepted it. An event for a topic without a queue is
 // refused, so the outbox keeps it. The messages of one JMSXGroupID run in order. If one of several instances crashes, that
 // order holds only on an exclusive queue. Retries and dead letters wait in the service's database, see
-// [github.com/sekali-mq/sekali/middleware/broker/sqlqueue].
+// [github.com/sekali-mq/sekali/router/service].
 //
 // # URLs
 //

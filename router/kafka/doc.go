@@ -70,7 +70,9 @@
 // the record key with the first of these that exists: the header event_id, the headers of a key rule without a func, a
 // CloudEvent's source and ID, or the record's position.
 //
-// The CloudEvents SDK for Java also sends an event without data as a null value. So a record's type decides what it is:
+// The CloudEvents SDK for Java also sends an event without data as a null value. To receive such events, handle a
+// service.Topic of struct{} with their Type, and give it the codec CloudEvents or a TypeFrom. A record's type decides what it
+// is:
 //
 //   - If the type's handler has the option Tombstones, the record is a tombstone.
 //   - If the type's handler takes struct{}, the record is an event, which the key rule deduplicates. A batch handler gets

@@ -1,11 +1,11 @@
 // Package pubsub runs Sekali on a Watermill Pub/Sub, such as NATS JetStream or watermill-sql. You need it if Sekali has no
-// transport of its own for your broker. It makes a [broker.Broker] of the Pub/Sub, which most programs pass to OpenOn of
+// transport of its own for your broker. It makes a [broker.Broker] of the Pub/Sub, which you pass to OpenOn of
 // package [github.com/sekali-mq/sekali/router/service].
 //
 //	b, err := pubsub.New(publisher, newSubscriber, pubsub.Config{Name: "nats", Service: "shop"})
 //	...
 //	defer b.Close()
-//	app, err := service.OpenOn(ctx, database, b, service.Config{Name: "shop"}) // or router.NewOn
+//	app, err := service.OpenOn(ctx, database, b, service.Config{Name: "shop"})
 //
 // newSubscriber returns a new subscriber for each [Subscription]. The repository has [tested recipes] for both
 // Pub/Subs above, and for watermill-kafka. A new service on Kafka uses [github.com/sekali-mq/sekali/router/kafka].
@@ -31,30 +31,23 @@
 //
 // # Topics
 //
-// A service reads each topic in a consumer group of its own. Its retries and dead letters must not reach other services.
-// Package service keeps them in the database, and a router in private topics, see [PrivateName]. For the service "stock"
-// and the topic "orders":
+// A service reads each topic in a consumer group of its own. Its retries and dead letters wait in its database, so
+// no limit of the Pub/Sub applies to their headers.
+//
+// An earlier release may have left retries and dead letters in private topics, see [PrivateName]. A service writes nothing to
+// these topics, but reads them. For the service "stock" and the topic "orders":
 //
 //	queue              has                    topic in the Pub/Sub
 //	orders.stock       events                 orders
 //	orders.stock       retries and redrives   PrivateName("orders.stock")
 //	orders.stock.dlq   dead letters           PrivateName("orders.stock.dlq")
 //
-// So a router reads "orders" in the group sekali-orders-stock-HASH, its retries have a topic of that name, and its dead
-// letters have sekali-orders-stock-dlq-HASH. Letters that the database refuses go to sekali-stock-dlq-unstorable-HASH.
-// These names keep the last 21 characters of the queue. The recipes create the topics.
+// So the service reads "orders" in the group sekali-orders-stock-HASH, old retries have a topic of that name, and old dead
+// letters have sekali-orders-stock-dlq-HASH. These names keep the last 21 characters of the queue. The recipes create the
+// topics. If nothing is left in them, set [InDatabase], and the service needs no private topics.
 //
-// A retry has 11 headers or more, and an error text of up to 4 kB. SQS takes only 10 attributes, and Google Cloud Pub/Sub
-// 1,024 bytes in a value, so give a router [InDatabase] there. One that has run with private topics first deploys
-// [MovingToDatabase], until they are empty.
-//
-// Package service writes nothing to the private topics, but reads what a router or an earlier release has left there. Set
-// [InDatabase] if there is nothing, and it needs no private topics.
-//
-// To move a hand-wired router with private topics of its own to a recipe, first drain those topics, because their names
-// change. Rename its consumer to the new queue, such as "orders.stock", or it starts without its claims. In the recipe, use
-// the old group in place of Subscription.Group for the shared topic: a new group rereads the whole topic, including events
-// whose claims were purged.
+// If a consumer moves to a recipe from a consumer group of its own, use the old group in place of Subscription.Group: a new
+// group rereads the whole topic, including events whose claims were purged.
 //
 // # NATS JetStream
 //

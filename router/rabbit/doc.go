@@ -1,6 +1,6 @@
-// Package rabbit is the transport for RabbitMQ (AMQP 0-9-1), on github.com/rabbitmq/amqp091-go. Use it directly to add
-// Sekali to your own consume loop, or to a Watermill router that you wire by hand. Most programs pass an amqp:// URL to
-// Open of package [github.com/sekali-mq/sekali/router/service], and import this package only for [Topics] and [Topology].
+// Package rabbit is the transport for RabbitMQ (AMQP 0-9-1), on github.com/rabbitmq/amqp091-go. Most programs pass an amqp://
+// URL to Open of package [github.com/sekali-mq/sekali/router/service], and import this package only for [Topics] and
+// [Topology].
 //
 // # Guarantee
 //
@@ -11,16 +11,16 @@
 // # Use without package service
 //
 // The package has a subscriber and a publisher for a Watermill router. They deduplicate nothing by themselves, so add
-// the stack of package [github.com/sekali-mq/sekali/middleware]:
+// Idempotent of package [github.com/sekali-mq/sekali/middleware]:
 //
 //	conn, err := rabbit.NewConnection("amqp://user:password@localhost/", rabbit.ConnectionConfig{})
 //	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 32})
 //	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-//	router.AddConsumerHandler("stock", "orders", sub, handle).AddMiddleware(stack.Middleware)
+//	router.AddConsumerHandler("stock", "orders", sub, handle).AddMiddleware(once.Middleware)
 //
 // Nothing is declared on the broker without a [Topology]. At the end, close the router, then sub and pub, then conn.
 //
-// [Handle] and [HandleBatch] make a consumer on plain amqp091-go idempotent, without a router.
+// A [Publisher] also sends the events of an outbox relay. A loop on plain amqp091-go calls Inbox.Do, and needs no subscriber.
 //
 // # Failure modes
 //
@@ -29,13 +29,12 @@
 //	other queue or exchange deleted   declared again if there is a Topology; otherwise Ready names it
 //	handler nacks                     the message is requeued after a growing delay
 //	Close, context cancelled          no new messages; handlers can finish within CloseTimeout
-//	headers that the client rejects   they are altered, and the stack makes the message a dead letter; see below
+//	headers that the client rejects   they are altered, and a service makes the message a dead letter; see below
 //	publish: no queue bound           ErrUnroutable
 //	publish: exchange missing         ErrNoExchange
 //	publish: queue full               ErrRefused
 //	publish: memory or disk alarm     waits for the Timeout, then ErrNotSent or ErrUnknown
 //	publish: connection lost          ErrUnknown if the message was sent already; otherwise the next connection sends it
-//	a message fails during an alarm   it waits unacknowledged for its retry or dead letter; the others go on
 //	queue is a stream                 refused at start, because a stream cannot requeue a message
 //
 // [Subscriber] describes the prefetch, pauses and lanes. [DefaultMarshaler] describes headers and properties, including
@@ -47,10 +46,7 @@
 // consumers have a connection of their own, so they keep draining their queues, which helps to end the alarm. Events wait
 // in the outbox. The log has one error for each blocked connection, and Ready fails after 12 s.
 //
-// A service stores its retries in its database meanwhile. With retry queues, a failed message stays unacknowledged,
-// because its retry or dead letter cannot be published. It frees its worker, its OrderBy lane and its share of the prefetch,
-// so other messages continue. An instance buffers up to 5,000 such messages or 64 MB for each queue. After that, the queue
-// waits for the alarm to end. A shutdown requeues them.
+// Retries and dead letters wait in the database, so an alarm does not hold them up.
 //
 // # Login with a client certificate
 //
@@ -65,15 +61,16 @@
 //
 // # Deleted queues, exchanges and bindings
 //
-// Consumers check and repair their topology every 8 s. The messages of a deleted queue are lost, and until the repair, the
-// service also misses events that another service's queue takes. With NoDeclare, nothing is repaired. Ready then names a
-// deleted queue or exchange, which takes 12 s for the consumer's own queue, but it does not notice a deleted binding.
+// Consumers check and repair their topology every 8 s, so stop a service before you unbind its queue. The messages of a
+// deleted queue are lost, and until the repair, the service also misses events that another service's queue takes. With
+// NoDeclare, nothing is repaired. Ready then names a deleted queue or exchange, which takes 12 s for the consumer's own
+// queue, but it does not notice a deleted binding.
 //
 // RabbitMQ 3 can stop delivering to the consumer of a queue that is deleted and at once declared again. Sekali's guard
-// against that can cause two harmless lines in the broker's log. One is "invalid arg 'x-cancel-on-ha-failover'", for a
-// quorum queue that Sekali has not declared. The other is the warning of 3.13 that global_qos is deprecated: keep it
-// permitted, although Sekali does not use it on RabbitMQ 4. [Handle] and [HandleBatch] lack this guard, so restart them
-// after you replace their queue.
+// against that can cause two harmless lines in the broker's log. One is "invalid arg 'x-cancel-on-ha-failover'", for a quorum
+// queue that Sekali has not declared. The other is the warning of 3.13 that global_qos is deprecated: keep it permitted,
+// although Sekali does not use it on RabbitMQ 4. A loop of your own lacks this guard, so restart it after you replace its
+// queue.
 //
 // # Unreadable headers
 //
@@ -84,11 +81,11 @@
 //	more than 8,192 headers                                               the last ones are removed
 //	headers that exceed frame_max, which is usually 128 KiB               the largest ones are removed
 //
-// The header sekali-altered says what was changed. Sekali's middleware makes such a message a dead letter, and a redrive
+// The header sekali-altered says what was changed. A service makes such a message a dead letter, and a redrive
 // runs it with the altered headers. If the header that names its lane was removed, that letter holds no lane. A 64-bit
 // integer of the type 'L', which amqp091-go rejects too, is read as any other, and its message runs.
 //
-// [Handle] and [HandleBatch] read from your own connection, which such a message still closes. Use a [Subscriber] for a queue
+// A loop of your own reads from its own connection, which such a message still closes. Use a [Subscriber] for a queue
 // whose producers may send one.
 //
 // # Priorities
@@ -109,41 +106,26 @@
 //
 //   - From RabbitMQ 4.2.6 on, looking at a queue (a passive declaration) needs a permission on that queue. Services and the
 //     CLI both do that. 4.2.6 and 4.3.0 accept only configure, and 4.2.7 and 4.3.1 accept any permission.
-//   - If a service may not look at a dead letter queue or a retry queue, it assumes that the queue exists.
-//   - A router without a Topology needs write on amq.default.
-//   - Collecting from a retry queue or an .unstorable queue, and "sekali reconcile --peek 10", need read on that queue.
-//
-// With retry queues but without write on amq.default, a failed message can become neither a retry nor a dead letter. After
-// about 3 s it frees its worker and stays unacknowledged, as during a memory alarm. Other messages continue, and the log and
-// Ready name the missing permission. A message also frees its worker if its dead letter queue is full or missing.
+//   - If a service may not look at a dead letter queue, it assumes that the queue exists.
+//   - Collecting from an old retry queue or an .unstorable queue, and "sekali reconcile --peek 10", need read on that queue.
 //
 // # Coming from watermill-amqp
 //
-// Under App.NewRouter of package service, use package sekaliamqp. A router that is wired by hand migrates in two releases.
-// Old and new instances can share queues, and each release can be rolled back.
+// Use package sekaliamqp, which takes the configuration of watermill-amqp. If you keep watermill-amqp's subscriber, wrap its
+// marshaler in [TextHeaders], because the broker and other producers add headers that are not strings.
 //
-// The first release adds deduplication. Wrap the marshaler of every subscriber in [TextHeaders], because retry queues add
-// headers that are not strings. If the second release will follow, give every publisher and subscriber [DefaultMarshaler]
-// instead, so that both releases read the same keys. If you used MessageUUIDHeaderKey, CorrelatingMarshaler or
-// PostprocessPublishing, wrap DefaultMarshaler to do the same.
+// If typed handlers replace the router, your queues stay as they are, and these settings of service.Config take the place of
+// watermill-amqp's:
 //
-// Then declare a durable QUEUE.dlq, and add the stack with the queue's name as both Consumer and Queue. Publish dead
-// letters with a [Publisher], because watermill-amqp reports success if the queue is missing, even with Mandatory.
-//
-// The second release adds delayed retries and concurrency. Switch to router.New, with a [Topology] for the retry queues:
-//
-//	NewDurableQueueConfig               Topics: Queues()
+//	NewDurableQueueConfig               Router.Topics: Queues()
 //	NewDurablePubSubConfig, suffix s    PubSub(s); if s is empty or has a "_", let its Queue return the old name
 //	NewDurableTopicConfig(url, ex, q)   TopicExchange(ex, ""); let its Queue return q
-//	TLSConfig, AmqpConfig               Connection.TLS, Connection.External
-//	Qos.PrefetchCount                   Concurrency and Prefetch
+//	TLSConfig, AmqpConfig               Router.Connection.TLS, Router.Connection.External
+//	Qos.PrefetchCount                   Concurrency and Router.Prefetch
 //	Consume.Exclusive                   x-single-active-consumer on the queue
 //
-// Reconnect, ConfirmDelivery and Mandatory are always on, so Publish fails if no queue takes the message.
-// Non-durable queues, NoRequeueOnNack, Transactional and ChannelPoolSize have no equivalent.
-//
-// Your queues stay as they are. A classic queue has no delivery limit to stop a message that crashes its consumer.
-// router.New counts such crashes itself, but on your own router, consider a quorum queue.
+// Reconnect, ConfirmDelivery and Mandatory are always on. Non-durable queues, NoRequeueOnNack, Transactional and
+// ChannelPoolSize have no equivalent.
 //
 // # Order after a move to the database
 //
@@ -155,6 +137,6 @@
 //
 // [permissions]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/permissions.md
 // [RabbitMQ]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/rabbitmq.md
-// [a Watermill router]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/watermill.md
+// [a Watermill router]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/watermill.md
 // [a plain AMQP loop]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/amqp.md
 package rabbit

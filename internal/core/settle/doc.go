@@ -1,5 +1,5 @@
 // Package settle decides what happens to a delivery, and does it: ack, retry in place, delayed retry, dead letter, or
-// requeue. The Watermill stack and the plain AMQP handler both call Delivery.Settle, so they treat a message alike.
+// requeue. The messages of every transport pass through Delivery.Settle, so all brokers treat them alike.
 //
 //   - settle.go has the five steps of one delivery, run.go one run of its handler, and decide.go the retry policy.
 //   - pause.go says how a delivery waits while its consumer is paused.
@@ -17,7 +17,7 @@
 // is the transaction that handles the message. The path imports nothing of internal/operate or internal/restore, and a
 // delivery sees a recovery only through recovery.Gate. Read its code in this order:
 //
-//   - router/internal/engine/receiver.go takes a message from its subscriber, and internal/core/stack passes it on to this
+//   - router/internal/engine takes a message from its subscriber, and internal/core/stack passes it on to this
 //     package.
 //   - This package has the loop for one delivery, and what follows each run.
 //   - middleware/inbox/do.go has the five steps of the transaction, and failure.go beside it classifies their errors. Key
@@ -57,8 +57,6 @@ package settle
 
 // These ways to avoid returns were rejected:
 //
-//   - If rabbit.Handle blocked during a pause, the program would never start its other consumers or its HTTP server.
-//   - Sekali does not cancel a consumer that the user has opened, because many consume loops would then end for good.
 //   - A timer at each place where a delivery can wait would miss an SQL statement that hangs. Instead, one watcher for
 //     each channel measures the age of the oldest unacknowledged delivery.
 //   - Consumers on Kafka and Artemis are not suspended, because leaving the queue would have the same effect there as a

@@ -1,7 +1,7 @@
 // Package waiting has the rules with which the CLI and the web console list, open and change stored retries and timers.
 //
 // A stored retry is a row of sekali_queued, or a row of sekali_outbox_later with the name of retries. A timer is any
-// other row of sekali_outbox_later. The messages in RabbitMQ's retry queues cannot be listed.
+// other row of sekali_outbox_later. The messages in RabbitMQ's old retry queues cannot be listed.
 //
 // Lists are in the order of due times, and messages that wait behind another come last. Indexes find a queue, a lane and
 // a timer's name. A search for anything else reads rows until its budget ends, and says where it has stopped.

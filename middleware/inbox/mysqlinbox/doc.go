@@ -20,7 +20,7 @@
 //	...
 //	box, err := mysqlinbox.Open(ctx, db, mysqlinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to router.New, middleware.NewStack or rabbit.Handle. Give your repositories the pool of [inbox.Inbox.DB].
+// Pass box to middleware.NewIdempotent, or call its Do. Give your repositories the pool of [inbox.Inbox.DB].
 //
 // # How a claim works
 //

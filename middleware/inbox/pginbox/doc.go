@@ -21,7 +21,7 @@
 //	...
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to router.New, middleware.NewStack or rabbit.Handle. Give your repositories the pool of [inbox.Inbox.DB].
+// Pass box to middleware.NewIdempotent, or call its Do. Give your repositories the pool of [inbox.Inbox.DB].
 //
 // # Round trips
 //

@@ -26,7 +26,7 @@
 //	...
 //	box, err := pgxinbox.Open(ctx, pool, pgxinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to router.New, middleware.NewStack or rabbit.Handle. Packages outbox, calls, order, endpoint and dlq take a
+// Pass box to middleware.NewIdempotent, or call its Do. Packages outbox, endpoint and dlq take a
 // *sql.DB: give them stdlib.OpenDBFromPool(pool).
 //
 // # Round trips

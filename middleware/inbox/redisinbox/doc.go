@@ -4,19 +4,19 @@
 //
 // # Guarantee
 //
-// Copies of a handled message are skipped, and copies do not run at the same time. A message whose handler fails is
-// retried. But the claim is not in the transaction of your business writes, so a message runs again if its process dies
-// between the work and the claim's commit. It also runs again if Redis loses the claim in a failover or a restart,
-// and after [Config.Keep]. So an email is normally sent once, and twice after such a failure.
+// Copies of a handled message are skipped, and copies do not run at the same time. A message whose handler fails leaves no
+// claim, so your router can retry it. But the claim is not in the transaction of your business writes, so a message runs
+// again if its process dies between the work and the claim's commit. It also runs again if Redis loses the claim in a
+// failover or a restart, and after [Config.Keep]. So an email is normally sent once, and twice after such a failure.
 //
 // # Smallest use
 //
 //	client := redis.NewClient(&redis.Options{Addr: "localhost:6379"})
 //	box, err := redisinbox.Open(ctx, client, redisinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to router.New or middleware.NewStack. With [Tx], a handler can write to the same Redis together with its
-// claim. These writes do happen once, as long as Redis keeps its data. A handler without such writes gets one warning
-// in the log, which [inbox.NoWrites] turns off.
+// Pass box to middleware.NewIdempotent, and add that middleware after Watermill's PoisonQueue and Retry, as [this example]
+// does. With [Tx], a handler can write to the same Redis together with its claim. These writes do happen once, as long as
+// Redis keeps its data. A handler without such writes gets one warning in the log, which [inbox.NoWrites] turns off.
 //
 // # What it cannot do
 //
@@ -29,11 +29,12 @@
 // # Failure modes
 //
 //	a process dies in a handler   its claim expires after Config.Deadline, and the message runs again
-//	Redis is unavailable          the consumer pauses
+//	Redis is unavailable          nothing runs, and your router gets the error
 //	Redis loses its data          later copies of handled messages run again
-//	a command of Tx fails         the others are written, and the message becomes a dead letter
+//	a command of Tx fails         the others are written, and the claim is marked as split
 //
 // See the [guide].
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md#claims-in-redis
+// [this example]: https://github.com/sekali-mq/sekali/tree/main/examples/more/redis
 package redisinbox

@@ -23,7 +23,7 @@
 //	...
 //	box, err := sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to router.New, middleware.NewStack or rabbit.Handle. Give your repositories the pool of [inbox.Inbox.DB].
+// Pass box to middleware.NewIdempotent, or call its Do. Give your repositories the pool of [inbox.Inbox.DB].
 //
 // # One writer at a time
 //

@@ -1,6 +1,5 @@
-// Package letter has everything that the other packages must agree on when a message is
-// published again: to a retry queue, as a dead letter to a dead letter queue, or by a
-// redrive to the queue that it came from.
+// Package letter has everything that the other packages must agree on when a message is published again: as a retry, as a
+// dead letter, or by a redrive to the queue that it came from.
 //
 // It has the rule which headers of an inbound.AMQP may be sent again (Outgoing). Their names are in package wire.
 // Breaking that rule loses messages:
