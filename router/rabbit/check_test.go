@@ -10,10 +10,12 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
+// checkSteps are the delays of the retry queues that an older release has left.
 var checkSteps = []time.Duration{200 * time.Millisecond, time.Hour}
 
 // check asks with or without the management API.
@@ -75,11 +77,16 @@ func TestCheckFindsNoFaultInQueuesOfTopology(t *testing.T) {
 	}
 }
 
+// declaredByTopology returns a queue of a Topology, beside the retry queues of checkSteps.
 func (r *rig) declaredByTopology(kind string) string {
 	r.Helper()
 	queue := testkit.Name(r)
-	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{QueueType: kind, RetrySteps: checkSteps}})
+	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{QueueType: kind}})
 	r.must(sub.SubscribeInitialize(queue))
+	for _, step := range checkSteps {
+		r.oldRetryQueue(queue, kind, step)
+	}
+
 	return queue
 }
 
@@ -99,7 +106,6 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 		found := r.check(queue, all)
 		r.has(found, queue, rabbit.Fault, "does not exist")
 		r.has(found, rabbit.DeadLetterQueue(queue), rabbit.Fault, "does not exist")
-		r.has(found, queue, rabbit.Remark, "delayed retry is off")
 		if found.Err() == nil {
 			t.Error("no error")
 		}
@@ -107,7 +113,7 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 
 	// Everything is wrong.
 	queue = testkit.Name(t)
-	dlq, retry := rabbit.DeadLetterQueue(queue), rabbit.RetryQueue(queue, checkSteps[0])
+	dlq, retry := rabbit.DeadLetterQueue(queue), wire.RetryQueue(queue, checkSteps[0])
 	r.declare(queue, with(amqp.Table{"x-max-length": int64(10), "x-expires": int64(3_600_000)}))
 	r.declare(dlq, quorum)
 	r.declare(retry, with(amqp.Table{"x-message-ttl": int64(100), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "elsewhere"}))
@@ -119,7 +125,6 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 	})
 	r.has(found, queue, rabbit.Fault, "max-length of 10", "reject-publish")
 	r.has(found, queue, rabbit.Fault, "not used for 1h0m0s")
-	r.has(found, queue, rabbit.Fault, "1 of 2 retry queues are missing")
 	r.has(found, dlq, rabbit.Fault, "crashed with it 6 times", "set_policy", `"delivery-limit":`, `"message-ttl":60000`)
 	r.has(found, dlq, rabbit.Fault, "drops dead letters after 1m0s", `policy "operators"`)
 	r.has(found, retry, rabbit.Remark, "delays by 100ms, not by 200ms")
@@ -191,7 +196,7 @@ func TestCheckReportsStuckRetries(t *testing.T) {
 	queue := r.declaredByTopology("quorum")
 	_, err := r.raw.QueueDelete(queue, false, false, false)
 	r.must(err)
-	retry := rabbit.RetryQueue(queue, checkSteps[0])
+	retry := wire.RetryQueue(queue, checkSteps[0])
 	r.send(retry, amqp.Publishing{Body: []byte("stuck")})
 	var found rabbit.Findings
 	r.eventually("the message is reported", func() bool {

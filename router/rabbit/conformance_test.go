@@ -34,10 +34,8 @@ func TestConformance(t *testing.T) {
 		}
 
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-			Topics: rabbit.PubSub(service),
-			Topology: &rabbit.Topology{
-				QueueType: testkit.Size("classic", "quorum"), RetrySteps: []time.Duration{100 * time.Millisecond},
-			},
+			Topics:   rabbit.PubSub(service),
+			Topology: &rabbit.Topology{QueueType: testkit.Size("classic", "quorum")},
 		})
 		if err != nil {
 			t.Fatal(err)

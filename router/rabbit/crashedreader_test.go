@@ -19,7 +19,7 @@ func TestDeadLetterSurvivesReadersThatCrash(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	q := testkit.Name(t)
-	dlq := r.diesOfTheLimit(q, &rabbit.Topology{RetrySteps: []time.Duration{}})
+	dlq := r.diesOfTheLimit(q, &rabbit.Topology{})
 	for range 10 {
 		r.crash(dlq)
 	}
@@ -44,7 +44,7 @@ func TestDeadLetterIsLostFromAQueueWithALimit(t *testing.T) {
 	q := testkit.Name(t)
 	_, err := r.raw.QueueDeclare(rabbit.DeadLetterQueue(q), true, false, false, false, amqp.Table{"x-queue-type": "quorum"})
 	r.must(err)
-	dlq := r.diesOfTheLimit(q, &rabbit.Topology{RetrySteps: []time.Duration{}})
+	dlq := r.diesOfTheLimit(q, &rabbit.Topology{})
 	r.crash(dlq)
 	if n := r.ready(dlq); n != 0 {
 		t.Errorf("%d dead letters: the broker does not lose them, so Topology need not prevent it", n)

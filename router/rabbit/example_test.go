@@ -10,10 +10,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -37,103 +35,6 @@ func Example() {
 	})
 	if err := router.Run(context.Background()); err != nil {
 		log.Fatal(err)
-	}
-}
-
-// book handles one delivery. Its transaction has the claim, too.
-func book(ctx context.Context, d amqp.Delivery) error {
-	tx, err := inbox.Tx(ctx)
-	if err != nil {
-		return err
-	}
-	_, err = tx.ExecContext(ctx, "INSERT INTO payments (event) VALUES ($1)", string(d.Body))
-	return err
-}
-
-func consume(ctx context.Context, ch *amqp.Channel, box *inbox.Inbox, letters *rabbit.Publisher) error {
-	handle, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: "payments", Letters: letters}, book)
-	if err != nil {
-		return err
-	}
-	if err := ch.Qos(20, 0, false); err != nil {
-		return err
-	}
-	deliveries, err := ch.Consume("payments", "", false, false, false, false, nil)
-	if err != nil {
-		return err
-	}
-	for d := range deliveries {
-		handle(d) // acks, or makes a dead letter
-	}
-	return nil
-}
-
-// A loop of your own on amqp091-go.
-func ExampleHandle() { _ = consume }
-
-// The key is a value of the body, because the producer sends no ID.
-func ExampleHandleConfig() {
-	var (
-		ctx     context.Context
-		box     *inbox.Inbox
-		letters *rabbit.Publisher
-	)
-	_ = func() error {
-		key, err := inbox.ParseKey("json:/id")
-		if err != nil {
-			return err
-		}
-		_, err = rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: "payments", Letters: letters, Key: key}, book)
-		return err
-	}
-}
-
-// bookAll writes many payments with one statement. The context of a single delivery is in each.
-func bookAll(ctx context.Context, ds []amqp.Delivery, _ []context.Context) error {
-	events := make([]string, len(ds))
-	for i, d := range ds {
-		events[i] = string(d.Body)
-	}
-	tx, err := inbox.Tx(ctx)
-	if err != nil {
-		return err
-	}
-	_, err = tx.ExecContext(ctx, "INSERT INTO payments (event) SELECT unnest($1::text[])", pq.Array(events))
-	return err
-}
-
-func consumeBatches(ctx context.Context, conn *amqp.Connection, box *inbox.Inbox, letters *rabbit.Publisher) error {
-	consume, err := rabbit.HandleBatch(ctx, box, rabbit.HandleConfig{Queue: "payments", Letters: letters}, bookAll)
-	if err != nil {
-		return err
-	}
-	ch, err := conn.Channel()
-	if err != nil {
-		return err
-	}
-	return consume(ch) // until ctx ends, or the channel is closed
-}
-
-// Batches on amqp091-go.
-func ExampleHandleBatch() { _ = consumeBatches }
-
-// Failed messages wait in retry queues, and then run again.
-func ExampleNewDelayer() {
-	var (
-		ctx     context.Context
-		box     *inbox.Inbox
-		letters *rabbit.Publisher
-	)
-	_ = func() error {
-		delayer, err := rabbit.NewDelayer(letters, rabbit.DefaultRetrySteps())
-		if err != nil {
-			return err
-		}
-		if err := delayer.Check(ctx, "payments"); err != nil { // names the queues that are missing
-			return err
-		}
-		_, err = rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: "payments", Letters: letters, Delayer: delayer}, book)
-		return err
 	}
 }
 
@@ -191,9 +92,9 @@ func ExamplePublisher_Publish() {
 	}
 }
 
-// Classic queues, with two steps of retries.
+// Classic queues in place of quorum queues.
 func ExampleTopology() {
-	_ = rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{10 * time.Second, 10 * time.Minute}}
+	_ = rabbit.Topology{QueueType: "classic"}
 }
 
 // Queues and exchanges with names of your own.

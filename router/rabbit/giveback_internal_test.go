@@ -92,34 +92,3 @@ func TestAnUnprocessedDeliveryIsAcknowledgedOnlyIfItsQueueHasACopy(t *testing.T)
 		}
 	}
 }
-
-// A parked delivery has given its worker away already. If it freed one again, it would take that of another delivery.
-func TestADeliveryFreesItsWorkerOnceWhetherItIsParkedOrNot(t *testing.T) {
-	t.Parallel()
-	for name, c := range map[string]struct{ before, after int }{
-		"never parked":            {},
-		"parked":                  {before: 1},
-		"parked by two publishes": {before: 2},
-		"parked after its end":    {after: 1},
-	} {
-		s := &subscription{owner: &Subscriber{}, workers: newWorkers(3)}
-		for range cap(s.workers.busy) {
-			s.workers.busy <- struct{}{}
-		}
-		it := &item{subscription: s}
-		park := func(times int) {
-			for range times {
-				s.parking.enter(&it.spot, func() { s.vacate(it) })
-			}
-		}
-
-		s.workers.started.Add(1)
-		park(c.before)
-		s.leave(it)
-		park(c.after)
-
-		if freed := cap(s.workers.busy) - len(s.workers.busy); freed != 1 || s.parking.holds(1) {
-			t.Errorf("%s: it freed %d workers, and is still parked: %t", name, freed, s.parking.holds(1))
-		}
-	}
-}

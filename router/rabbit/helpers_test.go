@@ -14,6 +14,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 	"go.uber.org/goleak"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -72,6 +73,23 @@ func (r *rig) queue(args amqp.Table) string {
 func (r *rig) declare(name string, args amqp.Table) {
 	r.Helper()
 	testkit.Declare(r, r.raw, args, name)
+}
+
+// oldRetryQueue declares a retry queue of an older release, whose messages return to their queue after step.
+func (r *rig) oldRetryQueue(queue, kind string, step time.Duration) (name string) {
+	r.Helper()
+	args := amqp.Table{
+		"x-queue-type": kind, "x-message-ttl": step.Milliseconds(),
+		"x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue,
+	}
+	if kind == "quorum" {
+		args["x-dead-letter-strategy"] = "at-least-once"
+		args["x-overflow"] = "reject-publish"
+	}
+	name = wire.RetryQueue(queue, step)
+	r.declare(name, args)
+
+	return name
 }
 
 // remove deletes a queue with all that is in it.

@@ -2,7 +2,7 @@ package rabbit_test
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -11,11 +11,13 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // producer is a message of another client. Java's int, long, String, Boolean and byte[] are
@@ -124,139 +126,93 @@ const pikaHeader = `
 	00000153000000016141000000027401066e6573746564460000001104646565704600000007016e49000000010203632d31
 	076f726465722d31000000006553f1000c6f726465722e706c616365640473686f70`
 
-// Each message of each producer is sent twice and handled once, under its own key, by a
-// Watermill router and by a plain loop.
+// A consumer runs handle for the messages of a queue, until the test ends. An empty rule is the default key.
+type consumer func(r *rig, queue, rule string, hooks inbox.Hooks, handle func(message.Metadata))
+
+// Each message of each producer is sent twice and handled once, under its own key, by the middleware and by a service.
 func TestMessagesOfOtherClientsAreHandledOnce(t *testing.T) {
 	t.Parallel()
-	r := newRig(t)
+	url := testkit.NewVirtualHost(t)
 	for _, p := range producers {
-		t.Run(p.name, func(t *testing.T) {
-			key := inbox.DefaultKey
-			if p.rule != "" {
-				var err error
-				key, err = inbox.ParseKey(p.rule)
-				r.must(err)
-			}
-			r := &rig{TB: t, url: r.url, conn: r.conn, raw: r.raw, log: r.log}
-			box, _ := r.shop()
-			for route, run := range map[string]func(r *rig, box *inbox.Inbox, key inbox.Key, queue string, meta map[string]string) *atomic.Int64{
-				"router": inRouter, "loop": inLoop,
-			} {
-				queue := r.queue(nil)
-				r.declare(rabbit.DeadLetterQueue(queue), nil)
-				runs := run(r, box, key, queue, p.meta)
-				p.send(r, queue)
-				p.send(r, queue)
-				r.send(queue, amqp.Publishing{MessageId: "last", Headers: amqp.Table{"event_id": "last"}, Body: []byte(`{"id":"last"}`)})
-				want, letters := int64(2), 0 // runs: of the message and of the last one
-				if p.rule == "cloudevents" {
-					want, letters = 1, 1 // the last one is none
-				}
-				r.eventually(route+": everything is settled", func() bool {
-					return runs.Load() >= want && r.ready(rabbit.DeadLetterQueue(queue)) >= letters || r.ready(rabbit.DeadLetterQueue(queue)) > letters
-				})
-				if runs.Load() != want {
-					t.Errorf("%s: the handler ran %d times, want %d", route, runs.Load(), want)
-				}
-				records, err := box.Lookup(context.Background(), inbox.Claim{Consumer: queue, Key: p.key})
-				r.must(err)
-				if !records[0].Found {
-					d, _ := r.get(rabbit.DeadLetterQueue(queue))
-					t.Errorf("%s: no claim under %q; dead letter: %v", route, p.key, d.Headers[wire.HeaderReason])
-				}
-			}
-		})
+		t.Run(p.name+"/middleware", func(t *testing.T) { p.isHandledOnce(newRigAt(t, url), inMiddleware) })
+		t.Run(p.name+"/service", func(t *testing.T) { p.isHandledOnce(newRigAt(t, url), inService) })
 	}
 }
 
-// inRouter counts the runs of the handler.
-func inRouter(r *rig, box *inbox.Inbox, key inbox.Key, queue string, meta map[string]string) *atomic.Int64 {
-	r.Helper()
-	runs := new(atomic.Int64)
-	pub := r.publisher(rabbit.PublisherConfig{})
-	stack, err := middleware.NewStack(box, pub.ToQueues(), middleware.StackConfig{Config: middleware.Config{Key: key}})
-	r.must(err)
-	mill, err := message.NewRouter(message.RouterConfig{}, nil)
-	r.must(err)
-	sub := r.subscriber(rabbit.SubscriberConfig{})
-	mill.AddConsumerHandler("h", queue, sub, func(msg *message.Message) error {
-		if runs.Add(1) == 1 {
-			for name, want := range meta {
-				if msg.Metadata[name] != want {
-					r.Errorf("metadata %q is %q, want %q", name, msg.Metadata[name], want)
-				}
+func (p producer) isHandledOnce(r *rig, consume consumer) {
+	queue := r.queue(nil)
+	hooks, events := recordEvents()
+	var runs atomic.Int64
+	consume(r, queue, p.rule, hooks, func(metadata message.Metadata) {
+		runs.Add(1)
+		for name, want := range p.meta {
+			if metadata[name] != want {
+				r.Errorf("metadata %q is %q, want %q", name, metadata[name], want)
 			}
 		}
-		return nil
-	}).AddMiddleware(stack.Middleware)
-	done := make(chan error, 1)
-	go func() { done <- mill.Run(context.Background()) }()
-	<-mill.Running()
-	r.Cleanup(func() {
-		r.must(mill.Close())
-		r.must(<-done)
 	})
-	return runs
-}
 
-func inLoop(r *rig, box *inbox.Inbox, key inbox.Key, queue string, _ map[string]string) *atomic.Int64 {
-	r.Helper()
-	runs := new(atomic.Int64)
-	r.declare(rabbit.DeadLetterQueue(queue), nil)
-	pub := r.publisher(rabbit.PublisherConfig{})
-	handle, err := rabbit.Handle(context.Background(), box, rabbit.HandleConfig{Queue: queue, Letters: pub, Key: key}, func(context.Context, amqp.Delivery) error {
-		runs.Add(1)
-		return nil
-	})
-	r.must(err)
-	ch := r.channel()
-	deliveries, err := ch.Consume(queue, "", false, false, false, false, nil)
-	r.must(err)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		for d := range deliveries {
-			handle(d)
+	for _, want := range []inbox.Outcome{inbox.Processed, inbox.Duplicate} {
+		p.send(r, queue)
+		if e := r.nextEvent(events); e.Outcome != want || e.Claim.Key != p.key {
+			r.Fatalf("%s under the key %q, want %s under %q (%v)", e.Outcome, e.Claim.Key, want, p.key, e.Err)
 		}
-	}()
-	r.Cleanup(func() {
-		r.must(ch.Close())
-		<-done
-	})
-	return runs
+	}
+	if n := runs.Load(); n != 1 {
+		r.Errorf("the handler ran %d times", n)
+	}
 }
 
-// A dead letter keeps headers that nearly fill a frame.
+func inMiddleware(r *rig, queue, rule string, hooks inbox.Hooks, handle func(message.Metadata)) {
+	r.Helper()
+	var config middleware.Config
+	if rule != "" {
+		key, err := inbox.ParseKey(rule)
+		r.must(err)
+		config.Key = key
+	}
+	once, err := middleware.NewIdempotent(r.inbox(hooks), config)
+	r.must(err)
+
+	mill := message.NewDefaultRouter(nil)
+	mill.AddConsumerHandler("h", queue, r.subscriber(rabbit.SubscriberConfig{}), func(msg *message.Message) error {
+		handle(msg.Metadata)
+		return nil
+	}).AddMiddleware(once.Middleware)
+	testkit.Run(r, mill.Run, mill.Running())
+}
+
+func inService(r *rig, queue, rule string, hooks inbox.Hooks, handle func(message.Metadata)) {
+	r.Helper()
+	app := r.service(r.url, service.Config{Hooks: hooks})
+	service.Handle(app, service.Topic[[]byte]{Name: queue}, func(ctx context.Context, _ []byte) error {
+		handle(service.Metadata(ctx))
+		return nil
+	}, service.Options{Key: rule})
+	testkit.Serve(r, app)
+}
+
+// A dead letter keeps headers that nearly fill a frame, also when its redrive adds ours.
 func TestDeadLetterKeepsLargeHeadersOfSpring(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	box, _ := r.shop()
 	queue := r.queue(nil)
-	dlq := rabbit.DeadLetterQueue(queue)
-	r.declare(dlq, nil)
-	pub := r.publisher(rabbit.PublisherConfig{})
-	handle, err := rabbit.Handle(context.Background(), box, rabbit.HandleConfig{Queue: queue, Letters: pub}, func(context.Context, amqp.Delivery) error {
-		return inbox.Permanent(errLong)
-	})
-	r.must(err)
+	app := r.service(r.url, service.Config{})
+	service.Handle(app, service.Topic[[]byte]{Name: queue}, func(context.Context, []byte) error {
+		return inbox.Permanent(errors.New(strings.Repeat("the order cannot be placed; ", 1000)))
+	}, service.Options{})
+	stop := testkit.Serve(t, app)
+
 	producers[0].send(r, queue)
-	var d amqp.Delivery
-	r.eventually("the message comes", func() bool {
-		var ok bool
-		d, ok, err = r.raw.Get(queue, false)
-		r.must(err)
-		return ok
-	})
-	handle(d)
-	got, ok := r.get(dlq)
-	if !ok || got.Headers["x-exception-stacktrace"] != trace || got.Headers[wire.HeaderReason] == nil {
-		t.Errorf("dead letter: %v, reason of %d bytes", ok, len(fmt.Sprint(got.Headers[wire.HeaderReason])))
+	dead := r.firstLetter(app)
+	r.says(dead.Error, "the order cannot be placed")
+	stop()
+
+	redrive := dlq.RedriveConfig{Filter: dlq.Filter{Queue: queue}}
+	_, err := app.Letters().Redrive(t.Context(), r.publisher(rabbit.PublisherConfig{}).ToQueues(), redrive)
+	r.must(err)
+	if got, _ := r.get(queue); got.Headers["x-exception-stacktrace"] != trace {
+		t.Errorf("the stack trace is lost, and these headers are dropped: %v", got.Headers[wire.HeaderDropped])
 	}
 }
-
-var errLong = longError(strings.Repeat("the order cannot be placed; ", 1000))
-
-type longError string
-
-func (e longError) Error() string { return string(e) }

@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -142,9 +143,6 @@ func TestServiceNeedsNoPermissionOnItsOtherQueues(t *testing.T) {
 	r := newRigAt(t, testkit.NewUser(t, owner.url, "^$", `^amq\.default$`, "^"+q+"$"))
 
 	pub := r.publisher(rabbit.PublisherConfig{})
-	delayer, err := rabbit.NewDelayer(pub, checkSteps)
-	r.must(err)
-	r.must(delayer.Check(t.Context(), q))
 	r.must(pub.ToQueues().FindTopic(t.Context(), rabbit.DeadLetterQueue(q)))
 	r.must(r.check(q, false).Err())
 	r.must(r.check(q, true).Err())
@@ -153,8 +151,7 @@ func TestServiceNeedsNoPermissionOnItsOtherQueues(t *testing.T) {
 	r.send(q, amqp.Publishing{MessageId: "m"})
 	r.receive(msgs).Nack()
 	msg := r.receive(msgs)
-	_, err = delayer.Delay(t.Context(), msg, 0)
-	r.must(err)
+	r.must(pub.ToQueues().PublishEach(t.Context(), wire.RetryQueue(q, checkSteps[0]), msg)[0])
 	msg.Ack()
 	r.receive(msgs).Ack()
 

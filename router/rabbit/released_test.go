@@ -1,8 +1,6 @@
 package rabbit_test
 
 import (
-	"fmt"
-	"strings"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -56,37 +54,21 @@ func TestLettersKeepTheirRouteAndMarshaler(t *testing.T) {
 	}
 }
 
-// hosted counts what is published to a virtual host.
-type hosted struct {
-	message.Publisher
-
-	host string
-	sent int
-}
-
-func (h *hosted) VirtualHost() string { return h.host }
-
-func (h *hosted) Publish(string, ...*message.Message) error {
-	h.sent++
-	return nil
-}
-
 func TestOwnFingerprintIgnoresRouteAndGuessedTypes(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	box, _ := r.shop()
-	var c middleware.StackConfig
-	c.Consumer, c.Queue = "orders", "orders"
+	box := r.inbox(inbox.Hooks{})
+	c := middleware.Config{Consumer: "orders", Queue: "orders"}
 	c.Fingerprint = func(msg *message.Message) []byte {
 		if len(msg.Metadata) != 3 {
 			t.Errorf("want only the headers: %v", msg.Metadata)
 		}
 		return inbox.Fingerprint(msg.Payload)
 	}
-	dead, runs := &hosted{}, 0
-	stack, err := middleware.NewStack(box, middleware.Trust(dead), c)
+	once, err := middleware.NewIdempotent(box, c)
 	r.must(err)
-	handle := stack.Middleware(func(*message.Message) ([]*message.Message, error) {
+	runs := 0
+	handle := once.Middleware(func(*message.Message) ([]*message.Message, error) {
 		runs++
 		return nil, nil
 	})
@@ -98,29 +80,7 @@ func TestOwnFingerprintIgnoresRouteAndGuessedTypes(t *testing.T) {
 		_, err = handle(msg)
 		r.must(err)
 	}
-	if runs != 1 || dead.sent != 0 {
-		t.Errorf("%d runs and %d dead letters, want a duplicate", runs, dead.sent)
+	if runs != 1 {
+		t.Errorf("%d runs, want a duplicate", runs)
 	}
-}
-
-func TestConsumerOfTheDefaultHostIsRefusedToOthers(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	box, _ := r.shop()
-	register := func(host string) error {
-		stack, err := middleware.NewStack(box, middleware.Trust(&hosted{host: host}), middleware.StackConfig{})
-		r.must(err)
-		return stack.Register(t.Context(), "orders")
-	}
-
-	for _, host := range []string{"", "second", "/", "/", ""} { // "" is what an older release sees
-		r.must(register(host))
-	}
-	if err := register("second"); !strings.Contains(fmt.Sprint(err), "accept-queue") {
-		t.Fatalf("a second host shares the claims: %v", err)
-	}
-
-	_, err := box.Change(t.Context(), "orders", inbox.Change{Queue: new("/second/orders")}, inbox.Note{Who: "a", Why: "b"})
-	r.must(err)
-	r.must(register("second"))
 }

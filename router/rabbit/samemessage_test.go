@@ -13,9 +13,9 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // sight is what a handler saw of a message.
@@ -25,62 +25,64 @@ type sight struct {
 	attempt                   int
 }
 
-// consumeAs runs a consumer of one style with a retry queue, until the test ends. Its queue is named like the style.
+func sightOf(ctx context.Context, m message.Metadata) sight {
+	return sight{
+		exchange:   m[wire.MetadataExchange],
+		key:        m[rabbit.MetadataRoutingKey],
+		expiration: m[rabbit.MetadataExpiration],
+		stamped:    m[wire.MetadataTimestamp] != "",
+		attempt:    inbox.Attempt(ctx),
+	}
+}
+
+// consumeAs runs a service with a handler of one style, until the test ends. Its queue is named like the style.
 func (r *rig) consumeAs(style string, fn func(sight) error) {
 	r.Helper()
-	box, _ := r.shop()
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{50 * time.Millisecond}}
-	pub := r.publisher(rabbit.PublisherConfig{Topology: topology})
-	c := rabbit.HandleConfig{Queue: style, Letters: pub, InPlace: time.Millisecond, Logger: r.log.Logger()}
-	plain := func(ctx context.Context, d amqp.Delivery) error {
-		return fn(sight{d.Exchange, d.RoutingKey, d.Expiration, !d.Timestamp.IsZero(), inbox.Attempt(ctx)})
+	r.declare(style, nil)
+	topic := service.Topic[[]byte]{Name: style}
+	url := r.url
+	var config service.Config
+	config.Router.Stack.InPlace = time.Millisecond
+	config.Router.Stack.Delays = []time.Duration{50 * time.Millisecond}
+	if style == "watermill" {
+		url = service.Watermill
+		config.Lane = service.NoLane
 	}
+	app := r.service(url, config)
 
-	var running sync.WaitGroup
 	switch style {
-	case "plain":
-		handle, err := rabbit.Handle(r.Context(), box, c, plain)
-		r.must(err)
-		_, stop := r.loop(style, handle)
-		r.Cleanup(stop)
+	case "single":
+		service.Handle(app, topic, func(ctx context.Context, _ []byte) error {
+			return fn(sightOf(ctx, service.Metadata(ctx)))
+		}, service.Options{})
 	case "batch", "named":
-		batch := func(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
-			err := plain(each[0], ds[0])
+		var first *message.Message // of the running batch
+		notesFirst := func(ctx context.Context, in service.Incoming, next func(context.Context) error) error {
+			first = in.Messages[0]
+			return next(ctx)
+		}
+		service.HandleBatch(app, topic, func(context.Context, [][]byte) error {
+			err := fn(sightOf(first.Context(), first.Metadata))
 			if err != nil && style == "named" {
 				return inbox.Failures{0: err}
 			}
 			return err
-		}
-		consume, err := rabbit.HandleBatch(r.Context(), box, c, batch)
+		}, service.Options{Middleware: service.MiddlewareFunc(notesFirst)})
+	case "watermill":
+		mill, err := app.NewRouter(message.RouterConfig{}, nil)
 		r.must(err)
-		ch := r.channel()
-		running.Go(func() { _ = consume(ch) })
-	default:
-		delayer, err := rabbit.NewDelayer(pub, topology.RetrySteps)
-		r.must(err)
-		stack, err := middleware.NewStack(box, pub.ToQueues(), middleware.StackConfig{Delayer: delayer, InPlace: c.InPlace})
-		r.must(err)
-		mill, err := message.NewRouter(message.RouterConfig{}, nil)
-		r.must(err)
-		sub := r.subscriber(rabbit.SubscriberConfig{Topology: topology})
-		mill.AddConsumerHandler("h", style, sub, func(msg *message.Message) error {
-			m := msg.Metadata
-			return fn(sight{
-				m[wire.MetadataExchange], m[rabbit.MetadataRoutingKey], m[rabbit.MetadataExpiration],
-				m[wire.MetadataTimestamp] != "", inbox.Attempt(msg.Context()),
-			})
-		}).AddMiddleware(stack.Middleware)
-		running.Go(func() { _ = mill.Run(r.Context()) })
-		<-mill.Running()
+		mill.AddConsumerHandler("h", style, r.subscriber(rabbit.SubscriberConfig{}), func(msg *message.Message) error {
+			return fn(sightOf(msg.Context(), msg.Metadata))
+		})
 	}
-	r.Cleanup(running.Wait)
+	testkit.Serve(r, app)
 }
 
 func TestRetryIsTheSameMessageAndNeverEarly(t *testing.T) {
 	t.Parallel()
 	const wait = 620 * time.Millisecond
 	r := newRig(t)
-	for _, style := range []string{"plain", "batch", "named", "watermill"} {
+	for _, style := range []string{"single", "batch", "named", "watermill"} {
 		var mu sync.Mutex
 		var failed, retried time.Time
 		r.consumeAs(style, func(got sight) error {
@@ -117,17 +119,20 @@ func TestRetryIsTheSameMessageAndNeverEarly(t *testing.T) {
 	}
 }
 
-func TestRetryLeavesRoomForTheHeadersOfTheBroker(t *testing.T) {
+// The broker adds x-death to a message that expires, and its headers must still fit into a frame.
+func TestACopyLeavesRoomForTheHeadersOfTheBroker(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	queue, msgs, delayer := r.delaying(time.Millisecond)
+	queue := r.queue(nil)
+	retries := r.oldRetryQueue(queue, "quorum", time.Millisecond)
+	msgs := r.subscribe(r.subscriber(rabbit.SubscriberConfig{Concurrency: 4}), queue)
+	pub := r.publisher(rabbit.PublisherConfig{}).ToQueues()
 	for size := 129_400; size <= 130_900; size += 100 {
 		r.send(queue, amqp.Publishing{Headers: amqp.Table{"large": strings.Repeat("x", size)}})
 		msg := r.receive(msgs)
 		wire.Facts{Attempts: 1, Queue: queue}.Write(msg.Metadata)
-		_, err := delayer.Delay(t.Context(), msg, 0)
-		r.must(err)
+		r.must(pub.PublishEach(t.Context(), retries, msg)[0])
 		msg.Ack()
 
 		msg = r.receive(msgs)

@@ -1,10 +1,7 @@
 package rabbit_test
 
 import (
-	"context"
-	"errors"
 	"fmt"
-	"strings"
 	"testing"
 	"time"
 
@@ -13,70 +10,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
-
-// unpublishable refuses every dead letter.
-type unpublishable struct{ tried chan struct{} }
-
-func (u unpublishable) PublishEach(_ context.Context, _ string, msgs ...*message.Message) []error {
-	u.tried <- struct{}{}
-	errs := make([]error, len(msgs))
-	for i := range errs {
-		errs[i] = errors.New("it does not fit")
-	}
-	return errs
-}
-
-// A message whose dead letter is refused takes one place, also after the channel was lost
-// several times.
-func TestRefusedDeadLetterTakesOnePlace(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	r := newRig(t)
-	box, _ := r.shop()
-	q := r.queue(amqp.Table{"x-queue-type": "quorum"})
-	letters := unpublishable{make(chan struct{}, 1000)}
-	stack, err := middleware.NewStack(box, letters, middleware.StackConfig{})
-	r.must(err)
-	mill, err := message.NewRouter(message.RouterConfig{}, nil)
-	r.must(err)
-	done := make(chan string, 100)
-	sub := r.subscriber(rabbit.SubscriberConfig{Concurrency: 2})
-	mill.AddConsumerHandler("h", q, sub, func(msg *message.Message) error {
-		if strings.HasPrefix(msg.UUID, "bad") {
-			return inbox.Permanent(errors.New("no stock"))
-		}
-		done <- msg.UUID
-		return nil
-	}).AddMiddleware(stack.Middleware)
-	ended := make(chan error, 1)
-	go func() { ended <- mill.Run(context.Background()) }()
-	<-mill.Running()
-	r.send(q, amqp.Publishing{MessageId: "bad"})
-	for i := range 2 {
-		<-letters.tried
-		name := fmt.Sprint("good", i)
-		r.send(q, amqp.Publishing{MessageId: name})
-		select {
-		case got := <-done:
-			if got != name {
-				t.Errorf("%q was handled, want %q", got, name)
-			}
-		case <-time.After(patience):
-			t.Fatalf("no place is left after %d lost connections", i)
-		}
-		r.cut(rabbit.Consume)
-		r.eventually("it consumes again", func() bool { return sub.Stats().Reopened == int64(i+1) })
-		for len(letters.tried) > 0 {
-			<-letters.tried
-		}
-	}
-	r.must(mill.Close())
-	r.must(<-ended)
-}
 
 // When the channel dies, waits end. The context of a running handler does not.
 func TestWaitsEndWithTheirChannel(t *testing.T) {

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -18,7 +17,7 @@ import (
 func TestInstancesStartTogetherOnNewQueues(t *testing.T) {
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+	topology := &rabbit.Topology{}
 	var subscribers []*rabbit.Subscriber
 	for range 4 {
 		subscribers = append(subscribers, newRigAt(t, url).subscriber(rabbit.SubscriberConfig{Topology: topology}))
@@ -40,7 +39,7 @@ func TestInstancesStartTogetherOnNewQueues(t *testing.T) {
 // The broker gives this answer if another instance creates the queue during the request.
 func TestAStartAsksOnceMoreForAQueueWhoseNodeSeemsDown(t *testing.T) {
 	t.Parallel()
-	for name, topology := range map[string]*rabbit.Topology{"declared": {RetrySteps: []time.Duration{}}, "looked for": nil} {
+	for name, topology := range map[string]*rabbit.Topology{"declared": {}, "looked for": nil} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tap := testkit.NewTap(t, testkit.NewVirtualHost(t))

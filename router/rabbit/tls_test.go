@@ -79,7 +79,7 @@ func testTLS(t *testing.T, server *testkit.Server) {
 // roundTrip publishes and consumes over both connections.
 func roundTrip(t *testing.T, conn *rabbit.Connection) error {
 	t.Helper()
-	topology := &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}, DeadLetterQueue: func(string) string { return "" }}
+	topology := &rabbit.Topology{QueueType: "classic", DeadLetterQueue: func(string) string { return "" }}
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, StartTimeout: 20 * time.Second, CloseTimeout: time.Second})
 	if err != nil {
 		return err

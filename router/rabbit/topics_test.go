@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -47,7 +46,7 @@ func TestSameRoutingKeyOfTwoExchanges(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+	topology := &rabbit.Topology{}
 	came := map[string]<-chan *message.Message{}
 	for _, exchange := range []string{"shop", "warehouse"} {
 		came[exchange] = r.subscribe(r.subscriber(rabbit.SubscriberConfig{Topics: rabbit.TopicExchange(exchange, "stock"), Topology: topology}), "placed")
@@ -75,7 +74,7 @@ func TestSubscriberRefusesTwoTopicsOfOneQueue(t *testing.T) {
 	r := newRig(t)
 	topics := rabbit.TopicExchange("events", "")
 	topics.Queue = func(string) string { return "stock" }
-	sub := r.subscriber(rabbit.SubscriberConfig{Topics: topics, Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}})
+	sub := r.subscriber(rabbit.SubscriberConfig{Topics: topics, Topology: &rabbit.Topology{}})
 	r.subscribe(sub, "placed")
 	r.subscribe(sub, "placed")
 	_, err := sub.Subscribe(context.Background(), "cancelled")

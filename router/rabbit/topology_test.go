@@ -5,7 +5,6 @@ import (
 	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -36,7 +35,7 @@ func TestNothingIsDeclaredWithoutTopology(t *testing.T) {
 func TestPresetsRouteAsTheTableSays(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+	topology := &rabbit.Topology{}
 	for name, c := range map[string]struct {
 		topics    func(service string) rabbit.Topics
 		subscribe string
@@ -78,19 +77,14 @@ func TestExistingQueuesAreUsedAsTheyAre(t *testing.T) {
 	if text := r.log.String(); !strings.Contains(text, "argument=x-") || !strings.Contains(text, q) {
 		t.Errorf("the difference is not logged:\n%s", text)
 	}
-	for _, name := range []string{rabbit.DeadLetterQueue(q), rabbit.RetryQueue(q, 5*time.Second), rabbit.RetryQueue(q, 2*time.Minute), rabbit.RetryQueue(q, time.Hour)} {
-		r.must(r.conn.FindQueue(context.Background(), name))
-	}
-	if got := rabbit.RetryQueue("q", 90*time.Second) + " " + rabbit.RetryQueue("q", 2*time.Minute) + " " + rabbit.RetryQueue("q", time.Hour); got != "q.retry.1m30s q.retry.2m q.retry.1h" {
-		t.Errorf("names: %s", got)
-	}
+	r.must(r.conn.FindQueue(context.Background(), rabbit.DeadLetterQueue(q)))
 }
 
 // A subscriber that only created queues leaves a connection that nothing uses. Operators need not know that it is lost.
 func TestLostConnectionWithoutSubscribersIsNoError(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}})
+	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{}})
 	r.must(sub.SubscribeInitialize(testkit.Name(t)))
 	r.must(sub.Close())
 	r.cut(rabbit.Consume)
@@ -105,7 +99,7 @@ func TestQueueWithOtherArgumentsIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	q := r.queue(amqp.Table{"x-max-length": 100})
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+	topology := &rabbit.Topology{}
 	sub := r.subscriber(rabbit.SubscriberConfig{Topology: topology})
 	r.must(sub.SubscribeInitialize(q))
 	r.subscribe(sub, q)
@@ -127,7 +121,7 @@ func TestMessageOverTheDeliveryLimitBecomesADeadLetter(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	q := testkit.Name(t)
-	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{DeliveryLimit: 2, RetrySteps: []time.Duration{}}})
+	sub := r.subscriber(rabbit.SubscriberConfig{Topology: &rabbit.Topology{DeliveryLimit: 2}})
 	r.must(sub.SubscribeInitialize(q))
 	r.send(q, everything())
 	// Every broker counts readers that die with the message.
@@ -152,10 +146,10 @@ func TestNewSubscriberNamesWrongSettings(t *testing.T) {
 	t.Parallel()
 	_, err := rabbit.NewSubscriber(nil, rabbit.SubscriberConfig{
 		Concurrency: 5, Prefetch: 2, CloseTimeout: -1, RequeueDelay: -1,
-		Topology: &rabbit.Topology{QueueType: "odd", RetrySteps: []time.Duration{2, 1}},
+		Topology: &rabbit.Topology{QueueType: "odd"},
 		Topics:   rabbit.Topics{Queue: func(string) string { return "" }},
 	})
-	for _, field := range []string{"connection", "Prefetch", "CloseTimeout", "RequeueDelay", "QueueType", "RetrySteps", "Topics"} {
+	for _, field := range []string{"connection", "Prefetch", "CloseTimeout", "RequeueDelay", "QueueType", "Topics"} {
 		if err == nil || !strings.Contains(err.Error(), field) {
 			t.Errorf("%s is not named in: %v", field, err)
 		}

@@ -179,18 +179,3 @@ func TestAPublishWhoseContextHasEndedSendsNothingAndKeepsNoPlaceInTheWindow(t *t
 		expectQueue(t, ch, "c")
 	}
 }
-
-func TestARetryThatNoQueueTakesIsAnErrorOfTheBroker(t *testing.T) {
-	t.Parallel()
-	url := testkit.NewVirtualHost(t)
-	full := amqp.Table{"x-max-length": 0, "x-overflow": "reject-publish"}
-	testkit.Declare(t, testkit.Channel(t, url), full, RetryQueue("full", time.Minute))
-	pub, _ := publisherAt(t, url, 1)
-	b := &transport{Connection: pub.wire.conn, publisher: pub}
-
-	for queue, want := range map[string]error{"full": ErrRefused, "missing": ErrUnroutable} {
-		if err := b.Delay(t.Context(), queue, withIDs("a")[0], time.Minute); !errors.Is(err, want) {
-			t.Errorf("%s queue: got %v, want %v", queue, err, want)
-		}
-	}
-}

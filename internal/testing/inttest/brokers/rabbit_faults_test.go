@@ -39,7 +39,7 @@ func throughProxy(t *testing.T, options string, c rabbit.ConnectionConfig) (*rab
 func TestNothingIsLostWhenConnectionsAreCut(t *testing.T) {
 	t.Parallel()
 	conn, proxy := throughProxy(t, "", rabbit.ConnectionConfig{ReconnectMax: 200 * time.Millisecond})
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+	topology := &rabbit.Topology{}
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 16, Topology: topology, CloseTimeout: 5 * time.Second})
 	testkit.Must(t, err)
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
@@ -128,7 +128,7 @@ func TestNetworkDropsEverything(t *testing.T) {
 			}})
 			defer proxy.Heal()
 			q := testkit.Name(t)
-			topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+			topology := &rabbit.Topology{}
 			sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, CloseTimeout: time.Second})
 			testkit.Must(t, err)
 			pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Timeout: time.Second})

@@ -23,7 +23,7 @@ func echo(t *testing.T, url string, c rabbit.ConnectionConfig) (*rabbit.Connecti
 	t.Helper()
 	conn, err := rabbit.NewConnection(url, c)
 	testkit.Must(t, err)
-	topology := &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}}
+	topology := &rabbit.Topology{QueueType: "classic"}
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology, CloseTimeout: time.Second})
 	testkit.Must(t, err)
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})

@@ -61,7 +61,7 @@ func suiteBed(url, queueType string, c rabbit.SubscriberConfig) tests.ConsumerGr
 		c := c
 		c.Topics = rabbit.PubSub("")
 		c.Topics.Queue = func(topic string) string { return topic + " of " + group }
-		c.Topology = &rabbit.Topology{QueueType: queueType, DeliveryLimit: -1, RetrySteps: []time.Duration{}, DeadLetterQueue: func(string) string { return "" }}
+		c.Topology = &rabbit.Topology{QueueType: queueType, DeliveryLimit: -1, DeadLetterQueue: func(string) string { return "" }}
 		c.RequeueDelay = 200 * time.Microsecond
 		c.CloseTimeout = 5 * time.Second
 		pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topics: c.Topics, Topology: c.Topology})

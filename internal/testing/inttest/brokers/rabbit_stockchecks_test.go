@@ -102,9 +102,6 @@ func TestEachEntryPointRefusesTheAMQPPublishersThatLoseMessages(t *testing.T) {
 		says(t, err, refusal)
 
 		trusted := middleware.Trust(publisher)
-		_, err = middleware.NewStack(nil, trusted, middleware.StackConfig{})
-		says(t, err, refusal)
-
 		err = trusted.PublishEach(t.Context(), "orders", message.NewMessage("1", nil))[0]
 		says(t, err, refusal)
 		if result := broker.ResultOf(err); result != broker.NotSent {

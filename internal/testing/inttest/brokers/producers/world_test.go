@@ -7,14 +7,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // patience limits how long a test waits. Nothing should take that long.
@@ -36,28 +35,23 @@ type world struct {
 func newWorld(t testing.TB, broker string) *world {
 	t.Helper()
 	w := &world{TB: t, broker: broker, events: make(chan inbox.Event, 100)}
-	var err error
-	w.db = testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
-	w.must(pginbox.Migrate(t.Context(), w.db, pginbox.Config{}))
+	w.db = testkit.Pool(t, "postgres", testinbox.NewServiceSource(t, "postgres"))
 	// Without a unique key, so that a second effect is seen.
-	_, err = w.db.ExecContext(t.Context(), "CREATE TABLE effects (body TEXT NOT NULL)")
+	testkit.Exec(t, w.db, "CREATE TABLE effects (body TEXT NOT NULL)")
+
+	app, err := service.Open(t.Context(), pginbox.Database(w.db, pginbox.Config{}), broker, service.Config{
+		Name: "stock", Logger: slog.New(slog.NewTextHandler(t.Output(), nil)),
+		Hooks: inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { w.events <- e }},
+	})
 	w.must(err)
-	log := slog.New(slog.NewTextHandler(t.Output(), nil))
-	box, err := pginbox.Open(t.Context(), w.db, pginbox.Config{Config: inbox.Config{Service: "stock", Logger: log, Hooks: inbox.Hooks{
-		Done: func(_ context.Context, e inbox.Event) { w.events <- e },
-	}}})
-	w.must(err)
-	svc, err := router.New(broker, box, router.Config{Topology: &rabbit.Topology{}, Logger: log})
-	w.must(err)
-	w.must(svc.Handle(queue, func(msg *message.Message) error {
-		tx, err := inbox.Tx(msg.Context())
-		if err != nil {
-			return err
-		}
-		_, err = tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ($1)", string(msg.Payload))
+	t.Cleanup(func() { _ = app.Close() })
+
+	service.Handle(app, service.Topic[[]byte]{Name: queue}, func(ctx context.Context, body []byte) error {
+		_, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ($1)", string(body))
 		return err
-	}))
-	testkit.Run(t, svc.Run, svc.Watermill().Running())
+	}, service.Options{})
+	testkit.Serve(t, app)
+
 	return w
 }
 

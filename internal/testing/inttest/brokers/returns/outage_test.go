@@ -60,23 +60,6 @@ func TestALongOutageCostsOneReturn(t *testing.T) {
 	}
 }
 
-func TestALoopWithoutRetryQueuesStopsReturningMessages(t *testing.T) {
-	shorten(t, &letter.MaxWait)
-	s := newShop(t)
-	s.noDeclare = true
-	s.start(asLoop)
-	end := outage(s)
-	s.send(orders, 1)
-
-	const waits = 3
-	testkit.Until(t, "several waits have ended", func() bool { return s.tap.Acks.Load()+s.tap.Redeliveries.Load() >= waits })
-	end()
-	s.wantAll(orders, 1)
-	if versionOf(t, s.broker) < "4.3" { // later, a nack is free
-		s.wantReturns(1)
-	}
-}
-
 func TestAResumedConsumerRunsAtOnceInStatus(t *testing.T) {
 	t.Parallel()
 	s := newShop(t)
@@ -122,8 +105,6 @@ func TestInRealTime(t *testing.T) {
 	}{
 		"service/pause":  {asService, orders, pause, true},
 		"service/outage": {asService, orders, outage, true},
-		"loop/pause":     {asLoop, orders, pause, false},
-		"loop/outage":    {asLoop, orders, outage, false},
 		"collector":      {asService, deadLetters, outage, false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -145,7 +145,6 @@ func TestAPausedConsumerStaysWhereLeavingIsNotSafe(t *testing.T) {
 	}{
 		"expiring":  {asService, func(s *shop) { s.replaceQueue(quorumWith("x-expires", 600_000)) }, keepsPrefetched},
 		"low limit": {asService, func(s *shop) { s.replaceQueue(quorumWith("x-delivery-limit", 3)) }, keepsPrefetched},
-		"own loop":  {asLoop, func(*shop) {}, "consumer paused by an operator"},
 		"unknown queue": {asService, func(s *shop) {
 			s.noDeclare = true
 			s.tap = testkit.NewTap(s, testkit.NewUser(s, s.broker, "^$", ".*", ".*"))

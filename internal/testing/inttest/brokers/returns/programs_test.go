@@ -8,12 +8,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	wmamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
-	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
@@ -77,65 +75,64 @@ func book[N int | string](ctx context.Context, n N) error {
 	return err
 }
 
+func (s *shop) config() service.Config {
+	return service.Config{
+		Name: "shop", Concurrency: s.concurrency, Migrate: true, Keep: 30 * service.Day, Logger: s.log.Logger(),
+	}
+}
+
+// serve runs a service until ctx ends.
+func serve(ctx context.Context, app *service.App, started func(func() error)) error {
+	if err := app.Start(ctx); err != nil {
+		return err
+	}
+	started(app.Ready)
+	<-ctx.Done()
+
+	return app.Stop(context.Background())
+}
+
+func (s *shop) openService(ctx context.Context, db *sql.DB) (*service.App, error) {
+	config := s.config()
+	config.NoDeclare = s.noDeclare
+
+	return service.Open(ctx, pginbox.Database(db, pginbox.Config{}), s.tap.URL, config)
+}
+
 func asService(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
-	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), s.tap.URL, service.Config{
-		Name: "shop", Concurrency: s.concurrency, Migrate: true, Keep: 30 * service.Day,
-		NoDeclare: s.noDeclare, Logger: s.log.Logger(),
-	})
+	app, err := s.openService(ctx, db)
 	if err != nil {
 		return err
 	}
 	defer app.Close()
 
 	service.Handle(app, service.Topic[int]{Name: orders}, book[int], service.Options{})
-	if err := app.Start(ctx); err != nil {
-		return err
-	}
-	started(app.Ready)
-	<-ctx.Done()
-	return app.Stop(context.Background())
+
+	return serve(ctx, app, started)
 }
 
-// asRouter has no table, so it protects its messages only by leaving the queue, and by renewals.
-func asRouter(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
-	box, err := s.openInbox(ctx, db)
-	if err != nil {
-		return err
-	}
-	config := router.Config{Logger: s.log.Logger()}
-	if s.concurrency > 1 { // the default loop reads ahead
-		config.Concurrency = s.concurrency
-	}
-	r, err := router.New(s.tap.URL, box, config)
-	if err != nil {
-		return err
-	}
-	err = r.Handle(orders, func(msg *message.Message) error { return book(msg.Context(), string(msg.Payload)) })
-	if err != nil {
-		return err
-	}
-
-	go func() {
-		select {
-		case <-r.Watermill().Running():
-			started(r.Ready)
-		case <-ctx.Done():
-		}
-	}()
-	return r.Run(ctx)
-}
-
-// asApplication is a Watermill application on package sekaliamqp. All its messages have one lane.
-func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
-	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
-		Name: "shop", Concurrency: s.concurrency, Migrate: true, Keep: 30 * service.Day, Logger: s.log.Logger(),
-		Lane: func(*message.Message) string { return "all" }, AllowLoss: service.LossOfOrder,
-	})
+func asBatchService(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
+	app, err := s.openService(ctx, db)
 	if err != nil {
 		return err
 	}
 	defer app.Close()
 
+	s.inBatches = true
+	service.HandleBatch(app, service.Topic[int]{Name: orders}, func(ctx context.Context, numbers []int) error {
+		for _, n := range numbers {
+			if err := book(ctx, n); err != nil {
+				return err
+			}
+		}
+		return nil
+	}, service.Options{})
+
+	return serve(ctx, app, started)
+}
+
+// asApplication is a Watermill application on package sekaliamqp.
+func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
 	config := wmamqp.NewDurableQueueConfig(s.tap.URL)
 	config.Queue.Arguments = s.arguments
 	config.Marshaler = rabbit.DefaultMarshaler{}
@@ -146,6 +143,38 @@ func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func()
 	}
 	defer subscriber.Close()
 
+	return s.serveRouter(ctx, db, subscriber, started)
+}
+
+// asRouter is a Watermill application on a rabbit.Subscriber. That subscriber knows no table, so it protects its
+// messages only by leaving the queue, and by renewals.
+func asRouter(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
+	conn := s.connect()
+	defer conn.Close()
+	config := rabbit.SubscriberConfig{Prefetch: rabbit.ReadAhead}
+	if s.concurrency > 1 {
+		config = rabbit.SubscriberConfig{Concurrency: s.concurrency}
+	}
+	subscriber, err := rabbit.NewSubscriber(conn, config)
+	if err != nil {
+		return err
+	}
+	defer subscriber.Close()
+
+	return s.serveRouter(ctx, db, subscriber, started)
+}
+
+// serveRouter runs a Watermill application until ctx ends. All its messages have one lane.
+func (s *shop) serveRouter(ctx context.Context, db *sql.DB, subscriber message.Subscriber, started func(func() error)) error {
+	config := s.config()
+	config.Lane = func(*message.Message) string { return "all" }
+	config.AllowLoss = service.LossOfOrder
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, config)
+	if err != nil {
+		return err
+	}
+	defer app.Close()
+
 	mill, err := app.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	if err != nil {
 		return err
@@ -153,109 +182,13 @@ func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func()
 	mill.AddConsumerHandler(orders, orders, subscriber, func(msg *message.Message) error {
 		return book(msg.Context(), string(msg.Payload))
 	})
-	if err := app.Start(ctx); err != nil {
-		return err
-	}
-	started(app.Ready)
-	<-ctx.Done()
-	return app.Stop(context.Background())
+
+	return serve(ctx, app, started)
 }
 
 func (s *shop) connect() *rabbit.Connection {
 	conn, _ := rabbit.NewConnection(s.tap.URL, rabbit.ConnectionConfig{Logger: s.log.Logger()}) // the URL is valid
 	return conn
-}
-
-// asLoop is the loop of the AMQP guide, which consumes again when its channel is closed.
-func asLoop(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
-	box, err := s.openInbox(ctx, db)
-	if err != nil {
-		return err
-	}
-	conn := s.connect()
-	defer conn.Close()
-	config := rabbit.PublisherConfig{Topology: &rabbit.Topology{}}
-	if s.noDeclare {
-		config.Topology = nil
-	}
-	letters, err := rabbit.NewPublisher(conn, config)
-	if err != nil {
-		return err
-	}
-	defer letters.Close()
-
-	handle, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: orders, Letters: letters, Logger: s.log.Logger()},
-		func(ctx context.Context, d amqp.Delivery) error { return book(ctx, string(d.Body)) })
-	if err != nil {
-		return err
-	}
-
-	own, err := amqp.Dial(s.tap.URL)
-	if err != nil {
-		return err
-	}
-	defer own.Close()
-	for first := true; ctx.Err() == nil; first = false {
-		ch, err := own.Channel()
-		if err != nil {
-			return err
-		}
-		deliveries, err := ch.ConsumeWithContext(ctx, orders, "", false, false, false, false, nil)
-		if err != nil {
-			return err
-		}
-		if first {
-			started(box.Ready)
-		}
-		for d := range deliveries {
-			handle(d)
-		}
-		if ctx.Err() == nil { // otherwise the client is cancelling the consumer, and a second call can hang
-			ch.Close()
-		}
-	}
-	return nil
-}
-
-// asBatchLoop is a loop on rabbit.HandleBatch, which consumes by itself.
-func asBatchLoop(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
-	box, err := s.openInbox(ctx, db)
-	if err != nil {
-		return err
-	}
-	conn := s.connect()
-	defer conn.Close()
-	letters, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	if err != nil {
-		return err
-	}
-	defer letters.Close()
-
-	s.inBatches = true
-	bookAll := func(ctx context.Context, ds []amqp.Delivery, _ []context.Context) error {
-		for _, d := range ds {
-			if err := book(ctx, string(d.Body)); err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	consume, err := rabbit.HandleBatch(ctx, box, rabbit.HandleConfig{Queue: orders, Letters: letters, Logger: s.log.Logger()}, bookAll)
-	if err != nil {
-		return err
-	}
-
-	own, err := amqp.Dial(s.tap.URL)
-	if err != nil {
-		return err
-	}
-	defer own.Close()
-	ch, err := own.Channel()
-	if err != nil {
-		return err
-	}
-	started(box.Ready)
-	return consume(ch)
 }
 
 // asCollector is the collector of package dlq on a Watermill router.

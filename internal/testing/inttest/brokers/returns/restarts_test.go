@@ -30,10 +30,7 @@ func TestRestartsLoseNothing(t *testing.T) {
 		"watermill/pause":       {asApplication, orders, 30, pause, paused, true},
 		"watermill/bad deploy":  {asApplication, orders, 12, badDeploy, paused, false},
 		"watermill/lanes":       {concurrently(asApplication), orders, 12, badDeploy, paused, false},
-		"loop/pause":            {asLoop, orders, 30, pause, paused, false},
-		"loop/outage":           {asLoop, orders, 30, outage, paused, true},
-		"loop/bad deploy":       {asLoop, orders, 30, badDeploy, paused, false},
-		"batch loop/pause":      {asBatchLoop, orders, 30, pause, "not consuming", true},
+		"batches/pause":         {asBatchService, orders, 30, pause, "not consuming", true},
 		"collector/outage":      {asCollector, deadLetters, 30, outage, unstored, true},
 		"collector/full disk":   {concurrently(asCollector), deadLetters, 1, fullDisk, unstored, false},
 	} {

@@ -45,7 +45,7 @@ type shop struct {
 	death       string     // the reason that the dead letters have
 	concurrency int
 	inBatches   bool // which promise no order
-	noDeclare   bool // a loop then has no retry queues
+	noDeclare   bool
 }
 
 func newShop(t *testing.T) *shop { return newShopAt(t, testkit.NewVirtualHost(t), nil) }
