@@ -39,7 +39,7 @@ func TestDeliveryLimitsAreReadAsTheServerReadsThem(t *testing.T) {
 			k.letters(q)
 			got := ""
 			for _, f := range k.found {
-				got += f.String()
+				got += f.Text
 			}
 			if (c.want == "") != (got == "") || !strings.Contains(got, c.want) {
 				t.Errorf("got %q, want %q", got, c.want)

@@ -12,20 +12,35 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/transport/port"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // checkSteps are the delays of the retry queues that an older release has left.
 var checkSteps = []time.Duration{200 * time.Millisecond, time.Hour}
 
-// check asks with or without the management API.
-func (r *rig) check(queue string, all bool) rabbit.Findings {
+// checker returns the check of a transport on the rig's connection. Closing the connection is enough to end it.
+func (r *rig) checker() port.QueueChecker {
 	r.Helper()
-	c := rabbit.CheckConfig{RetrySteps: checkSteps}
+	b, err := rabbit.NewBroker(r.conn, rabbit.PublisherConfig{})
+	r.must(err)
+	checker, ok := broker.As[port.QueueChecker](b)
+	if !ok {
+		r.Fatal("the transport checks no queues")
+	}
+
+	return checker
+}
+
+// check asks with or without the management API.
+func (r *rig) check(queue string, all bool) []port.Finding {
+	r.Helper()
+	c := port.QueueCheck{DeadLetterQueue: rabbit.DeadLetterQueue(queue), RetrySteps: checkSteps}
 	if all {
 		c.Management = testkit.RabbitMQManagement(r)
 	}
-	found, err := rabbit.Check(context.Background(), r.conn, queue, c)
+	found, err := r.checker().CheckQueue(context.Background(), queue, c)
 	r.must(err)
 	return found
 }
@@ -38,7 +53,7 @@ func (r *rig) policy(queue, definition string) {
 }
 
 // has fails unless a finding about the queue has that severity and contains all parts.
-func (r *rig) has(found rabbit.Findings, queue string, severity rabbit.Severity, parts ...string) {
+func (r *rig) has(found []port.Finding, queue string, severity port.Severity, parts ...string) {
 	r.Helper()
 	for _, f := range found {
 		if f.Queue != queue || f.Severity != severity {
@@ -55,6 +70,15 @@ func (r *rig) has(found rabbit.Findings, queue string, severity rabbit.Severity,
 	r.Errorf("no %s of queue %q says %q:\n%v", severity, queue, parts, found)
 }
 
+func (r *rig) hasNoFault(found []port.Finding) {
+	r.Helper()
+	for _, f := range found {
+		if f.Severity == port.Fault {
+			r.Errorf("a fault of queue %q: %s", f.Queue, f.Text)
+		}
+	}
+}
+
 func TestCheckFindsNoFaultInQueuesOfTopology(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
@@ -63,15 +87,16 @@ func TestCheckFindsNoFaultInQueuesOfTopology(t *testing.T) {
 		queue := r.declaredByTopology(kind)
 		found := r.check(queue, true)
 		if kind == "classic" {
-			r.has(found, queue, rabbit.Remark, "counts no deliveries")
+			r.has(found, queue, port.Remark, "counts no deliveries")
 			found = found[1:]
 		}
-		if len(found) > 0 || found.Err() != nil {
+		if len(found) > 0 {
 			t.Errorf("%s: %v", kind, found)
 		}
 		// Without the API, the findings say what was not checked.
 		found = r.check(queue, false)
-		if len(found) != 4 || found[0].Severity != rabbit.NotChecked || found.Err() != nil {
+		r.hasNoFault(found)
+		if len(found) != 4 || found[0].Severity != port.NotChecked {
 			t.Errorf("%s, without the API: %v", kind, found)
 		}
 	}
@@ -104,11 +129,8 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 	queue := testkit.Name(t)
 	for _, all := range []bool{true, false} {
 		found := r.check(queue, all)
-		r.has(found, queue, rabbit.Fault, "does not exist")
-		r.has(found, rabbit.DeadLetterQueue(queue), rabbit.Fault, "does not exist")
-		if found.Err() == nil {
-			t.Error("no error")
-		}
+		r.has(found, queue, port.Fault, "does not exist")
+		r.has(found, rabbit.DeadLetterQueue(queue), port.Fault, "does not exist")
 	}
 
 	// Everything is wrong.
@@ -118,26 +140,26 @@ func TestCheckNamesWhatLosesMessages(t *testing.T) {
 	r.declare(dlq, quorum)
 	r.declare(retry, with(amqp.Table{"x-message-ttl": int64(100), "x-dead-letter-exchange": "", "x-dead-letter-routing-key": "elsewhere"}))
 	r.policy(strings.ReplaceAll(dlq, ".", `\\.`), `{"delivery-limit": 5, "message-ttl": 60000}`)
-	var found rabbit.Findings
+	var found []port.Finding
 	r.eventually("the policy is in force", func() bool {
 		found = r.check(queue, true)
 		return strings.Contains(fmt.Sprint(found), "6 times")
 	})
-	r.has(found, queue, rabbit.Fault, "max-length of 10", "reject-publish")
-	r.has(found, queue, rabbit.Fault, "not used for 1h0m0s")
-	r.has(found, dlq, rabbit.Fault, "crashed with it 6 times", "set_policy", `"delivery-limit":`, `"message-ttl":60000`)
-	r.has(found, dlq, rabbit.Fault, "drops dead letters after 1m0s", `policy "operators"`)
-	r.has(found, retry, rabbit.Remark, "delays by 100ms, not by 200ms")
-	r.has(found, retry, rabbit.Fault, "does not lead back")
-	r.has(found, retry, rabbit.Fault, `queue "elsewhere", which does not exist`)
+	r.has(found, queue, port.Fault, "max-length of 10", "reject-publish")
+	r.has(found, queue, port.Fault, "not used for 1h0m0s")
+	r.has(found, dlq, port.Fault, "crashed with it 6 times", "set_policy", `"delivery-limit":`, `"message-ttl":60000`)
+	r.has(found, dlq, port.Fault, "drops dead letters after 1m0s", `policy "operators"`)
+	r.has(found, retry, port.Remark, "delays by 100ms, not by 200ms")
+	r.has(found, retry, port.Fault, "does not lead back")
+	r.has(found, retry, port.Fault, `queue "elsewhere", which does not exist`)
 
 	// No policy changes a limit that is an argument of the queue.
 	queue = testkit.Name(t)
 	r.declare(queue, with(amqp.Table{"x-delivery-limit": int64(3)}))
 	r.declare(rabbit.DeadLetterQueue(queue), with(amqp.Table{"x-delivery-limit": int64(3)}))
 	found = r.check(queue, true)
-	r.has(found, queue, rabbit.Fault, "delivery limit of 3", "no dead-letter exchange", "set_policy")
-	r.has(found, rabbit.DeadLetterQueue(queue), rabbit.Fault, "crashed with it 4 times", "argument x-delivery-limit", "declare it with")
+	r.has(found, queue, port.Fault, "delivery limit of 3", "no dead-letter exchange", "set_policy")
+	r.has(found, rabbit.DeadLetterQueue(queue), port.Fault, "crashed with it 4 times", "argument x-delivery-limit", "declare it with")
 }
 
 func TestCheckNamesTheSourceOfASetting(t *testing.T) {
@@ -151,16 +173,16 @@ func TestCheckNamesTheSourceOfASetting(t *testing.T) {
 	r.put("/api/operator-policies/"+r.vhost()+"/caps",
 		`{"pattern": "^orders", "apply-to": "queues", "definition": {"expires": 3600000}}`)
 
-	var found rabbit.Findings
+	var found []port.Finding
 	r.eventually("the policies are in force", func() bool {
 		found = r.check("orders", true)
 		return strings.Contains(fmt.Sprint(found), "6 times") && strings.Count(fmt.Sprint(found), "not used for") == 2
 	})
-	r.has(found, "orders", rabbit.Fault, "max-length of 10 (set by the queue's argument x-max-length)", `'{"overflow":"reject-publish"}'`)
-	r.has(found, "orders", rabbit.Fault, `remove expires from operator policy "caps"`)
-	r.has(found, dlq, rabbit.Fault, `remove expires from operator policy "caps"`)
-	r.has(found, dlq, rabbit.Fault, `6 times (set by policy "team"): rabbitmqctl set_policy`)
-	r.has(found, dlq, rabbit.Fault, `1m0s (set by policy "team")`, `from policy "team"`, "declare it without x-message-ttl")
+	r.has(found, "orders", port.Fault, "max-length of 10 (set by the queue's argument x-max-length)", `'{"overflow":"reject-publish"}'`)
+	r.has(found, "orders", port.Fault, `remove expires from operator policy "caps"`)
+	r.has(found, dlq, port.Fault, `remove expires from operator policy "caps"`)
+	r.has(found, dlq, port.Fault, `6 times (set by policy "team"): rabbitmqctl set_policy`)
+	r.has(found, dlq, port.Fault, `1m0s (set by policy "team")`, `from policy "team"`, "declare it without x-message-ttl")
 }
 
 func TestCheckFollowsDeadLetters(t *testing.T) {
@@ -182,9 +204,9 @@ func TestCheckFollowsDeadLetters(t *testing.T) {
 		}
 		found := r.check(queue, true)
 		if want != "" {
-			r.has(found, queue, rabbit.Fault, "sends its dead letters to exchange", want)
-		} else if found.Err() != nil {
-			t.Errorf("%s: %v", exchange, found)
+			r.has(found, queue, port.Fault, "sends its dead letters to exchange", want)
+		} else {
+			r.hasNoFault(found)
 		}
 	}
 }
@@ -198,12 +220,12 @@ func TestCheckReportsStuckRetries(t *testing.T) {
 	r.must(err)
 	retry := wire.RetryQueue(queue, checkSteps[0])
 	r.send(retry, amqp.Publishing{Body: []byte("stuck")})
-	var found rabbit.Findings
+	var found []port.Finding
 	r.eventually("the message is reported", func() bool {
 		found = r.check(queue, true)
 		return strings.Contains(fmt.Sprint(found), "older than its TTL")
 	})
-	r.has(found, retry, rabbit.Fault, "has 1 messages", queue)
+	r.has(found, retry, port.Fault, "has 1 messages", queue)
 }
 
 func TestErrorsOfCheckContainNoPassword(t *testing.T) {
@@ -211,7 +233,7 @@ func TestErrorsOfCheckContainNoPassword(t *testing.T) {
 	r := newRig(t)
 	queue := r.queue(nil)
 	for _, url := range []string{"http://me:s3cret@127.0.0.1:1", "://me:s3cret@", "http://me:s3cret%zz@host", strings.Replace(testkit.RabbitMQManagement(t), "://", "://s3cret", 1)} {
-		_, err := rabbit.Check(context.Background(), r.conn, queue, rabbit.CheckConfig{Management: url})
+		_, err := r.checker().CheckQueue(context.Background(), queue, port.QueueCheck{Management: url})
 		if err == nil || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("got %v", err)
 		}

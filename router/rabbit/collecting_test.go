@@ -179,7 +179,7 @@ func TestCheckNamesThePolicyForADeadLetterQueueWithoutTheManagementAPI(t *testin
 		r.queue(amqp.Table{"x-queue-type": "quorum", "x-delivery-limit": -1}): false,
 		r.queue(amqp.Table{"x-queue-type": "classic"}):                        false,
 	} {
-		found, err := rabbit.Check(t.Context(), r.conn, q, rabbit.CheckConfig{DeadLetterQueue: func(string) string { return dlq }})
+		found, err := r.checker().CheckQueue(t.Context(), q, port.QueueCheck{DeadLetterQueue: dlq})
 		r.must(err)
 		if hints := strings.Contains(fmt.Sprint(found), `{"delivery-limit":-1}`); hints != (limited && r.is43()) {
 			t.Errorf("a queue with a limit (%t) on RabbitMQ %v: %v", limited, r.version(), found)

@@ -45,26 +45,6 @@ func ExampleConnection_FindQueue() {
 	if err := conn.FindQueue(ctx, "payments"); errors.Is(err, rabbit.ErrNoQueue) {
 		log.Print("create the queue first: ", err)
 	}
-
-	var publisher *rabbit.Publisher
-	if err := publisher.FindTopic(ctx, "payments.booked"); err != nil {
-		log.Print("create its exchange first: ", err)
-	}
-}
-
-// Run this once a day, because operators can change policies at any time.
-func ExampleCheck() {
-	var ctx context.Context
-	var conn *rabbit.Connection
-	findings, err := rabbit.Check(ctx, conn, "orders", rabbit.CheckConfig{Management: "http://user:password@host:15672"})
-	if err != nil {
-		log.Fatal(err)
-	}
-	for _, f := range findings {
-		if f.Severity == rabbit.Fault {
-			log.Print(f) // one sentence, with the command that fixes it
-		}
-	}
 }
 
 // What a producer can do if a publish fails.

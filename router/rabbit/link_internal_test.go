@@ -30,7 +30,7 @@ func TestUnreadableMessageIsNamedAsTheCause(t *testing.T) {
 func TestADropInChoosesTheFirstWaitOfAReconnect(t *testing.T) {
 	t.Parallel()
 	conn := &Connection{config: ConnectionConfig{ReconnectMax: time.Minute}}
-	dropin.Set(&conn.config, dropin.Settings{ReconnectFirst: 2 * time.Millisecond})
+	conn.dialing = dropin.Dialing{ReconnectFirst: 2 * time.Millisecond}
 
 	for range 100 { // the wait is random
 		if wait := conn.reconnectWaits().Next(); wait > 3*time.Millisecond {

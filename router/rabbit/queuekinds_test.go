@@ -143,9 +143,8 @@ func TestServiceNeedsNoPermissionOnItsOtherQueues(t *testing.T) {
 	r := newRigAt(t, testkit.NewUser(t, owner.url, "^$", `^amq\.default$`, "^"+q+"$"))
 
 	pub := r.publisher(rabbit.PublisherConfig{})
-	r.must(pub.ToQueues().FindTopic(t.Context(), rabbit.DeadLetterQueue(q)))
-	r.must(r.check(q, false).Err())
-	r.must(r.check(q, true).Err())
+	r.hasNoFault(r.check(q, false))
+	r.hasNoFault(r.check(q, true))
 
 	msgs := r.subscribe(r.subscriber(rabbit.SubscriberConfig{}), q)
 	r.send(q, amqp.Publishing{MessageId: "m"})

@@ -40,7 +40,6 @@ func TestLettersKeepTheirRouteAndMarshaler(t *testing.T) {
 		} {
 			ctx, msg := letter.ToQueue(t.Context(), tt.topic), message.NewMessage("1", []byte("body"))
 			msg.Metadata.Set(tt.header, "1")
-			r.must(pub.FindTopic(ctx, tt.topic))
 			r.must(pub.PublishEach(ctx, tt.topic, msg)[0])
 
 			if d, _, err := r.raw.Get(tt.queue, true); string(d.Body) != body || d.Headers[tt.header] != "1" {
