@@ -176,7 +176,7 @@ func TestAPauseKeepsTheOrderOfMessagesThatRunAlone(t *testing.T) {
 	s.returnAll(orders, few, 2)
 
 	repair := badDeploy(s)
-	s.start(asRouter)
+	s.start(asService)
 	s.log.Line(t, "consumer paused")
 	resume := pause(s)
 	testkit.Until(t, "the consumer has stayed or left", func() bool {

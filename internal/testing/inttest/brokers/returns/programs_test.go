@@ -151,11 +151,7 @@ func asApplication(ctx context.Context, s *shop, db *sql.DB, started func(func()
 func asRouter(ctx context.Context, s *shop, db *sql.DB, started func(func() error)) error {
 	conn := s.connect()
 	defer conn.Close()
-	config := rabbit.SubscriberConfig{Prefetch: rabbit.ReadAhead}
-	if s.concurrency > 1 {
-		config = rabbit.SubscriberConfig{Concurrency: s.concurrency}
-	}
-	subscriber, err := rabbit.NewSubscriber(conn, config)
+	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Prefetch: rabbit.ReadAhead})
 	if err != nil {
 		return err
 	}

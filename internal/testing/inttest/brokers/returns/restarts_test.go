@@ -26,7 +26,7 @@ func TestRestartsLoseNothing(t *testing.T) {
 		"service/outage":        {asService, orders, 30, outage, paused, true},
 		"service/bad deploy":    {asService, orders, 30, badDeploy, paused, false},
 		"router/bad deploy":     {asRouter, orders, 30, badDeploy, paused, false},
-		"concurrent/bad deploy": {concurrently(asRouter), orders, 1, badDeploy, paused, false},
+		"concurrent/bad deploy": {concurrently(asService), orders, 1, badDeploy, paused, false},
 		"watermill/pause":       {asApplication, orders, 30, pause, paused, true},
 		"watermill/bad deploy":  {asApplication, orders, 12, badDeploy, paused, false},
 		"watermill/lanes":       {concurrently(asApplication), orders, 12, badDeploy, paused, false},
