@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/core/settle"
 )
 
 // ledger is a broker's view of one channel. It fails the test if a frame settles what it must not.
@@ -196,10 +198,10 @@ func TestAckFramesPerMessage(t *testing.T) {
 func TestABatchSharesAckFramesInWhateverOrderItsGoroutinesWake(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		const batch = BatchPrefetch / 2
+		const batch = settle.BatchMessages
 		s, l := new(subscription), newLedger(t)
 		s.pace.batchSpare.Store(batch)
-		items := make([]item, BatchPrefetch)
+		items := make([]item, 2*settle.BatchMessages)
 		for i := range items {
 			items[i].tag = uint64(i + 1)
 			items[i].settlement.Batched.Store(true)

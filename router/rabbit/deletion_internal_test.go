@@ -51,7 +51,7 @@ func TestAQueueThatIsDeletedAndDeclaredAtOnceIsStillConsumed(t *testing.T) {
 				return msg
 			}
 			d, _ := inbound.AMQPOf(pass("first").Context())
-			ses := d.Worker.(*item).session
+			ses := d.Keeper.(*item).session
 
 			ses.needed.Add(1) // keeps the channel open
 			_, err = ses.ch.QueueDelete(queue, false, false, true)

@@ -7,6 +7,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/internal/core/settle"
 )
 
 func TestOnlyADefaultPrefetchCanWiden(t *testing.T) {
@@ -20,7 +22,7 @@ func TestOnlyADefaultPrefetchCanWiden(t *testing.T) {
 		"set":           {SubscriberConfig{Concurrency: 32, Prefetch: 40}, 0},
 		"one at a time": {SubscriberConfig{}, 0},
 		"lanes":         {SubscriberConfig{Concurrency: 32, OrderBy: func(*message.Message) string { return "" }}, 0},
-		"batches":       {SubscriberConfig{Concurrency: BatchPrefetch}, 0},
+		"batches":       {SubscriberConfig{Concurrency: 2 * settle.BatchMessages}, 0},
 		"low limit":     {SubscriberConfig{Concurrency: 32, Topology: &Topology{DeliveryLimit: 2}}, 0},
 	} {
 		s, err := NewSubscriber(&Connection{}, c.config)
