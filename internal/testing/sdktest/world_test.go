@@ -16,6 +16,7 @@ import (
 	_ "github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -121,19 +122,19 @@ func (w *world) ledger() *calls.Ledger {
 	return ledger
 }
 
-// operate redrives the dead letters of calls that were not made, and of uncertain ones after it has resolved them by
-// the provider's statement. Any other dead letter stays unpaid.
-func (w *world) operate(ledger *calls.Ledger) {
+// operate replaces a dead letter by a copy of its order if the call was not made, or after it has resolved an uncertain
+// call by the provider's statement. Any other dead letter stays unpaid.
+func (w *world) operate(ledger *calls.Ledger, letters *dlq.Letters) {
 	note := inbox.Note{Who: "operator", Why: "the provider's statement"}
 
-	for {
-		letter, ok, err := w.channel.Get("charges.dlq", true)
+	var waiting []*dlq.Letter
+	for letter, err := range letters.Each(w.t.Context(), dlq.Filter{Queue: "charges"}, dlq.OldestFirst) {
 		w.must(err)
-		if !ok {
-			return
-		}
+		waiting = append(waiting, letter)
+	}
 
-		order := string(letter.Body)
+	for _, letter := range waiting {
+		order := string(letter.Message.Body)
 		found, err := ledger.List(w.t.Context(), calls.Filter{Key: order})
 		w.must(err)
 		if len(found) > 0 {
@@ -155,6 +156,9 @@ func (w *world) operate(ledger *calls.Ledger) {
 		}
 		w.must(err)
 		w.resolved++
+
+		_, err = letters.Discard(w.t.Context(), dlq.Filter{IDs: []int64{letter.ID}}, note)
+		w.must(err)
 		w.publish(order)
 	}
 }
@@ -163,8 +167,11 @@ func (w *world) operate(ledger *calls.Ledger) {
 func (w *world) finish() {
 	w.t.Helper()
 	ledger := w.ledger()
+	letters, err := dlq.Open(w.t.Context(), w.db, dlq.Config{})
+	w.must(err)
+
 	w.until("all payments", func() bool {
-		w.operate(ledger)
+		w.operate(ledger, letters)
 		return w.count("payments") >= len(w.orders)
 	})
 

@@ -49,7 +49,7 @@ type traits struct {
 	keepsSequences bool // the operator overlooks the SQL that advances them
 	// throttled lets the charges of the lost period wait for a late retry. Their event ID is the payment ID.
 	throttled bool
-	longStep  bool // billing has a retry queue for that delay; otherwise the retry passes shorter ones
+	longStep  bool // that delay is one of the Delays of billing
 
 	confirmAfter string // the entry of billing that a customer waits for, and that the confirmation needs
 	timer        timerBase

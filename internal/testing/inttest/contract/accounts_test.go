@@ -37,17 +37,13 @@ func (p *program) routes() []route {
 	}
 }
 
-func (r route) handleBody(ctx context.Context, body []byte) error {
+func (r route) handleMessage(msg *message.Message) error {
 	var j job
-	if err := json.Unmarshal(body, &j); err != nil {
+	if err := json.Unmarshal(msg.Payload, &j); err != nil {
 		return inbox.Permanent(err)
 	}
 
-	return r.handle(ctx, j)
-}
-
-func (r route) handleMessage(msg *message.Message) error {
-	return r.handleBody(msg.Context(), msg.Payload)
+	return r.handle(msg.Context(), j)
 }
 
 // bank adds the routes to package service.

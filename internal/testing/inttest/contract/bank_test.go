@@ -15,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -137,15 +136,10 @@ func (b *bank) awaitAll(handler string, all ...job) {
 	}
 }
 
-// awaitLetters returns when n dead letters are in the table. Without package service, the CLI collects them.
+// awaitLetters returns when n dead letters are in the table.
 func (b *bank) awaitLetters(n int) {
 	b.t.Helper()
-	b.until(fmt.Sprint(n, " dead letters"), func() bool {
-		if b.reported("no collector") > 0 && b.reported("dead letter") >= n {
-			b.must(0, "dlq", "collect", rabbit.DeadLetterQueue(b.queue(jobs.Name)), "--until-empty")
-		}
-		return b.count("sekali_dead_letters") >= n
-	})
+	b.until(fmt.Sprint(n, " dead letters"), func() bool { return b.count("sekali_dead_letters") >= n })
 }
 
 // fix cures the broken jobs.

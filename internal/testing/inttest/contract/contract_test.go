@@ -21,8 +21,6 @@ type scenario struct {
 	play func(*bank)
 	// onePartition gives all jobs one order on Kafka.
 	onePartition bool
-	// hasTypes says that the scenario chooses handlers by type, which only package service does.
-	hasTypes bool
 	// silent says that the scenario cuts an instance off, and mostly waits. It needs the tag long, and path.inSilence.
 	silent bool
 }
@@ -31,16 +29,16 @@ var promises = []promise{
 	{
 		name: "once", title: "once",
 		text: "Each message takes effect once, through duplicates, failures, crashes and deploys. " +
-			"With package `service`, a message that only the new release understands " +
+			"A message that only the new release understands " +
 			"[waits for it](../operations/changing-consumers.md#add-a-type-or-change-a-body). " +
 			"On watermill-amqp, a quorum queue's delivery limit can lose messages, so the start refuses it unless you " +
 			"[accept that](../guides/watermill.md#keep-a-pubsub-that-can-lose-messages).",
 		scenarios: []scenario{
 			{name: "copies", play: copiesAndFailures},
 			{name: "kills", play: killsAndDeploys},
-			{name: "new-types", play: deployWithNewTypes, hasTypes: true},
-			{name: "ignored-types", play: deployWithIgnoredTypes, hasTypes: true},
-			{name: "crashed-release", play: deployWithCrash, hasTypes: true},
+			{name: "new-types", play: deployWithNewTypes},
+			{name: "ignored-types", play: deployWithIgnoredTypes},
+			{name: "crashed-release", play: deployWithCrash},
 		},
 	},
 	{
@@ -153,10 +151,6 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 		if declared && !*tryGaps {
 			t.Skip(g.reason)
 		}
-	}
-
-	if s.hasTypes && p.withoutService {
-		t.Skip("this entry point has one handler for each queue, and knows no types")
 	}
 
 	switch {

@@ -71,7 +71,7 @@
 // traffic. These scenarios have the README's settings in "make test-contract" and "make test-mysql", and
 // "make test-full" has one with shortened timers. On RabbitMQ, the other instance must have all the work within two minutes, and the books must be
 // right. With PostgreSQL, that is checked for service.Open with and without Options.Lane,
-// middleware.NewStack, and sekaliamqp with and without lanes. With MySQL, it is checked for service.Open. On Kafka and
+// and for sekaliamqp with and without lanes. With MySQL, it is checked for service.Open. On Kafka and
 // Artemis, with PostgreSQL, the books must be right after 90 s of silence. That the returned messages keep their order is
 // tested on RabbitMQ 3.10 and 4.2, on quorum and classic queues.
 //

@@ -13,7 +13,6 @@ import (
 	"github.com/jackc/pgx/v5/stdlib"
 	_ "github.com/lib/pq"
 
-	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -21,8 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 const poolSize = 4
@@ -35,28 +32,14 @@ type database struct {
 
 func newDatabase(t *testing.T, store string) *database {
 	driver := cmp.Or(map[string]string{"mariadb": "mysql", "sqlite": "sqlite"}[store], "postgres")
-	d, ctx := &database{source: testinbox.NewSource(t, driver)}, t.Context()
+	d := &database{source: testinbox.NewServiceSource(t, driver)}
 	d.pool = openPool(t, driver, d.source)
-	check(t, testinbox.Migrate(t, driver, d.pool))
-	check(t, outbox.Migrate(ctx, d.pool))
-	check(t, order.Migrate(ctx, d.pool))
-	check(t, dlq.Migrate(ctx, d.pool))
-	_, err := d.pool.Exec("CREATE TABLE effects (effect TEXT NOT NULL)")
-	check(t, err)
+	testkit.Exec(t, d.pool, "CREATE TABLE effects (effect TEXT NOT NULL)")
 	return d
 }
 
 func openPool(t *testing.T, driver, source string) *sql.DB {
 	return testkit.PoolOf(t, poolSize, driver, source)
-}
-
-// empty removes what the last combination left. Claims and letters stay, because each has consumers of its own.
-func (d *database) empty(t *testing.T) {
-	const leases = "sekali_outbox_relay WHERE id <> 0" // row 0 names the outbox
-	for _, rows := range []string{"effects", "sekali_outbox", "sekali_outbox_later", leases} {
-		_, err := d.pool.Exec("DELETE FROM " + rows)
-		check(t, err)
-	}
 }
 
 func (d *database) effects(t *testing.T) map[string]int {
@@ -103,8 +86,7 @@ func (s *drawnService) dataSource() string {
 	return source + "?" + parameter
 }
 
-func (s *drawnService) openStore() (*inbox.Inbox, error) {
-	config := inbox.Config{Service: s.name, Hooks: s.hooks(s.name), Logger: s.log}
+func (s *drawnService) openStore() inbox.Database {
 	level, pgxLevel := sql.LevelDefault, pgx.TxIsoLevel("")
 	if s.has("settings=serializable") {
 		level, pgxLevel = sql.LevelSerializable, pgx.Serializable
@@ -113,20 +95,20 @@ func (s *drawnService) openStore() (*inbox.Inbox, error) {
 	switch {
 	case s.has("store=pq"):
 		s.pool = openPool(s.t, "postgres", s.dataSource())
-		return pginbox.Open(s.ctx, s.pool, pginbox.Config{Config: config, Isolation: level})
+		return pginbox.Database(s.pool, pginbox.Config{Isolation: level})
 	case s.has("store=mariadb"):
 		s.pool = openPool(s.t, "mysql", s.dataSource())
-		return mysqlinbox.Open(s.ctx, s.pool, mysqlinbox.Config{Config: config, Isolation: level})
+		return mysqlinbox.Database(s.pool, mysqlinbox.Config{Isolation: level})
 	case s.has("store=sqlite"):
 		s.pool = openPool(s.t, "sqlite", s.dataSource())
-		return sqliteinbox.Open(s.ctx, s.pool, sqliteinbox.Config{Config: config})
+		return sqliteinbox.Database(s.pool, sqliteinbox.Config{})
 	}
 
 	pool, err := pgxpool.New(s.ctx, s.dataSource())
 	check(s.t, err)
 	s.pool = stdlib.OpenDBFromPool(pool)
 	s.t.Cleanup(func() { s.pool.Close(); pool.Close() })
-	return pgxinbox.Open(s.ctx, pool, pgxinbox.Config{Config: config, Isolation: pgxLevel})
+	return pgxinbox.Database(pool, pgxinbox.Config{Isolation: pgxLevel})
 }
 
 // write adds a row in the handler's transaction.

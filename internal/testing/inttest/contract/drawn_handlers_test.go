@@ -8,11 +8,11 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
-	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 const soon = 20 * time.Millisecond
@@ -22,39 +22,25 @@ var (
 	errBroken = errors.New("the price is missing")
 )
 
-// arrival is what a handler sees of an order, on any transport.
-type arrival struct {
-	headers              map[string]string
-	exchange, routingKey string
-	body                 []byte
+// messagesKey is the context key of the messages that a run of a handler gets.
+type messagesKey struct{}
+
+// withMessages gives a handler the metadata and the context of each message, which a batch handler otherwise lacks.
+func withMessages(ctx context.Context, in service.Incoming, next func(context.Context) error) error {
+	return next(context.WithValue(ctx, messagesKey{}, in.Messages))
 }
 
-func (s *drawnService) onMessage(msg *message.Message) ([]*message.Message, error) {
-	m := msg.Metadata
-	return s.book(msg.Context(), arrival{m, m["amqp-exchange"], m["amqp-routing-key"], msg.Payload})
+func messagesOf(ctx context.Context) []*message.Message {
+	return ctx.Value(messagesKey{}).([]*message.Message)
 }
 
-func (s *drawnService) onMessages(_ context.Context, msgs []*message.Message) error {
-	for _, msg := range msgs {
-		if _, err := s.onMessage(msg); err != nil {
-			return err
-		}
-	}
-	return nil
+func (s *drawnService) onOrder(ctx context.Context, body []byte) error {
+	return s.book(ctx, service.Metadata(ctx), body)
 }
 
-func (s *drawnService) onDelivery(ctx context.Context, d amqp.Delivery) error {
-	headers := map[string]string{}
-	for name, value := range d.Headers {
-		headers[name] = fmt.Sprint(value)
-	}
-	_, err := s.book(ctx, arrival{headers, d.Exchange, d.RoutingKey, d.Body})
-	return err
-}
-
-func (s *drawnService) onDeliveries(_ context.Context, ds []amqp.Delivery, each []context.Context) error {
-	for i, d := range ds {
-		if err := s.onDelivery(each[i], d); err != nil {
+func (s *drawnService) onOrders(ctx context.Context, bodies [][]byte) error {
+	for i, msg := range messagesOf(ctx) {
+		if err := s.book(msg.Context(), msg.Metadata, bodies[i]); err != nil {
 			return err
 		}
 	}
@@ -62,27 +48,29 @@ func (s *drawnService) onDeliveries(_ context.Context, ds []amqp.Delivery, each 
 }
 
 // book handles an order. It fails last, so that there are writes, events and timers to roll back.
-func (s *drawnService) book(ctx context.Context, a arrival) ([]*message.Message, error) {
-	order := a.headers["order"]
+func (s *drawnService) book(ctx context.Context, headers message.Metadata, body []byte) error {
+	order := headers["order"]
 	s.checkTurn(order)
-	if topic := s.topic("orders"); a.exchange != s.topics.Exchange(topic) || a.routingKey != s.topics.RoutingKey(topic) {
-		s.note(fmt.Sprintf("%s: %s came from exchange %q with routing key %q", s.name, order, a.exchange, a.routingKey))
+
+	exchange := headers["amqp-exchange"]
+	routingKey := headers["amqp-routing-key"]
+	if topic := s.topic("orders"); exchange != s.topics.Exchange(topic) || routingKey != s.topics.RoutingKey(topic) {
+		s.note(fmt.Sprintf("%s: %s came from exchange %q with routing key %q", s.name, order, exchange, routingKey))
 	}
-	if digest(a.body) != a.headers["digest"] {
-		s.note(fmt.Sprintf("%s: %s came with the body %q", s.name, order, a.body))
+	if digest(body) != headers["digest"] {
+		s.note(fmt.Sprintf("%s: %s came with the body %q", s.name, order, body))
 	}
 
 	if err := s.write(ctx, s.name+": booked "+order); err != nil {
-		return nil, err
+		return err
 	}
 	if err := s.setTimer(ctx, order); err != nil {
-		return nil, err
+		return err
 	}
-	returned, err := s.ship(ctx, order, a.headers)
-	if err != nil {
-		return nil, err
+	if err := s.ship(ctx, order, headers); err != nil {
+		return err
 	}
-	return returned, s.failure(ctx, order)
+	return s.failure(ctx, order)
 }
 
 func (s *drawnService) failure(ctx context.Context, order string) error {
@@ -104,7 +92,7 @@ func event(ctx context.Context, id, effect string) *message.Message {
 	return msg
 }
 
-func (s *drawnService) ship(ctx context.Context, order string, headers map[string]string) ([]*message.Message, error) {
+func (s *drawnService) ship(ctx context.Context, order string, headers message.Metadata) error {
 	id := "ship-" + order
 	if s.has("event-id=key") {
 		id = order // inherited if the order has an event_id, and chosen if not
@@ -114,20 +102,17 @@ func (s *drawnService) ship(ctx context.Context, order string, headers map[strin
 		shipment.Metadata = headers
 	}
 	if err := s.write(ctx, inFlight); err != nil {
-		return nil, err
+		return err
 	}
 
-	switch {
-	case s.has("publish=return"):
-		return []*message.Message{shipment}, nil
-	case s.has("publish=context"):
-		return nil, s.out.Publish(s.topic("events"), shipment)
+	if s.has("publish=context") {
+		return s.out.Publish(s.topic("events"), shipment)
 	}
 	out, err := s.outboxTx(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return nil, out.Publish(s.topic("events"), shipment)
+	return out.Publish(s.topic("events"), shipment)
 }
 
 func (s *drawnService) outboxTx(ctx context.Context) (*outbox.Tx, error) {
@@ -174,12 +159,14 @@ func (s *drawnService) schedule(ctx context.Context, name string, msg *message.M
 }
 
 // onEvent is the next consumer. It enforces the default key, so a wrong event_id loses or doubles its effect.
-func (s *drawnService) onEvent(msg *message.Message) error {
-	if err := s.write(msg.Context(), s.name+": "+string(msg.Payload)); err != nil {
+func (s *drawnService) onEvent(ctx context.Context, effect []byte) error {
+	if err := s.write(ctx, s.name+": "+string(effect)); err != nil {
 		return err
 	}
+
+	msg := messagesOf(ctx)[0]
 	if round := len(msg.Metadata["tally"]); s.has("timer=recurring") && round > 0 && round < reminders {
-		return s.schedule(msg.Context(), "again", msg.Copy())
+		return s.schedule(ctx, "again", msg.Copy())
 	}
 	return nil
 }

@@ -6,7 +6,6 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -14,14 +13,12 @@ import (
 // turns put all orders into one group. Two of them are sent early, and one waits for a retry of another.
 var turns = map[string]int64{raced: 1, late: 2, flaky: 3, broken: 4}
 
-func (s *drawnService) ordering() middleware.Ordering {
+func (s *drawnService) ordering() *order.Config {
 	if s.has("ordered=no") {
 		return nil
 	}
 
-	store, err := order.Open(s.ctx, s.pool)
-	check(s.t, err)
-	return store.By(order.Config{FromZero: s.has("first-number=0")})
+	return &order.Config{FromZero: s.has("first-number=0")}
 }
 
 func (s *drawnService) number(headers amqp.Table, name string) {

@@ -35,7 +35,7 @@ func TestCombinations(t *testing.T) {
 	runSeeds(t, seeds)
 }
 
-// runSeeds runs the stores in parallel. The combinations of one store take turns on one database.
+// runSeeds runs the stores in parallel. The combinations of one store take turns.
 func runSeeds(t *testing.T, seeds []uint64) {
 	broker := testkit.NewVirtualHost(t)
 	byStore := map[string][]uint64{}
@@ -47,9 +47,8 @@ func runSeeds(t *testing.T, seeds []uint64) {
 	for store, seeds := range byStore {
 		t.Run(store, func(t *testing.T) {
 			t.Parallel()
-			db := newDatabase(t, store)
 			for _, seed := range seeds {
-				t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { play(newWorld(t, seed, db, broker)) })
+				t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) { play(newWorld(t, seed, broker)) })
 			}
 		})
 	}

@@ -43,14 +43,14 @@ type world struct {
 	noted []string // effects outside the database
 }
 
-func newWorld(t *testing.T, seed uint64, db *database, broker string) *world {
+func newWorld(t *testing.T, seed uint64, broker string) *world {
 	w := &world{
-		combination: draw(seed), t: t, prefix: fmt.Sprint("s", seed), db: db, broker: broker,
+		combination: draw(seed), t: t, prefix: fmt.Sprint("s", seed), broker: broker,
 		log:      slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
 		progress: make(chan struct{}, 1),
 	}
 	t.Logf("-seed %d: %v", seed, w.choices())
-	db.empty(t)
+	w.db = newDatabase(t, w.combination["store"])
 
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	t.Cleanup(cancel)

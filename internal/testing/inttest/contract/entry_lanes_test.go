@@ -36,7 +36,6 @@ func withLaneRule(enter entry) entry {
 func serviceOnTheirQueues(ctx context.Context, p *program) (application, error) {
 	c := p.serviceConfig()
 	c.NoDeclare = true
-	c.Router.Topology = nil
 	c.Router.Topics = rabbit.Queues()
 	c.Router.Topics.Exchange = func(string) string { return eventExchange }
 

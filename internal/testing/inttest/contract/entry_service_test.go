@@ -3,7 +3,6 @@ package contract
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"net/http"
 	"reflect"
 	"strings"
@@ -19,14 +18,8 @@ type entry func(ctx context.Context, p *program) (application, error)
 // application is what the program needs of an entry point.
 type application struct {
 	db   *sql.DB // joins the transaction of its context
-	inTx func(ctx context.Context, fn func(context.Context) error) error
 	emit func(ctx context.Context, topic service.Topic[job], j job) error
 	web  http.Handler // answers at least /sekali/ready
-
-	// run handles messages until ctx ends, and then shuts down gracefully.
-	run func(ctx context.Context) error
-	// during is run for the time of a task.
-	during func(ctx context.Context, task func() error) error
 }
 
 func serviceAtURL(ctx context.Context, p *program) (application, error) {
@@ -65,9 +58,7 @@ func serviceOn(connect func(address, service string) (broker.Broker, error)) ent
 func (p *program) openOn(ctx context.Context, b broker.Broker) (application, error) {
 	p.closers = append(p.closers, b)
 
-	c := p.serviceConfig()
-	c.Router.Topology = nil // a broker has its own
-	app, err := service.OpenOn(ctx, p.database(), b, c)
+	app, err := service.OpenOn(ctx, p.database(), b, p.serviceConfig())
 	if err != nil {
 		return application{}, err
 	}
@@ -101,17 +92,11 @@ func (p *program) adopt(app *service.App) application {
 	p.closers = append(p.closers, app)
 
 	return application{
-		db: app.DB(), inTx: app.InTx, run: app.Run,
+		db:  app.DB(),
 		web: app.Handler(console.For(app, func(*http.Request) (string, error) { return "ada", nil })),
 		emit: func(ctx context.Context, topic service.Topic[job], j job) error {
 			topic.Name = p.Prefix + topic.Name
 			return topic.Publish(ctx, app, j)
-		},
-		during: func(ctx context.Context, task func() error) error {
-			if err := app.Start(ctx); err != nil {
-				return err
-			}
-			return errors.Join(task(), app.Stop(ctx))
 		},
 	}
 }

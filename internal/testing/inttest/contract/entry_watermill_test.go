@@ -51,7 +51,6 @@ func watermillOn(name string) entry {
 	return func(ctx context.Context, p *program) (application, error) {
 		s := stocks[name]
 		c := p.serviceConfig()
-		c.Router.Topology = nil
 		c.AllowLoss = s.loses
 		c.Lane = s.lane
 		if s.lane == nil {

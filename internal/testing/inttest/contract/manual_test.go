@@ -18,7 +18,7 @@ const manualHead = `# Guarantees
 This page is generated from the [contract](../../internal/testing/inttest/contract/doc.go): one set of scenarios that runs on
 every broker and entry point below, with PostgreSQL unless the row names another database. The brokers are real, except that the
 first row of watermill-kafka runs on a fake Kafka. "Your own quorum queues" have no argument but their type, and run on RabbitMQ 4.2.
-On another team's queue, the service and the CLI have only the permission to read, and the broker has no retry or dead letter queue.
+On another team's queue, the service and the CLI have only the permission to read, and the broker has no dead letter queue.
 [Limits](../design/limits.md) lists what no entry point guarantees.
 
 `

@@ -5,7 +5,6 @@ package contract
 import (
 	"context"
 	"testing"
-	"time"
 
 	"example.com/transport"
 
@@ -70,5 +69,5 @@ func openRabbitMQ(s settings) (broker.Broker, error) {
 		return nil, err
 	}
 
-	return rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{RetrySteps: []time.Duration{s.Delay}}})
+	return rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{}})
 }

@@ -26,9 +26,8 @@ type path struct {
 	gaps   []gap
 	check  func(*bank) // if set, it runs after each scenario
 
-	inSilence      outcome
-	withoutService bool // the program wires the parts itself
-	bare           bool // see settings.Bare
+	inSilence outcome
+	bare      bool // see settings.Bare
 }
 
 // tier is the cheapest run that has a path's quick scenarios.
@@ -88,24 +87,8 @@ var paths = []path{
 		server: onExchanges, enter: withLaneRule(serviceOnExchanges), check: checkTwoQueues,
 	},
 	{
-		name: "router", broker: "RabbitMQ", entry: "`router.New`",
-		server: onRabbitMQ, enter: fromParts(newRouter), withoutService: true, gaps: []gap{noLanes},
-	},
-	{
-		name: "stack", broker: "RabbitMQ", entry: "`middleware.NewStack`",
-		server: onRabbitMQ, enter: fromParts(ownRouter), withoutService: true, gaps: []gap{noLanes}, inSilence: takeover,
-	},
-	{
-		name: "handle", broker: "RabbitMQ", entry: "`rabbit.Handle`",
-		server: onRabbitMQ, enter: fromParts(ownLoop), withoutService: true, gaps: []gap{noLanes},
-	},
-	{
 		name: "quorum", broker: "RabbitMQ, your own quorum queues", entry: "`service.Open`", tier: fullTier,
 		server: onOwnQuorumQueues, enter: serviceAtURL, gaps: []gap{noLanes},
-	},
-	{
-		name: "handle-quorum", broker: "RabbitMQ, your own quorum queues", entry: "`rabbit.Handle`", tier: fullTier,
-		server: onOwnQuorumQueues, enter: fromParts(ownLoop), withoutService: true, gaps: []gap{noLanes},
 	},
 	{
 		name: "mysql", broker: "RabbitMQ, with MySQL", entry: "`service.Open`", tier: fullTier, store: onMySQL,

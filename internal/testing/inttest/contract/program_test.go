@@ -11,7 +11,6 @@ import (
 	"net"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -23,7 +22,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -80,7 +78,7 @@ type program struct {
 	application
 
 	pool    *sql.DB
-	app     *service.App // nil on the paths without package service
+	app     *service.App
 	closers []io.Closer
 
 	laneRule string // the jobs' Options.Lane, see withLaneRule
@@ -124,9 +122,7 @@ func serve(ctx context.Context, s settings) error {
 		return err
 	}
 	if s.Task != nil {
-		return p.during(ctx, func() error {
-			return p.inTx(ctx, func(ctx context.Context) error { return p.emit(ctx, done, *s.Task) })
-		})
+		return p.runTask(ctx)
 	}
 
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -140,7 +136,18 @@ func serve(ctx context.Context, s settings) error {
 	go http.Serve(l, nil)
 	fmt.Printf("listening http://%s\n", l.Addr())
 
-	return p.run(ctx)
+	return p.app.Run(ctx)
+}
+
+// runTask runs the service only for as long as it takes to publish the Task.
+func (p *program) runTask(ctx context.Context) error {
+	if err := p.app.Start(ctx); err != nil {
+		return err
+	}
+
+	err := p.app.InTx(ctx, func(ctx context.Context) error { return p.emit(ctx, done, *p.Task) })
+
+	return errors.Join(err, p.app.Stop(ctx))
 }
 
 func (p *program) database() inbox.Database {
@@ -162,9 +169,6 @@ func (p *program) routerConfig() router.Config {
 	}
 	if p.WithoutClaims {
 		c.Stack.Key = inbox.KeyFunc("random", func(inbox.Message) (string, error) { return rand.Text(), nil })
-	}
-	if strings.HasPrefix(p.Address, "amqp:") {
-		c.Topology = &rabbit.Topology{RetrySteps: c.Stack.Delays}
 	}
 
 	return c

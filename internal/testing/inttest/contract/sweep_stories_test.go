@@ -39,7 +39,7 @@ func retryWithEvent(b *sweptBank) {
 	deposit.Fails = 1
 	b.submit(deposit)
 
-	// If a retry queue accepts no message for some time, the message becomes a dead letter.
+	// If the retry cannot be stored for some time, the message becomes a dead letter.
 	const unretried = "sekali_dead_letters WHERE error_text LIKE 'the retry queue accepts no message%'"
 	isLetter := func() bool { return b.saboteur.fault.lasts && b.count(unretried) > 0 }
 	b.until("an effect or a dead letter", func() bool { return b.open(jobs.Name, b.want) == 0 || isLetter() })

@@ -2,7 +2,9 @@ package databases
 
 import (
 	"context"
+	"errors"
 	"log/slog"
+	"net/url"
 	"strings"
 	"testing"
 	"time"
@@ -11,6 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/stack"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -48,21 +52,12 @@ func TestWrappedPublishers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := open(t)
 			pub := wrap(s.Publisher)
-			var log strings.Builder
-			stack := newStack(t, s, pub, name, &log)
 			_, transparent := middleware.PublisherAs[middleware.TopicFinder](pub)
-			if transparent == (name == "embedding") || transparent && stack.Register(t.Context(), "missing") == nil {
-				t.Error("a missing dead letter queue was accepted")
+			if transparent == (name == "embedding") {
+				t.Errorf("the publisher behind the wrapper is found: %t", transparent)
 			}
 
-			die(t, stack, name)
-			if row, _, err := s.Inbox.Consumer(t.Context(), name); row.Queue != "/shop/orders" {
-				t.Errorf("registered for queue %q: %v", row.Queue, err)
-			}
-			if strings.Contains(log.String(), "Unwrap()") == transparent {
-				t.Errorf("only a hidden host needs a warning: %s", &log)
-			}
-
+			die(t, s, name)
 			s.Collect()
 			redriveAsNew(t, s, pub, name, transparent)
 			if target := relayRetry(t, s, pub); strings.Contains(target, `"shop"`) != transparent {
@@ -78,33 +73,27 @@ func TestWrappedPublishers(t *testing.T) {
 		must(t, err)
 		relayRetry(t, s, middleware.Trust(s.Publisher))
 	})
+}
 
-	t.Run("registered by an older release", func(t *testing.T) {
-		s := open(t)
-		var log strings.Builder
-		must(t, newStack(t, s, embedding{s.Publisher}, "old", &log).Register(t.Context(), shop.Orders))
-		must(t, newStack(t, s, middleware.Trust(s.Publisher), "old", &log).Register(t.Context(), shop.Orders))
-		if !strings.Contains(log.String(), "accept-queue") {
-			t.Errorf("no warning: %s", &log)
-		}
+// noRetries is the Delayer of a stack whose messages need no retry.
+type noRetries struct{}
+
+func (noRetries) Delay(context.Context, *message.Message, time.Duration) (time.Duration, error) {
+	return 0, errors.New("the test expects no retry")
+}
+
+// die puts a letter of a consumer into the dead letter queue. The letter and the consumer have the same name.
+func die(t *testing.T, s *shop.Shop, name string) {
+	t.Helper()
+	consumer, err := stack.New(s.Inbox, s.Publisher, stack.Options{
+		Config: stack.Config{Consumer: name}, Delayer: noRetries{}, Logger: slog.New(slog.DiscardHandler),
 	})
-}
-
-func newStack(t *testing.T, s *shop.Shop, pub middleware.Confirmed, name string, log *strings.Builder) *middleware.Stack {
-	t.Helper()
-	var c middleware.StackConfig
-	c.Consumer, c.Logger = name, slog.New(slog.NewTextHandler(log, nil))
-	stack, err := middleware.NewStack(s.Inbox, pub, c)
 	must(t, err)
-	return stack
-}
 
-func die(t *testing.T, stack *middleware.Stack, name string) {
-	t.Helper()
 	d := &inbound.AMQP{
 		VirtualHost: "shop", Queue: shop.Orders, Headers: map[string]any{"event_id": name, "name": name}, Body: body,
 	}
-	_, err := stack.Middleware(func(*message.Message) ([]*message.Message, error) {
+	_, err = consumer.Middleware(func(*message.Message) ([]*message.Message, error) {
 		return nil, shop.Fail(name, nil)
 	})(message.NewMessageWithContext(inbound.WithAMQP(t.Context(), d), name, body))
 	must(t, err)
@@ -137,9 +126,11 @@ func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target st
 	t.Helper()
 	out, err := outbox.Open(t.Context(), s.DB, outbox.Config{})
 	must(t, err)
-	retry := message.NewMessage("1", body)
-	retry.Metadata.Set(wire.HeaderQueue, shop.Orders)
-	_, err = out.Delay(t.Context(), retry, 0)
+
+	// The release 44de440e keeps the retries of some consumers among the timers.
+	metadata := url.Values{wire.HeaderQueue: {shop.Orders}}
+	_, err = s.DB.ExecContext(t.Context(), "INSERT INTO sekali_outbox_later (send_at, name, event_id, topic, uuid, metadata, payload) "+
+		"VALUES (?, ?, '', ?, '1', ?, ?)", time.Now().UnixMilli(), outboxrow.RetryName, shop.Orders, metadata.Encode(), body)
 	must(t, err)
 
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)

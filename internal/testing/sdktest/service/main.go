@@ -6,7 +6,6 @@ package main
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"flag"
 	"log"
 	"log/slog"
@@ -16,13 +15,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq"
 
-	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 var (
@@ -38,30 +32,35 @@ func main() {
 	log.Fatal(run(context.Background()))
 }
 
+var (
+	charges = service.Topic[[]byte]{Name: "charges"}
+	answers = service.Topic[[]byte]{Name: "answers"}
+)
+
 func run(ctx context.Context) error {
-	svc, err := open(ctx)
+	app, err := open(ctx)
 	if err != nil {
 		return err
 	}
+	defer app.Close()
 
 	sdk := integrations[*sdkName]()
 	sdk.config.Timeout = 3 * time.Second
 	sdk.config.OnlyTransport = true
-	err = svc.HandleCall("charges", "answers", sdk.config, func(msg *message.Message) ([]*message.Message, error) {
-		id, err := sdk.charge(msg.Context(), string(msg.Payload))
-		if err != nil {
-			return nil, err
-		}
-		return []*message.Message{answer(id)}, nil
-	})
+	service.HandleCall(app, charges, answers, func(ctx context.Context, order []byte) ([]byte, error) {
+		id, err := sdk.charge(ctx, string(order))
+		return []byte(id), err
+	}, sdk.config, service.Options{Concurrency: 16})
 
-	if err := errors.Join(err, svc.Handle("answers", record)); err != nil {
+	service.Handle(app, answers, func(ctx context.Context, id []byte) error {
+		_, err := app.DB().ExecContext(ctx, "INSERT INTO payments VALUES ($1)", string(id))
 		return err
-	}
-	return svc.Run(ctx)
+	}, service.Options{Concurrency: 2})
+
+	return app.Run(ctx)
 }
 
-func open(ctx context.Context) (*router.Router, error) {
+func open(ctx context.Context) (*service.App, error) {
 	db, err := sql.Open("postgres", *dsn)
 	if err != nil {
 		return nil, err
@@ -69,35 +68,12 @@ func open(ctx context.Context) (*router.Router, error) {
 	db.SetMaxOpenConns(10)
 	db.SetMaxIdleConns(10)
 
-	err = errors.Join(pginbox.Migrate(ctx, db, pginbox.Config{}), outbox.Migrate(ctx, db), calls.Migrate(ctx, db))
-	if err != nil {
-		return nil, err
-	}
+	c := service.Config{Name: "shop", Migrate: true}
+	c.Router.Stack.Delays = []time.Duration{time.Second}
+	c.Router.Stack.MaxAttempts = 5
+	c.Router.Stack.InPlace = time.Millisecond
 
-	box, boxErr := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
-	out, outErr := outbox.Open(ctx, db, outbox.Config{})
-	ledger, ledgerErr := calls.Open(ctx, db)
-	if err := errors.Join(boxErr, outErr, ledgerErr); err != nil {
-		return nil, err
-	}
-
-	return router.New(*broker, box, router.Config{
-		Topology:        &rabbit.Topology{RetrySteps: []time.Duration{time.Second}},
-		Stack:           middleware.StackConfig{MaxAttempts: 5, InPlace: time.Millisecond},
-		Outbox:          out,
-		Calls:           ledger,
-		Concurrency:     2,
-		CallConcurrency: 16,
-	})
+	return service.Open(ctx, pginbox.Database(db, pginbox.Config{}), *broker, c)
 }
 
 func answer(id string) *message.Message { return message.NewMessage(watermill.NewUUID(), []byte(id)) }
-
-func record(msg *message.Message) error {
-	tx, err := inbox.Tx(msg.Context())
-	if err != nil {
-		return err
-	}
-	_, err = tx.ExecContext(msg.Context(), "INSERT INTO payments VALUES ($1)", string(msg.Payload))
-	return err
-}

@@ -10,9 +10,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5/pgxpool"
 	_ "github.com/lib/pq"
 
@@ -21,8 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 const (
@@ -60,54 +57,58 @@ func runChild(ctx context.Context, s settings) error {
 			select {}
 		}
 	}
-	log := slog.New(slog.NewTextHandler(os.Stderr, nil))
-	box, err := s.open(ctx, inbox.Config{Service: "crash", Logger: log, Hooks: inbox.Hooks{
-		Done: func(_ context.Context, e inbox.Event) { fmt.Println(e.Outcome) },
-	}})
+	db, err := s.database(ctx)
 	if err != nil {
 		return err
 	}
-	svc, err := router.New(s.Broker, box, router.Config{Topology: topology(), Logger: log})
-	if err != nil {
-		return err
+
+	done := func(_ context.Context, e inbox.Event) {
+		fmt.Println(e.Outcome)
+		reach(beforeAck)
 	}
-	svc.Watermill().AddMiddleware(func(h message.HandlerFunc) message.HandlerFunc {
-		return func(msg *message.Message) ([]*message.Message, error) {
-			reach(beforeClaim)
-			produced, err := h(msg)
-			reach(beforeAck)
-			return produced, err
-		}
+	app, err := service.Open(ctx, db, s.Broker, service.Config{
+		Name: "crash", Hooks: inbox.Hooks{Done: done}, Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	})
-	err = svc.Handle(s.Queue, func(msg *message.Message) error {
-		err := write(msg.Context(), "INSERT INTO effects VALUES ($1)", string(msg.Payload))
+	if err != nil {
+		return err
+	}
+	defer app.Close()
+
+	key := inbox.KeyFunc("default", func(msg inbox.Message) (string, error) {
+		reach(beforeClaim)
+		found, err := inbox.ReadKey(inbox.DefaultKey, msg)
+		return found.Key, err
+	})
+	service.Handle(app, service.Topic[[]byte]{Name: s.Queue}, func(ctx context.Context, body []byte) error {
+		err := write(ctx, "INSERT INTO effects VALUES ($1)", string(body))
 		reach(inHandler)
 		return err
-	})
-	if err != nil {
+	}, service.Options{KeyFunc: key})
+
+	if err := app.Start(ctx); err != nil {
 		return err
 	}
-	go func() {
-		<-svc.Watermill().Running()
-		fmt.Println(ready)
-	}()
-	return svc.Run(ctx)
+	fmt.Println(ready)
+	<-ctx.Done()
+
+	return app.Stop(context.WithoutCancel(ctx))
 }
 
-// open opens the inbox. Its pool ends with the process.
-func (s settings) open(ctx context.Context, c inbox.Config) (*inbox.Inbox, error) {
+// database opens a pool, which ends with the process.
+func (s settings) database(ctx context.Context) (inbox.Database, error) {
 	if s.Store == "pgxinbox" {
 		pool, err := pgxpool.New(ctx, s.Database)
 		if err != nil {
-			return nil, err
+			return inbox.Database{}, err
 		}
-		return pgxinbox.Open(ctx, pool, pgxinbox.Config{Config: c})
+		return pgxinbox.Database(pool, pgxinbox.Config{}), nil
 	}
+
 	db, err := sql.Open("postgres", s.Database)
 	if err != nil {
-		return nil, err
+		return inbox.Database{}, err
 	}
-	return pginbox.Open(ctx, db, pginbox.Config{Config: c})
+	return pginbox.Database(db, pginbox.Config{}), nil
 }
 
 // write sends a statement through the claim's transaction.
@@ -126,8 +127,6 @@ func write(ctx context.Context, statement string, args ...any) error {
 
 // ready is what a child says when it consumes.
 const ready = "ready"
-
-func topology() *rabbit.Topology { return &rabbit.Topology{RetrySteps: []time.Duration{}} }
 
 // child is a consumer as its test sees it.
 type child struct {

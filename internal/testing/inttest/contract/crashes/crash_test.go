@@ -9,9 +9,8 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // patience limits what a test waits for. Nothing should take that long.
@@ -123,11 +122,10 @@ type world struct {
 func newWorld(t *testing.T, store string) *world {
 	t.Helper()
 	w := &world{t: t, settings: settings{
-		Store: store, Database: testkit.NewPostgresDatabase(t), Broker: testkit.NewVirtualHost(t), Queue: "orders.stock",
+		Store: store, Database: testinbox.NewServiceSource(t, "postgres"), Broker: testkit.NewVirtualHost(t), Queue: "orders.stock",
 	}}
 	var err error
 	w.db = testkit.StrictPool(t, "postgres", w.settings.Database)
-	testkit.Must(t, pginbox.Migrate(t.Context(), w.db, pginbox.Config{}))
 	// No key, so that a second effect is seen.
 	_, err = w.db.ExecContext(t.Context(), "CREATE TABLE effects (payload TEXT NOT NULL)")
 	testkit.Must(t, err)
@@ -164,7 +162,7 @@ func (w *world) left(n int) {
 func (w *world) queued(n int) {
 	w.t.Helper()
 	testkit.Until(w.t, "messages in the queue are as many as they must be", func() bool { return w.ready(w.settings.Queue) == n })
-	if letters := w.ready(rabbit.DeadLetterQueue(w.settings.Queue)); letters != 0 {
+	if letters := testkit.Count(w.t, w.db, "SELECT count(*) FROM sekali_dead_letters"); letters != 0 {
 		w.t.Errorf("%d dead letters, want none", letters)
 	}
 }

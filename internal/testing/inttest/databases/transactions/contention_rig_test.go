@@ -272,6 +272,6 @@ func (w *world) settle() {
 	w.t.Helper()
 	testkit.Until(w.t, "all orders", func() bool { return w.processed.Load()+w.failed.Load() >= w.sent.Load() })
 	if n := w.failed.Load(); n > 0 {
-		w.t.Fatalf("%d messages went to a retry queue or became dead letters", n)
+		w.t.Fatalf("%d messages were retried later or became dead letters", n)
 	}
 }

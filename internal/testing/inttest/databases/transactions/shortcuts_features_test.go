@@ -11,6 +11,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -19,6 +20,13 @@ import (
 	ordering "github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
+
+// noRetries is the Delayer of a stack whose messages need no retry.
+type noRetries struct{}
+
+func (noRetries) Delay(context.Context, *message.Message, time.Duration) (time.Duration, error) {
+	return 0, errors.New("the test expects no retry")
+}
 
 // An uncached statement takes two round trips. The handler's statement comes last, so it shows that the cache is still on.
 func TestEachStatementOfAFeatureTakesOneRoundTrip(t *testing.T) {
@@ -58,11 +66,13 @@ func TestEachStatementOfAFeatureTakesOneRoundTrip(t *testing.T) {
 				return lanes.LockLane(ctx, txn.From(ctx), "lane")
 			}},
 		} {
-			config := middleware.StackConfig{Config: middleware.Config{Consumer: name, Queue: name}, Order: c.order, Logger: log}
-			stack := must(middleware.NewStack(s.box, letters, config))
-			testkit.Must(t, stack.Register(ctx, name))
-			testkit.Must(t, stack.StartOrder(ctx, name))
-			handle := stack.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+			options := stack.Options{
+				Config: stack.Config{Consumer: name, Queue: name}, Delayer: noRetries{}, Order: c.order, Logger: log,
+			}
+			consumer := must(stack.New(s.box, letters, options))
+			testkit.Must(t, consumer.Register(ctx, name))
+			testkit.Must(t, consumer.StartOrder(ctx, name))
+			handle := consumer.Middleware(func(msg *message.Message) ([]*message.Message, error) {
 				event := message.NewMessageWithContext(msg.Context(), "event", nil)
 				return nil, errors.Join(c.use(msg.Context(), event), s.sends(take, 1)(msg.Context()))
 			})

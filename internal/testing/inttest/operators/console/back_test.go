@@ -12,8 +12,6 @@ func TestBackRestoresNoChoice(t *testing.T) {
 	b := &tab{ctx: browser(t), shop: newShop(t)}
 	b.courier(2)
 	console := b.page("ada").URL
-	b.do("open the overview", chromedp.Navigate(console))
-	b.follow("collect", chromedp.Click(`//button[contains(., "Collect")]`))
 
 	b.do("open the calls", chromedp.Navigate(console+"calls"))
 	b.check("parcel-0")

@@ -64,6 +64,7 @@ func (d *doubleClicker) redrive() {
 
 func (d *doubleClicker) resolve() {
 	requests := d.courier(1)
+	d.strand(1)
 	d.open("")
 	d.pressTwice("Collect", "")
 

@@ -62,6 +62,7 @@ func troubledShop(t *testing.T) (console string) {
 	}
 
 	s.courier(1)
+	s.strand(1)
 	testkit.Exec(t, s.db, `INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metadata, payload, created_at, refused_at, reason)
 		VALUES ('label-1', 'courier.booked', 1, '', '{}', now(), now(), 'no queue is bound')`)
 

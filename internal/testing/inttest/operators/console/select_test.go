@@ -1,6 +1,7 @@
 package console
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"sync"
@@ -14,8 +15,8 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestAnOperatorClearsAnIncidentInTheBrowser(t *testing.T) {
@@ -90,33 +91,30 @@ func (b *tab) sendTheQueue() {
 
 // courier starts a consumer, and gives it n messages whose first call loses its answer.
 func (s *shop) courier(n int) (requests *atomic.Int64) {
-	svc, err := router.New(s.broker, s.box, router.Config{
-		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Outbox: s.outbox, Calls: s.ledger, Logger: silent,
-	})
-	s.must(err)
-
 	requests = new(atomic.Int64)
 	var seen sync.Map
-	book := func(msg *message.Message) ([]*message.Message, error) {
+	book := func(ctx context.Context, _ []byte) ([]byte, error) {
 		requests.Add(1)
-		if _, again := seen.LoadOrStore(msg.UUID, true); !again {
+		claim, _ := inbox.Current(ctx)
+		if _, again := seen.LoadOrStore(claim.Key, true); !again {
 			return nil, errors.New("connection reset by peer")
 		}
-		return []*message.Message{message.NewMessage("", []byte("label of "+msg.UUID))}, nil
+		return []byte("label of " + claim.Key), nil
 	}
-	s.must(svc.HandleCall("courier.book", "courier.booked", calls.Config{Timeout: time.Second}, book))
 
-	testkit.Run(s, svc.Run, svc.Watermill().Running())
+	app := s.open(service.Config{Alongside: []string{queue}})
+	service.HandleCall(app, service.Topic[[]byte]{Name: "courier.book"}, service.Topic[[]byte]{Name: "courier.booked"},
+		book, calls.Config{Timeout: time.Second}, service.Options{})
+	testkit.Serve(s, app)
 
+	before := s.count()
 	for i := range n {
 		s.must(s.pub.Publish("courier.book", message.NewMessage(fmt.Sprint("parcel-", i), []byte(`{"to":"Oslo"}`))))
 	}
 	testkit.Until(s, "the calls are uncertain", func() bool {
-		d, err := s.conn.Depth(s.Context(), "courier.book")
-		s.must(err)
 		uncertain, err := s.ledger.CountUncertain(s.Context())
 		s.must(err)
-		return d.Dead == n && uncertain == int64(n)
+		return s.count() == before+int64(n) && uncertain == int64(n)
 	})
 
 	return requests
@@ -124,6 +122,7 @@ func (s *shop) courier(n int) (requests *atomic.Int64) {
 
 func (b *tab) resolveCalls() {
 	requests := b.courier(3)
+	b.strand(3)
 	b.click("Overview")
 	b.sees("3 dead letters not collected")
 	b.follow("collect", chromedp.Click(`//button[.="Collect"]`))

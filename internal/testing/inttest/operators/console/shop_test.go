@@ -1,13 +1,13 @@
 package console
 
 import (
+	"context"
 	"database/sql"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -21,12 +21,13 @@ import (
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 const queue = "orders.stock"
@@ -57,12 +58,8 @@ func newShop(t *testing.T) *shop {
 	t.Helper()
 	s := &shop{T: t, ran: make(chan struct{}, 1)}
 	var err error
-	s.dsn = testkit.NewPostgresDatabase(t)
+	s.dsn = testinbox.NewServiceSource(t, "postgres")
 	s.db = testkit.Pool(t, "postgres", s.dsn)
-	s.must(pginbox.Migrate(t.Context(), s.db, pginbox.Config{}))
-	s.must(dlq.Migrate(t.Context(), s.db))
-	s.must(calls.Migrate(t.Context(), s.db))
-	s.must(outbox.Migrate(t.Context(), s.db))
 	s.box, err = pginbox.Open(t.Context(), s.db, pginbox.Config{Config: inbox.Config{Service: "shop", Logger: silent}})
 	s.must(err)
 	s.letters, err = dlq.Open(t.Context(), s.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": s.box}, Logger: silent})
@@ -82,12 +79,10 @@ func newShop(t *testing.T) *shop {
 	s.sub, err = rabbit.NewSubscriber(s.conn, rabbit.SubscriberConfig{Concurrency: 8})
 	s.must(err)
 
-	svc, err := router.New(broker, s.box, router.Config{
-		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Concurrency: 4, CloseTimeout: 5 * time.Second, Logger: silent,
-	})
-	s.must(err)
-	s.must(svc.Handle(queue, func(msg *message.Message) error {
-		if text := msg.Metadata.Get("fails"); text != "" && !s.fixed.Load() {
+	// With an owner of its own, this program does not relay the events that a test leaves in the outbox.
+	app := s.open(service.Config{Concurrency: 4, Outbox: outbox.Config{Owner: "stock"}})
+	service.Handle(app, service.Topic[[]byte]{Name: queue}, func(ctx context.Context, _ []byte) error {
+		if text := service.Metadata(ctx).Get("fails"); text != "" && !s.fixed.Load() {
 			return inbox.Permanent(errors.New(text))
 		}
 		s.stuck.RLock()
@@ -98,14 +93,28 @@ func newShop(t *testing.T) *shop {
 		default:
 		}
 		return nil
-	}))
-	testkit.Run(t, svc.Run, svc.Watermill().Running())
+	}, service.Options{})
+	testkit.Serve(t, app)
 	return s
+}
+
+// open opens a program of the shop.
+func (s *shop) open(c service.Config) *service.App {
+	s.Helper()
+	c.Name = "shop"
+	c.Logger = silent
+	c.Router.CloseTimeout = 5 * time.Second
+
+	app, err := service.Open(s.Context(), pginbox.Database(s.db, pginbox.Config{}), s.broker, c)
+	s.must(err)
+	s.Cleanup(func() { app.Close() })
+
+	return app
 }
 
 func (s *shop) must(err error) { s.Helper(); testkit.Must(s, err) }
 
-// die makes n dead letters with this error, and collects them. Each has the metadata.
+// die makes n dead letters with this error. Each has the metadata.
 func (s *shop) die(n int, text, body string, metadata map[string]string) {
 	s.Helper()
 	before := s.count()
@@ -120,17 +129,28 @@ func (s *shop) die(n int, text, body string, metadata map[string]string) {
 		}
 		s.must(s.pub.ToQueues().PublishEach(s.Context(), queue, msg)[0])
 	}
-	testkit.Until(s, "all are dead", func() bool {
-		d, err := s.conn.Depth(s.Context(), queue)
+	testkit.Until(s, "all are dead", func() bool { return s.count() == before+int64(n) })
+}
+
+// strand leaves n letters in the dead letter queue of a consumer that does not run, so only an operator collects them.
+func (s *shop) strand(n int) {
+	s.Helper()
+	const imports = "orders.import"
+	dead := rabbit.DeadLetterQueue(imports)
+	testkit.Declare(s, testkit.Channel(s, s.broker), nil, imports, dead)
+	s.must(s.box.Register(s.Context(), inbox.Consumer{
+		Name: imports, Queue: wire.QueueName(s.conn.VirtualHost(), imports), KeyRule: inbox.DefaultKey.String(),
+	}))
+
+	for i := range n {
+		msg := message.NewMessage(fmt.Sprint("import-", i), []byte("{}"))
+		s.must(s.pub.ToQueues().PublishEach(s.Context(), dead, msg)[0])
+	}
+	testkit.Until(s, "the broker counts the letters", func() bool {
+		d, err := s.conn.Depth(s.Context(), imports)
 		s.must(err)
 		return d.Dead == n
 	})
-	page := s.page("ada")
-	for s.count() < before+int64(n) {
-		if status, text := s.post(page.URL+"collect", url.Values{"queue": {wire.QueueName(s.conn.VirtualHost(), queue)}}.Encode()); status != http.StatusOK {
-			s.Fatal(status, text)
-		}
-	}
 }
 
 func (s *shop) count(states ...dlq.State) int64 {

@@ -14,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -54,36 +53,11 @@ func Example_health() {
 	_, _ = withPrometheus, withOpenTelemetry
 }
 
-// Traces through a service.
-func Example_traces() {
-	run := func(ctx context.Context, db *sql.DB, url string) error {
-		telemetry, err := sekaliotel.New(sekaliotel.Config{})
-		if err != nil {
-			return err
-		}
-		box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: telemetry.Hooks()}})
-		if err != nil {
-			return err
-		}
-		out, err := outbox.Open(ctx, db, outbox.Config{Hooks: outbox.Hooks{Write: telemetry.Write, Publish: telemetry.Publish}})
-		if err != nil {
-			return err
-		}
-		svc, err := router.New(url, box, router.Config{Outbox: out})
-		if err != nil {
-			return err
-		}
-		svc.Watermill().AddMiddleware(telemetry.Middleware)
-		return svc.Run(ctx)
-	}
-	_ = run
-}
-
 // Readiness of a service.
 func Example_ready() {
-	run := func(svc *router.Router) {
+	run := func(app *service.App) {
 		http.HandleFunc("/readyz", func(w http.ResponseWriter, _ *http.Request) {
-			if err := svc.Ready(); err != nil {
+			if err := app.Ready(); err != nil {
 				http.Error(w, err.Error(), http.StatusServiceUnavailable)
 			}
 		})

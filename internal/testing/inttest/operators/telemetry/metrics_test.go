@@ -22,6 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // scrape returns the value of each series. For a histogram, it is the number of values.
@@ -54,28 +55,28 @@ func TestMetrics(t *testing.T) {
 	testkit.FullOnly(t)
 	r := newRig(t)
 	tooLong := strings.Repeat("t", 256) // its messages are set aside
-	r.must(r.svc.HandleAndPublish("orders", tooLong, func(msg *message.Message) ([]*message.Message, error) {
-		switch body := string(msg.Payload); body {
+	r.handle("orders", func(ctx context.Context, body []byte) error {
+		switch text := string(body); text {
 		case "fails":
-			return nil, errors.New("no price")
+			return errors.New("no price")
 		case "refused":
-			return []*message.Message{message.NewMessage("1", nil)}, write(msg.Context(), body)
+			return errors.Join(write(ctx, text), r.outbox.Publish(tooLong, message.NewMessageWithContext(ctx, "1", nil)))
 		default:
-			return nil, write(msg.Context(), body)
+			return write(ctx, text)
 		}
-	}))
-	r.must(r.svc.HandleCall("labels", "", calls.Config{Timeout: 300 * time.Millisecond}, func(*message.Message) ([]*message.Message, error) {
+	})
+	service.HandleCall(r.app, topic("labels"), topic(""), func(context.Context, []byte) ([]byte, error) {
 		return nil, errors.New("the answer was lost")
-	}))
-	r.must(r.svc.Handle("broken", func(msg *message.Message) error {
-		tx, err := pgxinbox.Tx(msg.Context())
+	}, calls.Config{Timeout: 300 * time.Millisecond}, service.Options{})
+	r.handle("broken", func(ctx context.Context, _ []byte) error {
+		tx, err := pgxinbox.Tx(ctx)
 		if err == nil {
-			_, err = tx.Exec(msg.Context(), "INSERT INTO missing VALUES (1)")
+			_, err = tx.Exec(ctx, "INSERT INTO missing VALUES (1)")
 		}
 		return err
-	}))
-	r.must(r.svc.Handle("paused", func(msg *message.Message) error { return write(msg.Context(), "") }))
-	r.must(r.svc.Handle("failing", func(*message.Message) error { return errors.New("no stock") }))
+	})
+	r.handle("paused", func(ctx context.Context, _ []byte) error { return write(ctx, "") })
+	r.handle("failing", func(context.Context, []byte) error { return errors.New("no stock") })
 	stop := r.run()
 
 	before := r.scrape(r.prometheus)
@@ -167,7 +168,7 @@ func TestMetrics(t *testing.T) {
 		}
 	}
 	r.must(late.Register(sekaliprom.Health(everyGauge{})))
-	r.must(late.Register(sekaliprom.Ready(r.svc.Ready))) // 0, because the service has stopped
+	r.must(late.Register(sekaliprom.Ready(r.app.Ready))) // 0, because the service has stopped
 	r.must(r.prometheus.Register(sekaliprom.Order(oldGaps{})))
 	r.askEverything(prom)
 }

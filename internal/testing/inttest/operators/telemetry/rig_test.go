@@ -18,14 +18,14 @@ import (
 	"go.opentelemetry.io/otel/sdk/trace/tracetest"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/calls"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
+	"github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 const patience = 5 * time.Minute
@@ -38,7 +38,7 @@ type rig struct {
 	db     *sql.DB
 	box    *inbox.Inbox
 	outbox *outbox.Outbox
-	svc    *router.Router
+	app    *service.App
 
 	prometheus, converted *prometheus.Registry // the second one has the metrics of OpenTelemetry
 	spans                 *tracetest.SpanRecorder
@@ -58,7 +58,7 @@ func newRig(t *testing.T) *rig {
 	r.must(err)
 	metrics := sekaliprom.New()
 
-	config, err := pgxpool.ParseConfig(testkit.NewPostgresDatabase(t))
+	config, err := pgxpool.ParseConfig(testinbox.NewServiceSource(t, "postgres"))
 	r.must(err)
 	config.ConnConfig.Tracer = otelpgx.NewTracer(otelpgx.WithTracerProvider(r.traces))
 	pool, err := pgxpool.NewWithConfig(ctx, config)
@@ -66,29 +66,25 @@ func newRig(t *testing.T) *rig {
 	t.Cleanup(pool.Close)
 	r.db = stdlib.OpenDBFromPool(pool)
 	t.Cleanup(func() { _ = r.db.Close() })
-	r.must(pgxinbox.Migrate(ctx, pool, pgxinbox.Config{}))
-	r.must(outbox.Migrate(ctx, r.db))
-	r.must(calls.Migrate(ctx, r.db))
 	r.exec("CREATE TABLE effects (name TEXT NOT NULL)")
 
-	quiet := slog.New(slog.DiscardHandler)
-	r.box, err = pgxinbox.Open(ctx, pool, pgxinbox.Config{Config: inbox.Config{Service: "shop", Hooks: metrics.Hooks().And(r.telemetry.Hooks()), Logger: quiet}})
+	settings := service.Config{Name: "shop", Hooks: metrics.Hooks(), Logger: slog.New(slog.DiscardHandler)}
+	settings.Router.CloseTimeout = 5 * time.Second
+	settings.Router.Stack.MaxAttempts = 3
+	settings.Router.Stack.Delays = []time.Duration{100 * time.Millisecond}
+	r.app, err = service.Open(ctx, pgxinbox.Database(pool, pgxinbox.Config{}), r.broker, otelservice.Instrument(r.telemetry, settings))
 	r.must(err)
-	r.outbox, err = outbox.Open(ctx, r.db, outbox.Config{Hooks: outbox.Hooks{Write: r.telemetry.Write, Publish: r.telemetry.Publish}, Logger: quiet})
-	r.must(err)
-	ledger, err := calls.Open(ctx, r.db)
-	r.must(err)
+	t.Cleanup(func() { r.app.Close() })
+	r.box = r.app.Inbox()
+	r.outbox = r.app.Outbox()
+
+	ledger := r.app.Calls()
 	for _, c := range []prometheus.Collector{metrics, sekaliprom.Outbox(r.outbox), sekaliprom.Calls(ledger)} {
 		r.must(r.prometheus.Register(c))
 	}
 	r.must(r.telemetry.Outbox(r.outbox))
 	r.must(r.telemetry.Calls(ledger))
 
-	c := router.Config{Outbox: r.outbox, Calls: ledger, Logger: quiet, CloseTimeout: 5 * time.Second, Topology: &rabbit.Topology{RetrySteps: []time.Duration{100 * time.Millisecond}}}
-	c.Stack.MaxAttempts = 3
-	r.svc, err = router.New(r.broker, r.box, c)
-	r.must(err)
-	r.svc.Watermill().AddMiddleware(r.telemetry.Middleware)
 	return r
 }
 
@@ -103,7 +99,13 @@ func (r *rig) exec(statement string, args ...any) {
 // run runs the service until the test or stop ends it.
 func (r *rig) run() (stop func()) {
 	r.Helper()
-	return testkit.Run(r, r.svc.Run, r.svc.Watermill().Running())
+	return testkit.Serve(r, r.app)
+}
+
+func topic(name string) service.Topic[[]byte] { return service.Topic[[]byte]{Name: name} }
+
+func (r *rig) handle(name string, fn func(ctx context.Context, body []byte) error) {
+	service.Handle(r.app, topic(name), fn, service.Options{})
 }
 
 // sell writes a message in a transaction of its own, as a producer does.

@@ -11,8 +11,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-	amqp "github.com/rabbitmq/amqp091-go"
 	"go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 	"go.opentelemetry.io/otel/trace"
@@ -22,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // tree draws the finished spans of a trace, the children under their parent. Of all statements, it shows only those of the
@@ -76,49 +75,43 @@ func TestOneTrace(t *testing.T) {
 	courier := httptest.NewServer(http.NotFoundHandler())
 	defer courier.Close()
 	client := http.Client{Transport: otelhttp.NewTransport(http.DefaultTransport, otelhttp.WithTracerProvider(r.traces))}
-	r.must(r.svc.HandleAndPublish("orders", "mails", func(msg *message.Message) ([]*message.Message, error) {
-		req, err := http.NewRequestWithContext(msg.Context(), http.MethodGet, courier.URL, nil)
+	r.handle("orders", func(ctx context.Context, _ []byte) error {
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, courier.URL, nil)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		res, err := client.Do(req)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		return []*message.Message{message.NewMessage("1", nil)}, errors.Join(res.Body.Close(), write(msg.Context(), "order"))
-	}))
+		return errors.Join(res.Body.Close(), write(ctx, "order"), topic("mails").Publish(ctx, r.app, nil))
+	})
 	var fixed atomic.Bool
-	r.must(r.svc.Handle("mails", func(msg *message.Message) error {
-		if inbox.Attempt(msg.Context()) == 1 && !fixed.Load() {
+	r.handle("mails", func(ctx context.Context, _ []byte) error {
+		if inbox.Attempt(ctx) == 1 && !fixed.Load() {
 			return errors.New("the mail server is away")
 		}
 		if !fixed.Load() {
 			return inbox.Permanent(errors.New("no address"))
 		}
-		return write(msg.Context(), "mail")
-	}))
+		return write(ctx, "mail")
+	})
 	r.run()
 	ctx, span := r.traces.Tracer("shop").Start(t.Context(), "sell")
 	r.sell(ctx, "orders", "order-1", "")
 	span.End()
 
 	// The dead letter is sent again.
-	r.must(dlq.Migrate(t.Context(), r.db))
-	letters, err := dlq.Open(t.Context(), r.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": r.box}})
-	r.must(err)
+	testkit.Until(t, "the letter is stored", func() bool {
+		return testkit.Count(t, r.db, "SELECT count(*) FROM sekali_dead_letters") == 1
+	})
 	conn, err := rabbit.NewConnection(r.broker, rabbit.ConnectionConfig{})
 	r.must(err)
 	defer func() { r.must(conn.Close()) }()
-	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{})
+	publisher, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
 	r.must(err)
-	dead, err := sub.Subscribe(t.Context(), "mails.dlq")
-	r.must(err)
-	msg := <-dead
-	r.must(letters.Collector(dlq.CollectorConfig{})(msg))
-	msg.Ack()
-	r.must(sub.Close())
 	fixed.Store(true)
-	_, err = letters.Redrive(t.Context(), r.svc.Publisher().ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
+	_, err = r.app.Letters().Redrive(t.Context(), publisher.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{All: true}})
 	r.must(err)
 
 	const want = `sell
@@ -135,72 +128,44 @@ func TestOneTrace(t *testing.T) {
 	r.trace(span.SpanContext().TraceID(), want)
 }
 
-// TestBatchIsLinked checks that the span of a batch leads to the traces of its messages, and that their traces go on.
+// TestBatchIsLinked checks that the span of a batch leads to the traces of its messages, and has the handler's statement.
 func TestBatchIsLinked(t *testing.T) {
 	r := newRig(t)
-	r.must(r.svc.HandleBatch("orders", r.telemetry.Batch(func(ctx context.Context, msgs []*message.Message) error {
-		for _, msg := range msgs {
-			next := message.NewMessage("", nil)
-			next.SetContext(msg.Context())
-			if err := r.outbox.Publish("mails", next); err != nil {
-				return err
+	service.HandleBatch(r.app, topic("orders"), func(ctx context.Context, _ [][]byte) error {
+		return write(ctx, "batch")
+	}, service.Options{})
+
+	// Messages that arrive one by one make no batch, so orders keep coming until there is one.
+	sold := map[trace.TraceID]bool{}
+	sellSome := func() {
+		for range 5 {
+			sold[r.start()] = true
+		}
+	}
+	sellSome()
+	r.run()
+
+	var batch sdktrace.ReadOnlySpan
+	testkit.Until(t, "the span of a batch", func() bool {
+		for _, s := range r.spans.Ended() {
+			if strings.HasPrefix(s.Name(), "handle batch") {
+				batch = s
+				return true
 			}
 		}
-		return write(ctx, "batch")
-	})))
-	r.must(r.svc.Handle("mails", func(msg *message.Message) error { return write(msg.Context(), "mail") }))
-	r.run()
-	r.follow("sell\n  publish orders\n    handle orders\n      publish mails\n        handle mails\n          INSERT\n")
-}
+		sellSome()
+		return false
+	})
 
-// TestPlainAMQPIsTraced does the same with a loop on amqp091-go.
-func TestPlainAMQPIsTraced(t *testing.T) {
-	r := newRig(t)
-	r.must(r.svc.Handle("mails", func(msg *message.Message) error { return write(msg.Context(), "mail") }))
-	r.run()
-	conn, err := amqp.Dial(r.broker)
-	r.must(err)
-	defer conn.Close()
-	ch, err := conn.Channel()
-	r.must(err)
-	for _, queue := range []string{"orders", "orders.dlq"} {
-		_, err = ch.QueueDeclare(queue, true, false, false, false, nil)
-		r.must(err)
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	defer cancel()
-	publish := func(ctx context.Context) error {
-		next := message.NewMessage("", nil)
-		next.SetContext(ctx)
-		return r.outbox.Publish("mails", next)
-	}
-	handle, err := rabbit.Handle(ctx, r.box, rabbit.HandleConfig{Queue: "orders", Letters: r.svc.Publisher()}, r.telemetry.Handle(func(ctx context.Context, _ amqp.Delivery) error {
-		return errors.Join(write(ctx, "order"), publish(ctx))
-	}))
-	r.must(err)
-	deliveries, err := ch.Consume("orders", "shop", false, false, false, false, nil)
-	r.must(err)
-	id := r.start()
-	handle(<-deliveries)
-	r.trace(id, "sell\n  publish orders\n    handle orders\n      INSERT\n      publish mails\n        handle mails\n          INSERT\n")
-	r.must(ch.Cancel("shop", false))
-
-	consume, err := rabbit.HandleBatch(ctx, r.box, rabbit.HandleConfig{Queue: "orders", Letters: r.svc.Publisher()}, r.telemetry.HandleBatch(func(ctx context.Context, _ []amqp.Delivery, each []context.Context) error {
-		for _, ctx := range each {
-			if err := publish(ctx); err != nil {
-				return err
-			}
+	r.trace(batch.SpanContext().TraceID(), fmt.Sprintf("handle batch of %d\n  INSERT\n", len(batch.Links())))
+	for _, link := range batch.Links() {
+		id := link.SpanContext.TraceID()
+		if !sold[id] {
+			t.Errorf("the batch links to the trace %s twice, or no order has it", id)
 		}
-		return write(ctx, "batch")
-	}))
-	r.must(err)
-	batches, err := conn.Channel()
-	r.must(err)
-	done := make(chan error, 1)
-	go func() { done <- consume(batches) }()
-	r.follow("sell\n  publish orders\n    publish mails\n      handle mails\n        INSERT\n")
-	cancel()
-	r.must(<-done)
+		delete(sold, id)
+		r.trace(id, "sell\n  publish orders\n")
+	}
 }
 
 // start sells an order and returns its trace.
@@ -221,22 +186,4 @@ func (r *rig) trace(id trace.TraceID, want string) {
 		}
 	})
 	testkit.Until(r, "the trace", func() bool { got = r.tree(id); return got == want })
-}
-
-// follow sells an order whose handler takes batches. The span of the batch has a link to the trace, and its own
-// statement.
-func (r *rig) follow(want string) {
-	r.Helper()
-	id := r.start()
-	r.trace(id, want)
-	testkit.Until(r, "the span of the batch", func() bool {
-		for _, s := range r.spans.Ended() {
-			for _, link := range s.Links() {
-				if link.SpanContext.TraceID() == id {
-					return r.tree(s.SpanContext().TraceID()) == "handle batch of 1\n  INSERT\n"
-				}
-			}
-		}
-		return false
-	})
 }

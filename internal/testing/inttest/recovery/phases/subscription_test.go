@@ -166,24 +166,19 @@ func TestARouterOfTheUsersOwnTakesPart(t *testing.T) {
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: r.log.Logger()})
 	testkit.Must(t, err)
 	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-		Topics: rabbit.PubSub("own"), Topology: &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}},
+		Topics: rabbit.PubSub("own"), Topology: &rabbit.Topology{QueueType: "classic"},
 	})
 	testkit.Must(t, err)
 	t.Cleanup(func() { testkit.Must(t, b.Close()) })
 
-	config := middleware.Config{Outbox: r.Outbox()}
-	stack, err := middleware.NewStack(r.Inbox(), b.ToQueues(), middleware.StackConfig{Config: config, Logger: r.log.Logger()})
-	testkit.Must(t, err)
-	alone, err := middleware.NewIdempotent(r.Inbox(), config)
+	alone, err := middleware.NewIdempotent(r.Inbox(), middleware.Config{Outbox: r.Outbox()})
 	testkit.Must(t, err)
 	stranger, err := middleware.NewIdempotent(r.Inbox(), middleware.Config{})
 	testkit.Must(t, err)
 
 	router, err := message.NewRouter(message.RouterConfig{}, nil)
 	testkit.Must(t, err)
-	for name, m := range map[string]message.HandlerMiddleware{
-		"stack": stack.Middleware, "alone": alone.Middleware, "stranger": stranger.Middleware,
-	} {
+	for name, m := range map[string]message.HandlerMiddleware{"alone": alone.Middleware, "stranger": stranger.Middleware} {
 		sub, err := b.Subscriber(broker.SubscriberConfig{})
 		testkit.Must(t, err)
 		router.AddConsumerHandler(name, name, sub, func(msg *message.Message) error {
@@ -195,15 +190,13 @@ func TestARouterOfTheUsersOwnTakesPart(t *testing.T) {
 	r.enter(recovery.Replay)
 	r.publish(topic("stranger"), "1")
 	r.log.Line(t, "sekali recover cannot hold it", "stranger_own")
-	for _, name := range []string{"stack", "alone"} {
-		r.publish(topic(name), "1")
-		r.until("it is deferred", func() bool { return r.queued(name+"_own").Others == 1 })
-	}
+	r.publish(topic("alone"), "1")
+	r.until("it is deferred", func() bool { return r.queued("alone_own").Others == 1 })
 	r.ran("stranger")
-	if n := r.count("sekali_subscriptions WHERE topic IN ('stack', 'alone')"); n != 2 {
+	if n := r.count("sekali_subscriptions WHERE topic = 'alone'"); n != 1 {
 		t.Errorf("%d consumers have declared their topics", n)
 	}
 
 	r.setPhase(recovery.Done)
-	r.arrived(3)
+	r.arrived(2)
 }
