@@ -9,7 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/dlq/erase"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -17,8 +16,7 @@ func TestTheKeyPageShowsASentMessageUntilItIsErased(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	s := newShop(t)
-	s.must(recovery.Tables.Migrate(t.Context(), s.db))
-	testkit.Exec(t, s.db, "INSERT INTO sekali_sent VALUES (1, 'label-1', '%3Cb%3Eshipped', '', '', '', '', now(), now())")
+	testkit.Exec(t, s.db, "INSERT INTO sekali_sent VALUES (1, 'label-1', '%3Cb%3Eshipped', '', '', '', '', now(), now() + interval '1 day')")
 
 	h, err := console.New(s.letters, console.Config{Authorize: asViewer, Outboxes: []console.Outbox{s.outbox}, Logger: silent})
 	s.must(err)

@@ -60,10 +60,6 @@ func newShop(t *testing.T) *shop {
 	var err error
 	s.dsn = testinbox.NewServiceSource(t, "postgres")
 	s.db = testkit.Pool(t, "postgres", s.dsn)
-	s.box, err = pginbox.Open(t.Context(), s.db, pginbox.Config{Config: inbox.Config{Service: "shop", Logger: silent}})
-	s.must(err)
-	s.letters, err = dlq.Open(t.Context(), s.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": s.box}, Logger: silent})
-	s.must(err)
 	s.ledger, err = calls.Open(t.Context(), s.db)
 	s.must(err)
 	s.outbox, err = outbox.Open(t.Context(), s.db, outbox.Config{Logger: silent})
@@ -95,6 +91,9 @@ func newShop(t *testing.T) *shop {
 		return nil
 	}, service.Options{})
 	testkit.Serve(t, app)
+	s.box = app.Inbox()
+	s.letters = app.Letters()
+
 	return s
 }
 
