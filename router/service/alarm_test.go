@@ -2,10 +2,8 @@ package service_test
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"log/slog"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -17,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -59,49 +56,13 @@ func (f *flood) fill(url string, n int, failing ...string) {
 	testkit.Until(f, "the queue is full", func() bool { return testkit.Depth(f, ch, f.topic.Name) == 2*n })
 }
 
-// drains checks that all good messages run under the alarm, and that the others leave after it.
-func (f *flood) drains(n int64, alarm func(bool)) {
-	f.Helper()
-	if !testkit.Poll(time.Minute, func() bool { return f.done.Load() >= n }) {
-		f.Errorf("%d of %d good messages ran under the alarm", f.done.Load(), n)
-	}
-	if left := f.left.Load(); left > 0 {
-		f.Errorf("%d retries and dead letters were confirmed under the alarm", left)
-	}
-
-	alarm(false)
-	until(f.T, "the others have left", func() bool { return f.left.Load() >= n })
-	if done, left := f.done.Load(), f.left.Load(); done != n || left != n {
-		f.Errorf("%d messages ran and %d left, want %d each", done, left, n)
-	}
-}
-
-// leaves checks that all messages are settled under the alarm, as those of a service are, which needs no broker for that.
+// leaves checks that all messages are settled under the alarm: a service needs no broker for retries and dead letters.
 func (f *flood) leaves(n int64) {
 	f.Helper()
 	until(f.T, "all messages are settled", func() bool { return f.done.Load() >= n && f.left.Load() >= n })
 	if done, left := f.done.Load(), f.left.Load(); done != n || left != n {
 		f.Errorf("%d messages ran and %d left, want %d each", done, left, n)
 	}
-}
-
-// router returns a router with retry queues. Its handler fails for good if the body is no JSON.
-func (f *flood) router(url string, c router.Config) *router.Router {
-	app := open(f.T, sqlite(f.T), service.InProcess, service.Config{Name: "shop", Hooks: f.hooks(), Logger: f.log.Logger()})
-	c.Topology = hourlyRetries().Topology
-	c.Logger = f.log.Logger()
-	r, err := router.New(url, app.Inbox(), c)
-	testkit.Must(f, err)
-
-	testkit.Must(f, r.Handle(f.topic.Name, func(msg *message.Message) error {
-		var body string
-		if err := json.Unmarshal(msg.Payload, &body); err != nil {
-			return inbox.Permanent(err)
-		}
-		return f.handle(msg.Context(), body)
-	}))
-
-	return r
 }
 
 func TestConsumersKeepDrainingUnderAnAlarm(t *testing.T) {
@@ -154,81 +115,6 @@ func TestConsumersKeepDrainingUnderAnAlarm(t *testing.T) {
 			f.leaves(int64(c.n))
 		})
 	}
-
-	for name, config := range map[string]router.Config{
-		"router":                {Concurrency: 4},
-		"router, one at a time": {Concurrency: 1},
-		"router, one lane":      {Concurrency: 4, OrderBy: func(*message.Message) string { return "lane" }},
-	} {
-		t.Run(name, func(t *testing.T) {
-			const n = 20
-			f := &flood{T: t, topic: service.Topic[string]{Name: name}}
-			r := f.router(url, config)
-			f.fill(url, n, later, broken)
-
-			alarm(true)
-			defer testkit.Run(t, r.Run, nil)()
-			f.drains(n, alarm)
-		})
-	}
-
-	t.Run("a shutdown", func(t *testing.T) {
-		f := &flood{T: t, topic: service.Topic[string]{Name: "shutdown"}}
-		r := f.router(url, router.Config{Concurrency: 4, CloseTimeout: 5 * time.Second})
-		f.fill(url, 2, later)
-
-		alarm(true)
-		defer alarm(false)
-		stop := testkit.Run(t, r.Run, nil)
-		f.log.Line(t, "accepts no messages")
-		until(t, "the good ones ran", func() bool { return f.done.Load() == 2 })
-		stop() // Run fails if a handler outlasts CloseTimeout
-
-		ch := testkit.Channel(t, url)
-		until(t, "the others are back", func() bool { return testkit.Depth(t, ch, f.topic.Name) == 2 })
-	})
-
-	t.Run("rabbit.Handle", func(t *testing.T) {
-		f := &flood{T: t, topic: service.Topic[string]{Name: "loop"}}
-		box, config := f.ownLoop(url)
-		f.fill(url, 6, later)
-		handle, err := rabbit.Handle(t.Context(), box, config, func(ctx context.Context, d amqp.Delivery) error {
-			return f.handle(ctx, string(d.Body[1:len(d.Body)-1]))
-		})
-		testkit.Must(t, err)
-
-		alarm(true)
-		deliveries, err := testkit.Channel(t, url).Consume(config.Queue, "", false, false, false, false, nil)
-		testkit.Must(t, err)
-		go func() {
-			for d := range deliveries {
-				handle(d)
-			}
-		}()
-		f.drains(6, alarm)
-	})
-
-	t.Run("rabbit.HandleBatch", func(t *testing.T) {
-		const n = rabbit.BatchPrefetch + 20
-		f := &flood{T: t, topic: service.Topic[string]{Name: "batch loop"}}
-		box, config := f.ownLoop(url)
-		f.fill(url, n, later)
-		consume, err := rabbit.HandleBatch(t.Context(), box, config,
-			func(ctx context.Context, ds []amqp.Delivery, _ []context.Context) error {
-				bodies := make([]string, len(ds))
-				for i, d := range ds {
-					bodies[i] = string(d.Body[1 : len(d.Body)-1])
-				}
-				return f.handleBatch(ctx, bodies)
-			})
-		testkit.Must(t, err)
-
-		alarm(true)
-		ch, ended := testkit.Channel(t, url), make(chan error, 1)
-		go func() { ended <- consume(ch) }()
-		t.Cleanup(func() { testkit.Must(t, <-ended) })
-		f.drains(n, alarm)
-	})
 }
 
 func (f *flood) handleBatch(ctx context.Context, bodies []string) error {
@@ -244,16 +130,4 @@ func (f *flood) handleBatch(ctx context.Context, bodies []string) error {
 
 	f.done.Add(int64(len(bodies)))
 	return nil
-}
-
-func (f *flood) ownLoop(url string) (*inbox.Inbox, rabbit.HandleConfig) {
-	quiet := slog.New(slog.DiscardHandler)
-	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: quiet})
-	testkit.Must(f, err)
-	b, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: hourlyRetries().Topology})
-	testkit.Must(f, err)
-	f.Cleanup(func() { testkit.Must(f, errors.Join(b.Close(), conn.Close())) })
-
-	app := open(f.T, sqlite(f.T), service.InProcess, service.Config{Name: "shop", Hooks: f.hooks(), Logger: quiet})
-	return app.Inbox(), rabbit.HandleConfig{Queue: f.topic.Name, Letters: b, Logger: quiet}
 }

@@ -82,7 +82,7 @@ func TestWrappedSubscriberSeesEveryMessage(t *testing.T) {
 	url, logger := testkit.NewVirtualHost(t), new(testkit.Log).Logger()
 	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: logger})
 	testkit.Must(t, err)
-	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: hourlyRetries().Topology})
+	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: fewQueues().Topology})
 	testkit.Must(t, err)
 	t.Cleanup(func() { testkit.Must(t, b.Close()) })
 
@@ -185,13 +185,4 @@ func TestAWrapperThatHidesRabbitMQIsRefused(t *testing.T) {
 
 	_, err = service.OpenOn(t.Context(), sqlite(t), opaqueBroker{b}, service.Config{Name: "shop", Migrate: true, Logger: logger})
 	testkit.Says(t, fmt.Sprint(err), "opaqueBroker", "Unwrap")
-}
-
-func TestADelayerIsRefused(t *testing.T) {
-	t.Parallel()
-	config := service.Config{Name: "shop", Migrate: true}
-	config.Router.Stack.Delayer = new(rabbit.Delayer)
-
-	_, err := service.Open(t.Context(), sqlite(t), service.InProcess, config)
-	testkit.Says(t, fmt.Sprint(err), "set the delays in Router.Stack.Delays")
 }

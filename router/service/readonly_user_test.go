@@ -1,83 +1,29 @@
 package service_test
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"testing"
-	"time"
-
-	"github.com/ThreeDotsLabs/watermill/message"
-	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-var behindTheFailure = []string{"1", "2", "3", "4", "5"}
-
-func TestARetryThatTheUserMayNotPublishHoldsUpNoOtherMessageOfARouter(t *testing.T) {
-	testkit.FullOnly(t)
+func TestRetriesAndLettersNeedNoPermissionToPublish(t *testing.T) {
 	t.Parallel()
 	owner := testkit.NewVirtualHost(t)
 	ch := testkit.Channel(t, owner)
-	testkit.Declare(t, ch, nil, "orders", "orders.dlq", "orders.retry.1h")
+	testkit.Declare(t, ch, nil, "orders", "orders.dlq")
+	reader := testkit.NewUser(t, owner, "^$", "^$", ".*")
+	stock := listen(t, reader, service.Config{Name: "stock", NoDeclare: true}, "orders")
+	start(t, stock.App)
 
-	var log testkit.Log
-	c := router.Config{Logger: log.Logger()}
-	c.Stack.Delays = []time.Duration{time.Hour}
-	_, box := testinbox.New(t, "sqlite")
-	stock, err := router.New(testkit.NewUser(t, owner, "^$", "^$", ".*"), box, c)
-	testkit.Must(t, err)
-
-	got := &listener{t: t, bodies: make(chan string, len(behindTheFailure))}
-	testkit.Must(t, stock.Handle("orders", func(msg *message.Message) error {
-		if string(msg.Payload) == "later" {
-			return inbox.RetryAfter(errors.New("not yet"), time.Hour)
-		}
-		got.bodies <- string(msg.Payload)
-		return nil
-	}))
-	stop := testkit.Run(t, stock.Run, stock.Watermill().Running())
-
-	began := time.Now()
-	publishTo(t, ch, "", "orders", "later")
-	for _, body := range behindTheFailure {
+	for _, body := range []string{"later", "dead", "1", "2"} {
 		publishTo(t, ch, "", "orders", body)
 	}
-	got.gets(behindTheFailure...)
-	t.Logf("done after %s", time.Since(began))
+	stock.gets("1", "2")
 
-	log.Line(t, "could not be published", "write permission on")
-	testkit.Poll(time.Minute, func() bool { return stock.Ready() != nil })
-	testkit.Says(t, fmt.Sprint(stock.Ready()), `write permission on "amq.default"`)
-
-	stop()
-	until(t, "the failed message is back in its queue", func() bool { return testkit.Depth(t, ch, "orders") == 1 })
-}
-
-func TestALetterThatTheUserMayNotPublishDoesNotHoldUpAConsumeLoop(t *testing.T) {
-	t.Parallel()
-	owner := testkit.NewVirtualHost(t)
-	_, box := testinbox.New(t, "sqlite")
-	got := &listener{t: t, bodies: make(chan string, len(behindTheFailure))}
-	consumeInLoop(t, owner, testkit.NewUser(t, owner, "^$", "^$", ".*"), box, func(_ context.Context, d amqp.Delivery) error {
-		if string(d.Body) == "dead" {
-			return inbox.Permanent(errors.New("never"))
-		}
-		got.bodies <- string(d.Body)
-		return nil
-	})
-
-	ch := testkit.Channel(t, owner)
-	publishTo(t, ch, "", "orders", "dead")
-	for _, body := range behindTheFailure {
-		publishTo(t, ch, "", "orders", body)
-	}
-	got.gets(behindTheFailure...)
+	until(t, "the letter is stored", func() bool { return count(t, stock.db, "sekali_dead_letters") == 1 })
+	until(t, "the retry is stored", func() bool { return count(t, stock.db, "sekali_queued WHERE topic = 'orders'") == 1 })
+	testkit.Must(t, stock.Ready())
 }
 
 func TestADeclarationWithoutPermissionNamesNoDeclare(t *testing.T) {

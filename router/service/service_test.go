@@ -35,7 +35,7 @@ var (
 )
 
 func fewQueues() router.Config {
-	return router.Config{Topology: &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{}}}
+	return router.Config{Topology: &rabbit.Topology{QueueType: "classic"}}
 }
 
 type hexCodec struct{}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -21,7 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pgxinbox"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -64,7 +62,7 @@ func shortageCases() map[string]shortageCase {
 		"savepoint":      {store: "postgres", statement: diskFull, inSavepoint: true, consume: (*shortage).singles},
 		"pgx batches":    {store: "pgx", statement: noMemory, consume: (*shortage).batches},
 		"pgx commit":     {store: "pgx", statement: atCommit, consume: (*shortage).ordered},
-		"rabbit.Handle":  {store: "postgres", statement: noConnection, consume: (*shortage).ownLoop},
+		"no connection":  {store: "postgres", statement: noConnection, consume: (*shortage).singles},
 		"MySQL":          {store: "mysql", statement: tableFull, consume: (*shortage).singles},
 		"MySQL ordered":  {store: "mysql", statement: noTempFile, consume: (*shortage).ordered},
 		"SQLite":         {store: "sqlite", statement: fileFull, consume: (*shortage).singles},
@@ -155,40 +153,6 @@ func (s *shortage) ordered() {
 func (s *shortage) batches() {
 	s.serve(func(app *service.App, topic service.Topic[[]byte]) {
 		service.HandleBatch(app, topic, func(ctx context.Context, _ [][]byte) error { return s.run(ctx) }, s.options)
-	})
-}
-
-// ownLoop runs one message at a time, and has no retry queues.
-func (s *shortage) ownLoop() {
-	url := testkit.NewVirtualHost(s)
-	testkit.Must(s, testinbox.Migrate(s, "postgres", s.db.Pool))
-	box, err := testinbox.Inbox(s, "postgres", s.db.Pool, inbox.Config{Service: "shop", Hooks: s.hooks()})
-	testkit.Must(s, err)
-
-	consumeInLoop(s.T, url, url, box, func(ctx context.Context, _ amqp.Delivery) error { return s.run(ctx) })
-	s.fill(url)
-}
-
-// consumeInLoop declares the queue "orders" as the owner, and consumes it with rabbit.Handle as the user.
-func consumeInLoop(t *testing.T, owner, user string, box *inbox.Inbox, fn func(context.Context, amqp.Delivery) error) {
-	testkit.Declare(t, testkit.Channel(t, owner), nil, "orders", "orders.dlq")
-	logger := new(testkit.Log).Logger()
-	conn, err := rabbit.NewConnection(user, rabbit.ConnectionConfig{Logger: logger})
-	testkit.Must(t, err)
-	t.Cleanup(func() { _ = conn.Close() })
-	letters, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	testkit.Must(t, err)
-	handle, err := rabbit.Handle(t.Context(), box, rabbit.HandleConfig{Queue: "orders", Letters: letters, Logger: logger}, fn)
-	testkit.Must(t, err)
-
-	var loop sync.WaitGroup
-	t.Cleanup(loop.Wait)
-	deliveries, err := testkit.Channel(t, user).Consume("orders", "", false, false, false, false, nil)
-	testkit.Must(t, err)
-	loop.Go(func() {
-		for d := range deliveries {
-			handle(d)
-		}
 	})
 }
 

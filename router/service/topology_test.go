@@ -21,7 +21,10 @@ import (
 )
 
 func hourlyRetries() router.Config {
-	return router.Config{Topology: &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{time.Hour}}}
+	c := fewQueues()
+	c.Stack.Delays = []time.Duration{time.Hour}
+
+	return c
 }
 
 // listener is a service that passes on the bodies of its topics. "dead" and "later" fail.
@@ -37,7 +40,8 @@ type listener struct {
 func listen(t *testing.T, url string, c service.Config, topics ...string) *listener {
 	l := &listener{t: t, bodies: make(chan string, 1000)}
 	if c.Logger, c.Keep = l.log.Logger(), service.Day; !c.NoDeclare {
-		c.Router.Topology = hourlyRetries().Topology
+		c.Router.Topology = fewQueues().Topology
+		c.Router.Stack.Delays = hourlyRetries().Stack.Delays
 	}
 	db := sqlite(t)
 	l.db = db.Pool

@@ -10,14 +10,15 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -92,6 +93,14 @@ func (p publisher) PublishEach(_ context.Context, _ string, msgs ...*message.Mes
 	return make([]error, len(msgs))
 }
 
+// noRetries is the Delayer of a consumer whose messages have only one attempt.
+type noRetries struct{ t *testing.T }
+
+func (n noRetries) Delay(_ context.Context, m *message.Message, d time.Duration) (time.Duration, error) {
+	n.t.Errorf("%s was delayed by %s, but should have been processed or become a dead letter", describe(m), d)
+	return d, nil
+}
+
 func (h *history) start(db *sql.DB) {
 	ctx := h.ctx()
 	h.db = db
@@ -139,12 +148,13 @@ func (h *history) deploy() {
 		h.must(err)
 	}
 	bury := publisher(func(m *message.Message) { h.dead = append(h.dead, m) })
-	stack, err := middleware.NewStack(box, bury, middleware.StackConfig{
-		Config: middleware.Config{Consumer: h.name, Queue: h.queueName, Key: h.keyRule}, MaxAttempts: 1, Logger: quiet,
+	consumer, err := stack.New(box, bury, stack.Options{
+		Config:  stack.Config{Consumer: h.name, Queue: h.queueName, Key: h.keyRule},
+		Delayer: noRetries{h.t}, MaxAttempts: 1, Logger: quiet,
 	})
 	h.must(err)
-	h.must(stack.Register(h.ctx(), h.queueName))
-	h.handle = stack.Middleware(func(m *message.Message) ([]*message.Message, error) { return nil, handler(m) })
+	h.must(consumer.Register(h.ctx(), h.queueName))
+	h.handle = consumer.Middleware(func(m *message.Message) ([]*message.Message, error) { return nil, handler(m) })
 	h.tick()
 }
 

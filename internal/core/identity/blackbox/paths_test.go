@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -23,7 +24,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -47,36 +47,28 @@ func TestEveryPathKeepsItsReleasedClaims(t *testing.T) {
 		run                   func(*path)
 		byDefault, ifDeclared string
 	}{
-		"rabbit.Handle": {
-			plainLoop,
-			"property 40663fdf 01b7c2c2", "7|orders|property bfbf794b 6f555a9e",
-		},
-		"stack on rabbit": {
-			stackOnRabbit,
-			"property 40663fdf 01b7c2c2", "7|orders|property 39c0b5b1 6f555a9e; 7|orders|property a47961c8 6f555a9e",
-		},
-		"stack on sekaliamqp": {
-			stackOnDropIn,
+		"middleware on sekaliamqp": {
+			idempotentOnDropIn,
 			"property 40663fdf 01b7c2c2", "in-body b7653c9f 6f555a9e",
 		},
-		"stack on a stock subscriber": {
-			stackOn(nil),
+		"middleware on a stock subscriber": {
+			idempotentOnStock,
 			"copied 40663fdf 2f41ea44", "7|copied e99fc900 41a37218",
 		},
 		"stack on a broker": {
-			stackOn(&broker.Delivery{Broker: "kafka"}),
+			stackOn(broker.Delivery{Broker: "kafka"}),
 			"uuid 40663fdf 2f41ea44", "7|uuid 263c7adb 41a37218",
 		},
 		"stack on typed headers": {
-			stackOn(&broker.Delivery{Broker: "jms", Headers: map[string]any{"shop": 8}}),
+			stackOn(broker.Delivery{Broker: "jms", Headers: map[string]any{"shop": 8}}),
 			"uuid 40663fdf 2f41ea44", "8|uuid 263c7adb 41a37218",
 		},
 		"stack on a broker of no name": {
-			stackOn(&broker.Delivery{}),
+			stackOn(broker.Delivery{}),
 			"copied 40663fdf 2f41ea44", "7|copied 263c7adb 41a37218",
 		},
 		"stack in an application": {
-			stackOn(&broker.Delivery{Broker: wire.Application}),
+			stackOn(broker.Delivery{Broker: wire.Application}),
 			"copied 40663fdf 2f41ea44", "7|copied 263c7adb 41a37218",
 		},
 		"service": {
@@ -157,9 +149,13 @@ func (p *path) must(err error) {
 	testkit.Must(p, err)
 }
 
+func (p *path) record(c inbox.Claim) {
+	p.claims <- fmt.Sprintf("%s %08x %08x", c.Key, crc32.ChecksumIEEE(c.Fingerprint), crc32.ChecksumIEEE(c.Content))
+}
+
 func (p *path) handle(ctx context.Context) error {
 	c, _ := inbox.Current(ctx)
-	p.claims <- fmt.Sprintf("%s %08x %08x", c.Key, crc32.ChecksumIEEE(c.Fingerprint), crc32.ChecksumIEEE(c.Content))
+	p.record(c)
 	if p.retries && inbox.Attempt(ctx) == 1 {
 		return inbox.RetryAfter(errors.New("not yet"), time.Second)
 	}
@@ -207,32 +203,6 @@ func (p *path) open(url string, c service.Config) *service.App {
 
 func (p *path) inbox() *inbox.Inbox { return p.open(service.InProcess, service.Config{}).Inbox() }
 
-// connect returns a connection, and a publisher that declares the queue with one retry queue.
-func (p *path) connect(url string) (*rabbit.Connection, *rabbit.Publisher, *rabbit.Topology) {
-	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: p.logger})
-	p.must(err)
-	p.Cleanup(func() { _ = conn.Close() })
-
-	topology := &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{time.Second}}
-	letters, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: topology})
-	p.must(err)
-	p.Cleanup(func() { _ = letters.Close() })
-
-	return conn, letters, topology
-}
-
-// serve runs a stack on a Watermill router.
-func (p *path) serve(subscriber message.Subscriber, letters middleware.Confirmed) {
-	p.config.Consumer = queue
-	stack, err := middleware.NewStack(p.inbox(), letters, p.config)
-	p.must(err)
-
-	router := message.NewDefaultRouter(watermill.NopLogger{})
-	router.AddMiddleware(stack.Middleware)
-	router.AddConsumerHandler(queue, queue, subscriber, p.handleMessage)
-	testkit.Run(p, router.Run, router.Running())
-}
-
 func (p *path) dropIn(url string) message.Subscriber {
 	subscriber, err := sekaliamqp.NewSubscriber(stock.NewDurableQueueConfig(url), watermill.NopLogger{})
 	p.must(err)
@@ -241,68 +211,53 @@ func (p *path) dropIn(url string) message.Subscriber {
 	return subscriber
 }
 
-func plainLoop(p *path) {
-	p.retries = true
-	url := testkit.NewVirtualHost(p)
-	_, letters, _ := p.connect(url)
-	c := rabbit.HandleConfig{Queue: queue, Letters: letters, Key: p.config.Key, InPlace: p.config.InPlace, Logger: p.logger}
-	if p.declares {
-		c.Fingerprint = func(d amqp.Delivery) []byte {
-			return inbox.Fingerprint(fmt.Append(nil, d.RoutingKey, d.Type, d.Headers["shop"], d.Body))
-		}
-	}
-	handle, err := rabbit.Handle(p.Context(), p.inbox(), c, func(ctx context.Context, _ amqp.Delivery) error { return p.handle(ctx) })
+// idempotent returns the middleware, with the key rule and the fingerprint of the path.
+func (p *path) idempotent() message.HandlerMiddleware {
+	c := p.config.Config
+	c.Consumer = queue
+	once, err := middleware.NewIdempotent(p.inbox(), c)
 	p.must(err)
 
-	deliveries, err := testkit.Channel(p, url).Consume(queue, "", false, false, false, false, nil)
-	p.must(err)
-	p.produce(url, int32(7))
-	for range 2 {
-		select {
-		case d := <-deliveries:
-			handle(d)
-		case <-time.After(testkit.Patience):
-			p.Fatal("no delivery has come")
-		}
-	}
+	return once.Middleware
 }
 
-func stackOnRabbit(p *path) {
-	p.retries = true
+func idempotentOnDropIn(p *path) {
 	url := testkit.NewVirtualHost(p)
-	conn, letters, topology := p.connect(url)
-	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology})
-	p.must(err)
-	p.config.Delayer, err = rabbit.NewDelayer(letters, topology.RetrySteps)
-	p.must(err)
-
-	p.serve(subscriber, letters)
-	p.produce(url, int32(7))
-}
-
-func stackOnDropIn(p *path) {
-	url := testkit.NewVirtualHost(p)
-	p.serve(p.dropIn(url), middleware.Trust(discard{}))
+	router := message.NewDefaultRouter(watermill.NopLogger{})
+	router.AddMiddleware(p.idempotent())
+	router.AddConsumerHandler(queue, queue, p.dropIn(url), p.handleMessage)
+	testkit.Run(p, router.Run, router.Running())
 	p.produce(url, "7")
 }
 
-// stackOn delivers a message as every transport but RabbitMQ does. d is nil for a subscriber that is no Broker's.
-func stackOn(d *broker.Delivery) func(*path) {
-	return func(p *path) {
-		msg := message.NewMessage("uuid", []byte(body))
-		msg.Metadata = message.Metadata{"shop": "7", "amqp-message-id": "copied", "type": "placed", wire.HeaderWaits: "1"}
-		if d != nil {
-			d := *d
-			d.Queue = queue
-			d.Stopping = p.Context()
-			broker.SetDelivery(msg, d)
-		}
+func idempotentOnStock(p *path) { p.deliver(p.idempotent(), newMessage()) }
 
-		p.config.Consumer = queue
-		stack, err := middleware.NewStack(p.inbox(), middleware.Trust(discard{}), p.config)
+// newMessage returns the message as every transport but RabbitMQ delivers it.
+func newMessage() *message.Message {
+	msg := message.NewMessage("uuid", []byte(body))
+	msg.Metadata = message.Metadata{"shop": "7", "amqp-message-id": "copied", "type": "placed", wire.HeaderWaits: "1"}
+
+	return msg
+}
+
+func (p *path) deliver(claim message.HandlerMiddleware, msg *message.Message) {
+	_, err := claim(func(msg *message.Message) ([]*message.Message, error) { return nil, p.handleMessage(msg) })(msg)
+	p.must(err)
+}
+
+// stackOn passes a broker's delivery to the stack, as a service does.
+func stackOn(d broker.Delivery) func(*path) {
+	return func(p *path) {
+		msg := newMessage()
+		d := d // the subtests run in parallel
+		d.Queue = queue
+		d.Stopping = p.Context()
+		broker.SetDelivery(msg, d)
+
+		c := stack.Config{Consumer: queue, Key: p.config.Key, Fingerprint: p.config.Fingerprint}
+		s, err := stack.New(p.inbox(), discard{}, stack.Options{Config: c, Delayer: discard{}, Logger: p.logger})
 		p.must(err)
-		_, err = stack.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, p.handleMessage(msg) })(msg)
-		p.must(err)
+		p.deliver(s.Middleware, msg)
 	}
 }
 
@@ -330,18 +285,12 @@ func typedHandler(lane string) func(*path) {
 
 func batchHandler(p *path) {
 	url := testkit.NewVirtualHost(p)
-	conn, letters, topology := p.connect(url)
-	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: topology})
-	p.must(err)
-	stack, err := middleware.NewStack(p.inbox(), letters, p.config)
-	p.must(err)
-
-	router := message.NewDefaultRouter(watermill.NopLogger{})
-	router.AddConsumerHandler(queue, queue, subscriber, stack.Batch(func(_ context.Context, msgs []*message.Message) error {
-		return p.handleMessage(msgs[0])
-	}))
-	testkit.Run(p, router.Run, router.Running())
-	p.produce(url, int32(7))
+	c := p.serviceConfig()
+	c.Hooks.Done = func(_ context.Context, e inbox.Event) { p.record(e.Claim) } // a batch's context has no single claim
+	app := p.open(url, c)
+	handle := func(context.Context, [][]byte) error { return nil }
+	service.HandleBatch(app, service.Topic[[]byte]{Name: queue}, handle, service.Options{})
+	p.start(app, url, int32(7))
 }
 
 func application(p *path) {
@@ -356,7 +305,13 @@ func application(p *path) {
 	p.start(app, url, "7")
 }
 
+// discard confirms and drops dead letters and retries.
 type discard struct{}
 
-func (discard) Publish(string, ...*message.Message) error { return nil }
-func (discard) Close() error                              { return nil }
+func (discard) PublishEach(_ context.Context, _ string, msgs ...*message.Message) []error {
+	return make([]error, len(msgs))
+}
+
+func (discard) Delay(_ context.Context, _ *message.Message, d time.Duration) (time.Duration, error) {
+	return d, nil
+}

@@ -2,11 +2,13 @@ package blackbox
 
 import (
 	"context"
+	"net/url"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/service"
@@ -62,11 +64,20 @@ func (keepsAll) PublishEach(_ context.Context, _ string, msgs ...*message.Messag
 }
 
 func TestRelayForTopicsDoesNotLoseARetry(t *testing.T) {
-	r, retry := newRig(t), event("1", "apple")
+	r := newRig(t)
+
+	// Release 44de440e kept retries among the outbox's timers, in this form.
+	retry := event("1", "apple")
 	wire.Facts{Attempts: 1, Queue: queue, RoutingKey: orders.Name}.Write(retry.Metadata)
 	copyid.Mark(retry)
-	copyid.Renew(retry)
-	_, err := r.Outbox().Delay(t.Context(), retry, 0)
+	metadata := url.Values{}
+	for name, value := range retry.Metadata {
+		metadata.Set(name, value)
+	}
+	const insert = `INSERT INTO sekali_outbox_later (send_at, name, event_id, topic, uuid, metadata, payload)
+		VALUES (0, ?, '', ?, ?, ?, ?)`
+	_, err := r.db.ExecContext(t.Context(), insert,
+		outboxrow.RetryName, url.QueryEscape(queue), retry.UUID, metadata.Encode(), []byte(retry.Payload))
 	testkit.Must(t, err)
 
 	running := make(chan struct{})
@@ -74,7 +85,7 @@ func TestRelayForTopicsDoesNotLoseARetry(t *testing.T) {
 	testkit.Run(t, func(ctx context.Context) error { return r.Outbox().Relay(ctx, keepsAll{}) }, running)
 
 	aside := r.aside()[0]
-	testkit.Says(t, aside.Reason, "let package router or service run the relay")
+	testkit.Says(t, aside.Reason, "this relay knows only topics", "service run the relay")
 	if aside.Message.UUID != "1" {
 		t.Errorf("the row has the UUID %q: an older relay would send a message of another identity", aside.Message.UUID)
 	}

@@ -2,6 +2,7 @@ package blackbox
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -25,12 +26,13 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/activemq"
 	"github.com/sekali-mq/sekali/router/artemis"
 	"github.com/sekali-mq/sekali/router/kafka"
 	"github.com/sekali-mq/sekali/router/pubsub"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 var errDecorated = errors.New("it went through the decorator")
@@ -162,39 +164,26 @@ func TestADecoratedRabbitMQKeepsItsHostAndIsNotBypassed(t *testing.T) {
 	}
 }
 
-func TestARouterRefusesAWrapperThatHidesTheNeedForATable(t *testing.T) {
-	t.Parallel()
-	_, box := testinbox.New(t, "sqlite")
-	transport, err := pubsubNamedKafka(pubsub.InDatabase)
+// openOn opens the service "stock" on b, with its tables in db.
+func openOn(t *testing.T, db *sql.DB, b broker.Broker, logger *slog.Logger) *service.App {
+	c := service.Config{Name: "stock", Migrate: true, Logger: logger}
+	app, err := service.OpenOn(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), b, c)
 	testkit.Must(t, err)
-	defer transport.Close()
+	t.Cleanup(func() { testkit.Must(t, app.Close()) })
 
-	var log testkit.Log
-	r, err := router.NewOn(embedding{transport}, box, router.Config{Logger: log.Logger()}) // a producer needs no queues
-	testkit.Must(t, err)
-	testkit.Says(t, log.String(), "Unwrap() broker.Broker")
-	testkit.Must(t, r.Handle("orders", func(*message.Message) error { return nil }))
-	testkit.Says(t, fmt.Sprint(r.Run(t.Context())), "blackbox.embedding", "Unwrap() broker.Broker")
+	return app
 }
 
-func TestARouterRefusesLanesThatWouldPassTheirDeadLetters(t *testing.T) {
+func TestAServiceWarnsOfAWrapperThatHidesItsTransport(t *testing.T) {
 	t.Parallel()
-	db, box := testinbox.New(t, "sqlite")
-	testkit.Must(t, sqlqueue.Migrate(t.Context(), db))
-	grouped := memorybroker.New(memorybroker.Faults{Groups: true}).Connect("stock")
-	table, err := sqlqueue.Open(t.Context(), db, grouped, sqlqueue.Config{})
+	db, _ := testinbox.New(t, "sqlite")
+	transport, err := pubsubNamedKafka(pubsub.InDatabase)
 	testkit.Must(t, err)
-	defer table.Close()
-	newRouter := func(passes bool) *router.Router {
-		r, err := router.NewOn(table, box, router.Config{PassDeadLetters: passes, Logger: slog.New(slog.DiscardHandler)})
-		testkit.Must(t, err)
-		testkit.Must(t, r.Handle("orders", func(*message.Message) error { return nil }))
-		return r
-	}
+	t.Cleanup(func() { transport.Close() })
 
-	testkit.Says(t, fmt.Sprint(newRouter(false).Run(t.Context())), "service.OpenOn", "Config.PassDeadLetters")
-	declared := newRouter(true)
-	testkit.Run(t, declared.Run, declared.Watermill().Running())()
+	var log testkit.Log
+	openOn(t, db, embedding{transport}, log.Logger())
+	testkit.Says(t, log.String(), "blackbox.embedding", "Unwrap() broker.Broker")
 }
 
 // countingDelays overrides Delay.
@@ -225,10 +214,11 @@ func TestRetriesWaitInTheTableBehindAWrapper(t *testing.T) {
 		if unwraps {
 			b = countingDelays{table, table.(broker.Delayer), &calls}
 		}
-		r, err := router.NewOn(b, box, router.Config{PassDeadLetters: true, Logger: slog.New(slog.DiscardHandler)})
-		testkit.Must(t, err)
-		testkit.Must(t, r.Handle("orders", func(*message.Message) error { return inbox.RetryAfter(errors.New("busy"), time.Hour) }))
-		stop := testkit.Run(t, r.Run, r.Watermill().Running())
+		app := openOn(t, db, b, slog.New(slog.DiscardHandler))
+		service.Handle(app, service.Topic[[]byte]{Name: "orders"}, func(context.Context, []byte) error {
+			return inbox.RetryAfter(errors.New("busy"), time.Hour)
+		}, service.Options{})
+		stop := testkit.Serve(t, app)
 
 		testkit.Must(t, b.ToTopics().PublishEach(t.Context(), "orders", message.NewMessage("1", []byte(`{"event_id":"1"}`)))[0])
 		testkit.Until(t, "the retry is stored", func() bool {

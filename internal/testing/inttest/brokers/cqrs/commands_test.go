@@ -40,15 +40,14 @@ func TestFailingCommandBecomesADeadLetter(t *testing.T) {
 	w.came(inbox.Failed, inbox.Failed, inbox.Failed)
 	letter := w.letter()
 	stop()
-	if r := letter.Metadata.Get("sekali-reason"); !strings.Contains(r, errEmpty.Error()) || !strings.Contains(r, "3 attempts") {
+	if r := letter.Error; !strings.Contains(r, errEmpty.Error()) || !strings.Contains(r, "3 attempts") {
 		t.Errorf("the reason is %q", r)
 	}
 	w.books(0, 0)
-	w.noLetter()
 
-	// The dead letter can be processed when the handler is fixed.
+	// The key is still free when the handler is fixed.
 	stop = w.release(w.commands(false, take))
-	w.must(w.broker.Publish(topic, letter))
+	w.send("order-1", Take{"lamp"})
 	w.came(inbox.Processed)
 	stop()
 	w.books(1, 1)
@@ -72,25 +71,13 @@ func TestHiddenCommandErrorLosesTheCommand(t *testing.T) {
 	w.books(1, 1)
 }
 
-// A command processor acknowledges commands of other types, whatever its settings. So two
-// commands on one queue lose each other.
-func TestCommandOfAnotherTypeIsLost(t *testing.T) {
-	w := newWorld(t)
-	stop := w.release(w.commands(false, take))
-	w.send("order-1", Forgotten{"lamp"})
-	w.came(inbox.Processed)
-	stop()
-	w.noLetter()
-	w.books(0, 1)
-}
-
-// Middleware between the stack and the processor can refuse commands of other types.
+// Middleware can refuse commands of other types.
 func TestMiddlewareCanRefuseCommandsOfOtherTypes(t *testing.T) {
 	w := newWorld(t)
 	stop := w.release(w.commands(false, take), only("Take", inbox.Permanent(errors.New("no handler for this command"))))
 	w.send("order-1", Forgotten{"lamp"})
 	w.came(inbox.Failed)
-	if r := w.letter().Metadata.Get("sekali-reason"); !strings.Contains(r, "no handler for this command") {
+	if r := w.letter().Error; !strings.Contains(r, "no handler for this command") {
 		t.Errorf("the reason is %q", r)
 	}
 	w.send("order-2", Take{"lamp"})

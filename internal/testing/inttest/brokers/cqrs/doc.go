@@ -1,4 +1,3 @@
-// Package cqrs has tests of Watermill's cqrs processors inside of middleware.Stack, with an
-// in-process broker and a SQLite inbox. They also show what the settings of the processors do
-// that hide errors.
+// Package cqrs tests Watermill's cqrs processors on the router of a service, with an in-process Pub/Sub. The tests also
+// show what the processors' settings do that hide errors.
 package cqrs

@@ -46,22 +46,21 @@ func TestEventTakesEffectOnce(t *testing.T) {
 	})
 }
 
-// With AckOnUnknownEvent, an event without a handler is claimed. A later release that has a
-// handler skips it.
-func TestAckedUnknownEventIsLostForLaterReleases(t *testing.T) {
+// With AckOnUnknownEvent, an event without a handler leaves no claim. So a later release that has a handler processes a copy.
+func TestAckedUnknownEventLeavesNoClaim(t *testing.T) {
 	both(t, func(w *world, group bool) {
 		stop := w.release(eventsOf(w, group, true, taken))
 		w.send("event-1", Forgotten{"lamp"})
-		w.came(inbox.Processed)
+		w.came(inbox.Unclaimed)
 		stop()
 		w.noLetter()
-		w.books(0, 1)
+		w.books(0, 0)
 
 		stop = w.release(eventsOf(w, group, true, remembered))
 		w.send("event-1", Forgotten{"lamp"})
-		w.came(inbox.Duplicate)
+		w.came(inbox.Processed)
 		stop()
-		w.books(0, 1)
+		w.books(1, 1)
 	})
 }
 
@@ -72,13 +71,13 @@ func TestUnknownEventBecomesADeadLetter(t *testing.T) {
 		w.came(inbox.Failed, inbox.Failed, inbox.Failed)
 		letter := w.letter()
 		stop()
-		if r := letter.Metadata.Get("sekali-reason"); !strings.Contains(r, "Forgotten") {
+		if r := letter.Error; !strings.Contains(r, "Forgotten") {
 			w.Errorf("the reason is %q, want the event's name in it", r)
 		}
 		w.books(0, 0)
 
 		stop = w.release(eventsOf(w, group, false, remembered))
-		w.must(w.broker.Publish(topic, letter))
+		w.send("event-1", Forgotten{"lamp"})
 		w.came(inbox.Processed)
 		stop()
 		w.books(1, 1)

@@ -15,17 +15,17 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	"go.uber.org/goleak"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 const (
 	topic    = "shop"
-	consumer = "shop.stock"
 	attempts = 3
 	patience = 2 * time.Minute
 )
@@ -37,14 +37,13 @@ type Take struct{ Item string }
 
 type Forgotten struct{ Item string }
 
-// world has an inbox and a broker. Each release of the service has its own router.
+// world has a database and a Pub/Sub. Each release of the service has its own router.
 type world struct {
 	testing.TB
 
-	db      *sql.DB
-	box     *inbox.Inbox
-	broker  *gochannel.GoChannel
-	letters <-chan *message.Message
+	db     *sql.DB
+	broker *gochannel.GoChannel
+	app    *service.App // the latest release
 
 	mu     sync.Mutex
 	events []inbox.Event
@@ -53,58 +52,41 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	ctx := context.Background()
 	w := &world{TB: t, told: make(chan struct{}, 1000)}
-	var err error
 	w.db = testkit.Pool(t, "sqlite", sqliteinbox.DSN(filepath.Join(t.TempDir(), "shop.db")))
-	w.must(sqliteinbox.Migrate(ctx, w.db, sqliteinbox.Config{}))
-	_, err = w.db.ExecContext(ctx, "CREATE TABLE effects (name TEXT NOT NULL)")
-	w.must(err)
-	w.box, err = sqliteinbox.Open(ctx, w.db, sqliteinbox.Config{Config: inbox.Config{Service: "shop", Hooks: inbox.Hooks{
-		Done: func(_ context.Context, e inbox.Event) {
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			w.events = append(w.events, e)
-			w.told <- struct{}{}
-		},
-	}}})
-	w.must(err)
+	testkit.Exec(t, w.db, "CREATE TABLE effects (name TEXT NOT NULL)")
 	w.broker = gochannel.NewGoChannel(gochannel.Config{OutputChannelBuffer: 100}, watermill.NopLogger{})
 	t.Cleanup(func() { _ = w.broker.Close() })
-	w.letters, err = w.broker.Subscribe(ctx, topic+".dlq")
-	w.must(err)
 	return w
+}
+
+func (w *world) record(_ context.Context, e inbox.Event) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.events = append(w.events, e)
+	w.told <- struct{}{}
 }
 
 func (w *world) must(err error) { w.Helper(); testkit.Must(w, err) }
 
-// release runs a router with the stack. add adds the processors, and between is middleware
-// between the stack and the processors.
-func (w *world) release(add func(r *message.Router), between ...message.HandlerMiddleware) (stop func()) {
+// release runs a release of the service. add adds the processors, and around is the middleware around them.
+func (w *world) release(add func(r *message.Router), around ...message.HandlerMiddleware) (stop func()) {
 	w.Helper()
-	r, err := message.NewRouter(message.RouterConfig{CloseTimeout: patience}, watermill.NopLogger{})
+	c := service.Config{Name: "shop", Migrate: true, Lane: service.NoLane, Logger: new(testkit.Log).Logger()}
+	c.Hooks.Done = w.record
+	c.Router.Stack.MaxAttempts = attempts
+	c.Router.Stack.Delays = []time.Duration{time.Millisecond}
+	app, err := service.Open(w.Context(), sqliteinbox.Database(w.db, sqliteinbox.Config{}), service.Watermill, c)
 	w.must(err)
-	stack, err := middleware.NewStack(w.box, middleware.Trust(w.broker), middleware.StackConfig{
-		Config:          middleware.Config{Consumer: consumer},
-		DeadLetterTopic: func(string) string { return topic + ".dlq" },
-		MaxAttempts:     attempts,
-	})
+	w.Cleanup(func() { w.must(app.Close()) })
+	w.app = app
+
+	r, err := app.NewRouter(message.RouterConfig{CloseTimeout: patience}, watermill.NopLogger{})
 	w.must(err)
-	r.AddMiddleware(append([]message.HandlerMiddleware{stack.Middleware}, between...)...)
+	r.AddMiddleware(around...)
 	add(r)
-	done := make(chan error, 1)
-	go func() { done <- r.Run(context.Background()) }()
-	select {
-	case <-r.Running():
-	case err := <-done:
-		w.Fatal(err)
-	}
-	stop = sync.OnceFunc(func() {
-		w.must(r.Close())
-		w.must(<-done)
-	})
-	w.Cleanup(stop)
-	return stop
+
+	return testkit.Serve(w, app)
 }
 
 // commands adds a command processor with one handler of Take.
@@ -134,7 +116,9 @@ func eventsOf[T any](w *world, group, ackUnknown bool, handle func(ctx context.C
 				Marshaler: marshaler, AckOnUnknownEvent: ackUnknown,
 			})
 			w.must(err)
-			w.must(p.AddHandlersGroup("stock", cqrs.NewGroupEventHandler(handle)))
+			handler := cqrs.NewGroupEventHandler(handle)
+			service.DeclareTypes(w.app, "stock", marshaler, handler)
+			w.must(p.AddHandlersGroup("stock", handler))
 			return
 		}
 		p, err := cqrs.NewEventProcessorWithConfig(r, cqrs.EventProcessorConfig{
@@ -190,27 +174,24 @@ func (w *world) came(want ...inbox.Outcome) {
 	}
 }
 
-// letter waits for a dead letter.
-func (w *world) letter() *message.Message {
+// letter waits for the first dead letter.
+func (w *world) letter() *dlq.Letter {
 	w.Helper()
-	select {
-	case m := <-w.letters:
-		m.Ack()
-		return m
-	case <-time.After(patience):
-		w.Fatalf("no dead letter in %s", patience)
-		return nil
-	}
+	testkit.Until(w, "there is a letter", func() bool {
+		return testkit.Count(w, w.db, "SELECT count(*) FROM sekali_dead_letters") > 0
+	})
+	letter, err := w.app.Letters().Get(w.Context(), 1)
+	w.must(err)
+	return letter
 }
 
-// noLetter checks that there is no dead letter. Call it when the router has stopped.
+// noLetter checks that there is no dead letter, and no retry. Call it when the service has stopped.
 func (w *world) noLetter() {
 	w.Helper()
-	select {
-	case m := <-w.letters:
-		m.Ack()
-		w.Errorf("a dead letter: %v", m.Metadata)
-	default:
+	for _, table := range []string{"sekali_dead_letters", "sekali_queued"} {
+		if n := testkit.Count(w, w.db, "SELECT count(*) FROM "+table); n != 0 {
+			w.Errorf("%d rows in %s, want none", n, table)
+		}
 	}
 }
 

@@ -1,17 +1,16 @@
-package router_test
+package blackbox
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // Every message is either processed once under its key, or becomes a dead letter with a
@@ -19,12 +18,11 @@ import (
 func TestBadInput(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	var e events
 	calls := make(chan string, 1000)
-	stop := r.start(r.box("test", 8, &e), router.Config{Topology: quick(), Concurrency: 8}, func(msg *message.Message) error {
-		claim, _ := inbox.Current(msg.Context())
+	stop := r.start(r.store(8), service.Config{Concurrency: 8}, func(ctx context.Context, body []byte) error {
+		claim, _ := inbox.Current(ctx)
 		calls <- claim.Key
-		return effect(msg)
+		return effect(ctx, body)
 	})
 	at := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	long := strings.Repeat("m", 255)
@@ -74,21 +72,20 @@ func TestBadInput(t *testing.T) {
 		r.send(c.sent)
 	}
 	want := len(letters)
-	for range want {
-		d := r.letter()
-		why, ok := letters[d.Type]
+	for _, letter := range r.letters(want) {
+		d := letter.Message
+		why, ok := letters[d.Properties.Type]
 		if !ok {
-			t.Errorf("dead letter of %q, which should have been processed: %v", d.Type, d.Headers["sekali-reason"])
+			t.Errorf("dead letter of %q, which should have been processed: %v", d.Properties.Type, letter.Error)
 			continue
 		}
-		delete(letters, d.Type)
-		reason, _ := d.Headers["sekali-reason"].(string)
-		r.says(reason, why, "no idempotency key")
-		if string(d.Body) != d.Type {
-			t.Errorf("the dead letter of %q has the body %q", d.Type, d.Body)
+		delete(letters, d.Properties.Type)
+		r.says(letter.Error, why, "no idempotency key")
+		if string(d.Body) != d.Properties.Type {
+			t.Errorf("the dead letter of %q has the body %q", d.Properties.Type, d.Body)
 		}
 	}
-	r.eventually("all others are processed", func() bool { return e.of(inbox.Processed) == len(processed) })
+	r.eventually("all others are processed", func() bool { return r.of(inbox.Processed) == len(processed) })
 	stop()
 	close(calls)
 	for key := range calls {
@@ -100,46 +97,10 @@ func TestBadInput(t *testing.T) {
 	if len(letters) > 0 || len(processed) > 0 {
 		t.Errorf("missing dead letters %v, not processed %v", letters, processed)
 	}
-	if e.total() != len(cases)-want {
-		t.Errorf("%d runs of %d messages with a key", e.total(), len(cases)-want)
+	if r.total() != len(cases)-want {
+		t.Errorf("%d runs of %d messages with a key", r.total(), len(cases)-want)
 	}
 	r.effects(len(cases) - want)
-	r.nothingLeft()
-}
-
-// The queue is deleted while a service consumes from it. With a Topology, the service declares
-// it again. Otherwise it logs that, and resumes when an operator has created the queue.
-func TestQueueIsDeletedWhileAServiceConsumes(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	for name, topology := range map[string]*rabbit.Topology{"declared": quick(), "by operators": nil} {
-		t.Run(name, func(t *testing.T) {
-			r := newRig(t)
-			r.declare(queue, rabbit.DeadLetterQueue(queue))
-			var e events
-			stop := r.start(r.box("test", 4, &e), router.Config{Topology: topology}, effect)
-			r.send(event("event-0", "effect-0"))
-			r.eventually("the first event took effect", func() bool { return e.of(inbox.Processed) == 1 })
-			r.eventually("and was acked", func() bool { return r.ready(queue) == 0 })
-			_, err := r.raw.QueueDelete(queue, false, false, false)
-			r.must(err)
-			r.says(r.logged("consumer lost"), queue, "deleted")
-			if topology == nil {
-				r.logged("cannot consume", queue, "does not exist")
-				r.declare(queue)
-			}
-			r.logged("consuming again")
-			r.send(event("event-1", "effect-1"))
-			r.eventually("the second event took effect", func() bool { return e.of(inbox.Processed) == 2 })
-			stop()
-			if e.total() != 2 {
-				t.Errorf("%d runs of two messages", e.total())
-			}
-			if n := strings.Count(r.log.String(), "cannot consume"); n > 50 {
-				t.Errorf("%d tries: a hot loop", n)
-			}
-			r.effects(2)
-			r.nothingLeft()
-		})
-	}
+	r.onlyLetters(want)
+	r.emptyQueues()
 }

@@ -1,4 +1,4 @@
-package router_test
+package blackbox
 
 import (
 	"context"
@@ -14,52 +14,39 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // effects writes one row for each message, with one statement.
-func effects(ctx context.Context, msgs []*message.Message) error {
+func effects(ctx context.Context, bodies [][]byte) error {
 	tx, err := inbox.Tx(ctx)
 	if err != nil {
 		return err
 	}
-	names := make([]string, len(msgs))
-	for i, msg := range msgs {
-		names[i] = string(msg.Payload)
+	names := make([]string, len(bodies))
+	for i, body := range bodies {
+		names[i] = string(body)
 	}
-	_, err = tx.ExecContext(ctx, "INSERT INTO effects SELECT unnest(string_to_array($1, ','))", joined(names))
+	_, err = tx.ExecContext(ctx, "INSERT INTO effects SELECT unnest(string_to_array($1, ','))", strings.Join(names, ","))
 	return err
 }
 
-func joined(names []string) (s string) {
-	for i, name := range names {
-		if i > 0 {
-			s += ","
-		}
-		s += name
-	}
-	return s
-}
-
 // batches runs a service with a batch handler.
-func (r *rig) batches(b *inbox.Inbox, h middleware.BatchHandler) (stop func()) {
+func (r *rig) batches(db inbox.Database, c service.Config, h func(context.Context, [][]byte) error) (stop func()) {
 	r.Helper()
-	return r.batchesBy(b, nil, h)
+	app := r.open(db, c)
+	service.HandleBatch(app, orders, h, service.Options{})
+
+	return r.run(app)
 }
 
-// batchesBy is batches with a func for the stack's BatchBy.
-func (r *rig) batchesBy(b *inbox.Inbox, by func(*message.Message) string, h middleware.BatchHandler) (stop func()) {
+// noDeadLetter does not look at the queue itself: RabbitMQ forgets acknowledgements that come right before
+// the channel is closed, if there are more than 32. The messages come again then, and are skipped.
+func (r *rig) noDeadLetter() {
 	r.Helper()
-	config := router.Config{Topology: quick(), Logger: r.log.Logger(), CloseTimeout: patience}
-	config.Stack.BatchBy = by
-	svc, err := router.New(r.broker, b, config)
-	r.must(err)
-	r.must(svc.HandleBatch(queue, h))
-	return r.run(svc)
+	r.onlyLetters(0)
 }
 
 // flood sends copies of n events as fast as the broker accepts them.
@@ -82,39 +69,30 @@ func (r *rig) flood(n, copies int) {
 	}
 }
 
-// noDeadLetter does not look at the queue itself: RabbitMQ forgets acknowledgements that come right before
-// the channel is closed, if there are more than 32. The messages come again then, and are skipped.
-func (r *rig) noDeadLetter() {
-	r.Helper()
-	if n := r.ready(rabbit.DeadLetterQueue(queue)); n != 0 {
-		r.Errorf("%d dead letters", n)
-	}
-}
-
 func TestBatchesTakeEffectOnce(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	var e events
 	var sizes []int
 	messages := testkit.Size(300, 2000)
 	r.declare(queue)
 	r.flood(messages, 2)
 
 	var arrived atomic.Int64
-	countArrival := func(*message.Message) string {
+	var c service.Config
+	c.Router.Stack.BatchBy = func(*message.Message) string {
 		arrived.Add(1)
 		return ""
 	}
-	stop := r.batchesBy(r.box("test", 4, &e), countArrival, func(ctx context.Context, msgs []*message.Message) error {
+	stop := r.batches(r.store(4), c, func(ctx context.Context, bodies [][]byte) error {
 		// A batch has the messages that came during the one before, so a slow broker would keep all batches small.
 		if !testkit.Poll(patience, func() bool { return arrived.Load() >= 100 }) {
 			t.Errorf("only %d messages came during the first batch", arrived.Load())
 		}
 
-		sizes = append(sizes, len(msgs))
-		return effects(ctx, msgs)
+		sizes = append(sizes, len(bodies))
+		return effects(ctx, bodies)
 	})
-	r.reaches("settled copies", 2*messages, func() int { return settled(&e) })
+	r.reaches("settled copies", 2*messages, r.settled)
 	stop()
 	r.effects(messages)
 	r.noDeadLetter()
@@ -136,11 +114,10 @@ func TestBatchWithAMessageThatFails(t *testing.T) {
 func batchWithAMessageThatFails(t *testing.T, named bool) {
 	t.Helper()
 	r := newRig(t)
-	var e events
 	bad := errors.New("no such item")
-	stop := r.batches(r.box("test", 8, &e), func(ctx context.Context, msgs []*message.Message) error {
-		for i, msg := range msgs {
-			if string(msg.Payload) != "effect-77" {
+	stop := r.batches(r.store(8), service.Config{}, func(ctx context.Context, bodies [][]byte) error {
+		for i, body := range bodies {
+			if string(body) != "effect-77" {
 				continue
 			}
 			if named {
@@ -148,42 +125,41 @@ func batchWithAMessageThatFails(t *testing.T, named bool) {
 			}
 			return inbox.Permanent(bad)
 		}
-		return effects(ctx, msgs)
+		return effects(ctx, bodies)
 	})
 	r.flood(500, 1)
-	letter := r.letter()
-	if id := letter.Headers["event_id"]; id != "event-77" {
-		t.Errorf("dead letter of %v", id)
+	letter := r.letters(1)[0]
+	if letter.Key != "event-77" || letter.Attempts != 1 {
+		t.Errorf("dead letter of %s, after %d attempts", letter.Key, letter.Attempts)
 	}
-	r.says(fmt.Sprint(letter.Headers), `sekali-reason:handle orders.stock/"event-77": no such item `, "sekali-attempt:1")
-	r.eventually("the others are processed", func() bool { return e.of(inbox.Processed) == 499 })
+	r.says(letter.Error, `handle orders.stock/"event-77": no such item`)
+	r.eventually("the others are processed", func() bool { return r.of(inbox.Processed) == 499 })
 	stop()
 	r.effects(499)
-	r.noDeadLetter()
+	r.onlyLetters(1)
 }
 
 // Many messages of a batch can fail while others succeed. That is no reason to pause the consumer.
 func TestBatchWithManyMessagesThatFail(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	var e events
 	r.declare(queue)
 	n := testkit.Size(200, 500)
 	r.flood(n, 1)
-	stop := r.batches(r.box("test", 8, &e), func(ctx context.Context, msgs []*message.Message) error {
+	stop := r.batches(r.store(8), service.Config{}, func(ctx context.Context, bodies [][]byte) error {
 		failed := inbox.Failures{}
-		for i, msg := range msgs {
-			if strings.HasSuffix(string(msg.Payload), "7") {
+		for i, body := range bodies {
+			if strings.HasSuffix(string(body), "7") {
 				failed[i] = inbox.Permanent(errors.New("no such item"))
 			}
 		}
 		if len(failed) == 0 {
-			return effects(ctx, msgs)
+			return effects(ctx, bodies)
 		}
 		return failed
 	})
-	r.reaches("processed messages", n-n/10, func() int { return e.of(inbox.Processed) })
-	r.eventually("a tenth are dead letters", func() bool { return r.ready(rabbit.DeadLetterQueue(queue)) == n/10 })
+	r.reaches("processed messages", n-n/10, func() int { return r.of(inbox.Processed) })
+	r.letters(n / 10)
 	stop()
 	r.effects(n - n/10)
 	r.neverPaused()
@@ -202,15 +178,13 @@ func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)
 			pool := r.pool(connections)
-			var e events
-			b, err := pginbox.Open(r.Context(), pool, pginbox.Config{Config: inbox.Config{
-				Service: "test", Hooks: e.hooks(), Logger: r.log.Logger(), Deadline: patience,
-				Already: func(context.Context, inbox.Claim) (bool, error) { return false, nil }, // so they run alone
+			db := pginbox.Database(pool, pginbox.Config{Config: inbox.Config{
+				Deadline: patience,
+				Already:  func(context.Context, inbox.Claim) (bool, error) { return false, nil }, // so they run alone
 			}})
-			r.must(err)
 
 			var running, beyondLimit atomic.Int64
-			stop := r.batches(b, func(ctx context.Context, msgs []*message.Message) error {
+			stop := r.batches(db, service.Config{}, func(ctx context.Context, bodies [][]byte) error {
 				if running.Add(1) > connections {
 					beyondLimit.Add(1)
 				}
@@ -220,9 +194,9 @@ func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
 				if err == nil {
 					_, err = tx.ExecContext(ctx, "SELECT pg_sleep(0.01)") // so that runs overlap
 				}
-				return errors.Join(err, effects(ctx, msgs))
+				return errors.Join(err, effects(ctx, bodies))
 			})
-			processed := func() int { return e.of(inbox.Processed) }
+			processed := func() int { return r.of(inbox.Processed) }
 			r.send(event("first", "first"))
 			r.reaches("the first message", 1, processed)
 			pool.SetMaxOpenConns(laterConnections)
@@ -243,18 +217,17 @@ func TestMessagesOfABatchRunAloneOnASmallPool(t *testing.T) {
 func TestBatchWhoseHandlerHangs(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	var e events
-	b, err := pginbox.Open(r.Context(), r.pool(2), pginbox.Config{Config: inbox.Config{Service: "test", Hooks: e.hooks(), Logger: r.log.Logger(), Deadline: time.Second, LockWait: 500 * time.Millisecond}})
-	r.must(err)
+	limits := inbox.Config{Deadline: time.Second, LockWait: 500 * time.Millisecond}
+	db := pginbox.Database(r.pool(2), pginbox.Config{Config: limits})
 	release := make(chan struct{})
-	stop := r.batches(b, func(ctx context.Context, msgs []*message.Message) error {
+	stop := r.batches(db, service.Config{}, func(ctx context.Context, bodies [][]byte) error {
 		<-release
-		return effects(ctx, msgs)
+		return effects(ctx, bodies)
 	})
 	r.flood(10, 1)
 	r.logged("does not return", "restart the process", queue)
 	close(release)
-	r.eventually("all are processed", func() bool { return e.of(inbox.Processed) == 10 })
+	r.eventually("all are processed", func() bool { return r.of(inbox.Processed) == 10 })
 	stop()
 	r.effects(10)
 }
@@ -268,11 +241,10 @@ func TestBatchesOfInstancesTakeTurns(t *testing.T) {
 	r.exec("DO $$ BEGIN EXECUTE format('ALTER DATABASE %I SET statement_timeout = 1000', current_database()); END $$")
 	r.declare(queue)
 	r.flood(messages, 1)
-	var e events
 	var calls atomic.Int64
 	var stops []func()
 	for range 3 {
-		stops = append(stops, r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
+		stops = append(stops, r.batches(r.store(4), service.Config{}, func(ctx context.Context, bodies [][]byte) error {
 			calls.Add(1)
 			tx, err := inbox.Tx(ctx)
 			for range 12 { // together longer than the limit, and each far from it
@@ -280,10 +252,10 @@ func TestBatchesOfInstancesTakeTurns(t *testing.T) {
 					_, err = tx.ExecContext(ctx, "SELECT pg_sleep(0.1)")
 				}
 			}
-			return errors.Join(err, effects(ctx, msgs))
+			return errors.Join(err, effects(ctx, bodies))
 		}))
 	}
-	r.reaches("processed messages", messages, func() int { return e.of(inbox.Processed) })
+	r.reaches("processed messages", messages, func() int { return r.of(inbox.Processed) })
 	for _, stop := range stops {
 		stop()
 	}
@@ -307,20 +279,20 @@ func (r *rig) neverPaused() {
 func TestBatchWhoseHandlerEndsTheTransaction(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	var e events
 	calls := 0
-	stop := r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
-		calls += len(msgs)
+	stop := r.batches(r.store(4), service.Config{}, func(ctx context.Context, bodies [][]byte) error {
+		calls += len(bodies)
 		tx, err := inbox.Tx(ctx)
 		if err != nil {
 			return err
 		}
 		_, err = tx.ExecContext(ctx, "; ROLLBACK")
-		return errors.Join(err, effects(ctx, msgs))
+		return errors.Join(err, effects(ctx, bodies))
 	})
 	r.flood(10, 1)
-	for range 10 {
-		r.says(fmt.Sprint(r.letter().Headers), inbox.ErrSplit.Error(), "sekali-letter-key:event-")
+	for _, letter := range r.letters(10) {
+		r.says(letter.Error, inbox.ErrSplit.Error())
+		r.says(letter.Key, "event-")
 	}
 	stop()
 	if calls != 10 || r.count("SELECT count(*) FROM effects") != 10 {
@@ -333,26 +305,26 @@ func TestBatchesOfLargeMessages(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	var e events
 	size, large, small := testkit.Size(17, 40)<<20, testkit.Size(2, 4), testkit.Size(50, 1000) // a batch has 16 MB
 	r.declare(queue)
 	for i := range large {
-		r.send(event(fmt.Sprint("large-", i), strings.Repeat("x", size)))
+		r.send(event(fmt.Sprint("large-", i), fmt.Sprint(i)+strings.Repeat("x", size)))
 	}
 	r.flood(small, 1)
 	most := 0
-	stop := r.batches(r.box("test", 4, &e), func(ctx context.Context, msgs []*message.Message) error {
+	stop := r.batches(r.store(4), service.Config{}, func(ctx context.Context, bodies [][]byte) error {
 		n := 0
-		for _, msg := range msgs {
-			if len(msg.Payload) > 1<<20 {
+		names := slices.Clone(bodies)
+		for i, body := range bodies {
+			if len(body) > 1<<20 {
 				n++
+				names[i] = body[:10]
 			}
-			msg.Payload = []byte(msg.Metadata.Get("event_id"))
 		}
 		most = max(most, n)
-		return effects(ctx, msgs)
+		return effects(ctx, names)
 	})
-	r.reaches("processed messages", large+small, func() int { return e.of(inbox.Processed) })
+	r.reaches("processed messages", large+small, func() int { return r.of(inbox.Processed) })
 	stop()
 	r.effects(large + small)
 	r.noDeadLetter()

@@ -1,4 +1,4 @@
-package router_test
+package blackbox
 
 import (
 	"context"
@@ -8,13 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // Run waits one CloseTimeout for a handler that hangs, not one in each layer, and says that it
@@ -23,17 +21,16 @@ func TestRunReturnsAfterOneCloseTimeout(t *testing.T) {
 	t.Parallel()
 	const timeout = 4 * time.Second
 	r := newRig(t)
-	var e events
 	begun, release := make(chan struct{}, 1), make(chan struct{})
-	svc := r.service(r.box("test", 4, &e), router.Config{Topology: &rabbit.Topology{}, CloseTimeout: timeout}, func(msg *message.Message) error {
+	app := r.service(r.store(4), service.Config{Router: router.Config{CloseTimeout: timeout}}, func(ctx context.Context, body []byte) error {
 		begun <- struct{}{}
 		<-release
-		return effect(msg)
+		return effect(ctx, body)
 	})
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- svc.Run(ctx) }()
-	<-svc.Watermill().Running()
+	go func() { done <- app.Run(ctx) }()
+	r.eventually("the service is ready", func() bool { return app.Ready() == nil })
 	r.send(event("event", "effect"))
 	<-begun
 
@@ -54,31 +51,8 @@ func TestRunReturnsAfterOneCloseTimeout(t *testing.T) {
 	}
 	r.eventually("the message is in its queue again", func() bool { return r.ready(queue) == 1 })
 	close(release)
-	r.eventually("the handler commits after all", func() bool { return e.of(inbox.Processed) == 1 })
+	r.eventually("the handler commits after all", func() bool { return r.of(inbox.Processed) == 1 })
 	r.effects(1)
-}
-
-// Run waits for running handlers, and not longer.
-func TestRunWaitsForHandlers(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	r := newRig(t)
-	var e events
-	begun, release := make(chan struct{}, 1), make(chan struct{})
-	stop := r.start(r.box("test", 4, &e), router.Config{Topology: &rabbit.Topology{}, CloseTimeout: patience}, func(msg *message.Message) error {
-		begun <- struct{}{}
-		<-release
-		return effect(msg)
-	})
-	r.send(event("event", "effect"))
-	<-begun
-	ended := make(chan struct{})
-	go func() { defer close(ended); stop() }()
-	r.logged("Closing router")
-	close(release)
-	<-ended
-	r.effects(1)
-	r.nothingLeft()
 }
 
 // After a clean end, operators do not see the last state of the old process beside the new one.
@@ -86,20 +60,18 @@ func TestOperatorsDoNotSeeAProcessThatEnded(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	var e events
-	box := r.box("test", 4, &e)
+	app := r.service(r.store(4), service.Config{}, effect)
+	box := app.Inbox()
 	seen := func() int {
 		all, err := box.Processes(t.Context())
 		r.must(err)
 		return len(slices.DeleteFunc(all, func(p inbox.Process) bool { return p.Ended }))
 	}
-	stop := r.start(box, router.Config{Topology: &rabbit.Topology{}}, effect)
+	stop := r.run(app)
 	private.Of(box).Stopped(queue, errors.New("no such item"))
 	r.eventually("operators see the process", func() bool { return seen() == 1 })
 	stop()
 	if n := seen(); n != 0 {
 		t.Errorf("operators still see %d processes", n)
 	}
-	r.start(box, router.Config{Topology: &rabbit.Topology{}}, effect)
-	r.must(box.Ready()) // the pause has ended with the old router
 }

@@ -1,6 +1,6 @@
 //go:build long
 
-package router_test
+package blackbox
 
 import (
 	"testing"

@@ -1,6 +1,7 @@
-package router_test
+package blackbox
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"sync"
@@ -8,18 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
-const answered = "courier.answered"
+var answered = service.Topic[[]byte]{Name: "courier.answered"}
 
 // shipping is a service that calls a courier for each message of the queue, and writes the answers as effects.
 type shipping struct {
@@ -27,9 +24,8 @@ type shipping struct {
 
 	courier *courier.Courier
 	client  courier.Client
-	ledger  *calls.Ledger
 	call    calls.Config
-	answer  message.NoPublishHandlerFunc // defaults to effect
+	answer  handler // defaults to effect
 
 	beforeCall func() // may be nil
 }
@@ -41,37 +37,30 @@ func (r *rig) shipping(c courier.Config) *shipping {
 	r.must(err)
 	r.Cleanup(s.courier.Stop)
 	s.client = courier.NewClient(addr)
-	r.must(outbox.Migrate(r.Context(), r.db))
-	r.must(calls.Migrate(r.Context(), r.db))
-	s.ledger, err = calls.Open(r.Context(), r.db)
-	r.must(err)
 	return s
 }
 
 // process starts one more process of the service, with so many connections.
 func (s *shipping) process(connections int) (stop func()) {
 	s.Helper()
-	db := s.pool(connections)
-	box, err := pginbox.Open(s.Context(), db, pginbox.Config{Config: inbox.Config{Service: "shipping", Logger: s.log.Logger()}})
-	s.must(err)
-	out, err := outbox.Open(s.Context(), db, outbox.Config{Logger: s.log.Logger()})
-	s.must(err)
-	ledger, err := calls.Open(s.Context(), db)
-	s.must(err)
-	svc, err := router.New(s.broker, box, router.Config{Topology: quick(), Outbox: out, Calls: ledger, CallConcurrency: 200, CloseTimeout: s.call.Timeout + time.Second, Logger: s.log.Logger()})
-	s.must(err)
-	s.must(svc.HandleCall(queue, answered, s.call, func(msg *message.Message) ([]*message.Message, error) {
-		if s.beforeCall != nil {
-			s.beforeCall()
-		}
-		label, err := s.client.Book(msg.Context(), string(msg.Payload))
-		if err != nil {
-			return nil, err
-		}
-		return []*message.Message{label}, nil
-	}))
-	s.must(svc.Handle(answered, s.answer))
-	return s.run(svc)
+	config := router.Config{CallConcurrency: 200, CloseTimeout: s.call.Timeout + time.Second}
+	app := s.open(s.store(connections), service.Config{Router: config})
+	service.HandleCall(app, orders, answered, s.book, s.call, service.Options{})
+	service.Handle(app, answered, s.answer, service.Options{})
+
+	return s.run(app)
+}
+
+func (s *shipping) book(ctx context.Context, order []byte) ([]byte, error) {
+	if s.beforeCall != nil {
+		s.beforeCall()
+	}
+	label, err := s.client.Book(ctx, string(order))
+	if err != nil {
+		return nil, err
+	}
+
+	return label.Payload, nil
 }
 
 // labels waits until n orders have an effect, and checks that each has one label.
@@ -95,29 +84,17 @@ func (s *shipping) labels(n int) {
 	}
 }
 
-// HandleCall refuses what would lose an answer or interrupt calls.
+// A service refuses settings that would interrupt or repeat calls.
 func TestHandleCallRefuses(t *testing.T) {
 	t.Parallel()
 	s := newRig(t).shipping(courier.Config{})
-	box := s.box("shipping", 4, &events{})
-	handler := func(*message.Message) ([]*message.Message, error) { return nil, nil }
-	for want, test := range map[string]struct {
-		config    router.Config
-		publishTo string
-		call      calls.Config
-	}{
-		"calls.Open":               {},
-		"outbox.Open":              {config: router.Config{Calls: s.ledger}, publishTo: answered},
-		"make the Timeout shorter": {config: router.Config{Calls: s.ledger}, call: calls.Config{Timeout: time.Minute}},
-		"Remembers is 1s":          {config: router.Config{Calls: s.ledger}, call: calls.Config{Remembers: time.Second}},
+	for want, call := range map[string]calls.Config{
+		"make the Timeout shorter": {Timeout: time.Minute},
+		"Remembers is 1s":          {Remembers: time.Second},
 	} {
-		svc, err := router.New(s.broker, box, test.config)
-		s.must(err)
-		err = svc.HandleCall(queue, test.publishTo, test.call, handler)
-		if err == nil {
-			t.Fatalf("no error, want %q", want)
-		}
-		s.says(err.Error(), want)
+		app := s.open(s.store(4), service.Config{Router: router.Config{CloseTimeout: 25 * time.Second}})
+		service.HandleCall(app, orders, answered, s.book, call, service.Options{})
+		s.says(s.refused(app).Error(), want)
 	}
 }
 
@@ -127,11 +104,11 @@ func TestHandlerOfTheAnswerFails(t *testing.T) {
 	t.Parallel()
 	s := newRig(t).shipping(courier.Config{})
 	var runs atomic.Int32
-	s.answer = func(msg *message.Message) error {
+	s.answer = func(ctx context.Context, body []byte) error {
 		if runs.Add(1) <= 10 {
 			return errors.New("failed")
 		}
-		return effect(msg)
+		return effect(ctx, body)
 	}
 	s.process(4)
 	s.send(event("1", "order-1"))

@@ -1,4 +1,4 @@
-package router_test
+package blackbox
 
 import (
 	"context"
@@ -14,21 +14,23 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // calling returns a service whose calls have no answers.
-func (s *shipping) calling(concurrency int, c calls.Config, h message.NoPublishHandlerFunc) *router.Router {
+func (s *shipping) calling(concurrency int, c calls.Config, h handler) *service.App {
 	s.Helper()
-	config := router.Config{Topology: quick(), Calls: s.ledger, CallConcurrency: concurrency, Logger: s.log.Logger()}
-	config.CloseTimeout = c.Timeout + time.Minute
-	svc, err := router.New(s.broker, s.box("shipping", 8, &events{}), config)
-	s.must(err)
-	s.must(svc.HandleCall(queue, "", c, func(msg *message.Message) ([]*message.Message, error) { return nil, h(msg) }))
-	return svc
+	config := router.Config{CallConcurrency: concurrency, CloseTimeout: c.Timeout + time.Minute}
+	app := s.open(s.store(8), service.Config{Router: config})
+	call := func(ctx context.Context, body []byte) ([]byte, error) { return nil, h(ctx, body) }
+	service.HandleCall(app, orders, service.Topic[[]byte]{}, call, c, service.Options{})
+
+	return app
 }
 
 func TestProviderOutageOpensTheCircuitBreaker(t *testing.T) {
@@ -53,8 +55,8 @@ func providerOutage(t *testing.T, n, concurrency int, lasts time.Duration) {
 	}))
 	t.Cleanup(provider.Close)
 
-	post := func(msg *message.Message) error {
-		req, _ := http.NewRequestWithContext(msg.Context(), http.MethodPost, provider.URL+"/"+string(msg.Payload), http.NoBody)
+	post := func(ctx context.Context, body []byte) error {
+		req, _ := http.NewRequestWithContext(ctx, http.MethodPost, provider.URL+"/"+string(body), http.NoBody)
 		res, err := calls.Transport{}.RoundTrip(req)
 		if err != nil {
 			return err
@@ -69,7 +71,7 @@ func providerOutage(t *testing.T, n, concurrency int, lasts time.Duration) {
 		s.send(event(fmt.Sprint(i), fmt.Sprint(i)))
 	}
 
-	s.run(s.calling(concurrency, s.call, post))
+	testkit.Run(t, s.calling(concurrency, s.call, post).Run, nil) // an open circuit breaker is not ready
 	s.eventually("an open circuit breaker", func() bool { return strings.Contains(s.log.String(), "circuit breaker") })
 	defer time.AfterFunc(lasts, func() { up.Store(true) }).Stop()
 	for ended := n / 10; ended <= n; ended += n / 10 {
@@ -98,23 +100,25 @@ func TestProviderIsSearchedBeforeADeadLetter(t *testing.T) {
 		return found, err
 	}
 	config := calls.Config{Timeout: 20 * time.Millisecond, Remembers: time.Hour, Find: find, FindAfter: time.Millisecond, Rate: 200}
-	s.run(s.calling(4, config, func(msg *message.Message) error {
-		err := errors.New("500 for " + calls.Key(msg.Context()))
-		if string(msg.Payload) == "panics" {
+	app := s.calling(4, config, func(ctx context.Context, body []byte) error {
+		err := errors.New("500 for " + calls.Key(ctx))
+		if string(body) == "panics" {
 			panic(err)
 		}
 		return err
-	}))
+	})
+	s.run(app)
 
 	want := map[string]string{"made": "done", "not made": "open", "unknown": "uncertain", "panics": "uncertain"}
 	for key := range want {
 		s.send(event(key, key))
 	}
 	s.eventually("three dead letters and an answer", func() bool {
-		return s.ready(queue+".dlq") == 3 && s.count("SELECT count(*) FROM sekali_calls WHERE state = 'done'") == 1
+		return s.count("SELECT count(*) FROM sekali_dead_letters") == 3 &&
+			s.count("SELECT count(*) FROM sekali_calls WHERE state = 'done'") == 1
 	})
 
-	all, err := s.ledger.List(t.Context(), calls.Filter{})
+	all, err := app.Calls().List(t.Context(), calls.Filter{})
 	s.must(err)
 	for _, c := range all {
 		if c.State != want[c.Key] || c.First.IsZero() != (c.Key == "not made") {

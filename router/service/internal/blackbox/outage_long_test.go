@@ -1,17 +1,15 @@
 //go:build long
 
-package router_test
+package blackbox
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/go-sql-driver/mysql"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -19,7 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // The database is away for the second third of a load. The messages of that time are
@@ -28,15 +26,13 @@ func TestDatabaseAwayForAWhile(t *testing.T) {
 	t.Parallel()
 	testkit.RabbitMQ(t)
 	const concurrency = 8
-	for _, service := range []string{"postgres", "mariadb"} {
-		t.Run(service, func(t *testing.T) {
+	for _, kind := range []string{"postgres", "mariadb"} {
+		t.Run(kind, func(t *testing.T) {
 			const away = 20 * time.Second
-			server := testkit.Start(t, service)
-			var e events
-			db := awayDatabase(t, server, service)
-			box := awayBox(t, db, service, e.hooks())
+			server := testkit.Start(t, kind)
+			db := awayDatabase(t, server, kind)
 			log := &testkit.Log{Level: slog.LevelDebug}
-			r := &rig{TB: t, broker: testkit.NewVirtualHost(t), db: db, log: log}
+			r := &rig{TB: t, broker: testkit.NewVirtualHost(t), db: db.Pool, log: log}
 			t.Cleanup(func() {
 				if t.Failed() {
 					t.Logf("log:\n%s", log)
@@ -44,30 +40,30 @@ func TestDatabaseAwayForAWhile(t *testing.T) {
 			})
 			r.dial()
 			var calls atomic.Int64
-			stop := r.start(box, router.Config{Topology: quick(), Concurrency: concurrency}, func(msg *message.Message) error {
+			stop := r.start(db, service.Config{Concurrency: concurrency}, func(ctx context.Context, body []byte) error {
 				calls.Add(1)
-				tx, err := inbox.Tx(msg.Context())
+				tx, err := inbox.Tx(ctx)
 				if err != nil {
 					return err
 				}
-				_, err = tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ('"+string(msg.Payload)+"')")
+				_, err = tx.ExecContext(ctx, "INSERT INTO effects VALUES ('"+string(body)+"')")
 				return err
 			})
 
 			sent := r.load(0, away)
 			server.Stop()
-			before, called := e.total(), calls.Load()
+			before, called := r.total(), calls.Load()
 			sent += r.load(sent, away)
-			waits, meanwhile := e.total()-before, calls.Load()-called
+			waits, meanwhile := r.total()-before, calls.Load()-called
 			server.Start()
 			sent += r.load(sent, away)
 			r.eventually("all events took effect", func() bool { return r.count("SELECT count(*) FROM processed_messages") == sent })
 			r.eventually("the queue is empty", func() bool { return r.ready(queue) == 0 })
 			stop()
 
-			attempts, allWaits, highest := e.judge()
+			attempts, allWaits, highest := r.judge()
 			t.Logf("%s away for %s: %d events; failed attempts %d, highest attempt %d; waits %d, of them %d while it was away, with %d calls of the handler",
-				service, away, sent, attempts, highest, allWaits, waits, meanwhile)
+				kind, away, sent, attempts, highest, allWaits, waits, meanwhile)
 			// A handler that loses its connection may be the cause, so that is an attempt.
 			if attempts != 0 || highest > 2 {
 				t.Errorf("%d handlers failed, highest attempt %d", attempts, highest)
@@ -84,35 +80,18 @@ func TestDatabaseAwayForAWhile(t *testing.T) {
 	}
 }
 
-// awayDatabase returns a pool on a new database with a table of effects.
-func awayDatabase(t *testing.T, server *testkit.Server, service string) *sql.DB {
+// awayDatabase returns a new database with a table of effects.
+func awayDatabase(t *testing.T, server *testkit.Server, kind string) inbox.Database {
 	t.Helper()
-	driver := map[string]string{"postgres": "postgres", "mariadb": "mysql"}[service]
+	driver := map[string]string{"postgres": "postgres", "mariadb": "mysql"}[kind]
 	db := testkit.PoolOf(t, 12, driver, server.NewDatabase())
-	if service == "mariadb" {
-		testkit.Must(t, mysqlinbox.Migrate(t.Context(), db, mysqlinbox.Config{}))
-	} else {
-		testkit.Must(t, pginbox.Migrate(t.Context(), db, pginbox.Config{}))
-	}
 	// Without a unique key, so that a second effect is seen.
 	testkit.Exec(t, db, "CREATE TABLE effects (name VARCHAR(100) NOT NULL)")
-	return db
-}
 
-func awayBox(t *testing.T, db *sql.DB, service string, hooks inbox.Hooks) *inbox.Inbox {
-	t.Helper()
-	c := inbox.Config{Service: "test", Hooks: hooks}
-	var box *inbox.Inbox
-	var err error
-	if service == "mariadb" {
-		box, err = mysqlinbox.Open(t.Context(), db, mysqlinbox.Config{Config: c})
-	} else {
-		box, err = pginbox.Open(t.Context(), db, pginbox.Config{Config: c})
+	if kind == "mariadb" {
+		return mysqlinbox.Database(db, mysqlinbox.Config{})
 	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	return box
+	return pginbox.Database(db, pginbox.Config{})
 }
 
 // load sends an event every 20 ms for d, numbered from first. It returns how many.

@@ -1,6 +1,7 @@
-package router_test
+package blackbox
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -10,18 +11,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/jackc/pgx/v5/stdlib"
 	_ "github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
 	"go.uber.org/goleak"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -41,6 +42,7 @@ type rig struct {
 	conn             *amqp.Connection
 	raw              *amqp.Channel
 	log              *testkit.Log
+	events           // of all services that have no hooks of their own
 }
 
 func newRig(t testing.TB) *rig {
@@ -57,7 +59,6 @@ func newRigAt(t testing.TB, database string) *rig {
 		}
 	})
 	r.db = r.pool(4)
-	r.must(pginbox.Migrate(t.Context(), r.db, pginbox.Config{}))
 	// Without a unique key, so that a second effect is seen.
 	r.exec("CREATE TABLE effects (name TEXT NOT NULL)")
 	r.dial()
@@ -126,61 +127,86 @@ func (e *events) of(o inbox.Outcome) (n int) {
 	return n
 }
 
+func (e *events) settled() int { return e.of(inbox.Processed) + e.of(inbox.Duplicate) }
+
 func (e *events) total() int {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return len(e.all)
 }
 
-// box opens an inbox of a service on a pool of its own.
-func (r *rig) box(service string, size int, e *events) *inbox.Inbox {
-	r.Helper()
-	b, err := pginbox.Open(r.Context(), r.pool(size), pginbox.Config{Config: inbox.Config{Service: service, Hooks: e.hooks(), Logger: r.log.Logger()}})
-	r.must(err)
-	return b
+// orders is the topic of the queue.
+var orders = service.Topic[[]byte]{Name: queue}
+
+// handler gets the body of a message.
+type handler = func(ctx context.Context, body []byte) error
+
+// store returns the database, on a pool of its own.
+func (r *rig) store(connections int) inbox.Database {
+	return pginbox.Database(r.pool(connections), pginbox.Config{})
 }
 
-// quick are retry queues that a test can wait for.
-func quick() *rabbit.Topology {
-	return &rabbit.Topology{RetrySteps: []time.Duration{100 * time.Millisecond, 300 * time.Millisecond}}
+// open opens one instance of a service. By default, it has retry delays that a test can wait for.
+func (r *rig) open(db inbox.Database, c service.Config) *service.App {
+	r.Helper()
+	c.Name = cmp.Or(c.Name, "test")
+	c.Migrate = true
+	c.Logger = r.log.Logger()
+	c.Router.CloseTimeout = cmp.Or(c.Router.CloseTimeout, patience)
+	if c.Hooks.Done == nil {
+		c.Hooks = r.hooks()
+	}
+	if c.Router.Stack.Delays == nil {
+		c.Router.Stack.Delays = []time.Duration{100 * time.Millisecond, 300 * time.Millisecond}
+	}
+
+	app, err := service.Open(r.Context(), db, r.broker, c)
+	r.must(err)
+	r.Cleanup(func() { r.must(app.Close()) })
+
+	return app
+}
+
+// service opens a service with one handler of orders.
+func (r *rig) service(db inbox.Database, c service.Config, h handler) *service.App {
+	r.Helper()
+	app := r.open(db, c)
+	service.Handle(app, orders, h, service.Options{})
+
+	return app
 }
 
 // start runs a service with one handler, see run.
-func (r *rig) start(b *inbox.Inbox, c router.Config, h message.NoPublishHandlerFunc) (stop func()) {
+func (r *rig) start(db inbox.Database, c service.Config, h handler) (stop func()) {
 	r.Helper()
-	return r.run(r.service(b, c, h))
+	return r.run(r.service(db, c, h))
 }
 
-// run runs a service until stop is called or the test ends. It returns when the service
-// consumes.
-func (r *rig) run(svc *router.Router) (stop func()) {
+// run runs a service until stop is called or the test ends. It returns when the service is ready.
+func (r *rig) run(app *service.App) (stop func()) {
 	r.Helper()
-	return testkit.Run(r, svc.Run, svc.Watermill().Running())
-}
-
-func (r *rig) service(b *inbox.Inbox, c router.Config, h message.NoPublishHandlerFunc) *router.Router {
-	r.Helper()
-	if c.Logger == nil {
-		c.Logger = r.log.Logger()
-	}
-	if c.CloseTimeout == 0 {
-		c.CloseTimeout = 30 * time.Second
-	}
-	svc, err := router.New(r.broker, b, c)
-	r.must(err)
-	r.must(svc.Handle(queue, h))
-	return svc
+	return testkit.Serve(r, app)
 }
 
 // refused runs a service that must not start, and returns its error.
-func (r *rig) refused(svc *router.Router) error {
+func (r *rig) refused(app *service.App) error {
 	r.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	err := svc.Run(ctx)
+	err := app.Run(ctx)
 	if err == nil {
 		r.Fatal("the service has started, want an error")
 	}
+	return err
+}
+
+// effect is a handler that writes one row, named by the body.
+func effect(ctx context.Context, body []byte) error {
+	tx, err := inbox.Tx(ctx)
+	if err != nil {
+		return err
+	}
+	_, err = tx.ExecContext(ctx, "INSERT INTO effects VALUES ($1)", string(body))
 	return err
 }
 
@@ -188,16 +214,6 @@ func (r *rig) refused(svc *router.Router) error {
 func (r *rig) says(text string, words ...string) {
 	r.Helper()
 	testkit.Says(r, text, words...)
-}
-
-// effect is a handler that writes one row, named by the payload.
-func effect(msg *message.Message) error {
-	tx, err := inbox.Tx(msg.Context())
-	if err != nil {
-		return err
-	}
-	_, err = tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ($1)", string(msg.Payload))
-	return err
 }
 
 // declare declares quorum queues.
@@ -246,21 +262,46 @@ func (r *rig) sendEvents(n, copies int) {
 	}
 }
 
-// channel opens another one, for a call that may fail and close it.
-func (r *rig) channel() (*amqp.Channel, error) { return r.conn.Channel() }
-
 // ready counts the messages that no consumer has.
 func (r *rig) ready(name string) int { r.Helper(); return testkit.Depth(r, r.raw, name) }
 
-// letter takes one dead letter.
-func (r *rig) letter() amqp.Delivery {
+// letters waits for n dead letters, and returns them with their messages.
+func (r *rig) letters(n int) (all []*dlq.Letter) {
 	r.Helper()
-	return testkit.Take(r, r.raw, rabbit.DeadLetterQueue(queue))
+	r.reaches("dead letters", n, func() int { return r.count("SELECT count(*) FROM sekali_dead_letters") })
+
+	table, err := dlq.Open(r.Context(), r.db, dlq.Config{Logger: r.log.Logger()})
+	r.must(err)
+	var anyOrder dlq.Order
+	for listed, err := range table.Each(r.Context(), dlq.Filter{}, anyOrder) {
+		r.must(err)
+		letter, err := table.Get(r.Context(), listed.ID)
+		r.must(err)
+		all = append(all, letter)
+	}
+
+	return all
 }
 
-// nothingLeft checks that the queue and its dead letter queue are empty. Call it when the
-// consumers have stopped.
+// onlyLetters checks that the database has n dead letters, and no message that waits for a retry or for the collector.
+func (r *rig) onlyLetters(n int) {
+	r.Helper()
+	if got := r.count("SELECT count(*) FROM sekali_dead_letters"); got != n {
+		r.Errorf("%d dead letters, want %d", got, n)
+	}
+	if got := r.count("SELECT count(*) FROM sekali_queued"); got != 0 {
+		r.Errorf("%d messages wait in the database, want none", got)
+	}
+}
+
+// nothingLeft checks that no message is left in the broker or the database. Call it when the consumers have stopped.
 func (r *rig) nothingLeft() {
+	r.Helper()
+	r.onlyLetters(0)
+	r.emptyQueues()
+}
+
+func (r *rig) emptyQueues() {
 	r.Helper()
 	for _, name := range []string{queue, rabbit.DeadLetterQueue(queue)} {
 		if n := r.ready(name); n != 0 {

@@ -1,4 +1,4 @@
-package router_test
+package blackbox
 
 import (
 	"context"
@@ -10,69 +10,27 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestMissingQueueIsRefused(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	err := r.refused(r.service(r.box("test", 2, new(events)), router.Config{}, effect))
+	err := r.refused(r.service(r.store(2), service.Config{NoDeclare: true}, effect))
 	if !errors.Is(err, rabbit.ErrNoQueue) {
 		t.Errorf("%v is not ErrNoQueue", err)
 	}
-	r.says(err.Error(), queue, "create it", "Topology")
+	r.says(err.Error(), queue, "create it", "NoDeclare")
 	if n := r.count("SELECT count(*) FROM sekali_consumers"); n != 0 {
 		t.Errorf("%d consumers registered for a queue that is not there", n)
 	}
-}
-
-func TestMissingDeadLetterQueueIsRefused(t *testing.T) {
-	t.Parallel()
-	r := newRig(t)
-	r.declare(queue)
-	err := r.refused(r.service(r.box("test", 2, new(events)), router.Config{}, effect))
-	if !errors.Is(err, rabbit.ErrNoQueue) {
-		t.Errorf("%v is not ErrNoQueue", err)
-	}
-	r.says(err.Error(), rabbit.DeadLetterQueue(queue), "create the queue", "DeadLetterTopic")
-}
-
-// Without retry queues, a failing message is retried in place, and becomes a dead letter when the next run would be
-// later than InPlace. That is logged at start. Here the handler asks for such a wait, so no clock decides. Package
-// middleware tests on a fake clock that InPlace also ends a series of ordinary failures.
-func TestMissingRetryQueuesTurnDelayedRetryOff(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	const inPlace = time.Hour
-	r := newRig(t)
-	r.declare(queue, rabbit.DeadLetterQueue(queue))
-	var e events
-	config := router.Config{Stack: middleware.StackConfig{InPlace: inPlace}}
-	r.start(r.box("test", 2, &e), config, func(*message.Message) error {
-		if e.total() == 0 {
-			return errHandler
-		}
-		return inbox.RetryAfter(errHandler, inPlace)
-	})
-	r.says(r.logged("no retry queues"), queue, "Topology")
-	r.says(r.logged("delayed retry is off"), "dead letter", "in_place="+inPlace.String())
-
-	r.send(event("event", "effect"))
-	reason, _ := r.letter().Headers["sekali-reason"].(string)
-	r.says(reason, "there is no delayed retry", errHandler.Error())
-	if runs := e.total(); runs != 2 {
-		t.Errorf("%d runs, want 2", runs)
-	}
-	r.effects(0)
 }
 
 // Two owners of one name would skip each other's messages.
@@ -80,8 +38,9 @@ func TestConsumerNameOfAnotherServiceOrQueueIsRefused(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	named := router.Config{Topology: quick(), Stack: middleware.StackConfig{Config: middleware.Config{Consumer: "stock"}}}
-	r.start(r.box("shop", 2, new(events)), named, effect)
+	named := service.Config{Name: "shop"}
+	named.Router.Stack.Consumer = "stock"
+	r.start(r.store(2), named, effect)
 
 	for _, other := range []struct {
 		what, service, topic string
@@ -92,10 +51,11 @@ func TestConsumerNameOfAnotherServiceOrQueueIsRefused(t *testing.T) {
 		{"both", "warehouse", "orders.warehouse", []string{`"stock"`, "another name"}},
 	} {
 		t.Run(other.what, func(t *testing.T) {
-			svc, err := router.New(r.broker, r.box(other.service, 2, new(events)), named)
-			r.must(err)
-			r.must(svc.Handle(other.topic, effect))
-			err = r.refused(svc)
+			c := named
+			c.Name = other.service
+			app := r.open(r.store(2), c)
+			service.Handle(app, service.Topic[[]byte]{Name: other.topic}, effect, service.Options{})
+			err := r.refused(app)
 			r.config(err)
 			r.says(err.Error(), other.words...)
 			if strings.Contains(err.Error(), "\n") {
@@ -105,37 +65,11 @@ func TestConsumerNameOfAnotherServiceOrQueueIsRefused(t *testing.T) {
 	}
 }
 
-// Two virtual hosts have queues with the same name, and their services one database. The
-// second one would skip messages that the first one has processed.
-func TestSameQueueOfAnotherVirtualHostIsRefused(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	r := newRig(t)
-	r.start(r.box("shop", 2, new(events)), router.Config{Topology: quick()}, effect)()
-	broker := testkit.NewVirtualHost(t)
-	box := r.box("shop", 2, new(events))
-	service := func() *router.Router {
-		svc, err := router.New(broker, box, router.Config{Topology: quick(), Logger: r.log.Logger()})
-		r.must(err)
-		r.must(svc.Handle(queue, effect))
-		return svc
-	}
-	err := r.refused(service())
-	r.config(err)
-	vhost := broker[strings.LastIndex(broker, "/"):]
-	r.says(err.Error(), `"`+vhost+"/"+queue+`"`, "another name", "accept-queue")
-
-	// The queue was moved to the other virtual host, with its messages.
-	moved := vhost + "/" + queue
-	_, err = box.Change(t.Context(), queue, inbox.Change{Queue: &moved}, inbox.Note{Who: "test", Why: "moved"})
-	r.must(err)
-	r.run(service())()
-}
-
 func TestErrorOfMissingTablesHasTheFix(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
+	r.must(pginbox.Migrate(t.Context(), r.db, pginbox.Config{}))
 	r.exec("DROP TABLE processed_messages")
 	_, err := pginbox.Open(t.Context(), r.db, pginbox.Config{})
 	r.config(err)
@@ -188,10 +122,14 @@ func TestErrorOfAMissingBrokerHasTheFixAndNoPassword(t *testing.T) {
 			u := *u
 			c.change(&u)
 			log := &testkit.Log{Level: slog.LevelDebug}
-			svc, err := router.New(u.String(), r.box("test", 2, new(events)), router.Config{StartTimeout: c.timeout, Logger: log.Logger()})
+			config := service.Config{Name: "test", Migrate: true, Logger: log.Logger()}
+			config.Router.StartTimeout = c.timeout
+			app, err := service.Open(t.Context(), newRig(t).store(2), u.String(), config)
 			r.must(err)
-			r.must(svc.Handle(queue, effect))
-			err = r.refused(svc)
+			defer app.Close()
+			service.Handle(app, orders, effect, service.Options{})
+
+			err = r.refused(app)
 			r.says(err.Error(), c.words...)
 			if strings.Contains(log.String(), "trying again") != (name == "down") {
 				t.Errorf("the log does not say whether the service tries again:\n%s", log)
@@ -210,12 +148,11 @@ func TestRunEndsWithItsContextWhileItWaitsForTheBroker(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	svc, err := router.New("amqp://"+testkit.ClosedAddress(r), r.box("test", 2, new(events)), router.Config{StartTimeout: time.Hour, Logger: r.log.Logger()})
-	r.must(err)
-	r.must(svc.Handle(queue, effect))
+	r.broker = "amqp://" + testkit.ClosedAddress(r)
+	app := r.service(r.store(2), service.Config{Router: router.Config{StartTimeout: time.Hour}}, effect)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- svc.Run(ctx) }()
+	go func() { done <- app.Run(ctx) }()
 	r.logged("not connected to RabbitMQ")
 	cancel()
 	select {
@@ -234,11 +171,67 @@ func TestQueueMovesBeforeTheFirstMessage(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	r := newRig(t)
-	box := r.box("test", 4, &events{})
-	r.start(box, router.Config{Topology: quick()}, effect)
+	app := r.service(r.store(4), service.Config{}, effect)
+	r.run(app)
 	moved := "orders.stock.v2"
-	_, err := box.Change(t.Context(), queue, inbox.Change{Queue: &moved}, inbox.Note{Who: "test", Why: "moved"})
+	_, err := app.Inbox().Change(t.Context(), queue, inbox.Change{Queue: &moved}, inbox.Note{Who: "test", Why: "moved"})
 	r.must(err)
 	r.send(event("1", "effect"))
 	r.eventually("the effect", func() bool { return r.count("SELECT count(*) FROM effects") == 1 })
+}
+
+func TestConcurrencyIsLoweredToThePool(t *testing.T) {
+	testkit.FullOnly(t)
+	t.Parallel()
+	r := newRig(t)
+	const size = 3
+	running, most := make(chan struct{}, 100), 0
+	release := make(chan struct{})
+	r.start(r.store(size), service.Config{Concurrency: 20}, func(ctx context.Context, body []byte) error {
+		running <- struct{}{}
+		<-release
+		return effect(ctx, body)
+	})
+	r.says(r.logged("concurrency lowered"), "SetMaxOpenConns", "concurrency=20", "connections=3", "effective=3")
+	r.sendEvents(10, 1)
+	for range size - 1 { // one connection stays free
+		<-running
+		most++
+	}
+	close(release)
+	r.eventually("all events took effect", func() bool { return r.of(inbox.Processed) == 10 })
+	if most != size-1 || r.total() != 10 {
+		t.Errorf("%d at once and %d runs, want %d and 10", most, r.total(), size-1)
+	}
+	r.effects(10)
+}
+
+func TestOpenNamesWrongSettings(t *testing.T) {
+	t.Parallel()
+	c := service.Config{Name: "test", Migrate: true, Router: router.Config{Concurrency: -1, StartTimeout: -1, CloseTimeout: -1}}
+	_, err := service.Open(t.Context(), newRig(t).store(2), "amqp://guest:secret@"+testkit.ClosedAddress(t), c)
+	if err == nil {
+		t.Fatal("no error")
+	}
+	for _, word := range []string{"Concurrency", "StartTimeout", "CloseTimeout"} {
+		if !strings.Contains(err.Error(), word) {
+			t.Errorf("%q does not name %s", err, word)
+		}
+	}
+	if strings.Contains(err.Error(), "secret") {
+		t.Errorf("%q repeats the password", err)
+	}
+}
+
+func TestAServiceRunsOnce(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	app := r.service(r.store(2), service.Config{}, effect)
+	stop := r.run(app)
+	r.says(r.refused(app).Error(), "open a new one")
+	r.send(event("event", "effect"))
+	r.eventually("the first Run still works", func() bool { return r.of(inbox.Processed) == 1 })
+	stop()
+	r.says(r.refused(app).Error(), "open a new one")
+	r.effects(1)
 }
