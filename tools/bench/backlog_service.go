@@ -59,9 +59,6 @@ func serveBacklog(ctx context.Context, t *tool) {
 	if settings.Path != onKafka {
 		options.Lane = "json:/key"
 	}
-	if settings.Path == onLanes {
-		storeRetries(&config)
-	}
 	if settings.Path == onDropIn {
 		address = service.Watermill
 		config.Handlers = map[string]service.HandlerConfig{"book": {Options: options}}

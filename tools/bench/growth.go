@@ -65,10 +65,10 @@ func growth(ctx context.Context, t *tool) {
 	broker := testkit.NewVirtualHost(t)
 	var cases []growthCase
 	for _, place := range []string{"local", "with latency"} {
-		single := system{name: "one message per transaction", run: onRouter(false)}
+		single := system{name: "one message per transaction", run: app{}.run}
 		cases = append(cases,
 			growthCase{single, place, *messages, broker},
-			growthCase{system{name: "batches", run: onRouter(true)}, place, 3 * *messages, broker})
+			growthCase{system{name: "batches", run: app{batches: true}.run}, place, 3 * *messages, broker})
 	}
 	tables := [2]*grownTable{growTable(ctx, t, *claims/10, *trip), growTable(ctx, t, *claims, *trip)}
 
@@ -168,7 +168,9 @@ func (c growthCase) prepare(ctx context.Context, t *tool, g *grownTable, message
 	t.must(publish(ctx, conn, growthQueue, events(messages)...))
 
 	warmUp := c.messages / 20
-	return work{Broker: c.broker, Database: g.urls[c.place], Queue: growthQueue, meter: newMeter(warmUp, messages-warmUp)}
+	return work{
+		Broker: c.broker, Database: g.urls[c.place], Queue: growthQueue, store: stores[onPgx], meter: newMeter(warmUp, messages-warmUp),
+	}
 }
 
 func (g *grownTable) count(t *tool, messages int) {

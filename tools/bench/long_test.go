@@ -6,7 +6,7 @@ func init() {
 	runs = append(runs,
 		"bench -rounds 1 -messages 200 -turn 64 -only . -tolerance inf",
 		"bench -messages 640 -only ^pgx$ -trip 500us -tolerance inf",
-		"path -messages 500", "purge -claims 5000", "redrive -ramp -messages 200 -kills 2", "soak -for 4s",
+		"purge -claims 5000", "redrive -ramp -messages 200 -kills 2", "soak -for 4s",
 		"bench -messages 640 -only ^pgx$ -against HEAD",
 		"growth -claims 30000 -rounds 1 -messages 500", "keep -rounds 1 -messages 200",
 		"backlog -small 200 -large 2000 -for 2s",

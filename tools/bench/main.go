@@ -38,7 +38,7 @@ var (
 )
 
 // order of the commands in the list.
-var order = []string{"bench", "path", "storm", "soak", "redrive", "purge", "growth", "night", "outbox", "keep", "backlog"}
+var order = []string{"bench", "storm", "soak", "redrive", "purge", "growth", "night", "outbox", "keep", "backlog"}
 
 func main() {
 	name := ""

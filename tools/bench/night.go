@@ -5,12 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"regexp"
 	"strconv"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -18,8 +18,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func init() {
@@ -47,11 +47,11 @@ func bug(queue string, n int) (name string, err error) {
 
 // nightInput says what night reads from its standard input.
 const nightInput = `  price, catalogue, template or carrier   deploys the fix of that bug
-  audit or collector                      starts that process again
+  audit                                   starts that process again
   end                                     checks that no order is lost or doubled, and ends
 Ctrl-C ends the night without the check.`
 
-// night makes two waves of orders. After the first one, bugs are deployed, the collector dies,
+// night makes two waves of orders. After the first one, bugs are deployed,
 // an operator pauses a consumer, a service ends, and the database is away for some seconds.
 func night(ctx context.Context, t *tool) {
 	orders := t.flags.Int("orders", 20_000, "orders, of which about a quarter become dead letters")
@@ -75,7 +75,7 @@ func night(ctx context.Context, t *tool) {
 	t.must(err)
 	t.Cleanup(func() { _ = log.Close() })
 	running := make(map[string]*child)
-	for _, queue := range append(nightQueues, "collector") {
+	for _, queue := range nightQueues {
 		running[queue], err = start(log, "night-worker", broker, database, queue)
 		t.must(err)
 	}
@@ -122,7 +122,6 @@ func night(ctx context.Context, t *tool) {
 	t.must(err)
 	wave(*orders/2, *orders*3/4)
 	settled("stock")
-	kill("collector")
 	kill("audit")
 	outage(ctx, t, database)
 	paused := true
@@ -158,10 +157,10 @@ The services log to %s. Type one of these:
 	}
 	killAll()
 
-	open := read(t, db, `SELECT substring(convert_from(body, 'UTF8') FROM '"n":([0-9]+)')::int, count(*)
-		FROM sekali_dead_letters WHERE state NOT IN ('sent', 'resolved') GROUP BY 1`)
+	open := read(t, db, "SELECT "+orderIn("body")+", count(*) FROM sekali_dead_letters WHERE state NOT IN ('sent', 'resolved') GROUP BY 1")
 	t.add("dead letters that are open", float64(len(open)), "")
 	effects := read(t, db, "SELECT n, count(*) FROM effects GROUP BY n")
+	maps.Copy(open, read(t, db, "SELECT "+orderIn("payload")+", count(*) FROM sekali_queued GROUP BY 1")) // retries
 	queued := 0
 	wait(ctx, 10*time.Second, func() bool { // the messages of killed processes return to their queues
 		queued += drain(t, broker, open)
@@ -179,6 +178,11 @@ The services log to %s. Type one of these:
 		}
 		return 1, 1
 	})
+}
+
+// orderIn returns the SQL for the number of the order whose body is in a column.
+func orderIn(column string) string {
+	return `substring(convert_from(` + column + `, 'UTF8') FROM '"n":([0-9]+)')::int`
 }
 
 // nightOrder returns the messages of one order. Some producers are broken.
@@ -224,11 +228,7 @@ func drain(t *tool, broker string, orders map[int]int) (messages int) {
 	ch, err := conn.Channel()
 	t.must(err)
 	for _, queue := range nightQueues {
-		names := []string{queue, rabbit.DeadLetterQueue(queue)}
-		for _, step := range rabbit.DefaultRetrySteps() {
-			names = append(names, rabbit.RetryQueue(queue, step))
-		}
-		for _, name := range names {
+		for _, name := range []string{queue, rabbit.DeadLetterQueue(queue)} {
 			for {
 				d, ok, err := ch.Get(name, true)
 				t.must(err)
@@ -246,28 +246,20 @@ func drain(t *tool, broker string, orders map[int]int) (messages int) {
 	return messages
 }
 
-// nightWorker is the process of a service, or the collector.
+// nightWorker is the process of a service.
 func nightWorker(ctx context.Context, t *tool) {
 	broker, database, queue := os.Args[2], os.Args[3], os.Args[4]
-	box, letters, err := openLetters(ctx, database, queue)
+	db, err := work{Database: database, store: stores[onPQ]}.openSQL()
 	t.must(err)
-	if queue == "collector" {
-		t.must(collect(ctx, broker, letters, "stock.dlq", "invoices.dlq"))
-		return
-	}
-	svc, err := router.New(broker, box, router.Config{Topology: &rabbit.Topology{}, Concurrency: 8})
+	config := service.Config{Name: queue, Migrate: true, Concurrency: 8}
+	svc, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, config)
 	t.must(err)
-	t.must(svc.Handle(queue, func(msg *message.Message) error {
-		e, err := decode(msg.Payload)
-		if err != nil {
-			return inbox.Permanent(fmt.Errorf("decode the order: %w", err))
-		}
+	t.Cleanup(func() { _ = svc.Close() })
+
+	service.Handle(svc, service.Topic[event]{Name: queue}, func(ctx context.Context, e event) error {
+		const unlessBug = "INSERT INTO effects SELECT $1 WHERE NOT EXISTS (SELECT FROM bugs WHERE name = $2)"
 		name, failure := bug(queue, e.N)
-		tx, err := inbox.Tx(msg.Context())
-		if err != nil {
-			return err
-		}
-		done, err := tx.ExecContext(msg.Context(), "INSERT INTO effects SELECT $1 WHERE NOT EXISTS (SELECT FROM bugs WHERE name = $2)", e.N, name)
+		done, err := svc.DB().ExecContext(ctx, unlessBug, e.N, name)
 		if err != nil {
 			return err
 		}
@@ -275,28 +267,6 @@ func nightWorker(ctx context.Context, t *tool) {
 			return err
 		}
 		return failure
-	}))
+	}, service.Options{})
 	t.must(svc.Run(ctx))
-}
-
-// collect stores the dead letters of these queues until ctx ends.
-func collect(ctx context.Context, broker string, letters *dlq.Letters, queues ...string) error {
-	conn, err := rabbit.NewConnection(broker, rabbit.ConnectionConfig{Logger: silent})
-	if err != nil {
-		return err
-	}
-	defer func() { _ = conn.Close() }()
-	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 8, Topology: &rabbit.Topology{}})
-	if err != nil {
-		return err
-	}
-	defer func() { _ = sub.Close() }()
-	r, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	if err != nil {
-		return err
-	}
-	for _, queue := range queues {
-		r.AddConsumerHandler("collector of "+queue, queue, sub, letters.Collector(dlq.CollectorConfig{}))
-	}
-	return r.Run(ctx)
 }

@@ -57,7 +57,7 @@ func newRelays(t *tool) *relays {
 	conn, err := rabbit.NewConnection(r.broker, rabbit.ConnectionConfig{})
 	t.must(err)
 	t.Cleanup(func() { _ = conn.Close() })
-	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Window: 1000}) // as router.New
+	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Window: 1000}) // as in a service
 	t.must(err)
 	r.target = &counted{Publisher: pub}
 

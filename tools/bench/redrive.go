@@ -12,15 +12,14 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
-	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func init() {
@@ -49,13 +48,15 @@ func redrive(ctx context.Context, t *tool) {
 	db, err := s.open(database)
 	t.must(err)
 	t.Cleanup(func() { db.Close() })
-	db.SetMaxOpenConns(workers)
-	db.SetMaxIdleConns(workers)
-	t.must(errors.Join(pginbox.Migrate(ctx, db, pginbox.Config{}), dlq.Migrate(ctx, db)))
+	db.SetMaxOpenConns(workers + spare)
+	db.SetMaxIdleConns(workers + spare)
 	_, err = db.ExecContext(ctx, "CREATE TABLE effects (n INTEGER NOT NULL)")
 	t.must(err)
-	box, letters, err := openLetters(ctx, database, "redrive")
+	config := service.Config{Name: "redrive", Migrate: true, Concurrency: workers, Logger: silent}
+	svc, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, config)
 	t.must(err)
+	t.Cleanup(func() { _ = svc.Close() })
+	letters := svc.Letters()
 
 	conn, err := amqp.Dial(broker)
 	t.must(err)
@@ -75,13 +76,7 @@ func redrive(ctx context.Context, t *tool) {
 
 	var fixed atomic.Bool
 	var again sync.Map
-	svc, err := router.New(broker, box, router.Config{Concurrency: workers, Logger: silent})
-	t.must(err)
-	t.must(svc.Handle(redriveQueue, func(msg *message.Message) error {
-		e, err := decode(msg.Payload)
-		if err != nil {
-			return err
-		}
+	service.Handle(svc, service.Topic[event]{Name: redriveQueue}, func(ctx context.Context, e event) error {
 		_, died := again.Load(e.N)
 		if !fixed.Load() && e.N%5 != processed || e.N%5 == diesAgain && !died && !*ramp {
 			if fixed.Load() {
@@ -89,14 +84,9 @@ func redrive(ctx context.Context, t *tool) {
 			}
 			return inbox.Permanent(errors.New("a bug"))
 		}
-		return s.exec(msg.Context(), "INSERT INTO effects VALUES ($1)", e.N)
-	}))
-	serving, stop := context.WithCancel(ctx)
-	var running sync.WaitGroup
-	t.Cleanup(func() { stop(); running.Wait() })
-	running.Go(func() { _ = svc.Run(serving) })
-
-	running.Go(func() { _ = collect(serving, broker, letters, redriveQueue+".dlq") })
+		return s.exec(ctx, "INSERT INTO effects VALUES ($1)", e.N)
+	}, service.Options{})
+	t.must(svc.Start(ctx))
 
 	until := func(what string, want int64, count func() (int64, error)) {
 		var last int64

@@ -207,7 +207,6 @@ var furtherRows = []system{
 	{name: "ordered, 10,000 held", peer: "ordered, pgx", store: onPgx, apart: 100, run: app{ordered: true, held: 10_000}.run},
 	{name: "queued writes", peer: "pgx", store: onPgx, run: app{queues: true}.run},
 	{name: "metrics and traces", peer: "pgx", store: onPgx, run: app{observed: true}.run},
-	{name: "router.New", peer: "pgx", store: onPgx, run: onRouter(false)},
 	{name: "failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true}.run},
 	{name: "named failures in batches", peer: "batches", store: onPgx, fast: true, fails: 1000, run: app{batches: true, names: true}.run},
 	{

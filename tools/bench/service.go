@@ -99,9 +99,6 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	if !setField(&config, "Concurrency", w.concurrency()) {
 		config.Router.Concurrency = w.concurrency()
 	}
-	if w.onRabbitMQ() {
-		storeRetries(&config)
-	}
 	config.Router.Prefetch = w.steadyPrefetch()
 	if a.event {
 		config.Outbox.Hooks.Publish = func([]string, []*message.Message) func([]error) { return w.countConfirms }
@@ -152,9 +149,6 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 	}
 	return svc, write, func() { _ = svc.Close(); closePool() }, nil
 }
-
-// storeRetries makes a comparison with the release b0b24ad7 fair, which keeps its retries in RabbitMQ without this option.
-func storeRetries(config *service.Config) { setField(config, "StoredRetries", true) }
 
 // setField sets a field, and reports whether it exists: -against also builds this program with releases that lack it.
 func setField(pointer any, name string, value any) bool {

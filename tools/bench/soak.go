@@ -37,7 +37,7 @@ func soak(ctx context.Context, t *tool) {
 	goroutines := runtime.NumGoroutine()
 	conn, err := rabbit.NewConnection(broker.URL(), rabbit.ConnectionConfig{Logger: silent, ReconnectMax: 500 * time.Millisecond})
 	t.must(err)
-	topology := &rabbit.Topology{RetrySteps: []time.Duration{}}
+	topology := &rabbit.Topology{}
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topology: topology})
 	t.must(err)
 	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: workers, Topology: topology})

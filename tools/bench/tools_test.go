@@ -50,7 +50,7 @@ func TestCommandsLoseAndDoubleNothing(t *testing.T) {
 			if jerr := json.Unmarshal(out, &r); err != nil || jerr != nil {
 				t.Fatalf("%v, %v: %s", err, jerr, out)
 			}
-			if f := r.figure("messages"); command[0] != "path" && (f == nil || f.Value == 0) {
+			if f := r.figure("messages"); f == nil || f.Value == 0 {
 				t.Errorf("no messages were counted: %s", out)
 			}
 		})

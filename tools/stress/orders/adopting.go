@@ -3,18 +3,13 @@ package main
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
-	"fmt"
+	"sync"
 	"sync/atomic"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
@@ -27,113 +22,92 @@ const (
 
 // serveAdopting is one process of a service that moves from a table of handled events to Sekali. The numbers show
 // what differs from serve.
-func serveAdopting(ctx context.Context, service string, s settings, w *fleet.Child) error {
-	db, err := sql.Open(s.Driver, s.Database)
+func serveAdopting(ctx context.Context, name string, s settings, w *fleet.Child) error {
+	db, err := openPool(s)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	db.SetMaxOpenConns(concurrency)
-	db.SetMaxIdleConns(concurrency)
-	queue := queueOf(service)
-	var box *inbox.Inbox
-	box, err = pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{
-		Service: service, Logger: w.Log,
-		Hooks: adoptionHooks(w, func() bool { return private.Of(box).Observes(queue) }),
-		// 1: an event in the old table gets a claim, and is not handled again.
-		Already: func(ctx context.Context, c inbox.Claim) (already bool, err error) {
-			tx, err := inbox.Tx(ctx)
-			if err != nil {
-				return false, err
-			}
-			err = tx.QueryRowContext(ctx, "SELECT EXISTS (SELECT FROM "+handledTable(service)+" WHERE event_id = $1)", c.Key).Scan(&already)
-			return already, err
-		},
-	}})
-	if err != nil {
-		return err
+
+	// 1: an event in the old table gets a claim, and is not handled again.
+	var store pginbox.Config
+	store.Already = func(ctx context.Context, c inbox.Claim) (already bool, err error) {
+		tx, err := inbox.Tx(ctx)
+		if err != nil {
+			return false, err
+		}
+		err = tx.QueryRowContext(ctx, "SELECT EXISTS (SELECT FROM "+handledTable(name)+" WHERE event_id = $1)", c.Key).Scan(&already)
+		return already, err
 	}
+
 	// 2: at first, the consumer only observes. Its row in the database has the mode, so later starts change
 	// nothing.
-	svc, err := router.New(s.Broker, box, router.Config{
-		Topics: rabbit.PubSub(service), Topology: &rabbit.Topology{}, Concurrency: concurrency, Logger: w.Log,
-		Stack: middleware.StackConfig{Config: middleware.Config{Mode: inbox.Observe}},
-	})
-	if err != nil {
+	config := newConfig(w)
+	config.Router.Stack.Mode = inbox.Observe
+
+	var app *service.App
+	var writes writeLog
+	config.Hooks = adoptionHooks(w, &writes, func() bool { return private.Of(app.Inbox()).Observes(queueOf(name)) })
+	if app, err = service.Open(ctx, pginbox.Database(db, store), s.Broker, config); err != nil {
 		return err
 	}
-	w.Watch(svc)
-	svc.Watermill().AddMiddleware(noteWrites)
-	if err := svc.Handle(topic, adoptingHandler(service, s.Release)); err != nil { //nolint:contextcheck // each message brings its own
-		return err
-	}
-	return svc.Run(ctx)
+	defer app.Close()
+
+	service.Handle(app, placed, adoptingHandler(app.DB(), name, s.Release, &writes), service.Options{})
+	return w.Serve(ctx, app)
 }
 
-// adoptingHandler is handler, with one more step while old processes run:
+// adoptingHandler is the handler of serve, with one more step while old processes run:
 //
 // 3: it still writes the event into the old table, and does nothing if the event is there already. Old processes
 // know nothing of claims. So only this row keeps an old and a new process from handling the same order at the same
 // time.
-func adoptingHandler(service, release string) message.NoPublishHandlerFunc {
-	return func(msg *message.Message) error {
-		ctx := msg.Context()
-		var o order
-		if err := json.Unmarshal(msg.Payload, &o); err != nil {
-			return inbox.Permanent(fmt.Errorf("order cannot be read: %w", err))
-		}
-		tx, err := inbox.Tx(ctx)
-		if err != nil {
-			return err
-		}
-		writes(ctx, false)
+func adoptingHandler(db *sql.DB, name, release string, writes *writeLog) func(ctx context.Context, o order) error {
+	return func(ctx context.Context, o order) error {
+		writes.note(o.eventID(), false)
 		if release == beside {
-			first, err := firstTime(ctx, tx, service, msg.Metadata.Get("event_id"))
+			first, err := firstTime(ctx, db, name, o.eventID())
 			if err != nil || !first {
 				return err // nil: the work was done before, so only the claim is committed
 			}
 		}
-		writes(ctx, true)
-		return handlers[service](ctx, tx, o, release)
+
+		writes.note(o.eventID(), true)
+		return handlers[name](ctx, db, o, release)
 	}
 }
 
 // The rest of this file is for the report: would the inbox have decided as the old table did? A service only
 // counts Event.WouldBe.
 
-type wroteKey struct{}
+// writeLog says for each key whether the last run of the handler wrote. Copies of a message take turns in a process.
+type writeLog struct{ byKey sync.Map }
 
-// noteWrites adds a place to the context of each message, where the handler notes whether it wrote.
-func noteWrites(h message.HandlerFunc) message.HandlerFunc {
-	return func(msg *message.Message) ([]*message.Message, error) {
-		msg.SetContext(context.WithValue(msg.Context(), wroteKey{}, new(bool)))
-		return h(msg)
-	}
+func (l *writeLog) note(key string, wrote bool) { l.byKey.Store(key, wrote) }
+
+func (l *writeLog) take(key string) (wrote, ran bool) {
+	value, ran := l.byKey.LoadAndDelete(key)
+	wrote, _ = value.(bool)
+	return wrote, ran
 }
 
-func writes(ctx context.Context, yes bool) {
-	if wrote, ok := ctx.Value(wroteKey{}).(*bool); ok {
-		*wrote = yes
-	}
-}
-
-func adoptionHooks(w *fleet.Child, observes func() bool) inbox.Hooks {
+func adoptionHooks(w *fleet.Child, writes *writeLog, observes func() bool) inbox.Hooks {
 	var told atomic.Bool
-	return inbox.Hooks{Done: func(ctx context.Context, e inbox.Event) {
-		wrote, ok := ctx.Value(wroteKey{}).(*bool)
+	return inbox.Hooks{Done: func(_ context.Context, e inbox.Event) {
+		wrote, ran := writes.take(e.Claim.Key)
 		out := e.Outcome
-		if out == inbox.Processed && ok {
+		if out == inbox.Processed && ran {
 			switch skips := e.WouldBe == inbox.Duplicate; {
-			case skips && *wrote:
+			case skips && wrote:
 				w.Tell(lineWouldLose)
 			case skips:
 				w.Tell(lineWouldSkip)
 			}
-			if !*wrote {
+			if !wrote {
 				out = inbox.Duplicate
 			}
 		}
-		w.Tell(out.String())
+		w.TellOutcome(out)
 		if !observes() && told.CompareAndSwap(false, true) {
 			w.Tell(lineEnforces)
 		}

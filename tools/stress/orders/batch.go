@@ -2,13 +2,10 @@ package main
 
 import (
 	"context"
+	"database/sql"
 	"encoding/json"
 	"errors"
-	"fmt"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -19,29 +16,24 @@ var statements = map[string]string{
 	"mail": `INSERT INTO mails (order_id, item) SELECT id, item FROM jsonb_to_recordset($1::jsonb) AS o(id int, item text)`,
 }
 
-// batchHandler is handler for -batch.
-func batchHandler(service, release string) middleware.BatchHandler {
-	return func(ctx context.Context, msgs []*message.Message) error {
-		orders, failed := make([]order, len(msgs)), inbox.Failures{}
-		for i, msg := range msgs {
-			if err := json.Unmarshal(msg.Payload, &orders[i]); err != nil {
-				failed[i] = inbox.Permanent(fmt.Errorf("order cannot be read: %w", err))
-			} else if service == poisoned && release == flawed && orders[i].Gift {
+// batchHandler is the handler for -batch.
+func batchHandler(db *sql.DB, service, release string) func(ctx context.Context, orders []order) error {
+	return func(ctx context.Context, orders []order) error {
+		failed := inbox.Failures{}
+		for i, o := range orders {
+			if service == poisoned && release == flawed && o.Gift {
 				failed[i] = inbox.Permanent(errors.New("gift wrap is not in stock"))
 			}
 		}
 		if len(failed) > 0 {
 			return failed // nothing is written yet; the others run again without these
 		}
-		tx, err := inbox.Tx(ctx)
-		if err != nil {
-			return err
-		}
+
 		list, err := json.Marshal(orders)
 		if err != nil {
 			return err
 		}
-		_, err = tx.ExecContext(ctx, statements[service], string(list))
+		_, err = db.ExecContext(ctx, statements[service], string(list))
 		return err
 	}
 }

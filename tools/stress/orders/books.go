@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/dlq"
 )
 
 // book counts what one service wrote.
@@ -51,6 +51,11 @@ func (p *place) check(ctx context.Context, orders int) ([]book, error) {
 		return nil, fmt.Errorf("check the mails: %w", err)
 	}
 
+	table, err := p.openLetters(ctx)
+	if err != nil {
+		return nil, err
+	}
+
 	books := []book{stock, mail}
 	for i := range books {
 		b := &books[i]
@@ -62,9 +67,11 @@ func (p *place) check(ctx context.Context, orders int) ([]book, error) {
 		if err != nil {
 			return nil, fmt.Errorf("check the claims: %w", err)
 		}
-		if b.letters, err = p.Waiting(rabbit.DeadLetterQueue(queue)); err != nil {
-			return nil, err
+		letters, err := table.Count(ctx, dlq.Filter{Queue: queue, States: openStates})
+		if err != nil {
+			return nil, fmt.Errorf("check the dead letters: %w", err)
 		}
+		b.letters = int(letters)
 	}
 	return books, nil
 }

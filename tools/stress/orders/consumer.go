@@ -3,16 +3,11 @@ package main
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
-	"fmt"
-
-	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
@@ -37,51 +32,56 @@ var handlers = map[string]func(ctx context.Context, tx inbox.DBTX, o order, rele
 	},
 }
 
+var placed = service.Topic[order]{Name: topic}
+
 // serve is one process of a service. After ctx has ended, it returns when the running handlers have finished.
-func serve(ctx context.Context, service string, s settings, w *fleet.Child) error {
-	db, err := sql.Open(s.Driver, s.Database)
+func serve(ctx context.Context, name string, s settings, w *fleet.Child) error {
+	db, err := openPool(s)
 	if err != nil {
 		return err
 	}
 	defer db.Close()
-	db.SetMaxOpenConns(concurrency)
-	db.SetMaxIdleConns(concurrency) // or the pool reconnects all the time
-	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: service, Hooks: w.Hooks(), Logger: w.Log}})
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), s.Broker, newConfig(w))
 	if err != nil {
 		return err
 	}
-	svc, err := router.New(s.Broker, box, router.Config{
-		Topics:      rabbit.PubSub(service), // a queue of its own for each service
-		Topology:    &rabbit.Topology{},     // create what is missing
-		Concurrency: concurrency,
-		Logger:      w.Log,
-	})
-	if err != nil {
-		return err
-	}
-	w.Watch(svc) // for the report; a service does not need it
-	if s.Batch {
-		err = svc.HandleBatch(topic, batchHandler(service, s.Release))
-	} else {
-		err = svc.Handle(topic, handler(service, s.Release)) //nolint:contextcheck // each message brings its own
-	}
-	if err != nil {
-		return err
-	}
-	return svc.Run(ctx)
+	defer app.Close()
+
+	addHandler(app, name, s)
+	return w.Serve(ctx, app)
 }
 
-// handler reads the order, and gets the transaction.
-func handler(service, release string) message.NoPublishHandlerFunc {
-	return func(msg *message.Message) error {
-		var o order
-		if err := json.Unmarshal(msg.Payload, &o); err != nil {
-			return inbox.Permanent(fmt.Errorf("order cannot be read: %w", err)) // a dead letter at once
-		}
-		tx, err := inbox.Tx(msg.Context())
-		if err != nil {
-			return err
-		}
-		return handlers[service](msg.Context(), tx, o, release)
+func openPool(s settings) (*sql.DB, error) {
+	const connections = concurrency + 4 // also for the service's background jobs
+	db, err := sql.Open(s.Driver, s.Database)
+	if err != nil {
+		return nil, err
 	}
+	db.SetMaxOpenConns(connections)
+	db.SetMaxIdleConns(connections) // or the pool reconnects all the time
+
+	return db, nil
+}
+
+func newConfig(w *fleet.Child) service.Config {
+	config := w.Config()
+	config.Concurrency = concurrency
+	for other := range handlers { // they share the database and the topic
+		if other != config.Name {
+			config.Alongside = append(config.Alongside, other)
+		}
+	}
+
+	return config
+}
+
+func addHandler(app *service.App, name string, s settings) {
+	if s.Batch {
+		service.HandleBatch(app, placed, batchHandler(app.DB(), name, s.Release), service.Options{})
+		return
+	}
+
+	service.Handle(app, placed, func(ctx context.Context, o order) error {
+		return handlers[name](ctx, app.DB(), o, s.Release)
+	}, service.Options{})
 }

@@ -3,8 +3,6 @@ package main
 import (
 	"context"
 	"time"
-
-	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
 // finish waits until every order is handled. Then it ends the consumers, and checks that the queues are empty.
@@ -35,8 +33,15 @@ func (r *run) drain(ctx context.Context) error {
 	}, func() (int, error) {
 		var queues []string
 		for service := range handlers {
-			queues = append(queues, fleet.WithRetries(queueOf(service))...)
+			queues = append(queues, queueOf(service))
 		}
-		return r.place.Waiting(queues...)
+		waiting, err := r.place.Waiting(queues...)
+		if err != nil {
+			return 0, err
+		}
+
+		var stored int
+		err = r.place.db.QueryRowContext(ctx, "SELECT count(*) FROM sekali_queued").Scan(&stored)
+		return waiting + stored, err
 	})
 }

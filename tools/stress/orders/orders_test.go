@@ -2,16 +2,16 @@ package main
 
 import (
 	"database/sql"
+	"fmt"
+	"net/http"
 	"os"
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/sekalitest"
+	"github.com/sekali-mq/sekali/router/service"
+	"github.com/sekali-mq/sekali/router/service/servicetest"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
@@ -45,16 +45,18 @@ func TestEveryOrderTakesEffectOnceAlthoughProcessesAreKilled(t *testing.T) {
 
 // Whatever happens to the connection, each service handles the order once.
 func TestServicesHandleAnOrderOnce(t *testing.T) {
-	shop := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, tables+"; INSERT INTO stock VALUES ('item-00', 10)")
-	msg := message.NewMessage("order-0", []byte(`{"id": 0, "item": "item-00"}`))
-	for service := range handlers {
-		t.Run(service, func(t *testing.T) {
-			sekalitest.Once(t, shop, msg, func(*sql.DB) message.NoPublishHandlerFunc { return handler(service, "") })
-		})
-		t.Run(service+" in batches", func(t *testing.T) {
-			batch := []*message.Message{msg, message.NewMessage("order-1", []byte(`{"id": 1, "item": "item-00"}`))}
-			sekalitest.Once(t, shop, batch, func(*sql.DB) middleware.BatchHandler { return batchHandler(service, "") })
-		})
+	const seed = tables + "; INSERT INTO stock VALUES ('item-00', 10)"
+	for name := range handlers {
+		for _, batch := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s, batches %t", name, batch), func(t *testing.T) {
+				setUp := func(app *service.App, _ *sql.DB) http.Handler {
+					addHandler(app, name, settings{Batch: batch})
+					return nil
+				}
+				shop := servicetest.New(t, testkit.Postgres(t), pginbox.Database, seed, service.Config{Name: name}, setUp)
+				shop.Deliver(t, servicetest.Send(placed, order{ID: 0, Item: "item-00"}), servicetest.Send(placed, order{ID: 1, Item: "item-00"}))
+			})
+		}
 	}
 }
 

@@ -7,18 +7,22 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"sync"
 	"syscall"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice"
+	"github.com/sekali-mq/sekali/router/service"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
+
+// concurrency is how many messages of one queue a process handles at once.
+const concurrency = 8
 
 // settings of a process. Promise is what the courier promises, see couriers.
 type settings struct {
@@ -35,46 +39,47 @@ func runChild(ctx context.Context, c *fleet.Child, s settings) error {
 		return err
 	}
 	defer db.Close()
-	db.SetMaxIdleConns(10)
-	config, sends := inbox.Config{Service: c.Role, Hooks: hooks(c), Logger: c.Log}, outbox.Config{Logger: c.Log}
+	db.SetMaxIdleConns(12)
 	o, err := newObserver(c.Role, tell(c))
 	if err != nil {
 		return err
 	}
+
+	open := &openCalls{child: c}
+	config := c.Config()
+	config.Concurrency = concurrency
+	config.Middleware = append(config.Middleware, watchBodies(c, s.Body))
+	config.Hooks = config.Hooks.And(open.hooks()).And(watchLetters(c))
+	config.Outbox.Hooks.Publish = watchRelay(c)
 	if s.Observe {
-		config.Hooks = config.Hooks.And(o.metrics.Hooks()).And(o.telemetry.Hooks())
-		sends.Hooks = outbox.Hooks{Write: o.telemetry.Write, Publish: o.telemetry.Publish}
+		config.Hooks = config.Hooks.And(o.metrics.Hooks())
+		config = otelservice.Instrument(o.telemetry, config)
 	}
-	in, out, ledger, err := open(ctx, db, config, sends)
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), s.Broker, config)
 	if err != nil {
 		return err
 	}
-	svc, err := newService(c.Role, s.Broker, in, watchedOutbox{out, c}, ledger, c.Log)
-	if err != nil {
-		return err
-	}
-	c.Watch(svc)
+	defer app.Close()
 	if s.Observe {
-		svc.Watermill().AddMiddleware(o.telemetry.Middleware)
-		if err := o.serve(c, svc, out, ledger); err != nil {
+		if err := o.serve(c, app); err != nil {
 			return err
 		}
 	}
-	svc.Watermill().AddMiddleware(watchCalls(c), watchBodies(c, s.Body))
+
 	switch c.Role {
 	case "stock":
-		err = addStock(svc)
+		addStock(app)
 	case "shipping":
 		client := courier.NewClient(s.Courier)
 		client.HTTP.Transport = watchedRequests{o.client(client.HTTP.Transport), c}
-		err = addShipping(svc, withNotes{out, s.Body}, couriers[s.Promise].config(client), client)
+		shipping{
+			client: client, promise: couriers[s.Promise].config(client), noteSize: s.Body,
+			options: service.Options{Concurrency: concurrency, KeyFunc: inbox.KeyFunc("watched", open.keyOf)},
+		}.add(app)
 	case "mail":
-		err = addMail(svc)
+		addMail(app)
 	}
-	if err != nil {
-		return err
-	}
-	return svc.Run(ctx)
+	return c.Serve(ctx, app)
 }
 
 // watchedRequests tells the parent when a request to the courier is open, and the key of its call.
@@ -96,42 +101,47 @@ func (r watchedRequests) RoundTrip(req *http.Request) (*http.Response, error) {
 	return res, err
 }
 
-// call is one delivery of a message that needs a call.
-type call struct{ ended bool }
-
-type callKey struct{}
-
-// watchCalls tells the parent when a call begins and ends.
-func watchCalls(c *fleet.Child) message.HandlerMiddleware {
-	return func(h message.HandlerFunc) message.HandlerFunc {
-		return func(msg *message.Message) ([]*message.Message, error) {
-			if message.HandlerNameFromCtx(msg.Context()) == callQueue {
-				d := &call{}
-				msg.SetContext(context.WithValue(msg.Context(), callKey{}, d))
-				c.Tell(calling)
-				defer d.end(c)
-			}
-			return h(msg)
-		}
-	}
+// openCalls tells the parent when a call begins and ends. A kill can leave a call uncertain as soon as its intent is
+// stored, which is before any middleware runs. So a call begins when its key is read.
+type openCalls struct {
+	child *fleet.Child
+	keys  sync.Map
 }
 
-func (d *call) end(c *fleet.Child) {
-	if !d.ended {
-		d.ended = true
-		c.Tell(called)
+// keyOf is the key rule of the call.
+func (c *openCalls) keyOf(m inbox.Message) (string, error) {
+	key, err := inbox.DefaultKey.Of(m)
+	if err != nil {
+		return "", err
 	}
+
+	if _, open := c.keys.LoadOrStore(key, true); !open {
+		c.child.Tell(calling)
+	}
+	return key, nil
 }
 
-// hooks tell the parent each outcome. A message that waits for another process makes no call.
-func hooks(c *fleet.Child) inbox.Hooks {
-	all := c.Hooks()
-	return inbox.Hooks{Done: func(ctx context.Context, e inbox.Event) {
-		all.Done(ctx, e)
-		if d, ok := ctx.Value(callKey{}).(*call); ok && e.Outcome == inbox.Later {
-			d.end(c)
+// hooks end a call with its outcome. A failed one can be retried in place, so it ends when its message is put aside.
+func (c *openCalls) hooks() inbox.Hooks {
+	end := func(_ context.Context, e inbox.Event) {
+		if e.Claim.Consumer != callQueue {
+			return
 		}
-	}, DeadLetter: func(_ context.Context, e inbox.Event) { c.Tell(buried, strconv.Quote(fmt.Sprint(e.Err))) }}
+		if _, open := c.keys.LoadAndDelete(e.Claim.Key); open {
+			c.child.Tell(called)
+		}
+	}
+
+	return inbox.Hooks{Delayed: end, DeadLetter: end, Done: func(ctx context.Context, e inbox.Event) {
+		if e.Outcome != inbox.Failed {
+			end(ctx, e)
+		}
+	}}
+}
+
+// watchLetters tells the parent the reason of each dead letter.
+func watchLetters(c *fleet.Child) inbox.Hooks {
+	return inbox.Hooks{DeadLetter: func(_ context.Context, e inbox.Event) { c.Tell(buried, strconv.Quote(fmt.Sprint(e.Err))) }}
 }
 
 // openRequests is how many requests a process has sent to the courier without an answer.
@@ -149,30 +159,10 @@ const (
 	buried   = "buried"  // and the reason: a message became a dead letter
 )
 
-// watchedOutbox tells the parent what the relay does. A service does not need that.
-type watchedOutbox struct {
-	*outbox.Outbox
-
-	child *fleet.Child
-}
-
-// Relay implements middleware.Outbox.
-func (o watchedOutbox) Relay(ctx context.Context, target middleware.Confirmed) error {
-	if p, ok := target.(*rabbit.Publisher); ok {
-		target = watchedPublisher{p, o.child}
+// watchRelay tells the parent what the relay sends.
+func watchRelay(c *fleet.Child) func([]string, []*message.Message) func([]error) {
+	return func(_ []string, msgs []*message.Message) func([]error) {
+		c.Tell(sending, msgs[0].Metadata.Get("event_id"))
+		return func([]error) { c.Tell(sent) }
 	}
-	return o.Outbox.Relay(ctx, target)
-}
-
-type watchedPublisher struct {
-	*rabbit.Publisher
-
-	child *fleet.Child
-}
-
-// PublishTopics is what the relay calls.
-func (p watchedPublisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
-	p.child.Tell(sending, msgs[0].Metadata.Get("event_id"))
-	defer p.child.Tell(sent)
-	return p.Publisher.PublishTopics(ctx, topics, msgs)
 }

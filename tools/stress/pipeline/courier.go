@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
@@ -30,11 +32,22 @@ var couriers = map[string]promise{
 		return calls.Config{Timeout: callTimeout, Remembers: time.Hour, OnlyTransport: true}
 	}},
 	"search": {courier.Config{Takes: takes, Search: true}, func(c courier.Client) calls.Config {
-		return calls.Config{Timeout: callTimeout, Find: c.Find, FindAfter: time.Millisecond}
+		return calls.Config{Timeout: callTimeout, Find: findLabel(c), FindAfter: time.Millisecond}
 	}},
 	"nothing": {courier.Config{Takes: takes}, func(courier.Client) calls.Config {
 		return calls.Config{Timeout: callTimeout}
 	}},
+}
+
+// findLabel searches for the label of a call. The result has the same content type as an answer of the handler.
+func findLabel(c courier.Client) func(ctx context.Context, key string) (*message.Message, error) {
+	return func(ctx context.Context, key string) (*message.Message, error) {
+		label, err := c.Find(ctx, key)
+		if label != nil {
+			label.Metadata.Set("amqp-content-type", "application/json")
+		}
+		return label, err
+	}
 }
 
 // restartCourier restarts the courier while the services work. Its open requests get no answer.

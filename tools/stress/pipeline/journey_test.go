@@ -4,13 +4,13 @@ import (
 	"context"
 	"database/sql"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -24,8 +24,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // Two orders share a correlation id. Each leaves a timer at the second service, and dies at the third.
@@ -84,7 +85,6 @@ func startShop(t *testing.T) *brokenShop {
 		inboxes[name] = s.start(name, courier.NewClient(company.Listener.Addr().String()))
 	}
 
-	s.must(dlq.Migrate(t.Context(), s.databases[2]))
 	var err error
 	s.letters, err = dlq.Open(t.Context(), s.databases[2], dlq.Config{Inboxes: inboxes})
 	s.must(err)
@@ -97,81 +97,72 @@ func (s *brokenShop) start(name string, client courier.Client) *inbox.Inbox {
 	_, err := db.Exec("CREATE TABLE stock AS SELECT 9 AS n; CREATE TABLE reservations (id INT); CREATE TABLE shipments (id INT)")
 	s.must(err)
 
-	log := slog.New(slog.DiscardHandler)
-	in, out, ledger, err := open(s.Context(), db, inbox.Config{Service: name, Logger: log}, outbox.Config{Logger: log})
+	var app *service.App
+	config := service.Config{Name: name, Migrate: true, PubSub: true, Logger: slog.New(slog.DiscardHandler)}
+	config.Middleware = []service.Middleware{service.MiddlewareFunc(
+		func(ctx context.Context, in service.Incoming, next func(context.Context) error) error {
+			if err := next(ctx); err != nil || in.Topic != labels.Name {
+				return err
+			}
+			return remind(ctx, app, in.Messages[0])
+		})}
+	app, err = service.Open(s.Context(), pginbox.Database(db, pginbox.Config{}), s.broker, config)
 	s.must(err)
-	s.databases, s.services = append(s.databases, db), append(s.services, erase.Service{Name: name, Outbox: out, Calls: ledger})
-	svc, err := newService(name, s.broker, in, out, ledger, log)
-	s.must(err)
+	s.Cleanup(func() { _ = app.Close() })
+	s.databases = append(s.databases, db)
+	s.services = append(s.services, erase.Service{Name: name, Outbox: app.Outbox(), Calls: app.Calls()})
 
 	switch name {
 	case "stock":
-		s.must(addStock(svc))
+		addStock(app)
 	case "shipping":
-		s.must(addShipping(svc, withNotes{withReminder{out}, 20}, calls.Config{Timeout: 20 * time.Second, Remembers: time.Hour}, client))
+		shipping{client: client, promise: calls.Config{Timeout: 20 * time.Second, Remembers: time.Hour}, noteSize: 20}.add(app)
 	case "mail":
-		s.must(svc.Handle("orderShipped", func(msg *message.Message) error {
-			return inbox.Permanent(fmt.Errorf("no address in %s", msg.Payload))
-		}))
+		service.Handle(app, shipped, func(_ context.Context, o order) error {
+			return service.Permanent(fmt.Errorf("no address in %s", o.Note))
+		}, service.Options{})
 	}
+	testkit.Serve(s, app)
 
-	stopped := make(chan struct{})
-	go func() {
-		defer close(stopped)
-		err = svc.Run(s.Context())
-	}()
-	s.Cleanup(func() { <-stopped })
-	select {
-	case <-svc.Watermill().Running():
-	case <-stopped:
-		s.Fatal(err)
-	}
-
-	return in
+	return app.Inbox()
 }
 
-// withReminder also schedules a copy of an event.
-type withReminder struct{ *outbox.Outbox }
-
-func (p withReminder) Publish(topic string, msgs ...*message.Message) error {
-	tx, err := p.Tx(msgs[0].Context())
+// remind schedules a copy of a label's order.
+func remind(ctx context.Context, app *service.App, msg *message.Message) error {
+	label, _, err := labels.Decode(msg)
+	if err != nil {
+		return err
+	}
+	id, err := strconv.Atoi(label.Order)
 	if err != nil {
 		return err
 	}
 
-	later := message.NewMessage("", msgs[0].Payload)
-	return errors.Join(tx.Publish(topic, msgs...), tx.PublishAt(time.Now().Add(time.Hour), msgs[0].UUID, "reminders", later))
+	reminders := service.Topic[order]{Name: "reminders"}
+	return reminders.PublishAt(ctx, app, time.Now().Add(time.Hour), msg.UUID, newOrder(id, 20))
 }
 
 func (s *brokenShop) orderAndCollect(ids ...int) {
-	ctx, cancel := context.WithTimeout(s.Context(), 100*time.Second)
-	defer cancel()
 	conn, err := rabbit.NewConnection(s.broker, rabbit.ConnectionConfig{})
 	s.must(err)
 	defer conn.Close()
 	pub, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topics: rabbit.PubSub("")})
 	s.must(err)
 	defer pub.Close()
-	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{})
-	s.must(err)
-	defer sub.Close()
-	dead, err := sub.Subscribe(ctx, "orderShipped_mail.dlq")
-	s.must(err)
 
-	for _, id := range ids {
+	for i, id := range ids {
 		msg := message.NewMessage("", body(id, 20))
 		msg.Metadata = message.Metadata{"event_id": fmt.Sprint("order-", id), "correlation_id": "sale"}
 		s.must(pub.Publish("orders", msg))
 
-		died := <-dead
-		s.must(ctx.Err())
-		s.must(s.letters.Collector(dlq.CollectorConfig{})(died))
-		died.Ack()
+		testkit.Until(s, "the order is a dead letter", func() bool {
+			return testkit.Count(s, s.databases[2], "SELECT count(*) FROM sekali_dead_letters") > i
+		})
 	}
 
 	for _, db := range s.databases { // a relay deletes a row after sending it
-		testkit.Until(s, "an empty outbox", func() bool {
-			return testkit.Count(s, db, "SELECT count(*) FROM sekali_outbox") == 0
+		testkit.Until(s, "no message is on its way", func() bool {
+			return testkit.Count(s, db, "SELECT (SELECT count(*) FROM sekali_outbox) + (SELECT count(*) FROM sekali_queued)") == 0
 		})
 	}
 }

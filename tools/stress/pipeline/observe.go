@@ -12,11 +12,9 @@ import (
 	"go.opentelemetry.io/contrib/instrumentation/net/http/otelhttp"
 	sdktrace "go.opentelemetry.io/otel/sdk/trace"
 
-	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/middleware/sekaliotel"
 	"github.com/sekali-mq/sekali/middleware/sekaliprom"
-	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/service"
 	"github.com/sekali-mq/sekali/tools/stress/internal/fleet"
 )
 
@@ -42,13 +40,13 @@ func newObserver(service string, export func(s span)) (*observer, error) {
 }
 
 // serve serves metrics and readiness on a free port.
-func (o *observer) serve(c *fleet.Child, svc *router.Router, out *outbox.Outbox, ledger *calls.Ledger) error {
+func (o *observer) serve(c *fleet.Child, app *service.App) error {
 	registry := prometheus.NewRegistry()
-	registry.MustRegister(o.metrics, sekaliprom.Outbox(out), sekaliprom.Calls(ledger))
+	registry.MustRegister(o.metrics, sekaliprom.Outbox(app.Outbox()), sekaliprom.Calls(app.Calls()))
 	mux := http.NewServeMux()
 	mux.Handle("/metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
 	mux.HandleFunc("/readyz", func(w http.ResponseWriter, _ *http.Request) {
-		if err := svc.Ready(); err != nil {
+		if err := app.Ready(); err != nil {
 			http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		}
 	})

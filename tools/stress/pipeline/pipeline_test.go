@@ -45,8 +45,8 @@ func TestOneOrderIsOneTrace(t *testing.T) {
 		t.Fatalf("report %+v, error %v", r, err)
 	}
 	want := []string{
-		"shop sell order-29", "stock handle orders_stock processed", "stock publish stock.reserved", "shipping handle stock.reserved_shipping processed",
-		"shipping POST", "shipping publish labels", "shipping handle labels_shipping processed", "shipping publish orderShipped", "mail handle mail processed",
+		"shop sell order-29", "stock handle orders_stock", "stock publish stock.reserved", "shipping handle stock.reserved_shipping",
+		"shipping POST", "shipping publish labels", "shipping handle labels_shipping", "shipping publish orderShipped", "mail handle orderShipped_mail",
 	}
 	var got []string
 	for line := range strings.Lines(r.Trace) {

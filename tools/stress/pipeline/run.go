@@ -238,14 +238,15 @@ func (r *run) publish(ctx context.Context, from, end int) error {
 	return errors.Join(r.fleet.Until(ctx, "the orders to be published", func() bool { return len(published) > 0 }), <-published)
 }
 
-// left counts what is in the queues and in the outboxes.
+// left counts what is in the queues, the outboxes and the tables of retries.
 func (r *run) left(ctx context.Context) (n int, err error) {
-	queues := fleet.WithRetries(callQueue)
+	const countStored = "SELECT (SELECT count(*) FROM sekali_outbox) + (SELECT count(*) FROM sekali_queued)"
+	queues := []string{callQueue}
 	for _, s := range r.stages {
 		var rows int
-		err = errors.Join(err, s.db.QueryRowContext(ctx, "SELECT count(*) FROM sekali_outbox").Scan(&rows))
+		err = errors.Join(err, s.db.QueryRowContext(ctx, countStored).Scan(&rows))
 		n += rows
-		queues = append(queues, fleet.WithRetries(s.queue)...)
+		queues = append(queues, s.queue)
 	}
 	waiting, waitErr := r.place.Waiting(queues...)
 	return n + waiting, errors.Join(err, waitErr)

@@ -2,149 +2,83 @@ package main
 
 import (
 	"context"
-	"database/sql"
 	"encoding/json"
-	"errors"
-	"log/slog"
 	"strconv"
 
-	"github.com/ThreeDotsLabs/watermill"
-	"github.com/ThreeDotsLabs/watermill/components/cqrs"
-	"github.com/ThreeDotsLabs/watermill/message"
 	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
-type (
-	order        struct{ ID int }
-	orderShipped struct{ ID int }
+// order is the body of every message but a label.
+type order struct {
+	ID   int
+	Note string
+}
+
+// The topics, in the order in which an order passes them.
+var (
+	placed   = service.Topic[order]{Name: "orders"}
+	reserved = service.Topic[order]{Name: "stock.reserved"}
+	labels   = service.Topic[courier.Label]{Name: "labels"}
+	shipped  = service.Topic[order]{Name: "orderShipped"}
 )
 
-// addStock adds the first service.
-func addStock(svc *router.Router) error {
-	return svc.HandleAndPublish("orders", "stock.reserved", reserve)
+// addStock adds the first service. It publishes an event for the next service if a piece is left.
+func addStock(app *service.App) {
+	const reserve = "WITH piece AS (UPDATE stock SET n = n - 1 WHERE n > 0 RETURNING n) INSERT INTO reservations SELECT $1 FROM piece"
+	service.Handle(app, placed, func(ctx context.Context, o order) error {
+		result, err := app.DB().ExecContext(ctx, reserve, o.ID)
+		if err != nil {
+			return err
+		}
+		if n, err := result.RowsAffected(); n == 0 || err != nil {
+			return err
+		}
+		return reserved.Publish(ctx, app, o)
+	}, service.Options{})
 }
 
-// reserve returns a message for the next service if a piece is left.
-func reserve(msg *message.Message) ([]*message.Message, error) {
-	var o order
-	if err := json.Unmarshal(msg.Payload, &o); err != nil {
-		return nil, inbox.Permanent(err)
-	}
-	n, err := insert(msg.Context(), "WITH piece AS (UPDATE stock SET n = n - 1 WHERE n > 0 RETURNING n) INSERT INTO reservations SELECT $1 FROM piece", o.ID)
-	if n == 0 || err != nil {
-		return nil, err
-	}
-	return []*message.Message{message.NewMessage(watermill.NewUUID(), msg.Payload)}, nil
+// shipping is the second service.
+type shipping struct {
+	client   courier.Client
+	promise  calls.Config
+	options  service.Options // of the call
+	noteSize int
 }
 
-// addShipping adds the second service. Its first handler only asks the courier for a label. The second one gets
-// the answer.
-func addShipping(svc *router.Router, out message.Publisher, c calls.Config, client courier.Client) error {
-	events, err := newEvents(out)
-	if err != nil {
-		return err
-	}
-	return errors.Join(
-		svc.HandleCall("stock.reserved", "labels", c, book(client)),
-		svc.Handle("labels", ship(events)),
-	)
-}
-
-// newEvents returns Watermill's event bus. What it publishes goes through the outbox.
-func newEvents(out message.Publisher) (*cqrs.EventBus, error) {
-	return cqrs.NewEventBusWithConfig(out, cqrs.EventBusConfig{
-		GeneratePublishTopic: func(p cqrs.GenerateEventPublishTopicParams) (string, error) { return p.EventName, nil },
-		Marshaler:            marshaler,
-	})
+// add adds two handlers. The first one only asks the courier for a label. The second one gets the answer.
+func (s shipping) add(app *service.App) {
+	service.HandleCall(app, reserved, labels, s.book, s.promise, s.options)
+	service.Handle(app, labels, func(ctx context.Context, label courier.Label) error {
+		id, err := strconv.Atoi(label.Order)
+		if err != nil {
+			return service.Permanent(err)
+		}
+		if _, err := app.DB().ExecContext(ctx, "INSERT INTO shipments VALUES ($1)", id); err != nil {
+			return err
+		}
+		return shipped.Publish(ctx, app, newOrder(id, s.noteSize))
+	}, service.Options{})
 }
 
 // book asks the courier for a label, and does nothing else.
-func book(client courier.Client) message.HandlerFunc {
-	return func(msg *message.Message) ([]*message.Message, error) {
-		var o order
-		if err := json.Unmarshal(msg.Payload, &o); err != nil {
-			return nil, inbox.Permanent(err)
-		}
-		label, err := client.Book(msg.Context(), strconv.Itoa(o.ID))
-		if err != nil {
-			return nil, err
-		}
-		return []*message.Message{label}, nil
-	}
-}
-
-// ship writes the label to the database, and publishes on the event bus.
-func ship(events *cqrs.EventBus) message.NoPublishHandlerFunc {
-	return func(msg *message.Message) error {
-		var label courier.Label
-		err := json.Unmarshal(msg.Payload, &label)
-		id, idErr := strconv.Atoi(label.Order)
-		if err := errors.Join(err, idErr); err != nil {
-			return inbox.Permanent(err)
-		}
-		if _, err := insert(msg.Context(), "INSERT INTO shipments VALUES ($1)", id); err != nil {
-			return err
-		}
-		return events.Publish(msg.Context(), orderShipped{id})
-	}
-}
-
-// addMail adds the third service. It has a handler of Watermill's event processor.
-func addMail(svc *router.Router) error {
-	events, err := cqrs.NewEventProcessorWithConfig(svc.Watermill(), cqrs.EventProcessorConfig{
-		GenerateSubscribeTopic: func(p cqrs.EventProcessorGenerateSubscribeTopicParams) (string, error) { return p.EventName, nil },
-		SubscriberConstructor: func(p cqrs.EventProcessorSubscriberConstructorParams) (message.Subscriber, error) {
-			return svc.Subscriber(rabbit.PubSub(p.HandlerName))
-		},
-		Marshaler: marshaler,
-	})
+func (s shipping) book(ctx context.Context, o order) (label courier.Label, err error) {
+	answer, err := s.client.Book(ctx, strconv.Itoa(o.ID))
 	if err != nil {
+		return label, err
+	}
+
+	err = json.Unmarshal(answer.Payload, &label)
+	return label, err
+}
+
+// addMail adds the third service.
+func addMail(app *service.App) {
+	service.Handle(app, shipped, func(ctx context.Context, o order) error {
+		_, err := app.DB().ExecContext(ctx, "INSERT INTO mails VALUES ($1)", o.ID)
 		return err
-	}
-	return events.AddHandlers(cqrs.NewEventHandler("mail", mail))
-}
-
-func mail(ctx context.Context, e *orderShipped) error {
-	_, err := insert(ctx, "INSERT INTO mails VALUES ($1)", e.ID)
-	return err
-}
-
-var marshaler = cqrs.JSONMarshaler{GenerateName: cqrs.StructName}
-
-// insert writes in the transaction of the handler, and returns the number of new rows.
-func insert(ctx context.Context, statement string, order int) (int64, error) {
-	tx, err := inbox.Tx(ctx)
-	if err != nil {
-		return 0, err
-	}
-	res, err := tx.ExecContext(ctx, statement, order)
-	if err != nil {
-		return 0, err
-	}
-	return res.RowsAffected()
-}
-
-// open opens the inbox, the outbox and the ledger of calls of a service. All are in its database.
-func open(ctx context.Context, db *sql.DB, c inbox.Config, o outbox.Config) (*inbox.Inbox, *outbox.Outbox, *calls.Ledger, error) {
-	if err := errors.Join(pginbox.Migrate(ctx, db, pginbox.Config{}), outbox.Migrate(ctx, db), calls.Migrate(ctx, db)); err != nil {
-		return nil, nil, nil, err
-	}
-	in, inErr := pginbox.Open(ctx, db, pginbox.Config{Config: c})
-	out, outErr := outbox.Open(ctx, db, o)
-	ledger, err := calls.Open(ctx, db)
-	return in, out, ledger, errors.Join(inErr, outErr, err)
-}
-
-// newService returns a service without its handlers. Its Run sends what is in the outbox, too.
-func newService(name, broker string, in *inbox.Inbox, out middleware.Outbox, ledger *calls.Ledger, log *slog.Logger) (*router.Router, error) {
-	return router.New(broker, in, router.Config{Topics: rabbit.PubSub(name), Topology: &rabbit.Topology{}, Outbox: out, Calls: ledger, Concurrency: 8, CallConcurrency: 8, Logger: log})
+	}, service.Options{})
 }

@@ -10,11 +10,10 @@ import (
 	"os"
 	"os/signal"
 	"sync"
-
-	"github.com/ThreeDotsLabs/watermill/message"
+	"time"
 
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // childVariable has the settings of a child in its environment. They contain credentials, which every
@@ -27,8 +26,10 @@ const childVariable = "SEKALI_EXAMPLE_CHILD"
 // after its commit, so a kill in between hides it. The final counts do not depend on that.
 const (
 	Ready     = "ready"     // the consumers consume
-	Delivered = "delivered" // a message came to the router
-	Settled   = "settled"   // and was settled
+	Delivered = "delivered" // a message has an outcome, and waits for its ack
+	Settled   = "settled"   // the ack has left
+	Handling  = "handling"  // a handler runs
+	Handled   = "handled"   // and has returned
 )
 
 // Child is a process as it sees itself.
@@ -90,22 +91,46 @@ func (c *Child) Tell(word string, more ...any) {
 	_, _ = io.WriteString(os.Stdout, line)
 }
 
-// Hooks tell the parent each outcome.
-func (c *Child) Hooks() inbox.Hooks {
-	return inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { c.Tell(e.Outcome.String()) }}
+// ackDelay is how long package rabbit may hold an ack back, to join it with others.
+const ackDelay = 25 * time.Millisecond
+
+// TellOutcome tells the parent what became of a message. A service has no hook for its acks, so the message counts as
+// unsettled for ackDelay. That lets the parent kill a process between a commit and its ack.
+func (c *Child) TellOutcome(outcome inbox.Outcome) {
+	c.Tell(Delivered)
+	c.Tell(outcome.String())
+	time.AfterFunc(ackDelay, func() { c.Tell(Settled) })
 }
 
-// Watch tells the parent when the router is ready, and each delivery.
-func (c *Child) Watch(svc *router.Router) {
-	svc.Watermill().AddMiddleware(func(h message.HandlerFunc) message.HandlerFunc {
-		return func(msg *message.Message) ([]*message.Message, error) {
-			c.Tell(Delivered)
-			defer c.Tell(Settled)
-			return h(msg)
-		}
-	})
+// Config returns the configuration of a service that tells the parent each run of a handler, and each outcome.
+func (c *Child) Config() service.Config {
+	tellRuns := func(ctx context.Context, _ service.Incoming, next func(context.Context) error) error {
+		c.Tell(Handling)
+		defer c.Tell(Handled)
+		return next(ctx)
+	}
+
+	return service.Config{
+		Name: c.Role, Migrate: true, PubSub: true, Logger: c.Log,
+		Middleware: []service.Middleware{service.MiddlewareFunc(tellRuns)},
+		Hooks:      inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { c.TellOutcome(e.Outcome) }},
+	}
+}
+
+// Serve runs a service until ctx ends, and tells the parent when it is ready.
+func (c *Child) Serve(ctx context.Context, app *service.App) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	go func() {
-		<-svc.Watermill().Running()
+		for app.Ready() != nil {
+			select {
+			case <-time.After(10 * time.Millisecond):
+			case <-ctx.Done():
+				return
+			}
+		}
 		c.Tell(Ready)
 	}()
+
+	return app.Run(ctx)
 }

@@ -14,8 +14,6 @@ import (
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // variables have the URLs of the servers.
@@ -98,15 +96,6 @@ func (p *Place) onServer(ctx context.Context, statement string) error {
 	defer db.Close()
 	_, err = db.ExecContext(ctx, statement)
 	return err
-}
-
-// WithRetries returns a queue and its retry queues.
-func WithRetries(queue string) []string {
-	names := []string{queue}
-	for _, step := range rabbit.DefaultRetrySteps() {
-		names = append(names, rabbit.RetryQueue(queue, step))
-	}
-	return names
 }
 
 // Waiting counts the messages in queues that no consumer has.

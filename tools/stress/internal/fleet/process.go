@@ -34,8 +34,10 @@ type Process struct {
 	again    time.Time // when it is started again; zero for never
 }
 
-// InFlight is the number of messages that the child has and has not settled.
-func (p *Process) InFlight() int { return p.Said[Delivered] - p.Said[Settled] }
+// InFlight is the number of the child's running handlers and unsent acks.
+func (p *Process) InFlight() int {
+	return p.Said[Handling] - p.Said[Handled] + p.Said[Delivered] - p.Said[Settled]
+}
 
 // Worked reports whether the child has handled a message since its start.
 func (p *Process) Worked() bool {
