@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/middleware"
 )
 
 // redriven counts what happened to the dead letters of the day.
@@ -16,24 +15,28 @@ type redriven struct {
 	left     int64 // still open
 }
 
-// redrive does what an operator does after the cause is fixed. The collectors have moved the letters to the
+// redrive does what an operator does after the cause is fixed. The services keep their letters in a
 // table. The inbox knows which of them were processed. The others go back to the queue in which they died.
 func (s *shop) redrive(ctx context.Context) (err error) {
+	letters := s.instances[0].app.Letters() // all services share that table
 	everything := dlq.Filter{All: true}
-	if s.redriven.letters, err = s.letters.Count(ctx, everything); err != nil {
+	if s.redriven.letters, err = letters.Count(ctx, everything); err != nil {
 		return err
 	}
 	s.fixed.Store(true)
-	run, err := s.letters.Redrive(ctx, middleware.Trust(s.broker), dlq.RedriveConfig{Filter: everything})
+	run, err := letters.Redrive(ctx, s.instances[0].transport.ToQueues(), dlq.RedriveConfig{Filter: everything})
 	if err != nil {
 		return err
 	}
-	fates, err := s.letters.Fates(ctx, run.ID)
+	if err := s.settled(ctx); err != nil {
+		return err
+	}
+	fates, err := letters.Fates(ctx, run.ID)
 	if err != nil {
 		return err
 	}
 	s.redriven.sent, s.redriven.resolved, s.redriven.back = run.Sent, run.Resolved, fates.Back
 	open := dlq.Filter{States: []dlq.State{dlq.Waiting, dlq.Sending, dlq.Sent, dlq.Parked}}
-	s.redriven.left, err = s.letters.Count(ctx, open)
+	s.redriven.left, err = letters.Count(ctx, open)
 	return err
 }

@@ -1,6 +1,6 @@
 // Faults is a shop in one process. It needs no server: the database is SQLite, and the broker runs in the
-// same process. Three consumers handle each order: payment, stock and confirmation. The payment handler also
-// returns a message, and a fourth consumer ships the order. Meanwhile, this goes wrong:
+// same process. Three services handle each order: payment, stock and confirmation. The payment handler also
+// publishes an event, and a fourth service ships the order (shop.go). Meanwhile, this goes wrong (broker.go):
 //
 //   - The producer sends a third of the orders twice.
 //   - Two instances of the stock service get every order at the same time.
@@ -62,7 +62,7 @@ func sell(ctx context.Context, orders int) (report, error) {
 	if err != nil {
 		return report{}, err
 	}
-	defer s.close()
+	defer func() { _ = s.close() }()
 	if err := s.day(ctx); err != nil {
 		return report{}, err
 	}

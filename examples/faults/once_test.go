@@ -1,30 +1,25 @@
 package main
 
 import (
-	"context"
 	"database/sql"
-	"errors"
+	"net/http"
 	"testing"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/middleware/sekalitest"
+	"github.com/sekali-mq/sekali/router/service"
+	"github.com/sekali-mq/sekali/router/service/servicetest"
 )
 
 // Every handler of the shop takes effect once, whatever fails.
 func TestEveryHandlerTakesEffectOnce(t *testing.T) {
-	migrate := func(ctx context.Context, db *sql.DB, c sqliteinbox.Config) error {
-		return errors.Join(sqliteinbox.Migrate(ctx, db, c), outbox.Migrate(ctx, db))
-	}
-	service := sekalitest.New(t, "sqlite", migrate, sqliteinbox.Open, tables)
 	for _, c := range append(consumers, shipping) {
 		t.Run(c.name, func(t *testing.T) {
-			msg := message.NewMessage("order-1", []byte(`{"id": 1, "cents": 100, "currency": "EUR"}`))
-			sekalitest.Once(t, service, msg, func(db *sql.DB) message.HandlerFunc {
-				return (&shop{db: db}).handler(c)
-			})
+			setUp := func(app *service.App, _ *sql.DB) http.Handler {
+				new(shop).addHandler(app, c)
+				return nil
+			}
+			tested := servicetest.New(t, "sqlite", sqliteinbox.Database, tables, service.Config{Name: c.name}, setUp)
+			tested.Deliver(t, servicetest.Send(c.topic, order{ID: 1, Cents: 100, Currency: "EUR"}))
 		})
 	}
 }

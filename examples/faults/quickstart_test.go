@@ -2,14 +2,8 @@ package main
 
 import (
 	"bytes"
-	"database/sql"
 	"encoding/json"
 	"testing"
-
-	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )
 
 // Each order takes effect once, and the report says so as a table and as JSON.
@@ -22,7 +16,7 @@ func TestEveryOrderTakesEffectOnce(t *testing.T) {
 		t.Errorf("report %+v", r)
 	}
 	if b := r.books[1]; b.name != "shipments" || b.effects != 30 {
-		t.Errorf("%d %s, want one for each message that the payment handler returned", b.effects, b.name)
+		t.Errorf("%d %s, want one for each event of the payment handler", b.effects, b.name)
 	}
 	var out bytes.Buffer
 	if err := r.print(&out, true); err != nil {
@@ -35,17 +29,6 @@ func TestEveryOrderTakesEffectOnce(t *testing.T) {
 	if back["lost"] != 0 || back["doubled"] != 0 || back["duplicates"] == 0 ||
 		back["dead_letters"] != 7 || back["redriven"] != 6 || back["came_back"] != 3 || back["resolved"] != 1 || back["left"] != 3 {
 		t.Errorf("printed %s", out.String())
-	}
-}
-
-// Whatever happens to the connection, each consumer handles the order once.
-func TestConsumersHandleAnOrderOnce(t *testing.T) {
-	lamps := sekalitest.New(t, "sqlite", sqliteinbox.Migrate, sqliteinbox.Open, tables)
-	msg := message.NewMessage("order-1", []byte(`{"id": 1, "cents": 100, "currency": "EUR"}`))
-	for _, c := range consumers {
-		t.Run(c.name, func(t *testing.T) {
-			sekalitest.Once(t, lamps, msg, func(*sql.DB) message.HandlerFunc { return (&shop{}).handler(c) })
-		})
 	}
 }
 

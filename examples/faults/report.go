@@ -47,8 +47,8 @@ func (r report) correct() bool {
 func (s *shop) check(ctx context.Context) (report, error) {
 	r := report{
 		Orders:      s.orders,
-		Published:   s.published.Load(),
-		Deliveries:  s.deliveries.Load(),
+		Published:   s.published,
+		Deliveries:  s.broker.deliveries.Load(),
 		Processed:   s.outcomes[inbox.Processed].Load(),
 		Duplicates:  s.outcomes[inbox.Duplicate].Load(),
 		DeadLetters: s.redriven.letters,
@@ -87,7 +87,7 @@ func (r report) print(w io.Writer, asJSON bool) error {
 	fmt.Fprintf(t, "orders\t%d\t\n", r.Orders)
 	fmt.Fprintf(t, "published\t%d\ta third of them twice, and one message that cannot be read\n", r.Published)
 	fmt.Fprintf(t, "deliveries\t%d\tto %d consumers; some acks were lost\n", r.Deliveries, len(consumers)+1)
-	fmt.Fprintf(t, "processed\t%d\tcommitted with their claim and their returned messages\n", r.Processed)
+	fmt.Fprintf(t, "processed\t%d\tcommitted with their claim and their events\n", r.Processed)
 	fmt.Fprintf(t, "duplicates\t%d\tskipped\n", r.Duplicates)
 	fmt.Fprintf(t, "dead letters\t%d\tan unknown currency, %d lost acks in a row, or a message that cannot be read\n", r.DeadLetters, deliveryLimit)
 	fmt.Fprintf(t, "redriven\t%d\tnot processed before, so sent again after the fix; %d paid, %d came back\n", r.Redriven, r.Redriven-r.CameBack, r.CameBack)

@@ -3,44 +3,36 @@ package main
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 
-	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
-	"github.com/sekali-mq/sekali/dlq"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
+	"github.com/sekali-mq/sekali/router/pubsub"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
-// queue returns the queue of a consumer. Every order goes to all of these queues.
-func queue(consumer string) string { return "orders." + consumer }
-
-// deadLetters returns the dead letter queue, with the name that middleware.Stack uses by default.
-func deadLetters(queue string) string { return queue + ".dlq" }
-
-// shop is the database, the broker and the consumers.
+// shop is the database, the broker and the services.
 type shop struct {
-	orders  int
-	db      *sql.DB
-	broker  *gochannel.GoChannel
-	router  *message.Router
-	letters *dlq.Letters
-	outbox  *outbox.Outbox // has the messages that handlers returned, until they are sent
-	fixed   atomic.Bool    // the payment service knows all currencies
+	orders    int
+	db        *sql.DB
+	broker    flakyBroker
+	instances []instance
+	fixed     atomic.Bool // the payment service knows all currencies
 
-	published  atomic.Int64
-	deliveries atomic.Int64
-	outcomes   [inbox.Unclaimed + 1]atomic.Int64
-	redriven   redriven
+	published int64
+	outcomes  [inbox.Unclaimed + 1]atomic.Int64
+	redriven  redriven
+}
+
+// instance is a running service, and its connection to the broker.
+type instance struct {
+	app       *service.App
+	transport *pubsub.Broker
 }
 
 // order is what the producer sends.
@@ -50,41 +42,54 @@ type order struct {
 	Currency string `json:"currency"`
 }
 
-// consumer is a handler, and the name under which its keys are remembered. The handlers do not look for
-// duplicates. They write through the transaction of the claim, and return errors, or messages for the next consumer.
+var (
+	placed = service.Topic[order]{Name: "orders"}
+	paid   = service.Topic[order]{Name: "paid"}
+)
+
+// consumer is a service with one handler. The handlers do not look for duplicates. They write and publish with their
+// context, and return errors.
 type consumer struct {
 	name      string
 	instances int
-	handle    func(msg *message.Message, s *shop, tx inbox.DBTX, o order) ([]*message.Message, error)
+	topic     service.Topic[order]
+	handle    func(s *shop, ctx context.Context, app *service.App, o order) error
 }
 
 // consumers of orders.
 var consumers = []consumer{
-	{"payment", 1, func(msg *message.Message, s *shop, tx inbox.DBTX, o order) ([]*message.Message, error) {
-		if o.Currency != "EUR" && !s.fixed.Load() {
-			return nil, inbox.Permanent(fmt.Errorf("currency %q is not known", o.Currency)) // a dead letter at once
-		}
-		if _, err := tx.ExecContext(msg.Context(), "INSERT INTO payments (order_id, cents) VALUES (?, ?)", o.ID, o.Cents); err != nil {
-			return nil, err
-		}
-		paid := message.NewMessage(watermill.NewUUID(), msg.Payload)
-		return []*message.Message{paid}, nil // to shipping, after the payment is committed
-	}},
-	{"stock", 2, func(msg *message.Message, _ *shop, tx inbox.DBTX, _ order) ([]*message.Message, error) {
-		_, err := tx.ExecContext(msg.Context(), "UPDATE stock SET reserved = reserved + 1 WHERE item = 'lamp'")
-		return nil, err
-	}},
-	{unacked, 1, func(msg *message.Message, _ *shop, tx inbox.DBTX, o order) ([]*message.Message, error) {
-		_, err := tx.ExecContext(msg.Context(), "INSERT INTO confirmations (order_id) VALUES (?)", o.ID)
-		return nil, err
-	}},
+	{"payment", 1, placed, (*shop).pay},
+	{"stock", 2, placed, (*shop).reserve},
+	{unacked, 1, placed, (*shop).confirm},
 }
 
-// shipping gets the messages that the payment handler returns.
-var shipping = consumer{"shipping", 1, func(msg *message.Message, _ *shop, tx inbox.DBTX, o order) ([]*message.Message, error) {
-	_, err := tx.ExecContext(msg.Context(), "INSERT INTO shipments (order_id) VALUES (?)", o.ID)
-	return nil, err
-}}
+// shipping gets the events that the payment handler publishes.
+var shipping = consumer{"shipping", 1, paid, (*shop).ship}
+
+func (s *shop) pay(ctx context.Context, app *service.App, o order) error {
+	if o.Currency != "EUR" && !s.fixed.Load() {
+		return service.Permanent(fmt.Errorf("currency %q is not known", o.Currency)) // a dead letter at once
+	}
+	if _, err := app.DB().ExecContext(ctx, "INSERT INTO payments (order_id, cents) VALUES (?, ?)", o.ID, o.Cents); err != nil {
+		return err
+	}
+	return paid.Publish(ctx, app, o) // sent after the payment is committed
+}
+
+func (*shop) reserve(ctx context.Context, app *service.App, _ order) error {
+	_, err := app.DB().ExecContext(ctx, "UPDATE stock SET reserved = reserved + 1 WHERE item = 'lamp'")
+	return err
+}
+
+func (*shop) confirm(ctx context.Context, app *service.App, o order) error {
+	_, err := app.DB().ExecContext(ctx, "INSERT INTO confirmations (order_id) VALUES (?)", o.ID)
+	return err
+}
+
+func (*shop) ship(ctx context.Context, app *service.App, o order) error {
+	_, err := app.DB().ExecContext(ctx, "INSERT INTO shipments (order_id) VALUES (?)", o.ID)
+	return err
+}
 
 const tables = `
 	CREATE TABLE payments (order_id INTEGER NOT NULL, cents INTEGER NOT NULL);
@@ -100,109 +105,60 @@ func openShop(ctx context.Context, path string, orders int) (*shop, error) {
 	}
 	s := &shop{orders: orders, db: db}
 	if err := s.open(ctx); err != nil {
-		return nil, errors.Join(err, db.Close())
+		return nil, errors.Join(err, s.close())
 	}
 	return s, nil
 }
 
 func (s *shop) open(ctx context.Context) error {
-	if err := errors.Join(sqliteinbox.Migrate(ctx, s.db, sqliteinbox.Config{}), outbox.Migrate(ctx, s.db), dlq.Migrate(ctx, s.db)); err != nil {
-		return err
-	}
 	if _, err := s.db.ExecContext(ctx, tables); err != nil {
 		return err
 	}
-	box, err := sqliteinbox.Open(ctx, s.db, sqliteinbox.Config{Config: inbox.Config{
-		Service: "shop",
-		Hooks:   inbox.Hooks{Done: func(_ context.Context, e inbox.Event) { s.outcomes[e.Outcome].Add(1) }},
-	}})
-	if err != nil {
-		return err
-	}
-	if s.outbox, err = outbox.Open(ctx, s.db, outbox.Config{}); err != nil {
-		return err
-	}
-	// Publish returns after every subscriber has acknowledged the message.
-	s.broker = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, watermill.NopLogger{})
-	if s.router, err = message.NewRouter(message.RouterConfig{}, watermill.NopLogger{}); err != nil {
-		return err
-	}
-	if s.letters, err = dlq.Open(ctx, s.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"shop": box}}); err != nil {
-		return err
-	}
+
 	for _, c := range slices.Concat(consumers, []consumer{shipping}) {
-		stack, err := middleware.NewStack(box, middleware.Trust(s.broker), middleware.StackConfig{
-			Config: middleware.Config{Consumer: c.name, Queue: queue(c.name), Outbox: s.outbox},
-		})
-		if err != nil {
-			return err
+		for range c.instances {
+			if err := s.start(ctx, c); err != nil {
+				return fmt.Errorf("start %s: %w", c.name, err)
+			}
 		}
-		for i := range c.instances {
-			name := fmt.Sprintf("%s-%d", c.name, i+1)
-			h := s.router.AddHandler(name, queue(c.name), s.broker, queue(shipping.name), s.outbox, s.handler(c))
-			h.AddMiddleware(s.crash(c.name), stack.Middleware)
-		}
-		s.router.AddConsumerHandler(c.name+"-letters", deadLetters(queue(c.name)), s.broker, s.letters.Collector(dlq.CollectorConfig{}))
 	}
 	return nil
 }
 
-// handler reads the order, and gets the transaction.
-func (s *shop) handler(c consumer) message.HandlerFunc {
-	return func(msg *message.Message) ([]*message.Message, error) {
-		var o order
-		if err := json.Unmarshal(msg.Payload, &o); err != nil {
-			return nil, inbox.Permanent(fmt.Errorf("order cannot be read: %w", err))
-		}
-		tx, err := inbox.Tx(msg.Context())
-		if err != nil {
-			return nil, err
-		}
-		return c.handle(msg, s, tx, o)
+// start starts one instance of a service.
+func (s *shop) start(ctx context.Context, c consumer) error {
+	newSubscriber := func(pubsub.Subscription) (message.Subscriber, error) { return s.broker.subscriber(c.name), nil }
+	transport, err := pubsub.New(&s.broker, newSubscriber, pubsub.Config{Name: "demo", Service: c.name})
+	if err != nil {
+		return err
 	}
+
+	config := service.Config{Name: c.name, Migrate: true, Keep: 30 * service.Day}
+	config.Hooks.Done = func(_ context.Context, e inbox.Event) { s.outcomes[e.Outcome].Add(1) }
+	for _, other := range consumers { // they share the database and a topic
+		if other.name != c.name {
+			config.Alongside = append(config.Alongside, other.name)
+		}
+	}
+	app, err := service.OpenOn(ctx, sqliteinbox.Database(s.db, sqliteinbox.Config{}), transport, config)
+	if err != nil {
+		return errors.Join(err, transport.Close())
+	}
+	s.instances = append(s.instances, instance{app, transport})
+
+	s.addHandler(app, c)
+	return app.Start(ctx)
 }
 
-var errCrash = errors.New("crashed between commit and ack")
-
-const (
-	// unacked is the consumer that crashes each time it gets unackedOrder.
-	unacked      = "confirmation"
-	unackedOrder = "order-1"
-	// deliveryLimit is how often the broker delivers a message that is not acknowledged.
-	deliveryLimit = 3
-)
-
-// crash is middleware around the stack. It counts deliveries, and loses the first ack of every fifth message, as a
-// crash right after the commit does. It loses every ack of unackedOrder. At the delivery limit, the broker makes a
-// dead letter of that order, as RabbitMQ does, although it was processed.
-func (s *shop) crash(consumer string) message.HandlerMiddleware {
-	var seen, given atomic.Int64
-	var crashed sync.Map
-	return func(h message.HandlerFunc) message.HandlerFunc {
-		return func(msg *message.Message) ([]*message.Message, error) {
-			s.deliveries.Add(1)
-			produced, err := h(msg)
-			switch {
-			case err != nil:
-			case consumer == unacked && msg.Metadata["event_id"] == unackedOrder:
-				if given.Add(1) < deliveryLimit {
-					return nil, errCrash
-				}
-				return nil, s.broker.Publish(deadLetters(queue(consumer)), msg.Copy())
-			case seen.Add(1)%5 == 0:
-				if _, twice := crashed.LoadOrStore(msg.UUID, true); !twice {
-					return nil, errCrash
-				}
-			}
-			return produced, err
-		}
-	}
+func (s *shop) addHandler(app *service.App, c consumer) {
+	service.Handle(app, c.topic, func(ctx context.Context, o order) error { return c.handle(s, ctx, app, o) }, service.Options{})
 }
 
-func (s *shop) close() {
-	if s.router != nil {
-		_ = s.router.Close()
+// close stops the services, and closes the database.
+func (s *shop) close() error {
+	var errs []error
+	for _, i := range s.instances {
+		errs = append(errs, i.app.Close(), i.transport.Close())
 	}
-	_ = s.broker.Close()
-	_ = s.db.Close()
+	return errors.Join(append(errs, s.db.Close())...)
 }

@@ -4,76 +4,48 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/middleware"
 )
 
 // day sells all orders, and then sends the dead letters again.
 func (s *shop) day(ctx context.Context) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	var running sync.WaitGroup
-	defer running.Wait()
-	defer cancel(nil)
-	running.Go(func() { cancel(s.router.Run(ctx)) })
-	running.Go(func() {
-		if err := s.outbox.Relay(ctx, middleware.Trust(s.broker)); err != nil {
-			cancel(err)
-		}
-	})
-	select {
-	case <-s.router.Running():
-	case <-ctx.Done():
-		return fmt.Errorf("start the consumers: %w", context.Cause(ctx))
-	}
 	// If a message died in the millisecond in which its consumer was registered, nothing proves that it was not
 	// processed before.
 	time.Sleep(10 * time.Millisecond)
 	if err := s.trade(ctx); err != nil {
 		return err
 	}
-	if err := s.redrive(ctx); err != nil {
-		return err
-	}
-	if err := s.sent(ctx); err != nil {
-		return err
-	}
-	return s.router.Close()
+	return s.redrive(ctx)
 }
 
-// sent waits until the outbox is empty. A row is deleted when its consumer has acked.
-func (s *shop) sent(ctx context.Context) error {
+// settled waits until the broker, the outbox and the table of retries have no message left.
+func (s *shop) settled(ctx context.Context) error {
+	const countStored = "SELECT (SELECT count(*) FROM sekali_outbox) + (SELECT count(*) FROM sekali_queued)"
 	for {
-		n, _, err := s.outbox.Waiting(ctx)
-		if n == 0 || err != nil {
-			return err
+		wasIdle := s.broker.idle()
+		var stored int
+		if err := s.db.QueryRowContext(ctx, countStored).Scan(&stored); err != nil {
+			return fmt.Errorf("wait for the services: %w", err)
+		}
+		if wasIdle && stored == 0 && s.broker.idle() { // the relay may have sent an event during the count
+			return nil
 		}
 		time.Sleep(10 * time.Millisecond)
 	}
 }
 
-// trade publishes all orders and returns when every consumer has settled them.
+// trade publishes all orders and returns when every service has settled them.
 func (s *shop) trade(ctx context.Context) error {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	var producing sync.WaitGroup
+	var msgs []*message.Message
 	send := func(eventID string, payload []byte) {
 		// Each sending is a message of its own to the broker; only the event_id
 		// says that two of them are the same order.
 		msg := message.NewMessage(watermill.NewUUID(), payload)
 		msg.Metadata.Set("event_id", eventID)
-		s.published.Add(1)
-		for _, c := range consumers { // a queue each, as a fanout exchange does it
-			producing.Go(func() {
-				if err := s.broker.Publish(queue(c.name), msg); err != nil {
-					cancel(fmt.Errorf("publish: %w", err))
-				}
-			})
-		}
+		msgs = append(msgs, msg)
 	}
 	for id := range s.orders {
 		o := order{ID: id, Cents: 100 + id, Currency: "EUR"}
@@ -92,14 +64,11 @@ func (s *shop) trade(ctx context.Context) error {
 	}
 	send("order-broken", []byte("{this is no order"))
 
-	settled := make(chan struct{})
-	go func() { producing.Wait(); close(settled) }()
-	select {
-	case <-settled:
-		return nil
-	case <-ctx.Done():
-		return fmt.Errorf("orders are not settled: %w", context.Cause(ctx))
+	s.published = int64(len(msgs))
+	if err := s.broker.Publish(placed.Name, msgs...); err != nil {
+		return err
 	}
+	return s.settled(ctx)
 }
 
 // isForeign reports whether an order is in the currency that the payment service does not know at first.

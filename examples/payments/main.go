@@ -1,4 +1,7 @@
-// Payments is the smallest service with a loop of its own on amqp091-go. See the [guide].
+// Payments keeps its own consumer loop on amqp091-go, with its own acks and retries (loop.go). From Sekali it takes only
+// the claim, with Inbox.Do, and the outbox. If you can replace your loop, copy examples/quickstart instead. See the [guide].
+//
+// The queue "payments" must exist, and have a dead letter exchange. Otherwise RabbitMQ drops what the loop rejects.
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/amqp.md
 package main
@@ -82,31 +85,10 @@ func run(ctx context.Context, database, broker string) error {
 		defer stop()
 		relay <- out.Relay(relaying, publisher) // sends the messages of the outbox
 	}()
-	err = consume(ctx, ch, box, publisher, (&bookkeeper{joined, out}).book)
+	l := &loop{box: box, virtualHost: yours.Config.Vhost, handle: (&bookkeeper{joined, out}).book}
+	err = l.consume(ctx, ch)
 	stopRelay()
 	return errors.Join(err, <-relay) // close the database only after this
-}
-
-func consume(ctx context.Context, ch *amqp.Channel, box *inbox.Inbox, publisher *rabbit.Publisher, book func(context.Context, amqp.Delivery) error) error {
-	handle, err := rabbit.Handle(ctx, box, rabbit.HandleConfig{Queue: "payments", Letters: publisher}, book)
-	if err != nil {
-		return err
-	}
-	err = ch.Qos(20, 0, false) // otherwise each restart returns the whole backlog
-	if err != nil {
-		return err
-	}
-	deliveries, err := ch.ConsumeWithContext(ctx, "payments", "", false, false, false, false, nil)
-	if err != nil {
-		return err
-	}
-	for d := range deliveries { // until ctx ends, or the channel is closed
-		handle(d) // acks, or sends it to a retry queue or the dead letter queue
-	}
-	if ctx.Err() == nil {
-		return errors.New("the channel was closed") // open a new one, or start the service again
-	}
-	return nil
 }
 
 type bookkeeper struct {

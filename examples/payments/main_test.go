@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -74,6 +75,48 @@ func TestEachPaymentIsBookedOnce(t *testing.T) {
 	all = testkit.Count(t, db, "SELECT count(*) FROM payments")
 	if unsent := testkit.Count(t, db, "SELECT count(*) FROM sekali_outbox"); all != 4 || unsent > 0 {
 		t.Errorf("after the shutdown, %d of 4 payments are booked, and %d events are unsent", all, unsent)
+	}
+}
+
+// A failed run is rolled back and retried, and its copy is skipped. What can never succeed becomes a dead letter.
+func TestFailuresAreRetriedOrRejected(t *testing.T) {
+	database := testkit.NewPostgresDatabase(t)
+	broker := testkit.NewVirtualHost(t)
+	db := testkit.Pool(t, "postgres", database)
+	testkit.Exec(t, db,
+		"CREATE TABLE payments (id TEXT CHECK (id <> 'refused'))",
+		"CREATE SEQUENCE runs", // a rollback does not reset it
+		`CREATE FUNCTION fail_first_run() RETURNS trigger LANGUAGE plpgsql AS $$
+			BEGIN IF nextval('runs') = 1 THEN RAISE 'not now'; END IF; RETURN NULL; END $$`,
+		"CREATE TRIGGER flaky AFTER INSERT ON payments FOR EACH ROW EXECUTE FUNCTION fail_first_run()")
+
+	ch := testkit.Channel(t, broker)
+	testkit.Declare(t, ch, nil, "payments.dlq")
+	testkit.Declare(t, ch, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "payments.dlq"}, "payments")
+	for _, p := range []amqp.Publishing{
+		{MessageId: "1", Body: []byte("payment-1")}, // its first run fails
+		{MessageId: "1", Body: []byte("payment-1")},
+		{MessageId: "resent", Headers: amqp.Table{"Event_ID": int32(1)}, Body: []byte("payment-1")},
+		{MessageId: "1", Body: []byte("other content")},
+		{Body: []byte("no key")},
+		{MessageId: "2", Body: []byte("refused")},
+	} {
+		check(t, ch.PublishWithContext(t.Context(), "", "payments", false, false, p))
+	}
+
+	stop := testkit.Run(t, func(ctx context.Context) error { return run(ctx, database, broker) }, nil)
+	for _, want := range []string{"other content", "no key", "refused"} {
+		if got := testkit.Take(t, ch, "payments.dlq").Body; string(got) != want {
+			t.Errorf("the dead letter is %q, want %q", got, want)
+		}
+	}
+	stop()
+
+	bookings := testkit.Count(t, db, "SELECT count(*) FROM payments")
+	runs := testkit.Count(t, db, "SELECT last_value FROM runs")
+	events := testkit.Depth(t, ch, "payments.booked")
+	if bookings != 1 || runs != 2 || events != 1 {
+		t.Errorf("%d bookings and %d events after %d runs, want one of each after 2", bookings, events, runs)
 	}
 }
 

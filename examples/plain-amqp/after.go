@@ -2,40 +2,33 @@ package main
 
 import (
 	"context"
-	"fmt"
+	"database/sql"
+	"log/slog"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
-// payAfter differs from payBefore in one line.
-func payAfter(die func()) func(ctx context.Context, d amqp.Delivery) error {
-	return func(ctx context.Context, d amqp.Delivery) error {
-		tx, err := inbox.Tx(ctx) // 1: it was "tx := db"; this transaction has the claim, too
-		if err != nil {
-			return err
-		}
-		p, err := read(d.Body)
-		if err != nil {
-			return inbox.Permanent(err) // optional: no retry can help
-		}
-		_, err = tx.ExecContext(ctx, "INSERT INTO bookings (payment, cents) VALUES ($1, $2)", p.ID, p.Cents)
+// payAfter books a payment. The service has decoded it, and db joins the transaction of the message's claim.
+func payAfter(db *sql.DB, die func()) func(ctx context.Context, p payment) error {
+	return func(ctx context.Context, p payment) error {
+		_, err := db.ExecContext(ctx, "INSERT INTO bookings (payment, cents) VALUES ($1, $2)", p.ID, p.Cents)
 		die()
 		return err
 	}
 }
 
-// loopAfter differs from loopBefore in two lines. The service also opens an inbox (pginbox.Open) and a publisher
-// for dead letters (rabbit.NewPublisher) when it starts, see openShop.
-func (s *shop) loopAfter(ctx context.Context, deliveries <-chan amqp.Delivery, die func()) error {
-	handle, err := rabbit.Handle(ctx, s.box, rabbit.HandleConfig{Queue: s.queue, Letters: s.letters}, payAfter(die)) // 2: it was "pay := payBefore(...)"
+// serviceAfter replaces loopBefore, on the same queue. It acknowledges after the commit, skips duplicates, reconnects,
+// and keeps dead letters in the database.
+func (s *shop) serviceAfter(ctx context.Context, broker string, die func()) (*service.App, error) {
+	app, err := service.Open(ctx, pginbox.Database(s.db, pginbox.Config{}), broker, service.Config{
+		Name: "shop", Migrate: true, Keep: 30 * service.Day,
+		Logger: slog.New(slog.DiscardHandler), // the failures are on purpose
+	})
 	if err != nil {
-		return fmt.Errorf("handle queue %q: %w", s.queue, err)
+		return nil, err
 	}
-	for d := range deliveries {
-		handle(d) // 3: it was pay, and then ack or nack
-	}
-	return nil
+
+	service.Handle(app, service.Topic[payment]{Name: s.queue}, payAfter(app.DB(), die), service.Options{})
+	return app, nil
 }

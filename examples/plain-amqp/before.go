@@ -10,12 +10,11 @@ import (
 // payBefore books a payment.
 func payBefore(db *sql.DB, die func()) func(ctx context.Context, d amqp.Delivery) error {
 	return func(ctx context.Context, d amqp.Delivery) error {
-		tx := db
 		p, err := read(d.Body)
 		if err != nil {
 			return err
 		}
-		_, err = tx.ExecContext(ctx, "INSERT INTO bookings (payment, cents) VALUES ($1, $2)", p.ID, p.Cents)
+		_, err = db.ExecContext(ctx, "INSERT INTO bookings (payment, cents) VALUES ($1, $2)", p.ID, p.Cents)
 		die()
 		return err
 	}

@@ -1,12 +1,12 @@
-// Plain-amqp makes a loop on amqp091-go idempotent. before.go has a loop as many services have it: it books
-// payments in PostgreSQL, and acknowledges them. after.go has the same loop with three changed lines.
+// Plain-amqp replaces a loop on amqp091-go with a service. before.go has a loop as many services have it: it books
+// payments in PostgreSQL, and acknowledges them. after.go has the idempotent service on the same queue.
 //
 //	scripts/services up && eval "$(scripts/services env)"
 //	go run ./examples/plain-amqp            # after
 //	go run ./examples/plain-amqp -before    # before
 //
 // A producer sends a third of the payments twice, and one that cannot be read. Again and again, the channel dies
-// between the write and the ack, as it does if a connection breaks. Then the program counts: each payment must have
+// between the write and the ack, as when a connection breaks. Then the program counts: each payment must have
 // one booking, the queue must be empty, and the payment that cannot be read must be a dead letter. If not, the
 // program exits with status 1. With -before, it always does.
 package main
@@ -63,7 +63,12 @@ func run(ctx context.Context, o options) (*report, error) {
 	if err != nil {
 		return nil, fmt.Errorf("send payments: %w", err)
 	}
-	if err := s.consume(ctx, o.before); err != nil {
+
+	consume := s.serve
+	if o.before {
+		consume = s.consume
+	}
+	if err := consume(ctx); err != nil {
 		return nil, err
 	}
 	return s.check(ctx, o.payments, sent)

@@ -1,19 +1,18 @@
 package main
 
 import (
-	"context"
 	"database/sql"
+	"net/http"
 	"strings"
 	"testing"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/sekalitest"
+	"github.com/sekali-mq/sekali/router/service"
+	"github.com/sekali-mq/sekali/router/service/servicetest"
 )
 
-func TestThreeLinesMakeTheLoopIdempotent(t *testing.T) {
+func TestTheServiceBooksOnceWhatTheLoopDoubles(t *testing.T) {
 	testkit.Postgres(t)
 	testkit.RabbitMQ(t)
 	after, err := run(t.Context(), options{payments: 60})
@@ -34,9 +33,13 @@ func TestThreeLinesMakeTheLoopIdempotent(t *testing.T) {
 
 // Whatever happens to the connection, the payment is booked once.
 func TestPaymentIsBookedOnce(t *testing.T) {
-	shop := sekalitest.New(t, testkit.Postgres(t), pginbox.Migrate, pginbox.Open, tables)
-	d := amqp.Delivery{MessageId: "payment-1", Body: []byte(`{"id": 1, "cents": 100}`)}
-	sekalitest.Once(t, shop, d, func(*sql.DB) func(context.Context, amqp.Delivery) error { return payAfter(func() {}) })
+	payments := service.Topic[payment]{Name: "payments"}
+	setUp := func(app *service.App, _ *sql.DB) http.Handler {
+		service.Handle(app, payments, payAfter(app.DB(), func() {}), service.Options{})
+		return nil
+	}
+	shop := servicetest.New(t, testkit.Postgres(t), pginbox.Database, tables, service.Config{Name: "shop"}, setUp)
+	shop.Deliver(t, servicetest.Send(payments, payment{ID: 1, Cents: 100}))
 }
 
 func TestMissingServersAreNamed(t *testing.T) {

@@ -30,19 +30,30 @@ func (s *shop) check(ctx context.Context, payments, sent int) (*report, error) {
 	if err != nil {
 		return nil, fmt.Errorf("check the bookings: %w", err)
 	}
+
+	if r.left, err = s.depth(s.queue); err != nil {
+		return nil, err
+	}
+	rejected, err := s.depth(rabbit.DeadLetterQueue(s.queue))
+	if err != nil {
+		return nil, err
+	}
+	r.letters = rejected + s.storedLetters
+
+	return r, nil
+}
+
+// depth counts the messages of a queue that no consumer has.
+func (s *shop) depth(queue string) (messages int, err error) {
 	err = s.onChannel(func(ch *amqp.Channel) error {
-		q, err := ch.QueueDeclarePassive(s.queue, true, false, false, false, nil)
-		if err != nil {
-			return err
-		}
-		dlq, err := ch.QueueDeclarePassive(rabbit.DeadLetterQueue(s.queue), true, false, false, false, nil)
-		r.left, r.letters = q.Messages, dlq.Messages
+		q, err := ch.QueueDeclarePassive(queue, true, false, false, false, nil)
+		messages = q.Messages
 		return err
 	})
 	if err != nil {
-		return nil, fmt.Errorf("look at the queues: %w", err)
+		return 0, fmt.Errorf("look at queue %q: %w", queue, err)
 	}
-	return r, nil
+	return messages, nil
 }
 
 func (r *report) print(w io.Writer) error {

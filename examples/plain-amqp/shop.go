@@ -14,8 +14,6 @@ import (
 	_ "github.com/lib/pq"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -31,12 +29,11 @@ const tables = "CREATE TABLE bookings (payment INTEGER NOT NULL, cents INTEGER N
 type shop struct {
 	server, name string // of the database
 	db           *sql.DB
+	brokerURL    string
 	broker       *amqp.Connection // of the loop
 	queue        string
 
-	box     *inbox.Inbox
-	conn    *rabbit.Connection
-	letters *rabbit.Publisher
+	storedLetters int // in the service's table
 }
 
 func openShop(ctx context.Context) (*shop, error) {
@@ -48,17 +45,17 @@ func openShop(ctx context.Context) (*shop, error) {
 	}
 	var token [4]byte
 	_, _ = rand.Read(token[:]) // never fails
-	s := &shop{server: server, name: "sekali_plain_amqp_" + hex.EncodeToString(token[:])}
+	s := &shop{server: server, brokerURL: broker, name: "sekali_plain_amqp_" + hex.EncodeToString(token[:])}
 	s.queue = s.name
-	if err := s.open(ctx, broker); err != nil {
+	if err := s.open(ctx); err != nil {
 		s.close()
 		return nil, err
 	}
 	return s, nil
 }
 
-// open creates what a service without Sekali has, too, and then what Handle needs.
-func (s *shop) open(ctx context.Context, broker string) error {
+// open creates the database and the queues, as they are before Sekali.
+func (s *shop) open(ctx context.Context) error {
 	u, err := url.Parse(s.server)
 	if err != nil || u.Host == "" {
 		return fmt.Errorf("%s cannot be read as postgres://user:password@host:port/database", postgresVariable)
@@ -73,7 +70,7 @@ func (s *shop) open(ctx context.Context, broker string) error {
 	if _, err := s.db.ExecContext(ctx, tables); err != nil {
 		return err
 	}
-	if s.broker, err = amqp.Dial(broker); err != nil {
+	if s.broker, err = amqp.Dial(s.brokerURL); err != nil {
 		return fmt.Errorf("connect to the broker of %s: %w", rabbitVariable, err)
 	}
 	err = s.onChannel(func(ch *amqp.Channel) error {
@@ -88,19 +85,7 @@ func (s *shop) open(ctx context.Context, broker string) error {
 	if err != nil {
 		return fmt.Errorf("declare the queues: %w", err)
 	}
-
-	// A service does this once, when it starts.
-	if err := pginbox.Migrate(ctx, s.db, pginbox.Config{}); err != nil {
-		return err
-	}
-	if s.box, err = pginbox.Open(ctx, s.db, pginbox.Config{Config: inbox.Config{Service: "shop"}}); err != nil {
-		return err
-	}
-	if s.conn, err = rabbit.NewConnection(broker, rabbit.ConnectionConfig{Name: "payments"}); err != nil {
-		return err
-	}
-	s.letters, err = rabbit.NewPublisher(s.conn, rabbit.PublisherConfig{})
-	return err
+	return nil
 }
 
 func (s *shop) onServer(ctx context.Context, statement string) error {
@@ -123,12 +108,6 @@ func (s *shop) onChannel(f func(ch *amqp.Channel) error) error {
 
 // close deletes the database and the queues.
 func (s *shop) close() {
-	if s.letters != nil {
-		_ = s.letters.Close()
-	}
-	if s.conn != nil {
-		_ = s.conn.Close()
-	}
 	if s.broker != nil {
 		_ = s.onChannel(func(ch *amqp.Channel) error {
 			for _, name := range []string{s.queue, rabbit.DeadLetterQueue(s.queue)} {

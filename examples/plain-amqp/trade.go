@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
+
+	"github.com/sekali-mq/sekali/dlq"
 )
 
 // payment is what the producer sends.
@@ -61,20 +64,61 @@ func (s *shop) send(ctx context.Context, payments int) (sent int, err error) {
 	return sent, err
 }
 
+// diesEvery is the number of writes after which the channel dies.
+const diesEvery = 25
+
+// serve runs the service until it has made a dead letter of the last message, and the queue is empty.
+func (s *shop) serve(ctx context.Context) error {
+	network, err := openLink(ctx, s.brokerURL)
+	if err != nil {
+		return err
+	}
+	defer network.close()
+
+	var handled atomic.Int64
+	app, err := s.serviceAfter(ctx, network.url, func() {
+		if handled.Add(1)%diesEvery == 0 {
+			network.cut()
+		}
+	})
+	if err != nil {
+		return err
+	}
+	defer app.Close()
+	if err := app.Start(ctx); err != nil {
+		return err
+	}
+
+	for {
+		letters, err := app.Letters().Count(ctx, dlq.Filter{All: true})
+		if err != nil {
+			return err
+		}
+		left, err := s.depth(s.queue)
+		if err != nil {
+			return err
+		}
+		if letters > 0 && left == 0 {
+			s.storedLetters = int(letters)
+			return app.Stop(ctx)
+		}
+		time.Sleep(100 * time.Millisecond)
+	}
+}
+
 // consume runs the loop until the queue is empty. If the channel dies, it continues on a new one.
-func (s *shop) consume(ctx context.Context, before bool) error {
+func (s *shop) consume(ctx context.Context) error {
 	handled := 0
 	for {
 		ch, err := s.broker.Channel()
 		if err != nil {
 			return err
 		}
-		// Every 25th time, the channel dies right after the write.
 		var calling sync.Mutex // a channel that dies allows one call at a time
 		die := func() {
 			calling.Lock()
 			defer calling.Unlock()
-			if handled++; handled%25 == 0 {
+			if handled++; handled%diesEvery == 0 {
 				_ = ch.Close()
 			}
 		}
@@ -83,16 +127,12 @@ func (s *shop) consume(ctx context.Context, before bool) error {
 			return err
 		}
 		stopWatching := s.watch(ctx, ch, &calling)
-		if before {
-			s.loopBefore(ctx, deliveries, die)
-		} else {
-			err = s.loopAfter(ctx, deliveries, die)
-		}
+		s.loopBefore(ctx, deliveries, die)
 		// Messages of a channel that died are in the queue again.
 		done := stopWatching() && !ch.IsClosed()
 		_ = ch.Close()
-		if err != nil || ctx.Err() != nil {
-			return errors.Join(err, context.Cause(ctx))
+		if ctx.Err() != nil {
+			return context.Cause(ctx)
 		}
 		if done {
 			return nil

@@ -3,28 +3,24 @@ package repositories
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
 	"testing"
 
-	"github.com/ThreeDotsLabs/watermill"
-	"github.com/ThreeDotsLabs/watermill/message"
-	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
-
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 const (
-	orders     = 20
-	sendings   = 2 // of each order, at once
-	instances  = 4 // of the handler; each gets every message
-	startStock = 1000
-	topic      = "orders"
-	letters    = "orders.dlq"
+	orders      = 20
+	sendings    = 2 // of each order, at once
+	instances   = 4 // of the handler; each gets every message
+	startStock  = 1000
+	maxAttempts = 12
+	consumer    = "shop.sales"
 )
 
 // Handlers of these orders fail after all of their writes.
@@ -37,7 +33,7 @@ type sale struct {
 	db       *sql.DB
 	started  sync.Map // ids of orders that had their first run
 	outcomes [inbox.Unclaimed + 1]atomic.Int64
-	letters  int
+	letters  atomic.Int64
 }
 
 func (s *sale) config() inbox.Config {
@@ -46,80 +42,53 @@ func (s *sale) config() inbox.Config {
 	}}
 }
 
-// run sends each order several times to all instances at once, and returns when all of them are settled.
+// run delivers all copies of each order at once, and returns when all of them are settled.
 func (s *sale) run(t *testing.T, svc service) {
 	t.Helper()
 	if _, err := s.db.ExecContext(t.Context(), "INSERT INTO stock VALUES ('lamp', $1)", startStock); err != nil {
 		t.Fatal(err)
 	}
-	// Publish returns when every subscriber has acked.
-	broker := gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, watermill.NopLogger{})
-	dead, err := broker.Subscribe(t.Context(), letters)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var collecting sync.WaitGroup
-	collecting.Go(func() {
-		for msg := range dead {
-			s.letters++
-			msg.Ack()
-		}
-	})
-	router := s.router(t, svc, broker)
-	ended := make(chan error, 1)
-	go func() { ended <- router.Run(t.Context()) }()
-	<-router.Running()
+	testkit.Must(t, svc.box.Register(t.Context(), inbox.Consumer{Name: consumer}))
 
-	var sending sync.WaitGroup
+	var delivering sync.WaitGroup
 	for id := range int64(orders) {
-		payload, err := json.Marshal(Order{ID: id, Item: "lamp"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for range sendings {
-			sending.Go(func() {
-				msg := message.NewMessage(watermill.NewUUID(), payload)
-				msg.Metadata.Set("event_id", fmt.Sprintf("order-%d", id))
-				if err := broker.Publish(topic, msg); err != nil {
-					t.Error(err)
-				}
-			})
+		for range sendings * instances {
+			delivering.Go(func() { s.deliver(t.Context(), svc, Order{ID: id, Item: "lamp"}) })
 		}
 	}
-	sending.Wait()
-	if err := errors.Join(router.Close(), <-ended, broker.Close()); err != nil {
-		t.Fatal(err)
-	}
-	collecting.Wait()
+	delivering.Wait()
 }
 
-func (s *sale) router(t *testing.T, svc service, broker *gochannel.GoChannel) *message.Router {
-	t.Helper()
-	stack, err := middleware.NewStack(svc.box, middleware.Trust(broker), middleware.StackConfig{
-		Config:          middleware.Config{Consumer: "shop.sales", Queue: "shop.sales"},
-		DeadLetterTopic: func(string) string { return letters },
+// deliver retries one copy of an order until it is processed, skipped, or refused for good.
+func (s *sale) deliver(ctx context.Context, svc service, o Order) {
+	for range maxAttempts {
+		err := s.attempt(ctx, svc, o)
+		if err == nil {
+			return
+		}
+		if inbox.ClassOf(err) == driver.Permanent {
+			break
+		}
+	}
+	s.letters.Add(1)
+}
+
+// attempt runs the repository inside the order's claim, and returns a panic as an error.
+func (s *sale) attempt(ctx context.Context, svc service, o Order) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("panic: %v", v)
+		}
+	}()
+
+	claim := inbox.Claim{Consumer: consumer, Key: fmt.Sprint("order-", o.ID)}
+	_, err = svc.box.Do(ctx, claim, func(ctx context.Context) error {
+		if err := svc.handle(ctx, o); err != nil {
+			return err
+		}
+		return s.fail(o.ID)
 	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for i := range instances {
-		h := router.AddConsumerHandler(fmt.Sprintf("sales-%d", i), topic, broker, func(msg *message.Message) error {
-			var o Order
-			if err := json.Unmarshal(msg.Payload, &o); err != nil {
-				return inbox.Permanent(err)
-			}
-			if err := svc.handle(msg.Context(), o); err != nil {
-				return err
-			}
-			return s.fail(o.ID)
-		})
-		h.AddMiddleware(stack.Middleware)
-	}
-	return router
+	return err
 }
 
 // fail is called after the writes of the handler.
@@ -164,8 +133,9 @@ func (s *sale) check(t *testing.T, gifts bool) {
 	}
 	copies := sendings * instances
 	processed, duplicates := s.outcomes[inbox.Processed].Load(), s.outcomes[inbox.Duplicate].Load()
-	if processed != int64(effects) || duplicates != int64(effects*(copies-1)) || s.letters != refused*copies {
-		t.Errorf("processed %d, duplicates %d, letters %d", processed, duplicates, s.letters)
+	letters := int(s.letters.Load())
+	if processed != int64(effects) || duplicates != int64(effects*(copies-1)) || letters != refused*copies {
+		t.Errorf("processed %d, duplicates %d, letters %d", processed, duplicates, letters)
 	}
-	t.Logf("%d orders, %d deliveries: %d effects, %d duplicates, %d letters, %d gifts", orders, orders*copies, effects, duplicates, s.letters, given)
+	t.Logf("%d orders, %d deliveries: %d effects, %d duplicates, %d letters, %d gifts", orders, orders*copies, effects, duplicates, letters, given)
 }
