@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"net/url"
 	"strings"
 	"sync"
@@ -12,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
@@ -21,11 +19,12 @@ import (
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
-	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
-// brokerRig is a rig with a virtual host, services in it, and a collector.
+// brokerRig is a rig with a virtual host, in which a service can run.
 type brokerRig struct {
 	*rig
 
@@ -74,45 +73,18 @@ func (b *brokerRig) effect(name string) int {
 	return b.effects[name]
 }
 
-// serve runs a service on a queue. The service declares the queue and its DLQ.
-func (b *brokerRig) serve(queue string) {
+// serve runs a service on queues. It declares them, and moves their dead letters to the rig's table.
+func (b *brokerRig) serve(queues ...string) {
 	b.Helper()
-	svc, err := router.New(b.url, b.box, router.Config{
-		Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Concurrency: 2, CloseTimeout: patience / 2,
-		Logger: slog.New(slog.NewTextHandler(b.log, nil)),
-	})
+	config := service.Config{Name: "warehouse", Migrate: true, Concurrency: 2, Logger: b.log.Logger()}
+	app, err := service.Open(b.Context(), sqliteinbox.Database(b.db, sqliteinbox.Config{}), b.url, config)
 	b.must(err)
-	b.must(svc.Handle(queue, func(msg *message.Message) error { return b.handle(msg.Context(), msg.Payload) }))
-	b.run(svc.Run, svc.Watermill().Running())
-}
+	b.Cleanup(func() { b.must(app.Close()) })
 
-// gather runs a collector on the dead letter queues of queues.
-func (b *brokerRig) gather(queues ...string) {
-	b.Helper()
-	sub, err := rabbit.NewSubscriber(b.conn, rabbit.SubscriberConfig{CloseTimeout: 2 * time.Second, Concurrency: 8})
-	b.must(err)
-	mill, err := message.NewRouter(message.RouterConfig{CloseTimeout: 3 * time.Second}, watermill.NewSlogLogger(slog.New(slog.NewTextHandler(b.log, nil))))
-	b.must(err)
-	for _, q := range queues {
-		mill.AddConsumerHandler("collect "+q, rabbit.DeadLetterQueue(q), sub, b.letters.Collector(dlq.CollectorConfig{}))
+	for _, queue := range queues {
+		service.Handle(app, service.Topic[[]byte]{Name: queue}, b.handle, service.Options{})
 	}
-	b.run(mill.Run, mill.Running())
-	b.Cleanup(func() { _ = sub.Close() })
-}
-
-func (b *brokerRig) run(run func(context.Context) error, running <-chan struct{}) {
-	b.Helper()
-	ctx, cancel := context.WithCancel(context.Background())
-	done := make(chan error, 1)
-	go func() { done <- run(ctx) }()
-	b.Cleanup(func() { cancel(); <-done })
-	select {
-	case <-running:
-	case err := <-done:
-		b.Fatalf("run: %v", err)
-	case <-time.After(patience):
-		b.Fatal("does not start")
-	}
+	testkit.Serve(b, app)
 }
 
 func (b *brokerRig) publish(exchange, key string, p amqp.Publishing) {
@@ -147,7 +119,6 @@ func TestLettersGoFromTheQueueToTheTableAndBackOnRabbitMQ(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t, dlq.Config{})
 	b.serve("stock")
-	b.gather("stock")
 	b.broken.Store(true)
 	const n = 12 // after 20 dead letters in a row, the consumer would pause
 	for i := range n {
@@ -193,7 +164,6 @@ func TestOtherQueuesGetNoCopyOfARedrive(t *testing.T) {
 	t.Parallel()
 	b := newBroker(t, dlq.Config{})
 	b.serve("a")
-	b.gather("a")
 	for _, q := range []string{"sibling", "copies"} {
 		_, err := b.raw.QueueDeclare(q, true, false, false, false, amqp.Table{"x-queue-type": "quorum"})
 		b.must(err)
@@ -219,9 +189,7 @@ func TestOneEventThatDiesInTwoQueuesIsTwoLetters(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	b := newBroker(t, dlq.Config{})
-	b.serve("a")
-	b.serve("b")
-	b.gather("a", "b")
+	b.serve("a", "b")
 	b.must(b.raw.ExchangeDeclare("events", "fanout", true, false, false, false, nil))
 	b.must(b.raw.QueueBind("a", "", "events", false, nil))
 	b.must(b.raw.QueueBind("b", "", "events", false, nil))
@@ -260,84 +228,40 @@ func TestTheHistoryOfALetterSaysThatItsQueueIsGone(t *testing.T) {
 	}
 }
 
-// An operator wants letters to run again that were processed. The stack and the plain loop use the
-// key that the redrive gives them.
+// An operator wants letters to run again that were processed. The service uses the key that the redrive gives them.
 func TestOnlyItsConsumerUsesAGivenKey(t *testing.T) {
 	t.Parallel()
-	for _, kind := range []string{"stack", "handle"} {
-		t.Run(kind, func(t *testing.T) {
-			b := newBroker(t, dlq.Config{})
-			if kind == "stack" {
-				b.serve("stock")
-			} else {
-				b.loop("stock")
-			}
-			b.gather("stock")
-			b.broken.Store(true)
-			b.publish("", "stock", amqp.Publishing{MessageId: "m1", Body: []byte("x")})
-			b.eventually("it is collected", func() bool { return b.count(dlq.Filter{}) == 1 })
-			b.broken.Store(false)
-			b.publish("", "stock", amqp.Publishing{MessageId: "m1", Body: []byte("x")})
-			b.eventually("it is processed", func() bool { return b.effect("stock x") == 1 })
-			c := all()
-			c.AsNew, c.Note = true, note
-			b.broken.Store(true)
-			b.send(c)
-			b.eventually("it died again", func() bool { return b.count(dlq.Filter{States: []dlq.State{dlq.Waiting}}) == 1 })
-			l := b.list(dlq.Filter{}, dlq.OldestFirst)
-			if len(l) != 1 || !strings.HasPrefix(l[0].Key, "m1#redrive-") {
-				t.Fatalf("%+v", l[0])
-			}
-			b.broken.Store(false)
-			second := b.send(all()) // by the key that it has now
-			if second.Sent != 1 {
-				t.Errorf("%+v", second.Counts)
-			}
-			b.eventually("it ran again", func() bool { return b.effect("stock x") == 2 })
-			for _, given := range []string{"stock/" + l[0].Key, "other/fresh"} {
-				b.publish("", "stock", amqp.Publishing{MessageId: "m1", Body: []byte("x"), Headers: amqp.Table{"sekali-key": given}})
-			}
-			b.publish("", "stock", amqp.Publishing{MessageId: "m2", Body: []byte("y")})
-			b.eventually("all are settled", func() bool { return b.effect("stock y") == 1 && b.ready("stock") == 0 })
-			if n := b.effect("stock x"); n != 2 {
-				t.Errorf("%d effects, want 2: the copy of the redrive and a key for another consumer are duplicates", n)
-			}
-		})
+	b := newBroker(t, dlq.Config{})
+	b.serve("stock")
+	b.broken.Store(true)
+	b.publish("", "stock", amqp.Publishing{MessageId: "m1", Body: []byte("x")})
+	b.eventually("it is collected", func() bool { return b.count(dlq.Filter{}) == 1 })
+	b.broken.Store(false)
+	b.publish("", "stock", amqp.Publishing{MessageId: "m1", Body: []byte("x")})
+	b.eventually("it is processed", func() bool { return b.effect("stock x") == 1 })
+	c := all()
+	c.AsNew, c.Note = true, note
+	b.broken.Store(true)
+	b.send(c)
+	b.eventually("it died again", func() bool { return b.count(dlq.Filter{States: []dlq.State{dlq.Waiting}}) == 1 })
+	l := b.list(dlq.Filter{}, dlq.OldestFirst)
+	if len(l) != 1 || !strings.HasPrefix(l[0].Key, "m1#redrive-") {
+		t.Fatalf("%+v", l[0])
 	}
-}
-
-// loop runs a plain consume loop on a queue.
-func (b *brokerRig) loop(queue string) {
-	b.Helper()
-	for _, q := range []string{queue, rabbit.DeadLetterQueue(queue)} {
-		_, err := b.raw.QueueDeclare(q, true, false, false, false, amqp.Table{"x-queue-type": "quorum"})
-		b.must(err)
+	b.broken.Store(false)
+	second := b.send(all()) // by the key that it has now
+	if second.Sent != 1 {
+		t.Errorf("%+v", second.Counts)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	handle, err := rabbit.Handle(ctx, b.box, rabbit.HandleConfig{Queue: queue, Letters: b.pub}, func(ctx context.Context, d amqp.Delivery) error {
-		return b.handle(ctx, d.Body)
-	})
-	b.must(err)
-	conn, err := amqp.Dial(b.url)
-	b.must(err)
-	ch, err := conn.Channel()
-	b.must(err)
-	b.must(ch.Qos(2, 0, false))
-	deliveries, err := ch.Consume(queue, "loop", false, false, false, false, nil)
-	b.must(err)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		for d := range deliveries {
-			handle(d)
-		}
-	}()
-	b.Cleanup(func() {
-		_ = ch.Cancel("loop", false)
-		cancel()
-		<-done
-		_ = conn.Close()
-	})
+	b.eventually("it ran again", func() bool { return b.effect("stock x") == 2 })
+	for _, given := range []string{"stock/" + l[0].Key, "other/fresh"} {
+		b.publish("", "stock", amqp.Publishing{MessageId: "m1", Body: []byte("x"), Headers: amqp.Table{"sekali-key": given}})
+	}
+	b.publish("", "stock", amqp.Publishing{MessageId: "m2", Body: []byte("y")})
+	b.eventually("all are settled", func() bool { return b.effect("stock y") == 1 && b.ready("stock") == 0 })
+	if n := b.effect("stock x"); n != 2 {
+		t.Errorf("%d effects, want 2: the copy of the redrive and a key for another consumer are duplicates", n)
+	}
 }
 
 // The broker is killed during a run. The run waits, marks nothing as sent without a confirm, and in

@@ -5,7 +5,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"sync"
@@ -17,12 +16,13 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
-// exampleShop is a service on SQLite and GoChannel. Its handler of "orders.stock" sells apples, and other items only
+// exampleShop is a Watermill router on SQLite and GoChannel. Its handler of "orders.stock" sells apples, and other items only
 // once fixed is set.
 type exampleShop struct {
 	dir     string
@@ -48,14 +48,11 @@ func newShop() *exampleShop {
 	check(err)
 
 	s.broker = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, watermill.NopLogger{})
-	stack, err := middleware.NewStack(s.box, middleware.Trust(s.broker), middleware.StackConfig{
-		Config: middleware.Config{Consumer: "orders.stock"}, Logger: slog.New(slog.DiscardHandler),
-	})
+	once, err := middleware.NewIdempotent(s.box, middleware.Config{Consumer: "orders.stock"})
 	check(err)
-	check(stack.Register(ctx, "orders.stock"))
 	s.router, err = message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	check(err)
-	s.router.AddConsumerHandler("stock", "orders.stock", s.broker, s.sell).AddMiddleware(stack.Middleware)
+	s.router.AddConsumerHandler("stock", "orders.stock", s.broker, s.sell).AddMiddleware(s.deadLetters, once.Middleware)
 
 	return s
 }
@@ -71,6 +68,25 @@ func openShop() (*dlq.Letters, *exampleShop) {
 	s.router.AddConsumerHandler("letters", "orders.stock.dlq", s.broker, letters.Collector(dlq.CollectorConfig{}))
 
 	return letters, s
+}
+
+// deadLetters publishes a failed message to "orders.stock.dlq", with the headers that a service gives its dead letters.
+func (s *exampleShop) deadLetters(next message.HandlerFunc) message.HandlerFunc {
+	return func(msg *message.Message) ([]*message.Message, error) {
+		produced, err := next(msg)
+		failure, failed := errors.AsType[*inbox.Error](err)
+		if !failed {
+			return produced, err
+		}
+
+		letter := msg.Copy()
+		wire.Facts{
+			Attempts: 1, FirstFailure: time.Now(), Queue: "orders.stock", Reason: err, ClaimedAt: failure.ClaimedAt,
+			Consumer: failure.Claim.Consumer, Key: failure.Claim.Key, Fingerprint: failure.Claim.Fingerprint,
+		}.Write(letter.Metadata)
+
+		return nil, s.broker.Publish("orders.stock.dlq", letter)
+	}
 }
 
 func (s *exampleShop) sell(msg *message.Message) error {

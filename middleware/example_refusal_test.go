@@ -41,11 +41,9 @@ func Example_refusal() {
 		return inbox.Savepoint(ctx, func(ctx context.Context) error { return reserve(ctx, r) })
 	})
 
-	stack, err := middleware.NewStack(shop.box, middleware.Trust(shop.broker), middleware.StackConfig{
-		Config: middleware.Config{ConsumerIsHandler: true, Outbox: shop.out},
-	})
+	once, err := middleware.NewIdempotent(shop.box, middleware.Config{ConsumerIsHandler: true, Outbox: shop.out})
 	check(err)
-	shop.router.AddMiddleware(stack.Middleware)
+	shop.router.AddMiddleware(once.Middleware)
 	processor, err := cqrs.NewCommandProcessorWithConfig(shop.router, cqrs.CommandProcessorConfig{
 		GenerateSubscribeTopic: func(cqrs.CommandProcessorGenerateSubscribeTopicParams) (string, error) { return "commands", nil },
 		SubscriberConstructor: func(cqrs.CommandProcessorSubscriberConstructorParams) (message.Subscriber, error) {

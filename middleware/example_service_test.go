@@ -2,7 +2,6 @@ package middleware_test
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"time"
@@ -13,72 +12,10 @@ import (
 
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-type warehouse struct{ db *sql.DB }
-
-func (w warehouse) take(msg *message.Message) error {
-	_, err := w.db.ExecContext(msg.Context(), "UPDATE stock SET n = n - 1 WHERE item = $1", string(msg.Payload))
-	return err // return every error: then nothing is committed
-}
-
-// A handler on a Watermill router of your own gets one order twice.
-func ExampleNewStack() {
-	shop := openShop() // an inbox and an outbox on SQLite, and a router on GoChannel
-	defer shop.close()
-	box := shop.box // from the Open function of your store, after its Migrate
-	router := shop.router
-	subscriber := shop.broker
-	letters := middleware.Trust(shop.broker)
-	delayer := shop.out // for a broker that cannot delay messages; its Relay sends the retries
-
-	stack, err := middleware.NewStack(box, letters, middleware.StackConfig{
-		Config: middleware.Config{Consumer: "shop.stock"}, Delayer: delayer,
-	})
-	check(err)
-	joined, err := box.DB(inbox.DBConfig{Strict: true}) // for your repositories
-	check(err)
-	defer joined.Close()
-	router.AddConsumerHandler("stock", "orders", subscriber, warehouse{joined}.take).AddMiddleware(stack.Middleware)
-
-	shop.deliver("orders", "lamp", "event_id", "e-1")
-	shop.deliver("orders", "lamp", "event_id", "e-1")
-	fmt.Println(shop.lamps(), "of 3 left")
-	// Output: 2 of 3 left
-}
-
-// The same handler on PostgreSQL and RabbitMQ, where retries wait in queues.
-func ExampleNewStack_rabbitMQ() {
-	ctx := context.Background()
-	var db *sql.DB             // your pool
-	var router *message.Router // your router
-
-	check(pginbox.Migrate(ctx, db, pginbox.Config{})) // creates the tables
-	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
-	check(err)
-	joined, err := box.DB(inbox.DBConfig{Strict: true})
-	check(err)
-
-	conn, err := rabbit.NewConnection("amqp://localhost", rabbit.ConnectionConfig{})
-	check(err)
-	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: &rabbit.Topology{}}) // creates the queues
-	check(err)
-	publisher, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{})
-	check(err)
-	delayer, err := rabbit.NewDelayer(publisher, rabbit.DefaultRetrySteps())
-	check(err)
-
-	stack, err := middleware.NewStack(box, publisher.ToQueues(), middleware.StackConfig{
-		Config: middleware.Config{Consumer: "shop.stock"}, Delayer: delayer,
-	})
-	check(err)
-	router.AddConsumerHandler("stock", "orders", subscriber, warehouse{joined}.take).AddMiddleware(stack.Middleware)
-}
-
 // Event handlers: each has a queue and effects of its own, and so a consumer of its own.
-func ExampleStack_Middleware_cqrs() {
+func ExampleIdempotent_Middleware_cqrs() {
 	type OrderPaid struct{ Order string }
 
 	shop := openShop() // an inbox and an outbox on SQLite, and a router on GoChannel
@@ -86,11 +23,9 @@ func ExampleStack_Middleware_cqrs() {
 	router := shop.router
 	marshaler := cqrs.JSONMarshaler{GenerateName: cqrs.StructName}
 
-	stack, err := middleware.NewStack(shop.box, middleware.Trust(shop.broker), middleware.StackConfig{
-		Config: middleware.Config{ConsumerIsHandler: true, Outbox: shop.out},
-	})
+	once, err := middleware.NewIdempotent(shop.box, middleware.Config{ConsumerIsHandler: true})
 	check(err)
-	router.AddMiddleware(stack.Middleware) // before the processor adds its handlers
+	router.AddMiddleware(once.Middleware) // before the processor adds its handlers
 	router.AddMiddleware(func(h message.HandlerFunc) message.HandlerFunc {
 		return func(msg *message.Message) ([]*message.Message, error) {
 			if marshaler.NameFromMessage(msg) == "OrderViewed" {
@@ -130,14 +65,12 @@ func ExampleConfig() {
 
 	key, err := inbox.ParseKey("header:event_id, json:/order/id")
 	check(err)
-	stack, err := middleware.NewStack(shop.box, middleware.Trust(shop.broker), middleware.StackConfig{
-		Config: middleware.Config{Consumer: "shop.stock", Key: key},
-	})
+	once, err := middleware.NewIdempotent(shop.box, middleware.Config{Consumer: "shop.stock", Key: key})
 	check(err)
 	shop.router.AddConsumerHandler("stock", "orders", shop.broker, func(msg *message.Message) error {
 		fmt.Println("handled", string(msg.Payload))
 		return nil
-	}).AddMiddleware(stack.Middleware)
+	}).AddMiddleware(once.Middleware)
 
 	shop.deliver("orders", `{"order":{"id":"o-1"}}`)
 	shop.deliver("orders", `{"order":{"id":"o-1"}}`)

@@ -1,50 +1,36 @@
 package middleware_test
 
 import (
-	"context"
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func TestANackOfTheHandlerIsAFailedAttempt(t *testing.T) {
-	for name, add := range map[string]func(w *world, fn message.NoPublishHandlerFunc){
-		"Stack": func(w *world, fn message.NoPublishHandlerFunc) { w.handle(w.stack(middleware.StackConfig{}), fn) },
-		"Idempotent": func(w *world, fn message.NoPublishHandlerFunc) {
-			idempotent, err := middleware.NewIdempotent(w.box, middleware.Config{Consumer: consumer})
-			testkit.Must(w.t, err)
-			w.router.AddConsumerHandler("handler", topic, w.broker, fn).AddMiddleware(idempotent.Middleware)
-		},
-		"Batch": func(w *world, fn message.NoPublishHandlerFunc) {
-			batch := w.stack(middleware.StackConfig{}).Batch(func(_ context.Context, msgs []*message.Message) error {
-				return inbox.Failures{0: fn(msgs[0])}
-			})
-			w.router.AddConsumerHandler("handler", topic, w.broker, batch)
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			w := newWorld(t)
-			var runs counter
-			add(w, func(msg *message.Message) error {
-				defer msg.Nack() // it does nothing after an Ack
-				run := runs.next()
-				if run != "1" {
-					msg.Ack()
-				}
-				return effect(msg.Context(), run)
-			})
-			w.run()
+	t.Parallel()
+	w := newWorld(t)
+	idempotent, err := middleware.NewIdempotent(w.box, middleware.Config{Consumer: consumer})
+	testkit.Must(t, err)
 
-			w.publish("k")
-			w.until("the commit", func() bool { return w.count(inbox.Processed) == 1 })
-			if w.effects("1") != 0 || w.effects("2") != 1 {
-				t.Errorf("the run with Nack has %d effects, and its retry %d", w.effects("1"), w.effects("2"))
+	run := func(name string, acks bool) error {
+		_, err := idempotent.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+			defer msg.Nack() // it does nothing after an Ack
+			if acks {
+				msg.Ack()
 			}
-		})
+			return nil, effect(msg.Context(), name)
+		})(message.NewMessage("k", nil))
+		return err
+	}
+
+	if run("first", false) == nil {
+		t.Error("the run with Nack has no error, so its message would be acknowledged")
+	}
+	testkit.Must(t, run("retry", true))
+	if w.effects("first") != 0 || w.effects("retry") != 1 {
+		t.Errorf("the run with Nack has %d effects, and its retry %d", w.effects("first"), w.effects("retry"))
 	}
 }

@@ -20,8 +20,8 @@ func (d *desk) registered(queue string) string {
 	return wire.QueueName(d.url[strings.LastIndex(d.url, "/")+1:], queue)
 }
 
-// schedule writes a timer, and returns its outbox.
-func (s *shop) schedule(topic string, at time.Time) *outbox.Outbox {
+// schedule writes a timer.
+func (s *shop) schedule(topic string, at time.Time) {
 	s.t.Helper()
 	s.create("outbox")
 	box, err := outbox.Open(s.t.Context(), s.db, outbox.Config{AllowLossOnCrash: true, Logger: silent.Logger})
@@ -31,8 +31,6 @@ func (s *shop) schedule(topic string, at time.Time) *outbox.Outbox {
 	testkit.Must(s.t, err)
 	testkit.Must(s.t, box.In(tx).PublishAt(at, "", topic, message.NewMessage("timer", []byte("x"))))
 	testkit.Must(s.t, tx.Commit())
-
-	return box
 }
 
 func TestWhatAnOutboxHasForTheOldQueueReachesTheNewOne(t *testing.T) {
@@ -42,13 +40,12 @@ func TestWhatAnOutboxHasForTheOldQueueReachesTheNewOne(t *testing.T) {
 		d := newDesk(t, p)
 		d.stop()
 		d.declare("late")
-		box := d.schedule(d.queue, time.Now())
+		d.schedule(d.queue, time.Now())
 		d.write(d.queue, "unsent")
 		d.write("other", "not ours")
 		retry := message.NewMessage("retry", []byte("x"))
 		retry.Metadata.Set(wire.HeaderQueue, d.queue)
-		_, err := box.Delay(t.Context(), retry, 0)
-		testkit.Must(t, err)
+		d.retryAsTimer(d.queue, retry, 0)
 
 		accept := []string{"inbox", "accept-queue", d.queue, d.registered("late"), "--why", "renamed"}
 		d.follow(d.call(accept...).wants(exitFailed, "2 unsent messages (1 scheduled, 1 waiting"), "outbox move orders.stock late").
@@ -96,7 +93,7 @@ func TestAcceptingAQueueFindsTheTimersOfItsTopicInOtherDatabases(t *testing.T) {
 func TestAcceptingAQueueSaysWhatIsLeftInTheOldRetryQueues(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	retry, stop := d.retried()
 	accept := func(c caller, queue string) result {
 		return c.call("inbox", "accept-queue", d.queue, queue, "--why", "x")
@@ -114,7 +111,7 @@ func TestAcceptingAQueueSaysWhatIsLeftInTheOldRetryQueues(t *testing.T) {
 
 func TestStatusDoesNotDenyTheRetriesOfAFormerQueue(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	_, stop := d.retried()
 	for _, key := range []string{"retry-2", "retry-3", "retry-4", "retry-5"} {
 		d.publish(d.queue, key, "x")

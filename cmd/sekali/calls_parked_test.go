@@ -10,15 +10,13 @@ func TestResolveSendsALetterThatCameBackTooOften(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d := newDesk(t, p)
+		d := newEmptyDesk(t, p)
 		d.courier()
 		d.uncertain("a")
 		for range 3 {
-			d.call("dlq", "collect", "courier.book.dlq", "--until-empty").wants(exitDone)
 			d.call("dlq", "redrive", "--key", "a", "--why", "try again")
-			d.until("the letter is back", func() bool { return d.depth("courier.book.dlq") == 1 })
+			d.awaitLetters(1)
 		}
-		d.call("dlq", "collect", "courier.book.dlq", "--until-empty").wants(exitDone)
 		d.call("dlq", "redrive", "--key", "a", "--why", "try again").wants(exitLeft, "parked")
 
 		d.call("calls", "resolve", "1", "--not-made", "--why", "the courier found nothing").wants(exitDone)

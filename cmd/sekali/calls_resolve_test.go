@@ -13,7 +13,7 @@ import (
 func TestResolveDoesNotDecideAboutARequestThatWasNotShown(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d := newDesk(t, p)
+		d := newEmptyDesk(t, p)
 		made := d.courier()
 		d.uncertain("unlucky")
 
@@ -22,7 +22,7 @@ func TestResolveDoesNotDecideAboutARequestThatWasNotShown(t *testing.T) {
 		ada.typist = &typist{beforeFirst: func() {
 			colleagueRuns("calls resolve 1 --not-made")(d.shop)
 			d.until("the call is uncertain again", func() bool {
-				return made("unlucky") == 2 && d.depth("courier.book.dlq") == 1
+				return made("unlucky") == 2 && d.waitingLetters() == 1
 			})
 		}}
 		ada.call("calls", "resolve", "1", "--not-made", "--why", "the courier has nothing").
@@ -43,7 +43,7 @@ func (r result) askedAfter() string {
 func TestRepeatOfResolveDoesNotDecideAboutTheRequestThatItHasCaused(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d := newDesk(t, p)
+		d := newEmptyDesk(t, p)
 		made := d.courier()
 		d.uncertain("unlucky")
 		resolve := func(args ...string) result {
@@ -52,7 +52,7 @@ func TestRepeatOfResolveDoesNotDecideAboutTheRequestThatItHasCaused(t *testing.T
 
 		first := resolve("--consumer", "courier.book").wants(exitUsage).askedAfter()
 		d.until("the first request has ended", func() bool { return resolve("1").exit == exitDone })
-		d.until("the call is uncertain again", func() bool { return made("unlucky") == 2 && d.depth("courier.book.dlq") == 1 })
+		d.until("the call is uncertain again", func() bool { return made("unlucky") == 2 && d.waitingLetters() == 1 })
 
 		second := resolve("1").wants(exitFailed, "call 1 was made again after ada had resolved it").askedAfter()
 		resolve("--consumer", "courier.book", "--asked-after", first).wants(exitFailed, "call 1 stays uncertain")
@@ -84,10 +84,9 @@ func TestResolvedCallWithADiscardedLetterHasAWayOn(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d := newDesk(t, p)
+		d := newEmptyDesk(t, p)
 		made := d.courier()
 		d.uncertain("a", "b")
-		d.collect("courier.book.dlq", 2)
 		colleagueRuns("dlq discard 1 2")(d.shop)
 
 		d.call("calls", "show", "1").wants(exitDone, "1 (discarded)")

@@ -21,7 +21,7 @@ func TestHundredsOfCallsAreUncertainAfterARestore(t *testing.T) { atEvery(t, res
 
 func resolveHundreds(t *testing.T, p place) {
 	const orders, unmade = 500, 3
-	d := newDesk(t, p)
+	d := newEmptyDesk(t, p)
 	testkit.Must(t, recovery.Tables.Migrate(t.Context(), d.db))
 	store, err := recovery.Open(t.Context(), d.db)
 	testkit.Must(t, err)
@@ -37,7 +37,7 @@ func resolveHundreds(t *testing.T, p place) {
 		headers := amqp.Table{"event_id": strconv.Itoa(i), wire.HeaderFirstTime: old}
 		testkit.Must(t, d.channel.PublishWithContext(t.Context(), "", "courier.book", true, false, amqp.Publishing{Headers: headers}))
 	}
-	d.until("all are dead letters", func() bool { return d.depth("courier.book.dlq") == orders })
+	d.awaitLetters(orders)
 	t.Logf("%d dead letters after %s", orders, time.Since(began))
 
 	found := []string{"calls", "resolve", "--made", os.DevNull, "--yes", "--why", "the courier's list"}

@@ -8,66 +8,32 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
-// courier starts a service that calls a courier. The first answer for each order is lost, and for the order "unlucky"
-// also the second. It counts the calls.
+// courier starts the service with a handler that calls a courier. The first answer for each order is lost, and for the
+// order "unlucky" also the second. It counts the calls.
 func (d *desk) courier() (made func(order string) int) {
 	d.t.Helper()
-	d.create("outbox")
-	d.create("calls")
-	ctx, cancel := context.WithCancel(context.Background())
-	box, err := d.connect().Inbox(ctx, d.db, source.Options{Strict: true, Logger: silent.Logger})
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	out, err := outbox.Open(ctx, d.db, outbox.Config{Logger: silent.Logger})
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	ledger, err := calls.Open(ctx, d.db)
-	if err != nil {
-		d.t.Fatal(err)
-	}
-	svc, err := router.New(d.url, box, router.Config{Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}, Outbox: out, Calls: ledger, Logger: silent.Logger})
-	if err != nil {
-		d.t.Fatal(err)
-	}
 	var mu sync.Mutex
 	requests := make(map[string]int)
-	err = svc.HandleCall("courier.book", "courier.answered", calls.Config{Timeout: 200 * time.Millisecond}, func(msg *message.Message) ([]*message.Message, error) {
+	book := func(ctx context.Context, _ []byte) ([]byte, error) {
 		mu.Lock()
 		defer mu.Unlock()
-		order := msg.Metadata.Get("event_id")
+		order := service.Header(ctx, "event_id")
 		requests[order]++
 		if requests[order] == 1 || (order == "unlucky" && requests[order] == 2) {
 			return nil, errors.New("connection reset by peer")
 		}
-		return []*message.Message{message.NewMessage("", []byte("label of "+order))}, nil
-	})
-	if err != nil {
-		d.t.Fatal(err)
+		return []byte("label of " + order), nil
 	}
+
 	d.declare("courier.answered")
-	ended := make(chan error, 1)
-	go func() { ended <- svc.Run(ctx) }()
-	d.t.Cleanup(func() {
-		cancel()
-		if err := <-ended; err != nil {
-			d.t.Error(err)
-		}
-	})
-	<-svc.Watermill().Running()
+	d.book = book
+	d.restart()
+
 	return func(order string) int {
 		mu.Lock()
 		defer mu.Unlock()
@@ -78,9 +44,10 @@ func (d *desk) courier() (made func(order string) int) {
 // uncertain sends orders whose calls become uncertain.
 func (d *desk) uncertain(orders ...string) {
 	d.t.Helper()
+	before := d.waitingLetters()
 	for i, order := range orders {
 		d.publish("courier.book", order, order)
-		d.until("the call is uncertain", func() bool { return d.depth("courier.book.dlq") == i+1 })
+		d.awaitLetters(before + i + 1)
 	}
 }
 
@@ -88,7 +55,7 @@ func TestUncertainCalls(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d := newDesk(t, p)
+		d := newEmptyDesk(t, p)
 		d.call("calls", "list").wants(exitDone, "No call is uncertain: there is no table for calls in")
 		made := d.courier()
 		d.call("calls", "list").wants(exitDone, "No call is uncertain.")
@@ -109,7 +76,7 @@ func TestUncertainCalls(t *testing.T) {
 		if err := os.WriteFile(file, []byte("label 4711"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		d.call("calls", "resolve", ids["a"], "--made", file, "--why", "the courier has it").wants(exitDone, "Resolved call", "collected 2 letters from courier.book.dlq", "Run ")
+		d.call("calls", "resolve", ids["a"], "--made", file, "--why", "the courier has it").wants(exitDone, "Resolved call", "Run ")
 		d.call("explain", "b").wants(exitDone, "ask the other service whether its call took effect")
 		d.call("dlq", "redrive", "--key", "b", "--verdict", "new", "--as-new", "--dry-run").wants(exitDone, "1 letter can take effect a second time")
 		d.until("the answer is published", func() bool { return d.depth("courier.answered") == 1 })

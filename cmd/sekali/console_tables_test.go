@@ -150,8 +150,7 @@ func TestTheConsoleCollectsAndRedrivesInEachDatabase(t *testing.T) {
 	for i, s := range shops {
 		d := &desk{shop: s, url: broker, queue: "orders." + threeNames[i], bad: true, runs: make(map[string]int)}
 		d.channel = testkit.Channel(t, broker)
-		_, err := d.start(d.queue)
-		testkit.Must(t, err)
+		d.startHandWired()
 		d.publish(d.queue, "order-1", "x")
 		desks = append(desks, d)
 	}
@@ -209,7 +208,6 @@ func TestTheConsoleResolvesACallAndRedrivesTheLetterOfItsDatabase(t *testing.T) 
 	d.channel, d.caller = testkit.Channel(t, d.url), d.with("SEKALI_AMQP_URL="+d.url)
 	made := d.courier()
 	d.uncertain("a")
-	d.collect("courier.book.dlq", 1)
 
 	v := c.with("SEKALI_AMQP_URL=" + d.url).asOperator("bob")
 	page := v.sees("calls", http.StatusOK, "letter?id=1&amp;in=mail")

@@ -10,15 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
-	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 func TestMain(m *testing.M) {
@@ -37,8 +33,10 @@ type desk struct {
 	queue   string
 	channel *amqp.Channel
 	stop    func()          // the service
-	retries []time.Duration // steps of its retry queues
+	delays  []time.Duration // of its retries, or nil for the default
 	stamp   time.Time       // of published messages
+
+	book func(ctx context.Context, order []byte) ([]byte, error) // the service's call, see courier
 
 	mu   sync.Mutex
 	bad  bool
@@ -48,69 +46,71 @@ type desk struct {
 // newDesk starts a service whose handler fails for orders until fix is called.
 func newDesk(t *testing.T, p place) *desk {
 	t.Helper()
-	d := &desk{shop: newShop(t, p), url: testkit.NewVirtualHost(t), queue: "orders.stock", bad: true, runs: make(map[string]int)}
-	d.env = append(d.env, "SEKALI_AMQP_URL="+d.url)
-	d.channel = testkit.Channel(t, d.url)
-	var err error
-	if d.stop, err = d.start(d.queue); err != nil {
-		t.Fatal(err)
-	}
+	d := newEmptyDesk(t, p)
+	d.restart()
+
 	return d
 }
 
-// start runs the service on a queue, until stop is called or the test ends. Its consumer has the
-// name of the first queue.
+// newEmptyDesk has a database and a virtual host, and no consumer.
+func newEmptyDesk(t *testing.T, p place) *desk {
+	t.Helper()
+	d := &desk{shop: newShop(t, p), url: testkit.NewVirtualHost(t), queue: "orders.stock", bad: true, runs: make(map[string]int)}
+	d.env = append(d.env, "SEKALI_AMQP_URL="+d.url)
+	d.channel = testkit.Channel(t, d.url)
+
+	return d
+}
+
+// restart starts the service, after it has stopped the running instance if there is one.
+func (d *desk) restart() {
+	d.t.Helper()
+	if d.stop != nil {
+		d.stop()
+	}
+
+	var err error
+	d.stop, err = d.start(d.queue)
+	testkit.Must(d.t, err)
+}
+
+// start runs the service on a queue, until stop is called or the test ends. Its consumer has the name of the first queue.
 func (d *desk) start(queue string) (stop func(), err error) {
 	d.t.Helper()
-	src := d.connect()
-	box, err := src.Inbox(context.Background(), d.db, source.Options{Strict: true, Logger: silent.Logger})
-	testkit.Must(d.t, err)
-	svc, err := router.New(d.url, box, router.Config{
-		Topology: &rabbit.Topology{RetrySteps: append([]time.Duration{}, d.retries...)}, Concurrency: 4, CloseTimeout: 30 * time.Second, Logger: silent.Logger,
-		Stack: middleware.StackConfig{Config: middleware.Config{Consumer: d.queue}},
-	})
-	if err == nil {
-		err = svc.Handle(queue, d.handle)
+	d.connect()
+	config := service.Config{Name: "sekali", Migrate: true, Concurrency: 4, Logger: silent.Logger}
+	config.Router.Stack.Delays = d.delays
+	if queue != d.queue {
+		config.Router.Stack.Consumer = d.queue
 	}
+	app, err := service.Open(d.t.Context(), d.database(d.db), d.url, config)
 	testkit.Must(d.t, err)
-	ctx, cancel := context.WithCancel(context.Background())
-	ended := make(chan error, 1)
-	go func() { ended <- svc.Run(ctx) }()
+
+	if queue != "" {
+		service.Handle(app, service.Topic[[]byte]{Name: queue}, d.handle, service.Options{})
+	}
+	if d.book != nil {
+		requests := service.Topic[[]byte]{Name: "courier.book"}
+		answers := service.Topic[[]byte]{Name: "courier.answered", ConsumerDeclares: true}
+		service.HandleCall(app, requests, answers, d.book, service.CallConfig{Timeout: 200 * time.Millisecond}, service.Options{})
+	}
+
+	if err := app.Start(d.t.Context()); err != nil {
+		return nil, errors.Join(err, app.Close())
+	}
 	stop = sync.OnceFunc(func() {
-		cancel()
-		if err := <-ended; err != nil {
+		if err := errors.Join(app.Stop(context.Background()), app.Close()); err != nil {
 			d.t.Error(err)
 		}
 	})
-	select {
-	case <-svc.Watermill().Running():
-		d.t.Cleanup(stop)
-		return stop, nil
-	case err := <-ended:
-		cancel()
-		return nil, err
-	case <-time.After(patience):
-		cancel()
-		d.t.Fatal("the service does not start")
-		return nil, nil
-	}
+	d.t.Cleanup(stop)
+	d.until("the service is ready", func() bool { return app.Ready() == nil })
+
+	return stop, nil
 }
 
-// retried starts the service anew, with a message that waits for its retry for an hour. It returns the queue where.
-func (d *desk) retried() (retry string, stop func()) {
-	d.t.Helper()
-	d.stop()
-	d.retries = []time.Duration{time.Hour}
-	stop, err := d.start(d.queue)
-	testkit.Must(d.t, err)
-	retry = d.queue + ".retry.1h"
-	d.publish(d.queue, "retry-1", "x")
-	d.until("it waits for its retry", func() bool { return d.depth(retry) == 1 })
-	return retry, stop
-}
-
-func (d *desk) handle(msg *message.Message) error {
-	claim, _ := inbox.Current(msg.Context())
+func (d *desk) handle(ctx context.Context, _ []byte) error {
+	claim, _ := inbox.Current(ctx)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.bad && strings.HasPrefix(claim.Key, "order-") {
@@ -167,7 +167,7 @@ func (d *desk) until(what string, condition func() bool) {
 	testkit.Until(d.t, what, condition)
 }
 
-// letters makes n letters of messages that fail, and collects them.
+// letters makes n dead letters of messages that fail.
 func (d *desk) letters(n int) {
 	d.t.Helper()
 	for i := range n {
@@ -176,8 +176,26 @@ func (d *desk) letters(n int) {
 		}
 		d.publish(d.queue, "order-"+strconv.Itoa(i+1), `{"order":`+strconv.Itoa(i+1)+`}`)
 	}
-	d.until("the letters are in the DLQ", func() bool { return d.depth(d.queue+".dlq") == n })
-	d.collect(d.queue+".dlq", n)
+	d.awaitLetters(n)
+}
+
+// publishOrders publishes n messages in a row that fail.
+func (d *desk) publishOrders(n int) {
+	d.t.Helper()
+	for i := range n {
+		d.publish(d.queue, "order-"+strconv.Itoa(i+1), `{"order":`+strconv.Itoa(i+1)+`}`)
+	}
+}
+
+// awaitLetters returns when n letters wait in the table, to which the service's collector moves them.
+func (d *desk) awaitLetters(n int) {
+	d.t.Helper()
+	d.until(strconv.Itoa(n)+" letters wait", func() bool { return d.waitingLetters() == n })
+}
+
+func (d *desk) waitingLetters() int {
+	d.t.Helper()
+	return testkit.Count(d.t, d.db, "SELECT count(*) FROM sekali_dead_letters WHERE state = 'waiting'")
 }
 
 func (d *desk) collect(dlq string, n int) {

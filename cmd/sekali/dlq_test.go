@@ -120,8 +120,7 @@ func TestVerdictsDecideWhatARedriveDoes(t *testing.T) {
 	d.publish("orders.stock.dlq", "other", "quite another body")
 	d.publish("orders.stock.dlq", "lost", "body of lost")
 	d.publish("orders.stock.dlq", "", "body without a key")
-	d.until("they are in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 4 })
-	d.collect("orders.stock.dlq", 4)
+	d.awaitLetters(4)
 
 	verdicts := map[string]string{}
 	ids := map[string]string{}
@@ -159,8 +158,7 @@ func TestARedriveAsNewSaysWhyALetterStays(t *testing.T) {
 	d.fix()
 	d.publish("orders.stock.dlq", "order-1", "lamp")
 	d.publish("orders.stock.dlq", "order-1", "desk")
-	d.until("they are in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 2 })
-	d.collect("orders.stock.dlq", 2)
+	d.awaitLetters(2)
 
 	asNew := []string{"dlq", "redrive", "--key", "order-1", "--as-new", "--verdict", "new,unknown,conflict", "--why", "both are wanted"}
 	d.call(asNew...).wants(exitLeft, "1 letter left out: an earlier letter has its key", "1 sent")
@@ -175,8 +173,7 @@ func TestARedriveAsNewTakesProcessedLettersOnlyIfTheyAreNamed(t *testing.T) {
 	d.publish("orders.stock", "order-1", "lamp")
 	d.processed("order-1")
 	d.publish("orders.stock.dlq", "order-1", "lamp")
-	d.until("it is in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 1 })
-	d.collect("orders.stock.dlq", 1)
+	d.awaitLetters(1)
 
 	const named = "1 letter can take effect a second time (1)"
 	asNew := []string{"dlq", "redrive", "--queue", "orders.stock", "--as-new", "--why", "one conflict"}
@@ -265,8 +262,7 @@ func TestPurgeKeepsClaimsThatLettersNeed(t *testing.T) {
 	d.publish("orders.stock", "old", "body")
 	d.processed("old")
 	d.publish("orders.stock.dlq", "old", "body")
-	d.until("it is in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 1 })
-	d.collect("orders.stock.dlq", 1)
+	d.awaitLetters(1)
 	d.exec(d.place.aged)
 	d.call("inbox", "purge", "orders.stock", "--keep", "24h", "--why", "monthly").wants(exitDone, "Deleted 0 claims", "Kept for open dead letters: 1")
 	d.call("dlq", "redrive", "--all", "--yes", "--why", "fixed").wants(exitDone, "resolved: processed already")
@@ -276,7 +272,7 @@ func TestPurgeKeepsClaimsThatLettersNeed(t *testing.T) {
 func TestCheckLooksAtTheQueuesOfAllConsumers(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[1])
+	d := newHandWiredDesk(t, places[1])
 	d.call("inbox", "check").wants(exitDone, "broker", "answers", "queue orders.stock")
 	d.stop() // or it would declare the queue again
 	if _, err := d.channel.QueueDelete("orders.stock.dlq", false, false, false); err != nil {
@@ -306,7 +302,7 @@ func TestAStateAloneChoosesLetters(t *testing.T) {
 func TestALetterThatWasPutAsideIsNotCountedAsCollected(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	d.declare("orders.stock.dlq.unstorable")
 	d.publish("orders.stock.dlq", "order-1", "body")
 	if err := d.channel.PublishWithContext(t.Context(), "", "orders.stock.dlq", true, false,

@@ -36,8 +36,7 @@ func TestASummaryDoesNotGiveOneLettersErrorToAll(t *testing.T) {
 	for i, shelf := range []string{"7", "8"} {
 		headers := amqp.Table{wire.HeaderQueue: d.queue, wire.HeaderReason: "empty shelf " + shelf, "event_id": int32(i)}
 		testkit.Must(t, d.channel.Publish("", dead, false, false, amqp.Publishing{Headers: headers, Body: []byte(shelf)}))
-		d.until("it is in the DLQ", func() bool { return d.depth(dead) == 1 })
-		d.collect(dead, 1)
+		d.awaitLetters(i + 1)
 	}
 
 	d.call("status").wants(exitLeft, "(2 letters with similar errors, the newest): failed: empty shelf 8")

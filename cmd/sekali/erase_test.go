@@ -29,11 +29,11 @@ func TestErasingAKeyKeepsItsClaim(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d := newDesk(t, p)
+		d := newHandWiredDesk(t, p)
 		d.create("outbox")
 		d.create("calls")
 		d.exec("INSERT INTO sekali_calls (consumer, message_key, fingerprint, call_key, requests, until_at, searchable, ahead, state, answer) VALUES ('courier', 'order-1', '1', 'k', 1, CURRENT_TIMESTAMP, FALSE, 0, 'made', 'address')")
-		d.letters(2)
+		d.collectedByHand(2)
 		d.fix()
 		d.call("dlq", "redrive", "--key", "order-1", "--why", "fixed").wants(exitDone)
 		d.processed("order-1")

@@ -141,7 +141,7 @@ func TestAnOperatorStopsARedriveOfAService(t *testing.T) {
 func TestLettersOfSeveralServicesGetARunEach(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	d.publish(d.queue, "order-1", "x")
 	d.until("it is dead", func() bool { return d.depth(d.queue+".dlq") == 1 })
 	d.call("dlq", "collect", d.queue+".dlq", "--until-empty").wants(exitDone)

@@ -23,6 +23,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
 
 // patience ends a test that hangs.
@@ -285,6 +288,15 @@ func createParts(t *testing.T, in source.Source, table string, parts ...string) 
 	for _, part := range series {
 		testkit.Must(t, part.Apply(t.Context(), db))
 	}
+}
+
+// database returns what a service opens on a pool of this shop.
+func (s *shop) database(pool *sql.DB) inbox.Database {
+	return map[string]inbox.Database{
+		"SQLite":     sqliteinbox.Database(pool, sqliteinbox.Config{}),
+		"PostgreSQL": pginbox.Database(pool, pginbox.Config{}),
+		"MariaDB":    mysqlinbox.Database(pool, mysqlinbox.Config{}),
+	}[s.place.name]
 }
 
 // connect opens the pool until the end of the test.

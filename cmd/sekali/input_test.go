@@ -13,7 +13,7 @@ import (
 func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d, dir := newDesk(t, p), t.TempDir()
+		d, dir := newEmptyDesk(t, p), t.TempDir()
 		run := func(line string, more ...string) result {
 			return d.call(slices.Concat(strings.Fields(line), more, []string{"--why", "x"})...)
 		}
@@ -26,8 +26,6 @@ func TestManyCallsAreResolvedFromSavedFiles(t *testing.T) {
 		made := d.courier()
 		d.uncertain("order-a", "order-b", "order-c", "order-d")
 
-		run("inbox purge courier.book --keep 30d --yes").wants(exitLeft, "4 uncollected dead letters", "dlq collect")
-		d.collect("courier.book.dlq", 4)
 		run("calls show 1").wants(exitDone, "connection reset by peer", "Body order-a")
 		if r := run("dlq redrive --dry-run"); !strings.Contains(r.both, "4 letters of uncertain calls") {
 			t.Errorf("no warning:\n%s", r.both)

@@ -105,7 +105,7 @@ func TestAnInterruptedRunCanBeCancelled(t *testing.T) {
 func TestACollectorRunsUntilItIsInterrupted(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[1])
+	d := newHandWiredDesk(t, places[1])
 	p := d.spawn("dlq", "collect", "orders.stock.dlq")
 	for i := range 5 {
 		d.publish("orders.stock", fmt.Sprintf("order-%d", i+1), "x")

@@ -27,15 +27,15 @@ func TestPrintedCommandsWorkWithSeveralInboxes(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.courier()
-	d.uncertain("a", "b")
 	d.letters(1)
+	d.uncertain("a", "b")
 	d.exec("INSERT INTO sekali_outbox_aside (event_id, topic, uuid, metadata, payload, created_at, refused_at, reason) VALUES ('e', 'nowhere', 'u', '', 'x', 0, 0, 'no queue')")
 	other := newShop(t, places[0])
 	d.env = []string{"SEKALI_INBOX_SHIPPING=" + d.dsn, "SEKALI_INBOX_STOCK=" + other.dsn, "SEKALI_AMQP_URL=" + d.url, "SEKALI_WHO=ada"}
 	d.call("calls", "list").wants(exitDone, "uncertain")
 
 	show := d.follow(d.call("calls", "list", "--in", "shipping").wants(exitDone), "calls show", "ID", "1").wants(exitDone)
-	d.follow(show, "calls resolve 1 --not-made").wants(exitDone, "Resolved call 1: not made", "collected 2 letters")
+	d.follow(show, "calls resolve 1 --not-made").wants(exitDone, "Resolved call 1: not made")
 	answer := filepath.Join(t.TempDir(), "answer")
 	if err := os.WriteFile(answer, []byte("label"), 0o600); err != nil {
 		t.Fatal(err)
@@ -123,9 +123,11 @@ func TestLettersThatDieDuringTheQuestionAreNotPartOfIt(t *testing.T) {
 			t.Parallel()
 			d := newDesk(t, places[0])
 			d.letters(11)
-			d.publish(d.queue, "order-99", "x")
-			d.until("another one is dead", func() bool { return d.depth(d.queue+".dlq") == 1 })
-			a := newApp(thinking(func() { d.call("dlq", "collect", d.queue+".dlq", "--until-empty") }), io.Discard, io.Discard, d.env)
+			anotherDies := func() {
+				d.publish(d.queue, "order-99", "x")
+				d.awaitLetters(12)
+			}
+			a := newApp(thinking(anotherDies), io.Discard, io.Discard, d.env)
 			a.canAsk = func() bool { return true }
 			if exit := a.run(t.Context(), append(append([]string{"dlq"}, strings.Fields(change)...), "--queue", d.queue, "--why", "x")); exit != exitDone {
 				t.Fatalf("it ended with %d", exit)

@@ -14,8 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -31,7 +29,6 @@ var keptOrders = service.Topic[string]{Name: "orders", EventID: func(id string) 
 // start runs an instance. Without handles, it only relays.
 func (k keeper) start(handles bool) (app *service.App, stop func()) {
 	c := service.Config{Name: "shop", Migrate: true, KeepSent: time.Hour, Logger: silent.Logger}
-	c.Router = router.Config{Topology: &rabbit.Topology{RetrySteps: []time.Duration{}}}
 	app, err := service.Open(k.t.Context(), sqliteinbox.Database(k.db, sqliteinbox.Config{}), k.url, c)
 	testkit.Must(k.t, err)
 	if handles {

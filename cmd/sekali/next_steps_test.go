@@ -117,7 +117,6 @@ func TestAPermanentFailureNeedsAFixOrAnEdit(t *testing.T) {
 	wantsProse(t, d.call("dlq", "show", "1").wants(exitDone).out, "Next: sekali dlq redrive 1", "!fail again")
 
 	d.call("dlq", "redrive", "1", "--why", "x").wants(exitDone)
-	d.until("it has failed again", func() bool { return d.depth(d.queue+".dlq") == 1 })
-	d.collect(d.queue+".dlq", 1)
+	d.awaitLetters(2)
 	wantsProse(t, d.call("dlq", "show", "1").wants(exitDone).out, "failed again after a redrive", "dlq edit 1")
 }

@@ -22,12 +22,11 @@ func TestStatusShowsWhatIsStoppedAndWhatIsDying(t *testing.T) {
 	atEvery(t, func(t *testing.T, p place) {
 		d := newDesk(t, p)
 		d.call("status").wants(exitDone, "orders.stock", "running")
-		d.dead(20) // all of them fail, so the consumer stops itself
+		d.publishOrders(20) // all of them fail, so the circuit breaker opens
+		d.awaitLetters(20)
 		status := func() map[string]any { return d.call("status", "--json").lines()[0] }
 		d.until("the status says that it stopped", func() bool { return status()["state"] == "stopped" })
-		d.call("status").wants(exitLeft, "Stopped by its circuit breaker since", "in 1 of 1 process: its last messages all became dead letters", "the last error:", "no such item",
-			"Still on the broker: 20 dead letters in orders.stock.dlq")
-		d.collect("orders.stock.dlq", 20)
+		d.call("status").wants(exitLeft, "Stopped by its circuit breaker since", "in 1 of 1 process: its last messages all became dead letters", "the last error:", "no such item")
 		s := status()
 		if s["letters"] != 20.0 || s["top"].(map[string]any)["count"] != 20.0 || s["broker"].(map[string]any)["dead"] != 0.0 {
 			t.Errorf("the status is %v", s)
@@ -65,7 +64,7 @@ func TestStatusSaysWhenTheLastProcessEnded(t *testing.T) {
 // why, and be able to send it as soon as the cause is gone.
 func TestRetriedMessagesAreShownWithTheirErrorAndCanBeSentSooner(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	retry, _ := d.retried()
 	d.call("status").wants(exitDone, "Waiting for a retry: 1 message", "sekali dlq collect orders.stock.retry.1h --until-empty")
 	d.call("dlq", "collect", retry, "--until-empty").wants(exitUsage, "This ends the automatic retries of 1 message", "give --yes")
@@ -88,8 +87,8 @@ func TestParkedLettersAreShownWithTheWayBack(t *testing.T) {
 func TestARunSaysThatItsLettersAreInTheDeadLetterQueueAgain(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
-	d.letters(2)
+	d := newHandWiredDesk(t, places[0])
+	d.collectedByHand(2)
 	d.call("dlq", "redrive", "--queue", d.queue, "--why", "fixed").wants(exitDone, "sent")
 	d.until("they died again", func() bool { return d.depth(d.queue+".dlq") == 2 })
 	d.call("dlq", "runs", lastRun(d)).wants(exitDone, "no result yet", "Still on the broker: 2 dead letters in orders.stock.dlq")
@@ -107,8 +106,8 @@ func TestARedriveNeedsAReasonAndADryRunNone(t *testing.T) {
 func TestCollectingSaysHowManyCopiesWereMerged(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
-	d.letters(1)
+	d := newHandWiredDesk(t, places[0])
+	d.collectedByHand(1)
 	d.publish(d.queue, "order-1", `{"order":1}`)
 	d.publish(d.queue, "order-2", `{"order":2}`)
 	d.until("they are in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 2 })
@@ -139,10 +138,10 @@ func TestAConsumerThatIsNotNeededAnyMoreIsRetired(t *testing.T) {
 func TestStatusNeedsNoTableOfDeadLetters(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	d.exec("DROP TABLE sekali_dead_letters")
 	d.call("status").wants(exitDone, "no dead letters were collected: there is no table for them in", "orders.stock", "running")
-	d.dead(1)
+	d.uncollected(1)
 	d.call("status").wants(exitLeft, "Still on the broker: 1 dead letter")
 	d.call("pause", d.queue, "--why", "lunch").wants(exitDone)
 	d.call("actions").wants(exitDone, "lunch")
@@ -179,8 +178,8 @@ func TestAProcessThatIsSilentIsNotCalledRunning(t *testing.T) {
 func TestDeadLettersThatAreNotCollectedAreCounted(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
-	d.dead(3)
+	d := newHandWiredDesk(t, places[0])
+	d.uncollected(3)
 	for _, command := range []string{"kinds", "list"} {
 		d.call("dlq", command).wants(exitDone, "No dead letters in the table", "Still on the broker: 3 dead letters in orders.stock.dlq")
 	}
@@ -241,8 +240,7 @@ func TestAMessageCannotSteerTheTerminal(t *testing.T) {
 	d := newDesk(t, places[0])
 	const attack = "\x1b]0;pwned\a\u009b2J\u202e"
 	d.publish("orders.stock.dlq", "x"+attack, strings.Repeat("long ", 20_000)+attack)
-	d.until("it is in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 1 })
-	d.collect("orders.stock.dlq", 1)
+	d.awaitLetters(1)
 	d.terminal = true
 	for _, args := range []string{"dlq show 1", "dlq show 1 --body", "dlq show 1 --json", "dlq list", "dlq list --json", "dlq kinds", "status"} {
 		r := d.call(strings.Fields(args)...)
@@ -334,7 +332,7 @@ func TestEveryCommandThatIsSuggestedHasAReason(t *testing.T) {
 func TestAConsumerWithMessagesInARetryQueueIsNotRetired(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	_, stop := d.retried()
 	stop()
 	if _, err := d.channel.QueueDelete(d.queue, false, false, false); err != nil {
@@ -350,9 +348,9 @@ func TestAConsumerWithMessagesInARetryQueueIsNotRetired(t *testing.T) {
 func TestACountHasOnlyWhatWasAskedFor(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	d.register("other")
-	d.dead(3)
+	d.uncollected(3)
 	for _, choice := range [][]string{{"--state", "parked"}, {"--state", "discarded"}, {"--consumer", "other"}, {"--error", "timeout"}, {"--key", "order-9"}} {
 		r := d.call(append([]string{"dlq", "count", "--fail-over", "0"}, choice...)...).wants(exitDone)
 		if strings.TrimSpace(r.out) != "0" {

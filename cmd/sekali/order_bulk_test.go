@@ -13,7 +13,7 @@ import (
 func TestAllGroupsAreReleasedWithOneCommand(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	age := func() { o.exec("UPDATE sekali_order_held SET held_at = held_at - 3600000000") }
 	for i := range 11 {
 		o.send(fmt.Sprint("g", i), 2)
@@ -52,7 +52,7 @@ func TestAllGroupsAreReleasedWithOneCommand(t *testing.T) {
 func TestNoGroupIsReleasedPastAStoredRetry(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	o.send("retried", 2)
 	o.holds(1, 1)
 	o.exec("UPDATE sekali_order_held SET held_at = held_at - 3600000000")
@@ -64,7 +64,7 @@ func TestNoGroupIsReleasedPastAStoredRetry(t *testing.T) {
 
 func TestAProducerThatRepeatsNumbersIsRepaired(t *testing.T) {
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	o.publishChanges("hit", 1, 2)
 	o.publishChanges("spared", 1)
 	o.applied("hit", 1, 2)

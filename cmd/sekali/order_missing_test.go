@@ -36,7 +36,7 @@ func (o *orderedDesk) storeRetry() {
 
 func TestAMessageThatCanStillComeIsNotSkipped(t *testing.T) {
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	skip := func(rest string) result {
 		return o.call(append(strings.Fields("order skip orders.changes "+rest), "--why", "ticket 881")...)
 	}
@@ -88,7 +88,7 @@ func TestAMessageThatCanStillComeIsNotSkipped(t *testing.T) {
 func TestAGroupThatGotAZeroIsReleased(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	o.send("axon", 0)
 	o.dies("axon/0")
 	o.send("axon", 1, 2)

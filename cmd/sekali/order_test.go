@@ -19,15 +19,12 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
 const orderedConsumer = "orders.changes"
 
-// orderedDesk also runs the service of docs/guides/ordering.md.
+// orderedDesk runs the service of docs/guides/ordering.md.
 type orderedDesk struct {
 	*desk
 
@@ -41,17 +38,10 @@ func (d *desk) ordered() *orderedDesk {
 	o := &orderedDesk{desk: d}
 	d.connect()
 	d.exec("CREATE TABLE applied (name VARCHAR(50), version BIGINT, turn BIGINT)")
-	database := sqliteinbox.Database(d.db, sqliteinbox.Config{})
-	switch d.place.name {
-	case "PostgreSQL":
-		database = pginbox.Database(d.db, pginbox.Config{})
-	case "MariaDB":
-		database = mysqlinbox.Database(d.db, mysqlinbox.Config{})
-	}
 
 	var err error
 	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day, Logger: silent.Logger}
-	o.app, err = service.Open(d.t.Context(), database, d.url, config)
+	o.app, err = service.Open(d.t.Context(), d.database(d.db), d.url, config)
 	o.must(err)
 
 	var turn atomic.Int64
@@ -148,7 +138,7 @@ func TestGapsAreFoundAndReleased(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		o := newDesk(t, p).ordered()
+		o := newEmptyDesk(t, p).ordered()
 		o.send("lost", 4, 3, 1, 3, 1)
 		o.send("old", 9, 8)
 		o.send("web é", 3)
@@ -242,7 +232,7 @@ func (o *orderedDesk) rampEndsWithHeld() {
 func TestOnlyAnOldGapIsAProblem(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	o.send("own", 4)
 	for version := range int64(2) {
 		o.must(o.app.InTx(t.Context(), func(ctx context.Context) error {
@@ -260,7 +250,7 @@ func TestOnlyAnOldGapIsAProblem(t *testing.T) {
 
 func TestExplainKnowsAGroupThatHoldsNothing(t *testing.T) {
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	o.send("smooth", 1)
 	o.applied("smooth", 1)
 	o.call("explain", "smooth").wants(exitDone, orderedConsumer, "expects number 2 next")

@@ -58,7 +58,7 @@ func (d *desk) refused(n int) {
 func TestOperatorsSeeATopicThatWaitsForAQueue(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newEmptyDesk(t, places[0])
 	d.create("outbox")
 	d.write("orders.shipped", "a")
 	relay := d.spawn("outbox", "relay")
@@ -75,7 +75,7 @@ func TestMessagesThatTheBrokerRefused(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	atEvery(t, func(t *testing.T, p place) {
-		d := newDesk(t, p)
+		d := newEmptyDesk(t, p)
 		d.create("outbox")
 		d.call("outbox", "list").wants(exitDone, "No message is set aside", "Waiting to be sent: none", "No relay runs")
 		const long = "0198c3a2-7b1c-7def-8a3b-5d2f1e0c9b8a"
@@ -123,7 +123,7 @@ func TestMessagesThatTheBrokerRefused(t *testing.T) {
 func TestDiscardingMessagesAsksFirst(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newEmptyDesk(t, places[0])
 	d.create("outbox")
 	d.write("nowhere", "a")
 	d.refused(1)
@@ -137,7 +137,7 @@ func TestDiscardingMessagesAsksFirst(t *testing.T) {
 func TestTheRelaySendsToExchanges(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[1])
+	d := newEmptyDesk(t, places[1])
 	d.create("outbox")
 	for _, use := range []struct{ exchange, kind, key, topic, flags string }{
 		{"orders.paid", amqp.ExchangeFanout, "", "orders.paid", "--pubsub"},
@@ -163,7 +163,7 @@ func TestTheRelaySendsToExchanges(t *testing.T) {
 func TestTwoRelays(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[1])
+	d := newHandWiredDesk(t, places[1])
 	d.create("outbox")
 	first := d.spawn("outbox", "relay")
 	d.until("it sends", func() bool { return !strings.Contains(d.call("outbox", "list").out, "No relay runs") })
@@ -186,7 +186,7 @@ func TestADatabaseWithoutOutbox(t *testing.T) {
 
 func TestOutboxListSaysWhyTheRelayCannotSend(t *testing.T) {
 	t.Parallel()
-	s := &situation{desk: newDesk(t, places[0])}
+	s := &situation{desk: newEmptyDesk(t, places[0])}
 	s.create("outbox")
 	s.write("shipped", "a")
 	s.relayFails("the queue is full")

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,12 +8,9 @@ import (
 	"testing"
 	"time"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
@@ -64,14 +60,6 @@ func TestStatusTheConsoleAndTheAlertsHaveTheSameProblems(t *testing.T) {
 			s.fill("$Q.retry.7m", 0)
 			s.run("dlq count --fail-over 0").wants(exitLeft, s.name("5 dead letters in failed.$Q"))
 			s.run("inbox check").wants(exitDone, s.name("collect failed.$Q"))
-		}},
-		{"own dead letter queue of a plain loop", "$Q: 1 dead letter", func(s *situation) {
-			s.fill("failed.$Q", 1)
-			_, err := rabbit.Handle(s.t.Context(), s.box, rabbit.HandleConfig{
-				Queue: s.queue, Letters: s.publisher(), Logger: silent.Logger,
-				DeadLetterQueue: func(queue string) string { return "failed." + queue },
-			}, func(context.Context, amqp.Delivery) error { return nil })
-			s.must(err)
 		}},
 		{"former dead letter queue", "$Q: 1 dead letter", func(s *situation) {
 			s.deploy("$Q", "failed.$Q")

@@ -13,9 +13,9 @@ import (
 func TestARampSendsTenFirstAndNeedsNoCollector(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[1])
+	d := newHandWiredDesk(t, places[1])
 	const n = 130
-	d.letters(n)
+	d.collectedByHand(n)
 	d.call("dlq", "redrive", "--yes", "--queue", d.queue, "--ramp", "--why", "fixed in 1.4").wants(exitLeft,
 		"10 letters came back", "no such item", "--resume")
 	d.fix()
@@ -30,8 +30,8 @@ func TestARampSendsTenFirstAndNeedsNoCollector(t *testing.T) {
 func TestARampAlsoSendsWhatWasNotCollected(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
-	d.dead(15)
+	d := newHandWiredDesk(t, places[0])
+	d.uncollected(15)
 	d.call("dlq", "redrive", "--queue", d.queue, "--ramp", "--why", "fixed in 1.4").wants(exitFailed, "collected 15 letters from orders.stock.dlq",
 		"no letter was sent, but some may have been collected: This sends 15 letters and resolves 0 letters: give --yes")
 	d.publish(d.queue, "order-16", `{"order":16}`)
@@ -137,7 +137,7 @@ func TestTheNumbersOfAResumedRamp(t *testing.T) {
 func TestARampLeavesMessagesInRetryQueues(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	retry, _ := d.retried()
 	d.collect(retry, 1)
 	d.publish(d.queue, "retry-2", "x")

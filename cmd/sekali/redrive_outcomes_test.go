@@ -41,8 +41,8 @@ func TestARampWatchesTheQueueToWhichLettersWereMoved(t *testing.T) {
 
 func TestARampThatCannotStartSaysThatItsLettersStillWait(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, places[0])
-	d.letters(2)
+	d := newHandWiredDesk(t, places[0])
+	d.collectedByHand(2)
 	_, err := d.channel.QueueDelete("orders.stock.dlq", false, false, false)
 	testkit.Must(t, err)
 

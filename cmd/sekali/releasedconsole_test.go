@@ -98,7 +98,7 @@ func TestReleasedConsoleRoutes(t *testing.T) {
 	t.Parallel()
 
 	v := newConsoleVisit(newTranscript(t))
-	v.letters(2)
+	v.collectedByHand(2)
 	v.publish(v.queue, "order-3", "x")
 	v.until("it is a dead letter", func() bool { return v.depth(v.queue+".dlq") == 1 })
 	v.fix()

@@ -32,7 +32,7 @@ type transcript struct {
 func newTranscript(t *testing.T) *transcript {
 	t.Helper()
 
-	return &transcript{desk: newDesk(t, places[0]), facts: pinned.Facts{}, vars: map[string]string{}}
+	return &transcript{desk: newHandWiredDesk(t, places[0]), facts: pinned.Facts{}, vars: map[string]string{}}
 }
 
 // stopService returns when the service has left. From then on, only the commands change anything.

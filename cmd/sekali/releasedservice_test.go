@@ -87,7 +87,7 @@ func TestReleasedRoutesOfAService(t *testing.T) {
 	t.Parallel()
 
 	s := newTranscript(t)
-	s.letters(2)
+	s.collectedByHand(2)
 	s.create("outbox")
 	s.write("nowhere", "retried")
 	s.write("nowhere", "discarded")

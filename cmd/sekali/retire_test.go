@@ -108,7 +108,7 @@ func TestStoredMessagesAndTimersPreventARetirement(t *testing.T) {
 func TestHeldMessagesPreventARetirement(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	o.send("a", 2)
 	o.holds(1, 1)
 	o.halt()
@@ -131,7 +131,7 @@ func TestUnfinishedCallsPreventARetirement(t *testing.T) {
 func TestTheRefusalsOfARetirementLeadToAHealthySystem(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	d.publish(d.queue, "before", "x")
 	d.processed("before")
 	retry, stop := d.retried()

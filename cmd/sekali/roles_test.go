@@ -96,11 +96,11 @@ func atServers(t *testing.T, test func(d *desk)) {
 	t.Helper()
 	for _, p := range testkit.Sample(t, places[1:]...) {
 		t.Run(p.name, func(t *testing.T) {
-			d := newDesk(t, p)
+			d := newHandWiredDesk(t, p)
 			d.create("outbox")
 			d.create("calls")
 			d.create("order", "endpoint", "replay", "queues")
-			d.letters(4)
+			d.collectedByHand(4)
 			d.fix()
 			test(d)
 		})

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"fmt"
 	"os"
 	"regexp"
 	"slices"
@@ -26,7 +25,10 @@ func TestTheRunbookIsTrue(t *testing.T) {
 		if !ok {
 			t.Fatalf("no situation for %q", heading)
 		}
-		d := newDesk(t, places[0])
+		d := newEmptyDesk(t, places[0])
+		if !withoutStock[heading] {
+			d.restart()
+		}
 		d.env, d.terminal = append(d.env, "SEKALI_MANAGEMENT_URL="), true
 		setup(d)
 
@@ -115,14 +117,18 @@ func (s session) run(t *testing.T, heading, section string) string {
 // situations in which the sections begin.
 var situations = map[string]func(d *desk){
 	"Check consumer status": func(d *desk) {
-		d.dead(20) // in a row, so the consumer stops
+		d.publishOrders(20) // in a row, so the circuit breaker opens
+		d.awaitLetters(20)
 		d.statusHas(`"state":"stopped"`, `"failing":`)
 	},
 	"Run a retry, or cancel a timer": func(d *desk) { d.storeWaiting("4711") },
-	"Inspect dead letters":           func(d *desk) { d.dead(3) },
-	"Redrive dead letters":           func(d *desk) { d.letters(40) },
-	"Read the audit log":             func(d *desk) { d.letters(2) },
-	"Edit a dead letter":             func(d *desk) { d.letters(1); d.fix() },
+	"Inspect dead letters": func(d *desk) {
+		d.startHandWired() // a service collects its letters itself
+		d.uncollected(3)
+	},
+	"Redrive dead letters": func(d *desk) { d.letters(40) },
+	"Read the audit log":   func(d *desk) { d.letters(2) },
+	"Edit a dead letter":   func(d *desk) { d.letters(1); d.fix() },
 	"Resume an interrupted redrive": func(d *desk) {
 		d.letters(60)
 		d.fix()
@@ -139,11 +145,7 @@ var situations = map[string]func(d *desk){
 		d.processed("order-1", "order-2")
 		for i, key := range []string{"order-1", "order-2", "order-3"} {
 			d.publish("orders.stock.dlq", key, "another body")
-			d.until("it is in the DLQ", func() bool { return d.depth("orders.stock.dlq") == 1 })
-			d.collect("orders.stock.dlq", 1)
-			if n := d.count(); n != i+1 {
-				d.t.Fatalf("%d letters, want %d", n, i+1)
-			}
+			d.awaitLetters(i + 1)
 		}
 		d.exec(`UPDATE processed_messages SET fingerprint = x'00' WHERE message_key = 'order-2'`)
 	},
@@ -181,22 +183,18 @@ var situations = map[string]func(d *desk){
 		o.until("it is a dead letter", func() bool { return o.count() == 1 })
 	},
 	"A handler panics": func(d *desk) {
-		d.stop()
-		d.retries = []time.Duration{10 * time.Millisecond} // in place, jitter decides whether time or attempts run out first
-		_, err := d.start(d.queue)
-		testkit.Must(d.t, err)
+		d.delays = []time.Duration{10 * time.Millisecond}
+		d.restart()
 
 		d.publish(d.queue, "cart-1", "{}")
-		d.until("it is in the DLQ", func() bool { return d.depth(d.queue+".dlq") == 1 })
-		d.collect(d.queue+".dlq", 1)
+		d.awaitLetters(1)
 	},
 	"Send a letter under a new key": func(d *desk) {
 		d.fix()
 		d.publish(d.queue, "order-1", "lamp")
 		d.processed("order-1")
 		d.publish(d.queue, "order-1", "desk")
-		d.until("it is in the DLQ", func() bool { return d.depth(d.queue+".dlq") == 1 })
-		d.collect(d.queue+".dlq", 1)
+		d.awaitLetters(1)
 	},
 	"No consumer reads a topic": func(d *desk) {
 		r := besideUnreadQueue(d.shop, d.url)
@@ -225,6 +223,15 @@ var situations = map[string]func(d *desk){
 	"Erase personal data (GDPR)":              func(d *desk) { d.letters(1) },
 	"Without KeepSent":                        func(d *desk) { d.letters(1) },
 	"A database or the broker is unreachable": func(d *desk) { d.call("migrate", "--apply").wants(exitDone) },
+}
+
+// withoutStock has the sections that begin without the service of the queue orders.stock.
+var withoutStock = map[string]bool{
+	"Inspect dead letters":         true,
+	"Outbox messages are not sent": true,
+	"Unblock an ordered group":     true,
+	"Release all groups":           true,
+	"Resume a stopped group":       true,
 }
 
 // meanwhile is what happens between two commands.
@@ -257,15 +264,6 @@ func within(lines, text string) bool {
 		rest = rest[i+1:]
 	}
 	return true
-}
-
-// dead makes n dead letters that are not collected yet.
-func (d *desk) dead(n int) {
-	d.t.Helper()
-	for i := range n {
-		d.publish(d.queue, fmt.Sprintf("order-%d", i+1), fmt.Sprintf(`{"order":%d}`, i+1))
-	}
-	d.until("the letters are in the DLQ", func() bool { return d.depth(d.queue+".dlq") == n })
 }
 
 // statusHas waits for heartbeats.

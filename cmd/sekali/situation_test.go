@@ -24,7 +24,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -135,17 +134,10 @@ func (s *situation) publisher() *rabbit.Publisher {
 	return pub.ToQueues()
 }
 
-// deploy registers the consumer of a queue with its own dead letter queue, and one retry step of 7 minutes.
+// deploy registers the hand-wired consumer of a queue with its own dead letter queue, and one retry step of 7 minutes.
 func (s *situation) deploy(queue, dead string) {
 	s.fill(dead, 0)
-	pub := s.publisher()
-	delayer, err := rabbit.NewDelayer(pub, []time.Duration{7 * time.Minute})
-	s.must(err)
-	stack, err := middleware.NewStack(s.box, pub, middleware.StackConfig{
-		DeadLetterTopic: func(string) string { return s.name(dead) }, Delayer: delayer, Logger: silent.Logger,
-	})
-	s.must(err)
-	s.must(stack.Register(s.t.Context(), s.name(queue)))
+	registerHandWired(s.t, s.box, s.url, s.name(queue), s.name(dead), 7*time.Minute)
 }
 
 // did adds to the consumer's history. Its failures are "no such item".
@@ -182,14 +174,12 @@ func (s *situation) outbox() *outbox.Outbox {
 	return box
 }
 
-// delay lets n failed messages wait in the outbox, as a broker without retry queues does.
+// delay lets n failed messages wait in the outbox, as a hand-wired consumer without retry queues did.
 func (s *situation) delay(n int) {
-	box := s.outbox()
 	for i := range n {
 		msg := message.NewMessage(fmt.Sprint(i), nil)
 		wire.Facts{Attempts: 9, Queue: s.queue, FirstFailure: time.Now(), LastError: errors.New("no such item")}.Write(msg.Metadata)
-		_, err := box.Delay(s.t.Context(), msg, time.Hour)
-		s.must(err)
+		s.retryAsTimer(s.queue, msg, time.Hour)
 	}
 }
 

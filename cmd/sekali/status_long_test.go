@@ -20,7 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -60,7 +59,8 @@ func TestRealServicesAreRedWithTheirCause(t *testing.T) {
 	}
 	config := func(name string) (c service.Config) {
 		// A message that is being retried is in no queue. The counts are compared after a minute, between two retries.
-		c.Name, c.Router.Topology = name, &rabbit.Topology{RetrySteps: []time.Duration{45 * time.Second}}
+		c.Name = name
+		c.Router.Stack.Delays = []time.Duration{45 * time.Second}
 		return c
 	}
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"database/sql"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/cmd/sekali/internal/source"
@@ -24,11 +22,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -85,14 +78,6 @@ func (l *laneShop) withURL() caller {
 	return caller{t: l.t, env: append(slices.Clone(l.env), "SEKALI_AMQP_URL="+l.broker)}
 }
 
-func (l *laneShop) database(pool *sql.DB) inbox.Database {
-	return map[string]inbox.Database{
-		"SQLite":     sqliteinbox.Database(pool, sqliteinbox.Config{}),
-		"PostgreSQL": pginbox.Database(pool, pginbox.Config{}),
-		"MariaDB":    mysqlinbox.Database(pool, mysqlinbox.Config{}),
-	}[l.place.name]
-}
-
 // start returns when an instance is ready, and has sent a heartbeat.
 func (l *laneShop) start() (stop func()) {
 	t := l.t
@@ -132,17 +117,15 @@ func (l *laneShop) startWithRetryQueues() (stop func()) {
 	release.Set(orderSteps.Name, releases.Handlers{releases.AnyType: releases.NoShape})
 	testkit.Must(t, release.Register(t.Context()))
 
-	r, err := router.New(l.broker, box, router.Config{Topology: &rabbit.Topology{}, Logger: silent.Logger})
-	testkit.Must(t, err)
-	testkit.Must(t, r.Handle(orderSteps.Name, func(msg *message.Message) error {
+	handle := func(ctx context.Context, body []byte) error {
 		var e orderStep
-		if err := json.Unmarshal(msg.Payload, &e); err != nil {
+		if err := json.Unmarshal(body, &e); err != nil {
 			return err
 		}
-		return l.handle(msg.Context(), e)
-	}))
-
-	stop = testkit.Run(t, r.Run, r.Watermill().Running())
+		return l.handle(ctx, e)
+	}
+	steps := []time.Duration{5 * time.Second, 30 * time.Second, 2 * time.Minute, 10 * time.Minute, time.Hour}
+	stop = handWired{box: box, url: l.broker, queue: orderSteps.Name, steps: steps, handle: handle}.start(t)
 	l.awaitHeartbeat()
 
 	return stop

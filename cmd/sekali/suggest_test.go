@@ -40,8 +40,7 @@ func TestSuggestedCommandsWorkWhenPasted(t *testing.T) {
 		d.processed(text)
 		d.exec(`UPDATE processed_messages SET fingerprint = x'00'`)
 		d.publish(d.queue+".dlq", text, "x")
-		d.until("it is in the DLQ", func() bool { return d.depth(d.queue+".dlq") == 1 })
-		d.collect(d.queue+".dlq", 1)
+		d.awaitLetters(i + 1)
 
 		forget := d.call("dlq", "show", number(i+1), "--in", "stock").pasted("sekali --in stock inbox forget")
 		redrive := d.call(forget...).wants(exitDone, "Forgotten").pasted("sekali --in stock dlq redrive")

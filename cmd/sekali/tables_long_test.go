@@ -23,15 +23,10 @@ func threeServices(t *testing.T) (all []*desk, c caller) {
 	for i, name := range []string{"billing", "mail", "stock"} {
 		d := &desk{shop: newShop(t, at[i]), url: url, queue: "orders." + name, bad: true, runs: make(map[string]int)}
 		d.channel = testkit.Channel(t, url)
-		var err error
-		d.stop, err = d.start(d.queue)
-		testkit.Must(t, err)
+		d.stop = d.startHandWired()
 
 		n := []int{1, 21, 2}[i]
 		for j := range n {
-			if j%7 == 6 { // if all messages die, the consumer pauses
-				d.publish(d.queue, fmt.Sprint("good-", j), "x")
-			}
 			d.publish(d.queue, fmt.Sprint("order-", j+1), "for "+name)
 		}
 		d.until("the letters are in the DLQ", func() bool { return d.depth(d.queue+".dlq") == n })

@@ -124,7 +124,7 @@ func TestOutboxesOfAllDatabasesAreCovered(t *testing.T) {
 func TestGuardsSeeTheLettersOfAServicesOwnTable(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	o := newDesk(t, places[0]).ordered()
+	o := newEmptyDesk(t, places[0]).ordered()
 	o.send("broken", 1, 2)
 	o.holds(1, 1)
 	o.dies("broken/1")
@@ -144,10 +144,9 @@ func TestGuardsSeeTheLettersOfAServicesOwnTable(t *testing.T) {
 func TestAResolvedCallIsSentFromItsServicesOwnTable(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newEmptyDesk(t, places[0])
 	made := d.courier()
 	d.uncertain("a")
-	d.collect("courier.book.dlq", 1)
 	other := newShop(t, places[0])
 	other.create("calls")
 	c := d.with("SEKALI_DB="+other.dsn, "SEKALI_INBOX_MAIL="+other.dsn)

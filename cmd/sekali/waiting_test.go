@@ -196,7 +196,7 @@ func TestAnUnfinishedSearchFailsAndSaysHowToContinue(t *testing.T) {
 func TestTheListOfRetriesNamesRabbitMQsQueues(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
+	d := newHandWiredDesk(t, places[0])
 	d.call("retries", "list").wants(exitDone, "No stored retry", "RabbitMQ's retry queues cannot be listed")
 }
 

@@ -11,13 +11,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	wamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
-	stock "github.com/ThreeDotsLabs/watermill/message/router/middleware"
-	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
@@ -166,23 +163,4 @@ func TestStatusNamesAMiddlewareThatDropsMessages(t *testing.T) {
 
 	testkit.Must(t, pubSub.Publish("orders", message.NewMessage("1", nil)))
 	a.operator().statusWith("mail: a middleware has dropped a message")
-}
-
-func TestStatusNamesWhatLosesMessagesAroundAPlainStack(t *testing.T) {
-	t.Parallel()
-	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "shop"}) // for its inbox
-	letters := middleware.Trust(opened(t, sekaliamqp.NewPublisher, pubSubConfig(t)))
-	stack, err := middleware.NewStack(a.Inbox(), letters, middleware.StackConfig{Config: middleware.Config{Consumer: "mail"}})
-	testkit.Must(t, err)
-
-	pubSub := gochannel.NewGoChannel(gochannel.Config{Persistent: true}, nil)
-	router := message.NewDefaultRouter(nil)
-	router.AddMiddleware(stock.InstantAck, stack.Middleware)
-	router.AddConsumerHandler("mail", "orders", pubSub, a.write)
-	testkit.Run(t, router.Run, nil)
-	testkit.Must(t, pubSub.Publish("orders", message.NewMessage("1", nil)))
-
-	c := a.operator()
-	c.statusWith("Status: 1 problem").wants(exitLeft, "InstantAck")
-	testkit.Says(t, scrape(t, c.pages()), `kind="may_lose"`)
 }

@@ -14,11 +14,11 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -58,6 +58,7 @@ func (r *rig) moveToRetryQueue(topic string, n int) {
 	queue := b.Queue(topic)
 	declarer, _ := broker.As[broker.Declarer](b)
 	testkit.Must(r.t, declarer.Declare(ctx, topic, queue))
+	r.declareRetryQueue(queue, time.Hour)
 
 	r.stock.await("SELECT count(*) FROM sekali_queued", n)
 	table, err := queued.Open(ctx, r.stock.db)
@@ -66,9 +67,25 @@ func (r *rig) moveToRetryQueue(topic string, n int) {
 		ctx, metadata := letter.Held{Metadata: row.Message.Metadata, Delivery: row.AMQP}.Release(ctx, queue)
 		msg := message.NewMessageWithContext(ctx, row.Message.UUID, row.Message.Payload)
 		msg.Metadata = metadata
-		return b.ToQueues().PublishEach(ctx, rabbit.RetryQueue(queue, time.Hour), msg)[0]
+		return b.ToQueues().PublishEach(ctx, wire.RetryQueue(queue, time.Hour), msg)[0]
 	})
 	testkit.Must(r.t, err)
+}
+
+// declareRetryQueue creates a retry queue as an earlier release did.
+func (r *rig) declareRetryQueue(queue string, step time.Duration) {
+	r.t.Helper()
+	queueType := testkit.Size("classic", "quorum")
+	args := amqp.Table{
+		"x-queue-type": queueType, "x-message-ttl": step.Milliseconds(),
+		"x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue,
+	}
+	if queueType == "quorum" {
+		args["x-dead-letter-strategy"] = "at-least-once"
+		args["x-overflow"] = "reject-publish"
+	}
+
+	testkit.Declare(r.t, testkit.Channel(r.t, r.rabbitURL), args, wire.RetryQueue(queue, step))
 }
 
 // stored counts the retries and the uncollected dead letters.
@@ -81,6 +98,7 @@ func rabbitRig(t *testing.T) (r *rig, move func(from, to string)) {
 	t.Helper()
 	url := testkit.NewVirtualHost(t)
 	r = newRig(t, "sqlite", func(t *testing.T) connect { return rabbitAt(t, url) })
+	r.rabbitURL = url
 
 	return r, func(from, to string) {
 		conn, err := amqp.Dial(url)

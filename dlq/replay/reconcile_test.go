@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq/replay"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // long is more than the default grace period.
@@ -123,8 +123,7 @@ func TestRetriesAndUncollectedDeadLettersAreNotMissing(t *testing.T) {
 
 func TestARetryThatIsLeftDoesNotHideTheLostOnes(t *testing.T) {
 	testkit.FullOnly(t)
-	var url string
-	r := newRig(t, "sqlite", func(t *testing.T) connect { url = testkit.NewVirtualHost(t); return rabbitAt(t, url) })
+	r, _ := rabbitRig(t)
 	r.start().setFail(func(context.Context, string) error { return inbox.RetryAfter(errors.New("later"), time.Hour) })
 	orders := r.place(3)
 	r.stock.await("SELECT count(*) FROM sekali_receipts", 3)
@@ -132,7 +131,7 @@ func TestARetryThatIsLeftDoesNotHideTheLostOnes(t *testing.T) {
 	testkit.Exec(t, r.stock.db, "UPDATE sekali_consumers SET broker_traits = NULL") // as a consumer with retry queues records it
 	r.pass(long)
 
-	ch, queue := testkit.Channel(t, url), rabbit.RetryQueue(r.config.Broker.Queue(r.topic.Name), time.Hour)
+	ch, queue := testkit.Channel(t, r.rabbitURL), wire.RetryQueue(r.config.Broker.Queue(r.topic.Name), time.Hour)
 	leave := func(n int) {
 		testkit.Until(t, "the others are gone", func() bool { return testkit.Depth(t, ch, queue) == n })
 	}

@@ -53,7 +53,7 @@ func rabbitAt(t *testing.T, url string) connect {
 		conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: quiet})
 		testkit.Must(t, err)
 		t.Cleanup(func() { _ = conn.Close() })
-		topology := &rabbit.Topology{QueueType: testkit.Size("classic", "quorum"), RetrySteps: []time.Duration{time.Hour}}
+		topology := &rabbit.Topology{QueueType: testkit.Size("classic", "quorum")}
 		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{Topics: rabbit.PubSub(service), Topology: topology})
 		testkit.Must(t, err)
 		return b
@@ -93,6 +93,7 @@ type rig struct {
 	config        replay.Config
 	connect       connect
 	driver        string
+	rabbitURL     string // set by rabbitRig
 
 	options service.Options
 	fail    func(ctx context.Context, order string) error // runs first in the handler
@@ -109,7 +110,6 @@ func newRig(t *testing.T, driver string, on func(*testing.T) connect) *rig {
 	r.topic = service.Topic[string]{Name: "placed-" + testkit.Name(t), EventID: func(order string) string { return order }}
 	r.orders, r.stock = r.node("orders"), r.node("stock")
 	r.stock.config.Router.Stack.InPlace = time.Nanosecond
-	r.stock.config.Router.Stack.Delays = []time.Duration{time.Hour}
 	r.stock.handle = func(app *service.App) { service.Handle(app, r.topic, r.handle, r.options) }
 
 	r.config = replay.Config{Broker: r.connect("stock"), Logger: quiet}
@@ -122,6 +122,7 @@ func newRig(t *testing.T, driver string, on func(*testing.T) connect) *rig {
 func (r *rig) node(name string) *node {
 	db := testinbox.Open(r.t, r.driver, testinbox.NewServiceSource(r.t, r.driver))
 	config := service.Config{Name: name, Migrate: true, KeepSent: service.Day, Logger: quiet}
+	config.Router.Stack.Delays = []time.Duration{time.Hour}
 
 	return &node{t: r.t, name: name, driver: r.driver, db: db, connect: r.connect, config: config}
 }

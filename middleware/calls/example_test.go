@@ -24,9 +24,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
-	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // A shop that lets a courier ship its orders.
@@ -34,91 +32,80 @@ func Example() {
 	_ = run
 }
 
+// courierAnswer is what the courier has said about an order.
+type courierAnswer struct{ Order, Status, Body string }
+
+var (
+	ordersPaid      = service.Topic[string]{Name: "orders.paid"}
+	courierRequests = service.Topic[string]{Name: "courier.book"}
+	courierAnswers  = service.Topic[courierAnswer]{Name: "courier.answered"}
+)
+
 func run(ctx context.Context, db *sql.DB, broker string) error {
-	if err := errors.Join(pginbox.Migrate(ctx, db, pginbox.Config{}), outbox.Migrate(ctx, db), calls.Migrate(ctx, db)); err != nil {
-		return err
-	}
-	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
+	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, config)
 	if err != nil {
 		return err
 	}
-	out, err := outbox.Open(ctx, db, outbox.Config{})
-	if err != nil {
-		return err
-	}
-	ledger, err := calls.Open(ctx, db) // after calls.Migrate
-	if err != nil {
-		return err
-	}
-	svc, err := router.New(broker, box, router.Config{Topology: &rabbit.Topology{}, Outbox: out, Calls: ledger})
-	if err != nil {
-		return err
-	}
-	err = errors.Join(
-		svc.HandleAndPublish("orders.paid", "courier.book", reserve),
-		svc.HandleCall("courier.book", "courier.answered", calls.Config{Remembers: 24 * time.Hour, OnlyTransport: true}, book),
-		svc.Handle("courier.answered", ship),
-	)
-	if err != nil {
-		return err
-	}
-	return svc.Run(ctx)
+	defer app.Close()
+
+	s := shipping{app}
+	courier := calls.Config{Remembers: 24 * time.Hour, OnlyTransport: true}
+	service.Handle(app, ordersPaid, s.reserve, service.Options{})
+	service.HandleCall(app, courierRequests, courierAnswers, book, courier, service.Options{})
+	service.Handle(app, courierAnswers, s.ship, service.Options{})
+
+	return app.Run(ctx)
 }
 
-// reserve decides. The message that it returns is sent only if the piece was there.
-func reserve(msg *message.Message) ([]*message.Message, error) {
-	tx, err := inbox.Tx(msg.Context())
+type shipping struct{ app *service.App }
+
+// reserve decides. The request to the courier is sent only if the piece was there.
+func (s shipping) reserve(ctx context.Context, order string) error {
+	res, err := s.app.DB().ExecContext(ctx, "UPDATE stock SET n = n - 1 WHERE item = 'apple' AND n > 0")
 	if err != nil {
-		return nil, err
-	}
-	res, err := tx.ExecContext(msg.Context(), "UPDATE stock SET n = n - 1 WHERE item = 'apple' AND n > 0")
-	if err != nil {
-		return nil, err
+		return err
 	}
 	if n, err := res.RowsAffected(); n == 0 {
-		return nil, err // sold out
+		return err // sold out
 	}
-	return []*message.Message{message.NewMessage(watermill.NewUUID(), msg.Payload)}, nil
+	return courierRequests.Publish(ctx, s.app, order)
 }
 
 var courierHTTP = &http.Client{Transport: calls.Transport{}} // sends the key
 
 // book makes the call, and nothing else.
-func book(msg *message.Message) ([]*message.Message, error) {
-	req, err := http.NewRequestWithContext(msg.Context(), http.MethodPost, "https://courier.example/labels?order="+url.QueryEscape(string(msg.Payload)), http.NoBody)
+func book(ctx context.Context, order string) (courierAnswer, error) {
+	address := "https://courier.example/labels?order=" + url.QueryEscape(order)
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, http.NoBody)
 	if err != nil {
-		return nil, err
+		return courierAnswer{}, err
 	}
 	res, err := courierHTTP.Do(req)
 	if err != nil {
-		return nil, err
+		return courierAnswer{}, err
 	}
 	defer res.Body.Close()
-	answer, err := io.ReadAll(res.Body)
+
+	body, err := io.ReadAll(res.Body)
 	switch {
 	case err != nil:
-		return nil, err
+		return courierAnswer{}, err
 	case res.StatusCode == http.StatusTooManyRequests, res.StatusCode == http.StatusUnauthorized, res.StatusCode == http.StatusForbidden:
-		return nil, calls.NotMade(errors.New(res.Status)) // this courier promises that it did nothing
+		return courierAnswer{}, calls.NotMade(errors.New(res.Status)) // this courier promises that it did nothing
 	case res.StatusCode >= http.StatusInternalServerError, res.StatusCode == http.StatusConflict, res.StatusCode == http.StatusRequestTimeout:
-		return nil, errors.New(res.Status) // not known
+		return courierAnswer{}, errors.New(res.Status) // not known
 	}
-	answered := message.NewMessage(watermill.NewUUID(), answer) // a refusal is an answer, too
-	answered.Metadata.Set("status", res.Status)
-	return []*message.Message{answered}, nil
+	return courierAnswer{Order: order, Status: res.Status, Body: string(body)}, nil // a refusal is an answer, too
 }
 
 // ship writes the answer to the database. It can fail and run again: the call is not repeated.
-func ship(msg *message.Message) error {
-	tx, err := inbox.Tx(msg.Context())
-	if err != nil {
-		return err
-	}
-	_, err = tx.ExecContext(msg.Context(), "INSERT INTO shipments (label) VALUES ($1)", string(msg.Payload))
+func (s shipping) ship(ctx context.Context, a courierAnswer) error {
+	_, err := s.app.DB().ExecContext(ctx, "INSERT INTO shipments (order_id, status, label) VALUES ($1, $2, $3)", a.Order, a.Status, a.Body)
 	return err
 }
 
-// A Watermill router that was not made by router.New gets one message twice, and makes one call.
+// A Watermill router with middleware.Idempotent gets one message twice, and makes one call.
 func ExampleLedger_Inbox() {
 	ctx := context.Background()
 	shop := openShop() // on SQLite
@@ -134,11 +121,9 @@ func ExampleLedger_Inbox() {
 
 	courier, err := shop.ledger.Inbox(shop.box, shop.out, "courier.answered", calls.Config{Remembers: 24 * time.Hour})
 	check(err)
-	stack, err := middleware.NewStack(courier, middleware.Trust(pubSub), middleware.StackConfig{
-		Config: middleware.Config{Consumer: "courier", Outbox: shop.out},
-	})
+	once, err := middleware.NewIdempotent(courier, middleware.Config{Consumer: "courier", Outbox: shop.out})
 	check(err)
-	mill.AddHandler("courier", "courier.book", pubSub, "courier.answered", shop.out, book).AddMiddleware(stack.Middleware)
+	mill.AddHandler("courier", "courier.book", pubSub, "courier.answered", shop.out, book).AddMiddleware(once.Middleware)
 
 	ended := make(chan error)
 	go func() { ended <- mill.Run(ctx) }()

@@ -8,14 +8,12 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
-	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/courier"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // TestPlainWatermill makes calls in a service with Watermill's own router.
@@ -27,7 +25,7 @@ func TestPlainWatermill(t *testing.T) {
 	defer func() { testkit.Must(t, broker.Close()) }()
 	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: testkit.Patience})
 	testkit.Must(t, err)
-	stack, err := middleware.NewStack(box, middleware.Trust(broker), middleware.StackConfig{Config: middleware.Config{ConsumerIsHandler: true, Outbox: r.outbox}})
+	once, err := middleware.NewIdempotent(box, middleware.Config{ConsumerIsHandler: true, Outbox: r.outbox})
 	testkit.Must(t, err)
 	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	testkit.Must(t, err)
@@ -37,7 +35,7 @@ func TestPlainWatermill(t *testing.T) {
 			return nil, err
 		}
 		return []*message.Message{label}, nil
-	}).AddMiddleware(stack.Middleware)
+	}).AddMiddleware(once.Middleware)
 	ended := make(chan error, 1)
 	go func() { ended <- router.Run(context.Background()) }()
 	<-router.Running()
@@ -56,47 +54,4 @@ func TestPlainWatermill(t *testing.T) {
 	if metadata != "correlation_id=chain&sekali_cause_consumer=book&sekali_cause_key="+cause+"&sekali-service=shop&" {
 		t.Errorf("the answer has the metadata %q", metadata)
 	}
-}
-
-// TestPlainAMQP makes calls in a loop of a service that uses no Watermill.
-func TestPlainAMQP(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	r := newRig(t, "pgx", courier.Config{})
-	broker := testkit.NewVirtualHost(t)
-	connection, err := rabbit.NewConnection(broker, rabbit.ConnectionConfig{})
-	testkit.Must(t, err)
-	defer func() { testkit.Must(t, connection.Close()) }()
-	letters, err := rabbit.NewPublisher(connection, rabbit.PublisherConfig{Timeout: testkit.Patience})
-	testkit.Must(t, err)
-	defer func() { testkit.Must(t, letters.Close()) }()
-	conn, err := amqp.Dial(broker)
-	testkit.Must(t, err)
-	defer func() { _ = conn.Close() }()
-	ch, err := conn.Channel()
-	testkit.Must(t, err)
-	for _, queue := range []string{"courier.book", "courier.book.dlq"} {
-		_, err := ch.QueueDeclare(queue, true, false, false, false, nil)
-		testkit.Must(t, err)
-	}
-	box, err := r.ledger.Inbox(r.box, r.outbox, answers, calls.Config{Timeout: testkit.Patience})
-	testkit.Must(t, err)
-	handle, err := rabbit.Handle(t.Context(), box, rabbit.HandleConfig{Queue: "courier.book", Letters: letters}, func(ctx context.Context, d amqp.Delivery) error {
-		label, err := r.client.Book(ctx, string(d.Body))
-		if err != nil {
-			return err
-		}
-		label.SetContext(ctx)
-		return r.outbox.Publish(answers, label)
-	})
-	testkit.Must(t, err)
-	deliveries, err := ch.Consume("courier.book", "", false, false, false, false, nil)
-	testkit.Must(t, err)
-	for range 2 {
-		testkit.Must(t, ch.PublishWithContext(t.Context(), "", "courier.book", false, false, amqp.Publishing{MessageId: "1", Body: []byte("1")}))
-	}
-	for range 2 {
-		handle(<-deliveries)
-	}
-	r.labels("1", 1, 1)
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -42,7 +43,8 @@ func openService(t *testing.T, driver, dsn, url string, migrate bool) *service.A
 		"mysql":  mysqlinbox.Database(db, mysqlinbox.Config{}),
 		"sqlite": sqliteinbox.Database(db, sqliteinbox.Config{}),
 	}[driver], url, service.Config{
-		Name: "shop", Migrate: migrate, Lenient: true, Logger: quiet, Router: router.Config{Topology: topology(), Concurrency: 8},
+		Name: "shop", Migrate: migrate, Lenient: true, Logger: quiet, Concurrency: 8,
+		Router: router.Config{Stack: middleware.StackConfig{Delays: []time.Duration{time.Second}}},
 	})
 	testkit.Must(t, err)
 	t.Cleanup(func() { app.Close() })

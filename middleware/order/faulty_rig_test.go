@@ -7,10 +7,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -29,6 +29,7 @@ func newFaultyRig(t *testing.T) *faultyRig {
 	r := &faultyRig{pool: faultdb.Open(t, "sqlite", testinbox.NewSource(t, "sqlite")), answers: make(chan error, 1)}
 	r.t, r.name, r.db = t, "stock", r.pool.DB
 	r.released, r.dead = make(chan *message.Message, 100), make(chan *message.Message, 100)
+	r.delayed = make(chan *message.Message, 100)
 	testkit.Must(t, errors.Join(testinbox.Migrate(t, "sqlite", r.db), order.Migrate(t.Context(), r.db)))
 	testkit.Exec(t, r.db, createTrails, "INSERT INTO trails VALUES ('g', 0)")
 
@@ -37,13 +38,13 @@ func newFaultyRig(t *testing.T) *faultyRig {
 	testkit.Must(t, err)
 	r.store, err = order.Open(t.Context(), r.db)
 	testkit.Must(t, err)
-	stack, err := middleware.NewStack(r.box, r, middleware.StackConfig{
-		Config: middleware.Config{Consumer: r.name, Queue: r.name}, Order: r.store.By(order.Config{}), Logger: r.log.Logger(),
+	ordered, err := stack.New(r.box, r, stack.Options{
+		Config: stack.Config{Consumer: r.name, Queue: r.name}, Order: r.store.By(order.Config{}), Delayer: r, Logger: r.log.Logger(),
 	})
 	testkit.Must(t, err)
-	testkit.Must(t, stack.StartOrder(t.Context(), r.name))
+	testkit.Must(t, ordered.StartOrder(t.Context(), r.name))
 
-	r.handle = stack.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+	r.handle = ordered.Middleware(func(msg *message.Message) ([]*message.Message, error) {
 		return nil, record(msg.Context(), "g", msg.Metadata["digit"])
 	})
 	return r

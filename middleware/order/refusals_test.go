@@ -3,26 +3,26 @@ package order_test
 import (
 	"context"
 	"testing"
-	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
-func (s shop) stack(t *testing.T, name string, o middleware.Ordering) *middleware.Stack {
-	c := middleware.Config{Consumer: name, Queue: name, ProcessUnclaimed: name == "unclaimed"}
+func (s shop) stack(t *testing.T, name string, o middleware.Ordering) *stack.Stack {
+	c := stack.Config{Consumer: name, Queue: name, ProcessUnclaimed: name == "unclaimed"}
 	if name == "observing" {
 		c.Mode = inbox.Observe
 	}
-	stack, err := middleware.NewStack(s.box, &rig{}, middleware.StackConfig{Config: c, Order: o, Logger: quiet})
+	ordered, err := stack.New(s.box, &rig{}, stack.Options{Config: c, Order: o, Delayer: &rig{}, Logger: quiet})
 	testkit.Must(t, err)
-	return stack
+	return ordered
 }
 
 func TestWhatCannotBeOrderedIsRefused(t *testing.T) {
@@ -34,18 +34,6 @@ func TestWhatCannotBeOrderedIsRefused(t *testing.T) {
 	says(t, start("unclaimed", by), "remove ProcessUnclaimed")
 	says(t, start("rule", s.store.By(order.Config{Number: "version"})), "Number: key rule")
 	says(t, start("elsewhere", newShop(t, "sqlite").store.By(order.Config{})), "different databases")
-	_, err := rabbit.HandleBatch(ctx, s.box, rabbit.HandleConfig{Order: by}, nil)
-	says(t, err, "a batch handler cannot")
-
-	waiting, stop := context.WithTimeout(ctx, time.Minute)
-	defer stop()
-	msg := event("a", 1)
-	msg.SetContext(waiting)
-	go s.stack(t, "unstarted", by).Middleware(func(*message.Message) ([]*message.Message, error) { return nil, nil })(msg)
-	testkit.Until(t, "the inbox is not ready", func() bool { return s.box.Ready() != nil })
-	says(t, s.box.Ready(), "call Stack.StartOrder")
-	stop()
-	receive(t, msg.Nacked())
 
 	testkit.Must(t, calls.Migrate(ctx, s.db))
 	ledger, err := calls.Open(ctx, s.db)
@@ -53,4 +41,17 @@ func TestWhatCannotBeOrderedIsRefused(t *testing.T) {
 	s.box, err = ledger.Inbox(s.box, nil, "", calls.Config{})
 	testkit.Must(t, err)
 	says(t, start("calling", by), "a call runs before its transaction")
+}
+
+func TestAServiceRefusesAnOrderedBatchHandler(t *testing.T) {
+	db := testinbox.Open(t, "sqlite", testinbox.NewServiceSource(t, "sqlite"))
+	app, err := service.Open(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), service.InProcess,
+		service.Config{Name: "shop", Migrate: true, Logger: quiet})
+	testkit.Must(t, err)
+	defer app.Close()
+
+	handle := func(context.Context, []int) error { return nil }
+	service.HandleBatch(app, service.Topic[int]{Name: "changes"}, handle, service.Options{Order: &order.Config{}})
+
+	says(t, app.Start(t.Context()), "a batch handler cannot")
 }

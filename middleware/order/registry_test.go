@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 )
@@ -33,13 +33,13 @@ func (s shop) start(t *testing.T, name string, c *order.Config) error {
 	defer stop()
 	defer s.box.Ended(ctx, name)
 
-	config := middleware.StackConfig{Config: middleware.Config{Consumer: name}, Logger: quiet}
+	config := stack.Options{Config: stack.Config{Consumer: name}, Delayer: &rig{}, Logger: quiet}
 	if c != nil {
 		config.Order = s.store.By(*c)
 	}
-	stack, err := middleware.NewStack(s.box, &rig{}, config)
+	ordered, err := stack.New(s.box, &rig{}, config)
 	testkit.Must(t, err)
-	return cmp.Or(stack.Register(ctx, "q"), stack.StartOrder(ctx, "q"))
+	return cmp.Or(ordered.Register(ctx, "q"), ordered.StartOrder(ctx, "q"))
 }
 
 func (s shop) renameStopped(t *testing.T, from, to string) {

@@ -14,9 +14,9 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/orderview"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -94,13 +94,13 @@ func (s shop) consumer(t *testing.T, name string, c order.Config, groups ...stri
 	}
 
 	queueName, _, _ := strings.Cut(name, "-")
-	stack, err := middleware.NewStack(s.box, r, middleware.StackConfig{
-		Config: middleware.Config{Consumer: name, Queue: queueName}, Order: s.store.By(c), Delayer: r, Logger: quiet,
+	ordered, err := stack.New(s.box, r, stack.Options{
+		Config: stack.Config{Consumer: name, Queue: queueName}, Order: s.store.By(c), Delayer: r, Logger: quiet,
 	})
 	testkit.Must(t, err)
-	testkit.Must(t, stack.StartOrder(t.Context(), queueName))
+	testkit.Must(t, ordered.StartOrder(t.Context(), queueName))
 
-	r.handle = stack.Middleware(func(msg *message.Message) ([]*message.Message, error) {
+	r.handle = ordered.Middleware(func(msg *message.Message) ([]*message.Message, error) {
 		err := record(msg.Context(), msg.Metadata["name"], msg.Metadata["digit"])
 		switch msg.Metadata["do"] {
 		case "die":

@@ -5,11 +5,13 @@ import (
 	"fmt"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -24,9 +26,11 @@ func TestBatchPublishes(t *testing.T) {
 		broker := gochannel.NewGoChannel(gochannel.Config{Persistent: true}, watermill.NopLogger{})
 		defer broker.Close()
 		r.relay(middleware.Trust(broker))
-		stack, err := middleware.NewStack(r.box, middleware.Trust(broker), middleware.StackConfig{Config: middleware.Config{Consumer: "forward", Outbox: r.outbox}})
+		forwarder, err := stack.New(r.box, middleware.Trust(broker), stack.Options{
+			Config: stack.Config{Consumer: "forward", Outbox: r.outbox}, Delayer: noRetry{r},
+		})
 		testkit.Must(r, err)
-		handler := stack.Batch(func(ctx context.Context, msgs []*message.Message) error {
+		handler := forwarder.Batch(func(ctx context.Context, msgs []*message.Message) error {
 			var out []*message.Message
 			for _, msg := range msgs {
 				forward := msg.Copy()
@@ -76,4 +80,12 @@ func TestBatchPublishes(t *testing.T) {
 			}
 		}
 	})
+}
+
+// noRetry is the delayer of a test in which no message may wait for a retry.
+type noRetry struct{ t testing.TB }
+
+func (n noRetry) Delay(_ context.Context, msg *message.Message, wait time.Duration) (time.Duration, error) {
+	n.t.Errorf("a message waits for a retry: %v", msg.Metadata)
+	return wait, nil
 }

@@ -9,10 +9,11 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -57,8 +58,8 @@ func TestRetriesAreErasedByKeyOrCause(t *testing.T) {
 			"shared": {wire.HeaderCorrelation: key},
 		} {
 			metadata.Set(wire.HeaderQueue, "stock")
-			_, err := r.outbox.Delay(letter.Resend{Key: own}.In(r.Context()), &message.Message{Metadata: metadata}, time.Hour)
-			testkit.Must(r, err)
+			metadata.Set(outboxrow.RetryKey, inbox.StoredKey(own))
+			testkit.Must(r, r.outbox.StoreOldRetry(r.Context(), &message.Message{Metadata: metadata}, time.Hour))
 		}
 
 		if n, err := outboxlink.Of(r.outbox).EraseCaused(r.Context(), key, note); err != nil || n != 2 {

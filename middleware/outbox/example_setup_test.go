@@ -33,8 +33,6 @@ func openDemo() (*outbox.Outbox, *demo) {
 	check(err)
 	db, err := sql.Open("sqlite", sqliteinbox.DSN(filepath.Join(dir, "shop.db")))
 	check(err)
-	_, err = db.Exec("CREATE TABLE payments (event TEXT)")
-	check(err)
 
 	check(errors.Join(sqliteinbox.Migrate(ctx, db, sqliteinbox.Config{}), outbox.Migrate(ctx, db)))
 	box, err := sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: inbox.Config{Service: "shop"}})

@@ -3,7 +3,6 @@ package outbox_test
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"log"
 	"os/signal"
 	"syscall"
@@ -16,8 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 // A shop ships orders that are paid. It cancels orders that are not paid within 30 minutes.
@@ -33,27 +31,24 @@ func Example() {
 	}
 }
 
+var (
+	ordersPaid   = service.Topic[[]byte]{Name: "orders.paid"}
+	ordersUnpaid = service.Topic[[]byte]{Name: "orders.unpaid"}
+)
+
 func run(ctx context.Context, db *sql.DB, broker string) error {
-	if err := errors.Join(pginbox.Migrate(ctx, db, pginbox.Config{}), outbox.Migrate(ctx, db)); err != nil {
-		return err
-	}
-	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
+	config := service.Config{Name: "shop", Migrate: true, Keep: 30 * service.Day}
+	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, config)
 	if err != nil {
 		return err
 	}
-	out, err := outbox.Open(ctx, db, outbox.Config{})
-	if err != nil {
-		return err
-	}
-	svc, err := router.New(broker, box, router.Config{Topology: &rabbit.Topology{}, Outbox: out})
-	if err != nil {
-		return err
-	}
-	s := &shop{out}
-	if err := errors.Join(svc.HandleAndPublish("orders.paid", "shipments", s.paid), svc.Handle("orders.unpaid", s.unpaid)); err != nil {
-		return err
-	}
-	return svc.Run(ctx) // also sends the messages of the outbox
+	defer app.Close()
+
+	s := &shop{app.Outbox()}
+	service.Handle(app, ordersPaid, s.paid, service.Options{})
+	service.Handle(app, ordersUnpaid, s.unpaid, service.Options{})
+
+	return app.Run(ctx) // also sends the messages of the outbox
 }
 
 type shop struct{ out *outbox.Outbox }
@@ -84,34 +79,34 @@ func (s *shop) place(ctx context.Context, db *sql.DB, order string) error {
 }
 
 // paid handles a payment.
-func (s *shop) paid(msg *message.Message) ([]*message.Message, error) {
-	ctx, order := msg.Context(), string(msg.Payload)
+func (s *shop) paid(ctx context.Context, body []byte) error {
+	order := string(body)
 	tx, err := inbox.Tx(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if _, err := tx.ExecContext(ctx, "UPDATE orders SET state = 'paid' WHERE id = $1", order); err != nil {
-		return nil, err
+		return err
 	}
 	out, err := s.out.Tx(ctx)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if _, err := out.Cancel("payment of " + order); err != nil {
-		return nil, err
+		return err
 	}
-	shipment := message.NewMessage(watermill.NewUUID(), msg.Payload)
+	shipment := message.NewMessage(watermill.NewUUID(), body)
 	shipment.Metadata.Set("event_id", "ship-"+order) // the key for the next consumer
-	return []*message.Message{shipment}, nil
+	return out.Publish("shipments", shipment)
 }
 
 // unpaid handles the message that comes 30 minutes after the order. The payment may have come at the same
 // moment, so it looks at the state of the order.
-func (s *shop) unpaid(msg *message.Message) error {
-	tx, err := inbox.Tx(msg.Context())
+func (s *shop) unpaid(ctx context.Context, body []byte) error {
+	tx, err := inbox.Tx(ctx)
 	if err != nil {
 		return err
 	}
-	_, err = tx.ExecContext(msg.Context(), "UPDATE orders SET state = 'cancelled' WHERE id = $1 AND state = 'open'", string(msg.Payload))
+	_, err = tx.ExecContext(ctx, "UPDATE orders SET state = 'cancelled' WHERE id = $1 AND state = 'open'", string(body))
 	return err
 }

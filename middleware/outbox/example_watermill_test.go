@@ -35,19 +35,13 @@ type (
 	orderShipped struct{ Order string }
 )
 
-// A Watermill router that was not made by router.New.
+// The relay beside a Watermill router with middleware.Idempotent. A service runs its relay itself.
 func ExampleOutbox_Relay() {
-	delayer, err := rabbit.NewDelayer(publisher, rabbit.DefaultRetrySteps())
+	once, err := middleware.NewIdempotent(box, middleware.Config{Outbox: out})
 	if err != nil {
 		log.Fatal(err)
 	}
-	stack, err := middleware.NewStack(box, publisher.ToQueues(), middleware.StackConfig{
-		Config: middleware.Config{Outbox: out}, Delayer: delayer,
-	})
-	if err != nil {
-		log.Fatal(err)
-	}
-	mill.AddHandler("shipping", "orders.paid", subscriber, "shipments", out, ship).AddMiddleware(stack.Middleware)
+	mill.AddHandler("shipping", "orders.paid", subscriber, "shipments", out, ship).AddMiddleware(once.Middleware)
 
 	// The relay stops after the handlers, so that it sends their last events.
 	relaying, stopRelay := context.WithCancel(context.WithoutCancel(ctx))

@@ -74,8 +74,7 @@ func TestAMarkerThatAnOlderRelayLetThroughKeepsNothing(t *testing.T) {
 	leaked := &message.Message{UUID: "a", Metadata: message.Metadata{wire.MetadataKeep: "3600"}}
 	testkit.Must(t, k.outbox.In(k.db).Publish("c", leaked))
 	leaked.Metadata.Set(wire.HeaderQueue, "c")
-	_, err := k.outbox.Delay(t.Context(), leaked, 0)
-	testkit.Must(t, err)
+	testkit.Must(t, k.outbox.StoreOldRetry(t.Context(), leaked, 0))
 
 	k.relay(k)
 	<-k.sent

@@ -16,10 +16,9 @@ func TestCancelCannotDeleteDelayedRetries(t *testing.T) {
 	r := withoutBroker(t, "sqlite")
 	retry := withID("7", "")
 	retry.Metadata.Set("sekali-queue", "orders")
-	_, err := r.outbox.Delay(t.Context(), retry, time.Hour)
-	testkit.Must(t, err)
+	testkit.Must(t, r.outbox.StoreOldRetry(t.Context(), retry, time.Hour))
 
-	_, err = r.outbox.In(r.db).Cancel("sekali retry")
+	_, err := r.outbox.In(r.db).Cancel("sekali retry")
 	wantError(t, err, "another name")
 	if n := len(r.takeRows("sekali_outbox_later")); n != 1 {
 		t.Errorf("%d retries are left", n)

@@ -21,8 +21,7 @@ func ownersKeepTheirRows(r *rig) {
 
 		retry := withID("retry", name)
 		retry.Metadata.Set("sekali-queue", name)
-		_, err := s.outbox.Delay(r.Context(), retry, 0)
-		testkit.Must(r, err)
+		testkit.Must(r, s.outbox.StoreOldRetry(r.Context(), retry, 0))
 	}
 
 	for name, s := range services {

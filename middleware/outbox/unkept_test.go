@@ -16,8 +16,7 @@ func TestARelayRecordsOnlyTheTopicsOfEventsThatNobodyKeeps(t *testing.T) {
 	testinbox.Each(t, func(t *testing.T, database string) {
 		k := newKeeping(t, database)
 		retry := &message.Message{UUID: "retry", Metadata: message.Metadata{wire.HeaderQueue: "c"}}
-		_, err := k.outbox.Delay(t.Context(), retry, 0)
-		testkit.Must(t, err)
+		testkit.Must(t, k.outbox.StoreOldRetry(t.Context(), retry, 0))
 		k.write(k.writer(time.Hour), "kept", "a", nil)
 		k.write(k.outbox, "not kept", "b", nil)
 		stop := k.relay(k)
@@ -57,8 +56,7 @@ func TestARelayLeavesTheTablesOfKeepSentAloneIfNobodyUsesThem(t *testing.T) {
 		testkit.Exec(t, k.db, "DROP TABLE sekali_restores", "DROP TABLE sekali_sent", "DROP TABLE sekali_receipts")
 		k.write(k.outbox, "d", "b", nil)
 		retry := &message.Message{UUID: "retry", Metadata: message.Metadata{wire.HeaderQueue: "c"}}
-		_, err := k.outbox.Delay(t.Context(), retry, time.Millisecond)
-		testkit.Must(t, err)
+		testkit.Must(t, k.outbox.StoreOldRetry(t.Context(), retry, time.Millisecond))
 		k.eventually("both messages", func() bool { return len(k.sent) == 2 })
 		if k.log.Count("sekali_") > 0 {
 			t.Errorf("the relay has logged:\n%s", k.log)

@@ -12,7 +12,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
@@ -96,22 +95,6 @@ func TestAFailedPublishNeitherSkipsNorRepeatsANumber(t *testing.T) {
 		if n := testkit.Count(t, r.db, numbered); n != 2 {
 			t.Errorf("%d messages have the right number, want 2", n)
 		}
-	})
-}
-
-// Any other result counts towards a dead letter.
-func TestADelayIsStoredOnceOrWaitsForTheDatabase(t *testing.T) {
-	t.Parallel()
-	eachFault(t, outbox.Config{}, func(t *testing.T, r *faultyRig) {
-		msg := message.NewMessage("a", nil)
-		msg.Metadata.Set(wire.HeaderQueue, "stock")
-		r.wantAllOrNothing("now [], later [a], aside []", func() error {
-			_, err := r.outbox.Delay(t.Context(), msg, time.Hour)
-			if err != nil && broker.ResultOf(err) != broker.NotSent {
-				t.Errorf("the result is %s: %v", broker.ResultOf(err), err)
-			}
-			return err
-		})
 	})
 }
 

@@ -13,10 +13,11 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 )
+
+type batchHandler func(ctx context.Context, msgs []*message.Message) error
 
 // orders are a batch. Two of them are for the same item.
 func orders() []*message.Message {
@@ -43,9 +44,9 @@ func take(ctx context.Context, msgs []*message.Message) error {
 func TestRightBatches(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	handlers := map[string]func() middleware.BatchHandler{
-		"one statement for each message": func() middleware.BatchHandler { return take },
-		"one statement for all": func() middleware.BatchHandler {
+	handlers := map[string]func() batchHandler{
+		"one statement for each message": func() batchHandler { return take },
+		"one statement for all": func() batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				rows := make([]string, len(msgs))
 				for i, msg := range msgs {
@@ -54,7 +55,7 @@ func TestRightBatches(t *testing.T) {
 				return run(ctx, "INSERT INTO sales VALUES "+strings.Join(rows, ", "))
 			}
 		},
-		"the key of each message": func() middleware.BatchHandler {
+		"the key of each message": func() batchHandler {
 			return func(_ context.Context, msgs []*message.Message) error {
 				for _, msg := range msgs {
 					claim, _ := inbox.Current(msg.Context())
@@ -73,7 +74,7 @@ func TestRightBatches(t *testing.T) {
 			s := s(t)
 			for what, start := range handlers {
 				t.Run(what, func(t *testing.T) {
-					sekalitest.Once(t, s, orders(), func(*sql.DB) middleware.BatchHandler { return start() })
+					sekalitest.Once(t, s, orders(), func(*sql.DB) batchHandler { return start() })
 				})
 			}
 		})
@@ -97,13 +98,13 @@ func TestRightBatches(t *testing.T) {
 func TestMistakesInBatches(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	type start func(db *sql.DB) middleware.BatchHandler
+	type start func(db *sql.DB) batchHandler
 	s := postgres(t)
 	for name, c := range map[string]struct {
 		start start
 		says  string
 	}{
-		"a row for each message through the pool": {func(db *sql.DB) middleware.BatchHandler {
+		"a row for each message through the pool": {func(db *sql.DB) batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				for _, msg := range msgs {
 					if _, err := db.ExecContext(ctx, "INSERT INTO log VALUES ($1)", msg.UUID); err != nil {
@@ -113,7 +114,7 @@ func TestMistakesInBatches(t *testing.T) {
 				return take(ctx, msgs)
 			}
 		}, "batch_test.go:,writes to log outside of the message's transaction,what=order-1"},
-		"totals that stay in memory": {func(*sql.DB) middleware.BatchHandler {
+		"totals that stay in memory": {func(*sql.DB) batchHandler {
 			total := 0
 			return func(ctx context.Context, msgs []*message.Message) error {
 				for range msgs {
@@ -126,7 +127,7 @@ func TestMistakesInBatches(t *testing.T) {
 				return nil
 			}
 		}, "does not write the same when it runs again,no total in memory"},
-		"a message that is skipped after an error": {func(db *sql.DB) middleware.BatchHandler {
+		"a message that is skipped after an error": {func(db *sql.DB) batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				for _, msg := range msgs {
 					var price int
@@ -140,12 +141,12 @@ func TestMistakesInBatches(t *testing.T) {
 				return nil
 			}
 		}, "ignores the error of a statement,SELECT price,orders=order-"},
-		"a row for each batch": {func(*sql.DB) middleware.BatchHandler {
+		"a row for each batch": {func(*sql.DB) batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				return run(ctx, fmt.Sprintf("INSERT INTO log VALUES ('%d orders')", len(msgs)))
 			}
 		}, "no row for each batch,what=3 orders,what=1 orders"},
-		"each item counts once": {func(*sql.DB) middleware.BatchHandler {
+		"each item counts once": {func(*sql.DB) batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				var items []string
 				for _, msg := range msgs {
@@ -154,12 +155,12 @@ func TestMistakesInBatches(t *testing.T) {
 				return run(ctx, "UPDATE stock SET n = n - 1 WHERE item IN ("+strings.Join(items, ", ")+")")
 			}
 		}, "does not write the same when it runs again,must not depend on the others,n=9,n=8"},
-		"the first message counts for all": {func(*sql.DB) middleware.BatchHandler {
+		"the first message counts for all": {func(*sql.DB) batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				return run(ctx, fmt.Sprintf("UPDATE stock SET n = n - %d WHERE item = '%s'", len(msgs), msgs[0].Payload))
 			}
 		}, "no value from the first message for all"},
-		"a goroutine for each message": {func(db *sql.DB) middleware.BatchHandler {
+		"a goroutine for each message": {func(db *sql.DB) batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				var group sync.WaitGroup
 				for _, msg := range msgs {
@@ -169,7 +170,7 @@ func TestMistakesInBatches(t *testing.T) {
 				return take(ctx, msgs)
 			}
 		}, "writes to log outside of the message's transaction. It is on a goroutine"},
-		"an ack for each message": {func(*sql.DB) middleware.BatchHandler {
+		"an ack for each message": {func(*sql.DB) batchHandler {
 			return func(ctx context.Context, msgs []*message.Message) error {
 				for _, msg := range msgs {
 					msg.Ack()

@@ -16,7 +16,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
@@ -87,7 +86,7 @@ func TestDocs(t *testing.T) {
 	})
 	t.Run("batches", func(t *testing.T) {
 		orders := []*message.Message{message.NewMessage("order-1", []byte("apple")), message.NewMessage("order-2", []byte("apple"))}
-		sekalitest.Once(t, shop, orders, func(*sql.DB) middleware.BatchHandler { return reserveAll })
+		sekalitest.Once(t, shop, orders, func(*sql.DB) batchHandler { return reserveAll })
 	})
 	t.Run("an outbox", func(t *testing.T) {
 		sekalitest.Once(t, shop, msg, func(db *sql.DB) message.NoPublishHandlerFunc {

@@ -24,7 +24,7 @@ func TestConsumerPausesWhileTheDatabaseIsAway(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		back := time.Now().Add(5 * time.Minute)
 		var calls atomic.Int64
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
 			calls.Add(1)
 			if time.Now().Before(back) {
 				return inbox.Failed, errDown
@@ -52,7 +52,7 @@ func TestConsumerPausesWhileTheDatabaseIsAway(t *testing.T) {
 
 func TestPauseDoesNotStopOtherConsumers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errConfig })
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errConfig })
 		ctx, cancel := context.WithCancel(t.Context())
 		paused := make(chan *delivered)
 		go func() { paused <- s.one(ctx, &delivered{}) }()
@@ -74,7 +74,7 @@ func TestProbeThatPanicsLetsOthersProbe(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				var calls atomic.Int64
 				up := time.Now().Add(time.Minute)
-				s := newSettler(Policy{MaxAttempts: 1, InPlace: time.Second}, nil, func(int) (inbox.Outcome, error) {
+				s := newSettler(withAttempts(1), nil, func(int) (inbox.Outcome, error) {
 					if calls.Add(1) == 6 {
 						leave()
 					}
@@ -105,21 +105,20 @@ func TestProbeThatPanicsLetsOthersProbe(t *testing.T) {
 	}
 }
 
-// RabbitMQ closes the channel of a consumer that keeps a delivery for 30 minutes.
+// RabbitMQ closes the channel of a consumer that keeps a delivery for 30 minutes. The message becomes a delayed retry,
+// because a return counts against the broker's delivery limit.
 func TestPausedDeliveryIsGivenBackInTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
 		down := func(int) (inbox.Outcome, error) { return inbox.Failed, errDown }
-		if d := newSettler(DefaultPolicy(), nil, down).one(t.Context(), &delivered{}); d.acked || !d.settled {
+
+		d := newSettler(delays(), nil, down).one(t.Context(), &delivered{before: wire.Facts{Attempts: 3}})
+
+		if !d.acked || d.wait != 5*time.Second || d.facts.Attempts != 3 {
 			t.Errorf("%+v", d)
 		}
 		if kept := time.Since(start); kept < letter.MaxWait || kept > letter.MaxWait+time.Minute {
 			t.Errorf("kept for %s", kept)
-		}
-		// With retry queues it goes there: a return counts against the broker's delivery limit.
-		d := newSettler(delays(), nil, down).one(t.Context(), &delivered{before: wire.Facts{Attempts: 3}})
-		if !d.acked || d.wait != 5*time.Second || d.facts.Attempts != 3 {
-			t.Errorf("%+v", d)
 		}
 	})
 }
@@ -129,7 +128,7 @@ func TestPausedDeliveryIsGivenBackInTime(t *testing.T) {
 func TestConsumerPausesAfterManyDeadLetters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fixed := false
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
 			if fixed {
 				return inbox.Processed, nil
 			}
@@ -199,7 +198,7 @@ func TestEverySuccessEndsTheRowOfDeadLetters(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, good := range []inbox.Outcome{inbox.Processed, inbox.Duplicate, inbox.Unclaimed} {
 			n := 0
-			s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
+			s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
 				if n++; n%2 == 0 {
 					return good, nil
 				}
@@ -230,7 +229,7 @@ func TestOnlyFailuresOfTheHandlerPauseTheConsumer(t *testing.T) {
 			"conflict": {inbox.Conflict, inbox.ErrConflict, wire.Facts{}},
 			"redriven": {inbox.Failed, inbox.Permanent(errBroken), wire.Facts{Redriven: true}},
 		} {
-			s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return c.out, c.err })
+			s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return c.out, c.err })
 			for range 2 * deadLetterLimit {
 				if d := s.one(t.Context(), &delivered{before: c.before}); d.letter.Reason == nil {
 					t.Fatalf("%s: %+v", name, d)
@@ -247,7 +246,7 @@ func TestOnlyFailuresOfTheHandlerPauseTheConsumer(t *testing.T) {
 func TestSlowProbeDoesNotStopOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		back := time.Now().Add(time.Minute)
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
 			if time.Now().Before(back) {
 				return inbox.Failed, errDown
 			}
@@ -278,7 +277,7 @@ func TestConfigurationErrorInsideTheHandler(t *testing.T) {
 		own := &inbox.Error{Op: "handle", Class: driver.Config, Claimed: true, Err: errors.New("no such column")}
 		fixed := time.Now().Add(10 * time.Minute)
 		var runs atomic.Int64
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
+		s := newSettler(withAttempts(1), nil, func(int) (inbox.Outcome, error) {
 			runs.Add(1)
 			if time.Now().Before(fixed) {
 				return inbox.Failed, own
@@ -346,7 +345,7 @@ func TestPausedByAnOperator(t *testing.T) {
 func TestSlowProbeDoesNotStopTheNextProbe(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start := time.Now()
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
 			if at := time.Since(start); at < time.Minute || at > 2*time.Minute && at < 3*time.Minute {
 				return inbox.Failed, errDown
 			}
@@ -396,13 +395,13 @@ func TestConfigurationErrorOfAllHandlersIsNoHotLoop(t *testing.T) {
 func TestDuplicatesMakeNoDeadLetterOfAConfigurationError(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		fixed, bad := time.Now().Add(10*time.Minute), &delivered{}
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
 			if time.Now().Before(fixed) {
 				return inbox.Failed, &inbox.Error{Op: "handle", Class: driver.Config, Claimed: true, Err: errBroken}
 			}
 			return inbox.Processed, nil
 		})
-		duplicates := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return inbox.Duplicate, nil })
+		duplicates := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Duplicate, nil })
 		duplicates.breakers = s.breakers
 		duplicates.breaker("c")
 		var wg sync.WaitGroup

@@ -25,7 +25,7 @@ func (failedCall) Conclude(reason error) error { return reason }
 func TestARunInPlaceGetsTheErrorOfTheLastRequest(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var lastErrors []string
-		s := newSettler(DefaultPolicy(), nil, nil)
+		s := newSettler(delays(), nil, nil)
 		s.once = func(ctx context.Context, _ *inbox.Claim, _ Message, _ func(context.Context) error) (inbox.Outcome, error) {
 			lastErrors = append(lastErrors, txn.AttemptOf(ctx).LastError)
 			if len(lastErrors) > 1 {

@@ -36,15 +36,13 @@ func TestOnlyADeliveryThatWouldBeSkippedCountsAsClaimed(t *testing.T) {
 func TestAnAttemptWithoutAClaimKeepsTheProofOfEarlierOnes(t *testing.T) {
 	t.Parallel()
 	claimed := time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC)
-	policy := DefaultPolicy()
-	policy.MaxAttempts = 2
 
 	for name, before := range map[string]wire.Facts{"in place": {}, "after a delay": {Attempts: 1, ClaimedAt: claimed}} {
-		s := newSettler(policy, nil, func(attempt int) (inbox.Outcome, error) {
+		s := newSettler(withAttempts(2), nil, func(attempt int) (inbox.Outcome, error) {
 			if attempt == 2 {
 				panic("the key rule is broken")
 			}
-			return inbox.Failed, &inbox.Error{Op: "handle", Claimed: true, ClaimedAt: claimed, Err: errBroken}
+			return inbox.Failed, &inbox.Error{Op: "handle", Claimed: true, ClaimedAt: claimed, Err: inbox.RetryAfter(errBroken, 0)}
 		})
 		if d := s.one(t.Context(), &delivered{before: before}); d.letter.Reason == nil || !d.letter.ClaimedAt.Equal(claimed) {
 			t.Errorf("%s: the letter has the facts %+v", name, d.letter)

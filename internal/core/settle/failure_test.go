@@ -11,24 +11,22 @@ import (
 )
 
 func TestARunThatAShutdownCancelsIsNotAcknowledged(t *testing.T) {
-	for _, policy := range []Policy{DefaultPolicy(), delays()} {
-		for _, op := range []string{"claim", "handle"} {
-			synctest.Test(t, func(t *testing.T) {
-				ctx, shutDown := context.WithCancel(t.Context())
-				defer shutDown()
-				s := newSettler(policy, nil, func(int) (inbox.Outcome, error) {
-					shutDown()
-					return inbox.Failed, &inbox.Error{Op: op, Class: driver.Cancelled, Claimed: op != "claim", Err: ctx.Err()}
-				})
-
-				d := s.one(ctx, &delivered{})
-
-				copied := d.wait > 0 || d.letter.Reason != nil
-				if !d.settled || d.acked || copied {
-					t.Errorf("cancelled in %q: %+v; want it only returned to its queue", op, d)
-				}
+	for _, op := range []string{"claim", "handle"} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, shutDown := context.WithCancel(t.Context())
+			defer shutDown()
+			s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
+				shutDown()
+				return inbox.Failed, &inbox.Error{Op: op, Class: driver.Cancelled, Claimed: op != "claim", Err: ctx.Err()}
 			})
-		}
+
+			d := s.one(ctx, &delivered{})
+
+			copied := d.wait > 0 || d.letter.Reason != nil
+			if !d.settled || d.acked || copied {
+				t.Errorf("cancelled in %q: %+v; want it only returned to its queue", op, d)
+			}
+		})
 	}
 }
 

@@ -108,3 +108,9 @@ func delays() Policy {
 	p.Delays = DefaultDelays()
 	return p
 }
+
+func withAttempts(n int) Policy {
+	p := delays()
+	p.MaxAttempts = n
+	return p
+}

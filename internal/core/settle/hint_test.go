@@ -101,18 +101,3 @@ func TestLongHintsAddNoAttempts(t *testing.T) {
 		}
 	})
 }
-
-func TestWithoutDelaysAShortHintKeepsTheBackoff(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		began := time.Now()
-		s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) {
-			return inbox.Failed, inbox.RetryAfter(errBroken, 0)
-		})
-
-		lifeOf(t, s)
-
-		if took := time.Since(began); took < DefaultPolicy().InPlace-retryLimit {
-			t.Errorf("a letter after %s", took)
-		}
-	})
-}

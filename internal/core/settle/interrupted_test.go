@@ -91,7 +91,7 @@ func TestAfterTheLongestPauseOnlyAConfirmedCopyReplacesADelivery(t *testing.T) {
 			ctx := inbound.WithAMQP(t.Context(), &inbound.AMQP{
 				Redelivered: true, Headers: map[string]any{"x-delivery-count": int64(1)}, Keeper: keeper{confirms},
 			})
-			s := newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errPaused })
+			s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errPaused })
 
 			if d := s.one(ctx, &delivered{}); !d.settled || d.acked != confirms {
 				t.Errorf("the copy is confirmed: %t, and the delivery is %+v", confirms, d)

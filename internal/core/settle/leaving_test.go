@@ -29,8 +29,7 @@ const (
 type traced struct {
 	delivered
 
-	events   []string
-	detached chan struct{} // see Detachable
+	events []string
 }
 
 // newTraced returns a delivery whose retries and dead letters get the results of publish.
@@ -48,8 +47,6 @@ func newTraced(before wire.Facts, publish func() error) *traced {
 
 	return m
 }
-
-func (m *traced) Detached() <-chan struct{} { return m.detached }
 
 func (m *traced) Settle(ack bool) {
 	if ack {
@@ -125,14 +122,12 @@ func TestOnlyAConfirmedCopyReplacesADeliveryHoweverManyPublishesFail(t *testing.
 	for name, d := range map[string]departure{
 		"retry":                               {policy: delays(), err: errBroken},
 		"dead letter":                         {policy: delays(), err: inbox.Permanent(errBroken)},
-		"dead letter without retry queues":    {policy: DefaultPolicy(), err: inbox.Permanent(errBroken)},
 		"retry that came back early":          {policy: delays(), err: errBroken, early: true},
 		"handler that ends its goroutine":     {policy: delays(), err: errBroken, exits: true},
 		"repeated deadlocks":                  {policy: delays(), err: errUndone},
 		"message that cannot be put in order": {policy: delays(), turn: failingTurn{ErrUnordered}},
 		"early message that cannot be stored": {policy: delays(), turn: failingTurn{errBroken}},
 		"too many held messages":              {policy: delays(), turn: failingTurn{ErrHeldLimit}},
-		"too many held, and no retry queues":  {policy: DefaultPolicy(), turn: failingTurn{ErrHeldLimit}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -190,77 +185,22 @@ func TestAPanicOfAPublishReturnsTheDeliveryOnce(t *testing.T) {
 	}
 }
 
-// alarm is the inbound.Parker of a broker that blocks publishers.
-type alarm struct{}
-
-func (alarm) Park(context.Context) bool { return true }
-func (alarm) ParkNow()                  {}
-
-// A parked delivery has given up its worker and its lane, so its handler would run beside the next message of that lane.
-func TestAnEarlyRetryThatItsQueueRefusesRunsOnlyIfItStillHasItsWorker(t *testing.T) {
-	for name, c := range map[string]struct {
-		parker inbound.Parker
-		runs   int
-		want   string
-	}{
-		"with its worker": {runs: 1, want: acked},
-		"parked":          {parker: alarm{}, want: returned},
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			runs := 0
-			s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
-				runs++
-				return inbox.Processed, nil
-			})
-			m := newTraced(earlyRetry(), func() error { return broker.Refused.Errorf("queue is full") })
-			ctx := inbound.WithAMQP(t.Context(), &inbound.AMQP{Parker: c.parker})
-			s.Delivery(ctx, "c", inbound.From(ctx), m, func(context.Context) error { return nil }).Settle()
-
-			m.expect(t, name, c.want)
-			if runs != c.runs {
-				t.Errorf("%s: the handler ran %d times, want %d", name, runs, c.runs)
-			}
+func TestAnEarlyRetryRunsIfItCannotBeDelayedAgain(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		runs := 0
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) {
+			runs++
+			return inbox.Processed, nil
 		})
-	}
-}
+		m := newTraced(earlyRetry(), func() error { return broker.Refused.Errorf("queue is full") })
 
-// During a broker alarm, Settle returns to the consume loop, and the publish goes on in the background.
-func TestADetachedDeliveryIsSettledOnlyWhenItsPublishEnds(t *testing.T) {
-	for name, early := range map[string]bool{"retry": false, "retry that came back early": true} {
-		for _, confirms := range []bool{true, false} {
-			synctest.Test(t, func(t *testing.T) {
-				ctx, shutDown := context.WithCancel(t.Context())
-				defer shutDown()
+		s.Delivery(t.Context(), "c", new(inbound.Delivery), m, func(context.Context) error { return nil }).Settle()
 
-				detached := make(chan struct{})
-				result := make(chan error)
-				m := newTraced(wire.Facts{}, func() error {
-					close(detached)
-					return <-result
-				})
-				m.detached = detached
-				if early {
-					m.before = earlyRetry()
-				}
-
-				s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errBroken })
-				s.Delivery(ctx, "c", inbound.From(ctx), m, func(context.Context) error { return nil }).Settle()
-				synctest.Wait()
-				m.expect(t, name+", during the alarm")
-
-				if confirms {
-					result <- nil
-					synctest.Wait()
-					m.expect(t, name+", after the confirm", copied, acked)
-					return
-				}
-				shutDown()
-				result <- broker.Unknown.Errorf("no confirm")
-				synctest.Wait()
-				m.expect(t, name+", after a shutdown", returned)
-			})
+		m.expect(t, "after the refusal", acked)
+		if runs != 1 {
+			t.Errorf("the handler ran %d times, want 1", runs)
 		}
-	}
+	})
 }
 
 // A batch whose handler returned inbox.RetryAfter publishes the retries of its messages without another run.

@@ -10,19 +10,17 @@ import (
 )
 
 func TestShutdownGivesBackADeliveryWhoseDeadLetterIsNotConfirmed(t *testing.T) {
-	for name, policy := range map[string]Policy{"with retry queues": delays(), "without retry queues": DefaultPolicy()} {
-		synctest.Test(t, func(t *testing.T) {
-			ctx, shutDown := context.WithCancel(t.Context())
-			defer shutDown()
+	synctest.Test(t, func(t *testing.T) {
+		ctx, shutDown := context.WithCancel(t.Context())
+		defer shutDown()
 
-			s := newSettler(policy, nil, func(int) (inbox.Outcome, error) { return inbox.Failed, inbox.Permanent(errBroken) })
-			d := s.one(ctx, &delivered{dead: func() error {
-				shutDown()
-				return errors.New("queue is full")
-			}})
-			if !d.settled || d.acked {
-				t.Errorf("%s: %+v", name, d)
-			}
-		})
-	}
+		s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, inbox.Permanent(errBroken) })
+		d := s.one(ctx, &delivered{dead: func() error {
+			shutDown()
+			return errors.New("queue is full")
+		}})
+		if !d.settled || d.acked {
+			t.Errorf("%+v", d)
+		}
+	})
 }

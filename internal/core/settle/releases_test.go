@@ -21,7 +21,6 @@ func TestAMessageThatWasMeantForAHandlerIsNeverSkipped(t *testing.T) {
 		fallback Fallback
 		other    releases.Presence
 		facts    wire.Facts
-		noDelays bool
 		want     lackVerdict
 	}{
 		"one release":                    {fallback: Skips, want: runFallback},
@@ -30,7 +29,6 @@ func TestAMessageThatWasMeantForAHandlerIsNeverSkipped(t *testing.T) {
 		"beyond the limit":               {fallback: Skips, other: releases.Running, facts: waited(15 * time.Minute), want: giveUpAtOnce},
 		"refused beyond the limit":       {fallback: Refuses, other: releases.Running, facts: waited(time.Hour), want: runFallback},
 		"a time in the far future":       {fallback: Skips, other: releases.Running, facts: waited(-time.Hour), want: giveUpAtOnce},
-		"no delayed retries":             {fallback: Skips, other: releases.Running, noDelays: true, want: giveUpAtOnce},
 		"a rollback":                     {fallback: Skips, other: releases.RolledBack, want: giveUpAtOnce},
 		"the release is gone":            {fallback: MaySkip, facts: waited(time.Second), want: giveUpAtOnce},
 		"the retry of a removed handler": {fallback: Skips, facts: failed, want: giveUpAtOnce},
@@ -39,9 +37,6 @@ func TestAMessageThatWasMeantForAHandlerIsNeverSkipped(t *testing.T) {
 		"a topic was renamed":            {fallback: Substitutes, facts: waited(time.Second), want: runFallback},
 	} {
 		policy := Policy{Delays: DefaultDelays()}
-		if c.noDelays {
-			policy.Delays = nil
-		}
 		if got := policy.judgeLack(c.fallback, c.other, c.facts, now); got != c.want {
 			t.Errorf("%s: verdict %d, want %d", name, got, c.want)
 		}

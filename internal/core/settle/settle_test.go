@@ -18,25 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-func TestFailingMessageBecomesADeadLetterWithinTheLimitInPlace(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		start, calls := time.Now(), 0
-		d := newSettler(DefaultPolicy(), nil, func(attempt int) (inbox.Outcome, error) {
-			calls++
-			if attempt != calls {
-				t.Errorf("attempt %d in call %d", attempt, calls)
-			}
-			return inbox.Failed, errBroken
-		}).one(t.Context(), &delivered{})
-		if !d.acked || !errors.Is(d.letter.Reason, errBroken) || d.letter.Attempts != calls || d.letter.FirstFailure.IsZero() {
-			t.Fatalf("%+v after %d calls", d, calls)
-		}
-		if spent := time.Since(start); calls < 3 || spent > 5*time.Second {
-			t.Errorf("%d attempts in %s", calls, spent)
-		}
-	})
-}
-
 func TestAttemptsCountOverDeliveries(t *testing.T) {
 	p := delays()
 	d := newSettler(p, nil, func(attempt int) (inbox.Outcome, error) {
@@ -92,7 +73,7 @@ func TestDelaysFitShortOutages(t *testing.T) {
 func TestWhatTheDatabaseUndidIsNoAttempt(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		calls := 0
-		d := newSettler(DefaultPolicy(), nil, func(attempt int) (inbox.Outcome, error) {
+		d := newSettler(delays(), nil, func(attempt int) (inbox.Outcome, error) {
 			calls++
 			if attempt != 1 {
 				t.Errorf("attempt %d in call %d", attempt, calls)
@@ -146,13 +127,13 @@ func TestUnknownCommitOfTheLastAttemptIsNoDeadLetter(t *testing.T) {
 }
 
 func TestShutdownGivesWaitingDeliveriesBack(t *testing.T) {
-	for name, err := range map[string]error{"retry": errBroken, "wait": errUndone, "pause": errDown} {
+	for name, err := range map[string]error{"retry": errUnknown, "wait": errUndone, "pause": errDown} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithCancel(t.Context())
 				done := make(chan *delivered)
 				go func() {
-					done <- newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, err }).one(ctx, &delivered{})
+					done <- newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, err }).one(ctx, &delivered{})
 				}()
 				synctest.Wait()
 				start := time.Now()
@@ -186,10 +167,10 @@ func TestDeadLetterQueueThatAcceptsNothing(t *testing.T) {
 		if !d.acked || d.wait != time.Hour || time.Since(start) > 30*time.Second {
 			t.Errorf("%+v after %s", d, time.Since(start))
 		}
-		// Without a retry queue it stays until the dead letter queue accepts it.
+		// If the retry is refused, too, it stays until the dead letter queue accepts it.
 		start = time.Now()
-		d = newSettler(DefaultPolicy(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, inbox.Permanent(errBroken) }).one(t.Context(),
-			&delivered{dead: func() error {
+		d = newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, inbox.Permanent(errBroken) }).one(t.Context(),
+			&delivered{delay: func(time.Duration) error { return full }, dead: func() error {
 				if time.Since(start) < time.Hour {
 					return full
 				}
@@ -197,25 +178,6 @@ func TestDeadLetterQueueThatAcceptsNothing(t *testing.T) {
 			}})
 		if !d.acked || d.letter.Reason == nil {
 			t.Errorf("%+v", d)
-		}
-	})
-}
-
-// Without retry queues, a lost connection makes no dead letter of a message whose handler took
-// longer than InPlace: it may have been committed, and the next claim finds out.
-func TestLostConnectionOfASlowHandlerIsNoDeadLetter(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		for _, lost := range []error{errUnknown, &inbox.Error{Class: driver.Down, Claimed: true, Err: errBroken}} {
-			d := newSettler(DefaultPolicy(), nil, func(attempt int) (inbox.Outcome, error) {
-				if attempt > 1 {
-					return inbox.Duplicate, nil
-				}
-				time.Sleep(10 * time.Second)
-				return inbox.Failed, lost
-			}).one(t.Context(), &delivered{})
-			if !d.acked || d.letter.Reason != nil {
-				t.Errorf("%v: %+v", lost, d)
-			}
 		}
 	})
 }
@@ -274,17 +236,18 @@ func logged(t *testing.T, p Policy, d *delivered, run func(attempt int) (inbox.O
 
 func TestLog(t *testing.T) {
 	fail := func(int) (inbox.Outcome, error) { return inbox.Failed, errBroken }
-	three := DefaultPolicy()
-	three.MaxAttempts = 3
+	lose := func(int) (inbox.Outcome, error) {
+		return inbox.Failed, &inbox.Error{Op: "handle", Class: driver.Down, Claimed: true, Err: errBroken}
+	}
 	for name, c := range map[string]struct {
 		policy Policy
 		before wire.Facts
 		run    func(int) (inbox.Outcome, error)
 		lines  []string // words of each line, with a comma between them
 	}{
-		"in place": {three, wire.Facts{}, fail, []string{"WARN,attempt=1,wait=,err=broken", "WARN,attempt=2", "ERROR,became a dead letter,attempts=3"}},
+		"in place": {withAttempts(3), wire.Facts{}, lose, []string{"WARN,attempt=1,wait=,err=,broken", "WARN,attempt=2", "ERROR,became a dead letter,attempts=3"}},
 		"delayed":  {delays(), wire.Facts{Attempts: 2}, fail, []string{"WARN,handler failed,attempts=3,wait=30s,err=broken"}},
-		"panic":    {Policy{MaxAttempts: 1}, wire.Facts{}, func(int) (inbox.Outcome, error) { panic("boom") }, []string{"ERROR,handler panicked,stack=", "ERROR,became a dead letter,boom"}},
+		"panic":    {withAttempts(1), wire.Facts{}, func(int) (inbox.Outcome, error) { panic("boom") }, []string{"ERROR,handler panicked,stack=", "ERROR,became a dead letter,boom"}},
 		"undone":   {delays(), wire.Facts{Waits: 2}, func(int) (inbox.Outcome, error) { return inbox.Later, errUndone }, []string{"INFO,message will be tried again,waits=3"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -85,7 +85,6 @@ func TestALackOfResourcesCostsNoAttemptAndEndsSoonAfterTheRepair(t *testing.T) {
 		"one message":       {withDelays(DefaultDelays()...), 20, 1, errDiskFull, false},
 		"unknown commit":    {withDelays(DefaultDelays()...), 20, 24, unknownCommit, false},
 		"one table is full": {withDelays(DefaultDelays()...), 20, 24, errDiskFull, true},
-		"no retry queues":   {withDelays(), 20, 24, errDiskFull, false},
 		"only long delays":  {withDelays(time.Hour), 20, 24, errDiskFull, false},
 		"only short delays": {withDelays(time.Millisecond), 1, 1, errDiskFull, false},
 	} {
@@ -155,7 +154,7 @@ func TestAMessageIsNotBlamedWhileOthersWaitForTheResource(t *testing.T) {
 func TestACommitThatBeganBeforeTheShortageBlamesNoMessage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		repaired := time.Now().Add(time.Minute)
-		q := newWorkedQueue(Policy{MaxAttempts: 1, InPlace: 5 * time.Second}, 2, func(key string) error {
+		q := newWorkedQueue(withAttempts(1), 2, func(key string) error {
 			if key == "slow" {
 				<-time.After(10 * time.Second)
 			} else if time.Now().Before(repaired) {
@@ -180,12 +179,10 @@ func TestAMessageThatAloneExhaustsAResourceBecomesADeadLetter(t *testing.T) {
 		within          time.Duration
 		holdsUp         time.Duration // another message
 	}{
-		"among others":                {delays(), 20, 1, true, 4 * time.Hour, 10 * time.Second},
-		"with the only worker":        {delays(), 1, 1, true, 4 * time.Hour, 15 * time.Second},
-		"beside a second one":         {delays(), 1, 2, true, 9 * time.Hour, 30 * time.Second},
-		"on an idle queue":            {delays(), 20, 1, false, 9 * time.Hour, 0},
-		"no retry queue":              {DefaultPolicy(), 20, 1, true, 5 * time.Minute, 10 * time.Second},
-		"no retry queue, only worker": {DefaultPolicy(), 1, 1, true, 9 * time.Minute, 9 * time.Minute},
+		"among others":         {delays(), 20, 1, true, 4 * time.Hour, 10 * time.Second},
+		"with the only worker": {delays(), 1, 1, true, 4 * time.Hour, 15 * time.Second},
+		"beside a second one":  {delays(), 1, 2, true, 9 * time.Hour, 30 * time.Second},
+		"on an idle queue":     {delays(), 20, 1, false, 9 * time.Hour, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -1,4 +1,4 @@
-package middleware_test
+package stack_test
 
 import (
 	"testing"
@@ -6,8 +6,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -15,7 +15,7 @@ import (
 func TestObservedDeliveryDoesNotCountAsClaimed(t *testing.T) {
 	t.Parallel()
 	for _, mode := range []inbox.Mode{inbox.Enforce, inbox.Observe} {
-		var c middleware.StackConfig
+		var c stack.Options
 		c.Mode = mode
 		handle := newWorld(t).stack(c).Middleware(func(*message.Message) ([]*message.Message, error) { return nil, nil })
 

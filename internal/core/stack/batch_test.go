@@ -1,4 +1,4 @@
-package middleware_test
+package stack_test
 
 import (
 	"context"
@@ -6,8 +6,8 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -15,7 +15,7 @@ import (
 func TestBatchHandlerOfSeveralQueues(t *testing.T) {
 	w := newWorld(t)
 	running, finish := make(chan struct{}, 3), make(chan struct{})
-	handler := w.stack(middleware.StackConfig{Config: middleware.Config{ConsumerIsHandler: true}}).Batch(func(ctx context.Context, _ []*message.Message) error {
+	handler := w.stack(stack.Options{Config: stack.Config{ConsumerIsHandler: true}}).Batch(func(ctx context.Context, _ []*message.Message) error {
 		running <- struct{}{}
 		<-finish
 		return effect(ctx, "e")

@@ -1,24 +1,24 @@
-package middleware_test
+package stack_test
 
 import (
 	"testing"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 func TestAStackWarnsOfSharedOrAbandonedClaims(t *testing.T) {
-	byHandler := middleware.Config{ConsumerIsHandler: true}
+	byHandler := stack.Config{ConsumerIsHandler: true}
 
 	for name, tt := range map[string]struct {
-		config          middleware.Config
+		config          stack.Config
 		registered      []string
 		shared, renamed int
 	}{
-		"one consumer":    {config: middleware.Config{Consumer: "shop", Queue: topic}, shared: 1},
+		"one consumer":    {config: stack.Config{Consumer: "shop", Queue: topic}, shared: 1},
 		"first start":     {config: byHandler},
 		"removed handler": {config: byHandler, registered: []string{"reserve", "invoice", "bill"}},
 		"renamed handler": {config: byHandler, registered: []string{"reserve", "bill"}, renamed: 1},
@@ -26,11 +26,11 @@ func TestAStackWarnsOfSharedOrAbandonedClaims(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			for _, former := range tt.registered {
-				earlier := w.stack(middleware.StackConfig{Config: middleware.Config{Consumer: former}})
+				earlier := w.stack(stack.Options{Config: stack.Config{Consumer: former}})
 				testkit.Must(t, earlier.Register(t.Context(), topic))
 			}
 
-			w.router.AddMiddleware(w.stack(middleware.StackConfig{Config: tt.config}).Middleware)
+			w.router.AddMiddleware(w.stack(stack.Options{Config: tt.config}).Middleware)
 			for _, handler := range []string{"reserve", "invoice"} {
 				w.router.AddConsumerHandler(handler, topic, w.broker, func(msg *message.Message) error {
 					return effect(msg.Context(), handler)

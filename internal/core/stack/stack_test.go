@@ -1,4 +1,4 @@
-package middleware_test
+package stack_test
 
 import (
 	"context"
@@ -8,16 +8,17 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 	wmiddleware "github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
+	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -25,7 +26,7 @@ import (
 // Copies of a message, sent again or delivered again, take effect once.
 func TestCopiesTakeEffectOnce(t *testing.T) {
 	w := newWorld(t)
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 	w.run()
 	for range 5 {
 		w.publish("a")
@@ -38,7 +39,7 @@ func TestCopiesTakeEffectOnce(t *testing.T) {
 
 func TestOneAttemptIsNotCalledAttempts(t *testing.T) {
 	w := newWorld(t)
-	w.handle(w.stack(middleware.StackConfig{MaxAttempts: 1}), func(*message.Message) error { return errors.New("no such lamp") })
+	w.handle(w.stack(stack.Options{MaxAttempts: 1}), func(*message.Message) error { return errors.New("no such lamp") })
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) > 0 })
@@ -53,7 +54,7 @@ func TestTimeoutAroundTheStack(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			w.router.AddMiddleware(wmiddleware.Timeout(100 * time.Millisecond))
-			w.handle(w.stack(middleware.StackConfig{MaxAttempts: 5}), func(*message.Message) error {
+			w.handle(w.stack(stack.Options{MaxAttempts: 5}), func(*message.Message) error {
 				time.Sleep(takes)
 				return errors.New("no such lamp")
 			})
@@ -81,7 +82,7 @@ func TestFailingHandlersBecomeLetters(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			var attempts atomic.Int64
-			w.handle(w.stack(middleware.StackConfig{MaxAttempts: 3}), func(msg *message.Message) error {
+			w.handle(w.stack(stack.Options{MaxAttempts: 3}), func(msg *message.Message) error {
 				attempts.Add(1)
 				if err := effect(msg.Context(), "e"); err != nil {
 					return err
@@ -115,7 +116,7 @@ func TestFailingHandlersBecomeLetters(t *testing.T) {
 func TestDeadLetterSentAgainIsProcessed(t *testing.T) {
 	w := newWorld(t)
 	var fixed atomic.Bool
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error {
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error {
 		if !fixed.Load() {
 			return inbox.Permanent(errors.New("broken"))
 		}
@@ -137,7 +138,7 @@ func TestDeadLetterSentAgainGetsAllAttempts(t *testing.T) {
 	w := newWorld(t)
 	d := &delayer{w: w}
 	var calls atomic.Int64
-	w.handle(w.stack(middleware.StackConfig{Delayer: d, MaxAttempts: 3}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
+	w.handle(w.stack(stack.Options{Delayer: d, MaxAttempts: 3}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
@@ -151,7 +152,8 @@ func TestDeadLetterSentAgainGetsAllAttempts(t *testing.T) {
 // The same key with other content becomes a dead letter, never a silent ack.
 func TestConflictIsADeadLetter(t *testing.T) {
 	w := newWorld(t)
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
+	setting := settle.FingerprintSetting{Name: "Options.Fingerprint"}
+	w.handle(w.stack(stack.Options{FingerprintSetting: setting}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 	w.run()
 	w.publish("k")
 	w.until("the first", func() bool { return w.count(inbox.Processed) == 1 })
@@ -162,7 +164,7 @@ func TestConflictIsADeadLetter(t *testing.T) {
 	if r := w.letters[0].Metadata[wire.HeaderReason]; !strings.Contains(r, inbox.ErrConflict.Error()) {
 		t.Errorf("reason %q", r)
 	}
-	testkit.Says(t, w.letters[0].Metadata[wire.HeaderReason], "set StackConfig.Fingerprint")
+	testkit.Says(t, w.letters[0].Metadata[wire.HeaderReason], "set Options.Fingerprint")
 	if w.effects("e") != 1 || w.count(inbox.Conflict) != 1 {
 		t.Errorf("%d effects, outcomes %v", w.effects("e"), w.outcomes())
 	}
@@ -177,7 +179,7 @@ func TestMessageWithoutKey(t *testing.T) {
 	}
 	t.Run("letter", func(t *testing.T) {
 		w := newWorld(t)
-		w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
+		w.handle(w.stack(stack.Options{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 		w.run()
 		testkit.Must(t, w.broker.Publish(topic, keyless()))
 		w.until("a dead letter", func() bool { return len(w.letters) == 1 })
@@ -187,7 +189,7 @@ func TestMessageWithoutKey(t *testing.T) {
 	})
 	t.Run("unclaimed", func(t *testing.T) {
 		w := newWorld(t)
-		w.handle(w.stack(middleware.StackConfig{Config: middleware.Config{ProcessUnclaimed: true}}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
+		w.handle(w.stack(stack.Options{Config: stack.Config{ProcessUnclaimed: true}}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 		w.run()
 		testkit.Must(t, w.broker.Publish(topic, keyless(), keyless()))
 		w.until("both", func() bool { return w.count(inbox.Unclaimed) == 2 })
@@ -206,7 +208,7 @@ func TestMessageWithoutKey(t *testing.T) {
 				return nil, err
 			}
 		})
-		w.handle(w.stack(middleware.StackConfig{Config: middleware.Config{Key: skip}}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
+		w.handle(w.stack(stack.Options{Config: stack.Config{Key: skip}}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 		w.run()
 		w.publish("k")
 		if !<-acked || w.effects("e") != 0 || w.claims() != 0 {
@@ -238,7 +240,7 @@ func TestConfigurationErrorsPause(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			var fixed atomic.Bool
-			s := w.stack(middleware.StackConfig{})
+			s := w.stack(stack.Options{})
 			w.handle(s, func(msg *message.Message) error {
 				if fixed.Load() {
 					return effect(msg.Context(), "e")
@@ -271,12 +273,11 @@ func (discard) Close() error                              { return nil }
 // to do, and the message waits.
 func TestUnnamedConsumerPauses(t *testing.T) {
 	w := newWorld(t)
-	s, err := middleware.NewStack(w.box, middleware.Trust(w.broker), middleware.StackConfig{Logger: slog.New(slog.NewTextHandler(w.log, nil))})
+	s, err := stack.New(w.box, stack.Trust(w.broker), stack.Options{Delayer: noRetry{t}, Logger: slog.New(slog.NewTextHandler(w.log, nil))})
 	testkit.Must(t, err)
 	w.handle(s, func(*message.Message) error { return nil })
 	w.run()
 	w.publish("k")
-	w.untilLogged("delayed retry is off", "Delayer") // at start
 	w.untilLogged("Config.Consumer", "ConsumerIsHandler")
 	if len(w.letters) != 0 {
 		t.Errorf("%d dead letters", len(w.letters))
@@ -286,12 +287,12 @@ func TestUnnamedConsumerPauses(t *testing.T) {
 // Two handlers of one event must each have their own effect. With one consumer name, one would skip what
 // the other has processed.
 func TestTwoHandlersOfOneEvent(t *testing.T) {
-	for name, c := range map[string]middleware.Config{"shared name": {Consumer: "shop"}, "own names": {ConsumerIsHandler: true}, "one queue": {Consumer: "shop", Queue: topic}} {
+	for name, c := range map[string]stack.Config{"shared name": {Consumer: "shop"}, "own names": {ConsumerIsHandler: true}, "one queue": {Consumer: "shop", Queue: topic}} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
 			for _, handler := range []string{"reserve", "invoice"} {
 				w.router.AddConsumerHandler(handler, topic, w.broker, func(msg *message.Message) error { return effect(msg.Context(), handler) }).
-					AddMiddleware(w.stack(middleware.StackConfig{Config: c}).Middleware)
+					AddMiddleware(w.stack(stack.Options{Config: c}).Middleware)
 			}
 			w.run()
 			w.publish("k")
@@ -315,7 +316,7 @@ func TestTwoHandlersOfOneEvent(t *testing.T) {
 func TestMissingDeadLetterQueuePauses(t *testing.T) {
 	w := newWorld(t)
 	var created atomic.Bool
-	letters := finder{middleware.Trust(w.broker), func(name string) error {
+	letters := finder{stack.Trust(w.broker), func(name string) error {
 		if name != topic+".dlq" {
 			t.Errorf("looked for %q", name)
 		}
@@ -324,7 +325,7 @@ func TestMissingDeadLetterQueuePauses(t *testing.T) {
 		}
 		return nil
 	}}
-	s, err := middleware.NewStack(w.box, letters, middleware.StackConfig{Config: middleware.Config{Consumer: consumer}, Logger: slog.New(slog.NewTextHandler(w.log, nil))})
+	s, err := stack.New(w.box, letters, stack.Options{Delayer: noRetry{t}, Config: stack.Config{Consumer: consumer}, Logger: slog.New(slog.NewTextHandler(w.log, nil))})
 	testkit.Must(t, err)
 	w.handle(s, func(msg *message.Message) error { return effect(msg.Context(), "e") })
 	w.run()
@@ -338,7 +339,7 @@ func TestMissingDeadLetterQueuePauses(t *testing.T) {
 }
 
 type finder struct {
-	middleware.Confirmed
+	broker.Publisher
 
 	find func(topic string) error
 }
@@ -355,10 +356,10 @@ func TestReturnedMessages(t *testing.T) {
 	testkit.Must(t, err)
 	ctx, stop := context.WithCancel(t.Context())
 	relayed := make(chan error, 1)
-	go func() { relayed <- kept.Relay(ctx, middleware.Trust(w.broker)) }()
+	go func() { relayed <- kept.Relay(ctx, stack.Trust(w.broker)) }()
 	defer func() { stop(); testkit.Must(t, <-relayed) }()
 	var calls counter
-	s := w.stack(middleware.StackConfig{Config: middleware.Config{Outbox: kept}})
+	s := w.stack(stack.Options{Config: stack.Config{Outbox: kept}})
 	w.router.AddHandler("handler", topic, w.broker, "elsewhere", kept, func(msg *message.Message) ([]*message.Message, error) {
 		made := message.Messages{message.NewMessage("made", []byte(calls.next()))}
 		if w.effects("e") == 0 && string(made[0].Payload) == "1" {
@@ -380,7 +381,7 @@ func TestHandlerWithAnotherPublisher(t *testing.T) {
 	w := newWorld(t)
 	w.router.AddHandler("handler", topic, w.broker, "elsewhere", w.broker, func(msg *message.Message) ([]*message.Message, error) {
 		return nil, effect(msg.Context(), "e")
-	}).AddMiddleware(w.stack(middleware.StackConfig{}).Middleware)
+	}).AddMiddleware(w.stack(stack.Options{}).Middleware)
 	w.run()
 	w.publish("k")
 	w.untilLogged("consumer paused", "gochannel.GoChannel", "outbox.Open")
@@ -393,7 +394,7 @@ func TestHandlerWithAnotherPublisher(t *testing.T) {
 func TestEarlyAckGoesNowhere(t *testing.T) {
 	w := newWorld(t)
 	var calls atomic.Int64
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error {
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error {
 		msg.Ack()
 		if calls.Add(1) == 1 {
 			return errors.New("after the ack")
@@ -421,7 +422,7 @@ func TestEachRunGetsItsOwnCopy(t *testing.T) {
 		}
 	})
 	var calls atomic.Int64
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error {
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error {
 		n := calls.Add(1)
 		if string(msg.Payload) != "payload of k" || msg.Metadata["mine"] != "" {
 			t.Errorf("run %d got %q %v", n, msg.Payload, msg.Metadata)
@@ -429,7 +430,7 @@ func TestEachRunGetsItsOwnCopy(t *testing.T) {
 		copy(msg.Payload, "garbage")
 		msg.Metadata.Set("mine", "x")
 		if n == 1 {
-			return errors.New("once more")
+			return inbox.RetryAfter(errors.New("once more"), 0) // so short that the retry runs in place
 		}
 		return nil
 	})
@@ -452,7 +453,7 @@ func TestShutdownLetsHandlersCommit(t *testing.T) {
 			return h(msg)
 		}
 	})
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error {
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error {
 		close(inside)
 		<-release
 		if err := msg.Context().Err(); err != nil {
@@ -473,47 +474,6 @@ func TestShutdownLetsHandlersCommit(t *testing.T) {
 	}
 }
 
-// Without a Delayer, a failing message runs a few times within InPlace, and then becomes a dead letter.
-func TestInPlaceEndsTheRetriesOfAStackWithoutADelayer(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		const inPlace = 300 * time.Millisecond
-		w := newWorld(t)
-		w.handle(w.stack(middleware.StackConfig{InPlace: inPlace}), func(*message.Message) error {
-			return errors.New("no stock")
-		})
-		w.run()
-
-		began := time.Now()
-		w.publish("k")
-		w.until("a dead letter", func() bool { return len(w.letters) == 1 })
-
-		testkit.Says(t, w.letters[0].Metadata.Get("sekali-reason"), "there is no delayed retry", "no stock")
-		if runs := len(w.events); runs < 2 || runs > 10 {
-			t.Errorf("%d runs, want a few", runs)
-		}
-		if took := time.Since(began); took > inPlace {
-			t.Errorf("the retries took %s, want at most %s", took, inPlace)
-		}
-	})
-}
-
-// A message that waits for its next retry goes back to the broker at a shutdown.
-func TestShutdownEndsRetries(t *testing.T) {
-	w := newWorld(t)
-	var calls counter
-	w.handle(w.stack(middleware.StackConfig{InPlace: time.Hour, MaxAttempts: 1000}), func(*message.Message) error {
-		calls.next()
-		return errors.New("broken")
-	})
-	w.run()
-	w.publish("k")
-	w.until("two runs", func() bool { return len(w.events) >= 2 })
-	testkit.Must(t, w.router.Close()) // fails at its CloseTimeout if the retries go on
-	if len(w.letters) != 0 {
-		t.Errorf("closed with %d letters", len(w.letters))
-	}
-}
-
 // A message whose dead letter cannot be published is not acknowledged. The dead letter is published once,
 // when that works again, and the handler does not run meanwhile.
 func TestMessageStaysUntilItsDeadLetterIsConfirmed(t *testing.T) {
@@ -523,9 +483,9 @@ func TestMessageStaysUntilItsDeadLetterIsConfirmed(t *testing.T) {
 		if tries.Add(1) < 3 {
 			return []error{errors.New("nacked")}
 		}
-		return middleware.Trust(w.broker).PublishEach(ctx, to, msgs...)
+		return stack.Trust(w.broker).PublishEach(ctx, to, msgs...)
 	})
-	s, err := middleware.NewStack(w.box, flaky, middleware.StackConfig{Config: middleware.Config{Consumer: consumer}})
+	s, err := stack.New(w.box, flaky, stack.Options{Delayer: noRetry{t}, Config: stack.Config{Consumer: consumer}})
 	testkit.Must(t, err)
 	w.handle(s, func(*message.Message) error { calls.Add(1); return inbox.Permanent(errors.New("broken")) })
 	w.run()
@@ -547,7 +507,7 @@ func TestDelayedRetryCarriesAttempts(t *testing.T) {
 	w := newWorld(t)
 	d := &delayer{w: w}
 	var calls atomic.Int64
-	w.handle(w.stack(middleware.StackConfig{Delayer: d, MaxAttempts: 4}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
+	w.handle(w.stack(stack.Options{Delayer: d, MaxAttempts: 4}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
@@ -559,22 +519,12 @@ func TestDelayedRetryCarriesAttempts(t *testing.T) {
 	}
 }
 
-// delayer puts messages back at once, and notes how long it should have waited.
-type delayer struct {
-	w     *world
-	waits []time.Duration
-}
-
-func (d *delayer) Delay(_ context.Context, msg *message.Message, wait time.Duration) (time.Duration, error) {
-	d.waits = append(d.waits, wait)
-	return wait, d.w.broker.Publish(topic, msg.Copy())
-}
-
 // Configuration faults are all named at once.
 func TestConfigurationFaultsAreNamed(t *testing.T) {
-	_, err := middleware.NewStack(nil, nil, middleware.StackConfig{
-		Config: middleware.Config{Consumer: "a", ConsumerIsHandler: true},
-		Delays: []time.Duration{0}, MaxAttempts: -1,
+	_, err := stack.New(nil, nil, stack.Options{
+		Delayer: noRetry{t},
+		Config:  stack.Config{Consumer: "a", ConsumerIsHandler: true},
+		Delays:  []time.Duration{0}, MaxAttempts: -1,
 	})
 	if err == nil {
 		t.Fatal("no error")
@@ -590,7 +540,7 @@ func TestConfigurationFaultsAreNamed(t *testing.T) {
 // before the UUID that Watermill's producers add.
 func TestMessageIDComesBeforeTheUUID(t *testing.T) {
 	w := newWorld(t)
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 	w.run()
 	for range 2 {
 		m := message.NewMessage(watermill.NewUUID(), []byte("x"))

@@ -1,4 +1,4 @@
-package middleware_test
+package stack_test
 
 import (
 	"errors"
@@ -8,7 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 )
 
 type lamp struct{ watts int }
@@ -18,7 +18,7 @@ func (l *lamp) dim() { l.watts /= 2 }
 func TestALetterHasItsFirstErrorAndThePlaceOfItsPanic(t *testing.T) {
 	w := newWorld(t)
 	var attempts atomic.Int64
-	w.handle(w.stack(middleware.StackConfig{MaxAttempts: 3}), func(*message.Message) error {
+	w.handle(w.stack(stack.Options{MaxAttempts: 3}), func(*message.Message) error {
 		switch attempts.Add(1) {
 		case 1:
 			return errors.New("the courier may have booked it")
@@ -37,7 +37,7 @@ func TestALetterHasItsFirstErrorAndThePlaceOfItsPanic(t *testing.T) {
 	if first := headers["sekali-first-error"]; !strings.HasSuffix(first, "the courier may have booked it") {
 		t.Errorf("the first error is %q", first)
 	}
-	if last := headers["sekali-reason"]; !strings.Contains(last, "(in middleware_test.(*lamp).dim, errors_test.go:") {
+	if last := headers["sekali-reason"]; !strings.Contains(last, "(in stack_test.(*lamp).dim, errors_test.go:") {
 		t.Errorf("the last error is %q", last)
 	}
 }

@@ -1,4 +1,4 @@
-package middleware_test
+package stack_test
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	"github.com/sony/gobreaker"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -35,7 +35,7 @@ func TestStockMiddlewareIsCorrectOrNamed(t *testing.T) {
 		letters int
 	}
 	correct := result{effects: 1}
-	broken := errors.New("broken")
+	broken := inbox.RetryAfter(errors.New("broken"), 0) // so short that the retry runs in place
 	poison, err := mill.PoisonQueue(discard{}, "poisoned")
 	testkit.Must(t, err)
 	deduplicator := func(h message.HandlerFunc) message.HandlerFunc {
@@ -69,11 +69,11 @@ func TestStockMiddlewareIsCorrectOrNamed(t *testing.T) {
 			t.Run(name+" "+place, func(t *testing.T) {
 				t.Parallel()
 				w := newWorld(t)
-				stack := w.stack(middleware.StackConfig{InPlace: time.Minute})
+				s := w.stack(stack.Options{InPlace: time.Minute})
 				if place == "around" {
-					w.router.AddMiddleware(c.middleware, stack.Middleware)
+					w.router.AddMiddleware(c.middleware, s.Middleware)
 				} else {
-					w.router.AddMiddleware(stack.Middleware, mill.CorrelationID, c.middleware)
+					w.router.AddMiddleware(s.Middleware, mill.CorrelationID, c.middleware)
 				}
 
 				var ran atomic.Bool
@@ -119,7 +119,7 @@ func TestStockComponentsKeepTheKeyAndFanOutIsNamed(t *testing.T) {
 
 	w.router.AddConsumerHandler("handler", topic, out, func(msg *message.Message) error {
 		return effect(msg.Context(), "e")
-	}).AddMiddleware(w.stack(middleware.StackConfig{}).Middleware)
+	}).AddMiddleware(w.stack(stack.Options{}).Middleware)
 	w.run()
 	go in.Run(t.Context())
 	go out.Run(t.Context())
@@ -138,7 +138,7 @@ func TestReplacedContextIsNamed(t *testing.T) {
 	w.router.AddMiddleware(func(h message.HandlerFunc) message.HandlerFunc {
 		return func(msg *message.Message) ([]*message.Message, error) { return h(msg.Copy()) }
 	})
-	w.handle(w.stack(middleware.StackConfig{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error { return effect(msg.Context(), "e") })
 	w.run()
 	w.publish("k")
 
