@@ -42,12 +42,7 @@ func registerHandWired(t *testing.T, box *inbox.Inbox, broker, queue, deadLetter
 	testkit.Must(t, err)
 
 	row := inbox.Consumer{Name: queue, Queue: wire.QueueName(uri.Vhost, queue), KeyRule: inbox.DefaultKey.String()}
-	queues := inboxlink.QueueInfo{
-		VirtualHost:     uri.Vhost,
-		DeadLetterQueue: deadLetterQueue,
-		RetrySteps:      steps,
-		Default:         deadLetterQueue == queue+".dlq" && len(steps) == 0,
-	}
+	queues := inboxlink.QueueInfo{VirtualHost: uri.Vhost, DeadLetterQueue: deadLetterQueue, RetrySteps: steps}
 	testkit.Must(t, private.Of(box).RegisterQueue(t.Context(), row, queues))
 }
 

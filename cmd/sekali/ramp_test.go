@@ -69,8 +69,8 @@ func TestARampThatWasKilledLosesAndDoublesNothing(t *testing.T) {
 func TestAResumedRampCountsFromThere(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[1])
-	d.letters(30)
+	d := newHandWiredDesk(t, places[1])
+	d.collectedByHand(30)
 	d.call("dlq", "redrive", "--yes", "--queue", d.queue, "--ramp", "--why", "fixed in 1.4").wants(exitLeft, "10 sent: 0 processed, 10 failed again")
 	d.fix()
 	d.call("dlq", "redrive", "--resume", lastRun(d), "--rate", "0").wants(exitDone, "10 sent: 10 processed, 0 failed again")
@@ -152,8 +152,8 @@ func TestARampLeavesMessagesInRetryQueues(t *testing.T) {
 func TestAResumedRampSaysThatItsConsumerIsGone(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	d := newDesk(t, places[0])
-	d.letters(15)
+	d := newHandWiredDesk(t, places[0])
+	d.collectedByHand(15)
 	d.call("dlq", "redrive", "--yes", "--queue", d.queue, "--ramp", "--why", "fixed in 1.4").wants(exitLeft, "0 processed, 10 came back")
 	d.stop()
 	d.interruptAt = "has no consumer"

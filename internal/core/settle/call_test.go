@@ -33,7 +33,7 @@ func TestARunInPlaceGetsTheErrorOfTheLastRequest(t *testing.T) {
 			}
 
 			cause := &txn.CallError{Call: failedCall("status 503"), Err: errBroken}
-			return inbox.Failed, &inbox.Error{Op: "call", Class: driver.Plain, Claimed: true, Err: cause}
+			return inbox.Failed, &inbox.Error{Op: "call", Class: driver.Plain, Claimed: true, Err: inbox.RetryAfter(cause, 0)}
 		}
 
 		d := s.one(t.Context(), new(delivered))

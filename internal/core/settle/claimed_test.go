@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // The subscriber lets the ack of such a delivery wait.
@@ -42,7 +43,7 @@ func TestAnAttemptWithoutAClaimKeepsTheProofOfEarlierOnes(t *testing.T) {
 			if attempt == 2 {
 				panic("the key rule is broken")
 			}
-			return inbox.Failed, &inbox.Error{Op: "handle", Claimed: true, ClaimedAt: claimed, Err: inbox.RetryAfter(errBroken, 0)}
+			return inbox.Failed, &inbox.Error{Op: "handle", Class: driver.Down, Claimed: true, ClaimedAt: claimed, Err: errBroken}
 		})
 		if d := s.one(t.Context(), &delivered{before: before}); d.letter.Reason == nil || !d.letter.ClaimedAt.Equal(claimed) {
 			t.Errorf("%s: the letter has the facts %+v", name, d.letter)

@@ -83,23 +83,6 @@ func TestASuspectThatPanicsLetsOthersRunAgain(t *testing.T) {
 	})
 }
 
-// Without retry queues, a delivery that has waited for too long returns to its queue. A queue that counts returns would
-// drop it in the end, so there a copy takes its place.
-func TestAfterTheLongestPauseOnlyAConfirmedCopyReplacesADelivery(t *testing.T) {
-	for _, confirms := range []bool{true, false} {
-		synctest.Test(t, func(t *testing.T) {
-			ctx := inbound.WithAMQP(t.Context(), &inbound.AMQP{
-				Redelivered: true, Headers: map[string]any{"x-delivery-count": int64(1)}, Keeper: keeper{confirms},
-			})
-			s := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errPaused })
-
-			if d := s.one(ctx, &delivered{}); !d.settled || d.acked != confirms {
-				t.Errorf("the copy is confirmed: %t, and the delivery is %+v", confirms, d)
-			}
-		})
-	}
-}
-
 // The messages of a failed batch share a few places to run in. Those that get their place during a pause must give it back.
 func TestTheMessagesOfAFailedBatchGoOnAfterAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

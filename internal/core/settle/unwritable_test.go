@@ -30,7 +30,7 @@ func TestMessageWaitsForAnUnwritableTable(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			waiting, repaired := &delivered{}, time.Now().Add(5*time.Minute)
-			s := newSettler(delays(), nil, nil)
+			s := newSettler(withAttempts(1), nil, nil)
 			s.once = func(_ context.Context, _ *inbox.Claim, m Message, _ func(context.Context) error) (inbox.Outcome, error) {
 				if m == waiting && time.Now().Before(repaired) {
 					return inbox.Failed, c.err

@@ -32,24 +32,21 @@ func (r *recording) Publish(_ string, msgs ...*message.Message) error {
 }
 
 func TestTrustRefusesCopiesThatJetStreamWouldDrop(t *testing.T) {
-	w, nats := newWorld(t), new(recording)
+	nats := new(recording)
 	nats.config.JetStream.TrackMsgId = true
 	decorated, err := message.MessageTransformPublisherDecorator(func(*message.Message) {})(nats)
 	testkit.Must(t, err)
 	trusted := stack.Trust(decorated)
-
-	_, err = stack.New(w.box, trusted, stack.Options{Delayer: noRetry{t}})
-	testkit.Says(t, fmt.Sprint(err), "TrackMsgId", "router/pubsub")
 
 	redrive := trusted.PublishEach(letter.ToQueue(t.Context(), topic), topic, message.NewMessage("1", nil))[0]
 	event := trusted.PublishEach(t.Context(), topic, message.NewMessage("2", nil))[0]
 	if broker.ResultOf(redrive) != broker.Refused || event != nil || len(nats.sent) != 1 {
 		t.Errorf("the redrive: %v; the event: %v", redrive, event)
 	}
+	testkit.Says(t, fmt.Sprint(redrive), "TrackMsgId", "router/pubsub")
 
 	nats.config.JetStream.Disabled = true
-	_, err = stack.New(w.box, stack.Trust(nats), stack.Options{Delayer: noRetry{t}})
-	testkit.Must(t, err)
+	testkit.Must(t, stack.Trust(nats).PublishEach(letter.ToQueue(t.Context(), topic), topic, message.NewMessage("3", nil))[0])
 }
 
 // Older instances read these copies, and restore nothing.

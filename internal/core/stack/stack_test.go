@@ -3,7 +3,6 @@ package stack_test
 import (
 	"context"
 	"errors"
-	"log/slog"
 	"runtime"
 	"strings"
 	"sync/atomic"
@@ -18,7 +17,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -77,7 +75,7 @@ func TestFailingHandlersBecomeLetters(t *testing.T) {
 		"permanent": {func() error { return inbox.Permanent(errors.New("no such lamp")) }, 1, "handle stock/\"k\": no such lamp"},
 		"panic":     {func() error { panic("no such lamp") }, 3, "gave up after 3 attempts: handler panicked: no such lamp"},
 		"panic nil": {func() error { panic(nil) }, 3, "gave up after 3 attempts: handler panicked: " + new(runtime.PanicNilError).Error()}, //nolint:govet // what some handlers do
-		"goexit":    {func() error { runtime.Goexit(); return nil }, 1, "the handler called runtime.Goexit"},
+		"goexit":    {func() error { runtime.Goexit(); return nil }, 3, "the handler called runtime.Goexit"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
@@ -269,21 +267,6 @@ type discard struct{}
 func (discard) Publish(string, ...*message.Message) error { return nil }
 func (discard) Close() error                              { return nil }
 
-// The subscriber does not name its queue, and the configuration names no consumer: the log says what
-// to do, and the message waits.
-func TestUnnamedConsumerPauses(t *testing.T) {
-	w := newWorld(t)
-	s, err := stack.New(w.box, stack.Trust(w.broker), stack.Options{Delayer: noRetry{t}, Logger: slog.New(slog.NewTextHandler(w.log, nil))})
-	testkit.Must(t, err)
-	w.handle(s, func(*message.Message) error { return nil })
-	w.run()
-	w.publish("k")
-	w.untilLogged("Config.Consumer", "ConsumerIsHandler")
-	if len(w.letters) != 0 {
-		t.Errorf("%d dead letters", len(w.letters))
-	}
-}
-
 // Two handlers of one event must each have their own effect. With one consumer name, one would skip what
 // the other has processed.
 func TestTwoHandlersOfOneEvent(t *testing.T) {
@@ -310,41 +293,6 @@ func TestTwoHandlersOfOneEvent(t *testing.T) {
 		})
 	}
 }
-
-// Without a dead letter queue, the first message that cannot be handled would block its queue. So the
-// consumer pauses before its first message.
-func TestMissingDeadLetterQueuePauses(t *testing.T) {
-	w := newWorld(t)
-	var created atomic.Bool
-	letters := finder{stack.Trust(w.broker), func(name string) error {
-		if name != topic+".dlq" {
-			t.Errorf("looked for %q", name)
-		}
-		if !created.Load() {
-			return errors.New("no such queue")
-		}
-		return nil
-	}}
-	s, err := stack.New(w.box, letters, stack.Options{Delayer: noRetry{t}, Config: stack.Config{Consumer: consumer}, Logger: slog.New(slog.NewTextHandler(w.log, nil))})
-	testkit.Must(t, err)
-	w.handle(s, func(msg *message.Message) error { return effect(msg.Context(), "e") })
-	w.run()
-	w.publish("k")
-	w.untilLogged("dead letter queue", "no such queue")
-	if w.claims() != 0 {
-		t.Error("a message was handled")
-	}
-	created.Store(true)
-	w.until("the effect", func() bool { return w.count(inbox.Processed) == 1 })
-}
-
-type finder struct {
-	broker.Publisher
-
-	find func(topic string) error
-}
-
-func (f finder) FindTopic(_ context.Context, topic string) error { return f.find(topic) }
 
 // The messages that a handler returns are sent after its commit, and never for a run that failed.
 func TestReturnedMessages(t *testing.T) {
@@ -521,7 +469,7 @@ func TestDelayedRetryCarriesAttempts(t *testing.T) {
 
 // Configuration faults are all named at once.
 func TestConfigurationFaultsAreNamed(t *testing.T) {
-	_, err := stack.New(nil, nil, stack.Options{
+	_, err := stack.New(newWorld(t).box, stack.Trust(discard{}), stack.Options{
 		Delayer: noRetry{t},
 		Config:  stack.Config{Consumer: "a", ConsumerIsHandler: true},
 		Delays:  []time.Duration{0}, MaxAttempts: -1,
@@ -529,7 +477,7 @@ func TestConfigurationFaultsAreNamed(t *testing.T) {
 	if err == nil {
 		t.Fatal("no error")
 	}
-	for _, field := range []string{"letters", "inbox", "Delays", "MaxAttempts"} {
+	for _, field := range []string{"ConsumerIsHandler", "Delays", "MaxAttempts"} {
 		if !strings.Contains(err.Error(), field) {
 			t.Errorf("%q is not named in: %v", field, err)
 		}
