@@ -108,7 +108,7 @@ func (h handWired) settle(channel *amqp.Channel, d amqp.Delivery) error {
 		return d.Ack(false)
 	}
 
-	facts := wire.Facts{Attempts: 1, FirstFailure: time.Now(), Queue: h.queue, RoutingKey: h.queue, LastError: err}
+	facts := wire.Facts{Attempts: 1, FirstFailure: time.Now(), Queue: h.queue, RoutingKey: h.queue}
 	if failure, ok := errors.AsType[*inbox.Error](err); ok {
 		facts.ClaimedAt = failure.ClaimedAt
 	}
@@ -116,6 +116,7 @@ func (h handWired) settle(channel *amqp.Channel, d amqp.Delivery) error {
 	target := h.queue + ".dlq"
 	if len(h.steps) > 0 && inbox.ClassOf(err) != driver.Permanent {
 		target = wire.RetryQueue(h.queue, h.steps[0])
+		facts.LastError = err
 	} else {
 		facts.Reason = err
 		facts.Consumer = claim.Consumer

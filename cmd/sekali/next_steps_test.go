@@ -116,7 +116,7 @@ func TestAPermanentFailureNeedsAFixOrAnEdit(t *testing.T) {
 	d.call("dlq", "edit", "1", "--body", file, "--why", "x").wants(exitDone)
 	wantsProse(t, d.call("dlq", "show", "1").wants(exitDone).out, "Next: sekali dlq redrive 1", "!fail again")
 
-	d.call("dlq", "redrive", "1", "--why", "x").wants(exitDone)
+	d.call("dlq", "redrive", "1", "--why", "x") // its exit status says whether the letter is back by then
 	d.awaitLetters(2)
 	wantsProse(t, d.call("dlq", "show", "1").wants(exitDone).out, "failed again after a redrive", "dlq edit 1")
 }

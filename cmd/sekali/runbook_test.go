@@ -227,6 +227,7 @@ var situations = map[string]func(d *desk){
 
 // withoutStock has the sections that begin without the service of the queue orders.stock.
 var withoutStock = map[string]bool{
+	"In a deploy job":              true,
 	"Inspect dead letters":         true,
 	"Outbox messages are not sent": true,
 	"Unblock an ordered group":     true,
@@ -327,11 +328,13 @@ var (
 		regexp.MustCompile(`\b\d+(\.\d)?\b`),
 	}
 	blanks = regexp.MustCompile(`[ ]+`)
+	// The CLI polls a ramp that a service sends, so it prints only the steps that it happens to see.
+	rampStep = regexp.MustCompile(`(?m)^sekali: \d+ sent: \d+ processed, \d+ failed again$\n?`)
 )
 
 // normal removes what differs from run to run.
 func normal(lines []string) string {
-	text := strings.Join(lines, "\n")
+	text := rampStep.ReplaceAllString(strings.Join(lines, "\n"), "")
 	text = vhost.ReplaceAllString(hostAndName.ReplaceAllString(text, "PostgreSQL "), "rabbit:5672/")
 	for _, v := range variable {
 		text = v.ReplaceAllString(text, "~")

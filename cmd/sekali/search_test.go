@@ -37,6 +37,7 @@ func TestChangesChooseLettersByText(t *testing.T) {
 	t.Parallel()
 	d := newDesk(t, places[0])
 	d.letters(5)
+	d.fix()
 	d.exec("UPDATE sekali_dead_letters SET body = 'to Ada@example.com' WHERE id <> 2")
 	d.exec("UPDATE sekali_dead_letters SET message_key = '', copy_of = 4 WHERE id = 5")
 
