@@ -135,8 +135,8 @@ func TestMissingTablesNameTheMigration(t *testing.T) {
 
 func TestNoWordFollowsTheNextCommand(t *testing.T) {
 	t.Parallel()
-	d := newDesk(t, places[0])
-	d.letters(2)
+	d := newHandWiredDesk(t, places[0])
+	d.collectedByHand(2)
 	d.exec("UPDATE sekali_dead_letters SET claimed_at = NULL")
 
 	for _, line := range []string{

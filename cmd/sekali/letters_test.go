@@ -126,6 +126,7 @@ func TestLettersThatDieDuringTheQuestionAreNotPartOfIt(t *testing.T) {
 			anotherDies := func() {
 				d.publish(d.queue, "order-99", "x")
 				d.awaitLetters(12)
+				d.fix()
 			}
 			a := newApp(thinking(anotherDies), io.Discard, io.Discard, d.env)
 			a.canAsk = func() bool { return true }

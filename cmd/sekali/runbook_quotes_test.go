@@ -56,8 +56,9 @@ type sessionStep struct {
 func (q sessionStep) isQuoteOf(s sessionStep) bool {
 	command, _, _ := strings.Cut(q.command, " > ")
 	run := strings.ReplaceAll(runID.ReplaceAllString(s.command, "RUN"), "testdata/", "")
+	quoted := normal(q.output)
 
-	return command == run && (len(q.output) == 0 || within(normal(q.output), normal(s.output)))
+	return command == run && (quoted == "" || within(quoted, normal(s.output)))
 }
 
 // readSessions returns the commands in the code blocks of a page, by heading. A line "..." stands for omitted output.
