@@ -39,7 +39,7 @@ func newFaultyRig(t *testing.T) *faultyRig {
 	r.store, err = order.Open(t.Context(), r.db)
 	testkit.Must(t, err)
 	ordered, err := stack.New(r.box, r, stack.Options{
-		Config: stack.Config{Consumer: r.name, Queue: r.name}, Order: r.store.By(order.Config{}), Delayer: r, Logger: r.log.Logger(),
+		Config: stack.Config{Consumer: r.name, Queue: r.name}, Order: r.store.By(order.Config{}), Delayer: r.delay, Logger: r.log.Logger(),
 	})
 	testkit.Must(t, err)
 	testkit.Must(t, ordered.StartOrder(t.Context(), r.name))

@@ -31,7 +31,7 @@ func stackLosingInserts(t *testing.T, table string) (ordered *stack.Stack, dead 
 	r := &rig{dead: make(chan *message.Message, 1)}
 	ordered, err = stack.New(box, r, stack.Options{
 		Config: stack.Config{Consumer: "orders", Queue: "orders"}, Order: store.By(order.Config{}), MaxAttempts: 1,
-		Delayer: r, Logger: quiet,
+		Delayer: r.delay, Logger: quiet,
 	})
 	testkit.Must(t, err)
 

@@ -20,7 +20,7 @@ func (s shop) stack(t *testing.T, name string, o middleware.Ordering) *stack.Sta
 	if name == "observing" {
 		c.Mode = inbox.Observe
 	}
-	ordered, err := stack.New(s.box, &rig{}, stack.Options{Config: c, Order: o, Delayer: &rig{}, Logger: quiet})
+	ordered, err := stack.New(s.box, &rig{}, stack.Options{Config: c, Order: o, Delayer: new(rig).delay, Logger: quiet})
 	testkit.Must(t, err)
 	return ordered
 }

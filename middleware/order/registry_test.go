@@ -33,7 +33,7 @@ func (s shop) start(t *testing.T, name string, c *order.Config) error {
 	defer stop()
 	defer s.box.Ended(ctx, name)
 
-	config := stack.Options{Config: stack.Config{Consumer: name}, Delayer: &rig{}, Logger: quiet}
+	config := stack.Options{Config: stack.Config{Consumer: name}, Delayer: new(rig).delay, Logger: quiet}
 	if c != nil {
 		config.Order = s.store.By(*c)
 	}

@@ -95,7 +95,7 @@ func (s shop) consumer(t *testing.T, name string, c order.Config, groups ...stri
 
 	queueName, _, _ := strings.Cut(name, "-")
 	ordered, err := stack.New(s.box, r, stack.Options{
-		Config: stack.Config{Consumer: name, Queue: queueName}, Order: s.store.By(c), Delayer: r, Logger: quiet,
+		Config: stack.Config{Consumer: name, Queue: queueName}, Order: s.store.By(c), Delayer: r.delay, Logger: quiet,
 	})
 	testkit.Must(t, err)
 	testkit.Must(t, ordered.StartOrder(t.Context(), queueName))
@@ -127,9 +127,9 @@ func (r *rig) PublishEach(_ context.Context, topic string, msgs ...*message.Mess
 	return make([]error, len(msgs))
 }
 
-func (r *rig) Delay(_ context.Context, msg *message.Message, d time.Duration) (time.Duration, error) {
+func (r *rig) delay(_ context.Context, msg *message.Message, _ time.Duration) error {
 	r.delayed <- msg.Copy()
-	return d, nil
+	return nil
 }
 
 // event returns a message. more has pairs of a header and its value.

@@ -27,7 +27,7 @@ func TestBatchPublishes(t *testing.T) {
 		defer broker.Close()
 		r.relay(middleware.Trust(broker))
 		forwarder, err := stack.New(r.box, middleware.Trust(broker), stack.Options{
-			Config: stack.Config{Consumer: "forward", Outbox: r.outbox}, Delayer: noRetry{r},
+			Config: stack.Config{Consumer: "forward", Outbox: r.outbox}, Delayer: noRetry(r),
 		})
 		testkit.Must(r, err)
 		handler := forwarder.Batch(func(ctx context.Context, msgs []*message.Message) error {
@@ -82,10 +82,10 @@ func TestBatchPublishes(t *testing.T) {
 	})
 }
 
-// noRetry is the delayer of a test in which no message may wait for a retry.
-type noRetry struct{ t testing.TB }
-
-func (n noRetry) Delay(_ context.Context, msg *message.Message, wait time.Duration) (time.Duration, error) {
-	n.t.Errorf("a message waits for a retry: %v", msg.Metadata)
-	return wait, nil
+// noRetry returns the delayer of a test in which no message may wait for a retry.
+func noRetry(t testing.TB) stack.Delayer {
+	return func(_ context.Context, msg *message.Message, _ time.Duration) error {
+		t.Errorf("a message waits for a retry: %v", msg.Metadata)
+		return nil
+	}
 }

@@ -55,14 +55,14 @@ func (d *delivered) Header(name string) (any, bool) {
 	return v, ok
 }
 
-func (d *delivered) Delay(_ context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {
+func (d *delivered) Delay(_ context.Context, f wire.Facts, wait time.Duration) error {
 	if d.delay != nil {
 		if err := d.delay(wait); err != nil {
-			return 0, err
+			return err
 		}
 	}
 	d.facts, d.wait = f, wait
-	return wait, nil
+	return nil
 }
 
 func (d *delivered) DeadLetter(_ context.Context, f wire.Facts) error {

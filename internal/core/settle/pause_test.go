@@ -40,7 +40,6 @@ func TestADeliveryWithoutAckDeadlineKeepsItsPlaceWhileNoMessageCanRun(t *testing
 // keeper is an inbound.Keeper whose broker may refuse the copies.
 type keeper struct{ confirms bool }
 
-func (keeper) HandledBy(inbound.Handler) {}
 func (keeper) WaitsFor(inbound.Consumer) {}
 func (keeper) Collected()                {}
 func (k keeper) Renew(bool) bool         { return k.confirms }

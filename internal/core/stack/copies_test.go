@@ -53,7 +53,7 @@ func TestTrustRefusesCopiesThatJetStreamWouldDrop(t *testing.T) {
 func TestCopiesBehindTrustKeepTheFirstUUID(t *testing.T) {
 	w, letters := newWorld(t), new(recording)
 	s, err := stack.New(w.box, stack.Trust(letters), stack.Options{
-		Delayer: noRetry{t},
+		Delayer: noRetry(t),
 		Config:  stack.Config{Consumer: consumer, Queue: topic}, Logger: w.log.Logger(),
 	})
 	testkit.Must(t, err)

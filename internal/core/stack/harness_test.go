@@ -72,7 +72,7 @@ func (w *world) stack(c stack.Options) *stack.Stack {
 		c.Logger = slog.New(slog.NewTextHandler(w.log, nil))
 	}
 	if c.Delayer == nil {
-		c.Delayer = &delayer{w: w}
+		c.Delayer = (&delayer{w: w}).delay
 	}
 	s, err := stack.New(w.box, stack.Trust(w.broker), c)
 	testkit.Must(w.t, err)
@@ -208,15 +208,15 @@ type delayer struct {
 	waits []time.Duration
 }
 
-func (d *delayer) Delay(_ context.Context, msg *message.Message, wait time.Duration) (time.Duration, error) {
+func (d *delayer) delay(_ context.Context, msg *message.Message, wait time.Duration) error {
 	d.w.note(func() { d.waits = append(d.waits, wait) })
-	return wait, d.w.broker.Publish(topic, msg.Copy())
+	return d.w.broker.Publish(topic, msg.Copy())
 }
 
-// noRetry is the delayer of a test in which no message may wait for a retry.
-type noRetry struct{ t testing.TB }
-
-func (n noRetry) Delay(_ context.Context, msg *message.Message, wait time.Duration) (time.Duration, error) {
-	n.t.Errorf("a message waits for a retry: %v", msg.Metadata)
-	return wait, nil
+// noRetry returns the delayer of a test in which no message may wait for a retry.
+func noRetry(t testing.TB) stack.Delayer {
+	return func(_ context.Context, msg *message.Message, _ time.Duration) error {
+		t.Errorf("a message waits for a retry: %v", msg.Metadata)
+		return nil
+	}
 }

@@ -50,7 +50,7 @@ func refuseRequest(t *testing.T, db *sql.DB, box *inbox.Inbox) {
 	testkit.Must(t, err)
 	log := new(testkit.Log)
 	s, err := stack.New(box, stack.Trust(discard{}), stack.Options{
-		Delayer: noRetry{t},
+		Delayer: noRetry(t),
 		Config:  stack.Config{Consumer: consumer}, InPlace: time.Minute, Logger: slog.New(slog.NewTextHandler(log, nil)),
 	})
 	testkit.Must(t, err)

@@ -136,7 +136,7 @@ func TestDeadLetterSentAgainGetsAllAttempts(t *testing.T) {
 	w := newWorld(t)
 	d := &delayer{w: w}
 	var calls atomic.Int64
-	w.handle(w.stack(stack.Options{Delayer: d, MaxAttempts: 3}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
+	w.handle(w.stack(stack.Options{Delayer: d.delay, MaxAttempts: 3}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
@@ -433,7 +433,7 @@ func TestMessageStaysUntilItsDeadLetterIsConfirmed(t *testing.T) {
 		}
 		return stack.Trust(w.broker).PublishEach(ctx, to, msgs...)
 	})
-	s, err := stack.New(w.box, flaky, stack.Options{Delayer: noRetry{t}, Config: stack.Config{Consumer: consumer}})
+	s, err := stack.New(w.box, flaky, stack.Options{Delayer: noRetry(t), Config: stack.Config{Consumer: consumer}})
 	testkit.Must(t, err)
 	w.handle(s, func(*message.Message) error { calls.Add(1); return inbox.Permanent(errors.New("broken")) })
 	w.run()
@@ -455,7 +455,7 @@ func TestDelayedRetryCarriesAttempts(t *testing.T) {
 	w := newWorld(t)
 	d := &delayer{w: w}
 	var calls atomic.Int64
-	w.handle(w.stack(stack.Options{Delayer: d, MaxAttempts: 4}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
+	w.handle(w.stack(stack.Options{Delayer: d.delay, MaxAttempts: 4}), func(*message.Message) error { calls.Add(1); return errors.New("broken") })
 	w.run()
 	w.publish("k")
 	w.until("a dead letter", func() bool { return len(w.letters) == 1 })
@@ -470,7 +470,7 @@ func TestDelayedRetryCarriesAttempts(t *testing.T) {
 // Configuration faults are all named at once.
 func TestConfigurationFaultsAreNamed(t *testing.T) {
 	_, err := stack.New(newWorld(t).box, stack.Trust(discard{}), stack.Options{
-		Delayer: noRetry{t},
+		Delayer: noRetry(t),
 		Config:  stack.Config{Consumer: "a", ConsumerIsHandler: true},
 		Delays:  []time.Duration{0}, MaxAttempts: -1,
 	})
