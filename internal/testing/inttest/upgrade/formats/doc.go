@@ -9,6 +9,9 @@
 //	<database>.queues.json  the retries, dead letters and other messages that were still in RabbitMQ
 //	<database>.view.json    what the release itself read from those tables
 //
+// These files are the data of a consumer on router.New, which format 9 was the last to have. The tests continue its work with
+// a service.
+//
 // Since format 3, the folder "service" has a second recording, of the program in shop/format3. Since format 4, the
 // folders "kept" and "recovering" have recordings of the program in shop/format4: in operation, and during a recovery.
 // Since format 5, the folder "lanes" has a recording of the program in shop/format5, after crashes. Its file of queues

@@ -59,7 +59,7 @@ func continueService(t *testing.T, r recording, d shop.Database) {
 	s.AwaitRows(0, "SELECT id FROM sekali_outbox WHERE sekali_owner = 'shop'")
 	s.AwaitRows(3, "SELECT id FROM sekali_outbox_later")
 	for _, queue := range format3.Consumed {
-		shop.Await(t, "the end of "+queue, func() bool { return s.Depth(format3.RetryQueue(queue))+s.Depth(queue) == 0 })
+		shop.Await(t, "the end of "+queue, func() bool { return s.Depth(shop.RetryQueue(queue))+s.Depth(queue) == 0 })
 	}
 	stop()
 

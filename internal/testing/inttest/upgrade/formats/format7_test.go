@@ -15,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format5"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format7"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -57,7 +56,7 @@ func continueHolds(t *testing.T, r recording, d shop.Database) {
 // The service has named its environment once, so it may not start without one either.
 func checkOtherEnvironmentsAreRefused(t *testing.T, d shop.Database) {
 	for _, name := range []string{"staging", ""} {
-		app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, service.Config{
+		app, err := service.Open(t.Context(), d.ForService(), service.Watermill, service.Config{
 			Name: "shop", Environment: name, Logger: new(testkit.Log).Logger(),
 		})
 		if err == nil {

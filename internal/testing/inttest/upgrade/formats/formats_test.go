@@ -71,6 +71,9 @@ func (r recording) checkAll(t *testing.T, d shop.Database, virtualHost string) {
 	s.Connect(virtualHost)
 	r.loadQueues(t, s)
 	s.Collect() // a collector can start before the service has registered
+	if r.release != release1 {
+		checkOutboxAndCalls(t, s) // before a service relays the events
+	}
 	checkQueued(t, s)
 
 	// Format 1 stored no virtual host. Merging a letter of another one would lose it, so outside "/" a copy with a key
@@ -81,8 +84,4 @@ func (r recording) checkAll(t *testing.T, d shop.Database, virtualHost string) {
 	}
 	checkDeaths(t, s, unmerged)
 	checkRedrives(t, s, unmerged)
-
-	if r.release != release1 {
-		checkOutboxAndCalls(t, s)
-	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -23,7 +22,7 @@ func (r recording) checkRefusals(t *testing.T, d shop.Database) {
 	refusals := make(map[string]error)
 	_, refusals["inbox"] = d.OpenInbox(ctx)
 	_, refusals["dlq"] = dlq.Open(ctx, d.DB, dlq.Config{})
-	_, refusals["service"] = service.Open(ctx, format3.Database(d), service.Watermill, service.Config{
+	_, refusals["service"] = service.Open(ctx, d.ForService(), service.Watermill, service.Config{
 		Name: "shop", Logger: new(testkit.Log).Logger(),
 	})
 

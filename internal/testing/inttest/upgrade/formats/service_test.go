@@ -41,6 +41,7 @@ func checkQueued(t *testing.T, s *shop.Shop) {
 	s.Send(shop.Processed...)
 	s.Send("retry", "run-sent", "healed")
 
+	before := deaths(t, s)
 	attempts := map[string][]int{}
 	s.Consume(func(name string, msg *message.Message) error {
 		attempts[name] = append(attempts[name], inbox.Attempt(msg.Context()))
@@ -54,7 +55,18 @@ func checkQueued(t *testing.T, s *shop.Shop) {
 	want(t, "attempts", attempts, map[string][]int{
 		"retry": {2}, "sent": {1}, "as-new": {1}, "keyless-sent": {1}, "run-sent": {1}, "run-sending": {1},
 	})
-	want(t, "new dead letters", s.Depth(shop.Dead), 1)
+	want(t, "new dead letters", deaths(t, s)-before, 1)
+}
+
+// deaths counts how often messages have become dead letters.
+func deaths(t *testing.T, s *shop.Shop) (n int) {
+	t.Helper()
+	for l, err := range s.Letters.Each(t.Context(), dlq.Filter{States: dlq.States()}, dlq.OldestFirst) {
+		shop.Must(t, err)
+		n += l.Seen
+	}
+
+	return n + s.Depth(shop.Dead)
 }
 
 // checkDeaths wants a message that dies again to find its old letter, and other content to be a conflict.
@@ -64,7 +76,6 @@ func checkDeaths(t *testing.T, s *shop.Shop, unmerged []string) {
 	s.Publish(shop.Orders, changed)
 	s.Send("twice", "ce-dead", "fresh")
 	s.Consume(shop.Fail)
-	s.Collect()
 
 	type count struct{ letters, seen, redrives int }
 	for name, wanted := range map[string]count{
@@ -96,6 +107,7 @@ func newest(t *testing.T, s *shop.Shop, name string) *dlq.Letter {
 
 // checkRedrives wants each old letter to be sent once, as its producer wrote it, and to take effect once.
 func checkRedrives(t *testing.T, s *shop.Shop, unmerged []string) {
+	before := deaths(t, s)
 	run, err := s.Letters.Resume(t.Context(), s.Publisher.ToQueues(), newest(t, s, "run-sending").Run, dlq.ResumeConfig{Note: shop.Note})
 	shop.Must(t, err)
 	want(t, "state of the resumed run", run.State, dlq.Done)
@@ -116,7 +128,7 @@ func checkRedrives(t *testing.T, s *shop.Shop, unmerged []string) {
 	want(t, "copies, and nothing from another redrive", s.Depth(shop.Orders), len(proven))
 	s.Consume(shop.Succeed)
 
-	want(t, "new dead letters", s.Depth(shop.Dead), 0)
+	want(t, "new dead letters", deaths(t, s)-before, 0)
 	want(t, "effects", sorted(s.Column(t, "SELECT name FROM effects")), sorted(shop.Processed, proven, []string{
 		"healed", "resolved", "retry", "as-new", "keyless-sent", "run-sent", "run-sending", "run-waiting", "rejected", "keyless",
 	}))

@@ -14,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -105,12 +106,12 @@ func newRig(t *testing.T, box *inbox.Inbox) *rig {
 func (r *rig) inBatches() *rig {
 	key, err := inbox.ParseKey(rule)
 	testkit.Must(r.t, err)
-	stack, err := middleware.NewStack(r.box, r, middleware.StackConfig{
-		Config: middleware.Config{Consumer: r.name, Key: key}, Logger: slog.New(slog.NewTextHandler(&r.log, nil)),
+	batches, err := stack.New(r.box, r, stack.Options{
+		Config: stack.Config{Consumer: r.name, Key: key}, Delayer: r, Logger: slog.New(slog.NewTextHandler(&r.log, nil)),
 	})
 	testkit.Must(r.t, err)
 
-	handle := stack.Batch(func(ctx context.Context, _ []*message.Message) error { return r.run(ctx) })
+	handle := batches.Batch(func(ctx context.Context, _ []*message.Message) error { return r.run(ctx) })
 	r.handler = func(msg *message.Message) ([]*message.Message, error) { return nil, handle(msg) }
 	return r
 }
@@ -119,6 +120,12 @@ func (r *rig) inBatches() *rig {
 func (r *rig) PublishEach(_ context.Context, topic string, msgs ...*message.Message) []error {
 	r.t.Errorf("unexpected message to %s: %v", topic, msgs[0].Metadata)
 	return make([]error, len(msgs))
+}
+
+// Delay implements stack.Delayer.
+func (r *rig) Delay(_ context.Context, msg *message.Message, d time.Duration) (time.Duration, error) {
+	r.t.Errorf("unexpected retry: %v", msg.Metadata)
+	return d, nil
 }
 
 func (r *rig) run(ctx context.Context) error {

@@ -3,137 +3,221 @@
 package move
 
 import (
-	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/process"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/rig/release"
+	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/move/shop"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-func TestAStackMovesToAServiceAndBack(t *testing.T) {
-	testkit.Postgres(t)
-	t.Chdir("../..")
-	const shop = "./upgrade/move/shop"
-	checkout := release.BuildInModule(t, release.Checkout, shop, "long")
-	cli := release.BuildInModule(t, release.Checkout, "github.com/sekali-mq/sekali/cmd/sekali", "")
+// move is the replacement of one hand-wired program.
+type move struct {
+	on       func(*testing.T) site
+	from, to string // the roles of the old program and of its successor
 
-	stacks := map[release.Version]string{
-		release.Checkout: checkout,
-		release.Previous: release.BuildInModule(t, release.Previous, shop, "long,released"),
+	// The old names of the consumers of orders and of mails. On Kafka, the prefix of the topics may come before them.
+	stock, mailer string
+	// collects says that the old program collects its dead letters. Otherwise it leaves that to the successor.
+	collects bool
+	// privateTopic says that the retries of the old program return through a topic that nothing else reads.
+	privateTopic bool
+}
+
+var moves = []move{
+	{from: "router.New", to: "service", on: onRabbitMQ, stock: "orders", mailer: "mails"},
+	{from: "rabbit.Handle", to: "service", on: onRabbitMQ, stock: "stock", mailer: "mailer"},
+	{from: "NewStack-rabbit", to: "service", on: onRabbitMQ, stock: "stock", mailer: "mailer"},
+	{
+		from: "NewStack-watermill-amqp", to: "sekaliamqp", on: onDeclaredQueues,
+		stock: "stock", mailer: "mail", collects: true,
+	},
+	{from: "router.NewOn", to: "service", on: onKafka, stock: "orders.shop", mailer: "mails.shop"},
+	{
+		from: "NewStack-watermill-kafka", to: "draining", on: onKafka,
+		stock: "stock", mailer: "mail", collects: true, privateTopic: true,
+	},
+}
+
+func buildPrograms(t *testing.T) programs {
+	return programs{
+		old:       release.BuildInModule(t, release.Previous, "./testdata/handwired", "long"),
+		successor: release.BuildInModule(t, release.Checkout, "./successor", "long"),
+		cli:       release.CLI(t, release.Checkout),
+	}
+}
+
+func TestAServiceReplacesEachHandWiredProgramUnderTraffic(t *testing.T) {
+	testkit.Postgres(t)
+	p := buildPrograms(t)
+
+	for _, m := range moves {
+		t.Run(m.from, func(t *testing.T) {
+			testkit.Heavy(t)
+			w := &world{site: m.on(t), programs: p, t: t, dsn: testkit.NewPostgresDatabase(t), sendsCopies: true}
+			w.db = testkit.Pool(t, "postgres", w.dsn)
+			w.exec("CREATE TABLE effects (kind text, id text, role text)")
+			w.start(w.old, "migrate").AwaitSuccess(t)
+
+			w.replace(m)
+			t.Logf("%d orders, %d effects", len(w.orders), w.count("effects"))
+		})
+	}
+}
+
+func (w *world) replace(m move) {
+	w.t.Log("the old program leaves claims, timers, a retry and a dead letter")
+	old := w.start(w.old, m.from)
+	w.awaitQueue(old)
+	first := w.order("plain")
+	stopTraffic := w.traffic()
+	defer stopTraffic()
+	w.awaitWork(old, shop.Old)
+	w.leaveFailures(old, m)
+
+	if m.privateTopic {
+		w.wantRefusalOfPrivateTopic()
 	}
 
-	for version, stack := range stacks {
-		for name, on := range map[string]func(*testing.T) site{"amqp": onRabbitMQ, "kafka": onKafka} {
-			t.Run(version.Short()+"/"+name, func(t *testing.T) {
-				t.Parallel()
-				w := newWorld(t, on(t), programs{stack: stack, service: checkout, cli: cli})
+	w.t.Log("both run side by side, and the old program can restart")
+	successor := w.start(w.successor, m.to)
+	w.awaitWork(successor, shop.New)
+	w.awaitWork(old, shop.Old)
+	w.stop(old)
+	old = w.start(w.old, m.from)
+	w.awaitWork(old, shop.Old)
 
-				service, queues := w.moveOver()
-				w.moveBack(service, queues)
-				t.Logf("%d orders, %d effects", len(w.orders), w.count("effects"))
-			})
+	w.t.Log("the old program runs alone again, and ends with a retry, a dead letter and an unsent event")
+	w.stop(successor)
+	w.leaveFailures(old, m)
+	w.stop(old)
+	w.start(w.old, "produce").AwaitSuccess(w.t)
+
+	w.t.Log("the successor finishes that work")
+	successor = w.start(w.successor, m.to)
+	w.awaitWork(successor, shop.New)
+	stopTraffic()
+	w.orders = append(w.orders, "unsent")
+	w.redrive(successor)
+	w.audit(successor)
+
+	if m.privateTopic {
+		w.t.Log("the handler of the private topic is removed")
+		w.stop(successor)
+		successor = w.start(w.successor, "drained")
+	}
+
+	w.t.Log("it recognises a copy of every order")
+	w.resend(successor, m, first)
+	w.stop(successor)
+}
+
+// awaitQueue returns when RabbitMQ has the queue of orders, which the old program may have to declare.
+func (w *world) awaitQueue(old *process.Process) {
+	if w.channel == nil {
+		return
+	}
+
+	old.Until(w.t, "the queue of orders", func() bool { return slices.Contains(testkit.Queues(w.t, w.url), "orders") })
+}
+
+// awaitWork returns when each handler of a build has processed further messages.
+func (w *world) awaitWork(p *process.Process, build string) {
+	w.t.Helper()
+	for _, kind := range []string{"stock", "confirmation"} {
+		effects := "effects WHERE kind = '" + kind + "' AND role = '" + build + "'"
+		before := w.count(effects)
+		p.Until(w.t, "further "+effects, func() bool { return w.count(effects) >= before+3 })
+	}
+}
+
+// failOrders sends an order that the old program retries, and one that becomes its dead letter. No successor may run.
+func (w *world) failOrders(old *process.Process) (dead string) {
+	w.t.Helper()
+	retry := w.order("retry")
+	dead = w.order("dead")
+	old.Until(w.t, "both orders have failed", func() bool {
+		return old.Out.Count("failed "+retry+".") > 0 && old.Out.Count("failed "+dead+".") > 0
+	})
+
+	return dead
+}
+
+func (w *world) leaveFailures(old *process.Process, m move) {
+	w.t.Helper()
+	dead := w.failOrders(old)
+	w.awaitWork(old, shop.Old)
+
+	if m.collects {
+		w.await("sekali_dead_letters WHERE message_key = '"+dead+"'", 1)
+	}
+}
+
+// wantRefusalOfPrivateTopic starts a successor that would never read the waiting retries.
+func (w *world) wantRefusalOfPrivateTopic() {
+	refused := w.start(w.successor, "forgetful")
+	testkit.Until(w.t, "the start is refused", func() bool { return !refused.Alive() })
+	if refused.Cmd.ProcessState.Success() {
+		w.t.Error("the refused program has exited with status 0")
+	}
+	testkit.Says(w.t, refused.Log.String(), w.prefix+"stock", "Config.Alongside")
+}
+
+// redrive sends the two dead letters of the old program with one command.
+func (w *world) redrive(successor *process.Process) {
+	w.t.Helper()
+	successor.Until(w.t, "both dead letters are collected", func() bool {
+		return w.count("sekali_dead_letters WHERE state = 'waiting' AND message_key LIKE 'dead-%'") == 2
+	})
+
+	w.change("dlq", "redrive", "--all", "--yes")
+}
+
+// audit lets time pass until each order has its three effects, and fails if it has more.
+func (w *world) audit(successor *process.Process) {
+	w.t.Helper()
+	want := 3 * len(w.orders)
+	successor.Until(w.t, "each order has its effects", func() bool {
+		w.exec("UPDATE sekali_outbox_later SET send_at = created_at WHERE send_at > now()",
+			"UPDATE sekali_queued SET due_at = created_at WHERE holder = '' AND due_at > now()")
+		waiting := w.count("sekali_outbox_later") + w.count("sekali_outbox") + w.count("sekali_queued")
+		return waiting == 0 && w.count("(SELECT DISTINCT kind, id FROM effects) e") == want
+	})
+
+	left := w.count("sekali_outbox_aside") + w.count("sekali_dead_letters WHERE state = 'waiting'")
+	if got := w.count("effects"); got != want || left > 0 {
+		w.t.Fatalf("%d effects, want %d; %d messages wait for an operator", got, want, left)
+	}
+}
+
+// resend sends each order again, and wants the successor to skip it under the old name of its consumer. The claim of one
+// order is gone, as after a restore, so its handler must derive the event ID that the old program did.
+func (w *world) resend(successor *process.Process, m move, restored string) {
+	w.t.Helper()
+	var event string
+	testkit.Must(w.t, w.db.QueryRow("SELECT event_id FROM sekali_sent WHERE payload = $1", []byte("confirmation "+restored)).Scan(&event))
+	w.exec("DELETE FROM effects WHERE kind = 'stock' AND id = '"+restored+"'",
+		"DELETE FROM processed_messages WHERE message_key = '"+restored+"'")
+
+	before := len(successor.Out.String())
+	missing := []string{event + " of " + m.mailer}
+	for _, id := range w.orders {
+		if id == "unsent" { // the outbox has published it, without the producer's type
+			continue
+		}
+
+		testkit.Must(w.t, w.publish(id))
+		if id != restored {
+			missing = append(missing, id+" of "+m.stock)
 		}
 	}
-}
 
-var refusal = regexp.MustCompile(`belongs to queue "(.+?)".*accept-queue '([a-z]+)' '/watermill/`)
-
-// moveOver returns the running service, and the old queue of each consumer.
-func (w *world) moveOver() (*process.Process, map[string]string) {
-	stack := w.start(w.stack, "stack")
-	first := w.leavePending("sekali_outbox_later")
-	stopTraffic := w.traffic()
-	defer stopTraffic()
-
-	refused := w.start(w.service, "service") // step 2
-	testkit.Until(w.t, "the first start is refused", func() bool { return !refused.Alive() })
-	before := make(map[string]string)
-	after := make(map[string]string)
-	for _, m := range refusal.FindAllStringSubmatch(refused.Log.String(), -1) {
-		before[m[2]] = m[1]
-		after[m[2]] = "/watermill/" + m[2]
-	}
-	if len(after) != 2 {
-		w.t.Fatalf("want a command for both consumers:\n%s", refused.Log.String())
-	}
-
-	w.accept(after) // step 3
-	w.leaveFailures("sekali_outbox_later")
-	service := w.start(w.service, "service") // step 4
-	w.overlap("service", "stack")
-	w.stop(stack)
-	w.accept(after) // step 5
-
-	w.exec("DELETE FROM faults")
-	w.change("dlq", "redrive", "--queue", w.stock)
-	stopTraffic()
-	w.audit()
-	w.resend(service, first)
-
-	return service, before
-}
-
-func (w *world) moveBack(service *process.Process, queues map[string]string) {
-	first := w.leavePending("sekali_queued")
-	stopTraffic := w.traffic()
-	defer stopTraffic()
-
-	w.accept(queues)                                          // step 1
-	service.Until(w.t, "its relay has stopped", func() bool { // step 2
-		return strings.Contains(service.Log.String(), "the consumers were moved back") && w.count("sekali_outbox_relay WHERE id = 1") == 0
+	successor.Until(w.t, "each copy is recognised", func() bool {
+		out := strings.ReplaceAll(successor.Out.String()[before:], " of "+w.prefix, " of ")
+		missing = slices.DeleteFunc(missing, func(claim string) bool { return strings.Contains(out, "duplicate "+claim+".") })
+		return len(missing) == 0
 	})
-	w.order("behind", w.leaveFailures("sekali_queued"))
-	w.await("sekali_queued WHERE behind = 1", 1)
-
-	stack := w.start(w.stack, "stack") // step 3
-	w.overlap("stack", "service")
-	w.stop(service)
-
-	status, _ := w.sekali("status")
-	testkit.Says(w.t, status, "no longer uses service.Watermill", "accept-queue")
-	w.accept(queues) // step 4
-
-	w.exec("DELETE FROM faults")
-	w.start(w.stack, "redrive").AwaitSuccess(w.t) // step 5
-	stopTraffic()
-	w.audit()
-	w.resend(stack, first)
-	w.stop(stack)
-}
-
-func (w *world) accept(queues map[string]string) {
-	for consumer, queue := range queues {
-		w.change("inbox", "accept-queue", consumer, queue)
-	}
-}
-
-// leavePending leaves a timer, an unsent event, a dead letter, and a retry in a table. It returns a finished order.
-func (w *world) leavePending(retries string) string {
-	finished := w.order("plain", "")
-	w.await("effects WHERE id = '"+finished+"'", 2)
-
-	w.exec("INSERT INTO faults VALUES ('" + w.prefix + "mails', false)")
-	w.await("sekali_outbox WHERE payload = '"+w.order("plain", "")+"'", 1)
-	w.leaveFailures(retries)
-
-	return finished
-}
-
-// leaveFailures leaves a dead letter and a retry, and returns the retry's order.
-func (w *world) leaveFailures(retries string) string {
-	w.await("sekali_dead_letters WHERE message_key = '"+w.order("dead", "")+"'", 1)
-	retry := w.order("retry", "")
-	w.await(retries+" WHERE payload = '"+retry+"'", 1)
-
-	return retry
-}
-
-// overlap waits until each version in turn has handled further orders.
-func (w *world) overlap(roles ...string) {
-	for _, role := range roles {
-		handled := "effects WHERE kind = 'stock' AND role = '" + role + "'"
-		w.await(handled, w.count(handled)+5)
-	}
+	w.audit(successor)
 }

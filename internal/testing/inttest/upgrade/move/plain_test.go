@@ -41,11 +41,11 @@ func TestAnApplicationConvertsStepByStepAndReturnsToPlainWatermill(t *testing.T)
 
 	w.awaitTraffic(running)
 	replace(w.deploy("one", "stock"))
-	w.order("retry", "")
+	w.order("retry")
 	w.awaitStatus("Left in shop: 1 retry, 0 letters")
 	replace(w.deploy("all", chain...))
 	for _, kind := range []string{"retry", "retry", "dead", "dead", "timer"} {
-		w.order(kind, "")
+		w.order(kind)
 	}
 	w.awaitStatus("Left in shop: 3 retries, 2 letters", "1 timer")
 
@@ -79,7 +79,10 @@ func newPlainWorld(t *testing.T) *world {
 
 	producer := w.publisher()
 	t.Cleanup(func() { producer.Close() })
-	w.publish = func(order, _ string) error {
+	w.publish = func(order string) error {
+		if kind, _, _ := strings.Cut(order, "-"); kind == "retry" || kind == "dead" { // they fail until the faults are deleted
+			w.exec(fmt.Sprintf("INSERT INTO faults VALUES ('%s', %t)", order, kind == "dead"))
+		}
 		return producer.Publish("stock", message.NewMessage(order, []byte(order)))
 	}
 

@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"fmt"
 	"os/exec"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -25,23 +24,31 @@ import (
 // site is a broker with the shop's topics.
 type site struct {
 	url, prefix string
-	stock       string // the consumer's name
-	publish     func(order, lane string) error
+	publish     func(order string) error
+	channel     *amqp.Channel // nil on Kafka
 }
 
+// onRabbitMQ leaves it to the old program to declare the queues.
 func onRabbitMQ(t *testing.T) site {
 	url := testkit.NewVirtualHost(t)
-	ch := testkit.Channel(t, url)
-	testkit.Declare(t, ch, nil, "orders", "orders.dlq", "mails", "mails.dlq")
+	producer := testkit.Channel(t, url)
 
-	return site{url: url, stock: "orders", publish: func(order, lane string) error {
-		headers := amqp.Table{"lane": lane, "version": int32(1)}
+	return site{url: url, channel: testkit.Channel(t, url), publish: func(order string) error {
+		headers := amqp.Table{"version": int32(1)}
 		if strings.HasPrefix(order, "plain") { // the message-id is the key, even beside a UUID
 			headers["_watermill_message_uuid"] = rand.Text()
 		}
-		return ch.PublishWithContext(t.Context(), "", "orders", true, false,
+		return producer.PublishWithContext(t.Context(), "", "orders", true, false,
 			amqp.Publishing{MessageId: order, Type: "order", Headers: headers, Body: []byte(order)})
 	}}
+}
+
+// onDeclaredQueues has the queues of watermill-amqp, and their dead letter queues.
+func onDeclaredQueues(t *testing.T) site {
+	at := onRabbitMQ(t)
+	testkit.Declare(t, at.channel, nil, "orders", "orders.dlq", "mails", "mails.dlq")
+
+	return at
 }
 
 func onKafka(t *testing.T) site {
@@ -52,35 +59,30 @@ func onKafka(t *testing.T) site {
 		kafkakit.CreateTopic(t, client, prefix+topic, 2)
 	}
 
-	return site{url: url, prefix: prefix, stock: "stock", publish: func(order, lane string) error {
-		headers := []kgo.RecordHeader{{Key: "_watermill_message_uuid", Value: []byte(order)}, {Key: "lane", Value: []byte(lane)}}
-		record := &kgo.Record{Topic: prefix + "orders", Key: []byte(lane), Value: []byte(order), Headers: headers}
+	return site{url: url, prefix: prefix, publish: func(order string) error {
+		id := []byte(order)
+		headers := []kgo.RecordHeader{{Key: "_watermill_message_uuid", Value: id}, {Key: "event_id", Value: id}}
+		record := &kgo.Record{Topic: prefix + "orders", Key: id, Value: id, Headers: headers}
 		return client.ProduceSync(t.Context(), record).FirstErr()
 	}}
 }
 
 // programs are paths of executables.
-type programs struct{ stack, service, cli string }
+type programs struct{ old, successor, cli string }
 
+// world is one deployment, with its producer.
 type world struct {
 	site
 	programs
 
 	t   *testing.T
-	dsn string
-	db  *sql.DB
+	dsn string  // of PostgreSQL or Redis
+	db  *sql.DB // nil with Redis
+
+	sendsCopies bool // the traffic repeats earlier orders
 
 	mu     sync.Mutex
 	orders []string
-}
-
-func newWorld(t *testing.T, at site, p programs) *world {
-	w := &world{site: at, programs: p, t: t, dsn: testkit.NewPostgresDatabase(t)}
-	w.db = testkit.Pool(t, "postgres", w.dsn)
-	w.exec("CREATE TABLE effects (kind text, id text, role text)", "CREATE TABLE faults (subject text, permanent bool)")
-	w.start(p.stack, "migrate").AwaitSuccess(t)
-
-	return w
 }
 
 func (w *world) exec(statements ...string) { testkit.Exec(w.t, w.db, statements...) }
@@ -103,35 +105,53 @@ func (w *world) stop(p *process.Process) {
 }
 
 func (w *world) sekali(args ...string) (string, error) {
-	out, err := exec.CommandContext(w.t.Context(), w.cli, append(args, "--inbox", "shop="+w.dsn)...).CombinedOutput()
+	if w.db != nil {
+		args = append(args, "--inbox", "shop="+w.dsn)
+	}
+
+	out, err := exec.CommandContext(w.t.Context(), w.cli, args...).CombinedOutput()
 	return string(out), err
 }
 
-func (w *world) change(args ...string) {
+func (w *world) mustRun(args ...string) {
 	w.t.Helper()
-	if out, err := w.sekali(append(args, "--who", "test", "--why", "moving")...); err != nil {
+	if out, err := w.sekali(args...); err != nil {
 		w.t.Fatalf("sekali %q: %v\n%s", args, err, out)
 	}
 }
 
-// order sends a new order, and returns its ID. The kinds "retry" and "dead" fail until the faults are deleted.
-func (w *world) order(kind, lane string) string {
+func (w *world) change(args ...string) {
+	w.t.Helper()
+	w.mustRun(append(args, "--who", "test", "--why", "moving")...)
+}
+
+// order sends a new order, and returns its ID, which begins with the kind.
+func (w *world) order(kind string) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
 	id := fmt.Sprint(kind, "-", len(w.orders))
 	w.orders = append(w.orders, id)
-	if kind == "retry" || kind == "dead" {
-		w.exec(fmt.Sprintf("INSERT INTO faults VALUES ('%s', %t)", id, kind == "dead"))
-	}
-	if lane == "" {
-		lane = id
-	}
-	if err := w.publish(id, lane); err != nil {
+	if err := w.publish(id); err != nil {
 		w.t.Error(err)
 	}
 
 	return id
+}
+
+// repeatOrder sends a copy of an earlier order after every second one, unless that order is meant to fail. RabbitMQ serves
+// two instances in turn, so with a copy after each order, one of them would get only copies.
+func (w *world) repeatOrder() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+
+	id := w.orders[len(w.orders)/2]
+	if len(w.orders)%2 == 1 || !strings.HasPrefix(id, "plain") {
+		return
+	}
+	if err := w.publish(id); err != nil {
+		w.t.Error(err)
+	}
 }
 
 // traffic sends orders until stop is called.
@@ -144,7 +164,10 @@ func (w *world) traffic() (stop func()) {
 			case <-done:
 				return
 			case <-tick:
-				w.order("plain", "")
+				w.order("plain")
+				if w.sendsCopies {
+					w.repeatOrder()
+				}
 			}
 		}
 	})
@@ -153,47 +176,4 @@ func (w *world) traffic() (stop func()) {
 		close(done)
 		sending.Wait()
 	})
-}
-
-// audit lets time pass until each order has its three effects, and fails if it has more.
-func (w *world) audit() {
-	w.t.Helper()
-	want := 3 * len(w.orders)
-	testkit.Until(w.t, "each order has its effects", func() bool {
-		w.exec("UPDATE sekali_outbox_later SET send_at = created_at WHERE send_at > now()",
-			"UPDATE sekali_queued SET due_at = created_at WHERE holder = '' AND due_at > now()")
-		waiting := w.count("sekali_outbox_later") + w.count("sekali_outbox") + w.count("sekali_queued")
-		return waiting == 0 && w.count("(SELECT DISTINCT kind, id FROM effects) e") == want
-	})
-
-	left := w.count("sekali_outbox_aside") + w.count("sekali_dead_letters WHERE state = 'waiting'")
-	if got := w.count("effects"); got != want || left > 0 {
-		w.t.Fatalf("%d effects, want %d; %d messages wait for an operator", got, want, left)
-	}
-}
-
-// resend sends each order again to the only instance. The claim of one order is gone, as after a restore, so its
-// handler must derive the event ID that the other version did.
-func (w *world) resend(p *process.Process, restored string) {
-	w.t.Helper()
-	var event string
-	testkit.Must(w.t, w.db.QueryRow("SELECT event_id FROM sekali_sent WHERE payload = $1 AND event_id NOT LIKE 'reminder%'",
-		[]byte(restored)).Scan(&event))
-	w.exec("DELETE FROM effects WHERE kind = 'stock' AND id = '"+restored+"'",
-		"DELETE FROM processed_messages WHERE message_key = '"+restored+"'")
-
-	before := len(p.Out.String())
-	missing := []string{event + " of mail"}
-	for _, id := range w.orders {
-		testkit.Must(w.t, w.publish(id, id))
-		if id != restored {
-			missing = append(missing, id+" of "+w.stock)
-		}
-	}
-	p.Until(w.t, "each copy is recognised", func() bool {
-		out := p.Out.String()[before:]
-		missing = slices.DeleteFunc(missing, func(claim string) bool { return strings.Contains(out, "duplicate "+claim+".") })
-		return len(missing) == 0
-	})
-	w.audit()
 }

@@ -82,9 +82,7 @@ func (w *world) audit() {
 			}
 		}
 	}
-	if w.ordered {
-		w.auditOrder()
-	}
+	w.auditOrder()
 
 	for query, want := range map[string]int{
 		countLetters: w.letters,

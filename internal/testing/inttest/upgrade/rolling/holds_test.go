@@ -12,8 +12,8 @@ const holds = "SELECT count(*) FROM sekali_queued WHERE held_for IS NOT NULL"
 
 func TestOldAndNewShareHeldLanes(t *testing.T) {
 	t.Parallel()
-	old := build{"old", release.Build(t, release.Previous, "bank")}
-	head := build{"new", release.Build(t, release.Checkout, "bank")}
+	old := build{"old", release.BuildInModule(t, release.Previous, "./bank", "")}
+	head := build{"new", release.BuildInModule(t, release.Checkout, "./bank", "")}
 	postgres := databases[1]
 	mariaDB := databases[2]
 

@@ -12,7 +12,7 @@ import (
 
 // The released instance has newer records in memory, which must not run before the older ones.
 func TestAProjectionIsRebuiltUnderARunningRelease(t *testing.T) {
-	old := build{"old", release.Build(t, release.Previous, "bank")}
+	old := build{"old", release.BuildInModule(t, release.Previous, "./bank", "")}
 	mariaDB := databases[2]
 	b := newBank(t, kafkaTopic, mariaDB)
 	cli := release.CLI(t, release.Checkout)

@@ -36,13 +36,12 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 	cli := release.CLI(t, release.Checkout)
 
 	for _, d := range databases {
-		t.Run("service-"+d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, "service", d, cli), old, head) })
+		t.Run("service-"+d.name, func(t *testing.T) { upgradeAndRollBack(newWorld(t, d, cli), old, head) })
 	}
-	t.Run("router-pq", func(t *testing.T) { upgradeAndRollBack(newWorld(t, "router", databases[0], cli), old, head) })
 
 	for _, d := range databases[1:3] {
 		t.Run("KeepSent-and-Migrate-"+d.name, func(t *testing.T) {
-			w := newWorld(t, "service", d, cli)
+			w := newWorld(t, d, cli)
 			w.keeps = true
 			w.migratesItself = true
 			upgradeAndRollBack(w, old, head)
@@ -50,7 +49,7 @@ func TestUpgradeAndRollbackLoseAndDoubleNothing(t *testing.T) {
 
 		// A migration may create tables that the grants of this role do not name.
 		t.Run("role-"+d.name, func(t *testing.T) {
-			w := newWorld(t, "service", d, cli)
+			w := newWorld(t, d, cli)
 			w.useReleasedRole(old, oldCLI)
 			upgradeAndRollBack(w, old, head)
 		})
@@ -112,19 +111,13 @@ func upgradeAndRollBack(w *world, old, head build) {
 
 // interrupt leaves the other build half a call, and an ordered message whose handler has run.
 func (w *world) interrupt(b build) {
-	if w.ordered {
-		w.crash(w.start(b), "between two requests")
-		w.crash(w.start(b), "before an ordered commit")
-	}
+	w.crash(w.start(b), "between two requests")
+	w.crash(w.start(b), "before an ordered commit")
 }
 
 // exchangeRequests gives each build a new HTTP request, and a retry of all earlier ones. A retry must get the response
 // of the build that ran the handler.
 func (w *world) exchangeRequests(builds ...build) {
-	if !w.ordered {
-		return
-	}
-
 	for _, b := range builds {
 		w.responders = append(w.responders, b.name)
 		var keys []string
@@ -157,9 +150,6 @@ func (w *world) leaveUnfinished() {
 		return w.reported("failed "+retry) && w.reported("failed "+call) &&
 			w.happened(timer, "ordered") && w.count(countLetters) == w.letters
 	})
-	if !w.ordered {
-		return
-	}
 
 	gap := w.order("gap", fix)
 	w.until("the gap to get its number", func() bool { return w.happened(gap, "ordered") })

@@ -35,7 +35,6 @@ type world struct {
 	provider provider
 
 	database database
-	ordered  bool     // the wiring has ordering, and calls with two requests
 	keeps    bool     // instances set KeepSent
 	steps    []string // of each order: in its handler, through the outbox, through a timer, after a call, and in turn
 	charges  []string // of each order
@@ -59,19 +58,16 @@ type world struct {
 }
 
 // newWorld makes the test parallel.
-func newWorld(t *testing.T, wiring string, d database, cli string) *world {
+func newWorld(t *testing.T, d database, cli string) *world {
 	testkit.Heavy(t)
 	dsn := d.create(t)
 	w := &world{
-		began: time.Now(), db: testinbox.Open(t, d.driver, dsn), database: d, ordered: wiring == "service",
-		steps: []string{"ordered", "shipped", "reminded", "charged"}, charges: []string{"price"},
+		began: time.Now(), db: testinbox.Open(t, d.driver, dsn), database: d,
+		steps: []string{"ordered", "shipped", "reminded", "charged", "changed"}, charges: []string{"price", "deposit"},
 		cli: cli, ownerDSN: dsn, serviceDSN: dsn,
 	}
 	w.fleet = &fleet{t: t, arguments: w.flagsOf, await: w.until}
-	if w.ordered {
-		w.steps, w.charges = append(w.steps, "changed"), append(w.charges, "deposit")
-		w.exec("CREATE TABLE changes (group_key TEXT, number INTEGER, place INTEGER)")
-	}
+	w.exec("CREATE TABLE changes (group_key TEXT, number INTEGER, place INTEGER)")
 	w.exec("CREATE TABLE requests (request_key TEXT)")
 	w.exec("CREATE TABLE effects (order_id TEXT, step TEXT, handled_by TEXT, written_by TEXT, relayed_by TEXT)")
 
@@ -82,7 +78,7 @@ func newWorld(t *testing.T, wiring string, d database, cli string) *world {
 	server := httptest.NewServer(&w.provider)
 	t.Cleanup(server.Close)
 
-	w.flags = []string{"-wiring", wiring, "-driver", d.driver, "-broker", broker, "-provider", server.URL}
+	w.flags = []string{"-driver", d.driver, "-broker", broker, "-provider", server.URL}
 	return w
 }
 
@@ -142,16 +138,10 @@ func (w *world) publish(id string) {
 func (w *world) empty() bool {
 	n := w.count("SELECT COUNT(*) FROM sekali_outbox_later") + w.count("SELECT COUNT(*) FROM sekali_outbox")
 	n += w.count("SELECT COUNT(*) FROM sekali_queued")
-	queues := []string{"orders", "charges", "events"}
-	suffixes := []string{".retry.1s", "", ".dlq"}
-	if w.ordered {
-		n += w.count("SELECT COUNT(*) FROM sekali_order_held")
-		queues = append(queues, "changes")
-		suffixes = suffixes[1:] // a service has no retry queues
-	}
+	n += w.count("SELECT COUNT(*) FROM sekali_order_held")
 
-	for _, queue := range queues {
-		for _, suffix := range suffixes {
+	for _, queue := range []string{"orders", "charges", "events", "changes"} {
+		for _, suffix := range []string{"", ".dlq"} {
 			q, err := w.channel.QueueDeclarePassive(queue+suffix, true, false, false, false, nil)
 			w.must(err)
 			n += q.Messages

@@ -12,6 +12,7 @@ import (
 
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -24,7 +25,11 @@ const (
 	VirtualHost = "shop"
 )
 
-var topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{time.Hour}}
+// RetryDelay is the only delay of the programs. Their retries wait until they are recorded.
+const RetryDelay = time.Hour
+
+// RetryQueue is where the retries of a queue waited in the releases that had retry queues.
+func RetryQueue(queue string) string { return wire.RetryQueue(queue, RetryDelay) }
 
 // Connect declares the queues in a new virtual host, which the service knows by the given name.
 func (s *Shop) Connect(virtualHost string) {
@@ -46,18 +51,27 @@ func (s *Shop) Connect(virtualHost string) {
 	Must(t, err)
 	t.Cleanup(func() { s.Publisher.Close() })
 
-	s.DeclareQueues(topology, Orders)
+	s.DeclareQueues(Orders)
 }
 
-// DeclareQueues creates work queues, each with its retry and dead letter queues.
-func (s *Shop) DeclareQueues(topology *rabbit.Topology, queues ...string) {
+// DeclareQueues creates work queues as the recorded releases left them: each has a retry queue and a dead letter queue.
+func (s *Shop) DeclareQueues(queues ...string) {
 	s.t.Helper()
-	sub, err := rabbit.NewSubscriber(s.conn, rabbit.SubscriberConfig{Topology: topology})
-	Must(s.t, err)
 	for _, queue := range queues {
-		Must(s.t, sub.SubscribeInitialize(queue))
+		dead := rabbit.DeadLetterQueue(queue)
+		s.declareClassic(dead, amqp.Table{})
+		s.declareClassic(queue, amqp.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": dead})
+		s.declareClassic(RetryQueue(queue), amqp.Table{
+			"x-dead-letter-exchange": "", "x-dead-letter-routing-key": queue, "x-message-ttl": RetryDelay.Milliseconds(),
+		})
 	}
-	Must(s.t, sub.Close())
+}
+
+func (s *Shop) declareClassic(queue string, args amqp.Table) {
+	s.t.Helper()
+	args["x-queue-type"] = "classic"
+	_, err := s.Channel.QueueDeclare(queue, true, false, false, false, args)
+	Must(s.t, err)
 }
 
 // Publish returns when the queue has the message.

@@ -87,6 +87,18 @@ func (d Database) OpenInbox(ctx context.Context) (*inbox.Inbox, error) {
 	}
 }
 
+// ForService returns d as package service takes it.
+func (d Database) ForService() inbox.Database {
+	switch d.Driver {
+	case "postgres":
+		return pginbox.Database(d.DB, pginbox.Config{})
+	case "mysql":
+		return mysqlinbox.Database(d.DB, mysqlinbox.Config{})
+	default:
+		return sqliteinbox.Database(d.DB, sqliteinbox.Config{})
+	}
+}
+
 // Column returns the values of a query that has one column.
 func (d Database) Column(t testing.TB, query string) (values []string) {
 	t.Helper()

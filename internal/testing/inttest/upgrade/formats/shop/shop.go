@@ -4,9 +4,11 @@ package shop
 
 import (
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"fmt"
 	"log/slog"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router/service"
 )
 
 const timeout = 2 * time.Minute
@@ -63,44 +66,49 @@ func (s *Shop) On(d Database) *Shop {
 	return other
 }
 
-// Consume runs the service until it has settled all that is in Orders. Each message for which check returns nil
-// adds its name to the table effects.
+// RouterConfig returns the settings of a service on the queues of DeclareQueues.
+func RouterConfig() router.Config {
+	return router.Config{
+		Topology:     &rabbit.Topology{QueueType: "classic"},
+		Concurrency:  1,
+		Stack:        middleware.StackConfig{InPlace: time.Millisecond, Delays: []time.Duration{RetryDelay}},
+		StartTimeout: StartTimeout,
+	}
+}
+
+// Consume runs a service until it has settled all that is in Orders. Each message for which check returns nil
+// adds its name to the table effects. The service creates the tables that a hand-wired program did not have.
 func (s *Shop) Consume(check func(name string, msg *message.Message) error) {
 	s.t.Helper()
-	ctx, stop := context.WithTimeout(s.t.Context(), timeout)
-	defer stop()
-
-	service, err := router.New(s.URL, s.Inbox, router.Config{
-		Topology: topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
-		StartTimeout: StartTimeout,
-		Logger:       slog.New(slog.NewTextHandler(s.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+	app, err := service.Open(s.t.Context(), s.ForService(), s.URL, service.Config{
+		Name: "shop", Migrate: true, Router: RouterConfig(),
+		Logger: slog.New(slog.NewTextHandler(s.t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 	})
 	Must(s.t, err)
-	Must(s.t, service.Handle(Orders, func(msg *message.Message) error {
-		name := msg.Metadata.Get("name")
-		tx, err := inbox.Tx(msg.Context())
-		if err != nil {
-			return err
-		}
-		if _, err := tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ('"+name+"')"); err != nil {
-			return err
-		}
-		return check(name, msg)
-	}))
+	defer app.Close()
 
 	// Messages are handled in order, so a last one shows that the others are settled.
-	s.Publish(Orders, Order("last"))
-	service.Watermill().AddMiddleware(func(next message.HandlerFunc) message.HandlerFunc {
-		return func(msg *message.Message) ([]*message.Message, error) {
-			if msg.Metadata.Get("name") != "last" {
-				return next(msg)
-			}
-			stop()
-			return nil, nil
+	last := "last " + rand.Text()
+	s.Send(last)
+	var sawLast atomic.Bool
+	service.Handle(app, service.Topic[[]byte]{Name: Orders}, func(ctx context.Context, body []byte) error {
+		name := service.Metadata(ctx).Get("name")
+		if name == last {
+			sawLast.Store(true)
+			return nil
 		}
-	})
 
-	Must(s.t, service.Run(ctx))
+		if _, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ('"+name+"')"); err != nil {
+			return err
+		}
+		return check(name, message.NewMessageWithContext(ctx, "", body))
+	}, service.Options{})
+
+	Must(s.t, app.Start(s.t.Context()))
+	Await(s.t, "the last message", sawLast.Load)
+	s.AwaitRows(0, "SELECT id FROM sekali_queued") // dead letters wait there for the collector
+	Must(s.t, app.Stop(s.t.Context()))
+
 	if left := s.Take(Orders); len(left) > 0 {
 		s.t.Fatalf("the service left %d messages, first %v", len(left), left[0].Headers)
 	}

@@ -21,9 +21,10 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // driver "pgx"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
+	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router"
@@ -133,16 +134,18 @@ func book(ctx context.Context, db *sql.DB, e entry) error {
 	return err
 }
 
+// redriveAll writes the letters to their queue in the table. Unlike the CLI, it needs no running instance.
 func redriveAll(ctx context.Context, pool *sql.DB, letters *dlq.Letters) error {
 	scheme, _, _ := strings.Cut(*brokerURL, ":")
 	transport, err := broker.Registered(scheme)(*brokerURL, broker.URLConfig{Service: "bank"})
 	if err != nil {
 		return err
 	}
-	b, err := sqlqueue.Open(ctx, pool, transport, sqlqueue.Config{})
+	table, err := queued.Open(ctx, pool)
 	if err != nil {
 		return err
 	}
+	b := tablequeue.New(transport, table, slog.Default())
 	defer b.Close()
 
 	_, err = letters.Redrive(ctx, b.ToQueues(), dlq.RedriveConfig{Filter: dlq.Filter{All: true}})

@@ -68,14 +68,6 @@ func (s *shop) order(msg *message.Message) error {
 
 func event(msg *message.Message) error { return record(msg, msg.Metadata.Get("step")) }
 
-func charge(msg *message.Message) ([]*message.Message, error) {
-	err := call(msg, func() error { return post(msg.Context(), "price/"+string(msg.Payload), http.Header{}) })
-	if err != nil {
-		return nil, err
-	}
-	return []*message.Message{next(msg, "charged")}, nil
-}
-
 // call surrounds the requests of a call with its faults.
 func call(msg *message.Message, requests func() error) error {
 	crashIfAsked("before the call")

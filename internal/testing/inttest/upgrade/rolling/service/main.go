@@ -30,7 +30,6 @@ import (
 
 var (
 	build    = flag.String("build", "", "name with which this instance signs its work")
-	wiring   = flag.String("wiring", "", "the package that runs the handlers: router or service")
 	driver   = flag.String("driver", "", "postgres, pgx, mysql or sqlite")
 	dsn      = flag.String("dsn", "", "data source name")
 	broker   = flag.String("broker", "", "AMQP URL")
@@ -54,8 +53,6 @@ type shop struct {
 	letters *dlq.Letters
 	serve   func(ctx context.Context) error
 }
-
-var wirings = map[string]func(context.Context) (*shop, error){"router": openRouter, "service": openService}
 
 var crashPoints sync.Map
 
@@ -85,7 +82,7 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	s, err := wirings[*wiring](ctx)
+	s, err := openService(ctx)
 	if err != nil {
 		return err
 	}
@@ -123,8 +120,7 @@ func (s *shop) redrive(ctx context.Context) error {
 
 func routerConfig() router.Config {
 	return router.Config{
-		Topology:        &rabbit.Topology{RetrySteps: []time.Duration{retryDelay}},
-		Stack:           middleware.StackConfig{MaxAttempts: 10_000, InPlace: time.Millisecond},
+		Stack:           middleware.StackConfig{MaxAttempts: 10_000, InPlace: time.Millisecond, Delays: []time.Duration{retryDelay}},
 		Concurrency:     3,
 		CallConcurrency: 16,
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5/pgxpool"
+	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -22,7 +23,7 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// openService wires the shop with package service, and adds ordering, steps and an SDK's keys.
+// openService wires the shop: plain handlers, an ordered one, and a call with steps and an SDK's keys.
 func openService(ctx context.Context) (*shop, error) {
 	db, err := database(ctx)
 	if err != nil {
@@ -93,7 +94,7 @@ func topic(name, step string) service.Topic[[]byte] {
 	return service.Topic[[]byte]{Name: name, Metadata: map[string]string{"step": step, "writer": *build}}
 }
 
-// received lets both wirings share their handlers.
+// received returns the message that a handler was called for.
 func received(ctx context.Context, body []byte) *message.Message {
 	msg := message.NewMessageWithContext(ctx, "", body)
 	msg.Metadata = service.Metadata(ctx)

@@ -16,16 +16,10 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format2"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
-	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/order"
 	"github.com/sekali-mq/sekali/middleware/outbox"
-	"github.com/sekali-mq/sekali/router"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -53,12 +47,6 @@ var (
 // Consumed are the queues that have a handler.
 var Consumed = []string{Changes.Name, Imports.Name, Checkouts.Name, Charges.Name, Mails.Name}
 
-// RetryQueue is where the failed messages of a queue wait.
-func RetryQueue(queue string) string { return rabbit.RetryQueue(queue, time.Hour) }
-
-// Topology has one retry queue, in which messages stay until they are recorded.
-var Topology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{time.Hour}}
-
 // Service is one instance.
 type Service struct {
 	*shop.Shop
@@ -81,12 +69,9 @@ func Open(t testing.TB, base *shop.Shop) *Service {
 	shop.Must(t, s.DB.QueryRow("SELECT coalesce(max(turn), 0) FROM applied").Scan(&s.turn))
 
 	var err error
-	s.App, err = service.Open(t.Context(), Database(s.Database), s.URL, service.Config{
+	s.App, err = service.Open(t.Context(), s.ForService(), s.URL, service.Config{
 		Name: "shop", Hooks: inbox.Hooks{Done: s.done}, Outbox: outbox.Config{Owner: "shop"},
-		Router: router.Config{
-			Topology: Topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
-			StartTimeout: shop.StartTimeout,
-		},
+		Router: shop.RouterConfig(),
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 	})
 	shop.Must(t, err)
@@ -97,22 +82,10 @@ func Open(t testing.TB, base *shop.Shop) *Service {
 	return s
 }
 
-// Database returns d as package service takes it.
-func Database(d shop.Database) inbox.Database {
-	switch d.Driver {
-	case "postgres":
-		return pginbox.Database(d.DB, pginbox.Config{})
-	case "mysql":
-		return mysqlinbox.Database(d.DB, mysqlinbox.Config{})
-	default:
-		return sqliteinbox.Database(d.DB, sqliteinbox.Config{})
-	}
-}
-
 // Declare creates the queues.
 func (s *Service) Declare() {
 	s.t.Helper()
-	s.DeclareQueues(Topology, Consumed...)
+	s.DeclareQueues(Consumed...)
 	_, err := s.Channel.QueueDeclare(Events.Name, true, false, false, false, nil)
 	shop.Must(s.t, err)
 }

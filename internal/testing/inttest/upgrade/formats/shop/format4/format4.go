@@ -15,10 +15,8 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format2"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -60,16 +58,13 @@ type Service struct {
 func Open(t testing.TB, base *shop.Shop) *Service {
 	t.Helper()
 	s := &Service{Shop: base, t: t}
-	s.DeclareQueues(format3.Topology, Consumed...)
+	s.DeclareQueues(Consumed...)
 	_, err := s.Channel.QueueDeclare(Events.Name, true, false, false, false, nil)
 	shop.Must(t, err)
 
-	s.App, err = service.Open(t.Context(), format3.Database(s.Database), s.URL, service.Config{
+	s.App, err = service.Open(t.Context(), s.ForService(), s.URL, service.Config{
 		Name: "shop", KeepSent: format2.Century, Propagate: []string{"tenant"}, Logger: s.logger(),
-		Router: router.Config{
-			Topology: format3.Topology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
-			StartTimeout: shop.StartTimeout,
-		},
+		Router: shop.RouterConfig(),
 	})
 	shop.Must(t, err)
 	t.Cleanup(func() { s.App.Close() })
@@ -162,7 +157,7 @@ func (s *Service) Services() (replay.Config, replay.Service) {
 func Queues() []string {
 	queues := []string{Events.Name}
 	for _, queue := range Consumed {
-		queues = append(queues, queue, format3.RetryQueue(queue))
+		queues = append(queues, queue, shop.RetryQueue(queue))
 	}
 	return queues
 }

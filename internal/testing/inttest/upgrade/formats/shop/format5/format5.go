@@ -47,7 +47,7 @@ type Service struct {
 // Open starts on the tables as they are.
 func Open(t testing.TB, d shop.Database, brokerURL string) *Service {
 	t.Helper()
-	app, err := service.Open(t.Context(), format3.Database(d), brokerURL, service.Config{
+	app, err := service.Open(t.Context(), d.ForService(), brokerURL, service.Config{
 		Name: "shop", Concurrency: 4,
 		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
 		Router: router.Config{

@@ -45,7 +45,7 @@ type Service struct {
 // Open starts on the tables as they are. idleKey is the key rule of Idle.
 func Open(t testing.TB, d shop.Database, idleKey string) *Service {
 	t.Helper()
-	app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, shop.AllowingLoss(service.Config{
+	app, err := service.Open(t.Context(), d.ForService(), service.Watermill, shop.AllowingLoss(service.Config{
 		Name:     "shop",
 		Lane:     func(msg *message.Message) string { return msg.Metadata["account"] },
 		Handlers: map[string]service.HandlerConfig{Idle: {Options: service.Options{Key: idleKey}}},

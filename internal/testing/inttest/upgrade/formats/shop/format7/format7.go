@@ -53,7 +53,7 @@ type Service struct {
 // Open starts on the tables as they are.
 func Open(t testing.TB, d shop.Database) *Service {
 	t.Helper()
-	app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, shop.AllowingLoss(service.Config{
+	app, err := service.Open(t.Context(), d.ForService(), service.Watermill, shop.AllowingLoss(service.Config{
 		Name: "shop", Environment: Environment, Keep: Keep, Lane: laneOf,
 		Handlers: map[string]service.HandlerConfig{
 			Stock:   {Options: shop.WithHolds(service.Options{}, true)},

@@ -37,7 +37,7 @@ func open(t testing.TB, base *shop.Shop, brokerURL string, c service.Config) ins
 	c.Router.Stack.InPlace = time.Millisecond
 	c.Router.StartTimeout = shop.StartTimeout
 
-	app, err := service.Open(t.Context(), format3.Database(base.Database), brokerURL, c)
+	app, err := service.Open(t.Context(), base.ForService(), brokerURL, c)
 	shop.Must(t, err)
 	t.Cleanup(func() { app.Close() })
 

@@ -13,10 +13,8 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format2"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -53,9 +51,9 @@ func OpenTill(t testing.TB, base *shop.Shop) *Till {
 	}}
 	s.instance = open(t, base, base.URL, service.Config{
 		Hooks:  inbox.Hooks{Done: s.done},
-		Router: router.Config{Topology: format3.Topology},
+		Router: shop.RouterConfig(),
 	})
-	s.DeclareQueues(format3.Topology, Sales, Charges)
+	s.DeclareQueues(Sales, Charges)
 	s.DeclareQueue(Receipts)
 
 	options := service.Options{Key: "json:/id, message-id"}

@@ -62,7 +62,7 @@ func open(t testing.TB, base *shop.Shop, c service.Config) *Service {
 	c.Router.Stack.Delays = []time.Duration{time.Hour}
 	c.Router.StartTimeout = shop.StartTimeout
 
-	app, err := service.Open(t.Context(), format3.Database(base.Database), base.URL, c)
+	app, err := service.Open(t.Context(), base.ForService(), base.URL, c)
 	shop.Must(t, err)
 	t.Cleanup(func() { app.Close() })
 

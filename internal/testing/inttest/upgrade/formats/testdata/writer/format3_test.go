@@ -20,7 +20,7 @@ import (
 // newServiceDatabase returns a database with all of Sekali's tables.
 func newServiceDatabase(t *testing.T, driver string) shop.Database {
 	d := shop.NewDatabase(t, driver)
-	app, err := service.Open(t.Context(), format3.Database(d), service.Watermill, service.Config{Name: "shop", Migrate: true})
+	app, err := service.Open(t.Context(), d.ForService(), service.Watermill, service.Config{Name: "shop", Migrate: true})
 	shop.Must(t, err)
 	shop.Must(t, app.Close())
 
@@ -57,7 +57,7 @@ func TestWriteService(t *testing.T) {
 
 			queues := []string{format3.Events.Name}
 			for _, queue := range format3.Consumed {
-				queues = append(queues, queue, format3.RetryQueue(queue))
+				queues = append(queues, queue, shop.RetryQueue(queue))
 			}
 			record(t, "service", base, s.View(), queues...)
 		})

@@ -15,7 +15,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format5"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/router/service"
@@ -29,7 +28,7 @@ func TestWriteLanes(t *testing.T) {
 			t.Parallel()
 			d := shop.NewDatabase(t, driver)
 			k := format5.StartKafka(t)
-			app, err := service.Open(t.Context(), format3.Database(d), k.URL, service.Config{Name: "shop", Migrate: true})
+			app, err := service.Open(t.Context(), d.ForService(), k.URL, service.Config{Name: "shop", Migrate: true})
 			shop.Must(t, err)
 			shop.Must(t, app.Close())
 			testkit.Exec(t, d.DB, "CREATE TABLE applied (name VARCHAR(50), version INTEGER, turn INTEGER)")

@@ -19,7 +19,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format5"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format6"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -60,7 +59,7 @@ func operator(t *testing.T, d shop.Database, brokerURL string) func(args ...stri
 
 func newTables(t *testing.T, driver, brokerURL, columns string) shop.Database {
 	d := shop.NewDatabase(t, driver)
-	app, err := service.Open(t.Context(), format3.Database(d), brokerURL, service.Config{Name: "shop", Migrate: true})
+	app, err := service.Open(t.Context(), d.ForService(), brokerURL, service.Config{Name: "shop", Migrate: true})
 	shop.Must(t, err)
 	shop.Must(t, app.Close())
 	testkit.Exec(t, d.DB, "CREATE TABLE applied ("+columns+")")

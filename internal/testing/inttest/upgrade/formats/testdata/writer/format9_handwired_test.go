@@ -15,7 +15,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format9"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
@@ -38,13 +37,13 @@ func TestWriteHandWired(t *testing.T) {
 			testkit.Exec(t, d.DB, "CREATE TABLE applied ("+format9.Columns+")")
 			s := shop.Open(t, d)
 			s.Connect(shop.VirtualHost)
-			s.DeclareQueues(format3.Topology, format9.HandWired...)
+			s.DeclareQueues(format9.HandWired...)
 
 			stop := runHandWired(t, s)
 			var queues []string
 			for _, queue := range format9.HandWired {
 				writeJobs(t, s, queue)
-				queues = append(queues, queue, format9.RetryQueue(queue), format9.DeadLetterQueue(queue))
+				queues = append(queues, queue, shop.RetryQueue(queue), rabbit.DeadLetterQueue(queue))
 			}
 			stop()
 
@@ -64,14 +63,14 @@ func writeJobs(t *testing.T, s *shop.Shop, queue string) {
 	if queue == format9.ByTimers {
 		s.AwaitRows(1, "SELECT id FROM sekali_outbox_later")
 	} else {
-		awaitOne(format9.RetryQueue(queue))
+		awaitOne(shop.RetryQueue(queue))
 	}
 
 	send("collected")
-	awaitOne(format9.DeadLetterQueue(queue))
-	s.CollectFrom(format9.DeadLetterQueue(queue))
+	awaitOne(rabbit.DeadLetterQueue(queue))
+	s.CollectFrom(rabbit.DeadLetterQueue(queue))
 	send("uncollected")
-	awaitOne(format9.DeadLetterQueue(queue))
+	awaitOne(rabbit.DeadLetterQueue(queue))
 }
 
 // runHandWired runs a consumer for each queue, until stop is called.
@@ -79,7 +78,7 @@ func runHandWired(t *testing.T, s *shop.Shop) (stop func()) {
 	conn, err := rabbit.NewConnection(s.URL, rabbit.ConnectionConfig{})
 	shop.Must(t, err)
 	t.Cleanup(func() { conn.Close() })
-	delayer, err := rabbit.NewDelayer(s.Publisher, format3.Topology.RetrySteps)
+	delayer, err := rabbit.NewDelayer(s.Publisher, retryTopology.RetrySteps)
 	shop.Must(t, err)
 
 	ctx, cancel := context.WithCancel(t.Context())
@@ -105,7 +104,7 @@ func runHandWired(t *testing.T, s *shop.Shop) (stop func()) {
 
 func newRouter(t *testing.T, s *shop.Shop) *router.Router {
 	r, err := router.New(s.URL, openInbox(t, s), router.Config{
-		Topology: format3.Topology, Stack: middleware.StackConfig{InPlace: time.Millisecond}, StartTimeout: shop.StartTimeout,
+		Topology: retryTopology, Stack: middleware.StackConfig{InPlace: time.Millisecond}, StartTimeout: shop.StartTimeout,
 	})
 	shop.Must(t, err)
 	shop.Must(t, r.Handle(format9.ByRouter, handleJob))
@@ -116,7 +115,7 @@ func newRouter(t *testing.T, s *shop.Shop) *router.Router {
 func newStacks(t *testing.T, s *shop.Shop, conn *rabbit.Connection, retryQueues *rabbit.Delayer) *message.Router {
 	timers, err := outbox.Open(t.Context(), s.DB, outbox.Config{})
 	shop.Must(t, err)
-	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: format3.Topology})
+	subscriber, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topology: retryTopology})
 	shop.Must(t, err)
 	r, err := message.NewRouter(message.RouterConfig{}, nil)
 	shop.Must(t, err)

@@ -14,7 +14,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
-	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format3"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop/format9"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
@@ -53,7 +52,7 @@ func TestWritePlain(t *testing.T) {
 }
 
 func openPlainInbox(t *testing.T, d shop.Database) *inbox.Inbox {
-	database := format3.Database(d)
+	database := d.ForService()
 	database.Config.Service = "shop"
 	box, err := middleware.Open(t.Context(), database)
 	shop.Must(t, err)

@@ -1,3 +1,4 @@
+// Package writer runs the shop at a release, and records what it leaves. See ../record.
 package writer
 
 import (

@@ -1,9 +1,11 @@
-// Package writer runs the shop at a release, and records what it leaves. See ../record.
+//go:build 7a9ae20 || e3ebfa9 || dcf7982 || 41204895 || 39ef692b || bc2cf063 || 37dab8ea || b0b24ad7 || 44de440e
+
 package writer
 
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"maps"
 	"testing"
 	"time"
@@ -15,7 +17,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/router"
+	"github.com/sekali-mq/sekali/router/rabbit"
 )
+
+var retryTopology = &rabbit.Topology{QueueType: "classic", RetrySteps: []time.Duration{shop.RetryDelay}}
 
 func TestWrite(t *testing.T) {
 	for _, driver := range shop.Drivers {
@@ -40,10 +46,52 @@ func TestWrite(t *testing.T) {
 	}
 }
 
+// consume is Shop.Consume on router.New, which leaves its retries and dead letters in RabbitMQ.
+func consume(t *testing.T, s *shop.Shop, check func(name string, msg *message.Message) error) {
+	t.Helper()
+	ctx, stop := context.WithTimeout(t.Context(), shop.StartTimeout)
+	defer stop()
+
+	service, err := router.New(s.URL, s.Inbox, router.Config{
+		Topology: retryTopology, Concurrency: 1, Stack: middleware.StackConfig{InPlace: time.Millisecond},
+		StartTimeout: shop.StartTimeout,
+		Logger:       slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelError})),
+	})
+	shop.Must(t, err)
+	shop.Must(t, service.Handle(shop.Orders, func(msg *message.Message) error {
+		name := msg.Metadata.Get("name")
+		tx, err := inbox.Tx(msg.Context())
+		if err != nil {
+			return err
+		}
+		if _, err := tx.ExecContext(msg.Context(), "INSERT INTO effects VALUES ('"+name+"')"); err != nil {
+			return err
+		}
+		return check(name, msg)
+	}))
+
+	// Messages are handled in order, so a last one shows that the others are settled.
+	s.Publish(shop.Orders, shop.Order("last"))
+	service.Watermill().AddMiddleware(func(next message.HandlerFunc) message.HandlerFunc {
+		return func(msg *message.Message) ([]*message.Message, error) {
+			if msg.Metadata.Get("name") != "last" {
+				return next(msg)
+			}
+			stop()
+			return nil, nil
+		}
+	})
+
+	shop.Must(t, service.Run(ctx))
+	if left := s.Take(shop.Orders); len(left) > 0 {
+		t.Fatalf("the service left %d messages, first %v", len(left), left[0].Headers)
+	}
+}
+
 func writeClaims(t *testing.T, s *shop.Shop) {
 	ctx := t.Context()
 	s.Send(shop.Processed...)
-	s.Consume(shop.Succeed)
+	consume(t, s, shop.Succeed)
 
 	for _, name := range []string{"invoices", "mail"} {
 		shop.Must(t, s.Inbox.Register(ctx, inbox.Consumer{Name: name, Queue: name, KeyRule: "json:/order"}))
@@ -68,7 +116,7 @@ func writeClaims(t *testing.T, s *shop.Shop) {
 func writeLetters(t *testing.T, s *shop.Shop) {
 	ctx := t.Context()
 	s.Send("keyless")
-	s.Consume(shop.Fail)
+	consume(t, s, shop.Fail)
 	keyless := s.Take(shop.Dead)[0] // delivered three times: twice now, and once after the upgrade
 	defer s.Publish(shop.Dead, keyless)
 	s.Publish(shop.Dead, keyless)
@@ -81,11 +129,11 @@ func writeLetters(t *testing.T, s *shop.Shop) {
 	shop.Await(t, "the broker's dead letter", func() bool { return s.Depth(shop.Dead) == 3 })
 
 	s.Send("typed", "twice", "twice", "ce-dead", "conflict", "parked", "discarded", "healed", "resolved")
-	s.Consume(shop.Fail)
+	consume(t, s, shop.Fail)
 	s.Send("healed", "resolved")
-	s.Consume(shop.Succeed)
+	consume(t, s, shop.Succeed)
 	s.Send("came-back", "coming-back", "sent", "as-new", "keyless-sent", "run-sent", "run-sending", "run-waiting")
-	s.Consume(shop.Fail)
+	consume(t, s, shop.Fail)
 	s.Collect()
 
 	// From Watermill's poison queue on another transport.
@@ -100,7 +148,7 @@ func writeLetters(t *testing.T, s *shop.Shop) {
 	_, err = s.Letters.Discard(ctx, s.Named("discarded"), shop.Note)
 	shop.Must(t, err)
 	s.Redrive(dlq.RedriveConfig{Filter: s.Named("resolved", "came-back", "conflict")})
-	s.Consume(shop.Fail)
+	consume(t, s, shop.Fail)
 	s.Collect()
 }
 
@@ -108,9 +156,9 @@ func writeLetters(t *testing.T, s *shop.Shop) {
 func writeQueued(t *testing.T, s *shop.Shop) {
 	s.Redrive(dlq.RedriveConfig{Filter: s.Named("coming-back")})
 	s.Send("uncollected")
-	s.Consume(shop.Fail)
+	consume(t, s, shop.Fail)
 	s.Send("retry")
-	s.Consume(func(string, *message.Message) error { return inbox.RetryAfter(errors.New("busy"), time.Hour) })
+	consume(t, s, func(string, *message.Message) error { return inbox.RetryAfter(errors.New("busy"), time.Hour) })
 
 	s.Redrive(dlq.RedriveConfig{Filter: s.Named("sent")})
 	s.Redrive(dlq.RedriveConfig{Filter: s.Named("as-new"), AsNew: true})
