@@ -60,7 +60,7 @@ test-race-quick test-race test-delivery: export GOEXPERIMENT := nosizespecialize
 LONGEST := cmd/sekali router/service dlq/replay middleware/sekalitest dlq router/service/servicetest middleware/outbox \
 	$(addprefix internal/testing/inttest/,operators/console databases/transactions costs brokers/returns brokers/producers \
 		upgrade/formats brokers contract/crashes databases) \
-	router router/activemq router/kafka router/rabbit middleware/inbox/mysqlinbox middleware/inbox/pginbox middleware/calls
+	router/service/internal/blackbox router/activemq router/kafka router/rabbit middleware/inbox/mysqlinbox middleware/inbox/pginbox middleware/calls
 
 # What the tests cover, as in: make test PACKAGES=./dlq/...
 PACKAGES ?= $(LONGEST:%=./%) $(MODULES:%=./%/...)
@@ -174,7 +174,7 @@ RELEASES := $(addprefix ./internal/testing/inttest/,upgrade/rolling upgrade/form
 RECOVERY := ./internal/testing/inttest/recovery/drill ./dlq/replay ./internal/testing/inttest/recovery/phases
 REPOSITORIES := $(addprefix ./internal/testing/inttest/,databases/joining databases/transactions contract/corpus)
 # Only these run with the race detector. It makes the others too slow for their own deadlines.
-DELIVERY := ./middleware/order ./router ./middleware/outbox ./router/rabbit ./tools/stress/pipeline ./tools/stress/orders \
+DELIVERY := ./middleware/order ./router/service/internal/blackbox ./middleware/outbox ./router/rabbit ./tools/stress/pipeline ./tools/stress/orders \
 	./router/activemq $(addprefix ./middleware/inbox/,mysqlinbox pginbox pgxinbox)
 MILLION := ./dlq ./cmd/sekali ./middleware/outbox ./internal/testing/inttest/operators/console
 
@@ -244,7 +244,7 @@ ON_VERSIONS = $(USE_VERSIONS) $(IN_MEMORY) $(TEMP_IN_MEMORY) GOGC=400 SEKALI_SER
 	scripts/services run --instance $@ $(SERVERS) -- $(CHECK_VERSIONS)
 
 # The packages whose behaviour depends on the version of a server.
-ON_SERVERS := ./cmd/sekali/... ./router/service ./router ./dlq/... ./router/rabbit \
+ON_SERVERS := ./cmd/sekali/... ./router/service ./router/service/internal/blackbox ./dlq/... ./router/rabbit \
 	$(addprefix ./middleware/,outbox inbox/mysqlinbox inbox/pginbox inbox/pgxinbox inbox/internal/... inbox calls order) \
 	$(addprefix ./internal/,testing/inttest/brokers core/join/... storage/... transport/amqpdial)
 

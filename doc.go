@@ -57,6 +57,7 @@
 // # Authors of a transport or a store
 //
 //   - [github.com/sekali-mq/sekali/middleware/broker]: the interfaces of a transport
+//   - [github.com/sekali-mq/sekali/middleware/broker/sqlqueue]: the table of retries around a transport, for its tests and wrappers
 //   - [github.com/sekali-mq/sekali/middleware/broker/brokertest]: the conformance suite for transports
 //   - [github.com/sekali-mq/sekali/middleware/inbox/driver]: the interfaces of a store
 //   - [github.com/sekali-mq/sekali/middleware/inbox/inboxtest]: the conformance suite for stores

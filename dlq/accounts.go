@@ -10,7 +10,13 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-type linkedAccounts = letter.Linked
+// Parts implements letter.Owner.
+func (l privateLetters) Parts() letter.Parts {
+	return letter.Parts{
+		Accounts: l.accounts, Follow: l.follow, Previews: l.previews, Holds: letter.Holds{Store: l.storeNow, Has: l.hasHold},
+		Scan: l.scanNewest, Routes: l.routes, Collector: l.newBatchCollector,
+	}
+}
 
 // accounts implements letter.Accounts.
 func (l *Letters) accounts(ctx context.Context, c inbox.Consumer, visit func(letter.Account)) (err error) {

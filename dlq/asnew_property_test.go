@@ -10,6 +10,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -83,7 +85,7 @@ func (s *sharedKey) act(random *rand.Rand, bodies []string) {
 	case n == 12:
 		s.reopenDiscarded(chosen)
 	default:
-		_, err = s.letters.Retain(s.Context(), dlq.RetainConfig{})
+		_, err = private.Of(s.letters).Retain(s.Context(), retention.Config{})
 	}
 	s.must(err)
 }

@@ -12,7 +12,6 @@ import (
 // idleKeeper marks a delivery as RabbitMQ's, with which the collector waits.
 type idleKeeper struct{}
 
-func (idleKeeper) HandledBy(inbound.Handler) {}
 func (idleKeeper) WaitsFor(inbound.Consumer) {}
 func (idleKeeper) Collected()                {}
 func (idleKeeper) Renew(bool) bool           { return false }

@@ -88,10 +88,13 @@ func consumerOf(all []registered, name, queue, handler string, amqp bool) (*regi
 		return nil, fmt.Errorf("consumer %s is registered in the inboxes %q and %q: give only the one that is meant", what, found[0].name, found[1].name)
 	}
 	// A claim of another consumer with the same name would prove the wrong thing.
-	if c := found[0]; c.Queue != queue && (amqp || c.Queue != c.Name) {
+	c := found[0]
+	isOwn := c.Queue == queue || !amqp && c.Queue == c.Name
+	awaitsRenewal := queue == wire.QueueName(wire.Application, c.Name) && !wire.OfApplication(c.Queue) // of its takeover
+	if !isOwn && !awaitsRenewal {
 		return nil, fmt.Errorf("consumer %q is registered for queue %q, and this letter is of queue %q: if the consumer moved, edit the letter to go to its new queue; if this is another consumer of that name, give its inbox", c.Name, c.Queue, queue)
 	}
-	return found[0], nil
+	return c, nil
 }
 
 // view shows a letter to a key rule as its consumer sees the message.

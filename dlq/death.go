@@ -170,6 +170,7 @@ func (d *death) assign(all []registered) {
 	if m.header(wire.HeaderReason) != "" { // the consumer wrote its name together with the reason
 		name = m.header(wire.HeaderConsumer)
 	}
+	d.followTakeover(all, name)
 	c, err := consumerOf(all, name, d.registeredQueue(), m.header(poisonHandler), d.amqp)
 	d.unregistered = err != nil
 	if err == nil {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -187,40 +186,4 @@ func ExampleLetters_Status() {
 	// Output:
 	// orders.stock is paused (by ada: stocktaking)
 	// 2 dead letters, most of them like: handle orders.stock/"#": no such item
-}
-
-// Call this once a day. It keeps an old claim while a dead letter needs it.
-func ExampleLetters_Retain() {
-	ctx := context.Background()
-	letters, shop := openShop() // on SQLite and GoChannel; until it is fixed, its handler knows only apples
-	defer shop.close()
-	shop.order("order-1", "apple")
-	shop.order("order-2", "lamp")
-	shop.fixed.Store(true)
-	shop.order("order-2", "lamp") // its claim proves that the dead letter must not be sent
-	shop.ageClaims(90 * 24 * time.Hour)
-
-	deleted, err := letters.Retain(ctx, dlq.RetainConfig{Claims: 60 * 24 * time.Hour})
-	check(err)
-	fmt.Println(deleted.Claims["shop"]["orders.stock"], "claim deleted") // deleted.Kept says why others stay
-
-	for _, key := range []string{"order-1", "order-2"} {
-		claims, err := shop.box.Lookup(ctx, inbox.Claim{Consumer: "orders.stock", Key: key})
-		check(err)
-		fmt.Println(key, "has a claim:", claims[0].Found)
-	}
-	// Output:
-	// sold: order-1 apple
-	// sold: order-2 lamp
-	// 1 claim deleted
-	// order-1 has a claim: false
-	// order-2 has a claim: true
-}
-
-// A router on another broker than RabbitMQ sends the redrives that the CLI records. Package service does this by itself.
-func ExampleLetters_Serve() {
-	serve := func(ctx context.Context, letters *dlq.Letters, b broker.Broker) {
-		letters.Serve(ctx, b, b.Queue("orders"), b.Queue("payments")) // until ctx ends
-	}
-	_ = serve // call it beside the router's Run
 }

@@ -32,15 +32,13 @@ const (
 
 // Serve sends the redrives that the CLI records because it has no connection to b. The CLI records one run for each
 // queue. Serve takes those of these queues of b, and looks for them once a second until ctx ends.
-// Any number of instances may call it: if one stops or dies, another continues its runs. Package service calls it. On
-// RabbitMQ with retry queues, it returns at once.
-func (l *Letters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
-	pub := port.Queues(b)
-	if port.TraitsOf(b).CopiesPassRabbitMQ() || len(queues) == 0 {
+// Any number of instances may call it: if one stops or dies, another continues its runs.
+func (l privateLetters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
+	if len(queues) == 0 {
 		return
 	}
 
-	s := &server{letters: l, pub: pub, queues: queues, foreign: make(map[string]bool)}
+	s := &server{letters: l.Letters, pub: port.Queues(b), queues: queues, foreign: make(map[string]bool)}
 	defer s.running.Wait()
 	jobs.Job{Kind: jobs.Redrives, Subject: queues[0], Step: s.step, Heartbeats: l.heartbeats()}.Run(ctx)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
@@ -15,7 +16,7 @@ func TestAnIdleServeReportsADatabaseThatDoesNotAnswer(t *testing.T) {
 	db.Fail(") IS TRUE", sqldb.ErrUnresponsive)
 
 	testkit.Run(t, func(ctx context.Context) error {
-		r.letters.Serve(ctx, memorybroker.New(memorybroker.Faults{}).Connect("test"), queue)
+		private.Of(r.letters).Serve(ctx, memorybroker.New(memorybroker.Faults{}).Connect("test"), queue)
 		return nil
 	}, nil)
 	r.log.Line(t, "cannot look for redrives", "did not answer in time")

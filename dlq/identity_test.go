@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -94,10 +95,10 @@ func TestTheResendOfAnEditedLetterIsItsCopy(t *testing.T) {
 func TestAnIdentityLastsAsLongAsItsClaim(t *testing.T) {
 	t.Parallel()
 	each(t, func(r *rig) {
-		left := func(c dlq.RetainConfig) (claims, identities int) {
+		left := func(c retention.Config) (claims, identities int) {
 			r.awaitTick()
 			c.Letters = time.Nanosecond
-			_, err := r.letters.Retain(r.Context(), c)
+			_, err := private.Of(r.letters).Retain(r.Context(), c)
 			r.must(err)
 			r.must(r.db.QueryRow("SELECT (SELECT count(*) FROM processed_messages), "+
 				"(SELECT count(*) FROM sekali_letter_identities)").Scan(&claims, &identities))
@@ -107,16 +108,16 @@ func TestAnIdentityLastsAsLongAsItsClaim(t *testing.T) {
 
 		first := r.processEdited("k", true)
 		testkit.Exec(r, r.db, r.of.aged+" WHERE message_key = 'k'")
-		left(dlq.RetainConfig{}) // resolves the letter
-		if claims, identities := left(dlq.RetainConfig{}); claims != 2 || identities != 1 || r.count(byID(first)) != 0 {
+		left(retention.Config{}) // resolves the letter
+		if claims, identities := left(retention.Config{}); claims != 2 || identities != 1 || r.count(byID(first)) != 0 {
 			r.Fatalf("%d claims and %d identities are left: without the first claim, a resend would run", claims, identities)
 		}
 
 		r.store(r.died("k", "wrong"))
-		left(dlq.RetainConfig{Claims: time.Nanosecond}) // the open copy keeps its proof
+		left(retention.Config{Claims: time.Nanosecond}) // the open copy keeps its proof
 		r.wantCopy(r.died("k", "wrong"), first)
 
-		if claims, identities := left(dlq.RetainConfig{Claims: time.Nanosecond}); claims+identities != 0 {
+		if claims, identities := left(retention.Config{Claims: time.Nanosecond}); claims+identities != 0 {
 			r.Errorf("%d claims and %d identities are left", claims, identities)
 		}
 	})

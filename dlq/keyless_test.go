@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
@@ -80,7 +82,7 @@ func TestALetterThatWasSentWithoutAKeyHoldsClaimsForOnePeriod(t *testing.T) {
 		testkit.Exec(r, r.db, "UPDATE sekali_consumers SET key_rule = 'func:order'")
 		r.redrive(c)
 		holds := func(claims time.Duration) bool {
-			retained, err := r.letters.Retain(r.Context(), dlq.RetainConfig{Claims: claims})
+			retained, err := private.Of(r.letters).Retain(r.Context(), retention.Config{Claims: claims})
 			r.must(err)
 			return len(retained.Kept) > 0
 		}

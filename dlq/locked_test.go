@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -64,12 +66,12 @@ func TestALetterThatWaitsAgainMeanwhileKeepsItsHistory(t *testing.T) {
 	id := r.fill(1)[0]
 	_, err := r.db.ExecContext(t.Context(), "UPDATE sekali_dead_letters SET state = 'resolved', changed_at = changed_at - interval '100 days'")
 	r.must(err)
-	var got dlq.Retained
+	var got retention.Result
 	r.must(r.between(func(tx *sql.Tx) error {
 		_, err := tx.ExecContext(t.Context(), "UPDATE sekali_dead_letters SET state = 'waiting', changed_at = now()")
 		return err
 	}, nil, func() (err error) {
-		got, err = r.letters.Retain(t.Context(), dlq.RetainConfig{})
+		got, err = private.Of(r.letters).Retain(t.Context(), retention.Config{})
 		return err
 	}))
 	if got.Letters != 0 {

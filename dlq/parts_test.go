@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
@@ -63,7 +64,7 @@ func TestALetterAboveThePacketLimitIsFoundAndRedrivenWhole(t *testing.T) {
 
 	_, err = r.letters.Discard(t.Context(), only.Filter, note)
 	r.must(err)
-	_, err = r.letters.Retain(t.Context(), dlq.RetainConfig{Letters: time.Nanosecond})
+	_, err = private.Of(r.letters).Retain(t.Context(), retention.Config{Letters: time.Nanosecond})
 	r.must(err)
 	r.wantNoParts()
 }

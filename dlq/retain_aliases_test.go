@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/keyalias"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -34,7 +36,7 @@ func TestRetentionKeepsTheAliasOfAnOpenLetter(t *testing.T) {
 		r.must(err)
 		r.exec(r.of.aged)
 
-		_, err = r.letters.Retain(r.Context(), dlq.RetainConfig{})
+		_, err = private.Of(r.letters).Retain(r.Context(), retention.Config{})
 		r.must(err)
 		if r.claimed("m2") || r.claimed("m3") {
 			r.Error("claims stay that no open letter needs")
@@ -61,7 +63,7 @@ func TestRetentionKeepsTheLinkOfAnAlias(t *testing.T) {
 		waiting := r.diedWithAlias("e2", "m")
 		r.exec(r.of.aged)
 
-		got, err := r.letters.Retain(r.Context(), dlq.RetainConfig{})
+		got, err := private.Of(r.letters).Retain(r.Context(), retention.Config{})
 		r.must(err)
 		if deleted := got.Claims["main"][queue]; deleted != 2 || !r.claimed("m") {
 			r.Errorf("%d rows are deleted, want the other event's key and its link", deleted)

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -17,7 +19,7 @@ func TestClaimsOfAPausedConsumerDoNotAge(t *testing.T) {
 		r.must(err)
 	}
 	purge := func() {
-		_, err := r.letters.Retain(t.Context(), dlq.RetainConfig{Claims: time.Hour})
+		_, err := private.Of(r.letters).Retain(t.Context(), retention.Config{Claims: time.Hour})
 		r.must(err)
 	}
 

@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -34,14 +36,14 @@ func TestRetentionKeepsWhatOpenLettersNeed(t *testing.T) {
 		r.must(err)
 		r.exec(r.of.aged)
 
-		waiting := dlq.RetainConfig{Uncollected: func(context.Context, inbox.Consumer) (int64, error) { return 7, nil }}
-		got, err := r.letters.Retain(r.Context(), waiting)
+		waiting := retention.Config{Uncollected: func(context.Context, inbox.Consumer) (int64, error) { return 7, nil }}
+		got, err := private.Of(r.letters).Retain(r.Context(), waiting)
 		r.must(err)
 		if len(got.Kept) != 1 || !strings.Contains(got.Kept[0], "7 uncollected dead letters") || !r.claimed("plain") {
 			r.Errorf("with uncollected letters: %+v", got)
 		}
 
-		got, err = r.letters.Retain(r.Context(), dlq.RetainConfig{})
+		got, err = private.Of(r.letters).Retain(r.Context(), retention.Config{})
 		r.must(err)
 		if !r.claimed("needed") || r.claimed("closed") || r.claimed("plain") || got.Claims["main"][queue] != 2 || len(got.Kept) != 1 {
 			r.Errorf("%+v, needed %v", got, r.claimed("needed"))
@@ -51,7 +53,7 @@ func TestRetentionKeepsWhatOpenLettersNeed(t *testing.T) {
 		}
 		r.verdict(needed.ID, dlq.Processed, "same content")
 
-		got, err = r.letters.Retain(r.Context(), dlq.RetainConfig{Letters: time.Nanosecond})
+		got, err = private.Of(r.letters).Retain(r.Context(), retention.Config{Letters: time.Nanosecond})
 		r.must(err)
 		if got.Letters != 1 || r.count(dlq.Filter{}) != 1 {
 			r.Errorf("old letters: %+v", got)
@@ -65,7 +67,7 @@ func TestRetentionResolvesSentLettersThatWereProcessed(t *testing.T) {
 	l := r.store(r.died("k", "x"))
 	r.redrive(all())
 	r.process("k", "x")
-	_, err := r.letters.Retain(t.Context(), dlq.RetainConfig{})
+	_, err := private.Of(r.letters).Retain(t.Context(), retention.Config{})
 	r.must(err)
 	r.want(l.ID, dlq.Resolved)
 }
@@ -76,7 +78,7 @@ func TestRetentionKeepsAllClaimsIfKeysAreNotKnown(t *testing.T) {
 	r := newRig(t, databases[3], dlq.Config{})
 	r.must(r.box.Register(t.Context(), inbox.Consumer{Name: "custom", Queue: "custom", KeyRule: "func:mine"}))
 	r.store(delivered("custom.dlq", &inbound.AMQP{Body: []byte("x")}))
-	got, err := r.letters.Retain(t.Context(), dlq.RetainConfig{})
+	got, err := private.Of(r.letters).Retain(t.Context(), retention.Config{})
 	r.must(err)
 	if len(got.Kept) != 1 || !strings.Contains(got.Kept[0], "only its service can compute") {
 		t.Errorf("%+v", got)

@@ -25,7 +25,7 @@
 // [Idempotent.Publisher], and pass them the handler's context.
 //
 // Leave AckCommandHandlingErrors and AckOnUnknownEvent off. They turn errors into success, so the claim commits, and no
-// later copy runs. With a [Config.Fingerprint], two types that share a key can count as copies, so join the header "name"
+// later copy runs. With a Config.Fingerprint, two types that share a key can count as copies, so join the header "name"
 // to the key.
 //
 // See the [guide].

@@ -10,64 +10,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Config says how messages become claims. The zero value works for [Idempotent], and for a
-// [Stack] on the subscriber of package rabbit.
-type Config struct {
-	// Key is the rule that gives the idempotency key. Defaults to inbox.DefaultKey: the
-	// event_id header, then source and id of a CloudEvent, then the broker's message ID.
-	Key inbox.Key
-	// Consumer is the name under which keys are remembered. Use one name for each
-	// handler: two handlers with one name would skip each other's messages. Defaults to
-	// the queue on the subscriber of package rabbit; on others, Idempotent takes the handler's
-	// name, and a Stack requires it.
-	Consumer string
-	// ConsumerIsHandler names the consumer after Watermill's handler instead. Use it if
-	// each handler has a queue of its own, as event processors do. Defaults to false.
-	ConsumerIsHandler bool
-	// Queue that Consumer reads from. Set it if several handlers read the same queue, and
-	// so share the name. Defaults to the queue or topic of the handler.
-	Queue string
-	// Mode of the consumer's first registration. Afterwards the mode in the registry
-	// counts. Defaults to inbox.Enforce.
-	Mode inbox.Mode
-	// Fingerprint identifies the content of a message. The same key with another
-	// fingerprint is a Conflict. If the func returns nil, nothing is compared. Defaults to
-	// the payload.
-	Fingerprint func(msg *message.Message) []byte
-	// ProcessUnclaimed runs the handler for messages without a key. Their effect happens
-	// once for each delivery. Defaults to false: such a message becomes a dead letter.
-	ProcessUnclaimed bool
-	// Tombstones runs the handler for the tombstones of package kafka, with a nil payload. Defaults to false: they
-	// become dead letters.
-	Tombstones bool
-	// IgnoreTombstones acknowledges tombstones without an effect. Defaults to false.
-	IgnoreTombstones bool
-	// Outbox keeps the messages that handlers return, see package outbox. Pass it to
-	// Watermill's AddHandler as the publisher, too. Defaults to nil: Idempotent stores them
-	// with the claim, and the handlers of a Stack cannot return messages.
-	Outbox Outbox
-}
-
-func (c Config) internal() stack.Config {
-	return stack.Config{
-		Key:               c.Key,
-		Consumer:          c.Consumer,
-		ConsumerIsHandler: c.ConsumerIsHandler,
-		Queue:             c.Queue,
-		Mode:              c.Mode,
-		Fingerprint:       c.Fingerprint,
-		ProcessUnclaimed:  c.ProcessUnclaimed,
-		Tombstones:        c.Tombstones,
-		IgnoreTombstones:  c.IgnoreTombstones,
-		Outbox:            c.Outbox,
-	}
-}
-
 // Idempotent is router middleware that runs each handler in a transaction with its claim, and skips duplicates. It commits
 // before it returns, so that the router acknowledges after the commit.
 //
 // It does not retry and makes no dead letters: everything but Processed, Duplicate and
-// Unclaimed is an error for the middleware around it. [Stack] does all of that.
+// Unclaimed is an error for the middleware around it. Package service does all of that.
 //
 // # Events
 //
@@ -82,7 +29,7 @@ type Idempotent struct {
 
 // NewIdempotent checks the configuration. Its errors name the fields.
 func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
-	inner, err := stack.NewIdempotent(b, c.internal())
+	inner, err := stack.NewIdempotent(b, c)
 	if err != nil {
 		return nil, err
 	}

@@ -8,16 +8,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/stack"
 )
 
-// VirtualHoster is a publisher to one virtual host of RabbitMQ. The stack, the relay and a redrive need the host to
+// VirtualHoster is a publisher to one virtual host of RabbitMQ. The relay and a redrive need the host to
 // tell queues of the same name apart.
 type VirtualHoster interface {
 	VirtualHost() string
-}
-
-// TopicFinder is a publisher that can check a topic without sending to it. With it, the stack finds a missing dead
-// letter queue before the first message.
-type TopicFinder interface {
-	FindTopic(ctx context.Context, topic string) error
 }
 
 // TopicsPublisher sends messages of several topics in order: topics[i] is that of msgs[i]. The relay then calls it
@@ -26,8 +20,8 @@ type TopicsPublisher interface {
 	PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error
 }
 
-// Wrapper is a publisher around another one, such as one that adds tracing. With Unwrap, it keeps the VirtualHoster
-// and the TopicFinder of the inner publisher.
+// Wrapper is a publisher around another one, such as one that adds tracing. With Unwrap, it keeps the VirtualHoster of
+// the inner publisher.
 type Wrapper interface {
 	Unwrap() Confirmed
 }

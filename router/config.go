@@ -7,18 +7,17 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
-// Config of a service. The zero value works if the queues and their dead letter queues exist. Topics, Topology
-// and Connection are RabbitMQ's: NewOn refuses them.
+// Config is the type of service.Config.Router. The zero value works. Topics, Topology and Connection apply only to the URL of
+// RabbitMQ, and are refused with any other broker.
 type Config struct {
 	// Topics maps the topics of Handle to queues. Defaults to rabbit.Queues(): the topic is the
 	// queue.
 	Topics rabbit.Topics
-	// Topology declares queues, dead letter queues and retry queues that are missing. Defaults
-	// to nil: nothing is declared, but package service sets one unless it has NoDeclare.
+	// Topology declares queues and dead letter queues that are missing. Defaults to the zero Topology, or with NoDeclare
+	// to none.
 	Topology *rabbit.Topology
 	// Concurrency is the number of messages of one queue that are handled at once. With more than one, messages overtake
 	// each other. It is lowered to the number of connections that the inbox's pool allows. Defaults to 1, which is one
@@ -41,23 +40,16 @@ type Config struct {
 	// second later at the latest, also if a server is silent. Defaults to 25 s, because Kubernetes
 	// kills a process after 30 s.
 	CloseTimeout time.Duration
-	// Outbox keeps the messages that handlers return or publish, and Run sends them to the same
-	// Topics, see package outbox. Defaults to nil: handlers cannot return messages.
-	Outbox middleware.Outbox
-	// Calls remembers the calls of HandleCall, see package calls. Defaults to nil: there are none.
-	Calls *calls.Ledger
 	// CallConcurrency is the number of calls that HandleCall makes at once for one queue. They use no
 	// connection to the database. Defaults to 100.
 	CallConcurrency int
-	// Stack has the key rule, attempts and limits. By default, its Delayer, Delays and
-	// DeadLetterTopic follow the Topology.
+	// Stack has the key rule, the attempts and the delays of all handlers.
 	Stack middleware.StackConfig
 	// Connection has the name, TLS and timeouts of the connection.
 	Connection rabbit.ConnectionConfig
-	// PassDeadLetters lets the later messages of a key or group run when one has become a dead letter. In a service, it
-	// is service.Options.PassDeadLetters for all handlers. Defaults to false: in a service they wait, and a router of
-	// [NewOn], which cannot make them wait, refuses a broker with such keys or groups.
+	// PassDeadLetters lets the later messages of a key or group run when one has become a dead letter. It is
+	// service.Options.PassDeadLetters for all handlers. Defaults to false: they wait.
 	PassDeadLetters bool
-	// Logger defaults to slog.Default().
+	// Logger defaults to the service's.
 	Logger *slog.Logger
 }

@@ -47,10 +47,6 @@ given URL. It only warns if that is denied, or if there is no URL.
 Retries that wait in the database move to the new queue. A new queue of the same Kafka
 topic gets the positions of the old one.
 
-If the service moves between middleware.Stack and service.Watermill, it needs no broker.
-The dead letters move along. After a move back to middleware.Stack, the service's retries become dead letters. Run it again
-when the last instance of the replaced version has stopped.
-
 If both queues stay in use, give each a consumer of its own instead. It never
 changes claims, and moves no messages on the broker.`,
 		Example: `  sekali inbox accept-queue orders.stock orders.stock.v2 --why "now a quorum queue"`,
@@ -74,11 +70,7 @@ changes claims, and moves no messages on the broker.`,
 		if err := a.checkNextQueue(ctx, o, before, queue); err != nil {
 			return err
 		}
-		switch r, found, err := queues.FindRewiring(ctx, o.box, before, queue); {
-		case err != nil:
-			return o.source.Explain(err)
-		case found:
-			return a.rewire(ctx, o, before, r, note)
+		switch {
 		case before.Queue == queue && queue != args[1] && !strings.HasPrefix(args[1], "/"):
 			return failf(`%s has this queue already, in its own virtual host: nothing to do. To move it to the virtual host "/", `+
 				"write the queue as %s", before.Name, wire.HostedQueueName("/", args[1]))
@@ -140,41 +132,6 @@ changes claims, and moves no messages on the broker.`,
 func (o openInbox) changeQueue(ctx context.Context, c inbox.Consumer, queue string, n inbox.Note) (inbox.Consumer, error) {
 	n.Version = inboxlink.ConsumerVersion(c)
 	return o.box.Change(ctx, c.Name, inbox.Change{Queue: &queue}, n)
-}
-
-// rewire accepts a move between a middleware.Stack and service.Watermill, or finishes it.
-func (a *app) rewire(ctx context.Context, o openInbox, c inbox.Consumer, r queues.Rewiring, note inbox.Note) error {
-	s, err := a.systemWithBroker(ctx, nil)
-	if err != nil {
-		return err
-	}
-	if err := a.ask(ctx, fmt.Sprintf("%s and its dead letters will have queue %q instead of %q", c.Name, r.To, r.From)); err != nil {
-		return err
-	}
-
-	if c.Queue != r.To {
-		c, err = o.changeQueue(ctx, c, r.To, note)
-		if err != nil {
-			return o.source.Explain(err)
-		}
-	}
-	letters, rows, err := r.Follow(ctx, s, o.name, c, note)
-	if err != nil {
-		return fmt.Errorf("the queue is accepted, but messages may have stayed behind, so run this command again: %w", err)
-	}
-
-	a.stderr.Linef("sekali: warning: the broker was not checked: both versions must read the same queues, groups and topics, " +
-		"including a private topic for retries")
-	if rows > 0 {
-		a.stderr.Linef("sekali: warning: %s in the service's table became dead letters: redrive them", plural(rows, "message"))
-	}
-	a.out.Object(consumerOut{o.name, c}, func() {
-		a.out.Linef("Accepted: %s registers with the queue %s.", report.Printable(c.Name), report.Printable(c.Queue))
-		a.out.Linef("%s moved to it.", plural(letters, "dead letter"))
-		a.out.Linef("Next: if instances with the former queue still run, replace them, and run this command again.")
-	})
-
-	return nil
 }
 
 // oldBroker connects to the broker of a consumer's present queue. On RabbitMQ, it takes the given login to that queue's

@@ -22,9 +22,9 @@ func (a *app) activeMQ(b *broker, list string) error {
 	a.opened = append(a.opened, mq)
 
 	b.address = hostsOf(list)
-	b.port = mq
+	b.port, _ = transport.As[countingBroker](mq)
 	b.probe = func(ctx context.Context) error {
-		if _, err := mq.Count(ctx, "sekali"); transport.ResultOf(err) == transport.NotSent { // any answer will do
+		if _, err := b.port.Count(ctx, "sekali"); transport.ResultOf(err) == transport.NotSent { // any answer will do
 			return err
 		}
 		log.heard.Store(true)

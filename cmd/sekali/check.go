@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io/fs"
 	"log/slog"
+	"slices"
 	"strings"
-	"time"
+
+	transport "github.com/sekali-mq/sekali/middleware/broker"
 
 	"github.com/spf13/cobra"
 
@@ -17,9 +19,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -72,7 +76,7 @@ one sentence with the fix. It never changes anything, and takes no message.`,
 			}
 		}
 		for _, text := range sorted(k.unchecked) {
-			a.out.Linef("%-12s %s: %s", rabbit.NotChecked, plural(k.unchecked[text], "queue"), text)
+			a.out.Linef("%-12s %s: %s", port.NotChecked, plural(k.unchecked[text], "queue"), text)
 		}
 		if k.faults > 0 {
 			return leftf("%s to repair, see above", plural(k.faults, "fault"))
@@ -94,12 +98,12 @@ type checker struct {
 
 // found prints one line about an inbox, the broker or a queue.
 func (k *checker) found(severity, what, name string, text advice.Text) {
-	if severity == rabbit.Fault.String() {
+	if severity == port.Fault.String() {
 		k.faults++
 	}
 	text = text.Mask(k.secrets.Hide)
 	k.out.Object(map[string]string{"severity": severity, what: name, "text": text.String()}, func() {
-		if severity == rabbit.NotChecked.String() {
+		if severity == port.NotChecked.String() {
 			k.unchecked[report.PrintableText(text).Render(k.out.Scope)]++
 			return
 		}
@@ -215,7 +219,7 @@ func (k *checker) otherBrokers(queues map[string]driver.Topology) (n int) {
 	delete(queues, "")
 	for _, name := range sorted(queues) {
 		if t := queues[name]; !traits.Recorded(t).VirtualHosts {
-			k.found(rabbit.NotChecked.String(), "queue", name, advice.Textf("it is on broker %q, and there are "+
+			k.found(port.NotChecked.String(), "queue", name, advice.Textf("it is on broker %q, and there are "+
 				"checks only for RabbitMQ", t.Broker))
 			delete(queues, name)
 			n++
@@ -236,32 +240,33 @@ func (k *checker) queues(ctx context.Context, queues map[string]driver.Topology,
 	if !b.traits().VirtualHosts {
 		elsewhere = "there are checks only for RabbitMQ: if it is there, give that URL"
 	}
-	checked := rabbit.CheckConfig{Management: management}
+	checker, _ := transport.As[port.QueueChecker](b.port)
+	checked := port.QueueCheck{Management: management}
 	for _, name := range sorted(queues) {
 		queue, here := strings.CutPrefix(name, wire.QueueName(b.name(), ""))
 		if !here || wire.QueueName(b.name(), queue) != name || !b.traits().VirtualHosts {
-			k.found(rabbit.NotChecked.String(), "queue", name, advice.Prose(elsewhere))
+			k.found(port.NotChecked.String(), "queue", name, advice.Prose(elsewhere))
 			continue
 		}
 		dead := cmp.Or(cmp.Or(queues[name].DeadLetterQueues...), rabbit.DeadLetterQueue(queue))
-		checked.RetrySteps = queues[name].RetrySteps
-		safe := "nothing can be lost from it, its dead letter queue and its retry queues"
+		checked.RetrySteps = slices.Compact(slices.Sorted(slices.Values(slices.Concat(queues[name].RetrySteps, settle.DefaultDelays()))))
+		safe := "nothing can be lost from it or its dead letter queue"
 		limited, cancel := context.WithTimeout(ctx, b.timeout)
 		depth, uncounted := b.rabbit.Count(limited, dead)
 		if traits.Recorded(queues[name]).DatabaseQueues { // it needs no other queue, and its user may not see any
-			checked.RetrySteps = []time.Duration{}
+			checked.RetrySteps = nil
 			safe = "nothing can be lost from it, and its retries wait in the database"
 			if depth.Missing || errors.Is(uncounted, fs.ErrPermission) {
 				dead = ""
 				uncounted = nil
 			}
 		}
-		checked.DeadLetterQueue = func(string) string { return dead }
-		findings, err := rabbit.Check(limited, b.rabbit, queue, checked)
-		if errors.Is(err, rabbit.ErrManagement) {
+		checked.DeadLetterQueue = dead
+		findings, err := checker.CheckQueue(limited, queue, checked)
+		if errors.Is(err, port.ErrManagement) {
 			k.found("fault", "management API", from, source.Sentence(err))
 			checked.Management = ""
-			findings, err = rabbit.Check(limited, b.rabbit, queue, checked)
+			findings, err = checker.CheckQueue(limited, queue, checked)
 		}
 		err = cmp.Or(err, uncounted)
 		cancel()

@@ -273,7 +273,7 @@ func TestCheckLooksAtTheQueuesOfAllConsumers(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 	d := newHandWiredDesk(t, places[1])
-	d.call("inbox", "check").wants(exitDone, "broker", "answers", "queue orders.stock")
+	d.call("inbox", "check").wants(exitDone, "broker", "answers", "not checked  2 queues")
 	d.stop() // or it would declare the queue again
 	if _, err := d.channel.QueueDelete("orders.stock.dlq", false, false, false); err != nil {
 		t.Fatal(err)

@@ -166,7 +166,7 @@
 // "status" cannot tell which of the broker's consumers is whose, so it may blame a killed instance for another program that
 // reads the same queue. With one of Watermill's subscribers, or with neither package service nor a broker URL, it cannot see
 // whether an instance is connected, so an instance that is cut off can go unreported once another one has started. Without
-// package service, a scale-down looks like a kill, and is a problem for 90 s.
+// package service, call Inbox.Ended at the shutdown, or a scale-down looks like a kill, and is a problem for 90 s.
 //
 // # Status: queues with lanes
 //
@@ -263,9 +263,8 @@
 // The CLI and its console send dead letters themselves to ActiveMQ if they have its URL, and to a consumer on RabbitMQ that
 // is not part of a service. Redrive the letters of such a consumer separately from a service's letters.
 //
-// On RabbitMQ, the running instances decide who sends, because an upgrade can be aborted. If none of them is a service, a
-// redrive or --resume needs the URL, and "status" reports the rows that are left in sekali_queued. If no instance runs, the
-// latest start decides.
+// On RabbitMQ, a running service sends the letters of its consumers, even beside a hand-wired instance of an earlier release. If
+// no service runs, the latest start decides who sends.
 //
 // "sekali dlq collect" takes all dead letters from RabbitMQ and ActiveMQ. From Artemis it takes the broker's own letters and
 // the unstorable letters, and from Kafka only the unstorable letters. On other brokers, only the service collects and

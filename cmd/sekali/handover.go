@@ -76,7 +76,7 @@ func (a *app) senderOn(ctx context.Context, name string, b *broker) (sender, err
 	case letters.ServiceSends(name):
 		return sender{service: port.Service{Broker: name, Wait: a.flags.timeout}}, nil
 	case !b.sendsCopies():
-		return sender{}, usagef("%w. For letters of a middleware.Stack on another broker than RabbitMQ, "+
+		return sender{}, usagef("%w. For letters of a program without a service on another broker than RabbitMQ, "+
 			"call Letters.Redrive in that program, with its publisher", errWhichBroker)
 	}
 

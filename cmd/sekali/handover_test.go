@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/calls"
@@ -58,7 +59,7 @@ func TestTimedARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 		var serving sync.WaitGroup
 		defer func() { stop(); serving.Wait() }()
 		letters, other := r.app.Letters(), &memory{name: "kafka"}
-		serving.Go(func() { letters.Serve(ctx, other, "stock") })
+		serving.Go(func() { private.Of(letters).Serve(ctx, other, "stock") })
 
 		run := r.call("dlq", "redrive", "--queue", "stock", "--why", "fixed", "--json", "--timeout", "2500ms").
 			wants(exitLeft, `no instance that handles queue "stock" has taken it`, "--resume").line()

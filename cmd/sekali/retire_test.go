@@ -10,8 +10,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -57,7 +59,7 @@ func TestARetirementKeepsClaimsAndEndsWithTheNextHeartbeat(t *testing.T) {
 		s.exec(p.aged)
 		letters, err := dlq.Open(t.Context(), s.db, dlq.Config{Inboxes: map[string]*inbox.Inbox{"stock": s.box}})
 		testkit.Must(t, err)
-		_, err = letters.Retain(t.Context(), dlq.RetainConfig{Claims: 36 * time.Hour, Letters: 24 * time.Hour})
+		_, err = private.Of(letters).Retain(t.Context(), retention.Config{Claims: 36 * time.Hour, Letters: 24 * time.Hour})
 		testkit.Must(t, err)
 		if !s.claimed("mail", "old") {
 			t.Error("the purge has deleted a claim of the retired consumer")

@@ -24,8 +24,8 @@ func (a *app) retriesCommand() *cobra.Command {
 in the database. Later messages of its lane wait behind it, so that they keep their order. A lane is
 the messages with one value of Options.Lane, with one Kafka record key, or of one message group.
 
-A program without package service, such as one with router.New, can use RabbitMQ's retry queues.
-Their messages cannot be listed or hurried: sekali status counts them.
+An earlier release may have left messages in RabbitMQ's retry queues.
+These cannot be listed or hurried: sekali status counts them.
 
 An ID is a number, or begins with "o" if the retry waits in the outbox. With several databases, it has the
 name of its inbox, as in mail:7. A retry that fails again gets a new ID.

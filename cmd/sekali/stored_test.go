@@ -152,44 +152,6 @@ func TestEachConsoleHandsAStoredRedriveOver(t *testing.T) {
 	}
 }
 
-func TestAnAbortedUpgradeFromRetryQueuesStrandsNothingUnseen(t *testing.T) {
-	testkit.FullOnly(t)
-	t.Parallel()
-	l := newLaneShop(newShop(t, places[1]), testkit.NewVirtualHost(t))
-	stop := l.start()
-	l.failing.Store("7-placed", errNoItem)
-	l.send("7-placed")
-	l.awaitRows("sekali_dead_letters", 1)
-	l.block(errNoAnswer)
-	stop()
-	l.failing.Clear()
-
-	c := l.withURL()
-	run := l.offerRedrive(c)
-
-	// An instance with retry queues runs on, while the registry has the traits of one that started later, and has ended.
-	l.exec("CREATE TABLE registered AS SELECT queue_topology, broker_traits FROM sekali_consumers")
-	l.startWithRetryQueues()
-	l.exec("UPDATE sekali_consumers SET (queue_topology, broker_traits) = (SELECT queue_topology, broker_traits FROM registered)")
-
-	c.call("status").wants(exitLeft, `has 2 messages for queue "orders", and no running instance reads them`, "Start an instance")
-	l.call("dlq", "redrive", "--resume", run).wants(exitUsage, "Give --amqp URL")
-	c.call("dlq", "redrive", "--resume", run).wants(exitDone, "1 sent")
-	l.wantHandled("7-placed")
-
-	l.failing.Store("8-placed", errNoItem)
-	l.send("8-placed")
-	testkit.Until(t, "the letter is in the broker", func() bool { return testkit.Depth(t, l.raw, "orders.dlq") == 1 })
-	c.call("dlq", "collect", "orders.dlq", "--until-empty").wants(exitDone)
-	l.failing.Clear()
-	l.call("dlq", "redrive", "2", "--why", "fixed").wants(exitUsage, "Give --amqp URL")
-	c.call("dlq", "redrive", "2", "--why", "fixed").wants(exitDone, "1 sent")
-	l.wantHandled("7-placed", "8-placed")
-
-	l.start()
-	c.call("status").lacks("no running instance reads")
-}
-
 // offerRedrive records a run for a service that does not run, and returns its ID.
 func (l *laneShop) offerRedrive(c caller) (run string) {
 	ctx, interrupt := context.WithCancel(l.t.Context())

@@ -9,6 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/dlq/replay"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
@@ -57,7 +58,7 @@ func TestDeadLettersCountUntilTheyAreSentBack(t *testing.T) {
 		r.awaitClaims(4)
 		testkit.Exec(t, r.stock.db, "DELETE FROM processed_messages WHERE message_key = 'as-new'")
 		r.lacks(0)
-		_, err = letters.Retain(ctx, dlq.RetainConfig{}) // resolves them
+		_, err = private.Of(letters).Retain(ctx, retention.Config{}) // resolves them
 		testkit.Must(t, err)
 		r.stock.await("SELECT count(*) FROM sekali_dead_letters WHERE state = 'resolved'", 3)
 		r.lacks(0)

@@ -9,7 +9,7 @@
 //     docs/dashboards.
 //   - A background job, with its interval and its stop, is declared in internal/storage/jobs/kinds.go. The text of its
 //     failure is in health/recurring.go.
-//   - A service takes over the claims of a consumer that ran without one in rewire.go of router/service.
+//   - A service takes over the claims of a consumer that ran without one in takeover.go of router/service.
 //   - takeover.go and handback.go in router/kafka take a consumer group over and hand it back. Package health has the
 //     confirmation.
 //   - State inside a text column, such as a lease's holder or an audit detail, has its package in internal/storage/format. A

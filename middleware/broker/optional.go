@@ -23,13 +23,11 @@ type Declarer interface {
 	Declare(ctx context.Context, topic, queue string) error
 }
 
-// Delayer is a Broker that can hold a message back.
+// Delayer is a Broker that can hold a message back. The result of sqlqueue.Open is one, and takes all retries of a service,
+// so a transport does not implement it. A [Wrapper] around that result can, to see the retries.
 type Delayer interface {
-	// Delays returns the delays that a queue has, in rising order. wanted is the user's setting; if it is nil, the
-	// transport chooses. No delays turn delayed retry off. Sekali makes a longer wait of several delays.
-	Delays(ctx context.Context, queue string, wanted []time.Duration) ([]time.Duration, error)
-	// Delay is ToQueues for one message that must not arrive before d is over. d is one of the Delays. If the
-	// message has a Delivery.Lane, the later messages of that lane must wait for it.
+	// Delay is ToQueues for one message that must not arrive before d is over. If the message has a Delivery.Lane, the
+	// later messages of that lane must wait for it.
 	Delay(ctx context.Context, queue string, msg *message.Message, d time.Duration) error
 }
 
@@ -74,9 +72,9 @@ type Capabilities struct {
 	Redeliveries bool
 	// Selectors: the subscriber obeys SubscriberConfig.Selector. Without it, a handler with a selector is refused.
 	Selectors bool
-	// DatabaseQueues: the broker has no queues for retries, redrives and Sekali's dead letters, so a router needs package
-	// sqlqueue, which a service always uses. ToQueues may then refuse every message. For a queue that the broker cannot have,
-	// Subscribe must return errors.ErrUnsupported, and Count must report it as Missing.
+	// DatabaseQueues: the broker has no queues for retries, redrives and Sekali's dead letters, which a service keeps in
+	// its database anyway. ToQueues may then refuse every message. For a queue that the broker cannot have, Subscribe
+	// must return errors.ErrUnsupported, and Count must report it as Missing.
 	DatabaseQueues bool
 	// LaneMetadata names the metadata whose value is the Delivery.Lane. With DatabaseQueues, the dead letters of one lane
 	// are then redriven one at a time.

@@ -8,7 +8,7 @@ package broker
 // such as [Counter], find the inner implementation with [As].
 //
 // On RabbitMQ, wrap rabbit.NewBroker(conn, rabbit.PublisherConfig{Topology: &rabbit.Topology{}}), which declares queues as
-// service.Open does. A router's retries go through [Delayer], not through the two publishers.
+// service.Open does.
 //
 // A service's retries wait in the database, and bypass the transport and its wrapper. To see them on another broker than
 // RabbitMQ, wrap the result of sqlqueue.Open.

@@ -18,7 +18,7 @@ type flow struct {
 // SetConcurrency says how many messages of a consumer this process handles at once. With 1, the consumer's transactions
 // never overlap, not even for the messages of a failed batch. Packages service and router call it. Of several calls for
 // one consumer, the highest n counts.
-func (b *Inbox) SetConcurrency(consumer string, n int) {
+func (b privateInbox) SetConcurrency(consumer string, n int) {
 	f := &b.learnedOf(consumer).flow
 	if int64(n) > f.declared.Load() {
 		f.declared.Store(int64(n))

@@ -59,11 +59,8 @@ func (r *retryAfterError) Unwrap() error { return r.err }
 // It sets the next delay, but never shortens the time before the message becomes a dead letter. If short delays have
 // used up MaxAttempts early, further attempts follow with the consumer's own delays, or with d if that is longer.
 //
-// A consumer without a delayed retry waits in place, for at least its backoff. If it cannot wait that long, the message
-// becomes a dead letter whose reason says so.
-//
-// The retry comes early only if a retry queue refuses the message, or if a wait in place loses its connection or has
-// more than 5 s left at a shutdown.
+// The retry comes early only if it cannot be stored, or if a wait in place loses its connection or has more than 5 s left at
+// a shutdown.
 func RetryAfter(err error, d time.Duration) error {
 	if err == nil {
 		return nil

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
@@ -88,14 +87,6 @@ func (b *Inbox) checkSecondName(ctx context.Context, rows []Consumer, c Consumer
 	}
 
 	other := rows[i].Name
-	if q.MayBeTopic {
-		b.config.Logger.WarnContext(ctx, "the queue has another consumer, whose claims this one does not see: if only "+
-			"the name has changed, without sekali inbox rename, stop the other consumer, and run the command",
-			"consumer", c.Name, "other", other, "queue", c.Queue,
-			"command", advice.InboxCopyClaims.With(other, c.Name).Why().String())
-
-		return nil
-	}
 
 	return driver.ConfigErrorf(fmt.Sprintf("register consumer %q", c.Name), "consumer %q has the claims of queue %q, so "+
 		"this one would run duplicates: keep that name, or pause that consumer, and run: %s", other, c.Queue,

@@ -159,10 +159,6 @@ func TestASecondNameForAQueueIsRefused(t *testing.T) {
 
 	r.want(r.Register(t.Context(), inbox.Consumer{Name: "of another broker", Queue: "q"}), "")
 	r.warned()
-
-	rabbit.MayBeTopic = true
-	r.want(private.Of(r).RegisterQueue(t.Context(), inbox.Consumer{Name: "b", Queue: "q"}, rabbit), "")
-	r.warned("sekali inbox rename", "other=a", "sekali inbox copy-claims a ")
 }
 
 func TestAcceptingAKeyRuleNamesRunningInstances(t *testing.T) {

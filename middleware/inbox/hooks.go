@@ -16,7 +16,7 @@ import (
 type Hooks struct {
 	// Done is called once for every Do, after the transaction ended.
 	Done Hook
-	// Delayed is called when a message that failed was put into a retry queue. The event has
+	// Delayed is called when a message that failed was stored for a later attempt. The event has
 	// its Claim, Attempt and Err.
 	Delayed Hook
 	// DeadLetter is called when a message became a dead letter, with the same fields.

@@ -19,7 +19,7 @@ func (b *Inbox) probe(ctx context.Context, consumer string, write bool) error {
 	return b.onlyOutage(b.touch(ctx, consumer))
 }
 
-// touch writes the heartbeat of a consumer. Before the consumer is registered, it reads its row instead: a Stack
+// touch writes the heartbeat of a consumer. Before the consumer is registered, it reads its row instead: middleware
 // registers its consumer with the first message.
 func (b *Inbox) touch(ctx context.Context, consumer string) error {
 	if !b.planOf(consumer).registered {

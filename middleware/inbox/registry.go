@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/registryrow"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -43,7 +43,7 @@ func (g *registry) since() time.Time {
 type entry struct {
 	row     Consumer // as it was registered
 	plan    *plan
-	derives bool // see QueueInfo
+	queue   inboxlink.QueueInfo
 	mode    Mode
 	err     error // paused, or the row is gone
 	readAt  time.Time
@@ -96,14 +96,15 @@ func (b privateInbox) RegisterQueue(ctx context.Context, c Consumer, q inboxlink
 	if err != nil {
 		return b.registerError(op, err)
 	}
+	takesOver, err := b.takesOver(ctx, row, c)
+	if err != nil {
+		return b.registerError(op, err)
+	}
 	switch {
 	case row.Service != c.Service:
 		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: if it is the same service, set Name in service.Config or Service in the inbox.Config to the old name; otherwise give this consumer another name", row.Service, c.Service)
-	case wire.OfApplication(row.Queue) != wire.OfApplication(c.Queue):
-		return driver.ConfigErrorf(op, "%w: to move between a middleware.Stack and "+
-			"service.Watermill, follow "+advice.Manual+"reference/watermill.md and run: %s",
-			identity.OtherQueue(row.Queue, c.Queue),
-			suggest("accept-queue", c.Name, c.Queue))
+	case row.TakenOver != "" && row.TakenOver == c.Queue: // it is the program that an application has taken over from
+	case takesOver:
 	case row.Queue != c.Queue:
 		return driver.ConfigErrorf(op, "%w: "+movedOrNew, identity.OtherQueue(row.Queue, c.Queue),
 			suggest("accept-queue", c.Name, queueOperand(row.Queue, c.Queue)))
@@ -118,8 +119,11 @@ func (b privateInbox) RegisterQueue(ctx context.Context, c Consumer, q inboxlink
 	if err != nil {
 		return b.registerError(op, err)
 	}
+	if takesOver {
+		q.TakenOver = cmp.Or(row.TakenOver, row.Queue)
+	}
 	b.recordTopology(ctx, c.Name, q)
-	b.registry.set(row, b.newPlan(row, origin), q.Derives)
+	b.registry.set(row, b.newPlan(row, origin), q)
 	b.state(ctx, c.Name, nil)
 	b.reporter.timer.Reset(reportFirst)
 	b.recorder.Watch(b.Inbox, b.stalled) // the key by which report ends the watch
@@ -185,13 +189,13 @@ func suggest(verb, consumer, value string) string {
 	return shell.Command("sekali inbox "+verb, `--why "..."`, shell.Quote(consumer), shell.Quote(value))
 }
 
-func (g *registry) set(row Consumer, p *plan, derives bool) {
+func (g *registry) set(row Consumer, p *plan, q inboxlink.QueueInfo) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.m == nil {
 		g.m, g.first = make(map[string]*entry), time.Now()
 	}
-	e := &entry{row: row, plan: p, derives: derives, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
+	e := &entry{row: row, plan: p, queue: q, mode: row.Mode, err: pausedError(row), readAt: time.Now()}
 	if was := g.m[row.Name]; was != nil {
 		e.handler, e.unused, e.stopped = was.handler, was.unused, was.stopped
 	}

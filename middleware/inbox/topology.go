@@ -9,8 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Topologies returns the dead letter queues and retry steps of consumers, by name. Those that have always used the
-// defaults are left out.
+// Topologies returns the dead letter queues and retry steps of consumers, by name. Those that have recorded none are left out.
 func (b privateInbox) Topologies(ctx context.Context) (all map[string]driver.Topology, err error) {
 	store, ok := b.store.(driver.TopologyStore)
 	if !ok {
@@ -35,8 +34,8 @@ func (b *Inbox) recordTopology(ctx context.Context, consumer string, q inboxlink
 
 	ctx, cancel := context.WithTimeout(ctx, ReportEvery)
 	defer cancel()
-	if err := b.updateTopology(ctx, store, consumer, q); err != nil && !q.Default {
-		b.warnAtStart(ctx, "sekali status cannot count this consumer's dead letter and retry queues", consumer, err)
+	if err := b.updateTopology(ctx, store, consumer, q); err != nil {
+		b.warnAtStart(ctx, "sekali status cannot count this consumer's dead letter queues", consumer, err)
 	}
 }
 
@@ -49,10 +48,10 @@ func (b *Inbox) warnAtStart(ctx context.Context, lack, consumer string, err erro
 
 func (b *Inbox) updateTopology(ctx context.Context, store driver.TopologyStore, consumer string, q inboxlink.QueueInfo) error {
 	all, err := b.listing.Topologies(ctx)
-	before, recorded := all[consumer]
-	if err != nil || !recorded && q.Default {
+	if err != nil {
 		return err
 	}
+	before := all[consumer]
 
 	queues := append([]string{q.DeadLetterQueue}, q.OtherDeadLetterQueues...)
 	for _, former := range before.DeadLetterQueues {
@@ -61,12 +60,13 @@ func (b *Inbox) updateTopology(ctx context.Context, store driver.TopologyStore, 
 		}
 	}
 	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(q.RetrySteps, before.RetrySteps) &&
-		q.Broker == before.Broker && q.Selector == before.Selector && q.Traits == before.Traits {
+		q.Broker == before.Broker && q.Selector == before.Selector && q.Traits == before.Traits && q.TakenOver == before.TakenOver {
 		return nil
 	}
 
 	topology := driver.Topology{
 		DeadLetterQueues: queues, RetrySteps: q.RetrySteps, Broker: q.Broker, Selector: q.Selector, Traits: q.Traits,
+		TakenOver: q.TakenOver,
 	}
 	if err := store.SetTopology(ctx, consumer, topology); err != nil {
 		return err

@@ -36,10 +36,10 @@ type Config struct {
 	// outbox counts, and a group that gets a 0 waits.
 	FromZero bool
 	// MaxHeld limits the held messages of the consumer. Instances see each other's with a short delay. Further early
-	// messages wait in the retry queues, or become dead letters if there are none. Defaults to 100,000.
+	// messages wait as delayed retries. Defaults to 100,000.
 	MaxHeld int
-	// ViaQueue sends each held message back to the queue at its turn, which takes up to a second. Set it if middleware
-	// around the stack puts values of a message into its context. Defaults to false: a held message runs in the
+	// ViaQueue sends each held message back to the queue at its turn, which takes up to a second. Set it if the
+	// subscriber puts values of a message into its context. Defaults to false: a held message runs in the
 	// delivery of its predecessor, with the values of that context.
 	ViaQueue bool
 }

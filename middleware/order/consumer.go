@@ -25,9 +25,6 @@ import (
 const (
 	// predecessorWait limits the wait for a predecessor in this process. Waiting is cheaper than holding.
 	predecessorWait = 100 * time.Millisecond
-	// yieldLimit is how many messages of a group may wait without a worker. A busy group would otherwise fill the
-	// prefetch with messages whose wait runs out.
-	yieldLimit = 8
 	// followLimit is how long one delivery runs held messages.
 	followLimit = 5 * time.Second
 	// maxNumber has no successor.
@@ -65,9 +62,6 @@ func (c *consumer) Settle(ctx context.Context, in *inbound.Delivery, m settle.Ho
 		return
 	}
 	t.noteCounter(ctx)
-	if in.AMQP != nil {
-		t.worker = in.AMQP.Worker
-	}
 	if !t.settle() || !t.follow || c.config.ViaQueue {
 		return
 	}
@@ -228,33 +222,24 @@ func (t *turn) leave() {
 	close(t.settled)
 }
 
-// giveWay waits for a predecessor in this process without a worker, if the subscriber allows that. It comes before the
-// circuit breaker: a probe that waits for a worker would wait for those that wait for it.
+// giveWay lets a predecessor enter first that this process has received at the same moment. Go runs the newest goroutine
+// first, and overtaking a predecessor costs a transaction.
 func (t *turn) giveWay() {
-	if t.row != 0 || t.n <= t.first {
-		return
-	}
-
-	before, crowd := t.neighbors()
-	if before == nil {
-		runtime.Gosched() // Go runs the newest goroutine first, and overtaking a predecessor costs a transaction
-		before, crowd = t.neighbors()
-	}
-	if before != nil && t.worker != nil && crowd <= yieldLimit {
-		t.worker.Yield(func() { t.awaitPredecessor() })
+	if t.row == 0 && t.n > t.first && t.predecessor() == nil {
+		runtime.Gosched()
 	}
 }
 
-// neighbors returns the predecessor if it is known, and how many messages of the group are in this process.
-func (t *turn) neighbors() (before *turn, n int) {
+// predecessor returns the previous number of the group if it is in this process, or nil.
+func (t *turn) predecessor() *turn {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.before, len(t.active[t.key])
+	return t.before
 }
 
 // awaitPredecessor reports whether the previous number was running in this process, and is done now.
 func (t *turn) awaitPredecessor() bool {
-	before, _ := t.neighbors()
+	before := t.predecessor()
 	if before == nil || t.waited {
 		return false
 	}

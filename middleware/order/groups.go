@@ -16,7 +16,8 @@ import (
 // bulk implements numbering.Groups.
 type bulk struct{ *Store }
 
-type linkedGroups = numbering.Linked
+// Groups returns the bulk operations on groups.
+func (s privateStore) Groups() numbering.Groups { return bulk{s.Store} }
 
 // afterFacts sorts after the keys of all facts, and before all groups.
 const afterFacts = "\x02"

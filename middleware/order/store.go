@@ -9,7 +9,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -30,7 +29,6 @@ var (
 // Store has the positions of groups and the held messages. It is safe for concurrent use.
 type Store struct {
 	privateLink
-	linkedGroups
 
 	db           *sqldb.DB
 	pool         *sql.DB
@@ -59,7 +57,6 @@ func Open(ctx context.Context, db *sql.DB) (*Store, error) {
 
 	s := &Store{db: found, pool: db, groups: found.Schema + groupsTable.Name, held: found.Schema + heldTable.Name, census: new(census)}
 	s.privateLink = private.To(privateStore{s})
-	s.linkedGroups = numbering.LinkedTo(bulk{s})
 	return s, nil
 }
 

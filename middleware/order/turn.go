@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -43,10 +42,9 @@ type turn struct {
 	key     string // the group, in stored form
 	n       int64
 	counter counter
-	invalid error          // why group or number cannot be used
-	zero    bool           // invalid only because the consumer counts from 1
-	row     int64          // the id, if it is a held message
-	worker  inbound.Worker // may be nil
+	invalid error // why group or number cannot be used
+	zero    bool  // invalid only because the consumer counts from 1
+	row     int64 // the id, if it is a held message
 	settled chan struct{}
 
 	// Guarded by mu.

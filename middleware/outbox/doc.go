@@ -44,7 +44,7 @@
 // [Outbox.Publish] writes in the transaction that the context of the message has. So give a new message the handler's
 // context, with message.NewMessageWithContext or SetContext.
 //
-//   - With [middleware.Idempotent], set [middleware.Config.Outbox], and pass the outbox to AddHandler as the publisher.
+//   - With [middleware.Idempotent], set the Outbox of its [middleware.Config], and pass the outbox to AddHandler as the publisher.
 //   - With an event bus or a command bus, make the outbox its publisher, and pass it the handler's context.
 //
 // A message without an event_id gets one. So does a message that has copied the event_id of the incoming one, which the

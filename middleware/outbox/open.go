@@ -47,7 +47,7 @@ type Config struct {
 	// does not cancel, drop or reroute the row. A relay sets aside a row that its writer's Topics or virtual host would
 	// send elsewhere, which it knows only if the writer had started its own relay. Rows without a service count as
 	// everyone's. Relays of one service may have different Topics, as in a rolling deploy that changes them. Defaults to
-	// Owner (in handlers and in package router: the inbox's Service).
+	// Owner (in handlers and in a service: the inbox's Service).
 	Service string
 	// SharesWith names services whose rows count as this one's: Cancel removes their timers, and the relay applies its
 	// own settings to their messages. After a rename, list the former name. Defaults to none.
@@ -102,7 +102,7 @@ type Outbox struct {
 	written atomic.Pointer[outboxlink.TopicSet] // see outboxlink.Parts
 
 	optional outboxlink.OptionalTopics
-	rewiring outboxlink.Rewiring
+	tookOver atomic.Bool
 	progress stall.Meter            // of the relay
 	sender   atomic.Pointer[sender] // of the latest Relay; nil before the first
 
@@ -182,7 +182,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 	}
 	o.linkedParts = outboxlink.To(&outboxlink.Parts{
 		Recovery: o.link, Sends: &o.sends, Written: &o.written,
-		Rewiring: &o.rewiring, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
+		TookOver: &o.tookOver, Setbacks: o.setbacks, Refusals: join.RefusalsOf(db),
 		Bounded: &outboxlink.Bounded{Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
 		Later:   laterRows{o}, Optional: o.optional, RefusedTopic: o.refusedTopic,
 		Unrouted: o.unroutedTopics, Refused: o.listRefused, EraseCaused: o.eraseCaused,

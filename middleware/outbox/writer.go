@@ -68,11 +68,8 @@ func (p publication) signature() string {
 	o := p.outbox
 	s := o.sender.Load()
 	signature := outboxrow.Signature{Service: o.service(p.tx)}
-	switch {
-	case o.optional.Has(p.topic):
+	if o.optional.Has(p.topic) {
 		signature.Unroutable = outboxrow.OptionalTopic
-	case o.owner.name == "" && s != nil && s.router != nil:
-		signature.Unroutable = outboxrow.KeepUnroutable
 	}
 	if signature.Service != "" && s != nil && s.router != nil {
 		signature.Route = s.route(p.topic)

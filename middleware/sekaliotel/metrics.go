@@ -24,7 +24,7 @@ func (m *metrics) make(meter metric.Meter) error {
 	var errs [8]error
 	seconds := metric.WithExplicitBucketBoundaries(0.001, 0.004, 0.016, 0.064, 0.256, 1.024, 4.096, 16.384, 65.536)
 	m.messages, errs[0] = meter.Int64Counter("sekali.messages", metric.WithDescription("Runs of messages, by outcome."))
-	m.delayed, errs[1] = meter.Int64Counter("sekali.delayed", metric.WithDescription("Messages that were stored for a later attempt, in a retry queue or the database."))
+	m.delayed, errs[1] = meter.Int64Counter("sekali.delayed", metric.WithDescription("Messages that were stored for a later attempt."))
 	m.deadLetters, errs[2] = meter.Int64Counter("sekali.dead_letters", metric.WithDescription("Messages that became dead letters."))
 	m.purged, errs[3] = meter.Int64Counter("sekali.purged_claims", metric.WithDescription("Claims that purges of this process deleted."))
 	m.wait, errs[4] = meter.Float64Histogram("sekali.claim.wait", seconds, metric.WithUnit("s"), metric.WithDescription("Time before the handler: for other copies, a connection, and the claim."))

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/ThreeDotsLabs/watermill/message"
-	amqp "github.com/rabbitmq/amqp091-go"
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/codes"
 	"go.opentelemetry.io/otel/propagation"
@@ -52,31 +51,6 @@ func (t *Telemetry) batch(ctx context.Context, links []trace.Link, h func(ctx co
 	err := h(ctx)
 	fail(span, err)
 	return err
-}
-
-// Handle is for the handler of rabbit.Handle. It makes a span for each run of the handler.
-func (t *Telemetry) Handle(h func(ctx context.Context, d amqp.Delivery) error) func(ctx context.Context, d amqp.Delivery) error {
-	return func(ctx context.Context, d amqp.Delivery) error {
-		claim, _ := inbox.Current(ctx)
-		ctx, span := t.consume(ctx, headers(d.Headers), claim.Consumer)
-		defer end(span)
-		err := h(ctx, d)
-		fail(span, err)
-		return err
-	}
-}
-
-// HandleBatch is for the handler of rabbit.HandleBatch. It links the span of the batch to the spans of the producers.
-func (t *Telemetry) HandleBatch(h func(ctx context.Context, ds []amqp.Delivery, each []context.Context) error) func(ctx context.Context, ds []amqp.Delivery, each []context.Context) error {
-	return func(ctx context.Context, ds []amqp.Delivery, each []context.Context) error {
-		links := make([]trace.Link, len(ds))
-		traced := make([]context.Context, len(ds))
-		for i, d := range ds {
-			traced[i] = t.propagator.Extract(each[i], headers(d.Headers)) //nolint:fatcontext // each message has its own
-			links[i] = trace.LinkFromContext(traced[i])
-		}
-		return t.batch(ctx, links, func(ctx context.Context) error { return h(ctx, ds, traced) })
-	}
 }
 
 // Write is for outbox.Hooks. It puts the span of the handler or producer into the message.
@@ -142,24 +116,4 @@ func annotate(ctx context.Context, e inbox.Event) {
 	} else {
 		span.SetStatus(codes.Ok, "") // an earlier attempt may have failed
 	}
-}
-
-// headers are those of an AMQP delivery.
-type headers amqp.Table
-
-// Get implements propagation.TextMapCarrier.
-func (h headers) Get(name string) string {
-	text, _ := h[name].(string)
-	return text
-}
-
-// Set implements propagation.TextMapCarrier.
-func (h headers) Set(name, value string) { h[name] = value }
-
-// Keys implements propagation.TextMapCarrier.
-func (h headers) Keys() (names []string) {
-	for name := range h {
-		names = append(names, name)
-	}
-	return names
 }

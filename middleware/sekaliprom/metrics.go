@@ -29,7 +29,7 @@ func New() *Metrics {
 	seconds := prometheus.ExponentialBuckets(0.001, 4, 9) // to 65 s
 	return &Metrics{
 		messages:    counter("sekali_messages_total", "Runs of messages, by outcome.", "outcome", "cause"),
-		delayed:     counter("sekali_delayed_total", "Messages that were stored for a later attempt, in a retry queue or the database.", "cause"),
+		delayed:     counter("sekali_delayed_total", "Messages that were stored for a later attempt.", "cause"),
 		deadLetters: counter("sekali_dead_letters_total", "Messages that became dead letters.", "cause"),
 		purged:      counter("sekali_purged_claims_total", "Claims that purges of this process deleted."),
 		wait:        histogram("sekali_claim_wait_seconds", "Time before the handler: for other copies, a connection, and the claim.", seconds),

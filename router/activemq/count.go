@@ -15,7 +15,7 @@ import (
 const pageSize = 200
 
 // Count implements broker.Counter. Without the broker's statisticsBrokerPlugin, its error is errors.ErrUnsupported.
-func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
+func (b *transport) Count(ctx context.Context, queue string) (broker.Count, error) {
 	s, err := sourceOfQueue(queue)
 	if err != nil {
 		return broker.Count{}, err
@@ -63,7 +63,7 @@ func countPrivate(ctx context.Context, c *client, queue string) (n int, err erro
 	return n, err
 }
 
-func (b *Broker) countShared(ctx context.Context, s source) (int, error) {
+func (b *transport) countShared(ctx context.Context, s source) (int, error) {
 	conn, err := b.dial(ctx)
 	if err != nil {
 		return 0, err
@@ -80,7 +80,7 @@ func (b *Broker) countShared(ctx context.Context, s source) (int, error) {
 }
 
 // browse shows the messages of a queue without taking them, also those that a consumer holds. An error can end conn.
-func (b *Broker) browse(ctx context.Context, conn *stomp.Conn, queue string, h stomp.Header, show func(stomp.Frame)) error {
+func (b *transport) browse(ctx context.Context, conn *stomp.Conn, queue string, h stomp.Header, show func(stomp.Frame)) error {
 	ctx, cancel := context.WithTimeout(ctx, b.config.Timeout)
 	defer cancel()
 

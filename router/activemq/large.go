@@ -13,7 +13,7 @@ const largeBody = 512 << 10
 
 // sendLarge sends a message that is larger than any which the client's node has taken. It uses a connection of its own,
 // because the broker does not announce its limit, and answers an oversize frame by ending the connection.
-func (b *Broker) sendLarge(ctx context.Context, c *client, f stomp.Frame) error {
+func (b *transport) sendLarge(ctx context.Context, c *client, f stomp.Frame) error {
 	conn, err := b.dial(ctx)
 	if err != nil {
 		return unsent(err)

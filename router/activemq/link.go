@@ -9,7 +9,7 @@ import (
 // link keeps a connection for publishing.
 type link = redial.Link[*client]
 
-func newLink(b *Broker, what string) *link {
+func newLink(b *transport, what string) *link {
 	return redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: what}, func(ctx context.Context) (*client, error) {
 		conn, err := b.dial(ctx)
 		if err != nil {

@@ -47,7 +47,7 @@ func isAddress(text string) bool {
 }
 
 // virtual returns the name of a topic's virtual topic, or "" if the topic is a queue.
-func (b *Broker) virtual(topic string) string {
+func (b *transport) virtual(topic string) string {
 	switch {
 	case strings.HasPrefix(topic, virtualPrefix):
 		return topic
@@ -59,7 +59,7 @@ func (b *Broker) virtual(topic string) string {
 }
 
 // Queue implements broker.Broker. The service's name is percent-encoded, dots included, so that it is one segment.
-func (b *Broker) Queue(topic string) string {
+func (b *transport) Queue(topic string) string {
 	virtual := b.virtual(topic)
 	if virtual == "" {
 		return topic
@@ -69,13 +69,13 @@ func (b *Broker) Queue(topic string) string {
 }
 
 // service returns the service's name as one segment of a queue's name.
-func (b *Broker) service() string {
+func (b *transport) service() string {
 	return strings.ReplaceAll(url.QueryEscape(b.config.Service), ".", "%2E")
 }
 
 // DeadLetterQueues implements broker.Broker: the queue's name with ".dlq", and the broker's own dead letter queue. If
 // all queues share that, its name ends with "?from=" and the queue, and stands for the letters of this queue alone.
-func (b *Broker) DeadLetterQueues(queue string) []string {
+func (b *transport) DeadLetterQueues(queue string) []string {
 	ours := queue + ".dlq"
 	switch {
 	case b.dlq == noDLQ:
@@ -105,7 +105,7 @@ func sourceOfQueue(name string) (source, error) {
 	return source{name: name, queue: queue, from: from}, err
 }
 
-func (b *Broker) sourceOfTopic(topic string) (source, error) {
+func (b *transport) sourceOfTopic(topic string) (source, error) {
 	if err := checkName(topic); err != nil {
 		return source{}, err
 	}

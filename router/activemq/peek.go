@@ -12,7 +12,7 @@ import (
 
 // peeker reads a queue with a browser, which takes no message. A consumer would change the order: the broker puts what
 // it returns behind the messages that were returned earlier.
-type peeker struct{ broker *Broker }
+type peeker struct{ broker *transport }
 
 // Peek returns the metadata of up to n messages at the head of a queue.
 func (p peeker) Peek(ctx context.Context, queue string, n int) ([]message.Metadata, error) {

@@ -22,7 +22,7 @@ import (
 
 // publisher sends events, or copies: its link says which.
 type publisher struct {
-	broker *Broker
+	broker *transport
 	link   *link
 }
 
@@ -125,7 +125,7 @@ func (p publisher) frame(ctx context.Context, c *client, topic string, msg *mess
 const maxTransaction = 64 << 10
 
 // send puts small messages into transactions, so that they share a write to the broker's disk.
-func (b *Broker) send(ctx context.Context, c *client, frames []stomp.Frame) (errs []error) {
+func (b *transport) send(ctx context.Context, c *client, frames []stomp.Frame) (errs []error) {
 	const overhead = 1 << 10 // that the broker counts for each message
 
 	for len(frames) > 0 {

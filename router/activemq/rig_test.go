@@ -17,10 +17,10 @@ import (
 // patience limits a wait that fails a test.
 const patience = testkit.Patience
 
-func connect(t *testing.T, url string, c activemq.Config) *activemq.Broker {
+func connect(t *testing.T, url string, c activemq.Config) *activemq.Transport {
 	t.Helper()
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
-	b, err := activemq.New(url, c)
+	b, err := activemq.NewTransport(url, c)
 	testkit.Must(t, err)
 	t.Cleanup(func() { _ = b.Close() })
 

@@ -20,7 +20,7 @@ const maxPrefetch = 32766
 type subscription struct {
 	source
 
-	broker   *Broker
+	broker   *transport
 	feed     *pump.Feed
 	prefetch int
 	selector string // the user's
@@ -37,7 +37,7 @@ type subscription struct {
 }
 
 // subscribe is a pump.Source.
-func (b *Broker) subscribe(ctx context.Context, name string, c broker.SubscriberConfig, feed *pump.Feed) (func(), error) {
+func (b *transport) subscribe(ctx context.Context, name string, c broker.SubscriberConfig, feed *pump.Feed) (func(), error) {
 	from, err := b.sourceOfTopic(name)
 	if c.Queues {
 		from, err = sourceOfQueue(name)

@@ -14,7 +14,7 @@ import (
 var _ unread.Probe = unreadProbe{}
 
 // unreadProbe implements unread.Probe.
-type unreadProbe struct{ broker *Broker }
+type unreadProbe struct{ broker *transport }
 
 func (p unreadProbe) Pattern(topic string) string {
 	if virtual := p.broker.virtual(topic); virtual != "" {

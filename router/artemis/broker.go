@@ -25,30 +25,24 @@ const (
 )
 
 var (
-	_ broker.Broker    = (*Broker)(nil)
-	_ broker.Connector = (*Broker)(nil)
-	_ broker.Declarer  = (*Broker)(nil)
-	_ broker.Counter   = (*Broker)(nil)
-	_ broker.Capable   = (*Broker)(nil)
+	_ broker.Broker    = (*transport)(nil)
+	_ broker.Connector = (*transport)(nil)
+	_ broker.Declarer  = (*transport)(nil)
+	_ broker.Counter   = (*transport)(nil)
+	_ broker.Capable   = (*transport)(nil)
 	_ unread.Probe     = unreadProbe{}
 )
 
 func init() {
 	open := func(url string, c broker.URLConfig) (broker.Broker, error) {
-		b, err := New(url, Config{Service: c.Service, PubSub: c.PubSub, NoDeclare: c.NoDeclare, Logger: c.Logger})
-		if err != nil {
-			return nil, err
-		}
-
-		return b, nil
+		return New(url, Config{Service: c.Service, PubSub: c.PubSub, NoDeclare: c.NoDeclare, Logger: c.Logger})
 	}
 	broker.Register(scheme, open)
 	broker.Register(schemeTLS, open)
 }
 
-// Broker is a service's access to Artemis. It has one connection for events and counts, and one for each subscription.
-// If the URL has several nodes, counts take one more for each. Each connection reconnects by itself.
-type Broker struct {
+// transport is the result of New.
+type transport struct {
 	settings
 
 	config   Config
@@ -65,15 +59,27 @@ type Broker struct {
 	selected  port.SelectorNotes
 }
 
+// New returns a service's access to Artemis. It has one connection for events and counts, and one for each subscription.
+// If the URL has several nodes, counts take one more for each. Each connection reconnects by itself.
+//
 // New checks the URL and the configuration. It does not connect yet.
-func New(url string, c Config) (*Broker, error) {
+func New(url string, c Config) (broker.Broker, error) {
+	t, err := newTransport(url, c)
+	if err != nil {
+		return nil, err
+	}
+
+	return t, nil
+}
+
+func newTransport(url string, c Config) (*transport, error) {
 	c, err := c.withDefaults()
 	nodes, s, urlErr := parseURL(url, c)
 	if err := errors.Join(urlErr, err); err != nil {
 		return nil, fmt.Errorf("new Artemis broker: %w", err)
 	}
 
-	b := &Broker{settings: s, config: c, nodes: nodes, faults: &redial.Faults{Product: "Artemis", Logger: c.Logger}}
+	b := &transport{settings: s, config: c, nodes: nodes, faults: &redial.Faults{Product: "Artemis", Logger: c.Logger}}
 	b.closing, b.close = context.WithCancel(context.Background())
 	b.shared = redial.NewLink(b.closing, redial.Fault{Of: b.faults, What: "publishing events"}, b.dial)
 	b.peers = b.newPeers()
@@ -82,16 +88,16 @@ func New(url string, c Config) (*Broker, error) {
 }
 
 // Name implements broker.Broker: "artemis", and after a colon the path of the URL, if it has one.
-func (b *Broker) Name() string { return b.name }
+func (b *transport) Name() string { return b.name }
 
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
-func (b *Broker) As(target any) bool {
+func (b *transport) As(target any) bool {
 	own := traits.Set{Addresses: true, Scheme: scheme}
 	return port.Provide(target, own, unreadProbe{b}, &b.leftovers, &b.risks, &b.selected)
 }
 
 // Capabilities implements broker.Capable.
-func (b *Broker) Capabilities() broker.Capabilities {
+func (b *transport) Capabilities() broker.Capabilities {
 	can := broker.Capabilities{Expiration: true, Replies: true, Selectors: true, DatabaseQueues: true}
 	if b.groups {
 		can.LaneMetadata = jmsmeta.Group
@@ -101,7 +107,7 @@ func (b *Broker) Capabilities() broker.Capabilities {
 }
 
 // Subscriber implements broker.Broker.
-func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+func (b *transport) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	subscribe := func(ctx context.Context, name string, feed *pump.Feed) (func(), error) {
 		return b.subscribe(ctx, name, c, feed)
 	}
@@ -110,13 +116,13 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 }
 
 // ToTopics implements broker.Broker.
-func (b *Broker) ToTopics() broker.Publisher { return publisher{b} }
+func (b *transport) ToTopics() broker.Publisher { return publisher{b} }
 
 // ToQueues implements broker.Broker. It refuses every message, see broker.Capabilities.DatabaseQueues.
-func (b *Broker) ToQueues() broker.Publisher { return portable.NoQueues{Product: "Artemis"} }
+func (b *transport) ToQueues() broker.Publisher { return portable.NoQueues{Product: "Artemis"} }
 
 // Connect implements broker.Connector, with the connection for events.
-func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+func (b *transport) Connect(ctx context.Context) (retry bool, err error) {
 	c, err := b.shared.Get(ctx)
 	if err == nil {
 		err = context.Cause(c.Ended())
@@ -126,7 +132,7 @@ func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
 }
 
 // Ready implements broker.Broker.
-func (b *Broker) Ready() error {
+func (b *transport) Ready() error {
 	if b.closing.Err() != nil {
 		return fmt.Errorf("the connection to Artemis is %w", broker.ErrClosed)
 	}
@@ -135,7 +141,7 @@ func (b *Broker) Ready() error {
 }
 
 // Close implements broker.Broker.
-func (b *Broker) Close() error {
+func (b *transport) Close() error {
 	b.close()
 	b.shared.Wait()
 	for _, l := range b.peers.links {

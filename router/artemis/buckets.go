@@ -21,7 +21,7 @@ const withoutBuckets = "stop its consumers, and set the queue's group-buckets to
 
 // wantsBuckets is false if the operator has chosen a number. It is also false for a queue that selectors share, where
 // the owner of a bucket would block the groups that match another selector.
-func (b *Broker) wantsBuckets(ctx context.Context, m *manager, s source) (bool, error) {
+func (b *transport) wantsBuckets(ctx context.Context, m *manager, s source) (bool, error) {
 	if s.selector != "" || b.selected.Has(s.name) {
 		return false, nil
 	}

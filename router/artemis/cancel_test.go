@@ -14,15 +14,15 @@ import (
 // Publishes, counts and declarations share a connection. Each is cancelled at moments from before its start to after its end.
 func TestACancelledCallDisturbsNoOther(t *testing.T) {
 	t.Parallel()
-	for name, call := range map[string]func(ctx context.Context, b *artemis.Broker, queue string, round int){
-		"count": func(ctx context.Context, b *artemis.Broker, queue string, _ int) { _, _ = b.Count(ctx, queue) },
-		"declare": func(ctx context.Context, b *artemis.Broker, queue string, _ int) {
+	for name, call := range map[string]func(ctx context.Context, b *artemis.Transport, queue string, round int){
+		"count": func(ctx context.Context, b *artemis.Transport, queue string, _ int) { _, _ = b.Count(ctx, queue) },
+		"declare": func(ctx context.Context, b *artemis.Transport, queue string, _ int) {
 			_ = b.Declare(ctx, queue, queue)
 		},
-		"publish": func(ctx context.Context, b *artemis.Broker, queue string, _ int) {
+		"publish": func(ctx context.Context, b *artemis.Transport, queue string, _ int) {
 			b.ToTopics().PublishEach(ctx, queue, event("1"), event("2"), event("3"))
 		},
-		"first publish": func(ctx context.Context, b *artemis.Broker, queue string, round int) {
+		"first publish": func(ctx context.Context, b *artemis.Transport, queue string, round int) {
 			b.ToTopics().PublishEach(ctx, "fleeting."+queue+strconv.Itoa(round%20), event("1"))
 		},
 	} {

@@ -40,7 +40,7 @@ type connection struct {
 }
 
 // dial tries each node once, beginning with the node that answered last. A backup does not listen.
-func (b *Broker) dial(ctx context.Context) (*connection, error) {
+func (b *transport) dial(ctx context.Context) (*connection, error) {
 	c, node, err := hostlist.Race[*connection]{
 		Nodes: len(b.nodes), First: int(b.lastNode.Load()), HeadStart: hostlist.FailoverHeadStart,
 		Dial: b.dialNode, Close: (*connection).Close,
@@ -52,7 +52,7 @@ func (b *Broker) dial(ctx context.Context) (*connection, error) {
 	return c, err
 }
 
-func (b *Broker) dialNode(ctx context.Context, node int) (*connection, error) {
+func (b *transport) dialNode(ctx context.Context, node int) (*connection, error) {
 	n := b.nodes[node]
 	c, err := n.connect(ctx, b.config)
 	if n.tls != nil {

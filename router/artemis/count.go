@@ -9,7 +9,7 @@ import (
 
 // Count implements broker.Counter, for all active nodes of the URL. Waiting includes delivered messages.
 // Without the right manage, its error is errors.ErrUnsupported.
-func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
+func (b *transport) Count(ctx context.Context, queue string) (broker.Count, error) {
 	if inDatabase(queue) {
 		return broker.Count{Missing: true}, nil
 	}
@@ -79,7 +79,7 @@ func countStranded(ctx context.Context, all []nodeQueues, s source) (n int) {
 }
 
 // unreadProbe implements unread.Probe.
-type unreadProbe struct{ broker *Broker }
+type unreadProbe struct{ broker *transport }
 
 func (p unreadProbe) Pattern(topic string) string {
 	d := p.broker.destinationOf(topic)

@@ -14,7 +14,7 @@ import (
 )
 
 // Declare implements broker.Declarer. A queue without a topic is in the database, and needs nothing.
-func (b *Broker) Declare(ctx context.Context, topic, queue string) error {
+func (b *transport) Declare(ctx context.Context, topic, queue string) error {
 	if topic == "" {
 		return nil
 	}
@@ -59,7 +59,7 @@ type lookup struct {
 }
 
 // attach returns a receiver without credit.
-func (b *Broker) attach(ctx context.Context, c *connection, s source) (*amqp.Receiver, lookup, error) {
+func (b *transport) attach(ctx context.Context, c *connection, s source) (*amqp.Receiver, lookup, error) {
 	ctx, cancel := context.WithTimeout(ctx, b.config.Timeout)
 	defer cancel()
 
@@ -99,7 +99,7 @@ func (b *Broker) attach(ctx context.Context, c *connection, s source) (*amqp.Rec
 }
 
 // ensure looks for the queue before an attach, which would create a queue that the broker may delete again.
-func (b *Broker) ensure(ctx context.Context, m *manager, s source) (lookup, error) {
+func (b *transport) ensure(ctx context.Context, m *manager, s source) (lookup, error) {
 	mayCreate := !b.config.NoDeclare && s.topic != "" && s.routing != ""
 
 	queues, err := m.queues(ctx, s.address)
@@ -128,7 +128,7 @@ func (b *Broker) ensure(ctx context.Context, m *manager, s source) (lookup, erro
 	return lookup{}, nil
 }
 
-func (b *Broker) create(ctx context.Context, m *manager, s source) error {
+func (b *transport) create(ctx context.Context, m *manager, s source) error {
 	withBuckets, err := b.wantsBuckets(ctx, m, s)
 	if err != nil {
 		return err

@@ -79,7 +79,7 @@ func TestHeadersGoFromJavaAndBack(t *testing.T) {
 func TestEachQueueGetsItsOwnDeadLettersOfASharedGroup(t *testing.T) {
 	t.Parallel()
 	address, topic := testkit.ArtemisURL(t), testkit.Name(t)
-	services := make(map[string]*artemis.Broker)
+	services := make(map[string]*artemis.Transport)
 	for _, name := range []string{"stock", "mail"} {
 		services[name] = connect(t, address, artemis.Config{Service: name, PubSub: true})
 		testkit.Must(t, services[name].Declare(t.Context(), topic, ""))

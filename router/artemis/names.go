@@ -96,7 +96,7 @@ func queueNamed(name string) destination {
 }
 
 // destinationOf returns where the events of a topic go.
-func (b *Broker) destinationOf(topic string) destination {
+func (b *transport) destinationOf(topic string) destination {
 	if name, ok := strings.CutPrefix(topic, "queue://"); ok {
 		return queueNamed(name)
 	}
@@ -109,7 +109,7 @@ func (b *Broker) destinationOf(topic string) destination {
 }
 
 // queueOf returns where this service reads a topic. A queue's name must be unique in the whole broker.
-func (b *Broker) queueOf(topic string) destination {
+func (b *transport) queueOf(topic string) destination {
 	d := b.destinationOf(topic)
 	if d.routing == multicast {
 		d.queue = strings.ReplaceAll(url.QueryEscape(b.config.Service), ".", "%2E") + "." + d.address
@@ -120,11 +120,11 @@ func (b *Broker) queueOf(topic string) destination {
 
 // Queue implements broker.Broker. For a multicast address, it is ADDRESS::SERVICE.ADDRESS. The service's name is
 // percent-encoded, dots included.
-func (b *Broker) Queue(topic string) string { return b.queueOf(topic).String() }
+func (b *transport) Queue(topic string) string { return b.queueOf(topic).String() }
 
 // DeadLetterQueues implements broker.Broker: the queue's name with ".dlq", which is in the database, and the broker's
 // own dead letter queue. That name ends with "?from=" and the queue, and stands for the letters of this queue alone.
-func (b *Broker) DeadLetterQueues(queue string) []string {
+func (b *transport) DeadLetterQueues(queue string) []string {
 	if b.dlq == noDLQ {
 		return []string{queue + ".dlq"}
 	}
@@ -162,7 +162,7 @@ func sourceOfQueue(name string) (source, error) {
 	return s, cmp.Or(checkName(queue), checkName(diedIn))
 }
 
-func (b *Broker) sourceOfTopic(topic string) (source, error) {
+func (b *transport) sourceOfTopic(topic string) (source, error) {
 	s := source{destination: b.queueOf(topic), name: b.Queue(topic), topic: topic}
 	switch {
 	case s.routing == multicast && b.config.Service == "":

@@ -26,7 +26,7 @@ type peers struct {
 }
 
 // newPeers does not connect yet.
-func (b *Broker) newPeers() *peers {
+func (b *transport) newPeers() *peers {
 	p := &peers{tried: make(chan struct{})}
 	if len(b.nodes) == 1 {
 		return p
@@ -77,7 +77,7 @@ func (p *peers) connected(ctx context.Context) (all []*connection, err error) {
 	return all, nil
 }
 
-func (b *Broker) warnUnasked(address string, err error) {
+func (b *transport) warnUnasked(address string, err error) {
 	if b.peers.warned.First(address) {
 		b.config.Logger.Warn("a node of Artemis refuses questions, so unread messages can go unnoticed",
 			"node", address, "err", err)
@@ -96,7 +96,7 @@ func (n nodeName) mayBe(other nodeName) bool {
 }
 
 // identify asks each connection once. Without the right for that, the ID stays empty.
-func (b *Broker) identify(ctx context.Context, c *connection) (nodeName, error) {
+func (b *transport) identify(ctx context.Context, c *connection) (nodeName, error) {
 	if known := c.name.Load(); known != nil {
 		return *known, nil
 	}
@@ -122,7 +122,7 @@ type nodeQueues struct {
 }
 
 // survey asks each active node of the URL once, however many names it has. The node for events comes first.
-func (b *Broker) survey(ctx context.Context, address string) ([]nodeQueues, error) {
+func (b *transport) survey(ctx context.Context, address string) ([]nodeQueues, error) {
 	shared, err := b.shared.Get(ctx)
 	if err != nil {
 		return nil, err
@@ -164,7 +164,7 @@ func (b *Broker) survey(ctx context.Context, address string) ([]nodeQueues, erro
 }
 
 // dialFor prefers a node that has letters for a collector, because the broker's dead letters stay on their node.
-func (b *Broker) dialFor(ctx context.Context, s source) (*connection, error) {
+func (b *transport) dialFor(ctx context.Context, s source) (*connection, error) {
 	if s.topic != "" || len(b.nodes) == 1 {
 		return b.dial(ctx)
 	}

@@ -26,7 +26,7 @@ const (
 
 // outgoing returns an event as Java reads it. Metadata on which the broker would act is packed: with a known
 // _AMQ_DUPL_ID, for example, Artemis would confirm the event and drop it.
-func (b *Broker) outgoing(msg *message.Message) (*amqp.Message, error) {
+func (b *transport) outgoing(msg *message.Message) (*amqp.Message, error) {
 	m := &amqp.Message{
 		Header:                &amqp.MessageHeader{Durable: true, Priority: defaultPriority},
 		Properties:            &amqp.MessageProperties{MessageID: messageID(msg.UUID), CreationTime: new(time.Now())},

@@ -31,7 +31,7 @@ const (
 )
 
 // publisher sends events.
-type publisher struct{ broker *Broker }
+type publisher struct{ broker *transport }
 
 // PublishEach implements broker.Publisher.
 func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
@@ -170,7 +170,7 @@ type transfer struct {
 
 // send does not wait for the outcome. But an address that rejects one message as full may take the next, so there a
 // message waits for the outcome of its group's previous message.
-func (t *transfer) send(ctx context.Context, from *Broker) {
+func (t *transfer) send(ctx context.Context, from *transport) {
 	b := t.batch
 	if b.sender == nil {
 		return

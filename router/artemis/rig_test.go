@@ -22,10 +22,10 @@ import (
 // patience limits a wait that fails a test.
 const patience = testkit.Patience
 
-func connect(t *testing.T, url string, c artemis.Config) *artemis.Broker {
+func connect(t *testing.T, url string, c artemis.Config) *artemis.Transport {
 	t.Helper()
 	c.Logger = cmp.Or(c.Logger, slog.New(slog.DiscardHandler))
-	b, err := artemis.New(url, c)
+	b, err := artemis.NewTransport(url, c)
 	testkit.Must(t, err)
 	t.Cleanup(func() { _ = b.Close() })
 

@@ -24,7 +24,7 @@ const lookAgain = 15 * time.Second
 type subscription struct {
 	source
 
-	broker *Broker
+	broker *transport
 	feed   *pump.Feed
 	fault  redial.Fault
 	// prefetch limits the unsettled messages. Their credit is renewed in steps of creditStep.
@@ -44,7 +44,7 @@ type subscription struct {
 }
 
 // subscribe is a pump.Source.
-func (b *Broker) subscribe(ctx context.Context, name string, c broker.SubscriberConfig, f *pump.Feed) (func(), error) {
+func (b *transport) subscribe(ctx context.Context, name string, c broker.SubscriberConfig, f *pump.Feed) (func(), error) {
 	from, err := b.sourceOfTopic(name)
 	if c.Queues {
 		from, err = sourceOfQueue(name)

@@ -19,27 +19,21 @@ import (
 )
 
 var (
-	_ broker.Broker    = (*Broker)(nil)
-	_ broker.Connector = (*Broker)(nil)
-	_ broker.Capable   = (*Broker)(nil)
+	_ broker.Broker    = (*transport)(nil)
+	_ broker.Connector = (*transport)(nil)
+	_ broker.Capable   = (*transport)(nil)
 )
 
 func init() {
 	open := func(url string, c broker.URLConfig) (broker.Broker, error) {
-		b, err := New(url, Config{Service: c.Service, NoDeclare: c.NoDeclare, Logger: c.Logger})
-		if err != nil {
-			return nil, err
-		}
-
-		return b, nil
+		return New(url, Config{Service: c.Service, NoDeclare: c.NoDeclare, Logger: c.Logger})
 	}
 	broker.Register(scheme, open)
 	broker.Register(schemeTLS, open)
 }
 
-// Broker is a service's access to Kafka. It has one client for events, one for administration, one that fetches,
-// and a group member for each subscription. Each reconnects by itself.
-type Broker struct {
+// transport is the result of New.
+type transport struct {
 	settings
 
 	config  Config
@@ -59,6 +53,9 @@ type Broker struct {
 	producer chan *producer // has the producer while no caller uses it
 }
 
+// New returns a service's access to Kafka. It has one client for events, one for administration, one that fetches,
+// and a group member for each subscription. Each reconnects by itself.
+//
 // New checks the URL and the configuration. It does not connect yet.
 //
 //	kafka://a:9092,b:9092?start=oldest
@@ -76,11 +73,20 @@ type Broker struct {
 //
 // For AWS IAM or Kerberos, set [Config.ClientOptions], and pass the broker to service.OpenOn. The CLI cannot log in that
 // way, because it has only the URL.
-func New(url string, c Config) (*Broker, error) {
+func New(url string, c Config) (broker.Broker, error) {
+	t, err := newTransport(url, c)
+	if err != nil {
+		return nil, err
+	}
+
+	return t, nil
+}
+
+func newTransport(url string, c Config) (*transport, error) {
 	c.Logger = secret.Logger(c.Logger)
 
 	seeds, s, err := parseURL(url)
-	b := &Broker{settings: s, config: c, faults: &redial.Faults{Product: "Kafka", Logger: c.Logger}}
+	b := &transport{settings: s, config: c, faults: &redial.Faults{Product: "Kafka", Logger: c.Logger}}
 	if err == nil {
 		b.seeds.hosts = seeds
 		b.options, err = clientOptions(s, c)
@@ -103,13 +109,13 @@ func New(url string, c Config) (*Broker, error) {
 }
 
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
-func (b *Broker) As(target any) bool {
+func (b *transport) As(target any) bool {
 	own := traits.Set{Log: true, Scheme: scheme}
 	return port.Provide(target, own, &b.keeper)
 }
 
 // Capabilities implements broker.Capable.
-func (b *Broker) Capabilities() broker.Capabilities {
+func (b *transport) Capabilities() broker.Capabilities {
 	can := broker.Capabilities{DatabaseQueues: true}
 	if b.lanes {
 		can.LaneMetadata = wire.RecordKey
@@ -119,13 +125,13 @@ func (b *Broker) Capabilities() broker.Capabilities {
 }
 
 // ToTopics implements broker.Broker.
-func (b *Broker) ToTopics() broker.Publisher { return publisher{b} }
+func (b *transport) ToTopics() broker.Publisher { return publisher{b} }
 
 // ToQueues implements broker.Broker. It refuses every message, see broker.Capabilities.DatabaseQueues.
-func (b *Broker) ToQueues() broker.Publisher { return portable.NoQueues{Product: "Kafka"} }
+func (b *transport) ToQueues() broker.Publisher { return portable.NoQueues{Product: "Kafka"} }
 
 // Connect implements broker.Connector.
-func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
+func (b *transport) Connect(ctx context.Context) (retry bool, err error) {
 	c, err := b.shared.Get(ctx)
 	if err == nil {
 		err = context.Cause(c.Ended())
@@ -135,7 +141,7 @@ func (b *Broker) Connect(ctx context.Context) (retry bool, err error) {
 }
 
 // Ready implements broker.Broker.
-func (b *Broker) Ready() error {
+func (b *transport) Ready() error {
 	if b.closing.Err() != nil {
 		return fmt.Errorf("the connection to Kafka is %w", broker.ErrClosed)
 	}
@@ -144,7 +150,7 @@ func (b *Broker) Ready() error {
 }
 
 // Close implements broker.Broker.
-func (b *Broker) Close() error {
+func (b *transport) Close() error {
 	b.close()
 	b.shared.Wait()
 

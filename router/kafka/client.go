@@ -18,11 +18,11 @@ var codecs = map[string]kgo.CompressionCodec{
 }
 
 // newClient does not connect yet. The options in own override the user's options.
-func (b *Broker) newClient(own ...kgo.Opt) (*kgo.Client, error) {
+func (b *transport) newClient(own ...kgo.Opt) (*kgo.Client, error) {
 	return b.newClientAt(b.seeds.responsive(), own...)
 }
 
-func (b *Broker) newClientAt(seeds []string, own ...kgo.Opt) (*kgo.Client, error) {
+func (b *transport) newClientAt(seeds []string, own ...kgo.Opt) (*kgo.Client, error) {
 	client, err := kgo.NewClient(slices.Concat([]kgo.Opt{kgo.SeedBrokers(seeds...)}, b.options, own)...)
 	if err != nil {
 		return nil, optionsError(err)

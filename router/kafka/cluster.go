@@ -38,7 +38,7 @@ type topicView struct {
 }
 
 // view describes a topic. With create, it creates a missing topic.
-func (b *Broker) view(ctx context.Context, topic string, create bool) (topicView, error) {
+func (b *transport) view(ctx context.Context, topic string, create bool) (topicView, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 
@@ -82,7 +82,7 @@ func topicID(id [16]byte) string {
 
 // inspect returns what Kafka has for the partitions of any service's queue. A log ends before its first open transaction,
 // which no consumer can pass.
-func (b *Broker) inspect(ctx context.Context, queue string) (map[int32]offsets.Found, error) {
+func (b *transport) inspect(ctx context.Context, queue string) (map[int32]offsets.Found, error) {
 	topic, _ := topicOf(queue)
 	v, err := b.view(ctx, topic, false)
 	if err != nil {

@@ -25,7 +25,7 @@ type connection struct {
 	watching sync.WaitGroup
 }
 
-func (b *Broker) dial(ctx context.Context) (*connection, error) {
+func (b *transport) dial(ctx context.Context) (*connection, error) {
 	c := &connection{}
 	c.ended, c.end = context.WithCancelCause(ctx)
 
@@ -77,7 +77,7 @@ func reachAdvertised(ctx context.Context, client *kgo.Client) error {
 }
 
 // logIn makes a client's first request.
-func (b *Broker) logIn(ctx context.Context, client *kgo.Client) error {
+func (b *transport) logIn(ctx context.Context, client *kgo.Client) error {
 	if err := client.Ping(ctx); err != nil {
 		return fmt.Errorf("connect to Kafka: %w", b.explainConnect(ctx, client, err))
 	}

@@ -44,7 +44,7 @@ func consumerCluster(t *testing.T) string {
 }
 
 func consumerBroker(t *testing.T, db *sql.DB, url, service string) *tablequeue.Broker {
-	transport, err := New(url, Config{Service: service, Logger: new(testkit.Log).Logger()})
+	transport, err := newTransport(url, Config{Service: service, Logger: new(testkit.Log).Logger()})
 	testkit.Must(t, err)
 	b, err := sqlqueue.Open(t.Context(), db, transport, sqlqueue.Config{AllowLossOnCrash: true})
 	testkit.Must(t, err)
@@ -61,9 +61,9 @@ type consumerRig struct {
 	client              *kgo.Client
 	db                  *sql.DB
 	consumer            tablequeue.Consumer
-	before              func(n int)   // runs in the handler
-	refusedBelow        atomic.Int64  // the handler nacks the records with lower numbers
-	adjust              func(*Broker) // changes each new instance; may be nil
+	before              func(n int)      // runs in the handler
+	refusedBelow        atomic.Int64     // the handler nacks the records with lower numbers
+	adjust              func(*transport) // changes each new instance; may be nil
 	sent                int
 
 	mu  sync.Mutex
@@ -103,7 +103,7 @@ type consumerInstance struct {
 func (r *consumerRig) try(query string) (consumerInstance, error) {
 	b := consumerBroker(r.t, r.db, r.url+query, r.service)
 	if r.adjust != nil {
-		r.adjust(b.Unwrap().(*Broker))
+		r.adjust(b.Unwrap().(*transport))
 	}
 	testkit.Must(r.t, b.Prepare(r.t.Context(), r.queue(), r.consumer))
 	sub, err := b.Subscriber(broker.SubscriberConfig{Concurrency: 8})
@@ -195,7 +195,7 @@ func (r *consumerRig) commitAs(group string, offset int64) {
 // awaitCount counts as the CLI does, without a service name or a database.
 func (r *consumerRig) awaitCount(want broker.Count) {
 	r.t.Helper()
-	b, err := New(r.url, Config{})
+	b, err := newTransport(r.url, Config{})
 	testkit.Must(r.t, err)
 	defer b.Close()
 

@@ -12,12 +12,12 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-var _ broker.Counter = (*Broker)(nil)
+var _ broker.Counter = (*transport)(nil)
 
 // Count implements broker.Counter for the queue of any service. Waiting is the lag in offsets up to the first open
 // transaction. It can include transaction markers, and aborted or compacted records, but they alone are no backlog. A
 // queue is missing if its topic is.
-func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) {
+func (b *transport) Count(ctx context.Context, queue string) (broker.Count, error) {
 	if _, ok := topicOf(queue); !ok {
 		return broker.Count{Missing: true}, nil
 	}
@@ -35,7 +35,7 @@ func (b *Broker) Count(ctx context.Context, queue string) (broker.Count, error) 
 	return n, nil
 }
 
-func (b *Broker) count(ctx context.Context, queue string) (n broker.Count, err error) {
+func (b *transport) count(ctx context.Context, queue string) (n broker.Count, err error) {
 	logs, err := b.inspect(ctx, queue)
 	if err != nil {
 		return n, err

@@ -36,7 +36,7 @@ func isAny(err error, targets ...error) bool {
 
 // explainConnect adds the fix to the error of a client's first request. A closed socket alone stays an outage: a proxy
 // in front of a stopped node closes sockets, too.
-func (b *Broker) explainConnect(ctx context.Context, client *kgo.Client, err error) error {
+func (b *transport) explainConnect(ctx context.Context, client *kgo.Client, err error) error {
 	const listener = "use the port of a Kafka listener for clients, with kafka+ssl:// if it has TLS, and kafka:// if not"
 
 	if b.encrypted {
@@ -72,7 +72,7 @@ func (b *Broker) explainConnect(ctx context.Context, client *kgo.Client, err err
 
 // offeredMechanisms returns the SASL mechanisms of a listener that still waits for a login. It needs a new client:
 // franz-go reports a failed request before it drops the connection, so the next request can be sent on the closed socket.
-func (b *Broker) offeredMechanisms(ctx context.Context, failed *kgo.Client) []string {
+func (b *transport) offeredMechanisms(ctx context.Context, failed *kgo.Client) []string {
 	ctx, cancel := context.WithTimeout(ctx, pingEvery)
 	defer cancel()
 

@@ -59,7 +59,7 @@ type tap struct {
 }
 
 // fetch reads committed records and transaction markers until ctx ends. While each blocks, other topics go on.
-func (b *Broker) fetch(ctx context.Context, topic string, from map[int32]kgo.Offset, each func(kgo.FetchTopic)) error {
+func (b *transport) fetch(ctx context.Context, topic string, from map[int32]kgo.Offset, each func(kgo.FetchTopic)) error {
 	t, err := b.fetchers.open(topic, b.newFetcher)
 	if err != nil {
 		return err
@@ -82,7 +82,7 @@ func (b *Broker) fetch(ctx context.Context, topic string, from map[int32]kgo.Off
 	return nil
 }
 
-func (b *Broker) newFetcher() (*fetcher, error) {
+func (b *transport) newFetcher() (*fetcher, error) {
 	ctx, stop := context.WithCancel(context.Background())
 	client, err := b.newClient(
 		kgo.WithContext(ctx), kgo.ConsumeResetOffset(kgo.NoResetOffset()), kgo.FetchIsolationLevel(kgo.ReadCommitted()),

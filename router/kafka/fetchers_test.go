@@ -12,7 +12,7 @@ import (
 )
 
 // fetchOffsets reads partition 0 of a topic until stop is called. The reader blocks until expect is called.
-func fetchOffsets(t *testing.T, b *Broker, topic string, from int64) (expect func(from, to int64), stop func()) {
+func fetchOffsets(t *testing.T, b *transport, topic string, from int64) (expect func(from, to int64), stop func()) {
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	got := make(chan int64)
 	pass := func(r *kgo.Record) {
@@ -58,7 +58,7 @@ func TestAFullOrRecreatedTopicStallsNoOtherTopicOfItsClient(t *testing.T) {
 	send := func(topic string) {
 		testkit.Must(t, client.ProduceSync(t.Context(), &kgo.Record{Topic: topic}).FirstErr())
 	}
-	b, err := New(url, Config{})
+	b, err := newTransport(url, Config{})
 	testkit.Must(t, err)
 	defer b.Close()
 

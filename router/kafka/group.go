@@ -68,7 +68,7 @@ func (v topicView) commits(ctx context.Context, group string) (map[int32]commit,
 
 // commitRows commits stored positions of one topic as a member of the group. The member's own client would make the
 // request wait behind a rebalance.
-func (b *Broker) commitRows(ctx context.Context, member *kgo.Client, rows []offsets.Position) error {
+func (b *transport) commitRows(ctx context.Context, member *kgo.Client, rows []offsets.Position) error {
 	as := committer{group: b.groupOf(rows[0].Queue)}
 	as.member, as.generation = member.GroupMetadata()
 
@@ -81,7 +81,7 @@ type committer struct {
 	generation    int32
 }
 
-func (b *Broker) commitAs(ctx context.Context, as committer, rows []offsets.Position) error {
+func (b *transport) commitAs(ctx context.Context, as committer, rows []offsets.Position) error {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 

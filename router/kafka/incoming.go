@@ -60,7 +60,7 @@ func isLocal(name string) bool {
 }
 
 // laneOf returns the broker.Delivery.Lane of a record.
-func (b *Broker) laneOf(r *kgo.Record) string {
+func (b *transport) laneOf(r *kgo.Record) string {
 	if !b.lanes {
 		return ""
 	}

@@ -38,7 +38,7 @@ func TestEachConnectionHasTheNewestAuthority(t *testing.T) {
 	file := testkit.NewAuthority(t).File
 	connector := func(options ...kgo.Opt) func() error {
 		config := Config{ClientOptions: options, Logger: new(testkit.Log).Logger()}
-		b, err := New("kafka+ssl://"+cluster.ListenAddrs()[0]+"?cacertfile="+file, config)
+		b, err := newTransport("kafka+ssl://"+cluster.ListenAddrs()[0]+"?cacertfile="+file, config)
 		testkit.Must(t, err)
 		t.Cleanup(func() { b.Close() })
 

@@ -33,7 +33,7 @@ func (m groupMember) hasDefaultID() bool { return strings.HasPrefix(m.clientID, 
 // removeMember leaves a group for a member whose own client could not. That client waits for the answer to its join,
 // which takes until the session of a killed member ends. The abandoned member would then hold up the group for one more
 // session timeout. That is also all that a failure here costs.
-func (b *Broker) removeMember(group, memberID string) {
+func (b *transport) removeMember(group, memberID string) {
 	if memberID == "" {
 		return
 	}

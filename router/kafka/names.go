@@ -22,13 +22,13 @@ func checkTopic(name string) error {
 }
 
 // Name implements broker.Broker: "kafka", and after a colon the path of the URL, if it has one.
-func (b *Broker) Name() string { return b.name }
+func (b *transport) Name() string { return b.name }
 
 // Queue implements broker.Broker: "<topic>.<service>".
-func (b *Broker) Queue(topic string) string { return topic + "." + b.config.Service }
+func (b *transport) Queue(topic string) string { return topic + "." + b.config.Service }
 
 // DeadLetterQueues implements broker.Broker: "<queue>.dlq", which is in the database.
-func (b *Broker) DeadLetterQueues(queue string) []string {
+func (b *transport) DeadLetterQueues(queue string) []string {
 	return []string{queue + portable.DeadLetters}
 }
 
@@ -43,7 +43,7 @@ func topicOf(queue string) (topic string, ok bool) {
 }
 
 // groupOf returns the consumer group of a queue. The default is the group of package pubsub.
-func (b *Broker) groupOf(queue string) string {
+func (b *transport) groupOf(queue string) string {
 	if b.groupName == "" {
 		return portable.PrivateName(queue)
 	}

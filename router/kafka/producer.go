@@ -22,7 +22,7 @@ type producer struct {
 	partitions map[string]int // by topic, for the topics that are known to exist
 }
 
-func (p *producer) open(b *Broker) (err error) {
+func (p *producer) open(b *transport) (err error) {
 	if p.client != nil {
 		return nil
 	}

@@ -26,7 +26,7 @@ type event struct {
 	err    error
 }
 
-type publisher struct{ broker *Broker }
+type publisher struct{ broker *transport }
 
 // PublishEach implements broker.Publisher. Only a refused event is overtaken by later events of its record key.
 func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
@@ -77,7 +77,7 @@ func resultOf(err error) error {
 
 // sending is one call of PublishEach.
 type sending struct {
-	broker   *Broker
+	broker   *transport
 	topic    string
 	create   bool
 	admin    *kgo.Client

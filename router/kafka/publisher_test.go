@@ -21,9 +21,9 @@ import (
 	"github.com/sekali-mq/sekali/router/kafka"
 )
 
-func producerAt(t *testing.T, url string, c kafka.Config) *kafka.Broker {
+func producerAt(t *testing.T, url string, c kafka.Config) *kafka.Transport {
 	c.Logger = new(testkit.Log).Logger()
-	b, err := kafka.New(url, c)
+	b, err := kafka.NewTransport(url, c)
 	testkit.Must(t, err)
 	t.Cleanup(func() { testkit.Must(t, b.Close()) })
 
@@ -37,7 +37,7 @@ func keyedEvent(key, body string) *message.Message {
 	return msg
 }
 
-func wantResult(t *testing.T, b *kafka.Broker, topic string, msg *message.Message, want broker.Result, says ...string) {
+func wantResult(t *testing.T, b *kafka.Transport, topic string, msg *message.Message, want broker.Result, says ...string) {
 	t.Helper()
 	err := b.ToTopics().PublishEach(t.Context(), topic, msg)[0]
 	if got := broker.ResultOf(err); got != want {
@@ -107,7 +107,7 @@ func TestAPublisherFollowsItsTopicThroughDeletions(t *testing.T) {
 		wantResult(t, producerAt(t, url, kafka.Config{}), topic, marked, broker.Refused, noRoute)
 	}
 
-	for _, each := range []*kafka.Broker{producerAt(t, url, kafka.Config{}), b, modest} {
+	for _, each := range []*kafka.Transport{producerAt(t, url, kafka.Config{}), b, modest} {
 		wantResult(t, each, topic, event, broker.Confirmed)
 	}
 	firstRecords(t, url, topic, 3)

@@ -54,7 +54,7 @@ func (s *subscription) checkRecipe(ctx context.Context) error {
 }
 
 // checkDrained returns nil if a private topic is missing, or has neither readers nor unread records.
-func (b *Broker) checkDrained(ctx context.Context, private string) error {
+func (b *transport) checkDrained(ctx context.Context, private string) error {
 	topic, err := b.view(ctx, private, false)
 	if errors.Is(err, kerr.UnknownTopicOrPartition) {
 		return nil

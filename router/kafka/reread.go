@@ -17,7 +17,7 @@ import (
 const readCommitted = 1
 
 // rereader is the offsets.Log of a Broker.
-type rereader struct{ broker *Broker }
+type rereader struct{ broker *transport }
 
 // Partitions implements offsets.Log.
 func (r rereader) Partitions(ctx context.Context, topic string) (map[int32]offsets.Found, error) {

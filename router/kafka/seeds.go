@@ -36,7 +36,7 @@ func (s *seedList) responsive() []string {
 }
 
 // probeSeeds asks all hosts at once. It returns an error if none accepts the login.
-func (b *Broker) probeSeeds(c *connection) error {
+func (b *transport) probeSeeds(c *connection) error {
 	hosts := b.seeds.hosts
 	if len(hosts) == 1 {
 		return nil
@@ -78,7 +78,7 @@ func (b *Broker) probeSeeds(c *connection) error {
 }
 
 // probeSeed logs in at one host, and takes it off the silent hosts unless it fails slowly.
-func (b *Broker) probeSeed(ctx context.Context, host string) (silent bool, err error) {
+func (b *transport) probeSeed(ctx context.Context, host string) (silent bool, err error) {
 	client, err := b.newClientAt([]string{host}, kgo.WithContext(ctx))
 	if err != nil {
 		return false, err

@@ -19,7 +19,7 @@ func TestClientsGetASilentHostOnlyAfterItAnswers(t *testing.T) {
 	frozen, err := net.Listen("tcp", "127.0.0.1:0")
 	testkit.Must(t, err)
 
-	b, err := New("kafka://"+frozen.Addr().String()+","+cluster.ListenAddrs()[0], Config{})
+	b, err := newTransport("kafka://"+frozen.Addr().String()+","+cluster.ListenAddrs()[0], Config{})
 	testkit.Must(t, err)
 	defer b.Close()
 	seeds := func() []string {

@@ -36,7 +36,7 @@ const (
 )
 
 // Subscriber implements broker.Broker. Positions are in the database, so the Broker must be inside sqlqueue.Open.
-func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+func (b *transport) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	source := func(starting context.Context, topic string, feed *pump.Feed) (func(), error) {
 		if c.Queues {
 			return nil, fmt.Errorf("Kafka has only topics: %w", errors.ErrUnsupported)
@@ -66,7 +66,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 // subscription reads one topic. One client is the member of the group, and another client fetches. So a partition can
 // stop, and start again at any offset, without a rebalance.
 type subscription struct {
-	broker              *Broker
+	broker              *transport
 	topic, queue, group string
 	db                  *sqldb.DB
 	consumer            offsets.Consumer

@@ -56,7 +56,7 @@ func (r *consumerRig) rows(where string) int {
 
 func (r *consumerRig) recordLog() *testkit.Log {
 	log := new(testkit.Log)
-	r.adjust = func(b *Broker) { b.config.Logger = log.Logger() }
+	r.adjust = func(b *transport) { b.config.Logger = log.Logger() }
 
 	return log
 }
@@ -197,7 +197,7 @@ func TestMembersWithTheirOwnClientIDsAreNotForeign(t *testing.T) {
 	r.commitAs(r.topic, 0)
 
 	for pod := range 3 {
-		r.adjust = func(b *Broker) { b.options = append(b.options, kgo.ClientID(fmt.Sprint("pod-", pod))) }
+		r.adjust = func(b *transport) { b.options = append(b.options, kgo.ClientID(fmt.Sprint("pod-", pod))) }
 		r.start(r.inOldGroup())
 		testkit.Until(t, "the instance to join", func() bool { return kafkakit.Members(t, r.client, r.topic) == pod+1 })
 	}

@@ -31,7 +31,7 @@ func describeTopic(ctx context.Context, client *kgo.Client, topic string) (kmsg.
 
 // ensureTopic describes a topic. With create, it creates a missing one. If the topic stays missing, the error needs an
 // operator, and wraps kerr.UnknownTopicOrPartition.
-func (b *Broker) ensureTopic(
+func (b *transport) ensureTopic(
 	ctx context.Context, client *kgo.Client, topic string, create bool,
 ) (kmsg.MetadataResponseTopic, error) {
 	found, err := describeTopic(ctx, client, topic)

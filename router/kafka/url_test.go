@@ -48,7 +48,7 @@ func TestAWrongURLNamesTheFixButNotThePassword(t *testing.T) {
 		"kafka://a?cacertfile=ca.pem":             "kafka+ssl://",
 		"kafka+ssl://a?cacertfile=url.go":         "no PEM certificate",
 	} {
-		_, err := New(url, Config{})
+		_, err := newTransport(url, Config{})
 		if err == nil || !strings.Contains(err.Error(), fix) || strings.Contains(err.Error(), "hunter2") {
 			t.Errorf("%s: got %v, want %q", url, err, fix)
 		}

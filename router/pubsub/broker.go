@@ -31,8 +31,8 @@ type Config struct {
 	// an oversize message: the outbox then sets the message aside. Return broker.NotSent only if no attempt can have
 	// reached the broker. Errors of [broker.Result.Errorf] need no Classify. Defaults to broker.Unknown for all.
 	Classify func(err error) broker.Result
-	// Queues says where the retries, redrives and dead letters of a router wait. A service always keeps them in its database,
-	// and only reads the private topics, unless this is InDatabase. Defaults to InTopics.
+	// Queues says whether the service reads the private topics of its queues. It keeps its own retries, redrives and dead
+	// letters in its database either way. Defaults to InTopics.
 	Queues Queues
 	// Logger defaults to slog.Default().
 	Logger *slog.Logger
@@ -42,11 +42,10 @@ type Config struct {
 type Queues uint8
 
 const (
-	// InTopics gives each queue two private topics, see PrivateName. A retry has 11 headers or more. For a
-	// service, it means MovingToDatabase.
+	// InTopics gives each queue two private topics, see PrivateName. A service reads what an earlier release, or the
+	// broker itself, has put there.
 	InTopics Queues = iota
-	// InDatabase keeps them in the service's database, see package sqlqueue. Use it if the Pub/Sub limits headers, as
-	// SQS and Google Cloud Pub/Sub do, or if the service may not create topics.
+	// InDatabase uses no private topics. Use it if the service may not create topics, as often on SQS and Google Cloud Pub/Sub.
 	InDatabase
 	// MovingToDatabase is InDatabase for a program that has run with InTopics. It still reads the private topics.
 	MovingToDatabase

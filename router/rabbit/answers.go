@@ -245,3 +245,22 @@ func (s *answers) send(ready []answer, lowest uint64) (failed int64) {
 	}
 	return failed
 }
+
+// retire cancels a consumer that has a successor on its channel. What it got meanwhile goes back, unless keep chooses
+// it. keep may be nil.
+func (s *answers) retire(
+	ch *amqp.Channel, tag string, deliveries <-chan amqp.Delivery, keep func(*amqp.Delivery) bool,
+) (kept []amqp.Delivery, err error) {
+	if err := ch.Cancel(tag, false); err != nil {
+		return nil, err
+	}
+	for d := range deliveries { // closed by Cancel
+		if keep != nil && keep(&d) {
+			kept = append(kept, d)
+			continue
+		}
+		s.take(d.DeliveryTag)
+		s.settle(answer{tag: d.DeliveryTag}, new(atomic.Int64))
+	}
+	return kept, nil
+}

@@ -43,7 +43,7 @@ func (s *subscription) gather(ses *session, sequences ...iter.Seq[amqp.Delivery]
 
 // awaitMemory returns when the item's body is counted, or ctx has ended.
 func (it *item) awaitMemory(ctx context.Context) {
-	if it.subscription.bodies.Take(ctx, it.spot.size) {
+	if it.subscription.bodies.Take(ctx, it.size) {
 		it.counted.Store(true)
 	}
 }
@@ -51,6 +51,6 @@ func (it *item) awaitMemory(ctx context.Context) {
 // releaseMemory may be called more than once.
 func (it *item) releaseMemory() {
 	if it.counted.Swap(false) {
-		it.subscription.bodies.Release(it.spot.size)
+		it.subscription.bodies.Release(it.size)
 	}
 }

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"time"
 
-	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
@@ -16,37 +14,38 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// transport is RabbitMQ as a broker.Broker, with all optional abilities.
+// transport is RabbitMQ as a broker.Broker. A service puts its table around it. The operators' tools use it without, and
+// then send redrives through the broker's queues.
 type transport struct {
 	*Connection
 
-	publisher     *Publisher
-	givenTopology *Topology // without its defaults
+	publisher    *Publisher
+	absentQueues queueSet // the dead letter queues that the broker lacks or hides
 }
 
 var (
 	_ broker.Broker    = (*transport)(nil)
 	_ broker.Connector = (*transport)(nil)
 	_ broker.Declarer  = (*transport)(nil)
-	_ broker.Delayer   = (*transport)(nil)
 	_ broker.Counter   = (*transport)(nil)
 	_ broker.Capable   = (*transport)(nil)
 
 	_ port.ConsumerSetter = (*transport)(nil)
 	_ port.Binder         = (*transport)(nil)
+	_ port.KeyLaner       = (*transport)(nil)
+	_ port.WireFormer     = (*transport)(nil)
 )
 
-// NewBroker returns RabbitMQ as a broker, for a [broker.Wrapper]. [broker.As] finds all optional interfaces in it. It takes
-// over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
-//
-// OpenOn of package service changes the broker, so that it declares no retry queues. Do not share it with a router.
+// NewBroker returns RabbitMQ as a broker, for service.OpenOn and a [broker.Wrapper]. [broker.As] finds all optional interfaces
+// in it. It takes over conn: Close closes it. The Topics, Topology and Marshaler of c apply to subscribers, too.
 func NewBroker(conn *Connection, c PublisherConfig) (broker.Broker, error) {
+	c.Topology = c.Topology.besideTable()
 	publisher, err := NewPublisher(conn, c)
 	if err != nil {
 		return nil, err
 	}
 
-	return &transport{Connection: conn, publisher: publisher, givenTopology: c.Topology}, nil
+	return &transport{Connection: conn, publisher: publisher}, nil
 }
 
 // Name returns the virtual host.
@@ -59,7 +58,7 @@ func (b *transport) Queue(topic string) string { return b.publisher.config.Topic
 // names none.
 func (b *transport) DeadLetterQueues(queue string) []string {
 	t := b.publisher.config.Topology
-	if t == nil || b.stored != nil && t.DeadLetterQueue(queue) == "" {
+	if t == nil || t.DeadLetterQueue(queue) == "" {
 		return []string{DeadLetterQueue(queue)}
 	}
 
@@ -69,7 +68,7 @@ func (b *transport) DeadLetterQueues(queue string) []string {
 // Count implements broker.Counter. It does not ask again for a missing dead letter queue, because the broker logs each
 // such request as an error.
 func (b *transport) Count(ctx context.Context, queue string) (broker.Count, error) {
-	if b.stored.lacks(queue) {
+	if b.absentQueues.has(queue) {
 		return broker.Count{Missing: true}, nil
 	}
 
@@ -96,21 +95,7 @@ func (c *Connection) boundTo(subscription string) []string {
 	return []string{subscription}
 }
 
-// Subscriber returns a *Subscriber, unless the transport uses the table. For topics, its Prefetch defaults to [ReadAhead]
-// if Concurrency is not set.
-func (b *transport) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
-	if b.stored != nil {
-		return b.stored.subscriber(c)
-	}
-
-	sub, err := b.newSubscriber(c)
-	if err != nil {
-		return nil, err
-	}
-
-	return sub, nil
-}
-
+// newSubscriber gives a topic the Prefetch ReadAhead if Concurrency is not set.
 func (b *transport) newSubscriber(c broker.SubscriberConfig) (*Subscriber, error) {
 	config := SubscriberConfig{
 		Concurrency: c.Concurrency, Prefetch: c.Prefetch, OrderBy: c.OrderBy,
@@ -128,6 +113,8 @@ func (b *transport) newSubscriber(c broker.SubscriberConfig) (*Subscriber, error
 		return nil, err
 	}
 	sub.forLetters = c.Queues
+	sub.stored = !c.Queues
+	sub.isOptional = b.isOptional
 
 	return sub, nil
 }
@@ -137,26 +124,18 @@ func (b *transport) ToTopics() broker.Publisher { return b.publisher.unclosable(
 
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
 func (b *transport) As(target any) bool {
-	usesTable := b.stored != nil
-	own := traits.Set{
-		VirtualHosts: true, WireForm: true, ExactQueues: true, Scheme: "amqp", RetryQueues: !usesTable, DatabaseQueues: usesTable,
-	}
-	if port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection}, tableUser{b}) {
+	own := traits.Set{VirtualHosts: true, WireForm: true, ExactQueues: true, Scheme: "amqp", RetryQueues: true}
+
+	if t := b.publisher.config.Topology; t != nil && len(t.RetrySteps) > 0 && port.Provide(target, port.RetrySteps(t.RetrySteps)) {
 		return true
 	}
 
-	return usesTable && port.Provide(target, b.stored)
+	return port.Provide(target, own, unreadProbe{b}, letterLimits{b.Connection}, queueChecker{b.Connection}, dropinMaker{b})
 }
 
 // Capabilities implements broker.Capable.
 func (b *transport) Capabilities() broker.Capabilities {
-	can := broker.Capabilities{Expiration: true, Replies: true, Redeliveries: true}
-	if b.stored != nil {
-		can.DatabaseQueues = true
-		can.LaneMetadata = wire.HeaderLane
-	}
-
-	return can
+	return broker.Capabilities{Expiration: true, Replies: true, Redeliveries: true, LaneMetadata: wire.HeaderLane}
 }
 
 // ToQueues returns a *Publisher, see [Publisher.ToQueues].
@@ -164,7 +143,11 @@ func (b *transport) ToQueues() broker.Publisher { return b.publisher.ToQueues() 
 
 // Connect implements broker.Connector, with the connection for publishing.
 func (b *transport) Connect(ctx context.Context) (retry bool, err error) {
-	l := b.firstLink()
+	return b.publish.connect(ctx)
+}
+
+// connect waits for the first result of a dial. retry says that a later dial may succeed.
+func (l *link) connect(ctx context.Context) (retry bool, err error) {
 	var failed error
 	conn, err := l.wait(ctx, func() bool { failed = l.lastErr; return l.conn != nil || failed != nil })
 	switch {
@@ -192,36 +175,6 @@ func (b *transport) Declare(ctx context.Context, topic, queue string) error {
 	bare := Topology{QueueType: c.Topology.QueueType, DeliveryLimit: -1, DeadLetterQueue: none}
 
 	return bare.declareQueues(ctx, b.publish, queue)
-}
-
-// Delays returns the wanted steps, or else those of the Topology or the default ones. If one has no retry queue, it
-// logs that and returns none.
-func (b *transport) Delays(ctx context.Context, queue string, wanted []time.Duration) ([]time.Duration, error) {
-	if t := b.publisher.config.Topology; t != nil && wanted == nil {
-		wanted = t.RetrySteps
-	}
-	if wanted != nil && len(wanted) == 0 {
-		return wanted, nil
-	}
-
-	delayer, err := NewDelayer(b.publisher, wanted)
-	if err != nil {
-		return nil, err
-	}
-
-	err = delayer.Check(ctx, queue)
-	if errors.Is(err, ErrNoQueue) {
-		b.config.Logger.Warn("there are no retry queues for delayed retry: create them, or set Topology to have them declared",
-			"queue", queue, "err", err)
-		return nil, nil
-	}
-
-	return delayer.steps, err
-}
-
-// Delay publishes to the retry queue of a step.
-func (b *transport) Delay(ctx context.Context, queue string, msg *message.Message, step time.Duration) error {
-	return b.ToQueues().PublishEach(ctx, RetryQueue(queue, step), msg)[0]
 }
 
 // Close waits for the messages that are on their way, and closes the connection.

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // unlimited is a delivery limit that no message reaches, for brokers that have no word for
@@ -15,27 +17,27 @@ func (k *checker) work(q queueInfo) {
 	_, routed := q.text("dead-letter-exchange")
 	toDLQ := k.routeDeadLetters(q)
 	if n, ok := q.deliveryLimit(); ok && q.Type == "quorum" && !routed {
-		k.add(q.Name, Fault, fmt.Sprintf("drops a message at its delivery limit of %d%s, because it has no dead-letter exchange: %s",
+		k.add(q.Name, port.Fault, fmt.Sprintf("drops a message at its delivery limit of %d%s, because it has no dead-letter exchange: %s",
 			n, q.setBy("delivery-limit", n), toDLQ))
 	}
 	if q.Type == "classic" {
-		k.add(q.Name, Remark, "is a classic queue, which counts no deliveries: a message that kills its reader comes back forever; use a quorum queue with another name")
+		k.add(q.Name, port.Remark, "is a classic queue, which counts no deliveries: a message that kills its reader comes back forever; use a quorum queue with another name")
 	}
 	if single, _ := q.Arguments["x-single-active-consumer"].(bool); single && q.Type == "classic" && q.server < 4 {
-		k.add(q.Name, Remark, "can crash in RabbitMQ 3 when its single active consumer is cancelled: "+
+		k.add(q.Name, port.Remark, "can crash in RabbitMQ 3 when its single active consumer is cancelled: "+
 			"consume with OrderBy or a Concurrency of 1, or use a quorum queue")
 	}
 	if n, ok := q.number("message-ttl"); ok && !routed {
-		k.add(q.Name, Fault, fmt.Sprintf("drops messages after %s%s, because it has no dead-letter exchange: %s",
+		k.add(q.Name, port.Fault, fmt.Sprintf("drops messages after %s%s, because it has no dead-letter exchange: %s",
 			time.Duration(n)*time.Millisecond, q.setBy("message-ttl", n), toDLQ))
 	}
 	if q.Type == "quorum" && q.delaysReturns() {
-		k.add(q.Name, Remark, q.delayedRetryAdvice())
+		k.add(q.Name, port.Remark, q.delayedRetryAdvice())
 	}
 	k.overflow(q)
 	strategy, _ := q.text("dead-letter-strategy")
 	if strategy == "at-least-once" && q.dropsHead() {
-		k.add(q.Name, Remark, "can lose dead letters, because the strategy at-least-once"+
+		k.add(q.Name, port.Remark, "can lose dead letters, because the strategy at-least-once"+
 			q.setBy("dead-letter-strategy", strategy)+" needs the overflow reject-publish: "+q.rejectingPublishes())
 	}
 }
@@ -58,10 +60,10 @@ func (k *checker) letters(q queueInfo) {
 		if q.keepsCounts {
 			loss += ", or once if it died of a delivery limit"
 		}
-		k.add(q.Name, Fault, loss+": "+q.withoutLimit())
+		k.add(q.Name, port.Fault, loss+": "+q.withoutLimit())
 	}
 	if n, ok := q.number("message-ttl"); ok {
-		k.add(q.Name, Fault, fmt.Sprintf("drops dead letters after %s%s: %s",
+		k.add(q.Name, port.Fault, fmt.Sprintf("drops dead letters after %s%s: %s",
 			time.Duration(n)*time.Millisecond, q.setBy("message-ttl", n), q.without("message-ttl")))
 	}
 	k.overflow(q)
@@ -78,18 +80,18 @@ func times(n int64) string {
 func (k *checker) retry(q queueInfo, step time.Duration) {
 	switch n, ok := q.number("message-ttl"); {
 	case !ok:
-		k.add(q.Name, Fault, fmt.Sprintf("has no TTL, so messages stay in it: when it is empty, delete it and declare it with x-message-ttl %d", step.Milliseconds()))
+		k.add(q.Name, port.Fault, fmt.Sprintf("has no TTL, so messages stay in it: when it is empty, delete it and declare it with x-message-ttl %d", step.Milliseconds()))
 	case n != step.Milliseconds():
-		k.add(q.Name, Remark, fmt.Sprintf("delays by %s, not by %s as its name says: change its TTL%s",
+		k.add(q.Name, port.Remark, fmt.Sprintf("delays by %s, not by %s as its name says: change its TTL%s",
 			time.Duration(n)*time.Millisecond, step, q.setBy("message-ttl", n)))
 	}
 	exchange, routed := q.text("dead-letter-exchange")
 	key, _ := q.text("dead-letter-routing-key")
 	if !routed || exchange == "" && key != k.queue {
-		k.add(q.Name, Fault, fmt.Sprintf("does not lead back to %q: when it is empty, delete it and declare it with x-dead-letter-exchange \"\" and x-dead-letter-routing-key %q", k.queue, k.queue))
+		k.add(q.Name, port.Fault, fmt.Sprintf("does not lead back to %q: when it is empty, delete it and declare it with x-dead-letter-exchange \"\" and x-dead-letter-routing-key %q", k.queue, k.queue))
 	}
 	if q.DeadLettering > 0 {
-		k.add(q.Name, Fault, fmt.Sprintf("has %d messages that are older than its TTL and cannot leave: queue %q is missing, full or down", q.DeadLettering, k.queue))
+		k.add(q.Name, port.Fault, fmt.Sprintf("has %d messages that are older than its TTL and cannot leave: queue %q is missing, full or down", q.DeadLettering, k.queue))
 	}
 	k.overflow(q)
 }
@@ -99,12 +101,12 @@ func (k *checker) overflow(q queueInfo) {
 	for _, limit := range []string{"max-length", "max-length-bytes"} {
 		n, ok := q.number(limit)
 		if ok && q.dropsHead() {
-			k.add(q.Name, Fault, fmt.Sprintf("drops its oldest messages beyond a %s of %d%s, although they are confirmed: %s",
+			k.add(q.Name, port.Fault, fmt.Sprintf("drops its oldest messages beyond a %s of %d%s, although they are confirmed: %s",
 				limit, n, q.setBy(limit, n), q.rejectingPublishes()))
 		}
 	}
 	if n, ok := q.number("expires"); ok {
-		k.add(q.Name, Fault, fmt.Sprintf("is deleted with its messages if it is not used for %s%s: %s",
+		k.add(q.Name, port.Fault, fmt.Sprintf("is deleted with its messages if it is not used for %s%s: %s",
 			time.Duration(n)*time.Millisecond, q.setBy("expires", n), q.without("expires")))
 	}
 }

@@ -35,9 +35,6 @@ type collector struct {
 // Collected implements inbound.Keeper.
 func (it *item) Collected() { it.subscription.collector.seen.Store(true) }
 
-// Collected implements inbound.Keeper. The collector takes only Watermill messages.
-func (*plain) Collected() {}
-
 // keepsCounts reports whether a broker's dead letters keep their delivery count.
 func keepsCounts(conn *amqp.Connection) bool {
 	return versionOf(conn.Properties["version"]).keepsCounts()
@@ -56,7 +53,7 @@ func (s *subscription) readsLetters(ses *session) bool {
 
 // hasStack reports whether the subscription's handler is known to have Sekali's middleware, which a collector has not.
 func (s *subscription) hasStack() bool {
-	return s.receiver.chain.Claims.Load() || s.owner.consumerOf(s.queue).Probe != nil
+	return s.receiver.chain.Claims.Load() || s.inService
 }
 
 // noteLetter records that a delivery has brought its count from the queue in which it died.

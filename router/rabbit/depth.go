@@ -10,6 +10,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -34,8 +35,8 @@ type Depth = letter.Depth
 // VirtualHost that the connection uses.
 func (c *Connection) VirtualHost() string { return c.vhost }
 
-// Depth counts the messages in a queue, in its retry queues and in its dead letter queue. It
-// knows the names that Topology gives them by default; the Status of package dlq adds the others.
+// Depth counts the messages in a queue, in its dead letter queue, and in the retry queues that an earlier release may have
+// left. It knows only their default names; the Status of package dlq adds the others.
 func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err error) {
 	d.DeadLetterQueue = DeadLetterQueue(queue)
 	count := func(name string) (n broker.Count) {
@@ -48,9 +49,9 @@ func (c *Connection) Depth(ctx context.Context, queue string) (d Depth, err erro
 	own, dead := count(queue), count(d.DeadLetterQueue)
 	d.Waiting, d.Consumers, d.Missing = own.Waiting, own.Consumers, own.Missing
 	d.Dead, d.NoDeadLetterQueue = dead.Waiting, dead.Missing
-	for _, step := range DefaultRetrySteps() {
-		if n := count(RetryQueue(queue, step)).Waiting; n > 0 {
-			d.Retrying, d.RetryQueues = d.Retrying+n, append(d.RetryQueues, RetryQueue(queue, step))
+	for _, step := range settle.DefaultDelays() {
+		if n := count(wire.RetryQueue(queue, step)).Waiting; n > 0 {
+			d.Retrying, d.RetryQueues = d.Retrying+n, append(d.RetryQueues, wire.RetryQueue(queue, step))
 		}
 	}
 	return d, err

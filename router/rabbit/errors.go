@@ -43,7 +43,7 @@ func (e *noRouteError) Error() string { return e.text }
 func (e *noRouteError) Unwrap() error { return broker.ErrNoRoute }
 
 // orDeclared is the advice where a Topology applies.
-const orDeclared = "create it, or set Topology to have it declared"
+const orDeclared = "create it, or have it declared: in a service remove NoDeclare, and elsewhere set Topology"
 
 // errRetry: the message did not reach the broker, because the channel had died. The next
 // channel gets it, so this error never leaves the package.

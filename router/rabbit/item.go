@@ -22,7 +22,7 @@ type item struct {
 	cancel       context.CancelFunc
 	lane         string
 	settlement   inbound.Settlement
-	spot         spot
+	size         int            // of its body
 	counted      atomic.Bool    // its body is in subscription.bodies
 	widens       bool           // see widenBeforeAck
 	unreadable   bool           // no handler may get it
@@ -39,14 +39,11 @@ func (s *subscription) take(until context.Context, ses *session, d *amqp.Deliver
 		ses.lastReturned.Store(d.DeliveryTag)
 	}
 	s.alive.Note(nil)
-	it := &item{subscription: s, session: ses, tag: d.DeliveryTag, spot: spot{consumer: s.parking.consumer, size: len(d.Body)}}
+	it := &item{subscription: s, session: ses, tag: d.DeliveryTag, size: len(d.Body)}
 	it.ctx.Set(delivered(until, s.owner.conn.vhost, s.queue, d))
 	it.ctx.Delivery.Settlement = &it.settlement
 	if s.dropin == nil { // in an application, the service acknowledges, and not a chain of middleware
 		it.settlement.Chain = &s.receiver.chain
-	}
-	if !s.stored { // the table takes copies during a broker alarm, and limits the concurrency itself
-		it.ctx.AMQP.Parker, it.ctx.AMQP.Worker = it, it
 	}
 	it.ctx.AMQP.Keeper = it
 	it.ctx.AMQP.SoleConsumer = s.soleConsumer

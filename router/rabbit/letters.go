@@ -13,12 +13,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
 
 // isLetter reports whether a message is a retry, dead letter or redrive. A wrapper may have replaced one context.
 func (p *Publisher) isLetter(ctx context.Context, topic string, msg *message.Message) bool {
-	if dropin.Of(&p.config) != nil {
+	if p.isDropin() {
 		return false
 	}
 	return p.queues || letter.IsQueue(ctx, topic) || letter.IsQueue(msg.Context(), topic)
@@ -46,20 +45,6 @@ func (p *Publisher) reroute(ctx context.Context, topics []string, msgs []*messag
 		}
 		if err := second.send(ctx, i, true); !noRoute(err) {
 			errs[i] = err
-		}
-	}
-}
-
-// redeclare sends the letters again whose queue was deleted, if a consumer's Topology has it, and updates errs.
-func (p *Publisher) redeclare(ctx context.Context, topics []string, msgs []*message.Message, errs []error) {
-	conn := p.wire.conn
-	second := resender{publisher: p, topics: topics, msgs: msgs}
-	for i, msg := range msgs {
-		if !noRoute(errs[i]) || !p.isLetter(ctx, topics[i], msg) {
-			continue
-		}
-		if conn.consume.upkeep.restore(ctx, topics[i]) || conn.publish.upkeep.restore(ctx, topics[i]) {
-			errs[i] = second.send(ctx, i, !isRedrive(msg))
 		}
 	}
 }

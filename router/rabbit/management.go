@@ -11,6 +11,8 @@ import (
 	"regexp"
 	"strings"
 	"time"
+
+	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
 // management reads the broker's HTTP API.
@@ -21,12 +23,9 @@ type management struct {
 	server version // zero if it is not known yet
 }
 
-// ErrManagement means that the management API is at fault, and not the connection.
-var ErrManagement = errors.New("management API")
-
 var (
 	errNotThere      = errors.New("does not exist")
-	errManagementURL = fmt.Errorf("%w: Management must be a URL like http://user:password@host:15672; characters like / ? # @ : %% in user or password must be percent-encoded", ErrManagement)
+	errManagementURL = fmt.Errorf("%w: Management must be a URL like http://user:password@host:15672; characters like / ? # @ : %% in user or password must be percent-encoded", port.ErrManagement)
 )
 
 // newManagement repeats no part of the URL in its errors.
@@ -46,14 +45,14 @@ func (m *management) get(ctx context.Context, path string, into any) error {
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, m.base+path, http.NoBody)
 	if err != nil {
-		return fmt.Errorf("ask the %w: %w", ErrManagement, err)
+		return fmt.Errorf("ask the %w: %w", port.ErrManagement, err)
 	}
 	request.Close = true
 	password, _ := m.user.Password()
 	request.SetBasicAuth(m.user.Username(), password)
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return fmt.Errorf("ask the %w: %w", ErrManagement, err)
+		return fmt.Errorf("ask the %w: %w", port.ErrManagement, err)
 	}
 	defer response.Body.Close()
 	switch response.StatusCode {
@@ -61,13 +60,13 @@ func (m *management) get(ctx context.Context, path string, into any) error {
 	case http.StatusNotFound:
 		return errNotThere
 	case http.StatusUnauthorized, http.StatusForbidden:
-		return fmt.Errorf("%w at %s: %s: check user and password, and give the user the tag management and access to virtual host %q", ErrManagement, m.base, response.Status, m.vhost)
+		return fmt.Errorf("%w at %s: %s: check user and password, and give the user the tag management and access to virtual host %q", port.ErrManagement, m.base, response.Status, m.vhost)
 	default:
-		return fmt.Errorf("%w at %s: %s", ErrManagement, m.base, response.Status)
+		return fmt.Errorf("%w at %s: %s", port.ErrManagement, m.base, response.Status)
 	}
 	const most = 8 << 20
 	if err := json.NewDecoder(io.LimitReader(response.Body, most)).Decode(into); err != nil {
-		return fmt.Errorf("answer of the %w at %s: %w", ErrManagement, m.base, err)
+		return fmt.Errorf("answer of the %w at %s: %w", port.ErrManagement, m.base, err)
 	}
 	return nil
 }
@@ -106,7 +105,7 @@ func (m *management) queue(ctx context.Context, name string) (queueInfo, error) 
 		}
 	}
 	if errors.Is(err, errNotThere) {
-		return q, fmt.Errorf("%w at %s does not know queue %q of virtual host %q: does it belong to another broker?", ErrManagement, m.base, name, m.vhost)
+		return q, fmt.Errorf("%w at %s does not know queue %q of virtual host %q: does it belong to another broker?", port.ErrManagement, m.base, name, m.vhost)
 	}
 	if q.Policy != "" && q.OperatorPolicy != "" { // only their definitions show which one has a setting
 		q.definition = m.definition(ctx, policiesPath, q.Policy)

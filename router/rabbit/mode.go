@@ -15,20 +15,22 @@ type mode struct {
 	ordered bool
 
 	forLetters bool             // a Broker has made it for a dead letter queue, see collecting.go
-	stored     bool             // a storedSubscriber has made it for a topic
+	stored     bool             // a Broker has made it for a topic
+	inService  bool             // its messages go to a consumer of a service
 	hasTable   bool             // returned messages can move to a table, see returned.go
 	dropin     *dropin.Settings // nil unless it takes the place of watermill-amqp's subscription
 	keyLanes   *keyLanes        // nil unless the queue has key lanes
 }
 
 func modeOf(s *Subscriber, queue string, consumer inbound.Consumer) mode {
-	own := dropin.Of(&s.config)
+	own := s.dropin
 	inOrder := own != nil && own.InOrder
 
 	return mode{
 		ordered:    s.config.OrderBy != nil || s.config.Concurrency == 1 || inOrder || s.turnOf != nil,
 		forLetters: s.forLetters,
 		stored:     s.stored,
+		inService:  consumer.Probe != nil,
 		hasTable:   s.stored || consumer.ProbeTable != nil,
 		dropin:     own,
 		keyLanes:   keyLanesOf(s, queue),

@@ -20,7 +20,7 @@ type needs struct {
 	bindings []wire.Route // without those whose exchange was never seen
 
 	// Only with a Topology:
-	queues  []string // for its retries and dead letters
+	queues  []string // for its dead letters
 	declare func(ctx context.Context) error
 
 	unknownBindings bool // the application declares them
@@ -33,13 +33,13 @@ func (s *subscription) needs(ctx context.Context) (n *needs, err error) {
 	if t == nil {
 		n.bindings = l.findExchanges(ctx, topics, s.topic)
 		if s.dropin != nil {
-			n.declare = func(ctx context.Context) error { return l.declareBy(ctx, s.dropin, s.topic) }
+			n.declare = func(ctx context.Context) error { return l.declareBy(ctx, s.dropin.Declare, s.topic) }
 			n.unknownBindings = true
 		}
 		return n, nil
 	}
 
-	n.queues = slices.DeleteFunc(t.letterQueues(s.queue), s.owner.conn.stored.isRefused)
+	n.queues = slices.DeleteFunc(t.letterQueues(s.queue), s.owner.conn.refusedQueues.has)
 	n.declare = func(ctx context.Context) error { return t.declare(ctx, l, topics, s.topic) }
 	n.bindings, err = l.declareExchanges(ctx, topics, s.topic)
 
@@ -57,18 +57,6 @@ func (l *link) findExchanges(ctx context.Context, topics Topics, subscription st
 	}
 
 	return found
-}
-
-// needs returns those of a consume loop. Its own queue is left to it: it may declare that with other arguments.
-func (l *loop) needs() *needs {
-	n := &needs{until: l.ctx, queue: l.config.Queue}
-	if t := l.config.topology(); t != nil {
-		n.queues = t.letterQueues(n.queue)
-		n.declare = func(ctx context.Context) error {
-			return t.declareQueues(ctx, l.letters.wire.conn.publish, n.queue, n.queues...)
-		}
-	}
-	return n
 }
 
 // deleted names something that Topology has declared and is gone, or returns "". AMQP cannot ask for a binding, so

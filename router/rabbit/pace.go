@@ -28,7 +28,7 @@ const (
 )
 
 // pace widens a default prefetch while handlers are fast. Only commits with a claim count, so a subscription without
-// the stack never widens. The broker fixes a prefetch when a consumer starts, so each change replaces the consumer.
+// claims never widens. The broker fixes a prefetch when a consumer starts, so each change replaces the consumer.
 //
 // Workers use the atomic fields; the others belong to the goroutine that takes deliveries.
 type pace struct {

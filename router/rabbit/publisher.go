@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -14,13 +13,10 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
 
 // PublisherConfig configures a Publisher. The zero value works.
 type PublisherConfig struct {
-	linkedDropin //nolint:unused // see there
-
 	// Topics maps topics to exchanges and routing keys. Defaults to Queues().
 	Topics Topics
 	// Topology declares exchanges that are missing, and with Queues() also queues. Defaults to
@@ -81,7 +77,7 @@ func NewPublisher(conn *Connection, c PublisherConfig) (*Publisher, error) {
 	if c.Marshaler == nil {
 		c.Marshaler = DefaultMarshaler{}
 	}
-	return &Publisher{config: c, wire: newConfirmer(conn, c), awaitsMarshaler: dropin.Of(&c) != nil}, nil
+	return &Publisher{config: c, wire: newConfirmer(conn, c)}, nil
 }
 
 // PublishError is the failure of one message.
@@ -124,15 +120,8 @@ func (p *Publisher) PublishTopics(ctx context.Context, topics []string, msgs []*
 		return errs
 	}
 
-	var errs []error
-	if len(msgs) > 0 && p.isLetter(ctx, topics[0], msgs[0]) { // a worker waits for it
-		p.wire.conn.letters.Begin()
-		defer func() { p.wire.conn.letters.End(cmp.Or(errs...)) }()
-	}
-
-	errs = p.send(ctx, topics, msgs, false)
+	errs := p.send(ctx, topics, msgs, false)
 	p.reroute(ctx, topics, msgs, errs)
-	p.redeclare(ctx, topics, msgs, errs)
 	return errs
 }
 
@@ -228,7 +217,7 @@ func (p *Publisher) marshal(a recipient, to destination, msg *message.Message) (
 	return out, err
 }
 
-// ToQueues returns a publisher for retries, dead letters and redrives. Its topics are
+// ToQueues returns a publisher for redrives. Its topics are
 // queues, which it reaches through the default exchange.
 //
 // It publishes a message of our Subscriber as it was delivered, with all types and
@@ -239,7 +228,7 @@ func (p *Publisher) marshal(a recipient, to destination, msg *message.Message) (
 // with all their metadata.
 //
 // Other Publishers keep the headers of Sekali's letters, too, unless a wrapper replaces their
-// contexts. They route dead letters and retries by Topics, and to the queue if nothing is bound.
+// contexts. They route dead letters by Topics, and to the queue if nothing is bound.
 //
 // It shares the channel with p, and its Close does nothing.
 func (p *Publisher) ToQueues() *Publisher {
@@ -250,36 +239,6 @@ func (p *Publisher) ToQueues() *Publisher {
 // publisher of each handler that ends, although other handlers may still need it.
 func (p *Publisher) unclosable() *Publisher {
 	return &Publisher{config: p.config, wire: p.wire, queues: p.queues, shared: true}
-}
-
-// FindTopic returns nil if the exchange of a topic exists. For ToQueues, and for topics
-// that are queues, it looks for the queue. The error then wraps ErrNoQueue. Package middleware
-// finds missing dead letter queues with it.
-func (p *Publisher) FindTopic(ctx context.Context, topic string) error {
-	owner, usual := strings.CutSuffix(topic, DeadLetterQueue(""))
-	if !usual {
-		owner = ""
-	}
-
-	switch deadLetters := letter.IsQueue(ctx, topic); {
-	case p.queues && deadLetters:
-		return p.wire.conn.findLetterQueue(ctx, topic, owner)
-	case p.queues:
-		return p.wire.conn.publish.find(ctx, topic)
-	default:
-		err := p.findRoute(ctx, topic)
-		if noRoute(err) && deadLetters && p.wire.conn.findLetterQueue(ctx, topic, owner) == nil {
-			return nil
-		}
-		return err
-	}
-}
-
-func (p *Publisher) findRoute(ctx context.Context, topic string) error {
-	if p.config.Topics.Exchange(topic) == "" && p.config.Topology == nil {
-		return p.wire.conn.publish.find(ctx, p.config.Topics.RoutingKey(topic))
-	}
-	return p.wire.prepare(ctx, topic, p.config.Topology)
 }
 
 // VirtualHost returns the name of the broker's virtual host.

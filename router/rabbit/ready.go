@@ -19,17 +19,15 @@ const probeEvery = 3 * time.Second
 var errUnavailable = errors.New("the queue is unavailable: check that its node, or a majority of its replicas, is running")
 
 // Ready returns an error if, for 12 s, the broker has been unreachable or has blocked publishers, a subscribed queue
-// has been unavailable, an unreadable message has closed each new connection, or retries and dead letters have not
-// been confirmed. It also names queues and exchanges that a consumer needs, and that were deleted and not declared
-// again. It does not wait for the broker.
+// has been unavailable, or an unreadable message has closed each new connection. It also names queues and exchanges that a
+// consumer needs, and that were deleted and not declared again. It does not wait for the broker.
 func (c *Connection) Ready() error {
 	const silent = "the broker does not answer"
 	errs := []error{
 		c.consume.outage.Check(stall.After, "connection for consuming", silent),
 		c.consume.garbled.Check(stall.After, "connection for consuming", silent),
 		c.publish.outage.Check(stall.After, "connection for publishing", silent),
-		c.letters.Check(stall.After, "retries and dead letters", "the broker sends no confirms"),
-		c.consume.upkeep.fault(), c.publish.upkeep.fault(),
+		c.consume.upkeep.fault(),
 	}
 	for key := range c.subscriptions.Range {
 		if s, ok := key.(*subscription); ok {

@@ -6,7 +6,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 )
@@ -33,8 +32,8 @@ func (s *subscription) acceptsAck(it *item) bool {
 	requeue := s.receiver.chain.Deduplicates.Load() && (d.Redelivered || d.CameBack())
 
 	if n := s.receiver.bypassed.Add(1); bits.OnesCount64(n) == 1 {
-		s.log.Warn("other middleware acknowledged a message before it reached the stack: remove Deduplicator and "+
-			"InstantAck, and filter with inbox.Skip inside the stack (see "+advice.Manual+"reference/watermill.md)",
+		s.log.Warn("other middleware acknowledged a message before it reached middleware.Idempotent: remove Deduplicator and "+
+			"InstantAck, and filter with inbox.Skip inside of it",
 			"message_id", d.MessageID(), "requeued", requeue, "total", n)
 	}
 	return !requeue

@@ -95,12 +95,6 @@ func (it *item) Renew(dead bool) bool {
 	return s.keyLanes == nil && s.renewer.renew(s.owner.conn, it.session.ch, &it.ctx.AMQP, dead)
 }
 
-// Renew implements inbound.Keeper.
-func (p *plain) Renew(dead bool) bool {
-	ch, ok := p.d.Acknowledger.(*amqp.Channel)
-	return ok && p.renewer.renew(p.letters.wire.conn, ch, &p.message.AMQP, dead)
-}
-
 // spare renews a delivery that no handler has got, if one more return would bring it close to its limit. It reports
 // whether the caller must acknowledge it. Without Sekali's middleware or collector, the limit stays the user's affair.
 func (s *subscription) spare(ses *session, d *inbound.AMQP) (renewed bool) {

@@ -43,8 +43,7 @@ func (s *subscription) reopen() *session {
 
 // isOptional reports whether it reads a dead letter queue that the service can do without.
 func (s *subscription) isOptional() bool {
-	stored := s.owner.conn.stored
-	return s.forLetters && stored != nil && stored.isOptional(s.queue)
+	return s.forLetters && s.owner.isOptional(s.queue)
 }
 
 func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
@@ -69,7 +68,7 @@ func (s *subscription) tryOpen(limit time.Duration) (*session, error) {
 		}
 	}
 	if s.dropin != nil {
-		if err := s.owner.conn.consume.declareBy(ctx, s.dropin, s.topic); err != nil {
+		if err := s.owner.conn.consume.declareBy(ctx, s.dropin.Declare, s.topic); err != nil {
 			if !isCode(err, amqp.PreconditionFailed) {
 				return nil, err
 			}

@@ -11,7 +11,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/router/internal/dropin"
 )
 
 // recipient is what a sender names: a topic, which may be the reply address of a request.
@@ -22,7 +21,7 @@ type recipient struct {
 }
 
 func (p *Publisher) recipientOf(topic string, msg *message.Message) recipient {
-	if dropin.Of(&p.config) != nil {
+	if p.isDropin() {
 		return recipient{topic: topic}
 	}
 
@@ -135,8 +134,8 @@ func (f *confirmer) hasQueue(ctx context.Context, name string) (bool, error) {
 	}
 }
 
-// declareMissing declares what a publisher needs for a topic. A queue that exists gets no dead letter queue and no
-// retry queues: it may be another client's temporary one.
+// declareMissing declares what a publisher needs for a topic. A queue that exists gets no dead letter queue: it
+// may be another client's temporary one.
 func (f *confirmer) declareMissing(ctx context.Context, topic string, t *Topology) error {
 	topics := f.config.Topics
 	if topics.Exchange(topic) == "" {

@@ -80,7 +80,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 		s.sessions.Go(func() { s.keyLanes.holdTurn(turn, ses.ch) })
 	}
 	ses.wanted, ses.suspend = context.WithCancelCause(s.stopping)
-	ses.until = whileOpen(ses.wanted, ses.ch, nil)
+	ses.until = whileOpen(ses.wanted, ses.ch)
 	if s.isStream(ctx, ses) {
 		go ses.end()
 		return nil, s.explain(errStream)
@@ -97,7 +97,7 @@ func (s *subscription) openChannel(ctx context.Context, ses *session, prefetch i
 	ses.to = ses.ch
 	ses.closed = ses.ch.NotifyClose(make(chan *amqp.Error, 1))
 	ses.cancels = watchCancels(ses.ch)
-	ses.open = whileOpen(context.WithoutCancel(ctx), ses.ch, nil)
+	ses.open = whileOpen(context.WithoutCancel(ctx), ses.ch)
 	if ses.tag, ses.deliveries, err = s.startConsumer(ctx, ses, prefetch, accepted); err != nil {
 		_ = ses.ch.Close()
 	}
@@ -140,7 +140,7 @@ func (s *subscription) startConsumer(
 	return tag, s.spool(ses, deliveries), nil
 }
 
-// widen ends the careful start, and replaces the consumer, see carefulStart, sizeFit and parking.
+// widen ends the careful start, and replaces the consumer, see carefulStart and sizeFit.
 func (s *subscription) widen(ses *session) error {
 	s.careful.active = false
 	return s.replace(ses, nil)
@@ -188,7 +188,6 @@ func (s *subscription) replace(ses *session, keep func(*amqp.Delivery) bool) err
 		all <- d
 	}
 	ses.tag, ses.deliveries, ses.kept = tag, deliveries, all
-	s.parking.nextConsumer()
 	return nil
 }
 
@@ -320,29 +319,13 @@ func (s *subscription) explain(err error) error {
 // errChannelClosed is the cause of a context of whileOpen.
 var errChannelClosed = fmt.Errorf("%w", context.Canceled)
 
-// errAckTimeout is errChannelClosed after the broker's consumer timeout.
-var errAckTimeout = fmt.Errorf("%w", errChannelClosed)
-
-// whileOpen returns a context that ends with ctx, or when ch is closed. closed gets the
-// error with which the broker closed the channel.
-func whileOpen(ctx context.Context, ch *amqp.Channel, closed func(*amqp.Error)) context.Context {
+// whileOpen returns a context that ends with ctx, or when ch is closed.
+func whileOpen(ctx context.Context, ch *amqp.Channel) context.Context {
 	ctx, cancel := context.WithCancelCause(ctx)
 	closes := ch.NotifyClose(make(chan *amqp.Error, 1))
 	go func() {
-		e := <-closes
-		cause := errChannelClosed
-		if e != nil && e.Code == amqp.PreconditionFailed && strings.Contains(e.Reason, "timed out") {
-			cause = errAckTimeout
-		}
-		cancel(cause)
-		if e != nil && closed != nil {
-			closed(e)
-		}
-
-		// With amqp091-go's Config.Recovery, a channel can die again and again, and a full listener delays its connection.
-		for open := true; open; {
-			_, open = <-closes
-		}
+		<-closes
+		cancel(errChannelClosed)
 	}()
 	return ctx
 }

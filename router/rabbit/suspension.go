@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	amqp "github.com/rabbitmq/amqp091-go"
-
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 )
@@ -98,18 +96,6 @@ func (l *link) staySuspended(ctx context.Context, queue string, probe inbound.Pr
 	}
 }
 
-// HandledBy implements inbound.Keeper.
-func (it *item) HandledBy(handler inbound.Handler) {
-	s := it.subscription
-	if known := s.suspension.consumer.Load(); known.Probe != nil {
-		return
-	}
-
-	consumer := handler.Consumer()
-	s.suspension.consumer.Store(&consumer)
-	consumer.WatchBroker(s.owner.conn, s.owner.conn.Ready)
-}
-
 // WaitsFor implements inbound.Keeper. The session's watcher decides what follows.
 func (it *item) WaitsFor(consumer inbound.Consumer) {
 	it.subscription.suspension.consumer.Store(&consumer)
@@ -154,44 +140,4 @@ func (s *subscription) staySuspended() {
 		}
 		s.alive.Note(err)
 	})
-}
-
-// HandledBy implements inbound.Keeper. The loop's consumer is the user's, so nothing watches it.
-func (*plain) HandledBy(inbound.Handler) {}
-
-// WaitsFor implements inbound.Keeper. The loop's consumer is the user's, so only the consumer timeout ends it. Before
-// RabbitMQ 4.3, that closes the channel, see plain.Settle. Later versions cancel the consumer, and the wait is here.
-func (p *plain) WaitsFor(consumer inbound.Consumer) {
-	ch, _ := p.d.Acknowledger.(*amqp.Channel)
-	if _, cancelled := p.cancelled.Load(consumerID{ch, p.d.ConsumerTag}); cancelled {
-		p.awaitWorkable(consumer.Probe)
-	}
-}
-
-// consumerID names a consumer of the user.
-type consumerID struct {
-	channel *amqp.Channel
-	tag     string
-}
-
-// noteCancels records the consumers that the broker cancels, until their channel is closed.
-func (l *loop) noteCancels(ch *amqp.Channel, tags <-chan string) {
-	var noted []consumerID
-	for tag := range tags {
-		id := consumerID{ch, tag}
-		l.cancelled.Store(id, nil)
-		noted = append(noted, id)
-	}
-
-	for _, id := range noted {
-		l.cancelled.Delete(id)
-	}
-}
-
-// awaitWorkable keeps a loop that has no consumer from consuming while probe fails.
-func (l *loop) awaitWorkable(probe inbound.Probe) {
-	link := l.letters.wire.conn.publish
-	if link.mustSuspend(l.ctx, l.config.Queue, probe) {
-		link.staySuspended(l.ctx, l.config.Queue, probe, func(error) {}) // the loop finds a missing queue itself
-	}
 }

@@ -2,7 +2,6 @@ package rabbit
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -12,30 +11,6 @@ import (
 
 // maxDepth is how deep arrays and tables may be nested, so that the client can read them.
 const maxDepth = 32
-
-// deepClone copies a header table, or a value in one, with everything in it.
-func deepClone(v any) any {
-	switch v := v.(type) {
-	case amqp.Table:
-		if v == nil {
-			return v
-		}
-		out := make(amqp.Table, len(v))
-		for name, element := range v {
-			out[name] = deepClone(element)
-		}
-		return out
-	case []any:
-		out := slices.Clone(v)
-		for i := range out {
-			out[i] = deepClone(out[i])
-		}
-		return out
-	case []byte:
-		return slices.Clone(v)
-	}
-	return v
-}
 
 // toWire returns headers as the client writes them, and their size on the wire. If a value
 // cannot be sent without loss, the error names its header.

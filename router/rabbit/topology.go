@@ -5,39 +5,25 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"time"
 
 	amqp "github.com/rabbitmq/amqp091-go"
-
-	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
-// Topology declares queues and exchanges that are missing. Set it if the service owns its
-// queues. Leave it nil if operators do.
+// Topology declares queues and exchanges that are missing. Set it if the program owns its queues. Leave it nil if
+// operators do.
 //
-// For a queue "orders" it declares:
+// For a queue "orders", a service declares two durable quorum queues. Operators who declare them give them these arguments:
 //
-//	orders             quorum, delivery limit 20, its dead letters go to orders.dlq at least once
-//	orders.dlq         quorum, no delivery limit: readers that crash cannot lose dead letters
-//	orders.retry.5s    quorum, for each step: waits that long, then back to orders, at least once
+//	orders       x-dead-letter-exchange "", x-dead-letter-routing-key "orders.dlq", x-dead-letter-strategy "at-least-once",
+//	             x-overflow "reject-publish"; with a Lane also x-single-active-consumer
+//	orders.dlq   gets what the broker itself removes, by a TTL or a limit
+//	both         x-delivery-limit -1, but omit that before RabbitMQ 4.0
 //
-// Operators who declare these queues themselves make them durable, with x-queue-type "quorum" and these arguments:
-//
-//	orders              x-delivery-limit 20, x-dead-letter-routing-key "orders.dlq"
-//	orders.dlq          x-delivery-limit -1, but omit that before RabbitMQ 4.0
-//	orders.retry.STEP   x-message-ttl with the step in milliseconds, x-dead-letter-routing-key "orders"
-//	all but the .dlq    also x-dead-letter-exchange "", x-dead-letter-strategy "at-least-once", x-overflow "reject-publish"
-//
-// Fewer RetrySteps need fewer queues. The last step repeats, so with 10 s and 10 min, 12 attempts span about 90 minutes.
-// After you remove a step, delete its queue once it is empty and no old instance runs.
-//
-// Package service declares no retry queues, and gives "orders" no delivery limit. If the handler has a Lane,
-// it adds x-single-active-consumer. If "orders" exists already, the service also runs without the permissions for
-// "orders.dlq". With NoDeclare, it collects that queue if it exists at the start, and the service may read it.
+// If "orders" exists already, the service also runs without the permissions for "orders.dlq". With NoDeclare, it collects
+// that queue if it exists at the start, and the service may read it.
 //
 // Dead letters go through the default exchange, so no exchange or binding can be missing.
 // Queues and exchanges that exist are never changed. If a queue has other arguments, that is logged once. What is
@@ -50,60 +36,35 @@ type Topology struct {
 	// QueueType is "quorum" or "classic". Classic queues have no delivery limit, and can lose
 	// dead letters. Defaults to "quorum".
 	QueueType string
-	// DeliveryLimit of the queue. Negative means none, if the broker allows that. Classic
-	// queues have none. Defaults to 20.
+	// DeliveryLimit of the queue. Negative means none, if the broker allows that. Classic queues have none. Defaults to
+	// none in a service, which counts crashes itself, and to 20 elsewhere or with a DeadLetterQueue.
 	DeliveryLimit int
-	// DeadLetterQueue names the dead letter queue of a queue. Empty means none, which only
-	// package service accepts. Defaults to the queue's name and ".dlq".
+	// DeadLetterQueue names the dead letter queue of a queue. Empty means none. Defaults to the queue's name and ".dlq".
 	DeadLetterQueue func(queue string) string
-	// RetrySteps are the delays that have a retry queue. An empty slice that is not nil means
-	// none. A service takes them as its delays, without the queues. Defaults to DefaultRetrySteps:
-	// 5 s, 30 s, 2 min, 10 min and 1 h.
+	// RetrySteps are the delays of a service that has no Router.Stack.Delays. They also name the retry queues that an earlier
+	// release may have left, so that "sekali status" counts them. Defaults to none: the default delays.
 	RetrySteps []time.Duration
-}
 
-// DefaultRetrySteps returns 5 s, 30 s, 2 min, 10 min and 1 h.
-func DefaultRetrySteps() []time.Duration { return settle.DefaultDelays() }
+	hasTable bool // see besideTable
+}
 
 // DeadLetterQueue returns "<queue>.dlq".
 func DeadLetterQueue(queue string) string { return queue + ".dlq" }
-
-// RetryQueue returns "<queue>.retry.<step>", as in orders.retry.5s or orders.retry.2m.
-func RetryQueue(queue string, step time.Duration) string {
-	return wire.RetryQueue(queue, step)
-}
 
 func (t *Topology) withDefaults() (*Topology, error) {
 	if t == nil {
 		return nil, nil
 	}
 	c := *t
-	var errs []error
 	c.QueueType = cmp.Or(c.QueueType, "quorum")
 	c.DeliveryLimit = cmp.Or(c.DeliveryLimit, 20)
 	if c.DeadLetterQueue == nil {
 		c.DeadLetterQueue = DeadLetterQueue
 	}
-	if c.RetrySteps == nil {
-		c.RetrySteps = DefaultRetrySteps()
-	}
 	if c.QueueType != "quorum" && c.QueueType != "classic" {
-		errs = append(errs, fmt.Errorf("Topology.QueueType is %q: must be quorum or classic", c.QueueType))
+		return nil, fmt.Errorf("Topology.QueueType is %q: must be quorum or classic", c.QueueType)
 	}
-	errs = append(errs, checkSteps("Topology.RetrySteps", c.RetrySteps))
-	return &c, errors.Join(errs...)
-}
-
-func checkSteps(field string, steps []time.Duration) error {
-	for i, s := range steps {
-		if s < time.Millisecond || s%time.Millisecond != 0 || s.Milliseconds() > math.MaxInt32 {
-			return fmt.Errorf("%s: %s must be whole milliseconds, at least one, at most 24 days", field, s)
-		}
-		if i > 0 && s <= steps[i-1] {
-			return fmt.Errorf("%s: %s must be longer than the step before it", field, s)
-		}
-	}
-	return nil
+	return &c, nil
 }
 
 // queue is one queue to be declared.
@@ -127,15 +88,10 @@ func (t *Topology) queues(name string, server int) []queue {
 		}
 		qs = append(qs, queue{dlq, args})
 	}
-	for _, step := range t.RetrySteps {
-		args := amqp.Table{"x-queue-type": t.QueueType, "x-message-ttl": step.Milliseconds()}
-		deadLetter(args, name, quorum)
-		qs = append(qs, queue{RetryQueue(name, step), args})
-	}
 	return qs
 }
 
-// letterQueues names the dead letter queue and the retry queues of a queue.
+// letterQueues names the dead letter queue of a queue, if it has one.
 func (t *Topology) letterQueues(name string) (names []string) {
 	for _, q := range t.queues(name, 0)[1:] {
 		names = append(names, q.name)
@@ -202,8 +158,8 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 	return nil
 }
 
-// declareQueues declares a queue with its dead letter queue and its retry queues, or only some of them.
-func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only ...string) error {
+// declareQueues declares a queue with its dead letter queue.
+func (t *Topology) declareQueues(ctx context.Context, l *link, name string) error {
 	var server int
 	if err := l.onChannel(ctx, func(conn *amqp.Connection, _ *amqp.Channel) error {
 		server = majorOf(conn.Properties["version"])
@@ -211,14 +167,14 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 	}); err != nil {
 		return fmt.Errorf("declare queue %q: %w", name, err)
 	}
-	all := slices.DeleteFunc(t.queues(name, server), func(q queue) bool { return len(only) > 0 && !slices.Contains(only, q.name) })
+	all := t.queues(name, server)
 	for _, q := range all {
 		if err := checkName("queue", q.name); err != nil {
 			return err
 		}
-		if stored := l.owner.stored; stored != nil && q.name == name {
-			addStoredArguments(q.args, stored.hasLanes(name))
-		}
+	}
+	if t.hasTable {
+		addServiceArguments(all[0].args, l.owner.hasLanes(name))
 	}
 	// The targets of dead letters come first.
 	for _, q := range slices.Backward(all) {
@@ -238,7 +194,8 @@ func (t *Topology) declareQueues(ctx context.Context, l *link, name string, only
 				err = found
 			}
 		}
-		if err != nil && !l.doesWithout(ctx, q.name, name, err) {
+		isTolerated := t.hasTable && l.doesWithout(ctx, q.name, name, err)
+		if err != nil && !isTolerated {
 			return fmt.Errorf("declare queue %q: %w", q.name, explainDenied(err))
 		}
 	}
@@ -252,7 +209,7 @@ func explainDenied(err error) error {
 	}
 
 	return fmt.Errorf("%w: grant that permission; or, if operators create the queues, set NoDeclare, "+
-		"or with package router remove Topology", err)
+		"or outside of a service remove Topology", err)
 }
 
 // differs logs, once for each queue, that it exists with other arguments.
@@ -262,11 +219,10 @@ func (l *link) differs(ctx context.Context, q queue, server int, err error) {
 		return
 	}
 
-	_, waits := q.args["x-message-ttl"]
-	if !waits && l.hasOwnForm(ctx, q, server) {
+	if l.hasOwnForm(ctx, q, server) {
 		return
 	}
-	if !waits && l.isPlain(ctx, q.name, server) {
+	if l.isPlain(ctx, q.name, server) {
 		c.config.Logger.InfoContext(ctx, "the queue exists without arguments, and is used as it is: "+
 			"sekali inbox check --management URL shows whether a policy lets it lose messages", "queue", q.name)
 		return
@@ -276,7 +232,7 @@ func (l *link) differs(ctx context.Context, q queue, server int, err error) {
 	argument, _, _ = strings.Cut(argument, "'")
 	c.config.Logger.WarnContext(ctx, "the queue exists with other arguments, and is used as it is: "+
 		"sekali inbox check --management URL shows whether it can lose messages, and the policy that prevents it; "+
-		"if it is as you want it, set NoDeclare from now on, or with package router remove Topology",
+		"if it is as you want it, set NoDeclare from now on, or outside of a service remove Topology",
 		"queue", q.name, "argument", cmp.Or(argument, err.Error()))
 }
 
@@ -303,16 +259,6 @@ func (l *link) find(ctx context.Context, name string) error {
 	if errors.Is(err, errHidden) {
 		l.owner.config.Logger.Info("cannot check that the queue exists, assuming it does", "queue", name, "err", err)
 		return nil
-	}
-	return err
-}
-
-// findLetterQueue is find for the retries or dead letters of owner, which is empty if that queue is not known. Ready
-// reports it if it is deleted later.
-func (c *Connection) findLetterQueue(ctx context.Context, name, owner string) error {
-	err := c.publish.find(ctx, name)
-	if err == nil {
-		c.letterQueues.Store(name, owner)
 	}
 	return err
 }

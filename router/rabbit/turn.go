@@ -162,7 +162,7 @@ func (k *keyLanes) holdTurn(t *heldTurn, ch *amqp.Channel) {
 	defer t.release()
 	defer t.Report(nil)
 
-	open := whileOpen(context.Background(), ch, nil)
+	open := whileOpen(context.Background(), ch)
 	for open.Err() == nil {
 		t.keepFor(turnLease, turnLease/4)
 		if q, err := k.count(open); q.Consumers > 1 {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -20,9 +19,8 @@ const upkeepEvery = 8 * time.Second
 // upkeep notices queues, exchanges and bindings that are deleted while consumers run. It declares those of a Topology
 // again, and keeps the others for Ready.
 type upkeep struct {
-	link      *link
-	repairing chan struct{} // a semaphore
-	start     sync.Once
+	link  *link
+	start sync.Once
 
 	mu        sync.Mutex
 	consumers []*needs
@@ -83,8 +81,7 @@ func (u *upkeep) check(conn *amqp.Connection) error {
 	defer in.close()
 
 	var errs []error
-	consumers := u.running()
-	for _, n := range consumers {
+	for _, n := range u.running() {
 		if n.declare != nil {
 			if name := n.deleted(in); name != "" {
 				errs = append(errs, u.repair(n.until, n, name))
@@ -96,18 +93,6 @@ func (u *upkeep) check(conn *amqp.Connection) error {
 			if in.notFound(func(ch *amqp.Channel) error { return lookForExchange(ch, b.Exchange) }) {
 				errs = append(errs, fmt.Errorf("exchange %q was deleted: create it again, and bind %q to it", b.Exchange, n.queue))
 			}
-		}
-	}
-
-	found := make(map[string]bool)
-	for name, owner := range u.link.owner.letterQueues.Range {
-		if slices.ContainsFunc(consumers, func(n *needs) bool { return owner == n.queue || owner == "" }) {
-			found[fmt.Sprint(name)] = true
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(found)) {
-		if in.lacksQueue(name) {
-			errs = append(errs, fmt.Errorf("queue %q for retries or dead letters was deleted: create it again", name))
 		}
 	}
 
@@ -128,26 +113,4 @@ func (u *upkeep) repair(ctx context.Context, n *needs, name string) error {
 
 	u.link.owner.config.Logger.Warn("a queue or exchange was deleted, and is declared again", "name", name, "queue", n.queue)
 	return nil
-}
-
-// restore declares a consumer's queue for retries or dead letters at once, and reports whether it exists now.
-func (u *upkeep) restore(ctx context.Context, name string) bool {
-	consumers := u.running()
-	i := slices.IndexFunc(consumers, func(n *needs) bool { return slices.Contains(n.queues, name) })
-	if i < 0 {
-		return false
-	}
-
-	select {
-	case u.repairing <- struct{}{}:
-		defer func() { <-u.repairing }()
-	case <-ctx.Done():
-		return false
-	}
-
-	_, err := u.link.declared(ctx, name)
-	if errors.Is(err, ErrNoQueue) {
-		err = u.repair(ctx, consumers[i], name)
-	}
-	return err == nil
 }

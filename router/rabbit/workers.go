@@ -164,34 +164,16 @@ func (s *subscription) finish(it *item) {
 	}
 }
 
-// leave ends what start began.
+// leave ends what start began. It gives the worker of an item to the next one in its lane, or frees it.
 func (s *subscription) leave(it *item) {
 	defer s.workers.started.Done()
-	if parked := s.parking.leave(&it.spot); !parked {
-		s.vacate(it)
-	}
-}
 
-// vacate gives the worker of an item to the next one in its lane, or frees it.
-func (s *subscription) vacate(it *item) {
 	it.releaseMemory()
 	if next := s.behind(it); next != nil {
 		s.start(next)
 	} else {
 		<-s.workers.busy
 	}
-}
-
-// Yield implements inbound.Worker. The item comes before later deliveries, except one that waits for a worker already.
-func (it *item) Yield(wait func()) {
-	it.spot.mu.Lock() // so it does not vacate a worker that it does not have
-	defer it.spot.mu.Unlock()
-
-	if busy := it.subscription.workers.busy; !it.spot.left && !it.spot.parked {
-		<-busy
-		defer func() { busy <- struct{}{} }()
-	}
-	wait()
 }
 
 // giveBack returns an item that got no worker, and those behind it in its lane. A collector that stops still gets them.

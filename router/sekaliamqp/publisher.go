@@ -16,7 +16,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/outlet"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/router/internal/dropin"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -48,9 +47,8 @@ func NewPublisher(config amqp.Config, logger watermill.LoggerAdapter) (*Publishe
 	c := rabbit.PublisherConfig{Topics: rabbit.Queues(), Marshaler: marshaler{inner: p.config.Marshaler}}
 	c.Topics.Exchange = config.Exchange.GenerateName
 	c.Topics.RoutingKey = config.Publish.GenerateRoutingKey
-	dropin.Set(&c, dropin.Settings{Declare: p.declare})
 
-	p.sender, err = rabbit.NewPublisher(conn.Connection, c)
+	p.sender, err = conn.maker.NewPublisher(c, p.declare)
 	if err != nil {
 		conn.release()
 		return nil, err

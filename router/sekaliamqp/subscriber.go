@@ -112,7 +112,7 @@ func (s *Subscriber) SubscribeInitialize(topic string) error {
 }
 
 // open returns the reader of one subscription. It is closed when ctx ends, or with the Subscriber.
-func (s *Subscriber) open(ctx context.Context, topic string, c rabbit.SubscriberConfig) (*rabbit.Subscriber, error) {
+func (s *Subscriber) open(ctx context.Context, topic string, c readerConfig) (*rabbit.Subscriber, error) {
 	if c.Topics.Queue(topic) == "" {
 		return nil, errors.New("the queue has no name: return one from Queue.GenerateName")
 	}
@@ -123,7 +123,7 @@ func (s *Subscriber) open(ctx context.Context, topic string, c rabbit.Subscriber
 		return nil, rabbit.ErrClosed
 	}
 
-	reader, err := rabbit.NewSubscriber(s.conn.Connection, c)
+	reader, err := s.conn.maker.NewSubscriber(c.SubscriberConfig, c.dropin)
 	if err != nil {
 		return nil, err
 	}
@@ -138,8 +138,15 @@ func (s *Subscriber) open(ctx context.Context, topic string, c rabbit.Subscriber
 	return reader, nil
 }
 
+// readerConfig configures the reader of one subscription.
+type readerConfig struct {
+	rabbit.SubscriberConfig
+
+	dropin dropin.Settings
+}
+
 // configFor calls each generator once, because it may return a random name. call is nil outside a service.
-func (s *Subscriber) configFor(topic string, call *hosted.Call) rabbit.SubscriberConfig {
+func (s *Subscriber) configFor(topic string, call *hosted.Call) readerConfig {
 	var settings hosted.Settings
 	if call != nil {
 		settings = call.Settings
@@ -162,16 +169,16 @@ func (s *Subscriber) configFor(topic string, call *hosted.Call) rabbit.Subscribe
 	c.Concurrency, c.Prefetch = limits(settings, consume.Qos.PrefetchCount)
 
 	singleActive, _ := s.config.Queue.Arguments[client.SingleActiveConsumerArg].(bool)
-	dropin.Set(&c, dropin.Settings{
+	own := dropin.Settings{
 		InOrder: settings.Lanes || consume.Exclusive || singleActive, Exclusive: consume.Exclusive, Tag: consume.Consumer,
 		Lanes: settings.Lanes, Turn: settings.Turn, Unreadable: settings.Unreadable, CancelAtStop: call == nil,
 		Consumer: settings.Consumer,
 		Declare: func(ch *client.Channel, _ string) error {
 			return s.config.TopologyBuilder.BuildTopology(ch, names, s.config, s.logger)
 		},
-	})
+	}
 
-	return c
+	return readerConfig{SubscriberConfig: c, dropin: own}
 }
 
 // limits returns how many unsettled messages the subscriber passes on, and how many the broker sends.

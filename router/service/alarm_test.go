@@ -11,11 +11,11 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/order"
-	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -93,7 +93,7 @@ func TestConsumersKeepDrainingUnderAnAlarm(t *testing.T) {
 			config := calls.Config{Remembers: service.Day, Timeout: 5 * time.Second}
 			service.HandleCall(app, f.topic, service.Topic[string]{}, call, config, service.Options{Concurrency: 2})
 		}},
-		"batches": {rabbit.BatchPrefetch + 20, []string{later}, func(f *flood, app *service.App) {
+		"batches": {2*settle.BatchMessages + 20, []string{later}, func(f *flood, app *service.App) {
 			service.HandleBatch(app, f.topic, f.handleBatch, service.Options{})
 		}},
 	} {

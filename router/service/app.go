@@ -19,6 +19,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -37,6 +38,7 @@ type App struct {
 	db      *sql.DB
 	pool    *sql.DB // of our own tables
 	outbox  *outbox.Outbox
+	relayed middleware.Outbox   // outbox, unless a test keeps its messages from the relay
 	link    *recovery.Link      // of the outbox
 	losses  *recovery.LossWatch // nil on SQLite and in servicetest
 	letters *dlq.Letters
@@ -58,6 +60,9 @@ type App struct {
 	// Run finds what earlier releases of the service did not have.
 	addedRoutes   []route
 	addedBindings []string // of the shared queue
+
+	// takenOver has the former queue of each consumer that a Watermill application has from a program's own router.
+	takenOver map[string]string
 
 	routes    []route
 	endpoints []string // consumers of Idempotent
@@ -103,7 +108,7 @@ func Open(ctx context.Context, db inbox.Database, broker string, c Config) (*App
 	return open(ctx, db, chooseByURL(broker), c)
 }
 
-// OpenOn is Open on any transport. Give the broker to no router, and close it after the App. NoDeclare and RabbitMQ's
+// OpenOn is Open on any transport. Give the broker to no other App, and close it after this one. NoDeclare and RabbitMQ's
 // settings in Config.Router are refused: configure the broker itself.
 func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (*App, error) {
 	return open(ctx, db, chooseBroker(b), c)

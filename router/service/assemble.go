@@ -1,9 +1,11 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"sync"
 
@@ -12,6 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
@@ -21,8 +24,6 @@ import (
 // assemble puts a service whose tables are open on its transport. After an error, Close releases what it has opened.
 func (a *App) assemble(ctx context.Context, open opener) (err error) {
 	c := &a.config
-	c.Router.Outbox = a.outbox
-	c.Router.Calls = a.ledger
 
 	lane := c.Lane
 	unordered := isNoLane(lane)
@@ -36,18 +37,21 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		Concurrency: c.Concurrency,
 		Router:      c.Router,
 		Inbox:       a.inbox,
+		Outbox:      a.outbox,
+		Calls:       a.ledger,
 		Lane:        lane,
 		Unordered:   unordered,
 		SendLane:    c.SendLane,
 		AllowLoss:   watermillcheck.Loss(c.AllowLoss),
 
-		ConcurrencyOf: c.concurrencyOf,
-		HasKeyLanes:   c.hasKeyLanes,
+		ConcurrencyOf: func(consumer string) int { return a.config.concurrencyOf(consumer) },
+		HasKeyLanes:   func(consumer string) bool { return a.config.hasKeyLanes(consumer) },
 	})
 	if err != nil {
 		return err
 	}
 	c.Router = a.transport.Router
+	a.relayed = cmp.Or[middleware.Outbox](a.transport.Outbox, a.outbox)
 	a.broker = a.transport.Broker
 	if a.transport.Owned {
 		a.closers = append(a.closers, a.broker)
@@ -62,6 +66,13 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		return errors.New("AllowLoss applies only to service.Watermill: remove it")
 	}
 
+	handlers := make(map[string]HandlerConfig) // the service's own, because a takeover adds to it
+	maps.Copy(handlers, c.Handlers)
+	c.Handlers = handlers
+
+	if steps, ok := broker.As[port.RetrySteps](a.broker); ok && c.Router.Stack.Delays == nil {
+		c.Router.Stack.Delays = steps
+	}
 	if err := a.addTable(ctx); err != nil {
 		return err
 	}
@@ -78,17 +89,18 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 // addTable puts the retries, redrives and dead letters of the transport into the service's database, unless the user has.
 // What the broker's own queues still have, from a release that kept retries there, is read as well.
 func (a *App) addTable(ctx context.Context) error {
-	if a.transport.NoTable || tablequeue.Of(a.broker) != nil {
+	if a.transport.NoTable {
+		return nil
+	}
+	if tablequeue.Of(a.broker) != nil {
+		if _, isVisible := broker.As[*tablequeue.Broker](a.broker); !isVisible {
+			port.WarnOfWrapper(a.broker, a.config.Logger)
+		}
 		return nil
 	}
 
-	if user, ok := broker.As[port.TableUser](a.broker); ok {
-		delays := user.UseTable()
-		if stack := &a.config.Router.Stack; stack.Delays == nil {
-			stack.Delays = delays
-		}
-	}
-	if port.TraitsOf(a.broker).CopiesPassRabbitMQ() { // its consumers would be registered as those of another broker
+	_, formsCopies := broker.As[port.WireFormer](a.broker)
+	if port.TraitsOf(a.broker).VirtualHosts && !formsCopies { // its retries would lose their AMQP properties
 		return fmt.Errorf("the wrapper %T hides RabbitMQ from the service: %s", a.broker, port.AddUnwrap)
 	}
 
@@ -119,5 +131,5 @@ func (a *App) buildEngine() (*engine.Engine, error) {
 		}
 	}
 
-	return engine.NewOn(a.broker, a.inbox, engine.Config(a.config.Router))
+	return engine.New(engine.Parts{Broker: a.broker, Inbox: a.inbox, Outbox: a.relayed, Calls: a.ledger}, a.config.Router)
 }

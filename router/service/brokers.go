@@ -11,7 +11,6 @@ import (
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/activemq"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
-	"github.com/sekali-mq/sekali/router/internal/dropin"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -68,27 +67,7 @@ func chooseBroker(b broker.Broker) choice {
 }
 
 func rabbitOpener(url string) opener {
-	return func(s assembly.Service) (assembly.Transport, error) {
-		c := s.RouterOnRabbitMQ()
-		conn, err := rabbit.NewConnection(url, c.Connection)
-		if err != nil {
-			return assembly.Transport{}, err
-		}
-
-		b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-			Topics: c.Topics, Topology: c.Topology, Window: dropin.RelayWindow,
-		})
-		if err != nil {
-			return assembly.Transport{}, errors.Join(err, conn.Close())
-		}
-
-		// The broker has these settings, and engine.NewOn refuses them.
-		c.Topics = rabbit.Topics{}
-		c.Topology = nil
-		c.Connection = rabbit.ConnectionConfig{}
-
-		return assembly.Transport{Broker: b, Owned: true, Router: c}, nil
-	}
+	return func(s assembly.Service) (assembly.Transport, error) { return assembly.OpenRabbitMQ(url, s) }
 }
 
 var errNoExchanges = errors.New("Exchange needs the URL of RabbitMQ: on another broker, give the events one Topic.Name and " +

@@ -87,8 +87,8 @@ type Config struct {
 	// Lenient lets App.DB run statements without a transaction in their context. If a handler drops its context, such a
 	// write can happen twice. Defaults to false: they are refused.
 	Lenient bool
-	// Router has exchanges and queue names (Topics), TLS, timeouts, and the defaults of all handlers. Open sets its
-	// Outbox and Calls. Defaults to one queue for each topic, with the topic's name.
+	// Router has exchanges and queue names (Topics), TLS, timeouts, and the defaults of all handlers. Defaults to
+	// one queue for each topic, with the topic's name.
 	Router router.Config
 	// Outbox has the hooks and the owner of the outbox. Defaults to the zero value.
 	Outbox outbox.Config
@@ -168,12 +168,8 @@ func (c Config) check(db inbox.Database) error {
 		errs = append(errs, errors.New("NoDeclare leaves the queues to operators, but Router.Topology declares them: "+
 			"remove Topology if operators create the queues, and otherwise NoDeclare"))
 	}
-	if c.Router.Outbox != nil || c.Router.Stack.Outbox != nil || c.Router.Calls != nil {
-		errs = append(errs, errors.New("Router has an Outbox or Calls: remove them, the service opens its own"))
-	}
-	if c.Router.Stack.Delayer != nil {
-		errs = append(errs, errors.New("Router.Stack.Delayer is set, but a service keeps its retries in its database: "+
-			"remove it, and set the delays in Router.Stack.Delays"))
+	if c.Router.Stack.Outbox != nil {
+		errs = append(errs, errors.New("Router.Stack.Outbox is for middleware.Idempotent: remove it, a service opens its own"))
 	}
 
 	for _, name := range c.Propagate {

@@ -5,6 +5,7 @@ package service
 // compares the bindings that are new to a consumer with those of the service's other consumers.
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +31,12 @@ func (a *App) sharedRoute() (route, bool) {
 	return a.routes[i], true
 }
 
+// sharedConsumer returns the consumer of the queue of Config.Exchange, also if no handler reads that any more.
+func (a *App) sharedConsumer() string {
+	r, _ := a.sharedRoute()
+	return cmp.Or(r.Name, a.config.Queue)
+}
+
 // swapBindings records the bindings of consumers, and returns the former ones of all. With nil, it only reads.
 func (a *App) swapBindings(ctx context.Context, bindings map[string][]string) (map[string][]string, error) {
 	store, ok := inboxlink.Of(a.inbox).Store.(sqldb.InboxStore)
@@ -48,7 +55,7 @@ func (a *App) recordBindings(ctx context.Context) error {
 		return nil
 	}
 
-	if _, err := a.swapBindings(ctx, map[string][]string{r.Topic: r.Bound}); err != nil {
+	if _, err := a.swapBindings(ctx, map[string][]string{a.sharedConsumer(): r.Bound}); err != nil {
 		return fmt.Errorf("run: record the bindings of queue %q: %w", r.Topic, err)
 	}
 
@@ -58,7 +65,7 @@ func (a *App) recordBindings(ctx context.Context) error {
 // newBindings returns the bindings of the shared queue that its last start did not have.
 func (a *App) newBindings(known registry) []string {
 	r, _ := a.sharedRoute()
-	return without(r.Bound, known.bindings[r.Topic])
+	return without(r.Bound, known.bindings[a.sharedConsumer()])
 }
 
 // checkJoiningTopics refuses to bind a topic to the shared queue while another consumer has its claims.
@@ -73,7 +80,7 @@ func (a *App) checkJoiningTopics(ctx context.Context, known registry) error {
 	for _, c := range known.consumers {
 		isLeft := c.Service == a.config.Name && !a.handles(c) && !slices.Contains(a.config.Alongside, c.Name)
 		hasRead := func(binding string) bool { return a.hasReadBinding(known, c, a.config.routeOf(binding)) }
-		if isLeft && slices.ContainsFunc(bindings, hasRead) && !a.hasCopiedClaims(ctx, c.Name, r.Topic) {
+		if isLeft && slices.ContainsFunc(bindings, hasRead) && !a.hasCopiedClaims(ctx, c.Name, a.sharedConsumer()) {
 			former = append(former, c.Name)
 		}
 	}
@@ -81,12 +88,12 @@ func (a *App) checkJoiningTopics(ctx context.Context, known registry) error {
 		return nil
 	}
 
-	exists := slices.ContainsFunc(known.consumers, func(c inbox.Consumer) bool { return c.Name == r.Topic })
+	exists := slices.ContainsFunc(known.consumers, func(c inbox.Consumer) bool { return c.Name == a.sharedConsumer() })
 
 	return fmt.Errorf("run: queue %q gets the events that the consumers %q have read, and would not recognise their "+
 		"duplicates: stop the producers, let the old version finish its queues and retries, stop it, and run: %s "+
 		"(if the old queues stay in use, add %[2]q to Alongside in service.Config instead)",
-		r.Topic, former, strings.Join(mergeCommands(former, r.Topic, exists), " && "))
+		r.Topic, former, strings.Join(mergeCommands(former, a.sharedConsumer(), exists), " && "))
 }
 
 // hasReadBinding reports whether a consumer with a queue to itself has got events that match a binding.
@@ -130,7 +137,7 @@ func mergeCommands(from []string, to string, exists bool) (commands []string) {
 // checkLeavingTopics refuses a new consumer of a topic that the shared queue has read, and reads no longer. That happens
 // when a handler of Handle becomes a batch or a call.
 func (a *App) checkLeavingTopics(known registry, added []route) error {
-	queue := a.config.Queue
+	queue := a.sharedConsumer()
 	if slices.Contains(a.config.Alongside, queue) {
 		return nil
 	}

@@ -91,9 +91,9 @@ func onlyOr(names []string, placeholder string) string {
 }
 
 // checkFormerHandlers refuses to leave claims behind under the former name of a Watermill handler. A consumer without
-// a service may be the same handler on a middleware.Stack.
+// a service may be the same handler on its own router.
 func (a *App) checkFormerHandlers(ctx context.Context, known registry, added []route) error {
-	if err := a.checkRewiring(ctx, known, added); err != nil {
+	if err := a.checkTakeovers(ctx, known, added); err != nil {
 		return err
 	}
 

@@ -31,7 +31,6 @@ func (a *App) holdsLanes(r route) bool {
 // hasLanes reports whether a rule, the application or the broker gives the messages of a route their lanes.
 func (a *App) hasLanes(r route) bool {
 	table := tablequeue.Of(a.broker)
-	_, knowsNoKeys := broker.As[port.TableUser](a.broker)
 
 	switch {
 	case table == nil:
@@ -42,7 +41,9 @@ func (a *App) hasLanes(r route) bool {
 		return a.config.Lane != nil && !isNoLane(a.config.Lane)
 	}
 
-	return !knowsNoKeys && port.CapabilitiesOf(table).LaneMetadata != ""
+	_, needsRule := broker.As[port.KeyLaner](table.Unwrap()) // such a transport has no keys or groups of its own
+
+	return !needsRule && port.CapabilitiesOf(table).LaneMetadata != ""
 }
 
 // holdLanes makes the lanes of all routes wait behind their dead letters.

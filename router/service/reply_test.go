@@ -44,7 +44,7 @@ func TestAReplyHasTheCorrelationIDOrElseTheMessageIDOfItsRequest(t *testing.T) {
 	t.Run("RabbitMQ", func(t *testing.T) {
 		testkit.FullOnly(t)
 		url, c := testkit.NewVirtualHost(t), service.Config{Router: fewQueues()}
-		c.Router.Stack.Delays = delays
+		c.Router.Topology.RetrySteps = delays
 		e := openEffects(t, url, c)
 		checkReplies(e, func() { redrive(t, e.App, url) })
 	})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
@@ -24,12 +25,17 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	}
 	work := jobs.NewRunner(ctx)
 	ctx = work.Context()
+
+	known, err := a.readRegistryAtStart(ctx)
+	if err != nil {
+		return err
+	}
 	if host := a.transport.Host; host != nil {
 		defer l.shutdown.Finish("the application's subscribers", host.Stop)
-		if err := a.startHost(ctx, l); err != nil {
+		if err := a.startHost(ctx, l, known); err != nil {
 			return fmt.Errorf("run: %w", err)
 		}
-		a.followRewiring(work)
+		a.noteTakeovers(ctx, known)
 	}
 	if a.losses != nil {
 		work.Repeat(jobs.Job{Kind: jobs.FailoverCheck, Step: a.losses.Step})
@@ -45,7 +51,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if err := a.holdLanes(ctx); err != nil {
 		return err
 	}
-	if err := a.checkNewConsumers(ctx); err != nil {
+	if err := a.checkNewConsumers(ctx, known); err != nil {
 		return err
 	}
 	e, err := a.builtEngine()
@@ -71,7 +77,6 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 			a.startJobs(work)
 		},
 		Started:       func(ctx context.Context, queues string) { a.started(ctx, l, queues) },
-		HoldsLanes:    true,
 		NoCrashCount:  a.transport.NoCrashCount,
 		RelayDelivers: a.transport.RelayDelivers,
 	}))
@@ -105,9 +110,10 @@ func (a *App) reportRisks(ctx context.Context) {
 func (a *App) startJobs(work *jobs.Runner) {
 	a.retain(work)
 	a.openLanes(work)
+	a.keepTakeovers(work)
 	if !a.transport.NoRedrives {
 		work.Go(jobs.Redrives.Name, func(ctx context.Context) error {
-			a.letters.Serve(ctx, a.broker, a.queuesOf(a.routes)...)
+			private.Of(a.letters).Serve(ctx, a.broker, a.queuesOf(a.routes)...)
 			return nil
 		})
 	}

@@ -36,7 +36,7 @@ func (a *App) relay(ctx context.Context) error {
 	defer stop(nil)
 	defer context.AfterFunc(ctx, func() { stop(port.StopOf(ctx).By(a.closeDeadline())) })()
 
-	return a.config.Router.Outbox.Relay(relaying, port.Topics(a.broker, a.inbox))
+	return a.relayed.Relay(relaying, port.Topics(a.broker, a.inbox))
 }
 
 func (a *App) newShutdown() *jobs.Shutdown {
@@ -63,5 +63,5 @@ func (a *App) sendLastEvents(l *lifetime) error {
 		ctx = port.WithService(ctx, private.Of(a.inbox).Service())
 	}
 
-	return a.config.Router.Outbox.Relay(stop.Context(ctx), port.Topics(a.broker, a.inbox))
+	return a.relayed.Relay(stop.Context(ctx), port.Topics(a.broker, a.inbox))
 }

@@ -357,3 +357,28 @@ func TestEventsWaitForAQueueThatTheirConsumerDeclares(t *testing.T) {
 		t.Errorf("the event has the headers %v", d.Headers)
 	}
 }
+
+func TestRetryStepsAreDelaysWithoutQueues(t *testing.T) {
+	t.Parallel()
+	url := testkit.NewVirtualHost(t)
+	db := sqlite(t)
+	var log testkit.Log
+	c := service.Config{Name: "shop", Logger: log.Logger()}
+	c.Router.Topology = &rabbit.Topology{RetrySteps: []time.Duration{7 * time.Hour}}
+	app := open(t, db, url, c)
+	service.Handle(app, service.Topic[[]byte]{Name: "orders"}, func(context.Context, []byte) error {
+		return errors.New("not yet")
+	}, service.Options{})
+	defer start(t, app)()
+
+	send(t, app, "orders", "1")
+	until(t, "the retry is stored", func() bool { return strings.Contains(log.String(), "will be tried again") })
+	testkit.Says(t, log.String(), "wait=7h0m0s")
+
+	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{})
+	testkit.Must(t, err)
+	defer conn.Close()
+	if err := conn.FindQueue(t.Context(), "orders.retry.7h"); !errors.Is(err, rabbit.ErrNoQueue) {
+		t.Errorf("the search for a retry queue gives %v", err)
+	}
+}

@@ -193,9 +193,10 @@ func (a *App) Publisher(name string, p message.Publisher) message.Publisher {
 func (a *App) hostsRouter() bool { return a.transport.Host != nil && a.transport.Host.HasRouter() }
 
 // startHost starts the application's router, and adds a route for each of its consumers.
-func (a *App) startHost(ctx context.Context, l *lifetime) error {
+func (a *App) startHost(ctx context.Context, l *lifetime, known registry) error {
 	configs := a.config.Handlers
 	consumers, err := a.transport.Host.Start(ctx, mill.StartConfig{
+		Found:      func(handlers []*mill.Handler) { a.takeOverByTopic(ctx, known, handlers) },
 		ConsumerOf: func(handler string) string { return cmp.Or(configs[handler].Consumer, handler) },
 		Closed:     func() { l.stop(nil) },
 	})

@@ -11,52 +11,22 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-func TestAHandlerThatLeavesAStackNeedsItsConsumer(t *testing.T) {
-	t.Parallel()
-	const fix = `Config.Handlers["orders"] = service.HandlerConfig{Consumer: "stock"}`
-	for name, c := range map[string]struct {
-		service, handler string
-		accepted         bool
-		want             string
-	}{
-		"its sibling has the name": {service: "shop", handler: "stock", want: fix},
-		"the queue is accepted":    {service: "shop", handler: "stock", accepted: true, want: fix},
-		"the service is renamed":   {service: "store", handler: "retries", want: `set Name to "store"`},
-	} {
-		t.Run(name, func(t *testing.T) {
-			a := newApplication(t, sqlite(t), service.Config{})
-			testkit.Must(t, a.Inbox().Register(t.Context(), inbox.Consumer{Name: "stock", Queue: "stock", Service: c.service}))
-			if c.accepted {
-				_, err := a.Inbox().Change(t.Context(), "stock", inbox.Change{Queue: new("/watermill/stock")}, inbox.Note{Who: "a", Why: "b"})
-				testkit.Must(t, err)
-			}
-			a.router.AddConsumerHandler("orders", "orders", a.pubSub, a.write)
-			a.router.AddConsumerHandler(c.handler, "stock", a.pubSub, a.write)
-
-			a.wantRefusedStart(c.want)
-		})
-	}
-}
-
-func (a *application) leftoverStack() *middleware.Stack {
-	stack, err := middleware.NewStack(a.Inbox(), middleware.Trust(a.pubSub), middleware.StackConfig{
-		Config: middleware.Config{Consumer: "stock"}, Logger: slog.New(slog.DiscardHandler),
-	})
+func (a *application) leftoverClaim() *middleware.Idempotent {
+	once, err := middleware.NewIdempotent(a.Inbox(), middleware.Config{Consumer: "stock"})
 	testkit.Must(a.t, err)
 
-	return stack
+	return once
 }
 
-func TestALeftoverStackIsRefusedAtTheStart(t *testing.T) {
+func TestALeftoverMiddlewareIsRefusedAtTheStart(t *testing.T) {
 	t.Parallel()
 	a := newApplication(t, sqlite(t), service.Config{})
-	a.router.AddConsumerHandler("stock", "orders", a.pubSub, a.write).AddMiddleware(a.leftoverStack().Middleware)
+	a.router.AddConsumerHandler("stock", "orders", a.pubSub, a.write).AddMiddleware(a.leftoverClaim().Middleware)
 
-	a.wantRefusedStart("remove middleware.Stack")
+	a.wantRefusedStart("remove middleware.Idempotent")
 }
 
 func TestLeftoversInsideAHandlerClaimNothing(t *testing.T) {
@@ -65,8 +35,8 @@ func TestLeftoversInsideAHandlerClaimNothing(t *testing.T) {
 		"add the collector to a router": func(a *application) message.NoPublishHandlerFunc {
 			return a.Letters().Collector(dlq.CollectorConfig{})
 		},
-		"remove middleware.Stack": func(a *application) message.NoPublishHandlerFunc {
-			inner := a.leftoverStack().Middleware(message.PassthroughHandler)
+		"remove middleware.Idempotent": func(a *application) message.NoPublishHandlerFunc {
+			inner := a.leftoverClaim().Middleware(message.PassthroughHandler)
 			return func(msg *message.Message) error {
 				_, err := inner(msg)
 				return err

@@ -8,8 +8,10 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/settle"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
+
+// batchPrefetch is the prefetch of Sekali's batch handlers, which the peers get, too.
+const batchPrefetch = 2 * settle.BatchMessages
 
 // consumeBatches calls handle with the deliveries that have arrived, and acknowledges them with one frame. Prefetch
 // and batch size are those of Sekali.
@@ -19,12 +21,12 @@ func consumeBatches(ctx context.Context, w work, handle func(ds []amqp.Delivery)
 		return err
 	}
 	defer conn.Close()
-	ch, deliveries, err := subscribe(conn, w.Queue, rabbit.BatchPrefetch)
+	ch, deliveries, err := subscribe(conn, w.Queue, batchPrefetch)
 	if err != nil {
 		return err
 	}
 
-	arrived := make(chan amqp.Delivery, rabbit.BatchPrefetch) // that of amqp091-go does not tell how many wait
+	arrived := make(chan amqp.Delivery, batchPrefetch) // that of amqp091-go does not tell how many wait
 	go func() {
 		defer close(arrived)
 		for d := range deliveries {

@@ -11,13 +11,11 @@ import (
 	"github.com/riverqueue/river"
 	"github.com/riverqueue/river/riverdriver/riverpgxv5"
 	"github.com/riverqueue/river/rivermigrate"
-
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // riverAhead is the most jobs that wait in River's table. Without a limit, the AMQP loop would insert the whole backlog
 // between two turns, where nothing measures it.
-const riverAhead = rabbit.BatchPrefetch
+const riverAhead = batchPrefetch
 
 // riverArgs is a message as a job, which is unique by its key.
 type riverArgs struct {

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // system consumes until ctx ends.
@@ -78,7 +76,7 @@ const (
 func (s system) turnSize(messages int) int {
 	switch {
 	case s.fast:
-		return max(6*messages, 2*rabbit.BatchPrefetch)
+		return max(6*messages, 2*batchPrefetch)
 	case s.waitsForEachTrip():
 		return messages / 4
 	case s.slow:

@@ -11,8 +11,6 @@ import (
 	"runtime"
 	"slices"
 	"time"
-
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // Before the alternating turns, each variant has two long ones. Their lengths are in turns.
@@ -92,7 +90,7 @@ func (c *contender) start(t *tool, s schedule) {
 
 	surplus := 5 * workers // keeps the consumer busy to the end of its last turn
 	if c.system.fast {
-		surplus = 2 * rabbit.BatchPrefetch
+		surplus = 2 * batchPrefetch
 	}
 	if c.system.killed {
 		surplus += 2 * workers // for the process that is killed

@@ -152,8 +152,8 @@ func (m *stormMessage) Register(ctx context.Context) error {
 func (m *stormMessage) Before() wire.Facts { return m.Facts }
 
 // Delay implements settle.Message.
-func (m *stormMessage) Delay(_ context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {
-	return wait, m.publish(verdict{What: "delay", Facts: f, Wait: wait})
+func (m *stormMessage) Delay(_ context.Context, f wire.Facts, wait time.Duration) error {
+	return m.publish(verdict{What: "delay", Facts: f, Wait: wait})
 }
 
 // DeadLetter implements settle.Message.

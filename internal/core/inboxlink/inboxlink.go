@@ -1,5 +1,5 @@
 // Package inboxlink shows Sekali's own packages the parts of an inbox, without adding public names to it. Released
-// functions, such as router.New, take an *inbox.Inbox and have no room for further arguments.
+// functions, such as middleware.NewIdempotent, take an *inbox.Inbox and have no room for further arguments.
 package inboxlink
 
 import (

@@ -1,14 +1,18 @@
 package inboxlink
 
-import "time"
+import (
+	"time"
+
+	"github.com/sekali-mq/sekali/internal/storage/format/traits"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
+)
 
 // QueueInfo describes a consumer's queue for its registration.
 type QueueInfo struct {
-	// VirtualHost of RabbitMQ. The consumer's name is then refused to queues of other hosts. Defaults to none.
+	// VirtualHost of RabbitMQ. The consumer's name is then refused to queues of other hosts, and the queue to a second
+	// consumer of the service. Defaults to none.
 	VirtualHost string
-	// MayBeTopic says that the subscriber hides its queue, so Consumer.Queue may be a topic with a queue for each
-	// consumer. Defaults to false: with a VirtualHost, the queue is refused to a second consumer of the service.
-	MayBeTopic bool
 	// DeadLetterQueue is where the operators' tools count its dead letters. Defaults to none: nothing is recorded.
 	DeadLetterQueue string
 	// OtherDeadLetterQueues are those to which the broker itself moves messages. Defaults to none.
@@ -19,10 +23,17 @@ type QueueInfo struct {
 	Selector string
 	// Traits is an opaque text that describes the transport. The stack sets it. Defaults to none.
 	Traits string
-	// RetrySteps are the delays that have a retry queue. Defaults to none.
+	// RetrySteps are the consumer's delays. The tools look for retry queues of these names, which an earlier release may
+	// have filled. Defaults to none.
 	RetrySteps []time.Duration
+	// TakenOver is driver.Consumer.TakenOver. The inbox sets it.
+	TakenOver string
 	// Derives says that this process has outbox.Config.KeepSent. Its name in Processes shows that. Defaults to false.
 	Derives bool
-	// Default says that both are the stack's defaults, which the tools find without a record.
-	Default bool
+}
+
+// IsHandWired reports whether a consumer has last run outside of a service, in a program with its own router or consume loop.
+// Such a program records no table for its retries, and no other broker than RabbitMQ, which it does not name.
+func IsHandWired(c driver.Consumer, t driver.Topology) bool {
+	return c.Queue != "" && !wire.OfApplication(c.Queue) && traits.Recorded(t).CopiesPassRabbitMQ()
 }

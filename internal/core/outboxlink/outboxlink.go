@@ -24,8 +24,10 @@ type Parts struct {
 	Sends *Sends
 	// Written collects the topics that this process publishes to, while it is not nil. A service sets it until its start.
 	Written *atomic.Pointer[TopicSet]
-	// Rewiring is set by a service, and read by its relay.
-	Rewiring *Rewiring
+	// TookOver is set by a Watermill application whose consumers come from a program with its own router. The relay of that
+	// program has another target, may not name its service, and ends if it sees another relay lead. So the application's relay
+	// stands by while both versions run.
+	TookOver *atomic.Bool
 	// Setbacks reads what holds up the running relays, in any process. It is a few seconds
 	// behind. Relays of older releases report nothing.
 	Setbacks func(ctx context.Context) ([]history.Setback, error)
@@ -65,15 +67,6 @@ type Timers struct {
 	Last time.Time `json:"last,omitzero"`
 	// Partial says that Count is a lower bound.
 	Partial bool `json:"partial,omitempty"`
-}
-
-// Rewiring is the state of a service's move from a middleware.Stack, or back. The Stack's relay has another target, may
-// not name its service, and ends if it sees the service's relay lead. So it goes first while both versions run.
-type Rewiring struct {
-	// Moved lets the relay stand by for a relay that may be the Stack's.
-	Moved atomic.Bool
-	// Back makes the relay leave the lease free.
-	Back atomic.Bool
 }
 
 // Link is embedded in an outbox.Outbox. A user's wrapper that embeds the outbox keeps it.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -26,8 +25,8 @@ type Policy struct {
 	// InPlace limits the time of retries while the delivery is unsettled, because other
 	// messages may wait behind it.
 	InPlace time.Duration
-	// Delays of the retry queues, in rising order. Each is used for two attempts in a
-	// row, the last one for all others. Empty if there is no delayed retry.
+	// Delays between the attempts, in rising order. Each is used for two attempts in a row, the last one for all others.
+	// There is at least one.
 	Delays []time.Duration
 	// Probes lets a retry run early if it holds up its lane. It is false for Delays that the user has set.
 	Probes bool
@@ -38,8 +37,10 @@ type Policy struct {
 // consumer fail. With the default delays this takes about a day.
 const maxWaits = 30
 
-// DefaultPolicy has 12 attempts, 5 s for retries in place, and no delayed retry.
-func DefaultPolicy() Policy { return Policy{MaxAttempts: 12, InPlace: 5 * time.Second} }
+// DefaultPolicy has 12 attempts, 5 s for retries in place, and the DefaultDelays.
+func DefaultPolicy() Policy {
+	return Policy{MaxAttempts: 12, InPlace: 5 * time.Second, Delays: DefaultDelays()}
+}
 
 // DefaultDelays are 5 s, 30 s, 2 min, 10 min and 1 h. A service that is unavailable for 20 s
 // delays a message by no more than 40 s, and a message is tried for three hours.
@@ -55,7 +56,7 @@ const (
 	ack                      // the effect is committed, or there is none
 	retry                    // run it again after wait, while it is unsettled
 	pause                    // pause the consumer, then run it again
-	delay                    // put it into a retry queue
+	delay                    // store it for a later run
 	deadLetter               // give up
 	deferred                 // a recovery has stored a copy
 )
@@ -128,18 +129,11 @@ func hadClaim(err error) bool {
 	return ok && e.Claimed
 }
 
-// afterTransient retries a run that was not the handler's fault, so it costs no attempt. Without retry queues, the
-// message is retried in place: a quorum queue drops one that is returned too often.
+// afterTransient retries a run that was not the handler's fault, so it costs no attempt.
 func (p Policy) afterTransient(r runResult) decision {
-	limit := p.InPlace
-	if len(p.Delays) == 0 {
-		limit = letter.MaxWait
-	}
 	switch {
-	case !r.final && r.spent+r.backoff <= limit:
+	case !r.final && r.spent+r.backoff <= p.InPlace:
 		return decision{action: retry, wait: r.backoff, reason: r.err}
-	case len(p.Delays) == 0:
-		return decision{action: requeue, reason: r.err}
 	case r.waits >= maxWaits:
 		return decision{action: deadLetter, reason: fmt.Errorf("gave up after %d waits: %w", r.waits, r.err)}
 	}
@@ -147,9 +141,9 @@ func (p Policy) afterTransient(r runResult) decision {
 }
 
 // whileTripped turns a dead letter into a delayed retry that costs no attempt, because the breaker has tripped on
-// earlier dead letters. Without retry queues it stays a dead letter: at the front of its queue, it would block the others.
+// earlier dead letters.
 func (p Policy) whileTripped(r runResult, next decision) decision {
-	if len(p.Delays) == 0 || r.waits >= maxWaits {
+	if r.waits >= maxWaits {
 		return next
 	}
 	return decision{action: delay, wait: p.step(r.waits + 1), reason: r.err}
@@ -165,7 +159,7 @@ func (p Policy) afterFailure(r runResult, class driver.Class) decision {
 	if class == driver.Unknown {
 		limit++ // the commit may have succeeded, which the next claim finds out
 	}
-	hasTimeLeft := len(p.Delays) > 0 && r.unspent > 0 && r.attempts < 2*p.MaxAttempts-1
+	hasTimeLeft := r.unspent > 0 && r.attempts < 2*p.MaxAttempts-1
 
 	switch {
 	case r.trial && class == driver.Plain:
@@ -173,8 +167,6 @@ func (p Policy) afterFailure(r runResult, class driver.Class) decision {
 	case r.attempts >= limit && !hasTimeLeft:
 		reason := fmt.Errorf("gave up after %s: %w", attempts(r.attempts), r.err)
 		return decision{action: deadLetter, attempt: true, reason: reason}
-	case len(p.Delays) == 0:
-		return p.retryInPlace(r, class)
 	}
 	return p.retryWithDelay(r, class)
 }
@@ -208,29 +200,12 @@ func (p Policy) retryWithDelay(r runResult, class driver.Class) decision {
 	return next
 }
 
-// retryInPlace decides for a consumer that has no delayed retry. A hint can only lengthen its backoff.
-func (p Policy) retryInPlace(r runResult, class driver.Class) decision {
-	hint, hinted := inbox.RetryDelay(r.err)
-	next := decision{action: deadLetter, attempt: true, wait: max(hint, r.backoff), reason: r.err}
-
-	switch {
-	case !r.final && (r.spent+next.wait <= p.InPlace || losesConnection(class)):
-		next.action = retry
-	case hinted:
-		next.reason = fmt.Errorf("the handler wanted a retry after %s, and there is no delayed retry: %w", hint, r.err)
-	case !r.final:
-		next.reason = fmt.Errorf("gave up after %s in %s, and there is no delayed retry: %w",
-			attempts(r.attempts), r.spent.Round(time.Millisecond), r.err)
-	}
-	return next
-}
-
 // step returns the delay of the n-th time, counted from 1.
 func (p Policy) step(n int) time.Duration {
 	return p.Delays[min(max(0, (n-1)/2), len(p.Delays)-1)]
 }
 
-// RetryWindow is the sum of the delays between the first attempt and the last. The policy must have Delays.
+// RetryWindow is the sum of the delays between the first attempt and the last.
 func (p Policy) RetryWindow() (window time.Duration) {
 	for attempt := 1; attempt < p.MaxAttempts; attempt++ {
 		window += p.step(attempt)

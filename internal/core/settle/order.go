@@ -3,7 +3,6 @@ package settle
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
@@ -109,8 +108,6 @@ func (d *Delivery) runOrdered(ctx context.Context, handle Handler) decision {
 		return next
 	case !errors.Is(err, ErrHeldLimit):
 		return d.decideAfterRun(out, err)
-	case len(d.config.Policy.Delays) == 0: // in its queue, it would block the missing message
-		return decision{action: deadLetter, reason: fmt.Errorf("there is no delayed retry, and %w", err)}
 	}
 
 	next := d.config.Policy.afterTransient(runResult{err: err, waits: d.facts.Waits, final: true})

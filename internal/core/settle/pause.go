@@ -19,9 +19,7 @@ var errRenewed = errors.New("a copy of the message waits at the end of its queue
 // admit waits until the delivery may run. probe says that the run tests a paused consumer.
 func (d *Delivery) admit() (probe bool, err error) {
 	if d.breaker.paused() != nil {
-		returns := d.returns()
-		returns.WaitsFor(d.Consumer())
-		if returns.NearLimit() && d.renew() { // before the wait, because a kill during it counts as a return
+		if d.returns().NearLimit() && d.renew() { // before the wait, because a kill during it counts as a return
 			return false, errRenewed
 		}
 	}
@@ -48,7 +46,6 @@ func (b *breaker) pauseReason() error {
 
 // decideWithoutRun decides about a delivery whose wait in admit has ended with err.
 func (d *Delivery) decideWithoutRun(err error) decision {
-	delays := d.config.Policy.Delays
 	switch {
 	case errors.Is(err, errRenewed):
 		return decision{action: ack}
@@ -57,10 +54,8 @@ func (d *Delivery) decideWithoutRun(err error) decision {
 	case d.mayKeepItsPlace():
 		d.pauseDeadline = time.Time{}
 		return decision{action: pause}
-	case len(delays) > 0: // a requeue would count towards the broker's delivery limit
-		return decision{action: delay, wait: delays[0], reason: err}
-	default:
-		return decision{action: requeue, reason: err}
+	default: // a requeue would count towards the broker's delivery limit
+		return decision{action: delay, wait: d.config.Policy.Delays[0], reason: err}
 	}
 }
 
@@ -113,7 +108,9 @@ func (s *Settler) Probe(consumer string) inbound.Probe {
 	}
 }
 
-func (s *Settler) consumerView(consumer string, b *breaker) inbound.Consumer {
+// ConsumerNamed returns what a subscription needs to know of a consumer.
+func (s *Settler) ConsumerNamed(consumer string) inbound.Consumer {
+	b := s.breaker(consumer)
 	awaitDatabase := func(ctx context.Context, patience time.Duration) error {
 		err := inboxlink.Of(s.config.Inbox).AwaitDatabase(ctx, consumer, patience)
 		if err != nil && ctx.Err() == nil {
@@ -122,16 +119,5 @@ func (s *Settler) consumerView(consumer string, b *breaker) inbound.Consumer {
 		return err
 	}
 
-	return inbound.Consumer{
-		Probe: s.Probe(consumer), Pause: b.pauseReason, AwaitDatabase: awaitDatabase,
-		WatchBroker: inboxlink.Of(s.config.Inbox).History.WatchBroker,
-	}
-}
-
-// Consumer implements inbound.Handler.
-func (d *Delivery) Consumer() inbound.Consumer { return d.consumerView(d.claim.Consumer, d.breaker) }
-
-// ConsumerNamed returns what a subscription needs to know of a consumer.
-func (s *Settler) ConsumerNamed(consumer string) inbound.Consumer {
-	return s.consumerView(consumer, s.breaker(consumer))
+	return inbound.Consumer{Probe: s.Probe(consumer), Pause: b.pauseReason, AwaitDatabase: awaitDatabase}
 }

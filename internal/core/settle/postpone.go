@@ -11,21 +11,11 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// notBefore returns the time that the handler asked for with inbox.RetryAfter, or zero. It is needed only where
-// the delays are fixed. Those of AMQP retry queues are, even if a wrapper hides that the delayer is a Stepper.
-func (d *Delivery) notBefore(next decision) time.Time {
-	wait, wanted := inbox.RetryDelay(next.reason)
-	fixedDelays := d.in.AMQP != nil || d.config.FixedDelays
-	if !fixedDelays || !wanted || !next.attempt {
-		return time.Time{}
-	}
-	return time.Now().Add(wait)
-}
-
-// postpone sends a retry that came back early to the next retry queue, and reports whether it is settled. That is no
-// attempt. If the queue refuses it, the message is not postponed: it would block those behind it.
+// postpone delays a retry again that has come back before the time that its handler asked for, and reports whether the
+// delivery is settled. That is no attempt. Such retries come from the retry queues of RabbitMQ that earlier releases have
+// filled, whose delays are fixed. If the retry cannot be stored, the message runs: it would block those behind it.
 func (d *Delivery) postpone() (settled bool) {
-	if d.facts.Attempts == 0 || len(d.config.Policy.Delays) == 0 {
+	if d.facts.Attempts == 0 {
 		return false
 	}
 	facts, early := wire.Early(d.message)
@@ -36,23 +26,30 @@ func (d *Delivery) postpone() (settled bool) {
 		return false
 	}
 
-	return d.leave(func() (postponed, acknowledge bool) {
-		confirmed := d.publish("delayed retry", facts.LastError, publishTries, func(ctx context.Context) error {
-			_, err := d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, time.Until(facts.NotBefore))
-			return err
-		})
-		if confirmed {
-			d.receipt.RetryAt = facts.NotBefore
-		}
-		return confirmed || d.ctx.Err() != nil || d.parked, confirmed
-	})
+	store := func(ctx context.Context) error {
+		return d.message.Delay(letter.Resend{Key: d.claim.Key}.In(ctx), facts, time.Until(facts.NotBefore))
+	}
+	var stored bool
+	if aborted := d.guard(func() { stored = d.publish("delayed retry", facts.LastError, publishTries, store) }); aborted {
+		return true
+	}
+	if !stored && d.ctx.Err() == nil {
+		return false
+	}
+
+	if stored {
+		d.receipt.RetryAt = facts.NotBefore
+	}
+	d.finish(stored)
+
+	return true
 }
 
 // shutdownWait is the longest that inbox.RetryAfter holds up a shutdown.
 const shutdownWait = 5 * time.Second
 
 // waitInPlace waits for the next run, and reports whether this process makes it. A shutdown lets a wait that the
-// handler asked for run out: another instance would get the message at once, and a retry queue would reorder it.
+// handler asked for run out: another instance would get the message at once, and a delayed retry would reorder it.
 func (d *Delivery) waitInPlace(next decision) bool {
 	due := time.Now().Add(next.wait)
 	if backoff.Sleep(d.ctx, next.wait) == nil {
@@ -90,20 +87,9 @@ func (d *Delivery) waitAfterBatch(asked *inbox.Error) (settled bool) {
 		d.finish(true)
 		return true
 	}
-	if d.ctx.Err() == nil { // the retry queue refuses it
+	if d.ctx.Err() == nil { // the retry could not be stored
 		return false
 	}
 	d.message.Settle(false)
 	return true
-}
-
-// Step returns the longest of the steps that is not longer than want, or the first one.
-func Step(steps []time.Duration, want time.Duration) time.Duration {
-	step := steps[0]
-	for _, s := range steps {
-		if s <= want {
-			step = s
-		}
-	}
-	return step
 }

@@ -24,18 +24,16 @@ const (
 	publishTries = 5
 )
 
-// delay puts the message into a retry queue.
+// delay stores the message for a later run.
 func (d *Delivery) delay(next decision) bool {
 	facts := d.facts
-	facts.LastError, facts.NotBefore = next.reason, d.notBefore(next)
+	facts.LastError = next.reason
 	return d.publish("delayed retry", next.reason, publishTries, func(ctx context.Context) error {
-		wait, err := d.message.Delay(letter.Resend{Key: d.claim.Key, MayProbe: next.mayProbe}.In(ctx), facts, next.wait)
+		err := d.message.Delay(letter.Resend{Key: d.claim.Key, MayProbe: next.mayProbe}.In(ctx), facts, next.wait)
 		if err != nil {
 			return err
 		}
-		if d.receipt.RetryAt = time.Now().Add(wait); facts.NotBefore.After(d.receipt.RetryAt) {
-			d.receipt.RetryAt = facts.NotBefore
-		}
+		d.receipt.RetryAt = time.Now().Add(next.wait)
 		if !next.attempt && d.inReplay() { // a recovery takes a receipt for a failure
 			d.receipt.RetryAt = time.Time{}
 		}
@@ -43,15 +41,14 @@ func (d *Delivery) delay(next decision) bool {
 		if next.attempt {
 			level, text = slog.LevelWarn, "handler failed, message will be tried again"
 		}
-		d.log().Log(ctx, level, text, "attempts", d.facts.Attempts, "waits", d.facts.Waits, "wait", wait, "err", next.reason)
+		d.log().Log(ctx, level, text, "attempts", d.facts.Attempts, "waits", d.facts.Waits, "wait", next.wait, "err", next.reason)
 		d.callHook(d.hooks.Delayed, next.reason)
 		return nil
 	})
 }
 
-// deadLetter makes the message a dead letter. If the dead letter queue accepts none,
-// the message goes to a retry queue, so that it does not take the place of others. If
-// there is no retry queue, it stays here until the dead letter is confirmed.
+// deadLetter makes the message a dead letter. If the dead letter queue accepts none, the message becomes a delayed retry, so
+// that it does not take the place of others. If that fails, too, it stays here until the dead letter is confirmed.
 func (d *Delivery) deadLetter(next decision) bool {
 	facts := d.facts
 	facts.Reason, facts.Consumer, facts.Fingerprint = next.reason, d.claim.Consumer, d.claim.Fingerprint
@@ -64,7 +61,6 @@ func (d *Delivery) deadLetter(next decision) bool {
 	publish := func(tries int) bool {
 		return d.publish("dead letter", next.reason, tries, func(ctx context.Context) error {
 			err := d.message.DeadLetter(ctx, facts)
-			d.parkIfRefused(err)
 			if err == nil {
 				d.receipt.RetryAt = time.Now() // until it is collected, nothing else knows of it
 				d.log().Error("message became a dead letter", "attempts", facts.Attempts, "err", facts.Reason)
@@ -75,18 +71,17 @@ func (d *Delivery) deadLetter(next decision) bool {
 			return err
 		})
 	}
-	if delays := d.config.Policy.Delays; len(delays) > 0 {
-		if publish(publishTries) {
-			return true
-		}
-		if d.ctx.Err() != nil {
-			return false
-		}
-		if d.delay(decision{wait: delays[len(delays)-1], reason: fmt.Errorf("the dead letter queue accepts no message: %w", next.reason)}) {
-			return true
-		}
+	if publish(publishTries) {
+		return true
 	}
-	return publish(0)
+	if d.ctx.Err() != nil {
+		return false
+	}
+
+	delays := d.config.Policy.Delays
+	later := decision{wait: delays[len(delays)-1], reason: fmt.Errorf("the dead letter queue accepts no message: %w", next.reason)}
+
+	return d.delay(later) || publish(0)
 }
 
 // callHook calls a hook.
@@ -113,16 +108,12 @@ func (d *Delivery) publish(what string, reason error, tries int, fn func(ctx con
 			limit = min(limit, firstConfirm)
 		}
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(d.ctx), limit)
-		err := d.publishOnce(ctx, fn)
+		err := fn(ctx)
 		cancel()
 		if err == nil {
 			return true
 		}
-		level := slog.LevelError
-		if d.blocked && broker.ResultOf(err) != broker.Refused { // the connection has logged the alarm, once for all
-			level = slog.LevelDebug
-		}
-		d.log().Log(d.ctx, level, what+" could not be published, the message is not acknowledged", "try", try, "err", err, "reason", reason)
+		d.log().Error(what+" could not be published, the message is not acknowledged", "try", try, "err", err, "reason", reason)
 		if broker.ResultOf(err) != broker.NotSent || errors.Is(err, broker.ErrClosed) {
 			failed++
 		}

@@ -2,8 +2,6 @@ package settle
 
 import (
 	"context"
-	"slices"
-	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
@@ -65,26 +63,12 @@ func (s *Settler) rule(consumer string) inbox.Key {
 	return s.config.Key
 }
 
-// Stepper is a delayer that has a retry queue for each of its steps.
-type Stepper interface{ Steps() []time.Duration }
-
-// LaneKeeper is a delayer that can make the later messages of a broker's lane wait behind a retry.
-type LaneKeeper interface{ KeepsLanes() bool }
-
-// Describer is the publisher of another broker than RabbitMQ. It returns the broker's name, and where it has the dead
-// letters of a queue.
+// Describer is a publisher to the queues of a broker.Broker. It returns the broker's name, which is empty for RabbitMQ, and
+// where it has the dead letters of a queue.
 type Describer interface {
 	Describe(queue string) (broker string, deadLetterQueues []string)
 	// Selector returns the consumer's message selector, or "".
 	Selector() string
 	// Traits returns the traits of the transport.
 	Traits() traits.Set
-}
-
-// Describe returns what Register records of a queue.
-func Describe(host, queue, deadLetterQueue string, steps []time.Duration) inboxlink.QueueInfo {
-	return inboxlink.QueueInfo{
-		VirtualHost: host, DeadLetterQueue: deadLetterQueue, RetrySteps: steps,
-		Default: deadLetterQueue == queue+".dlq" && (len(steps) == 0 || slices.Equal(steps, DefaultDelays())),
-	}
 }

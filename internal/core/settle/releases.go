@@ -67,7 +67,7 @@ const (
 
 // judgeLack decides about a message without a handler. It depends on nothing but its arguments.
 func (p Policy) judgeLack(fallback Fallback, other releases.Presence, facts wire.Facts, now time.Time) lackVerdict {
-	if other == releases.Running && p.mayAwaitRelease(facts, now) {
+	if other == releases.Running && mayAwaitRelease(facts, now) {
 		return awaitRelease
 	}
 	if fallback == Refuses { // the run gives the letter its key and its advice
@@ -84,9 +84,8 @@ func (p Policy) judgeLack(fallback Fallback, other releases.Presence, facts wire
 	return runFallback
 }
 
-func (p Policy) mayAwaitRelease(facts wire.Facts, now time.Time) bool {
-	inTime := facts.AwaitsRelease.IsZero() || now.Sub(facts.AwaitsRelease).Abs() < releaseWaitLimit
-	return inTime && len(p.Delays) > 0
+func mayAwaitRelease(facts wire.Facts, now time.Time) bool {
+	return facts.AwaitsRelease.IsZero() || now.Sub(facts.AwaitsRelease).Abs() < releaseWaitLimit
 }
 
 // decideIfLacking comes before a run. decided is false if the message must run.
@@ -123,7 +122,7 @@ func (d *Delivery) decideIfLacking() (next decision, decided bool) {
 // decideAfterRun is decide, unless another release decodes the message into another Go type.
 func (d *Delivery) decideAfterRun(out inbox.Outcome, err error) decision {
 	subjects := d.misread(err)
-	if len(subjects) == 0 || !d.config.Policy.mayAwaitRelease(d.facts, time.Now()) {
+	if len(subjects) == 0 || !mayAwaitRelease(d.facts, time.Now()) {
 		return d.decide(out, err, false)
 	}
 

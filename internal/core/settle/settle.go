@@ -51,9 +51,6 @@ type Delivery struct {
 	suspect *suspectRun // of the last run; nil for most
 
 	receipt recovery.Receipt // without the key
-
-	blocked bool // a broker alarm held up the last publish
-	parked  bool // an alarm or a refusal has held up a publish: the delivery may have no worker
 }
 
 // Delivery returns a delivery that handle can process. The caller must call Settle.
@@ -67,7 +64,6 @@ func (s *Settler) Delivery(ctx context.Context, consumer string, in *inbound.Del
 		tally: s.history.Tally(consumer),
 	}
 	d.tally.Settled.Store(true)
-	d.returns().HandledBy(d)
 	if d.facts.Attempts+d.facts.Waits > 0 {
 		last, _ := m.Header(wire.HeaderLastError)
 		d.lastError, _ = last.(string)
@@ -79,7 +75,7 @@ func (s *Settler) Delivery(ctx context.Context, consumer string, in *inbound.Del
 // Nothing is acknowledged before it is committed, or confirmed as a retry or dead
 // letter.
 func (d *Delivery) Settle() {
-	// Step 1: pass a retry that came back early on to the next retry queue.
+	// Step 1: store a retry again that has come back before its time.
 	if d.postpone() {
 		return
 	}
@@ -98,6 +94,14 @@ func (d *Delivery) Settle() {
 		d.message.Settle(true) // the stored copy needs no receipt
 	default:
 		d.leaveAs(last)
+	}
+}
+
+// leaveAs applies the last decision about a delivery, and settles it.
+func (d *Delivery) leaveAs(last decision) {
+	var acknowledge bool
+	if aborted := d.guard(func() { acknowledge = d.apply(last) }); !aborted {
+		d.finish(acknowledge)
 	}
 }
 
@@ -177,8 +181,7 @@ func (d *Delivery) apply(next decision) (acknowledge bool) {
 		if d.ctx.Err() != nil {
 			return false
 		}
-		// The retry queue is missing or full.
-		next.reason = fmt.Errorf("the retry queue accepts no message: %w", next.reason)
+		next.reason = fmt.Errorf("its retry could not be stored: %w", next.reason)
 		return d.conclude(next)
 	case deadLetter:
 		return d.conclude(next)

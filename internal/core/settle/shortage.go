@@ -19,7 +19,7 @@ import (
 // have committed since the message last failed, and none has lately failed in this way.
 //
 // The message may hold the only worker, so that no other message can show anything. After Policy.InPlace it therefore
-// waits in a retry queue, which is no attempt either.
+// waits for a delayed retry, which is no attempt either.
 
 const (
 	// shortageStep is the longest delay of the first quickShortageWaits waits, which last ten minutes. A message is then
@@ -28,11 +28,11 @@ const (
 	quickShortageWaits = 22
 	// shortestShortage is how long a message outlasts a shortage even if the user's delays use up maxWaits sooner.
 	shortestShortage = time.Hour
-	// shortageInPlace is how long a message keeps its worker if there is no short retry queue. It ends before
+	// shortageInPlace is how long a message keeps its worker if there is no short delay. It ends before
 	// letter.MaxWait would return the message to the front of its queue, where it would begin again.
 	shortageInPlace = 8 * time.Minute
 	// A message can fail twice in a row although others lack the resource, too. The pause after its first failure keeps
-	// them from running, for less than othersTurn. Later they wait in retry queues, for less than othersRetry.
+	// them from running, for less than othersTurn. Later they wait for delayed retries, for less than othersRetry.
 	othersTurn  = 2 * time.Second
 	othersRetry = 2 * shortageStep
 	// maxShortageKeys limits the memory of a shortageLog.
@@ -56,7 +56,7 @@ type shortageLog struct {
 
 	mu          sync.Mutex
 	passed      uint64            // a run that began after this failure has committed
-	lastFailure map[string]uint64 // by the key of the message, so that it outlasts a retry queue
+	lastFailure map[string]uint64 // by the key of the message, so that it outlasts a delayed retry
 
 	latestKey string    // of the latest failure
 	latestAt  time.Time // when that was
@@ -135,7 +135,7 @@ func (p Policy) afterShortage(r runResult) decision {
 		return p.afterOwnShortage(r)
 	}
 
-	hasShortDelay := len(p.Delays) > 0 && p.Delays[0] <= shortageStep
+	hasShortDelay := p.Delays[0] <= shortageStep
 	keepsWorker := r.shortFor < shortageInPlace
 	if hasShortDelay {
 		keepsWorker = r.shortage == noneCommitted && r.shortFor < min(p.InPlace, shortageInPlace)
@@ -147,18 +147,26 @@ func (p Policy) afterShortage(r runResult) decision {
 		return decision{action: pause, reason: r.err}
 	case keepsWorker:
 		return decision{action: retry, wait: r.backoff, reason: r.err}
-	case len(p.Delays) == 0:
-		reason := fmt.Errorf("gave up after %s, and there is no delayed retry: %w", r.shortFor.Round(time.Second), r.err)
-		return decision{action: deadLetter, attempt: true, reason: reason}
 	case outOfWaits:
 		return decision{action: deadLetter, attempt: true, reason: fmt.Errorf("gave up after %d waits: %w", r.waits, r.err)}
 	}
 
 	wait := p.step(r.waits + 1)
 	if r.waits < quickShortageWaits {
-		wait = min(wait, Step(p.Delays, shortageStep))
+		wait = min(wait, p.longestDelayWithin(shortageStep))
 	}
 	return decision{action: delay, wait: wait, reason: r.err, tripsBreaker: r.shortage == noneCommitted}
+}
+
+// longestDelayWithin returns the longest of the Delays that is not above limit, or the first one.
+func (p Policy) longestDelayWithin(limit time.Duration) time.Duration {
+	longest := p.Delays[0]
+	for _, delay := range p.Delays {
+		if delay <= limit {
+			longest = delay
+		}
+	}
+	return longest
 }
 
 // afterOwnShortage counts an attempt. The connection is not lost, so the message backs off as after any error of its handler.

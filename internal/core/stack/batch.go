@@ -10,7 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/settle"
 )
 
-// BatchHandler is middleware.BatchHandler.
+// BatchHandler handles many messages in one transaction, which has the claims of all of them.
 type BatchHandler = func(ctx context.Context, msgs []*message.Message) error
 
 // Batch returns a handler that settles its messages in batches.

@@ -206,8 +206,8 @@ func (d *delivery) CustomFingerprint() bool {
 }
 
 // Delay implements settle.Message.
-func (d *delivery) Delay(ctx context.Context, f wire.Facts, wait time.Duration) (time.Duration, error) {
-	return d.stack.config.Delayer.Delay(ctx, d.with(ctx, f), wait)
+func (d *delivery) Delay(ctx context.Context, f wire.Facts, wait time.Duration) error {
+	return d.stack.config.Delayer(ctx, d.with(ctx, f), wait)
 }
 
 // DeadLetter implements settle.Message.

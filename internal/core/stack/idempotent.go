@@ -3,7 +3,6 @@ package stack
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync"
 
@@ -22,50 +21,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// Config says how messages become claims. middleware.Config explains the fields, and their defaults.
-type Config struct {
-	Key               inbox.Key
-	Consumer          string
-	ConsumerIsHandler bool
-	Queue             string
-	Mode              inbox.Mode
-	Fingerprint       func(msg *message.Message) []byte
-	ProcessUnclaimed  bool
-	Tombstones        bool
-	IgnoreTombstones  bool
-	Outbox            Outbox
-
-	// handlerIsDefault names the consumer after the handler if the subscriber names no queue. A Stack cannot do that,
-	// because it registers its consumer before it has seen a handler.
-	handlerIsDefault bool
-}
-
-// Outbox is the part of a middleware.Outbox that a handler uses.
-type Outbox interface {
-	message.Publisher
-	fmt.Stringer
-}
-
-func (c Config) withDefaults() (Config, error) {
-	var errs []error
-	if c.Key == nil {
-		c.Key = inbox.DefaultKey
-	}
-	if err := inbox.CheckKey(c.Key); err != nil {
-		errs = append(errs, fmt.Errorf("Key: %w", err))
-	}
-	if c.Consumer != "" && c.ConsumerIsHandler {
-		errs = append(errs, errors.New("Consumer and ConsumerIsHandler: set only one of them"))
-	}
-	if c.Tombstones && c.IgnoreTombstones {
-		errs = append(errs, errors.New("Tombstones and IgnoreTombstones: set only one of them"))
-	}
-	if c.Queue != "" && c.Consumer == "" {
-		errs = append(errs, errors.New("Queue without Consumer: name the consumer, too"))
-	}
-	return c, errors.Join(errs...)
-}
-
 // consumer names the consumer of the message that ctx belongs to.
 func (c Config) consumer(ctx context.Context) (string, error) {
 	handler := message.HandlerNameFromCtx(ctx)
@@ -78,7 +33,7 @@ func (c Config) consumer(ctx context.Context) (string, error) {
 	if queue := queueOf(ctx); queue != "" {
 		return queue, nil
 	}
-	if c.handlerIsDefault && handler != "" {
+	if handler != "" {
 		return handler, nil
 	}
 	return handler, driver.ConfigErrorf("claim", "the subscriber of handler %q does not name its queue: set Config.ConsumerIsHandler if each handler has a queue of its own, or Config.Consumer", handler)
@@ -115,7 +70,6 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	if err != nil {
 		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
 	}
-	c.handlerIsDefault = true
 	log := secret.Logger(nil)
 	settler := settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
@@ -125,6 +79,9 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	})
 	return &Idempotent{config: c, inbox: b, settler: settler, logger: log, events: newEventStore(b)}, nil
 }
+
+// errInService stops a handler whose second claim the start of its service could not see.
+var errInService = driver.ConfigErrorf("claim", watermillcheck.SecondClaim)
 
 var errPoisoned = inbox.Permanent(errors.New("the handler has failed, and Watermill's PoisonQueue has its message"))
 

@@ -93,7 +93,9 @@ func (h holdable) Revive(held letter.Held) (settle.Holdable, error) {
 	}
 	if typed {
 		on := *held.Delivery
-		on.Until, on.VirtualHost, on.Queue, on.Parker = carrier.Until, carrier.VirtualHost, carrier.Queue, carrier.Parker
+		on.Until = carrier.Until
+		on.VirtualHost = carrier.VirtualHost
+		on.Queue = carrier.Queue
 		ctx = inbound.WithAMQP(ctx, &on)
 	}
 

@@ -43,11 +43,9 @@ var _ settle.Deferrable = (*delivery)(nil)
 
 // Defer implements settle.Deferrable.
 func (d *delivery) Defer(ctx context.Context, f wire.Facts) error {
-	if d.in.Arrived().Lane != "" && d.stack != nil {
-		if keeper, ok := d.stack.config.Delayer.(settle.LaneKeeper); ok && keeper.KeepsLanes() {
-			_, err := d.Delay(ctx, f, 0) // in the outbox, its lane would overtake it after the recovery
-			return err
-		}
+	keepsLanes := d.stack != nil && d.stack.config.KeepsLanes != nil && d.stack.config.KeepsLanes()
+	if keepsLanes && d.in.Arrived().Lane != "" {
+		return d.Delay(ctx, f, 0) // in the outbox, its lane would overtake it after the recovery
 	}
 
 	return d.handler.gate.Defer(ctx, d.with(ctx, f), d.in.Arrived().Queue != "")

@@ -117,7 +117,4 @@ func PublisherAs[T any](p broker.Publisher) (found T, ok bool) {
 type (
 	wrapper       interface{ Unwrap() broker.Publisher }
 	virtualHoster interface{ VirtualHost() string }
-	topicFinder   interface {
-		FindTopic(ctx context.Context, topic string) error
-	}
 )

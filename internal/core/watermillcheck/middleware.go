@@ -123,7 +123,7 @@ func (a Application) middlewareOf(h Handler) []source {
 }
 
 // SecondClaim refuses Sekali's own middleware on the router of a service.
-const SecondClaim = "the service already deduplicates its handlers: remove middleware.Stack and middleware.Idempotent " +
+const SecondClaim = "the service already deduplicates its handlers: remove middleware.Idempotent " +
 	"from its router, and set their Consumer and Key in Config.Handlers"
 
 // claims recognises the method values of package middleware, and the closures that they return.

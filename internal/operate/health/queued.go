@@ -109,24 +109,9 @@ func (h Health) mayUseTable(q queues.Queue) bool {
 	return hasRows || queues.TraitsOf(q.Status).DatabaseQueues
 }
 
-// isIgnoredBy reports whether the rows wait in vain for the running instances of q. After a rollback to retry queues,
-// they get time, because the previous release moves the rows back to RabbitMQ.
-func (t tableQueue) isIgnoredBy(q queues.Queue) bool {
-	waitsLong := max(t.Overdue, t.Blocked) > strandedAfter
-	abortedDeploy := queues.TraitsOf(q.Status).DatabaseQueues
-
-	return q.Reading.IgnoresTable && (t.belongsTo(q) || t.hasLettersOf(q)) && (waitsLong || abortedDeploy)
-}
-
 // hasLettersOf reports whether the rows are uncollected or unstorable dead letters of q.
 func (t tableQueue) hasLettersOf(q queues.Queue) bool {
 	return t.database == q.Inbox && strings.HasPrefix(t.registered(), q.Queue+".dlq")
-}
-
-// wasLeftBy reports whether the rows belong to a consumer that has moved back to a middleware.Stack.
-func (t tableQueue) wasLeftBy(q queues.Queue) bool {
-	own := q.Inbox == t.database && q.Consumer == strings.TrimSuffix(t.Queue, ".dlq")
-	return own && t.Broker == wire.Application && !wire.OfApplication(q.Queue)
 }
 
 // isCountedIn reports whether the depth of q has these unstorable letters. Only a service's broker counts the table.
@@ -144,23 +129,9 @@ func (h Health) addTableQueues(p *problem.List) {
 			continue
 		}
 
-		if at := slices.IndexFunc(h.Queues, t.isIgnoredBy); at >= 0 {
-			p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
-				"%s: table %s has %s for queue %q, and no running instance reads them, because all use RabbitMQ's retry "+
-					"queues. Start an instance of the service in this release, which runs them",
-				h.Queues[at].Label(), queued.Table, queues.AtLeast(t.Rows-t.Holds, "message", t.Partial), t.Queue)
-			continue
-		}
-
 		at := slices.IndexFunc(h.Queues, t.belongsTo)
 		if at < 0 {
-			if moved := slices.IndexFunc(h.Queues, t.wasLeftBy); moved >= 0 {
-				q := h.Queues[moved]
-				p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
-					"%s: its service no longer uses service.Watermill, so nothing reads its %s in table %s. When the old version "+
-						"has stopped, turn them into dead letters, which you can redrive: %s",
-					q.Label(), queues.AtLeast(t.Rows-t.Holds, "message", t.Partial), queued.Table, advice.InboxAcceptQueue.With(q.Consumer, q.Queue).Why())
-			} else if t.Overdue > strandedAfter {
+			if t.Overdue > strandedAfter {
 				p.Addf(problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxStuck, Database: t.database},
 					"%s: table %s has %s for queue %q, which nothing reads: start the service that reads this queue on "+
 						"broker %q. A queue that ends with .dlq has dead letters, which that service collects",

@@ -11,10 +11,9 @@ import (
 
 // Reading says how the instances of a consumer read its queue on RabbitMQ. It is zero on other brokers.
 type Reading struct {
-	// StoredRetries says that its retries and redrives wait in the table. While no instance runs, the registry decides.
+	// StoredRetries says that its retries and redrives wait in the table. The registry may deny that, because a
+	// hand-wired instance of the last release has started beside the service.
 	StoredRetries bool
-	// IgnoresTable says that instances run, and that none of them reads the table.
-	IgnoresTable bool
 	// KeyLanes says that the broker counts at most one instance as a consumer, because the others stand by.
 	KeyLanes bool
 }
@@ -45,11 +44,9 @@ func (r Readings) Of(ctx context.Context, s dlq.Status, service string) (Reading
 	}
 
 	found := live.Reading(bare(s.Queue))
-	ignoresTable := found.Known && s.Processes > 0 && !found.StoredRetries
 
 	return Reading{
-		StoredRetries: found.StoredRetries || TraitsOf(s).DatabaseQueues && !ignoresTable,
-		IgnoresTable:  ignoresTable,
+		StoredRetries: found.StoredRetries || TraitsOf(s).DatabaseQueues,
 		KeyLanes:      found.KeyLanes,
 	}, nil
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
-	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -25,12 +24,8 @@ func NextQueue(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, typed st
 	if own == "/" {
 		return typed, false, nil
 	}
-	if own == wire.Application { // the consumer goes back to its middleware.Stack
-		former, err := identity.FormerQueues(ctx, private.Of(box))
-		if _, formerName := wire.SplitQueueName(former[c.Name]); formerName == typed {
-			return former[c.Name], false, err
-		}
-		return typed, false, err
+	if own == wire.Application { // the consumer leaves its application
+		return typed, false, nil
 	}
 
 	topologies, err := private.Of(box).Topologies(ctx)
@@ -42,4 +37,9 @@ func NextQueue(ctx context.Context, box *inbox.Inbox, c inbox.Consumer, typed st
 	}
 
 	return wire.QueueName(own, typed), false, nil
+}
+
+func hasScheme(registered string) bool {
+	broker, _ := wire.SplitQueueName(registered)
+	return traits.Presume(broker).Scheme != ""
 }

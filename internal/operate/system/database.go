@@ -8,6 +8,7 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -64,7 +65,7 @@ func NewDatabase(stores Stores) Database {
 		d.Pool = cmp.Or(d.Pool, d.Link.Pool)
 	}
 	if d.Order != nil {
-		d.Groups = numbering.Of(d.Order)
+		d.Groups = private.Of(d.Order).Groups()
 	}
 
 	return d

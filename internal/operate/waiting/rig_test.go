@@ -4,7 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"maps"
+	"net/url"
 	"strings"
 	"sync"
 	"testing"
@@ -12,8 +12,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/operate/waiting"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -136,13 +138,23 @@ func (s *shop) putBehind(rows ...queued.Row) {
 	s.must(err)
 }
 
-// delay stores a retry in the outbox.
+// delay stores a retry among the timers of the outbox, as the hand-wired consumers of earlier releases did.
 func (s *shop) delay(wait time.Duration, eventID string) {
 	msg := failed(eventID, "").Message
-	maps.Copy(msg.Metadata, message.Metadata{"event_id": eventID, wire.HeaderQueue: "orders"})
-	msg.Metadata[wire.HeaderNotBefore] = time.Now().Add(wait).Format(time.RFC3339)
-	_, err := s.outbox.Delay(s.Context(), msg, wait)
-	s.must(err)
+	metadata := url.Values{
+		wire.HeaderQueue: {"orders"}, wire.HeaderNotBefore: {time.Now().Add(wait).Format(time.RFC3339)},
+	}
+	for name, value := range msg.Metadata {
+		if name != "event_id" && !metadata.Has(name) {
+			metadata.Set(name, value)
+		}
+	}
+
+	s.must(outboxlink.Of(s.outbox).Recovery.Outbox.Write(s.Context(), func(q *sqldb.Tx) error {
+		q.Exec("INSERT INTO sekali_outbox_later (send_at, name, event_id, topic, uuid, metadata, payload) VALUES (?, ?, ?, ?, ?, ?, ?)",
+			wait, outboxrow.RetryName, eventID, "orders", msg.UUID, metadata.Encode(), []byte(msg.Payload))
+		return nil
+	}))
 }
 
 func event(id string) *message.Message {

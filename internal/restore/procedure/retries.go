@@ -100,7 +100,7 @@ func suspectRetryQueues(ctx context.Context, in incident) ([]*retryQueue, error)
 		}
 		depth := r.QueueStatus().Depth
 		counted := depth != nil && !depth.RetriesUnknown
-		brokerDelays := counted || delaysRetries(in.system.Transport, r.Topology)
+		brokerDelays := counted || hasRetryQueues(in.system.Transport, r.Topology)
 
 		replayBegan := r.Site.Restore.Changed
 		for _, delay := range delaysInBroker(r.Topology, r.Subscription, brokerDelays) {
@@ -118,11 +118,10 @@ func suspectRetryQueues(ctx context.Context, in incident) ([]*retryQueue, error)
 	return suspects, nil
 }
 
-// delaysRetries reports whether the given broker, which may be nil, is a consumer's broker, and delays retries itself.
-func delaysRetries(given broker.Broker, topology driver.Topology) bool {
-	_, delays := broker.As[broker.Delayer](given)
-
-	return delays && given.Name() == topology.Broker && !port.CapabilitiesOf(given).DatabaseQueues
+// hasRetryQueues reports whether the given broker, which may be nil, is a consumer's broker, and can have retry queues that
+// an earlier release has filled.
+func hasRetryQueues(given broker.Broker, topology driver.Topology) bool {
+	return given != nil && given.Name() == topology.Broker && port.TraitsOf(given).RetryQueues
 }
 
 // delaysInBroker returns the delay of each of a consumer's retry queues, or nil if its retries wait in its database.

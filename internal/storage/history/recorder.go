@@ -18,8 +18,6 @@ const sweepEvery = time.Hour
 // Recorder writes the history of one inbox of this process. It runs while it has something to Watch. It has its own
 // timer and transactions, so that its failures cannot hide the process's row in sekali_processes.
 type Recorder struct {
-	brokers sync.Map // see WatchBroker
-
 	store    Store // nil if the inbox has none
 	log      *slog.Logger
 	instance InstanceRow

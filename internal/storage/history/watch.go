@@ -81,24 +81,6 @@ func (r *Recorder) Watch(owner any, check func() []Stall) {
 	r.wake(firstCheck)
 }
 
-// WatchBroker adds the connection of a subscriber that no router watches. Unlike Watch, it does not keep the instance
-// running. ready must not wait, nor call the Recorder.
-func (r *Recorder) WatchBroker(connection any, ready func() error) {
-	r.brokers.Store(connection, ready)
-}
-
-// lostBrokers returns the stall of the first connection of WatchBroker that has one.
-func (r *Recorder) lostBrokers() []Stall {
-	for _, value := range r.brokers.Range {
-		ready, _ := value.(func() error)
-		if err := ready(); err != nil {
-			return Stalled(Broker, "", err)
-		}
-	}
-
-	return nil
-}
-
 // Unwatch ends a Watch. After the last one, the instance has ended: call Flush to wait until operators see that.
 func (r *Recorder) Unwatch(owner any) {
 	r.mu.Lock()
@@ -132,17 +114,11 @@ func (r *Recorder) check() (changed bool) {
 			r.stalls[id] = &stalled{Stall: s}
 		}
 	}
-	brokerNoted := false
 	for owner, check := range r.watches {
-		found := check()
-		note(owner, found)
-		brokerNoted = brokerNoted || slices.ContainsFunc(found, func(s Stall) bool { return s.Part == Broker })
+		note(owner, check())
 	}
 	if len(r.watches) > 0 {
 		note(r, r.recurring())
-	}
-	if len(r.watches) > 0 && !brokerNoted {
-		note(r, r.lostBrokers())
 	}
 
 	for id, s := range r.stalls {

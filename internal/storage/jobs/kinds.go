@@ -60,6 +60,6 @@ var (
 	UnreadQueues = &Kind{
 		Name: "the check for unread queues", First: 15 * time.Second, Every: 15 * time.Second, StopWait: 500 * time.Millisecond,
 	}
-	// Rewiring looks whether a service that has moved from a middleware.Stack is moving back.
-	Rewiring = &Kind{Name: "the check for a move back", First: 2 * time.Second, Every: 2 * time.Second}
+	// Takeover keeps the consumers that a Watermill application has taken over, and moves their old letters.
+	Takeover = &Kind{Name: "the takeover of consumers", Every: 5 * time.Second}
 )

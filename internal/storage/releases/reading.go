@@ -8,8 +8,8 @@ import (
 
 // These subjects name no messages. They say how a release reads the queue, and have NoShape.
 const (
-	// StoredRetries says that the release also runs the queue's rows in table sekali_queued. Earlier releases could
-	// use RabbitMQ's retry queues instead.
+	// StoredRetries says that the release also runs the queue's rows in table sekali_queued. Every service does, but
+	// the tools of 44de440e ask for it.
 	StoredRetries Subject = "stored retries"
 	// KeyLanes says that only one instance at a time consumes from the queue.
 	KeyLanes Subject = "key lanes"
@@ -18,8 +18,6 @@ const (
 // Reading says how the running instances of a service read a queue of RabbitMQ. The registry of consumers cannot tell,
 // because it has the settings of the latest start, and that deploy may have been aborted.
 type Reading struct {
-	// Known is false if no running instance has written its row.
-	Known bool
 	// StoredRetries and KeyLanes say that at least one running instance has that subject.
 	StoredRetries, KeyLanes bool
 }
@@ -49,7 +47,7 @@ func ReadLive(ctx context.Context, store any, service string) (Live, error) {
 
 // Reading takes the name that the queue has on its broker.
 func (l Live) Reading(queue string) Reading {
-	r := Reading{Known: len(l) > 0}
+	var r Reading
 	for _, o := range l {
 		r.StoredRetries = r.StoredRetries || o.Queues[queue][StoredRetries] != ""
 		r.KeyLanes = r.KeyLanes || o.Queues[queue][KeyLanes] != ""

@@ -81,7 +81,7 @@ var linked = map[string][]string{
 
 	"dlq":         and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v7"),
 	"dlq/console": and(console, "golang.org/x/time", "github.com/cenkalti/backoff/v7"),
-	"router":      and(watermill, "golang.org/x/time", "github.com/cenkalti/backoff/v7", "github.com/rabbitmq/amqp091-go"),
+	"router":      and(watermill, "github.com/cenkalti/backoff/v7", "github.com/rabbitmq/amqp091-go"),
 }
 
 // light are the packages whose users link no SQL driver and no AMQP client.

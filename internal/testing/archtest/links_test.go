@@ -2,8 +2,6 @@ package archtest
 
 import (
 	"go/ast"
-	"go/parser"
-	"go/token"
 	"go/types"
 	"path"
 	"regexp"
@@ -12,33 +10,21 @@ import (
 	"testing"
 )
 
-// besideThePath are the hidden links that carry nothing for the README's message, with the reason.
-var besideThePath = map[string]string{
-	"dlq.Letters: privateLink":                     "operators",
-	"dlq.Letters: linkedAccounts":                  "operators and collectors",
-	"dlq/console.Handler: entry":                   "the web console",
-	"middleware/calls.Ledger: privateLink":         "calls",
-	"middleware/endpoint.Store: privateLink":       "HTTP requests",
-	"middleware/order.Store: privateLink":          "ordered consumers",
-	"middleware/order.Store: linkedGroups":         "ordered consumers",
-	"router/service.App: consoleLink":              "the web console",
-	"router/rabbit.ConnectionConfig: linkedDropin": "only sekaliamqp sets it",
-	"router/rabbit.PublisherConfig: linkedDropin":  "only sekaliamqp sets it",
-	"router/rabbit.SubscriberConfig: linkedDropin": "only sekaliamqp sets it",
-}
-
-func TestTheMessageOfTheREADMEPassesTwoHiddenLinks(t *testing.T) {
-	all := hiddenLinks(t)
-	for link := range besideThePath {
-		if !slices.Contains(all, link) {
-			t.Errorf("%s does not exist: take it off the list", link)
-		}
+// A hidden link gives Sekali's own packages methods of a public type that users cannot call. A type needs at most one, and
+// a configuration needs none.
+func TestHiddenLinksAreFew(t *testing.T) {
+	want := []string{
+		"dlq.Letters: privateLink",
+		"dlq/console.Handler: entry",
+		"middleware/calls.Ledger: privateLink",
+		"middleware/endpoint.Store: privateLink",
+		"middleware/inbox.Inbox: privateLink",
+		"middleware/order.Store: privateLink",
+		"middleware/outbox.Outbox: linkedParts",
+		"router/service.App: consoleLink",
 	}
-
-	passed := slices.DeleteFunc(all, func(link string) bool { return besideThePath[link] != "" })
-	want := []string{"middleware/inbox.Inbox: privateLink", "middleware/outbox.Outbox: linkedParts"}
-	if !slices.Equal(passed, want) {
-		t.Errorf("the links are %q, want %q: pass a field or an argument between internal packages instead", passed, want)
+	if got := hiddenLinks(t); !slices.Equal(got, want) {
+		t.Errorf("the links are %q, want %q: pass a field or an argument between internal packages instead", got, want)
 	}
 }
 
@@ -76,46 +62,44 @@ func hiddenLinks(t *testing.T) (links []string) {
 	return links
 }
 
-// The compiler checks the conversion of router.Config. It cannot check these, because the structs embed different types.
-func TestEverySettingOfAStackReachesTheInternalStack(t *testing.T) {
-	settings := slices.Concat(
-		fieldNames(t, "middleware/idempotent.go", "Config"), fieldNames(t, "middleware/stack.go", "StackConfig"))
+// A copy of a configuration needs a conversion, which forgets each field that is added later.
+func TestNoConfigurationIsDefinedTwice(t *testing.T) {
+	fields := make(map[string][]string) // by folder and name
+	eachProductNode(t, func(file string, node ast.Node) {
+		spec, ok := node.(*ast.TypeSpec)
+		if !ok || !configurationName.MatchString(spec.Name.Name) {
+			return
+		}
+		if definition, ok := spec.Type.(*ast.StructType); ok {
+			fields[path.Dir(file)+"."+spec.Name.Name] = fieldsOf(definition)
+		}
+	})
+	if len(fields["router.Config"]) == 0 {
+		t.Fatal("the search has not found router.Config")
+	}
 
-	for caller, code := range map[string]string{
-		"package middleware": read(t, "middleware/idempotent.go") + read(t, "middleware/stack.go"),
-		"the engine":         read(t, "router/internal/engine/settings.go"),
-	} {
-		for _, name := range settings {
-			if !regexp.MustCompile(`\b` + name + `: +c\.` + name + `,`).MatchString(code) {
-				t.Errorf("%s does not pass %s to the stack", caller, name)
+	const fewestFields = 5 // small structs can agree by chance
+	for name, own := range fields {
+		for other, theirs := range fields {
+			if name < other && len(own) >= fewestFields && slices.Equal(own, theirs) {
+				t.Errorf("%s and %s have the same fields: keep one of them", name, other)
 			}
 		}
 	}
 }
 
-// fieldNames leaves out embedded fields.
-func fieldNames(t *testing.T, file, structName string) (names []string) {
-	parsed, err := parser.ParseFile(token.NewFileSet(), file, read(t, file), parser.SkipObjectResolution)
-	if err != nil {
-		t.Fatal(err)
-	}
+var configurationName = regexp.MustCompile(`(Config|Options|Settings)$`)
 
-	for node := range ast.Preorder(parsed) {
-		spec, ok := node.(*ast.TypeSpec)
-		if !ok || spec.Name.Name != structName {
-			continue
-		}
-		if fields, ok := spec.Type.(*ast.StructType); ok {
-			for _, field := range fields.Fields.List {
-				for _, name := range field.Names {
-					names = append(names, name.Name)
-				}
+// fieldsOf returns the names of a struct's exported fields, sorted.
+func fieldsOf(definition *ast.StructType) (names []string) {
+	for _, field := range definition.Fields.List {
+		for _, name := range field.Names {
+			if name.IsExported() {
+				names = append(names, name.Name)
 			}
 		}
 	}
-	if len(names) == 0 {
-		t.Fatalf("%s has no struct %s", file, structName)
-	}
+	slices.Sort(names)
 
 	return names
 }

@@ -39,7 +39,7 @@ var messagePath = [][]string{
 	stores,
 
 	// Whole messages, and the rows that store them.
-	{"internal/core/message/letter", "middleware/inbox/inboxtest"},
+	{"internal/core/message/letter", "internal/core/retention", "middleware/inbox/inboxtest"},
 	{"internal/storage/format/outboxrow", "internal/core/watermillcheck", "middleware/broker/brokertest"},
 	in("internal/storage", "offsets", "releases"),
 	{"internal/storage/queued"},
@@ -61,8 +61,8 @@ var messagePath = [][]string{
 	{"internal/core/orderview"},
 	{"middleware/order", "router/internal/dropin"},
 	in("router", "activemq", "artemis", "kafka", "pubsub", "rabbit"),
-	{"internal/core/servicelink", "router/internal/engine", "router/sekaliamqp"},
-	{"router"},
+	{"internal/core/servicelink", "router", "router/sekaliamqp"},
+	{"router/internal/engine"},
 }
 
 var operatorsRules = [][]string{
@@ -89,7 +89,7 @@ var stores = in("middleware/inbox", "mysqlinbox", "pginbox", "pgxinbox", "redisi
 // rigs serve the project's own tests. They may import every package, and no package in order may import them.
 var rigs = append(in("internal/testing", "apicheck", "archtest", "histories", "inttest/...", "sdktest/...", "sim", "testkit/..."),
 	"middleware/inbox/internal/sqltest", "internal/core/identity/blackbox", "internal/core/join/blackbox",
-	"internal/storage/crashes/blackbox",
+	"internal/storage/crashes/blackbox", "router/service/internal/blackbox",
 	"internal/storage/history/blackbox", "internal/storage/sqldb/blackbox", "internal/transport/port/blackbox")
 
 // operatorsCode is the web console, with the rules that it shares with the CLI.

@@ -1,6 +1,7 @@
 package archtest
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -16,9 +17,8 @@ var configurations = []struct{ file, name string }{
 	{"router/service/config.go", "Config"},
 	{"router/service/handle.go", "Options"},
 	{"router/config.go", "Config"},
-	{"router/settings.go", "HandlerConfig"},
-	{"middleware/stack.go", "StackConfig"},
-	{"middleware/idempotent.go", "Config"},
+	{"internal/core/stack/config.go", "Settings"},
+	{"internal/core/stack/config.go", "Config"},
 	{"middleware/inbox/inbox.go", "Config"},
 	{"middleware/inbox/pgxinbox/open.go", "Config"},
 	{"middleware/inbox/pginbox/open.go", "Config"},
@@ -32,16 +32,17 @@ var configurations = []struct{ file, name string }{
 	{"router/rabbit/connection.go", "ConnectionConfig"},
 	{"router/rabbit/subscriber.go", "SubscriberConfig"},
 	{"router/rabbit/publisher.go", "PublisherConfig"},
-	{"router/rabbit/handle.go", "HandleConfig"},
 	{"router/rabbit/topology.go", "Topology"},
 	{"router/pubsub/broker.go", "Config"},
 	{"middleware/inbox/purge.go", "PurgeOptions"},
 	{"dlq/open.go", "Config"},
 	{"dlq/collect.go", "CollectorConfig"},
 	{"dlq/redrive.go", "RedriveConfig"},
-	{"dlq/retain.go", "RetainConfig"},
 	{"dlq/console/console.go", "Config"},
 }
+
+// publicNames are the aliases by which users know the internal ones among them.
+var publicNames = map[string]string{"stack.Settings": "middleware.StackConfig", "stack.Config": "middleware.Config"}
 
 func TestConfigurationReferenceIsCurrent(t *testing.T) {
 	const (
@@ -58,7 +59,8 @@ func TestConfigurationReferenceIsCurrent(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		fmt.Fprintf(&want, "\n## [%s.%s](../../%s)\n\n", file.Name, config.name, config.file)
+		name := file.Name.Name + "." + config.name
+		fmt.Fprintf(&want, "\n## [%s](../../%s)\n\n", cmp.Or(publicNames[name], name), config.file)
 		want.WriteString("| field | meaning | default |\n| --- | --- | --- |\n")
 		for _, field := range structFields(t, file, config.name) {
 			want.WriteString(fieldRow(field))

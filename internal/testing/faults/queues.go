@@ -105,12 +105,7 @@ func (q *queues) TopicsOf(subscription string) []string {
 	return []string{subscription}
 }
 
-// Delays implements broker.Delayer. A retry does not wait, whatever they are.
-func (q *queues) Delays(context.Context, string, []time.Duration) ([]time.Duration, error) {
-	return []time.Duration{time.Second}, nil
-}
-
-// Delay implements broker.Delayer.
+// Delay implements broker.Delayer. A retry does not wait.
 func (q *queues) Delay(ctx context.Context, queue string, msg *message.Message, _ time.Duration) error {
 	return q.PublishEach(ctx, queue, msg)[0]
 }

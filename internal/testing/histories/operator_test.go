@@ -10,6 +10,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/operate/ledgers"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
@@ -251,7 +252,7 @@ func (h *history) retain() {
 	var deleted int64
 	for range 2 {
 		h.tick()
-		retained, err := h.letters.Retain(h.ctx(), dlq.RetainConfig{Letters: time.Nanosecond})
+		retained, err := private.Of(h.letters).Retain(h.ctx(), retention.Config{Letters: time.Nanosecond})
 		h.must(err)
 		deleted += retained.Letters
 	}

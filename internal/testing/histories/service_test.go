@@ -96,9 +96,9 @@ func (p publisher) PublishEach(_ context.Context, _ string, msgs ...*message.Mes
 // noRetries is the Delayer of a consumer whose messages have only one attempt.
 type noRetries struct{ t *testing.T }
 
-func (n noRetries) Delay(_ context.Context, m *message.Message, d time.Duration) (time.Duration, error) {
+func (n noRetries) Delay(_ context.Context, m *message.Message, d time.Duration) error {
 	n.t.Errorf("%s was delayed by %s, but should have been processed or become a dead letter", describe(m), d)
-	return d, nil
+	return nil
 }
 
 func (h *history) start(db *sql.DB) {
@@ -150,7 +150,7 @@ func (h *history) deploy() {
 	bury := publisher(func(m *message.Message) { h.dead = append(h.dead, m) })
 	consumer, err := stack.New(box, bury, stack.Options{
 		Config:  stack.Config{Consumer: h.name, Queue: h.queueName, Key: h.keyRule},
-		Delayer: noRetries{h.t}, MaxAttempts: 1, Logger: quiet,
+		Delayer: noRetries{h.t}.Delay, MaxAttempts: 1, Logger: quiet,
 	})
 	h.must(err)
 	h.must(consumer.Register(h.ctx(), h.queueName))

@@ -99,6 +99,14 @@ func (c *Call) AddConnection(isLost func() bool) {
 	c.probes = append(c.probes, isLost)
 }
 
+// HasConnection reports whether package rabbit has subscribed. Its deliveries have an inbound.Keeper.
+func (c *Call) HasConnection() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	return len(c.probes) > 0
+}
+
 // IsLost reports whether one of these connections has lost its broker.
 func (c *Call) IsLost() bool {
 	c.mu.Lock()

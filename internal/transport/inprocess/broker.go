@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -25,9 +24,8 @@ type local struct {
 	routes    Routes
 	logger    *slog.Logger
 	unhandled once.Set[string] // topics that the log has
-	usesTable bool
-	lanes     sync.Map // port.KeyLanes, by queue
-	bindings  sync.Map // see Bind, by queue
+	lanes     sync.Map         // port.KeyLanes, by queue
+	bindings  sync.Map         // see Bind, by queue
 
 	mu     sync.Mutex
 	queues map[string]*localQueue
@@ -65,18 +63,7 @@ func (l *local) Ready() error                           { return nil }
 
 // Capabilities implements broker.Capable. Nothing waits here, so nothing is delivered late, and any name is a queue.
 func (l *local) Capabilities() broker.Capabilities {
-	can := broker.Capabilities{Expiration: true, Replies: true, DatabaseQueues: l.usesTable}
-	if l.usesTable {
-		can.LaneMetadata = wire.HeaderLane
-	}
-
-	return can
-}
-
-// UseTable implements port.TableUser.
-func (l *local) UseTable() []time.Duration {
-	l.usesTable = true
-	return nil
+	return broker.Capabilities{Expiration: true, Replies: true, DatabaseQueues: true, LaneMetadata: wire.HeaderLane}
 }
 
 // SetKeyLanes implements port.KeyLaner. A queue has one reader here, so it needs no turn.

@@ -34,7 +34,7 @@ func (c *Consumer) arrivalOf(ctx context.Context) (*arrival, error) {
 	}
 
 	d, _ := broker.DeliveryOf(ctx)
-	h := c.HandlerOf(cmp.Or(d.Route, c.Name)) // a retry of a middleware.Stack names only its queue
+	h := c.HandlerOf(cmp.Or(d.Route, c.Name)) // a retry that an earlier release has left in the outbox names only its queue
 	if h == nil {
 		return nil, inbox.Permanent(fmt.Errorf("the message is from topic %q, but its consumer has handlers for %q: "+
 			"add a handler for it, and redrive", d.Route, c.Topics()))

@@ -85,6 +85,8 @@ func (h *Host) HasRouter() bool { return h.router != nil }
 
 // StartConfig is what the service tells a Host at the start.
 type StartConfig struct {
+	// Found is called with the router's handlers, before ConsumerOf.
+	Found func(handlers []*Handler)
 	// ConsumerOf returns the consumer's name for a handler's name.
 	ConsumerOf func(handler string) string
 	// Closed is called when the application closes the router, or has stopped all its handlers.
@@ -117,6 +119,8 @@ func (h *Host) Start(ctx context.Context, c StartConfig) ([]*Consumer, error) {
 	if err := <-started; err != nil {
 		return nil, err
 	}
+
+	c.Found(h.probes.handlers)
 
 	return h.group(h.probes.handlers, c.ConsumerOf)
 }

@@ -23,6 +23,11 @@ func (c *Consumer) Sources() []sqldb.Source {
 	return all
 }
 
+// Reads reports whether name is the handler's topic, or is known to be its queue on the broker.
+func (h *Handler) Reads(name string) bool {
+	return name == h.Topic || slices.ContainsFunc(h.sources(), func(s sqldb.Source) bool { return s.Queue == name })
+}
+
 // sources prefers what Sekali's subscriber has reported, because a decorator may have changed the topic.
 func (h *Handler) sources() (all []sqldb.Source) {
 	for _, q := range h.queues {

@@ -63,6 +63,8 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 						item.Origin = behind.AMQP
 						item.Settlement = behind.Settlement
 						letter.NoteProperties(item.Message, item.Origin)
+					} else if h.hasKeepers {
+						item.Origin = inbound.From(msg.Context()).AMQP
 					}
 					if settings.Turn != nil { // otherwise, another instance may get the next message of a lane
 						item.Window = h.window(c.Concurrency)
@@ -128,6 +130,7 @@ func (h *Handler) subscribe(starting, values context.Context, settings hosted.Se
 	}
 	h.subscription = s
 	h.queues = queues
+	h.hasKeepers = call.HasConnection()
 	stockIsLost := h.isLost
 	h.isLost = func() bool { return call.IsLost() || stockIsLost() }
 

@@ -47,20 +47,13 @@ type LaneRuler interface {
 	LaneRule(queue string) string
 }
 
-// TableUser is the optional interface of a transport that works differently when retries and dead letters wait in the database.
-type TableUser interface {
-	// UseTable changes the transport in place, so that its wrappers stay in use. Call it before the transport declares or
-	// subscribes. It returns the retry delays that the transport was configured with, or nil.
-	UseTable() (delays []time.Duration)
-}
-
 // ReplayRouter is the optional interface of a transport without a WireFormer whose deliveries have a route in their metadata.
 type ReplayRouter interface {
 	// WithFirstRoute returns a replayed message with the route of its first delivery. It may change msg.
 	WithFirstRoute(queue string, msg *message.Message) *message.Message
 }
 
-// WireFormer is the optional interface of a transport with traits.Set.WireForm and DatabaseQueues.
+// WireFormer is the optional interface of a transport with traits.Set.WireForm.
 type WireFormer interface {
 	// InWireForm returns a message without an AMQP delivery, such as a replayed event, as the queue would deliver it.
 	InWireForm(queue string, msg *message.Message) (*message.Message, error)

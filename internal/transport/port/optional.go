@@ -3,6 +3,7 @@ package port
 import (
 	"cmp"
 	"reflect"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -54,6 +55,9 @@ func TraitsOf(b broker.Broker) traits.Set {
 
 	return set
 }
+
+// RetrySteps are the delays that a transport was configured with. broker.As finds them, if there are any.
+type RetrySteps []time.Duration
 
 // ReplayLaner is the optional interface of a transport whose subscriber computes the LaneMetadata, which a replay lacks.
 type ReplayLaner interface {

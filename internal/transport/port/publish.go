@@ -28,7 +28,7 @@ func ServiceOf(ctx context.Context) string {
 	return service
 }
 
-// SendsRetries reports whether the target of a relay tells queues from topics. ctx shows a wrapped one of a router.
+// SendsRetries reports whether the target of a relay tells queues from topics. ctx shows the relay of a service.
 func SendsRetries(ctx context.Context, target middleware.Confirmed) bool {
 	_, ours := target.(relayed)
 	_, named := middleware.PublisherAs[middleware.VirtualHoster](target)

@@ -15,7 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// isOfStack reports whether a middleware.Stack on a stock subscriber has left a retry in the outbox.
+// isOfStack reports whether a retry in the outbox is from the middleware.Stack of an earlier release, on a stock subscriber.
 func isOfStack(retry *message.Message) bool {
 	return retry.Metadata[copyid.Header] == "" && retry.Metadata[wire.HeaderReplay] == ""
 }
@@ -23,7 +23,7 @@ func isOfStack(retry *message.Message) bool {
 // sendToSuccessors gives the retries of a Stack's queue to the consumers that have moved from it to service.Watermill.
 // With ConsumerIsHandler there are several, and the Stack's relay would have reached all of them, too.
 func (r relayed) sendToSuccessors(ctx context.Context, all []inbox.Consumer, queue string, msgs []*message.Message) []error {
-	former, err := identity.FormerQueues(ctx, private.Of(r.registry))
+	former, err := identity.FormerQueues(ctx, private.Of(r.registry), all)
 
 	var successors []string
 	for _, c := range all {

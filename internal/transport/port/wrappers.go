@@ -18,52 +18,14 @@ const maxHidden = 8
 // provider is a transport that calls Provide.
 type provider interface{ As(target any) bool }
 
-// Refuser is a publisher from ToQueues that knows whether it works without package sqlqueue.
-type Refuser interface{ RefusesAll() bool }
-
 // WarnOfWrapper logs a warning if a wrapper without Unwrap hides optional interfaces. Its program may not need them.
 func WarnOfWrapper(b broker.Broker, log *slog.Logger) {
 	loses := hides[provider](b) || hides[broker.Capable](b) || hides[broker.Connector](b) ||
-		hides[broker.Counter](b) || hides[broker.Declarer](b) || hides[broker.Delayer](b)
+		hides[broker.Counter](b) || hides[broker.Declarer](b)
 	if loses {
-		log.Warn("a wrapper hides features of its broker, such as counts, delays or the order of retries: "+AddUnwrap,
+		log.Warn("a wrapper hides features of its broker, such as counts or the order of retries: "+AddUnwrap,
 			"wrapper", fmt.Sprintf("%T", innermost(b)))
 	}
-}
-
-// CheckQueues fails if a wrapper hides that its transport needs package sqlqueue. No retry or dead letter could be sent.
-func CheckQueues(b broker.Broker) error {
-	if !lacksQueues(b) {
-		return nil
-	}
-
-	return fmt.Errorf("the wrapper %T hides that its broker has no queues for retries: %s, "+
-		"and keep DatabaseQueues if it overrides Capabilities", b, AddUnwrap)
-}
-
-func lacksQueues(b broker.Broker) bool {
-	for layer := b; layer != nil; layer = unwrap(layer) {
-		if queues, ok := layer.ToQueues().(Refuser); ok {
-			return queues.RefusesAll()
-		}
-	}
-	if _, declared := broker.As[broker.Capable](b); declared {
-		return false
-	}
-
-	for _, field := range hiddenBrokers(b) {
-		if !field.CanInterface() {
-			break
-		}
-
-		inner, _ := reflect.TypeAssert[broker.Broker](field)
-		if capable, ok := broker.As[broker.Capable](inner); ok {
-			queues, knows := inner.ToQueues().(Refuser)
-			return capable.Capabilities().DatabaseQueues && (!knows || queues.RefusesAll())
-		}
-	}
-
-	return false
 }
 
 // hides reports whether a broker inside b is a T that broker.As cannot find.

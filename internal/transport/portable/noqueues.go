@@ -19,6 +19,3 @@ func (n NoQueues) PublishEach(_ context.Context, queue string, msgs ...*message.
 
 	return slices.Repeat([]error{err}, len(msgs))
 }
-
-// RefusesAll implements port.Refuser.
-func (NoQueues) RefusesAll() bool { return true }

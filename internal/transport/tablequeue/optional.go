@@ -29,9 +29,7 @@ func (b *Broker) Capabilities() broker.Capabilities {
 // Traits implements traits.Declarer. The table replaces the transport's own way to send copies.
 func (b *Broker) Traits() traits.Set {
 	set := port.TraitsOf(b.Broker)
-	if set.CopiesPassRabbitMQ() { // wired by hand: its consumers are stored under a name, which no AMQP URL serves
-		set = traits.Set{}
-	}
+	set.RetryQueues = false
 	set.DatabaseQueues = true
 	set.LockedLanes = b.locksLanes.Load()
 

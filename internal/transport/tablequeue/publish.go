@@ -9,7 +9,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -24,9 +23,6 @@ const putRows = 100
 func (b *Broker) ToQueues() broker.Publisher { return publisher{b} }
 
 type publisher struct{ broker *Broker }
-
-// RefusesAll implements port.Refuser.
-func (publisher) RefusesAll() bool { return false }
 
 // PublishEach implements broker.Publisher.
 func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) (errs []error) {
@@ -169,15 +165,6 @@ func (b *Broker) put(ctx context.Context, u *queue, wait time.Duration, write fu
 	return err
 }
 
-// Delays implements broker.Delayer. The table can wait for any time.
-func (*Broker) Delays(_ context.Context, _ string, wanted []time.Duration) ([]time.Duration, error) {
-	if wanted == nil {
-		return settle.DefaultDelays(), nil
-	}
-
-	return wanted, nil
-}
-
 // Delay implements broker.Delayer. If msg has the Delivery of a lane, the lane's later messages wait behind the retry.
 func (b *Broker) Delay(ctx context.Context, name string, msg *message.Message, d time.Duration) error {
 	u := b.queue(name)
@@ -197,19 +184,5 @@ func (b *Broker) Delay(ctx context.Context, name string, msg *message.Message, d
 	return b.put(ctx, u, d, func() error { return u.Put(ctx, d, row) })
 }
 
-// Delayer is the middleware.Delayer of one queue.
-type Delayer struct {
-	Broker *Broker
-	Via    broker.Delayer // Broker, or a wrapper of it
-	Queue  string
-}
-
-var _ settle.LaneKeeper = Delayer{}
-
-// Delay implements middleware.Delayer.
-func (d Delayer) Delay(ctx context.Context, msg *message.Message, wait time.Duration) (time.Duration, error) {
-	return wait, d.Via.Delay(ctx, d.Queue, msg, wait)
-}
-
-// KeepsLanes implements settle.LaneKeeper.
-func (d Delayer) KeepsLanes() bool { return !d.Broker.queue(d.Queue).consumer.Load().Numbered }
+// KeepsLanes reports whether the later messages of a lane wait behind a retry of the queue.
+func (b *Broker) KeepsLanes(queue string) bool { return !b.queue(queue).consumer.Load().Numbered }

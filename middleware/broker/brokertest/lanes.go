@@ -1,7 +1,6 @@
 package brokertest
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -59,9 +58,7 @@ func groupWaitsBehindItsRetry(h *harness) {
 	sub, events := h.subscribe(broker.SubscriberConfig{Concurrency: 8}), grouped("a", 4)
 
 	first := firstOfLane(h, sub, events[0])
-	delays, err := delayer.Delays(h.Context(), h.queue, []time.Duration{time.Millisecond})
-	h.must("delays", err)
-	h.must("delay", delayer.Delay(h.Context(), h.queue, first, cmp.Or(delays...)))
+	h.must("delay", delayer.Delay(h.Context(), h.queue, first, time.Millisecond))
 	first.Ack()
 	retry := sub.expect(first.UUID, "the retry")
 

@@ -18,20 +18,15 @@ func delayedMessageWaits(h *harness) {
 	}
 	sub := h.subscribe(broker.SubscriberConfig{})
 
-	delays, err := delayer.Delays(h.Context(), h.queue, nil)
-	h.must("delays", err)
-	if len(delays) == 0 || delays[0] <= 0 || !slices.IsSorted(delays) {
-		h.Fatalf("the delays are %v: want positive ones in rising order", delays)
-	}
-
+	const delay = 2 * time.Second
 	sent := message.NewMessage("1", []byte("body"))
 	sent.Metadata["sekali-attempt"] = "1"
 	began := time.Now()
-	h.must("delay", delayer.Delay(h.Context(), h.queue, sent, delays[0]))
+	h.must("delay", delayer.Delay(h.Context(), h.queue, sent, delay))
 
 	got := sub.expect("1", "the delayed message")
-	if took := time.Since(began); took < delays[0]*9/10 { // the broker has a clock of its own
-		h.Fatalf("a message that was delayed by %s came after %s", delays[0], took)
+	if took := time.Since(began); took < delay*9/10 { // the broker has a clock of its own
+		h.Fatalf("a message that was delayed by %s came after %s", delay, took)
 	}
 	h.sameAs(sent, got)
 	got.Ack()

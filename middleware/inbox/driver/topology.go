@@ -9,12 +9,14 @@ import (
 type Topology struct {
 	// DeadLetterQueues that it has used, the current one first. Dead letters can be left in the others.
 	DeadLetterQueues []string `json:"dead_letter_queues"`
-	// RetrySteps are the delays that have a retry queue.
+	// RetrySteps are its delays. Earlier releases could give each a retry queue on RabbitMQ.
 	RetrySteps []time.Duration `json:"retry_steps"`
 	// Broker names the broker of these queues. It is empty for RabbitMQ, and without a broker.Broker.
 	Broker string `json:"broker,omitempty"`
 	// Selector is the JMS message selector of a consumer that shares its queue, and the broker's dead letter queues.
 	Selector string `json:"selector,omitempty"`
+	// TakenOver is Consumer.TakenOver. It counts only while the consumer's row has that queue.
+	TakenOver string `json:"taken_over,omitempty"`
 	// Traits is an opaque text that describes the transport. If a store drops it, the tools go by the name in Broker.
 	Traits string `json:"-"`
 }

@@ -36,5 +36,5 @@
 // See the [guide].
 //
 // [guide]: https://github.com/sekali-mq/sekali/blob/main/docs/guides/brokers.md#claims-in-redis
-// [this example]: https://github.com/sekali-mq/sekali/tree/main/examples/more/redis
+// [this example]: https://github.com/sekali-mq/sekali/tree/main/examples/redis
 package redisinbox

@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/engine"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // StandIn lets a service keep its configuration for RabbitMQ on a broker in this process. On that broker, a topic is its
@@ -19,25 +18,26 @@ type StandIn struct {
 	// Bindings say which handlers would get a message on RabbitMQ.
 	Bindings inprocess.Routes
 
-	service    Service
-	production router.Config
-	dryRun     *engine.Engine // validates routes, and never connects; nil if configErr is set
-	configErr  error
+	service   Service
+	dryRun    *engine.Engine // validates routes, and never connects; nil if configErr is set
+	configErr error
 }
+
+// silent keeps the dry run from repeating the service's warnings.
+var silent = slog.New(slog.DiscardHandler)
 
 // NewStandIn accepts any configuration. [StandIn.Check] reports its errors.
 func NewStandIn(service Service) *StandIn {
-	s := &StandIn{service: service, production: service.RouterOnRabbitMQ()}
-	s.production.Logger = slog.New(slog.DiscardHandler)
-	if t := s.production.Topology; t != nil {
-		stored := *t
-		stored.DeadLetterQueue = nil // it may return no name, which only a router without a table refuses
-		s.production.Topology = &stored
-	}
+	s := &StandIn{service: service}
 
-	s.dryRun, s.configErr = engine.New("amqps://in-process.invalid", service.Inbox, engine.Config(s.production))
-	if s.configErr == nil { // otherwise Topics may be incomplete
-		s.Bindings = inprocess.Routes{Topics: inprocess.Topics(s.production.Topics), Undeclared: service.NoDeclare}
+	service.Router.Logger = silent
+	production, err := OpenRabbitMQ("amqps://in-process.invalid", service)
+	if err == nil {
+		s.dryRun, err = engine.New(service.Parts(production.Broker), production.Router)
+	}
+	s.configErr = err
+	if err == nil { // otherwise Topics may be incomplete
+		s.Bindings = inprocess.Routes{Topics: inprocess.Topics(service.Router.Topics), Undeclared: service.NoDeclare}
 	}
 
 	return s
@@ -45,10 +45,7 @@ func NewStandIn(service Service) *StandIn {
 
 // Router returns the service's configuration without RabbitMQ's settings, names and concurrency.
 func (s *StandIn) Router() router.Config {
-	c := s.service.Router
-	c.Topics = rabbit.Topics{}
-	c.Topology = nil
-	c.Connection = rabbit.ConnectionConfig{}
+	c := withoutRabbitMQ(s.service.Router)
 	c.Concurrency = 1
 
 	c.Stack.Consumer = ""
@@ -77,7 +74,7 @@ func (s *StandIn) checkRoute(r Route) error {
 	}
 
 	r.Config.Selector = "" // a service for a JMS broker can run here, too
-	r.CallConfig.Logger = s.production.Logger
+	r.CallConfig.Logger = silent
 
 	return s.dryRun.Add(r.Consumer)
 }

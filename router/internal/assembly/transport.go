@@ -6,18 +6,18 @@
 package assembly
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
+	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/engine"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // Service is what an opener knows. The service's tables are open, and it has no handlers yet.
@@ -33,9 +33,11 @@ type Service struct {
 	ConcurrencyOf func(consumer string) int
 	// HasKeyLanes reports whether a Watermill application has set Options.Lane for a consumer.
 	HasKeyLanes func(consumer string) bool
-	// Router is service.Config.Router, with the service's outbox and ledger of calls.
+	// Router is service.Config.Router.
 	Router router.Config
 	Inbox  *inbox.Inbox
+	Outbox middleware.Outbox
+	Calls  *calls.Ledger
 	// Lane is service.Config.Lane. For service.NoLane, it is nil, and Unordered is true.
 	Lane      func(msg *message.Message) string
 	Unordered bool
@@ -45,18 +47,9 @@ type Service struct {
 	AllowLoss watermillcheck.Loss
 }
 
-// RouterOnRabbitMQ returns Router with the defaults that a service has on RabbitMQ.
-func (s Service) RouterOnRabbitMQ() router.Config {
-	c := s.Router
-	c.Connection.Logger = cmp.Or(c.Connection.Logger, c.Logger)
-	if s.Concurrency == 1 { // Router.Concurrency alone keeps its documented prefetch of 1
-		c.Prefetch = cmp.Or(c.Prefetch, rabbit.ReadAhead)
-	}
-	if !s.NoDeclare {
-		c.Topology = cmp.Or(c.Topology, &rabbit.Topology{})
-	}
-
-	return c
+// Parts returns the parts of an engine on a broker.
+func (s Service) Parts(b broker.Broker) engine.Parts {
+	return engine.Parts{Broker: b, Inbox: s.Inbox, Outbox: s.Outbox, Calls: s.Calls}
 }
 
 // Transport is a broker, and how a service runs on it. Only Broker and Router are required.
@@ -73,6 +66,8 @@ type Transport struct {
 
 	// Router replaces Service.Router.
 	Router router.Config
+	// Outbox replaces Service.Outbox for the relay, unless it is nil.
+	Outbox middleware.Outbox
 	// Prepare may change or refuse the configuration and the routes. It runs once, when a service with handlers starts.
 	// The engine is built after it. Without Prepare, Open builds the engine, and reports its configuration errors.
 	Prepare func(c *router.Config, routes []*Route) error

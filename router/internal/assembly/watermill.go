@@ -29,7 +29,7 @@ func OpenWatermill(s Service) (Transport, error) {
 	}
 	s.Router.Concurrency = cmp.Or(s.Router.Concurrency, 1) // otherwise a retry runs beside a sequential subscriber
 
-	host := mill.NewHost(s.Router.Outbox, s.Logger)
+	host := mill.NewHost(s.Outbox, s.Logger)
 	host.Publishers.Lane = s.SendLane
 	prepare := func(_ *router.Config, routes []*Route) error {
 		for _, r := range routes {

@@ -1,5 +1,5 @@
-// Package dropin has the settings with which package rabbit takes the place of watermill-amqp. Link is embedded in the
-// configurations of package rabbit, and adds no exported name.
+// Package dropin has the settings with which package rabbit takes the place of watermill-amqp. Package sekaliamqp passes them
+// to the transport of package rabbit.
 package dropin
 
 import (
@@ -12,17 +12,21 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 )
 
-// Settings leave the topology and the format of messages to the application. A publisher then routes only by its
-// Topics, and a subscriber passes on only what its Marshaler has read.
-type Settings struct {
-	// Client changes the configuration of each dial. Only a connection needs it. It may be nil.
+// Dialing has the application's settings for a connection.
+type Dialing struct {
+	// Client changes the configuration of each dial. It may be nil.
 	Client func(c *amqp.Config)
-	// ReconnectFirst is the first wait of a connection between two tries. Defaults to 100 ms.
+	// ReconnectFirst is the first wait between two tries. Defaults to 100 ms.
 	ReconnectFirst time.Duration
-	// Consumes says that a connection belongs to a subscriber, so that Connect dials for consuming.
-	Consumes bool
-	// Declare takes the place of the Topology of a publisher or subscriber.
-	Declare func(ch *amqp.Channel, topic string) error
+}
+
+// Declare takes the place of the Topology of a publisher or subscriber.
+type Declare func(ch *amqp.Channel, topic string) error
+
+// Settings leave the topology and the format of a subscriber's messages to the application. The subscriber then passes on only
+// what its Marshaler has read.
+type Settings struct {
+	Declare Declare
 
 	// Consumer keeps a subscriber from consuming while it is paused. It is zero outside of a service.
 	Consumer inbound.Consumer
@@ -43,19 +47,6 @@ type Settings struct {
 	// return to their queue.
 	Unreadable chan<- *message.Message
 }
-
-// Link carries Settings. The zero value has none.
-type Link struct{ settings *Settings }
-
-func (l *Link) dropinLink() *Link { return l }
-
-type config interface{ dropinLink() *Link }
-
-// Set adds s to a configuration.
-func Set(c config, s Settings) { c.dropinLink().settings = &s }
-
-// Of returns the Settings of a configuration, or nil.
-func Of(c config) *Settings { return c.dropinLink().settings }
 
 // RelayWindow is how many events of the outbox may wait for their confirms from RabbitMQ.
 const RelayWindow = 1000

@@ -23,18 +23,10 @@ func (e *Engine) firstHeartbeat(ctx context.Context) (finished <-chan struct{}) 
 	defer cancel()
 
 	written := make(chan struct{})
-	complete := make(chan struct{})
 	go func() {
-		defer close(complete)
-		e.heartbeat()
-		close(written)
-
-		if e.attaches { // these consumers are registered when they subscribe
-			select {
-			case <-e.options.Receiver.Running():
-				e.heartbeat()
-			case <-e.lifetime.Done():
-			}
+		defer close(written)
+		for _, box := range e.inboxes() {
+			inboxlink.Of(box).Heartbeat()
 		}
 	}()
 	select {
@@ -42,26 +34,20 @@ func (e *Engine) firstHeartbeat(ctx context.Context) (finished <-chan struct{}) 
 	case <-ctx.Done():
 	}
 
-	return complete
-}
-
-func (e *Engine) heartbeat() {
-	for _, box := range e.inboxes() {
-		inboxlink.Of(box).Heartbeat()
-	}
+	return written
 }
 
 // depthsJob records the depths of the handlers' queues.
 func (e *Engine) depthsJob() jobs.Job {
-	counter, _ := broker.As[broker.Counter](e.broker)
+	counter, _ := broker.As[broker.Counter](e.Broker)
 	behind := make(map[string]*tablequeue.BehindCounter)
-	if table := tablequeue.Of(e.broker); table != nil {
+	if table := tablequeue.Of(e.Broker); table != nil {
 		for _, h := range e.consumers {
 			behind[h.queue] = table.BehindCounter(h.queue)
 		}
 	}
 
-	differsByHandler := port.TraitsOf(e.broker).OpaquePubSubs
+	differsByHandler := port.TraitsOf(e.Broker).OpaquePubSubs
 	return jobs.Job{Kind: jobs.QueueDepths, Step: func(ctx context.Context) jobs.Result {
 		if err := e.sampleQueues(ctx, counter, behind); errors.Is(err, errors.ErrUnsupported) && !differsByHandler {
 			counter = nil
@@ -79,7 +65,7 @@ func (e *Engine) sampleQueues(
 
 	var empty map[string]bool // in the table
 	var transport broker.Counter
-	if table := tablequeue.Of(e.broker); table != nil {
+	if table := tablequeue.Of(e.Broker); table != nil {
 		empty = table.EmptyQueues(ctx, slices.Sorted(maps.Keys(behind)))
 		if counter == broker.Counter(table) { // and not a wrapper's own count
 			transport, _ = broker.As[broker.Counter](table.Broker)
@@ -109,7 +95,7 @@ func (e *Engine) sampleQueues(
 
 		s.At = time.Now()
 		if s.Waiting >= 0 || s.Behind > 0 || s.MaxDelay != 0 {
-			e.history.Sample(e.nameOf(queue), s)
+			e.history.Sample(h.Name, s)
 		}
 	}
 

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -17,9 +16,6 @@ func (e *Engine) setUpCall(c *consumer) (err error) {
 	c.CallConfig.Logger = cmp.Or(c.CallConfig.Logger, e.config.Logger)
 	c.CallConfig.Timeout = cmp.Or(c.CallConfig.Timeout, settle.DefaultCallTimeout)
 
-	if e.config.Calls == nil {
-		return errors.New("there is no ledger, the table that records calls: open one with calls.Open, and set Config.Calls")
-	}
 	if c.CallConfig.Timeout >= e.config.CloseTimeout {
 		return fmt.Errorf("the Timeout of a call is %s and CloseTimeout %s, so a shutdown would interrupt calls: "+
 			"make the Timeout shorter", c.CallConfig.Timeout, e.config.CloseTimeout)
@@ -27,9 +23,6 @@ func (e *Engine) setUpCall(c *consumer) (err error) {
 
 	if c.inbox, err = e.callInbox(c); err != nil {
 		return err
-	}
-	if c.PublishTo == "" {
-		c.Call = withoutAnswers(c.Topic, c.Call)
 	}
 
 	if e.calls == nil {
@@ -40,27 +33,16 @@ func (e *Engine) setUpCall(c *consumer) (err error) {
 	return err
 }
 
-// withoutAnswers fails a call that returns messages, because they have no topic.
-func withoutAnswers(topic string, call message.HandlerFunc) message.HandlerFunc {
-	return func(msg *message.Message) ([]*message.Message, error) {
-		answers, err := call(msg)
-		if err == nil && len(answers) > 0 {
-			err = fmt.Errorf("the handler of %q returned messages: tell HandleCall where they go", topic)
-		}
-		return nil, err
-	}
-}
-
 // callInbox returns the inbox of a call's handler, which also publishes the answers of searches and operators.
 func (e *Engine) callInbox(c *consumer) (*inbox.Inbox, error) {
-	outbox := e.config.Outbox
+	outbox := e.Outbox
 	if c.PublishAnswer == nil {
-		return e.config.Calls.Inbox(e.inbox, outbox, c.PublishTo, c.CallConfig)
+		return e.Calls.Inbox(e.Inbox, outbox, c.PublishTo, c.CallConfig)
 	}
 
 	own := ownAnswers{Publisher: outbox, Link: outboxlink.To(outboxlink.Of(outbox)), publish: c.PublishAnswer}
 
-	return e.config.Calls.Inbox(e.inbox, own, c.Topic, c.CallConfig)
+	return e.Calls.Inbox(e.Inbox, own, c.Topic, c.CallConfig)
 }
 
 // ownAnswers is an outbox for a handler that chooses the topic and the publisher of its answers.

@@ -30,10 +30,6 @@ type Collector struct {
 
 // startCollectors runs the collectors until the stop. It reports whether all their queues are being read.
 func (e *Engine) startCollectors(work *jobs.Runner) bool {
-	if e.options.Collectors == nil {
-		return true
-	}
-
 	collectors := e.options.Collectors()
 	subscribed := make(chan struct{}, len(collectors))
 	for _, c := range collectors {
@@ -59,12 +55,12 @@ func (e *Engine) startCollectors(work *jobs.Runner) bool {
 // collect always returns why it has ended.
 func (e *Engine) collect(ctx context.Context, c Collector, subscribed chan<- struct{}) error {
 	config := broker.SubscriberConfig{Queues: true, Concurrency: 1, Selector: c.Selector}
-	if tablequeue.Of(e.broker) != nil {
+	if tablequeue.Of(e.Broker) != nil {
 		config.Concurrency = storedLetterBatch
 		config.Prefetch = 1 // the broker's own letters come singly, because it could reorder or drop those of a batch
 	}
 
-	sub, err := e.broker.Subscriber(config)
+	sub, err := e.Broker.Subscriber(config)
 	if err != nil {
 		return err
 	}

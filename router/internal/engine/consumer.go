@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -9,15 +9,15 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/stack"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // Consumer reads the queue of one topic. Exactly one of Single, Batch and Call is set, and runs inside the claim.
 type Consumer struct {
-	Topic  string
+	Topic string
+	// Name is the name of its claims. Defaults to Config.Stack.Consumer, or else to its queue.
+	Name   string
 	Config ConsumerConfig
 	// Bound are the topics that its queue is bound to, in place of Topic. It needs a port.Binder. Defaults to none.
 	Bound []string
@@ -25,18 +25,18 @@ type Consumer struct {
 	// Single handles one message in a transaction.
 	Single message.HandlerFunc
 	// Batch handles many messages in one transaction.
-	Batch middleware.BatchHandler
+	Batch stack.BatchHandler
 	// Call makes a request to another service, without a transaction.
 	Call       message.HandlerFunc
 	CallConfig calls.Config
 
-	// PublishTo is the topic for the messages that Single or Call returns. Defaults to none: they return no messages.
+	// PublishTo is the topic for the answers of a Call. Defaults to none.
 	PublishTo string
 	// PublishAnswer publishes the answers that a search or an operator has found for a Call. Defaults to nil: they go to
 	// PublishTo.
 	PublishAnswer func(answer *message.Message) error
 
-	// FingerprintSetting is named by the letter of a conflict. Defaults to the field of package router.
+	// FingerprintSetting is named by the letter of a conflict.
 	FingerprintSetting settle.FingerprintSetting
 	// Dispatcher says which messages only another release of the service may handle. Defaults to nil: none.
 	Dispatcher settle.Dispatcher
@@ -53,69 +53,53 @@ type consumer struct {
 	queue      string
 	inbox      *inbox.Inbox // the engine's, except for a Call
 	subscriber message.Subscriber
-	stopped    func() <-chan struct{} // see Receiver.Add; nil until the start has prepared the consumer
+
+	handle  message.HandlerFunc // the func inside its stack; nil until the start has prepared the consumer
+	stopped chan struct{}       // closed when its subscription has ended
 }
 
 // Add checks a consumer, which Run then starts. It does not connect.
 func (e *Engine) Add(c Consumer) error {
-	added := &consumer{Consumer: c, queue: e.broker.Queue(c.Topic), inbox: e.inbox, subscriber: e.singles}
-	added.Config = ConsumerConfig{} // configure compares it with the new settings
-
-	err := e.checkConsumer(added)
-	switch {
-	case err != nil:
-	case c.Batch != nil:
-		err = e.setUpBatch(added)
-	case c.Call != nil:
-		err = e.setUpCall(added)
+	added := &consumer{
+		Consumer: c, queue: e.Broker.Queue(c.Topic), inbox: e.Inbox, subscriber: e.singles, stopped: make(chan struct{}),
 	}
-	if err != nil {
+	added.Name = cmp.Or(c.Name, e.config.Stack.Consumer, added.queue)
+
+	if err := e.setUp(added); err != nil {
 		return fmt.Errorf("handle %q: %w", c.Topic, err)
 	}
 	e.consumers = append(e.consumers, added)
 
-	return e.Configure(c.Topic, c.Config)
-}
-
-func (e *Engine) checkConsumer(c *consumer) error {
-	switch {
-	case e.ran.Load():
-		return errors.New("Run was called already: add all handlers before")
-	case c.PublishTo != "" && e.config.Outbox == nil:
-		return errors.New("there is no outbox for the messages that the handler returns: open one with outbox.Open, and " +
-			"set Config.Outbox")
-	case c.Single == nil && c.Batch == nil && c.Call == nil:
-		return errors.New("the handler is nil")
-	case c.queue != "" && e.reads(c.queue):
-		return fmt.Errorf("queue %q already has a handler, so each would get only a part of the messages: "+
-			"use one handler for each queue; in package service, one topic can have a handler for each routing key, "+
-			`with Type and TypeFrom: "header:amqp-routing-key"`, c.queue)
-	case e.lacksDeadLetterQueue(c.queue):
-		return fmt.Errorf("Topology.DeadLetterQueue returns no name for queue %q, but dead letters need a place: "+
-			"return a name", c.queue)
-	}
-
 	return nil
 }
 
-// reads reports whether a consumer of Add has the queue.
-func (e *Engine) reads(queue string) bool {
-	return slices.ContainsFunc(e.consumers, func(c *consumer) bool { return c.queue == queue })
-}
-
-// lacksDeadLetterQueue reports whether the Topology leaves out the dead letter queue, and no other setting names one.
-func (e *Engine) lacksDeadLetterQueue(queue string) bool {
-	t := e.config.Topology
-	if t == nil || t.DeadLetterQueue == nil || e.config.Stack.DeadLetterTopic != nil {
-		return false
+func (e *Engine) setUp(c *consumer) error {
+	if c.queue != "" && slices.Contains(e.queues(), c.queue) {
+		return fmt.Errorf("queue %q already has a handler, so each would get only a part of the messages: "+
+			"use one handler for each queue; one topic can have a handler for each routing key, "+
+			`with Type and TypeFrom: "header:amqp-routing-key"`, c.queue)
 	}
 
-	return t.DeadLetterQueue(queue) == ""
+	var err error
+	switch {
+	case c.Batch != nil:
+		err = e.setUpBatch(c)
+	case c.Call != nil:
+		err = e.setUpCall(c)
+	}
+	if err != nil {
+		return err
+	}
+
+	return e.configure(c)
 }
+
+// batchPrefetch lets one batch be at work while the next one waits.
+const batchPrefetch = 2 * settle.BatchMessages
 
 func (e *Engine) setUpBatch(c *consumer) (err error) {
 	if e.batches == nil {
-		e.batches, err = e.subscriber(rabbit.BatchPrefetch, 0, nil)
+		e.batches, err = e.subscriber(batchPrefetch, 0, nil)
 	}
 	c.subscriber = e.batches
 

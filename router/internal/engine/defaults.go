@@ -8,7 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 )
 
-// DefaultCloseTimeout is the default of router.Config, which a service without a broker imitates.
+// DefaultCloseTimeout is the default of router.Config.
 const DefaultCloseTimeout = 25 * time.Second
 
 // lastEvents is how long the relay may send after handlers that have used up CloseTimeout.

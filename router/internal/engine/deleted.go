@@ -15,16 +15,16 @@ import (
 
 // reportDeleted tells operators if the service's own queue of a topic was deleted while no instance ran, as ActiveMQ
 // can do with an inactive queue. The service has missed the events since then.
-func (e *Engine) reportDeleted(ctx context.Context, topic string) {
+func (e *Engine) reportDeleted(ctx context.Context, c *consumer) {
 	ctx, cancel := context.WithTimeout(ctx, history.Every)
 	defer cancel()
 
-	queue := e.broker.Queue(topic)
-	counter, ok := broker.As[broker.Counter](e.broker)
-	if !ok || traits.NamesQueue(topic, queue) || e.broker.Ready() != nil {
+	queue := c.queue
+	counter, ok := broker.As[broker.Counter](e.Broker)
+	if !ok || traits.NamesQueue(c.Topic, queue) || e.Broker.Ready() != nil {
 		return
 	}
-	if port.TraitsOf(e.broker).ExactQueues || !e.hasRead(ctx, queue) {
+	if port.TraitsOf(e.Broker).ExactQueues || !e.hasRead(ctx, c.Name, queue) {
 		return
 	}
 
@@ -39,15 +39,14 @@ func (e *Engine) reportDeleted(ctx context.Context, topic string) {
 
 // hasRead reports whether an earlier start has recorded this broker and queue for the consumer. A consumer that was just
 // registered does not count: another instance may be about to create its queue.
-func (e *Engine) hasRead(ctx context.Context, queue string) bool {
-	name := e.nameOf(queue)
-	consumer, found, _ := e.inbox.Consumer(ctx, name) // the registration reports a failure of the database
+func (e *Engine) hasRead(ctx context.Context, name, queue string) bool {
+	consumer, found, _ := e.Inbox.Consumer(ctx, name) // the registration reports a failure of the database
 	if !found || time.Since(consumer.Horizon) < time.Minute {
 		return false
 	}
 
-	all, _ := inboxlink.Of(e.inbox).Registry.Topologies(ctx)
-	deadLetters := cmp.Or(e.broker.DeadLetterQueues(queue)...)
+	all, _ := inboxlink.Of(e.Inbox).Registry.Topologies(ctx)
+	deadLetters := cmp.Or(e.Broker.DeadLetterQueues(queue)...)
 
-	return all[name].Broker == e.broker.Name() && slices.Contains(all[name].DeadLetterQueues, deadLetters)
+	return all[name].Broker == e.Broker.Name() && slices.Contains(all[name].DeadLetterQueues, deadLetters)
 }

@@ -25,7 +25,7 @@ func TestOnlyTheQueueOfASubscriptionIsCheckedForDeletion(t *testing.T) {
 	t.Parallel()
 	for topic, want := range map[string]bool{"orders": false, "queue://orders": false, "events": true} {
 		b := new(anycastBroker)
-		(&Engine{broker: b}).reportDeleted(t.Context(), topic)
+		(&Engine{Broker: b}).reportDeleted(t.Context(), &consumer{Topic: topic, queue: "orders"})
 		if b.asked != want {
 			t.Errorf("%s: checked is %v, want %v", topic, b.asked, want)
 		}

@@ -8,7 +8,6 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Watermill's router puts the names of a handler into the context of each message, for message.HandlerNameFromCtx and its
@@ -45,15 +44,15 @@ func (r *keyRecorder) Value(key any) any {
 // names are the context values of one subscription, by their keys.
 type names map[any]any
 
-func namesOf(s Subscription, b broker.Broker) names {
+func (e *Engine) namesOf(c *consumer) names {
 	all := names{
-		handlerKey:        s.Queue,
-		subscriberKey:     SubscriberName(s.Subscriber),
-		subscribeTopicKey: port.TopicsOf(b, s.Topic)[0],
+		handlerKey:        c.queue,
+		subscriberKey:     subscriberName(c.subscriber),
+		subscribeTopicKey: port.TopicsOf(e.Broker, c.Topic)[0],
 	}
-	if s.PublishTo != "" {
-		all[publisherKey] = s.Outbox.String()
-		all[publishTopicKey] = s.PublishTo
+	if c.PublishTo != "" {
+		all[publisherKey] = e.Outbox.String()
+		all[publishTopicKey] = c.PublishTo
 	}
 
 	return all
@@ -67,8 +66,8 @@ func (n names) addTo(ctx context.Context) context.Context {
 	return ctx
 }
 
-// SubscriberName returns the name that Watermill gives a subscriber in logs and metrics.
-func SubscriberName(s message.Subscriber) string {
+// subscriberName returns the name that Watermill gives a subscriber in logs and metrics.
+func subscriberName(s message.Subscriber) string {
 	if named, ok := s.(fmt.Stringer); ok {
 		return named.String()
 	}

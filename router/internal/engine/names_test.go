@@ -16,10 +16,9 @@ func (namedOutbox) String() string { return "outbox" }
 
 func TestWatermillsGettersFindTheNamesOfASubscription(t *testing.T) {
 	t.Parallel()
-	s := Subscription{
-		Queue: "orders_stock", Topic: "orders", Subscriber: new(gochannel.GoChannel), PublishTo: "reserved", Outbox: namedOutbox{},
-	}
-	ctx := namesOf(s, new(anycastBroker)).addTo(t.Context())
+	e := &Engine{Broker: new(anycastBroker), Outbox: namedOutbox{}}
+	c := &consumer{Topic: "orders", PublishTo: "reserved", queue: "orders_stock", subscriber: new(gochannel.GoChannel)}
+	ctx := e.namesOf(c).addTo(t.Context())
 
 	got := fmt.Sprint([]string{
 		message.HandlerNameFromCtx(ctx), message.SubscriberNameFromCtx(ctx), message.SubscribeTopicFromCtx(ctx),

@@ -5,90 +5,73 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/history"
-	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/internal/dropin"
-	"github.com/sekali-mq/sekali/router/rabbit"
+	"github.com/sekali-mq/sekali/router"
 )
 
-// New returns an engine with its own connection to RabbitMQ, which Run closes. It does not connect yet.
-func New(url string, b *inbox.Inbox, c Config) (*Engine, error) {
-	chosen := c.Concurrency
-	c, err := c.withDefaults(b)
-	if c.Topics.Queue == nil {
-		c.Topics = rabbit.Queues()
-	}
-	c.Connection.Logger = cmp.Or(c.Connection.Logger, c.Logger)
-
-	conn, connErr := rabbit.NewConnection(url, c.Connection)
-	if err := errors.Join(err, connErr); err != nil {
-		return nil, fmt.Errorf("new router: %w", err)
+// New checks the configuration, and returns an engine without consumers. It does not connect yet. The transport has
+// RabbitMQ's settings already, so c must have none.
+func New(parts Parts, c router.Config) (*Engine, error) {
+	if err := checkConfig(c); err != nil {
+		return nil, fmt.Errorf("Router: %w", err)
 	}
 
-	e := &Engine{config: c, inbox: b, rabbit: conn}
-	transport, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-		Topics: c.Topics, Topology: c.Topology, Window: dropin.RelayWindow,
-	})
-	if err == nil {
-		err = e.init(transport, chosen)
+	e := &Engine{
+		Parts: parts, config: withDefaults(c, parts.Inbox), leftovers: new(history.Leftovers),
+		history: inboxlink.Of(parts.Inbox).History, link: outboxlink.Of(parts.Outbox).Recovery,
 	}
-	if err != nil {
-		return nil, fmt.Errorf("new router: %w", errors.Join(err, conn.Close()))
-	}
-
-	return e, nil
-}
-
-// NewOn is New for any broker, which the caller closes.
-func NewOn(on broker.Broker, b *inbox.Inbox, c Config) (*Engine, error) {
-	chosen := c.Concurrency
-	c, err := c.withDefaults(b)
-	if c.Topology != nil || !reflect.ValueOf(c.Topics).IsZero() || !reflect.ValueOf(c.Connection).IsZero() {
-		err = errors.Join(err, errors.New("Topics, Topology and Connection apply only to an AMQP URL: "+
-			"remove them, and configure the broker itself"))
-	}
-	if on == nil {
-		err = errors.Join(err, errors.New("broker is nil: pass that of a transport"))
-	}
-	if port.CapabilitiesOf(on).DatabaseQueues {
-		err = errors.Join(err, errors.New("this broker has no queues for retries: pass the result of sqlqueue.Open"))
-	}
-
-	e := &Engine{config: c, inbox: b}
-	if err == nil {
-		err = e.init(on, chosen)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("new router: %w", err)
-	}
-	if _, warned := broker.As[*tablequeue.Broker](on); !warned { // by sqlqueue.Open
-		port.WarnOfWrapper(on, c.Logger)
-	}
-
-	return e, nil
-}
-
-// init puts the engine on a broker. chosen is the user's Concurrency: if it is 0, the transport picks the prefetch that
-// suits one loop.
-func (e *Engine) init(on broker.Broker, chosen int) (err error) {
-	c := e.config
-	e.broker = on
-	e.history = inboxlink.Of(e.inbox).History
-	e.leftovers = new(history.Leftovers)
-	if keeper, ok := broker.As[history.LeftoverKeeper](on); ok {
+	e.receiver = newReceiver(e)
+	if keeper, ok := broker.As[history.LeftoverKeeper](parts.Broker); ok {
 		e.leftovers = keeper.Leftovers()
 	}
 
-	e.singles, err = e.subscriber(min(chosen, c.Concurrency), c.Prefetch, c.OrderBy)
+	// Without a Concurrency, the transport picks the prefetch that suits one loop.
+	var err error
+	if e.singles, err = e.subscriber(min(c.Concurrency, e.config.Concurrency), c.Prefetch, c.OrderBy); err != nil {
+		return nil, fmt.Errorf("Router: %w", err)
+	}
 
-	return err
+	return e, nil
+}
+
+func checkConfig(c router.Config) error {
+	var errs []error
+	if c.Concurrency < 0 || c.CallConcurrency < 0 || c.StartTimeout < 0 || c.CloseTimeout < 0 {
+		errs = append(errs, fmt.Errorf("Concurrency is %d, CallConcurrency %d, StartTimeout %s, CloseTimeout %s: "+
+			"must not be negative", c.Concurrency, c.CallConcurrency, c.StartTimeout, c.CloseTimeout))
+	}
+	if c.Topology != nil || !reflect.ValueOf(c.Topics).IsZero() || !reflect.ValueOf(c.Connection).IsZero() {
+		errs = append(errs, errors.New("Topics, Topology and Connection apply only to an AMQP URL: "+
+			"remove them, and configure the broker itself"))
+	}
+
+	return errors.Join(errs...)
+}
+
+func withDefaults(c router.Config, b *inbox.Inbox) router.Config {
+	c.Concurrency = cmp.Or(c.Concurrency, 1)
+	c.CallConcurrency = cmp.Or(c.CallConcurrency, 100)
+	c.StartTimeout = cmp.Or(c.StartTimeout, 30*time.Second)
+	c.CloseTimeout = cmp.Or(c.CloseTimeout, DefaultCloseTimeout)
+	c.Logger = secret.Logger(c.Logger)
+
+	if n := b.MaxConnections(); n > 0 && n < c.Concurrency {
+		c.Logger.Warn("concurrency lowered to the connections of the pool: "+
+			"for more, raise db.SetMaxOpenConns and db.SetMaxIdleConns, or MaxConns of a pgxpool",
+			"concurrency", c.Concurrency, "connections", n, "effective", n)
+		c.Concurrency = n
+	}
+
+	return c
 }
 
 // subscriber returns a new subscriber. Run closes it.
@@ -100,19 +83,10 @@ func (e *Engine) subscriber(concurrency, prefetch int, orderBy func(*message.Mes
 func (e *Engine) subscriberWith(c broker.SubscriberConfig) (message.Subscriber, error) {
 	c.StartTimeout = e.config.StartTimeout
 	c.CloseTimeout = e.config.CloseTimeout
-	sub, err := e.broker.Subscriber(c)
+	sub, err := e.Broker.Subscriber(c)
 	if err == nil {
 		e.subscribers = append(e.subscribers, sub)
 	}
 
 	return sub, err
-}
-
-// Publisher returns the publisher to the broker's topics, or nil after NewOn.
-func (e *Engine) Publisher() *rabbit.Publisher {
-	if e.rabbit == nil {
-		return nil
-	}
-	p, _ := e.broker.ToTopics().(*rabbit.Publisher)
-	return p
 }

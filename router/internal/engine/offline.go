@@ -32,14 +32,11 @@ func (e *Engine) checkHandler(ctx context.Context, h *consumer) error {
 	}
 
 	c.Logger = slog.New(slog.DiscardHandler)
-	if c.Delayer == nil { // the broker chooses them
-		c.Delays = nil
-	}
-	if _, err := stack.New(h.inbox, port.Queues(e.broker), c); err != nil {
+	if _, err := stack.New(h.inbox, port.Queues(e.Broker), c); err != nil {
 		return err
 	}
 
-	row, found, err := h.inbox.Consumer(ctx, e.nameOf(h.queue))
+	row, found, err := h.inbox.Consumer(ctx, h.Name)
 	if err != nil || !found {
 		return nil //nolint:nilerr // the start asks again
 	}

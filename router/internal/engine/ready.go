@@ -21,7 +21,7 @@ func (e *Engine) Ready() error {
 	if !e.isRunning() || e.closing.Load() {
 		return ErrNotRunning
 	}
-	errs := []error{e.broker.Ready(), e.relayReady()}
+	errs := []error{e.Broker.Ready(), e.relayReady()}
 	for _, b := range e.inboxes() {
 		errs = append(errs, b.Ready())
 	}
@@ -31,14 +31,10 @@ func (e *Engine) Ready() error {
 	return secret.Error(errors.Join(errs...))
 }
 
-// isRunning reports whether the Receiver has subscribed.
+// isRunning reports whether the consumers have subscribed.
 func (e *Engine) isRunning() bool {
-	if !e.receiving.Load() {
-		return false
-	}
-
 	select {
-	case <-e.options.Receiver.Running():
+	case <-e.receiver.running:
 		return true
 	default:
 		return false
@@ -46,7 +42,7 @@ func (e *Engine) isRunning() bool {
 }
 
 func (e *Engine) relayReady() error {
-	if o, ok := e.config.Outbox.(readyReporter); ok {
+	if o, ok := e.Outbox.(readyReporter); ok {
 		return o.Ready()
 	}
 	return nil
@@ -54,7 +50,7 @@ func (e *Engine) relayReady() error {
 
 func (c *consumer) ended() error {
 	select {
-	case <-c.stopped():
+	case <-c.stopped:
 		return fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue)
 	default:
 		return nil
@@ -77,17 +73,17 @@ func (e *Engine) stalls() []history.Stall {
 		return nil
 	}
 
-	all := history.Stalled(history.Broker, "", port.Stall(e.broker))
+	all := history.Stalled(history.Broker, "", port.Stall(e.Broker))
 	all = append(all, history.Stalled(history.Relay, "", e.relayReady())...)
 	if !e.isRunning() {
 		return all
 	}
 	for _, c := range e.consumers {
-		err := cmp.Or(c.ended(), offsets.LinkOf(e.broker).Wait(c.queue), history.Leftover(e.leftovers, c.queue))
-		if table := tablequeue.Of(e.broker); table != nil && err == nil {
+		err := cmp.Or(c.ended(), offsets.LinkOf(e.Broker).Wait(c.queue), history.Leftover(e.leftovers, c.queue))
+		if table := tablequeue.Of(e.Broker); table != nil && err == nil {
 			err = table.LaneProblem(c.queue)
 		}
-		all = append(all, history.Stalled(history.Subscription, e.nameOf(c.queue), err)...)
+		all = append(all, history.Stalled(history.Subscription, c.Name, err)...)
 	}
 	return all
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"runtime/debug"
 	"sync"
 	"time"
@@ -12,58 +11,21 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/pump"
-	"github.com/sekali-mq/sekali/middleware"
 )
 
-// Receiver subscribes to the queues of an engine, and passes their messages to the handlers. The engine has one of its own.
-// Package router brings Watermill's router instead, because its users add middleware and handlers to that.
-type Receiver interface {
-	// Add is called before Run. The channel of stopped is closed when the subscription has ended. It is valid once Running
-	// is closed.
-	Add(s Subscription) (stopped func() <-chan struct{})
-	// Run subscribes through Engine.Subscribe. It returns when all subscriptions have ended, or when Close returns.
-	Run(ctx context.Context) error
-	// Running is closed when Run has tried every subscription.
-	Running() <-chan struct{}
-	// Close ends the subscriptions of Run, and waits for their handlers, for at most Engine.CloseWait.
-	Close() error
-}
-
-// Subscription is a consumer that is ready for its first message.
-type Subscription struct {
-	Queue      string
-	Topic      string
-	Subscriber message.Subscriber
-	// Handle runs the handler inside its stack, and returns no messages. Unless it fails, the Receiver acks the message.
-	Handle message.HandlerFunc
-	// PublishTo is Consumer.PublishTo. The stack reads it, and the name of Outbox, from the context of a message.
-	PublishTo string
-	Outbox    middleware.Outbox
-}
-
-// CloseWait is how long a Receiver waits for handlers. A subscriber gives up on them a little earlier, and returns their
-// messages.
-func (e *Engine) CloseWait() time.Duration { return e.config.CloseTimeout + time.Second }
-
-// Logger returns Config.Logger, or the default logger.
-func (e *Engine) Logger() *slog.Logger { return e.config.Logger }
-
-// Subscribe calls subscribe, and ends the run if that fails. After a failure or a stop, it returns a closed channel, so the
-// Receiver sees a subscription that has ended.
-func (e *Engine) Subscribe(
-	ctx context.Context, topic string, subscribe func(context.Context, string) (<-chan *message.Message, error),
-) <-chan *message.Message {
+// subscribe ends the run if it fails. After a failure or a stop, it returns a closed channel, like a subscription that has ended.
+func (e *Engine) subscribe(ctx context.Context, c *consumer) <-chan *message.Message {
 	if e.failed() == nil { // all consumers before this one could start
 		var msgs <-chan *message.Message
-		err := e.options.Patience.Do(ctx, Step{Broker: e.broker, Limit: e.config.StartTimeout, Try: func() (err error) {
-			msgs, err = subscribe(ctx, topic)
+		err := e.options.Patience.Do(ctx, Step{Broker: e.Broker, Limit: e.config.StartTimeout, Try: func() (err error) {
+			msgs, err = c.subscriber.Subscribe(ctx, c.Topic)
 			return err
 		}})
 		if err == nil {
 			return msgs
 		}
 		if ctx.Err() == nil {
-			e.fail(fmt.Errorf("run: handler of %q: %w", topic, err))
+			e.fail(fmt.Errorf("run: handler of %q: %w", c.Topic, err))
 		}
 	}
 
@@ -88,49 +50,32 @@ func (e *Engine) failed() error {
 	return e.failure
 }
 
-// receiver is the engine's own Receiver. Sekali's subscribers call the handler on their own workers. Any other subscriber,
-// such as a user's wrapper, sends its messages to a channel, and each of them gets a goroutine.
+// receiver subscribes to the queues of an engine, and passes their messages to the handlers. Sekali's subscribers call the
+// handler on their own workers. Any other subscriber, such as a user's wrapper, sends its messages to a channel, and each of
+// them gets a goroutine.
 type receiver struct {
 	engine   *Engine
-	added    []ownSubscription
 	reading  sync.WaitGroup // subscriptions
 	handling sync.WaitGroup // messages from channels
 
-	running chan struct{}
+	running chan struct{} // closed when run has tried every subscription
 	closing chan struct{}
-	done    chan struct{} // closed when Run has returned
-	late    bool          // Run has given up on the handlers
-}
-
-type ownSubscription struct {
-	Subscription
-
-	stopped chan struct{}
+	done    chan struct{} // closed when run has returned
+	late    bool          // run has given up on the handlers
 }
 
 func newReceiver(e *Engine) *receiver {
 	return &receiver{engine: e, running: make(chan struct{}), closing: make(chan struct{}), done: make(chan struct{})}
 }
 
-// Add implements Receiver.
-func (r *receiver) Add(s Subscription) (stopped func() <-chan struct{}) {
-	added := ownSubscription{Subscription: s, stopped: make(chan struct{})}
-	r.added = append(r.added, added)
-
-	return func() <-chan struct{} { return added.stopped }
-}
-
-// Running implements Receiver.
-func (r *receiver) Running() <-chan struct{} { return r.running }
-
-// Run implements Receiver.
-func (r *receiver) Run(ctx context.Context) error {
+// run returns when all subscriptions have ended, or when close returns.
+func (r *receiver) run(ctx context.Context) {
 	defer close(r.done)
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	for _, s := range r.added {
-		r.subscribe(ctx, s)
+	for _, c := range r.engine.consumers {
+		r.subscribe(ctx, c)
 	}
 	close(r.running)
 
@@ -151,15 +96,13 @@ func (r *receiver) Run(ctx context.Context) error {
 
 	select {
 	case <-finished:
-	case <-time.After(r.engine.CloseWait()):
+	case <-time.After(r.engine.config.CloseTimeout + time.Second): // a subscriber gives up first, and returns the messages
 		r.late = true
 	}
-
-	return nil
 }
 
-// Close implements Receiver.
-func (r *receiver) Close() error {
+// close ends the subscriptions of run, and waits for their handlers.
+func (r *receiver) close() error {
 	close(r.closing)
 	<-r.done
 	if r.late {
@@ -169,19 +112,19 @@ func (r *receiver) Close() error {
 	return nil
 }
 
-func (r *receiver) subscribe(ctx context.Context, s ownSubscription) {
-	names := namesOf(s.Subscription, r.engine.broker)
-	deliver := r.deliverer(s.Subscription)
+func (r *receiver) subscribe(ctx context.Context, c *consumer) {
+	names := r.engine.namesOf(c)
+	deliver := r.deliverer(c)
 
 	ctx, cancel := context.WithCancel(ctx)
-	if direct, ok := s.Subscriber.(pump.Direct); ok {
-		direct.SetHandler(s.Topic, deliver)
+	if direct, ok := c.subscriber.(pump.Direct); ok {
+		direct.SetHandler(c.Topic, deliver)
 		ctx = names.addTo(ctx) // its messages have the values of this context
 	}
-	msgs := r.engine.Subscribe(ctx, s.Topic, s.Subscriber.Subscribe)
+	msgs := r.engine.subscribe(ctx, c)
 
 	r.reading.Go(func() {
-		defer close(s.stopped)
+		defer close(c.stopped)
 		defer cancel()
 
 		for msg := range msgs {
@@ -192,17 +135,17 @@ func (r *receiver) subscribe(ctx context.Context, s ownSubscription) {
 }
 
 // deliverer returns the func that handles one message, and acks or nacks it.
-func (r *receiver) deliverer(s Subscription) pump.Handler {
+func (r *receiver) deliverer(c *consumer) pump.Handler {
 	return func(msg *message.Message) {
 		defer func() {
 			if v := recover(); v != nil {
 				r.engine.config.Logger.Error("panic while a message was handled, it goes back to the queue",
-					"queue", s.Queue, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
+					"queue", c.queue, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
 			}
 			msg.Nack() // does nothing after an Ack
 		}()
 
-		if _, err := s.Handle(msg); err == nil {
+		if _, err := c.handle(msg); err == nil {
 			msg.Ack()
 		}
 	}

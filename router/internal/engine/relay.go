@@ -18,7 +18,7 @@ type readyReporter interface{ Ready() error }
 // misses the queues that are not bound yet.
 func (e *Engine) subscribed(ctx context.Context, stopped <-chan struct{}) bool {
 	select {
-	case <-e.options.Receiver.Running(): // also after a start that failed or was interrupted, see Subscribe
+	case <-e.receiver.running: // also after a start that failed or was interrupted, see subscribe
 		return ctx.Err() == nil && e.failed() == nil
 	case <-stopped:
 		return false
@@ -36,12 +36,8 @@ func (e *Engine) relay(ctx context.Context) (stop func() error) {
 			ended <- nil
 			return
 		}
-		if e.config.Outbox == nil {
-			ended <- nil
-			return
-		}
 
-		stopWatching := unread.Watch(ctx, e.config.Outbox, e.broker, e.inbox)
+		stopWatching := unread.Watch(ctx, e.Outbox, e.Broker, e.Inbox)
 		err := e.runRelay(relaying)
 		stopWatching()
 		if err != nil {
@@ -60,12 +56,12 @@ func (e *Engine) relay(ctx context.Context) (stop func() error) {
 }
 
 func (e *Engine) runRelay(ctx context.Context) error {
-	return e.config.Outbox.Relay(port.WithService(ctx, private.Of(e.inbox).Service()), port.Topics(e.broker, e.inbox))
+	return e.Outbox.Relay(port.WithService(ctx, private.Of(e.Inbox).Service()), port.Topics(e.Broker, e.Inbox))
 }
 
 // countUnsent has the outbox warn of its messages if the engine was stopped before its relay could begin.
 func (e *Engine) countUnsent(ctx context.Context) {
-	if e.config.Outbox == nil || ctx.Err() == nil {
+	if ctx.Err() == nil {
 		return
 	}
 

@@ -12,7 +12,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -22,16 +21,14 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/pump"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
-	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // Run starts the consumers, the relay and the collectors, and stops them when ctx ends or one of them fails.
-// router.Router.Run describes its result.
+//
+// At the stop, running handlers can finish within CloseTimeout, and all other messages return to their queues. In the rest of
+// that time, the relay sends what is committed and due. Run returns nil when ctx has ended, even before the first message. It
+// returns an error if it could not start, if all consumers have ended before ctx, or if handlers have outlasted CloseTimeout.
 func (e *Engine) Run(ctx context.Context, o Options) error {
-	if e.ran.Swap(true) {
-		return errors.New("run: this router has been started before: build a new one with New")
-	}
-
 	work := jobs.NewRunner(ctx)
 	e.begin(work.Context(), o)
 	err := e.run(work)
@@ -39,32 +36,21 @@ func (e *Engine) Run(ctx context.Context, o Options) error {
 	if failure := work.Stop(e.options.Shutdown); failure != nil { // it has stopped the consumers
 		err = failure
 	}
-	if e.rabbit != nil {
-		err = errors.Join(err, e.options.Shutdown.Do("the broker's connections", e.broker.Close))
-	}
 
 	return secret.Error(err)
 }
 
 // begin sets the fields of a run.
 func (e *Engine) begin(lifetime context.Context, o Options) {
-	o.Shutdown = cmp.Or(o.Shutdown, NewShutdown(e.config.CloseTimeout, e.config.Logger))
-	if o.Receiver == nil {
-		o.Receiver = newReceiver(e)
-	}
 	e.options = o
 	e.lifetime = lifetime
 	e.stop = func() error { return nil } // nothing has subscribed yet
 
-	if outbox := e.config.Outbox; outbox != nil { // a wrapper may get its outbox after New
-		e.link = outboxlink.OfConfigured(outbox, e.config.Logger).Recovery
-		e.link.ShowJobsIn(e.history)
-	}
 	if !o.NoCrashCount {
-		e.ledger = crashes.Open(inboxlink.Of(e.inbox).Crashes, e.config.Logger)
+		e.ledger = crashes.Open(inboxlink.Of(e.Inbox).Crashes, e.config.Logger)
 		e.ledger.ReportTo(func(err error) { e.history.Job(history.CrashMarks, "").Report(lifetime, err, history.Soon) })
 	}
-	if table := tablequeue.Of(e.broker); table != nil {
+	if table := tablequeue.Of(e.Broker); table != nil {
 		table.ShowJobsIn(e.history)
 	}
 	e.history.ClearExit()
@@ -95,13 +81,12 @@ func (e *Engine) run(work *jobs.Runner) error {
 func (e *Engine) consume(work *jobs.Runner) error {
 	ctx := work.Context()
 	if e.ledger != nil {
-		service := private.Of(e.inbox).Service()
+		service := private.Of(e.Inbox).Service()
 		e.ledger.LookBack(ctx, service)
-		if !port.CapabilitiesOf(e.broker).Redeliveries {
+		if !port.CapabilitiesOf(e.Broker).Redeliveries {
 			e.ledger.Watch(ctx, service)
 		}
 	}
-	e.receiving.Store(true)
 	e.history.Watch(e, func() []history.Stall { return e.stallsUnlessStopping(ctx) })
 	heartbeat := e.firstHeartbeat(ctx)
 
@@ -113,9 +98,7 @@ func (e *Engine) consume(work *jobs.Runner) error {
 		if !e.subscribed(ctx, ctx.Done()) {
 			return nil
 		}
-		if e.options.Subscribed != nil {
-			e.options.Subscribed(ctx)
-		}
+		e.options.Subscribed(ctx)
 		if !collecting() {
 			return nil
 		}
@@ -130,7 +113,9 @@ func (e *Engine) consume(work *jobs.Runner) error {
 	go e.depthsJob().Run(ctx)
 
 	defer context.AfterFunc(ctx, func() { _ = e.stop() })() // shutDown gets its result
-	err := cmp.Or(e.options.Receiver.Run(ctx), e.failed())
+	e.receiver.run(ctx)
+
+	err := e.failed()
 	if err == nil && ctx.Err() == nil {
 		err = fmt.Errorf("run: the consumers of all queues have ended (%s), the log has the cause",
 			strings.Join(e.queues(), ", "))
@@ -144,7 +129,7 @@ func (e *Engine) stopConsumers() error {
 	e.closedAt = time.Now()
 	e.closing.Store(true)
 
-	return e.options.Receiver.Close()
+	return e.receiver.close()
 }
 
 // shutDown ends the consumers, and then the relay. cause is why the run has ended by itself, or nil.
@@ -154,7 +139,7 @@ func (e *Engine) shutDown(ctx context.Context, cause error, stopRelay func() err
 
 	var recorded atomic.Bool
 	shutdown.Finish("the last heartbeat", func() {
-		inboxlink.Of(e.inbox).ReturnConnections()
+		inboxlink.Of(e.Inbox).ReturnConnections()
 		recorded.Store(e.ended())
 	})
 	cause = cmp.Or(shutdown.Do("the relay", stopRelay), cause) // after the last commit
@@ -162,14 +147,14 @@ func (e *Engine) shutDown(ctx context.Context, cause error, stopRelay func() err
 		e.history.RecordExit(cause)
 	}
 
-	if store, ok := inboxlink.Of(e.inbox).Store.(sqldb.Aborter); ok && shutdown.Overran() && !recorded.Load() {
+	if store, ok := inboxlink.Of(e.Inbox).Store.(sqldb.Aborter); ok && shutdown.Overran() && !recorded.Load() {
 		store.AbortTransactions()
 	}
 
 	return errors.Join(cause, e.explainClosing(closing, recorded.Load(), shutdown.Overran()))
 }
 
-// explainClosing returns the error of a stop. closing is the error of the Receiver and the subscribers, recorded says that
+// explainClosing returns the error of a stop. closing is the error of the receiver and the subscribers, recorded says that
 // the database has taken the last heartbeat, and overran that the stop has given up on a step.
 func (e *Engine) explainClosing(closing error, recorded, overran bool) error {
 	n := e.abandoned()
@@ -197,14 +182,11 @@ func (e *Engine) closeSubscribers() error {
 	return errors.Join(errs...)
 }
 
-// abandoned counts the handlers that outlasted CloseTimeout. For other subscribers, the Receiver reports them.
+// abandoned counts the handlers that outlasted CloseTimeout. For other subscribers, the receiver reports them.
 func (e *Engine) abandoned() (n int64) {
 	for _, s := range e.subscribers {
-		switch s := s.(type) {
-		case *rabbit.Subscriber:
-			n += s.Stats().Abandoned
-		case pump.Direct:
-			n += s.Abandoned()
+		if direct, ok := s.(pump.Direct); ok {
+			n += direct.Abandoned()
 		}
 	}
 	return n
@@ -212,9 +194,9 @@ func (e *Engine) abandoned() (n int64) {
 
 // inboxes returns the service's inbox, and one for each Call.
 func (e *Engine) inboxes() []*inbox.Inbox {
-	all := []*inbox.Inbox{e.inbox}
+	all := []*inbox.Inbox{e.Inbox}
 	for _, h := range e.consumers {
-		if h.inbox != e.inbox {
+		if h.inbox != e.Inbox {
 			all = append(all, h.inbox)
 		}
 	}
@@ -230,7 +212,11 @@ func (e *Engine) ended() (answered bool) {
 	defer closing.Wait()
 	e.history.Unwatch(e)
 	e.link.Flush(ctx)
-	consumers := append(e.queues(), e.config.Stack.Consumer)
+
+	var consumers []string
+	for _, c := range e.consumers {
+		consumers = append(consumers, c.Name)
+	}
 	for _, b := range e.inboxes() {
 		b.Ended(ctx, consumers...)
 	}
@@ -240,7 +226,7 @@ func (e *Engine) ended() (answered bool) {
 
 // queues returns the queues of all consumers.
 func (e *Engine) queues() []string {
-	names := e.attachedQueues()
+	var names []string
 	for _, c := range e.consumers {
 		names = append(names, c.queue)
 	}

@@ -5,31 +5,28 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
-// start prepares every consumer, and gives it to the Receiver. No consumer has subscribed when it returns.
+// start prepares every consumer. No consumer has subscribed when it returns.
 func (e *Engine) start(ctx context.Context) error {
-	if len(e.consumers) == 0 && !e.attaches {
-		return errors.New("run: there is no handler: call Handle first")
-	}
 	if err := context.Cause(ctx); err != nil {
-		return fmt.Errorf("run: %w", err)
-	}
-	if err := port.CheckQueues(e.broker); err != nil {
 		return fmt.Errorf("run: %w", err)
 	}
 
 	return e.options.Patience.Do(ctx, Step{
-		Broker: e.broker, Limit: e.config.StartTimeout,
+		Broker: e.Broker, Limit: e.config.StartTimeout,
 		Try: func() error { return e.prepareAll(ctx) },
 		BeforeWait: func() error {
 			e.history.Watch(e, e.stalls) // operators see why the service waits
@@ -40,11 +37,11 @@ func (e *Engine) start(ctx context.Context) error {
 
 // prepareAll prepares the consumers that an earlier try has not prepared.
 func (e *Engine) prepareAll(ctx context.Context) error {
-	defer inboxlink.Of(e.inbox).Registry.Share()()
+	defer inboxlink.Of(e.Inbox).Registry.Share()()
 
 	var errs []error
 	for _, c := range e.consumers {
-		if c.stopped != nil {
+		if c.handle != nil {
 			continue
 		}
 
@@ -67,10 +64,6 @@ func (e *Engine) prepareAll(ctx context.Context) error {
 
 // reportRegistered calls Options.Registered, with a StartTimeout of its own.
 func (e *Engine) reportRegistered(ctx context.Context) error {
-	if e.options.Registered == nil {
-		return nil
-	}
-
 	limited, cancel := context.WithTimeout(ctx, e.config.StartTimeout)
 	defer cancel()
 
@@ -83,7 +76,7 @@ func (e *Engine) prepareInTime(ctx context.Context, c *consumer) error {
 	limited, cancel := context.WithTimeoutCause(ctx, e.config.StartTimeout, tooSlow)
 	defer cancel()
 
-	e.reportDeleted(limited, c.Topic)
+	e.reportDeleted(limited, c)
 	if err := e.declare(ctx, c); err != nil {
 		return err
 	}
@@ -93,16 +86,16 @@ func (e *Engine) prepareInTime(ctx context.Context, c *consumer) error {
 
 // declare creates the queue of a consumer, or looks for it, if the broker can.
 func (e *Engine) declare(ctx context.Context, c *consumer) error {
-	if binder, ok := broker.As[port.Binder](e.broker); ok && c.Bound != nil {
+	if binder, ok := broker.As[port.Binder](e.Broker); ok && c.Bound != nil {
 		binder.Bind(c.Topic, c.Bound)
 	}
 
-	d, ok := broker.As[broker.Declarer](e.broker)
+	d, ok := broker.As[broker.Declarer](e.Broker)
 	if !ok {
 		return nil
 	}
 
-	if noter, ok := broker.As[port.SelectorNoter](e.broker); ok && c.Config.Selector != "" {
+	if noter, ok := broker.As[port.SelectorNoter](e.Broker); ok && c.Config.Selector != "" {
 		noter.NoteSelector(c.queue)
 	}
 
@@ -114,7 +107,7 @@ func (e *Engine) declare(ctx context.Context, c *consumer) error {
 	return nil
 }
 
-// prepare gives a consumer with its stack to the Receiver.
+// prepare registers a consumer, and puts its stack around its func.
 func (e *Engine) prepare(ctx context.Context, c *consumer) error {
 	if c.Batch != nil && e.isOrdered(c) {
 		return settle.ErrOrderedBatch
@@ -123,11 +116,7 @@ func (e *Engine) prepare(ctx context.Context, c *consumer) error {
 	if err != nil {
 		return err
 	}
-
-	c.stopped = e.options.Receiver.Add(Subscription{
-		Queue: c.queue, Topic: c.Topic, Subscriber: c.subscriber, Handle: c.handler(s),
-		PublishTo: c.PublishTo, Outbox: e.config.Outbox,
-	})
+	c.handle = c.handler(s)
 
 	return nil
 }
@@ -135,18 +124,13 @@ func (e *Engine) prepare(ctx context.Context, c *consumer) error {
 // register finds everything that a message of a consumer may need, records the consumer, and returns its stack.
 func (e *Engine) register(ctx context.Context, c *consumer) (*stack.Stack, error) {
 	o := e.stackOptions(c)
-	if o.DeadLetterTopic == nil {
-		o.DeadLetterTopic = func(queue string) string { return cmp.Or(e.broker.DeadLetterQueues(queue)...) }
-	}
-	if err := e.delay(ctx, c.queue, &o); err != nil {
-		return nil, err
-	}
-	s, err := stack.New(c.inbox, port.SelectedQueues(e.broker, c.queue, c.Config.Selector), o)
+	e.addDelayer(&o, c.queue)
+	s, err := stack.New(c.inbox, port.SelectedQueues(e.Broker, c.queue, c.Config.Selector), o)
 	if err != nil {
 		return nil, err
 	}
 
-	if table := tablequeue.Of(e.broker); table != nil {
+	if table := tablequeue.Of(e.Broker); table != nil {
 		if err := table.StartLaneLocks(ctx, c.inbox); err != nil {
 			return nil, err
 		}
@@ -158,16 +142,15 @@ func (e *Engine) register(ctx context.Context, c *consumer) (*stack.Stack, error
 		return nil, err
 	}
 
-	name := e.nameOf(c.queue)
-	c.inbox.SetConcurrency(name, e.concurrency(c))
+	private.Of(c.inbox).SetConcurrency(c.Name, e.concurrency(c))
 	if err := s.StartOrder(e.lifetime, c.queue); err != nil {
 		return nil, err
 	}
 	if err := e.declareTopics(ctx, c); err != nil {
 		return nil, err
 	}
-	if setter, ok := broker.As[port.ConsumerSetter](e.broker); ok { // so that a paused consumer takes no delivery
-		setter.SetConsumer(c.queue, s.Consumer(name))
+	if setter, ok := broker.As[port.ConsumerSetter](e.Broker); ok { // so that a paused consumer takes no delivery
+		setter.SetConsumer(c.queue, s.Consumer(c.Name))
 	}
 
 	return s, nil
@@ -177,42 +160,31 @@ func (e *Engine) register(ctx context.Context, c *consumer) (*stack.Stack, error
 func (e *Engine) declareTopics(ctx context.Context, c *consumer) error {
 	topics := c.Bound
 	if topics == nil {
-		topics = port.TopicsOf(e.broker, c.Topic)
+		topics = port.TopicsOf(e.Broker, c.Topic)
 	}
 
 	for i, topic := range topics {
 		replacesAll := i == 0 && e.config.Stack.Queue == ""
-		if err := e.link.Subscribe(ctx, e.nameOf(c.queue), e.broker.Name(), topic, replacesAll); err != nil {
+		if err := e.link.Subscribe(ctx, c.Name, e.Broker.Name(), topic, replacesAll); err != nil {
 			return err
 		}
 	}
-	e.link.NoteQueueName(e.nameOf(c.queue), port.TopicsOf(e.broker, c.Topic)[0])
+	e.link.NoteQueueName(c.Name, port.TopicsOf(e.Broker, c.Topic)[0])
 
 	return nil
 }
 
-// delay chooses where retries wait, unless the user has: in the broker if it can delay, or else in the outbox.
-func (e *Engine) delay(ctx context.Context, queue string, c *stack.Options) (err error) {
-	d, delays := broker.As[broker.Delayer](e.broker)
-	if table := tablequeue.Of(e.broker); table != nil {
-		if !delays {
-			d = table
-		}
-		if _, outbox := c.Delayer.(middleware.Outbox); outbox || c.Delayer == nil { // the outbox knows no lanes
-			c.Delayer = tablequeue.Delayer{Broker: table, Via: d, Queue: queue}
+// addDelayer says where the retries of a queue wait.
+func (e *Engine) addDelayer(o *stack.Options, queue string) {
+	delayer, isDelayer := broker.As[broker.Delayer](e.Broker)
+	if table := tablequeue.Of(e.Broker); table != nil {
+		o.KeepsLanes = func() bool { return table.KeepsLanes(queue) }
+		if !isDelayer { // a wrapper without Unwrap hides it
+			delayer = table
 		}
 	}
-	if c.Delayer != nil {
-		return nil
-	}
 
-	if !delays {
-		c.Delayer, _ = e.config.Outbox.(middleware.Delayer)
-		return nil
+	o.Delayer = func(ctx context.Context, msg *message.Message, d time.Duration) error {
+		return delayer.Delay(ctx, queue, msg, d)
 	}
-
-	if c.Delays, err = d.Delays(ctx, queue, c.Delays); len(c.Delays) > 0 {
-		c.Delayer = port.Delayer{Broker: d, Queue: queue, Delays: c.Delays}
-	}
-	return err
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -17,17 +16,14 @@ import (
 
 // prepareTable describes a registered consumer to a broker whose private queues are in the database.
 func (e *Engine) prepareTable(ctx context.Context, c *consumer, o stack.Options) error {
-	table := tablequeue.Of(e.broker)
+	table := tablequeue.Of(e.Broker)
 	if table == nil {
 		return nil
 	}
-	if err := e.checkHolds(table, c); err != nil {
-		return err
-	}
 
-	all, err := inboxlink.Of(e.inbox).Registry.Consumers(ctx)
+	all, err := inboxlink.Of(e.Inbox).Registry.Consumers(ctx)
 	if err != nil {
-		return &driver.Error{Op: "start", Class: private.Of(e.inbox).Class(err), Err: err}
+		return &driver.Error{Op: "start", Class: private.Of(e.Inbox).Class(err), Err: err}
 	}
 	if err := e.checkTableOwner(ctx, all, c.queue); err != nil {
 		return err
@@ -35,7 +31,7 @@ func (e *Engine) prepareTable(ctx context.Context, c *consumer, o stack.Options)
 
 	var row inbox.Consumer
 	for _, other := range all {
-		if other.Name == e.nameOf(c.queue) {
+		if other.Name == c.Name {
 			row = other
 		}
 	}
@@ -51,27 +47,15 @@ func (e *Engine) prepareTable(ctx context.Context, c *consumer, o stack.Options)
 	})
 }
 
-// checkHolds refuses lanes that would pass their dead letters, unless the user has declared that. Only a service has the
-// table of dead letters, for which a lane waits.
-func (e *Engine) checkHolds(table *tablequeue.Broker, c *consumer) error {
-	hasLanes := port.CapabilitiesOf(table).LaneMetadata != "" && !e.isOrdered(c)
-	if !hasLanes || e.config.PassDeadLetters || e.options.HoldsLanes {
-		return nil
-	}
-
-	return driver.ConfigErrorf("start", "on queue %q, the later messages of a key or group would pass its dead letter: "+
-		"to let them wait, use service.OpenOn; to let them pass, set Config.PassDeadLetters", c.queue)
-}
-
 // checkTableOwner refuses a queue in the database that another service reads.
 func (e *Engine) checkTableOwner(ctx context.Context, all []inbox.Consumer, queue string) error {
-	registered := wire.QueueName(tablequeue.Of(e.broker).Name(), queue)
+	registered := wire.QueueName(tablequeue.Of(e.Broker).Name(), queue)
 	for _, other := range all {
-		if other.Queue != registered || other.Service == private.Of(e.inbox).Service() || other.Paused() {
+		if other.Queue != registered || other.Service == private.Of(e.Inbox).Service() || other.Paused() {
 			continue
 		}
 
-		retired, err := inboxlink.Retired(ctx, e.inbox)
+		retired, err := inboxlink.Retired(ctx, e.Inbox)
 		if err != nil {
 			return err
 		}
@@ -86,11 +70,11 @@ func (e *Engine) checkTableOwner(ctx context.Context, all []inbox.Consumer, queu
 
 // recheckTableOwners finds a service that has registered since this start read the registry.
 func (e *Engine) recheckTableOwners(ctx context.Context) error {
-	if tablequeue.Of(e.broker) == nil {
+	if tablequeue.Of(e.Broker) == nil {
 		return nil
 	}
 
-	all, err := e.inbox.Consumers(ctx)
+	all, err := e.Inbox.Consumers(ctx)
 	if err != nil {
 		return fmt.Errorf("run: %w", err)
 	}

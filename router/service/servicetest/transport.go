@@ -29,11 +29,11 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 	standIn := assembly.NewStandIn(s)
 	config := standIn.Router()
 
-	parts := outboxlink.Of(config.Outbox)
+	parts := outboxlink.Of(s.Outbox)
 	parts.Recovery.InTest = true
-	config.Outbox = unrelayed{config.Outbox, outboxlink.To(parts)}
+	kept := unrelayed{s.Outbox, outboxlink.To(parts)}
 
-	s.Router.Outbox = traced{config.Outbox, outboxlink.To(parts)}
+	s.Outbox = traced{kept, outboxlink.To(parts)}
 	hosted := newApplication(s, t.Broker)
 
 	prepare := func(c *router.Config, routes []*assembly.Route) error {
@@ -55,7 +55,7 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 	}
 
 	return assembly.Transport{
-		Broker: t.Broker, Router: config, Prepare: prepare, NoRedrives: true, NoTable: true, NoCrashCount: true,
+		Broker: t.Broker, Router: config, Outbox: kept, Prepare: prepare, NoRedrives: true, NoTable: true, NoCrashCount: true,
 		NoReleases: true,
 		Host:       hosted.production.Host,
 		CheckHost:  func(context.Context) error { return hosted.production.Host.CheckMiddleware() },

@@ -32,7 +32,7 @@ func newApplication(s assembly.Service, b faults.Broker) *application {
 	a := &application{service: s, broker: b}
 	a.production, a.configErr = assembly.OpenWatermill(s)
 	if a.configErr != nil {
-		a.production.Host = mill.NewHost(s.Router.Outbox, s.Logger)
+		a.production.Host = mill.NewHost(s.Outbox, s.Logger)
 	}
 
 	return a
@@ -72,7 +72,7 @@ func (a *application) check(routes []*assembly.Route) error {
 	}
 
 	c.Logger = slog.New(slog.DiscardHandler)
-	dryRun, err := engine.NewOn(a.broker, a.service.Inbox, engine.Config(c))
+	dryRun, err := engine.New(a.service.Parts(a.broker), c)
 	if err != nil {
 		return err
 	}

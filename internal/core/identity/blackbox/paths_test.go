@@ -255,7 +255,7 @@ func stackOn(d broker.Delivery) func(*path) {
 		broker.SetDelivery(msg, d)
 
 		c := stack.Config{Consumer: queue, Key: p.config.Key, Fingerprint: p.config.Fingerprint}
-		s, err := stack.New(p.inbox(), discard{}, stack.Options{Config: c, Delayer: discard{}, Logger: p.logger})
+		s, err := stack.New(p.inbox(), discard{}, stack.Options{Config: c, Delayer: discard{}.Delay, Logger: p.logger})
 		p.must(err)
 		p.deliver(s.Middleware, msg)
 	}
@@ -312,6 +312,6 @@ func (discard) PublishEach(_ context.Context, _ string, msgs ...*message.Message
 	return make([]error, len(msgs))
 }
 
-func (discard) Delay(_ context.Context, _ *message.Message, d time.Duration) (time.Duration, error) {
-	return d, nil
+func (discard) Delay(_ context.Context, _ *message.Message, _ time.Duration) error {
+	return nil
 }

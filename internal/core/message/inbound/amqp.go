@@ -39,10 +39,6 @@ type AMQP struct {
 	// Until ends when nothing may wait with the message any longer, see letter.UntilStopping.
 	// Nil means that it never ends. It has no values.
 	Until context.Context //nolint:containedctx // belongs to the delivery
-	// Parker is nil unless package rabbit consumed the delivery.
-	Parker Parker
-	// Worker is nil unless the delivery is one of our Watermill subscriber.
-	Worker Worker
 	// Keeper is nil unless package rabbit consumed the delivery.
 	Keeper Keeper
 }

@@ -20,22 +20,13 @@ type Consumer struct {
 	// AwaitDatabase returns nil as soon as the database accepts work. If it accepts none for at least patience, it opens
 	// the circuit breaker and returns why. Unlike Probe, it does not take a busy pool for an outage. It is nil if Pause is.
 	AwaitDatabase func(ctx context.Context, patience time.Duration) error
-	// WatchBroker shows operators when a connection to the broker is not ready. It is nil if Pause is.
-	WatchBroker func(connection any, ready func() error)
-}
-
-// Handler is the code that has got a delivery.
-type Handler interface {
-	Consumer() Consumer
 }
 
 // Keeper protects a delivery from the delivery limit of its queue, while it waits through no fault of its own. A quorum
 // queue counts each return, and at the limit drops the message unless the queue has a dead letter exchange.
 type Keeper interface {
-	// HandledBy introduces the consumer to a subscription that does not know it yet, as on the user's own router.
-	HandledBy(handler Handler)
 	// WaitsFor says that the delivery waits until the consumer's probe passes. If that takes long, its subscription leaves
-	// the queue until then. If the broker has ended the subscription already, WaitsFor may itself wait for the probe.
+	// the queue until then.
 	WaitsFor(consumer Consumer)
 	// Collected says that the delivery is a dead letter, and that its handler is the collector. From then on, its
 	// subscription returns no delivery that has a count, and passes on what it has prefetched when it stops.

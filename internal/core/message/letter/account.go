@@ -6,6 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -25,9 +26,8 @@ type Account struct {
 // Accounts visits the letters of a registered consumer in all states, also those that were edited to go to another queue.
 type Accounts func(ctx context.Context, c inbox.Consumer, visit func(Account)) error
 
-// Follow gives a consumer the letters of its former queue, and makes letters of that queue's rows in the table
-// sekali_queued. The queue is named as in the registry.
-type Follow func(ctx context.Context, c inbox.Consumer, former string, n inbox.Note) (letters, rows int64, err error)
+// Follow gives the consumer of a Watermill application the letters of its former queue, which is named as in the registry.
+type Follow func(ctx context.Context, c inbox.Consumer, former string) error
 
 // Preview is what a list shows of a letter's message. Each field may be empty.
 type Preview struct {
@@ -56,43 +56,43 @@ type Holds struct {
 	Has func(ctx context.Context, lane string, id int64) (bool, error)
 }
 
-// Linked is embedded in dlq.Letters, which it gives no exported name.
-type Linked struct {
-	read      Accounts
-	follow    Follow
-	previews  Previews
-	holds     Holds
-	routes    Routes
-	collector NewCollector
-	scan      Scan
+// Parts are what a dlq.Letters offers to the packages that cannot name its types.
+type Parts struct {
+	Accounts  Accounts
+	Follow    Follow
+	Previews  Previews
+	Holds     Holds
+	Routes    Routes
+	Collector NewCollector
+	Scan      Scan
 }
 
-// LinkedTo returns the value to embed.
-func LinkedTo(a Accounts, f Follow, p Previews, h Holds, s Scan, r Routes, c NewCollector) Linked {
-	return Linked{read: a, follow: f, previews: p, holds: h, scan: s, routes: r, collector: c}
+// Owner is the target of the private link of a dlq.Letters.
+type Owner interface{ Parts() Parts }
+
+// AccountsOf returns the Accounts of a dlq.Letters.
+func AccountsOf[T Owner](letters private.Linked[T]) Accounts {
+	return private.Of(letters).Parts().Accounts
 }
-
-func (l Linked) letterAccounts() Linked { return l }
-
-type linked interface{ letterAccounts() Linked }
-
-// AccountsOf returns those of a dlq.Letters.
-func AccountsOf(letters linked) Accounts { return letters.letterAccounts().read }
 
 // FollowOf returns the Follow of a dlq.Letters.
-func FollowOf(letters linked) Follow { return letters.letterAccounts().follow }
+func FollowOf[T Owner](letters private.Linked[T]) Follow { return private.Of(letters).Parts().Follow }
 
 // PreviewsOf returns the Previews of a dlq.Letters.
-func PreviewsOf(letters linked) Previews { return letters.letterAccounts().previews }
+func PreviewsOf[T Owner](letters private.Linked[T]) Previews {
+	return private.Of(letters).Parts().Previews
+}
 
 // HoldsOf returns the Holds of a dlq.Letters.
-func HoldsOf(letters linked) Holds { return letters.letterAccounts().holds }
+func HoldsOf[T Owner](letters private.Linked[T]) Holds { return private.Of(letters).Parts().Holds }
 
 // ScanOf returns the Scan of a dlq.Letters.
-func ScanOf(letters linked) Scan { return letters.letterAccounts().scan }
+func ScanOf[T Owner](letters private.Linked[T]) Scan { return private.Of(letters).Parts().Scan }
 
 // RoutesOf returns the Routes of a dlq.Letters.
-func RoutesOf(letters linked) Routes { return letters.letterAccounts().routes }
+func RoutesOf[T Owner](letters private.Linked[T]) Routes { return private.Of(letters).Parts().Routes }
 
 // CollectorOf returns the NewCollector of a dlq.Letters.
-func CollectorOf(letters linked) NewCollector { return letters.letterAccounts().collector }
+func CollectorOf[T Owner](letters private.Linked[T]) NewCollector {
+	return private.Of(letters).Parts().Collector
+}

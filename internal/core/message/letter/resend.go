@@ -14,7 +14,7 @@ import (
 type resendKey struct{}
 
 // Resend describes a publish that sends a consumed message again. It is in the context, because that is all that passes
-// through users' wrappers of a publisher or a Delayer without becoming a header.
+// through users' wrappers of a publisher or a broker without becoming a header.
 type Resend struct {
 	// Queue says that a topic of this name is a queue, and that the message needs our headers.
 	Queue string

@@ -53,13 +53,6 @@ func ReturnsFor(d *inbound.AMQP) Returns {
 // NearLimit reports whether the message should be renewed before it waits or returns again.
 func (r Returns) NearLimit() bool { return r.Count >= RenewAt }
 
-// HandledBy implements inbound.Keeper.
-func (r Returns) HandledBy(handler inbound.Handler) {
-	if r.keeper != nil {
-		r.keeper.HandledBy(handler)
-	}
-}
-
 // WaitsFor implements inbound.Keeper.
 func (r Returns) WaitsFor(consumer inbound.Consumer) {
 	if r.keeper != nil {

@@ -109,16 +109,3 @@ type Move struct {
 	From Position
 	To   int64
 }
-
-// Linked is embedded in an order.Store, which it gives no exported name.
-type Linked struct{ groups Groups }
-
-// LinkedTo returns the value to embed.
-func LinkedTo(g Groups) Linked { return Linked{g} }
-
-func (l Linked) linkedGroups() Groups { return l.groups }
-
-type linked interface{ linkedGroups() Groups }
-
-// Of returns the groups of an order.Store.
-func Of(store linked) Groups { return store.linkedGroups() }

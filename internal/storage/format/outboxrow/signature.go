@@ -5,13 +5,9 @@ import "net/url"
 // Unroutable says what the writer of a row wants if no queue is bound. It is empty if that is not known.
 type Unroutable string
 
-// The values of Drops. Older releases also wrote "drop", for all topics of a service. That drops nothing here.
-const (
-	// OptionalTopic says that the writer has named the row's topic as one that may lack a reader.
-	OptionalTopic Unroutable = "optional"
-	// KeepUnroutable keeps the relay of an older release from dropping the row.
-	KeepUnroutable Unroutable = "keep"
-)
+// OptionalTopic as the value of Drops says that the writer has named the row's topic as one that may lack a reader. Older
+// releases also wrote "keep", and "drop" for all topics of a service. Neither drops anything here.
+const OptionalTopic Unroutable = "optional"
 
 // Signature says which service wrote a row, and with which settings. Rows of older releases have the zero value.
 type Signature struct {
@@ -24,11 +20,8 @@ type Signature struct {
 
 // Encode returns the text to append to the encoded metadata of a row.
 func (s Signature) Encode() (text string) {
-	switch s.Unroutable { // constants need no allocation
-	case OptionalTopic:
+	if s.Unroutable == OptionalTopic {
 		text = "&" + Drops + "=" + string(OptionalTopic)
-	case KeepUnroutable:
-		text = "&" + Drops + "=" + string(KeepUnroutable)
 	}
 
 	if s.Service == "" {

@@ -11,8 +11,8 @@ func TestTheStoredSignatureNeverChanges(t *testing.T) {
 		"":                            {},
 		"&sekali-unroutable=optional": {Unroutable: OptionalTopic},
 		"&sekali-service=a+%26+b&":    {Service: "a & b"},
-		"&sekali-unroutable=keep&sekali-route=2927b9e717d4&sekali-service=shop&": {
-			Service: "shop", Route: "2927b9e717d4", Unroutable: KeepUnroutable,
+		"&sekali-unroutable=optional&sekali-route=2927b9e717d4&sekali-service=shop&": {
+			Service: "shop", Route: "2927b9e717d4", Unroutable: OptionalTopic,
 		},
 	} {
 		if got := s.Encode(); got != text {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// Facts are what a consumer knows about a message that it puts into a retry queue or
-// makes a dead letter. They travel as text headers.
+// Facts are what a consumer knows about a message that it makes a delayed retry or a dead letter.
+// They travel as text headers.
 type Facts struct {
 	// Attempts that failed so far.
 	Attempts int
@@ -19,7 +19,7 @@ type Facts struct {
 	Waits int
 	// FirstFailure of the message. Zero if no attempt failed.
 	FirstFailure time.Time
-	// NotBefore is the earliest time of the next attempt. Zero if the handler asked for none.
+	// NotBefore is the earliest time of the next attempt. Only earlier releases wrote it, for their retry queues.
 	NotBefore time.Time
 	// Unspent is by how much the waits that the handler asked for were shorter than the consumer's delays. The message
 	// gets that time after its last attempt. A dead letter does not keep it.

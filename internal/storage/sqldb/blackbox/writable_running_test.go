@@ -13,7 +13,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -108,12 +107,6 @@ func (r rig) timersWait(out *outbox.Outbox) {
 		r.must(err)
 		return tx.PublishAt(time.Now(), "reminder", "paid", event(ctx))
 	}), "sekali_outbox_later refuses a sample row")
-
-	retry := event(r.Context())
-	retry.Metadata.Set(wire.HeaderQueue, "orders")
-	if _, err := out.Delay(r.Context(), retry, time.Second); err == nil || !strings.Contains(err.Error(), "accepts no write") {
-		r.Errorf("a delayed retry would not wait: %v", err)
-	}
 }
 
 // sequenceIsBehind also runs the statement that the error recommends.

@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	_ "github.com/sekali-mq/sekali/router/artemis"
 	"github.com/sekali-mq/sekali/router/kafka"
@@ -59,7 +60,7 @@ func newRelayRig(t *testing.T, path relayPath, url string) *relayRig {
 }
 
 // openKafka keeps the client on the proxy, although Kafka advertises its own address.
-func (r *relayRig) openKafka() *kafka.Broker {
+func (r *relayRig) openKafka() broker.Broker {
 	dial := func(ctx context.Context, network, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, network, r.proxy.Addr())
 	}

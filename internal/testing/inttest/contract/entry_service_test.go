@@ -4,8 +4,6 @@ import (
 	"context"
 	"database/sql"
 	"net/http"
-	"reflect"
-	"strings"
 
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -30,11 +28,6 @@ func serviceAtURL(ctx context.Context, p *program) (application, error) {
 }
 
 func (p *program) open(ctx context.Context, c service.Config) (application, error) {
-	// With the flag -against, the release b0b24ad7 needs this option to keep its retries in the database.
-	if option := reflect.ValueOf(&c).Elem().FieldByName("StoredRetries"); option.IsValid() {
-		option.SetBool(strings.HasPrefix(p.Address, "amqp:"))
-	}
-
 	app, err := service.Open(ctx, p.database(), p.Address, c)
 	if err != nil {
 		return application{}, err

@@ -40,7 +40,7 @@ func retryWithEvent(b *sweptBank) {
 	b.submit(deposit)
 
 	// If the retry cannot be stored for some time, the message becomes a dead letter.
-	const unretried = "sekali_dead_letters WHERE error_text LIKE 'the retry queue accepts no message%'"
+	const unretried = "sekali_dead_letters WHERE error_text LIKE 'its retry could not be stored%'"
 	isLetter := func() bool { return b.saboteur.fault.lasts && b.count(unretried) > 0 }
 	b.until("an effect or a dead letter", func() bool { return b.open(jobs.Name, b.want) == 0 || isLetter() })
 	if isLetter() {

@@ -13,6 +13,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -142,7 +144,7 @@ func TestDeletingOldLettersReadsEachOnlyAFewTimes(t *testing.T) {
 
 	before := rowsRead()
 	noClaims := func(inbox.Consumer) bool { return false }
-	_, err := s.app.Letters().Retain(t.Context(), dlq.RetainConfig{Letters: time.Hour, Only: noClaims})
+	_, err := private.Of(s.app.Letters()).Retain(t.Context(), retention.Config{Letters: time.Hour, Only: noClaims})
 	s.must(err)
 	read := rowsRead() - before
 
@@ -231,7 +233,7 @@ func (s *shop) wholePurge(claims int) counts {
 	s.addClaims(claims, old)
 
 	before := pages()
-	_, err := s.app.Letters().Retain(s.Context(), dlq.RetainConfig{})
+	_, err := private.Of(s.app.Letters()).Retain(s.Context(), retention.Config{})
 	s.must(err)
 	if left := s.count("SELECT count(*) FROM processed_messages"); left != claims-old {
 		s.Errorf("%d claims are left, want %d", left, claims-old)

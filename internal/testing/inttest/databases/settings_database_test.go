@@ -12,6 +12,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/retention"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -211,6 +213,6 @@ func redriveOnce(t *testing.T, s *shop.Shop, name string) {
 
 	_, err = s.Letters.Kinds(t.Context(), c.Filter)
 	must(t, err)
-	_, err = s.Letters.Retain(t.Context(), dlq.RetainConfig{})
+	_, err = private.Of(s.Letters).Retain(t.Context(), retention.Config{})
 	must(t, err)
 }

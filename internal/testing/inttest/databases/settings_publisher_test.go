@@ -52,7 +52,7 @@ func TestWrappedPublishers(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := open(t)
 			pub := wrap(s.Publisher)
-			_, transparent := middleware.PublisherAs[middleware.TopicFinder](pub)
+			_, transparent := middleware.PublisherAs[middleware.VirtualHoster](pub)
 			if transparent == (name == "embedding") {
 				t.Errorf("the publisher behind the wrapper is found: %t", transparent)
 			}
@@ -76,17 +76,15 @@ func TestWrappedPublishers(t *testing.T) {
 }
 
 // noRetries is the Delayer of a stack whose messages need no retry.
-type noRetries struct{}
-
-func (noRetries) Delay(context.Context, *message.Message, time.Duration) (time.Duration, error) {
-	return 0, errors.New("the test expects no retry")
+func noRetries(context.Context, *message.Message, time.Duration) error {
+	return errors.New("the test expects no retry")
 }
 
 // die puts a letter of a consumer into the dead letter queue. The letter and the consumer have the same name.
 func die(t *testing.T, s *shop.Shop, name string) {
 	t.Helper()
 	consumer, err := stack.New(s.Inbox, s.Publisher, stack.Options{
-		Config: stack.Config{Consumer: name}, Delayer: noRetries{}, Logger: slog.New(slog.DiscardHandler),
+		Config: stack.Config{Consumer: name}, Delayer: noRetries, Logger: slog.New(slog.DiscardHandler),
 	})
 	must(t, err)
 

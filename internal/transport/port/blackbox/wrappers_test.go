@@ -107,18 +107,17 @@ func TestWrappersKeepTheirTransportOrAreReported(t *testing.T) {
 		transport broker.Broker
 		traits    traits.Set
 		features  features
-		refused   bool
 	}{
-		{must(rabbitAt("amqp" + at)), scheme.Traits("amqps:"), features{probe: true}, false},
-		{must(activemq.New("stomp"+at, activemq.Config{})), scheme.Traits("stomp:"), features{probe: true, leftovers: true}, false},
+		{must(rabbitAt("amqp" + at)), scheme.Traits("amqps:"), features{probe: true}},
+		{must(activemq.New("stomp"+at, activemq.Config{})), scheme.Traits("stomp:"), features{probe: true, leftovers: true}},
 		{
 			must(artemis.New("artemis"+at, artemis.Config{})), scheme.Traits("artemis+ssl:"),
-			features{risks: true, probe: true, leftovers: true}, true,
+			features{risks: true, probe: true, leftovers: true},
 		},
-		{must(kafka.New("kafka"+at, kafka.Config{})), scheme.Traits("kafka:"), features{positions: true}, true},
-		{must(pubsubNamedKafka(pubsub.InTopics)), traits.Set{}, features{}, false},
-		{must(pubsubNamedKafka(pubsub.MovingToDatabase)), traits.Set{DatabaseQueues: true}, features{}, false},
-		{must(pubsubNamedKafka(pubsub.InDatabase)), traits.Set{DatabaseQueues: true}, features{}, true},
+		{must(kafka.New("kafka"+at, kafka.Config{})), scheme.Traits("kafka:"), features{positions: true}},
+		{must(pubsubNamedKafka(pubsub.InTopics)), traits.Set{}, features{}},
+		{must(pubsubNamedKafka(pubsub.MovingToDatabase)), traits.Set{DatabaseQueues: true}, features{}},
+		{must(pubsubNamedKafka(pubsub.InDatabase)), traits.Set{DatabaseQueues: true}, features{}},
 	} {
 		t.Run(fmt.Sprintf("%T", c.transport), func(t *testing.T) {
 			for _, b := range []broker.Broker{c.transport, decorate(decorate(c.transport))} {
@@ -131,9 +130,6 @@ func TestWrappersKeepTheirTransportOrAreReported(t *testing.T) {
 			bare := embedding{c.transport}
 			for _, b := range []broker.Broker{bare, &publishing{bare}, decorate(bare)} {
 				testkit.Says(t, warningOf(b), "Unwrap() broker.Broker")
-				if err := port.CheckQueues(b); (err != nil) != c.refused {
-					t.Errorf("%T: %v", b, err)
-				}
 			}
 
 			if b := (hiding{c.transport}); has[broker.Capable](b) || warningOf(b) != "" {
@@ -151,7 +147,7 @@ func TestADecoratedRabbitMQKeepsItsHostAndIsNotBypassed(t *testing.T) {
 	b := decorate(transport)
 
 	for _, p := range []middleware.Confirmed{port.Topics(b, nil), port.Queues(b)} {
-		if _, finds := middleware.PublisherAs[middleware.TopicFinder](p); !finds || port.BrokerOf(p) != "" {
+		if _, hasHost := middleware.PublisherAs[middleware.VirtualHoster](p); !hasHost || port.BrokerOf(p) != "" {
 			t.Errorf("%T is taken for another broker's publisher", p)
 		}
 		if err := p.PublishEach(t.Context(), testkit.Name(t), message.NewMessage("1", nil))[0]; !errors.Is(err, errDecorated) {

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/hex"
@@ -93,6 +94,7 @@ func (a *Admin) edit(ctx context.Context, tx *sql.Tx, name string, edit driver.E
 	if err != nil {
 		return row, err
 	}
+	before := row
 	row, actions, err := edit(row, now)
 	if err != nil || len(actions) == 0 {
 		return row, err
@@ -101,8 +103,12 @@ func (a *Admin) edit(ctx context.Context, tx *sql.Tx, name string, edit driver.E
 	if err != nil {
 		return row, err
 	}
+	queue := row.Queue
+	if row.Queue == before.Queue { // a pause must not lock out the program that an application has taken over from
+		queue = cmp.Or(before.TakenOver, queue)
+	}
 	_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
-		statement := "UPDATE " + a.t.Consumers + " SET name = " + b.Text(row.Name) + ", queue = " + b.Text(row.Queue) + ", key_rule = " + b.Text(row.KeyRule) +
+		statement := "UPDATE " + a.t.Consumers + " SET name = " + b.Text(row.Name) + ", queue = " + b.Text(queue) + ", key_rule = " + b.Text(row.KeyRule) +
 			", mode = " + b.Text(row.Mode.String()) + ", former_names = " + b.Text(former)
 		if row.Paused() {
 			statement += ", paused_since = " + a.d.TimeOf(b.Int(row.PausedSince.UnixMicro())) + ", paused_by = " + b.Text(row.PausedBy) + ", paused_why = " + b.Text(row.PausedWhy)

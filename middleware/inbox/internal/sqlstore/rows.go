@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -94,8 +95,14 @@ func ReadInserted(rows *sql.Rows, err error) (records []driver.Record, _ error) 
 func readConsumer(rows *sql.Rows, t Table) (c driver.Consumer, err error) {
 	var mode, former string
 	var horizon, since sql.NullInt64
-	if err := rows.Scan(&c.Name, &c.Service, &c.Queue, &c.KeyRule, &mode, &former, &c.PausedBy, &c.PausedWhy, &horizon, &since); err != nil {
+	var topology sql.NullString
+	err = rows.Scan(&c.Name, &c.Service, &c.Queue, &c.KeyRule, &mode, &former, &c.PausedBy, &c.PausedWhy, &horizon, &since, &topology)
+	if err != nil {
 		return c, err
+	}
+	if isTakenOver(c.Queue, topology.String) {
+		c.TakenOver = c.Queue
+		c.Queue = wire.QueueName(wire.Application, c.Name)
 	}
 	c.Horizon, c.PausedSince = micros(horizon), micros(since)
 	op := fmt.Sprintf("consumer %q in %s", c.Name, t.Consumers)
@@ -109,6 +116,14 @@ func readConsumer(rows *sql.Rows, t Table) (c driver.Consumer, err error) {
 		c.FormerNames = nil
 	}
 	return c, nil
+}
+
+// isTakenOver reports whether a consumer's stored topology says that a Watermill application has taken over its stored queue.
+func isTakenOver(queue, topology string) bool {
+	var t driver.Topology
+	_ = json.Unmarshal([]byte(topology), &t) // many rows have none, and Topologies reports a damaged one
+
+	return queue != "" && t.TakenOver == queue
 }
 
 // formerNames as the registry keeps them.

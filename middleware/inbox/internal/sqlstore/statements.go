@@ -13,7 +13,7 @@ func (d *Backend) consumers(b *sqldb.Binder, t Table, name ...string) string {
 	for _, c := range []string{"name", "service", "queue", "key_rule", "mode", "former_names", "paused_by", "paused_why"} {
 		columns = append(columns, d.Text(c))
 	}
-	columns = append(columns, d.Time("horizon"), d.Time("paused_since"))
+	columns = append(columns, d.Time("horizon"), d.Time("paused_since"), d.Text("queue_topology"))
 	query := "SELECT " + strings.Join(columns, ", ") + " FROM " + t.Consumers
 	if len(name) > 0 {
 		return query + " WHERE name = " + b.Text(name[0])

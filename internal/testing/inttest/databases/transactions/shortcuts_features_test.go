@@ -22,10 +22,8 @@ import (
 )
 
 // noRetries is the Delayer of a stack whose messages need no retry.
-type noRetries struct{}
-
-func (noRetries) Delay(context.Context, *message.Message, time.Duration) (time.Duration, error) {
-	return 0, errors.New("the test expects no retry")
+func noRetries(context.Context, *message.Message, time.Duration) error {
+	return errors.New("the test expects no retry")
 }
 
 // An uncached statement takes two round trips. The handler's statement comes last, so it shows that the cache is still on.
@@ -67,7 +65,7 @@ func TestEachStatementOfAFeatureTakesOneRoundTrip(t *testing.T) {
 			}},
 		} {
 			options := stack.Options{
-				Config: stack.Config{Consumer: name, Queue: name}, Delayer: noRetries{}, Order: c.order, Logger: log,
+				Config: stack.Config{Consumer: name, Queue: name}, Delayer: noRetries, Order: c.order, Logger: log,
 			}
 			consumer := must(stack.New(s.box, letters, options))
 			testkit.Must(t, consumer.Register(ctx, name))

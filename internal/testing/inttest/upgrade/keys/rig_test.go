@@ -107,7 +107,7 @@ func (r *rig) inBatches() *rig {
 	key, err := inbox.ParseKey(rule)
 	testkit.Must(r.t, err)
 	batches, err := stack.New(r.box, r, stack.Options{
-		Config: stack.Config{Consumer: r.name, Key: key}, Delayer: r, Logger: slog.New(slog.NewTextHandler(&r.log, nil)),
+		Config: stack.Config{Consumer: r.name, Key: key}, Delayer: r.Delay, Logger: slog.New(slog.NewTextHandler(&r.log, nil)),
 	})
 	testkit.Must(r.t, err)
 
@@ -123,9 +123,9 @@ func (r *rig) PublishEach(_ context.Context, topic string, msgs ...*message.Mess
 }
 
 // Delay implements stack.Delayer.
-func (r *rig) Delay(_ context.Context, msg *message.Message, d time.Duration) (time.Duration, error) {
+func (r *rig) Delay(_ context.Context, msg *message.Message, _ time.Duration) error {
 	r.t.Errorf("unexpected retry: %v", msg.Metadata)
-	return d, nil
+	return nil
 }
 
 func (r *rig) run(ctx context.Context) error {

@@ -3,7 +3,6 @@ package rabbit
 import (
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
@@ -20,27 +19,27 @@ import (
 // have rows. A session gets all lanes of its queue from its beginning, so any earlier time would be right, too.
 const sharedLookup = time.Second
 
-// storedSubscriber is the subscriber of a storedBroker.
+// brokerSubscriber is the subscriber of a transport.
 //
 // A queue with key lanes is read through package pump, as Kafka's partitions are. That repeats a nacked message in this
 // process, whereas a basic.nack would let its lane pass it.
-type storedSubscriber struct {
-	broker  *storedBroker
+type brokerSubscriber struct {
+	broker  *transport
 	config  broker.SubscriberConfig
 	plain   *Subscriber
 	inLanes *pump.Subscriber
 }
 
-var _ pump.Direct = (*storedSubscriber)(nil)
+var _ pump.Direct = (*brokerSubscriber)(nil)
 
-func (b *storedBroker) subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
+// Subscriber implements broker.Broker.
+func (b *transport) Subscriber(c broker.SubscriberConfig) (message.Subscriber, error) {
 	plain, err := b.newSubscriber(c)
 	if err != nil {
 		return nil, err
 	}
-	plain.stored = !c.Queues
 
-	s := &storedSubscriber{broker: b, config: c, plain: plain}
+	s := &brokerSubscriber{broker: b, config: c, plain: plain}
 	s.inLanes = pump.New(context.Background(), c, b.config.Logger, s.readLanes)
 	s.inLanes.DelayStops(port.StoreGrace)
 
@@ -48,18 +47,18 @@ func (b *storedBroker) subscriber(c broker.SubscriberConfig) (message.Subscriber
 }
 
 // SetHandler implements pump.Direct.
-func (s *storedSubscriber) SetHandler(topic string, h pump.Handler) {
+func (s *brokerSubscriber) SetHandler(topic string, h pump.Handler) {
 	s.plain.handlers.Store(topic, h)
 	s.inLanes.SetHandler(topic, h)
 }
 
 // Abandoned implements pump.Direct.
-func (s *storedSubscriber) Abandoned() int64 {
+func (s *brokerSubscriber) Abandoned() int64 {
 	return s.plain.Stats().Abandoned + s.inLanes.Abandoned()
 }
 
 // Subscribe implements message.Subscriber.
-func (s *storedSubscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
+func (s *brokerSubscriber) Subscribe(ctx context.Context, topic string) (<-chan *message.Message, error) {
 	if s.config.Queues {
 		return s.subscribeToLetters(ctx, topic)
 	}
@@ -71,7 +70,7 @@ func (s *storedSubscriber) Subscribe(ctx context.Context, topic string) (<-chan 
 }
 
 // subscribeToLetters returns errors.ErrUnsupported if only the table has the queue.
-func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string) (<-chan *message.Message, error) {
+func (s *brokerSubscriber) subscribeToLetters(ctx context.Context, queue string) (<-chan *message.Message, error) {
 	msgs, err := s.plain.Subscribe(ctx, queue)
 	optional := s.broker.isOptional(queue)
 	if !optional && isCode(err, amqp.AccessRefused) {
@@ -80,8 +79,8 @@ func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string)
 		optional = true
 	}
 	if optional && isAbsent(err) {
-		s.broker.absent.Store(queue, nil)
-		return nil, fmt.Errorf("%w: %w", errors.ErrUnsupported, err)
+		s.broker.absentQueues.add(queue)
+		return nil, absentError{err}
 	}
 
 	return msgs, err
@@ -89,7 +88,7 @@ func (s *storedSubscriber) subscribeToLetters(ctx context.Context, queue string)
 
 // readLanes is the pump.Source of the queues with key lanes. The feed gets the whole prefetch, so that it can see past
 // the messages of a busy lane.
-func (s *storedSubscriber) readLanes(_ context.Context, topic string, feed *pump.Feed) (run func(), err error) {
+func (s *brokerSubscriber) readLanes(_ context.Context, topic string, feed *pump.Feed) (run func(), err error) {
 	lanes, _ := s.broker.lanesOf(s.broker.Queue(topic))
 	reader, err := s.broker.newSubscriber(broker.SubscriberConfig{
 		Concurrency: port.LanePrefetch, Prefetch: port.LanePrefetch,
@@ -98,7 +97,6 @@ func (s *storedSubscriber) readLanes(_ context.Context, topic string, feed *pump
 	if err != nil {
 		return nil, err
 	}
-	reader.stored = true
 	reader.turnOf = lanes.Turn
 
 	msgs, err := reader.Subscribe(feed.Stopping, topic)
@@ -140,7 +138,7 @@ func pushAll(msgs <-chan *message.Message, lanes port.KeyLanes, feed *pump.Feed)
 }
 
 // Close implements message.Subscriber.
-func (s *storedSubscriber) Close() error {
+func (s *brokerSubscriber) Close() error {
 	var closing sync.WaitGroup
 	closing.Go(func() { _ = s.plain.Close() }) // it never fails
 	defer closing.Wait()
