@@ -21,6 +21,9 @@ import (
 type survey struct {
 	broker  Broker              // nil if there is none
 	sources map[string][]string // dead letter queues that were collected from, by the queue's name in the registry
+
+	// takenOver has the queues that Watermill applications have taken over, with the delays that name their old retry queues.
+	takenOver map[string][]time.Duration
 }
 
 // sourceSample is how many letters of each queue are read to find its dead letter queues.
@@ -29,7 +32,7 @@ const sourceSample = 100
 // survey finds the dead letter queues that no registry names, such as those of consumers without Sekali. It jumps
 // from queue to queue in an index.
 func (l *Letters) survey(ctx context.Context, b Broker, consumers []registered) (survey, error) {
-	v := survey{broker: b, sources: make(map[string][]string)}
+	v := survey{broker: b, sources: make(map[string][]string), takenOver: make(map[string][]time.Duration)}
 	if b == nil {
 		return v, nil
 	}
@@ -86,9 +89,10 @@ func (v survey) count(ctx context.Context, s *Status, t driver.Topology) (err er
 		return nil
 	}
 
-	if set := traits.Recorded(t); set.VirtualHosts && set.DatabaseQueues {
+	set := traits.Recorded(t)
+	isStored := set.VirtualHosts && set.DatabaseQueues
+	if isStored {
 		v.broker = storedDepths{v.broker, queue}
-		t.RetrySteps = nil // they have no queues
 	}
 
 	d := Depth{NoDeadLetterQueue: true}
@@ -99,6 +103,9 @@ func (v survey) count(ctx context.Context, s *Status, t driver.Topology) (err er
 	}
 	s.Broker = &d
 
+	if isStored && d.NoDeadLetterQueue { // retry queues were only ever declared together with it
+		t.RetrySteps = nil
+	}
 	if err := v.countRetries(ctx, &d, queue, t.RetrySteps); err != nil {
 		return err
 	}
@@ -183,17 +190,25 @@ func (v survey) countDead(ctx context.Context, d *Depth, recorded, sources []str
 // unregistered returns the status of a queue that no inbox knows.
 func (v survey) unregistered(ctx context.Context, queue string) (Status, error) {
 	s := Status{Queue: queue, State: Absent, Why: "no consumer of this queue is registered"}
-	err := v.ask(ctx, &s, driver.Topology{})
+	steps, isTakenOver := v.takenOver[queue]
+	err := v.ask(ctx, &s, driver.Topology{RetrySteps: steps})
 	if s.Broker != nil && s.Broker.Consumers > 0 {
 		s.State, s.Why = Runs, "its consumer is connected, but not registered with Sekali here"
+	}
+	if isTakenOver {
+		s.Why = "a Watermill application has taken its consumer over"
 	}
 
 	return s, err
 }
 
-// addUnregistered adds the queues whose only open dead letters are still in the broker.
+// addUnregistered adds the queues whose only open dead letters or retries are still in the broker.
 func (v survey) addUnregistered(ctx context.Context, all []Status) ([]Status, error) {
-	for queue := range v.sources {
+	queues := slices.Collect(maps.Keys(v.sources))
+	queues = slices.AppendSeq(queues, maps.Keys(v.takenOver))
+	slices.Sort(queues)
+
+	for _, queue := range slices.Compact(queues) {
 		if slices.ContainsFunc(all, func(s Status) bool { return s.Queue == queue }) {
 			continue
 		}
@@ -202,7 +217,7 @@ func (v survey) addUnregistered(ctx context.Context, all []Status) ([]Status, er
 		if err != nil {
 			return nil, err
 		}
-		if s.Broker != nil && len(s.Broker.DeadIn)+len(s.Broker.UnstorableIn) > 0 {
+		if s.Broker != nil && s.Broker.Retrying+len(s.Broker.DeadIn)+len(s.Broker.UnstorableIn) > 0 {
 			all = append(all, s)
 		}
 	}

@@ -218,6 +218,12 @@ func (l *Letters) queues(ctx context.Context, b Broker, consumers []registered) 
 		}
 	}
 
+	for _, c := range consumers {
+		if c.TakenOver != "" {
+			v.takenOver[c.TakenOver] = append(v.takenOver[c.TakenOver], topologies[c.name][c.Name].RetrySteps...)
+		}
+	}
+
 	// Nothing waits for an HTTP endpoint that is absent.
 	consumers = slices.DeleteFunc(slices.Clone(consumers), func(c registered) bool {
 		return c.KeyRule == identity.RequestRule && !c.Paused()

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -150,21 +149,6 @@ func TestEachConsoleHandsAStoredRedriveOver(t *testing.T) {
 		l.wantHandled(want...)
 		l.awaitRows("sekali_run_leases", 0)
 	}
-}
-
-// offerRedrive records a run for a service that does not run, and returns its ID.
-func (l *laneShop) offerRedrive(c caller) (run string) {
-	ctx, interrupt := context.WithCancel(l.t.Context())
-	defer interrupt()
-	ended := make(chan result, 1)
-	go func() { ended <- c.callContext(ctx, "dlq", "redrive", "1", "--why", "fixed", "--json") }()
-
-	l.awaitRows("sekali_run_leases", 1)
-	interrupt()
-	receive(l.t, "the command ends", ended).wants(exitLeft, "interrupted")
-	testkit.Must(l.t, l.db.QueryRowContext(l.t.Context(), "SELECT id FROM sekali_runs").Scan(&run))
-
-	return run
 }
 
 func TestLettersThatNeedDifferentSendersGetARunEach(t *testing.T) {

@@ -46,7 +46,7 @@ func checkAMQP(r reporter, subscriber reflect.Value, topic string) queue {
 	return q
 }
 
-// queueName calls the generator of a private amqp.Config, as each Subscribe does. It returns "" if the field is unknown,
+// queueName calls the generator in a private configuration, as each Subscribe does. It returns "" if the field is unknown,
 // or if the generator panics because a decorator would have changed the topic.
 func queueName(generate reflect.Value, topic string) string {
 	defer func() { _ = recover() }()

@@ -13,6 +13,10 @@ func SourcesOf(subscriber message.Subscriber, topic string) (queues, groups []st
 			if name := queueName(at(l.value, "config", "Queue", "GenerateName"), topic); name != "" {
 				queues = append(queues, name)
 			}
+		case "rabbit.Subscriber":
+			if name := queueName(at(l.value, "config", "Topics", "Queue"), topic); name != "" {
+				queues = append(queues, name)
+			}
 		case "kafka.Subscriber", "redisstream.Subscriber", "sql.Subscriber":
 			if group := at(l.value, "config", "ConsumerGroup"); group.IsValid() { // "" is a group of watermill-sql
 				groups = append(groups, text(group))
