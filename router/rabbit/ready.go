@@ -38,10 +38,10 @@ func (c *Connection) Ready() error {
 	return errors.Join(errs...)
 }
 
-// showConnection lets a service that subscribes with ctx report a lost broker.
-func (s *Subscriber) showConnection(ctx context.Context) {
+// showConnection lets a service that subscribes with ctx report a lost broker, and stop the subscription.
+func (s *Subscriber) showConnection(ctx context.Context, sub *subscription) {
 	if call := hosted.CallOf(ctx); call != nil {
-		call.AddConnection(s.conn.consume.isLost)
+		call.AddConnection(s.conn.consume.isLost, sub.stop)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 )
 
 func TestAReplyWithoutAnOutboxHasACorrelationID(t *testing.T) {
-	p := Publisher{config: PublisherConfig{Topics: Queues(), Marshaler: DefaultMarshaler{}}}
+	p := Publisher{config: PublisherConfig{Topics: Queues(), Marshaler: DefaultMarshaler{}}, wire: new(confirmer)}
 	request := inbound.AMQP{Properties: inbound.Properties{ReplyTo: "answers", MessageID: "m-1"}}
 	msg := message.NewMessageWithContext(inbound.WithAMQP(t.Context(), &request), "", nil)
 

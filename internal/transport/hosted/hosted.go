@@ -60,6 +60,7 @@ type Call struct {
 	ended  bool
 	queues []Queue
 	probes []func() bool
+	stops  []func()
 }
 
 type callKey struct{}
@@ -93,10 +94,22 @@ func (c *Call) Add(q Queue) {
 }
 
 // AddConnection reports a connection on which the call subscribes. isLost must not wait for the broker.
-func (c *Call) AddConnection(isLost func() bool) {
+// stop ends the subscription's deliveries, as Queue.Stop does.
+func (c *Call) AddConnection(isLost func() bool, stop func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.probes = append(c.probes, isLost)
+	c.stops = append(c.stops, stop)
+}
+
+// Stop ends the deliveries on these connections. Running handlers can still acknowledge.
+func (c *Call) Stop() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	for _, stop := range c.stops {
+		stop()
+	}
 }
 
 // HasConnection reports whether package rabbit has subscribed. Its deliveries have an inbound.Keeper.

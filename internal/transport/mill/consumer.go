@@ -70,5 +70,5 @@ type Handler struct {
 	stop         context.CancelFunc
 	subscription *intake.Subscription // nil until the Broker has subscribed
 	queues       []hosted.Queue       // of that subscription; none on a stock subscriber
-	hasKeepers   bool                 // its deliveries come from package rabbit, which can protect them from a delivery limit
+	call         *hosted.Call         // that made the subscription
 }

@@ -56,6 +56,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 
 			var reading sync.WaitGroup
 			for _, h := range handlers {
+				hasKeepers := h.call.HasConnection()
 				itemOf := func(msg *message.Message) pump.Item {
 					item := b.item(name, h, b.withLane(msg, laneOf), msg)
 					if len(h.queues) > 0 { // a GoChannel can pass on the context of another delivery
@@ -63,7 +64,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 						item.Origin = behind.AMQP
 						item.Settlement = behind.Settlement
 						letter.NoteProperties(item.Message, item.Origin)
-					} else if h.hasKeepers {
+					} else if hasKeepers {
 						item.Origin = inbound.From(msg.Context()).AMQP
 					}
 					if settings.Turn != nil { // otherwise, another instance may get the next message of a lane
@@ -130,7 +131,7 @@ func (h *Handler) subscribe(starting, values context.Context, settings hosted.Se
 	}
 	h.subscription = s
 	h.queues = queues
-	h.hasKeepers = call.HasConnection()
+	h.call = call
 	stockIsLost := h.isLost
 	h.isLost = func() bool { return call.IsLost() || stockIsLost() }
 
@@ -159,6 +160,7 @@ func (b *Broker) read(stopping, running context.Context, h *Handler, reader *int
 			"see the subscriber's log, and restart the service", "handler", h.Name, "topic", h.Topic)
 	}
 	h.stopQueues()
+	h.call.Stop() // a handler that waits watches its item's Origin, and not the feed
 	h.subscription.Settle()
 	go h.subscription.Drain(nil)
 
@@ -178,7 +180,7 @@ func closeSubscribers(handlers []*Handler, logger *slog.Logger) {
 			subscriptions = append(subscriptions, h.subscription)
 			go h.subscription.Drain(nil)
 		}
-		if len(h.queues) > 0 { // Sekali's subscriber closes only after the nacks that Cancel releases
+		if h.call != nil && h.call.HasConnection() { // Sekali's subscriber closes only after the nacks that Cancel releases
 			h.subscription.Cancel()
 		}
 	}

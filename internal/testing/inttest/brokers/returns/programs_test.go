@@ -25,6 +25,7 @@ type instance struct {
 	err   error
 	ready func() error
 	stop  func()
+	ended <-chan error // has the program's result, unless err has it
 }
 
 func (s *shop) tryStart(p program) instance {
@@ -44,7 +45,7 @@ func (s *shop) tryStart(p program) instance {
 		ended <- err
 	})
 
-	i := instance{stop: func() { cancel(); running.Wait() }}
+	i := instance{ended: ended, stop: func() { cancel(); running.Wait() }}
 	s.Cleanup(i.stop)
 	select {
 	case i.ready = <-started:

@@ -1,6 +1,7 @@
 package returns
 
 import (
+	"strings"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -51,6 +52,12 @@ func TestRestartsLoseNothing(t *testing.T) {
 				}
 				testkit.Until(t, "the instance meets the trouble", func() bool { return i.err != nil || s.log.Count(c.sign) > before })
 				i.stop()
+				if i.err != nil {
+					continue
+				}
+				if err := <-i.ended; err != nil && strings.Contains(err.Error(), "CloseTimeout") {
+					t.Fatalf("a handler that only waits has delayed the stop: %v", err)
+				}
 			}
 
 			end()

@@ -147,6 +147,7 @@ func (d *doubleClicker) pressTwice(button, result string) {
 	at := evaluate[[2]float64](d.tab, fmt.Sprintf(`{
 		document.querySelectorAll("details").forEach((details) => details.open = true);
 		const button = [...document.querySelectorAll("main button")].find((b) => b.textContent.startsWith(%q));
+		if (!button) throw new Error("no such button on the page: " + document.body.innerText);
 		if (button.form.elements.why) button.form.elements.why.value = "fixed in 1.4";
 		button.scrollIntoView({block: "center"});
 		window.isOldPage = true;

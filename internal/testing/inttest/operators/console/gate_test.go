@@ -20,7 +20,14 @@ func gate(t *testing.T, console string, post func(w http.ResponseWriter, r *http
 	target, err := url.Parse(console)
 	testkit.Must(t, err)
 	pass := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: target.Scheme, Host: target.Host})
-	pass.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {} // the browser has abandoned the request
+	transport := new(http.Transport) // each test server that closes also closes the default transport's connections
+	t.Cleanup(transport.CloseIdleConnections)
+	pass.Transport = transport
+	pass.ErrorHandler = func(_ http.ResponseWriter, r *http.Request, err error) {
+		if r.Context().Err() == nil { // or the browser has abandoned the request
+			t.Logf("the browser gets an empty page for %s: %v", r.URL, err)
+		}
+	}
 
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost {

@@ -107,7 +107,7 @@ func runRouter(ctx context.Context, s *shop.Shop) error {
 
 func runRouterOnKafka(ctx context.Context, s *shop.Shop) error {
 	pool, box := open(ctx, s)
-	transport := shop.Must(kafka.New(s.BrokerURL, kafka.Config{Service: shop.Name}))
+	transport := shop.Must(kafka.New(s.BrokerURL+"?start=oldest", kafka.Config{Service: shop.Name})) // orders may come first
 	b := shop.Must(sqlqueue.Open(ctx, pool, transport, sqlqueue.Config{}))
 	defer b.Close()
 
