@@ -32,8 +32,8 @@ func TestARunInPlaceGetsTheErrorOfTheLastRequest(t *testing.T) {
 				return inbox.Processed, nil
 			}
 
-			cause := &txn.CallError{Call: failedCall("status 503"), Err: errBroken}
-			return inbox.Failed, &inbox.Error{Op: "call", Class: driver.Plain, Claimed: true, Err: inbox.RetryAfter(cause, 0)}
+			cause := &txn.CallError{Call: failedCall("status 503"), Err: inbox.RetryAfter(errBroken, 0)}
+			return inbox.Failed, &inbox.Error{Op: "call", Class: driver.Plain, Claimed: true, Err: cause}
 		}
 
 		d := s.one(t.Context(), new(delivered))

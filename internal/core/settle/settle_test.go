@@ -146,12 +146,12 @@ func TestShutdownGivesWaitingDeliveriesBack(t *testing.T) {
 	}
 }
 
-func TestRetryQueueThatAcceptsNothing(t *testing.T) {
+func TestARetryThatCannotBeStoredIsADeadLetter(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		gone := errors.New("no such queue")
 		d := newSettler(delays(), nil, func(int) (inbox.Outcome, error) { return inbox.Failed, errBroken }).one(t.Context(),
 			&delivered{delay: func(time.Duration) error { return gone }})
-		if !d.acked || !errors.Is(d.letter.Reason, errBroken) || !strings.Contains(d.letter.Reason.Error(), "retry queue") {
+		if !d.acked || !errors.Is(d.letter.Reason, errBroken) || !strings.Contains(d.letter.Reason.Error(), "its retry could not be stored") {
 			t.Errorf("%+v", d)
 		}
 	})

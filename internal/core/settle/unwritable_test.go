@@ -29,20 +29,25 @@ func TestMessageWaitsForAnUnwritableTable(t *testing.T) {
 		"only its claim cannot be written": {errConfig, 200, true},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			waiting, repaired := &delivered{}, time.Now().Add(5*time.Minute)
-			s := newSettler(withAttempts(1), nil, nil)
+			repaired := time.Now().Add(5 * time.Minute)
+			other := &delivered{}
+			policy := DefaultPolicy()
+			policy.Delays = []time.Duration{time.Second}
+			s := newSettler(policy, nil, nil)
 			s.once = func(_ context.Context, _ *inbox.Claim, m Message, _ func(context.Context) error) (inbox.Outcome, error) {
-				if m == waiting && time.Now().Before(repaired) {
+				if m != other && time.Now().Before(repaired) {
 					return inbox.Failed, c.err
 				}
 				return inbox.Processed, nil
 			}
 
+			var waiting *delivered
 			var wg sync.WaitGroup
-			wg.Go(func() { s.one(t.Context(), waiting) })
+			wg.Go(func() { waiting, _ = lifeOf(t, s) })
 			for range c.others {
 				synctest.Wait()
-				s.one(t.Context(), &delivered{})
+				*other = delivered{}
+				s.one(t.Context(), other)
 				<-time.After(time.Second)
 			}
 			wg.Wait()

@@ -9,8 +9,8 @@ import (
 func TestTheStoredHolderNeverChanges(t *testing.T) {
 	route := SampleRoute(func(topic string) (string, string) { return "shop", topic })
 	for stored, h := range map[string]Holder{
-		"id=7&keeps=1&owners=1&service=": {ID: "7"},
-		"id=7&keeps=1&owners=1&route=exchange+%22shop%22+with+routing+key+%22topic%22&service=o%27hare" +
+		"id=7&service=": {ID: "7"},
+		"id=7&route=exchange+%22shop%22+with+routing+key+%22topic%22&service=o%27hare" +
 			"&cause=down&failed=&cause=is+full%3F&failed=a%26b&unrouted=z&unrouted=c+d": {
 			ID: "7", Service: "o'hare", Route: route,
 			Failures: []Failure{{"", "down"}, {"a&b", "is full?"}}, Unrouted: []string{"z", "c d"},
@@ -26,7 +26,7 @@ func TestTheStoredHolderNeverChanges(t *testing.T) {
 }
 
 func TestTheHoldersOfOlderReleasesAreRead(t *testing.T) {
-	for _, stored := range []string{"id=7&service=", "id=7&keeps=1&service="} {
+	for _, stored := range []string{"id=7&service=", "id=7&keeps=1&service=", "id=7&keeps=1&owners=1&service="} {
 		if got := ParseHolder(stored); !reflect.DeepEqual(got, Holder{ID: "7"}) {
 			t.Errorf("%q: got %+v", stored, got)
 		}
