@@ -24,7 +24,9 @@ func TestAStopLogsNoError(t *testing.T) {
 		}
 		r.AddConsumerHandler("stock", "orders", pubSub, func(*message.Message) error { return nil })
 
-		_, err = h.Start(t.Context(), StartConfig{ConsumerOf: func(handler string) string { return handler }, Closed: func() {}})
+		_, err = h.Start(t.Context(), StartConfig{
+			Found: func([]*Handler) {}, ConsumerOf: func(handler string) string { return handler }, Closed: func() {},
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/intake"
 )
 
@@ -20,7 +21,7 @@ func TestTheLogNamesASubscriptionThatEndsBeforeItsService(t *testing.T) {
 	for service, want := range map[context.Context]bool{t.Context(): true, stopped: false} {
 		var log strings.Builder
 		logger := slog.New(slog.NewTextHandler(&log, nil))
-		h := &Handler{Name: "invoice", wanted: t.Context(), end: func() {}, subscription: intake.NewSubscription(t.Context())}
+		h := &Handler{call: new(hosted.Call), Name: "invoice", wanted: t.Context(), end: func() {}, subscription: intake.NewSubscription(t.Context())}
 		h.subscription.Messages = closed
 
 		NewBroker(NewHost(nil, logger), nil).read(service, service, h, intake.NewReader(nil, 1, nil, logger))

@@ -16,8 +16,18 @@ import (
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
+// withOwnQueues lets the suite use the queues of the in-process transport, where a service would use its table.
+type withOwnQueues struct{ broker.Broker }
+
+func (b withOwnQueues) Unwrap() broker.Broker { return b.Broker }
+
+func (withOwnQueues) Capabilities() broker.Capabilities {
+	return broker.Capabilities{Expiration: true, Replies: true}
+}
+
 func TestInProcess(t *testing.T) {
-	Run(t, func(*testing.T, string) broker.Broker { return inprocess.New() }, Config{Isolated: true, AckTimeout: time.Millisecond})
+	open := func(*testing.T, string) broker.Broker { return withOwnQueues{inprocess.New()} }
+	Run(t, open, Config{Isolated: true, AckTimeout: time.Millisecond})
 }
 
 func TestBrokenTransportsFail(t *testing.T) {
