@@ -53,5 +53,5 @@ func TestAServiceRefusesAnOrderedBatchHandler(t *testing.T) {
 	handle := func(context.Context, []int) error { return nil }
 	service.HandleBatch(app, service.Topic[int]{Name: "changes"}, handle, service.Options{Order: &order.Config{}})
 
-	says(t, app.Start(t.Context()), "a batch handler cannot")
+	says(t, app.Start(t.Context()), "batches and calls cannot have an Order")
 }

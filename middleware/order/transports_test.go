@@ -91,9 +91,10 @@ func heldDeliveriesStayWhole(t *testing.T, url string) {
 	testkit.Until(t, "both are held", func() bool { return testkit.Count(t, db, "SELECT count(*) FROM sekali_order_held") == 2 })
 
 	testkit.Must(t, private.Of(app.Order()).Skip(t.Context(), "plain", "a", 1, note))
+	read := map[string]any{"list": []any{nil, false, int16(0), 1.5, []byte{255}, "\xff", inbound.Decimal{Scale: 1, Value: 5}}}
 	for _, n := range []int32{2, 3} { // by the sweep, and by its predecessor
 		have := receive(t, got)
-		if want := []any{n, typed, int64(7), "paid", "order.paid", []byte{0, 255}}; !reflect.DeepEqual(have, want) {
+		if want := []any{n, read, int64(7), "paid", "order.paid", []byte{0, 255}}; !reflect.DeepEqual(have, want) {
 			t.Errorf("got %#v, want %#v", have, want)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 	"github.com/sekali-mq/sekali/middleware/inbox/redisinbox"
 )
 
@@ -20,7 +21,8 @@ func TestTopologiesKeepFormerDeadLetterQueues(t *testing.T) {
 		}
 	}
 
-	if all, err := private.Of(box).Topologies(t.Context()); err != nil || fmt.Sprint(all) != "map[a:{[new old] [] nats  }]" {
+	want := map[string]driver.Topology{"a": {DeadLetterQueues: []string{"new", "old"}, Broker: "nats"}}
+	if all, err := private.Of(box).Topologies(t.Context()); err != nil || fmt.Sprint(all) != fmt.Sprint(want) {
 		t.Fatal(all, err)
 	}
 }
