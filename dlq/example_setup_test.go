@@ -112,12 +112,6 @@ func (s *exampleShop) order(eventID, item string) {
 	check(s.broker.Publish("orders.stock", msg))
 }
 
-// ageClaims makes all claims older by d.
-func (s *exampleShop) ageClaims(d time.Duration) {
-	_, err := s.db.Exec("UPDATE processed_messages SET processed_at = processed_at - $1", d.Milliseconds())
-	check(err)
-}
-
 func (s *exampleShop) close() {
 	check(s.router.Close())
 	s.running.Wait()

@@ -57,7 +57,7 @@ func (l *loop) consume(ctx context.Context, ch *amqp.Channel) error {
 		case ctx.Err() != nil:
 			return nil // the closed channel returns the message to its queue
 		default:
-			slog.Error("the message becomes a dead letter", "id", d.MessageId, "err", err)
+			slog.Default().ErrorContext(ctx, "the message becomes a dead letter", "id", d.MessageId, "err", err)
 			err = d.Nack(false, false)
 		}
 		if err != nil {
@@ -100,7 +100,7 @@ func (l *loop) retry(ctx context.Context, d amqp.Delivery) error {
 			return err
 		}
 
-		slog.Warn("the message is retried", "id", d.MessageId, "delay", delay, "err", err)
+		slog.Default().WarnContext(ctx, "the message is retried", "id", d.MessageId, "delay", delay, "err", err)
 		select {
 		case <-time.After(delay):
 		case <-ctx.Done():

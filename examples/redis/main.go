@@ -41,7 +41,7 @@ func run(redrive bool) error {
 	defer stop()
 
 	client := redis.NewClient(&redis.Options{Addr: "localhost:6379"})
-	defer client.Close()
+	defer func() { _ = client.Close() }()
 	m, err := openMailer(ctx, client, "amqp://localhost", inbox.Hooks{})
 	if err != nil {
 		return err

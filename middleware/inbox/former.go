@@ -80,7 +80,7 @@ func (b *Inbox) checkOwnRow(ctx context.Context, registered, row Consumer) error
 
 // checkSecondName refuses a new name for a queue of RabbitMQ, as after a change of the name without Rename. With other
 // brokers, Queue can be a topic that has a consumer group for each name.
-func (b *Inbox) checkSecondName(ctx context.Context, rows []Consumer, c Consumer, q inboxlink.QueueInfo) error {
+func (b *Inbox) checkSecondName(rows []Consumer, c Consumer, q inboxlink.QueueInfo) error {
 	i := slices.IndexFunc(rows, func(row Consumer) bool { return row.Queue == c.Queue && row.Service == c.Service })
 	if i < 0 || q.VirtualHost == "" {
 		return nil

@@ -174,7 +174,7 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, q inboxlink.QueueInf
 	if err := b.checkAdoption(ctx, c); err != nil {
 		return Consumer{}, err
 	}
-	if err := b.checkSecondName(ctx, rows, c, q); err != nil {
+	if err := b.checkSecondName(rows, c, q); err != nil {
 		return Consumer{}, err
 	}
 	return b.listing.Register(ctx, c)

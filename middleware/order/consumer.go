@@ -14,7 +14,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/identity"
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
@@ -51,7 +50,7 @@ type consumer struct {
 }
 
 // Settle implements settle.Sequencer.
-func (c *consumer) Settle(ctx context.Context, in *inbound.Delivery, m settle.Holdable) {
+func (c *consumer) Settle(ctx context.Context, m settle.Holdable) {
 	t := c.turnOf(m)
 	if t == nil {
 		if c.warned.First("ungrouped") {

@@ -17,7 +17,7 @@ import (
 type bulk struct{ *Store }
 
 // Groups returns the bulk operations on groups.
-func (s privateStore) Groups() numbering.Groups { return bulk{s.Store} }
+func (s privateStore) Groups() numbering.Groups { return bulk(s) }
 
 // afterFacts sorts after the keys of all facts, and before all groups.
 const afterFacts = "\x02"

@@ -92,13 +92,6 @@ func (r *rig) oldRetryQueue(queue, kind string, step time.Duration) (name string
 	return name
 }
 
-// remove deletes a queue with all that is in it.
-func (r *rig) remove(name string) {
-	r.Helper()
-	_, err := r.raw.QueueDelete(name, false, false, false)
-	r.must(err)
-}
-
 // send publishes with the plain client.
 func (r *rig) send(queue string, p amqp.Publishing) {
 	r.Helper()

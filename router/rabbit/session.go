@@ -324,7 +324,7 @@ func whileOpen(ctx context.Context, ch *amqp.Channel) context.Context {
 	ctx, cancel := context.WithCancelCause(ctx)
 	closes := ch.NotifyClose(make(chan *amqp.Error, 1))
 	go func() {
-		<-closes
+		<-closes //nolint:errcheck // the session reports the cause
 		cancel(errChannelClosed)
 	}()
 	return ctx

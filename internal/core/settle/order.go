@@ -5,7 +5,6 @@ import (
 	"errors"
 	"log/slog"
 
-	"github.com/sekali-mq/sekali/internal/core/message/inbound"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
@@ -33,7 +32,7 @@ type Ordered struct {
 
 // Sequencer settles the deliveries of one ordered consumer, in place of Delivery.Settle.
 type Sequencer interface {
-	Settle(ctx context.Context, in *inbound.Delivery, m Holdable)
+	Settle(ctx context.Context, m Holdable)
 }
 
 // Holdable is a message that can be stored and handled later.

@@ -51,7 +51,7 @@ func (s *Stack) StartOrder(ctx context.Context, queue string) error {
 func (s *Stack) settleOrdered(ctx context.Context, consumer string, d *delivery) {
 	found, _ := s.ordered.Load(consumer)
 	if sequencer, ok := found.(settle.Sequencer); ok && d.handler.fn != nil {
-		sequencer.Settle(ctx, d.in, holdable{d, consumer})
+		sequencer.Settle(ctx, holdable{d, consumer})
 		return
 	}
 

@@ -74,7 +74,7 @@ type Stack struct {
 func New(b *inbox.Inbox, letters broker.Publisher, c Options) (*Stack, error) {
 	hasDefaultDelays := len(c.Delays) == 0
 	var err error
-	if c.Settings, err = c.Settings.withDefaults(); err != nil {
+	if c.Settings, err = c.withDefaults(); err != nil {
 		return nil, driver.ConfigErrorf("Router.Stack", "%w", err)
 	}
 
