@@ -247,9 +247,9 @@
 // timers, so a list becomes a slow search if more than 1,000 of each wait there. --consumer and --queue are also slow among
 // that many retries, and so is a --name that as many timers share.
 //
-// For a service, "status" adds what is left in RabbitMQ's old retry queues of the default delays. It finds them while
-// the dead letter queue or the longest retry queue exists, so delete those two queues last. Once they are gone, RabbitMQ
-// logs each request for them.
+// For a service, "status" adds what is left in RabbitMQ's old retry queues. It finds them while the dead letter
+// queue exists, and those with the default delays also while the longest of them does. So delete these two queues last. Once
+// they are gone, RabbitMQ logs each request for them.
 //
 // # Who sends a redrive
 //

@@ -103,7 +103,7 @@ type Event struct {
 	// database's clock. Zero otherwise.
 	Age time.Duration
 	// Redelivered reports that the broker may have delivered this very copy of the message
-	// before. Only our RabbitMQ subscriber and rabbit.Handle know that.
+	// before. Only our RabbitMQ subscriber knows that.
 	Redelivered bool
 	// Purged is what a purge did.
 	Purged Purged

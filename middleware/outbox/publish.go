@@ -21,7 +21,7 @@ import (
 )
 
 // Publish writes messages in the innermost transaction of their context: that of a handler, or of InTx. They are sent
-// after the commit. In a handler for rabbit.Handle, make them with message.NewMessageWithContext. The
+// after the commit. In a handler for Inbox.Do, make them with message.NewMessageWithContext. The
 // handler of a call has no transaction unless it begins one: its messages are written with the answer.
 //
 // A context without a transaction is refused. On a handler's goroutine, that fails the run even if the error is ignored.

@@ -91,7 +91,7 @@ func (p publication) warnOfStranger(link *recovery.Link) {
 	claim, _ := inbox.Current(p.tx.Owner)
 	if _, consumed := broker.DeliveryOf(p.tx.Owner); consumed && claim.Consumer != "" && !link.Knows(claim.Consumer) {
 		p.outbox.warnOnce(p.ctx, claim.Consumer, "outbox: a consumer does not have this outbox, so sekali recover cannot hold "+
-			"it: set Outbox in middleware.Config, and embed *outbox.Outbox in a wrapper; with rabbit.Handle, stop it instead",
+			"it: set Outbox in middleware.Config, and embed *outbox.Outbox in a wrapper; with Inbox.Do, stop it instead",
 			"consumer", claim.Consumer)
 	}
 }

@@ -65,7 +65,7 @@ type Outbox interface {
 type Settings struct {
 	Config
 
-	// DeadLetterTopic names the dead letter queue of a queue. Defaults to that of the transport, which on RabbitMQ is the
+	// DeadLetterTopic names the dead letter queue of a queue. Defaults to the transport's choice, which on RabbitMQ is the
 	// queue's name and ".dlq".
 	DeadLetterTopic func(queue string) string
 	// Delays between the attempts of a message, in rising order. Each is used for two attempts in a row, the last one for
