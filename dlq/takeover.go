@@ -84,7 +84,7 @@ func (d *death) followTakeover(all []registered, name string) {
 func (d *death) moveToApplication(consumer string) (err error) {
 	m := d.Message
 	headers := make(map[string]any)
-	maps.Copy(headers, m.Headers) // they may be those of a delivery
+	maps.Copy(headers, m.Headers) // a delivery may still use the original map
 	if d.amqp {
 		for name, text := range m.metadata() {
 			headers[name] = text

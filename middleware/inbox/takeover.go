@@ -15,7 +15,7 @@ import (
 // The store then reports the application's queue to all of Sekali, see driver.Consumer.TakenOver. Both versions can start and
 // run side by side, with the same claims.
 
-// takesOver reports whether an application registers as c, and row is that of a program with its own router.
+// takesOver reports whether an application registers as c, and a program with its own router has written row.
 func (b *Inbox) takesOver(ctx context.Context, row, c Consumer) (bool, error) {
 	switch {
 	case !wire.OfApplication(c.Queue) || row.Service != c.Service:

@@ -176,14 +176,9 @@ func (a *App) checkTakeovers(ctx context.Context, known registry, added []route)
 		return nil
 	}
 
-	example := "NAME" // a guess could be another handler's consumer
-	if len(moving) == 1 {
-		example = moving[0]
-	}
-
 	return fmt.Errorf("run: %q would start without claims, and so run duplicates: give each handler the consumer that it had, "+
 		"of %q, as in Config.Handlers[%q] = service.HandlerConfig{Consumer: %q}; add a handler that had none to Config.Alongside",
-		fresh, moving, fresh[0], example)
+		fresh, moving, fresh[0], onlyOr(moving, "NAME"))
 }
 
 // noteTakeovers finds the consumers that a Watermill application has from a program's own router, or will have, and tells its

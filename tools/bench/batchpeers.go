@@ -26,7 +26,7 @@ func consumeBatches(ctx context.Context, w work, handle func(ds []amqp.Delivery)
 		return err
 	}
 
-	arrived := make(chan amqp.Delivery, batchPrefetch) // that of amqp091-go does not tell how many wait
+	arrived := make(chan amqp.Delivery, batchPrefetch) // amqp091-go's channel does not tell how many wait
 	go func() {
 		defer close(arrived)
 		for d := range deliveries {

@@ -23,7 +23,7 @@ type Config struct {
 	// Unhandled returns the time of the oldest message that a consumer has yet to handle, or zero. Claims counts back
 	// from then, because that message may be a duplicate. Defaults to nil: it counts back from now.
 	Unhandled func(ctx context.Context, c inbox.Consumer) (time.Time, error)
-	// Only chooses the consumers whose claims are deleted. Defaults to nil: all, also those of other services.
+	// Only chooses the consumers whose claims are deleted. Defaults to nil: all consumers, of any service.
 	Only func(c inbox.Consumer) bool
 	// Purged is called when a consumer is finished, or Busy. It is not called after an error, or if uncollected letters
 	// or letters without a key have postponed the consumer's purge. Defaults to nil.

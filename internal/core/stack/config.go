@@ -81,7 +81,7 @@ type Settings struct {
 	PublishTimeout time.Duration
 	// Logger defaults to the service's.
 	Logger *slog.Logger
-	// BatchBy names the messages that may share the transaction of a batch, such as those of one tenant. Defaults to nil:
+	// BatchBy names the messages that may share the transaction of a batch, such as one tenant's messages. Defaults to nil:
 	// all of a queue.
 	BatchBy func(msg *message.Message) string
 	// Order handles the messages of each group in the order of their numbers, see package order. service.Options.Order sets
