@@ -96,15 +96,15 @@ func (b privateInbox) RegisterQueue(ctx context.Context, c Consumer, q inboxlink
 	if err != nil {
 		return b.registerError(op, err)
 	}
-	takesOver, err := b.takesOver(ctx, row, c)
+	q, err = b.noteTakeover(ctx, row, c, q)
 	if err != nil {
 		return b.registerError(op, err)
 	}
 	switch {
 	case row.Service != c.Service:
 		return driver.ConfigErrorf(op, "the name belongs to service %q, and this is service %q: if it is the same service, set Name in service.Config or Service in the inbox.Config to the old name; otherwise give this consumer another name", row.Service, c.Service)
-	case row.TakenOver != "" && row.TakenOver == c.Queue: // it is the program that an application has taken over from
-	case takesOver:
+	case c.Queue != "" && c.Queue == cmp.Or(row.TakenOver, row.StoredTopic): // an application has taken over from this program
+	case q.TakenOver != "" || q.StoredTopic != "":
 	case row.Queue != c.Queue:
 		return driver.ConfigErrorf(op, "%w: "+movedOrNew, identity.OtherQueue(row.Queue, c.Queue),
 			suggest("accept-queue", c.Name, queueOperand(row.Queue, c.Queue)))
@@ -118,9 +118,6 @@ func (b privateInbox) RegisterQueue(ctx context.Context, c Consumer, q inboxlink
 	origin, err := b.origin(ctx, row, false)
 	if err != nil {
 		return b.registerError(op, err)
-	}
-	if takesOver {
-		q.TakenOver = cmp.Or(row.TakenOver, row.Queue)
 	}
 	b.recordTopology(ctx, c.Name, q)
 	b.registry.set(row, b.newPlan(row, origin), q)
@@ -177,6 +174,7 @@ func (b *Inbox) registered(ctx context.Context, c Consumer, q inboxlink.QueueInf
 	if err := b.checkSecondName(rows, c, q); err != nil {
 		return Consumer{}, err
 	}
+	c.Queue = cmp.Or(q.StoredTopic, c.Queue)
 	return b.listing.Register(ctx, c)
 }
 

@@ -11,22 +11,34 @@ import (
 // A consumer of a Watermill application is registered with the queue "/watermill/NAME". The same handler on the program's own
 // router was registered with its topic or its queue on the broker, and an instance of that program refuses any other.
 //
-// So the application leaves the row's queue as it is, and notes in the consumer's topology that it has taken that queue over.
-// The store then reports the application's queue to all of Sekali, see driver.Consumer.TakenOver. Both versions can start and
-// run side by side, with the same claims.
+// So the application leaves the row's queue as it is, and notes that queue in the consumer's topology. The store then reports
+// the application's queue to all of Sekali, see TakenOver and StoredTopic of driver.Consumer. Both versions can start and run
+// side by side, with the same claims.
 
-// takesOver reports whether an application registers as c, and a program with its own router has written row.
-func (b *Inbox) takesOver(ctx context.Context, row, c Consumer) (bool, error) {
-	switch {
-	case !wire.OfApplication(c.Queue) || row.Service != c.Service:
-		return false, nil
-	case wire.OfApplication(row.Queue):
-		return row.TakenOver != "", nil
+// noteTakeover returns q with the queue that the row stores, if an application registers as c and the row stores another queue.
+func (b *Inbox) noteTakeover(ctx context.Context, row, c Consumer, q inboxlink.QueueInfo) (inboxlink.QueueInfo, error) {
+	q.StoredTopic = ""
+	if !wire.OfApplication(c.Queue) || row.Service != c.Service {
+		return q, nil
+	}
+	if wire.OfApplication(row.Queue) {
+		q.TakenOver = row.TakenOver
+		q.StoredTopic = row.StoredTopic
+		return q, nil
 	}
 
 	topologies, err := b.listing.Topologies(ctx)
+	if err != nil {
+		return q, err
+	}
+	switch t := topologies[row.Name]; {
+	case inboxlink.HadOwnQueues(row, t):
+		q.TakenOver = row.Queue
+	case inboxlink.IsHandWired(row, t), t.StoredTopic == row.Queue: // another instance may have noted it since row was read
+		q.StoredTopic = row.Queue
+	}
 
-	return err == nil && inboxlink.IsHandWired(row, topologies[row.Name]), err
+	return q, nil
 }
 
 // RenewTakeover notes the takeover of a consumer again. An old instance that starts can replace the topology with its own.

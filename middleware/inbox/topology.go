@@ -60,13 +60,14 @@ func (b *Inbox) updateTopology(ctx context.Context, store driver.TopologyStore, 
 		}
 	}
 	if slices.Equal(queues, before.DeadLetterQueues) && slices.Equal(q.RetrySteps, before.RetrySteps) &&
-		q.Broker == before.Broker && q.Selector == before.Selector && q.Traits == before.Traits && q.TakenOver == before.TakenOver {
+		q.Broker == before.Broker && q.Selector == before.Selector && q.Traits == before.Traits &&
+		q.TakenOver == before.TakenOver && q.StoredTopic == before.StoredTopic {
 		return nil
 	}
 
 	topology := driver.Topology{
 		DeadLetterQueues: queues, RetrySteps: q.RetrySteps, Broker: q.Broker, Selector: q.Selector, Traits: q.Traits,
-		TakenOver: q.TakenOver,
+		TakenOver: q.TakenOver, StoredTopic: q.StoredTopic,
 	}
 	if err := store.SetTopology(ctx, consumer, topology); err != nil {
 		return err

@@ -28,6 +28,9 @@ type QueueInfo struct {
 	RetrySteps []time.Duration
 	// TakenOver is driver.Consumer.TakenOver. The inbox sets it.
 	TakenOver string
+	// StoredTopic is driver.Consumer.StoredTopic for a consumer that has no row yet. The inbox corrects it for any other.
+	// Defaults to none: the new row stores the queue.
+	StoredTopic string
 	// Derives says that this process has outbox.Config.KeepSent. Its name in Processes shows that. Defaults to false.
 	Derives bool
 }
@@ -36,4 +39,10 @@ type QueueInfo struct {
 // Such a program records no table for its retries, and no other broker than RabbitMQ, which it does not name.
 func IsHandWired(c driver.Consumer, t driver.Topology) bool {
 	return c.Queue != "" && !wire.OfApplication(c.Queue) && traits.Recorded(t).CopiesPassRabbitMQ()
+}
+
+// HadOwnQueues reports whether a hand-wired consumer has had queues for retries and dead letters, which can still have
+// messages. The claim alone, as in Inbox.Do or in the middleware of 44de440e, has none.
+func HadOwnQueues(c driver.Consumer, t driver.Topology) bool {
+	return IsHandWired(c, t) && len(t.DeadLetterQueues) > 0
 }

@@ -17,6 +17,8 @@ type Topology struct {
 	Selector string `json:"selector,omitempty"`
 	// TakenOver is Consumer.TakenOver. It counts only while the consumer's row has that queue.
 	TakenOver string `json:"taken_over,omitempty"`
+	// StoredTopic is Consumer.StoredTopic. It counts only while the consumer's row has that topic.
+	StoredTopic string `json:"stored_topic,omitempty"`
 	// Traits is an opaque text that describes the transport. If a store drops it, the tools go by the name in Broker.
 	Traits string `json:"-"`
 }

@@ -105,7 +105,7 @@ func (a *Admin) edit(ctx context.Context, tx *sql.Tx, name string, edit driver.E
 	}
 	queue := row.Queue
 	if row.Queue == before.Queue { // a pause must not lock out the program that an application has taken over from
-		queue = cmp.Or(before.TakenOver, queue)
+		queue = cmp.Or(before.TakenOver, before.StoredTopic, queue)
 	}
 	_, err = a.exec(ctx, tx, func(b *sqldb.Binder) string {
 		statement := "UPDATE " + a.t.Consumers + " SET name = " + b.Text(row.Name) + ", queue = " + b.Text(queue) + ", key_rule = " + b.Text(row.KeyRule) +

@@ -100,10 +100,7 @@ func readConsumer(rows *sql.Rows, t Table) (c driver.Consumer, err error) {
 	if err != nil {
 		return c, err
 	}
-	if isTakenOver(c.Queue, topology.String) {
-		c.TakenOver = c.Queue
-		c.Queue = wire.QueueName(wire.Application, c.Name)
-	}
+	applyTakeover(&c, topology.String)
 	c.Horizon, c.PausedSince = micros(horizon), micros(since)
 	op := fmt.Sprintf("consumer %q in %s", c.Name, t.Consumers)
 	if c.Mode, err = driver.ParseMode(mode); err != nil {
@@ -118,12 +115,23 @@ func readConsumer(rows *sql.Rows, t Table) (c driver.Consumer, err error) {
 	return c, nil
 }
 
-// isTakenOver reports whether a consumer's stored topology says that a Watermill application has taken over its stored queue.
-func isTakenOver(queue, topology string) bool {
+// applyTakeover gives a consumer the queue of a Watermill application, if its stored topology says that the application
+// runs under the stored queue.
+func applyTakeover(c *driver.Consumer, topology string) {
 	var t driver.Topology
 	_ = json.Unmarshal([]byte(topology), &t) // many rows have none, and Topologies reports a damaged one
 
-	return queue != "" && t.TakenOver == queue
+	switch c.Queue {
+	case "":
+		return
+	case t.TakenOver:
+		c.TakenOver = c.Queue
+	case t.StoredTopic:
+		c.StoredTopic = c.Queue
+	default:
+		return
+	}
+	c.Queue = wire.QueueName(wire.Application, c.Name)
 }
 
 // formerNames as the registry keeps them.
