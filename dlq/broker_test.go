@@ -16,7 +16,7 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/inboxtest"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
@@ -334,7 +334,7 @@ func TestARunSurvivesACrashOfTheBroker(t *testing.T) {
 
 // gate lets only the first publish pass until it is open.
 type gate struct {
-	middleware.Confirmed
+	broker.Publisher
 
 	open   <-chan struct{}
 	passed bool
@@ -348,7 +348,7 @@ func (g *gate) PublishEach(ctx context.Context, topic string, msgs ...*message.M
 	return g.Confirmed.PublishEach(ctx, topic, msgs...)
 }
 
-var _ middleware.Confirmed = (*rabbit.Publisher)(nil)
+var _ broker.Publisher = (*rabbit.Publisher)(nil)
 
 // privateBroker starts a broker that a test can kill.
 func privateBroker(t *testing.T) (address string, crash, restart func()) {

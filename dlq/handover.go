@@ -19,7 +19,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -46,7 +45,7 @@ func (l privateLetters) Serve(ctx context.Context, b broker.Broker, queues ...st
 // server is one call of Serve.
 type server struct {
 	letters *Letters
-	pub     middleware.Confirmed
+	pub     broker.Publisher
 	queues  []string
 
 	running sync.WaitGroup // the runs that it has taken

@@ -11,7 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const (
@@ -28,7 +28,7 @@ const (
 // runner is one process that works on a run.
 type runner struct {
 	l      *Letters
-	pub    middleware.Confirmed
+	pub    broker.Publisher
 	config RedriveConfig
 	owner  redriverow.Owner // of its leases
 	run    Run

@@ -38,10 +38,6 @@ type Config = stack.Config
 // [reference]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/configuration.md
 type StackConfig = stack.Settings
 
-// Outbox keeps the messages of handlers until their transaction has committed, and then sends them. It has the methods
-// Publish, Close, String and Relay of an *outbox.Outbox.
-type Outbox = stack.Outbox
-
 // Ordering makes a consumer handle each group's messages in the order of their numbers. Get one from Store.By of package order.
 // It is not for others to implement.
 type Ordering = settle.Ordering

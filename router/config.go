@@ -6,7 +6,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
@@ -44,7 +44,7 @@ type Config struct {
 	// connection to the database. Defaults to 100.
 	CallConcurrency int
 	// Stack has the key rule, the attempts and the delays of all handlers.
-	Stack middleware.StackConfig
+	Stack stack.Settings
 	// Connection has the name, TLS and timeouts of the connection.
 	Connection rabbit.ConnectionConfig
 	// PassDeadLetters lets the later messages of a key or group run when one has become a dead letter. It is

@@ -9,7 +9,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware"
+	transport "github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // sender is who publishes the letters of a redrive: this process, or their service. A dry run may have neither.
@@ -92,7 +92,7 @@ func (s sender) host() string {
 	return s.service.Broker
 }
 
-func (s sender) publisher() middleware.Confirmed {
+func (s sender) publisher() transport.Publisher {
 	if s.broker != nil {
 		return port.Queues(s.broker.port)
 	}

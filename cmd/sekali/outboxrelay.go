@@ -22,7 +22,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/hostlist"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
-	"github.com/sekali-mq/sekali/middleware"
+	transport "github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -160,7 +160,7 @@ func (a *app) checkRelayBroker(ctx context.Context, o *openInbox, b *broker) err
 // tellEvery is how often the relay says what it has sent.
 const tellEvery = 10 * time.Second
 
-func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, target middleware.Confirmed, confirmed *counter) error {
+func (a *app) relay(ctx context.Context, o *openOutbox, b *broker, target transport.Publisher, confirmed *counter) error {
 	other, err := o.table.Target(ctx)
 	if err != nil {
 		return o.source.Explain(err)
@@ -218,17 +218,17 @@ func (c counted) PublishTopics(ctx context.Context, topics []string, msgs []*mes
 
 // countedTopics is counted for any publisher.
 type countedTopics struct {
-	middleware.Confirmed
+	transport.Publisher
 
 	sent *counter
 }
 
-// PublishEach implements middleware.Confirmed.
+// PublishEach implements transport.Publisher.
 func (c countedTopics) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
-	return c.sent.count(c.Confirmed.PublishEach(ctx, topic, msgs...))
+	return c.sent.count(c.Publisher.PublishEach(ctx, topic, msgs...))
 }
 
 // PublishTopics is how the relay sends.
 func (c countedTopics) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
-	return c.sent.count(port.PublishPage(ctx, c.Confirmed, topics, msgs))
+	return c.sent.count(port.PublishPage(ctx, c.Publisher, topics, msgs))
 }

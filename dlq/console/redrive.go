@@ -14,7 +14,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // plan checks the redrive of a form. Where an inbox can prove the result, it begins with ten letters.
@@ -168,7 +168,7 @@ func (h *Handler) resumeOnce(r *http.Request, run dlq.Run, note dlq.Note) (strin
 }
 
 // begin starts a redrive, which continues after the request. It returns the page of the run.
-func (h *Handler) begin(r *http.Request, pub middleware.Confirmed,
+func (h *Handler) begin(r *http.Request, pub broker.Publisher,
 	redrive func(ctx context.Context, progress func(dlq.Run)) (dlq.Run, error),
 ) (string, error) {
 	if pub == nil {

@@ -12,10 +12,11 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // newSystem returns what the console can reach. Config does not say in which database an outbox or a ledger is, so
@@ -93,8 +94,8 @@ func (h *Handler) preflight(ctx context.Context, c dlq.RedriveConfig) (letters.P
 	return letters.Check(ctx, &system, c)
 }
 
-func virtualHost(pub middleware.Confirmed) string {
-	if p, ok := middleware.PublisherAs[middleware.VirtualHoster](pub); ok {
+func virtualHost(pub broker.Publisher) string {
+	if p, ok := stack.PublisherAs[broker.VirtualHoster](pub); ok {
 		return p.VirtualHost()
 	}
 
@@ -103,16 +104,16 @@ func virtualHost(pub middleware.Confirmed) string {
 
 // publisher returns that of the Config, or the service that must send the letters of f. The CLI's console without a
 // URL has a port.Service without a name.
-func (h *Handler) publisher(ctx context.Context, f dlq.Filter) (middleware.Confirmed, error) {
+func (h *Handler) publisher(ctx context.Context, f dlq.Filter) (broker.Publisher, error) {
 	return h.choosePublisher(func(own string) (string, error) { return letters.HandOver(ctx, h.system, f, own) })
 }
 
 // publisherOfRun is publisher for a run that continues.
-func (h *Handler) publisherOfRun(ctx context.Context, run dlq.Run) (middleware.Confirmed, error) {
+func (h *Handler) publisherOfRun(ctx context.Context, run dlq.Run) (broker.Publisher, error) {
 	return h.choosePublisher(func(own string) (string, error) { return letters.HandOverRun(ctx, h.system, run, own) })
 }
 
-func (h *Handler) choosePublisher(handOver func(own string) (broker string, err error)) (middleware.Confirmed, error) {
+func (h *Handler) choosePublisher(handOver func(own string) (broker string, err error)) (broker.Publisher, error) {
 	own := cmp.Or(port.BrokerOf(h.config.Publisher), virtualHost(h.config.Publisher))
 	if _, ok := h.config.Publisher.(port.Service); own == "" && !ok { // nothing is known of it
 		return h.config.Publisher, nil

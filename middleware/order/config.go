@@ -9,7 +9,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -45,7 +44,7 @@ type Config struct {
 }
 
 // By returns the Order of a consumer. Errors in c are reported when the consumer starts.
-func (s *Store) By(c Config) middleware.Ordering { return ordering{s, c} }
+func (s *Store) By(c Config) settle.Ordering { return ordering{s, c} }
 
 type ordering struct {
 	store  *Store

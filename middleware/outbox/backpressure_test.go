@@ -13,13 +13,14 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // nackCounter counts the calls that end with a refused message, and the messages of the last such call.
 type nackCounter struct {
-	target      middleware.Confirmed
+	target      broker.Publisher
 	calls, size atomic.Int64
 }
 
@@ -118,7 +119,7 @@ func TestNothingBeginsAfterTheContext(t *testing.T) {
 		return nil
 	}))
 
-	for _, target := range []middleware.Confirmed{blocked, r.target} {
+	for _, target := range []broker.Publisher{blocked, r.target} {
 		for _, err := range target.PublishEach(ctx, "events", messages(numbered("", 50))...)[1:] {
 			if !errors.Is(err, letter.ErrNotBegun) || !errors.Is(err, context.Canceled) {
 				t.Fatalf("%T: %v", target, err)

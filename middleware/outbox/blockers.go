@@ -12,7 +12,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
@@ -43,7 +43,7 @@ type blocker struct {
 
 // pageResult is a page after its publish. All slices have the same length.
 type pageResult struct {
-	target middleware.Confirmed
+	target broker.Publisher
 	logger *slog.Logger
 	rows   []*row
 	topics []string

@@ -14,13 +14,14 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
 
 // The tests of this file run on the fake clock of synctest, so the machine's load does not change what they measure.
 
 // runRelays runs relays of one outbox on SQLite until the end of the test.
-func runRelays(t *testing.T, relays int, target middleware.Confirmed) (*sql.DB, *outbox.Outbox) {
+func runRelays(t *testing.T, relays int, target broker.Publisher) (*sql.DB, *outbox.Outbox) {
 	t.Helper()
 	db := testkit.Pool(t, "sqlite", filepath.Join(t.TempDir(), "db")+"?_txlock=immediate&_pragma=busy_timeout(5000)")
 	testkit.Must(t, outbox.Migrate(t.Context(), db))
@@ -43,7 +44,7 @@ func runRelays(t *testing.T, relays int, target middleware.Confirmed) (*sql.DB, 
 }
 
 // relayed is runRelays. publish commits messages.
-func relayed(t *testing.T, relays int, target middleware.Confirmed) (publish func(bodies ...string)) {
+func relayed(t *testing.T, relays int, target broker.Publisher) (publish func(bodies ...string)) {
 	t.Helper()
 	db, out := runRelays(t, relays, target)
 

@@ -18,7 +18,7 @@
 // of messages topic by topic. Newer messages can overtake a message in these cases:
 //
 //   - The broker did not accept it at first, as when its queue is created in the middle of an attempt to send.
-//   - It is sent through package pubsub or [middleware.Trust], and meets an error that is not recognisable as an outage.
+//   - It is sent through package pubsub or middleware.Trust, and meets an error that is not recognisable as an outage.
 //   - It waits for an instance that has its publisher, and the newer messages use another publisher.
 //   - The service has SendLane, and the newer messages are in another lane.
 //   - Its transaction stays open for 2 minutes after the publish, or while other transactions write 100,000 messages.
@@ -102,14 +102,14 @@
 // Every instance can run a relay: one sends while the others stand by. A rabbit.Publisher needs the same Topics as your
 // services. Close the database only after Relay has returned.
 //
-// For another broker, wrap its publisher in [middleware.Trust]. Its Publish must return nil only if the message is
+// For another broker, wrap its publisher in middleware.Trust. Its Publish must return nil only if the message is
 // stored, or messages can be lost. The relay retries its errors, with two exceptions: [inbox.Permanent] sets the
 // message aside, and an error that wraps [broker.ErrNoRoute] makes its topic wait for a queue.
 //
 // # Throughput
 //
 // The relay sends pages of up to 2,500 messages, and its rate depends on how often the publisher waits for the broker.
-// Watermill's own publishers, package pubsub and [middleware.Trust] wait for each message. In a Watermill application,
+// Watermill's own publishers, package pubsub and middleware.Trust wait for each message. In a Watermill application,
 // SendLane of service.Config sends several lanes at once; package pubsub and Trust have no lanes. Sekali's own publishers
 // need neither lanes nor a pool of channels, because they send many messages before they wait. They wait more often in these
 // cases:

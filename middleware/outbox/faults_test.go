@@ -18,6 +18,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -189,7 +190,7 @@ func TestCachedSequence(t *testing.T) {
 
 // frozen is a target that stops in the middle of a page.
 type frozen struct {
-	middleware.Confirmed
+	broker.Publisher
 
 	began, thaw chan struct{}
 }
@@ -287,7 +288,7 @@ func TestAnotherTarget(t *testing.T) {
 
 // failureCounter counts the messages that its target did not confirm.
 type failureCounter struct {
-	middleware.Confirmed
+	broker.Publisher
 
 	failures atomic.Int64
 }

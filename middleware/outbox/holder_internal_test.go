@@ -3,11 +3,11 @@ package outbox
 import (
 	"testing"
 
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 type toExchange struct {
-	middleware.Confirmed
+	broker.Publisher
 
 	name string
 }

@@ -19,11 +19,11 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/stall"
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -124,7 +124,7 @@ func (o *Outbox) warnOnce(ctx context.Context, subject, text string, args ...any
 	}
 }
 
-var _ middleware.Outbox = (*Outbox)(nil)
+var _ stack.Outbox = (*Outbox)(nil)
 
 // Open returns the outbox in db, which is PostgreSQL, MySQL, MariaDB or SQLite. It must be the
 // database of the inbox, because a handler writes to both in one transaction. With pgxinbox, make db

@@ -17,14 +17,14 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 // forgetful is a target that loses a number of confirms.
 type forgetful struct {
-	middleware.Confirmed
+	broker.Publisher
 
 	losses atomic.Int32
 }

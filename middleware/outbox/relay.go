@@ -18,7 +18,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -79,7 +78,7 @@ const (
 //
 // If a queue with reject-publish is full, the relay retries the oldest message of its topic. A message above the
 // queue's max-length-bytes blocks that topic until the limit is raised.
-func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
+func (o *Outbox) Relay(ctx context.Context, target broker.Publisher) error {
 	if target == nil {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")
 	}
@@ -90,7 +89,7 @@ func (o *Outbox) Relay(ctx context.Context, target middleware.Confirmed) error {
 	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
 	r.table.restart()
-	_, direct := target.(middleware.VirtualHoster)
+	_, direct := target.(broker.VirtualHoster)
 	r.wrapped = !direct
 	r.keeping.inUse = o.link.On()
 	defer r.release(ctx)
@@ -163,7 +162,7 @@ type relay struct {
 
 	outbox *Outbox
 	table  table
-	target middleware.Confirmed
+	target broker.Publisher
 	sender *sender
 	waits  *backoff.Backoff // for the target
 

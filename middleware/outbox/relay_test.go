@@ -14,7 +14,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -91,7 +91,7 @@ func TestDeletedWhileRead(t *testing.T) {
 
 // answers is a target whose number of results is wrong.
 type answers struct {
-	middleware.Confirmed
+	broker.Publisher
 
 	extra int
 }
@@ -288,7 +288,7 @@ func TestLargeTransaction(t *testing.T) {
 }
 
 // failing is a target that does not take the messages of some topics.
-type failing struct{ middleware.Confirmed }
+type failing struct{ broker.Publisher }
 
 func (f failing) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	if strings.HasPrefix(topic, "failing") {
@@ -321,7 +321,7 @@ func TestFailingTopic(t *testing.T) {
 }
 
 // slow is a target that takes 50 ms for each message.
-type slow struct{ middleware.Confirmed }
+type slow struct{ broker.Publisher }
 
 func (s slow) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) (errs []error) {
 	for _, msg := range msgs {

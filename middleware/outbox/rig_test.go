@@ -15,7 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -77,7 +77,7 @@ func (r *rig) publisher(c rabbit.PublisherConfig) *rabbit.Publisher {
 }
 
 // relay runs a relay until the test or stop ends it.
-func (r *rig) relay(target middleware.Confirmed) (stop func()) {
+func (r *rig) relay(target broker.Publisher) (stop func()) {
 	return testkit.Run(r, func(ctx context.Context) error { return r.outbox.Relay(ctx, target) }, nil)
 }
 

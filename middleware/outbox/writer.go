@@ -11,11 +11,12 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // sender is the service of a relay, and what its target tells of its settings.
@@ -25,9 +26,9 @@ type sender struct {
 	router  routed // nil if the target does not tell
 }
 
-func (o *Outbox) newSender(service string, target middleware.Confirmed) *sender {
+func (o *Outbox) newSender(service string, target broker.Publisher) *sender {
 	s := &sender{service: cmp.Or(o.config.Service, service), target: string(nameOf(target))}
-	s.router, _ = middleware.PublisherAs[routed](target)
+	s.router, _ = stack.PublisherAs[routed](target)
 	return s
 }
 

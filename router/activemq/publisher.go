@@ -38,7 +38,7 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 	return p.publish(ctx, topics, msgs)
 }
 
-// PublishTopics implements middleware.TopicsPublisher.
+// PublishTopics implements broker.TopicsPublisher.
 func (p publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	if errs := p.refuseUncommitted(ctx, topics, msgs); errs != nil {
 		return errs

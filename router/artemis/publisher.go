@@ -38,7 +38,7 @@ func (p publisher) PublishEach(ctx context.Context, topic string, msgs ...*messa
 	return p.PublishTopics(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs)
 }
 
-// PublishTopics implements middleware.TopicsPublisher. All links share one session, so the broker routes the messages
+// PublishTopics implements broker.TopicsPublisher. All links share one session, so the broker routes the messages
 // in their order, also to a wildcard queue.
 func (p publisher) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	if errs := letter.RefuseUncommitted(ctx, topics, msgs); errs != nil {

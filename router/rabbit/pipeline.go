@@ -2,7 +2,6 @@ package rabbit
 
 import (
 	"github.com/sekali-mq/sekali/internal/transport/outlet"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -11,7 +10,7 @@ import (
 func init() { outlet.RegisterPipeline((*Publisher).pipeline) }
 
 // pipeline returns the publisher for the relay of a Watermill application.
-func (p *Publisher) pipeline() middleware.TopicsPublisher {
+func (p *Publisher) pipeline() broker.TopicsPublisher {
 	relayed := p.unclosable()
 	relayed.awaitsMarshaler = true
 

@@ -15,12 +15,12 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/outlet"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 func init() {
-	outlet.RegisterPipeline(func(p *Publisher) middleware.TopicsPublisher { return pipeline{p} })
+	outlet.RegisterPipeline(func(p *Publisher) broker.TopicsPublisher { return pipeline{p} })
 }
 
 // Publisher takes the place of watermill-amqp's publisher. It is safe for concurrent use.
@@ -121,12 +121,12 @@ func (p *Publisher) Close() error {
 // pipeline is a Publisher as the relay of an outbox uses it.
 type pipeline struct{ publisher *Publisher }
 
-// PublishEach implements middleware.Confirmed.
+// PublishEach implements broker.Publisher.
 func (p pipeline) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	return p.PublishTopics(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs)
 }
 
-// PublishTopics implements middleware.TopicsPublisher.
+// PublishTopics implements broker.TopicsPublisher.
 func (p pipeline) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	errs := p.publisher.sender.PublishTopics(ctx, topics, msgs)
 	for i, err := range errs {

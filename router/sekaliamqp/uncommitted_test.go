@@ -11,6 +11,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -51,7 +52,7 @@ func TestAdaptedPublishersSendNothingFromInsideATransaction(t *testing.T) {
 	app := s.service(service.Config{})
 	publisher := open(s, sekaliamqp.NewPublisher)
 
-	for name, adapter := range map[string]middleware.Confirmed{"Trust": middleware.Trust(publisher), "pubsub": s.adapted(publisher)} {
+	for name, adapter := range map[string]broker.Publisher{"Trust": middleware.Trust(publisher), "pubsub": s.adapted(publisher)} {
 		err := app.InTx(t.Context(), func(ctx context.Context) error {
 			return adapter.PublishEach(ctx, "reserved", message.NewMessage("1", nil))[0]
 		})

@@ -14,12 +14,12 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -38,7 +38,7 @@ type App struct {
 	db      *sql.DB
 	pool    *sql.DB // of our own tables
 	outbox  *outbox.Outbox
-	relayed middleware.Outbox   // outbox, unless a test keeps its messages from the relay
+	relayed stack.Outbox        // outbox, unless a test keeps its messages from the relay
 	link    *recovery.Link      // of the outbox
 	losses  *recovery.LossWatch // nil on SQLite and in servicetest
 	letters *dlq.Letters

@@ -11,10 +11,10 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
@@ -51,7 +51,7 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 		return err
 	}
 	c.Router = a.transport.Router
-	a.relayed = cmp.Or[middleware.Outbox](a.transport.Outbox, a.outbox)
+	a.relayed = cmp.Or[stack.Outbox](a.transport.Outbox, a.outbox)
 	a.broker = a.transport.Broker
 	if a.transport.Owned {
 		a.closers = append(a.closers, a.broker)

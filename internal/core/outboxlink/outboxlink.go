@@ -85,7 +85,7 @@ func IsLinked(outbox any) bool {
 	return ok
 }
 
-// Of returns the parts of an outbox. They are empty for nil, and for a middleware.Outbox that a user has implemented.
+// Of returns the parts of an outbox. They are empty for nil, and for a stack.Outbox that a user has implemented.
 func Of(outbox any) *Parts {
 	if o, ok := outbox.(linked); ok && o.outboxParts() != nil {
 		return o.outboxParts()

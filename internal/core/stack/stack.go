@@ -159,7 +159,7 @@ func (s *Stack) Register(ctx context.Context, queue string) error {
 func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
 	var host string
 	registered := queue
-	if p, ok := s.letters.(virtualHoster); ok {
+	if p, ok := s.letters.(broker.VirtualHoster); ok {
 		host = p.VirtualHost()
 		registered = wire.QueueName(host, queue)
 	}

@@ -95,7 +95,7 @@ func (t trusted) publish(topic string, msg *message.Message) (err error) {
 	return t.Publish(topic, msg.CopyWithContext())
 }
 
-// PublisherAs is middleware.PublisherAs.
+// PublisherAs returns the outermost publisher in p that is a T. It looks inside of Trust and of each broker.PublisherWrapper.
 func PublisherAs[T any](p broker.Publisher) (found T, ok bool) {
 	for layer := any(p); ; {
 		if found, ok = layer.(T); ok {
@@ -105,16 +105,10 @@ func PublisherAs[T any](p broker.Publisher) (found T, ok bool) {
 		switch outer := layer.(type) {
 		case trusted:
 			layer = outer.Publisher
-		case wrapper:
+		case broker.PublisherWrapper:
 			layer = outer.Unwrap()
 		default:
 			return found, false
 		}
 	}
 }
-
-// The optional interfaces of a publisher, which package middleware declares for users.
-type (
-	wrapper       interface{ Unwrap() broker.Publisher }
-	virtualHoster interface{ VirtualHost() string }
-)

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // Service is one instance of the user's service, with its handlers.
@@ -20,7 +20,7 @@ type Service interface {
 	Ready() error
 	Close() error
 	// Relay is that of its outbox.
-	Relay(ctx context.Context, target middleware.Confirmed) error
+	Relay(ctx context.Context, target broker.Publisher) error
 }
 
 // AppConfig describes a service.

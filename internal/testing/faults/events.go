@@ -34,7 +34,7 @@ type collector struct {
 	events []Event
 }
 
-// PublishEach implements middleware.Confirmed.
+// PublishEach implements broker.Publisher.
 func (c *collector) PublishEach(_ context.Context, topic string, msgs ...*message.Message) []error {
 	c.mu.Lock()
 	defer c.mu.Unlock()

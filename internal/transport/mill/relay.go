@@ -29,7 +29,7 @@ func (p *Publishers) PublishEach(ctx context.Context, topic string, msgs ...*mes
 	return p.PublishTopics(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs)
 }
 
-// PublishTopics implements middleware.TopicsPublisher for the relay. After a failure, the later messages of the topic wait.
+// PublishTopics implements broker.TopicsPublisher for the relay. After a failure, the later messages of the topic wait.
 func (p *Publishers) PublishTopics(ctx context.Context, topics []string, stored []*message.Message) []error {
 	if lanes := p.lanesOf(ctx, topics, stored); len(lanes) > 1 {
 		return p.sendLanes(ctx, lanes, topics, stored)

@@ -11,7 +11,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -25,7 +24,7 @@ const (
 // Outlet owns one publisher. It is safe for concurrent use.
 type Outlet struct {
 	publisher     message.Publisher
-	pipeline      middleware.TopicsPublisher // nil if the publisher confirms one message at a time
+	pipeline      broker.TopicsPublisher // nil if the publisher confirms one message at a time
 	dropsKnownIDs bool
 
 	lifetime   context.Context // ends at Close

@@ -8,19 +8,19 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // resultsWait is how long a pipeline may take to return its results after its context has ended.
 const resultsWait = time.Second
 
 // pipelines has one function for each registered type. It returns nil for a publisher of another type.
-var pipelines []func(message.Publisher) middleware.TopicsPublisher
+var pipelines []func(message.Publisher) broker.TopicsPublisher
 
 // RegisterPipeline declares that publishers of exactly the type P can send many messages before the first confirm. An
 // interface would also match a decorator that embeds P, and bypass the decorator's Publish. Call it in init.
-func RegisterPipeline[P message.Publisher](open func(P) middleware.TopicsPublisher) {
-	pipelines = append(pipelines, func(p message.Publisher) middleware.TopicsPublisher {
+func RegisterPipeline[P message.Publisher](open func(P) broker.TopicsPublisher) {
+	pipelines = append(pipelines, func(p message.Publisher) broker.TopicsPublisher {
 		if exact, ok := p.(P); ok {
 			return open(exact)
 		}
@@ -28,7 +28,7 @@ func RegisterPipeline[P message.Publisher](open func(P) middleware.TopicsPublish
 	})
 }
 
-func pipelineOf(p message.Publisher) middleware.TopicsPublisher {
+func pipelineOf(p message.Publisher) broker.TopicsPublisher {
 	for _, open := range pipelines {
 		if pipeline := open(p); pipeline != nil {
 			return pipeline

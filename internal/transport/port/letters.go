@@ -6,7 +6,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -17,7 +16,7 @@ func DeadLetters(b broker.Broker, concurrency int) (message.Subscriber, error) {
 
 // Unstorable returns the publisher for letters that the database refuses. Few services ever need their queues, so
 // each is declared on first use.
-func Unstorable(b broker.Broker) middleware.Confirmed {
+func Unstorable(b broker.Broker) broker.Publisher {
 	if d, ok := broker.As[broker.Declarer](b); ok {
 		return declaring{d, b.ToQueues()}
 	}

@@ -9,12 +9,12 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 // PublishPage sends a relay's page in order: topics[i] is the topic of msgs[i].
-func PublishPage(ctx context.Context, target middleware.Confirmed, topics []string, msgs []*message.Message) []error {
-	if t, ok := target.(middleware.TopicsPublisher); ok {
+func PublishPage(ctx context.Context, target broker.Publisher, topics []string, msgs []*message.Message) []error {
+	if t, ok := target.(broker.TopicsPublisher); ok {
 		return t.PublishTopics(ctx, topics, msgs)
 	}
 
@@ -22,7 +22,7 @@ func PublishPage(ctx context.Context, target middleware.Confirmed, topics []stri
 }
 
 // PublishRuns sends a page in order, and waits for the broker at each change of topic.
-func PublishRuns(ctx context.Context, target middleware.Confirmed, topics []string, msgs []*message.Message) []error {
+func PublishRuns(ctx context.Context, target broker.Publisher, topics []string, msgs []*message.Message) []error {
 	return InParts(ctx, topics, msgs, func(ctx context.Context, topics []string, msgs []*message.Message) []error {
 		n := 1
 		for n < len(msgs) && topics[n] == topics[0] {
@@ -34,7 +34,7 @@ func PublishRuns(ctx context.Context, target middleware.Confirmed, topics []stri
 }
 
 // oneEach fails all n messages of a call unless the publisher has returned n results.
-func oneEach(results []error, n int, publisher middleware.Confirmed) []error {
+func oneEach(results []error, n int, publisher broker.Publisher) []error {
 	if len(results) == n {
 		return results
 	}
@@ -92,7 +92,7 @@ func NotBegun(ctx context.Context) error {
 }
 
 // publishByTopic sends all messages of a topic together, and the topics in the order of their first messages.
-func publishByTopic(ctx context.Context, target middleware.Confirmed, topics []string, msgs []*message.Message) []error {
+func publishByTopic(ctx context.Context, target broker.Publisher, topics []string, msgs []*message.Message) []error {
 	first := make(map[string]int)
 	for i, topic := range slices.Backward(topics) {
 		first[topic] = i

@@ -7,9 +7,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/relaylease"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -29,15 +29,15 @@ func ServiceOf(ctx context.Context) string {
 }
 
 // SendsRetries reports whether the target of a relay tells queues from topics. ctx shows the relay of a service.
-func SendsRetries(ctx context.Context, target middleware.Confirmed) bool {
+func SendsRetries(ctx context.Context, target broker.Publisher) bool {
 	_, ours := target.(relayed)
-	_, named := middleware.PublisherAs[middleware.VirtualHoster](target)
+	_, named := stack.PublisherAs[broker.VirtualHoster](target)
 
 	return ours || named || ctx.Value(serviceKey{}) != nil
 }
 
 // Topics returns the target of a relay. With a registry, retries follow their consumer to a new queue.
-func Topics(b broker.Broker, registry *inbox.Inbox) middleware.Confirmed {
+func Topics(b broker.Broker, registry *inbox.Inbox) broker.Publisher {
 	topics, set := b.ToTopics(), TraitsOf(b)
 	target := relayed{topics: topics, queues: b.ToQueues(), can: CapabilitiesOf(b), broker: b.Name(), registry: registry}
 	target.log = set.Log
@@ -58,14 +58,14 @@ func Topics(b broker.Broker, registry *inbox.Inbox) middleware.Confirmed {
 // storingRetries sends events to RabbitMQ, and retries to the table. It keeps the optional interfaces of the events' publisher.
 type storingRetries struct{ relayed }
 
-// Unwrap implements middleware.Wrapper.
-func (s storingRetries) Unwrap() middleware.Confirmed { return s.topics }
+// Unwrap implements broker.PublisherWrapper.
+func (s storingRetries) Unwrap() broker.Publisher { return s.topics }
 
 // Queues returns the publisher for retries, dead letters and redrives.
-func Queues(b broker.Broker) middleware.Confirmed { return SelectedQueues(b, "", "") }
+func Queues(b broker.Broker) broker.Publisher { return SelectedQueues(b, "", "") }
 
 // SelectedQueues is Queues for the stack of one consumer, which records its selector and the lane rule of its queue.
-func SelectedQueues(b broker.Broker, queue, selector string) middleware.Confirmed {
+func SelectedQueues(b broker.Broker, queue, selector string) broker.Publisher {
 	to := b.ToQueues()
 	if own := hosted(b, to, broker.Broker.ToQueues); own != nil {
 		return own
@@ -115,12 +115,12 @@ func (q queues) name() string { return cmp.Or(q.broker.Name(), Unnamed) }
 
 type namedQueues struct{ queues }
 
-// VirtualHost implements middleware.VirtualHoster, as Named does.
+// VirtualHost implements broker.VirtualHoster, as Named does.
 func (q namedQueues) VirtualHost() string { return q.broker.Name() }
 
 // BrokerOf returns the name of the broker of a Service, or of a publisher from Queues. It is "" for RabbitMQ's own
 // queues, and for publishers of other origin.
-func BrokerOf(p middleware.Confirmed) string {
+func BrokerOf(p broker.Publisher) string {
 	switch p := p.(type) {
 	case Service:
 		return p.Broker
@@ -135,12 +135,12 @@ func BrokerOf(p middleware.Confirmed) string {
 
 // routesItself reports whether a publisher needs no adapter: it names its virtual host, and routes retries itself.
 func routesItself(p broker.Publisher) bool {
-	_, ok := p.(middleware.VirtualHoster)
+	_, ok := p.(broker.VirtualHoster)
 	return ok
 }
 
 // hosted returns a publisher of b that needs no adapter, or nil. get is ToTopics or ToQueues, and p its result for b.
-func hosted(b broker.Broker, p broker.Publisher, get func(broker.Broker) broker.Publisher) middleware.Confirmed {
+func hosted(b broker.Broker, p broker.Publisher, get func(broker.Broker) broker.Publisher) broker.Publisher {
 	_, wraps := b.(broker.Wrapper)
 	switch {
 	case routesItself(p):
@@ -159,8 +159,8 @@ type decorated struct {
 	inner broker.Publisher
 }
 
-// Unwrap implements middleware.Wrapper.
-func (d decorated) Unwrap() middleware.Confirmed { return d.inner }
+// Unwrap implements broker.PublisherWrapper.
+func (d decorated) Unwrap() broker.Publisher { return d.inner }
 
 // Named is the target of a relay on another broker than RabbitMQ.
 type Named struct {
@@ -170,10 +170,10 @@ type Named struct {
 	Publishers relaylease.Publishers
 }
 
-// VirtualHost implements middleware.VirtualHoster: the broker's name is stored in the place of a virtual host.
+// VirtualHost implements broker.VirtualHoster: the broker's name is stored in the place of a virtual host.
 func (n Named) VirtualHost() string { return n.Name }
 
-// PublishTopics implements middleware.TopicsPublisher.
+// PublishTopics implements broker.TopicsPublisher.
 func (n Named) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	return PublishPage(ctx, n.Publisher, topics, msgs)
 }

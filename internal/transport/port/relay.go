@@ -31,7 +31,7 @@ func (r relayed) PublishEach(ctx context.Context, topic string, msgs ...*message
 	return r.PublishTopics(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs)
 }
 
-// PublishTopics implements middleware.TopicsPublisher.
+// PublishTopics implements broker.TopicsPublisher.
 func (r relayed) PublishTopics(ctx context.Context, topics []string, msgs []*message.Message) []error {
 	return InParts(ctx, topics, msgs, r.sendPart)
 }

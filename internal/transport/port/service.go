@@ -29,10 +29,10 @@ var ErrNotTaken = errors.New("no instance of its service has taken it")
 // ErrUnconfirmed means that a run is paused, because the broker has not answered for some of its letters.
 var ErrUnconfirmed = errors.New(errortext.RunUnconfirmed)
 
-// VirtualHost implements middleware.VirtualHoster. It is never empty, so that no other broker's publisher resumes the run.
+// VirtualHost implements broker.VirtualHoster. It is never empty, so that no other broker's publisher resumes the run.
 func (s Service) VirtualHost() string { return s.Broker }
 
-// PublishEach implements middleware.Confirmed.
+// PublishEach implements broker.Publisher.
 func (s Service) PublishEach(_ context.Context, _ string, msgs ...*message.Message) []error {
 	err := broker.NotSent.Errorf("only a service can publish to broker %q: %w", s.Broker, broker.ErrClosed)
 	return slices.Repeat([]error{err}, len(msgs))

@@ -10,9 +10,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
@@ -32,7 +32,7 @@ type record interface {
 
 // Watch checks the queues of an outbox's topics until stop is called, which belongs after the end of the relay. It does
 // nothing unless the outbox is Sekali's and the broker has a Probe.
-func Watch(ctx context.Context, outbox middleware.Outbox, b broker.Broker, box *inbox.Inbox) (stop func()) {
+func Watch(ctx context.Context, outbox stack.Outbox, b broker.Broker, box *inbox.Inbox) (stop func()) {
 	sends := outboxlink.Of(outbox).Sends
 	probe, counts := broker.As[Probe](b)
 	if sends == nil || !counts {

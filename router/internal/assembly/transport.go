@@ -10,9 +10,9 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -36,7 +36,7 @@ type Service struct {
 	// Router is service.Config.Router.
 	Router router.Config
 	Inbox  *inbox.Inbox
-	Outbox middleware.Outbox
+	Outbox stack.Outbox
 	Calls  *calls.Ledger
 	// Lane is service.Config.Lane. For service.NoLane, it is nil, and Unordered is true.
 	Lane      func(msg *message.Message) string
@@ -67,7 +67,7 @@ type Transport struct {
 	// Router replaces Service.Router.
 	Router router.Config
 	// Outbox replaces Service.Outbox for the relay, unless it is nil.
-	Outbox middleware.Outbox
+	Outbox stack.Outbox
 	// Prepare may change or refuse the configuration and the routes. It runs once, when a service with handlers starts.
 	// The engine is built after it. Without Prepare, Open builds the engine, and reports its configuration errors.
 	Prepare func(c *router.Config, routes []*Route) error

@@ -16,11 +16,11 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/crashes"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -63,7 +63,7 @@ type Parts struct {
 	// Broker must be a broker.Delayer before Run. A transport becomes one inside the table of package tablequeue.
 	Broker broker.Broker
 	Inbox  *inbox.Inbox
-	Outbox middleware.Outbox
+	Outbox stack.Outbox
 	Calls  *calls.Ledger
 }
 

@@ -7,10 +7,10 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 )
 
-type namedOutbox struct{ middleware.Outbox }
+type namedOutbox struct{ stack.Outbox }
 
 func (namedOutbox) String() string { return "outbox" }
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/testing/faults"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/sekalitest"
 	"github.com/sekali-mq/sekali/router/service"
@@ -128,7 +128,7 @@ type instance struct {
 }
 
 // Relay implements faults.Service.
-func (i instance) Relay(ctx context.Context, target middleware.Confirmed) error {
+func (i instance) Relay(ctx context.Context, target broker.Publisher) error {
 	return i.Outbox().Relay(ctx, target)
 }
 

@@ -7,9 +7,10 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/faults"
 	"github.com/sekali-mq/sekali/internal/transport/inprocess"
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
@@ -64,12 +65,12 @@ func (t transport) OpenTransport(s assembly.Service) (assembly.Transport, error)
 
 // unrelayed is an outbox whose messages stay.
 type unrelayed struct {
-	middleware.Outbox
+	stack.Outbox
 	outboxlink.Link
 }
 
-// Relay implements middleware.Outbox.
-func (unrelayed) Relay(ctx context.Context, _ middleware.Confirmed) error {
+// Relay implements stack.Outbox.
+func (unrelayed) Relay(ctx context.Context, _ broker.Publisher) error {
 	<-ctx.Done()
 	return nil
 }

@@ -10,9 +10,9 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/message/encodetrace"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/faults"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router"
 	"github.com/sekali-mq/sekali/router/internal/assembly"
@@ -115,7 +115,7 @@ func receiverOf(ctx context.Context, consumer *mill.Consumer) string {
 
 // traced is an outbox that reports messages to the test, as a service.Topic does. The test compares the answers of a call.
 type traced struct {
-	middleware.Outbox
+	stack.Outbox
 	outboxlink.Link
 }
 

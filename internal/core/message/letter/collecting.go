@@ -21,7 +21,7 @@ type Collecting struct {
 	Hurried bool
 }
 
-// ConfirmedPublisher is middleware.Confirmed, which belongs to a higher layer.
+// ConfirmedPublisher is broker.Publisher, which belongs to a higher layer.
 type ConfirmedPublisher interface {
 	PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
@@ -131,11 +132,11 @@ func (s *drawnService) channel() *amqp.Channel {
 }
 
 // decorated is a publisher as users wrap it for metrics.
-type decorated struct{ middleware.Confirmed }
+type decorated struct{ broker.Publisher }
 
-func (d decorated) Unwrap() middleware.Confirmed { return d.Confirmed }
+func (d decorated) Unwrap() broker.Publisher { return d.Confirmed }
 
-func (s *drawnService) wrap(p *rabbit.Publisher) middleware.Confirmed {
+func (s *drawnService) wrap(p *rabbit.Publisher) broker.Publisher {
 	switch {
 	case s.has("wrapper=trust"):
 		return middleware.Trust(p)

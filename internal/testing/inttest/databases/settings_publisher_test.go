@@ -19,17 +19,18 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/inttest/upgrade/formats/shop"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
+	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
 
 type (
-	embedding  struct{ middleware.Confirmed }
-	unwrapping struct{ middleware.Confirmed }
+	embedding  struct{ broker.Publisher }
+	unwrapping struct{ broker.Publisher }
 )
 
-func (u unwrapping) Unwrap() middleware.Confirmed { return u.Confirmed }
+func (u unwrapping) Unwrap() broker.Publisher { return u.Confirmed }
 
 func TestWrappedPublishers(t *testing.T) {
 	testkit.FullOnly(t)
@@ -43,16 +44,16 @@ func TestWrappedPublishers(t *testing.T) {
 		return s
 	}
 
-	for name, wrap := range map[string]func(*rabbit.Publisher) middleware.Confirmed{
-		"plain":      func(p *rabbit.Publisher) middleware.Confirmed { return p },
-		"trusted":    func(p *rabbit.Publisher) middleware.Confirmed { return middleware.Trust(p) },
-		"unwrapping": func(p *rabbit.Publisher) middleware.Confirmed { return unwrapping{middleware.Trust(p)} },
-		"embedding":  func(p *rabbit.Publisher) middleware.Confirmed { return embedding{p} },
+	for name, wrap := range map[string]func(*rabbit.Publisher) broker.Publisher{
+		"plain":      func(p *rabbit.Publisher) broker.Publisher { return p },
+		"trusted":    func(p *rabbit.Publisher) broker.Publisher { return middleware.Trust(p) },
+		"unwrapping": func(p *rabbit.Publisher) broker.Publisher { return unwrapping{middleware.Trust(p)} },
+		"embedding":  func(p *rabbit.Publisher) broker.Publisher { return embedding{p} },
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := open(t)
 			pub := wrap(s.Publisher)
-			_, transparent := middleware.PublisherAs[middleware.VirtualHoster](pub)
+			_, transparent := stack.PublisherAs[broker.VirtualHoster](pub)
 			if transparent == (name == "embedding") {
 				t.Errorf("the publisher behind the wrapper is found: %t", transparent)
 			}
@@ -97,7 +98,7 @@ func die(t *testing.T, s *shop.Shop, name string) {
 	must(t, err)
 }
 
-func redriveAsNew(t *testing.T, s *shop.Shop, pub middleware.Confirmed, name string, transparent bool) {
+func redriveAsNew(t *testing.T, s *shop.Shop, pub broker.Publisher, name string, transparent bool) {
 	t.Helper()
 	conflict := inbox.Claim{Consumer: name, Key: name, Fingerprint: inbox.Fingerprint([]byte("other"))}
 	_, err := s.Inbox.Do(t.Context(), conflict, func(context.Context) error { return nil })
@@ -116,11 +117,11 @@ func redriveAsNew(t *testing.T, s *shop.Shop, pub middleware.Confirmed, name str
 	wantHeaders(t, s, wire.HeaderKey, wire.HeaderRedrive)
 }
 
-type otherHost struct{ middleware.Confirmed }
+type otherHost struct{ broker.Publisher }
 
 func (otherHost) VirtualHost() string { return "other" }
 
-func relayRetry(t *testing.T, s *shop.Shop, pub middleware.Confirmed) (target string) {
+func relayRetry(t *testing.T, s *shop.Shop, pub broker.Publisher) (target string) {
 	t.Helper()
 	out, err := outbox.Open(t.Context(), s.DB, outbox.Config{})
 	must(t, err)

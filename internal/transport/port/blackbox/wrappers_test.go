@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
@@ -22,7 +23,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/scheme"
 	"github.com/sekali-mq/sekali/internal/transport/unread"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/broker/sqlqueue"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -146,8 +146,8 @@ func TestADecoratedRabbitMQKeepsItsHostAndIsNotBypassed(t *testing.T) {
 	defer transport.Close()
 	b := decorate(transport)
 
-	for _, p := range []middleware.Confirmed{port.Topics(b, nil), port.Queues(b)} {
-		if _, hasHost := middleware.PublisherAs[middleware.VirtualHoster](p); !hasHost || port.BrokerOf(p) != "" {
+	for _, p := range []broker.Publisher{port.Topics(b, nil), port.Queues(b)} {
+		if _, hasHost := stack.PublisherAs[broker.VirtualHoster](p); !hasHost || port.BrokerOf(p) != "" {
 			t.Errorf("%T is taken for another broker's publisher", p)
 		}
 		if err := p.PublishEach(t.Context(), testkit.Name(t), message.NewMessage("1", nil))[0]; !errors.Is(err, errDecorated) {

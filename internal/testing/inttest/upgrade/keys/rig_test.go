@@ -116,7 +116,7 @@ func (r *rig) inBatches() *rig {
 	return r
 }
 
-// PublishEach implements middleware.Confirmed.
+// PublishEach implements broker.Publisher.
 func (r *rig) PublishEach(_ context.Context, topic string, msgs ...*message.Message) []error {
 	r.t.Errorf("unexpected message to %s: %v", topic, msgs[0].Metadata)
 	return make([]error, len(msgs))
