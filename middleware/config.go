@@ -17,7 +17,6 @@ import (
 //	ProcessUnclaimed  bool
 //	Tombstones        bool
 //	IgnoreTombstones  bool
-//	Outbox            Outbox
 //
 // [reference]: https://github.com/sekali-mq/sekali/blob/main/docs/reference/configuration.md
 type Config = stack.Config

@@ -72,7 +72,7 @@ func (p *purge) deleteResponses(ctx context.Context) error {
 
 	row, _, err := p.b.store.Consumer(ctx, p.step.Consumer)
 	isEndpoint := row.KeyRule == identity.RequestRule
-	mayHaveEvents := p.done.Deleted > 0 // middleware.Idempotent stores them there
+	mayHaveEvents := p.done.Deleted > 0 // the middleware of 44de440e has stored them there
 	for more := isEndpoint || mayHaveEvents; more && err == nil; {
 		began := time.Now()
 		if more, err = store.PurgeResponses(ctx, row.Name, p.step.Cutoff); more && err == nil {

@@ -22,7 +22,7 @@ func (r *run) reportUnused(out Outcome) {
 	switch hint, warn := r.inbox.registry.noteUsage(r.claim.Consumer, r.tx.TakeUsage()); {
 	case warn:
 		log.WarnContext(r.caller, "the handler wrote nothing through the claim's transaction: what it writes elsewhere "+
-			"can be lost or doubled by a crash; give repositories App.DB, Idempotent.DB or Inbox.DB, use inbox.Tx(ctx) "+
+			"can be lost or doubled by a crash; give repositories App.DB or Inbox.DB, use inbox.Tx(ctx) "+
 			"(pgxinbox.Tx with pgx), or call inbox.NoWrites(ctx) if it only publishes", "consumer", r.claim.Consumer, "key", r.claim.Key)
 	case hint:
 		log.InfoContext(r.caller, "the handler has not used App.DB for its first message: "+

@@ -28,6 +28,10 @@ type publication struct {
 
 // row makes the row of a message. The message is not changed: the handler may run again with it.
 func (p publication) row(msg *message.Message, later *timer) (*row, error) {
+	if p.asIs {
+		return rowAsIs(p.topic, msg), nil
+	}
+
 	given := p.givenID(msg)
 	byUUID := given == "" && p.given != nil
 	if byUUID {

@@ -186,6 +186,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		Bounded: &outboxlink.Bounded{Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
 		Later:   laterRows{o}, Optional: o.optional, RefusedTopic: o.refusedTopic,
 		Unrouted: o.unroutedTopics, Refused: o.listRefused, EraseCaused: o.eraseCaused,
+		PublishAsIs: o.publishAsIs,
 	})
 	return o, nil
 }

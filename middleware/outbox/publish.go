@@ -72,6 +72,17 @@ func (o *Outbox) publish(ctx context.Context, topic string, msgs []*message.Mess
 	return tx.Publish(topic, msgs...)
 }
 
+// publishAsIs implements outboxlink.Parts.PublishAsIs.
+func (o *Outbox) publishAsIs(topic string, msg *message.Message) error {
+	tx, err := o.Tx(msg.Context())
+	if err != nil {
+		return err
+	}
+	tx.asIs = true
+
+	return tx.Publish(topic, msg)
+}
+
 func (o *Outbox) refuseWrite(err error) error {
 	return outboxlink.Of(o).Refusals.Refuse(o.config.Logger, "Outbox.Publish", err)
 }
@@ -109,6 +120,7 @@ type Tx struct {
 	exec   sqldb.Executor // tx itself, or the argument of In or InPgx
 	pool   pool           // instead of both, if In got no transaction
 	given  any            // that argument
+	asIs   bool           // its messages get no event_id, and no cause
 }
 
 var _ message.Publisher = (*Tx)(nil)

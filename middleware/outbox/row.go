@@ -58,6 +58,18 @@ func newRow(topic, event string, msg *message.Message, metadata url.Values) *row
 	return r
 }
 
+// rowAsIs returns the row of a message whose readers may have seen it, and must find the same key in it again.
+func rowAsIs(topic string, msg *message.Message) *row {
+	metadata := make(url.Values, len(msg.Metadata))
+	for name, value := range msg.Metadata {
+		if name != eventID || value == "" {
+			metadata.Set(name, value)
+		}
+	}
+
+	return newRow(topic, msg.Metadata[eventID], msg, metadata)
+}
+
 // message returns the message of a row, and its topic.
 func (r *row) message() (topic string, msg *message.Message) {
 	msg, stored := outboxrow.Message(r.eventID, r.uuid, r.metadata, r.payload)

@@ -8,7 +8,6 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
@@ -20,11 +19,13 @@ import (
 // Unmarshal hides the broker's bookkeeping, such as x-delivery-count and x-death. If inner still fails, it gets the
 // other headers as text, in the form of [DefaultMarshaler]. Marshal is unchanged. So the UUID and the metadata stay as
 // inner makes them, and stored keys and fingerprints still match. If inner is nil, so is the result.
+//
+// Watermill's marshalers drop the AMQP message ID. If the message has no other ID, Unmarshal keeps it for the key rule in the
+// metadata sekali_amqp_message_id, which Sekali hides from the handler.
 func TextHeaders(inner Marshaler) Marshaler {
 	if inner == nil {
 		return nil
 	}
-	watermillcheck.NoteTextHeaders()
 
 	return textHeaders{inner}
 }
@@ -32,8 +33,18 @@ func TextHeaders(inner Marshaler) Marshaler {
 // textHeaders is known to package watermillcheck by its name.
 type textHeaders struct{ Marshaler }
 
-// Unmarshal offers the producer's types first, because the inner marshaler may read a key from a typed header.
+// Unmarshal implements Marshaler.
 func (t textHeaders) Unmarshal(d amqp.Delivery) (*message.Message, error) {
+	msg, err := t.unmarshal(d)
+	if err == nil {
+		letter.NoteMessageID(msg, d.MessageId, d.CorrelationId)
+	}
+
+	return msg, err
+}
+
+// unmarshal offers the producer's types first, because the inner marshaler may read a key from a typed header.
+func (t textHeaders) unmarshal(d amqp.Delivery) (*message.Message, error) {
 	received := d.Headers
 	d.Headers = withoutBookkeeping(received)
 	msg, typedErr := t.Marshaler.Unmarshal(d)

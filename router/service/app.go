@@ -61,10 +61,15 @@ type App struct {
 	addedRoutes   []route
 	addedBindings []string // of the shared queue
 
+	// pendingConsumers belong to the handlers that the running call of RunHandlers has, or is going to start.
+	pendingConsumers []string
+
 	// takenOver has the former queue of each consumer that a Watermill application has from a program's own router.
 	takenOver map[string]string
 
+	// routes belongs to the start, and later to the one call of RunHandlers that adds a handler. Jobs call runningRoutes.
 	routes    []route
+	running   atomic.Pointer[[]route]
 	endpoints []string // consumers of Idempotent
 	once      onceConsumers
 	refused   []error             // of handlers, for Run

@@ -46,6 +46,7 @@ func (a *App) assemble(ctx context.Context, open opener) (err error) {
 
 		ConcurrencyOf: func(consumer string) int { return a.config.concurrencyOf(consumer) },
 		HasKeyLanes:   func(consumer string) bool { return a.config.hasKeyLanes(consumer) },
+		HasKeyRule:    func(consumer string) bool { return a.config.hasKeyRule(consumer) },
 	})
 	if err != nil {
 		return err

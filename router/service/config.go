@@ -57,17 +57,17 @@ type Config struct {
 	// package pubsub.
 	PubSub bool
 	// Alongside names the other services in this database that read one of this service's topics. It can also name
-	// consumers of this service that have no handler in this program, and hand-written ones with rows in the table of
-	// claims. Defaults to none: Run takes them for a former Name or queue, whose claims a new consumer would lack.
+	// consumers of this service that have no handler at the start, queues and groups that a Watermill handler has left, and
+	// hand-written consumers with rows in the table of claims. Defaults to none: Run takes them for a former Name or queue, whose claims a new consumer would lack.
 	Alongside []string
 	// Middleware wraps every handler, batch and call. The first one is the outermost. Defaults to none.
 	Middleware []Middleware
-	// Handlers configures the handlers of [App.NewRouter], by their names. Defaults to the zero value for each.
+	// Handlers configures the handlers of a Watermill router, by their names. Defaults to the zero value for each.
 	Handlers map[string]HandlerConfig
-	// Lane names the messages of [App.NewRouter] that must stay in order, such as by Kafka's record key. They wait behind
+	// Lane names the messages of a Watermill router that must stay in order, such as by Kafka's record key. They wait behind
 	// each other's retries. "" means no lane. The strings, bytes, integers and times that it reads from the message's context
 	// are stored, so retries and redrives have them, too. Defaults to none: Run then refuses a subscriber that
-	// may deliver in order, unless its handler has Options.Lane.
+	// may deliver in order, unless its handler has Options.Lane or a PoisonQueue.
 	Lane func(msg *message.Message) string
 	// SendLane names the outgoing events of a [Watermill] application that must stay in order, such as by their partition
 	// key. The relay sends up to 16 lanes side by side. It gets the stored event, without its handler's context, and "" is a
@@ -122,6 +122,17 @@ func (c Config) hasKeyLanes(consumer string) bool {
 	return false
 }
 
+// hasKeyRule reports whether the application has chosen the key rule of a consumer of Handlers.
+func (c Config) hasKeyRule(consumer string) bool {
+	for name, h := range c.Handlers {
+		if (h.Key != "" || h.KeyFunc != nil) && cmp.Or(h.Consumer, name) == consumer {
+			return true
+		}
+	}
+
+	return c.Router.Stack.Key != nil
+}
+
 func (c Config) check(db inbox.Database) error {
 	var errs []error
 	if db.Pool == nil || db.Open == nil || db.Migrate == nil {
@@ -167,9 +178,6 @@ func (c Config) check(db inbox.Database) error {
 	if c.NoDeclare && c.Router.Topology != nil {
 		errs = append(errs, errors.New("NoDeclare leaves the queues to operators, but Router.Topology declares them: "+
 			"remove Topology if operators create the queues, and otherwise NoDeclare"))
-	}
-	if c.Router.Stack.Outbox != nil {
-		errs = append(errs, errors.New("Router.Stack.Outbox is for middleware.Idempotent: remove it, a service opens its own"))
 	}
 
 	for _, name := range c.Propagate {

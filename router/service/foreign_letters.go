@@ -28,7 +28,7 @@ func (a *App) onForeignLetter(deadLetterQueue string) func(diedIn string) {
 
 // reportForeignLetters repeats that warning at each start, for as long as such letters wait in the table.
 func (a *App) reportForeignLetters(ctx context.Context) {
-	shared := slices.DeleteFunc(a.allDeadLetterQueues(), a.isNamedAfterOwnQueue)
+	shared := slices.DeleteFunc(a.deadLetterQueuesOf(a.routes), a.isNamedAfterOwnQueue)
 	if len(shared) == 0 {
 		return
 	}
@@ -59,7 +59,7 @@ func (a *App) isForeign(deadLetterQueue, diedIn string) bool {
 
 // isNamedAfterOwnQueue reports whether a dead letter queue has the default name, which other teams have no reason to use.
 func (a *App) isNamedAfterOwnQueue(deadLetterQueue string) bool {
-	for _, r := range a.routes {
+	for _, r := range a.runningRoutes() {
 		if deadLetterQueue == a.broker.Queue(r.Topic)+".dlq" {
 			return true
 		}
@@ -69,7 +69,7 @@ func (a *App) isNamedAfterOwnQueue(deadLetterQueue string) bool {
 }
 
 func (a *App) readsQueue(queue string) bool {
-	for _, r := range a.routes {
+	for _, r := range a.runningRoutes() {
 		if queue == r.Topic || queue == a.broker.Queue(r.Topic) {
 			return true
 		}

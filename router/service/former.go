@@ -100,7 +100,7 @@ func (a *App) checkFormerHandlers(ctx context.Context, known registry, added []r
 	var unhandled []string
 	for _, c := range known.consumers {
 		mayBeOurs := c.Queue != "" && (c.Service == a.config.Name || c.Service == "")
-		if mayBeOurs && !a.handles(c) && !known.retired.Has(c.Name) && !slices.Contains(a.config.Alongside, c.Name) {
+		if mayBeOurs && !a.handles(c) && !slices.Contains(a.pendingConsumers, c.Name) && !known.retired.Has(c.Name) && !slices.Contains(a.config.Alongside, c.Name) {
 			unhandled = append(unhandled, c.Name)
 		}
 	}

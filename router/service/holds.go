@@ -46,9 +46,9 @@ func (a *App) hasLanes(r route) bool {
 	return !needsRule && port.CapabilitiesOf(table).LaneMetadata != ""
 }
 
-// holdLanes makes the lanes of all routes wait behind their dead letters.
-func (a *App) holdLanes(ctx context.Context) error {
-	for _, r := range a.routes {
+// holdLanes makes the lanes of routes wait behind their dead letters.
+func (a *App) holdLanes(ctx context.Context, routes []route) error {
+	for _, r := range routes {
 		if !a.holdsLanes(r) {
 			continue
 		}
@@ -77,15 +77,15 @@ func (q *queue) holdsNothing(lane string, dead *message.Message) bool {
 	return lane == WholeQueue || isTombstone && q.tombstones == nil
 }
 
-// openLanes starts the job that lets held lanes go on.
-func (a *App) openLanes(work *jobs.Runner) {
+// openLanes starts the job that lets the held lanes of routes go on.
+func (a *App) openLanes(work *jobs.Runner, routes []route) {
 	table := tablequeue.Of(a.broker)
 	if table == nil {
 		return
 	}
 
 	kind := jobs.LeftoverHolds
-	if slices.ContainsFunc(a.routes, a.holdsLanes) {
+	if slices.ContainsFunc(routes, a.holdsLanes) {
 		kind = jobs.HeldLanes
 	}
 
@@ -96,6 +96,6 @@ func (a *App) openLanes(work *jobs.Runner) {
 		}
 		defer budget.Spend(time.Now())
 
-		return jobs.Result{Err: table.OpenLanes(ctx, a.queuesOf(a.routes))}
+		return jobs.Result{Err: table.OpenLanes(ctx, a.queuesOf(routes))}
 	}})
 }

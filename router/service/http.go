@@ -46,6 +46,7 @@ type consoleLink = private.Link[*servicelink.Parts]
 func (a *App) linkConsole() {
 	parts := &servicelink.Parts{
 		Letters: a.letters, Outbox: a.outbox, Calls: a.ledger, Order: a.order, Broker: a.broker, Logger: a.config.Logger,
+		Attach: a.attach,
 	}
 	a.consoleLink = private.To(parts)
 	a.closers = append(a.closers, parts)

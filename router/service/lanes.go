@@ -62,12 +62,12 @@ func (q *queue) checkLane(msg *message.Message) error {
 }
 
 // setLanes applies Options.Lane.
-func (a *App) setLanes() error {
-	for i, r := range a.routes {
+func (a *App) setLanes(routes []route) error {
+	for i, r := range routes {
 		if r.queue.lane == nil {
 			continue
 		}
-		a.routes[i].Lane = r.queue.lane // for a transport that stands in for one with lanes
+		routes[i].Lane = r.queue.lane // for a transport that stands in for one with lanes
 		if err := a.setLanesOf(r); err != nil {
 			return fmt.Errorf("handle %q: Lane: %w", r.Topic, err)
 		}

@@ -32,7 +32,7 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	}
 	if host := a.transport.Host; host != nil {
 		defer l.shutdown.Finish("the application's subscribers", host.Stop)
-		if err := a.startHost(ctx, l, known); err != nil {
+		if err := a.startHost(work, l, known); err != nil {
 			return fmt.Errorf("run: %w", err)
 		}
 		a.noteTakeovers(ctx, known)
@@ -40,18 +40,12 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	if a.losses != nil {
 		work.Repeat(jobs.Job{Kind: jobs.FailoverCheck, Step: a.losses.Step})
 	}
-	if len(a.routes) == 0 {
+	if len(a.routes) == 0 && !a.hostsRouter() {
 		outboxlink.Of(a.outbox).Written.Store(nil)
 		return a.recordExit(l, a.relayOnly(work, l))
 	}
 
-	if err := a.setLanes(); err != nil {
-		return err
-	}
-	if err := a.holdLanes(ctx); err != nil {
-		return err
-	}
-	if err := a.checkNewConsumers(ctx, known); err != nil {
+	if err := a.prepareRoutes(ctx, known, a.routes); err != nil {
 		return err
 	}
 	e, err := a.builtEngine()
@@ -59,24 +53,27 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 		return err
 	}
 	for _, r := range a.routes {
-		if err := e.Add(a.consumerOf(r)); err != nil {
+		if err := e.Add(a.consumerOf(r, known)); err != nil {
 			return err
 		}
 	}
 
 	a.registerRelease(ctx)
+	a.publishRoutes()
 	a.engine.Store(e)
 	work.Fail(e.Run(ctx, engine.Options{
 		Patience:     l.patience,
 		Shutdown:     l.shutdown,
-		Collectors:   a.collectors,
+		Collectors:   func() []engine.Collector { return a.collectors(a.routes) },
 		CollectFirst: a.transport.CollectFirst,
-		Registered:   a.recordBindings,
+		Registered:   a.registered,
 		Subscribed: func(ctx context.Context) {
+			work.Fail(a.checkOwnQueues(ctx, a.routes)) // again, for an instance that has started at the same moment
 			a.reportRisks(ctx)
 			a.startJobs(work)
 		},
 		Started:       func(ctx context.Context, queues string) { a.started(ctx, l, queues) },
+		Joinable:      a.hostsRouter(),
 		NoCrashCount:  a.transport.NoCrashCount,
 		RelayDelivers: a.transport.RelayDelivers,
 	}))
@@ -84,14 +81,48 @@ func (a *App) run(ctx context.Context, l *lifetime) error {
 	return a.recordExit(l, work.Stop(l.shutdown))
 }
 
+// prepareRoutes checks the routes that are about to start, and sets up their lanes. They are among a.routes.
+func (a *App) prepareRoutes(ctx context.Context, known registry, routes []route) error {
+	if err := a.setLanes(routes); err != nil {
+		return err
+	}
+	if err := a.holdLanes(ctx, routes); err != nil {
+		return err
+	}
+
+	return a.checkNewConsumers(ctx, known)
+}
+
+// registered is the last step of the start before the consumers subscribe.
+func (a *App) registered(ctx context.Context) error {
+	if !a.hostsRouter() {
+		return a.recordBindings(ctx)
+	}
+
+	return a.openHost(ctx, a.routes)
+}
+
+// publishRoutes shows the jobs the routes.
+func (a *App) publishRoutes() { a.running.Store(new(slices.Clone(a.routes))) }
+
+// runningRoutes returns the routes for code that runs beside the start.
+func (a *App) runningRoutes() []route {
+	if routes := a.running.Load(); routes != nil {
+		return *routes
+	}
+
+	return a.routes
+}
+
 // consumerOf completes a route's consumer with what is known only at the start.
-func (a *App) consumerOf(r route) engine.Consumer {
+func (a *App) consumerOf(r route, known registry) engine.Consumer {
 	c := r.Consumer
 	c.FingerprintSetting = a.fingerprintSetting(r.queue)
-	c.Guarded = a.hostsRouter()
-	c.Processor = a.hostsRouter() && a.transport.Host.HasProcessor(r.Topic)
 	if !a.transport.NoReleases {
 		c.Dispatcher = &dispatcher{queue: r.queue, name: a.broker.Queue(r.Topic), releases: a.releases}
+	}
+	if a.hostsRouter() {
+		a.completeHosted(&c, known)
 	}
 
 	return c
@@ -109,11 +140,21 @@ func (a *App) reportRisks(ctx context.Context) {
 // startJobs starts the jobs that need the handlers' queues.
 func (a *App) startJobs(work *jobs.Runner) {
 	a.retain(work)
-	a.openLanes(work)
 	a.keepTakeovers(work)
+	a.startJobsOf(work, slices.Clone(a.routes))
+}
+
+// startJobsOf starts the jobs that serve the queues of routes.
+func (a *App) startJobsOf(work *jobs.Runner, routes []route) {
+	if len(routes) == 0 {
+		return
+	}
+
+	a.openLanes(work, routes)
+	a.followOldLetters(work, routes)
 	if !a.transport.NoRedrives {
 		work.Go(jobs.Redrives.Name, func(ctx context.Context) error {
-			private.Of(a.letters).Serve(ctx, a.broker, a.queuesOf(a.routes)...)
+			private.Of(a.letters).Serve(ctx, a.broker, a.queuesOf(routes)...)
 			return nil
 		})
 	}
@@ -196,8 +237,8 @@ func (a *App) deadLetterQueues(queue string) []string {
 	return queues
 }
 
-func (a *App) allDeadLetterQueues() (queues []string) {
-	for _, r := range a.routes {
+func (a *App) deadLetterQueuesOf(routes []route) (queues []string) {
+	for _, r := range routes {
 		queues = append(queues, a.deadLetterQueues(a.broker.Queue(r.Topic))...)
 	}
 	slices.Sort(queues)
@@ -216,9 +257,9 @@ func (a *App) selectorOf(deadLetterQueue string) string {
 	return ""
 }
 
-// collectors returns one for each dead letter queue.
-func (a *App) collectors() (all []engine.Collector) {
-	for _, queue := range a.allDeadLetterQueues() {
+// collectors returns one for each dead letter queue of routes.
+func (a *App) collectors(routes []route) (all []engine.Collector) {
+	for _, queue := range a.deadLetterQueuesOf(routes) {
 		store := letter.CollectorOf(a.letters)(letter.Collecting{
 			Unstorable: port.Unstorable(a.broker), Unregistered: a.onForeignLetter(queue), Concurrent: true,
 		})

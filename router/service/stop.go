@@ -58,7 +58,7 @@ func (a *App) awaitStop(l *lifetime) {
 func (a *App) sendLastEvents(l *lifetime) error {
 	stop := port.Stop{Deadline: a.closeDeadline(), IfPublished: true}
 	ctx := context.Background()
-	if len(a.routes) > 0 {
+	if len(a.runningRoutes()) > 0 {
 		stop.CountOnly = a.transport.RelayDelivers || !l.started.Load()
 		ctx = port.WithService(ctx, private.Of(a.inbox).Service())
 	}

@@ -73,9 +73,15 @@ func (a *App) takeOverByQueue(ctx context.Context, known registry) error {
 	return errors.Join(errs...)
 }
 
-// isOfOwnRouter reports whether a consumer has run on a program's own router, and an application may take it over, or has.
+// isOfOwnRouter reports whether a consumer has run on a program's own router, with queues for its retries and dead letters, and an
+// application may take it over, or has.
 func (r registry) isOfOwnRouter(c inbox.Consumer) bool {
-	return c.TakenOver != "" || inboxlink.IsHandWired(c, r.topologies[c.Name])
+	return c.TakenOver != "" || inboxlink.HadOwnQueues(c, r.topologies[c.Name])
+}
+
+// hasRunAsClaimAlone reports whether a consumer may have run behind the middleware of 44de440e, or in Inbox.Do.
+func (r registry) hasRunAsClaimAlone(c inbox.Consumer) bool {
+	return c.StoredTopic != "" || inboxlink.IsHandWired(c, r.topologies[c.Name]) && !r.isOfOwnRouter(c)
 }
 
 // queueOnOwnRouter returns the topic or queue that such a consumer has read.
@@ -165,6 +171,7 @@ func (a *App) checkTakeovers(ctx context.Context, known registry, added []route)
 
 		switch {
 		case !mayBeOfOwnRouter, declared(c.Name) && !a.handles(c):
+		case c.Service == a.config.Name && known.hasRunAsClaimAlone(c): // one consumer for each handler, see checkFormerHandlers
 		case c.Service == a.config.Name:
 			moving = append(moving, c.Name)
 		case !hasRun && c.Service != "" && !declared(c.Service):
@@ -199,7 +206,9 @@ func (a *App) noteTakeovers(ctx context.Context, known registry) {
 			a.takenOver[c.Name] = queue
 		}
 	}
-	outboxlink.Of(a.outbox).TookOver.Store(len(a.takenOver) > 0)
+
+	hadOwnRelay := func(c inbox.Consumer) bool { return c.Service == a.config.Name && known.hasRunAsClaimAlone(c) }
+	outboxlink.Of(a.outbox).TookOver.Store(len(a.takenOver) > 0 || slices.ContainsFunc(known.consumers, hadOwnRelay))
 }
 
 // keepTakeovers starts the job that undoes what old instances do to the consumers that were taken over: one that starts records

@@ -2,17 +2,13 @@ package service
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/transport/mill"
-	"github.com/sekali-mq/sekali/middleware/calls"
 )
 
 // Watermill in place of the broker's URL runs a service on the subscribers and publishers of a Watermill application, see
@@ -84,6 +80,10 @@ type HandlerConfig struct {
 	// Call makes the handler a request to another service, as [HandleCall] does. The messages that it returns or publishes
 	// commit with its result. Defaults to nil: it runs in a transaction.
 	Call *CallConfig
+	// EveryInstance is for a handler that needs each message on each instance, such as one that refreshes a cache. It runs as it
+	// does without Sekali: it has no claim, stored retries or dead letters, and App.DB runs only its reads. Defaults to true on
+	// an exclusive queue of RabbitMQ, and otherwise to false: only one instance handles a message.
+	EveryInstance bool
 }
 
 var errNoHost = errors.New("the service has a broker of its own: pass service.Watermill to Open")
@@ -158,6 +158,10 @@ func (a *App) NewRouter(c message.RouterConfig, logger watermill.LoggerAdapter) 
 	return r, nil
 }
 
+// Middleware marks where the transaction of a Watermill handler begins. Add it to the router after Retry and PoisonQueue, and
+// before your own middleware. Package middleware describes both sides of the mark.
+func (a *App) Middleware(next message.HandlerFunc) message.HandlerFunc { return mill.Mark(next) }
+
 // Publisher puts the outbox before p, for buses and for handlers that publish themselves. It needs [Watermill]. name is
 // stored with unsent messages, so keep it the same in all releases. [App.Close] closes p.
 //
@@ -191,94 +195,3 @@ func (a *App) Publisher(name string, p message.Publisher) message.Publisher {
 }
 
 func (a *App) hostsRouter() bool { return a.transport.Host != nil && a.transport.Host.HasRouter() }
-
-// startHost starts the application's router, and adds a route for each of its consumers.
-func (a *App) startHost(ctx context.Context, l *lifetime, known registry) error {
-	configs := a.config.Handlers
-	consumers, err := a.transport.Host.Start(ctx, mill.StartConfig{
-		Found:      func(handlers []*mill.Handler) { a.takeOverByTopic(ctx, known, handlers) },
-		ConsumerOf: func(handler string) string { return cmp.Or(configs[handler].Consumer, handler) },
-		Closed:     func() { l.stop(nil) },
-	})
-	if err != nil {
-		return err
-	}
-
-	errs := []error{a.transport.CheckHost(ctx)}
-	var names []string
-	for _, c := range consumers {
-		for _, h := range c.Handlers {
-			names = append(names, h.Name)
-		}
-		errs = append(errs, a.checkEventGroups(c), a.addConsumer(c))
-	}
-	for _, name := range slices.Sorted(maps.Keys(configs)) {
-		if !slices.Contains(names, name) {
-			errs = append(errs, fmt.Errorf("Handlers has %q, but the router's handlers are %q: correct the name", name, names))
-		}
-	}
-
-	for _, name := range slices.Sorted(maps.Keys(a.declared)) {
-		if a.transport.Host.Consumer(name) == nil {
-			errs = append(errs, fmt.Errorf("DeclareTypes names %q, but the router's handlers are %q: correct the name", name, names))
-		}
-	}
-
-	return errors.Join(errs...)
-}
-
-// configOf returns the settings of a consumer. Only one of its handlers may have any, because funcs cannot be compared.
-func (a *App) configOf(c *mill.Consumer) (HandlerConfig, error) {
-	var found HandlerConfig
-	var owner string
-	for _, h := range c.Handlers {
-		config := a.config.Handlers[h.Name]
-		if config == (HandlerConfig{Consumer: config.Consumer}) {
-			continue
-		}
-		if owner != "" {
-			return found, fmt.Errorf("handlers %q and %q share the consumer %q, and so its settings: "+
-				"set Options and Call for only one of them", owner, h.Name, c.Name)
-		}
-		found = config
-		owner = h.Name
-	}
-
-	return found, nil
-}
-
-func (a *App) addConsumer(c *mill.Consumer) error {
-	config, err := a.configOf(c)
-	if err != nil {
-		return err
-	}
-
-	r := a.singleRoute(c.Name)
-	if config.Call != nil {
-		r = a.callRoute(c.Name, *config.Call)
-		r.PublishAnswer = c.PublishAnswer
-	}
-
-	r.queue.watermillTopics = c.Topics()
-	r.queue.declared = a.declared[c.Name]
-	isProcessor := a.transport.Host.HasProcessor(c.Name)
-	if isProcessor && r.queue.declared == nil {
-		r.queue.build = buildDigest()
-	}
-
-	run := func(ctx context.Context, msgs []*message.Message) error {
-		began, err := c.Handle(ctx, msgs[0])
-		if err != nil && began && isProcessor {
-			if undecodable := r.queue.declared.asUndecodable(msgs[0], err); undecodable != nil {
-				err = undecodable
-				began = false
-			}
-		}
-		if err != nil && !began && config.Call != nil {
-			return calls.NotMade(err)
-		}
-		return err
-	}
-
-	return addHandler(a, Topic[[]byte]{Name: c.Name}, config.Options, false, r, run)
-}

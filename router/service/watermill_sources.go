@@ -1,14 +1,89 @@
 package service
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
+	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/transport/mill"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
+
+// checkOwnQueues refuses a handler that reads its topic through another queue or group than at its last start. If each instance
+// has its own, they would share their claims, and only one of them would handle a message.
+//
+// The queue may just as well have been renamed, which the application can declare. The router of NewRouter needs that only while
+// another instance runs.
+func (a *App) checkOwnQueues(ctx context.Context, routes []route) error {
+	store, ok := inboxlink.Of(a.inbox).Store.(sqldb.InboxStore)
+	if !ok || !a.hostsRouter() || a.transport.NoTable || len(routes) == 0 {
+		return nil
+	}
+	limited, cancel := context.WithTimeout(ctx, inbox.ReportEvery) // a rename may have locked the registry
+	defer cancel()
+
+	recorded, err := store.Sources(limited)
+	if err != nil {
+		return nil //nolint:nilerr // reportFormerSources reports it
+	}
+
+	var errs []error
+	first := make(map[string][]sqldb.Source)
+	for _, r := range routes {
+		c := a.transport.Host.Consumer(r.Topic)
+		sources := c.Sources()
+		if len(sources) == 0 || !c.KnowsSources() {
+			continue
+		}
+		if len(recorded[c.Name]) == 0 {
+			first[c.Name] = sources
+		}
+
+		other := a.otherSource(c, recorded[c.Name])
+		if other != "" && (a.transport.Host.IsAttached() || a.runsElsewhere(limited, c.Name)) {
+			errs = append(errs, fmt.Errorf("run: handler %q has read the queue or group %q, and this instance has another one, but "+
+				"only one instance would handle a message: if every instance needs each message, set the handler's EveryInstance "+
+				"in Config.Handlers; if it has left %[2]q for good, add that name to Config.Alongside", c.Name, other))
+		}
+	}
+	_ = store.SetSources(limited, first) // at once, for the next instance; reportFormerSources tries again
+
+	return errors.Join(errs...)
+}
+
+// otherSource returns the name of a recorded queue or group that a consumer has replaced without a declaration, or "".
+func (a *App) otherSource(c *mill.Consumer, recorded []sqldb.Source) string {
+	sources := c.Sources()
+	isKnown := func(s sqldb.Source) bool { return slices.ContainsFunc(recorded, s.SameAs) }
+	if !slices.ContainsFunc(sources, func(s sqldb.Source) bool { return !isKnown(s) }) { // as in a rollback
+		return ""
+	}
+
+	for _, s := range recorded {
+		name := cmp.Or(s.Queue, s.Group)
+		isLeft := !s.Former && slices.Contains(c.Topics(), s.Topic) && !slices.ContainsFunc(sources, s.SameAs)
+		if isLeft && !slices.Contains(a.config.Alongside, name) {
+			return name
+		}
+	}
+
+	return ""
+}
+
+// runsElsewhere reports whether another instance runs a consumer that has not begun here.
+func (a *App) runsElsewhere(ctx context.Context, consumer string) bool {
+	if a.engine.Load().HasSubscribed() { // the heartbeats include this instance's
+		return false
+	}
+	processes, _ := a.inbox.Processes(ctx)
+
+	return slices.ContainsFunc(processes, func(p inbox.Process) bool { return p.Consumer == consumer && history.Running(p) })
+}
 
 // reportFormerSources names each queue or consumer group that a handler has left while it kept its topic. The consumer's
 // name does not show such a change, and the handler goes on without an error.

@@ -2,7 +2,6 @@ package service
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"slices"
 
@@ -19,6 +18,17 @@ import (
 // reportStranded warns of the messages that a change of a Watermill application's handlers leaves behind. Another program
 // may take them, so it refuses nothing. The consumers must be registered.
 func (a *App) reportStranded(ctx context.Context) {
+	a.report(ctx, a.reportRemovedHandlers)
+	a.reportMoves(ctx)
+}
+
+// reportMoves is the part of reportStranded that concerns the handlers that run.
+func (a *App) reportMoves(ctx context.Context) {
+	a.report(ctx, a.reportFormerTopics)
+	a.report(ctx, a.reportFormerSources)
+}
+
+func (a *App) report(ctx context.Context, check func(context.Context) error) {
 	if !a.hostsRouter() || tablequeue.Of(a.broker) == nil {
 		return
 	}
@@ -26,8 +36,7 @@ func (a *App) reportStranded(ctx context.Context) {
 	limited, cancel := context.WithTimeout(ctx, inbox.ReportEvery) // a rename may have locked the registry
 	defer cancel()
 
-	err := errors.Join(a.reportRemovedHandlers(limited), a.reportFormerTopics(limited), a.reportFormerSources(limited))
-	if err != nil && ctx.Err() == nil {
+	if err := check(limited); err != nil && ctx.Err() == nil {
 		a.config.Logger.WarnContext(ctx, "the start cannot check for renamed topics, changed queues or removed handlers", "err", err)
 	}
 }

@@ -4,7 +4,6 @@ package inboxlink
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
@@ -28,8 +27,6 @@ type Parts struct {
 	Isolation string
 	// PauseTakes is how long a handler can still commit after its consumer was paused.
 	PauseTakes time.Duration
-	// Handlers has the name of the first Watermill handler of each Subscription in this process.
-	Handlers *sync.Map
 	// Registry reads the registry for registrations.
 	Registry *Listing
 	// SkipPurge tells Hooks.Purged that a consumer needs no purge, because a recent purge was complete.
@@ -57,9 +54,6 @@ func (p *Parts) ReturnConnections() {
 		keeper.ReturnConnections()
 	}
 }
-
-// Subscription is a consumer with one of its topics.
-type Subscription struct{ Consumer, Topic string }
 
 // Owner is the target of an inbox's private link.
 type Owner interface{ Parts() *Parts }

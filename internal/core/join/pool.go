@@ -91,16 +91,23 @@ func (o Outside) Note(query string) {
 }
 
 // AdmitOutside decides on a statement that joins no transaction. AllowPool counts only outside of runs, so that it
-// hides no wrong pool, and no context that the handler of a request took from outside of the middleware.
-func (p *Pool) AdmitOutside(ctx context.Context) error {
+// hides no wrong pool, and no context that the handler of a request took from outside of the middleware. query is empty
+// for a transaction, a batch, and whatever else may write.
+func (p *Pool) AdmitOutside(ctx context.Context, query string) error {
 	s := txn.ScopeOf(ctx)
 	if !p.Strict || s.OnPool || s.AllowPool && s.Tx == nil && p.joinIn(txn.OwnRequest()) == nil {
 		return nil
 	}
 
 	err := txn.ErrNoTransaction
-	if s.Call != nil && s.Tx == nil {
-		err = inCallError{}
+	switch {
+	case s.Tx != nil:
+	case s.Call != nil:
+		err = errInCall
+	case s.EveryInstance && query != "" && !p.Words.Writes(Statement{SQL: query}):
+		return nil
+	case s.EveryInstance:
+		err = errInEveryInstance
 	}
 
 	NoteRefusal()
@@ -112,15 +119,18 @@ func (p *Pool) AdmitOutside(ctx context.Context) error {
 	return err
 }
 
-// inCallError is driver.ErrNoTransaction for a call, which has passed its handler's context already.
-type inCallError struct{}
+// noTransactionError is txn.ErrNoTransaction for a handler that has none, although it has passed its context.
+type noTransactionError string
 
-func (inCallError) Error() string {
-	return "the handler of a call has no transaction: read with service.AllowPool(ctx); " +
+const (
+	errInCall noTransactionError = "the handler of a call has no transaction: read with service.AllowPool(ctx); " +
 		"to write once, publish a message, and write in its handler"
-}
+	errInEveryInstance noTransactionError = "every instance runs this handler, so it has no claim, and each would write: " +
+		"write in a handler whose queue all instances share, or pass service.AllowPool(ctx) if the write may be repeated"
+)
 
-func (inCallError) Unwrap() error { return txn.ErrNoTransaction }
+func (e noTransactionError) Error() string { return string(e) }
+func (noTransactionError) Unwrap() error   { return txn.ErrNoTransaction }
 
 // RawConn is the driver's connection of a joining *sql.DB.
 type RawConn interface {

@@ -1,13 +1,12 @@
-// Package outboxlink shows Sekali's own packages the parts of an outbox, without adding public names to it. Released
-// settings, such as router.Config.Outbox, hold the outbox in an interface that cannot get further methods.
+// Package outboxlink shows Sekali's own packages the parts of an outbox, without adding public names to it.
 package outboxlink
 
 import (
 	"context"
-	"fmt"
-	"log/slog"
 	"sync/atomic"
 	"time"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
@@ -35,6 +34,8 @@ type Parts struct {
 	Optional OptionalTopics
 	// RefusedTopic returns the topic of the messages that the broker refused, or "" unless there is exactly one.
 	RefusedTopic func(ctx context.Context) (string, error)
+	// PublishAsIs writes a message in the transaction of its context. It adds no event_id and no other metadata.
+	PublishAsIs func(topic string, msg *message.Message) error
 	// Refusals has the refused writes of the outbox's pool.
 	Refusals *join.Refusals
 
@@ -85,23 +86,13 @@ func IsLinked(outbox any) bool {
 	return ok
 }
 
-// Of returns the parts of an outbox. They are empty for nil, and for a stack.Outbox that a user has implemented.
+// Of returns the parts of an outbox. They are empty for any other value.
 func Of(outbox any) *Parts {
 	if o, ok := outbox.(linked); ok && o.outboxParts() != nil {
 		return o.outboxParts()
 	}
 
 	return &Parts{}
-}
-
-// OfConfigured is Of for the Outbox in a user's configuration. It warns about an outbox that embeds no Link.
-func OfConfigured(outbox any, log *slog.Logger) *Parts {
-	if outbox != nil && !IsLinked(outbox) {
-		log.Warn("the Outbox is not an *outbox.Outbox, so even with KeepSent its consumers ignore sekali recover and "+
-			"leave no receipts: if it is a wrapper, embed *outbox.Outbox in it", "type", fmt.Sprintf("%T", outbox))
-	}
-
-	return Of(outbox)
 }
 
 // PublisherName is the name that Watermill's router gives an outbox.

@@ -1,6 +1,6 @@
-// Package servicelink is what a service.App shares with its web console.
+// Package servicelink is what a service.App shares with its web console, and with middleware.Attach.
 //
-// Neither package imports the other. A service without a console should not link the console's templates and the operators'
+// The service and the console do not import each other. A service without a console should not link the console's templates and the operators'
 // rules, and a console without a service should not link a broker's client. So the App embeds a private link to its [Parts],
 // and console.For follows that link.
 package servicelink
@@ -10,6 +10,8 @@ import (
 	"io"
 	"log/slog"
 	"sync"
+
+	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/private"
@@ -30,6 +32,8 @@ type Parts struct {
 	Order   *order.Store
 	Broker  broker.Broker
 	Logger  *slog.Logger
+	// Attach lets a router's Run run the service, with the values of ctx.
+	Attach func(ctx context.Context, r *message.Router) error
 
 	mu      sync.Mutex
 	console io.Closer // nil until the first call of Console

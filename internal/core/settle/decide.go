@@ -89,6 +89,7 @@ type runResult struct {
 	backoff  time.Duration // before the next run in place
 	final    bool          // the handler cannot run again on this goroutine
 	trial    bool          // an operator waits for the result
+	givenUp  bool          // by the middleware outside the claim
 	noCodec  bool          // see Delivery.awaitsCodec
 	alone    bool          // other messages succeeded since this one met a configuration error
 
@@ -115,7 +116,7 @@ func (p Policy) decide(r runResult) decision {
 		return p.afterTransient(r)
 	case class == driver.Cancelled:
 		return decision{action: requeue, reason: r.err}
-	case class == driver.Permanent:
+	case class == driver.Permanent, r.givenUp:
 		return decision{action: deadLetter, attempt: true, reason: r.err}
 	case class == driver.Down && !hadClaim(r.err), class == driver.Config && !r.alone, r.noCodec:
 		return decision{action: pause, reason: r.err}

@@ -49,7 +49,7 @@ func (s *Settler) key(ctx context.Context, consumer string, m Message) (inbox.Re
 func (s *Settler) readKey(ctx context.Context, consumer string, m Message) (inbox.Reading, error) {
 	found, err := letter.ReadKey(s.rule(consumer), m)
 	if found.Warning != "" && s.firstWarning(consumer, found.Warning) {
-		logger := secret.Logger(s.config.Logger) // Idempotent has none
+		logger := secret.Logger(s.config.Logger)
 		logger.WarnContext(ctx, "a source of the key rule was passed over, so copies may not be recognised",
 			"consumer", consumer, "why", found.Warning)
 	}

@@ -86,17 +86,20 @@ func (d *Delivery) SettleInTurn(t Turn) {
 	d.Settle()
 }
 
-// runOrdered runs an ordered message once. Messages that never reach the handler cost no attempt, and neither open nor
-// close the circuit breaker.
-func (d *Delivery) runOrdered(ctx context.Context, handle Handler) decision {
-	out, err := d.position.Run(ctx, func(handle Handler) (inbox.Claim, inbox.Outcome, error) {
+// tryInTurn runs an ordered message once.
+func (d *Delivery) tryInTurn(ctx context.Context, handle Handler) (inbox.Outcome, error) {
+	return d.position.Run(ctx, func(handle Handler) (inbox.Claim, inbox.Outcome, error) {
 		out, err := d.once(ctx, &d.claim, d.message, func(ctx context.Context) error {
 			d.enter(txn.ScopeOf(ctx)) // an early message never reaches its handler, and may fail to be stored
 			return handle(ctx)
 		})
 		return d.claim, out, err
 	}, handle)
+}
 
+// decideInTurn is decideAfterRun for an ordered message. Messages that never reach the handler cost no attempt, and neither open
+// nor close the circuit breaker.
+func (d *Delivery) decideInTurn(out inbox.Outcome, err error) decision {
 	d.noteFailure(err)
 	switch {
 	case errors.Is(err, ErrHeld):

@@ -3,14 +3,11 @@ package settle
 import (
 	"context"
 	"errors"
-	"fmt"
-	"runtime/debug"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/core/txn"
-	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -32,8 +29,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 	}
 	defer func() {
 		if v := recover(); v != nil { // nil for a Goexit, which propagates
-			d.log().Error("handler panicked", "attempt", d.facts.Attempts+1, "panic", fmt.Sprint(v), "stack", string(debug.Stack()))
-			next = d.decide(inbox.Failed, errortext.Panic("handler panicked", v), false)
+			next = d.decide(inbox.Failed, d.panicError(v), false)
 		}
 		if probe {
 			d.breaker.endProbe(next.closesBreaker())
@@ -69,11 +65,17 @@ func (d *Delivery) run(probe bool) (next decision) {
 		}
 		return d.handle(ctx)
 	}
+	out, err := d.throughMiddleware(ctx, func(ctx context.Context) (inbox.Outcome, error) {
+		if d.position != nil {
+			return d.tryInTurn(ctx, handle)
+		}
+		out, err := d.once(ctx, &d.claim, d.message, handle)
+		d.countCall(err, probe)
+		return out, err
+	})
 	if d.position != nil {
-		return d.runOrdered(ctx, handle)
+		return d.decideInTurn(out, err)
 	}
-	out, err := d.once(ctx, &d.claim, d.message, handle)
-	d.countCall(err, probe)
 	return d.decideAfterRun(out, err)
 }
 
@@ -134,6 +136,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	}
 	r.noCodec = d.awaitsCodec(err)
 	r.trial = d.facts.Trial
+	r.givenUp = d.givenUp
 	r.unspent = d.facts.Unspent
 	r.alone = d.successesBefore > 0 && d.failsAlone(err)
 	d.noteShortage(&r)
@@ -141,13 +144,16 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	if next.tripsBreaker {
 		d.breaker.pause(err)
 	}
-	if d.failedEarly(r, next) {
+	if !r.givenUp && d.failedEarly(r, next) {
 		// This is neither an attempt nor a wait.
 		return decision{action: delay, wait: d.earlyBy(), reason: err, mayProbe: true, tripsBreaker: next.tripsBreaker}
 	}
 	next.mayProbe = next.action == delay && d.config.Policy.Probes && d.onlyBacksOff(err)
-	if next.action == deadLetter && next.attempt && d.countsForBreaker(err) && d.breaker.countDeadLetter(err, d.isUnfit(err)) {
-		next = d.spare(r, next)
+	if next.action == deadLetter && next.attempt && d.countsForBreaker(err) {
+		wasTripped := d.breaker.countDeadLetter(err, d.isUnfit(err))
+		if wasTripped && !r.givenUp { // the reader of a poison queue must not see a message that is retried, too
+			next = d.spare(r, next)
+		}
 	}
 	d.count(out, err, next)
 	switch {

@@ -48,6 +48,8 @@ type Delivery struct {
 	lastError string   // of the last failed run, see txn.Attempt
 	position  Turn     // in its group; nil unless it is ordered
 
+	givenUp bool // see Try.GivenUpAfter
+
 	suspect *suspectRun // of the last run; nil for most
 
 	receipt recovery.Receipt // without the key

@@ -46,12 +46,10 @@ type Config struct {
 	Tombstones bool
 	// IgnoreTombstones acknowledges tombstones without an effect. Defaults to false.
 	IgnoreTombstones bool
-	// Outbox keeps the messages that the handlers of Idempotent return, see package outbox. Pass it to Watermill's AddHandler
-	// as the publisher, too. A service opens its own. Defaults to nil: they are stored with the claim.
-	Outbox Outbox
 }
 
-// Outbox keeps the messages of handlers until their transaction has committed, and then sends them. Package outbox has one.
+// Outbox keeps the messages of handlers until their transaction has committed, and then sends them. It is an *outbox.Outbox,
+// unless a test kit wraps that.
 type Outbox interface {
 	// Publisher writes messages in the transaction of the handler whose context they have.
 	message.Publisher

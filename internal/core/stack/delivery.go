@@ -39,10 +39,6 @@ type delivery struct {
 	handler *handler
 	stack   *Stack // nil for Idempotent alone
 
-	// Only Idempotent sets these, see event.
-	keepsReturned bool
-	pending       *pendingEvents
-
 	scan  identity.Scan
 	copy  *message.Message // what the handler got, if it succeeded
 	acked bool
@@ -54,9 +50,8 @@ type delivery struct {
 // handler is one handler of a router.
 type handler struct {
 	fn      message.HandlerFunc
-	inbox   *inbox.Inbox
 	gate    recovery.Gate
-	prepare func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error
+	prepare func(ctx context.Context, consumer, queue, handler string) error
 	ready   atomic.Bool
 	guard   *watermillcheck.Guard
 }
@@ -90,12 +85,8 @@ func (d *delivery) Register(ctx context.Context) error {
 		return nil
 	}
 	consumer, err := d.config.consumer(ctx)
-	if err == nil && !d.keepsReturned {
-		err = d.config.checkPublisher(ctx)
-	}
 	if err == nil {
-		d.warnOfWrongClaims(ctx, consumer)
-		err = d.handler.prepare(ctx, d.handler.inbox, consumer, d.config.queue(ctx, consumer), message.HandlerNameFromCtx(ctx))
+		err = d.handler.prepare(ctx, consumer, d.config.queue(ctx, consumer), message.HandlerNameFromCtx(ctx))
 	}
 	d.handler.ready.Store(err == nil)
 	return err
@@ -267,7 +258,6 @@ func (d *delivery) handle(ctx context.Context) error {
 	}
 
 	msg := d.forHandler(ctx)
-	ctx = msg.Context() // the handler may change that of msg
 	run := d.handler.guard.Begin(msg, d.ran)
 	produced, err := d.handler.fn(msg)
 	d.poisoned = d.stack == nil && run.IsInPoisonQueue(err)
@@ -283,9 +273,7 @@ func (d *delivery) handle(ctx context.Context) error {
 		return errNacked
 	}
 	if len(produced) > 0 {
-		if err := d.publish(ctx, produced); err != nil {
-			return err
-		}
+		return driver.ConfigErrorf("handle", "the handler has returned messages, %s", hasNoOutbox)
 	}
 	d.copy = msg
 	return nil
@@ -297,30 +285,11 @@ func (d *delivery) forHandler(ctx context.Context) *message.Message {
 	maps.Copy(msg.Metadata, d.msg.Metadata)
 	msg.SetContext(inbound.WithMetadata(ctx, d.msg.Metadata, msg.Metadata))
 	txn.Handling(msg.Context())
-	delete(msg.Metadata, watermillcheck.ReasonPoisoned) // of an earlier delivery
-	delete(msg.Metadata, wire.HeaderSendPublisher)      // a relay that is wired by hand forwards it
+	delete(msg.Metadata, wire.PoisonReason)        // of an earlier delivery
+	delete(msg.Metadata, wire.HeaderSendPublisher) // a relay that is wired by hand forwards it
 	delete(msg.Metadata, wire.PropertyType)
 	delete(msg.Metadata, wire.PropertyMessageID)
 	return msg
-}
-
-// publish writes the messages that the handler returned into the outbox, or keeps them for the claim's own row.
-func (d *delivery) publish(ctx context.Context, produced []*message.Message) error {
-	if d.keepsReturned {
-		d.pending.add(event{Returned: true}, produced)
-		return nil
-	}
-
-	topic := message.PublishTopicFromCtx(ctx)
-	if d.config.Outbox == nil || topic == "" {
-		return driver.ConfigErrorf("handle", "handler %q returned messages, and there is no outbox that keeps them: %s", message.HandlerNameFromCtx(ctx), useOutbox)
-	}
-	copies := make([]*message.Message, len(produced)) // the handler may return the same slice again
-	for i, msg := range produced {
-		copies[i] = &message.Message{UUID: msg.UUID, Metadata: msg.Metadata, Payload: msg.Payload}
-		copies[i].SetContext(ctx)
-	}
-	return txn.From(ctx).Closing(func() error { return d.config.Outbox.Publish(topic, copies...) })
 }
 
 // finish copies the metadata that the handler set.
@@ -328,8 +297,8 @@ func (d *delivery) finish() {
 	if d.copy == nil {
 		return
 	}
-	if was, ok := d.msg.Metadata[watermillcheck.ReasonPoisoned]; ok {
-		d.copy.Metadata[watermillcheck.ReasonPoisoned] = was
+	if was, ok := d.msg.Metadata[wire.PoisonReason]; ok {
+		d.copy.Metadata[wire.PoisonReason] = was
 	}
 	d.msg.Metadata = d.copy.Metadata
 }

@@ -4,18 +4,15 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/core/settle"
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -56,9 +53,6 @@ type Idempotent struct {
 	inbox   *inbox.Inbox
 	settler *settle.Settler
 	logger  *slog.Logger
-
-	events     *eventStore // nil without an SQL database
-	publishers sync.Map    // the targets of Publisher, by name
 }
 
 // NewIdempotent checks the configuration. Its errors name the fields.
@@ -70,14 +64,16 @@ func NewIdempotent(b *inbox.Inbox, c Config) (*Idempotent, error) {
 	if err != nil {
 		return nil, driver.ConfigErrorf("new idempotent middleware", "%w", err)
 	}
-	log := secret.Logger(nil)
+
+	logger := secret.Logger(nil)
 	settler := settle.New(settle.Config{
 		Inbox: b, Key: c.Key, ProcessUnclaimed: c.ProcessUnclaimed,
 		Tombstones: c.Tombstones, IgnoreTombstones: c.IgnoreTombstones,
 		Fingerprint: settle.FingerprintSetting{Name: "middleware.Config.Fingerprint", IsSet: c.Fingerprint != nil},
-		Recovery:    outboxlink.OfConfigured(c.Outbox, log).Recovery, Logger: log,
+		Logger:      logger,
 	})
-	return &Idempotent{config: c, inbox: b, settler: settler, logger: log, events: newEventStore(b)}, nil
+
+	return &Idempotent{config: c, inbox: b, settler: settler, logger: logger}, nil
 }
 
 // errInService stops a handler whose second claim the start of its service could not see.
@@ -85,29 +81,18 @@ var errInService = driver.ConfigErrorf("claim", watermillcheck.SecondClaim)
 
 var errPoisoned = inbox.Permanent(errors.New("the handler has failed, and Watermill's PoisonQueue has its message"))
 
-var errNoInbox = errors.New("inbox is nil: open one first, for instance with pginbox.Open")
+var errNoInbox = errors.New("inbox is nil: open one first, for instance with redisinbox.Open")
 
 // Middleware wraps a handler.
 func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
-	h := &handler{fn: fn, inbox: i.inbox, prepare: func(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
-		on, _ := broker.DeliveryOf(ctx)
-		if on.Broker != "" {
-			queue = wire.QueueName(on.Broker, queue)
-		}
-		row := inbox.Consumer{Name: consumer, Queue: queue, Mode: i.config.Mode}
-		if err := i.settler.Register(ctx, row, inboxlink.QueueInfo{}); err != nil {
-			return err
-		}
-		return i.config.subscribe(ctx, b, i.settler, consumer, handler, on.Broker)
-	}}
-	log := secret.Logger(nil)
-	h.gate = i.settler.Gate()
-	h.guard = watermillcheck.New(log, inboxlink.Of(i.inbox).History)
+	h := &handler{fn: fn, prepare: i.register, gate: i.settler.Gate()}
+	h.guard = watermillcheck.New(i.logger, inboxlink.Of(i.inbox).History)
+
 	return func(msg *message.Message) ([]*message.Message, error) {
 		if letter.InApplication(msg.Context()) {
 			return nil, errInService
 		}
-		if watermillcheck.RejectRoutedPhantom(msg, log) {
+		if watermillcheck.RejectRoutedPhantom(msg, i.logger) {
 			return nil, nil
 		}
 		in := h.arrive(msg, i.config.Key)
@@ -115,34 +100,38 @@ func (i *Idempotent) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 		if err != nil {
 			return nil, err
 		}
-		d := &delivery{config: &i.config, msg: msg, in: in, handler: h, keepsReturned: i.keepsReturned(msg.Context())}
-		if i.settler.Defer(msg.Context(), in, d, wire.Facts{}) {
-			return nil, nil
-		}
 
+		d := &delivery{config: &i.config, msg: msg, in: in, handler: h}
 		claim := inbox.Claim{Consumer: consumer}
-		out, events, err := i.claim(d, &claim)
+		out, err := i.settler.Once(msg.Context(), &claim, d, d.handle)
 		if d.poisoned {
 			return nil, nil
 		}
 		if err != nil {
 			return nil, i.settler.ExplainConflict(out, err, claim.Key, d)
 		}
-		i.settler.Note(claim, d, recovery.Receipt{Skipped: out == inbox.Unclaimed})
 		d.finish()
-		return i.send(msg, events)
+
+		return nil, nil
 	}
 }
 
-// useOutbox says what to write.
-const useOutbox = "open one with outbox.Open, set Config.Outbox, and pass it to AddHandler as the publisher"
-
-// checkPublisher refuses a handler whose messages Watermill's router would publish after the commit: a
-// crash between the two would lose them.
-func (c Config) checkPublisher(ctx context.Context) error {
-	name := watermillcheck.Publisher(ctx)
-	if name == "" || c.Outbox != nil && name == c.Outbox.String() {
-		return nil
+// register records the consumer of a handler's first message.
+func (i *Idempotent) register(ctx context.Context, consumer, queue, handler string) error {
+	if publisher := watermillcheck.Publisher(ctx); publisher != "" {
+		return driver.ConfigErrorf("handle", "handler %q has the publisher %s, %s", handler, publisher, hasNoOutbox)
 	}
-	return driver.ConfigErrorf("handle", "handler %q has the publisher %s, which publishes after the commit, so a crash could lose messages: %s; if it publishes nothing, use AddConsumerHandler", message.HandlerNameFromCtx(ctx), name, useOutbox)
+	if on, _ := broker.DeliveryOf(ctx); on.Broker != "" {
+		queue = wire.QueueName(on.Broker, queue)
+	}
+
+	row := inbox.Consumer{Name: consumer, Queue: queue, Mode: i.config.Mode}
+	if err := i.settler.Register(ctx, row, inboxlink.QueueInfo{}); err != nil {
+		return err
+	}
+
+	return i.config.checkOwner(i.inbox, consumer, handler)
 }
+
+const hasNoOutbox = "but a crash after the commit would lose its messages: use middleware.Attach, which has an outbox; " +
+	"if it publishes nothing, use AddConsumerHandler"

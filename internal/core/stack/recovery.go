@@ -13,17 +13,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// subscribe accepts a handler of a registered consumer, and records its topic. That is known from its first message.
-func (c Config) subscribe(
-	ctx context.Context, b *inbox.Inbox, s *settle.Settler, consumer, handler, broker string,
-) error {
-	if err := c.checkOwner(b, consumer, handler); err != nil {
-		return err
-	}
-
-	return s.Subscribe(ctx, consumer, broker, message.SubscribeTopicFromCtx(ctx), c.Queue == "")
-}
-
 // markHeld lets a held message whose turn has come take part in a replay. Nothing sends it again, and replayed ones
 // may wait behind it.
 func markHeld(gate recovery.Gate, msg *message.Message) {
@@ -43,7 +32,7 @@ var _ settle.Deferrable = (*delivery)(nil)
 
 // Defer implements settle.Deferrable.
 func (d *delivery) Defer(ctx context.Context, f wire.Facts) error {
-	keepsLanes := d.stack != nil && d.stack.config.KeepsLanes != nil && d.stack.config.KeepsLanes()
+	keepsLanes := d.stack.config.KeepsLanes != nil && d.stack.config.KeepsLanes()
 	if keepsLanes && d.in.Arrived().Lane != "" {
 		return d.Delay(ctx, f, 0) // in the outbox, its lane would overtake it after the recovery
 	}

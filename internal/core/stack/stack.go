@@ -45,6 +45,12 @@ type Options struct {
 	// Guarded says that the handler keeps its own middleware from repeating it, or hiding its error. The stack then does
 	// not look for such middleware. Defaults to false.
 	Guarded bool
+	// Outside runs the middleware that is outside the claim. Defaults to nil: there is none.
+	Outside Outside
+	// AfterDuplicate is settle.Config.AfterDuplicate.
+	AfterDuplicate func(ctx context.Context, c inbox.Claim) error
+	// StoredTopic is inboxlink.QueueInfo.StoredTopic.
+	StoredTopic string
 }
 
 // Delayer sends a message to its queue again after d. It returns nil when the message is safe.
@@ -84,6 +90,7 @@ func New(b *inbox.Inbox, letters broker.Publisher, c Options) (*Stack, error) {
 		Policy:         settle.Policy{MaxAttempts: c.MaxAttempts, InPlace: c.InPlace, Delays: c.Delays, Probes: hasDefaultDelays},
 		PublishTimeout: c.PublishTimeout, Recovery: c.Recovery, Logger: c.Logger,
 		Crashes: c.Crashes, Dispatcher: c.Dispatcher, Processor: c.Processor, Fingerprint: c.FingerprintSetting,
+		Wrapped: c.Outside != nil, AfterDuplicate: c.AfterDuplicate,
 	})
 
 	return &Stack{config: c, inbox: b, letters: letters, settler: settler}, nil
@@ -99,7 +106,7 @@ func (s *Stack) Middleware(fn message.HandlerFunc) message.HandlerFunc {
 
 // wrap returns a handler that settles its messages in batches, or one by one with fn.
 func (s *Stack) wrap(fn message.HandlerFunc, batches *settle.Batcher[*delivery]) message.HandlerFunc {
-	h := &handler{fn: fn, prepare: s.prepare, inbox: s.inbox, gate: s.settler.Gate()}
+	h := &handler{fn: fn, prepare: s.prepare, gate: s.settler.Gate()}
 	h.guard = watermillcheck.New(s.config.Logger, inboxlink.Of(s.inbox).History)
 	if s.config.Guarded {
 		h.guard.StopProbing()
@@ -149,14 +156,14 @@ func growStack() {
 
 // Register registers the consumer of a queue. Call it at the start, to find configuration errors before the first message.
 func (s *Stack) Register(ctx context.Context, queue string) error {
-	err := s.prepare(ctx, s.inbox, cmp.Or(s.config.Consumer, queue), queue, "")
+	err := s.prepare(ctx, cmp.Or(s.config.Consumer, queue), queue, "")
 	if err == nil {
 		s.known.Store(queue, true)
 	}
 	return err
 }
 
-func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, handler string) error {
+func (s *Stack) prepare(ctx context.Context, consumer, queue, handler string) error {
 	var host string
 	registered := queue
 	if p, ok := s.letters.(broker.VirtualHoster); ok {
@@ -172,12 +179,17 @@ func (s *Stack) prepare(ctx context.Context, b *inbox.Inbox, consumer, queue, ha
 		}
 	}
 
-	return s.config.subscribe(ctx, b, s.settler, consumer, handler, host)
+	if err := s.config.checkOwner(s.inbox, consumer, handler); err != nil {
+		return err
+	}
+
+	return s.settler.Subscribe(ctx, consumer, host, message.SubscribeTopicFromCtx(ctx), s.config.Queue == "")
 }
 
 // describe returns what the registry records of a queue, for the operators' tools.
 func (s *Stack) describe(host, queue string) inboxlink.QueueInfo {
 	info := inboxlink.QueueInfo{VirtualHost: host, DeadLetterQueue: s.config.DeadLetterTopic(queue), RetrySteps: s.config.Delays}
+	info.StoredTopic = s.config.StoredTopic
 
 	if d, ok := s.letters.(settle.Describer); ok {
 		name, deadLetterQueues := d.Describe(queue)

@@ -22,6 +22,8 @@ type Scope struct {
 	OnPool bool
 	// AllowPool: without a Tx, a strict pool runs statements by themselves.
 	AllowPool bool
+	// EveryInstance is set in a handler that each instance runs, without a claim. A strict pool runs only its reads.
+	EveryInstance bool
 	// Later is set in the handler of a call, whose messages are written with its answer.
 	Later Later
 	// Call is set together with Later.
@@ -64,6 +66,11 @@ func WithAllowPool(ctx context.Context) context.Context {
 	s := ScopeOf(ctx)
 	s.AllowPool = true
 	return context.WithValue(ctx, Key{}, &s)
+}
+
+// WithEveryInstance begins a Scope that has only EveryInstance.
+func WithEveryInstance(ctx context.Context) context.Context {
+	return context.WithValue(ctx, Key{}, &Scope{EveryInstance: true})
 }
 
 // WithAround sets Scope.Around and Scope.Origin.

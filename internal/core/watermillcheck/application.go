@@ -29,6 +29,7 @@ type Handler struct {
 	Name, Consumer, Topic string
 	// Func is the function that the application has added. Chain is Func inside its middleware.
 	Func, Chain message.HandlerFunc
+	Layout      Layout
 	// Subscriber and Publisher include the router's decorators.
 	Subscriber message.Subscriber
 	Publisher  message.Publisher
@@ -38,6 +39,8 @@ type Handler struct {
 	Concurrency int
 	// KeyLanes says that the consumer has service.Options.Lane, with which one instance at a time reads its queue.
 	KeyLanes bool
+	// HasKeyRule says that the application has chosen the consumer's key rule.
+	HasKeyRule bool
 }
 
 // CheckPubSubs refuses the subscribers and publishers that provably lose or double effects, and warns of doubtful ones.

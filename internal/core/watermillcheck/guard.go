@@ -10,13 +10,10 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
-
-// ReasonPoisoned is the metadata in which Watermill's PoisonQueue leaves the error that it turned into success. Remove
-// that of an earlier delivery before Begin.
-const ReasonPoisoned = "reason_poisoned"
 
 // Guard watches the other middleware of one handler. It is safe for concurrent use.
 type Guard struct {
@@ -42,9 +39,6 @@ func (g *Guard) Arrive(msg *message.Message, s *inbound.Settlement) {
 	g.first.Do(func() {
 		g.around, _ = callers()
 		g.warnAround(ctx)
-		if mayHaveStockMarshaler(msg) {
-			g.warnOf(ctx, Risk, losesRedeliveries)
-		}
 	})
 
 	if g.around.has(stockInstantAck) { // the ack ends the context, and the message will not come again
@@ -66,7 +60,8 @@ type Run struct {
 	again bool
 }
 
-// Begin is called just before the handler gets msg. again says that this delivery has run before.
+// Begin is called just before the handler gets msg. again says that this delivery has run before. msg must not have the
+// wire.PoisonReason of an earlier delivery.
 func (g *Guard) Begin(msg *message.Message, again bool) Run {
 	r := Run{guard: g, msg: msg, ctx: msg.Context(), again: again}
 	if g.probesNextRun() {
@@ -82,10 +77,10 @@ func (r Run) End(produced []*message.Message, err error) error {
 	if r.probe != nil {
 		err = r.checkProbe(produced, err)
 	}
-	if _, poisoned := r.msg.Metadata[ReasonPoisoned]; poisoned && err == nil {
+	if _, poisoned := r.msg.Metadata[wire.PoisonReason]; poisoned && err == nil {
 		r.guard.inside.Or(uint32(stockPoisonQueue)) // see IsInPoisonQueue
 		return driver.ConfigErrorf("handle", "a poison queue between the claim and the handler %q turned its error "+
-			"into success: add it before Sekali's middleware, or remove it if you use a Stack", message.HandlerNameFromCtx(r.ctx))
+			"into success: add it before Sekali's middleware", message.HandlerNameFromCtx(r.ctx))
 	}
 
 	return err

@@ -11,7 +11,7 @@ import (
 
 // neededFields has the fields on which the refusals of each stock type depend. A fork or a later version may lack one.
 var neededFields = map[string][]string{
-	"message.Router": {"middlewares"},
+	"message.Router": {"middlewares", "publisherDecorators", "subscriberDecorators"},
 	"amqp.Subscriber": {
 		"config.Marshaler", "config.Consume.NoRequeueOnNack",
 		"config.Queue.Exclusive", "config.Queue.AutoDelete", "config.Queue.Arguments", "config.Queue.GenerateName",

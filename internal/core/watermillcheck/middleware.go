@@ -20,6 +20,15 @@ const (
 type unsafeMiddleware struct {
 	file, receiver string
 	reason         string
+	worksOutside   bool // of the claim
+}
+
+// beforeMark is the fix for middleware that works outside the claim.
+const beforeMark = "add it with AddMiddleware, before Sekali's Middleware; a handler that has its own gets Sekali's again after it"
+
+var poisonQueue = unsafeMiddleware{
+	file: "poison.go", receiver: "poisonQueue", worksOutside: true,
+	reason: "Watermill's PoisonQueue is inside the transaction, where it would hide the handler's error: " + beforeMark,
 }
 
 var refusedMiddleware = []unsafeMiddleware{
@@ -29,26 +38,27 @@ var refusedMiddleware = []unsafeMiddleware{
 			"for another key than the message's ID, set Key in Config.Handlers",
 	},
 	{
-		file:   "duplicator.go",
-		reason: "Watermill's Duplicator runs the handler twice in one transaction: remove it, and test duplicates with servicetest",
+		file: "duplicator.go", worksOutside: true,
+		reason: "Watermill's Duplicator runs the handler twice in one transaction: " + beforeMark,
 	},
 	{
 		file: "ignore_errors.go", receiver: "IgnoreErrors",
 		reason: "Watermill's IgnoreErrors hides whether the handler's writes should commit: remove it, " +
 			"and return nil to commit or service.Skip to roll back",
 	},
+	poisonQueue,
 	{
-		file: "poison.go", receiver: "poisonQueue",
-		reason: "Watermill's PoisonQueue, also inside a DelayedRequeuer, publishes a message that is retried, too: " +
-			"remove it, the service keeps retries and dead letters; in place of a filter, return service.Permanent(err); " +
-			"if something reads the poison topic, publish an event after the last attempt",
+		file: "retry.go", receiver: "Retry", worksOutside: true,
+		reason: "Watermill's Retry cannot repeat a handler inside its transaction: " + beforeMark,
 	},
-	{file: "retry.go", receiver: "Retry", reason: replacesRetry},
 }
 
-const replacesRetry = "Watermill's Retry cannot repeat a handler inside its transaction, so the service would retry " +
-	"against its settings: remove it, set Delays and MaxAttempts in Config.Router.Stack, " +
-	"and return service.Permanent(err) where ShouldRetry returns false"
+const (
+	requeuesLetters = "Watermill's DelayedRequeuer, or a PoisonQueue with DelayOnError, would retry a message that is a dead " +
+		"letter, too: remove both, and set Delays and MaxAttempts in Config.Router.Stack"
+	missesReturned = "the messages that they return commit with the claim, so your own middleware before Sekali's Middleware " +
+		"cannot change them: move it after Sekali's Middleware"
+)
 
 func (m unsafeMiddleware) matches(s source) bool {
 	return strings.HasSuffix(s.file, stockMiddleware+"/"+m.file) ||
@@ -73,11 +83,14 @@ func (a Application) CheckMiddleware() error {
 
 	for _, m := range refusedMiddleware {
 		refuse(m.reason, func(h Handler) bool {
-			byHand := m.matches(sourceOf(reflect.ValueOf(h.Func)))
-			return byHand || slices.ContainsFunc(a.middlewareOf(h), m.matches)
+			return slices.ContainsFunc(h.inside(), m.matches) || !m.worksOutside && slices.ContainsFunc(h.Layout.outside, m.matches)
 		})
 	}
-	refuse(SecondClaim, func(h Handler) bool { return slices.ContainsFunc(a.middlewareOf(h), source.claims) })
+	refuse(requeuesLetters, func(h Handler) bool { return h.Layout.poisons() && h.has(delayOnError.matches) })
+	refuse(missesReturned, func(h Handler) bool {
+		return h.Publisher != nil && slices.ContainsFunc(h.Layout.outside, source.isOfApplication)
+	})
+	refuse(SecondClaim, func(h Handler) bool { return h.has(source.claims) })
 	refuse(dropsRepeatedPublish, func(h Handler) bool {
 		return slices.ContainsFunc(layersOf(h.Publisher), func(l layer) bool {
 			return !l.optional && stockType(l.value) == deduplicatingPublisher
@@ -94,7 +107,7 @@ var delayOnError = unsafeMiddleware{file: "delay_on_error.go", receiver: "DelayO
 func (a Application) IgnoredMiddleware() []Warning {
 	var f findings
 	for _, h := range a.Handlers {
-		if slices.ContainsFunc(a.middlewareOf(h), delayOnError.matches) {
+		if h.has(delayOnError.matches) {
 			r := reporter{to: &f, subject: fmt.Sprintf("handler %q", h.Name)}
 			r.warn("Watermill's DelayOnError has no effect, and by default the service first retries after 5 s: " +
 				"remove it, and set Delays in Config.Router.Stack")
@@ -104,22 +117,25 @@ func (a Application) IgnoredMiddleware() []Warning {
 	return f.warnings
 }
 
-// middlewareOf includes the outermost closure, which reveals stock middleware that a function of the application applies.
-func (a Application) middlewareOf(h Handler) []source {
-	all := []source{sourceOf(reflect.ValueOf(h.Chain))}
-
-	added := at(reflect.ValueOf(a.Router), "middlewares")
-	if added.Kind() != reflect.Slice {
-		return all
-	}
-	for i := range added.Len() {
-		m := added.Index(i)
-		if isTrue(at(m, "IsRouterLevel")) || text(at(m, "HandlerName")) == h.Name {
-			all = append(all, sourceOf(at(m, "Handler")))
-		}
+// inside returns what runs inside the handler's claim. The handler itself and its outermost closure count, because they reveal
+// stock middleware that a function of the application has applied.
+func (h Handler) inside() []source {
+	all := append([]source{sourceOf(reflect.ValueOf(h.Func))}, h.Layout.inside...)
+	if h.Layout.Marks == 0 {
+		all = append(all, sourceOf(reflect.ValueOf(h.Chain)))
 	}
 
 	return all
+}
+
+// has reports whether the handler has a middleware, inside or outside its claim.
+func (h Handler) has(matches func(source) bool) bool {
+	return slices.ContainsFunc(h.inside(), matches) || slices.ContainsFunc(h.Layout.outside, matches)
+}
+
+// isOfApplication reports whether a middleware is not part of Watermill.
+func (s source) isOfApplication() bool {
+	return !strings.HasPrefix(s.name, watermillPath+"/") && !s.inWatermill("message/router/middleware")
 }
 
 // SecondClaim refuses Sekali's own middleware on the router of a service.
@@ -128,7 +144,5 @@ const SecondClaim = "the service already deduplicates its handlers: remove middl
 
 // claims recognises the method values of package middleware, and the closures that they return.
 func (s source) claims() bool {
-	return strings.Contains(s.name, "/sekali/middleware.(*Stack).") ||
-		strings.Contains(s.name, "/sekali/middleware.(*Idempotent).") ||
-		strings.Contains(s.name, "/sekali/internal/core/stack.")
+	return strings.Contains(s.name, "/sekali/middleware.(*Idempotent).") || strings.Contains(s.name, "/sekali/internal/core/stack.")
 }

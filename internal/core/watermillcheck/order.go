@@ -23,12 +23,12 @@ var neverRepeatsInOrder = []string{"gochannel.GoChannel", "gochannel.FanOut", "n
 
 // checkOrder refuses a handler whose messages would lose the order that a plain router gave them, or that Config.Lane
 // asks for.
-func (a Application) checkOrder(r reporter, l layer, topic string) {
+func (a Application) checkOrder(r reporter, l layer, h Handler) {
 	switch {
 	case a.HasLane:
 		checkLanesStayTogether(r, l.value)
-	case !a.Unordered:
-		checkOvertaking(r, l, topic)
+	case !a.Unordered && !h.Layout.poisons():
+		checkOvertaking(r, l, h.Topic)
 	}
 }
 

@@ -28,8 +28,16 @@ var warnGoChannel = sync.OnceFunc(func() {
 // Publisher returns the name of the publisher to which Watermill's router gives a handler's messages, or "" if the
 // handler cannot return any.
 func Publisher(ctx context.Context) string {
-	if name := message.PublisherNameFromCtx(ctx); name != "message.disabledPublisher" {
+	if name := message.PublisherNameFromCtx(ctx); name != disabledPublisher {
 		return name
 	}
 	return ""
+}
+
+// disabledPublisher is what AddConsumerHandler gives its handler.
+const disabledPublisher = "message.disabledPublisher"
+
+// CanPublish reports whether a handler with this publisher can return messages.
+func CanPublish(p message.Publisher) bool {
+	return p != nil && stockType(at(reflect.ValueOf(p))) != disabledPublisher
 }

@@ -2,12 +2,6 @@ package watermillcheck
 
 import (
 	"reflect"
-	"sync/atomic"
-
-	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
 const losesRedeliveries = "watermill-amqp's marshaler fails on a header that is no string, so a quorum queue loses " +
@@ -16,13 +10,7 @@ const losesRedeliveries = "watermill-amqp's marshaler fails on a header that is 
 // checkMarshaler refuses a stock marshaler unless the queue is declared with another type than quorum: the virtual host
 // chooses the type of an undeclared queue. Inside the application's own marshaler, which may convert the headers, it warns.
 func checkMarshaler(r reporter, config reflect.Value) {
-	marshaler := field(config, "Marshaler")
-	if marshaler.Kind() != reflect.Interface {
-		return
-	}
-
-	outermost := layer{value: at(marshaler)}
-	for _, l := range outermost.unwrap(marshaler.Type(), maxLayers) {
+	for _, l := range marshalersOf(config) {
 		if l.value.Type().String() == "rabbit.textHeaders" {
 			return
 		}
@@ -77,20 +65,4 @@ func queueArgument(config reflect.Value, name string) reflect.Value {
 	}
 
 	return at(arguments.MapIndex(reflect.ValueOf(name)))
-}
-
-// usesTextHeaders is global because middleware cannot see its subscriber, and a message cannot carry the fact:
-// watermill-amqp replaces its context, and metadata would change its fingerprint. It only silences a warning.
-var usesTextHeaders atomic.Bool
-
-// NoteTextHeaders records that the process has called rabbit.TextHeaders.
-func NoteTextHeaders() { usesTextHeaders.Store(true) }
-
-// mayHaveStockMarshaler reports whether a plain router got msg from watermill-amqp, without a marshaler of Sekali.
-func mayHaveStockMarshaler(msg *message.Message) bool {
-	fromAMQP := message.SubscriberNameFromCtx(msg.Context()) == "amqp.Subscriber"
-	_, checkedAtStart := broker.DeliveryOf(msg.Context())
-	hasRoute := msg.Metadata[wire.MetadataExchange]+msg.Metadata[wire.MetadataRoutingKey] != "" // by rabbit.DefaultMarshaler
-
-	return fromAMQP && !checkedAtStart && !hasRoute && !usesTextHeaders.Load()
 }

@@ -1,6 +1,8 @@
 package watermillcheck
 
 import (
+	"slices"
+
 	"github.com/ThreeDotsLabs/watermill/message"
 )
 
@@ -25,4 +27,9 @@ func SourcesOf(subscriber message.Subscriber, topic string) (queues, groups []st
 	}
 
 	return queues, groups
+}
+
+// MayChangeTopics reports whether a subscriber has a decorator of the application, so that SourcesOf may be wrong.
+func MayChangeTopics(subscriber message.Subscriber) bool {
+	return slices.ContainsFunc(layersOf(subscriber), func(l layer) bool { return l.wrapped && isAMQP(l.value) || l.optional })
 }

@@ -18,8 +18,10 @@ type queue struct {
 	group string
 	// unsure says that a function of the application may choose another queue.
 	unsure bool
-	// name has the URL and the name of a queue on RabbitMQ. It can contain a password.
+	// name has the server, the virtual host and the name of a queue on RabbitMQ.
 	name string
+	// nameIsCertain says that no decorator of the application can change that name.
+	nameIsCertain bool
 }
 
 // relation says how two handlers divide messages.
@@ -39,7 +41,7 @@ func (q queue) relationTo(other queue) relation {
 	sameName := q.name != "" && q.name == other.name
 
 	switch {
-	case sameGroup && proven:
+	case sameGroup && proven, sameName && q.nameIsCertain && other.nameIsCertain:
 		return competing
 	case sameGroup, sameName:
 		return maybeCompeting
@@ -57,8 +59,10 @@ func ownQueue(subscriber reflect.Value, unsure bool) queue {
 
 func perInstance(subscriber reflect.Value, fix string) string {
 	return "each instance has its own subscription, but only one would handle a message: " + fix +
-		", or, if every instance needs each message, move the handler to a plain router; " + newGroupStart(stockType(subscriber))
+		", " + orEveryInstance + "; " + newGroupStart(stockType(subscriber))
 }
+
+const orEveryInstance = "or, if every instance needs each message, set the handler's EveryInstance in Config.Handlers"
 
 // CheckSubscriber refuses a stock subscriber, also behind decorators, that loses messages. It is for programs without
 // service.Watermill, whose handlers are promised no order.
@@ -78,27 +82,27 @@ func (a Application) checkSubscriber(r reporter, h Handler) queue {
 		kind := kindOf(l.value)
 		checkFields(r, l.value)
 		if !h.KeyLanes {
-			a.checkOrder(r, l, h.Topic)
+			a.checkOrder(r, l, h)
 		}
 		a.checkConcurrency(r, l.value, h)
 
 		switch kind {
 		case "gochannel.FanOut":
 			r.refuse("FanOut acknowledges before the commit, so messages can be lost: " +
-				"give the handler its own queue, or move it to a plain router; " + newGroupStart(kind))
+				"give the handler its own queue, " + orEveryInstance + "; " + newGroupStart(kind))
 			return queue{}
 		case "gochannel.GoChannel":
 			found = queue{server: address(l.value), group: h.Name}
 		case "amqp.Subscriber":
 			checkStockAMQP(r, at(l.value, "config"), h.Paused)
-			found = checkAMQP(r, l.value, h.Topic)
+			found = checkAMQP(r, l, h)
 		case ownSubscriber:
 			kind = "amqp.Subscriber" // both read the same queues
-			found = checkAMQP(r, l.value, h.Topic)
+			found = checkAMQP(r, l, h)
 		case "kafka.Subscriber":
 			found = queue{server: text(at(l.value, "config", "Brokers")), group: checkGroup(r, l.value)}
 		case "redisstream.Subscriber":
-			found = queue{server: address(at(l.value, "client")), group: checkGroup(r, l.value)}
+			found = queue{server: redisServer(at(l.value, "client")), group: checkGroup(r, l.value)}
 		case "nats.Subscriber":
 			found = checkNATS(r, l.value)
 		case "jetstream.Subscriber":
@@ -115,6 +119,15 @@ func (a Application) checkSubscriber(r reporter, h Handler) queue {
 	}
 
 	return found
+}
+
+// redisServer is the same for two clients of one database.
+func redisServer(client reflect.Value) string {
+	if options := at(client, "baseClient", "opt"); text(at(options, "Addr")) != "" {
+		return text(at(options, "Addr")) + "/" + text(at(options, "DB"))
+	}
+
+	return address(client)
 }
 
 func checkGroup(r reporter, v reflect.Value) string {

@@ -1,6 +1,6 @@
 // Package responses has the table sekali_responses. A row is the result of a run, which commits with its claim so that a
-// duplicate can repeat it: the response of an HTTP endpoint, or the events of a handler behind middleware.Idempotent.
-// The inbox purges and renames the rows with their claims.
+// duplicate can repeat it: the response of an HTTP endpoint, or the events that the middleware of release 44de440e
+// has stored. The inbox purges and renames the rows with their claims.
 package responses
 
 import (

@@ -15,7 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Handle runs the application's middleware and handler inside a claim, and writes what they return to the outbox.
+// Handle runs a handler with the middleware that is inside its claim, and writes what they return to the outbox.
 // began reports whether the message reached the handler.
 func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool, err error) {
 	from, err := c.arrivalOf(ctx)
@@ -27,9 +27,8 @@ func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool
 		return false, h.requeue(ctx, msg)
 	}
 
-	kept := parseLaneValues(msg.Metadata[wire.HeaderLaneValues])
+	ctx = c.handlerContext(ctx, from, msg)
 	delete(msg.Metadata, wire.HeaderLaneValues) // the handler may copy the metadata to a publisher without the outbox
-	ctx = layered{Context: ctx, before: h.names, after: &pubSubValues{values: from.values, kept: kept, consumer: c}}
 	isRetry := from.ran.Load() || inbox.Attempt(ctx) > 1 || msg.Metadata[wire.HeaderRedrive] != ""
 
 	a := &attempt{handler: h, logger: c.logger}
@@ -37,8 +36,14 @@ func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool
 	defer cancel(nil)
 	a.cancel = cancel
 
+	chain := h.chain
+	inner, hasOutside := ctx.Value(innerChainKey{}).(*innerChain)
+	if hasOutside {
+		chain = inner.call
+	}
+
 	msg.SetContext(running)
-	produced, err := h.chain(msg)
+	produced, err := chain(msg)
 	began, err = a.end(err)
 	if err == nil && isNacked(msg) {
 		err = errNacked
@@ -51,6 +56,9 @@ func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool
 	}
 	if err != nil {
 		return began, err
+	}
+	if hasOutside && inner.standsIn {
+		return false, inbox.Skip
 	}
 
 	return began, a.publish(ctx, produced)
@@ -87,25 +95,34 @@ type attempt struct {
 // attemptKey is the context key under which an attempt passes through the middleware, which has no other argument.
 type attemptKey struct{}
 
-// guard is the innermost middleware.
-func guard(fn message.HandlerFunc) message.HandlerFunc {
-	return func(msg *message.Message) ([]*message.Message, error) {
-		a, ok := msg.Context().Value(attemptKey{}).(*attempt)
-		if !ok {
-			join.NoteRefusal() // fails the run, even if a middleware hides this error
-			return nil, inbox.Permanent(errors.New("a middleware has replaced the context with the transaction: " +
-				"derive the new context from msg.Context(), and copy a message with CopyWithContext"))
-		}
+// guard returns the innermost middleware of the handlers that have its number. It lets the messages of the others pass.
+func guard(number int) message.HandlerMiddleware {
+	return func(fn message.HandlerFunc) message.HandlerFunc {
+		return func(msg *message.Message) ([]*message.Message, error) {
+			a, ok := msg.Context().Value(attemptKey{}).(*attempt)
+			switch {
+			case ok && a.handler.guard != number, !ok && runsWithoutClaim(msg):
+				return fn(msg)
+			case !ok:
+				join.NoteRefusal() // fails the run, even if a middleware hides this error
+				return nil, errLostContext
+			case a.handler.isProcessor:
+				return a.callProcessor(fn, msg)
+			}
 
-		return a.call(fn, msg)
+			return a.call(fn, msg)
+		}
 	}
 }
+
+var errLostContext = inbox.Permanent(errors.New("a middleware has replaced the context with the transaction: " +
+	"derive the new context from msg.Context(), and copy a message with CopyWithContext"))
 
 func (a *attempt) call(fn message.HandlerFunc, msg *message.Message) ([]*message.Message, error) {
 	if a.began.Swap(true) {
 		a.fail(errCalledAgain)
 		if a.dropped.Load() {
-			a.noteLateCall(msg.UUID)
+			a.handler.drops.noteLateCall(a.logger, a.handler.Name, msg.UUID)
 		}
 		return nil, *a.failure.Load()
 	}

@@ -1,7 +1,6 @@
 package mill
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -49,7 +48,7 @@ func (b *Broker) ToTopics() broker.Publisher { return b.host.Publishers }
 // PublisherNames implements port.PublisherNamer. The name "" stands for the messages that name no publisher.
 func (b *Broker) PublisherNames() []string {
 	all := b.host.Publishers
-	names := slices.AppendSeq([]string{""}, maps.Keys(all.byName))
+	names := slices.AppendSeq([]string{""}, maps.Keys(all.named()))
 
 	return slices.DeleteFunc(names, func(name string) bool {
 		_, err := all.outletNamed(name)
@@ -68,11 +67,17 @@ func (*Broker) Capabilities() broker.Capabilities {
 // Ready implements broker.Broker. The connection of a stock Pub/Sub does not count.
 func (b *Broker) Ready() error {
 	if h := b.ended.Load(); h != nil {
-		return fmt.Errorf("the subscriber of handler %q has closed its channel: see its log, and restart the service", h.Name)
+		return h.failure()
 	}
 
 	return b.own.ready()
 }
 
-// Close closes the publishers.
-func (b *Broker) Close() error { return b.host.Publishers.close() }
+// Close closes the publishers, and lets an attached router end.
+func (b *Broker) Close() error {
+	if b.host.IsAttached() {
+		b.host.life.closed.send()
+	}
+
+	return b.host.Publishers.close(b.host.everyInstance)
+}

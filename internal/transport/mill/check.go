@@ -20,6 +20,8 @@ type Settings struct {
 	Concurrency func(consumer string) int
 	// HasKeyLanes reports whether a consumer has service.Options.Lane.
 	HasKeyLanes func(consumer string) bool
+	// HasKeyRule reports whether the application has chosen a consumer's key rule.
+	HasKeyRule func(consumer string) bool
 	// Paused has the consumers that an operator has paused.
 	Paused []string
 	// Allowed has the losses that the application accepts.
@@ -29,11 +31,11 @@ type Settings struct {
 }
 
 // Check refuses the middleware, subscribers and publishers that would lose or double effects, and logs each warning once.
-// Call it after Start.
+// Call it after each Add.
 func (h *Host) Check(s Settings) error {
 	for _, c := range h.consumers {
 		for _, handler := range c.Handlers {
-			handler.drops.operators = s.Operators
+			handler.drops.operators.Store(s.Operators)
 		}
 	}
 
@@ -48,12 +50,16 @@ func (h *Host) Check(s Settings) error {
 		app.Handlers[i].Paused = slices.Contains(s.Paused, handler.Consumer)
 		app.Handlers[i].Concurrency = s.Concurrency(handler.Consumer)
 		app.Handlers[i].KeyLanes = s.HasKeyLanes(handler.Consumer)
+		app.Handlers[i].HasKeyRule = s.HasKeyRule(handler.Consumer)
 	}
 
 	warnings, err := app.CheckPubSubs()
 	for _, w := range append(warnings, app.IgnoredMiddleware()...) {
-		h.logger.Warn(w.Text, "affects", strings.Join(w.Subjects, ", "))
-		w.Show(s.Operators)
+		subjects := strings.Join(w.Subjects, ", ")
+		if h.warned.First(w.Text + subjects) {
+			h.logger.Warn(w.Text, "affects", subjects)
+			w.Show(s.Operators)
+		}
 	}
 
 	return errors.Join(h.CheckMiddleware(), err)
@@ -64,15 +70,18 @@ func (h *Host) CheckMiddleware() error { return h.application().CheckMiddleware(
 
 func (h *Host) application() watermillcheck.Application {
 	app := watermillcheck.Application{Router: h.router, Publishers: make(map[string]message.Publisher)}
-	for name, o := range h.Publishers.byName {
+	for name, o := range h.Publishers.named() {
 		app.Publishers[name] = o.target
 	}
 
 	for _, consumer := range slices.Sorted(maps.Keys(h.consumers)) {
 		for _, handler := range h.consumers[consumer].Handlers {
+			if handler.wanted.Err() != nil {
+				continue
+			}
 			checked := watermillcheck.Handler{
 				Name: handler.Name, Consumer: consumer, Topic: handler.Topic,
-				Func: handler.fn, Chain: handler.chain, Subscriber: handler.subscriber,
+				Func: handler.fn, Chain: handler.chain, Layout: handler.layout, Subscriber: handler.subscriber,
 			}
 			if handler.publishes() {
 				checked.Publisher = handler.publisher

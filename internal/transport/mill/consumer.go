@@ -2,13 +2,16 @@ package mill
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"reflect"
 	"slices"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/once"
+	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/transport/hosted"
 	"github.com/sekali-mq/sekali/internal/transport/intake"
 )
@@ -21,6 +24,18 @@ type Consumer struct {
 
 	logger *slog.Logger
 	warned once.Set[reflect.Type] // the types of context keys that the log has named
+
+	warnedOfPoisonQueue atomic.Bool
+}
+
+// hasStopped reports whether all handlers have ended, so that the application may add the consumer again.
+func (c *Consumer) hasStopped() bool {
+	return !slices.ContainsFunc(c.Handlers, func(h *Handler) bool { return h.wanted.Err() == nil })
+}
+
+// IsStopping reports whether the application has stopped the consumer's handlers, so that its end is no failure.
+func (c *Consumer) IsStopping() bool {
+	return c.hasStopped() && !slices.ContainsFunc(c.Handlers, func(h *Handler) bool { return h.failure() != nil })
 }
 
 // Topics returns the topics of the handlers, each once.
@@ -62,6 +77,13 @@ type Handler struct {
 	isLost     func() bool     // whether the subscriber has lost its broker
 	drops      drops
 
+	layout       watermillcheck.Layout
+	guard        int // the number of its innermost middleware
+	isProcessor  bool
+	isLifeline   bool
+	withoutClaim bool        // every instance runs it, and it has subscribed
+	channelEnded atomic.Bool // its subscriber has closed its channel
+
 	probe  *message.Message
 	probes chan *message.Message
 	end    func() // closes probes, which tells the router that the handler has ended
@@ -71,4 +93,13 @@ type Handler struct {
 	subscription *intake.Subscription // nil until the Broker has subscribed
 	queues       []hosted.Queue       // of that subscription; none on a stock subscriber
 	call         *hosted.Call         // that made the subscription
+}
+
+// failure returns nil unless the handler has ended by itself.
+func (h *Handler) failure() error {
+	if !h.channelEnded.Load() {
+		return nil
+	}
+
+	return fmt.Errorf("the subscriber of handler %q has closed its channel: see its log, and restart the service", h.Name)
 }

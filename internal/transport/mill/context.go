@@ -7,7 +7,10 @@ import (
 	"reflect"
 	"sync/atomic"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
@@ -30,7 +33,7 @@ func (a *arrival) addTo(ctx context.Context) context.Context {
 // arrivalOf makes up an arrival for a message from the database, such as a retry.
 func (c *Consumer) arrivalOf(ctx context.Context) (*arrival, error) {
 	if live, ok := ctx.Value(arrivalKey{}).(*arrival); ok {
-		return live, nil
+		return live, live.handler.awaitProbe() // a handler that RunHandlers adds subscribes before it has its chain
 	}
 
 	d, _ := broker.DeliveryOf(ctx)
@@ -40,7 +43,13 @@ func (c *Consumer) arrivalOf(ctx context.Context) (*arrival, error) {
 			"add a handler for it, and redrive", d.Route, c.Topics()))
 	}
 
-	return &arrival{handler: h, values: context.Background()}, nil
+	return &arrival{handler: h, values: context.Background()}, h.awaitProbe()
+}
+
+// handlerContext adds the values that the application's code would find in a message's context without Sekali.
+func (c *Consumer) handlerContext(ctx context.Context, from *arrival, msg *message.Message) context.Context {
+	kept := parseLaneValues(msg.Metadata[wire.HeaderLaneValues])
+	return layered{Context: ctx, before: from.handler.names, after: &pubSubValues{values: from.values, kept: kept, consumer: c}}
 }
 
 // contextOfReturned returns the context in which a returned message is published. If the handler has derived the
@@ -60,7 +69,7 @@ type withoutClaim struct{ values valuer }
 // Value implements valuer.
 func (w withoutClaim) Value(key any) any {
 	switch key.(type) {
-	case txn.Key, driver.HandleKey, attemptKey:
+	case txn.Key, driver.HandleKey, attemptKey, passKey, marksKey, innerChainKey, everyInstanceKey, asIsKey:
 		return nil
 	default:
 		return w.values.Value(key)

@@ -3,6 +3,7 @@ package mill
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"sync/atomic"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 const lateWait = 250 * time.Millisecond
 
 const droppedByMiddleware = "a middleware has dropped a message, which now counts as processed: " +
-	"if it deduplicates, remove it; if it filters, return service.Skip"
+	"if it deduplicates, remove it; if it filters, return service.Skip, after any Retry and PoisonQueue"
 
 var errRetryDropped = inbox.Permanent(errors.New("a middleware has dropped a retry without calling the handler: " +
 	"if it deduplicates, remove it and redrive; if it filters, return service.Skip"))
@@ -25,7 +26,7 @@ type drops struct {
 	filters   atomic.Bool // no call has followed a drop within lateWait
 	callsLate atomic.Bool // a call has followed a drop; overrules filters
 
-	operators *history.Recorder // nil in a test kit
+	operators atomic.Pointer[history.Recorder] // nil in a test kit
 }
 
 // checkDrop returns nil if a message may commit although it has not reached the handler.
@@ -50,17 +51,17 @@ func (a *attempt) checkDrop(ctx context.Context, isRetry bool) error {
 		return errRetryDropped
 	case !seen.filters.Swap(true):
 		a.logger.Warn(droppedByMiddleware, "handler", a.handler.Name)
-		if seen.operators != nil {
-			seen.operators.Notify(history.Notice{Consumer: a.handler.Name, Text: droppedByMiddleware})
+		if operators := seen.operators.Load(); operators != nil {
+			operators.Notify(history.Notice{Consumer: a.handler.Name, Text: droppedByMiddleware})
 		}
 	}
 
 	return nil
 }
 
-// noteLateCall keeps the handler's later drops from committing. This attempt may have committed already.
-func (a *attempt) noteLateCall(id string) {
-	a.handler.drops.callsLate.Store(true)
-	a.logger.Error("a middleware called the handler after it had returned nil, so this message may have no effect: "+
-		"wait for the handler", "handler", a.handler.Name, "message_id", id)
+// noteLateCall keeps the handler's later drops from being acknowledged. This message may have been already.
+func (d *drops) noteLateCall(logger *slog.Logger, handler, id string) {
+	d.callsLate.Store(true)
+	logger.Error("a middleware called the handler after it had returned nil, so this message may have no effect: "+
+		"wait for the handler", "handler", handler, "message_id", id)
 }

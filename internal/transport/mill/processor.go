@@ -11,10 +11,9 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 )
 
-// HasProcessor reports whether a handler of a consumer is a CQRS processor. Call it after Start.
-func (h *Host) HasProcessor(consumer string) bool {
-	c := h.consumers[consumer]
-	return c != nil && slices.ContainsFunc(c.Handlers, func(handler *Handler) bool { return h.processors[handler.Name] })
+// HasProcessor reports whether one of the consumer's handlers is a CQRS processor.
+func (c *Consumer) HasProcessor() bool {
+	return slices.ContainsFunc(c.Handlers, func(h *Handler) bool { return h.isProcessor })
 }
 
 // IsEventGroup reports whether the handler is a CQRS event group.
@@ -36,39 +35,31 @@ func (m *markerContext) Done() <-chan struct{} {
 
 // Value implements context.Context.
 func (m *markerContext) Value(key any) any {
-	if _, isGuard := key.(attemptKey); !isGuard {
-		m.used.Store(true)
-	}
+	m.used.Store(true)
 	return m.Context.Value(key)
 }
 
-// watchProcessor runs inside the application's middleware. It sets txn.Tx.Ignored, and marks the errors of the marshaler.
-func (h *Host) watchProcessor(next message.HandlerFunc) message.HandlerFunc {
-	return func(msg *message.Message) ([]*message.Message, error) {
-		ctx := msg.Context()
-		if !h.processors[message.HandlerNameFromCtx(ctx)] {
-			return next(msg)
-		}
-
-		tx := txn.From(ctx) // nil in a call
-		marker := &markerContext{Context: ctx}
-		if tx != nil && tx.Trial { // a handler stops at its first statement or request
-			ended, cancel := context.WithCancel(ctx)
-			cancel()
-			marker.Context = ended
-		}
-
-		msg.SetContext(marker)
-		produced, err := next(msg)
-		dispatched := msg.Context() != marker
-		if err == nil && !dispatched && tx != nil {
-			tx.Ignored.Store(true)
-			msg.SetContext(ctx)
-		}
-		if err != nil && !marker.used.Load() && isMarshalerError(err, msg.Payload) {
-			err = undecodableError{err}
-		}
-
-		return produced, err
+// callProcessor is call for a CQRS processor. It sets txn.Tx.Ignored, and marks the errors of the marshaler.
+func (a *attempt) callProcessor(fn message.HandlerFunc, msg *message.Message) ([]*message.Message, error) {
+	ctx := msg.Context()
+	tx := txn.From(ctx) // nil in a call
+	marker := &markerContext{Context: ctx}
+	if tx != nil && tx.Trial { // a handler stops at its first statement or request
+		ended, cancel := context.WithCancel(ctx)
+		cancel()
+		marker.Context = ended
 	}
+
+	msg.SetContext(marker)
+	produced, err := a.call(fn, msg)
+	dispatched := msg.Context() != marker
+	if err == nil && !dispatched && tx != nil {
+		tx.Ignored.Store(true)
+		msg.SetContext(ctx)
+	}
+	if err != nil && !marker.used.Load() && isMarshalerError(err, msg.Payload) {
+		err = undecodableError{err}
+	}
+
+	return produced, err
 }

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
 	"reflect"
 	"slices"
+	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -24,13 +26,14 @@ import (
 const eventID = "event_id"
 
 // Publishers has an application's publishers by their names, which are stored in the outbox with their messages.
-// All are added before the relay starts.
 type Publishers struct {
 	// Lane is service.Config.SendLane. It may be nil.
 	Lane func(topic string, msg *message.Message) string
 
-	outbox   message.Publisher
-	logger   *slog.Logger
+	outbox message.Publisher
+	logger *slog.Logger
+
+	mu       sync.RWMutex // RunHandlers can add a publisher while the relay runs
 	byName   map[string]*outboxed
 	distinct []*outboxed // the first entry of byName for each target
 
@@ -48,7 +51,10 @@ func (p *Publishers) Add(name string, target message.Publisher) (message.Publish
 }
 
 func (p *Publishers) register(name string, o *outboxed) error {
-	if name == "" || p.byName[name] != nil {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if name == "" || p.byName[name] != nil && !p.byName[name].ofHandler {
 		return fmt.Errorf("publisher %q: give each publisher a name of its own", name)
 	}
 	if o.target == nil {
@@ -62,13 +68,32 @@ func (p *Publishers) register(name string, o *outboxed) error {
 	return nil
 }
 
+// named returns the publishers by their names.
+func (p *Publishers) named() map[string]*outboxed {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+
+	return maps.Clone(p.byName)
+}
+
+// forget takes back the name that adopt has given the publisher of a handler.
+func (p *Publishers) forget(h *Handler) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	if h.outboxed.ofHandler {
+		delete(p.byName, h.outboxed.name)
+		h.outboxed.name = ""
+	}
+}
+
 // connect sets o.outlet. All names of one target share it.
 func (p *Publishers) connect(o *outboxed) {
 	if same(o.target, p.outbox) {
 		return
 	}
-	for _, other := range p.byName {
-		if other != o && (same(o.target, other.target) || same(o.target, other)) {
+	for _, other := range slices.Concat(slices.Collect(maps.Values(p.byName)), p.distinct) {
+		if other.outlet != nil && same(o.target, other.target) || other != o && same(o.target, other) {
 			o.outlet = other.outlet
 			return
 		}
@@ -93,22 +118,29 @@ func (p *Publishers) wrap(target message.Publisher) *outboxed {
 
 // adopt names the publisher of a consumer's next handler, unless the application has named it.
 func (p *Publishers) adopt(c *Consumer, h *Handler) error {
-	switch {
-	case !h.publishes() || h.outboxed.name != "":
+	if !h.publishes() || h.outboxed.name != "" {
 		return nil
-	case len(c.Handlers) == 0:
-		return p.register("handler "+c.Name, h.outboxed)
-	default:
-		return p.register("handler "+c.Name+" "+h.Name, h.outboxed)
 	}
+
+	name := "handler " + c.Name
+	if len(c.Handlers) > 0 {
+		name += " " + h.Name
+	}
+	h.outboxed.ofHandler = true
+
+	return p.register(name, h.outboxed)
 }
 
-func (h *Handler) publishes() bool {
-	return h.outboxed.target != nil && watermillcheck.Publisher(h.names) != ""
-}
+func (h *Handler) publishes() bool { return watermillcheck.CanPublish(h.outboxed.target) }
 
 // close closes one publisher at a time, because a publisher may decorate another.
-func (p *Publishers) close() error {
+func (p *Publishers) close(withoutClaim []*Handler) error {
+	for _, h := range withoutClaim {
+		if h.publishes() && h.outboxed.name == "" {
+			p.connect(h.outboxed)
+		}
+	}
+
 	var errs []error
 	for _, o := range p.distinct {
 		if err := o.outlet.Close(); err != nil {
@@ -121,8 +153,11 @@ func (p *Publishers) close() error {
 
 // outboxed writes to the outbox what the relay later passes to target.
 type outboxed struct {
-	all    *Publishers
-	name   string
+	all  *Publishers
+	name string
+	// ofHandler says that adopt has named it. A handler that is stopped and added again replaces its publisher.
+	ofHandler bool
+
 	target message.Publisher
 	outlet *outlet.Outlet // nil if target is the outbox itself, whose messages go to the default publisher
 }
@@ -167,7 +202,14 @@ func hasTransaction(msg *message.Message) bool {
 	return scope.Tx != nil || scope.Later != nil
 }
 
-func needsTransaction(msg *message.Message) bool { return !txn.ScopeOf(msg.Context()).AllowPool }
+// needsTransaction is false for the message of a PoisonQueue, which publishes after the rollback.
+func needsTransaction(msg *message.Message) bool {
+	ctx := msg.Context()
+	isOutsideClaim := ctx.Value(passKey{}) != nil || runsWithoutClaim(msg)
+	isPoisoned := isOutsideClaim && msg.Metadata[wire.PoisonReason] != ""
+
+	return !isPoisoned && !txn.ScopeOf(ctx).AllowPool
+}
 
 // hasClaim reports whether ctx belongs to a handler, a call, an idempotent request or a job with a key.
 func hasClaim(ctx context.Context) bool {
@@ -184,6 +226,10 @@ func hasClaim(ctx context.Context) bool {
 }
 
 func (o *outboxed) store(topic string, msgs []*message.Message) error {
+	if msgs[0].Context().Value(asIsKey{}) != nil {
+		return o.all.storeAsIs(o.name, topic, msgs...)
+	}
+
 	byUUID := !hasClaim(msgs[0].Context()) // a producer may choose a UUID that is the same when it runs again
 
 	named := make([]*message.Message, len(msgs))

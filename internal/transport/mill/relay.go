@@ -101,6 +101,9 @@ func (p *Publishers) outletOf(stored *message.Message) (*outlet.Outlet, error) {
 }
 
 func (p *Publishers) outletNamed(name string) (*outlet.Outlet, error) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+
 	named := p.byName[name]
 	fallback := p.byName[defaultName]
 

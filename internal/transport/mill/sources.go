@@ -56,3 +56,10 @@ func (c *Consumer) CounterOf(topic string) func(ctx context.Context, queue strin
 
 	return nil
 }
+
+// KnowsSources reports whether Sources is right even before the handlers have subscribed.
+func (c *Consumer) KnowsSources() bool {
+	return !slices.ContainsFunc(c.Handlers, func(h *Handler) bool {
+		return len(h.queues) == 0 && watermillcheck.MayChangeTopics(h.subscriber)
+	})
+}

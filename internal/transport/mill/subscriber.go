@@ -33,7 +33,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 		handlers := b.host.Consumer(name).Handlers
 		settings, laneOf := b.settingsOf(name, c)
 		for _, h := range handlers {
-			if err := h.subscribe(starting, b.host.values, settings); err != nil {
+			if err := h.subscribe(starting, b.host.life.values(), settings); err != nil {
 				return nil, fmt.Errorf("topic %q: %w", h.Topic, err)
 			}
 		}
@@ -155,6 +155,7 @@ func (b *Broker) read(stopping, running context.Context, h *Handler, reader *int
 	b.subscribers.add(fmt.Sprintf("the subscriber of handler %q", h.Name), func() bool { return reading.Err() == nil && h.isLost() })
 	reader.Read(reading, h.subscription)
 	if reading.Err() == nil && running.Err() == nil { // as watermill-redisstream does at a message that it cannot unmarshal
+		h.channelEnded.Store(true)
 		b.ended.Store(h)
 		b.host.logger.Error("a subscriber has closed its channel, so its handler gets no more messages: "+
 			"see the subscriber's log, and restart the service", "handler", h.Name, "topic", h.Topic)
@@ -175,6 +176,9 @@ func closeSubscribers(handlers []*Handler, logger *slog.Logger) {
 	var subscribed []*Handler
 	var subscriptions []*intake.Subscription
 	for _, h := range handlers {
+		if h.withoutClaim {
+			subscribed = append(subscribed, h)
+		}
 		if h.subscription != nil {
 			subscribed = append(subscribed, h)
 			subscriptions = append(subscriptions, h.subscription)

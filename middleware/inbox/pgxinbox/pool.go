@@ -66,7 +66,7 @@ func (p *Pool) session(ctx context.Context) (*session, error) {
 	return nil, nil
 }
 
-func (p *Pool) route(ctx context.Context) querier {
+func (p *Pool) route(ctx context.Context, query string) querier {
 	s, err := p.session(ctx)
 	if s != nil {
 		s.joined.used.Store(true)
@@ -76,7 +76,7 @@ func (p *Pool) route(ctx context.Context) querier {
 	if err != nil {
 		return refusal{p.shared.Refusals.Refuse(p.shared.Logger, "pgxinbox.DB", err)}
 	}
-	if err := p.shared.AdmitOutside(ctx); err != nil {
+	if err := p.shared.AdmitOutside(ctx, query); err != nil {
 		return refusal{err}
 	}
 	return p.watch(ctx, p.pool)
@@ -84,27 +84,27 @@ func (p *Pool) route(ctx context.Context) querier {
 
 // Exec is that of pgxpool.Pool.
 func (p *Pool) Exec(ctx context.Context, sql string, args ...any) (pgconn.CommandTag, error) {
-	return p.route(ctx).Exec(ctx, sql, args...)
+	return p.route(ctx, sql).Exec(ctx, sql, args...)
 }
 
 // Query is that of pgxpool.Pool.
 func (p *Pool) Query(ctx context.Context, sql string, args ...any) (pgx.Rows, error) {
-	return p.route(ctx).Query(ctx, sql, args...)
+	return p.route(ctx, sql).Query(ctx, sql, args...)
 }
 
 // QueryRow is that of pgxpool.Pool.
 func (p *Pool) QueryRow(ctx context.Context, sql string, args ...any) pgx.Row {
-	return p.route(ctx).QueryRow(ctx, sql, args...)
+	return p.route(ctx, sql).QueryRow(ctx, sql, args...)
 }
 
 // SendBatch is that of pgxpool.Pool.
 func (p *Pool) SendBatch(ctx context.Context, b *pgx.Batch) pgx.BatchResults {
-	return p.route(ctx).SendBatch(ctx, b)
+	return p.route(ctx, "").SendBatch(ctx, b)
 }
 
 // CopyFrom is that of pgxpool.Pool. In a handler, src must not send statements.
 func (p *Pool) CopyFrom(ctx context.Context, table pgx.Identifier, columns []string, src pgx.CopyFromSource) (int64, error) {
-	return p.route(ctx).CopyFrom(ctx, table, columns, src)
+	return p.route(ctx, "").CopyFrom(ctx, table, columns, src)
 }
 
 // Ping is that of pgxpool.Pool. It needs no transaction, even with Strict.
@@ -121,7 +121,7 @@ func (p *Pool) Begin(ctx context.Context) (pgx.Tx, error) { return p.BeginTx(ctx
 
 // BeginTx begins a transaction. In a handler it is a savepoint, whose isolation cannot exceed Config.Isolation.
 func (p *Pool) BeginTx(ctx context.Context, o pgx.TxOptions) (pgx.Tx, error) {
-	switch q := p.route(ctx).(type) {
+	switch q := p.route(ctx, "").(type) {
 	case member:
 		return q.begin(ctx, o)
 	case refusal:

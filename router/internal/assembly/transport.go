@@ -33,6 +33,8 @@ type Service struct {
 	ConcurrencyOf func(consumer string) int
 	// HasKeyLanes reports whether a Watermill application has set Options.Lane for a consumer.
 	HasKeyLanes func(consumer string) bool
+	// HasKeyRule reports whether a Watermill application has chosen the key rule of a consumer.
+	HasKeyRule func(consumer string) bool
 	// Router is service.Config.Router.
 	Router router.Config
 	Inbox  *inbox.Inbox

@@ -44,7 +44,7 @@ func OpenWatermill(s Service) (Transport, error) {
 	check := func(ctx context.Context) error {
 		return host.Check(mill.Settings{
 			HasLane: s.Lane != nil, Unordered: s.Unordered, Concurrency: s.ConcurrencyOf, Paused: pausedConsumers(ctx, s.Inbox),
-			HasKeyLanes: s.HasKeyLanes, Allowed: s.AllowLoss, Operators: inboxlink.Of(s.Inbox).History,
+			HasKeyLanes: s.HasKeyLanes, HasKeyRule: s.HasKeyRule, Allowed: s.AllowLoss, Operators: inboxlink.Of(s.Inbox).History,
 		})
 	}
 

@@ -9,7 +9,7 @@ import (
 // announce tells the service what runs.
 func (e *Engine) announce(ctx context.Context) {
 	var consumers []string
-	for _, c := range e.consumers {
+	for _, c := range e.all() {
 		how := fmt.Sprint("concurrency ", e.concurrency(c))
 		switch {
 		case c.Batch != nil:

@@ -41,14 +41,14 @@ func (e *Engine) firstHeartbeat(ctx context.Context) (finished <-chan struct{}) 
 func (e *Engine) depthsJob() jobs.Job {
 	counter, _ := broker.As[broker.Counter](e.Broker)
 	behind := make(map[string]*tablequeue.BehindCounter)
-	if table := tablequeue.Of(e.Broker); table != nil {
-		for _, h := range e.consumers {
-			behind[h.queue] = table.BehindCounter(h.queue)
-		}
-	}
 
 	differsByHandler := port.TraitsOf(e.Broker).OpaquePubSubs
 	return jobs.Job{Kind: jobs.QueueDepths, Step: func(ctx context.Context) jobs.Result {
+		for _, c := range e.all() {
+			if table := tablequeue.Of(e.Broker); table != nil && behind[c.queue] == nil {
+				behind[c.queue] = table.BehindCounter(c.queue)
+			}
+		}
 		if err := e.sampleQueues(ctx, counter, behind); errors.Is(err, errors.ErrUnsupported) && !differsByHandler {
 			counter = nil
 		}
@@ -72,7 +72,7 @@ func (e *Engine) sampleQueues(
 		}
 	}
 
-	for _, h := range e.consumers {
+	for _, h := range e.all() {
 		queue := h.queue
 		s := history.Sample{Waiting: -1, MaxDelay: h.Config.MaxDelay}
 		if counter != nil {

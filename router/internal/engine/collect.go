@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/transport/drain"
 	"github.com/sekali-mq/sekali/internal/transport/tablequeue"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -29,11 +28,10 @@ type Collector struct {
 }
 
 // startCollectors runs the collectors until the stop. It reports whether all their queues are being read.
-func (e *Engine) startCollectors(work *jobs.Runner) bool {
-	collectors := e.options.Collectors()
+func (e *Engine) startCollectors(collectors []Collector) bool {
 	subscribed := make(chan struct{}, len(collectors))
 	for _, c := range collectors {
-		work.Go("the collector", func(ctx context.Context) error {
+		e.work.Go("the collector", func(ctx context.Context) error {
 			if err := e.collect(ctx, c, subscribed); ctx.Err() == nil {
 				return fmt.Errorf("run: collect dead letters from %q: %w", c.Queue, err)
 			}
@@ -44,7 +42,7 @@ func (e *Engine) startCollectors(work *jobs.Runner) bool {
 	for range collectors {
 		select {
 		case <-subscribed:
-		case <-work.Context().Done():
+		case <-e.lifetime.Done():
 			return false
 		}
 	}

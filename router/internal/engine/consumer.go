@@ -2,6 +2,7 @@ package engine
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
@@ -44,6 +45,13 @@ type Consumer struct {
 	Processor bool
 	// Guarded says that the handler keeps its own middleware from repeating it, or hiding its error.
 	Guarded bool
+	// These three are the fields of stack.Options.
+	Outside        stack.Outside
+	AfterDuplicate func(ctx context.Context, c inbox.Claim) error
+	StoredTopic    string
+	// IsStopping reports whether the application has stopped the handler, so that the end of its subscription is no fault.
+	// Defaults to nil: it cannot.
+	IsStopping func() bool
 }
 
 // consumer is a Consumer that an engine has accepted.
@@ -60,17 +68,25 @@ type consumer struct {
 
 // Add checks a consumer, which Run then starts. It does not connect.
 func (e *Engine) Add(c Consumer) error {
+	added, err := e.accept(c)
+	if err == nil {
+		e.setConsumers(append(slices.Clone(e.all()), added))
+	}
+
+	return err
+}
+
+func (e *Engine) accept(c Consumer) (*consumer, error) {
 	added := &consumer{
 		Consumer: c, queue: e.Broker.Queue(c.Topic), inbox: e.Inbox, subscriber: e.singles, stopped: make(chan struct{}),
 	}
 	added.Name = cmp.Or(c.Name, e.config.Stack.Consumer, added.queue)
 
 	if err := e.setUp(added); err != nil {
-		return fmt.Errorf("handle %q: %w", c.Topic, err)
+		return nil, fmt.Errorf("handle %q: %w", c.Topic, err)
 	}
-	e.consumers = append(e.consumers, added)
 
-	return nil
+	return added, nil
 }
 
 func (e *Engine) setUp(c *consumer) error {

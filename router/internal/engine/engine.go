@@ -27,7 +27,7 @@ import (
 	"github.com/sekali-mq/sekali/router"
 )
 
-// Engine runs once. Only Ready is safe for concurrent use.
+// Engine runs once. Only Ready and Join are safe for concurrent use.
 type Engine struct {
 	Parts
 
@@ -36,8 +36,9 @@ type Engine struct {
 	leftovers *history.Leftovers // of the broker
 	link      *recovery.Link     // of the outbox
 
-	consumers []*consumer
+	consumers atomic.Pointer[[]*consumer] // see all
 	receiver  *receiver
+	joining   sync.Mutex // is held by Join, and to begin the stop
 
 	// The consumers of one kind share a subscriber, unless they have settings of their own.
 	subscribers []message.Subscriber // all of them
@@ -47,6 +48,7 @@ type Engine struct {
 
 	// Run sets these fields.
 	options  Options
+	work     *jobs.Runner
 	lifetime context.Context // ends when Run returns
 	ledger   *crashes.Ledger // nil unless crashes are counted
 	stop     func() error    // stops the consumers once, and waits for their handlers
@@ -88,9 +90,22 @@ type Options struct {
 	// over. It gets a text about the consumers.
 	Started func(ctx context.Context, queues string)
 
+	// Joinable keeps the engine running without consumers, because Join may add one. Defaults to false.
+	Joinable bool
 	// NoCrashCount turns the counting of crashes off, for a test that injects faults into each statement. Defaults to false.
 	NoCrashCount bool
 	// RelayDelivers says that the relay passes messages to the handlers, so it can send none after they have stopped.
 	// Defaults to false.
 	RelayDelivers bool
 }
+
+// all returns the consumers. The slice does not change.
+func (e *Engine) all() []*consumer {
+	if all := e.consumers.Load(); all != nil {
+		return *all
+	}
+
+	return nil
+}
+
+func (e *Engine) setConsumers(all []*consumer) { e.consumers.Store(&all) }

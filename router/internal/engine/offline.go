@@ -16,7 +16,7 @@ import (
 // checkWithoutBroker returns the configuration errors that a start can find during an outage of the broker. So a
 // rollout stops now, and not when the broker is back.
 func (e *Engine) checkWithoutBroker(ctx context.Context) error {
-	for _, h := range e.consumers {
+	for _, h := range e.all() {
 		if err := e.checkHandler(ctx, h); err != nil {
 			return fmt.Errorf("run: handler of %q: %w", h.Topic, err)
 		}

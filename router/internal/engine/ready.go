@@ -18,21 +18,21 @@ var ErrNotRunning = errors.New("the service is starting or stopping")
 
 // Ready returns nil while the consumers handle messages, and otherwise what is wrong.
 func (e *Engine) Ready() error {
-	if !e.isRunning() || e.closing.Load() {
+	if !e.HasSubscribed() || e.closing.Load() {
 		return ErrNotRunning
 	}
 	errs := []error{e.Broker.Ready(), e.relayReady()}
 	for _, b := range e.inboxes() {
 		errs = append(errs, b.Ready())
 	}
-	for _, c := range e.consumers {
+	for _, c := range e.all() {
 		errs = append(errs, c.ended())
 	}
 	return secret.Error(errors.Join(errs...))
 }
 
-// isRunning reports whether the consumers have subscribed.
-func (e *Engine) isRunning() bool {
+// HasSubscribed reports whether the consumers have subscribed.
+func (e *Engine) HasSubscribed() bool {
 	select {
 	case <-e.receiver.running:
 		return true
@@ -51,6 +51,9 @@ func (e *Engine) relayReady() error {
 func (c *consumer) ended() error {
 	select {
 	case <-c.stopped:
+		if c.IsStopping != nil && c.IsStopping() {
+			return nil
+		}
 		return fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue)
 	default:
 		return nil
@@ -75,10 +78,10 @@ func (e *Engine) stalls() []history.Stall {
 
 	all := history.Stalled(history.Broker, "", port.Stall(e.Broker))
 	all = append(all, history.Stalled(history.Relay, "", e.relayReady())...)
-	if !e.isRunning() {
+	if !e.HasSubscribed() {
 		return all
 	}
-	for _, c := range e.consumers {
+	for _, c := range e.all() {
 		err := cmp.Or(c.ended(), offsets.LinkOf(e.Broker).Wait(c.queue), history.Leftover(e.leftovers, c.queue))
 		if table := tablequeue.Of(e.Broker); table != nil && err == nil {
 			err = table.LaneProblem(c.queue)

@@ -14,7 +14,7 @@ import (
 )
 
 // subscribe ends the run if it fails. After a failure or a stop, it returns a closed channel, like a subscription that has ended.
-func (e *Engine) subscribe(ctx context.Context, c *consumer) <-chan *message.Message {
+func (e *Engine) subscribe(ctx context.Context, c *consumer) (<-chan *message.Message, error) {
 	if e.failed() == nil { // all consumers before this one could start
 		var msgs <-chan *message.Message
 		err := e.options.Patience.Do(ctx, Step{Broker: e.Broker, Limit: e.config.StartTimeout, Try: func() (err error) {
@@ -22,7 +22,7 @@ func (e *Engine) subscribe(ctx context.Context, c *consumer) <-chan *message.Mes
 			return err
 		}})
 		if err == nil {
-			return msgs
+			return msgs, nil
 		}
 		if ctx.Err() == nil {
 			e.fail(fmt.Errorf("run: handler of %q: %w", c.Topic, err))
@@ -32,7 +32,7 @@ func (e *Engine) subscribe(ctx context.Context, c *consumer) <-chan *message.Mes
 	none := make(chan *message.Message)
 	close(none)
 
-	return none
+	return none, nil
 }
 
 func (e *Engine) fail(err error) {
@@ -58,6 +58,8 @@ type receiver struct {
 	reading  sync.WaitGroup // subscriptions
 	handling sync.WaitGroup // messages from channels
 
+	subscriptions context.Context //nolint:containedctx // ends them all; it is set before running is closed
+
 	running chan struct{} // closed when run has tried every subscription
 	closing chan struct{}
 	done    chan struct{} // closed when run has returned
@@ -74,8 +76,12 @@ func (r *receiver) run(ctx context.Context) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 
-	for _, c := range r.engine.consumers {
-		r.subscribe(ctx, c)
+	r.subscriptions = ctx
+	if r.engine.options.Joinable {
+		r.reading.Go(func() { <-r.closing })
+	}
+	for _, c := range r.engine.all() {
+		_ = r.subscribe(c, r.engine.subscribe) // which ends the run instead of returning an error
 	}
 	close(r.running)
 
@@ -112,16 +118,27 @@ func (r *receiver) close() error {
 	return nil
 }
 
-func (r *receiver) subscribe(ctx context.Context, c *consumer) {
+// join subscribes while run is waiting. An error concerns only this consumer.
+func (r *receiver) join(c *consumer) error {
+	return r.subscribe(c, func(ctx context.Context, c *consumer) (<-chan *message.Message, error) {
+		return c.subscriber.Subscribe(ctx, c.Topic)
+	})
+}
+
+func (r *receiver) subscribe(c *consumer, open func(context.Context, *consumer) (<-chan *message.Message, error)) error {
 	names := r.engine.namesOf(c)
 	deliver := r.deliverer(c)
 
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(r.subscriptions)
 	if direct, ok := c.subscriber.(pump.Direct); ok {
 		direct.SetHandler(c.Topic, deliver)
 		ctx = names.addTo(ctx) // its messages have the values of this context
 	}
-	msgs := r.engine.subscribe(ctx, c)
+	msgs, err := open(ctx, c)
+	if err != nil {
+		cancel()
+		return err
+	}
 
 	r.reading.Go(func() {
 		defer close(c.stopped)
@@ -132,6 +149,8 @@ func (r *receiver) subscribe(ctx context.Context, c *consumer) {
 			r.handling.Go(func() { deliver(msg) })
 		}
 	})
+
+	return nil
 }
 
 // deliverer returns the func that handles one message, and acks or nacks it.

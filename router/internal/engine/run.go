@@ -30,7 +30,7 @@ import (
 // returns an error if it could not start, if all consumers have ended before ctx, or if handlers have outlasted CloseTimeout.
 func (e *Engine) Run(ctx context.Context, o Options) error {
 	work := jobs.NewRunner(ctx)
-	e.begin(work.Context(), o)
+	e.begin(work, o)
 	err := e.run(work)
 
 	if failure := work.Stop(e.options.Shutdown); failure != nil { // it has stopped the consumers
@@ -41,8 +41,10 @@ func (e *Engine) Run(ctx context.Context, o Options) error {
 }
 
 // begin sets the fields of a run.
-func (e *Engine) begin(lifetime context.Context, o Options) {
+func (e *Engine) begin(work *jobs.Runner, o Options) {
+	lifetime := work.Context()
 	e.options = o
+	e.work = work
 	e.lifetime = lifetime
 	e.stop = func() error { return nil } // nothing has subscribed yet
 
@@ -90,7 +92,7 @@ func (e *Engine) consume(work *jobs.Runner) error {
 	e.history.Watch(e, func() []history.Stall { return e.stallsUnlessStopping(ctx) })
 	heartbeat := e.firstHeartbeat(ctx)
 
-	collecting := sync.OnceValue(func() bool { return e.startCollectors(work) })
+	collecting := sync.OnceValue(func() bool { return e.startCollectors(e.options.Collectors()) })
 	if e.options.CollectFirst {
 		collecting()
 	}
@@ -127,7 +129,9 @@ func (e *Engine) consume(work *jobs.Runner) error {
 func (e *Engine) stopConsumers() error {
 	e.options.Shutdown.Begin()
 	e.closedAt = time.Now()
+	e.joining.Lock()
 	e.closing.Store(true)
+	e.joining.Unlock()
 
 	return e.receiver.close()
 }
@@ -195,7 +199,7 @@ func (e *Engine) abandoned() (n int64) {
 // inboxes returns the service's inbox, and one for each Call.
 func (e *Engine) inboxes() []*inbox.Inbox {
 	all := []*inbox.Inbox{e.Inbox}
-	for _, h := range e.consumers {
+	for _, h := range e.all() {
 		if h.inbox != e.Inbox {
 			all = append(all, h.inbox)
 		}
@@ -214,7 +218,7 @@ func (e *Engine) ended() (answered bool) {
 	e.link.Flush(ctx)
 
 	var consumers []string
-	for _, c := range e.consumers {
+	for _, c := range e.all() {
 		consumers = append(consumers, c.Name)
 	}
 	for _, b := range e.inboxes() {
@@ -227,7 +231,7 @@ func (e *Engine) ended() (answered bool) {
 // queues returns the queues of all consumers.
 func (e *Engine) queues() []string {
 	var names []string
-	for _, c := range e.consumers {
+	for _, c := range e.all() {
 		names = append(names, c.queue)
 	}
 

@@ -102,9 +102,8 @@ func (e *Engine) isOrdered(c *consumer) bool {
 func (e *Engine) stackOptions(c *consumer) stack.Options {
 	o := stack.Options{
 		Settings: e.config.Stack, Recovery: e.link, Crashes: e.ledger, Dispatcher: c.Dispatcher, Guarded: c.Guarded,
-		FingerprintSetting: c.FingerprintSetting,
+		FingerprintSetting: c.FingerprintSetting, Outside: c.Outside, AfterDuplicate: c.AfterDuplicate, StoredTopic: c.StoredTopic,
 	}
-	o.Outbox = e.Outbox
 	if c.Name != cmp.Or(o.Consumer, c.queue) {
 		o.Consumer = c.Name
 		o.ConsumerIsHandler = false

@@ -40,7 +40,7 @@ func (e *Engine) prepareAll(ctx context.Context) error {
 	defer inboxlink.Of(e.Inbox).Registry.Share()()
 
 	var errs []error
-	for _, c := range e.consumers {
+	for _, c := range e.all() {
 		if c.handle != nil {
 			continue
 		}

@@ -78,7 +78,7 @@ func (e *Engine) recheckTableOwners(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("run: %w", err)
 	}
-	for _, c := range e.consumers {
+	for _, c := range e.all() {
 		if err := e.checkTableOwner(ctx, all, c.queue); err != nil {
 			return fmt.Errorf("run: %w", err)
 		}

@@ -27,9 +27,20 @@ func NoteProperties(msg *message.Message, d *inbound.AMQP) {
 	if d.Properties.Type != "" {
 		msg.Metadata[wire.PropertyType] = d.Properties.Type
 	}
-	if d.Properties.MessageID != "" && msg.UUID == "" {
-		msg.Metadata[wire.PropertyMessageID] = d.Properties.MessageID
+	NoteMessageID(msg, d.Properties.MessageID, d.Properties.CorrelationID)
+}
+
+// NoteMessageID sets wire.PropertyMessageID if the message has no UUID, or if its marshaler has made one of the correlation ID.
+func NoteMessageID(msg *message.Message, messageID, correlationID string) {
+	hasOwnUUID := msg.UUID != "" && msg.UUID != correlationID
+	if messageID == "" || hasOwnUUID {
+		return
 	}
+
+	if msg.Metadata == nil {
+		msg.Metadata = message.Metadata{}
+	}
+	msg.Metadata[wire.PropertyMessageID] = messageID
 }
 
 // withPropertyID returns m with wire.PropertyMessageID as its message ID, if it has no other.

@@ -20,7 +20,7 @@ const (
 const (
 	// PropertyType is the property type.
 	PropertyType = "sekali_amqp_type"
-	// PropertyMessageID is the property message-id of a message without a UUID.
+	// PropertyMessageID is the property message-id of a message whose UUID is empty, or is its correlation ID.
 	PropertyMessageID = "sekali_amqp_message_id"
 )
 

@@ -184,7 +184,7 @@ func (c *joinConn) send(ctx context.Context, r *request) error {
 	}
 
 	if !versionQuery.MatchString(r.query) {
-		if err := c.pool.AdmitOutside(ctx); err != nil {
+		if err := c.pool.AdmitOutside(ctx, r.query); err != nil {
 			return err
 		}
 	}
@@ -221,7 +221,7 @@ func (c *joinConn) BeginTx(ctx context.Context, o driversql.TxOptions) (_ driver
 		return c.inner, err
 	}
 
-	if err := c.pool.AdmitOutside(ctx); err != nil {
+	if err := c.pool.AdmitOutside(ctx, ""); err != nil {
 		return nil, err
 	}
 	err = c.borrow(ctx, func() error {

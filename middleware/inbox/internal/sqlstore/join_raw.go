@@ -18,7 +18,7 @@ func (c useInboxRaw) RawContext(ctx context.Context, fn func(driverConn any) err
 	case err != nil:
 		return err
 	case j == nil && c.plain == nil:
-		if err := c.pool.AdmitOutside(ctx); err != nil {
+		if err := c.pool.AdmitOutside(ctx, ""); err != nil {
 			return err
 		}
 		fallthrough
