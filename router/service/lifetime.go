@@ -14,7 +14,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
-	"github.com/sekali-mq/sekali/internal/transport/mill"
 	"github.com/sekali-mq/sekali/router/internal/engine"
 )
 
@@ -58,7 +57,7 @@ func (a *App) Run(ctx context.Context) error {
 
 	l.end(a.run(ctx, l))
 	if l.err != nil && a.hostsRouter() && !closed(l.up) {
-		a.config.Logger.ErrorContext(ctx, mill.NotStarted, "err", l.err)
+		a.config.Logger.ErrorContext(ctx, a.transport.Host.NotStarted(), "err", l.err)
 	}
 
 	return a.endIfFailed(l.err)

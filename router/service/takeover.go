@@ -171,7 +171,7 @@ func (a *App) checkTakeovers(ctx context.Context, known registry, added []route)
 
 		switch {
 		case !mayBeOfOwnRouter, declared(c.Name) && !a.handles(c):
-		case c.Service == a.config.Name && known.hasRunAsClaimAlone(c): // one consumer for each handler, see checkFormerHandlers
+		case c.Service == a.config.Name && a.servedOneHandler(known, c): // checkFormerHandlers finds a rename
 		case c.Service == a.config.Name:
 			moving = append(moving, c.Name)
 		case !hasRun && c.Service != "" && !declared(c.Service):
@@ -186,6 +186,18 @@ func (a *App) checkTakeovers(ctx context.Context, known registry, added []route)
 	return fmt.Errorf("run: %q would start without claims, and so run duplicates: give each handler the consumer that it had, "+
 		"of %q, as in Config.Handlers[%q] = service.HandlerConfig{Consumer: %q}; add a handler that had none to Config.Alongside",
 		fresh, moving, fresh[0], onlyOr(moving, "NAME"))
+}
+
+// servedOneHandler reports whether a consumer was taken over before, or looks like the default of the middleware that Attach
+// replaces. That registered a handler only at its first message, so a handler without a row is no sign of a lost name.
+func (a *App) servedOneHandler(known registry, c inbox.Consumer) bool {
+	if c.StoredTopic != "" {
+		return true
+	}
+	hosted := a.transport.Host.Consumer(c.Name)
+	keepsItsTopic := hosted == nil || slices.Contains(hosted.Topics(), c.Queue)
+
+	return a.transport.Host.IsAttached() && known.hasRunAsClaimAlone(c) && keepsItsTopic
 }
 
 // noteTakeovers finds the consumers that a Watermill application has from a program's own router, or will have, and tells its

@@ -17,9 +17,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 )
 
-// NotStarted is logged with a refusal, because the application may wait for the router before it reads the error.
-const NotStarted = "the service has not started, so the router's channel Running stays open"
-
 // Host runs the router of an application. Its methods are called in this order: NewRouter or Attach, Start, Add, Open, Running,
 // Stop. Without a router, the last five do nothing. Add is called again for each handler that RunHandlers starts later.
 type Host struct {
@@ -55,7 +52,7 @@ func (h *Host) NewRouter(c message.RouterConfig, logger watermill.LoggerAdapter)
 	r.AddPlugin(func(*message.Router) error {
 		if !h.life.begun.Load() {
 			err := errors.New("the router belongs to a service: call app.Run in place of router.Run, or use middleware.Attach")
-			h.logger.Error(NotStarted, "err", err)
+			h.logger.Error(h.NotStarted(), "err", err)
 			return err
 		}
 		return nil
@@ -99,6 +96,16 @@ func (h *Host) HasRouter() bool { return h.router != nil }
 
 // IsAttached reports whether the application runs the router itself.
 func (h *Host) IsAttached() bool { return h.router != nil && h.life.runService != nil }
+
+// NotStarted is logged with a refusal, because the application may wait for the router before it reads the error.
+func (h *Host) NotStarted() string {
+	const text = "the service has not started, so the router's channel Running stays open: "
+	if h.IsAttached() {
+		return text + "the router's Run returns this error"
+	}
+
+	return text + "wait for the start with app.Start, which returns this error"
+}
 
 // Events are what a router tells its service.
 type Events struct {
