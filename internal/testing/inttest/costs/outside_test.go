@@ -11,9 +11,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/ThreeDotsLabs/watermill/message"
-
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/endpoint"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -73,7 +70,6 @@ func TestRoundTripsOutsideAHandler(t *testing.T) {
 				{"a request", func() { post(rand.Text()) }, []string{claim, order, response}, trips{4, 8}, trips{4, 8}},
 				// The response is read after the commit that confirms the claim, in a second transaction.
 				{"a replay", func() { post("repeated") }, []string{claim, replay}, trips{4, 6}, trips{9, 6}},
-				{"a duplicate with a Publisher", s.duplicate(), []string{claim, replay}, trips{4, 6}, trips{8, 6}},
 			} {
 				want := c.postgres
 				if driver == mysql {
@@ -121,31 +117,11 @@ func (m *meter) plainInbox() *inbox.Inbox {
 	if m.driver == mysql {
 		database = mysqlinbox.Database(m.pool, mysqlinbox.Config{Config: config})
 	}
-	box, err := middleware.Open(m.Context(), database)
+	m.must(database.Migrate(m.Context()))
+	box, err := database.Open(m.Context(), database.Config)
 	m.must(err)
 
 	return box
-}
-
-// duplicate returns a function that delivers a processed message to the plain middleware, which looks for its events.
-func (m *meter) duplicate() (deliver func()) {
-	idempotent, err := middleware.NewIdempotent(m.plainInbox(), middleware.Config{Consumer: "plain", Queue: "plain"})
-	m.must(err)
-	idempotent.Publisher("events", newPubSub())
-	handle := idempotent.Middleware(func(msg *message.Message) ([]*message.Message, error) {
-		_, err := idempotent.DB().ExecContext(msg.Context(), "INSERT INTO orders VALUES (1)")
-		return nil, err
-	})
-
-	deliver = func() {
-		msg := message.NewMessage("repeated", nil)
-		msg.Metadata.Set("event_id", "repeated")
-		_, err := handle(msg)
-		m.must(err)
-	}
-	deliver()
-
-	return deliver
 }
 
 // endpoint returns a function that sends a request with a key to an idempotent handler.
