@@ -7,6 +7,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
@@ -16,7 +17,7 @@ import (
 
 func TestCopyOnABrokerHasTheFingerprintOfItsOriginal(t *testing.T) {
 	w := newWorld(t)
-	idempotent, err := middleware.NewIdempotent(w.box, middleware.Config{Fingerprint: func(msg *message.Message) []byte {
+	idempotent, err := stack.NewIdempotent(w.box, middleware.Config{Fingerprint: func(msg *message.Message) []byte {
 		return inbox.Fingerprint(fmt.Append(nil, msg.UUID, msg.Metadata))
 	}})
 	testkit.Must(t, err)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 )
@@ -12,7 +13,7 @@ import (
 func TestANackOfTheHandlerIsAFailedAttempt(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	idempotent, err := middleware.NewIdempotent(w.box, middleware.Config{Consumer: consumer})
+	idempotent, err := stack.NewIdempotent(w.box, middleware.Config{Consumer: consumer})
 	testkit.Must(t, err)
 
 	run := func(name string, acks bool) error {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -16,7 +17,7 @@ func TestIdempotentFailsForATombstoneUnlessItIsIgnored(t *testing.T) {
 	w := newWorld(t)
 	handle := func(c middleware.Config) error {
 		c.Consumer = consumer
-		idempotent, err := middleware.NewIdempotent(w.box, c)
+		idempotent, err := stack.NewIdempotent(w.box, c)
 		if err != nil {
 			return err
 		}
@@ -40,7 +41,7 @@ func TestARecordWithANullValueStillMatchesItsReleasedKey(t *testing.T) {
 	for name, marker := range map[string]string{"tombstone": "sekali_record_tombstone", "event": "sekali_record_null"} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t)
-			idempotent, err := middleware.NewIdempotent(w.box, middleware.Config{Consumer: consumer, Tombstones: true})
+			idempotent, err := stack.NewIdempotent(w.box, middleware.Config{Consumer: consumer, Tombstones: true})
 			testkit.Must(t, err)
 			handle := idempotent.Middleware(func(msg *message.Message) ([]*message.Message, error) {
 				return nil, effect(msg.Context(), msg.Metadata["ce_id"])

@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	client "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -89,7 +90,7 @@ func TestAClaimThatWasMadeWithoutThePropertiesStillMatches(t *testing.T) {
 	allOfIt := func(msg *message.Message) []byte {
 		return inbox.Fingerprint(fmt.Append(nil, msg.UUID, slices.Sorted(maps.Keys(msg.Metadata)), msg.Payload))
 	}
-	idempotent, err := middleware.NewIdempotent(app.Inbox(), middleware.Config{Consumer: "stock", Key: rule, Fingerprint: allOfIt})
+	idempotent, err := stack.NewIdempotent(app.Inbox(), middleware.Config{Consumer: "stock", Key: rule, Fingerprint: allOfIt})
 	s.must(err)
 
 	runs := make(chan string, 10)

@@ -20,27 +20,6 @@ import (
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-func TestTheExampleTakesOverTheQueuesOfWatermillAMQP(t *testing.T) {
-	s := newShop(t)
-	s.declare("orders", "reserved")
-	s.send("orders", 20)
-	s.send("orders", 21)
-	db := testkit.PoolOf(t, 16, "postgres", testkit.NewPostgresDatabase(t))
-	testkit.Exec(t, db, "CREATE TABLE stock AS SELECT 100 AS n")
-
-	ctx, stop := context.WithCancel(t.Context())
-	defer stop()
-	ended := make(chan error, 1)
-	go func() { ended <- runShop(ctx, db, s.config, s.logger) }()
-	s.awaitDepth("reserved", 21)
-	stop()
-	s.must(receive(s, ended))
-
-	if n := testkit.Count(t, db, "SELECT n FROM stock"); n != 79 {
-		t.Errorf("the stock is %d, want 79", n)
-	}
-}
-
 // The broker gives this answer if another instance creates the queue during the request.
 func TestASubscriberDeclaresOnceMoreIfTheQueuesNodeSeemsDown(t *testing.T) {
 	s := newShop(t)

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
@@ -20,7 +21,7 @@ func TestAHandlerOnAPlainRouterCannotPublishBeforeItsCommit(t *testing.T) {
 	s := newShop(t)
 	s.declare("orders", "reserved")
 	app := s.service(service.Config{}) // for its inbox
-	idempotent, err := middleware.NewIdempotent(app.Inbox(), middleware.Config{Consumer: "stock"})
+	idempotent, err := stack.NewIdempotent(app.Inbox(), middleware.Config{Consumer: "stock"})
 	s.must(err)
 	publisher := open(s, sekaliamqp.NewPublisher)
 

@@ -106,7 +106,9 @@ func (a *App) takeOverByTopic(ctx context.Context, known registry, handlers []*m
 	candidates := make(map[string][]string) // consumers, by handler
 	takers := make(map[string]int)          // handlers, by consumer
 	for _, c := range known.consumers {
-		if !known.isOfOwnRouter(c) || !a.mayTakeOver(known, c) || slices.Contains(inUse, c.Name) {
+		// The middleware that Attach replaces has named each consumer after its handler, so another name is a rename.
+		hadFreeName := known.isOfOwnRouter(c) || !a.transport.Host.IsAttached() && inboxlink.IsHandWired(c, known.topologies[c.Name])
+		if !hadFreeName || !a.mayTakeOver(known, c) || slices.Contains(inUse, c.Name) {
 			continue
 		}
 		for _, h := range unnamed {

@@ -108,9 +108,9 @@ func middlewareCases(t *testing.T) map[string]middlewareCase {
 		"Deduplicator":          {middleware: (&stock.Deduplicator{Repository: &keyMemory{}}).Middleware, refusal: "Deduplicator"},
 		"Duplicator":            {middleware: stock.Duplicator, refusal: "Duplicator"},
 		"IgnoreErrors":          {middleware: stock.NewIgnoreErrors(nil).Middleware, refusal: "IgnoreErrors"},
-		"Retry":                 {middleware: retry.Middleware, refusal: "service.Permanent(err) where ShouldRetry"},
+		"Retry":                 {middleware: retry.Middleware, refusal: "Retry cannot repeat"},
 		"PoisonQueue":           {middleware: poison, refusal: "PoisonQueue"},
-		"PoisonQueueWithFilter": {middleware: filtered, refusal: "service.Permanent"},
+		"PoisonQueueWithFilter": {middleware: filtered, refusal: "PoisonQueue"},
 
 		"hides": {effects: 1, middleware: ownMiddleware(func(_ *message.Message, next func() error) error {
 			_ = next()
@@ -207,7 +207,11 @@ func TestWatermillMiddlewareKeepsTheBooksOrIsRefused(t *testing.T) {
 			a.router.AddMiddleware(stock.CorrelationID, c.middleware)
 			a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.writeAndFailOnce())
 			if c.refusal != "" {
-				a.wantRefusedStart(c.refusal, "remove it")
+				fix := "before Sekali's Middleware"
+				if name == "Deduplicator" || name == "IgnoreErrors" {
+					fix = "remove it"
+				}
+				a.wantRefusedStart(c.refusal, fix)
 				return
 			}
 

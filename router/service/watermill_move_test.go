@@ -8,14 +8,15 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-func (a *application) leftoverClaim() *middleware.Idempotent {
-	once, err := middleware.NewIdempotent(a.Inbox(), middleware.Config{Consumer: "stock"})
+func (a *application) leftoverClaim() *stack.Idempotent {
+	once, err := stack.NewIdempotent(a.Inbox(), middleware.Config{Consumer: "stock"})
 	testkit.Must(a.t, err)
 
 	return once

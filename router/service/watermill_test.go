@@ -170,7 +170,9 @@ func TestAWatermillHandlerNeverRunsWithoutItsService(t *testing.T) {
 	a.router.AddConsumerHandler("invoice", "orders", a.pubSub, a.write)
 	testkit.Must(t, a.Start(t.Context()))
 	a.router.AddConsumerHandler("late", "orders", a.pubSub, a.write)
-	testkit.Says(t, fmt.Sprint(a.router.RunHandlers(t.Context())), "add all handlers before app.Run")
+	testkit.Must(t, a.router.RunHandlers(t.Context()))
+	a.send("orders", "1")
+	until(t, "the late handler has its claim", func() bool { return count(t, a.pool, "processed_messages WHERE consumer_name = 'late'") == 1 })
 	testkit.Must(t, a.Stop(t.Context()))
 }
 

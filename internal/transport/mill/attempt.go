@@ -101,7 +101,7 @@ func guard(number int) message.HandlerMiddleware {
 		return func(msg *message.Message) ([]*message.Message, error) {
 			a, ok := msg.Context().Value(attemptKey{}).(*attempt)
 			switch {
-			case ok && a.handler.guard != number, !ok && runsWithoutClaim(msg):
+			case ok && a.handler.guard != number, !ok && mayPassGuard(msg, number):
 				return fn(msg)
 			case !ok:
 				join.NoteRefusal() // fails the run, even if a middleware hides this error
@@ -113,6 +113,12 @@ func guard(number int) message.HandlerMiddleware {
 			return a.call(fn, msg)
 		}
 	}
+}
+
+// mayPassGuard reports whether a message without a transaction needs none, or has its Mark and its own guard still ahead.
+func mayPassGuard(msg *message.Message, number int) bool {
+	p, isOutside := msg.Context().Value(passKey{}).(*pass)
+	return runsWithoutClaim(msg) || isOutside && p.handler.guard != number
 }
 
 var errLostContext = inbox.Permanent(errors.New("a middleware has replaced the context with the transaction: " +
