@@ -292,7 +292,7 @@ func TestARunSurvivesACrashOfTheBroker(t *testing.T) {
 		c := all()
 		c.Batch, c.Lease, c.Progress = 5, time.Minute, func(run dlq.Run) { batches <- run.Sent }
 		var err error
-		run, err = r.letters.Redrive(context.Background(), &gate{Confirmed: pub.ToQueues(), open: killed}, c)
+		run, err = r.letters.Redrive(context.Background(), &gate{Publisher: pub.ToQueues(), open: killed}, c)
 		done <- err
 	}()
 	<-batches
@@ -345,7 +345,7 @@ func (g *gate) PublishEach(ctx context.Context, topic string, msgs ...*message.M
 		<-g.open
 	}
 	g.passed = true
-	return g.Confirmed.PublishEach(ctx, topic, msgs...)
+	return g.Publisher.PublishEach(ctx, topic, msgs...)
 }
 
 var _ broker.Publisher = (*rabbit.Publisher)(nil)

@@ -17,7 +17,6 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 )
@@ -48,11 +47,10 @@ func newShop() *exampleShop {
 	check(err)
 
 	s.broker = gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, watermill.NopLogger{})
-	once, err := middleware.NewIdempotent(s.box, middleware.Config{Consumer: "orders.stock"})
-	check(err)
+	check(s.box.Register(ctx, inbox.Consumer{Name: "orders.stock", Queue: "orders.stock", KeyRule: inbox.DefaultKey.String()}))
 	s.router, err = message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	check(err)
-	s.router.AddConsumerHandler("stock", "orders.stock", s.broker, s.sell).AddMiddleware(s.deadLetters, once.Middleware)
+	s.router.AddConsumerHandler("stock", "orders.stock", s.broker, s.sellOnce).AddMiddleware(s.deadLetters)
 
 	return s
 }
@@ -89,13 +87,20 @@ func (s *exampleShop) deadLetters(next message.HandlerFunc) message.HandlerFunc 
 	}
 }
 
-func (s *exampleShop) sell(msg *message.Message) error {
+func (s *exampleShop) sellOnce(msg *message.Message) error {
+	claim := inbox.Claim{Consumer: "orders.stock", Key: msg.Metadata.Get("event_id"), Fingerprint: inbox.Fingerprint(msg.Payload)}
+	_, err := s.box.Do(msg.Context(), claim, func(ctx context.Context) error { return s.sell(ctx, msg) })
+
+	return err
+}
+
+func (s *exampleShop) sell(ctx context.Context, msg *message.Message) error {
 	item := string(msg.Payload)
 	if item != "apple" && !s.fixed.Load() {
 		return inbox.Permanent(errors.New("no such item"))
 	}
 
-	inbox.NoWrites(msg.Context()) // a real handler writes to inbox.Tx
+	inbox.NoWrites(ctx) // a real handler writes to inbox.Tx
 	fmt.Println("sold:", msg.Metadata.Get("event_id"), item)
 	return nil
 }
