@@ -26,6 +26,10 @@ func (l *Letters) accounts(ctx context.Context, c inbox.Consumer, visit func(let
 	all := []registered{{Consumer: c}}
 	_, bare := wire.SplitQueueName(c.Queue)
 	owns := func(one *Letter) bool {
+		if one.Message.poisoningAt(one.Queue).excludes(c) {
+			return false
+		}
+
 		return one.queueAmong(all) == c.Queue && (one.Consumer == "" || slices.Contains(names(c), one.Consumer)) ||
 			slices.Contains(c.FormerNames, one.Consumer)
 	}

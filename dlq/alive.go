@@ -22,7 +22,7 @@ var deadLetterName = regexp.MustCompile(
 // failureHeaders are set on a message that was given up: by us, Watermill, Spring, MassTransit, NServiceBus and
 // Rebus.
 var failureHeaders = []string{
-	wire.HeaderReason, poisonReason, "x-exception-message", "MT-Reason", "NServiceBus.FailedQ", "rbs2-source-queue",
+	wire.HeaderReason, wire.PoisonReason, "x-exception-message", "MT-Reason", "NServiceBus.FailedQ", "rbs2-source-queue",
 }
 
 // evident reports whether the message, the name of its queue or the configured origin says that it is dead.

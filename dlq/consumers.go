@@ -23,7 +23,15 @@ type registered struct {
 	name     string // of the inbox
 	inbox    *inbox.Inbox
 	key      inbox.Key
-	keyError error // only its service knows the rule
+	keyError error    // only its service knows the rule
+	topics   []string // see readTopics
+}
+
+func newRegistered(c inbox.Consumer) registered {
+	r := registered{Consumer: c}
+	r.key, r.keyError = inbox.ParseKey(c.KeyRule)
+
+	return r
 }
 
 // Inbox returns an inbox by its name in Config.Inboxes, as in Status. It returns nil if there is none.
@@ -53,8 +61,9 @@ func (l *Letters) consumers(ctx context.Context) (all []registered, err error) {
 			return nil, fmt.Errorf("inbox %q: %w", name, err)
 		}
 		for _, consumer := range found {
-			r := registered{Consumer: consumer, name: name, inbox: l.config.Inboxes[name]}
-			r.key, r.keyError = inbox.ParseKey(consumer.KeyRule)
+			r := newRegistered(consumer)
+			r.name = name
+			r.inbox = l.config.Inboxes[name]
 			all = append(all, r)
 		}
 	}
@@ -62,9 +71,9 @@ func (l *Letters) consumers(ctx context.Context) (all []registered, err error) {
 }
 
 // consumerOf returns the consumer of a letter: the one with its name, or without a name that
-// of its queue. If the queue has several, handler names one. The queue of an AMQP message is
-// certain.
-func consumerOf(all []registered, name, queue, handler string, amqp bool) (*registered, error) {
+// of its queue. It is never that of another handler than the one in p. The queue of an AMQP
+// message is certain.
+func consumerOf(all []registered, name, queue string, p poisoning, amqp bool) (*registered, error) {
 	var found []*registered
 	what := fmt.Sprintf("of queue %q", queue)
 	if name != "" {
@@ -76,8 +85,12 @@ func consumerOf(all []registered, name, queue, handler string, amqp bool) (*regi
 			found = append(found, c)
 		}
 	}
+	if p.handler != "" {
+		what = fmt.Sprintf("for handler %q of topic %q", p.handler, queue)
+		found = slices.DeleteFunc(found, func(c *registered) bool { return p.excludes(c.Consumer) })
+	}
 	if len(found) > 1 {
-		found = slices.DeleteFunc(found, func(c *registered) bool { return c.Queue != queue || name == "" && handler != "" && c.Name != handler })
+		found = slices.DeleteFunc(found, func(c *registered) bool { return c.Queue != queue })
 	}
 	switch {
 	case len(all) == 0 && name == "": // a team without a converted service has given no inbox

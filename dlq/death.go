@@ -2,6 +2,7 @@ package dlq
 
 import (
 	"cmp"
+	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -37,6 +38,9 @@ type death struct {
 	current  bool     // the consumer is registered for the queue in which it died
 
 	unregistered bool // no given inbox has its consumer
+
+	run          *runLinks // nil unless the consumer of a Watermill application has made it
+	isPoisonCopy bool      // that application has also stored it as a dead letter
 }
 
 const (
@@ -47,11 +51,8 @@ const (
 	// maxCount limits numbers from headers, which anyone can write.
 	maxCount = 1 << 20
 
-	// Metadata of Watermill's PoisonQueue.
-	poisonReason     = "reason_poisoned"
-	poisonTopic      = "topic_poisoned"
-	poisonHandler    = "handler_poisoned"
-	poisonSubscriber = "subscriber_poisoned"
+	// uuidHeader is where the marshalers of AMQP put the UUID of a Watermill message.
+	uuidHeader = "_watermill_message_uuid"
 )
 
 // readDeath reads a message. queue is where it died if it does not say so. An error means
@@ -147,7 +148,7 @@ func (d *death) origin(queue string) {
 	if before, ok := strings.CutSuffix(d.Source, ".dlq"); ok {
 		queue = cmp.Or(queue, before)
 	}
-	d.Queue = cmp.Or(m.header(wire.HeaderQueue), died, m.header(poisonTopic), queue, m.foreignQueue(d.Source))
+	d.Queue = cmp.Or(m.header(wire.HeaderQueue), died, m.header(wire.PoisonTopic), queue, m.foreignQueue(d.Source))
 	switch {
 	case m.header(wire.HeaderReason) != "":
 		d.Reason, d.Error = Failed, errorText(m.header(wire.HeaderReason))
@@ -157,30 +158,54 @@ func (d *death) origin(queue string) {
 		if d.Reason == Unexplained {
 			d.Reason = Failed
 		}
-	case m.header(poisonReason) != "":
-		d.Reason, d.Error = Poisoned, errorText(m.header(poisonReason))
+	case m.header(wire.PoisonReason) != "":
+		d.Reason, d.Error = Poisoned, errorText(m.header(wire.PoisonReason))
 	case m.foreignError() != "":
 		d.Reason, d.Error = Poisoned, errorText(m.foreignError())
 	}
 }
 
-// assign finds the consumer and the key.
-func (d *death) assign(all []registered) {
-	m, name := d.Message, ""
-	if m.header(wire.HeaderReason) != "" { // the consumer wrote its name together with the reason
-		name = m.header(wire.HeaderConsumer)
+// assign finds the consumers and the keys of deaths.
+func assign(ctx context.Context, all []registered, deaths ...*death) error {
+	if err := readTopics(ctx, all, deaths); err != nil {
+		return err
 	}
-	d.followTakeover(all, name)
-	c, err := consumerOf(all, name, d.registeredQueue(), m.header(poisonHandler), d.amqp)
+	for _, d := range deaths {
+		d.assign(all)
+	}
+
+	return nil
+}
+
+func (d *death) assign(all []registered) {
+	m := d.Message
+	name := m.consumerName()
+	key := m.header(wire.HeaderLetterKey)
+	p := m.poisoningAt(d.Queue)
+	if run, isCopy := m.poisonedRun(); isCopy {
+		name = run.Consumer
+		key = run.Key
+		p = poisoning{}
+		d.adoptRun(run, all)
+	} else {
+		d.followTakeover(all, name, p)
+	}
+
+	queue := d.registeredQueue()
+	if p.handler != "" {
+		queue = d.topicAmong(all, p.isOf)
+	}
+	c, err := consumerOf(all, name, queue, p, d.amqp)
 	d.unregistered = err != nil
 	if err == nil {
-		d.Consumer, d.former = c.Name, c.FormerNames
-		d.current = c.Queue == d.registeredQueue()
-		d.keyMemo = d.memoize(c)
+		d.Consumer = c.Name
+		d.former = c.FormerNames
+		d.current = c.Queue == queue
 	} else if storedText(name, driver.MaxConsumerBytes) {
 		d.Consumer = name
 	}
-	switch key := m.header(wire.HeaderLetterKey); {
+
+	switch {
 	case d.Consumer == "":
 		d.NoKey = errorText(err.Error())
 	case name != "" && storedText(key, driver.MaxKeyBytes):
@@ -188,16 +213,37 @@ func (d *death) assign(all []registered) {
 	case name != "":
 		d.NoKey = "its consumer found no key"
 	default:
-		d.Key, err = c.keyOf(d)
-		if err != nil {
-			d.NoKey = errorText(fmt.Sprintf("key rule %q: %v", c.KeyRule, err))
-		}
+		d.readKey(c, p)
 	}
+	if err == nil {
+		if d.isPoisonCopy || c.hasHandler(p) {
+			d.keepKey(c)
+		}
+		d.keyMemo = d.memoize(c)
+	}
+
 	if d.Error != "" { // Cause parses the body, and a letter that the broker has given up has no error
 		d.Shape = errorkind.Cause(d.Error, d.Key, m.Body)
 	}
 	d.Kind = d.kind()
 	d.identity = d.identify()
+	d.run = d.identifyRun(name)
+}
+
+// readKey sets the key of a letter without a header for it. The error of a poisoned message can name it, also if only the
+// consumer can apply the rule.
+func (d *death) readKey(c *registered, p poisoning) {
+	d.NoKey = ""
+	if p.key != "" {
+		d.Key = p.key
+		return
+	}
+
+	key, err := c.keyOf(d)
+	d.Key = key
+	if err != nil {
+		d.NoKey = errorText(fmt.Sprintf("key rule %q: %v", c.KeyRule, err))
+	}
 }
 
 // kind groups letters of one queue that died alike.

@@ -71,8 +71,10 @@ func (c RedriveConfig) decide(l *Letter, j Judgement) step {
 		otherEvent := j.Verdict == Conflict && (j.family == nil || !j.family.arrival.republished)
 		s.repeats = mayBeCopy || l.Key != "" && !otherEvent
 	case j.Verdict == Processed && (j.Compared || c.TrustKey):
-		s.do = resolve
-		return s
+		if !j.HasStoredEvents {
+			s.do = resolve
+			return s
+		}
 	case j.Verdict == New, j.Verdict == Unknown && j.keepsKey:
 	case j.Verdict == Unknown && c.AcceptUnknown:
 		s.given = cmp.Or(s.given, l.missingKey(j))

@@ -46,6 +46,9 @@ var ErrChanged = shown.Changedf("this letter has changed since you looked at it:
 // proves that it was not processed: a redrive needs AcceptUnknown. A claim for the letter as it was before still makes
 // it Processed, see Judgement.ProcessedBy. If a waiting letter only changes its queue, and an equal letter waits
 // there, the two are merged.
+//
+// Each handler of a topic usually has its own queue. So choose the letters of Watermill's PoisonQueue by their IDs or by the
+// header handler_poisoned, if they are of several handlers, or go to the queue of another consumer.
 func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed int64, err error) {
 	defer explainf(&err, "edit letters")
 	if e.onlyMoves() && e.Queue == "" {
@@ -72,13 +75,16 @@ func (l *Letters) Edit(ctx context.Context, f Filter, e Edit, n Note) (changed i
 			f.States = append(f.States, Parked, Discarded)
 		}
 	}
+	if err := l.checkHandlers(ctx, f, to); err != nil {
+		return 0, err
+	}
 	moves := newQueueMoves()
 	for found, err := range l.Each(ctx, f, OldestFirst) {
 		if err != nil {
 			return changed, err
 		}
 		to.formerReader = nil
-		if _, err := consumerOf(all, found.Consumer, found.queueAmong(all), "", found.amqp); err != nil {
+		if _, err := consumerOf(all, found.Consumer, found.queueAmong(all), poisoning{}, found.amqp); err != nil {
 			to.formerReader = moves.formerReader(ctx, all, found)
 		}
 		if moves.err != nil {
@@ -228,7 +234,7 @@ func (l *Letter) edited(e Edit, to editTarget, past []pastVersion) (*death, erro
 		d.Key = ""
 	}
 
-	c, err := consumerOf(to.consumers, d.Consumer, d.queueAmong(to.consumers), "", d.amqp)
+	c, err := consumerOf(to.consumers, d.Consumer, d.queueAmong(to.consumers), m.poisoningAt(d.Queue), d.amqp)
 	if err != nil && !moved {
 		c = to.formerReader
 	}

@@ -17,6 +17,8 @@ type pastVersion struct {
 	// consumer is the name that the consumer of this queue wrote into the message. It is empty if the broker made the
 	// letter, or if the letter came to this queue by an edit.
 	consumer string
+	// poisoning is set if the queue is a topic, which the consumers of other handlers may read, too.
+	poisoning poisoning
 }
 
 // pastVersions returns a version for each edit of a letter, the oldest first.
@@ -40,7 +42,7 @@ func (q *tx) pastVersions(l *Letter) (all []pastVersion) {
 			past.Fingerprint = past.bodyPrint
 		}
 
-		v := pastVersion{key: past.Key, queue: past.Queue, prints: past.prints()}
+		v := pastVersion{key: past.Key, queue: past.Queue, prints: past.prints(), poisoning: past.Message.poisoningAt(past.Queue)}
 		v.prints.Content = identity.AppendRoute(v.prints.Content, routeView{&past.Letter})
 		if len(all) == 0 || past.Message.header(wire.HeaderQueue) == past.Queue {
 			v.consumer = past.Message.consumerName()
@@ -66,7 +68,7 @@ func (v pastVersion) belongedTo(c *registered, l *Letter) bool {
 		return slices.Contains(names(c.Consumer), v.consumer)
 	}
 
-	return v.of(l).queueAmong([]registered{*c}) == c.Queue
+	return !v.poisoning.excludes(c.Consumer) && v.of(l).queueAmong([]registered{*c}) == c.Queue
 }
 
 // of returns a letter with the queue of this version. Its virtual host at that time is not recorded.

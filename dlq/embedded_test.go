@@ -13,6 +13,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -36,8 +37,8 @@ func TestLettersGoFromTheQueueToTheTableAndBackWithoutServers(t *testing.T) {
 		effects.Add(1)
 		return nil
 	})
-	c := middleware.Config{Consumer: "stock", Queue: "topic"}
-	once, err := middleware.NewIdempotent(r.box, c)
+	c := stack.Config{Consumer: "stock", Queue: "topic"}
+	once, err := stack.NewIdempotent(r.box, c)
 	r.must(err)
 	poison, err := mill.PoisonQueue(ps, "dead")
 	r.must(err)
@@ -62,8 +63,6 @@ func TestLettersGoFromTheQueueToTheTableAndBackWithoutServers(t *testing.T) {
 	}
 	wait("collected", func() bool { return r.count(dlq.Filter{Queue: "topic", Consumer: "stock"}) == n })
 	cfg := all()
-	// A poison queue does not say when the attempt had its claim.
-	cfg.AcceptUnknown, cfg.Note = true, note
 	broken.Store(false)
 	run, err := r.letters.Redrive(t.Context(), middleware.Trust(ps), cfg)
 	r.must(err)

@@ -13,7 +13,7 @@ func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Lette
 	type holder struct{ inbox, consumer string }
 	keys := make(map[holder][]string)
 	for _, s := range sent {
-		if c, err := consumerOf(all, s.Consumer, s.queueAmong(all), "", s.amqp); err == nil && s.Key != "" {
+		if c, err := consumerOf(all, s.Consumer, s.queueAmong(all), poisoning{}, s.amqp); err == nil && s.Key != "" {
 			h := holder{c.name, c.Name}
 			keys[h] = append(keys[h], s.Key)
 		}

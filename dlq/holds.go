@@ -38,7 +38,9 @@ func (l *Letters) storeAndJudge(ctx context.Context, d *death) (done bool, err e
 	if err != nil {
 		return false, err
 	}
-	d.assign(all)
+	if err := assign(ctx, all, d); err != nil {
+		return false, err
+	}
 	if err := l.store(ctx, d); err != nil {
 		return false, err
 	}

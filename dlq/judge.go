@@ -60,6 +60,10 @@ type Judgement struct {
 	// MoveTo is set if the letter has not followed its consumer to a new queue. The verdict is then Unknown, Conflict
 	// or Split. Give it to Edit.Queue.
 	MoveTo string `json:"move_to,omitempty"`
+	// HasStoredEvents is set if the letter is Processed, and the middleware of an earlier release has stored events with its
+	// claim, which it may never have published. A redrive sends the letter instead of resolving it, and its consumer then
+	// publishes them.
+	HasStoredEvents bool `json:"has_stored_events,omitempty"`
 
 	processedAt time.Time // of the claim
 	at          time.Time // by the clock of the inbox's database
@@ -97,6 +101,10 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 	if err != nil {
 		return nil, err
 	}
+	poisonings, err := l.poisonings(ctx, letters)
+	if err != nil {
+		return nil, err
+	}
 	lookups := make(map[string]*lookup)
 	byConsumer := make(map[*registered]map[*Letter]*Judgement)
 	aliases, claims := make(map[int64]aliasJudge), make([]inbox.Record, len(letters))
@@ -105,10 +113,10 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 	for i, letter := range letters {
 		j := &judged[i]
 		j.Verdict = Unknown
-		c, err := consumerOf(all, letter.Consumer, letter.queueAmong(all), "", letter.amqp)
+		c, err := consumerOf(all, letter.Consumer, letter.queueAmong(all), poisonings[letter.ID], letter.amqp)
 		if err != nil {
 			j.Why = secret.Mask(err.Error())
-			if c = moves.formerReader(ctx, all, letter); c == nil {
+			if c = moves.formerReader(ctx, all, letter); c == nil || poisonings[letter.ID].excludes(c.Consumer) {
 				continue
 			}
 			leftBehind[i] = j.Why
@@ -173,9 +181,15 @@ func (l *Letters) judge(ctx context.Context, letters []*Letter) ([]Judgement, er
 	if err := l.judgeAliases(ctx, aliases); err != nil {
 		return nil, err
 	}
+	if err := judgeUntimed(ctx, letters, judged); err != nil {
+		return nil, err
+	}
 
 	byName := func(a, b *registered) int { return cmp.Or(cmp.Compare(a.name, b.name), cmp.Compare(a.Name, b.Name)) }
 	for _, c := range slices.SortedFunc(maps.Keys(byConsumer), byName) {
+		if err := findUnsentEvents(ctx, c, byConsumer[c]); err != nil { // so far, only a letter's own claim has judged it
+			return nil, err
+		}
 		if err := l.judgeCopies(ctx, c, byConsumer[c]); err != nil {
 			return nil, err
 		}
@@ -247,6 +261,8 @@ func (l *Letter) verdict(r inbox.Record, content []byte, now time.Time) (v Verdi
 		"two messages, or for a corrected version of one"
 }
 
+const neverProcessed = "it was never processed: its key has no claim, and no purge can have deleted one"
+
 // unclaimed judges a letter that has no claim. If it was surely not processed before the horizon, no purge can have deleted
 // its claim. An attempt at the horizon itself proves that, because a purge deletes only older claims.
 func (l *Letter) unclaimed(r inbox.Record, now time.Time) (Verdict, string) {
@@ -260,7 +276,7 @@ func (l *Letter) unclaimed(r inbox.Record, now time.Time) (Verdict, string) {
 	case unprocessed.After(now):
 		return Unknown, "no claim, but its last attempt was at " + stamp(unprocessed) + ", which is in the future: someone changed its headers"
 	case !unprocessed.Before(r.Horizon):
-		return New, "it was never processed: its key has no claim, and no purge can have deleted one"
+		return New, neverProcessed
 	}
 	return Unknown, "no claim, but it may have been processed: claims from before " + stamp(r.Horizon) +
 		" (the horizon) may be purged, and its last attempt was earlier"

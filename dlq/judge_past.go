@@ -91,7 +91,7 @@ func (l *Letters) versionsOfUnproven(ctx context.Context, letters []*Letter, jud
 // wasMovedFrom reports whether an edit has taken the letter from a queue that a consumer reads, or has read.
 func (in pastInquiry) wasMovedFrom(ctx context.Context, c *registered, moves *queueMoves) bool {
 	return slices.ContainsFunc(in.versions, func(v pastVersion) bool {
-		if v.queue == in.letter.Queue {
+		if v.queue == in.letter.Queue || v.poisoning.excludes(c.Consumer) {
 			return false
 		}
 

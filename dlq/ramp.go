@@ -166,7 +166,7 @@ func (r *runner) results(ctx context.Context, before Fates) (open, sending int, 
 			} else {
 				sending++
 			}
-			if c, err := consumerOf(all, l.Consumer, l.queueAmong(all), "", l.amqp); err == nil && c.Paused() {
+			if c, err := consumerOf(all, l.Consumer, l.queueAmong(all), poisoning{}, l.amqp); err == nil && c.Paused() {
 				paused = fmt.Errorf("consumer %q is paused, so letters get no result: resume the consumer, then this run", c.Name)
 			}
 		}

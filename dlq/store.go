@@ -23,11 +23,12 @@ func (l *Letters) store(ctx context.Context, deaths ...*death) error {
 
 		// Most deaths are new letters, and neighbours among those share their statements.
 		taken := q.takenIdentities(deaths)
+		byLink := q.lettersOfRuns(deaths...)
 		var fresh []*death
 		for _, d := range deaths {
 			isNew := d.redriven == 0 && !slices.ContainsFunc(d.identities(), func(id string) bool { return taken[id] })
 			taken[d.identity] = true
-			if isNew {
+			if isNew && d.letterAmong(byLink) == 0 {
 				fresh = append(fresh, d)
 				continue
 			}
@@ -42,9 +43,19 @@ func (l *Letters) store(ctx context.Context, deaths ...*death) error {
 	})
 }
 
-// storeOne updates the letter that a redrive sent, merges a copy into a waiting letter of the same claim, or adds a letter.
+// storeOne stores a death, unless the other message of its run has arrived before.
 func (l *Letters) storeOne(q *tx, d *death) {
 	d.merged = false
+	if q.joinRun(d) {
+		return
+	}
+
+	q.storeFailure(d)
+	q.linkRuns(d)
+}
+
+// storeFailure updates the letter that a redrive sent, merges a copy into a waiting letter of the same claim, or adds a letter.
+func (q *tx) storeFailure(d *death) {
 	q.joinStoredKind(d, oldestErrors{})
 	if q.back(d) {
 		return
@@ -143,6 +154,7 @@ func (l *Letters) insertNew(q *tx, deaths []*death) {
 		events = append(events, d.collected())
 	}
 	q.insertLinks(messages)
+	q.linkRuns(deaths...)
 	q.log(events...)
 }
 
@@ -188,7 +200,7 @@ func (q *tx) back(d *death) bool {
 		return false
 	}
 	found := q.letters(withoutMessage, " WHERE id = ? FOR UPDATE", d.redriven)
-	if len(found) == 0 || !found[0].sentAs(d) {
+	if len(found) == 0 || !found[0].sentAs(d) || q.isOfOtherHandler(found[0], d) {
 		return false
 	}
 	l := found[0]
@@ -220,6 +232,11 @@ func (q *tx) back(d *death) bool {
 
 // sentAs reports whether d is the letter as a redrive sent it.
 func (l *Letter) sentAs(d *death) bool {
+	return l.sentToClaimOf(d) && bytes.Equal(l.bodyPrint, d.bodyPrint)
+}
+
+// sentToClaimOf reports whether a redrive has sent the letter to the consumer and under the key with which d has died.
+func (l *Letter) sentToClaimOf(d *death) bool {
 	key := l.Key
 	if l.sentKey != "" {
 		key = inbox.StoredKey(l.sentKey)
@@ -230,7 +247,7 @@ func (l *Letter) sentAs(d *death) bool {
 	isUnderWay := l.State == Sent || l.State == Sending
 	followed := isUnderWay && d.current && l.VirtualHost == d.VirtualHost // its consumer to a new queue
 
-	return same && (l.sameQueue(d) || followed) && sameKey && bytes.Equal(l.bodyPrint, d.bodyPrint)
+	return same && (l.sameQueue(d) || followed) && sameKey
 }
 
 // wait sets a letter to waiting, together with other fields. If another letter of the same claim

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // redrivenID returns the letter that a redrive header names, or 0. Format 1 wrote "id/n" for the n-th redrive.
@@ -22,6 +23,9 @@ func (l *Letter) hostUnknown() bool { return l.amqp && l.VirtualHost == "" }
 // queueAmong is registeredQueue, but a letter of an unknown virtual host belongs to the only registered queue of
 // its name and consumer.
 func (l *Letter) queueAmong(all []registered) string {
+	if l.Reason == Poisoned && l.Consumer != "" && !l.hostUnknown() {
+		return l.topicAmong(all, func(c inbox.Consumer) bool { return slices.Contains(names(c), l.Consumer) })
+	}
 	if !l.hostUnknown() {
 		return l.registeredQueue()
 	}

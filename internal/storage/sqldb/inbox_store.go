@@ -27,6 +27,10 @@ type InboxStore interface {
 	// NeverHadKeys reports that a consumer has no claim, call, held message or ordered group, and still has its first
 	// horizon. It returns false if the first horizon is not recorded.
 	NeverHadKeys(ctx context.Context, c driver.Consumer) (bool, error)
+	// NeverPurged reports that a consumer still has its first horizon. It returns false if that is not recorded.
+	NeverPurged(ctx context.Context, consumer string) (bool, error)
+	// ResponseKeys returns those of some keys, in stored form, with whose claims a body is stored.
+	ResponseKeys(ctx context.Context, consumer string, keys []string) ([]string, error)
 	// CopyClaims gives to the claims of from that it lacks, with their times and fingerprints, unless one of the two
 	// rows has changed. It adds the action to the audit log in the same transaction.
 	CopyClaims(ctx context.Context, from, to driver.Consumer, action driver.Action) (copied int64, err error)

@@ -27,6 +27,7 @@ type Account struct {
 type Accounts func(ctx context.Context, c inbox.Consumer, visit func(Account)) error
 
 // Follow gives the consumer of a Watermill application the letters of its former queue, which is named as in the registry.
+// If that is its StoredTopic, it gets only the letters of its own handler. Without a former queue, Follow does nothing.
 type Follow func(ctx context.Context, c inbox.Consumer, former string) error
 
 // Preview is what a list shows of a letter's message. Each field may be empty.

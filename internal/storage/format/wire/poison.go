@@ -21,6 +21,9 @@ const HeaderPoisonedRun = Prefix + "poisoned-run"
 // PoisonedRun is the last failed run of a poisoned message.
 type PoisonedRun struct {
 	Consumer string
+	// Handler is the PoisonHandler of the copy. It tells the copy from a requeued message that another handler has poisoned.
+	// If it is empty, the run counts for any handler.
+	Handler string
 	// Key is in stored form. It is empty if the message has run without a claim.
 	Key         string
 	Fingerprint []byte
@@ -32,7 +35,7 @@ type PoisonedRun struct {
 func (r PoisonedRun) String() string {
 	return url.Values{
 		"consumer": {r.Consumer}, "key": {r.Key}, "fingerprint": {hex.EncodeToString(r.Fingerprint)},
-		"claimed": {r.ClaimedAt.UTC().Format(time.RFC3339Nano)},
+		"claimed": {r.ClaimedAt.UTC().Format(time.RFC3339Nano)}, "handler": {r.Handler},
 	}.Encode()
 }
 
@@ -45,5 +48,8 @@ func ParsePoisonedRun(header string) (r PoisonedRun, ok bool) {
 		return PoisonedRun{}, false
 	}
 
-	return PoisonedRun{Consumer: values.Get("consumer"), Key: values.Get("key"), Fingerprint: fingerprint, ClaimedAt: claimedAt}, true
+	return PoisonedRun{
+		Consumer: values.Get("consumer"), Handler: values.Get("handler"), Key: values.Get("key"),
+		Fingerprint: fingerprint, ClaimedAt: claimedAt,
+	}, true
 }
