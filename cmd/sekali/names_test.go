@@ -67,25 +67,35 @@ func TestEachTransportNamesTheUnknownParametersOfItsURL(t *testing.T) {
 	}
 }
 
-func TestALetterOfAnOldPoisonQueueIsPointedToItsHandlersQueue(t *testing.T) {
+func TestTheLettersOfAPoisonQueueArePointedToTheQueuesOfTheirHandlers(t *testing.T) {
 	t.Parallel()
 	url := testkit.NewVirtualHost(t)
 	channel := testkit.Channel(t, url)
-	testkit.Declare(t, channel, nil, "poison", "orders_shop")
-	testkit.Must(t, channel.Publish("", "poison", false, false, amqp.Publishing{
-		Headers: amqp.Table{"topic_poisoned": "orders", "handler_poisoned": "reserve", "reason_poisoned": "no such item"},
-		Body:    []byte("a1"),
-	}))
+	handlers := []string{"mail", "reserve"}
+	testkit.Declare(t, channel, nil, "poison", "orders_mail", "orders_reserve")
+	for _, handler := range handlers {
+		testkit.Must(t, channel.Publish("", "poison", false, false, amqp.Publishing{
+			Headers: amqp.Table{"topic_poisoned": "orders", "handler_poisoned": handler, "reason_poisoned": "no such item"},
+			Body:    []byte("a1"),
+		}))
+	}
+	testkit.Until(t, "both are poisoned", func() bool { return testkit.Depth(t, channel, "poison") == 2 })
 	a := newMillApp(t, testinbox.NewServiceFile(t), service.Config{Name: "stock"})
 	c := caller{t: t, env: []string{"SEKALI_INBOX_STOCK=" + a.dsn, "SEKALI_AMQP_URL=" + url, "SEKALI_WHO=ada"}}
 	c.call("dlq", "collect", "poison", "--until-empty").wants(exitDone)
 
-	redrive := []string{"dlq", "redrive", "1", "--accept-unknown", "--why", "test"}
-	c.call(redrive...).wants(exitFailed, "names only the topic", "dlq edit --queue orders --to QUEUE")
-	c.call("dlq", "edit", "--queue", "orders", "--to", "orders_shop", "--why", "test").wants(exitDone)
+	redrive := []string{"dlq", "redrive", "1", "2", "--accept-unknown", "--why", "test"}
+	c.call(redrive...).wants(exitFailed, "names only the topic",
+		"dlq edit --queue orders --header 'handler_poisoned=mail' --to QUEUE",
+		"dlq edit --queue orders --header 'handler_poisoned=reserve' --to QUEUE")
+	c.call("dlq", "edit", "--queue", "orders", "--to", "orders_mail", "--why", "test").wants(exitFailed, `["mail" "reserve"]`)
+
+	for _, handler := range handlers {
+		c.call("dlq", "edit", "--queue", "orders", "--header", "handler_poisoned="+handler, "--to", "orders_"+handler,
+			"--why", "test").wants(exitDone, "1 letter edited")
+	}
 	c.call(redrive...)
-	testkit.Until(t, "the letter is in the handler's queue", func() bool {
-		_, ok, err := channel.Get("orders_shop", true)
-		return ok && err == nil
-	})
+	for _, handler := range handlers {
+		testkit.Until(t, handler+" has its letter", func() bool { return testkit.Depth(t, channel, "orders_"+handler) == 1 })
+	}
 }

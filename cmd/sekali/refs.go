@@ -84,9 +84,6 @@ func (a *app) choose(
 		return nil, l.explain(err)
 	}
 
-	const foundNothing = false // otherwise, known follows
-	l.warn(names.WithoutConsumer(ctx, &l.System, f.Filter, foundNothing)...)
-
 	if f.All = !f.chooses(); len(f.refs) == 0 {
 		if all, err = letters.Choose(&l.System, f.Filter); err != nil {
 			return nil, failf("nothing was done: %w; to work with another table, choose it with --in NAME", err)
@@ -186,8 +183,7 @@ func (l *openLetters) known(ctx context.Context, f dlq.Filter, chosen ...letters
 		return system.Incomplete(unread)
 	}
 
-	const foundNothing = true
-	l.warn(names.WithoutConsumer(ctx, &l.System, f, foundNothing)...)
+	l.warn(names.WithoutConsumer(ctx, &l.System, f)...)
 	unknown, err := names.UnknownInLetters(ctx, &l.System, f, names.Flag)
 	if err != nil {
 		return l.explain(err)

@@ -320,5 +320,5 @@ func verdict(l *dlq.Letter, j dlq.Judgement, more string) advice.Text {
 	return advice.Textf("%s%s", j.Verdict, advice.Read(more))
 }
 
-// errorHeaders hold the text of an error, which can suggest a command. The last is from Watermill's poison queue.
-var errorHeaders = []string{wire.HeaderFirstError, wire.HeaderLastError, wire.HeaderReason, "reason_poisoned"}
+// errorHeaders hold the text of an error, which can suggest a command.
+var errorHeaders = []string{wire.HeaderFirstError, wire.HeaderLastError, wire.HeaderReason, wire.PoisonReason}

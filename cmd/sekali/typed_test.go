@@ -136,9 +136,16 @@ func TestTheNamesOfAWatermillApplicationLeadToItsMessages(t *testing.T) {
 		testkit.Must(t, letters.Collector(dlq.CollectorConfig{})(msg))
 	}
 
-	r := s.call("dlq", "redrive", "--consumer", "reserve", "--dry-run").wants(exitDone, "old poison queue")
-	if id := s.call(append(r.pasted("sekali dlq list --queue"), "--json")...).wants(exitDone).line()["id"]; itoa(id) != "1" {
-		t.Errorf("the suggested flags choose letter %v, want 1", id)
+	if id := s.call("dlq", "list", "--consumer", "reserve", "--json").wants(exitDone).line()["id"]; itoa(id) != "1" {
+		t.Errorf("the consumer has letter %v, want 1", id)
+	}
+
+	c.Name = "mail"
+	c.Queue = "/watermill/mail"
+	testkit.Must(t, s.box.Register(t.Context(), c))
+	r := s.call("dlq", "redrive", "--consumer", "mail", "--dry-run").wants(exitDone, `handler "notify"`)
+	if id := s.call(append(r.pasted("sekali dlq list --queue"), "--json")...).wants(exitDone).line()["id"]; itoa(id) != "2" {
+		t.Errorf("the suggested flags choose letter %v, want 2", id)
 	}
 }
 

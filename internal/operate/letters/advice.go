@@ -174,6 +174,10 @@ func Next(ctx context.Context, s *system.System, l *dlq.Letter, j dlq.Judgement)
 		}
 		return advice.DLQRedrive.ID(id).Why().Advice()
 	case dlq.Processed:
+		if j.Compared && j.HasStoredEvents {
+			return advice.Textf("its work is done, and a redrive makes its consumer publish its events: %s",
+				advice.DLQRedrive.ID(id).Why())
+		}
 		if j.Compared {
 			return advice.Textf("its work is done, so a redrive resolves it without sending it: %s",
 				advice.DLQRedrive.ID(id).Why())
@@ -227,6 +231,9 @@ func Offer(j Judged) (offer, exception string) {
 	case dlq.Processed:
 		if !j.Compared {
 			exception = "trust-key"
+		}
+		if j.HasStoredEvents {
+			return "Redrive to publish its events", exception
 		}
 		return "Resolve: it was processed", exception
 	case dlq.Conflict:

@@ -51,6 +51,30 @@ type Target struct {
 	poisoned bool       // its newest letter is from another library's poison queue
 	direct   bool       // it is a queue of RabbitMQ, not a topic that others may read, too
 	status   dlq.Status // of its consumer; zero if none is registered
+	handlers []string   // whose letters a PoisonQueue has left under this name, which is their topic
+}
+
+// mayNeedEdit reports whether Preflight.check can advise another queue.
+func (t Target) mayNeedEdit() bool {
+	isMissing := t.Depth != nil && t.Depth.Missing
+
+	return isMissing || t.itself || t.status.Consumer == "" || t.status.State == dlq.Retired
+}
+
+// edits returns the commands that give the letters another queue. Each handler of a topic has its own queue, and so its own
+// command.
+func (t Target) edits() advice.Text {
+	edit := advice.DLQEdit.Flag("--queue", t.Queue)
+	if len(t.handlers) == 0 {
+		return edit.Flag("--to", "QUEUE").Why().Advice()
+	}
+
+	var all []advice.Text
+	for _, handler := range t.handlers {
+		all = append(all, edit.Flag("--header", wire.PoisonHandler+"="+handler).Flag("--to", "QUEUE").Why().Advice())
+	}
+
+	return advice.Join(all, "; ")
 }
 
 // Refusal returns the faults as an error, or nil.
@@ -185,6 +209,13 @@ func checkQueues(ctx context.Context, s *system.System, p *Preflight, queues []s
 			}
 		}
 
+		if t.mayNeedEdit() {
+			t.handlers, err = private.Of(s.Letters).Handlers(ctx, dlq.Filter{Queue: queue, States: Sendable})
+			if err != nil {
+				return err
+			}
+		}
+
 		t.direct = t.direct && isInVirtualHost(t.status)
 		p.Targets = append(p.Targets, t)
 		p.check(t, ramp)
@@ -219,8 +250,8 @@ func (p *Preflight) check(t Target, ramp bool) {
 	unattended := t.Depth != nil && t.Depth.Consumers == 0 && c.State != dlq.Runs
 
 	mayBeTopic := t.poisoned && !t.itself && c.Consumer == ""
-	retarget := advice.Textf("a poison queue often names only the topic, so give its %s the queue that their handler reads: %s",
-		letters, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE").Why())
+	retarget := advice.Textf("a poison queue often names only the topic, so give each letter the queue that its handler reads: %s",
+		t.edits())
 
 	move := p.moveFrom(t.Queue)
 
@@ -231,17 +262,17 @@ func (p *Preflight) check(t Target, ramp bool) {
 		warnf("queue %q has no consumer, so letters will wait there: %s", t.Queue, move)
 	case c.State == dlq.Retired && (t.Depth == nil || t.Depth.Consumers == 0):
 		faultf("consumer %q is retired, so nothing would process its letters: discard them, or give them another queue "+
-			"with %s", c.Consumer, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE").Why())
+			"with %s", c.Consumer, t.edits())
 	case mayBeTopic && t.Depth != nil && t.Depth.Missing:
 		faultf("there is no queue %q: %s", t.Queue, retarget)
 	case mayBeTopic && unattended && !ramp:
 		warnf("queue %q has no consumer, so letters will wait there. If no service reads it: %s", t.Queue, retarget)
 	case t.Depth != nil && t.Depth.Missing:
 		faultf("queue %q does not exist: create it, or give its %s another queue with %s",
-			t.Queue, letters, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE").Why())
+			t.Queue, letters, t.edits())
 	case t.itself:
 		faultf("queue %q is itself a dead letter queue, and nothing says where its %s died: say where they belong "+
-			"with %s", t.Queue, letters, advice.DLQEdit.Flag("--queue", t.Queue).Flag("--to", "QUEUE"))
+			"with %s", t.Queue, letters, t.edits())
 	case ramp && c.State == dlq.PausedByOperator:
 		faultf("consumer %q is paused, so a ramp gets no results: first %s",
 			c.Consumer, advice.Resume.With(c.Consumer).Why())

@@ -7,7 +7,9 @@ import (
 
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/base/private"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
 
 // UnknownInLetters returns a sentence if neither a letter nor a consumer has the queue, consumer or kind of a filter.
@@ -85,57 +87,39 @@ func MissedKey(ctx context.Context, s *system.System, f dlq.Filter, label Label)
 		label("key"), f.Key, label("text")), true
 }
 
-const (
-	// examinedPoisoned is how many letters of poison queues WithoutConsumer reads in each table.
-	examinedPoisoned = 1000
-	// poisonHandler is the header in which Watermill's PoisonQueue names the handler.
-	poisonHandler = "handler_poisoned"
-)
-
-// WithoutConsumer says how to choose the letters that a filter's consumer leaves out, although they may be its own.
-// A poison queue from before Sekali records a topic and a handler, so its letters often belong to no consumer.
-//
-// It reports the letters whose handler has the consumer's name. If the filter has found nothing, it also reports those
-// of other handlers, since a handler and its consumer can have different names.
-func WithoutConsumer(ctx context.Context, s *system.System, f dlq.Filter, foundNothing bool) (hints []advice.Text) {
+// WithoutConsumer says how to choose the letters of poison queues that belong to no consumer, for a filter whose consumer has
+// found nothing. They may be its own: it can have another name than its handler, or have registered after they were collected.
+func WithoutConsumer(ctx context.Context, s *system.System, f dlq.Filter) (hints []advice.Text) {
 	if f.Consumer == "" {
 		return nil
 	}
 
-	own := make(map[string]int) // by queue
-	others := make(map[string]int)
 	for _, t := range s.Tables() {
-		poisoned := dlq.Filter{Queue: f.Queue, States: f.States, Reason: dlq.Poisoned, Limit: examinedPoisoned}
-		poisoned.IDs = countUnassigned(ctx, t, poisoned, others)
-		if len(poisoned.IDs) > 0 {
-			poisoned.Headers = map[string]string{poisonHandler: f.Consumer}
-			countUnassigned(ctx, t, poisoned, own)
+		unassigned := unassignedByQueue(ctx, t, f)
+		for _, queue := range slices.Sorted(maps.Keys(unassigned)) {
+			handlers, _ := private.Of(t.Letters).Handlers(ctx, dlq.Filter{IDs: unassigned[queue]})
+			for _, handler := range handlers {
+				hints = append(hints, advice.Textf("a poison queue has left letters of handler %q that belong to no consumer, "+
+					"so --consumer does not choose them. Choose them with the flags of this command instead: %s",
+					handler, advice.DLQList.Flag("--queue", queue).Flag("--header", wire.PoisonHandler+"="+handler)))
+			}
 		}
-	}
-
-	const hint = "an old poison queue has left letters in queue %q that belong to no consumer, so --consumer does not " +
-		"choose them. Choose them with the flags of this command instead: %s"
-	for _, queue := range slices.Sorted(maps.Keys(own)) {
-		list := advice.DLQList.Flag("--queue", queue).Flag("--header", poisonHandler+"="+f.Consumer)
-		hints = append(hints, advice.Textf(hint, queue, list))
-	}
-	if len(hints) > 0 || !foundNothing {
-		return hints
-	}
-	for _, queue := range slices.Sorted(maps.Keys(others)) {
-		hints = append(hints, advice.Textf(hint, queue, advice.DLQList.Flag("--queue", queue)))
 	}
 
 	return hints
 }
 
-// countUnassigned counts the letters of f that have no consumer, and returns their IDs. It ignores a table that fails,
-// because the operator's own search reports that.
-func countUnassigned(ctx context.Context, t system.Table, f dlq.Filter, byQueue map[string]int) (ids []int64) {
-	for l, err := range t.Each(ctx, f, dlq.NewestFirst) {
+// examinedPoisoned is how many letters of poison queues WithoutConsumer reads in each table.
+const examinedPoisoned = 1000
+
+// unassignedByQueue returns the IDs of poisoned letters that have no consumer. It ignores a table that fails, because the
+// operator's own search reports that.
+func unassignedByQueue(ctx context.Context, t system.Table, f dlq.Filter) map[string][]int64 {
+	ids := make(map[string][]int64)
+	poisoned := dlq.Filter{Queue: f.Queue, States: f.States, Reason: dlq.Poisoned, Limit: examinedPoisoned}
+	for l, err := range t.Each(ctx, poisoned, dlq.NewestFirst) {
 		if err == nil && l.Consumer == "" {
-			byQueue[l.Queue]++
-			ids = append(ids, l.ID)
+			ids[l.Queue] = append(ids[l.Queue], l.ID)
 		}
 	}
 
