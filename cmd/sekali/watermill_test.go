@@ -39,6 +39,14 @@ type millApp struct {
 
 func newMillApp(t *testing.T, dsn string, c service.Config) *millApp {
 	t.Helper()
+
+	return openMillApp(t, dsn, c, func(db inbox.Database, c service.Config) (*service.App, error) {
+		return service.Open(t.Context(), db, service.Watermill, c)
+	})
+}
+
+func openMillApp(t *testing.T, dsn string, c service.Config, open func(inbox.Database, service.Config) (*service.App, error)) *millApp {
+	t.Helper()
 	src, err := source.Parse("test", dsn)
 	testkit.Must(t, err)
 	db, err := src.Open(context.Background(), true)
@@ -53,7 +61,7 @@ func newMillApp(t *testing.T, dsn string, c service.Config) *millApp {
 	c.Logger = silent.Logger
 	c.Router.Stack.InPlace = time.Nanosecond
 	c.Router.Stack.Delays = []time.Duration{200 * time.Millisecond}
-	app, err := service.Open(t.Context(), sqliteinbox.Database(db, sqliteinbox.Config{}), service.Watermill, c)
+	app, err := open(sqliteinbox.Database(db, sqliteinbox.Config{}), c)
 	testkit.Must(t, err)
 	t.Cleanup(func() { app.Close() })
 

@@ -201,7 +201,9 @@ func (p *pass) forTry(msg *message.Message, inner *innerChain) *message.Message 
 
 func (p *pass) describeRun() wire.PoisonedRun {
 	claim := p.last.Claim
-	run := wire.PoisonedRun{Consumer: claim.Consumer, Fingerprint: claim.Fingerprint, ClaimedAt: p.last.ClaimedAt}
+	run := wire.PoisonedRun{
+		Consumer: claim.Consumer, Handler: p.handler.Name, Fingerprint: claim.Fingerprint, ClaimedAt: p.last.ClaimedAt,
+	}
 	if claim.Key != "" {
 		run.Key = inbox.StoredKey(claim.Key)
 	}
