@@ -7,8 +7,8 @@
 //
 // # Every service
 //
-// Most programs import two packages. The first is [github.com/sekali-mq/sekali/router/service], which runs typed handlers
-// or an existing Watermill router. The second is the store for their database:
+// Most programs import two packages. The first is [github.com/sekali-mq/sekali/router/service], which runs typed handlers. An
+// existing Watermill router gets such a service from [github.com/sekali-mq/sekali/middleware]. The second is the store for their database:
 //
 //   - [github.com/sekali-mq/sekali/middleware/inbox/pginbox]: PostgreSQL through database/sql
 //   - [github.com/sekali-mq/sekali/middleware/inbox/pgxinbox]: PostgreSQL through a pgxpool.Pool
@@ -44,11 +44,10 @@
 //   - [github.com/sekali-mq/sekali/dlq/erase]: erases personal data
 //   - [github.com/sekali-mq/sekali/dlq/replay]: finds and replays the messages that a restore has lost
 //
-// # Programs that keep their router or loop
+// # Programs that keep their loop
 //
 // These packages deduplicate without a service, and leave retries and dead letters to your program.
 //
-//   - [github.com/sekali-mq/sekali/middleware]: Watermill middleware that skips duplicates
 //   - [github.com/sekali-mq/sekali/middleware/inbox]: runs a function in a transaction that records its key
 //   - [github.com/sekali-mq/sekali/middleware/inbox/redisinbox]: deduplicates in Redis, without the guarantee of a transaction
 //   - [github.com/sekali-mq/sekali/middleware/outbox]: sends a message after its transaction has committed

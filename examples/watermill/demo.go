@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"sync/atomic"
-	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
@@ -38,11 +37,10 @@ func newDemo(db *sql.DB, producer message.Publisher) *demo {
 	return &demo{db: db, producer: producer, settled: make(chan struct{})}
 }
 
-// configure lets the demo see each outcome, shortens the wait for the retry, and accepts a Pub/Sub in memory.
+// configure lets the demo see each outcome, and accepts a Pub/Sub in memory.
 func (d *demo) configure(c *service.Config) {
 	c.AllowLoss = service.LossOnRestart
 	c.Hooks.Done = d.note
-	c.Router.Stack.Delays = []time.Duration{100 * time.Millisecond}
 }
 
 // failOnce is middleware that fails the first run of "billing", after it has written its invoice.

@@ -1,4 +1,4 @@
-// Watermill is a Watermill application that runs as an idempotent service. Each order arrives twice, and one handler
+// Watermill is a Watermill application with idempotent handlers. Each order arrives twice, and one handler
 // fails after its write, but the books are right.
 //
 //	go run ./examples/watermill
@@ -15,11 +15,14 @@ import (
 	"os/signal"
 	"path/filepath"
 	"syscall"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
+	wmiddleware "github.com/ThreeDotsLabs/watermill/message/router/middleware"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -58,20 +61,36 @@ func run(path string) error {
 	demo := newDemo(db, pubSub) // demo
 	demo.configure(&config)     // demo
 
-	app, err := service.Open(ctx, sqliteinbox.Database(db, sqliteinbox.Config{}), service.Watermill, config) // 1: new
+	router, err := message.NewRouter(message.RouterConfig{}, logger)
 	if err != nil {
 		return err
 	}
-	defer app.Close()
+	once, err := middleware.Attach(ctx, router, sqliteinbox.Database(db, sqliteinbox.Config{}), config)
+	if err != nil {
+		return err
+	}
+	defer once.Close()
 
-	router, err := app.NewRouter(message.RouterConfig{}, logger) // 2: in place of message.NewRouter
-	if err != nil {
+	if err := setUpRouter(router, once, pubSub, pubSub); err != nil {
 		return err
 	}
-	shop{app.DB()}.addHandlers(router, pubSub, pubSub)
 
 	router.AddMiddleware(demo.failOnce) // demo
 	go demo.run(ctx, router)            // demo
 
-	return app.Run(ctx) // 3: in place of router.Run
+	return router.Run(ctx)
+}
+
+// setUpRouter adds the middleware and the handlers. The test calls it, too.
+func setUpRouter(router *message.Router, once *service.App, sub message.Subscriber, pub message.Publisher) error {
+	poison, err := wmiddleware.PoisonQueue(pub, "poison")
+	if err != nil {
+		return err
+	}
+	retry := wmiddleware.Retry{MaxRetries: 3, InitialInterval: 10 * time.Millisecond}
+
+	router.AddMiddleware(poison, retry.Middleware, once.Middleware) // the transaction begins at once.Middleware
+	shop{once.DB()}.addHandlers(router, sub, pub)
+
+	return nil
 }

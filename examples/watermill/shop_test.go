@@ -33,7 +33,9 @@ func TestAnOrderTakesEffectOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		pubSub := gochannel.NewGoChannel(gochannel.Config{}, watermill.NopLogger{})
-		shop{app.DB()}.addHandlers(router, pubSub, pubSub)
+		if err := setUpRouter(router, app, pubSub, pubSub); err != nil {
+			t.Fatal(err)
+		}
 		return nil
 	}
 	svc := servicetest.New(t, "sqlite", sqliteinbox.Database, schema, newConfig(), setUp)

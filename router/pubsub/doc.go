@@ -84,7 +84,7 @@
 //
 // # Redis Streams
 //
-// Redis Streams has no recipe: run watermill-redisstream on App.NewRouter of package service. Redis can lose messages in a
+// Redis Streams has no recipe: run watermill-redisstream with middleware.Attach. Redis can lose messages in a
 // failover, or in a restart without "appendonly yes". Streams grow, so trim them with XTRIM and MINID. Do not use Maxlens,
 // which also deletes unread messages.
 //

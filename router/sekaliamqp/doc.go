@@ -14,7 +14,7 @@
 //
 // # In a service
 //
-// On the router of service.App.NewRouter, the subscriber takes Concurrency and Lane from service.Config. It reports its
+// With middleware.Attach, the subscriber takes Concurrency and Lane from service.Config. It reports its
 // backlog to sekali status, and a lost broker to App.Ready. Pauses and database outages do not use up the delivery limit
 // of a quorum queue. A subscriber decorator must pass on the context of Subscribe, and should derive each message's
 // context from the one that it had.

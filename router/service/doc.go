@@ -49,7 +49,7 @@
 //   - a kafka:// URL: Kafka, with a blank import of [github.com/sekali-mq/sekali/router/kafka]
 //   - a stomp:// URL: ActiveMQ Classic
 //   - an artemis:// URL: Artemis, with a blank import of [github.com/sekali-mq/sekali/router/artemis]
-//   - [Watermill]: the subscribers and publishers of a Watermill application, see [App.NewRouter]
+//   - [Watermill]: the subscribers and publishers of a Watermill application, as middleware.Attach opens it
 //   - [InProcess]: none, for demos and tests
 //
 // [OpenOn] takes any other broker, such as NATS through [github.com/sekali-mq/sekali/router/pubsub].

@@ -12,13 +12,13 @@ import (
 
 // CQRS processors take the router as usual. A bus takes the result of App.Publisher, so its events commit with the
 // handler's writes. Here a command arrives twice, takes one lamp, and causes one event.
-func ExampleApp_NewRouter_cqrs() {
+func Example_watermillCQRS() {
 	type take struct{ Item string }
 	type taken struct{ Item string }
 
 	shop := newDemo() // an SQLite file with three lamps in stock
 	defer shop.close()
-	app, router := shop.openWatermill(service.Config{}) // service.Open with service.Watermill, and App.NewRouter
+	app, router := shop.openWatermill(service.Config{}) // message.NewRouter and middleware.Attach
 
 	pubSub := newGoChannel()
 	marshaler := cqrs.JSONMarshaler{GenerateName: cqrs.StructName}

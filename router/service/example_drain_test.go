@@ -30,7 +30,7 @@ func (idle) Close() error { return nil }
 // "sekali status" counts what is left, and says when the last timer is due. Stop the instance when it prints "no retries,
 // letters, events or timers"; with --json, left.none of the outbox is then true. That line covers all services of the
 // database. It also counts the events that are set aside.
-func ExampleApp_NewRouter_drain() {
+func Example_watermillDrain() {
 	shop := newDemo() // an SQLite file
 	defer shop.close()
 

@@ -22,7 +22,7 @@ func allowPool(next message.HandlerFunc) message.HandlerFunc {
 	}
 }
 
-// While you convert a Watermill application one handler at a time, the other handlers stay on message.NewRouter. They can
+// While you convert a Watermill application one handler at a time, the other handlers stay on a second router. They can
 // share the repositories on App.DB and the result of App.Publisher. Add allowPool as the plain router's first middleware, or
 // Sekali refuses their statements and events. These handlers are not deduplicated.
 //
@@ -31,7 +31,7 @@ func allowPool(next message.HandlerFunc) message.HandlerFunc {
 func ExampleAllowPool_plainRouter() {
 	shop := newDemo() // an SQLite file with three lamps in stock
 	defer shop.close()
-	app, _ := shop.openWatermill(service.Config{}) // service.Open with service.Watermill, and App.NewRouter
+	app, _ := shop.openWatermill(service.Config{}) // message.NewRouter and middleware.Attach
 
 	plain, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	check(err)

@@ -21,12 +21,12 @@ import (
 // A handler that sends a command and waits for the reply needs another change, because the outbox would send the command only
 // after the handler has returned. Make that handler a call, with HandlerConfig.Call, and give its command bus your plain
 // publisher. Return the reply as an event, and let another handler store it.
-func ExampleApp_NewRouter_requestReply() {
+func Example_watermillRequestReply() {
 	type reservation struct{ Item string }
 
 	shop := newDemo() // an SQLite file with three lamps in stock
 	defer shop.close()
-	app, router := shop.openWatermill(service.Config{}) // service.Open with service.Watermill, and App.NewRouter
+	app, router := shop.openWatermill(service.Config{}) // message.NewRouter and middleware.Attach
 
 	pubSub := newGoChannel()
 	backend, err := requestreply.NewPubSubBackend(requestreply.PubSubBackendConfig{

@@ -29,6 +29,7 @@ type demo struct {
 	dir     string
 	db      *sql.DB
 	app     *service.App
+	router  *message.Router // nil unless app is attached to it
 	started bool
 
 	mu      sync.Mutex
@@ -93,11 +94,19 @@ func (d *demo) record(c inbox.Claim, outcome string) {
 	}
 }
 
+// start starts the service, unless it runs.
 func (d *demo) start() {
-	if !d.started {
-		check(d.app.Start(context.Background()))
-		d.started = true
+	if d.started {
+		return
 	}
+	d.started = true
+
+	if d.router == nil {
+		check(d.app.Start(context.Background()))
+		return
+	}
+	go func(router *message.Router) { check(router.Run(context.Background())) }(d.router)
+	<-d.router.Running()
 }
 
 // stop ends the service, so that its next release can open the database.

@@ -9,6 +9,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -20,12 +21,11 @@ func (d *demo) openWatermill(c service.Config) (*service.App, *message.Router) {
 	c.Logger = slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelError}))
 
 	var err error
-	d.app, err = service.Open(context.Background(), sqliteinbox.Database(d.db, sqliteinbox.Config{}), service.Watermill, c)
-	check(err)
-	router, err := d.app.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	d.router = message.NewDefaultRouter(nil)
+	d.app, err = middleware.Attach(context.Background(), d.router, sqliteinbox.Database(d.db, sqliteinbox.Config{}), c)
 	check(err)
 
-	return d.app, router
+	return d.app, d.router
 }
 
 // newGoChannel stands in for the application's Pub/Sub.

@@ -11,17 +11,19 @@ import (
 	"github.com/sekali-mq/sekali/internal/transport/mill"
 )
 
-// Watermill in place of the broker's URL runs a service on the subscribers and publishers of a Watermill application, see
-// [App.NewRouter] and docs/guides/watermill.md. Retries and dead letters wait in the database. Concurrency defaults to 1.
+// Watermill in place of the broker's URL runs a service on the subscribers and publishers of a Watermill application, as
+// middleware.Attach does, see docs/guides/watermill.md. Retries and dead letters wait in the database. Concurrency defaults to 1.
 //
 // # Checks at the start
 //
-// [App.Run] inspects the router's middleware, subscribers and publishers, and returns all refusals together before it
+// The start inspects the router's middleware, subscribers and publishers, and returns all refusals together before it
 // subscribes. Each refusal names its handlers, the reason and the fix. It refuses:
 //
 //   - a subscriber or publisher that is known to lose messages, unless Config.AllowLoss accepts that [Loss];
-//   - a subscriber that gives each instance its own subscription;
-//   - a subscriber that may deliver in order, until you choose a lane or [NoLane];
+//   - a subscriber that gives each instance its own subscription, queue or group, unless its handler has EveryInstance;
+//   - a subscriber that may deliver in order, unless its handler has a PoisonQueue, a lane or [NoLane];
+//   - two handlers that compete for one queue or group with different claims;
+//   - watermill-amqp's CorrelatingMarshaler, until you choose a Key;
 //   - a CQRS event group without [DeclareTypes].
 //
 // A check that cannot tell gives a warning. "sekali status" repeats those about lost messages as notices.
@@ -33,7 +35,7 @@ import (
 //     concurrency is checked. A subscriber needs a durable queue or group that all instances share, and a publisher must
 //     wait for the broker's confirm.
 //   - A Pub/Sub inside a closure, map or slice.
-//   - Queue or group names that differ between instances.
+//   - Queue names that differ between instances, if a subscriber decorator of yours may change the topic.
 //   - Stock middleware that your own functions call.
 //   - A deduplicating decorator between a bus and [App.Publisher], which can drop the event of a retry.
 //
@@ -70,7 +72,7 @@ import (
 // The comment of package pubsub has notes on Redis Streams, and on the ordering keys of Google Cloud Pub/Sub.
 const Watermill = mill.Name
 
-// HandlerConfig configures one handler of [App.NewRouter], in Config.Handlers. The zero value works.
+// HandlerConfig configures one handler of a Watermill router, in Config.Handlers. The zero value works.
 type HandlerConfig struct {
 	Options
 
@@ -88,32 +90,13 @@ type HandlerConfig struct {
 
 var errNoHost = errors.New("the service has a broker of its own: pass service.Watermill to Open")
 
-// NewRouter takes the place of message.NewRouter. Add handlers, middleware, plugins and CQRS processors as usual, and
-// then call [App.Run] in place of the router's Run. Each handler runs with its middleware in the transaction of its claim.
-// The messages that it returns go through the outbox to its publisher. The router's Close stops the service.
+// NewRouter is message.NewRouter and middleware.Attach in one, for a program that starts the service itself, and for package
+// servicetest. Add handlers, middleware, plugins and CQRS processors as usual, and then call [App.Run] or [App.Start] in place of
+// the router's Run. The router's Close stops the service. After a refused start, the router's Running blocks.
 //
-// A handler's name is stored with its claims. Of all instances, only one handles a message, so a handler that fills a
-// cache or feeds browsers belongs on another router.
+// Package middleware describes how the router's middleware runs. The following sections apply to Attach, too.
 //
-// Add all handlers before the start, because RunHandlers cannot add one later. After a refused start, the router's Running
-// blocks, so use [App.Start] to wait for the start. A handler runs one message at a time by default, but a call runs up to
-// 100 if its subscriber delivers as many.
-//
-// # Middleware
-//
-// Middleware runs inside the transaction and ends before the commit, whether you add it to the router or to one handler.
-// CorrelationID, Recoverer and Timeout work as before, and InstantAck is harmless, because the ack follows the commit.
-// Throttle holds a database connection while it waits. Each rejection by CircuitBreaker, RandomFail or RandomPanic counts
-// as an attempt, so it can end in a dead letter.
-//
-// DelayOnError has no effect, and the start refuses Retry: set Delays and MaxAttempts in Config.Router.Stack, and return
-// [Permanent] in place of ShouldRetry. It also refuses Deduplicator and its PublisherDecorator, Duplicator, IgnoreErrors,
-// PoisonQueue, PoisonQueueWithFilter and watermill-sql's DelayedRequeuer.
-//
-// Your own middleware must derive its context from msg.Context(), call the handler at most once, and wait for it. Otherwise
-// the attempt fails. If the middleware hides the handler's error or calls Nack, the attempt is rolled back and retried. If
-// it returns nil without calling the handler, the message counts as processed, but a retry or redrive becomes a dead
-// letter. So middleware that calls the handler later can lose a message, which the log then names.
+// A handler runs one message at a time by default, but a call runs up to 100 if its subscriber delivers as many.
 //
 // # Retries and lanes
 //

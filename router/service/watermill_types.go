@@ -25,7 +25,7 @@ type TypeMarshaler interface {
 	Unmarshal(msg *message.Message, v any) error
 }
 
-// DeclareTypes says which types a handler of [App.NewRouter] takes, such as a CQRS event group, whose types Sekali cannot
+// DeclareTypes says which types a Watermill handler takes, such as a CQRS event group, whose types Sekali cannot
 // see. types are its CQRS handlers, or one value of each type.
 //
 // In a rolling deploy, an instance then leaves a message to another release that has declared its type, or that decodes it

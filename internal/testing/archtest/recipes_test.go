@@ -10,8 +10,7 @@ import (
 func TestTestedRecipesAreThoseOfTheExamples(t *testing.T) {
 	const tests = "internal/testing/inttest/"
 	for _, c := range []struct{ declaration, example, tested string }{
-		{"func runShop(", "router/sekaliamqp/example_test.go", "brokers/example_guide_test.go"},
-		{"func withPoisonTopic(", "router/service/example_poisontopic_test.go", "brokers/habits/example_poison_test.go"},
+		{"func runShop(", "middleware/example_attach_test.go", "brokers/example_guide_test.go"},
 		{"func allowPool(", "router/service/example_plainrouter_test.go", "upgrade/move/example_plain_test.go"},
 		{"func (idle) Subscribe(", "router/service/example_drain_test.go", "upgrade/move/example_plain_test.go"},
 		{"const emptyTables", "router/service/servicetest/example_reset_test.go", "databases/example_reset_test.go"},

@@ -47,7 +47,8 @@
 //
 // # Watermill applications
 //
-// A Watermill application calls [service.App.NewRouter] and [service.App.Publisher] in setUp. The test takes the place of
+// A Watermill application calls [service.App.NewRouter] in setUp, in place of message.NewRouter and middleware.Attach.
+// It adds its middleware, publishers and handlers as in production. The test takes the place of
 // its Pub/Subs, and gives each message to every consumer of its topic. Describe the messages to Send and Published with
 // these topics:
 //

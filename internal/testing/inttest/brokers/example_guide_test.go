@@ -7,51 +7,60 @@ import (
 	"log/slog"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
+	wmiddleware "github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
-// runShop is the program of docs/guides/watermill.md, and a copy of the Example of package sekaliamqp.
+// runShop is the program of docs/guides/watermill.md, and a copy of the Example of middleware.Attach.
 func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermill.LoggerAdapter) error {
-	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), service.Watermill, service.Config{
-		Name: "shop", Migrate: true, Keep: 30 * service.Day, Lane: service.NoLane,
+	publisher, err := sekaliamqp.NewPublisher(config, logger) // was amqp.NewPublisher
+	if err != nil {
+		return err
+	}
+	subscriber, err := sekaliamqp.NewSubscriber(config, logger) // was amqp.NewSubscriber
+	if err != nil {
+		return err
+	}
+	poison, err := wmiddleware.PoisonQueue(publisher, "poison")
+	if err != nil {
+		return err
+	}
+	retry := wmiddleware.Retry{MaxRetries: 3, InitialInterval: 100 * time.Millisecond}
+
+	router, err := message.NewRouter(message.RouterConfig{}, logger)
+	if err != nil {
+		return err
+	}
+	once, err := middleware.Attach(ctx, router, pginbox.Database(db, pginbox.Config{}), service.Config{
+		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {
 		return err
 	}
-	defer app.Close()
+	defer once.Close()
 
-	publisher, err := sekaliamqp.NewPublisher(config, logger) // in place of amqp.NewPublisher
-	if err != nil {
-		return err
-	}
-	subscriber, err := sekaliamqp.NewSubscriber(config, logger) // in place of amqp.NewSubscriber
-	if err != nil {
-		return err
-	}
-	router, err := app.NewRouter(message.RouterConfig{}, logger) // in place of message.NewRouter
-	if err != nil {
-		return err
-	}
+	router.AddMiddleware(poison, retry.Middleware, once.Middleware) // the transaction begins at once.Middleware
+	events := once.Publisher("events", publisher)                   // give this to your buses
 
-	events := app.Publisher("events", publisher) // for your buses
 	router.AddConsumerHandler("stock", "orders", subscriber, func(msg *message.Message) error {
-		if _, err := app.DB().ExecContext(msg.Context(), "UPDATE stock SET n = n - 1"); err != nil {
+		_, err := once.DB().ExecContext(msg.Context(), "UPDATE stock SET n = n - 1 WHERE item = $1", string(msg.Payload))
+		if err != nil {
 			return err
 		}
-		event := message.NewMessage(watermill.NewUUID(), msg.Payload)
-		event.SetContext(msg.Context())
-		return events.Publish("reserved", event)
+		return events.Publish("reserved", message.NewMessageWithContext(msg.Context(), watermill.NewUUID(), msg.Payload))
 	})
 
-	return app.Run(ctx) // in place of router.Run
+	return router.Run(ctx)
 }
 
 // This test is not parallel, because it replaces the default logger.
@@ -65,7 +74,7 @@ func TestTheProgramOfTheWatermillGuideStartsWithoutAWarning(t *testing.T) {
 	ch := testkit.Channel(t, url)
 	testkit.Declare(t, ch, nil, "orders", "reserved")
 	db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
-	testkit.Exec(t, db, "CREATE TABLE stock AS SELECT 10 AS n")
+	testkit.Exec(t, db, "CREATE TABLE stock AS SELECT 10 AS n, item FROM (VALUES ('1'), ('2')) AS items (item)")
 
 	config := amqp.NewDurableQueueConfig(url)
 	producer, err := amqp.NewPublisher(config, watermill.NopLogger{})
@@ -86,8 +95,8 @@ func TestTheProgramOfTheWatermillGuideStartsWithoutAWarning(t *testing.T) {
 	stop()
 	testkit.Must(t, <-ended)
 
-	if n := testkit.Count(t, db, "SELECT n FROM stock"); n != 8 {
-		t.Errorf("the stock is %d, want 8", n)
+	if n := testkit.Count(t, db, "SELECT sum(n) FROM stock"); n != 18 {
+		t.Errorf("the stock is %d, want 18", n)
 	}
 	if strings.Contains(atStart, "level=WARN") || strings.Contains(atStart, "level=ERROR") {
 		t.Errorf("the start has warned:\n%s", atStart)
