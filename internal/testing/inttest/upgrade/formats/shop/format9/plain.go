@@ -65,7 +65,13 @@ func Purchase(id string) client.Publishing {
 	return client.Publishing{Headers: headers, Body: []byte(id)}
 }
 
-// Run runs the router until stop is called.
+// AddTo adds the middleware and the handler to a router.
+func (p Plain) AddTo(router *message.Router, subscriber message.Subscriber, publisher message.Publisher) {
+	router.AddMiddleware(p.Once.Middleware)
+	router.AddHandler("stock", Purchases, subscriber, Shipments, publisher, p.handler(p.Once.Publisher("events", publisher)))
+}
+
+// Run runs the router of the release until stop is called.
 func (p Plain) Run(t testing.TB) (stop func()) {
 	t.Helper()
 	config := amqp.NewDurableQueueConfig(p.URL)
@@ -74,12 +80,10 @@ func (p Plain) Run(t testing.TB) (stop func()) {
 	shop.Must(t, err)
 	toBroker, err := amqp.NewPublisher(config, watermill.NopLogger{})
 	shop.Must(t, err)
-	publisher := interceptedPublisher{Publisher: toBroker, before: p.BeforePublish}
 
 	router, err := message.NewRouter(message.RouterConfig{}, nil)
 	shop.Must(t, err)
-	router.AddMiddleware(p.Once.Middleware)
-	router.AddHandler("stock", Purchases, subscriber, Shipments, publisher, p.handler(p.Once.Publisher("events", publisher)))
+	p.AddTo(router, subscriber, interceptedPublisher{Publisher: toBroker, before: p.BeforePublish})
 
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
