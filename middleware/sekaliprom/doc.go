@@ -7,6 +7,9 @@
 //	prometheus.MustRegister(metrics, sekaliprom.Outbox(app.Outbox()), sekaliprom.Calls(app.Calls()))
 //	prometheus.MustRegister(sekaliprom.Health(console.For(app, nil)))
 //
+// On a Watermill router, middleware.Attach takes the same Config, and returns the app. Sekali acknowledges a failed message
+// once its retry is stored, so Watermill's own metrics count no nacks for it. Alert on failed runs instead.
+//
 // [Metrics] counts what this process does. [Outbox], [Calls] and [Order] read their tables at each scrape, and [Ready]
 // exports the readiness probe. [Health] adds what all instances of a service share: queue depths, open dead letters,
 // and the problems that "sekali status" reports.

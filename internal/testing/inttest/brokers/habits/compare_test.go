@@ -15,7 +15,7 @@ import (
 )
 
 // habit is something that Watermill applications do. After a conversion it has the same result, or the start names it,
-// or the guide lists it. In the last two cases, a fix restores the result.
+// or the manual describes it. In the last two cases, a fix restores the result.
 type habit struct {
 	name string
 	// on names the Pub/Subs. Defaults to all.
@@ -29,6 +29,8 @@ type habit struct {
 	named string
 	// listed is a search term of the guide's list.
 	listed string
+	// comment is the file whose Go comment has that term, if the guide's list lacks it.
+	comment string
 	// unfixed is the result without the fix. If it is empty, that run ends after its start.
 	unfixed string
 	fix     string
@@ -36,7 +38,7 @@ type habit struct {
 	improved string
 }
 
-var habits = slices.Concat(routerHabits, componentHabits, namedHabits, listedHabits)
+var habits = slices.Concat(routerHabits, failureHabits, componentHabits, namedHabits, listedHabits)
 
 func TestHabits(t *testing.T) {
 	for name, provide := range pubSubs {
@@ -80,7 +82,10 @@ func (h habit) run(w *world, named, want string) {
 	}
 }
 
-const guide = "../../../../../docs/guides/watermill.md"
+const (
+	root  = "../../../../../"
+	guide = root + "docs/guides/watermill.md"
+)
 
 // section returns a page, and the first lines under one of its headings that match a pattern.
 func section(t *testing.T, path, heading, lines string) (page, found string) {
@@ -103,7 +108,14 @@ func TestDocsListWhatNoStartCanSee(t *testing.T) {
 	}
 
 	for _, h := range listedHabits {
-		testkit.Says(t, list, h.listed)
+		if h.comment == "" {
+			testkit.Says(t, list, h.listed)
+			continue
+		}
+
+		source, err := os.ReadFile(root + h.comment)
+		testkit.Must(t, err)
+		testkit.Says(t, strings.ReplaceAll(string(source), "\n//", ""), h.listed)
 	}
 	for _, entry := range entries {
 		if !slices.ContainsFunc(listedHabits, func(h habit) bool { return strings.Contains(entry, h.listed) }) {
@@ -122,6 +134,8 @@ func TestDocsHaveTheTableOfHabits(t *testing.T) {
 		result := "same"
 		if h.named != "" {
 			result = "named at the start"
+		} else if h.comment != "" {
+			result = "in the comment of `" + h.comment + "`"
 		} else if h.listed != "" {
 			result = "in the guide's list"
 		}

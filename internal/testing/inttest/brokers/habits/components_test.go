@@ -58,7 +58,7 @@ func (w *world) commandBus(p message.Publisher) *cqrs.CommandBus {
 
 func (w *world) handleCommands(router *message.Router, h cqrs.CommandHandler) {
 	processor, err := cqrs.NewCommandProcessorWithConfig(router, cqrs.CommandProcessorConfig{
-		Marshaler: cqrs.JSONMarshaler{},
+		Marshaler: cqrs.JSONMarshaler{}, AckCommandHandlingErrors: w.acksFailedCommands,
 		GenerateSubscribeTopic: func(cqrs.CommandProcessorGenerateSubscribeTopicParams) (string, error) {
 			return w.topic("commands"), nil
 		},

@@ -1,3 +1,3 @@
-// Package habits compares a converted Watermill application with plain Watermill. Each habit runs on message.NewRouter
-// and on App.NewRouter, on real Pub/Subs. The tests need the tag long. habits.md lists the results.
+// Package habits compares a converted Watermill application with plain Watermill. Each habit runs without Sekali and
+// with middleware.Attach, on real Pub/Subs. The tests need the tag long. habits.md lists the results.
 package habits

@@ -20,6 +20,8 @@ import (
 	"github.com/ThreeDotsLabs/watermill/components/requestreply"
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/ThreeDotsLabs/watermill/components/cqrs"
+
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -55,6 +57,10 @@ var listedHabits = []habit{
 		listed: "HTTP and mail", unfixed: "refused", fix: "`AllowPool`",
 	},
 	{
+		name: "a command processor acknowledges errors", wire: acksFailedCommands, want: "half end",
+		listed: "`AckCommandHandlingErrors`", unfixed: "half end", fix: "remove it", improved: "half whole end",
+	},
+	{
 		name: "two handlers publish one chosen UUID", wire: choosesUUID, want: "ship end",
 		listed: "chosen or reused UUIDs", unfixed: "ship ship end", fix: "set `event_id`",
 	},
@@ -68,7 +74,8 @@ var listedHabits = []habit{
 	},
 	{
 		name: "a retry reads the record's offset", on: []string{onKafka}, wire: readsOffset, want: "0 true",
-		listed: "`FromCtx`", unfixed: "0 false", fix: "read it in `Lane`",
+		listed: "lack the context values of the subscriber", comment: "router/service/watermill.go",
+		unfixed: "0 false", fix: "read it in `Lane`",
 	},
 	{
 		name: "a marshaler reads the context", on: []string{onKafka}, wire: marshalerReadsContext, want: "ada",
@@ -88,12 +95,9 @@ var listedHabits = []habit{
 		listed: "`requestreply`", unfixed: "timeout", fix: "a call",
 	},
 	{
-		name: "a handler is added after the start", wire: addsLate, want: "a",
-		listed: "`RunHandlers`", unfixed: "refused", fix: "add it before",
-	},
-	{
 		name: "an alert counts nacks", wire: countsNacks, want: "a! acked:1 nacked:1",
-		listed: "nacks", unfixed: "a! acked:1", fix: "count failed runs", improved: "a! false:1 true:1",
+		listed: "nacks", comment: "middleware/sekaliprom/doc.go",
+		unfixed: "a! acked:1", fix: "count failed runs", improved: "a! false:1 true:1",
 	},
 }
 
@@ -260,6 +264,30 @@ func callReads(w *world) func() string {
 	return w.refuses("AllowPool")
 }
 
+// acksFailedCommands has a handler whose first run fails between its two writes.
+func acksFailedCommands(w *world) func() string {
+	w.acksFailedCommands = w.mode != fixed
+
+	var hasFailed atomic.Bool
+	w.handleCommands(w.router(), cqrs.NewCommandHandler("place", func(ctx context.Context, c *place) error {
+		if c.ID == "end" {
+			return w.write(ctx, "end")
+		}
+		if err := w.write(ctx, "half"); err != nil || !hasFailed.Swap(true) {
+			return cmp.Or(err, errNotYet)
+		}
+		return w.write(ctx, "whole")
+	}))
+
+	return func() string {
+		bus := w.commandBus(w.producer)
+		testkit.Must(w.t, bus.Send(w.t.Context(), place{"a"}))
+		w.await(1)
+		testkit.Must(w.t, bus.Send(w.t.Context(), place{"end"}))
+		return w.awaitEnd()
+	}
+}
+
 func choosesUUID(w *world) func() string {
 	events := w.publisher()
 	var published atomic.Int32
@@ -402,21 +430,6 @@ func awaitsReply(w *world) func() string {
 	w.handle("record", "events", w.writes(body))
 
 	return w.sends("a", 1)
-}
-
-func addsLate(w *world) func() string {
-	w.handle("idle", "returns", w.writes(body))
-	if w.mode == fixed {
-		w.handle("stock", "orders", w.writes(body))
-		return w.sends("a", 1)
-	}
-
-	return func() string {
-		w.handle("stock", "orders", w.writes(body))
-		err := w.router().RunHandlers(w.t.Context())
-		w.send("a")
-		return w.outcome(err)
-	}
 }
 
 func countsNacks(w *world) func() string {

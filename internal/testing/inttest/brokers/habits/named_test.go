@@ -30,8 +30,8 @@ var namedHabits = []habit{
 		named: "spreads a lane's messages", fix: "a single active consumer",
 	},
 	{
-		name: "`Retry` sets delays and attempts", wire: retriesSoon, want: "14 runs",
-		named: "Watermill's Retry cannot repeat", fix: "`Delays`, `MaxAttempts`",
+		name: "a handler has its own `Retry`", wire: retriesOneHandler, want: "14 runs",
+		named: "Watermill's Retry cannot repeat", fix: "Sekali's middleware again after it",
 	},
 	{
 		name: "a bus's decorator reads the context", wire: decoratedBus, want: "ada",
@@ -68,8 +68,8 @@ var namedHabits = []habit{
 		improved: "early end",
 	},
 	{
-		name: "a service reads the topic of `PoisonQueue`", wire: poisonReader, want: "a: not yet",
-		named: "publish an event after the last attempt", fix: "an event after the last attempt",
+		name: "a handler has its own `PoisonQueue`", wire: poisonsOneHandler, want: "a: not yet after 1 runs",
+		named: "PoisonQueue is inside the transaction", fix: "Sekali's middleware again after it",
 	},
 	{
 		name: "`Deduplicator` drops equal bodies", wire: deduplicates, want: `{"id":1} {"id":2}`,
@@ -118,29 +118,6 @@ func twoInstances(w *world) func() string {
 		}
 		return "in order"
 	}
-}
-
-// retriesSoon would take hours with the default delays, and end as a letter with the default attempts.
-func retriesSoon(w *world) func() string {
-	const attempts = 14
-	if w.mode == fixed {
-		w.config.Router.Stack.Delays = []time.Duration{10 * time.Millisecond}
-		w.config.Router.Stack.MaxAttempts = attempts
-	} else {
-		w.config.Router.Stack.Delays = nil
-		w.router().AddMiddleware(middleware.Retry{MaxRetries: attempts, InitialInterval: 10 * time.Millisecond}.Middleware)
-	}
-
-	var runs atomic.Int32
-	w.handle("stock", "orders", func(msg *message.Message) error {
-		if runs.Add(1) < attempts {
-			return errNotYet
-		}
-		return w.write(msg.Context(), fmt.Sprint(runs.Load(), " runs"))
-	})
-	w.handle("idle", "returns", w.writes(body)) // the finding stands once for both
-
-	return w.sends("a", 1)
 }
 
 func decoratedBus(w *world) func() string {
@@ -299,27 +276,6 @@ func earlyEvent(w *world) func() string {
 		}
 		return strings.Join(got, " ")
 	}
-}
-
-func poisonReader(w *world) func() string {
-	fails := func(msg *message.Message) error {
-		if w.mode == fixed {
-			_ = w.write(msg.Context(), "rolled back")
-		}
-		return errNotYet
-	}
-	if w.mode == fixed {
-		w.handle("stock", "orders", withPoisonTopic(w.publisher(), w.topic("poison"), fails))
-	} else {
-		poison, err := middleware.PoisonQueue(w.publisher(), w.topic("poison"))
-		testkit.Must(w.t, err)
-		w.handle("stock", "orders", fails).AddMiddleware(poison)
-	}
-	w.watch("poison", func(msg *message.Message) string {
-		return body(msg) + ": " + msg.Metadata.Get(middleware.ReasonForPoisonedKey)
-	})
-
-	return w.sends("a", 1)
 }
 
 func deduplicates(w *world) func() string {

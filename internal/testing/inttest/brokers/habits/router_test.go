@@ -32,6 +32,7 @@ var routerHabits = []habit{
 	{name: "middleware filters messages", wire: filters, want: "a end"},
 	{name: "`Recoverer` and `Throttle` around a panic", wire: panics, want: "a!"},
 	{name: "a handler calls `Nack` and `Ack`", wire: acksItself, want: "a!"},
+	{name: "`RunHandlers` starts a handler later", wire: addsLate, want: "a"},
 	{name: "a handler reads the record key that `Lane` reads", on: []string{onKafka}, wire: readsKey, want: "ada:z ada:a! ada:b ada:c"},
 	{name: "a handler fails after `AckDeadline`", on: []string{onSQL}, wire: failsLate, want: "a!"},
 }
@@ -179,6 +180,16 @@ func acksItself(w *world) func() string {
 	})
 
 	return w.sends("a!", 1)
+}
+
+func addsLate(w *world) func() string {
+	w.handle("idle", "returns", w.writes(body))
+
+	return func() string {
+		w.handle("stock", "orders", w.writes(body))
+		testkit.Must(w.t, w.router().RunHandlers(context.WithoutCancel(w.t.Context())))
+		return w.sends("a", 1)()
+	}
 }
 
 func recordKey(msg *message.Message) string {

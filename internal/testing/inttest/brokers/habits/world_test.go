@@ -22,6 +22,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
@@ -36,7 +37,8 @@ const (
 
 var errNotYet = errors.New("not yet")
 
-// world is one run of an application. Its effects are words in a table. Change config before the first call of router.
+// world is one run of an application. Its effects are words in a table. Change config and outside before the first
+// call of router.
 type world struct {
 	t      *testing.T
 	mode   mode
@@ -44,6 +46,10 @@ type world struct {
 	prefix string // of its topics and groups
 	config service.Config
 	store  pginbox.Config
+	// outside is the router's middleware before Sekali's. All that a habit adds to the router itself comes after it.
+	outside []message.HandlerMiddleware
+	// acksFailedCommands is the AckCommandHandlingErrors of its command processors.
+	acksFailedCommands bool
 
 	log      testkit.Log
 	pool     *sql.DB
@@ -87,14 +93,15 @@ func (w *world) addInstance() *instance {
 	in := &instance{router: message.NewDefaultRouter(nil), db: w.pool}
 	w.instances = append(w.instances, in)
 	if w.mode == plain {
+		in.router.AddMiddleware(w.outside...)
 		return in
 	}
 
 	var err error
-	in.app, err = service.Open(w.t.Context(), pginbox.Database(w.pool, w.store), service.Watermill, w.config)
+	in.app, err = middleware.Attach(w.t.Context(), in.router, pginbox.Database(w.pool, w.store), w.config)
 	closeAtEnd(w.t, in.app, err)
-	in.router, err = in.app.NewRouter(message.RouterConfig{}, nil)
-	testkit.Must(w.t, err)
+	in.router.AddMiddleware(w.outside...)
+	in.router.AddMiddleware(in.app.Middleware)
 	in.db = in.app.DB()
 
 	return in
@@ -122,16 +129,29 @@ func (w *world) start() (findings string) {
 			continue
 		}
 
-		if err := in.app.Start(w.t.Context()); err != nil {
+		if err := w.runAttached(in.router); err != nil {
 			return err.Error()
 		}
-		w.t.Cleanup(func() { testkit.Must(w.t, in.app.Stop(context.Background())) })
 		if i == 0 {
 			findings = w.warnings()
 		}
 	}
 
 	return findings
+}
+
+// runAttached returns the refusal of a router's Run, or nil once it runs. It then runs until the test ends.
+func (w *world) runAttached(router *message.Router) error {
+	ended := make(chan error, 1)
+	go func() { ended <- router.Run(context.Background()) }()
+
+	select {
+	case err := <-ended:
+		return cmp.Or(err, errors.New("the router has ended"))
+	case <-router.Running():
+		w.t.Cleanup(func() { testkit.Must(w.t, errors.Join(router.Close(), <-ended)) })
+		return nil
+	}
 }
 
 func (w *world) warnings() string {
