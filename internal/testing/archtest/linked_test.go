@@ -29,6 +29,11 @@ var (
 	console       = and(operatorInput, "github.com/dustin/go-humanize")
 )
 
+// What package service brings along. Package middleware stands on it.
+var service = and(watermill, "github.com/cenkalti/backoff/v7", "github.com/ThreeDotsLabs/watermill-sql/v4",
+	"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
+	"github.com/sony/gobreaker", "github.com/cenkalti/backoff/v5", "golang.org/x/text", "golang.org/x/time", "github.com/rabbitmq/amqp091-go")
+
 // linked lists the modules that a program links when it imports a public package.
 var linked = map[string][]string{
 	"middleware/inbox/driver":    {},
@@ -45,7 +50,7 @@ var linked = map[string][]string{
 	},
 	"middleware/inbox/mysqlinbox": {"filippo.io/edwards25519", "github.com/go-sql-driver/mysql"},
 	"middleware/inbox/redisinbox": {"github.com/cespare/xxhash/v2", "github.com/redis/go-redis/v9", "go.uber.org/atomic", "golang.org/x/sys"},
-	"middleware":                  and(watermill, "github.com/cenkalti/backoff/v7"),
+	"middleware":                  service,
 	"router/pubsub":               and(watermill, "github.com/cenkalti/backoff/v7"),
 	"router/activemq":             and(watermill, "github.com/cenkalti/backoff/v7"),
 	"router/kafka": and(watermill, "github.com/cenkalti/backoff/v7", "github.com/twmb/franz-go",
@@ -55,13 +60,9 @@ var linked = map[string][]string{
 	"router/sekaliamqp": and(watermill, "github.com/cenkalti/backoff/v7", "github.com/rabbitmq/amqp091-go",
 		"github.com/ThreeDotsLabs/watermill-amqp/v3", "github.com/cenkalti/backoff/v3", "github.com/hashicorp/errwrap",
 		"github.com/hashicorp/go-multierror"),
-	"router/service": and(watermill, "github.com/cenkalti/backoff/v7", "github.com/ThreeDotsLabs/watermill-sql/v4",
-		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
-		"github.com/sony/gobreaker", "github.com/cenkalti/backoff/v5", "golang.org/x/text", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
-	"router/service/protobuf": {"google.golang.org/protobuf"},
-	"router/service/servicetest": and(watermill, "github.com/cenkalti/backoff/v7", "github.com/ThreeDotsLabs/watermill-sql/v4",
-		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
-		"github.com/sony/gobreaker", "github.com/cenkalti/backoff/v5", "golang.org/x/text", "golang.org/x/time", "github.com/rabbitmq/amqp091-go"),
+	"router/service":             service,
+	"router/service/protobuf":    {"google.golang.org/protobuf"},
+	"router/service/servicetest": service,
 	"dlq/erase": and(operatorInput, "github.com/cenkalti/backoff/v7", "github.com/ThreeDotsLabs/watermill-sql/v4",
 		"github.com/jackc/pgpassfile", "github.com/jackc/pgservicefile", "github.com/jackc/pgx/v5", "github.com/lib/pq",
 		"github.com/sony/gobreaker", "github.com/cenkalti/backoff/v5", "golang.org/x/text", "golang.org/x/time"),
@@ -85,7 +86,7 @@ var linked = map[string][]string{
 }
 
 // light are the packages whose users link no SQL driver and no AMQP client.
-var light = []string{"middleware", "middleware/inbox", "middleware/inbox/driver", "middleware/inbox/inboxtest", "middleware/inbox/pginbox", "middleware/calls", "dlq", "dlq/console"}
+var light = []string{"middleware/inbox", "middleware/inbox/driver", "middleware/inbox/inboxtest", "middleware/inbox/pginbox", "middleware/calls", "dlq", "dlq/console"}
 
 var drivers = []string{
 	"github.com/jackc/pgx/v5", "github.com/lib/pq", "github.com/go-sql-driver/mysql", "modernc.org/sqlite",

@@ -49,7 +49,7 @@ var messagePath = [][]string{
 	// One delivery, from its arrival to its ack.
 	in("internal/core", "outboxlink", "settle"),
 	{"internal/core/stack"},
-	{"middleware", "internal/transport/scheme"},
+	{"internal/transport/scheme"},
 	in("internal/transport", "hostlist", "login", "port"),
 	in("internal/transport", "amqpdial", "drain", "hosted", "inprocess", "pump", "selector", "stomp"),
 	in("internal/transport", "amqpraw", "intake", "jmsmeta", "outlet", "portable", "redial"),
@@ -80,7 +80,7 @@ var entryPoints = [][]string{
 	in("dlq", "console", "erase", "replay"),
 	{"router/internal/assembly", "internal/testing/faults"},
 	{"router/service", "router/service/protobuf"},
-	{"middleware/sekalitest"},
+	{"middleware", "middleware/sekalitest"},
 	{"router/service/servicetest"},
 }
 
@@ -102,12 +102,16 @@ var fences = []struct {
 }{
 	{slices.Concat(order...), stores, "only the user's program chooses a store"},
 	{
-		[]string{"dlq/...", "internal/...", "middleware/..."}, []string{"router/..."},
+		slices.Concat([]string{"dlq/...", "internal/..."}, below("middleware")), []string{"router/..."},
 		"it knows a transport only as a broker.Broker",
 	},
-	{[]string{"router/service/..."}, operatorsCode, "only a program that mounts the web console should link it"},
 	{
-		[]string{"router/service"}, []string{"internal/testing/..."},
+		[]string{"middleware"}, slices.DeleteFunc(below("router"), func(name string) bool { return name == "router/service" }),
+		"Attach only opens a service: put the rest into package service",
+	},
+	{[]string{"middleware", "router/service/..."}, operatorsCode, "only a program that mounts the web console should link it"},
+	{
+		[]string{"middleware", "router/service"}, []string{"internal/testing/..."},
 		"a service does not know that it is tested: let the test kit supply an assembly.Transport",
 	},
 }
@@ -117,6 +121,11 @@ func in(parent string, names ...string) (folders []string) {
 		folders = append(folders, path.Join(parent, name))
 	}
 	return folders
+}
+
+// below returns the packages of the order that are in a folder's subfolders.
+func below(parent string) []string {
+	return slices.DeleteFunc(slices.Concat(order...), func(name string) bool { return !strings.HasPrefix(name, parent+"/") })
 }
 
 // rank returns the row of a package in order, or -1.
@@ -164,6 +173,9 @@ func TestAnImportAgainstTheOrderIsRefused(t *testing.T) {
 		"router":                       "internal/operate/system",
 		"router/activemq":              "router/rabbit",
 		"dlq/console":                  "router/pubsub",
+		"middleware":                   "router/internal/engine",
+		"middleware/sekalitest":        "router/service",
+		"router/service/protobuf":      "middleware",
 		"middleware/outbox":            "middleware/inbox/pginbox",
 		"router/service":               "internal/testing/faults",
 		"router/service/servicetest":   "internal/testing/testkit",
