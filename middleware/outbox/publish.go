@@ -110,7 +110,7 @@ func snapshot(msgs []*message.Message) []*message.Message {
 func (o *Outbox) Close() error { return nil }
 
 // String is the name that Watermill's router gives the publisher.
-func (o *Outbox) String() string { return outboxlink.PublisherName }
+func (o *Outbox) String() string { return "sekali outbox" }
 
 // Tx is an outbox in one transaction. As the transaction itself, it accepts one call at a time.
 type Tx struct {

@@ -94,6 +94,3 @@ func Of(outbox any) *Parts {
 
 	return &Parts{}
 }
-
-// PublisherName is the name that Watermill's router gives an outbox.
-const PublisherName = "sekali outbox"

@@ -101,20 +101,20 @@ func (g *Guard) warnAround(ctx context.Context) {
 			"give each handler a queue of its own")
 	}
 	if g.around.has(stockRouter) && message.HandlerNameFromCtx(ctx)+message.SubscribeTopicFromCtx(ctx) == "" {
-		g.Warn(ctx, "middleware replaced the context that names the queue and the handler: "+
+		g.warn(ctx, "middleware replaced the context that names the queue and the handler: "+
 			"derive the new one from msg.Context()")
 	}
 }
 
-// warnOf is Warn, and also tells operators.
+// warnOf is warn, and also tells operators.
 func (g *Guard) warnOf(ctx context.Context, harm Harm, text string) {
-	g.Warn(ctx, text)
+	g.warn(ctx, text)
 	Warning{Text: text, Harm: harm}.Show(g.operators)
 }
 
-// Warn logs a text once, with the handler's name and further attributes.
-func (g *Guard) Warn(ctx context.Context, text string, attributes ...any) {
+// warn logs a text once, with the handler's name.
+func (g *Guard) warn(ctx context.Context, text string) {
 	if g.logged.First(text) {
-		g.log.With(attributes...).WarnContext(ctx, text, "handler", message.HandlerNameFromCtx(ctx))
+		g.log.WarnContext(ctx, text, "handler", message.HandlerNameFromCtx(ctx))
 	}
 }

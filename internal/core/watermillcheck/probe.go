@@ -125,18 +125,18 @@ func (r Run) checkProbe(produced []*message.Message, err error) error {
 
 func (g *Guard) warnInside(ctx context.Context, inside stock, err error) {
 	if inside.has(stockRetry) {
-		g.Warn(ctx, "Watermill's Retry repeats writes inside one transaction: remove it, or add it before Sekali's "+
+		g.warn(ctx, "Watermill's Retry repeats writes inside one transaction: remove it, or add it before Sekali's "+
 			"middleware")
 	}
 	if inside.has(stockDeduplicator) {
-		g.Warn(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
+		g.warn(ctx, "Watermill's Deduplicator remembers work that was rolled back: remove it, the claim deduplicates")
 	}
 	if inside.has(stockRequestReply) && !inside.has(stockSavepoint) {
-		g.Warn(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
+		g.warn(ctx, "Watermill's requestreply commits the writes of a refused request, or never replies: "+
 			"use inbox.Savepoint in the handler, and set AckCommandErrors")
 	}
 	if inside.has(stockRequestReply) && err != nil {
-		g.Warn(ctx, "a requestreply handler failed, which rolls back a reply in the outbox: "+
+		g.warn(ctx, "a requestreply handler failed, which rolls back a reply in the outbox: "+
 			"to reply with errors, set AckCommandErrors")
 	}
 }
