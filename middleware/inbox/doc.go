@@ -1,7 +1,7 @@
 // Package inbox is a transactional inbox: it deduplicates messages by inserting a row, the claim, in the transaction of
 // their handler. A program on package [github.com/sekali-mq/sekali/router/service] imports it for what a handler can return
 // ([Permanent], [RetryAfter], [Skip], [Failures]), and for [Savepoint], [AllowPool] and [Hooks]. You need the rest only if
-// you run a Watermill router or a consumer loop yourself.
+// you run a consumer loop yourself.
 //
 // # Guarantee
 //
@@ -12,8 +12,8 @@
 //
 // # Use without package service
 //
-// The Open function of a store returns an [Inbox]. To keep a Watermill router, pass it to package
-// [github.com/sekali-mq/sekali/middleware]. A consumer loop calls [Inbox.Do]. Retries and dead letters are then your own:
+// A Watermill router takes Attach of package [github.com/sekali-mq/sekali/middleware]. For a consumer loop, the Open function
+// of a store returns an [Inbox], and the loop calls [Inbox.Do]. Retries and dead letters are then your own:
 //
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}}) // after pginbox.Migrate
 //	...

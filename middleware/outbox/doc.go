@@ -1,7 +1,6 @@
 // Package outbox is a transactional outbox: it sends a message if, and only if, the transaction that published it commits.
 // With package [github.com/sekali-mq/sekali/router/service], you publish through Topic.Publish, and import this package only
-// for [Config]. Use it directly to publish in a transaction that you begin yourself, or from your own router or consumer
-// loop.
+// for [Config]. Use it directly to publish in a transaction that you begin yourself, or from your own consumer loop.
 //
 // # Guarantee
 //
@@ -44,8 +43,10 @@
 // [Outbox.Publish] writes in the transaction that the context of the message has. So give a new message the handler's
 // context, with message.NewMessageWithContext or SetContext.
 //
-//   - With [middleware.Idempotent], set the Outbox of its [middleware.Config], and pass the outbox to AddHandler as the publisher.
-//   - With an event bus or a command bus, make the outbox its publisher, and pass it the handler's context.
+//   - In the function that you pass to [inbox.Inbox.Do], call Publish. Or make the outbox the publisher of an event bus or a
+//     command bus, and pass that bus the function's context.
+//   - On a Watermill router, middleware.Attach opens the outbox and runs its relay. Return messages from the handler as usual,
+//     and give buses the result of App.Publisher.
 //
 // A message without an event_id gets one. So does a message that has copied the event_id of the incoming one, which the
 // next consumer might skip. If the equal ID is your choice, say so with [Declare].

@@ -90,8 +90,8 @@ func (p publication) warnOfStranger(link *recovery.Link) {
 
 	claim, _ := inbox.Current(p.tx.Owner)
 	if _, consumed := broker.DeliveryOf(p.tx.Owner); consumed && claim.Consumer != "" && !link.Knows(claim.Consumer) {
-		p.outbox.warnOnce(p.ctx, claim.Consumer, "outbox: a consumer does not have this outbox, so sekali recover cannot hold "+
-			"it: set Outbox in middleware.Config, and embed *outbox.Outbox in a wrapper; with Inbox.Do, stop it instead",
+		p.outbox.warnOnce(p.ctx, claim.Consumer, "outbox: a consumer publishes here through its own Inbox.Do, so sekali recover "+
+			"cannot hold it: stop it during a recovery, or run it with service.Handle or middleware.Attach",
 			"consumer", claim.Consumer)
 	}
 }

@@ -1,6 +1,7 @@
 // Package sekaliotel connects Sekali to OpenTelemetry, with metrics, and with traces that lead from the producer
 // through all services. To instrument a program on package [github.com/sekali-mq/sekali/router/service], pass the
-// result of [New] to [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice.Instrument].
+// result of [New] to [github.com/sekali-mq/sekali/middleware/sekaliotel/otelservice.Instrument]. That also applies to a
+// Watermill router with middleware.Attach, which needs no further middleware.
 //
 // The context of a handler then has a span. Statements and requests that get this context are its children, if their
 // client is instrumented (otelpgx, otelsql, otelhttp). The relay's publish and the next consumer follow in the same
@@ -13,15 +14,15 @@
 //
 // # Use without package service
 //
-// Connect the inbox, the outbox and the router yourself:
+// Connect the inbox and the outbox yourself. A router with claims in Redis also needs [Telemetry.Middleware]:
 //
 //	telemetry, err := sekaliotel.New(sekaliotel.Config{})
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop", Hooks: telemetry.Hooks()}})
 //	out, err := outbox.Open(ctx, db, outbox.Config{Hooks: outbox.Hooks{Write: telemetry.Write, Publish: telemetry.Publish}})
 //	router.AddMiddleware(telemetry.Middleware)
 //
-// Add that middleware before Idempotent. Outside of a handler, call msg.SetContext(ctx) before you write a message to the
-// outbox. If you publish without the outbox, inject the headers yourself:
+// Add that middleware before middleware.Idempotent. Outside of a handler, call msg.SetContext(ctx) before you write a message
+// to the outbox. If you publish without the outbox, inject the headers yourself:
 //
 //	telemetry.Propagator().Inject(ctx, propagation.MapCarrier(msg.Metadata))
 //

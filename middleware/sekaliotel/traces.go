@@ -15,8 +15,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Middleware is for Watermill's router, outside of Sekali's middleware. It makes a span for each delivery: from the
-// arrival of the message until it is settled, with all retries in place.
+// Middleware makes a span for each delivery: from the arrival of the message until it is settled, with all retries in place.
+// Add it to a router before middleware.Idempotent. With middleware.Attach, use otelservice.Instrument instead.
 func (t *Telemetry) Middleware(h message.HandlerFunc) message.HandlerFunc {
 	return func(msg *message.Message) ([]*message.Message, error) {
 		ctx, span := t.consume(msg.Context(), propagation.MapCarrier(msg.Metadata), message.HandlerNameFromCtx(msg.Context()))

@@ -1,8 +1,9 @@
 // Package sekalitest tests that one handler is idempotent, by cutting its database connection and redelivering its
-// message. Use it if you add Sekali's middleware or inbox to a router or consumer loop yourself.
+// message. Use it if your consumer loop calls Inbox.Do, or to test one handler without its router.
 //
-// If your program calls service.Open, test it with [github.com/sekali-mq/sekali/router/service/servicetest]. You then
-// need only [Counter] from this package, to count the requests that a fake server receives.
+// If your program calls service.Open or middleware.Attach, test it with
+// [github.com/sekali-mq/sekali/router/service/servicetest]. You then need only [Counter] from this package, to count the
+// requests that a fake server receives.
 //
 // # Use without package service
 //

@@ -8,10 +8,10 @@
 // died, the broker redelivers the message. A publish without an error was confirmed, and at least one queue has the
 // message, unless you allow unroutable ones. Redeliveries and repeated publishes can make copies, which an inbox skips.
 //
-// # Use without package service
+// # Use on a Watermill router
 //
-// The package has a subscriber and a publisher for a Watermill router. They deduplicate nothing by themselves, so add
-// Idempotent of package [github.com/sekali-mq/sekali/middleware]:
+// The package has a subscriber and a publisher for a Watermill router. They deduplicate nothing by themselves, so once below
+// is the result of Attach of package [github.com/sekali-mq/sekali/middleware]:
 //
 //	conn, err := rabbit.NewConnection("amqp://user:password@localhost/", rabbit.ConnectionConfig{})
 //	sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Concurrency: 32})

@@ -20,7 +20,8 @@
 //	...
 //	box, err := mysqlinbox.Open(ctx, db, mysqlinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to middleware.NewIdempotent, or call its Do. Give your repositories the pool of [inbox.Inbox.DB].
+// Call its Do from your consumer loop, and give your repositories the pool of [inbox.Inbox.DB]. A Watermill router needs
+// neither Migrate nor Open: pass [Database] to middleware.Attach.
 //
 // # How a claim works
 //

@@ -21,7 +21,8 @@
 //	...
 //	box, err := pginbox.Open(ctx, db, pginbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to middleware.NewIdempotent, or call its Do. Give your repositories the pool of [inbox.Inbox.DB].
+// Call its Do from your consumer loop, and give your repositories the pool of [inbox.Inbox.DB]. A Watermill router needs
+// neither Migrate nor Open: pass [Database] to middleware.Attach.
 //
 // # Round trips
 //

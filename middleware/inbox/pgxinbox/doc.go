@@ -26,8 +26,8 @@
 //	...
 //	box, err := pgxinbox.Open(ctx, pool, pgxinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to middleware.NewIdempotent, or call its Do. Packages outbox, endpoint and dlq take a
-// *sql.DB: give them stdlib.OpenDBFromPool(pool).
+// Call its Do from your consumer loop. Packages outbox, endpoint and dlq take a *sql.DB: give them
+// stdlib.OpenDBFromPool(pool). A Watermill router needs neither Migrate nor Open: pass [Database] to middleware.Attach.
 //
 // # Round trips
 //

@@ -23,7 +23,8 @@
 //	...
 //	box, err := sqliteinbox.Open(ctx, db, sqliteinbox.Config{Config: inbox.Config{Service: "shop"}})
 //
-// Pass box to middleware.NewIdempotent, or call its Do. Give your repositories the pool of [inbox.Inbox.DB].
+// Call its Do from your consumer loop, and give your repositories the pool of [inbox.Inbox.DB]. A Watermill router needs
+// neither Migrate nor Open: pass [Database] to middleware.Attach.
 //
 // # One writer at a time
 //

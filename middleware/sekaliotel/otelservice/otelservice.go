@@ -1,12 +1,12 @@
 // Package otelservice adds OpenTelemetry traces and metrics to a program on package
-// [github.com/sekali-mq/sekali/router/service]. Wrap the Config that you give to service.Open:
+// [github.com/sekali-mq/sekali/router/service]. Wrap the Config that you give to service.Open or middleware.Attach:
 //
 //	telemetry, err := sekaliotel.New(sekaliotel.Config{})
 //	...
 //	app, err := service.Open(ctx, database, brokerURL, otelservice.Instrument(telemetry, service.Config{Name: "shop"}))
 //
 // One trace then follows a message through all services, including its retries and redrives. Package [sekaliotel] has
-// the settings and the gauges. The two are separate, so that a program on its own Watermill router does not link
+// the settings and the gauges. The two are separate, so that a consumer loop that calls Inbox.Do does not link
 // package service.
 //
 // See the [guide].
