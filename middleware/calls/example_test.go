@@ -10,6 +10,7 @@ import (
 	"net/http"
 	"net/url"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -105,37 +106,75 @@ func (s shipping) ship(ctx context.Context, a courierAnswer) error {
 	return err
 }
 
-// A Watermill router with middleware.Idempotent gets one message twice, and makes one call.
-func ExampleLedger_Inbox() {
+// A Watermill router gets one message twice, and makes one call.
+func Example_watermill() {
 	ctx := context.Background()
 	shop := openShop() // on SQLite
 	defer shop.close()
 	pubSub := gochannel.NewGoChannel(gochannel.Config{BlockPublishUntilSubscriberAck: true}, watermill.NopLogger{})
-	mill, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
 	check(err)
+
+	once, err := middleware.Attach(ctx, router, sqliteinbox.Database(shop.db, sqliteinbox.Config{}), service.Config{
+		Name: "shop", Migrate: true, Keep: 30 * service.Day,
+		AllowLoss: service.LossOnRestart, // a GoChannel is only in memory
+		Handlers:  map[string]service.HandlerConfig{"courier": {Call: &calls.Config{Remembers: 24 * time.Hour}}},
+	})
+	check(err)
+	defer once.Close()
+	router.AddMiddleware(once.Middleware)
 
 	book := func(msg *message.Message) ([]*message.Message, error) {
 		fmt.Println("calling the courier, with a key:", calls.Key(msg.Context()) != "")
 		return []*message.Message{message.NewMessage(watermill.NewUUID(), []byte("L-7"))}, nil
 	}
-
-	courier, err := shop.ledger.Inbox(shop.box, shop.out, "courier.answered", calls.Config{Remembers: 24 * time.Hour})
+	router.AddHandler("courier", "courier.book", pubSub, "courier.answered", pubSub, book)
+	answers, err := pubSub.Subscribe(ctx, "courier.answered")
 	check(err)
-	once, err := middleware.NewIdempotent(courier, middleware.Config{Consumer: "courier", Outbox: shop.out})
-	check(err)
-	mill.AddHandler("courier", "courier.book", pubSub, "courier.answered", shop.out, book).AddMiddleware(once.Middleware)
 
-	ended := make(chan error)
-	go func() { ended <- mill.Run(ctx) }()
-	<-mill.Running()
+	var running sync.WaitGroup
+	running.Go(func() { check(router.Run(ctx)) })
+	<-router.Running()
 	msg := message.NewMessage("order-1", nil)
 	check(pubSub.Publish("courier.book", msg, msg))
 
+	answer := <-answers
+	answer.Ack()
+	fmt.Printf("the answer is %s\n", answer.Payload)
+	check(router.Close())
+	running.Wait()
+	// Output:
+	// calling the courier, with a key: true
+	// the answer is L-7
+}
+
+// A consumer loop gets one message twice, and makes one call.
+func ExampleLedger_Inbox() {
+	ctx := context.Background()
+	shop := openShop() // on SQLite
+	defer shop.close()
+
+	courier, err := shop.ledger.Inbox(shop.box, shop.out, "courier.answered", calls.Config{Remembers: 24 * time.Hour})
+	check(err)
+	check(courier.Register(ctx, inbox.Consumer{Name: "courier"}))
+
+	book := func(ctx context.Context) error {
+		fmt.Println("calling the courier, with a key:", calls.Key(ctx) != "")
+		return shop.out.Publish("courier.answered", message.NewMessageWithContext(ctx, watermill.NewUUID(), []byte("L-7")))
+	}
+	for range 2 {
+		outcome, err := courier.Do(ctx, inbox.Claim{Consumer: "courier", Key: "order-1"}, book)
+		check(err)
+		fmt.Println(outcome)
+	}
+
 	answers, _, err := shop.out.Waiting(ctx)
-	check(errors.Join(err, mill.Close(), <-ended))
+	check(err)
 	fmt.Println(answers, "answer in the outbox")
 	// Output:
 	// calling the courier, with a key: true
+	// processed
+	// duplicate
 	// 1 answer in the outbox
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -23,7 +24,7 @@ func TestIdempotentFindsACallThatARestoreHasLost(t *testing.T) {
 		r.store.BeginRestore(q, time.Now().Add(-2*time.Hour))
 		r.store.SetPhase(q, r.store.RestoreIn(q).ID, "done")
 	})
-	once, err := middleware.NewIdempotent(r.caller, middleware.Config{Consumer: "pay"})
+	once, err := stack.NewIdempotent(r.caller, middleware.Config{Consumer: "pay"})
 	testkit.Must(t, err)
 
 	first := wire.FormatFirstTime(time.Now().Add(-3 * time.Hour))

@@ -27,7 +27,7 @@ func TestBatchPublishes(t *testing.T) {
 		defer broker.Close()
 		r.relay(middleware.Trust(broker))
 		forwarder, err := stack.New(r.box, middleware.Trust(broker), stack.Options{
-			Config: stack.Config{Consumer: "forward", Outbox: r.outbox}, Delayer: noRetry(r),
+			Config: stack.Config{Consumer: "forward"}, Delayer: noRetry(r),
 		})
 		testkit.Must(r, err)
 		handler := forwarder.Batch(func(ctx context.Context, msgs []*message.Message) error {

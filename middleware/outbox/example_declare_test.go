@@ -1,6 +1,7 @@
 package outbox_test
 
 import (
+	"context"
 	"fmt"
 
 	"github.com/ThreeDotsLabs/watermill"
@@ -14,10 +15,9 @@ func ExampleDeclare() {
 	out, shop := openDemo() // on SQLite
 	defer shop.close()
 
-	shop.handle("order-1", func(msg *message.Message) error {
-		order := msg.Metadata.Get("event_id")
-
-		ship := message.NewMessageWithContext(msg.Context(), watermill.NewUUID(), msg.Payload)
+	const order = "order-1"
+	shop.handle(order, func(ctx context.Context) error {
+		ship := message.NewMessageWithContext(ctx, watermill.NewUUID(), []byte("lamp"))
 		ship.Metadata.Set("event_id", order)
 		outbox.Declare(ship, "event_id") // otherwise the outbox takes it for a copied header, and replaces it
 		return out.Publish("shipments", ship)

@@ -10,10 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/ThreeDotsLabs/watermill"
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/sqliteinbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -44,13 +42,11 @@ func openDemo() (*outbox.Outbox, *demo) {
 }
 
 // handle runs fn as the handler of a message with this event_id.
-func (d *demo) handle(eventID string, fn message.NoPublishHandlerFunc) {
-	claim, err := middleware.NewIdempotent(d.box, middleware.Config{Consumer: "paid", Queue: "orders.paid"})
-	check(err)
+func (d *demo) handle(eventID string, fn func(ctx context.Context) error) {
+	ctx := context.Background()
+	check(d.box.Register(ctx, inbox.Consumer{Name: "paid"}))
 
-	msg := message.NewMessage(watermill.NewUUID(), []byte("lamp"))
-	msg.Metadata.Set("event_id", eventID)
-	_, err = claim.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, fn(msg) })(msg)
+	_, err := d.box.Do(ctx, inbox.Claim{Consumer: "paid", Key: eventID}, fn)
 	check(err)
 }
 
@@ -79,7 +75,7 @@ func (d *demo) relayAll(send sender) {
 	}
 }
 
-// sender is a middleware.Confirmed that takes one message at a time.
+// sender is a broker.Publisher that takes one message at a time.
 type sender func(topic string, msg *message.Message) error
 
 func (s sender) PublishEach(_ context.Context, topic string, msgs ...*message.Message) []error {

@@ -198,11 +198,11 @@ type frozen struct {
 func (f *frozen) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	close(f.began)
 	<-f.thaw
-	return f.Confirmed.PublishEach(ctx, topic, msgs...)
+	return f.Publisher.PublishEach(ctx, topic, msgs...)
 }
 
 func (f *frozen) VirtualHost() string {
-	return f.Confirmed.(interface{ VirtualHost() string }).VirtualHost()
+	return f.Publisher.(interface{ VirtualHost() string }).VirtualHost()
 }
 
 // TestFrozenRelay stops a relay until another one has taken over. Then both send the same message, with
@@ -294,7 +294,7 @@ type failureCounter struct {
 }
 
 func (c *failureCounter) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
-	errs := c.Confirmed.PublishEach(ctx, topic, msgs...)
+	errs := c.Publisher.PublishEach(ctx, topic, msgs...)
 	for _, err := range errs {
 		if err != nil {
 			c.failures.Add(1)
@@ -311,7 +311,7 @@ func TestBrokerAway(t *testing.T) {
 	server := testkit.Start(t, "rabbitmq")
 	r := newRigAt(t, "pgx", server.URL())
 	r.queue("events")
-	target := &failureCounter{Confirmed: r.publisher(rabbit.PublisherConfig{Timeout: time.Second})}
+	target := &failureCounter{Publisher: r.publisher(rabbit.PublisherConfig{Timeout: time.Second})}
 	r.relay(target)
 	batch := testkit.Size(40, 200)
 	var want []string

@@ -12,6 +12,7 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
@@ -100,10 +101,10 @@ func withID(id, body string) *message.Message {
 	return msg
 }
 
-// deliver gives a message to a handler behind the middleware.
+// deliver gives a message to a handler inside its claim.
 func (r *rig) deliver(c middleware.Config, msg *message.Message, fn message.NoPublishHandlerFunc) {
 	r.Helper()
-	m, err := middleware.NewIdempotent(r.box, c)
+	m, err := stack.NewIdempotent(r.box, c)
 	testkit.Must(r, err)
 	_, err = m.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, fn(msg) })(msg)
 	testkit.Must(r, err)

@@ -16,6 +16,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	amqp "github.com/rabbitmq/amqp091-go"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -336,7 +337,7 @@ func TestCopyOfIncomingMessage(t *testing.T) {
 	r.relay(middleware.Trust(broker))
 	key, err := inbox.ParseKey("header:order")
 	testkit.Must(t, err)
-	m, err := middleware.NewIdempotent(r.box, middleware.Config{Consumer: "forward", Key: key})
+	m, err := stack.NewIdempotent(r.box, middleware.Config{Consumer: "forward", Key: key})
 	testkit.Must(t, err)
 	in := message.NewMessage("1", []byte("1"))
 	in.Metadata = message.Metadata{"order": "1", "event_id": "paid-1", "traceparent": "trace", "sekali-attempt": "11", "x-delivery-count": "3"}

@@ -97,7 +97,7 @@ type answers struct {
 }
 
 func (a answers) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
-	errs := a.Confirmed.PublishEach(ctx, topic, msgs...)
+	errs := a.Publisher.PublishEach(ctx, topic, msgs...)
 	return slices.Concat(errs, errs)[:len(errs)+a.extra]
 }
 
@@ -294,7 +294,7 @@ func (f failing) PublishEach(ctx context.Context, topic string, msgs ...*message
 	if strings.HasPrefix(topic, "failing") {
 		return slices.Repeat([]error{errFailed}, len(msgs))
 	}
-	return f.Confirmed.PublishEach(ctx, topic, msgs...)
+	return f.Publisher.PublishEach(ctx, topic, msgs...)
 }
 
 // TestFailingTopic checks that others do not wait for a topic that takes no messages, however many
@@ -326,7 +326,7 @@ type slow struct{ broker.Publisher }
 func (s slow) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) (errs []error) {
 	for _, msg := range msgs {
 		time.Sleep(50 * time.Millisecond)
-		errs = append(errs, s.Confirmed.PublishEach(ctx, topic, msg)...)
+		errs = append(errs, s.Publisher.PublishEach(ctx, topic, msg)...)
 	}
 	return errs
 }

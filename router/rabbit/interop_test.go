@@ -12,6 +12,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/dlq"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
@@ -171,7 +172,7 @@ func inMiddleware(r *rig, queue, rule string, hooks inbox.Hooks, handle func(mes
 		r.must(err)
 		config.Key = key
 	}
-	once, err := middleware.NewIdempotent(r.inbox(hooks), config)
+	once, err := stack.NewIdempotent(r.inbox(hooks), config)
 	r.must(err)
 
 	mill := message.NewDefaultRouter(nil)

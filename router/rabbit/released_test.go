@@ -7,6 +7,7 @@ import (
 	amqp "github.com/rabbitmq/amqp091-go"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -64,7 +65,7 @@ func TestOwnFingerprintIgnoresRouteAndGuessedTypes(t *testing.T) {
 		}
 		return inbox.Fingerprint(msg.Payload)
 	}
-	once, err := middleware.NewIdempotent(box, c)
+	once, err := stack.NewIdempotent(box, c)
 	r.must(err)
 	runs := 0
 	handle := once.Middleware(func(*message.Message) ([]*message.Message, error) {

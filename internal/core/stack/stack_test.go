@@ -3,6 +3,7 @@ package stack_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"runtime"
 	"strings"
 	"sync/atomic"
@@ -294,8 +295,8 @@ func TestTwoHandlersOfOneEvent(t *testing.T) {
 	}
 }
 
-// The messages that a handler returns are sent after its commit, and never for a run that failed.
-func TestReturnedMessages(t *testing.T) {
+// The messages that a handler gives to the outbox are sent after its commit, and never for a run that failed.
+func TestPublishedMessages(t *testing.T) {
 	w := newWorld(t)
 	testkit.Must(t, outbox.Migrate(t.Context(), w.db))
 	kept, err := outbox.Open(t.Context(), w.db, outbox.Config{})
@@ -307,14 +308,16 @@ func TestReturnedMessages(t *testing.T) {
 	go func() { relayed <- kept.Relay(ctx, stack.Trust(w.broker)) }()
 	defer func() { stop(); testkit.Must(t, <-relayed) }()
 	var calls counter
-	s := w.stack(stack.Options{Config: stack.Config{Outbox: kept}})
-	w.router.AddHandler("handler", topic, w.broker, "elsewhere", kept, func(msg *message.Message) ([]*message.Message, error) {
-		made := message.Messages{message.NewMessage("made", []byte(calls.next()))}
-		if w.effects("e") == 0 && string(made[0].Payload) == "1" {
-			return made, errors.New("once")
+	w.handle(w.stack(stack.Options{}), func(msg *message.Message) error {
+		made := message.NewMessageWithContext(msg.Context(), "made", []byte(calls.next()))
+		if err := kept.Publish("elsewhere", made); err != nil {
+			return err
 		}
-		return made, effect(msg.Context(), "e")
-	}).AddMiddleware(s.Middleware)
+		if string(made.Payload) == "1" {
+			return errors.New("once")
+		}
+		return effect(msg.Context(), "e")
+	})
 	w.run()
 	w.publish("k")
 	msg := <-out
@@ -324,17 +327,43 @@ func TestReturnedMessages(t *testing.T) {
 	}
 }
 
-// A handler whose messages Watermill's router would publish is refused before it runs.
-func TestHandlerWithAnotherPublisher(t *testing.T) {
+// Watermill's router would publish returned messages after the commit, so such a run is rolled back.
+func TestReturnedMessagesPauseTheConsumer(t *testing.T) {
 	w := newWorld(t)
 	w.router.AddHandler("handler", topic, w.broker, "elsewhere", w.broker, func(msg *message.Message) ([]*message.Message, error) {
-		return nil, effect(msg.Context(), "e")
+		return message.Messages{message.NewMessage("made", nil)}, effect(msg.Context(), "e")
 	}).AddMiddleware(w.stack(stack.Options{}).Middleware)
 	w.run()
 	w.publish("k")
-	w.untilLogged("consumer paused", "gochannel.GoChannel", "outbox.Open")
+	w.untilLogged("consumer paused", "has returned messages", "middleware.Attach")
 	if w.effects("e") != 0 || w.claims() != 0 || len(w.letters) != 0 {
 		t.Errorf("%d effects, %d claims, %d letters", w.effects("e"), w.claims(), len(w.letters))
+	}
+}
+
+func TestIdempotentRefusesAHandlerWithAPublisherBeforeItRuns(t *testing.T) {
+	w := newWorld(t)
+	once, err := stack.NewIdempotent(w.box, stack.Config{})
+	testkit.Must(t, err)
+
+	failed := make(chan error, 1)
+	report := func(next message.HandlerFunc) message.HandlerFunc {
+		return func(msg *message.Message) ([]*message.Message, error) {
+			_, err := next(msg)
+			failed <- err
+			return nil, nil
+		}
+	}
+	w.router.AddHandler("handler", topic, w.broker, "elsewhere", w.broker, func(*message.Message) ([]*message.Message, error) {
+		t.Error("the handler has run")
+		return nil, nil
+	}).AddMiddleware(report, once.Middleware)
+	w.run()
+	w.publish("k")
+
+	testkit.Says(t, fmt.Sprint(<-failed), "gochannel.GoChannel", "middleware.Attach")
+	if w.claims() != 0 {
+		t.Errorf("%d claims", w.claims())
 	}
 }
 

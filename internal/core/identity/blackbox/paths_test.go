@@ -215,7 +215,7 @@ func (p *path) dropIn(url string) message.Subscriber {
 func (p *path) idempotent() message.HandlerMiddleware {
 	c := p.config.Config
 	c.Consumer = queue
-	once, err := middleware.NewIdempotent(p.inbox(), c)
+	once, err := stack.NewIdempotent(p.inbox(), c)
 	p.must(err)
 
 	return once.Middleware

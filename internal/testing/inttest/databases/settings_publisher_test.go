@@ -30,7 +30,7 @@ type (
 	unwrapping struct{ broker.Publisher }
 )
 
-func (u unwrapping) Unwrap() broker.Publisher { return u.Confirmed }
+func (u unwrapping) Unwrap() broker.Publisher { return u.Publisher }
 
 func TestWrappedPublishers(t *testing.T) {
 	testkit.FullOnly(t)

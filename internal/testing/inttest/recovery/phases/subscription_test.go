@@ -1,6 +1,7 @@
 package phases
 
 import (
+	"context"
 	"errors"
 	"sync"
 	"testing"
@@ -14,7 +15,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/memorybroker"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 	"github.com/sekali-mq/sekali/router/service"
@@ -156,44 +156,56 @@ func TestModeObserveDoesNotDerive(t *testing.T) {
 	}
 }
 
+// The consumer "stranger" calls Inbox.Do, so a recovery cannot hold it.
 func TestARouterOfTheUsersOwnTakesPart(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	url := testkit.NewVirtualHost(t)
-	r := open(t, newDatabase(t, "sqlite"), onRabbitMQ(url))
-	r.start() // only as the relay
-
-	conn, err := rabbit.NewConnection(url, rabbit.ConnectionConfig{Logger: r.log.Logger()})
-	testkit.Must(t, err)
-	b, err := rabbit.NewBroker(conn, rabbit.PublisherConfig{
-		Topics: rabbit.PubSub("own"), Topology: &rabbit.Topology{QueueType: "classic"},
-	})
-	testkit.Must(t, err)
-	t.Cleanup(func() { testkit.Must(t, b.Close()) })
-
-	alone, err := middleware.NewIdempotent(r.Inbox(), middleware.Config{Outbox: r.Outbox()})
-	testkit.Must(t, err)
-	stranger, err := middleware.NewIdempotent(r.Inbox(), middleware.Config{})
-	testkit.Must(t, err)
-
-	router, err := message.NewRouter(message.RouterConfig{}, nil)
-	testkit.Must(t, err)
-	for name, m := range map[string]message.HandlerMiddleware{"alone": alone.Middleware, "stranger": stranger.Middleware} {
-		sub, err := b.Subscriber(broker.SubscriberConfig{})
-		testkit.Must(t, err)
-		router.AddConsumerHandler(name, name, sub, func(msg *message.Message) error {
-			return errors.Join(r.record(msg.Context(), name), topic("out").Publish(msg.Context(), r.App, name+"!"))
-		}).AddMiddleware(m)
+	router := message.NewDefaultRouter(nil)
+	attach := func(ctx context.Context, db inbox.Database, c service.Config) (*service.App, error) {
+		c.Lane = service.NoLane
+		return middleware.Attach(ctx, router, db, c)
 	}
+	r := open(t, newDatabase(t, "sqlite"), attach)
+
+	conn, err := rabbit.NewConnection(testkit.NewVirtualHost(t), rabbit.ConnectionConfig{Logger: r.log.Logger()})
+	testkit.Must(t, err)
+	t.Cleanup(func() { testkit.Must(t, conn.Close()) })
+	topics := rabbit.PubSub("own")
+	topology := &rabbit.Topology{QueueType: "classic"}
+	publisher, err := rabbit.NewPublisher(conn, rabbit.PublisherConfig{Topics: topics, Topology: topology})
+	testkit.Must(t, err)
+	r.Publisher("default", publisher)
+	newSubscriber := func() message.Subscriber {
+		sub, err := rabbit.NewSubscriber(conn, rabbit.SubscriberConfig{Topics: topics, Topology: topology})
+		testkit.Must(t, err)
+		return sub
+	}
+
+	handle := func(ctx context.Context, name string) error {
+		return errors.Join(r.record(ctx, name), topic("out").Publish(ctx, r.App, name+"!"))
+	}
+	router.AddMiddleware(r.Middleware)
+	router.AddConsumerHandler("attached", "attached", newSubscriber(), func(msg *message.Message) error {
+		return handle(msg.Context(), "attached")
+	})
 	testkit.Run(t, router.Run, router.Running())
+
+	testkit.Must(t, r.Inbox().Register(t.Context(), inbox.Consumer{Name: "stranger_own"}))
+	loop := message.NewDefaultRouter(nil)
+	loop.AddConsumerHandler("stranger", "stranger", newSubscriber(), func(msg *message.Message) error {
+		claim := inbox.Claim{Consumer: "stranger_own", Key: msg.Metadata.Get("event_id")}
+		_, err := r.Inbox().Do(msg.Context(), claim, func(ctx context.Context) error { return handle(ctx, "stranger") })
+		return err
+	})
+	testkit.Run(t, loop.Run, loop.Running())
 
 	r.enter(recovery.Replay)
 	r.publish(topic("stranger"), "1")
 	r.log.Line(t, "sekali recover cannot hold it", "stranger_own")
-	r.publish(topic("alone"), "1")
-	r.until("it is deferred", func() bool { return r.queued("alone_own").Others == 1 })
+	r.publish(topic("attached"), "1")
+	r.until("it is deferred", func() bool { return r.queued("attached").Others == 1 })
 	r.ran("stranger")
-	if n := r.count("sekali_subscriptions WHERE topic = 'alone'"); n != 1 {
+	if n := r.count("sekali_subscriptions WHERE topic = 'attached'"); n != 1 {
 		t.Errorf("%d consumers have declared their topics", n)
 	}
 

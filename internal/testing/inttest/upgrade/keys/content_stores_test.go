@@ -16,6 +16,7 @@ import (
 	_ "github.com/lib/pq"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/sekali-mq/sekali/internal/core/stack"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -112,7 +113,7 @@ func open[DB, C any](s *store, due bool, db DB, c C,
 
 func (s *store) deliver(key string, e event) inbox.Outcome {
 	config := middleware.Config{Consumer: consumer, Queue: consumer, Fingerprint: s.fingerprint}
-	idempotent, err := middleware.NewIdempotent(s.box, config)
+	idempotent, err := stack.NewIdempotent(s.box, config)
 	s.must(err)
 	msg := message.NewMessage(key, e.Body())
 	msg.Metadata.Set("amqp-type", e.kind)

@@ -97,7 +97,7 @@ func newRig(t *testing.T, box *inbox.Inbox) *rig {
 	testkit.Must(t, err)
 	testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: r.name, Queue: r.name, KeyRule: rule}))
 
-	once, err := middleware.NewIdempotent(box, middleware.Config{Consumer: r.name, Key: key})
+	once, err := stack.NewIdempotent(box, middleware.Config{Consumer: r.name, Key: key})
 	testkit.Must(t, err)
 	r.handler = once.Middleware(func(msg *message.Message) ([]*message.Message, error) { return nil, r.run(msg.Context()) })
 	return r

@@ -11,7 +11,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/sekali-mq/sekali/middleware"
+	"github.com/ThreeDotsLabs/watermill"
+
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
@@ -20,14 +21,12 @@ import (
 
 // What the Examples on RabbitMQ and PostgreSQL use.
 var (
-	ctx        context.Context
-	pool       *pgxpool.Pool
-	box        *inbox.Inbox
-	out        *outbox.Outbox
-	mill       *message.Router
-	subscriber *rabbit.Subscriber
-	publisher  *rabbit.Publisher
-	ship       message.HandlerFunc
+	ctx       context.Context
+	pool      *pgxpool.Pool
+	box       *inbox.Inbox
+	out       *outbox.Outbox
+	publisher *rabbit.Publisher
+	consume   func(ctx context.Context, handle func(key string, body []byte) error) error // your loop
 )
 
 type (
@@ -35,13 +34,14 @@ type (
 	orderShipped struct{ Order string }
 )
 
-// The relay beside a Watermill router with middleware.Idempotent. A service runs its relay itself.
+// The relay beside a consumer loop that calls Inbox.Do. A service runs its relay itself, also with middleware.Attach.
 func ExampleOutbox_Relay() {
-	once, err := middleware.NewIdempotent(box, middleware.Config{Outbox: out})
-	if err != nil {
-		log.Fatal(err)
+	ship := func(key string, order []byte) error {
+		_, err := box.Do(ctx, inbox.Claim{Consumer: "shipping", Key: key}, func(ctx context.Context) error {
+			return out.Publish("shipments", message.NewMessageWithContext(ctx, watermill.NewUUID(), order))
+		})
+		return err
 	}
-	mill.AddHandler("shipping", "orders.paid", subscriber, "shipments", out, ship).AddMiddleware(once.Middleware)
 
 	// The relay stops after the handlers, so that it sends their last events.
 	relaying, stopRelay := context.WithCancel(context.WithoutCancel(ctx))
@@ -52,7 +52,7 @@ func ExampleOutbox_Relay() {
 			log.Fatal(err) // another relay of this outbox sends to another broker
 		}
 	}()
-	err = mill.Run(ctx)
+	err := consume(ctx, ship)
 	stopRelay()
 	<-relayed
 	if err != nil {
@@ -77,7 +77,7 @@ func ExampleOutbox_Publish() {
 	})
 
 	for range 2 { // the broker delivers the event twice
-		shop.handle("paid-1", func(msg *message.Message) error { return handler.Handle(msg.Context(), &orderPaid{"o-1"}) })
+		shop.handle("paid-1", func(ctx context.Context) error { return handler.Handle(ctx, &orderPaid{"o-1"}) })
 	}
 	shop.relayAll(printSent)
 	// Output: sent to orderShipped: {"Order":"o-1"}
