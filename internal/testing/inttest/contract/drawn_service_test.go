@@ -134,7 +134,7 @@ func (s *drawnService) channel() *amqp.Channel {
 // decorated is a publisher as users wrap it for metrics.
 type decorated struct{ broker.Publisher }
 
-func (d decorated) Unwrap() broker.Publisher { return d.Confirmed }
+func (d decorated) Unwrap() broker.Publisher { return d.Publisher }
 
 func (s *drawnService) wrap(p *rabbit.Publisher) broker.Publisher {
 	switch {
