@@ -97,7 +97,7 @@ with_tests = $(sort $(dir $(shell grep -rlE --include='*_test.go' '$(1)' .)))
 # Tests with a target of their own. The contract runs whole services as processes, and a timed test needs each healthy step to end
 # within a short timeout.
 WHOLE_CONTRACT := ^TestContract$$
-PROCESSES := ^TestSweep$$|^TestTheTutorialWorksAsWritten$$|^TestContractWithoutLanes$$
+PROCESSES := ^TestSweep$$|^TestTheTutorialWorksAsWritten$$|^TestContractOnFurtherPaths$$
 TIMED := ^TestTimed
 
 # What test-short leaves out: tools, and examples whose libraries take long to compile.
@@ -137,10 +137,10 @@ test: ## Check each invariant, each SQL store and the contract on real servers, 
 test-race-quick: cc ## Run the other quick tests of the message path, with the race detector
 test-quick: ## Run the quick tests of all other packages
 test-conformance: ## Run the conformance suite on ActiveMQ, Artemis and Kafka
-test-guarantees: ## Run the whole contract on a service and on a Watermill router
+test-guarantees: ## Run the whole contract on a service and on the README's Watermill router
 test-full: test-matrix ## Run what .ci/run leaves out: the next three targets and test-mysql-quick; with PACKAGES, only test-matrix
 test-matrix: ## Run all packages with their costly tests, and shared logic on more stores
-test-processes: ## Run the whole contract without lanes, a sample of the sweep, and the tutorial
+test-processes: ## Run the whole contract on further paths, a sample of the sweep, and the tutorial
 test-timed: ## Run the tests of short timeouts, one at a time
 test: MODE := -short -skip '$(TIMED)'
 test-race-quick: MODE = -short $(FEW_AT_ONCE) $(RACE) -skip '$(TIMED)|$(INVARIANT_TESTS)'

@@ -31,7 +31,7 @@ type bank struct {
 func newBank(t *testing.T, p path, s scenario) *bank {
 	testkit.Postgres(t)
 	prefix := "bank-" + strings.ToLower(rand.Text()[:10]) + "."
-	at := site{topic: prefix + jobs.Name, partitions: 4}
+	at := site{topic: prefix + jobs.Name, partitions: 4, hasPoisonTopic: p.wiring.hasPoisonTopic()}
 	if s.onePartition {
 		at.partitions = 1
 	}
@@ -41,6 +41,7 @@ func newBank(t *testing.T, p path, s scenario) *bank {
 
 	b := &bank{rig: p.store.newRig(t, server, "bank", 300*time.Millisecond), numbers: map[string]int{}}
 	b.settings.Prefix = prefix
+	b.settings.Wiring = p.wiring
 	b.settings.Bare = p.bare
 	b.settings.README = p.bare
 	b.inSilence = p.inSilence

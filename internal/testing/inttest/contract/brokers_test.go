@@ -40,6 +40,8 @@ type server struct {
 	sampled bool
 	// foreign sends as a producer that knows nothing of Watermill. Nil if there is none.
 	foreign func(t *testing.T, topic string, msgs []*message.Message)
+	// poisoned returns all messages of the poison topic. Call it once. It is nil without such a topic.
+	poisoned func(t *testing.T) []*message.Message
 	// withBinding routes a type of jobs to their queue while send runs. It is nil if every type reaches that queue.
 	withBinding func(kind string, send func())
 	// down and up stop and start the server. They are nil on the Kafka fake, which has generation instead.

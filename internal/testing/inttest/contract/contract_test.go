@@ -23,6 +23,8 @@ type scenario struct {
 	onePartition bool
 	// silent says that the scenario cuts an instance off, and mostly waits. It needs the tag long, and path.inSilence.
 	silent bool
+	// needsPoisonQueue leaves the scenario out on a path without one.
+	needsPoisonQueue bool
 }
 
 var promises = []promise{
@@ -93,6 +95,17 @@ var promises = []promise{
 		},
 	},
 	{
+		name: "poison", title: "only failures are poisoned",
+		text: "`PoisonQueue` gets a message only if its handler has failed: an outage of the database, a pause, a stop or a " +
+			"deploy poisons nothing. A poisoned message is one dead letter in the database, and a copy in the poison topic. " +
+			"With a plain `PoisonQueue`, that is also the end of a message whose handler fails for longer than `Retry` tries, " +
+			"so it needs a redrive. `PoisonQueueWithFilter` leaves the other errors to stored retries.",
+		scenarios: []scenario{
+			{name: "pause", play: pausePoisonsNothing, needsPoisonQueue: true},
+			{name: "stop", play: stopPoisonsNothing, needsPoisonQueue: true},
+		},
+	},
+	{
 		name: "events", title: "events leave",
 		text: "Each committed event is sent, also when the last instance stops gracefully.",
 		scenarios: []scenario{
@@ -114,9 +127,9 @@ var promises = []promise{
 
 var tryGaps = flag.Bool("gaps", false, "also run the scenarios that a path is declared to fail")
 
-// TestContract runs every scenario on a service and on a Watermill router, and with the tag long on all paths.
+// TestContract runs every scenario on a service and on the README's router, and with the tag long on all paths.
 func TestContract(t *testing.T) {
-	all := testkit.Size(lanePaths, paths)
+	all := testkit.Size(ciPaths, paths)
 	if *against == "" { // that program is built without the tag long
 		all = slices.Concat(all, portPaths)
 	}
@@ -124,12 +137,12 @@ func TestContract(t *testing.T) {
 	playAll(t, all)
 }
 
-func TestContractWithoutLanes(t *testing.T) {
+func TestContractOnFurtherPaths(t *testing.T) {
 	if testkit.Size(false, true) {
 		t.Skip("with the tag long, TestContract has these paths")
 	}
 
-	playAll(t, slices.Concat([]path{defaultPath}, barePaths))
+	playAll(t, slices.Concat([]path{defaultPath, watermillLanePath}, barePaths))
 }
 
 func playAll(t *testing.T, all []path) {
@@ -139,11 +152,16 @@ func playAll(t *testing.T, all []path) {
 	for _, p := range all {
 		for _, promise := range promises {
 			for _, s := range promise.scenarios {
+				if !s.appliesTo(p) {
+					continue
+				}
 				t.Run(p.name+"/"+promise.name+"/"+s.name, func(t *testing.T) { p.play(t, promise, s) })
 			}
 		}
 	}
 }
+
+func (s scenario) appliesTo(p path) bool { return !s.needsPoisonQueue || p.wiring.hasPoisonTopic() }
 
 func (p path) play(t *testing.T, promise promise, s scenario) {
 	for _, g := range p.gaps {
@@ -166,6 +184,7 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 
 	b := newBank(t, p, s)
 	s.play(b)
+	b.checkPoisonTopic()
 	if p.check != nil {
 		p.check(b)
 	}
@@ -175,7 +194,7 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 func TestAShortSilence(t *testing.T) {
 	testkit.FullOnly(t)
 	testkit.Heavy(t)
-	progressInShortSilence(newBank(t, pathNamed("mill-pair-lanes"), scenario{}))
+	progressInShortSilence(newBank(t, watermillLanePath, scenario{}))
 }
 
 // TestQuickScenarios runs two scenarios on one bank, because its database and queues cost more than they do.
@@ -198,6 +217,7 @@ func TestQuickScenarios(t *testing.T) {
 			loopWithBacklog(b) // first, because it wants all of the books in order
 			b.settings = defaults
 			copiesAndFailures(b)
+			b.checkPoisonTopic()
 		})
 	}
 }

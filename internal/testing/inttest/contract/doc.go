@@ -1,7 +1,7 @@
 // Package contract holds what Sekali promises on every path, which is an entry point on a broker. Each promise is a few
 // scenarios. They run one program as processes on PostgreSQL, and compare its books with a model. The program is this
-// package's test binary. CI runs all scenarios on lanePaths, and "make test-full" adds defaultPath and barePaths. Most other
-// paths get two scenarios. The tag long has all scenarios on all paths, as PATH/PROMISE/SCENARIO.
+// package's test binary. CI runs all scenarios on ciPaths, and "make test-full" adds defaultPath, watermillLanePath and
+// barePaths. Most other paths get two scenarios. The tag long has all scenarios on all paths, as PATH/PROMISE/SCENARIO.
 //
 // Run this command and the later ones in internal/testing/inttest, which is a module:
 //
@@ -18,6 +18,11 @@
 // MariaDB: "make test-mysql" runs them. The paths bare and rabbitmq are the README's service, which has no lane, and the
 // paths lanes* have Options.Lane. On lanes-classic and lanes-quorum, the service and the CLI may only read the jobs' queue,
 // and no other queue exists but that of the events. The path exchange has Config.Exchange: jobs and events share one queue.
+//
+// The paths mill-* enter through middleware.Attach and the router's own Run, except mill-newrouter. The path mill-readme is the
+// README's router. It and the paths *-poison have Retry and PoisonQueue, so a job that keeps failing is a dead letter at once,
+// and a scenario asks poisonsEachFailure where that changes what it expects. On mill-pair-lanes, a filter poisons only
+// permanent errors. After each scenario of these paths, the poison topic may have only jobs whose handler has failed.
 //
 // The scenarios progress/silent-* cut one of two instances off without a reset. They need the tag long, and run in real time
 // on the paths that have inSilence. They mostly wait, so run them all at once:
@@ -53,6 +58,11 @@
 //
 //	go test -tags long -v -timeout 1h ./contract -run 'Lanes.*Storm' -rabbitmqctl 'docker exec rabbit rabbitmqctl'
 //
+// The storm of the middleware plays rounds of that storm on an attached router with Retry, PoisonQueue, CQRS buses and
+// processors, and a call to a payment provider. It adds kills during a call, and poisoned jobs that are redriven:
+//
+//	go test -tags long -v -timeout 1h ./contract -run 'Attached.*Storm'
+//
 // # Drawn combinations
 //
 // The files drawn_* find faults between features that each work alone, on RabbitMQ and every SQL store. A seed draws a service
@@ -71,7 +81,7 @@
 // traffic. These scenarios have the README's settings in "make test-contract" and "make test-mysql", and
 // "make test-full" has one with shortened timers. On RabbitMQ, the other instance must have all the work within two minutes, and the books must be
 // right. With PostgreSQL, that is checked for service.Open with and without Options.Lane,
-// and for sekaliamqp with and without lanes. With MySQL, it is checked for service.Open. On Kafka and
+// and for sekaliamqp with and without lanes and PoisonQueue. With MySQL, it is checked for service.Open. On Kafka and
 // Artemis, with PostgreSQL, the books must be right after 90 s of silence. That the returned messages keep their order is
 // tested on RabbitMQ 3.10 and 4.2, on quorum and classic queues.
 //

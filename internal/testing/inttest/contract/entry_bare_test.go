@@ -2,6 +2,7 @@ package contract
 
 import (
 	"context"
+	"slices"
 	"testing"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -13,7 +14,12 @@ var barePaths = []path{pathNamed("bare"), pathNamed("mill-bare")}
 
 // bareConfig is all that a service needs. Its hooks set nothing: they let the test watch and hold messages.
 func (p *program) bareConfig() service.Config {
-	return service.Config{Name: p.Service, Migrate: true, Hooks: p.hooks(), Outbox: p.outboxConfig()}
+	c := service.Config{Name: p.Service, Migrate: true, Hooks: p.hooks(), Outbox: p.outboxConfig()}
+	if p.Wiring == withPoisonQueue { // as the README's router has it
+		c.Keep = 30 * service.Day
+	}
+
+	return c
 }
 
 // withoutLocks gives an entry point a repository that reads an account and saves it, in every scenario.
@@ -28,7 +34,7 @@ func TestAServiceWithoutSettingsLogsNoWarning(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
 
-	for _, p := range barePaths {
+	for _, p := range slices.Concat(barePaths, []path{readmePath}) {
 		t.Run(p.name, func(t *testing.T) {
 			testkit.Heavy(t)
 			b := newBank(t, p, scenario{})

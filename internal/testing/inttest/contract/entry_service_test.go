@@ -5,6 +5,8 @@ import (
 	"database/sql"
 	"net/http"
 
+	"github.com/ThreeDotsLabs/watermill/message"
+
 	"github.com/sekali-mq/sekali/dlq/console"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/router/service"
@@ -16,9 +18,14 @@ type entry func(ctx context.Context, p *program) (application, error)
 // application is what the program needs of an entry point.
 type application struct {
 	db   *sql.DB // joins the transaction of its context
-	emit func(ctx context.Context, topic service.Topic[job], j job) error
+	emit emitter
 	web  http.Handler // answers at least /sekali/ready
+	// attached is nil unless the program runs a router of its own in place of the service.
+	attached *message.Router
 }
+
+// emitter publishes a job as an event, in the transaction of its context.
+type emitter func(ctx context.Context, topic service.Topic[job], j job) error
 
 func serviceAtURL(ctx context.Context, p *program) (application, error) {
 	c := p.serviceConfig()

@@ -117,11 +117,25 @@ func (p *program) failure(ctx context.Context, j job) error {
 		return inbox.RetryAfter(errors.New("the warehouse opens later"), time.Hour)
 	case j.Permanent:
 		return inbox.Permanent(errors.New("the price is missing"))
-	case j.broken(), inbox.Attempt(ctx) <= j.Fails:
+	case j.broken(), p.attempt(ctx, j) <= j.Fails:
 		return errors.New("the warehouse is closed")
 	}
 
 	return nil
+}
+
+// attempt returns the number of a job's run. Behind a plain PoisonQueue, only Retry repeats a failed run, and all its tries
+// are one attempt to Sekali. So there it counts its own calls.
+func (p *program) attempt(ctx context.Context, j job) int {
+	if p.Wiring != withPoisonQueue {
+		return inbox.Attempt(ctx)
+	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.tries[j.ID]++
+
+	return p.tries[j.ID]
 }
 
 // batch writes the size of the batch as the number of each job.

@@ -11,19 +11,25 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
+// manualHead and manualLosses have an acute accent in place of each backtick.
 const manualHead = `# Guarantees
 
 <!-- Generated: SEKALI_DOCS=write go -C internal/testing/inttest test ./contract -run Docs -->
 
 This page is generated from the [contract](../../internal/testing/inttest/contract/doc.go): one set of scenarios that runs on
-every broker and entry point below, with PostgreSQL unless the row names another database. The brokers are real, except that the
-first row of watermill-kafka runs on a fake Kafka. "Your own quorum queues" have no argument but their type, and run on RabbitMQ 4.2.
-On another team's queue, the service and the CLI have only the permission to read, and the broker has no dead letter queue.
-[Limits](../design/limits.md) lists what no entry point guarantees.
+every broker and entry point below, with PostgreSQL unless the row names another database. CI runs all of them on the README's
+Watermill router, and on RabbitMQ with ´service.Open´ and ´Options.Lane´. [Limits](../design/limits.md) lists what no entry point
+guarantees.
+
+- A row with ´middleware.Attach´ is a Watermill application that creates and runs its own router. It has only the middleware that
+  the row names, followed by ´once.Middleware´. The filter of ´PoisonQueueWithFilter´ takes permanent errors.
+- The brokers are real, except that watermill-kafka with ´service.OpenOn´ runs on a fake Kafka.
+- "Your own quorum queues" have no argument but their type, and run on RabbitMQ 4.2.
+- On another team's queue, the service and the CLI have only the permission to read, and the broker has no dead letter queue.
 
 `
 
-// manualLosses has the exceptions of the invariants I3 and I10. An acute accent stands for a backtick.
+// manualLosses has the exceptions of the invariants I3 and I10.
 const manualLosses = `
 ## Where a message can be lost
 
@@ -104,15 +110,19 @@ func manual() string {
 		fmt.Fprintf(&page, "%d. %s\n", i+1, reason)
 	}
 
-	page.WriteString(strings.ReplaceAll(manualLosses, "´", "`"))
+	page.WriteString(manualLosses)
 
-	return page.String()
+	return strings.ReplaceAll(page.String(), "´", "`")
 }
 
 // footnotes are the reasons of gaps, in the order in which the table names them.
 type footnotes []string
 
 func (f *footnotes) cell(p path, promise promise) string {
+	if !slices.ContainsFunc(promise.scenarios, func(s scenario) bool { return s.appliesTo(p) }) {
+		return "n/a"
+	}
+
 	var limits []string
 	for _, g := range p.gaps {
 		if g.promise != promise.name {

@@ -21,6 +21,7 @@ type path struct {
 
 	server func(t *testing.T, at site) *server
 	enter  entry
+	wiring wiring // of a Watermill router
 	tier   tier
 	store  store
 	gaps   []gap
@@ -43,12 +44,19 @@ const (
 type site struct {
 	topic      string // of the jobs
 	partitions int32
+	// hasPoisonTopic says that the scenario also needs the topic of a PoisonQueue.
+	hasPoisonTopic bool
 }
 
 // events returns the site of the events that the jobs cause.
 func (s site) events() site {
 	s.topic = strings.TrimSuffix(s.topic, jobs.Name) + done.Name
 	return s
+}
+
+// poison returns the site of the poisoned messages, which have one order.
+func (s site) poison() site {
+	return site{topic: strings.TrimSuffix(s.topic, jobs.Name) + poisonTopic, partitions: 1}
 }
 
 // gap is a limit that the broker or released behaviour puts on a promise. The manual prints it.
@@ -59,7 +67,13 @@ type gap struct {
 	reason    string
 }
 
-const laneEntry = "`service.Open` with `Options.Lane`"
+// The entry points of several paths.
+const (
+	laneEntry   = "`service.Open` with `Options.Lane`"
+	attachEntry = "`middleware.Attach`"
+	poisonEntry = attachEntry + " with `Retry` and `PoisonQueue`"
+	filterEntry = attachEntry + " with `Retry` and `PoisonQueueWithFilter`"
+)
 
 var paths = []path{
 	{
@@ -123,52 +137,75 @@ var paths = []path{
 		server: onSQLRecipe, enter: enterSQLRecipe, gaps: []gap{noLanes, noDepths},
 	},
 	{
-		name: "mill-bare", broker: "`sekaliamqp`", entry: "`app.NewRouter` with only what the start demands", tier: longTier,
+		name: "mill-readme", broker: "`sekaliamqp`", entry: poisonEntry + ", as in the README", tier: longTier,
+		server: onStock("pair-bare"), enter: withoutLocks(watermillOn("pair-bare")), bare: true, wiring: withPoisonQueue,
+		gaps: []gap{noLanes, sampledDepths}, inSilence: takeover,
+	},
+	{
+		name: "mill-bare", broker: "`sekaliamqp`", entry: attachEntry + " with only what the start demands", tier: longTier,
 		server: onStock("pair-bare"), enter: withoutLocks(watermillOn("pair-bare")), bare: true,
 		gaps: []gap{noLanes, sampledDepths},
 	},
 	{
-		name: "mill-pair", broker: "`sekaliamqp`, your own quorum queues", entry: "`app.NewRouter`", tier: fullTier,
+		name: "mill-pair", broker: "`sekaliamqp`, your own quorum queues", entry: attachEntry, tier: fullTier,
 		server: onStock("pair"), enter: watermillOn("pair"), gaps: []gap{noLanes, sampledDepths}, inSilence: takeover,
 	},
 	{
-		name: "mill-pair-lanes", broker: "`sekaliamqp`, single active consumer", entry: "`app.NewRouter`", tier: longTier,
-		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), gaps: []gap{needsLane, sampledDepths}, inSilence: takeover,
+		name: "mill-pair-lanes", broker: "`sekaliamqp`, single active consumer", entry: filterEntry, tier: longTier,
+		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), wiring: withPoisonFilter,
+		gaps: []gap{needsLane, sampledDepths}, inSilence: takeover,
 	},
 	{
-		name: "mill-pair-rule", broker: "`sekaliamqp`, your own quorum queues", entry: "`app.NewRouter` with `Options.Lane`",
+		name: "mill-pair-rule", broker: "`sekaliamqp`, your own quorum queues", entry: attachEntry + " with `Options.Lane`",
 		server: onStock("pair-rule"), enter: withLaneRule(watermillOn("pair-rule")), gaps: []gap{sampledDepths}, tier: fullTier,
 	},
 	{
-		name: "mill-amqp", broker: "watermill-amqp", entry: "`app.NewRouter`", tier: longTier,
+		name: "mill-pair-poison", broker: "`sekaliamqp`, your own quorum queues", entry: poisonEntry + ", and `Options.Lane`",
+		server: onStock("pair-rule"), enter: withLaneRule(watermillOn("pair-rule")), wiring: withPoisonQueue,
+		gaps: []gap{sampledDepths}, tier: longTier,
+	},
+	{
+		name: "mill-newrouter", broker: "`sekaliamqp`, single active consumer", entry: "`app.NewRouter`", tier: fullTier,
+		server: onStock("pair-lanes"), enter: watermillOn("pair-lanes"), wiring: byNewRouter, gaps: []gap{needsLane, sampledDepths},
+	},
+	{
+		name: "mill-amqp", broker: "watermill-amqp", entry: attachEntry, tier: longTier,
 		server: onStock("amqp"), enter: watermillOn("amqp"), gaps: []gap{noLanes, admitsNoDepths},
 	},
 	{
-		name: "mill-quorum", broker: "watermill-amqp, your own quorum queues", entry: "`app.NewRouter`", tier: fullTier,
+		name: "mill-amqp-poison", broker: "watermill-amqp", entry: poisonEntry, tier: fullTier,
+		server: onStock("amqp"), enter: watermillOn("amqp"), wiring: withPoisonQueue, gaps: []gap{noLanes, admitsNoDepths},
+	},
+	{
+		name: "mill-quorum", broker: "watermill-amqp, your own quorum queues", entry: attachEntry, tier: fullTier,
 		server: onStock("amqp-quorum"), enter: watermillOn("amqp-quorum"), gaps: []gap{noLanes, admitsNoDepths},
 	},
 	{
-		name: "mill-mysql", broker: "watermill-amqp, with MySQL", entry: "`app.NewRouter`", tier: fullTier, store: onMySQL,
+		name: "mill-mysql", broker: "watermill-amqp, with MySQL", entry: attachEntry, tier: fullTier, store: onMySQL,
 		server: onStock("amqp"), enter: watermillOn("amqp"), gaps: []gap{noLanes, admitsNoDepths},
 	},
 	{
-		name: "mill-mariadb", broker: "watermill-amqp, with MariaDB", entry: "`app.NewRouter`", tier: longTier, store: onMariaDB,
+		name: "mill-mariadb", broker: "watermill-amqp, with MariaDB", entry: attachEntry, tier: longTier, store: onMariaDB,
 		server: onStock("amqp"), enter: watermillOn("amqp"), gaps: []gap{noLanes, admitsNoDepths},
 	},
 	{
-		name: "mill-kafka", broker: "watermill-kafka", entry: "`app.NewRouter`", tier: longTier,
+		name: "mill-kafka", broker: "watermill-kafka", entry: attachEntry, tier: longTier,
 		server: onStock("kafka"), enter: watermillOn("kafka"), gaps: []gap{needsLane, admitsNoDepths},
 	},
 	{
-		name: "mill-sql", broker: "watermill-sql", entry: "`app.NewRouter`", tier: longTier,
+		name: "mill-kafka-poison", broker: "watermill-kafka", entry: poisonEntry, tier: longTier,
+		server: onStock("kafka"), enter: watermillOn("kafka"), wiring: withPoisonQueue, gaps: []gap{needsLane, admitsNoDepths},
+	},
+	{
+		name: "mill-sql", broker: "watermill-sql", entry: attachEntry, tier: longTier,
 		server: onStock("sql"), enter: watermillOn("sql"), gaps: []gap{needsLane, admitsNoDepths},
 	},
 	{
-		name: "mill-nats", broker: "watermill-nats (JetStream)", entry: "`app.NewRouter`", tier: longTier,
+		name: "mill-nats", broker: "watermill-nats (JetStream)", entry: attachEntry, tier: longTier,
 		server: onStock("nats"), enter: watermillOn("nats"), gaps: []gap{lateRedelivery, noLanes, admitsNoDepths},
 	},
 	{
-		name: "mill-redis", broker: "watermill-redisstream", entry: "`app.NewRouter`", tier: longTier,
+		name: "mill-redis", broker: "watermill-redisstream", entry: attachEntry, tier: longTier,
 		server: onStock("redis"), enter: watermillOn("redis"), gaps: []gap{lateClaim, noLanes, admitsNoDepths},
 	},
 	{
@@ -234,10 +271,14 @@ var (
 var (
 	// defaultPath is the README's service.
 	defaultPath = pathNamed("rabbitmq")
-	// lanePaths are a service and a Watermill router that skip no promise. CI runs all their scenarios.
-	lanePaths = []path{pathNamed("lanes"), pathNamed("mill-pair-lanes")}
+	// readmePath is the README's Watermill router.
+	readmePath = pathNamed("mill-readme")
+	// watermillLanePath is a Watermill router that skips no promise, and has stored retries as well as a poison topic.
+	watermillLanePath = pathNamed("mill-pair-lanes")
+	// ciPaths are a service that skips no promise, and the README's router. CI runs all their scenarios.
+	ciPaths = []path{pathNamed("lanes"), readmePath}
 	// mainPaths are the uses that most users have. The sweep runs on them.
-	mainPaths = slices.Concat([]path{defaultPath}, lanePaths)
+	mainPaths = slices.Concat([]path{defaultPath, watermillLanePath}, ciPaths)
 )
 
 func pathNamed(name string) path {

@@ -38,6 +38,11 @@ type settings struct {
 	PubSub   bool          `json:"pub_sub"`
 	Delay    time.Duration `json:"delay"` // of a retry
 
+	// Wiring is how a Watermill application joins its router to Sekali.
+	Wiring wiring `json:"wiring"`
+	// Provider is the URL of a payment provider. It gives a Watermill application the handlers of addCQRS.
+	Provider string `json:"provider"`
+
 	Concurrency int `json:"concurrency"`
 	MaxAttempts int `json:"max_attempts"`
 	// README replaces Concurrency, MaxAttempts, Delay and the size of the pool by what the README's program has.
@@ -86,6 +91,7 @@ type program struct {
 	mu     sync.Mutex
 	trap   point
 	opened chan struct{}
+	tries  map[string]int // by the ID of the job, see attempt
 }
 
 // point is a place in the path of a message at which the test can hold it.
@@ -96,8 +102,9 @@ const (
 	beforeCommit    point = "before the commit"
 	inSlowJob       point = "in a slow job"
 	afterCommit     point = "after the commit"
-	afterRetry      point = "after the retry is stored"
+	afterRetry      point = "before a retry" // it is stored, or Retry is about to wait
 	afterDeadLetter point = "after the dead letter is sent"
+	afterCall       point = "after the provider has answered"
 	afterRelay      point = "after the relay has sent"
 )
 
@@ -116,7 +123,7 @@ func serve(ctx context.Context, s settings) error {
 	}
 	s.shortenTimers()
 
-	p := &program{settings: s, pool: db}
+	p := &program{settings: s, pool: db, tries: map[string]int{}}
 	defer p.close()
 	if p.application, err = entryOf(s.Path)(ctx, p); err != nil {
 		return err
@@ -136,18 +143,46 @@ func serve(ctx context.Context, s settings) error {
 	go http.Serve(l, nil)
 	fmt.Printf("listening http://%s\n", l.Addr())
 
+	if p.attached != nil {
+		return p.attached.Run(ctx)
+	}
+
 	return p.app.Run(ctx)
 }
 
 // runTask runs the service only for as long as it takes to publish the Task.
 func (p *program) runTask(ctx context.Context) error {
-	if err := p.app.Start(ctx); err != nil {
+	stop, err := p.start(ctx)
+	if err != nil {
 		return err
 	}
 
-	err := p.app.InTx(ctx, func(ctx context.Context) error { return p.emit(ctx, done, *p.Task) })
+	err = p.app.InTx(ctx, func(ctx context.Context) error { return p.emit(ctx, done, *p.Task) })
 
-	return errors.Join(err, p.app.Stop(ctx))
+	return errors.Join(err, stop())
+}
+
+// start returns when the service runs.
+func (p *program) start(ctx context.Context) (stop func() error, err error) {
+	if p.attached == nil {
+		return func() error { return p.app.Stop(ctx) }, p.app.Start(ctx)
+	}
+
+	running, cancel := context.WithCancel(ctx)
+	ended := make(chan error, 1)
+	go func() { ended <- p.attached.Run(running) }()
+	stop = func() error {
+		cancel()
+		return <-ended
+	}
+
+	select {
+	case <-p.attached.Running():
+		return stop, nil
+	case err := <-ended:
+		cancel()
+		return nil, errors.Join(errors.New("the router has not started"), err)
+	}
 }
 
 func (p *program) database() inbox.Database {

@@ -24,6 +24,9 @@ const (
 	feeType     = "fee"
 )
 
+// misfitAccount has the jobs that no running release understands.
+const misfitAccount = "z"
+
 // oldFee is a fee as the old release knows it. The ID of a job is no number.
 type oldFee struct {
 	ID int `json:"id"`
@@ -79,7 +82,7 @@ func (b *bank) deployNewRelease(begin, proceed func()) {
 	b.settings.Release = oldRelease
 	old := b.start()
 	var letters int
-	if !b.settings.Bare { // with the default attempts, a CQRS group takes hours to give up
+	if !b.settings.Bare || b.poisonsEachFailure() { // with the default attempts, a CQRS group takes hours to give up
 		letters = b.offerToOneRelease()
 	}
 
@@ -110,9 +113,9 @@ func (b *bank) deployNewRelease(begin, proceed func()) {
 // offerToOneRelease sends the old release, which runs alone, a refund and a fee. It checks that neither waits, and returns
 // the number of their letters.
 func (b *bank) offerToOneRelease() (letters int) {
-	refund := b.job("z", 0)
+	refund := b.job(misfitAccount, 0)
 	refund.Type = refundType
-	fee := b.job("z", 0)
+	fee := b.job(misfitAccount, 0)
 	fee.Type = feeType
 
 	letters = 2
@@ -127,7 +130,7 @@ func (b *bank) offerToOneRelease() (letters int) {
 	}
 	b.awaitLetters(letters)
 
-	last := b.job("z", 0)
+	last := b.job(misfitAccount, 0)
 	b.submit(last)
 	b.awaitAll(done.Name, last)
 	if n := b.reported("delayed\n"); n > 0 {

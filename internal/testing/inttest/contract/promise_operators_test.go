@@ -83,7 +83,7 @@ func statusSeesBlockedKey(b *bank) {
 
 	all := b.traffic(40, "a")
 	all[0].Fails = 1
-	all[0].Postponed = b.settings.Bare // it has the default delays
+	all[0].Postponed = b.settings.Bare || b.poisonsEachFailure() // Delay would not apply
 	b.submit(all...)
 	if b.server.lanes {
 		testkit.Until(b.t, "the lane is stored", func() bool { return b.count("sekali_queued") == len(all) })
@@ -100,7 +100,7 @@ func letterIsRedrivenOnce(b *bank) {
 
 	deposit := b.job("a", 10)
 	deposit.Fails = maxAttempts
-	deposit.Permanent = b.settings.Bare // the default attempts take hours
+	deposit.Permanent = b.settings.Bare && !b.poisonsEachFailure() // the default attempts take hours
 	b.submit(deposit)
 	b.awaitLetters(1)
 	if shown, status := b.status(jobs.Name); status != 3 || strings.TrimSuffix(shown.dead, "+") != "1" {

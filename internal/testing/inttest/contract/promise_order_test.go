@@ -46,9 +46,9 @@ func loopWithRestart(b *bank) {
 func (b *bank) deployUnderRetries() {
 	round := func() { b.submit(withFailures(b.traffic(30, "abcde"))...) }
 	for _, old := range []*instance{b.start(), b.start()} {
-		delayed := b.reported("delayed")
+		before := b.retries()
 		round()
-		testkit.Until(b.t, "a job waits for its retry", func() bool { return b.reported("delayed") > delayed })
+		testkit.Until(b.t, "a job waits for its retry", func() bool { return b.retries() > before })
 
 		b.start()
 		round()

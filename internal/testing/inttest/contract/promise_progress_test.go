@@ -117,6 +117,11 @@ func (b *bank) failures() int { return b.reported("delayed") + b.reported("dead 
 
 // progressAfterHandlerOutage fails every run for a while, as if the handler needed a service that is unavailable.
 func progressAfterHandlerOutage(b *bank) {
+	if b.poisonsEachFailure() {
+		progressAfterPoisonedOutage(b)
+		return
+	}
+
 	b.settings.MaxAttempts = 1000
 	promised := b.startForProgress()
 
@@ -135,10 +140,46 @@ func progressAfterHandlerOutage(b *bank) {
 	b.finish(promised)
 }
 
-func progressAfterDatabaseOutage(b *bank) {
+// progressAfterPoisonedOutage is that outage behind a plain PoisonQueue, which makes a dead letter of each job that runs. The
+// letters hold their lanes, or else open the circuit breaker, so most jobs wait. The letters need a redrive.
+func progressAfterPoisonedOutage(b *bank) {
+	const accounts = "abc"
+	promised := b.startForProgress()
+
+	all := b.traffic(90, accounts)
+	for i := range all {
+		all[i].Fails = maxAttempts
+	}
+	b.submit(all...)
+	b.awaitLetters(len(accounts))
+	if !b.server.lanes {
+		b.until("the circuit breaker opens", func() bool { return b.reported("paused") > 0 })
+	}
+
+	b.fix()
+	if !b.server.lanes {
+		b.until("each job has an effect or a letter", func() bool { return b.open(jobs.Name, all) == b.count("sekali_dead_letters") })
+	}
+	if n := b.count("sekali_dead_letters"); n > len(all)/2 {
+		b.t.Errorf("the outage has poisoned %d of %d jobs", n, len(all))
+	}
+
+	b.redrive()
+	b.catchUp(accounts)
+	b.finish(promised)
+}
+
+// proxyDatabase puts a proxy between the database and the instances that start later.
+func (b *bank) proxyDatabase() *faultproxy.Proxy {
 	host := b.settings.Store.dialect().host.FindStringSubmatch(b.database)[1]
 	proxy := faultproxy.New(b.t, host)
 	b.settings.Database = strings.Replace(b.database, host, proxy.Addr(), 1)
+
+	return proxy
+}
+
+func progressAfterDatabaseOutage(b *bank) {
+	proxy := b.proxyDatabase()
 	promised := b.startForProgress()
 
 	in := b.catch(beforeCommit, func() { b.submit(b.traffic(30, "abc")...) })

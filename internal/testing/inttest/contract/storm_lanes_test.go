@@ -3,7 +3,6 @@
 package contract
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -89,9 +88,7 @@ func newLaneStorm(t *testing.T, broker controlledBroker, queue laneQueue) *laneS
 	s := &laneStorm{bank: newBank(t, p, scenario{}), broker: broker, channel: testkit.Channel(t, address)}
 	s.jobsQueue = s.queue(jobs.Name)
 
-	host := s.settings.Store.dialect().host.FindStringSubmatch(s.database)[1]
-	s.dbProxy = faultproxy.New(t, host)
-	s.settings.Database = strings.Replace(s.database, host, s.dbProxy.Addr(), 1)
+	s.dbProxy = s.proxyDatabase()
 	s.settings.Address = address + "?heartbeat=30" // so the broker keeps a frozen instance for longer than its lease
 	s.settings.MaxAttempts = 1000                  // the faults must not use them up
 

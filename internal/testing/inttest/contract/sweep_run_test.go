@@ -2,6 +2,7 @@ package contract
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -40,6 +41,11 @@ func (s story) run(t *testing.T, p path, with *saboteur) {
 
 	s.play(b)
 	b.balance()
+	if with.hasStruck() { // the fault may have kept the copy of a letter from the poison topic
+		b.checkOnlyFailuresArePoisoned()
+	} else {
+		b.checkPoisonTopic()
+	}
 }
 
 // deploy starts the service, and waits until it is ready and has purged, which ends the work of a start.
@@ -166,6 +172,7 @@ func (b *sweptBank) balance() {
 
 	// The broker does not count the messages that an instance has, so only a stop shows whether any are left.
 	queues := testkit.Queues(b.t, b.server.address)
+	queues = slices.DeleteFunc(queues, func(queue string) bool { return strings.HasPrefix(queue, b.settings.Prefix+poisonTopic) })
 	hasMessages := func(queue string) bool { return testkit.Depth(b.t, b.channel, queue) > 0 }
 	isEmpty := func() bool { return b.tablesAreEmpty() && !slices.ContainsFunc(queues, hasMessages) }
 	b.until("a stopped service leaves no message", func() bool {

@@ -21,11 +21,14 @@ import (
 type story struct {
 	name string
 	play func(*sweptBank)
+	// needsPoisonQueue leaves the story out on a path without a plain PoisonQueue.
+	needsPoisonQueue bool
 }
 
 var stories = []story{
 	{name: "retry", play: retryWithEvent},
 	{name: "letter", play: editedLetter},
+	{name: "poison", play: poisonedAndRedriven, needsPoisonQueue: true},
 	{name: "held-lane", play: laneBehindLetter},
 	{name: "own-events", play: eventsOutsideHandler},
 	{name: "first-start", play: firstStart},
@@ -60,6 +63,19 @@ func editedLetter(b *sweptBank) {
 	body := b.bodyFile(corrected)
 	b.operate(func() bool { return b.count("sekali_letter_originals") > 0 }, "edit", letter, "--body", body)
 	b.want = append(b.want, corrected)
+	b.redriveLetter(letter)
+}
+
+// poisonedAndRedriven has a message that fails in each try of Retry, goes to the poison topic, and is redriven after a fix.
+func poisonedAndRedriven(b *sweptBank) {
+	b.begin()
+
+	deposit := b.job("a", 10)
+	deposit.Fails = maxAttempts
+	b.submit(deposit)
+	letter := b.letterOf(deposit, 1)
+
+	b.fix()
 	b.redriveLetter(letter)
 }
 

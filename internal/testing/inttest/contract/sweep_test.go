@@ -129,6 +129,10 @@ func TestSweep(t *testing.T) {
 func sweep(t *testing.T, p path, counts *sweepCounts) {
 	taken := map[step]bool{}
 	for _, s := range stories {
+		if s.needsPoisonQueue && p.wiring != withPoisonQueue {
+			continue
+		}
+
 		clean := &saboteur{}
 		s.run(t, p, clean)
 		if t.Failed() || len(clean.seenSteps()) == 0 {
