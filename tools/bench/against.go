@@ -19,6 +19,7 @@ touch .extracted
 rm -rf tools/bench && cp -r "$top/tools/bench" tools/bench
 rm -f tools/bench/{storm,worker,manners,kafka_lanes*,backlog*,operations*}.go # no row needs them, and they follow today's interfaces
 rm tools/bench/{rivals,river,dbos}.go # peers run in the checkout, and the commit's go.mod may lack their libraries
+[ -e middleware/attach.go ] || rm tools/bench/attach.go
 [ -d router/artemis ] || rm tools/bench/artemis.go
 [ -d router/sekaliamqp ] || rm tools/bench/{conversion,sekaliamqp}.go
 [ -d router/kafka ] || rm tools/bench/kafka*.go

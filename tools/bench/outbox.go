@@ -20,7 +20,6 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
-	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/rabbit"
 )
@@ -174,8 +173,6 @@ func (c *counted) PublishTopics(ctx context.Context, topics []string, msgs []*me
 	}
 	return errs
 }
-
-var _ broker.Publisher = (*counted)(nil)
 
 // relay sends rows that were written before, and deletes them.
 func (r *relays) relay(ctx context.Context, n int) time.Duration {

@@ -143,10 +143,11 @@ func concurrentCopies(rows ...string) (copies []system) {
 	return copies
 }
 
-// The rows of the README's program.
+// The rows of the README's programs.
 const (
 	readmeRow = "lib/pq"
 	eventRow  = "event, lib/pq"
+	attachRow = "Attach, lib/pq"
 )
 
 // systems are all rows and their peers. Other files add those that not every commit can build.

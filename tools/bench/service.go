@@ -38,6 +38,8 @@ type app struct {
 	held     int  // messages of another group wait behind a gap
 
 	adjust func(*service.Config) // may be nil
+	// openService replaces service.Open. It may be nil.
+	openService func(inbox.Database, service.Config) (*service.App, error)
 
 	waits     time.Duration      // in the handler, after its write
 	isolation sql.IsolationLevel // of a store on database/sql
@@ -143,7 +145,12 @@ func (a app) open(ctx context.Context, w work) (svc *service.App, write reposito
 		}
 	}
 
-	if svc, err = service.Open(ctx, database, w.Broker, config); err != nil {
+	if a.openService != nil {
+		svc, err = a.openService(database, config)
+	} else {
+		svc, err = service.Open(ctx, database, w.Broker, config)
+	}
+	if err != nil {
 		closePool()
 		return nil, nil, nil, err
 	}

@@ -19,6 +19,7 @@ var recommendedPaths = []struct{ row, peer, title string }{
 	{"pgx", handWritten, "the README's program on pgx"},
 	{"MariaDB", handWritten, "the same on MariaDB"},
 	{"MySQL", handWritten, "the same on MySQL"},
+	{attachRow, handWritten, "the README's Watermill middleware, lib/pq"},
 	{"Watermill, lib/pq", handWritten, "a Watermill application, lib/pq"},
 	{"sekaliamqp, lib/pq", handWritten, "the same on `sekaliamqp`"},
 	{"sekaliamqp, lib/pq, after a kill", handWritten, "the same after a kill"},

@@ -22,9 +22,9 @@ func init() {
 		peer := own
 		peer.name = own.peer
 		peer.peer = ""
-		peer.run = watermillByHandSQL
+		peer.run = onNewRouter(claimOnSQL)
 		if on.store == onPgx {
-			peer.run = watermillByHand
+			peer.run = onNewRouter(claimOnPgx)
 		}
 
 		systems = append(systems, withDistant(own, own.afterKill(), peer)...)
@@ -113,13 +113,21 @@ type txKey struct{}
 // claimer inserts a key, and calls handle in the same transaction if the key is new.
 type claimer[Tx any] func(ctx context.Context, key string, handle func(Tx) error) error
 
-// runPlainRouter runs a router of message.NewRouter, with claim as its middleware.
-func runPlainRouter[Tx any](ctx context.Context, w work, claim claimer[Tx], write func(context.Context, Tx, ...any) error) error {
-	r, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	if err != nil {
-		return err
+// onNewRouter gives a hand-written peer a router without other middleware.
+func onNewRouter(run func(context.Context, work, *message.Router) error) func(context.Context, work) error {
+	return func(ctx context.Context, w work) error {
+		r, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+		if err != nil {
+			return err
+		}
+		return run(ctx, w, r)
 	}
+}
 
+// runPlainRouter runs a router of message.NewRouter, with claim as its last middleware.
+func runPlainRouter[Tx any](
+	ctx context.Context, w work, r *message.Router, claim claimer[Tx], write func(context.Context, Tx, ...any) error,
+) error {
 	r.AddMiddleware(func(next message.HandlerFunc) message.HandlerFunc {
 		return func(msg *message.Message) (produced []*message.Message, err error) {
 			unending := context.WithoutCancel(msg.Context()) // a shutdown lets a message finish
@@ -142,8 +150,8 @@ func runPlainRouter[Tx any](ctx context.Context, w work, claim claimer[Tx], writ
 	return runWatermill(ctx, w, stockSubscriber, r, inClaim, r.Run)
 }
 
-// watermillByHand claims on pgx, which prepares the statements by itself.
-func watermillByHand(ctx context.Context, w work) error {
+// claimOnPgx claims on pgx, which prepares the statements by itself.
+func claimOnPgx(ctx context.Context, w work, r *message.Router) error {
 	pool, err := openPgx(ctx, w.Database, workers)
 	if err != nil {
 		return err
@@ -160,14 +168,14 @@ func watermillByHand(ctx context.Context, w work) error {
 		})
 	}
 
-	return runPlainRouter(ctx, w, claim, func(ctx context.Context, tx pgx.Tx, args ...any) error {
+	return runPlainRouter(ctx, w, r, claim, func(ctx context.Context, tx pgx.Tx, args ...any) error {
 		_, err := tx.Exec(ctx, update, args...)
 		return err
 	})
 }
 
-// watermillByHandSQL claims on database/sql, with prepared statements.
-func watermillByHandSQL(ctx context.Context, w work) error {
+// claimOnSQL claims on database/sql, with prepared statements.
+func claimOnSQL(ctx context.Context, w work, r *message.Router) error {
 	db, err := w.openSQL()
 	if err != nil {
 		return err
@@ -182,7 +190,7 @@ func watermillByHandSQL(ctx context.Context, w work) error {
 		return withPreparedClaim(ctx, db, insert, key, handle)
 	}
 
-	return runPlainRouter(ctx, w, claim, func(ctx context.Context, tx *sql.Tx, args ...any) error {
+	return runPlainRouter(ctx, w, r, claim, func(ctx context.Context, tx *sql.Tx, args ...any) error {
 		_, err := tx.StmtContext(ctx, writes[0]).ExecContext(ctx, args...)
 		return err
 	})
