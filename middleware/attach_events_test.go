@@ -1,6 +1,7 @@
 package middleware_test
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"maps"
@@ -18,7 +19,10 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/faultdb"
+	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -26,7 +30,7 @@ import (
 func (s *shop) cutDatabase() *faultdb.Pool {
 	pool := faultdb.Open(s, "postgres", s.source)
 	pool.SetMaxIdleConns(16)
-	s.pool = pool.DB
+	s.database = pginbox.Database(pool.DB, pginbox.Config{})
 
 	return pool
 }
@@ -145,6 +149,27 @@ func TestOnlyTheEventsOfCommittedWorkLeave(t *testing.T) {
 			t.Errorf("the first event of %s is %q", queue, first.Body)
 		}
 	}
+}
+
+func TestManyLargeEventsLeaveOnMariaDB(t *testing.T) {
+	testkit.FullOnly(t)
+	s := newShop(t)
+	s.declare("reserved")
+	s.database = mysqlinbox.Database(testinbox.Open(t, "mysql", testinbox.NewServiceSource(t, "mysql")), mysqlinbox.Config{})
+	in := s.asInTheREADME(service.Config{})
+
+	const events = 300 // of 13 MB together
+	in.handle("stock", "orders", func(msg *message.Message) (err error) {
+		msg.Payload = bytes.Repeat([]byte{0xff}, 45_000)
+		for range events {
+			err = errors.Join(err, in.emit("reserved", msg))
+		}
+		return err
+	})
+	in.start()
+
+	s.send("orders", "1", "1")
+	s.awaitDepth("reserved_test", events)
 }
 
 // storedEvents is a row of sekali_responses as the middleware of 44de440e has written it. Its bytes are in Base64.

@@ -179,7 +179,7 @@ func TestAHandlerMayLeaveItsQueueAfterADeclaration(t *testing.T) {
 	s := newShop(t)
 	release := func(queue string, c service.Config) *instance {
 		in := s.asInTheREADME(c)
-		in.router.AddConsumerHandler("stock", "orders", in.subscriber(queue), in.write)
+		in.router.AddConsumerHandler("stock", "orders", open(s, amqp.NewSubscriber, s.stockConfig(queue)), in.write)
 		return in
 	}
 

@@ -17,7 +17,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
-	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -114,7 +114,12 @@ func TestRunHandlersAddsHandlersWithClaims(t *testing.T) {
 
 	handler.Stop()
 	receive(s, handler.Stopped())
-	testkit.Until(t, "the service is ready without the handler", func() bool { return in.Ready() == nil })
+	testkit.Until(t, "operators see that the handler has ended", func() bool {
+		processes, err := in.Inbox().Processes(t.Context())
+		s.must(err)
+		return !slices.ContainsFunc(processes, func(p inbox.Process) bool { return p.Consumer == "stock" && history.Running(p) })
+	})
+	s.must(in.Ready())
 	fixed.Store(true)
 	addStock()
 	s.must(in.router.RunHandlers(t.Context()))
@@ -170,7 +175,7 @@ func TestAttachRefusesARouterThatItCannotTakeApart(t *testing.T) {
 	s := newShop(t)
 	router := message.NewDefaultRouter(nil)
 	router.AddMiddleware(retry)
-	_, err := middleware.Attach(t.Context(), router, pginbox.Database(s.pool, pginbox.Config{}), service.Config{Name: "shop"})
+	_, err := middleware.Attach(t.Context(), router, s.database, service.Config{Name: "shop"})
 	testkit.Says(t, fmt.Sprint(err), "right after message.NewRouter")
 
 	testkit.Says(t, fmt.Sprint(s.attach(service.Config{}).Run(t.Context())), "call router.Run")
@@ -182,7 +187,7 @@ func TestRunDoesNotReturnNilWhenTheServiceFails(t *testing.T) {
 	in.handle("stock", "orders", in.write)
 
 	// Another service's relay sends this outbox to another broker.
-	other, err := service.Open(t.Context(), pginbox.Database(s.pool, pginbox.Config{}), s.url, service.Config{Name: "other", Logger: s.log.Logger()})
+	other, err := service.Open(t.Context(), s.database, s.url, service.Config{Name: "other", Logger: s.log.Logger()})
 	s.must(err)
 	defer other.Close()
 	s.must(other.Start(t.Context()))

@@ -31,12 +31,12 @@ import (
 type shop struct {
 	*testing.T
 
-	url    string
-	source string
-	raw    *client.Channel
-	books  *sql.DB // the test's own pool
-	pool   *sql.DB // of the instances
-	log    *testkit.Log
+	url      string
+	source   string
+	raw      *client.Channel
+	books    *sql.DB        // the test's own pool
+	database inbox.Database // of the instances
+	log      *testkit.Log
 }
 
 const poisonQueue = "poison_test"
@@ -48,7 +48,7 @@ func newShop(t *testing.T) *shop {
 	s := &shop{T: t, url: testkit.NewVirtualHost(t), source: testinbox.NewServiceSource(t, "postgres"), log: new(testkit.Log)}
 	s.raw = testkit.Channel(t, s.url)
 	s.books = testkit.PoolOf(t, 2, "postgres", s.source)
-	s.pool = testkit.PoolOf(t, 16, "postgres", s.source)
+	s.database = pginbox.Database(testkit.PoolOf(t, 16, "postgres", s.source), pginbox.Config{})
 	testkit.Exec(t, s.books, "CREATE TABLE effects (handler text, id text)")
 	t.Cleanup(func() {
 		if t.Failed() {
@@ -156,7 +156,7 @@ func (s *shop) attach(c service.Config) *instance {
 
 	router, err := message.NewRouter(message.RouterConfig{}, watermill.NewSlogLogger(c.Logger))
 	s.must(err)
-	once, err := middleware.Attach(s.Context(), router, pginbox.Database(s.pool, pginbox.Config{}), c)
+	once, err := middleware.Attach(s.Context(), router, s.database, c)
 	s.must(err)
 	s.Cleanup(func() { _ = once.Close() })
 

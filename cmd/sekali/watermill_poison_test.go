@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	wamqp "github.com/ThreeDotsLabs/watermill-amqp/v3/pkg/amqp"
 	"github.com/ThreeDotsLabs/watermill/message"
 	wmiddleware "github.com/ThreeDotsLabs/watermill/message/router/middleware"
+	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
@@ -87,4 +89,40 @@ func TestAPoisonedMessageIsOneLetterThatOnlyItsHandlerGetsAgain(t *testing.T) {
 	a.awaitRows("sekali_dead_letters", 2)
 	a.awaitRows("sekali_dead_letters WHERE state = 'waiting'", 0)
 	a.wantEffects("mail:1 stock:1 mail:2 stock:2")
+}
+
+func TestStatusNamesTheHandlersOfAttachAndCountsNoStopAsADeath(t *testing.T) {
+	t.Parallel()
+	dsn := testinbox.NewServiceFile(t)
+	handlers := []string{"audit", "bill", "idle", "mail", "stock"}
+
+	var pubSub *gochannel.GoChannel
+	var a *millApp
+	stop := func() {}
+	for range 6 {
+		stop()
+		router := message.NewDefaultRouter(nil)
+		a = openMillApp(t, dsn, service.Config{Name: "shop"}, func(db inbox.Database, c service.Config) (*service.App, error) {
+			return middleware.Attach(t.Context(), router, db, c)
+		})
+		pubSub = newGoChannel()
+		for _, name := range handlers {
+			topic := "orders"
+			if name == "idle" {
+				topic = "refunds"
+			}
+			router.AddConsumerHandler(name, topic, pubSub, a.write)
+		}
+		stop = testkit.Run(t, router.Run, router.Running())
+	}
+	testkit.Must(t, pubSub.Publish("orders", message.NewMessage("order-1", []byte("order-1"))))
+
+	c := a.operator()
+	status := c.call("status").wants(exitDone, append(handlers, "No known problems")...)
+	for _, wrong := range []string{"absent", "silent", "died", "death"} {
+		if strings.Contains(status.out, wrong) {
+			t.Errorf("status says %q:\n%s", wrong, status.out)
+		}
+	}
+	c.call("explain", "order-1").wants(exitDone, "audit", "bill", "mail", "stock", "processed")
 }

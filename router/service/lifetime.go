@@ -237,7 +237,7 @@ func (a *App) started(ctx context.Context, l *lifetime, queues string) {
 	l.started.Store(true)
 	l.waiting.Store(nil)
 	if host := a.transport.Host; host != nil {
-		host.Running()
+		host.Running(ctx)
 	}
 	l.markUp()
 }

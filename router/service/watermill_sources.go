@@ -120,7 +120,7 @@ func (a *App) reportFormerSources(ctx context.Context) error {
 			if stranded {
 				a.warnOperators(ctx, formerSourceAdvice(s), []string{c.Name})
 			}
-			if remember {
+			if remember || slices.Contains(a.config.Alongside, cmp.Or(s.Queue, s.Group)) { // a rollback may return to it
 				s.Former = true
 				sources = append(sources, s)
 			}

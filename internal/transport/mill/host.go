@@ -224,9 +224,9 @@ func (h *Host) Open(ctx context.Context) error {
 }
 
 // Running closes the router's channel Running. Call it when all handlers are subscribed.
-func (h *Host) Running() {
+func (h *Host) Running(ctx context.Context) {
 	if h.router != nil {
-		h.life.running()
+		h.life.running(ctx)
 	}
 }
 

@@ -227,13 +227,13 @@ func (l *lifeline) add(ctx context.Context, h *Handler) error {
 	return l.events.Added(h)
 }
 
-func (l *lifeline) running() {
+func (l *lifeline) running(ctx context.Context) {
 	l.up.send()
 	l.accepted.send()
 
 	select {
 	case <-l.router.Running():
-	case <-l.closed.done:
+	case <-ctx.Done():
 	}
 }
 

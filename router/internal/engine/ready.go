@@ -48,10 +48,13 @@ func (e *Engine) relayReady() error {
 	return nil
 }
 
+// wasStopped reports whether the application has stopped the consumer's handlers.
+func (c *consumer) wasStopped() bool { return c.IsStopping != nil && c.IsStopping() }
+
 func (c *consumer) ended() error {
 	select {
 	case <-c.stopped:
-		if c.IsStopping != nil && c.IsStopping() {
+		if c.wasStopped() {
 			return nil
 		}
 		return fmt.Errorf("the consumer of queue %q has ended, the log has the cause", c.queue)

@@ -148,6 +148,9 @@ func (r *receiver) subscribe(c *consumer, open func(context.Context, *consumer) 
 			msg.SetContext(names.addTo(msg.Context()))
 			r.handling.Go(func() { deliver(msg) })
 		}
+		if c.wasStopped() && r.subscriptions.Err() == nil { // or operators would see it running
+			c.inbox.Ended(r.subscriptions, c.Name)
+		}
 	})
 
 	return nil

@@ -53,8 +53,8 @@ type event struct {
 // recipes open the brokers that have no URL.
 var recipes = map[string]func(address, service string) (broker.Broker, error){}
 
-// addWatermillHandler is set under the tag long.
-var addWatermillHandler func(*service.App, scenario, func(context.Context, event) error)
+// runWatermill is set under the tag long.
+var runWatermill func(context.Context, inbox.Database, service.Config, scenario) error
 
 func check(err error) {
 	if err != nil {
@@ -62,7 +62,7 @@ func check(err error) {
 	}
 }
 
-func (s scenario) open() (*service.App, error) {
+func (s scenario) configure() (inbox.Database, service.Config) {
 	db, err := sql.Open(s.Driver, s.Database)
 	check(err)
 	db.SetMaxOpenConns(6)
@@ -81,15 +81,16 @@ func (s scenario) open() (*service.App, error) {
 		c.Router.Topology.QueueType = "quorum"
 	}
 	c.Router.Stack.InPlace = time.Millisecond // a call is retried from the database, as with a realistic Timeout
-	if s.Broker == service.Watermill {
-		c.Lane = service.NoLane
-	}
 	if s.Handler == "keyless" {
 		c.Router.Stack.Key, err = inbox.ParseKey("header:absent")
 		check(err)
 		c.Router.Stack.ProcessUnclaimed = true
 	}
 
+	return database, c
+}
+
+func (s scenario) open(database inbox.Database, c service.Config) (*service.App, error) {
 	if s.Recipe == "" {
 		return service.Open(context.Background(), database, s.Broker, c)
 	}
@@ -99,7 +100,12 @@ func (s scenario) open() (*service.App, error) {
 }
 
 func servePoisoned(ctx context.Context, s scenario) error {
-	app, err := s.open()
+	database, c := s.configure()
+	if s.PubSub != "" {
+		return runWatermill(ctx, database, c, s)
+	}
+
+	app, err := s.open(database, c)
 	check(err)
 	defer app.Close()
 
@@ -112,6 +118,10 @@ func servePoisoned(ctx context.Context, s scenario) error {
 		return app.Run(ctx)
 	}
 
+	return s.publish(app, first, second)
+}
+
+func (s scenario) publish(app *service.App, first, second service.Topic[event]) error {
 	return app.InTx(context.Background(), func(ctx context.Context) (err error) {
 		for n := range s.Neighbors {
 			err = errors.Join(err, second.Publish(ctx, app, event{N: -n}))
@@ -123,24 +133,24 @@ func servePoisoned(ctx context.Context, s scenario) error {
 	})
 }
 
-func (s scenario) addHandlers(app *service.App, first, second service.Topic[event]) {
-	crash := func(ctx context.Context, e event) {
-		if slices.Contains(s.Poison, e.N) {
-			d, _ := broker.DeliveryOf(ctx)
-			log.Printf("crash at %d, redelivered: %t", e.N, d.Redelivered)
-			os.Exit(crashStatus)
-		}
+// crash ends the process at a poisonous event.
+func (s scenario) crash(ctx context.Context, e event) {
+	if slices.Contains(s.Poison, e.N) {
+		d, _ := broker.DeliveryOf(ctx)
+		log.Printf("crash at %d, redelivered: %t", e.N, d.Redelivered)
+		os.Exit(crashStatus)
 	}
-	record := func(ctx context.Context, e event) error {
-		crash(ctx, e)
-		_, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ("+strconv.Itoa(e.N)+")")
-		return err
-	}
+}
 
-	if s.PubSub != "" {
-		addWatermillHandler(app, s, record)
-		return
-	}
+func (s scenario) record(ctx context.Context, app *service.App, e event) error {
+	s.crash(ctx, e)
+	_, err := app.DB().ExecContext(ctx, "INSERT INTO effects VALUES ("+strconv.Itoa(e.N)+")")
+
+	return err
+}
+
+func (s scenario) addHandlers(app *service.App, first, second service.Topic[event]) {
+	record := func(ctx context.Context, e event) error { return s.record(ctx, app, e) }
 
 	service.Handle(app, second, func(ctx context.Context, e event) error {
 		time.Sleep(300 * time.Millisecond) // so that it is running at a crash
@@ -157,7 +167,7 @@ func (s scenario) addHandlers(app *service.App, first, second service.Topic[even
 		}, service.Options{})
 	case "call":
 		service.HandleCall(app, first, second, func(ctx context.Context, e event) (event, error) {
-			crash(ctx, e)
+			s.crash(ctx, e)
 			return e, nil
 		}, calls.Config{MayRepeat: true, Timeout: 2 * time.Second}, service.Options{})
 	case "ordered":
