@@ -41,6 +41,8 @@ var moves = []move{
 	},
 }
 
+const createEffects = "CREATE TABLE effects (kind text, id text, role text)"
+
 func buildPrograms(t *testing.T) programs {
 	return programs{
 		old:       release.BuildInModule(t, release.Previous, "./testdata/handwired", "long"),
@@ -58,7 +60,7 @@ func TestAServiceReplacesEachHandWiredProgramUnderTraffic(t *testing.T) {
 			testkit.Heavy(t)
 			w := &world{site: m.on(t), programs: p, t: t, dsn: testkit.NewPostgresDatabase(t), sendsCopies: true}
 			w.db = testkit.Pool(t, "postgres", w.dsn)
-			w.exec("CREATE TABLE effects (kind text, id text, role text)")
+			w.exec(createEffects)
 			w.start(w.old, "migrate").AwaitSuccess(t)
 
 			w.replace(m)
@@ -126,7 +128,13 @@ func (w *world) awaitQueue(old *process.Process) {
 // awaitWork returns when each handler of a build has processed further messages.
 func (w *world) awaitWork(p *process.Process, build string) {
 	w.t.Helper()
-	for _, kind := range []string{"stock", "confirmation"} {
+	w.awaitEffects(p, build, "stock", "confirmation")
+}
+
+// awaitEffects returns when a build has written further effects of each kind.
+func (w *world) awaitEffects(p *process.Process, build string, kinds ...string) {
+	w.t.Helper()
+	for _, kind := range kinds {
 		effects := "effects WHERE kind = '" + kind + "' AND role = '" + build + "'"
 		before := w.count(effects)
 		p.Until(w.t, "further "+effects, func() bool { return w.count(effects) >= before+3 })

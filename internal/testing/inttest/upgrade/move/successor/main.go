@@ -26,6 +26,8 @@ func main() {
 		"service":    runService,
 		"sekaliamqp": runOnSekaliAMQP,
 		"redis":      runOnRedis,
+		"middleware": runMiddleware,
+		"reader":     runReader,
 
 		// These run on watermill-kafka, and differ in what they do about the private topic of the stack.
 		"forgetful": func(ctx context.Context, s *shop.Shop) error { return runOnKafka(ctx, s, nil, s.Orders) },
@@ -34,22 +36,28 @@ func main() {
 	})
 }
 
-func open(ctx context.Context, s *shop.Shop, brokerURL string, c service.Config) *service.App {
-	c.Name = shop.Name
-	c.Migrate = true
-	c.KeepSent = shop.KeepSent
-	c.Hooks = shop.Hooks
+func newConfig() service.Config {
+	return service.Config{Name: shop.Name, Migrate: true, KeepSent: shop.KeepSent, Hooks: shop.Hooks}
+}
 
-	app := shop.Must(service.Open(ctx, pginbox.Database(s.Pool(), pginbox.Config{}), brokerURL, c))
-	s.DB = app.DB()
-	s.Outbox = app.Outbox()
+// attach returns a router without other middleware, so its failed messages become stored retries.
+func attach(ctx context.Context, s *shop.Shop, c service.Config) (*message.Router, *service.App) {
+	c.Lane = service.NoLane
+	r := shop.Must(message.NewRouter(message.RouterConfig{}, nil))
+	once := shop.Must(middleware.Attach(ctx, r, pginbox.Database(s.Pool(), pginbox.Config{}), c))
+	r.AddMiddleware(once.Middleware)
+	s.DB = once.DB()
+	s.Outbox = once.Outbox()
 
-	return app
+	return r, once
 }
 
 // runService names no consumer.
 func runService(ctx context.Context, s *shop.Shop) error {
-	app := open(ctx, s, s.BrokerURL, service.Config{})
+	app := shop.Must(service.Open(ctx, pginbox.Database(s.Pool(), pginbox.Config{}), s.BrokerURL, newConfig()))
+	s.DB = app.DB()
+	s.Outbox = app.Outbox()
+
 	service.Handle(app, service.Topic[[]byte]{Name: s.Orders}, s.Reserve, service.Options{})
 	service.Handle(app, service.Topic[[]byte]{Name: s.Mails}, s.Mail, service.Options{})
 
@@ -58,33 +66,33 @@ func runService(ctx context.Context, s *shop.Shop) error {
 
 // runOnSekaliAMQP keeps the names of the handlers, and names no consumer.
 func runOnSekaliAMQP(ctx context.Context, s *shop.Shop) error {
-	app := open(ctx, s, service.Watermill, service.Config{Lane: service.NoLane})
-	app.Publisher("default", shop.Must(sekaliamqp.NewPublisher(s.AMQPConfig(), nil)))
+	r, once := attach(ctx, s, newConfig())
+	once.Publisher("default", shop.Must(sekaliamqp.NewPublisher(s.AMQPConfig(), nil)))
 	subscriber := shop.Must(sekaliamqp.NewSubscriber(s.AMQPConfig(), nil))
 
-	r := shop.Must(app.NewRouter(message.RouterConfig{}, nil))
 	r.AddConsumerHandler("reserve "+s.Orders, s.Orders, subscriber, shop.OnWatermill(s.Reserve))
 	r.AddConsumerHandler("mail", s.Mails, subscriber, shop.OnWatermill(s.Mail))
 
-	return errors.Join(app.Run(ctx), app.Close())
+	return errors.Join(r.Run(ctx), once.Close())
 }
 
 // runOnKafka gives the consumer "stock" a handler for each of the topics.
 func runOnKafka(ctx context.Context, s *shop.Shop, alongside []string, topics ...string) error {
-	c := service.Config{Lane: service.NoLane, Alongside: alongside, Handlers: map[string]service.HandlerConfig{}}
+	c := newConfig()
+	c.Alongside = alongside
+	c.Handlers = make(map[string]service.HandlerConfig)
 	for _, topic := range topics {
 		c.Handlers["reserve "+topic] = service.HandlerConfig{Consumer: "stock"}
 	}
-	app := open(ctx, s, service.Watermill, c)
-	app.Publisher("default", s.KafkaPublisher())
+	r, once := attach(ctx, s, c)
+	once.Publisher("default", s.KafkaPublisher())
 
-	r := shop.Must(app.NewRouter(message.RouterConfig{}, nil))
 	for _, topic := range topics {
 		r.AddConsumerHandler("reserve "+topic, topic, s.KafkaSubscriber(topic), shop.OnWatermill(s.Reserve))
 	}
 	r.AddConsumerHandler("mail", s.Mails, s.KafkaSubscriber(s.Mails), shop.OnWatermill(s.Mail))
 
-	return errors.Join(app.Run(ctx), app.Close())
+	return errors.Join(r.Run(ctx), once.Close())
 }
 
 // runOnRedis leaves retries and dead letters to Watermill's middleware.

@@ -48,6 +48,9 @@ func main() {
 		"NewStack-watermill-amqp":  runStacksOnWatermillAMQP,
 		"NewStack-watermill-kafka": runStacksOnWatermillKafka,
 		"redis":                    runOnRedis,
+
+		"middleware": runMiddleware,
+		"reader":     runReader,
 	})
 }
 
