@@ -19,42 +19,34 @@ import (
 func init() {
 	own := system{
 		name: attachRow, peer: attachRow + " " + handWritten,
-		store: onPQ, needs: "middleware/attach.go", run: attached, slow: true, oneLoop: true,
+		store: onPQ, needs: "middleware/attach.go", run: onNewRouter(attached), slow: true, oneLoop: true,
 	}
-	peer := system{name: own.peer, store: onPQ, run: retryingByHand, slow: true, oneLoop: true}
+	peer := system{name: own.peer, store: onPQ, run: onNewRouter(retryingByHand), slow: true, oneLoop: true}
 
 	systems = append(systems, withDistant(own, peer)...)
 }
 
-// newRetryingRouter returns a router with Watermill's PoisonQueue and Retry, as in the README.
-func newRetryingRouter(poisoned message.Publisher) (*message.Router, error) {
-	r, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
-	if err != nil {
-		return nil, err
-	}
+// addRetries adds Watermill's PoisonQueue and Retry, as in the README.
+func addRetries(r *message.Router, poisoned message.Publisher) error {
 	poison, err := stock.PoisonQueue(poisoned, "poison")
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	retry := stock.Retry{MaxRetries: 3, InitialInterval: 100 * time.Millisecond, Multiplier: 2}
 	r.AddMiddleware(poison, retry.Middleware)
 
-	return r, nil
+	return nil
 }
 
 // attached is the README's Watermill middleware, on sekaliamqp.
-func attached(ctx context.Context, w work) error {
+func attached(ctx context.Context, w work, r *message.Router) error {
 	publisher, err := sekaliamqp.NewPublisher(wamqp.NewDurableQueueConfig(w.Broker), nil)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = publisher.Close() }()
 
-	r, err := newRetryingRouter(publisher)
-	if err != nil {
-		return err
-	}
 	attach := func(database inbox.Database, config service.Config) (*service.App, error) {
 		return middleware.Attach(ctx, r, database, config)
 	}
@@ -64,6 +56,9 @@ func attached(ctx context.Context, w work) error {
 	}
 	defer closeAll()
 
+	if err := addRetries(r, publisher); err != nil {
+		return err
+	}
 	r.AddMiddleware(once.Middleware)
 	once.Publisher("events", publisher)
 
@@ -71,15 +66,14 @@ func attached(ctx context.Context, w work) error {
 }
 
 // retryingByHand is the same router on watermill-amqp, with a hand-written claim in place of Sekali's middleware.
-func retryingByHand(ctx context.Context, w work) error {
+func retryingByHand(ctx context.Context, w work, r *message.Router) error {
 	publisher, err := wamqp.NewPublisher(wamqp.NewDurableQueueConfig(w.Broker), watermill.NopLogger{})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = publisher.Close() }()
 
-	r, err := newRetryingRouter(publisher)
-	if err != nil {
+	if err := addRetries(r, publisher); err != nil {
 		return err
 	}
 

@@ -113,7 +113,7 @@ type txKey struct{}
 // claimer inserts a key, and calls handle in the same transaction if the key is new.
 type claimer[Tx any] func(ctx context.Context, key string, handle func(Tx) error) error
 
-// onNewRouter gives a hand-written peer a router without other middleware.
+// onNewRouter calls run with a router of message.NewRouter.
 func onNewRouter(run func(context.Context, work, *message.Router) error) func(context.Context, work) error {
 	return func(ctx context.Context, w work) error {
 		r, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
