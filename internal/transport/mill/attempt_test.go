@@ -18,7 +18,7 @@ func TestAMiddlewareThatReturnsEarlyFailsTheAttempt(t *testing.T) {
 	for name, delay := range map[string]time.Duration{"running": 0, "soon": lateWait / 2, "late": 2 * lateWait} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				next := guard(func(msg *message.Message) ([]*message.Message, error) {
+				next := guard(0)(func(msg *message.Message) ([]*message.Message, error) {
 					<-msg.Context().Done()
 					return nil, nil
 				})
