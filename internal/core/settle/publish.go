@@ -80,6 +80,11 @@ func (d *Delivery) deadLetter(next decision) bool {
 
 	delays := d.config.Policy.Delays
 	later := decision{wait: delays[len(delays)-1], reason: fmt.Errorf("the dead letter queue accepts no message: %w", next.reason)}
+	if d.givenUp {
+		// Its letter goes to the database that stores this retry, so if that succeeds, the fault is probably over. Meanwhile, the
+		// message is in the poison topic, but has no letter that an operator could redrive.
+		later.wait = d.config.Policy.step(d.facts.Attempts)
+	}
 
 	return d.delay(later) || publish(0)
 }
