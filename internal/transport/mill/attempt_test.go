@@ -33,9 +33,12 @@ func TestAMiddlewareThatReturnsEarlyFailsTheAttempt(t *testing.T) {
 					return nil, nil
 				}
 
+				probe := message.NewMessage("probe", nil)
+				probe.Ack()
+
 				var log strings.Builder
 				c := &Consumer{
-					Handlers: []*Handler{{chain: chain, names: context.Background()}},
+					Handlers: []*Handler{{chain: chain, names: context.Background(), probe: probe}},
 					logger:   slog.New(slog.NewTextHandler(&log, nil)),
 				}
 				for _, id := range []string{"first", "second"} {

@@ -24,13 +24,10 @@ func TestAStopLogsNoError(t *testing.T) {
 		}
 		r.AddConsumerHandler("stock", "orders", pubSub, func(*message.Message) error { return nil })
 
-		_, err = h.Start(t.Context(), StartConfig{
-			Found: func([]*Handler) {}, ConsumerOf: func(handler string) string { return handler }, Closed: func() {},
-		})
-		if err != nil {
+		if _, err := h.Start(t.Context(), Events{Closed: func(error) {}}); err != nil {
 			t.Fatal(err)
 		}
-		h.Running()
+		h.Running(t.Context())
 		h.Stop()
 	}
 
