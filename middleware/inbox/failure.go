@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
@@ -85,9 +86,28 @@ func (r *run) classOfHandlerError(err error) driver.Class {
 			return driver.Plain
 		}
 		return class
+	case driver.Plain:
+		if r.hidesOutage(err) {
+			return driver.Down
+		}
+		return driver.Plain
 	default:
 		return driver.Plain
 	}
+}
+
+// hidesOutage reports whether the transaction has lost its database, although the handler's error does not show that. A
+// handler may replace the driver's error, or format it with %v.
+func (r *run) hidesOutage(err error) bool {
+	_, asksForDelay := RetryDelay(err)
+	hasOwnTimeout := errors.Is(err, context.DeadlineExceeded) // some drivers close the connection to cancel a statement
+	if errors.Is(err, Skip) || asksForDelay || hasOwnTimeout || sqldb.SQLState(err) != "" {
+		return false
+	}
+
+	broken := r.session.Check(r)
+
+	return broken != nil && r.inbox.class(broken) == driver.Down
 }
 
 // failCommit classes the error of a COMMIT that would have had the outcome out.
