@@ -112,6 +112,43 @@ func TestMessagesWaitDuringAnOutageOfTheDatabase(t *testing.T) {
 	s.wantNothingPoisoned()
 }
 
+// Without Retry, no second try shows the outage before PoisonQueue gets the error.
+func TestAnOutageIsNoticedBehindAnErrorThatHidesItsCause(t *testing.T) {
+	for name, work := range map[string]func(*instance, *message.Message) error{
+		"write": (*instance).write,
+		"publish": func(in *instance, msg *message.Message) error {
+			return errors.Join(in.emit("reserved", msg), in.write(msg))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newShop(t)
+			s.declare("poison", "reserved")
+			database := s.cutDatabase()
+			in := s.attach(service.Config{})
+			in.router.AddMiddleware(in.poison(), in.Middleware)
+			var cut sync.Once
+			in.handle("stock", "orders", func(msg *message.Message) error {
+				cut.Do(func() { database.Fail("", faultdb.ErrLost) })
+				if work(in, msg) != nil {
+					return errors.New("the order was not saved")
+				}
+				return nil
+			})
+			in.start()
+
+			s.send("orders", "1")
+			s.log.Line(t, "consumer paused")
+			database.Set(faultdb.Faults{})
+
+			s.awaitEffect("1")
+			s.wantNothingPoisoned()
+			if s.log.Count("configuration error") > 0 {
+				t.Error("the log blames the configuration")
+			}
+		})
+	}
+}
+
 func TestRetryAndPoisonQueueSeeOnlyTheErrorsOfTheHandler(t *testing.T) {
 	s := newShop(t)
 	seen := make(chan error, 100)
@@ -378,3 +415,23 @@ func TestTheStartRefusesWhatWouldLoseMessages(t *testing.T) {
 type noKeys struct{}
 
 func (noKeys) IsDuplicate(context.Context, string) (bool, error) { return false, nil }
+
+// An error that the filter lets pass becomes a stored retry. On a plain router, it holds up the later messages.
+func TestAPoisonQueueWithAFilterDoesNotSettleTheOrder(t *testing.T) {
+	s := newShop(t)
+	attach := func(c service.Config) *instance {
+		in := s.attach(c)
+		poison, err := stock.PoisonQueueWithFilter(in.publisher, "poison", func(err error) bool { return errors.Is(err, errBroken) })
+		s.must(err)
+		in.router.AddMiddleware(poison, retry, in.Middleware)
+		in.handle("stock", "orders", in.write)
+
+		return in
+	}
+
+	attach(service.Config{}).wantRefusal(`"stock"`, "would overtake", "NoLane")
+
+	attach(service.Config{Lane: service.NoLane}).start()
+	s.send("orders", "1")
+	s.awaitEffect("1")
+}

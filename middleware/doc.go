@@ -18,10 +18,11 @@
 //
 // This middleware sees only the errors of the handler, and panics as errors. It gets nil for a duplicate, an outage, a pause,
 // a conflict, a missing key and [service.RetryAfter], which Sekali deals with afterwards. After [service.Permanent], further
-// tries return the same error without a run. Then the result of the whole chain decides:
+// tries return the same error without a run. All tries of one pass have the same [inbox.Attempt]. Then the result of the whole
+// chain decides:
 //
 //   - An error becomes a stored retry, which passes through the middleware again. Later messages overtake it unless it has a
-//     lane. That includes an error that PoisonQueueWithFilter lets pass.
+//     lane. So with PoisonQueueWithFilter, as without a PoisonQueue, the start asks for a lane or for [service.NoLane].
 //   - If the handler has failed and the chain returns nil, as PoisonQueue does, the message becomes a dead letter. The copy in
 //     the poison queue has the header sekali-poisoned-run, by which "sekali dlq collect" recognises it.
 //   - If the chain returns nil without calling the handler, the message is acknowledged, but a retry or redrive becomes a

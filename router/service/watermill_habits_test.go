@@ -66,7 +66,7 @@ func TestADelayPassesTheOutboxAndTheStartNamesWhatDoesNot(t *testing.T) {
 
 	a.send("orders", "1")
 	testkit.Says(t, <-delays, "8s")
-	log.Line(t, "a decorator inside the outbox", "plan")
+	log.Line(t, "service_test.decorator is a decorator inside the outbox", "plan")
 	log.Line(t, "DelayOnError has no effect", "plan", "remind")
 }
 

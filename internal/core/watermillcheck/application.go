@@ -22,6 +22,8 @@ type Application struct {
 	SendLanes int
 	// Allowed is service.Config.AllowLoss.
 	Allowed Loss
+	// NewPoisonQueue may be nil.
+	NewPoisonQueue PoisonQueueMaker
 }
 
 // Handler is a handler of an Application.
@@ -117,7 +119,8 @@ func checkDecorator(r reporter, l layer) {
 	mayDecorate := l.decorates || l.value.Kind() == reflect.Func // a closure hides its target
 
 	if mayDecorate && runsApplication {
-		r.warn("a decorator inside the outbox runs after the commit, without the handler's context values: wrap it " +
-			"around app.Publisher for a bus, and use router.AddPublisherDecorators for the publisher of AddHandler")
+		r.warn(l.value.Type().String() + " is a decorator inside the outbox, so it runs after the commit, without the " +
+			"handler's context values: for a bus, move it around the result of Publisher, and for AddHandler, to " +
+			"router.AddPublisherDecorators")
 	}
 }

@@ -30,8 +30,8 @@ func checkConfirms(r reporter, publisher reflect.Value) {
 			r.refuse(unconfirmed + "set Publish.ConfirmDelivery in its amqp.Config")
 		}
 		r.refuseLoss(LossUnrouted, "watermill-amqp reports success for a message that no queue takes, so a reader that "+
-			"is deployed later never gets it: use sekaliamqp.NewPublisher (package router/sekaliamqp), which takes the same "+
-			"amqp.Config, and name the topics that need no reader in OptionalTopics of the outbox")
+			"is deployed later never gets it: use sekaliamqp.NewPublisher (package router/sekaliamqp), which takes the "+
+			"amqp.Config of watermill-amqp/v3, and name the topics that need no reader in OptionalTopics of the outbox")
 	case "kafka.Publisher":
 		const fix = "set Producer.RequiredAcks to sarama.WaitForAll in OverwriteSaramaConfig"
 		acks := at(config, "OverwriteSaramaConfig", "Producer", "RequiredAcks")

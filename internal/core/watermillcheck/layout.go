@@ -2,7 +2,6 @@ package watermillcheck
 
 import (
 	"reflect"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +15,7 @@ type Layout struct {
 	Marks int
 
 	outside, inside []source
+	poisonQueues    []reflect.Value // the router's fields that have them
 }
 
 // LayoutOf returns the layout of a router's handler.
@@ -31,6 +31,9 @@ func LayoutOf(r *message.Router, handler string) Layout {
 			l.Marks++
 			l.outside = append(l.outside, l.inside...)
 			l.inside = nil
+		case strings.HasSuffix(s.name, stockMiddleware+".poisonQueue.Middleware-fm"):
+			l.poisonQueues = append(l.poisonQueues, at(m, "Handler"))
+			l.inside = append(l.inside, s)
 		default:
 			l.inside = append(l.inside, s)
 		}
@@ -41,9 +44,6 @@ func LayoutOf(r *message.Router, handler string) Layout {
 
 // HasOutside reports whether middleware runs outside the claim.
 func (l Layout) HasOutside() bool { return len(l.outside) > 0 }
-
-// poisons reports whether a PoisonQueue takes the messages that fail, so that later messages pass them without Sekali, too.
-func (l Layout) poisons() bool { return slices.ContainsFunc(l.outside, poisonQueue.matches) }
 
 // Wrappers counts what a router applies to each handler that it starts. A started handler misses what is added later.
 type Wrappers struct {

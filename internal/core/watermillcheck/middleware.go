@@ -86,7 +86,7 @@ func (a Application) CheckMiddleware() error {
 			return slices.ContainsFunc(h.inside(), m.matches) || !m.worksOutside && slices.ContainsFunc(h.Layout.outside, m.matches)
 		})
 	}
-	refuse(requeuesLetters, func(h Handler) bool { return h.Layout.poisons() && h.has(delayOnError.matches) })
+	refuse(requeuesLetters, func(h Handler) bool { return len(h.Layout.poisonQueues) > 0 && h.has(delayOnError.matches) })
 	refuse(missesReturned, func(h Handler) bool {
 		return h.Publisher != nil && slices.ContainsFunc(h.Layout.outside, source.isOfApplication)
 	})

@@ -27,7 +27,7 @@ func (a Application) checkOrder(r reporter, l layer, h Handler) {
 	switch {
 	case a.HasLane:
 		checkLanesStayTogether(r, l.value)
-	case !a.Unordered && !h.Layout.poisons():
+	case !a.Unordered && !a.poisonsAll(h):
 		checkOvertaking(r, l, h.Topic)
 	}
 }
@@ -74,7 +74,8 @@ func keyLaneAdvice(subscriber reflect.Value) string {
 		return setKeyLane
 	}
 
-	return "use sekaliamqp.NewSubscriber (package router/sekaliamqp), which takes the same amqp.Config, and " + setKeyLane
+	return "use sekaliamqp.NewSubscriber (package router/sekaliamqp), which takes the amqp.Config of watermill-amqp/v3, and " +
+		setKeyLane
 }
 
 func isAMQP(subscriber reflect.Value) bool {

@@ -41,8 +41,8 @@ type closure[T any] struct {
 	first T
 }
 
-func closureOf[T any](fn message.HandlerFunc) *closure[T] {
-	return *(**closure[T])(unsafe.Pointer(&fn)) //nolint:gosec // adaptersAreReadable verifies the layout
+func closureOf[T any, F message.HandlerFunc | message.HandlerMiddleware](fn F) *closure[T] {
+	return *(**closure[T])(unsafe.Pointer(&fn)) //nolint:gosec // each caller has verified the layout
 }
 
 // adaptersAreReadable looks for a known func in its adapter. It compares addresses, and so follows no unknown pointer.

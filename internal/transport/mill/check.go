@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 
 	"github.com/sekali-mq/sekali/internal/core/watermillcheck"
 	"github.com/sekali-mq/sekali/internal/storage/history"
@@ -69,7 +70,9 @@ func (h *Host) Check(s Settings) error {
 func (h *Host) CheckMiddleware() error { return h.application().CheckMiddleware() }
 
 func (h *Host) application() watermillcheck.Application {
-	app := watermillcheck.Application{Router: h.router, Publishers: make(map[string]message.Publisher)}
+	app := watermillcheck.Application{
+		Router: h.router, Publishers: make(map[string]message.Publisher), NewPoisonQueue: middleware.PoisonQueueWithFilter,
+	}
 	for name, o := range h.Publishers.named() {
 		app.Publishers[name] = o.target
 	}
