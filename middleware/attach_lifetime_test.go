@@ -212,3 +212,42 @@ func TestRunDoesNotReturnNilWhenTheServiceFails(t *testing.T) {
 	cancel()
 	s.must(receive(s, ended))
 }
+
+// A program may only log the error of its router's Run, and go on serving requests.
+func TestNoEventBypassesTheOutboxAfterARefusedStart(t *testing.T) {
+	s := newShop(t)
+	in := s.asInTheREADME(service.Config{})
+	in.handle("stock", "orders", in.write)
+	config := s.config("")
+	config.Publish.ConfirmDelivery = true
+	lossy := in.Publisher("lossy", open(s, amqp.NewPublisher, config))
+	in.wantRefusal("no queue takes")
+
+	err := lossy.Publish("unread", message.NewMessageWithContext(service.AllowPool(t.Context()), "1", nil))
+	testkit.Says(t, fmt.Sprint(err), "was not sent", "no queue takes")
+}
+
+func TestCloseStopsARouterThatStillRuns(t *testing.T) {
+	s := newShop(t)
+	s.declare("reserved")
+	in := s.asInTheREADME(service.Config{})
+	began := make(chan struct{})
+	in.handle("stock", "orders", func(msg *message.Message) error {
+		close(began)
+		testkit.Until(t, "the service stops", func() bool { return in.Ready() != nil })
+		return errors.Join(in.write(msg), in.emit("reserved", msg))
+	})
+	ended, cancel := in.launch()
+	defer cancel()
+
+	s.send("orders", "1")
+	receive(s, began)
+	s.must(in.Close())
+
+	s.wantBooks("stock 1")
+	s.awaitDepth("reserved_test", 1)
+	s.must(receive(s, ended))
+	if n := s.log.Count("level=ERROR"); n > 0 {
+		t.Errorf("the log has %d errors", n)
+	}
+}

@@ -163,7 +163,8 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 // Close releases what Open made. Call it after Run or Stop has returned. Your own pool stays open: close it afterwards.
 //
 // Close first sends the events that endpoints and jobs have published since the stop, as [App.Stop] does. After a Start
-// without Stop, it stops the service, and waits up to 5 s for that. It waits as long for a Run whose context has ended.
+// without Stop, or while an attached router runs, it stops the service, and waits up to 5 s for that. It waits as long for a
+// Run whose context has ended.
 //
 // If a server has fallen silent, Close keeps the deadline of the stop: it returns about a second after Router.CloseTimeout.
 func (a *App) Close() error {

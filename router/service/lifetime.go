@@ -55,7 +55,7 @@ func (a *App) Run(ctx context.Context) error {
 		return err
 	}
 
-	l.end(a.run(ctx, l))
+	a.end(l, a.run(ctx, l))
 	if l.err != nil && a.hostsRouter() && !closed(l.up) {
 		a.config.Logger.ErrorContext(ctx, a.transport.Host.NotStarted(), "err", l.err)
 	}
@@ -104,7 +104,7 @@ func (a *App) Start(ctx context.Context) error {
 		if err != nil && closed(l.up) { // Start has returned nil, and no one may call Wait
 			a.config.Logger.ErrorContext(running, "the service has ended, so it neither handles nor sends messages", "err", err)
 		}
-		l.end(err)
+		a.end(l, err)
 	}()
 
 	select {
@@ -242,9 +242,12 @@ func (a *App) started(ctx context.Context, l *lifetime, queues string) {
 	l.markUp()
 }
 
-func (l *lifetime) end(err error) {
+func (a *App) end(l *lifetime, err error) {
 	l.stop(nil)
 	l.err = secret.Error(err)
+	if host := a.transport.Host; host != nil && err != nil && !closed(l.up) {
+		host.Publishers.Refuse(l.err)
+	}
 	close(l.done)
 	l.waiting.Store(nil)
 }

@@ -45,7 +45,8 @@ func (a *App) newShutdown() *jobs.Shutdown {
 
 // awaitStop is for a Close whose caller has not stopped the service, or has not waited for that.
 func (a *App) awaitStop(l *lifetime) {
-	neverStopped := l.patience != nil && !closed(l.stopping)
+	isAttached := a.transport.Host != nil && a.transport.Host.IsAttached() // few programs wait for their router's Run
+	neverStopped := (l.patience != nil || isAttached) && !closed(l.stopping)
 	runIsEnding := l.patience == nil && closed(l.stopping) // on a goroutine, it may still have acks to send
 	if neverStopped || runIsEnding {
 		ctx, cancel := context.WithTimeout(context.Background(), closeWait)

@@ -21,7 +21,7 @@ import (
 //
 //   - a subscriber or publisher that is known to lose messages, unless Config.AllowLoss accepts that [Loss];
 //   - a subscriber that gives each instance its own subscription, queue or group, unless its handler has EveryInstance;
-//   - a subscriber that may deliver in order, unless its handler has a PoisonQueue, a lane or [NoLane];
+//   - a subscriber that may deliver in order, unless its handler has a PoisonQueue without a filter, a lane or [NoLane];
 //   - two handlers that compete for one queue or group with different claims;
 //   - watermill-amqp's CorrelatingMarshaler, until you choose a Key;
 //   - a CQRS event group without [DeclareTypes].
@@ -149,7 +149,8 @@ func (a *App) Middleware(next message.HandlerFunc) message.HandlerFunc { return 
 // stored with unsent messages, so keep it the same in all releases. [App.Close] closes p.
 //
 // A message with the context of a handler or of [App.InTx] is sent after the commit. Outside of these, a message with
-// [AllowPool] in its context is sent at once. Any other is refused: if it came from a handler, each attempt would send one.
+// [AllowPool] in its context is sent at once, unless the start has failed. Any other is refused: if it came from a handler,
+// each attempt would send one.
 //
 // A handler's events gain the metadata event_id, correlation_id, sekali_cause_consumer and sekali_cause_key. Later events
 // of a chain also gain sekali_cause_path. [Topic.Publish] and PublishAt use the only publisher, or else the one named

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/ThreeDotsLabs/watermill/components/delay"
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -38,6 +39,7 @@ type Publishers struct {
 	distinct []*outboxed // the first entry of byName for each target
 
 	connections connections
+	refusal     atomic.Pointer[error] // see Refuse
 }
 
 func newPublishers(outbox message.Publisher, logger *slog.Logger) *Publishers {
@@ -67,6 +69,10 @@ func (p *Publishers) register(name string, o *outboxed) error {
 
 	return nil
 }
+
+// Refuse takes the error of a failed start. From then on, no message bypasses the outbox: the start may have refused its
+// publisher, and the handlers that would read it have no queues yet.
+func (p *Publishers) Refuse(cause error) { p.refusal.Store(&cause) }
 
 // named returns the publishers by their names.
 func (p *Publishers) named() map[string]*outboxed {
@@ -183,6 +189,9 @@ func (o *outboxed) Publish(topic string, msgs ...*message.Message) error {
 
 // sendAtOnce bypasses the outbox. As the relay does, it drops the events of an optional topic that no queue takes.
 func (o *outboxed) sendAtOnce(topic string, msgs []*message.Message) error {
+	if cause := o.all.refusal.Load(); cause != nil {
+		return driver.ConfigErrorf("publish", "the message to %q was not sent, because Sekali has not started: %w", topic, *cause)
+	}
 	if !outboxlink.Of(o.all.outbox).Optional.Has(topic) {
 		return o.target.Publish(topic, msgs...)
 	}
