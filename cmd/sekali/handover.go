@@ -7,6 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/letters"
+	"github.com/sekali-mq/sekali/internal/operate/names"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/transport/port"
 	transport "github.com/sekali-mq/sekali/middleware/broker"
@@ -47,6 +48,11 @@ func (a *app) sender(ctx context.Context, l *openLetters, f dlq.Filter, dryRun b
 	}
 	if !letters.ServiceSends(name) && b == nil && dryRun {
 		return sender{}, nil
+	}
+	if name == "" && b == nil { // the letters of a Watermill handler have its name, which is rarely the broker's queue
+		if unknown, _ := names.UnknownInLetters(ctx, &l.System, f, names.Flag); unknown != nil {
+			return sender{}, usagef("%s. If its letters are still on a broker, %w", unknown, errWhichBroker)
+		}
 	}
 
 	return a.senderOn(ctx, name, b)

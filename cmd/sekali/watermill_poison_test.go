@@ -78,6 +78,7 @@ func TestAPoisonedMessageIsOneLetterThatOnlyItsHandlerGetsAgain(t *testing.T) {
 	}
 
 	fail("1")
+	a.operator().call("dlq", "redrive", "--queue", "orders_stock", "--yes", "--why", "fixed").wants(exitUsage, `"stock"`, "which broker?")
 	collect()
 	a.awaitRows("sekali_dead_letters", 1)
 	redrive("1")

@@ -134,7 +134,7 @@ func (d *Delivery) markRun() {
 		d.keepAlone(s, limit)
 	}
 	if alone && len(others) > 0 {
-		d.config.Logger.Info("a message runs alone, because it may have crashed a process",
+		d.config.Logger.Info("a message runs alone, because an earlier run of it has not ended, and may have crashed its process",
 			"consumer", d.claim.Consumer, "key", found.Key, "unfinished_runs", len(others))
 	}
 }
