@@ -70,9 +70,8 @@ func (l *Letters) consumers(ctx context.Context) (all []registered, err error) {
 	return all, nil
 }
 
-// consumerOf returns the consumer of a letter: the one with its name, or without a name that
-// of its queue. It is never that of another handler than the one in p. The queue of an AMQP
-// message is certain.
+// consumerOf returns the consumer of a letter: the one with its name, or without a name its queue's consumer. If p names a
+// handler, the result never belongs to another handler. The queue of an AMQP message is certain.
 func consumerOf(all []registered, name, queue string, p poisoning, amqp bool) (*registered, error) {
 	var found []*registered
 	what := fmt.Sprintf("of queue %q", queue)

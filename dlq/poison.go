@@ -84,7 +84,7 @@ func (l *Letter) topicAmong(all []registered, isOwn func(inbox.Consumer) bool) s
 	return l.registeredQueue()
 }
 
-// poisonings returns those of some letters by their IDs. It reads nothing unless a letter has the reason Poisoned.
+// poisonings returns the letters' poisonings by letter ID. It reads nothing unless a letter has the reason Poisoned.
 func (l *Letters) poisonings(ctx context.Context, letters []*Letter) (map[int64]poisoning, error) {
 	var poisoned []int64
 	for _, one := range letters {
@@ -112,7 +112,7 @@ func (l *Letters) poisonings(ctx context.Context, letters []*Letter) (map[int64]
 	return found, nil
 }
 
-// Handlers returns the sorted names of the handlers whose letters a PoisonQueue has left under their topic, among those of f.
+// Handlers looks at the letters of f that a PoisonQueue has left under their topic, and returns their handlers' names, sorted.
 func (l privateLetters) Handlers(ctx context.Context, f Filter) (_ []string, err error) {
 	defer explainf(&err, "read the handlers of letters")
 	owners, err := l.poisonedOwners(ctx, f)

@@ -15,8 +15,8 @@ import (
 
 // A Watermill application can take a consumer over from a program with its own router. Both read the same broker with the same
 // claims, but the application's letters have its own queue, and are redriven through its table. So the old letters move to that
-// queue: those of the consumer's former queue, and those that a PoisonQueue has left for its handler. Unlike after an Edit, a
-// letter keeps its state, and the key and verdict that it had for this consumer.
+// queue: the letters of the consumer's former queue, and the letters that a PoisonQueue has left for its handler. Unlike after
+// an Edit, a letter keeps its state, and the key and verdict that it had for this consumer.
 
 // follow implements letter.Follow.
 func (l *Letters) follow(ctx context.Context, c inbox.Consumer, former string) error {
@@ -39,7 +39,7 @@ func (l *Letters) follow(ctx context.Context, c inbox.Consumer, former string) e
 	return nil
 }
 
-// mayFollow returns the letters of which follows can be true. It leaves out those of a topic's other handlers, which
+// mayFollow returns the letters of which follows can be true. It leaves out the letters of a topic's other handlers, which
 // may stay for good.
 func (q *tx) mayFollow(c inbox.Consumer, former string) []int64 {
 	_, queue := wire.SplitQueueName(former)

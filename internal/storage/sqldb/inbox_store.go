@@ -29,7 +29,7 @@ type InboxStore interface {
 	NeverHadKeys(ctx context.Context, c driver.Consumer) (bool, error)
 	// NeverPurged reports that a consumer still has its first horizon. It returns false if that is not recorded.
 	NeverPurged(ctx context.Context, consumer string) (bool, error)
-	// ResponseKeys returns those of some keys, in stored form, with whose claims a body is stored.
+	// ResponseKeys takes keys in stored form, and returns each key whose claim has a stored body.
 	ResponseKeys(ctx context.Context, consumer string, keys []string) ([]string, error)
 	// CopyClaims gives to the claims of from that it lacks, with their times and fingerprints, unless one of the two
 	// rows has changed. It adds the action to the audit log in the same transaction.

@@ -12,7 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 )
 
-// The numbered steps are those of "Move from Idempotent to Attach" in docs/upgrading.md, and of "Roll back".
+// The numbered steps come from "Move from Idempotent to Attach" and "Roll back" in docs/upgrading.md.
 func TestAttachReplacesTheOldMiddlewareUnderTrafficAndIsRolledBack(t *testing.T) {
 	w := newMiddlewareWorld(t)
 	w.startReaders()

@@ -96,7 +96,7 @@ func (w *middlewareWorld) beginRefunds() {
 	w.refunded = make(map[string]bool)
 }
 
-// sent returns the orders so far, and those of them that have a refund.
+// sent returns all orders so far, and the orders that have a refund.
 func (w *middlewareWorld) sent() (orders, refunds []string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
