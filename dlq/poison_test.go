@@ -286,9 +286,9 @@ func TestOnlyTheApplicationsMessageReopensARedrivenLetter(t *testing.T) {
 		r.store(from("k1", second.copy()))
 		r.want(id, dlq.Sent)
 
-		real := second.letter()
-		real.Metadata[wire.HeaderPoisonedRun] = second.copy()[wire.HeaderPoisonedRun]
-		r.store(real)
+		stored := second.letter()
+		stored.Metadata[wire.HeaderPoisonedRun] = second.copy()[wire.HeaderPoisonedRun]
+		r.store(stored)
 		r.want(id, dlq.Waiting)
 
 		r.redrive(all())

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
@@ -44,20 +45,21 @@ func (l *Letters) follow(ctx context.Context, c inbox.Consumer, former string) e
 func (q *tx) mayFollow(c inbox.Consumer, former string) []int64 {
 	_, queue := wire.SplitQueueName(former)
 
-	conditions := "consumer_name IN ?"
+	conditions := []string{"consumer_name IN ?"}
 	args := []any{queue, wire.Application, names(c)}
 	if former != c.StoredTopic {
-		conditions += " OR consumer_name = ''"
+		conditions = append(conditions, "consumer_name = ''")
 	}
 	for _, name := range names(c) {
 		isHandler, sieveArgs := headerSieve(q.Dialect, map[string]string{wire.PoisonHandler: name})
-		conditions += " OR instr(error_text, ?) > 0 OR reason = ?" + isHandler
+		conditions = append(conditions, "instr(error_text, ?) > 0", "reason = ?"+isHandler)
 		args = append(args, " "+name+`/"`, Poisoned) // see failedClaim
 		args = append(args, sieveArgs...)
 	}
 
-	return q.selectIDs("SELECT id FROM sekali_dead_letters WHERE queue = ? AND virtual_host <> ? AND ("+conditions+") ORDER BY id",
-		args...)
+	anyOf := strings.Join(conditions, " OR ")
+
+	return q.selectIDs("SELECT id FROM sekali_dead_letters WHERE queue = ? AND virtual_host <> ? AND ("+anyOf+") ORDER BY id", args...)
 }
 
 // follows reports whether a letter of a former queue belongs to the consumer.

@@ -26,7 +26,7 @@ func TestTopologiesFollowARename(t *testing.T) {
 			registered := private.Of(box).RegisterQueue(ctx, inbox.Consumer{Name: "a", Queue: "q"}, described)
 			_, renamed := box.Rename(ctx, "a", "b", inbox.Note{Who: "ada", Why: "x", Stopped: true})
 			all, err := private.Of(box).Topologies(ctx)
-			if err := errors.Join(registered, renamed, err); err != nil || fmt.Sprint(all) != "map[b:{[fehlgeschlagen-ä] [1m0s]    }]" {
+			if err := errors.Join(registered, renamed, err); err != nil || fmt.Sprint(all) != "map[b:{[fehlgeschlagen-ä] [1m0s]     }]" {
 				t.Fatal(all, err)
 			}
 		})

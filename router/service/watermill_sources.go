@@ -29,7 +29,7 @@ func (a *App) checkOwnQueues(ctx context.Context, routes []route) error {
 
 	recorded, err := store.Sources(limited)
 	if err != nil {
-		return nil //nolint:nilerr // reportFormerSources reports it
+		return nil // reportFormerSources reports it
 	}
 
 	var errs []error
