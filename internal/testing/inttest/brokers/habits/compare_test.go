@@ -132,11 +132,12 @@ func TestDocsHaveTheTableOfHabits(t *testing.T) {
 	want.WriteString("| habit | tested on | result | fix |\n| --- | --- | --- | --- |\n")
 	for _, h := range habits {
 		result := "same"
-		if h.named != "" {
+		switch {
+		case h.named != "":
 			result = "named at the start"
-		} else if h.comment != "" {
+		case h.comment != "":
 			result = "in the comment of `" + h.comment + "`"
-		} else if h.listed != "" {
+		case h.listed != "":
 			result = "in the guide's list"
 		}
 		fmt.Fprintf(&want, "| %s | %s | %s | %s |\n", h.name, cmp.Or(strings.Join(h.on, ", "), "all"), result, h.fix)
