@@ -123,12 +123,11 @@ func TestAnOutageIsNoticedBehindAnErrorThatHidesItsCause(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newShop(t)
 			s.declare("poison", "reserved")
-			database := s.cutDatabase()
 			in := s.attach(service.Config{})
 			in.router.AddMiddleware(in.poison(), in.Middleware)
 			var cut sync.Once
 			in.handle("stock", "orders", func(msg *message.Message) error {
-				cut.Do(func() { database.Fail("", faultdb.ErrLost) })
+				cut.Do(func() { s.endConnectionOf(in, msg) })
 				if work(in, msg) != nil {
 					return errors.New("the order was not saved")
 				}
@@ -137,9 +136,6 @@ func TestAnOutageIsNoticedBehindAnErrorThatHidesItsCause(t *testing.T) {
 			in.start()
 
 			s.send("orders", "1")
-			s.log.Line(t, "consumer paused")
-			database.Set(faultdb.Faults{})
-
 			s.awaitEffect("1")
 			s.wantNothingPoisoned()
 			if s.log.Count("configuration error") > 0 {
@@ -147,6 +143,14 @@ func TestAnOutageIsNoticedBehindAnErrorThatHidesItsCause(t *testing.T) {
 			}
 		})
 	}
+}
+
+// endConnectionOf lets the server end the connection of a handler that is running.
+func (s *shop) endConnectionOf(in *instance, msg *message.Message) {
+	var backend int
+	s.must(in.DB().QueryRowContext(msg.Context(), "SELECT pg_backend_pid()").Scan(&backend))
+	testkit.Exec(s, s.books, fmt.Sprintf("SELECT pg_terminate_backend(%d)", backend))
+	s.awaitRows(fmt.Sprint("pg_stat_activity WHERE pid = ", backend), 0)
 }
 
 func TestRetryAndPoisonQueueSeeOnlyTheErrorsOfTheHandler(t *testing.T) {

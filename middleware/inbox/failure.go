@@ -47,7 +47,8 @@ func classBeforeHandler(class driver.Class) driver.Class {
 func (r *run) rollBackHandler(err error) (Outcome, error) {
 	err = r.unlessConflict(err)
 	class := r.classOfHandlerError(err) // needs the open transaction
-	if split := r.rollback(); split != nil {
+	ending := r.endSession()
+	if split := r.markSplit(ending); split != nil {
 		return Failed, split
 	}
 
@@ -66,6 +67,8 @@ func (r *run) rollBackHandler(err error) (Outcome, error) {
 	case r.deadlinePassed():
 		class = driver.Plain
 		err = r.blameDeadline(err)
+	case class == driver.Plain && ending != nil && r.inbox.class(ending) == driver.Down && mayHideOutage(err):
+		class = driver.Down
 	}
 	return Failed, r.blameTables(r.errorAfterClaim("handle", class, err))
 }
@@ -86,28 +89,15 @@ func (r *run) classOfHandlerError(err error) driver.Class {
 			return driver.Plain
 		}
 		return class
-	case driver.Plain:
-		if r.hidesOutage(err) {
-			return driver.Down
-		}
-		return driver.Plain
 	default:
 		return driver.Plain
 	}
 }
 
-// hidesOutage reports whether the transaction has lost its database, although the handler's error does not show that. A
-// handler may replace the driver's error, or format it with %v.
-func (r *run) hidesOutage(err error) bool {
-	_, asksForDelay := RetryDelay(err)
-	hasOwnTimeout := errors.Is(err, context.DeadlineExceeded) // some drivers close the connection to cancel a statement
-	if errors.Is(err, Skip) || asksForDelay || hasOwnTimeout || sqldb.SQLState(err) != "" {
-		return false
-	}
-
-	broken := r.session.Check(r)
-
-	return broken != nil && r.inbox.class(broken) == driver.Down
+// mayHideOutage reports whether a lost connection can be the cause of a handler's plain error. A handler may replace the
+// driver's error, or format it with %v. To end a statement at the handler's own timeout, some drivers close the connection.
+func mayHideOutage(err error) bool {
+	return sqldb.SQLState(err) == "" && !errors.Is(err, context.DeadlineExceeded) && !errors.Is(err, context.Canceled)
 }
 
 // failCommit classes the error of a COMMIT that would have had the outcome out.

@@ -69,8 +69,9 @@ type Session interface {
 	// failed.
 	Commit(ctx context.Context) error
 
-	// Rollback rolls the transaction back. It returns nil, or an error that wraps
-	// ErrEnded or ErrNotKnown, as Commit does.
+	// Rollback rolls the transaction back. Its error wraps ErrEnded or ErrNotKnown in the
+	// same cases as the error of Commit. It may also return the error of the ROLLBACK itself: if
+	// that has the class Down, the handler's error counts as an outage.
 	Rollback(ctx context.Context) error
 }
 

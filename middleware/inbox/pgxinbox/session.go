@@ -233,7 +233,7 @@ func (s *session) Check(ctx context.Context) error {
 func (s *session) Commit(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	defer s.end()
+	defer func() { _ = s.end() }()
 	s.close()
 	failed := s.failed
 	if failed != nil {
@@ -268,10 +268,10 @@ func (s *session) Commit(ctx context.Context) error {
 }
 
 // Rollback implements driver.Session.
-func (s *session) Rollback(ctx context.Context) error {
+func (s *session) Rollback(ctx context.Context) (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	defer s.end()
+	defer func() { err = errors.Join(err, s.end()) }()
 	s.close()
 	if s.mayHaveEnded {
 		return s.prove(ctx)
@@ -304,8 +304,8 @@ func (s *session) dropStalePlan(err error) {
 const cleanUp = 5 * time.Second
 
 // end rolls back what is open, and returns the connection. It does not depend on the context
-// of the transaction, which may have ended.
-func (s *session) end() {
+// of the transaction, which may have ended. It returns the error of the ROLLBACK.
+func (s *session) end() (err error) {
 	conn := s.conn.Conn()
 	s.dropStalePlan(s.failed)
 	s.store.open.remove(s.alarm)
@@ -314,17 +314,19 @@ func (s *session) end() {
 		ctx, cancel := context.WithTimeout(context.Background(), cleanUp)
 		defer cancel()
 		if !s.broken {
-			_, err := conn.Exec(ctx, "ROLLBACK")
+			_, err = conn.Exec(ctx, "ROLLBACK")
 			s.broken = err != nil
 		}
 		if s.broken {
 			_ = conn.Close(ctx)
 			s.release()
-			return
+			return err
 		}
 	}
 	s.conn.Release()
 	s.store.recycle(s.alarm)
+
+	return nil
 }
 
 // release gives up a closed connection. The pool would keep its place for 15 s while pgx asks a frozen server to cancel

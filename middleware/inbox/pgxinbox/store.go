@@ -175,7 +175,7 @@ func (s *store) try(ctx context.Context, level join.Level, wait time.Duration, c
 	}
 	if err != nil {
 		session.broken = true
-		session.end()
+		_ = session.end()
 		return nil, err
 	}
 	session.active = time.Now()

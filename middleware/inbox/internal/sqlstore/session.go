@@ -27,6 +27,8 @@ type session struct {
 	cause    error // why it could not begin
 	proved   bool  // the proof of some databases works only once
 
+	rollbackErr error // of the statement ROLLBACK
+
 	stalePlan bool // a prepared statement may be older than its table
 	committed bool
 	handle    handle
@@ -123,9 +125,12 @@ func (s *session) commitCouldMissRollback() bool {
 }
 
 // Rollback implements driver.Session.
-func (s *session) Rollback(ctx context.Context) error {
+func (s *session) Rollback(ctx context.Context) (err error) {
 	s.handle.close()
-	defer s.end()
+	defer func() {
+		s.end()
+		err = errors.Join(err, s.rollbackErr)
+	}()
 	if !s.handle.mayHaveEnded {
 		return nil
 	}
@@ -193,6 +198,12 @@ func (s *session) end() {
 	if s.tx != nil {
 		err := s.tx.Rollback()
 		s.broken = s.broken || err != nil && !errors.Is(err, sql.ErrTxDone) || s.ctx.Err() != nil
+		if !errors.Is(err, sql.ErrTxDone) {
+			s.rollbackErr = cmp.Or(s.rollbackErr, err)
+		}
+	}
+	if stale { // we have closed the connection ourselves
+		s.rollbackErr = nil
 	}
 	if sc := s.shortcut; sc != nil {
 		defer sc.unbind()

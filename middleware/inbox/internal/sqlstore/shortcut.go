@@ -206,6 +206,7 @@ func (sc *Shortcut) rollback() {
 	}
 
 	_, err := sc.raw.ExecContext(context.WithoutCancel(s.ctx), sc.shortcuts.Rollback(guards), nil) // the socket is watched
+	s.rollbackErr = err
 	if sc.broken = err != nil; guards != "" && sqldb.SQLState(err) != "" {
 		sc.broken = !sc.shortcuts.Stale(err) // else the error is that of a guard
 		_ = sc.outdate(err)
