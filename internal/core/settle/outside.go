@@ -39,12 +39,24 @@ type Try struct {
 	GivenUpAfter int
 }
 
-// throughMiddleware makes one run of the tries that the middleware outside the claim asks for.
-func (d *Delivery) throughMiddleware(ctx context.Context, try func(context.Context) (inbox.Outcome, error)) (inbox.Outcome, error) {
+// withOutside returns the message if this run must pass through middleware outside the claim.
+func (d *Delivery) withOutside() (Wrapped, bool) {
 	wrapped, isWrapped := d.message.(Wrapped)
 	mayCrash := d.suspect != nil && d.suspect.how == refuseRun // the middleware may be what ends the process
-	if !isWrapped || !d.config.Wrapped || mayCrash {
-		return try(ctx)
+
+	return wrapped, isWrapped && d.config.Wrapped && !mayCrash
+}
+
+// runThrough makes one run of the tries that the middleware outside the claim asks for. count gets the error of each try.
+func (d *Delivery) runThrough(ctx context.Context, wrapped Wrapped, handle Handler, count func(error)) decision {
+	try := func(ctx context.Context) (inbox.Outcome, error) {
+		if d.position != nil {
+			return d.tryInTurn(ctx, handle)
+		}
+		out, err := d.once(ctx, &d.claim, d.message, handle)
+		count(err)
+
+		return out, err
 	}
 
 	result := wrapped.Around(ctx, func(ctx context.Context) Try {
@@ -60,7 +72,11 @@ func (d *Delivery) throughMiddleware(ctx context.Context, try func(context.Conte
 		d.facts.Attempts += result.GivenUpAfter - 1 // the policy counts the last one
 	}
 
-	return result.Outcome, result.Err
+	if d.position != nil {
+		return d.decideInTurn(result.Outcome, result.Err)
+	}
+
+	return d.decideAfterRun(result.Outcome, result.Err)
 }
 
 // recovering turns a panic of the handler into its error.

@@ -65,17 +65,14 @@ func (d *Delivery) run(probe bool) (next decision) {
 		}
 		return d.handle(ctx)
 	}
-	out, err := d.throughMiddleware(ctx, func(ctx context.Context) (inbox.Outcome, error) {
-		if d.position != nil {
-			return d.tryInTurn(ctx, handle)
-		}
-		out, err := d.once(ctx, &d.claim, d.message, handle)
-		d.countCall(err, probe)
-		return out, err
-	})
-	if d.position != nil {
-		return d.decideInTurn(out, err)
+	if wrapped, ok := d.withOutside(); ok {
+		return d.runThrough(ctx, wrapped, handle, func(err error) { d.countCall(err, probe) })
 	}
+	if d.position != nil {
+		return d.decideInTurn(d.tryInTurn(ctx, handle))
+	}
+	out, err := d.once(ctx, &d.claim, d.message, handle)
+	d.countCall(err, probe)
 	return d.decideAfterRun(out, err)
 }
 
