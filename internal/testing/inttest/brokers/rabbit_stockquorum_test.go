@@ -29,6 +29,7 @@ type quorumShop struct {
 	db      *sql.DB
 	channel *amqp091.Channel
 	config  wamqp.Config
+	key     string // the handler's rule, or ""
 	log     testkit.Log
 }
 
@@ -58,6 +59,7 @@ func newQuorumShop(t *testing.T, arguments amqp091.Table) *quorumShop {
 func (s *quorumShop) open(each func()) *service.App {
 	c := service.Config{Name: "shop", Migrate: true, Keep: service.Day, Lane: service.NoLane, Logger: s.log.Logger()}
 	c.Router.Stack.Fingerprint = fingerprintWithMetadata
+	c.Handlers = map[string]service.HandlerConfig{"stock": {Options: service.Options{Key: s.key}}}
 	app, err := service.Open(s.t.Context(), sqliteinbox.Database(s.db, sqliteinbox.Config{}), service.Watermill, c)
 	testkit.Must(s.t, err)
 	s.t.Cleanup(func() { _ = app.Close() })
@@ -156,6 +158,9 @@ func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *tes
 				errorsBefore := s.log.Count("level=ERROR")
 				warningsBefore := s.log.Count("rabbit.TextHeaders")
 				s.config.Marshaler = rabbit.TextHeaders(stock)
+				if name == "correlating" { // the start asks for a rule, and this one keeps the claims
+					s.key = inbox.DefaultKey
+				}
 				s.send(21, 60)
 				s.send(1, 20) // the first deploy returns some of these copies
 				s.send(61, 200)
