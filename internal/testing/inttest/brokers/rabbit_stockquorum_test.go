@@ -159,7 +159,7 @@ func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *tes
 				warningsBefore := s.log.Count("rabbit.TextHeaders")
 				s.config.Marshaler = rabbit.TextHeaders(stock)
 				if name == "correlating" { // the start asks for a rule, and this one keeps the claims
-					s.key = inbox.DefaultKey
+					s.key = fmt.Sprint(inbox.DefaultKey)
 				}
 				s.send(21, 60)
 				s.send(1, 20) // the first deploy returns some of these copies
