@@ -149,6 +149,9 @@ func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *tes
 				s := newQuorumShop(t, nil)
 				s.config.Consume.Qos.PrefetchCount = prefetch
 				s.config.Marshaler = stock
+				if name == "correlating" { // the start asks for a rule
+					s.key = fmt.Sprint(inbox.DefaultKey)
+				}
 				testkit.Says(t, fmt.Sprint(s.open(nil).Start(t.Context())), "rabbit.TextHeaders")
 
 				s.config.Marshaler = ownMarshaler{stock} // it gives the claims of a release that accepted the stock one
@@ -158,9 +161,6 @@ func TestAWatermillApplicationLosesNothingThroughDeploysAndKeepsItsClaims(t *tes
 				errorsBefore := s.log.Count("level=ERROR")
 				warningsBefore := s.log.Count("rabbit.TextHeaders")
 				s.config.Marshaler = rabbit.TextHeaders(stock)
-				if name == "correlating" { // the start asks for a rule, and this one keeps the claims
-					s.key = fmt.Sprint(inbox.DefaultKey)
-				}
 				s.send(21, 60)
 				s.send(1, 20) // the first deploy returns some of these copies
 				s.send(61, 200)
