@@ -8,7 +8,7 @@ import (
 
 // Event is a message that a handler has returned or published behind the middleware of release 44de440e. That middleware
 // stored the events of a run with its claim, and sent them after the commit, and again for each duplicate. So a row does not
-// tell whether its events were sent.
+// record whether its events were sent.
 type Event struct {
 	// Returned says that the handler has returned it. Otherwise it is for Topic of the named Publisher.
 	Returned  bool   `json:"returned"`
