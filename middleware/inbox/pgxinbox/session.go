@@ -271,7 +271,12 @@ func (s *session) Commit(ctx context.Context) error {
 func (s *session) Rollback(ctx context.Context) (err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	defer func() { err = errors.Join(err, s.end()) }()
+	defer func() {
+		lost := s.end()
+		if s.failed == nil || s.store.Class(s.failed) == driver.Down { // pgx also closes a connection after a bad argument
+			err = errors.Join(err, lost)
+		}
+	}()
 	s.close()
 	if s.mayHaveEnded {
 		return s.prove(ctx)

@@ -129,7 +129,9 @@ func (s *session) Rollback(ctx context.Context) (err error) {
 	s.handle.close()
 	defer func() {
 		s.end()
-		err = errors.Join(err, s.rollbackErr)
+		if failed := s.handle.failed; failed == nil || s.store.d.Class(failed) == driver.Down { // or the driver has closed it
+			err = errors.Join(err, s.rollbackErr)
+		}
 	}()
 	if !s.handle.mayHaveEnded {
 		return nil
