@@ -106,6 +106,9 @@ func (t *innerTx) Prepare(ctx context.Context, name, sql string) (sd *pgconn.Sta
 			return err
 		}
 		sd, err = conn.Prepare(ctx, name, t.session.store.rules.Rewrite(sql))
+		if err == nil {
+			t.session.noteName(name, sql)
+		}
 		return err
 	})
 	return sd, err

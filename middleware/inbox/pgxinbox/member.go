@@ -3,6 +3,7 @@ package pgxinbox
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -50,11 +51,19 @@ func (m member) run(ctx context.Context, batch []join.Statement, send func(*pgx.
 		if m.tx == nil {
 			defer s.join.Leave(by)
 		}
+		given := slices.Clone(batch)
+		if err := s.resolveNames(batch); err != nil {
+			return err
+		}
+
 		return s.join.Send(ctx, by, batch, func() error {
 			queries := make([]string, len(batch))
 			for i, q := range batch {
 				queries[i] = q.SQL
 				s.rewriters(q.Args)
+				if name := given[i].SQL; s.named()[name] == q.SQL { // the Join has not changed the text
+					batch[i].SQL = name
+				}
 			}
 
 			undoes, err := s.admit(queries...)

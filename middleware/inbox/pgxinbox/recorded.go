@@ -2,6 +2,7 @@ package pgxinbox
 
 import (
 	"context"
+	"slices"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -16,6 +17,9 @@ func (h *handle) protect(ctx context.Context, batch []join.Statement) error {
 	}
 
 	s := h.session
+	if err := s.resolveNames(batch); err != nil {
+		return err
+	}
 	err := s.join.Protect(ctx, batch)
 	if err != nil {
 		s.failed = err // it wraps the failure of a statement that the Join has sent
@@ -79,4 +83,60 @@ func (r recordedRows) Close() {
 		more = r.Next()
 	}
 	r.Rows.Close()
+}
+
+// sendRecorded sends a batch whose results fill in those of its statements while they are read.
+func sendRecorded(ctx context.Context, conn *pgx.Conn, b *pgx.Batch, statements []join.Statement) pgx.BatchResults {
+	if !slices.ContainsFunc(statements, func(s join.Statement) bool { return s.Result != nil }) {
+		return conn.SendBatch(ctx, b)
+	}
+
+	recorded := &recordedBatch{unread: statements}
+	var own pgx.Batch // Close passes pgx's own results to the callbacks, so these get others
+	for _, q := range b.QueuedQueries {
+		own.Queue(q.SQL, q.Arguments...).Fn = func(pgx.BatchResults) error {
+			if q.Fn != nil {
+				return q.Fn(recorded)
+			}
+			_, err := recorded.Exec()
+			return err
+		}
+	}
+	recorded.BatchResults = conn.SendBatch(ctx, &own)
+	return recorded
+}
+
+type recordedBatch struct {
+	pgx.BatchResults
+
+	unread []join.Statement
+}
+
+// next returns the Result of the statement whose turn it is, or nil.
+func (b *recordedBatch) next() *join.Result {
+	if len(b.unread) == 0 {
+		return nil
+	}
+	result := b.unread[0].Result
+	b.unread = b.unread[1:]
+	return result
+}
+
+// Exec implements pgx.BatchResults.
+func (b *recordedBatch) Exec() (pgconn.CommandTag, error) {
+	tag, err := b.BatchResults.Exec()
+	count(b.next(), tag, err)
+	return tag, err
+}
+
+// Query implements pgx.BatchResults.
+func (b *recordedBatch) Query() (pgx.Rows, error) {
+	rows, err := b.BatchResults.Query()
+	return recording(rows, b.next()), err
+}
+
+// QueryRow implements pgx.BatchResults.
+func (b *recordedBatch) QueryRow() pgx.Row {
+	rows, _ := b.Query() // they have the error
+	return row{rows}
 }

@@ -387,8 +387,7 @@ func TestAReadThatWritesIsNotExecutedAgain(t *testing.T) {
 	}, pqPool)
 }
 
-// The results of a batch on pgxinbox.Tx are not recorded, so its reads get their locks first.
-func TestAReadInABatchOfPgxIsLocked(t *testing.T) {
+func TestAReadInABatchOfPgxIsChecked(t *testing.T) {
 	eachRoute(t, func(t *testing.T, c *clerk) {
 		interfere := c.once(restock)
 		save := func(ctx context.Context) error {
