@@ -4,8 +4,10 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/core/txn"
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
@@ -49,9 +51,9 @@ func Tx(ctx context.Context) (DBTX, error) {
 	return nil, driver.ConfigErrorf("inbox.Tx", "%w", noTx(handle))
 }
 
-// Stmt returns a statement for the transaction that holds the claim. stmt was prepared before, on the *sql.DB of the
-// inbox. This saves the server the work to parse and plan it for each message. Most statements
-// are kept prepared without it, see [Config.NoShortcuts].
+// Stmt returns a statement for the transaction that holds the claim. stmt was prepared before, on the plain pool or on
+// the pool that [SQLTx] accepts. One of the plain pool saves the server the work to parse and plan it for each message.
+// Most statements are kept prepared without that, see [Config.NoShortcuts].
 func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
 	handle := txn.Use(ctx)
 	if h, ok := handle.(driver.SQLHandle); ok {
@@ -60,23 +62,53 @@ func Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
 	return nil, driver.ConfigErrorf("inbox.Stmt", "%w", noTx(handle))
 }
 
-// SQLTx returns the *sql.Tx of the claim, for libraries that need one. Do not call its
-// Commit: the message then becomes a dead letter, because what the handler writes
-// afterwards is missing. After its Rollback, the run has failed.
+// SQLTx is [Tx] as a *sql.Tx, for libraries that need one, such as sqlc's WithTx. Its statements are checked like those
+// of Tx, so they lose no update. Do not call its Commit: the message then becomes a dead letter, because what the handler
+// writes afterwards is missing. After its Rollback, the run has failed.
+//
+// Its method Stmt accepts the statements that were prepared on App.DB, or on the first pool that [Inbox.DB] has returned.
+// Those of the plain pool work only with [Stmt] and [UncheckedTx].
+func SQLTx(ctx context.Context) (*sql.Tx, error) {
+	return sqlTx(ctx, "inbox.SQLTx", driver.SQLHandle.SQLTx)
+}
+
+// UncheckedTx returns the plain pool's own *sql.Tx, for code that passes statements of that pool to Tx.Stmt. Prefer
+// [SQLTx]. Sekali does not see what is sent here, so a handler that reads a row and saves it must lock that row, and must
+// return each error. Commit and Rollback are forbidden as with SQLTx.
 //
 // If earlier runs of the consumer have sent their statements without it, the first call can return an error. That run
 // is repeated, at no cost of an attempt.
-func SQLTx(ctx context.Context) (*sql.Tx, error) {
-	handle := txn.Use(ctx)
-	if h, ok := handle.(driver.SQLHandle); ok {
-		tx, err := h.SQLTx()
-		if err == nil {
-			txn.From(ctx).Bind(tx)
-			noteUnseen(ctx)
-		}
-		return tx, err
+func UncheckedTx(ctx context.Context) (*sql.Tx, error) {
+	tx, err := sqlTx(ctx, "inbox.UncheckedTx", driver.SQLHandle.UncheckedTx)
+	if err == nil {
+		txn.From(ctx).Unseen.Store(true)
 	}
-	return nil, driver.ConfigErrorf("inbox.SQLTx", "%w", noTx(handle))
+	return tx, err
+}
+
+// sqlTx takes a *sql.Tx from the handle of ctx, and lets the outbox find the run from it.
+func sqlTx(ctx context.Context, op string, take func(driver.SQLHandle) (*sql.Tx, error)) (*sql.Tx, error) {
+	handle := txn.Use(ctx)
+	h, ok := handle.(driver.SQLHandle)
+	if !ok {
+		return nil, driver.ConfigErrorf(op, "%w", noTx(handle))
+	}
+
+	tx, err := take(h)
+	if err != nil {
+		return nil, err
+	}
+	txn.From(ctx).Bind(tx)
+	return tx, nil
+}
+
+// explainForeignStmt adds advice to the error of Tx.Stmt for a statement of another pool.
+func explainForeignStmt(err error) error {
+	if !sqldb.IsForeignStmt(err) {
+		return err
+	}
+	return fmt.Errorf("%w: for inbox.SQLTx, prepare it on App.DB or Inbox.DB; "+
+		"a statement of the plain pool needs inbox.Stmt or inbox.UncheckedTx", err)
 }
 
 func noTx(handle any) error {

@@ -128,7 +128,7 @@
 //   - If the connection is cut in the middle of a request or a large result, the transaction keeps its locks until the
 //     server's own network timeout, such as TCP keepalive, ends it.
 //   - If an argument's Value method panics inside database/sql, the log says "a transaction has not ended for 10 s".
-//     Restart the process to release its locks. This affects [SQLTx], prepared statements, slices of such arguments, and
+//     Restart the process to release its locks. This affects [UncheckedTx], slices of such arguments, and
 //     pgx's JSON encoding. A panic in pgx's CopyFrom crashes the process.
 //
 // A pooler such as PgBouncer that has no free connection for 30 s looks like a lost database. If you stop an instance while

@@ -28,7 +28,7 @@ func (r *run) callHandler(fn handler) error {
 	r.measured.called = time.Now()
 	err := r.callRecovering(fn)
 	r.measured.took = time.Since(r.measured.called)
-	return err
+	return explainForeignStmt(err)
 }
 
 // callStrictly calls fn, and aborts the run if fn has ignored that a write was refused for lack of the transaction.

@@ -1,13 +1,11 @@
 package inbox
 
 import (
-	"context"
 	"errors"
 	"slices"
 	"sync/atomic"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
-	"github.com/sekali-mq/sekali/internal/core/txn"
 )
 
 // A run inserts its claim first. If the user's own deduplication looks into the same table, it finds that claim, and
@@ -145,11 +143,4 @@ func (h *hider) alwaysHide(who string) {
 	h.Warn(who + " may look for duplicates in table " + h.inbox.sharing.table.Name + ", so Sekali hides each new " +
 		"claim from it, which costs three statements: remove that check when Sekali knows all its rows, see " +
 		advice.Manual + "guides/adopting.md")
-}
-
-// noteUnseen records that the user's code of ctx has taken the *sql.Tx.
-func noteUnseen(ctx context.Context) {
-	if tx := txn.From(ctx); tx != nil {
-		tx.Unseen.Store(true)
-	}
 }

@@ -78,6 +78,7 @@ func TestARefusedWriteFailsTheRunOfItsGoroutineAndElsewhereWarns(t *testing.T) {
 
 		{"inbox.Tx", true, func() error { return errorOf(inbox.Tx(none)) }},
 		{"inbox.SQLTx", true, func() error { return errorOf(inbox.SQLTx(none)) }},
+		{"inbox.UncheckedTx", true, func() error { return errorOf(inbox.UncheckedTx(none)) }},
 		{"inbox.Stmt", true, func() error { return errorOf(inbox.Stmt(none, nil)) }},
 		{"pgxinbox.Tx", true, func() error { return errorOf(pgxinbox.Tx(none)) }},
 		{"Outbox.Tx", true, func() error { return errorOf(e.Outbox().Tx(none)) }},

@@ -228,14 +228,16 @@ func TestTheUsersOwnDeduplicationDoesNotFindOurClaim(t *testing.T) {
 func TestADeduplicationOnTheRawTransactionDoesNotFindOurClaim(t *testing.T) {
 	t.Parallel()
 	for _, driver := range testkit.Sample(t, "postgres", "mysql", "sqlite") {
-		newSharedTable(t, driver).adopt(inbox.Consumer{Name: "stock"}, "stock", "handler",
-			func(ctx context.Context, s *sharedTable, owner, key string) (bool, error) {
-				tx, err := inbox.SQLTx(ctx)
-				if err != nil {
-					return false, err
-				}
-				return changes(ctx, tx, s.insertNew(owner, key))
-			})
+		for _, take := range []func(context.Context) (*sql.Tx, error){inbox.SQLTx, inbox.UncheckedTx} {
+			newSharedTable(t, driver).adopt(inbox.Consumer{Name: "stock"}, "stock", "handler",
+				func(ctx context.Context, s *sharedTable, owner, key string) (bool, error) {
+					tx, err := take(ctx)
+					if err != nil {
+						return false, err
+					}
+					return changes(ctx, tx, s.insertNew(owner, key))
+				})
+		}
 	}
 }
 

@@ -224,7 +224,7 @@ func (m *stormMessage) raw(ctx context.Context, last string) error {
 		}
 		return err
 	}
-	tx, err := inbox.SQLTx(ctx)
+	tx, err := inbox.UncheckedTx(ctx)
 	for _, query := range queries {
 		if err == nil {
 			_, err = tx.ExecContext(ctx, query)

@@ -48,7 +48,7 @@ type Tx struct {
 	Original []byte
 	// Checked has the names of the outboxes that were found in this database. The runs of an inbox share it.
 	Checked *sync.Map
-	// Unseen is true once the user's code has taken the *sql.Tx, whose statements Sekali does not see.
+	// Unseen is true once the user's code has taken inbox.UncheckedTx, whose statements Sekali does not see.
 	Unseen atomic.Bool
 	// Internal is true if the run calls only Sekali's own code, which never takes the *sql.Tx.
 	Internal atomic.Bool

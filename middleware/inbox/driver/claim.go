@@ -57,11 +57,12 @@ type Stmt interface {
 	QueryRowContext(ctx context.Context, args ...any) *sql.Row
 }
 
-// SQLHandle is the Handle of the stores on database/sql, for inbox.Tx, inbox.Stmt and inbox.SQLTx.
+// SQLHandle is the Handle of the stores on database/sql, for inbox.Tx, Stmt, SQLTx and UncheckedTx.
 type SQLHandle interface {
 	DBTX
 	Stmt(ctx context.Context, stmt *sql.Stmt) (Stmt, error)
 	SQLTx() (*sql.Tx, error)
+	UncheckedTx() (*sql.Tx, error)
 }
 
 // HandleKey is the context key under which a handler's context has the Handle of

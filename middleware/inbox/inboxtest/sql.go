@@ -23,7 +23,7 @@ func SQL(db *sql.DB, open func(t *testing.T, c inbox.Config, maxConns int) *inbo
 			return err
 		},
 		Raw: func(ctx context.Context, statement string) error {
-			tx, err := inbox.SQLTx(ctx)
+			tx, err := inbox.UncheckedTx(ctx)
 			if err != nil {
 				return err
 			}

@@ -154,7 +154,7 @@ func add(ctx context.Context, item int) error {
 
 // raw sends statements past the handle.
 func raw(ctx context.Context, statements ...string) error {
-	tx, err := inbox.SQLTx(ctx)
+	tx, err := inbox.UncheckedTx(ctx)
 	for _, s := range statements {
 		if err == nil {
 			_, err = tx.ExecContext(ctx, s)

@@ -348,8 +348,8 @@ func TestMigrationWithPreparedStatements(t *testing.T) {
 				}
 				return own.QueryContext, nil
 			},
-			"SQLTx": func(ctx context.Context, stmt *sql.Stmt) (query, error) {
-				tx, err := inbox.SQLTx(ctx)
+			"UncheckedTx": func(ctx context.Context, stmt *sql.Stmt) (query, error) {
+				tx, err := inbox.UncheckedTx(ctx)
 				if err != nil {
 					return nil, err
 				}

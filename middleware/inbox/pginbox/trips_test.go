@@ -50,8 +50,15 @@ func TestRoundTrips(t *testing.T) {
 					}
 				}
 				kept, unkept := with("UPDATE stock SET n = n + $1"), with("SELECT $1::int")
-				raw := func(ctx context.Context) error {
+				checked := func(ctx context.Context) error {
 					tx, err := inbox.SQLTx(ctx)
+					if err == nil {
+						_, err = tx.ExecContext(ctx, "UPDATE stock SET n = n + $1", 1)
+					}
+					return err
+				}
+				raw := func(ctx context.Context) error {
+					tx, err := inbox.UncheckedTx(ctx)
 					if err != nil {
 						return err
 					}
@@ -70,12 +77,13 @@ func TestRoundTrips(t *testing.T) {
 					{Name: "with one statement", Key: "b", Want: c.own + 1, Do: do(sqltest.Sends("SELECT 1"))},
 					{Name: "with an argument", Key: "d", Want: c.own + c.argument, Do: do(unkept)},
 					{Name: "with a kept statement", Key: "f", Want: c.own + 1, Do: do(kept)},
+					{Name: "with a kept statement on SQLTx", Key: "h", Want: c.own + 1, Do: do(checked)},
 					{Name: "duplicate, with a lookup", Key: "a", Want: c.own + 1, Do: do(nothing)},
 					{Name: "failed", Key: "c", Want: c.own, Do: do(func(context.Context) error { return errors.New("no") })},
 				})
 				do(raw)("first to ask")
 				sqltest.Trips(t, proxy.Trips, []sqltest.Trip{
-					{Name: "with its *sql.Tx, so with a proof", Key: "e", Want: c.own + 3, Do: do(raw)},
+					{Name: "with the unchecked *sql.Tx, so with a proof", Key: "e", Want: c.own + 3, Do: do(raw)},
 					{Name: "new message of that consumer", Key: "g", Want: c.own + 1, Do: do(nothing)},
 				})
 			})

@@ -10,7 +10,7 @@
 // A shortcut is a transaction whose BEGIN and COMMIT this package sends itself, together with other statements. On lib/pq
 // and MariaDB, its connection also caches prepared statements.
 //
-//   - A handler that needs inbox.SQLTx takes no shortcut, because no driver can adopt an open transaction.
+//   - A handler that needs inbox.UncheckedTx takes no shortcut, because no driver can adopt an open transaction.
 //   - After a migration, PostgreSQL silently converts values to the old types of a cached statement. So on lib/pq, a guard
 //     statement checks the statement's tables at COMMIT and ROLLBACK.
 //   - Behind a pooler, lib/pq could run another client's numbered statement. So the claim is prepared under a random name,

@@ -20,8 +20,6 @@ var errLate = fmt.Errorf("the handler has returned: finish all work on the trans
 
 var errUnread = errors.New("a result of this transaction is still open: read it to the end or close it before the next statement")
 
-var errNeedsTx = errors.New("its handler needs a *sql.Tx of the pool, which all later runs of the consumer get")
-
 var _ driver.SQLHandle = (*handle)(nil)
 
 // handle is the driver.SQLHandle of a handler.
@@ -39,8 +37,8 @@ type handle struct {
 	mayHaveEnded bool        // the handler may have ended the transaction
 	rows         []*sql.Rows // that may be open
 	row          *sql.Row    // the last one, likewise
-	cancels      []func()    // of results, and of relay
-	relay        *sql.Tx     // see PrepareContext
+	cancels      []func()    // of results, and of checked
+	checked      *sql.Tx     // see SQLTx
 	results      results
 }
 
@@ -287,6 +285,17 @@ func (h *handle) queryRow(ctx context.Context, stmt *sql.Stmt, query string, arg
 	return row
 }
 
+// prepare returns a statement of the session's transaction.
+func (h *handle) prepare(ctx context.Context, query string) (*sql.Stmt, error) {
+	v, err := h.enter(query)
+	if err != nil {
+		return nil, err
+	}
+	defer h.calls.RUnlock()
+	stmt, err := h.session.tx.PrepareContext(h.limitResult(ctx), query)
+	return stmt, h.sent(v, err)
+}
+
 var valuer = reflect.TypeFor[driversql.Valuer]()
 
 // tryValues panics if the method Value of an argument panics. Inside of a statement, package database/sql would keep
@@ -308,7 +317,7 @@ func tryValues(args []any) {
 	}
 }
 
-// statement is the driver.Stmt of a handler.
+// statement is the driver.Stmt for a statement of the plain pool.
 type statement struct {
 	handle *handle
 	stmt   *sql.Stmt
@@ -317,6 +326,14 @@ type statement struct {
 
 // Stmt is for inbox.Stmt.
 func (h *handle) Stmt(ctx context.Context, stmt *sql.Stmt) (driver.Stmt, error) {
+	checked, err := h.checkedStmt(ctx, stmt)
+	if err != nil {
+		return nil, err
+	}
+	if checked != nil {
+		return checked, nil
+	}
+
 	query := text(stmt)
 	if _, err := h.enter(query); err != nil {
 		return nil, err
@@ -344,22 +361,6 @@ func (s *statement) QueryContext(ctx context.Context, args ...any) (*sql.Rows, e
 // QueryRowContext implements driver.Stmt.
 func (s *statement) QueryRowContext(ctx context.Context, args ...any) *sql.Row {
 	return s.handle.userQueryRow(ctx, s.stmt, s.query, args)
-}
-
-// SQLTx is for inbox.SQLTx.
-func (h *handle) SQLTx() (*sql.Tx, error) {
-	h.calls.RLock()
-	defer h.calls.RUnlock()
-	if h.closed {
-		return nil, errLate
-	}
-	if h.session.store.d.Shortcuts.learn(h.session.consumer, true); h.session.shortcut != nil {
-		return nil, h.session.repeat(errNeedsTx)
-	}
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	h.used, h.mayHaveEnded = true, true
-	return h.session.tx, nil
 }
 
 // failedContext is a context that has ended with an error of ours. database/sql has no

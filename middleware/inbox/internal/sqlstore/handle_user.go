@@ -7,7 +7,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/join"
 )
 
-// This file sends the statements of inbox.Tx and inbox.Stmt. The Join sees each one first, and may ask for its result.
+// This file sends the statements of inbox.Tx, Stmt and SQLTx. The Join sees each one first, and may ask for its result.
 
 // admit returns the Result that the statement must fill in, or nil. If the statement must not be sent, admit fails the
 // transaction, so that enter refuses it. The caller holds the lock of h.joined.

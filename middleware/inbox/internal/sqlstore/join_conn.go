@@ -29,6 +29,7 @@ func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB
 	db := sql.OpenDB(pool)
 	pool.limit = &joinLimit{joining: db, log: log}
 	db.SetMaxIdleConns(math.MaxInt) // an idle joinConn holds no connection
+	s.joining.CompareAndSwap(nil, pool)
 	return db
 }
 
@@ -64,9 +65,10 @@ var versionQuery = regexp.MustCompile(`(?i)^select (sqlite_)?version\(\);?$`)
 type joinConn struct {
 	pool     *joinPool
 	borrowed *sql.Conn
-	leave    func()   // frees the place of borrowed in the pool's limit
-	plain    *plainTx // the open transaction, if it is on borrowed
-	inner    *innerTx // the open transaction, if it is a savepoint
+	leave    func()     // frees the place of borrowed in the pool's limit
+	plain    *plainTx   // the open transaction, if it is on borrowed
+	inner    *innerTx   // the open transaction, if it is a savepoint
+	checked  *checkedTx // the open transaction, if it is from inbox.SQLTx
 
 	// These last until package sql gets the connection back. So they matter for a *sql.Conn.
 	run      *joined      // the one that it has joined
@@ -173,6 +175,10 @@ func (c *joinConn) route(ctx context.Context) (*joined, error) {
 
 // send runs a statement where it belongs.
 func (c *joinConn) send(ctx context.Context, r *request) error {
+	if c.checked != nil {
+		return c.checked.send(ctx, r)
+	}
+
 	switch j, err := c.route(ctx); {
 	case err != nil:
 		return err
@@ -211,6 +217,10 @@ func (c *joinConn) Begin() (driversql.Tx, error) {
 
 // BeginTx implements driversql.ConnBeginTx.
 func (c *joinConn) BeginTx(ctx context.Context, o driversql.TxOptions) (_ driversql.Tx, err error) {
+	if c.checked != nil {
+		return c.checked, nil
+	}
+
 	options := sql.TxOptions{Isolation: sql.IsolationLevel(o.Isolation), ReadOnly: o.ReadOnly}
 	j, err := c.route(ctx)
 	if err != nil {

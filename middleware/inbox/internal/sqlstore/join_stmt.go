@@ -36,7 +36,7 @@ func (r *request) sendTo(ctx context.Context, db driver.DBTX) (err error) {
 	return err
 }
 
-// joinStmt is a statement of a joinConn. Inside of BeginTx it is prepared on the server, as COPY of lib/pq needs.
+// joinStmt is a statement of a joinConn. Inside of a transaction it is prepared on the server, as COPY of lib/pq needs.
 // Elsewhere it is sent as text, because each execution may belong to another connection.
 type joinStmt struct {
 	contextStmt
@@ -47,6 +47,7 @@ type joinStmt struct {
 	prepared *sql.Stmt // valid in one of these transactions
 	plain    *plainTx
 	inner    *innerTx
+	checked  *checkedTx
 }
 
 var isCopy = regexp.MustCompile(`(?i)^copy\b`)
@@ -58,8 +59,10 @@ func (c *joinConn) Prepare(query string) (driversql.Stmt, error) {
 
 // PrepareContext implements driversql.ConnPrepareContext.
 func (c *joinConn) PrepareContext(ctx context.Context, query string) (_ driversql.Stmt, err error) {
-	s := &joinStmt{conn: c, query: query, plain: c.plain, inner: c.inner}
+	s := &joinStmt{conn: c, query: query, plain: c.plain, inner: c.inner, checked: c.checked}
 	switch {
+	case c.checked != nil:
+		s.prepared, err = c.checked.prepare(ctx, query)
 	case c.plain != nil:
 		s.prepared, err = c.plain.tx.PrepareContext(ctx, query)
 	case c.inner != nil:
@@ -79,14 +82,19 @@ func (c *joinConn) PrepareContext(ctx context.Context, query string) (_ driversq
 
 // Close implements driversql.Stmt.
 func (s *joinStmt) Close() error {
-	if s.prepared == nil {
+	switch {
+	case s.prepared == nil:
 		return nil
+	case s.inner != nil:
+		return s.inner.joined.closeStmt(s.prepared)
+	case s.checked != nil:
+		return s.checked.handle.joined.closeStmt(s.prepared)
 	}
-	if s.inner == nil {
-		return s.prepared.Close()
-	}
+	return s.prepared.Close()
+}
 
-	j := s.inner.joined
+// closeStmt closes a statement of the session's transaction.
+func (j *joined) closeStmt(stmt *sql.Stmt) error {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.handle.calls.RLock()
@@ -94,7 +102,7 @@ func (s *joinStmt) Close() error {
 	if j.handle.closed || j.Streaming() { // the end of the transaction closes it
 		return nil
 	}
-	return j.handle.sent(join.Verdict{}, s.prepared.Close())
+	return j.handle.sent(join.Verdict{}, stmt.Close())
 }
 
 // contextStmt has the methods of driversql.Stmt that a statement with ExecContext and QueryContext does not need.
@@ -134,7 +142,7 @@ func (s *joinStmt) QueryContext(ctx context.Context, args []driversql.NamedValue
 
 func (s *joinStmt) request(args []driversql.NamedValue) *request {
 	r := &request{query: s.query, args: plainArgs(args)}
-	if s.plain == s.conn.plain && s.inner == s.conn.inner {
+	if s.plain == s.conn.plain && s.inner == s.conn.inner && s.checked == s.conn.checked {
 		r.prepared = s.prepared
 	}
 	return r

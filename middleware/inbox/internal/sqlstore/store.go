@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/core/join"
@@ -23,6 +24,8 @@ type Store struct {
 	rules  *join.Rules
 	churn  churn
 	spares *spares
+
+	joining atomic.Pointer[joinPool] // the first one of DB, see handle.SQLTx
 
 	renewing sync.Mutex // see renew
 }

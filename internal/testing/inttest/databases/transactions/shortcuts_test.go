@@ -21,7 +21,7 @@ func TestAHandlerGetsATransactionOfThePool(t *testing.T) {
 			return err
 		}
 		swallows := func(ctx context.Context) error {
-			if tx, err := inbox.SQLTx(ctx); err == nil {
+			if tx, err := inbox.UncheckedTx(ctx); err == nil {
 				return use(ctx, tx)
 			}
 			return nil
@@ -35,7 +35,7 @@ func TestAHandlerGetsATransactionOfThePool(t *testing.T) {
 		}{
 			"from its first run on": {false, 2, swallows},
 			"swallows the error":    {true, 3, swallows},
-			"panics at the error":   {true, 3, func(ctx context.Context) error { return use(ctx, must(inbox.SQLTx(ctx))) }},
+			"panics at the error":   {true, 3, func(ctx context.Context) error { return use(ctx, must(inbox.UncheckedTx(ctx))) }},
 			"inbox.Stmt": {true, 2, func(ctx context.Context) error {
 				_, err := must(inbox.Stmt(ctx, stmt)).ExecContext(ctx)
 				return err
