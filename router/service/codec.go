@@ -18,6 +18,9 @@ import (
 //     use [JSONAt] with "".
 //   - A misspelt member at any depth, such as order_id for a field orderId, makes a dead letter that names both spellings.
 //     A name may differ in its letter case. Other unknown members are ignored, and so is a misspelt one beside the right one.
+//     A marker such as @type or _links is no misspelling, nor is a member that UnmarshalJSON or UnmarshalJSONFrom reads.
+//   - In a struct whose tags name members, the misspelling of an untagged field causes only one warning. The untagged ID,
+//     CreatedAt, UpdatedAt and DeletedAt of an embedded type with CreatedAt, such as gorm.Model, are not checked.
 //   - A body that has no field of the type becomes a dead letter. So does {}, unless each field is a pointer or is omitted
 //     if empty.
 //   - [] is accepted for an empty map or struct, as PHP writes it. Inside a value, {} is accepted for an empty slice.

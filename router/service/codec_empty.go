@@ -83,8 +83,8 @@ func (w *bracketWalk) value(s *shape) {
 func (w *bracketWalk) fields(s *shape) {
 	w.Enter()
 	for w.More() {
-		if i := s.find(nameOf(w.Name())); i >= 0 && s.fields[i].nested != nil {
-			w.value(shapeOf(s.fields[i].nested))
+		if nested := s.nestedIn(s.find(nameOf(w.Name()))); nested != nil {
+			w.value(shapeOf(nested))
 		} else {
 			w.Skip()
 		}

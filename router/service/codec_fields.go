@@ -1,8 +1,8 @@
 package service
 
 import (
-	"cmp"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"reflect"
 	"slices"
 	"strings"
@@ -17,10 +17,11 @@ type shape struct {
 	name         string       // folded
 	fields       []field
 	byName       map[string]int
-	byFoldedName map[string]int
-	element      reflect.Type // of a slice, array or map that may hold structs; otherwise nil
-	custom       bool         // it has UnmarshalJSON
-	allOptional  bool         // each field is a pointer, or omitted if empty
+	byFoldedName map[string]int // of fields with one folded name, the one that is most surely meant for the body
+	element      reflect.Type   // of a slice, array or map that may hold structs; otherwise nil
+	unknown      reflect.Type   // of the field that takes a struct's unknown members; otherwise nil
+	custom       bool           // it has UnmarshalJSON or UnmarshalJSONFrom
+	allOptional  bool           // each field is a pointer, or omitted if empty
 
 	fitsEnvelope bool // it has a field for each member by which a well-known envelope is recognised
 }
@@ -31,7 +32,20 @@ type field struct {
 	optional bool         // a pointer or omitted if empty, in a type whose other fields are not
 	nested   reflect.Type // the field's type if that may hold structs; otherwise nil
 	metadata bool         // envelopes have members with this name
+
+	named     bool // its tag has the name
+	exactCase bool // it has the option case:strict
+	purpose   purpose
 }
+
+// purpose says how surely a field is meant to be filled from the body. The surest comes first.
+type purpose int
+
+const (
+	forBody            purpose = iota
+	probablyNotForBody         // it has no tag, in a struct whose tags name members, as a foreign key has
+	forORM                     // it has no tag, and belongs to an ORM's base type
+)
 
 var shapes sync.Map // by reflect.Type
 
@@ -44,9 +58,13 @@ func shapeOf(t reflect.Type) *shape {
 	inner := elem(t)
 	s := &shape{
 		kind: inner, name: identity.Fold(inner.Name()), byName: make(map[string]int), byFoldedName: make(map[string]int),
-		custom: reflect.PointerTo(inner).Implements(reflect.TypeFor[json.Unmarshaler]()),
+		custom: implements[json.Unmarshaler](inner) || implements[jsonv2.UnmarshalerFrom](inner),
 	}
-	s.add(inner)
+	if inner.Kind() == reflect.Struct {
+		for _, f := range fieldsOf(inner) {
+			s.add(f)
+		}
+	}
 	if isContainer(inner) {
 		s.element = nestedType(inner.Elem())
 	}
@@ -61,7 +79,6 @@ func shapeOf(t reflect.Type) *shape {
 	members := make([]member, len(s.fields))
 	for i, f := range s.fields {
 		members[i].name = f.name
-		s.byFoldedName[identity.Fold(f.name)] = i
 	}
 	s.fitsEnvelope = envelopeOf(members) != nil
 	shapes.Store(t, s)
@@ -69,40 +86,23 @@ func shapeOf(t reflect.Type) *shape {
 	return s
 }
 
-// add adds the fields of t, and then those of embedded structs, which they hide.
-func (s *shape) add(t reflect.Type) {
-	seen := make(map[reflect.Type]bool)
-	for todo := []reflect.StructField{{Type: t}}; len(todo) > 0; todo = todo[1:] {
-		t := elem(todo[0].Type)
-		if t.Kind() != reflect.Struct || seen[t] {
-			continue
-		}
-		seen[t] = true
-
-		for f := range t.Fields() {
-			f.Index = slices.Concat(todo[0].Index, f.Index)
-			name, options := jsonName(f)
-			tag := f.Tag.Get("json")
-			_, hidden := s.byName[name]
-
-			switch embeds := f.Anonymous && elem(f.Type).Kind() == reflect.Struct; {
-			case tag == "-":
-			case embeds && (tag == "" || tag[0] == ','):
-				todo = append(todo, f)
-			case !hidden && (embeds || f.IsExported()):
-				s.byName[name] = len(s.fields)
-				s.fields = append(s.fields, field{
-					name: name, index: f.Index, nested: nestedType(f.Type), metadata: metadataNames[identity.Fold(name)],
-					optional: f.Type.Kind() == reflect.Pointer || strings.Contains(options, "omit"),
-				})
-			}
-		}
+func (s *shape) add(f field) {
+	if f.name == "" {
+		s.unknown = f.nested
+		return
 	}
+
+	folded := identity.Fold(f.name)
+	if other, taken := s.byFoldedName[folded]; !taken || f.purpose < s.fields[other].purpose {
+		s.byFoldedName[folded] = len(s.fields)
+	}
+	s.byName[f.name] = len(s.fields)
+	s.fields = append(s.fields, f)
 }
 
-func jsonName(f reflect.StructField) (name, options string) {
-	name, options, _ = strings.Cut(f.Tag.Get("json"), ",")
-	return cmp.Or(name, f.Name), options
+// implements reports whether t, or a pointer to it, has the methods of I.
+func implements[I any](t reflect.Type) bool {
+	return reflect.PointerTo(t).Implements(reflect.TypeFor[I]())
 }
 
 func elem(t reflect.Type) reflect.Type {
@@ -141,8 +141,23 @@ func (s *shape) find(name string) int {
 		return i
 	}
 
-	return slices.IndexFunc(s.fields, func(f field) bool { return strings.EqualFold(f.name, name) })
+	return slices.IndexFunc(s.fields, func(f field) bool { return !f.exactCase && strings.EqualFold(f.name, name) })
 }
+
+// nestedIn returns the type that a member is decoded as, or nil if that holds no structs. i is the member's field, or -1.
+func (s *shape) nestedIn(i int) reflect.Type {
+	if i >= 0 {
+		return s.fields[i].nested
+	}
+	if s.unknown != nil {
+		return nestedType(s.unknown.Elem())
+	}
+
+	return nil
+}
+
+// readsMembers reports whether the type is a struct in which a member can fill something.
+func (s *shape) readsMembers() bool { return len(s.fields) > 0 || s.unknown != nil }
 
 // hasEveryMember reports whether text is an object whose members are all spelled exactly as fields are.
 func (s *shape) hasEveryMember(text []byte) bool {

@@ -180,7 +180,8 @@ func (s *survey) emptyEnvelope() bool {
 		if s.origins[i] != missing && identity.Fold(f.name) != "id" {
 			return false
 		}
-		needs = needs || s.origins[i] == missing && !f.optional && !f.metadata
+		isRequired := !f.optional && !f.metadata && f.purpose != forORM
+		needs = needs || s.origins[i] == missing && isRequired
 	}
 
 	return needs

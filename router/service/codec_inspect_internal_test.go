@@ -38,9 +38,10 @@ func TestAWellSpeltBodyIsCheckedWithoutAllocations(t *testing.T) {
 		}
 	}
 	text := []byte(`{"id":"o-1","unknown":{"a":1},"lines":[{"unit_price":1,"other":2},{"UNIT_PRICE":3}]}`)
+	var decoded order
 
 	allocations := testing.AllocsPerRun(100, func() {
-		if err := checkSpelling(text, reflect.TypeFor[order](), ""); err != nil {
+		if _, err := checkSpelling(text, &decoded, ""); err != nil {
 			t.Error(err)
 		}
 	})

@@ -2,6 +2,7 @@ package service
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -130,7 +131,8 @@ func (c jsonCodec[T]) readJSON(body []byte, h headers) (v T, warning string, err
 		return v, "", err
 	}
 
-	if err := checkSpelling(text, value.Type(), c.pointer); err != nil {
+	warning, err = checkSpelling(text, &v, c.pointer)
+	if err != nil {
 		return v, "", err
 	}
 	if err := checkAnyField(text, value); err != nil {
@@ -140,7 +142,7 @@ func (c jsonCodec[T]) readJSON(body []byte, h headers) (v T, warning string, err
 		return v, "", err
 	}
 
-	return v, d.text, nil
+	return v, cmp.Or(d.text, warning), nil
 }
 
 // elsewhere fails if the body has the value in another place than the empty object at the pointer. Callers of a Celery

@@ -139,7 +139,8 @@ func (s *survey) score(members []member, p place) place {
 
 		p.matched++
 		p.read = p.read || s.origins[i] == fromMethod
-		if s.origins[i] == missing && !emptyValues[string(m.value)] {
+		isWanted := s.fields[i].purpose != forORM // any object may have an id and timestamps
+		if isWanted && s.origins[i] == missing && !emptyValues[string(m.value)] {
 			p.gained++
 			p.required += bit(!s.fields[i].optional)
 			p.business += bit(!s.fields[i].metadata)

@@ -5,7 +5,6 @@ package service
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"reflect"
@@ -17,12 +16,16 @@ import (
 )
 
 // checkSpelling fails if an object in text lacks a field of its struct, and has that field's name in another spelling.
-// text was decoded as a t, and stands at pointer in the body.
-func checkSpelling(text []byte, t reflect.Type, pointer string) error {
-	w := spellingWalk{Cursor: identity.Cursor{Text: text}}
-	found := w.value(shapeOf(t), ownDecoder{})
+// If that field is probably not meant for the body, it only warns. text was decoded into v, and stands at pointer in the body.
+func checkSpelling[T any](text []byte, v *T, pointer string) (warning string, err error) {
+	s := shapeOf(reflect.TypeFor[T]())
+	w := spellingWalk{Text: text}
+	found := w.value(s, surroundings{}, nil)
+	if found == nil && len(w.unproven) > 0 {
+		found = lostByMethod(text, *v, w.unproven)
+	}
 	if found == nil {
-		return nil
+		return w.warning, nil
 	}
 
 	slices.Reverse(found.path)
@@ -31,49 +34,45 @@ func checkSpelling(text []byte, t reflect.Type, pointer string) error {
 		object = fmt.Sprintf("the object at %.200q", pointer)
 	}
 
-	return fmt.Errorf("%s has %.100q, but the field of %s is %q: correct the field's tag or the producer, or add a field "+
-		"for that member if it means something else", object, found.member, typeName(found.owner.kind), found.field)
+	return "", fmt.Errorf("%s has %.100q, but the field of %s is %q: correct the field's tag or the producer, or add a field "+
+		"for that member if it means something else", object, found.member, typeName(found.owner.kind), found.field().name)
 }
 
 // misspelling is a member that fills no field, but has the name of one.
 type misspelling struct {
-	member, field string
-	owner         *shape
-	start, end    int      // of the member's quoted name in the text
-	path          []string // the steps to the member's object, the innermost first
+	member     string
+	owner      *shape
+	fieldIndex int      // in the owner's fields
+	start, end int      // of the member's quoted name in the text
+	path       []string // the steps to the member's object, the innermost first
 }
 
-// ownDecoder is the outermost value around a member whose type has UnmarshalJSON. Its zero value means that there is none.
-type ownDecoder struct {
-	kind  reflect.Type
-	start int // in the text
-}
+func (m *misspelling) field() *field { return &m.owner.fields[m.fieldIndex] }
 
-// spellingWalk reads a body along its Go type. It allocates nothing unless a member looks misspelt.
+// spellingWalk reads a body once, along its Go type. It allocates nothing unless a member looks misspelt.
 type spellingWalk struct {
 	identity.Cursor
 
-	// tolerated has the misspellings that an UnmarshalJSON has proved harmless, so that a long list needs one proof.
-	tolerated map[toleratedName]bool
+	unproven []misspelling // inside values that decode themselves, whose methods may read such members
+	warning  string        // about the first misspelling of a field that is probably not meant for the body
 }
 
-type toleratedName struct {
-	decoder, owner reflect.Type
-	member         string
+// surroundings is what the values around a value say about its misspellings.
+type surroundings struct {
+	custom   bool // one of them decodes itself
+	untagged bool // one of them is in a field that is probably not meant for the body, as an ORM's association is
 }
 
-// value reads the next value, and returns its first misspelling, or nil.
-func (w *spellingWalk) value(s *shape, own ownDecoder) *misspelling {
-	if s.custom && own.kind == nil {
-		own = ownDecoder{kind: s.kind, start: w.At}
-	}
+// value reads the next value, and returns its first misspelling, or nil. t is nil, except in the walk of lostByMethod.
+func (w *spellingWalk) value(s *shape, around surroundings, t *trial) *misspelling {
+	around.custom = around.custom || s.custom
 
 	opening := w.Peek()
 	switch {
-	case opening == '{' && len(s.fields) > 0:
-		return w.object(s, own)
+	case opening == '{' && s.readsMembers():
+		return w.object(s, around, t)
 	case s.element != nil && (opening == '{' || opening == '['):
-		return w.elements(shapeOf(s.element), own)
+		return w.elements(shapeOf(s.element), around, t)
 	}
 	w.Skip()
 
@@ -81,31 +80,29 @@ func (w *spellingWalk) value(s *shape, own ownDecoder) *misspelling {
 }
 
 // elements reads the values of a slice, array or map.
-func (w *spellingWalk) elements(s *shape, own ownDecoder) *misspelling {
+func (w *spellingWalk) elements(s *shape, around surroundings, t *trial) *misspelling {
 	isMap := w.Peek() == '{'
 	w.Enter()
 	for n := 0; w.More(); n++ {
-		var quoted []byte
 		if isMap {
-			quoted = w.Name()
+			quoted := w.Name()
+			if found := w.value(s, around, t.entry(quoted)); found != nil {
+				return found.within(nameOf(quoted))
+			}
+		} else if found := w.value(s, around, t.element(n)); found != nil {
+			return found.within(strconv.Itoa(n))
 		}
-
-		found := w.value(s, own)
-		if found == nil {
-			continue
-		}
-		if isMap {
-			return found.within(nameOf(quoted))
-		}
-		return found.within(strconv.Itoa(n))
 	}
 
 	return nil
 }
 
-func (w *spellingWalk) object(s *shape, own ownDecoder) *misspelling {
-	object := w.Text[w.At:]
+func (w *spellingWalk) object(s *shape, around surroundings, t *trial) *misspelling {
 	var suspects []misspelling
+	filled := make([]bool, 256) // a constant size stays on the stack
+	if len(s.fields) > len(filled) {
+		filled = make([]bool, len(s.fields))
+	}
 
 	w.Enter()
 	for w.More() {
@@ -113,67 +110,60 @@ func (w *spellingWalk) object(s *shape, own ownDecoder) *misspelling {
 		quoted := w.Name()
 		i, misspelt := s.lookUp(quoted)
 
-		if i >= 0 && !misspelt && s.fields[i].nested != nil {
-			if found := w.value(shapeOf(s.fields[i].nested), own); found != nil {
-				return found.within(nameOf(quoted))
+		if misspelt {
+			value := w.Skip()
+			if !around.custom || !emptyValues[string(value)] { // an empty value proves nothing about a method
+				suspects = append(suspects, misspelling{
+					member: nameOf(quoted), owner: s, fieldIndex: i, start: start, end: start + len(quoted),
+				})
 			}
 			continue
 		}
 
-		value := w.Skip()
-		if misspelt && (own.kind == nil || !emptyValues[string(value)]) { // an empty value proves nothing about a method
-			suspects = append(suspects, misspelling{
-				member: nameOf(quoted), field: s.fields[i].name, owner: s, start: start, end: start + len(quoted),
-			})
+		inner := around
+		if i >= 0 {
+			filled[i] = true
+			inner.untagged = around.untagged || s.fields[i].purpose != forBody
+		}
+		if nested := s.nestedIn(i); nested == nil {
+			w.Skip()
+		} else if found := w.value(shapeOf(nested), inner, t.field(s, i)); found != nil {
+			return found.within(nameOf(quoted))
 		}
 	}
-	if len(suspects) == 0 {
-		return nil
-	}
 
-	return w.firstLost(suspects, s.filledBy(object), own)
-}
-
-// firstLost returns the first suspect whose field gets no value in another way, or nil.
-func (w *spellingWalk) firstLost(suspects []misspelling, filled map[string]bool, own ownDecoder) *misspelling {
-	for i, m := range suspects {
-		if !filled[m.field] && (own.kind == nil || !w.tolerates(own, m)) {
-			return &suspects[i]
+	for i := range suspects {
+		m := &suspects[i]
+		if !filled[m.fieldIndex] && w.isLost(m, around, t) {
+			return m
+		}
+		if t != nil { // a trial has one result for all spellings of a field
+			filled[m.fieldIndex] = true
 		}
 	}
 
 	return nil
 }
 
-// tolerates reports whether an UnmarshalJSON reads a misspelt member itself, or would not read the right name either.
-// Only its results for other names can show that.
-func (w *spellingWalk) tolerates(own ownDecoder, m misspelling) bool {
-	key := toleratedName{decoder: own.kind, owner: m.owner.kind, member: m.member}
-	if w.tolerated[key] {
-		return true
-	}
-
-	whole := identity.Cursor{Text: w.Text, At: own.start}
-	whole.Skip()
-	decodeWith := func(name string) any {
-		v := reflect.New(own.kind).Interface()
-		text := slices.Concat(w.Text[own.start:m.start], []byte(strconv.Quote(name)), w.Text[m.end:whole.At])
-		_ = json.Unmarshal(text, v) // after an error, the value differs or proves nothing
-		return v
-	}
-
-	asSent := decodeWith(m.member)
-	isIgnored := reflect.DeepEqual(asSent, decodeWith(""))
-	if isIgnored && !reflect.DeepEqual(asSent, decodeWith(m.field)) {
+// isLost reports whether the handler surely misses the value of a member whose field no other member fills. It notes the
+// doubtful cases in w.
+func (w *spellingWalk) isLost(m *misspelling, around surroundings, t *trial) bool {
+	if m.field().purpose == probablyNotForBody || around.untagged && !m.field().named {
+		if w.warning == "" && !around.custom {
+			w.warning = fmt.Sprintf(`the member %.100q does not fill the field %s of %s: give that field a tag with the `+
+				`member's name, or json:"-"`, m.member, m.field().name, typeName(m.owner.kind))
+		}
 		return false
 	}
-
-	if w.tolerated == nil {
-		w.tolerated = make(map[toleratedName]bool)
+	if !around.custom {
+		return true
 	}
-	w.tolerated[key] = true
+	if t != nil {
+		return t.field(m.owner, m.fieldIndex).showsLoss()
+	}
 
-	return true
+	w.unproven = append(w.unproven, *m)
+	return false
 }
 
 // within adds the step that leads to the misspelling from one level further out.
@@ -182,14 +172,20 @@ func (m *misspelling) within(step string) *misspelling {
 	return m
 }
 
+// markers are members that serializers and formats add to any object: .NET, Jackson, JSON-LD, JSON Schema, HAL, GraphQL,
+// Spring Data and document stores. A marker and a plain name, such as @type and type, are different members. A prefix
+// alone makes no marker, because _amount may be a private field of the producer, and MongoDB's _id is the object's ID.
+var markers = set("$type $id $ref $values $schema @type @id @class @context @graph @version @timestamp @metadata " +
+	"_links _embedded _templates __typename __type __metadata _type _class _meta _metadata _version __v _rev _etag _self _ts")
+
 // lookUp returns the field that a member fills or misspells, or -1. It copies only unusual names.
 func (s *shape) lookUp(quoted []byte) (i int, misspelt bool) {
 	name := quoted[1 : len(quoted)-1]
-	if i, exact := s.byName[string(name)]; exact {
-		return i, false
-	}
 	if bytes.IndexByte(name, '\\') >= 0 {
 		name = []byte(nameOf(quoted))
+	}
+	if i, exact := s.byName[string(name)]; exact {
+		return i, false
 	}
 
 	var buffer [64]byte
@@ -200,23 +196,11 @@ func (s *shape) lookUp(quoted []byte) (i int, misspelt bool) {
 	if filled := s.find(string(name)); filled >= 0 {
 		return filled, false
 	}
-	if identity.Misspells(string(name), s.fields[i].name) {
-		return i, true
+	if s.fields[i].purpose == forORM || markers[string(name)] || markers[s.fields[i].name] {
+		return -1, false
 	}
 
-	return -1, false
-}
-
-// filledBy returns the names of the fields for which an object has a member.
-func (s *shape) filledBy(object []byte) map[string]bool {
-	filled := make(map[string]bool)
-	for quoted := range identity.Members(object) {
-		if i := s.find(nameOf(quoted)); i >= 0 {
-			filled[s.fields[i].name] = true
-		}
-	}
-
-	return filled
+	return i, true
 }
 
 func nameOf(quoted []byte) string {
@@ -252,11 +236,11 @@ func checkHasField(text []byte, v reflect.Value) error {
 		return nil
 	}
 	s := shapeOf(v.Type())
-	if len(s.fields) == 0 || len(s.filledBy(text)) > 0 {
+	members := membersOf(text)
+	if len(s.fields) == 0 || slices.ContainsFunc(members, func(m member) bool { return s.find(m.name) >= 0 }) {
 		return nil
 	}
 
-	members := membersOf(text)
 	hasData := slices.ContainsFunc(members, func(m member) bool { return !emptyValues[string(m.value)] })
 	if s.custom && !hasData || s.allOptional && len(members) == 0 { // a producer may write the zero value like this
 		return nil

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"encoding/json"
 	"encoding/json/jsontext"
 	jsonv2 "encoding/json/v2"
@@ -164,7 +165,8 @@ func lostText(v reflect.Value, seen map[reference]bool) bool {
 		}
 	case reflect.Struct:
 		for i := 0; i < v.NumField() && !lost; i++ {
-			name, _ := jsonName(v.Type().Field(i))
+			f := v.Type().Field(i)
+			name := cmp.Or(tagOf(f).name, f.Name)
 			lost = utf8.RuneCountInString(name) < len(name) && v.Field(i).IsZero() || lostText(v.Field(i), seen)
 		}
 	default:

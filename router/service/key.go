@@ -105,7 +105,7 @@ func hiddenField(v any) (name string) {
 	}
 
 	t := elem(reflect.TypeOf(v))
-	if t.Kind() != reflect.Struct || t.Name() != "" && len(shapeOf(t).fields) > 0 {
+	if t.Kind() != reflect.Struct || t.Name() != "" && shapeOf(t).readsMembers() {
 		return ""
 	}
 	for f := range t.Fields() {

@@ -32,7 +32,7 @@ func AppendFolded(out, name []byte) []byte {
 		switch r {
 		case '_', '-', '.', ' ', '$', '@':
 		default:
-			out = utf8.AppendRune(out, unicode.ToLower(r))
+			out = utf8.AppendRune(out, unicode.ToLower(unicode.ToUpper(r))) // σ and ς share only their capital
 		}
 	}
 
