@@ -69,8 +69,8 @@
 // call's Find or FindBy can still supply the answer, without the refused write. A refusal inside Find or FindBy, or on
 // another goroutine, fails no run, and the log has one warning for each function.
 //
-// The accessors inbox.Tx, inbox.SQLTx, inbox.Stmt, pgxinbox.Tx, redisinbox.Tx and [Outbox.Tx] only return their error, so
-// you can use them to check for a transaction.
+// The accessors inbox.Tx, inbox.SQLTx, inbox.UncheckedTx, inbox.Stmt, pgxinbox.Tx, redisinbox.Tx and [Outbox.Tx] only
+// return their error, so you can use them to check for a transaction.
 //
 // # Event IDs in a cycle
 //

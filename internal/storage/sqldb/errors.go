@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 )
 
 // ErrUnresponsive means that a limit of this package has passed. It is a net.Error, so stores class it as an outage.
@@ -113,11 +112,6 @@ func IsConflict(err error) bool { return HasCode(err, "40001", "40P01", "1213", 
 
 // IsAborted reports that PostgreSQL refused a statement because an earlier one of its transaction had failed.
 func IsAborted(err error) bool { return SQLState(err) == "25P02" }
-
-// IsForeignStmt reports whether Tx.Stmt has refused a statement of another pool. Package sql has no value for that error.
-func IsForeignStmt(err error) bool {
-	return err != nil && strings.Contains(err.Error(), "sql: Tx.Stmt: statement from different database used")
-}
 
 // IsStalePlan reports whether a prepared statement failed because a migration changed the columns of its result. Both
 // SQLSTATEs have other meanings, too.

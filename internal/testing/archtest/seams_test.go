@@ -18,7 +18,7 @@ var foreignTexts = []string{
 	"internal/core/identity/json.go", "internal/storage/sqldb/refusal.go", "middleware/inbox/key_first.go",
 	"router/artemis/errors.go", "router/rabbit/deletion.go", "router/rabbit/topology.go",
 	"internal/transport/login/errors.go", "internal/core/watermillcheck/outage.go",
-	"router/kafka/errors.go", "internal/storage/sqldb/audit.go",
+	"router/kafka/errors.go", "internal/storage/sqldb/audit.go", "internal/storage/sqldb/errors_stmt.go",
 }
 
 // findsCauses locates an error's cause in the text of its wrapper, however either is worded.
