@@ -66,13 +66,14 @@ func TestTheExampleTakesOverTheQueuesOfWatermillAMQP(t *testing.T) {
 	s := newShop(t)
 	s.declare("reserved")
 	s.must(open(s, amqp.NewSubscriber, s.config("shop")).SubscribeInitialize("orders"))
-	db := testkit.PoolOf(t, 16, "postgres", testkit.NewPostgresDatabase(t))
+	dbURL := testkit.NewPostgresDatabase(t)
+	db := testkit.Pool(t, "postgres", dbURL)
 	testkit.Exec(t, db, "CREATE TABLE stock AS SELECT 'apple' AS item, 100 AS n")
 	for _, id := range []string{"1", "2", "1", "2", "3"} {
 		s.publish("orders", client.Publishing{Body: []byte("apple"), Headers: client.Table{amqp.DefaultMessageUUIDHeaderKey: id}})
 	}
 
-	stop := testkit.Run(t, func(ctx context.Context) error { return runShop(ctx, db, s.config("shop"), nil) }, nil)
+	stop := testkit.Run(t, func(ctx context.Context) error { return runShop(ctx, dbURL, s.config("shop"), nil) }, nil)
 	s.awaitDepth("reserved_test", 3)
 	stop()
 

@@ -2,7 +2,6 @@ package middleware_test
 
 import (
 	"context"
-	"database/sql"
 	"log"
 	"os"
 	"os/signal"
@@ -26,20 +25,13 @@ func ExampleAttach() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	db, err := sql.Open("postgres", os.Getenv("DATABASE_URL"))
-	if err != nil {
-		log.Fatal(err)
-	}
-	defer db.Close()
-	db.SetMaxIdleConns(8) // one for each handler, and a few for Sekali
-
 	config := amqp.NewDurablePubSubConfig(os.Getenv("AMQP_URL"), amqp.GenerateQueueNameTopicNameWithSuffix("shop"))
-	if err := runShop(ctx, db, config, watermill.NewSlogLogger(nil)); err != nil {
+	if err := runShop(ctx, os.Getenv("DATABASE_URL"), config, watermill.NewSlogLogger(nil)); err != nil {
 		log.Fatal(err)
 	}
 }
 
-func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermill.LoggerAdapter) error {
+func runShop(ctx context.Context, dbURL string, config amqp.Config, logger watermill.LoggerAdapter) error {
 	publisher, err := sekaliamqp.NewPublisher(config, logger) // was amqp.NewPublisher
 	if err != nil {
 		return err
@@ -58,7 +50,7 @@ func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermi
 	if err != nil {
 		return err
 	}
-	once, err := middleware.Attach(ctx, router, pginbox.Database(db, pginbox.Config{}), service.Config{
+	once, err := middleware.Attach(ctx, router, pginbox.Connect("postgres", dbURL, pginbox.Config{}), service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {

@@ -6,7 +6,6 @@ package main
 
 import (
 	"context"
-	"database/sql"
 	"log"
 	"os"
 	"os/signal"
@@ -30,14 +29,8 @@ func main() {
 }
 
 func run(ctx context.Context) error {
-	db, err := sql.Open("postgres", os.Getenv("DATABASE_URL"))
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	db.SetMaxIdleConns(8) // one for each message that is handled at once, and a few for Sekali
-
-	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), os.Getenv("BROKER_URL"), config)
+	store := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
+	app, err := service.Open(ctx, store, os.Getenv("BROKER_URL"), config)
 	if err != nil {
 		return err
 	}

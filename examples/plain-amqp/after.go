@@ -21,7 +21,7 @@ func payAfter(db *sql.DB, die func()) func(ctx context.Context, p payment) error
 // serviceAfter replaces loopBefore, on the same queue. It acknowledges after the commit, skips duplicates, reconnects,
 // and keeps dead letters in the database.
 func (s *shop) serviceAfter(ctx context.Context, broker string, die func()) (*service.App, error) {
-	app, err := service.Open(ctx, pginbox.Database(s.db, pginbox.Config{}), broker, service.Config{
+	app, err := service.Open(ctx, pginbox.Connect("postgres", s.dbURL, pginbox.Config{}), broker, service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 		Logger: slog.New(slog.DiscardHandler), // the failures are on purpose
 	})

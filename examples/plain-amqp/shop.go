@@ -28,7 +28,8 @@ const tables = "CREATE TABLE bookings (payment INTEGER NOT NULL, cents INTEGER N
 // shop has a database and two queues of its own.
 type shop struct {
 	server, name string // of the database
-	db           *sql.DB
+	dbURL        string
+	db           *sql.DB // of the loop and the report
 	brokerURL    string
 	broker       *amqp.Connection // of the loop
 	queue        string
@@ -64,7 +65,8 @@ func (s *shop) open(ctx context.Context) error {
 		return fmt.Errorf("create a database on the server of %s: %w", postgresVariable, err)
 	}
 	u.Path = "/" + s.name
-	if s.db, err = sql.Open("postgres", u.String()); err != nil {
+	s.dbURL = u.String()
+	if s.db, err = sql.Open("postgres", s.dbURL); err != nil {
 		return err
 	}
 	if _, err := s.db.ExecContext(ctx, tables); err != nil {

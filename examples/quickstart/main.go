@@ -1,7 +1,7 @@
 // Quickstart is a service to copy. It publishes one of two orders twice, and each takes effect once.
 //
-// It needs no server. For production, replace service.InProcess with an AMQP URL, open your own database, and remove
-// the lines marked "demo".
+// It needs no server. For production, replace service.InProcess with an AMQP URL, choose the store for your database,
+// and remove the lines marked "demo".
 package main
 
 import (
@@ -48,13 +48,7 @@ func run(path string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	db, err := sql.Open("sqlite", sqliteinbox.DSN(path))
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-
-	app, err := service.Open(ctx, sqliteinbox.Database(db, sqliteinbox.Config{}), service.InProcess, service.Config{
+	app, err := service.Open(ctx, sqliteinbox.Connect(path, sqliteinbox.Config{}), service.InProcess, service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {

@@ -23,7 +23,6 @@ package main
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"log"
@@ -113,19 +112,7 @@ func (s shard) supervise(ctx context.Context, broker string) {
 }
 
 func (s shard) run(ctx context.Context, broker string, logger *slog.Logger) error {
-	db, err := sql.Open("pgx", s.database)
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	db.SetMaxOpenConns(16)
-	db.SetMaxIdleConns(16)
-
-	if _, err := db.ExecContext(ctx, schema); err != nil {
-		return err
-	}
-
-	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), broker, service.Config{
+	app, err := service.Open(ctx, pginbox.Connect("pgx", s.database, pginbox.Config{}), broker, service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day, Logger: logger,
 		Router: router.Config{Topics: rabbit.TopicExchange("orders", "shop")},
 	})
@@ -134,6 +121,9 @@ func (s shard) run(ctx context.Context, broker string, logger *slog.Logger) erro
 	}
 	defer app.Close()
 
+	if _, err := app.DB().ExecContext(service.AllowPool(ctx), schema); err != nil {
+		return err
+	}
 	for _, tenant := range s.tenants {
 		handle(app, tenant)
 	}

@@ -2,8 +2,6 @@ package main
 
 import (
 	"cmp"
-	"context"
-	"database/sql"
 	"errors"
 	"fmt"
 	"os"
@@ -24,16 +22,15 @@ import (
 
 // environment is what the variables name, or its stand-ins.
 type environment struct {
-	db        inbox.Database
 	telemetry *sekaliotel.Telemetry
 	settings  settings
 
 	closers []func() error
 }
 
-func connect(ctx context.Context) (*environment, error) {
+func connect() (*environment, error) {
 	e := &environment{}
-	if err := errors.Join(e.openDatabase(ctx), e.openTelemetry(), e.findProviders()); err != nil {
+	if err := errors.Join(e.openTelemetry(), e.findProviders()); err != nil {
 		return nil, errors.Join(err, e.close())
 	}
 
@@ -48,26 +45,13 @@ func (e *environment) close() (err error) {
 	return err
 }
 
-func (e *environment) openDatabase(ctx context.Context) error {
+// chooseStore returns PostgreSQL, or else a file.
+func chooseStore() inbox.Database {
 	if url := os.Getenv("DATABASE_URL"); url != "" {
-		db, err := sql.Open("postgres", url)
-		if err != nil {
-			return err
-		}
-		db.SetMaxOpenConns(32)
-		db.SetMaxIdleConns(32)
-		e.db = pginbox.Database(db, pginbox.Config{})
-	} else {
-		db, err := sql.Open("sqlite", sqliteinbox.DSN("shop.db"))
-		if err != nil {
-			return err
-		}
-		e.db = sqliteinbox.Database(db, sqliteinbox.Config{})
+		return pginbox.Connect("postgres", url, pginbox.Config{})
 	}
-	e.closers = append(e.closers, e.db.Pool.Close)
 
-	_, err := e.db.Pool.ExecContext(ctx, schema)
-	return err
+	return sqliteinbox.Connect("shop.db", sqliteinbox.Config{})
 }
 
 // openTelemetry writes spans to a file. For Jaeger or Tempo, give the provider an OTLP exporter with WithBatcher.

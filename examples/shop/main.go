@@ -52,18 +52,22 @@ func main() {
 }
 
 func run(ctx context.Context, listener net.Listener) (err error) {
-	env, err := connect(ctx)
+	env, err := connect()
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, env.close()) }()
 
 	broker := cmp.Or(os.Getenv("BROKER_URL"), os.Getenv("AMQP_URL"), service.InProcess)
-	app, err := service.Open(ctx, env.db, broker, otelservice.Instrument(env.telemetry, config()))
+	app, err := service.Open(ctx, chooseStore(), broker, otelservice.Instrument(env.telemetry, config()))
 	if err != nil {
 		return err
 	}
 	defer app.Close()
+
+	if _, err := app.DB().ExecContext(service.AllowPool(ctx), schema); err != nil {
+		return err
+	}
 
 	mux := http.NewServeMux()
 	mux.Handle("/", otelhttp.NewHandler(newShop(app, env.settings).routes(), "api"))

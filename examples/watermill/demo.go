@@ -25,7 +25,6 @@ const deliveriesPerOrder = 2*2 + 1
 
 // demo plays a producer that sends each order twice, causes one failure, and prints the books.
 type demo struct {
-	db       *sql.DB
 	producer message.Publisher
 	settled  chan struct{} // closed when all deliveries are processed or skipped
 
@@ -33,8 +32,8 @@ type demo struct {
 	deliveries, duplicates, failures atomic.Int64
 }
 
-func newDemo(db *sql.DB, producer message.Publisher) *demo {
-	return &demo{db: db, producer: producer, settled: make(chan struct{})}
+func newDemo(producer message.Publisher) *demo {
+	return &demo{producer: producer, settled: make(chan struct{})}
 }
 
 // configure lets the demo see each outcome, and accepts a Pub/Sub in memory.
@@ -69,7 +68,7 @@ func (d *demo) note(_ context.Context, e inbox.Event) {
 }
 
 // run ends with closing the router, which stops the service.
-func (d *demo) run(ctx context.Context, router *message.Router) {
+func (d *demo) run(ctx context.Context, router *message.Router, db *sql.DB) {
 	defer func() { _ = router.Close() }()
 	<-router.Running()
 
@@ -78,7 +77,7 @@ func (d *demo) run(ctx context.Context, router *message.Router) {
 		return
 	}
 	<-d.settled
-	if err := d.printBooks(ctx); err != nil {
+	if err := d.printBooks(ctx, db); err != nil {
 		fmt.Println("read the books:", err)
 	}
 }
@@ -99,10 +98,10 @@ func (d *demo) sendTwice() error {
 	return nil
 }
 
-func (d *demo) printBooks(ctx context.Context) error {
+func (d *demo) printBooks(ctx context.Context, db *sql.DB) error {
 	const query = "SELECT (SELECT n FROM stock), count(*), sum(cents), (SELECT cents FROM revenue) FROM invoices"
 	var left, invoices, billed, revenue int
-	if err := d.db.QueryRowContext(ctx, query).Scan(&left, &invoices, &billed, &revenue); err != nil {
+	if err := db.QueryRowContext(service.AllowPool(ctx), query).Scan(&left, &invoices, &billed, &revenue); err != nil {
 		return err
 	}
 

@@ -8,7 +8,6 @@ package main
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"log"
 	"os"
@@ -45,38 +44,32 @@ func run(path string) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 
-	db, err := sql.Open("sqlite", sqliteinbox.DSN(path))
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	if _, err := db.ExecContext(ctx, schema); err != nil { // demo
-		return err
-	}
-
 	logger := watermill.NopLogger{}
 	pubSub := gochannel.NewGoChannel(gochannel.Config{}, logger)
 
 	config := newConfig()
-	demo := newDemo(db, pubSub) // demo
-	demo.configure(&config)     // demo
+	demo := newDemo(pubSub) // demo
+	demo.configure(&config) // demo
 
 	router, err := message.NewRouter(message.RouterConfig{}, logger)
 	if err != nil {
 		return err
 	}
-	once, err := middleware.Attach(ctx, router, sqliteinbox.Database(db, sqliteinbox.Config{}), config)
+	once, err := middleware.Attach(ctx, router, sqliteinbox.Connect(path, sqliteinbox.Config{}), config)
 	if err != nil {
 		return err
 	}
 	defer once.Close()
 
+	if _, err := once.DB().ExecContext(service.AllowPool(ctx), schema); err != nil { // demo
+		return err
+	}
 	if err := setUpRouter(router, once, pubSub, pubSub); err != nil {
 		return err
 	}
 
 	router.AddMiddleware(demo.failOnce) // demo
-	go demo.run(ctx, router)            // demo
+	go demo.run(ctx, router, once.DB()) // demo
 
 	return router.Run(ctx)
 }

@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"database/sql"
 	"log"
+	"os"
+
+	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/activemq"
@@ -14,8 +16,8 @@ import (
 
 // A service on ActiveMQ needs only the URL.
 func Example() {
-	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
-	db := pginbox.Database(pool, pginbox.Config{})
+	ctx := context.Background()
+	db := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "stomp://stock:secret@localhost:61613", service.Config{Name: "stock", Migrate: true})
 	if err != nil {
@@ -35,8 +37,8 @@ func Example() {
 
 // Two nodes, whose certificates are of a private authority.
 func ExampleNew() {
-	ctx, pool, roots := context.Background(), new(sql.DB), x509.NewCertPool()
-	db := pginbox.Database(pool, pginbox.Config{})
+	ctx, roots := context.Background(), x509.NewCertPool()
+	db := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
 	b, err := activemq.New("stomp+ssl://stock:secret@mq1:61614,mq2:61614", activemq.Config{
 		Service: "stock", PubSub: true, TLS: &tls.Config{RootCAs: roots},

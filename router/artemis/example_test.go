@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"database/sql"
 	"log"
+	"os"
+
+	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/artemis"
@@ -14,8 +16,8 @@ import (
 
 // A service on Artemis needs only a blank import of this package, and the URL.
 func Example() {
-	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
-	db := pginbox.Database(pool, pginbox.Config{})
+	ctx := context.Background()
+	db := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "artemis://stock:secret@localhost:61616", service.Config{
 		Name: "stock", Migrate: true,
@@ -28,8 +30,8 @@ func Example() {
 
 // Two nodes, whose certificates are from a private authority.
 func ExampleNew() {
-	ctx, pool, roots := context.Background(), new(sql.DB), x509.NewCertPool()
-	db := pginbox.Database(pool, pginbox.Config{})
+	ctx, roots := context.Background(), x509.NewCertPool()
+	db := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
 	b, err := artemis.New("artemis+ssl://stock:secret@mq1:61617,mq2:61617", artemis.Config{
 		Service: "stock", PubSub: true, TLS: &tls.Config{RootCAs: roots},

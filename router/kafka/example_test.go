@@ -2,10 +2,10 @@ package kafka_test
 
 import (
 	"context"
-	"database/sql"
 	"log"
 	"os"
 
+	_ "github.com/lib/pq"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/sasl/oauth"
 
@@ -17,8 +17,8 @@ import (
 // A service on Kafka needs only a blank import of this package, and the URL. This one copies a compacted topic.
 func Example() {
 	type Product struct{ ID, Name string }
-	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
-	db := pginbox.Database(pool, pginbox.Config{})
+	ctx := context.Background()
+	db := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "kafka://kafka1:9092,kafka2:9092?start=oldest", service.Config{
 		Name: "stock", Migrate: true,
@@ -40,7 +40,8 @@ func Example() {
 
 // A login with an OAuth token, which another process renews.
 func ExampleNew() {
-	ctx, db := context.Background(), pginbox.Database(new(sql.DB), pginbox.Config{})
+	ctx := context.Background()
+	db := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
 	login := oauth.Oauth(func(context.Context) (oauth.Auth, error) {
 		token, err := os.ReadFile("/var/run/kafka/token")

@@ -48,6 +48,9 @@ type App struct {
 	standby *history.Standby // reports refused writes until Run or Start
 	closers []io.Closer
 
+	// sizesPool reports that the user has left the size of pool to the service.
+	sizesPool bool
+
 	// transport is as its opener returned it. Use broker and config.Router in place of its Broker and Router.
 	transport assembly.Transport
 
@@ -126,6 +129,8 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 	if db.OwnsPool {
 		a.closers = append(a.closers, db.Pool)
 	}
+	a.sizesPool = db.SizesPool
+	a.sizePool()
 
 	defer sqldb.ShareReads(db.Pool)()
 
@@ -160,7 +165,8 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 	return a, nil
 }
 
-// Close releases what Open made. Call it after Run or Stop has returned. Your own pool stays open: close it afterwards.
+// Close releases what Open made, and the pool of a store's Connect. Call it after Run or Stop has returned. A pool of your
+// own stays open: close it afterwards.
 //
 // Close first sends the events that endpoints and jobs have published since the stop, as [App.Stop] does. After a Start
 // without Stop, or while an attached router runs, it stops the service, and waits up to 5 s for that. It waits as long for a
@@ -194,9 +200,9 @@ func (a *App) Close() error {
 // DB returns the pool for your repositories. With the context of a handler or of InTx, their statements and
 // transactions join that transaction, see [inbox.Inbox.DB]. With pgxinbox, every statement fails and names the alternative.
 //
-// A running handler holds one connection of the pool that you gave to Open, and an idle handler holds none. A handler that
-// uses [inbox.OnPool] needs a second connection, and so does each watermill-sql subscription on the same pool. Keep that
-// pool's SetMaxOpenConns above the number of such handlers that run at once, or they wait for each other.
+// A running handler holds one connection of the store's pool, and an idle handler holds none. A handler that uses
+// [inbox.OnPool] needs a second connection, and so does each watermill-sql subscription on the same pool. If the pool is
+// your own, keep its SetMaxOpenConns above the number of such handlers that run at once, or they wait for each other.
 func (a *App) DB() *sql.DB { return a.db }
 
 // InTx runs fn in one transaction, for HTTP handlers and jobs. With fn's context, repositories and

@@ -135,8 +135,10 @@ func (c Config) hasKeyRule(consumer string) bool {
 
 func (c Config) check(db inbox.Database) error {
 	var errs []error
-	if db.Pool == nil || db.Open == nil || db.Migrate == nil {
-		errs = append(errs, errors.New("there is no database: pass one such as pginbox.Database(db, pginbox.Config{})"))
+	if db.Err != nil {
+		errs = append(errs, db.Err)
+	} else if db.Pool == nil || db.Open == nil || db.Migrate == nil {
+		errs = append(errs, errors.New(`there is no database: pass one such as pginbox.Connect("postgres", url, pginbox.Config{})`))
 	}
 	if c.Name == "" {
 		errs = append(errs, errors.New("Name is empty: name the service in service.Config"))

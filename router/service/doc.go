@@ -18,7 +18,8 @@
 //
 // # Smallest use
 //
-//	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
+//	store := pginbox.Connect("postgres", url, pginbox.Config{})
+//	app, err := service.Open(ctx, store, "amqp://localhost", service.Config{
 //		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 //	})
 //	if err != nil {

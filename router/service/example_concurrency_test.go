@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"log"
+	"os"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -11,12 +12,10 @@ import (
 
 // A consumer that was one loop stays one loop, so its repository may read a row and save it.
 func ExampleConfig_oneLoop() {
-	var (
-		ctx = context.Background()
-		db  *sql.DB
-	)
+	ctx := context.Background()
+	store := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
-	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
+	app, err := service.Open(ctx, store, "amqp://localhost", service.Config{
 		Name: "stock", Concurrency: 1, Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {
@@ -27,13 +26,10 @@ func ExampleConfig_oneLoop() {
 
 // At SERIALIZABLE, the same repository is right beside other messages, endpoints and instances.
 func ExampleConfig_serializable() {
-	var (
-		ctx = context.Background()
-		db  *sql.DB
-	)
+	ctx := context.Background()
+	store := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{Isolation: sql.LevelSerializable})
 
-	store := pginbox.Config{Isolation: sql.LevelSerializable}
-	app, err := service.Open(ctx, pginbox.Database(db, store), "amqp://localhost", service.Config{
+	app, err := service.Open(ctx, store, "amqp://localhost", service.Config{
 		Name: "stock", Concurrency: 32, Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {

@@ -2,8 +2,10 @@ package service_test
 
 import (
 	"context"
-	"database/sql"
 	"log"
+	"os"
+
+	_ "github.com/lib/pq"
 
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/router/service"
@@ -11,8 +13,8 @@ import (
 
 // On RabbitMQ, each topic is one queue, and retries and dead letters wait in the database.
 func ExampleOpen_rabbitMQ() {
-	ctx, pool := context.Background(), new(sql.DB) // from sql.Open
-	db := pginbox.Database(pool, pginbox.Config{})
+	ctx := context.Background()
+	db := pginbox.Connect("postgres", os.Getenv("DATABASE_URL"), pginbox.Config{})
 
 	app, err := service.Open(ctx, db, "amqp://stock:secret@localhost/", service.Config{Name: "stock", Migrate: true})
 	if err != nil {

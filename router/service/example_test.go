@@ -2,7 +2,6 @@ package service_test
 
 import (
 	"context"
-	"database/sql"
 	"log"
 	"os/signal"
 	"syscall"
@@ -23,13 +22,8 @@ func Example() {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT)
 	defer stop()
 
-	db, err := sql.Open("postgres", "postgres://shop:secret@localhost/shop?sslmode=disable")
-	if err != nil {
-		log.Fatal(err)
-	}
-	db.SetMaxIdleConns(8) // one for each message that is handled at once, and a few for Sekali
-
-	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), "amqp://localhost", service.Config{
+	store := pginbox.Connect("postgres", "postgres://shop:secret@localhost/shop?sslmode=disable", pginbox.Config{})
+	app, err := service.Open(ctx, store, "amqp://localhost", service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {

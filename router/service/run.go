@@ -102,8 +102,11 @@ func (a *App) registered(ctx context.Context) error {
 	return a.openHost(ctx, a.routes)
 }
 
-// publishRoutes shows the jobs the routes.
-func (a *App) publishRoutes() { a.running.Store(new(slices.Clone(a.routes))) }
+// publishRoutes shows the jobs the routes, and sizes the pool for them.
+func (a *App) publishRoutes() {
+	a.running.Store(new(slices.Clone(a.routes)))
+	a.sizePool()
+}
 
 // runningRoutes returns the routes for code that runs beside the start.
 func (a *App) runningRoutes() []route {

@@ -2,7 +2,6 @@ package nats_test
 
 import (
 	"context"
-	"database/sql"
 	"log"
 
 	"github.com/sekali-mq/sekali/examples/brokers/nats"
@@ -14,7 +13,7 @@ type order struct{ ID string }
 
 func ExampleOpen() {
 	var (
-		db      *sql.DB // your pool
+		dbURL   string
 		reserve func(context.Context, order) error
 	)
 
@@ -25,7 +24,8 @@ func ExampleOpen() {
 		}
 		defer b.Close()
 
-		app, err := service.OpenOn(ctx, pginbox.Database(db, pginbox.Config{}), b, service.Config{Name: "stock", Migrate: true})
+		store := pginbox.Connect("postgres", dbURL, pginbox.Config{})
+		app, err := service.OpenOn(ctx, store, b, service.Config{Name: "stock", Migrate: true})
 		if err != nil {
 			return err
 		}

@@ -1,11 +1,7 @@
 // Package mysqlinbox is the store for MySQL and MariaDB, through github.com/go-sql-driver/mysql. If your handlers write to
-// one of these databases, pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
+// one of these databases, pass the result of [Connect] to package [github.com/sekali-mq/sekali/router/service]:
 //
-//	dsn, err := mysqlinbox.DSN("shop:secret@tcp(db:3306)/shop", mysqlinbox.Config{})
-//	...
-//	db, err := sql.Open("mysql", dsn) // a pool without DSN works, too
-//	...
-//	app, err := service.Open(ctx, mysqlinbox.Database(db, mysqlinbox.Config{}), brokerURL, config)
+//	app, err := service.Open(ctx, mysqlinbox.Connect("mysql", dsn, mysqlinbox.Config{}), brokerURL, config)
 //
 // # Guarantee
 //

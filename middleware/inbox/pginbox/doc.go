@@ -1,9 +1,7 @@
 // Package pginbox is the store for PostgreSQL through database/sql, with lib/pq or pgx's adapter. If your repositories use a
-// *sql.DB on PostgreSQL, pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
+// *sql.DB on PostgreSQL, pass the result of [Connect] to package [github.com/sekali-mq/sekali/router/service]:
 //
-//	db, err := sql.Open("postgres", url)
-//	...
-//	app, err := service.Open(ctx, pginbox.Database(db, pginbox.Config{}), brokerURL, config)
+//	app, err := service.Open(ctx, pginbox.Connect("postgres", url, pginbox.Config{}), brokerURL, config)
 //
 // The package links no driver: import the one that you choose. If you use pgx, package
 // [github.com/sekali-mq/sekali/middleware/inbox/pgxinbox] is faster.

@@ -1,9 +1,7 @@
 // Package sqliteinbox is the store for SQLite, through modernc.org/sqlite, which needs no cgo. If your handlers write to
-// SQLite, pass the result of [Database] to package [github.com/sekali-mq/sekali/router/service]:
+// SQLite, pass the result of [Connect] to package [github.com/sekali-mq/sekali/router/service]:
 //
-//	db, err := sql.Open("sqlite", sqliteinbox.DSN("shop.db"))
-//	...
-//	app, err := service.Open(ctx, sqliteinbox.Database(db, sqliteinbox.Config{}), brokerURL, config)
+//	app, err := service.Open(ctx, sqliteinbox.Connect("shop.db", sqliteinbox.Config{}), brokerURL, config)
 //
 // # Guarantee
 //

@@ -2,7 +2,6 @@ package brokers
 
 import (
 	"context"
-	"database/sql"
 	"log"
 	"log/slog"
 	"strings"
@@ -22,7 +21,7 @@ import (
 )
 
 // runShop is the program of docs/guides/watermill.md, and a copy of the Example of middleware.Attach.
-func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermill.LoggerAdapter) error {
+func runShop(ctx context.Context, dbURL string, config amqp.Config, logger watermill.LoggerAdapter) error {
 	publisher, err := sekaliamqp.NewPublisher(config, logger) // was amqp.NewPublisher
 	if err != nil {
 		return err
@@ -41,7 +40,7 @@ func runShop(ctx context.Context, db *sql.DB, config amqp.Config, logger watermi
 	if err != nil {
 		return err
 	}
-	once, err := middleware.Attach(ctx, router, pginbox.Database(db, pginbox.Config{}), service.Config{
+	once, err := middleware.Attach(ctx, router, pginbox.Connect("postgres", dbURL, pginbox.Config{}), service.Config{
 		Name: "shop", Migrate: true, Keep: 30 * service.Day,
 	})
 	if err != nil {
@@ -73,7 +72,8 @@ func TestTheProgramOfTheWatermillGuideStartsWithoutAWarning(t *testing.T) {
 	url := testkit.NewVirtualHost(t)
 	ch := testkit.Channel(t, url)
 	testkit.Declare(t, ch, nil, "orders", "reserved")
-	db := testkit.Pool(t, "postgres", testkit.NewPostgresDatabase(t))
+	dbURL := testkit.NewPostgresDatabase(t)
+	db := testkit.Pool(t, "postgres", dbURL)
 	testkit.Exec(t, db, "CREATE TABLE stock AS SELECT 10 AS n, item FROM (VALUES ('1'), ('2')) AS items (item)")
 
 	config := amqp.NewDurableQueueConfig(url)
@@ -87,7 +87,7 @@ func TestTheProgramOfTheWatermillGuideStartsWithoutAWarning(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	ended := make(chan error, 1)
-	go func() { ended <- runShop(ctx, db, config, watermill.NewSlogLogger(nil)) }()
+	go func() { ended <- runShop(ctx, dbURL, config, watermill.NewSlogLogger(nil)) }()
 
 	logged.Line(t, "the service runs")
 	atStart := logged.String()

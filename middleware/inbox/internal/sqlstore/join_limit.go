@@ -32,7 +32,7 @@ func (l *joinLimit) adopt(ctx context.Context) chan struct{} {
 
 	if l.places == nil {
 		l.log.WarnContext(ctx, "SetMaxOpenConns was called on the pool of App.DB or Inbox.DB, perhaps through an ORM, "+
-			"where it does not limit the connections of handlers: call it on the *sql.DB that you gave to Sekali",
+			"where it does not limit the connections of handlers: call it on a *sql.DB that you give to the store's function Database",
 			"limit", limit)
 	}
 	if limit != cap(l.places) {

@@ -41,7 +41,8 @@ func (c *churn) observe(stats sql.DBStats) {
 	churns := c.begun%churnWindow == 0 && stats.MaxIdleClosed-c.closed >= churnLimit
 	if churns && c.log != nil && c.warned.First("churn") {
 		c.log.Warn("the pool keeps too few idle connections, so many messages need a new one: "+
-			"call db.SetMaxIdleConns with the number of messages that are handled at once in all queues",
+			"call SetMaxIdleConns with the number of messages and requests that are handled at once, "+
+			"on a *sql.DB that you give to the store's function Database",
 			"transactions", churnWindow, "closed", stats.MaxIdleClosed-c.closed)
 	}
 }
