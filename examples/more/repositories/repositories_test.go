@@ -14,6 +14,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 	"github.com/jmoiron/sqlx"
 	_ "github.com/lib/pq"
+	"gorm.io/driver/postgres"
+	"gorm.io/gorm"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -47,7 +49,8 @@ var onSQL = map[string]func(t *testing.T, db *sql.DB) sell{
 		}
 		return g.Sell
 	},
-	"SQLTx": func(*testing.T, *sql.DB) sell { return sellInSQLTx },
+	"SQLTx":         func(*testing.T, *sql.DB) sell { return sellInSQLTx },
+	"gorm on SQLTx": func(*testing.T, *sql.DB) sell { return sellWithGORMInSQLTx },
 }
 
 // sellInSQLTx is for comparison: code that is given a transaction, not a pool.
@@ -63,6 +66,19 @@ func sellInSQLTx(ctx context.Context, o Order) error {
 	}
 	_, err = tx.ExecContext(ctx, addSale, o.ID, o.Item)
 	return err
+}
+
+// sellWithGORMInSQLTx also uses savepoints.
+func sellWithGORMInSQLTx(ctx context.Context, o Order) error {
+	tx, err := inbox.SQLTx(ctx)
+	if err != nil {
+		return err
+	}
+	db, err := gorm.Open(postgres.New(postgres.Config{Conn: tx}), &gorm.Config{})
+	if err != nil {
+		return err
+	}
+	return gormSell(db.WithContext(ctx), o)
 }
 
 var strict = inbox.DBConfig{Strict: true}
@@ -113,7 +129,7 @@ func eachService(t *testing.T, test func(t *testing.T, orders *sale, s service))
 				return
 			}
 			box, joining := join(t, db, orders.config())
-			test(t, orders, service{box, onSQL[name](t, joining), name == "gorm"})
+			test(t, orders, service{box, onSQL[name](t, joining), strings.HasPrefix(name, "gorm")})
 		})
 	}
 }

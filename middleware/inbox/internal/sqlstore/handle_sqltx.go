@@ -5,8 +5,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"log/slog"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // A *sql.Tx and its *sql.Stmt send their statements straight to the driver, where neither the Join nor the handle sees
@@ -74,7 +76,7 @@ func (s *Store) joiningConn(ctx context.Context) (conn *sql.Conn, release func()
 		}
 	}
 
-	private := sql.OpenDB(&joinPool{db: s.db})
+	private := s.newJoinPool(driver.DBConfig{Strict: true}, slog.Default()).limit.joining
 	conn, err = private.Conn(ctx)
 	if err != nil {
 		_ = private.Close()

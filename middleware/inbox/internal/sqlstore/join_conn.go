@@ -20,6 +20,12 @@ var _ driver.Joiner = (*Store)(nil)
 
 // DB implements driver.Joiner.
 func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB {
+	pool := s.newJoinPool(c, log)
+	s.joining.CompareAndSwap(nil, pool)
+	return pool.limit.joining
+}
+
+func (s *Store) newJoinPool(c driver.DBConfig, log *slog.Logger) *joinPool {
 	pool := &joinPool{
 		Pool: join.Pool{
 			DBConfig: c, Database: s.db, Words: &s.d.Words, Refusals: s.rules.Refusals, Logger: log,
@@ -29,8 +35,7 @@ func (s *Store) DB(c driver.DBConfig, _ time.Duration, log *slog.Logger) *sql.DB
 	db := sql.OpenDB(pool)
 	pool.limit = &joinLimit{joining: db, log: log}
 	db.SetMaxIdleConns(math.MaxInt) // an idle joinConn holds no connection
-	s.joining.CompareAndSwap(nil, pool)
-	return db
+	return pool
 }
 
 // joinPool is the connector behind Inbox.DB.

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"testing"
 
+	wmsql "github.com/ThreeDotsLabs/watermill-sql/v4/pkg/sql"
+	"github.com/ThreeDotsLabs/watermill/message"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
@@ -267,6 +269,30 @@ func TestCopyWorksOnSQLTxAfterARead(t *testing.T) {
 		}
 		if n := testkit.Count(t, d.admin, "SELECT count(*) FROM stock"); n != 5 {
 			t.Errorf("%d rows, want 5", n)
+		}
+	}, pq)
+}
+
+func TestWatermillSQLPublishesOnSQLTx(t *testing.T) {
+	eachDriver(t, func(t *testing.T, d database) {
+		s := d.open(t, inbox.Config{})
+		schema := wmsql.DefaultPostgreSQLSchema{}
+		for _, query := range must(schema.SchemaInitializingQueries(wmsql.SchemaInitializingQueriesParams{Topic: "sold"})) {
+			testkit.Exec(t, d.admin, query.Query)
+		}
+
+		for _, result := range []error{nil, errUndo, nil} {
+			_, err := s.do(newClaim(), func(ctx context.Context) error {
+				tx := wmsql.TxFromStdSQL(must(inbox.SQLTx(ctx)))
+				publisher := must(wmsql.NewPublisher(tx, wmsql.PublisherConfig{SchemaAdapter: schema}, nil))
+				return errors.Join(publisher.Publish("sold", message.NewMessage("1", []byte("{}"))), result)
+			})
+			if !errors.Is(err, result) {
+				t.Errorf("got %v, want %v", err, result)
+			}
+		}
+		if n := testkit.Count(t, d.admin, "SELECT count(*) FROM watermill_sold"); n != 2 {
+			t.Errorf("%d events, want 2", n)
 		}
 	}, pq)
 }
