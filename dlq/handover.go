@@ -7,7 +7,6 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"log/slog"
 	"slices"
 	"sync"
 	"time"
@@ -31,13 +30,14 @@ const (
 
 // Serve sends the redrives that the CLI records because it has no connection to b. The CLI records one run for each
 // queue. Serve takes those of these queues of b, and looks for them once a second until ctx ends.
-// Any number of instances may call it: if one stops or dies, another continues its runs.
-func (l privateLetters) Serve(ctx context.Context, b broker.Broker, queues ...string) {
+// Any number of instances may call it: if one stops or dies, another continues its runs. watch is that of the outbox
+// in the same database, and may be nil.
+func (l privateLetters) Serve(ctx context.Context, b broker.Broker, watch *environment.Watch, queues ...string) {
 	if len(queues) == 0 {
 		return
 	}
 
-	s := &server{letters: l.Letters, pub: port.Queues(b), queues: queues, foreign: make(map[string]bool)}
+	s := &server{letters: l.Letters, pub: port.Queues(b), queues: queues, foreign: make(map[string]bool), environment: watch}
 	defer s.running.Wait()
 	jobs.Job{Kind: jobs.Redrives, Subject: queues[0], Step: s.step, Heartbeats: l.heartbeats()}.Run(ctx)
 }
@@ -53,22 +53,19 @@ type server struct {
 	foreign map[string]bool // the runs of other brokers or services
 	failed  bool            // the last step
 
-	environment *environment.Watch // nil until a run is offered, and without an outbox
+	environment *environment.Watch // may be nil
 }
 
 // step takes the runs that are offered.
 func (s *server) step(ctx context.Context) jobs.Result {
 	offered, err := s.letters.offered(ctx, &s.check, s.queues)
-	if err == nil && len(offered) > 0 {
-		offered, err = s.notWithheld(ctx, offered)
-	}
 	for _, id := range offered {
 		if s.foreign[id] {
 			continue
 		}
 
 		r := &runner{l: s.letters, pub: s.pub}
-		switch takeErr := r.take(ctx, id, s.queues); {
+		switch takeErr := s.take(ctx, r, id); {
 		case takeErr == nil:
 			s.running.Go(func() { r.serve(ctx) })
 		case errors.Is(takeErr, errForeign):
@@ -86,25 +83,15 @@ func (s *server) step(ctx context.Context) jobs.Result {
 	return jobs.Result{Err: err}
 }
 
-// notWithheld leaves out the runs that were begun on the original of a copied database.
-func (s *server) notWithheld(ctx context.Context, runs []string) ([]string, error) {
-	if s.environment == nil {
-		db, err := s.letters.db.Beside(ctx, "sekali_outbox_relay")
-		if errors.Is(err, sqldb.ErrNoTable) || sqldb.IsDenied(err) {
-			return runs, nil
+// take is runner.take. The error is also ErrBusy for a run that was begun on the original of a copied database.
+func (s *server) take(ctx context.Context, r *runner, id string) error {
+	return s.environment.Take(ctx, func(state environment.State) error {
+		if slices.Contains(state.Redrives, id) {
+			return ErrBusy
 		}
-		if err != nil {
-			return nil, err
-		}
-		s.environment = environment.NewWatch(db, slog.New(slog.DiscardHandler)) // the outbox logs the same
-	}
 
-	state, err := s.environment.State(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	return slices.DeleteFunc(runs, func(id string) bool { return slices.Contains(state.Redrives, id) }), nil
+		return r.take(ctx, id, s.queues, state.Guard(environment.Redrives))
+	})
 }
 
 // offered returns the runs that wait for an instance with one of these queues.
@@ -130,7 +117,7 @@ func (l *Letters) offered(ctx context.Context, check *sqldb.IdleCheck, queues []
 var errForeign = errors.New("the run is for another broker or service")
 
 // take makes r the runner of a run that was delegated. The error is ErrBusy if another process was faster.
-func (r *runner) take(ctx context.Context, id string, queues []string) error {
+func (r *runner) take(ctx context.Context, id string, queues []string, guard sqldb.Guard) error {
 	l, pub := r.l, r.pub
 
 	return l.write(ctx, func(q *tx) error {
@@ -138,6 +125,7 @@ func (r *runner) take(ctx context.Context, id string, queues []string) error {
 		if len(runs) == 0 || runs[0].run.State != Running || !runs[0].run.Delegated {
 			return ErrBusy
 		}
+		q.One([]any{guard.Check()}, "SELECT "+guard.Column())
 
 		*r = *runs[0]
 		notOurs := func(queue string) bool { return !slices.Contains(queues, queue) }

@@ -16,7 +16,7 @@ func TestAnIdleServeReportsADatabaseThatDoesNotAnswer(t *testing.T) {
 	db.Fail(") IS TRUE", sqldb.ErrUnresponsive)
 
 	testkit.Run(t, func(ctx context.Context) error {
-		private.Of(r.letters).Serve(ctx, memorybroker.New(memorybroker.Faults{}).Connect("test"), queue)
+		private.Of(r.letters).Serve(ctx, memorybroker.New(memorybroker.Faults{}).Connect("test"), nil, queue)
 		return nil
 	}, nil)
 	r.log.Line(t, "cannot look for redrives", "did not answer in time")

@@ -47,6 +47,7 @@ type movable struct {
 	db          *sql.DB
 	broker      string
 	config      service.Config
+	calls       calls.Config
 	isCopy      bool
 
 	mu      sync.Mutex
@@ -114,13 +115,13 @@ func (m *movable) open() *service.App {
 	return app
 }
 
-// start runs a service with a lane and a call. Only a copy can handle the errand "retry".
+// start runs a service with a lane and a call. Only a copy can handle the errands "retry", "letter" and "uncertain".
 func (m *movable) start() *service.App {
 	app := m.open()
 	service.Handle(app, errands, m.handle, service.Options{Lane: "json:/lane"})
 	service.HandleCall(app, charges, service.Topic[int]{}, func(ctx context.Context, e errand) (int, error) {
 		return 0, m.handle(ctx, e)
-	}, calls.Config{}, service.Options{Concurrency: 1})
+	}, m.calls, service.Options{Concurrency: 1})
 	testkit.Must(m.t, app.Start(m.t.Context()))
 
 	return app
@@ -138,6 +139,12 @@ func (m *movable) stop(app *service.App) {
 func (m *movable) handle(_ context.Context, e errand) error {
 	if e.Name == "retry" && !m.isCopy {
 		return errors.New("not yet")
+	}
+	if e.Name == "letter" && !m.isCopy {
+		return inbox.Permanent(errors.New("not yet"))
+	}
+	if e.Name == "uncertain" && !m.isCopy {
+		return context.DeadlineExceeded
 	}
 
 	m.mu.Lock()
@@ -186,9 +193,8 @@ func (m *movable) decide(flag string) result {
 	return m.call("environment", flag, "--why", "a test", "--yes").wants(exitDone)
 }
 
-// startOnCopy leaves a running service that withholds an event, a timer and a retry, each but the timer with a new message
-// behind it.
-func (m *movable) startOnCopy(pooled bool) *service.App {
+// leaveWork leaves an event, two timers and a retry, which are all due.
+func (m *movable) leaveWork() {
 	m.storeRetries()
 	app := m.start()
 	m.publish(app, errands, errand{Name: "retry", Lane: "a"})
@@ -201,13 +207,18 @@ func (m *movable) startOnCopy(pooled bool) *service.App {
 	m.schedule(app, charges, "timer")
 	m.schedule(app, charges, "cancelled")
 	testkit.Must(m.t, app.Close())
+}
 
+// startOnCopy leaves a running service that withholds an event, a timer and a retry, each but the timer with a new message
+// behind it.
+func (m *movable) startOnCopy(pooled bool) *service.App {
+	m.leaveWork()
 	m.copyDatabase()
 	if pooled {
 		m.use(testkit.BehindPgBouncer(m.t, m.dsn))
 	}
 
-	app = m.start()
+	app := m.start()
 	m.publish(app, charges, errand{Name: "behind the event"})
 	m.publish(app, errands, errand{Name: "behind the retry", Lane: "a"})
 	m.publish(app, errands, errand{Name: "new", Lane: "b"})
@@ -328,40 +339,42 @@ func (p effectPublisher) Publish(topic string, msgs ...*message.Message) (err er
 
 func (effectPublisher) Close() error { return nil }
 
+// relays know no broker. Each func makes an instance of a program, which relays only if it runs.
+var relays = map[string]func(m *movable, runs bool) (publish func(topic string)){
+	"Watermill": func(m *movable, runs bool) func(string) {
+		m.broker = service.Watermill
+		app := m.open()
+		events := app.Publisher("events", effectPublisher{m})
+		if runs {
+			testkit.Must(m.t, app.Start(m.t.Context()))
+		}
+		return func(topic string) {
+			testkit.Must(m.t, app.InTx(m.t.Context(), func(ctx context.Context) error {
+				return events.Publish(topic, message.NewMessageWithContext(ctx, topic, nil))
+			}))
+		}
+	},
+	"wired by hand": func(m *movable, runs bool) func(string) {
+		testkit.Must(m.t, outbox.Migrate(m.t.Context(), m.db))
+		out, err := outbox.Open(m.t.Context(), m.db, outbox.Config{Logger: silent.Logger})
+		testkit.Must(m.t, err)
+
+		ctx, stop := context.WithCancel(m.t.Context())
+		var relay sync.WaitGroup
+		relay.Go(func() { out.Relay(ctx, middleware.Trust(effectPublisher{m})) })
+		m.t.Cleanup(func() { stop(); relay.Wait() })
+		m.awaitRows("sekali_outbox_relay WHERE id > 0", 1)
+		if !runs {
+			stop()
+			relay.Wait()
+		}
+		return func(topic string) { testkit.Must(m.t, out.In(m.db).Publish(topic, message.NewMessage(topic, nil))) }
+	},
+}
+
 func TestEveryRelayWithholdsTheEventsOfACopy(t *testing.T) {
 	t.Parallel()
-	// Each func returns an instance of the program, which relays only if it runs.
-	for name, instance := range map[string]func(m *movable, runs bool) (publish func(topic string)){
-		"Watermill": func(m *movable, runs bool) func(string) {
-			m.broker = service.Watermill
-			app := m.open()
-			events := app.Publisher("events", effectPublisher{m})
-			if runs {
-				testkit.Must(m.t, app.Start(m.t.Context()))
-			}
-			return func(topic string) {
-				testkit.Must(m.t, app.InTx(m.t.Context(), func(ctx context.Context) error {
-					return events.Publish(topic, message.NewMessageWithContext(ctx, topic, nil))
-				}))
-			}
-		},
-		"wired by hand": func(m *movable, runs bool) func(string) {
-			testkit.Must(m.t, outbox.Migrate(m.t.Context(), m.db))
-			out, err := outbox.Open(m.t.Context(), m.db, outbox.Config{Logger: silent.Logger})
-			testkit.Must(m.t, err)
-
-			ctx, stop := context.WithCancel(m.t.Context())
-			var relay sync.WaitGroup
-			relay.Go(func() { out.Relay(ctx, middleware.Trust(effectPublisher{m})) })
-			m.t.Cleanup(func() { stop(); relay.Wait() })
-			m.awaitRows("sekali_outbox_relay WHERE id > 0", 1)
-			if !runs {
-				stop()
-				relay.Wait()
-			}
-			return func(topic string) { testkit.Must(m.t, out.In(m.db).Publish(topic, message.NewMessage(topic, nil))) }
-		},
-	} {
+	for name, instance := range relays {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := newMovable(t, "postgres")

@@ -23,8 +23,9 @@ func (a *app) environmentCommand() *cobra.Command {
 stored from their Config.Environment, and the work that waits in it.
 
 On a copy, services withhold the events, timers, retries and redrives that were
-waiting before. A restored dump, pg_upgrade and a logical move look like a copy,
-too. Decide before or after the start; running services obey within seconds:
+waiting before, and commands that would run stored work are refused. A restored
+dump, pg_upgrade and a logical move look like a copy, too, unless a service ran
+through them. Decide before or after the start; services obey within seconds:
   --original  it replaces the original: the work runs, with payments and emails
   --discard   it is a copy: the work is deleted
 
@@ -114,6 +115,9 @@ func (a *app) decideWithheld(ctx context.Context, decision environment.Decision)
 			return nil
 		}
 		question = fmt.Sprintf("This deletes the withheld work of %s for good: %s", d.outbox.source, d.finding.Work.Summary())
+		if failed := d.finding.Failed.Summary(); failed != "" {
+			question += ". It keeps the failed work, which operators can then send again: " + failed
+		}
 	}
 	if err := a.confirm(ctx, question); err != nil {
 		return err

@@ -285,6 +285,8 @@ func (a *app) explainOutbox(all []trace.Unsent) {
 			u.SendAt = time.Time{}
 		case u.Aside != 0:
 			state = advice.Textf("set aside: %s", advice.OutboxShow.ID(a.storeRef(u.Database, u.Aside)))
+		case u.Withheld:
+			state = advice.Textf("withheld, because the database may be a copy: %s", advice.Environment)
 		case u.Behind:
 			state = advice.Textf("waits behind %q in lane %q", u.BlockedBy, u.Group)
 		case u.LastError != "" && !u.SendAt.IsZero():

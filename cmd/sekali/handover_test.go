@@ -59,7 +59,7 @@ func TestTimedARedriveWaitsForAnInstanceOfItsService(t *testing.T) {
 		var serving sync.WaitGroup
 		defer func() { stop(); serving.Wait() }()
 		letters, other := r.app.Letters(), &memory{name: "kafka"}
-		serving.Go(func() { private.Of(letters).Serve(ctx, other, "stock") })
+		serving.Go(func() { private.Of(letters).Serve(ctx, other, nil, "stock") })
 
 		run := r.call("dlq", "redrive", "--queue", "stock", "--why", "fixed", "--json", "--timeout", "2500ms").
 			wants(exitLeft, `no instance that handles queue "stock" has taken it`, "--resume").line()

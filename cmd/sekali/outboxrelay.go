@@ -101,7 +101,8 @@ takes it and its service has named the topic in outbox.Config.OptionalTopics.`,
 			return err
 		}
 		watch := outboxlink.Of(o.table).Recovery.Environment
-		if err := watch.Arrive(c.Context(), relayService, hostlist.Addresses(url)); err != nil {
+		self := environment.Service{Name: relayService, Environment: environmentName, Brokers: hostlist.Addresses(url)}
+		if err := watch.Arrive(c.Context(), self); err != nil {
 			return o.source.Explain(err)
 		}
 

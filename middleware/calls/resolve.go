@@ -10,6 +10,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shown"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/callanswer"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -72,6 +73,9 @@ type resolution struct {
 func (l *Ledger) resolve(ctx context.Context, id int64, n inbox.Note, d resolution) error {
 	if strings.TrimSpace(n.Who) == "" || strings.TrimSpace(n.Why) == "" {
 		return driver.ConfigErrorf("resolve call", "the note is empty: say who makes this change, and why")
+	}
+	if err := environment.CheckDecided(ctx, l.db); err != nil {
+		return fmt.Errorf("resolve call %d: %w", id, err)
 	}
 	log, err := l.db.Beside(ctx, "sekali_actions")
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/core/identity"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
 	"github.com/sekali-mq/sekali/internal/core/settle"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -118,20 +119,27 @@ func onlyUnreadable(err error) error {
 
 func (t *turn) header(name string) string { return numbering.Headers(t.message)(name) }
 
+// nextHeld returns the held message of a group whose turn has come. Its ID is 0 if there is none, or a copy of the database
+// withholds it.
+func (c *consumer) nextHeld(ctx context.Context, group string) (row heldRow, err error) {
+	key, name := sqldb.UTF8(group), sqldb.UTF8(c.Consumer)
+	err = c.Recovery.CopyWatch().Take(ctx, func(state environment.State) error {
+		row = heldRow{group: group}
+		guard := state.Guard(environment.Held)
+		return c.db.Poll(ctx, func(q *sqldb.Tx) {
+			q.One([]any{&row.id, &row.number, &row.raw, guard.Check()},
+				"SELECT id, number, message, "+guard.Column()+" FROM "+c.held+whereGroup+
+					" AND number = (SELECT done + 1 FROM "+c.groups+whereGroup+") AND id > ? LIMIT 1", name, key, name, key, state.LastHeld)
+		})
+	})
+
+	return row, err
+}
+
 // runHeld settles the held message of a group whose turn has come. It returns nil if there is none.
 func (c *consumer) runHeld(ctx context.Context, carrier settle.Holdable, group string) (*turn, error) {
-	withheld, err := c.Recovery.WithheldOnCopy(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	row := heldRow{group: group}
-	err = c.db.Poll(ctx, func(q *sqldb.Tx) {
-		key, name := sqldb.UTF8(group), sqldb.UTF8(c.Consumer)
-		q.One([]any{&row.id, &row.number, &row.raw}, "SELECT id, number, message FROM "+c.held+whereGroup+
-			" AND number = (SELECT done + 1 FROM "+c.groups+whereGroup+") LIMIT 1", name, key, name, key)
-	})
-	if err != nil || row.id == 0 || row.id <= withheld.LastHeld {
+	row, err := c.nextHeld(ctx, group)
+	if err != nil || row.id == 0 {
 		return nil, err
 	}
 

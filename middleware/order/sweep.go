@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/inboxlink"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/jobs"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -58,12 +59,26 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 		return 0, err
 	}
 
-	withheld, err := c.Recovery.WithheldOnCopy(ctx)
+	var due []heldRow
+	err = c.Recovery.CopyWatch().Take(ctx, func(state environment.State) error {
+		groups, err := c.dueGroups(ctx, state.LastHeld)
+		if err != nil || len(groups) == 0 {
+			due = nil
+			return err
+		}
+
+		due, err = c.lease(ctx, groups, state)
+		return err
+	})
 	if err != nil {
 		return 0, err
 	}
 
-	var groups []string
+	return c.release(ctx, due)
+}
+
+// dueGroups returns groups that hold a message whose turn has come. It leaves out the rows up to lastWithheld.
+func (c *consumer) dueGroups(ctx context.Context, lastWithheld int64) (groups []string, err error) {
 	err = c.db.Poll(ctx, func(q *sqldb.Tx) {
 		if c.recount(q) == 0 {
 			return
@@ -76,17 +91,10 @@ func (c *consumer) sweep(ctx context.Context) (released int, err error) {
 			" WHERE consumer = ? AND id > ? GROUP BY group_key) h WHERE h.lowest <= coalesce("+
 			"(SELECT CASE WHEN sweep_at <= now() THEN done + 1 ELSE -1 END FROM "+c.groups+
 			" g WHERE g.consumer = ? AND g.group_key = h.group_key), ?) LIMIT ?",
-			name, withheld.LastHeld, name, c.first, sweepGroups)
+			name, lastWithheld, name, c.first, sweepGroups)
 	})
-	if err != nil || len(groups) == 0 {
-		return 0, err
-	}
 
-	due, err := c.lease(ctx, groups, withheld.LastHeld)
-	if err != nil {
-		return 0, err
-	}
-	return c.release(ctx, due)
+	return groups, err
 }
 
 func (c *consumer) recount(q *sqldb.Tx) (n int64) {
@@ -96,8 +104,9 @@ func (c *consumer) recount(q *sqldb.Tx) (n int64) {
 	return n
 }
 
-// lease returns the due messages of those groups that no instance works on. It leaves out the rows up to lastWithheld.
-func (c *consumer) lease(ctx context.Context, groups []string, lastWithheld int64) (due []heldRow, err error) {
+// lease returns the due messages of those groups that no instance works on. It leaves out the withheld rows.
+func (c *consumer) lease(ctx context.Context, groups []string, state environment.State) (due []heldRow, err error) {
+	guard := state.Guard(environment.Held)
 	err = c.db.Write(ctx, func(q *sqldb.Tx) error {
 		due = nil
 		size := 0
@@ -114,10 +123,10 @@ func (c *consumer) lease(ctx context.Context, groups []string, lastWithheld int6
 			q.Exec("UPDATE "+c.groups+" SET sweep_at = ?"+whereGroup, sweepLease, c.Consumer, group)
 			q.Each(func(scan func(...any)) {
 				row := heldRow{group: group}
-				scan(&row.id, &row.number, &row.raw)
+				scan(&row.id, &row.number, &row.raw, guard.Check())
 				due, size = append(due, row), size+len(row.raw)
-			}, "SELECT id, number, message FROM "+c.held+whereGroup+
-				" AND number <= ? AND id > ? ORDER BY number DESC LIMIT 10", c.Consumer, group, done+1, lastWithheld)
+			}, "SELECT id, number, message, "+guard.Column()+" FROM "+c.held+whereGroup+
+				" AND number <= ? AND id > ? ORDER BY number DESC LIMIT 10", c.Consumer, group, done+1, state.LastHeld)
 		}
 		return nil
 	})

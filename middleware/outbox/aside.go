@@ -11,6 +11,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/audit"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -66,8 +67,13 @@ func (o *Outbox) CountAside(ctx context.Context) (n int64, err error) {
 var ErrNotAside = errors.New("no message with this id is set aside")
 
 // Retry gives messages that were set aside back to the relay. If one of them does not exist, it
-// returns ErrNotAside and changes nothing. n is for the list of changes beside the inbox.
+// returns ErrNotAside and changes nothing. n is for the list of changes beside the inbox. On a copy of a
+// database, Retry fails until an operator has decided about it.
 func (o *Outbox) Retry(ctx context.Context, n inbox.Note, ids ...int64) error {
+	if err := environment.CheckDecided(ctx, o.db); err != nil {
+		return err
+	}
+
 	err := o.change(ctx, "outbox retry", n, ids, func(q *sqldb.Tx) {
 		q.Exec("INSERT INTO sekali_outbox ("+movedColumns+", created_at) SELECT "+movedColumns+", created_at FROM sekali_outbox_aside WHERE id IN ? ORDER BY id", ids)
 	})

@@ -32,20 +32,23 @@ func notWithheldIn(state environment.State) (n notWithheld) {
 	return n
 }
 
-// followEnvironment keeps the relay away from withheld rows. After a change, it reads from the oldest row again, or new
-// events would overtake the released ones.
-func (r *relay) followEnvironment(ctx context.Context) error {
-	watch := r.outbox.link.Environment
-	state, err := watch.State(ctx)
-	if err != nil {
+// nextPage returns the messages to send now, except for those that a copy of the database withholds.
+func (r *relay) nextPage(ctx context.Context) (page []*row, err error) {
+	err = r.environment.Take(ctx, func(state environment.State) (err error) {
+		r.table.follow(state)
+		page, err = r.table.page(ctx, r.phase)
 		return err
-	}
-	watch.Refresh(ctx)
+	})
 
-	if now := notWithheldIn(state); now != r.table.notWithheld {
-		r.table.notWithheld = now
-		r.table.restart()
-	}
+	return page, err
+}
 
-	return nil
+// follow keeps the relay away from withheld rows. After a change, it reads from the oldest row again, or new events would
+// overtake the released ones.
+func (t *table) follow(state environment.State) {
+	t.state = state
+	if now := notWithheldIn(state); now != t.notWithheld {
+		t.notWithheld = now
+		t.restart()
+	}
 }

@@ -53,6 +53,10 @@ func (r *relay) drain(ctx context.Context, stoppedAt time.Time) {
 	defer d.patience.Stop()
 
 	d.backlog.reset(ctx)
+	if d.backlog.err == nil && !stop.CountOnly {
+		// If the database has just moved under this process, the next start must not take it for a copy.
+		_ = r.environment.Compare(sending)
+	}
 	if stop.CountOnly {
 		d.watch(sending, func() bool { return d.backlog.lease.foreign })
 	} else {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -45,12 +46,14 @@ func (t *table) due(ctx context.Context, phase phaseFunc) error {
 	if err == nil && some {
 		err = t.db.Write(ctx, func(q *sqldb.Tx) error {
 			var ids []int64
+			guard := t.state.Guard(environment.Timers)
 			// A handler that cancels a message has locked it.
 			q.Each(func(scan func(into ...any)) {
 				var id int64
-				scan(&id)
+				scan(&id, guard.Check())
 				ids = append(ids, id)
-			}, "SELECT id FROM sekali_outbox_later WHERE "+due+" ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
+			}, "SELECT id, "+guard.Column()+" FROM sekali_outbox_later WHERE "+due+
+				" ORDER BY send_at, id LIMIT ? FOR UPDATE SKIP LOCKED", pageRows)
 			more = len(ids) == pageRows
 			if len(ids) > 0 {
 				q.Exec("INSERT INTO sekali_outbox ("+movedColumns+") SELECT "+movedColumns+" FROM sekali_outbox_later WHERE id IN ? ORDER BY send_at, id", ids)

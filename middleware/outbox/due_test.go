@@ -32,7 +32,7 @@ func TestFutureTimersAreNotRead(t *testing.T) {
 			testkit.Must(t, out.In(pool.DB).PublishAt(time.Now().Add(time.Hour), "later", "events", timers...))
 			testkit.Must(t, out.In(pool.DB).Publish("events", message.NewMessage("", nil)))
 			testkit.Exec(t, pool.DB, analyze+"sekali_outbox_later")
-			_, err = outboxlink.Of(out).Recovery.WithheldOnCopy(t.Context()) // its first call reads the server's catalog
+			_, err = outboxlink.Of(out).Recovery.Environment.State(t.Context()) // its first call reads the server's catalog
 			testkit.Must(t, err)
 
 			for _, reads := range pool.Reads(t, func() {

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/once"
 	"github.com/sekali-mq/sekali/internal/core/message/copyid"
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/history"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -71,7 +72,7 @@ const (
 //
 // # Copies of the database
 //
-// On PostgreSQL and MySQL, the first Relay on a restored dump withholds the events and timers that were waiting in it, and
+// On PostgreSQL and MySQL, a Relay on a restored dump withholds the events and timers that were waiting in it, and
 // later events of the same topics, until an operator runs "sekali environment". See docs/operations/copies.md.
 //
 // # Full queues
@@ -110,6 +111,8 @@ func (o *Outbox) Relay(ctx context.Context, target broker.Publisher) error {
 		case errors.Is(err, errOtherTarget), errors.Is(err, errOtherRouting):
 			return fmt.Errorf("relay: %w", err)
 		case ctx.Err() != nil:
+		case errors.Is(err, environment.ErrSettling): // the watch has logged it
+			_ = backoff.Sleep(ctx, standbyPoll)
 		case err != nil:
 			wait := waits.Next()
 			o.config.Logger.ErrorContext(ctx, "outbox: the database fails, so messages wait", "next_try", wait.Round(time.Millisecond), "err", err)
@@ -186,10 +189,12 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := r.followEnvironment(begun); err != nil {
+	state, err := r.environment.State(begun)
+	if err != nil {
 		return 0, err
 	}
-	leads, err := r.renew(begun)
+	r.table.follow(state) // a relay that stands by needs it for its drain
+	leads, err := r.renew(begun, state.AndSameServer())
 	if err != nil || !leads {
 		r.table.restart()
 		return standbyPoll, err
@@ -198,7 +203,7 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 		return 0, err
 	}
 	began := time.Now()
-	page, err := r.table.page(begun, r.phase)
+	page, err := r.nextPage(begun)
 	r.turn.caughtUp = len(page) < r.table.limit
 	switch {
 	case err != nil:

@@ -13,6 +13,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -60,13 +61,14 @@ type table struct {
 	busyAt    time.Time // when there last was a reason to expect messages
 	check     sqldb.IdleCheck
 
-	notWithheld notWithheld
+	state       environment.State
+	notWithheld notWithheld // follows from state
 }
 
 // restart forgets everything, because another relay has sent messages.
 func (t *table) restart() {
 	*t = table{
-		db: t.db, owner: t.owner, notWithheld: t.notWithheld, limit: cmp.Or(t.limit, firstRows),
+		db: t.db, owner: t.owner, state: t.state, notWithheld: t.notWithheld, limit: cmp.Or(t.limit, firstRows),
 		skipped: make(map[string]bool), late: make(map[int64]bool),
 	}
 	t.throttles, t.busyAt = make(throttles), time.Now()
@@ -185,13 +187,14 @@ func (t *table) staysIdle(ctx context.Context, where string) (bool, error) {
 
 // read returns the first rows that meet a condition.
 func (t *table) read(ctx context.Context, where string) (page []*row, err error) {
+	guard := t.state.Guard(environment.Events)
 	err = t.db.PollAlone(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
 			r := new(row)
-			scan(&r.id, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.size, &r.payload)
+			scan(&r.id, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.size, &r.payload, guard.Check())
 			page = append(page, r)
-		}, fmt.Sprintf("SELECT id, event_id, topic, uuid, metadata, length(payload), CASE WHEN length(payload) <= %d THEN payload END FROM %ssekali_outbox WHERE %s ORDER BY id LIMIT %d",
-			smallPayload, t.db.Schema, where, t.limit))
+		}, fmt.Sprintf("SELECT id, event_id, topic, uuid, metadata, length(payload), CASE WHEN length(payload) <= %d THEN payload END, %s "+
+			"FROM %ssekali_outbox WHERE %s ORDER BY id LIMIT %d", smallPayload, guard.Column(), t.db.Schema, where, t.limit))
 	})
 	return page, err
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/sekali-mq/sekali/internal/core/message/letter"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -23,6 +24,7 @@ import (
 //	Attempts   int       // the failed attempts of a retry
 //	LastError  string    // why the last attempt failed
 //	Aside      int64     // its ID, if it was set aside
+//	Withheld   bool      // it waits for an operator's decision about a copy of the database
 //	Key        string    // in stored form, if it waits for a retry
 //	Causes     string    // the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded
 //	Correlated bool      // it has the correlation ID that was looked for, but another message caused it
@@ -48,6 +50,10 @@ func (o *Outbox) unsentAmong(ctx context.Context, key string, newest int) (all [
 	} else if exists {
 		tables[queued.Table] = "0, " + o.db.Time("due_at") + ", behind, 0"
 	}
+	copied, err := environment.InspectIfAllowed(ctx, o.db)
+	if err != nil {
+		return nil, false, fmt.Errorf("look for messages that are not sent: %w", err)
+	}
 
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
 		behind := make(map[int]int64) // row IDs by index in all
@@ -63,6 +69,7 @@ func (o *Outbox) unsentAmong(ctx context.Context, key string, newest int) (all [
 				var hasRetryName bool
 				scan(&r.id, &r.eventID, &r.topic, &r.metadata,
 					sqldb.Micros{Into: &u.WrittenAt}, &u.Aside, sqldb.Micros{Into: &u.SendAt}, &u.Behind, &hasRetryName)
+				u.Withheld = copied.Withholds(table, r.id)
 				switch table {
 				case queued.Table:
 					letter.SetWaitingRow(&u, letter.WaitingRow{ID: r.id})

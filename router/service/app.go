@@ -91,7 +91,7 @@ type App struct {
 //
 // On PostgreSQL and MySQL, Open records which database, database server and broker the service uses. If the record shows
 // that the database is a copy, the service starts, but withholds the work that was waiting in it until an operator runs
-// "sekali environment". docs/operations/copies.md has the rules.
+// "sekali environment". So does a running service whose database is replaced. docs/operations/copies.md has the rules.
 //
 // The first start with a [Config.Environment] also marks the database with that name, and a copy keeps the mark. Open checks
 // the mark before it uses any broker. On a database that is marked "production":
@@ -151,7 +151,7 @@ func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App
 		err = a.assemble(ctx, chosen.open)
 	}
 	if err == nil {
-		err = a.link.Environment.Arrive(ctx, a.config.Name, chosen.addresses)
+		err = a.arrive(ctx, chosen.addresses)
 	}
 	if err == nil {
 		outboxlink.Of(a.outbox).Written.Store(new(outboxlink.TopicSet))

@@ -16,3 +16,9 @@ func (a *App) declareEnvironment(ctx context.Context) error {
 
 	return err
 }
+
+// arrive withholds the waiting work if the database is a copy.
+func (a *App) arrive(ctx context.Context, brokers []string) error {
+	self := environment.Service{Name: a.config.Name, Environment: a.config.Environment, Brokers: brokers}
+	return a.link.Environment.Arrive(ctx, self)
+}

@@ -157,7 +157,7 @@ func (a *App) startJobsOf(work *jobs.Runner, routes []route) {
 	a.followOldLetters(work, routes)
 	if !a.transport.NoRedrives {
 		work.Go(jobs.Redrives.Name, func(ctx context.Context) error {
-			private.Of(a.letters).Serve(ctx, a.broker, a.queuesOf(routes)...)
+			private.Of(a.letters).Serve(ctx, a.broker, a.link.Environment, a.queuesOf(routes)...)
 			return nil
 		})
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/queues"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/numbering"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/transport/port"
@@ -121,6 +122,11 @@ func checkPlan(
 	ctx context.Context, s *system.System, c dlq.RedriveConfig, plan dlq.Plan, collected []queues.Queue,
 ) (Preflight, error) {
 	p, names := Preflight{Plan: plan}, slices.Collect(maps.Keys(plan.Queues))
+	if err := private.Of(s.Letters).CheckDecided(ctx); errors.Is(err, environment.ErrUndecided) {
+		p.Faults = append(p.Faults, advice.Of(err))
+	} else if err != nil {
+		return p, err
+	}
 	for _, q := range collected {
 		p.Uncollected += int64(q.Uncollected())
 		if q.Name != queues.Nameless {

@@ -5,6 +5,7 @@ import (
 	"path"
 	"strings"
 
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/traits"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
@@ -19,12 +20,18 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string, onlyHost boo
 		return 0, err
 	}
 
+	oldBroker, oldQueue := wire.SplitQueueName(from)
+	broker, queue := wire.SplitQueueName(to)
+	throughOutbox := !onlyHost && !traits.PresumeAlike(oldBroker, broker)
+	if throughOutbox { // the rows get new IDs there, so a copy would no longer withhold them
+		if err := environment.CheckDecided(ctx, db); err != nil {
+			return 0, err
+		}
+	}
+
 	if err := copyPositions(ctx, db, from, to); err != nil {
 		return 0, err
 	}
-
-	oldBroker, oldQueue := wire.SplitQueueName(from)
-	broker, queue := wire.SplitQueueName(to)
 
 	err = db.Write(ctx, func(q *sqldb.Tx) error {
 		moved = 0
@@ -35,7 +42,7 @@ func moveQueued(ctx context.Context, db *sqldb.DB, from, to string, onlyHost boo
 			}
 
 			moved += queued.NewQueue(db, name, oldQueue).MoveTo(q, target)
-			if !onlyHost && !traits.PresumeAlike(oldBroker, broker) {
+			if throughOutbox {
 				target.MoveToOutbox(q)
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -48,6 +49,9 @@ func FindBackoffs(ctx context.Context, s *system.System, database string, c inbo
 	broker, queue := wire.SplitQueueName(c.Queue)
 	b := Backoffs{database: s.Databases[at], consumer: c.Name, queue: queue}
 	db := b.database.Link.Outbox
+	if err := environment.CheckDecided(ctx, db); err != nil {
+		return b, b.database.Explained(err)
+	}
 	hasTable, err := queued.Beside(ctx, db)
 	if err != nil {
 		return b, b.database.Explained(err)

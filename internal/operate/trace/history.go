@@ -288,6 +288,8 @@ func (e *Explanation) laneEntries() (entries []Entry) {
 
 func retryText(r waiting.Retry) string {
 	switch {
+	case r.State == waiting.Withheld:
+		return withheldText
 	case r.Letter != nil:
 		return "waits behind dead letter " + r.Letter.String()
 	case r.State == waiting.Behind:

@@ -111,6 +111,8 @@ func letterFact(where string, at time.Time, state dlq.State, row waiting.Ref) Fa
 	}
 }
 
+const withheldText = "withheld, because the database may be a copy"
+
 func (j *Journey) addUnsent(u Unsent) {
 	f := Fact{What: "unsent", Where: u.Topic, Text: "waits for the relay", At: u.WrittenAt, Database: u.Database}
 	switch {
@@ -118,6 +120,9 @@ func (j *Journey) addUnsent(u Unsent) {
 		f.What, f.Text, f.Stuck = "refused", fmt.Sprintf("refused by the broker or withheld by a recovery, set aside as %d", u.Aside), true
 	case u.DeadLetter() != nil:
 		f.Text = "dead letter, not collected"
+		f.Stuck = true
+	case u.Withheld:
+		f.Text = withheldText
 		f.Stuck = true
 	case u.Behind:
 		f.Text = fmt.Sprintf("waits behind %q in lane %q", u.BlockedBy, u.Group)

@@ -43,8 +43,8 @@ type Result[T any] struct {
 	Audited bool
 }
 
-// RunRetry makes one retry due. It refuses a message that waits for its lane, a recovery or its own due time. The error
-// has ErrGone if there is no such retry.
+// RunRetry makes one retry due. It refuses a message that is withheld, or waits for its lane, a recovery or its own
+// due time. The error has ErrGone if there is no such retry.
 func RunRetry(ctx context.Context, s *system.System, ref Ref, n inbox.Note) (res Result[Retry], err error) {
 	c, err := beginChange(ctx, s, ref, n)
 	if err != nil {
@@ -62,6 +62,10 @@ func RunRetry(ctx context.Context, s *system.System, ref Ref, n inbox.Note) (res
 		}
 
 		r := c.withLanes(q, []outboxrow.Waiting{row}, nil, listedBlocks)[row.ID]
+		if r.State == Withheld {
+			return c.refuseWithheld("retry", ref)
+		}
+
 		res = Result[Retry]{Before: r, Changed: r.CanRun()}
 		if !res.Changed {
 			return r.refusal()
@@ -87,11 +91,14 @@ func RunRetry(ctx context.Context, s *system.System, ref Ref, n inbox.Note) (res
 	return res, nil
 }
 
-// RunTimer makes one timer due, so that the relay sends it. It refuses that during a recovery. The error has ErrGone if
-// there is no such timer.
+// RunTimer makes one timer due, so that the relay sends it. It refuses that during a recovery, and for a withheld
+// timer. The error has ErrGone if there is no such timer.
 func RunTimer(ctx context.Context, s *system.System, ref Ref, n inbox.Note) (Result[Timer], error) {
 	return changeTimer(ctx, s, ref, n, audit.ActionTimerRun,
 		func(q *sqldb.Tx, d *database, row outboxrow.Waiting, t Timer) (bool, error) {
+			if t.State == Withheld {
+				return false, d.refuseWithheld("timer", t.Ref)
+			}
 			if t.State == Recovering {
 				return false, refuseDuringRecovery("timer", t.Ref)
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/operate/system"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
@@ -28,6 +29,7 @@ type database struct {
 	hasQueues bool             // it has table sekali_queued
 	consumers []inbox.Consumer
 	phase     recovery.Phase
+	finding   environment.Finding // about a copy
 }
 
 // databases returns the databases that can have retries or timers, each once, and those that could not be opened.
@@ -108,6 +110,9 @@ func (d *database) open(ctx context.Context) (err error) {
 	if d.Link != nil {
 		d.db = d.Link.Outbox
 		d.later = outboxlink.Of(d.Outbox).Later
+		if d.finding, err = environment.InspectIfAllowed(ctx, d.db); err != nil {
+			return err
+		}
 	}
 
 	if d.Inbox != nil {

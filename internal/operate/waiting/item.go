@@ -7,6 +7,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/shown"
 	"github.com/sekali-mq/sekali/internal/secret"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 )
@@ -26,6 +27,8 @@ const (
 	Behind State = "behind"
 	// Recovering waits for the end of a recovery, whatever its due time is.
 	Recovering State = "recovering"
+	// Withheld waits for an operator's decision about a copy of the database, whatever its due time is.
+	Withheld State = "withheld"
 )
 
 // Message is what retries and timers have in common.
@@ -138,6 +141,9 @@ func (d *database) newTimer(row outboxrow.Waiting, detail *Detail) Timer {
 	if !d.phase.Admits(header(wire.HeaderReplay) != "") {
 		m.State = Recovering
 	}
+	if d.finding.Withholds(environment.Timers, row.ID) {
+		m.State = Withheld
+	}
 
 	return Timer{
 		Message: m, Name: row.Name, Topic: outboxrow.Decode(row.Topic),
@@ -152,7 +158,13 @@ func (d *database) newTimer(row outboxrow.Waiting, detail *Detail) Timer {
 func (d *database) newRetry(row outboxrow.Waiting, detail *Detail) Retry {
 	inOutbox := row.Name == outboxrow.RetryName
 	m, header := newMessage(Ref{Database: d.label, InOutbox: inOutbox, ID: row.ID}, row, detail)
+	table := environment.Queued
+	if inOutbox {
+		table = environment.Timers
+	}
 	switch {
+	case d.finding.Withholds(table, row.ID):
+		m.State = Withheld
 	case row.Behind:
 		m.State = Behind
 	case row.Held:

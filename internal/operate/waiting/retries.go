@@ -142,7 +142,9 @@ func (d *database) withLanes(q *sqldb.Tx, rows []outboxrow.Waiting, detail *Deta
 		// A lane can have several front rows. A running one has mostly just stored this retry, and is about to go.
 		followsFront := r.State == Scheduled && front != nil && front.State != Running
 		if row.Behind || followsFront && lane.Front != row.ID {
-			r.State = Behind
+			if r.State != Withheld {
+				r.State = Behind
+			}
 			r.waitBehind(front)
 		} else {
 			r.Blocks = min(lane.Behind, int64(limit))

@@ -5,7 +5,10 @@ import (
 	"github.com/sekali-mq/sekali/internal/operate/system"
 )
 
-const recovering = "The database is being recovered after a restore, and the message waits until that has ended."
+const (
+	recovering = "The database is being recovered after a restore, and the message waits until that has ended."
+	withheld   = "The database may be a copy, so the message is withheld until an operator decides about that."
+)
 
 // Why says what the retry waits for, in whole sentences without names or times.
 func (r Retry) Why() string {
@@ -19,6 +22,8 @@ func (r Retry) Why() string {
 
 func (r Retry) whyByState() string {
 	switch {
+	case r.State == Withheld:
+		return withheld
 	case r.Letter != nil:
 		return "It waits behind a dead letter of its lane, and runs after that letter is redriven successfully or discarded."
 	case r.State == Behind:
@@ -38,6 +43,9 @@ func (r Retry) whyByState() string {
 
 // Why says what the timer waits for, in whole sentences without names or times.
 func (t Timer) Why() string {
+	if t.State == Withheld {
+		return withheld
+	}
 	if t.State == Recovering {
 		return recovering
 	}
@@ -81,4 +89,8 @@ func (r Retry) refusal() error {
 func refuseDuringRecovery(noun string, ref Ref) error {
 	return system.Refusef("%s %s cannot run while its database is being recovered after a restore: finish that with %s",
 		noun, ref, advice.Recover)
+}
+
+func (d *database) refuseWithheld(noun string, ref Ref) error {
+	return system.Refusef("%s %s is withheld: %s", noun, ref, d.finding.Advice(d.label))
 }

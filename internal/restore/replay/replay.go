@@ -12,6 +12,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/operate/system"
 	"github.com/sekali-mq/sekali/internal/restore/reconcile"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -117,6 +118,9 @@ func Run(ctx context.Context, s *system.System, sel reconcile.Selection, c Confi
 	if err != nil || c.DryRun || planned == 0 {
 		return r, err
 	}
+	if err := checkDecided(ctx, s); err != nil {
+		return r, err
+	}
 	if c.Confirm != nil {
 		if err := c.Confirm(r); err != nil {
 			return r, err
@@ -129,6 +133,22 @@ func Run(ctx context.Context, s *system.System, sel reconcile.Selection, c Confi
 	}
 
 	return r, err
+}
+
+// checkDecided refuses a system with an undecided copy of a database, whose kept messages are those of its original.
+func checkDecided(ctx context.Context, s *system.System) error {
+	for _, d := range s.Databases {
+		if d.Link == nil {
+			continue
+		}
+
+		// The plan has refused an unavailable database if it needs that.
+		if err := environment.CheckDecided(ctx, d.Link.Outbox); errors.Is(err, environment.ErrUndecided) {
+			return advice.Errorf("%w: %s: %w", ErrRefused, d.Name, err)
+		}
+	}
+
+	return nil
 }
 
 // planAll compares and checks all consumers.

@@ -2,7 +2,9 @@ package environment
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/base/shown"
@@ -17,18 +19,28 @@ type Finding struct {
 	Reason string `json:"reason"`
 	// Work counts what is withheld, or what the next start would withhold.
 	Work Waiting `json:"work"`
+	// Failed cannot be sent again before the decision.
+	Failed Failed `json:"failed,omitzero"`
 
 	withheld *Withheld // nil if nothing was waiting
 	stored   string    // the record
 }
 
 // NeedsDecision reports whether work waits for an operator.
-func (f Finding) NeedsDecision() bool { return f.Work != Waiting{} }
+func (f Finding) NeedsDecision() bool { return f.Work != Waiting{} || f.Failed != Failed{} }
 
 // Advice describes a Finding that needs a decision. database is the CLI's name for it, and may be empty.
 func (f Finding) Advice(database string) advice.Text {
-	return advice.Textf("the database may be a copy, because %s. So its services withhold %s, and newer messages of the "+
-		"same topics and lanes. %s", f.Reason, f.Work.Summary(), Choices(database))
+	sentences := []string{"the database may be a copy, because " + f.Reason + "."}
+	if f.Work != (Waiting{}) {
+		sentences = append(sentences,
+			"So its services withhold "+f.Work.Summary()+", and newer messages of the same topics and lanes.")
+	}
+	if f.Failed != (Failed{}) {
+		sentences = append(sentences, "Its failed work is withheld, and cannot be sent again: "+f.Failed.Summary()+".")
+	}
+
+	return advice.Textf("%s %s", strings.Join(sentences, " "), Choices(database))
 }
 
 // Choices names both decisions.
@@ -57,18 +69,20 @@ func Inspect(ctx context.Context, db *sqldb.DB) (Finding, error) {
 	return f, nil
 }
 
+var errRecordDenied = errors.New("read the record")
+
 func inspect(ctx context.Context, db *sqldb.DB) (f Finding, err error) {
-	r, stored, err := readRecord(ctx, db)
-	if err != nil || stored == "" {
-		return f, err
+	seen, err := look(ctx, db, Service{})
+	if sqldb.IsDenied(err) {
+		return f, fmt.Errorf("%w: %w", errRecordDenied, err)
 	}
-	here, err := readPlace(ctx, db)
-	if err != nil {
+	if err != nil || seen.stored == "" {
 		return f, err
 	}
 
-	f.stored = stored
-	f.Reason = r.whyCopy(here)
+	r := seen.record
+	f.stored = seen.stored
+	f.Reason = r.whyCopy(seen.here)
 	isNoted := f.Reason == "" && r.Withheld != nil
 	if isNoted {
 		f.Reason = r.Withheld.Reason
@@ -88,6 +102,7 @@ func inspect(ctx context.Context, db *sqldb.DB) (f Finding, err error) {
 		}
 		if f.withheld != nil {
 			f.Work = tables.count(q, f.withheld)
+			f.Failed = tables.countFailed(q)
 		}
 	})
 
@@ -100,7 +115,7 @@ type Decision string
 const (
 	// Original lets the withheld work run.
 	Original Decision = "original"
-	// Discard deletes the withheld work.
+	// Discard deletes the withheld work, except for the failed work.
 	Discard Decision = "discard"
 )
 
@@ -127,7 +142,7 @@ func decide(ctx context.Context, db *sqldb.DB, seen Finding, decision Decision, 
 	if err != nil {
 		return err
 	}
-	here, err := readPlace(ctx, db)
+	now, err := look(ctx, db, Service{})
 	if err != nil {
 		return err
 	}
@@ -142,7 +157,7 @@ func decide(ctx context.Context, db *sqldb.DB, seen Finding, decision Decision, 
 			tables.discard(q, seen.withheld)
 		}
 		r.Withheld = nil
-		r.moveTo(here)
+		r.moveTo(now.here)
 		if r.encode() == stored { // the decision is a repeat
 			return nil
 		}

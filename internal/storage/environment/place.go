@@ -1,9 +1,10 @@
 package environment
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"net/netip"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -21,21 +22,22 @@ type place struct {
 	brokers []string // a digest for each node of the service's broker
 }
 
-// readPlace reads the facts that this role may read.
-func readPlace(ctx context.Context, db *sqldb.DB) (p place, err error) {
-	err = db.ReadAlone(ctx, func(q *sqldb.Tx) {
-		if q.MySQL() {
-			q.One([]any{&p.database, &p.server}, "SELECT lower(database()), concat(@@hostname, ':', @@port)")
-		} else {
-			p.readPostgres(q)
-		}
-	})
+// addFacts adds the facts that this role may read to a selection. It returns an expression that is cheap to read, and has
+// another value on another server. That value needs no escaping in a literal.
+func (p *place) addFacts(q *sqldb.Tx, to *selection) (serverStamp string) {
+	if !q.MySQL() {
+		return p.addPostgresFacts(q, to)
+	}
 
-	return p, err
+	const server = "concat(@@hostname, ':', @@port)"
+	to.add(&p.database, "lower(database())")
+	to.add(&p.server, server)
+
+	return "hex(" + server + ")"
 }
 
-// readPostgres asks for the privileges first, because a refused statement would end the transaction.
-func (p *place) readPostgres(q *sqldb.Tx) {
+// addPostgresFacts asks for the privileges first, because a refused statement would end the transaction.
+func (p *place) addPostgresFacts(q *sqldb.Tx, to *selection) (serverStamp string) {
 	mayCall := func(function string) string {
 		return "coalesce(has_function_privilege(to_regprocedure('pg_catalog." + function + "()'), 'EXECUTE'), false)"
 	}
@@ -59,13 +61,31 @@ func (p *place) readPostgres(q *sqldb.Tx) {
 	}
 	privileges.read(q)
 
-	var values selection
+	var stamped []string
 	for i, fact := range facts {
-		if allowed[i] {
-			values.add(fact.into, "coalesce(("+fact.value+")::text, '')")
+		if !allowed[i] {
+			continue
+		}
+
+		to.add(fact.into, "coalesce(("+fact.value+")::text, '')")
+		if fact.into != &p.cluster { // the server reads a file for it
+			stamped = append(stamped, "("+fact.value+")")
 		}
 	}
-	values.read(q)
+
+	return "concat_ws(' ', " + strings.Join(stamped, ", ") + ")"
+}
+
+// identifiesServer reports whether the address tells a server from others. Behind a pooler on its own host, every
+// server reports 127.0.0.1, and on a Unix socket it reports nothing.
+func (p *place) identifiesServer() bool {
+	host, _, _ := strings.CutLast(p.server, ":")
+	if address, err := netip.ParseAddr(host); err == nil {
+		return address.Unmap().IsGlobalUnicast() // which includes private networks
+	}
+
+	name, _, _ := strings.Cut(strings.ToLower(host), ".")
+	return name != "" && name != "localhost"
 }
 
 // digests keeps the record small, and free of anything that a malformed URL could reveal.

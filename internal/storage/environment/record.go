@@ -2,7 +2,6 @@ package environment
 
 import (
 	"cmp"
-	"context"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -21,7 +20,7 @@ type record struct {
 	Cluster  string      `json:"cluster,omitempty"`
 	Database string      `json:"database,omitempty"`
 	Services []addresses `json:"services,omitempty"`
-	// Withheld is set from the start that finds a copy until the operator's decision.
+	// Withheld is set from the comparison that finds a copy until the operator's decision.
 	Withheld *Withheld `json:"withheld,omitempty"`
 }
 
@@ -45,7 +44,7 @@ func (r *record) whyCopy(p place) string {
 	if i := r.indexOf(p.service); i >= 0 {
 		known = known[i : i+1]
 	}
-	recognises := func(a addresses) bool { return a.mayHaveServer(p) || a.mayHaveBroker(p) }
+	recognises := func(a addresses) bool { return a.hasServer(p) || a.mayHaveBroker(p) }
 	if len(known) > 0 && !slices.ContainsFunc(known, recognises) {
 		return fmt.Sprintf("%q has started with both another database server and another broker", p.service)
 	}
@@ -56,16 +55,21 @@ func (r *record) whyCopy(p place) string {
 // differ reports whether two facts are known, and not the same.
 func differ(recorded, found string) bool { return recorded != "" && found != "" && recorded != found }
 
-func (a *addresses) mayHaveServer(p place) bool {
-	unknown := p.server == "" || len(a.Servers) == 0
+func (a *addresses) hasServer(p place) bool {
 	sameProcess := p.started != "" && p.started == a.Started
+	sameAddress := p.identifiesServer() && slices.Contains(a.Servers, p.server)
 
-	return unknown || sameProcess || slices.Contains(a.Servers, p.server)
+	return sameProcess || sameAddress
 }
 
 func (a *addresses) mayHaveBroker(p place) bool {
 	isKnown := func(broker string) bool { return slices.Contains(a.Brokers, broker) }
 	return len(p.brokers) == 0 || slices.ContainsFunc(p.brokers, isKnown)
+}
+
+// mayHaveBroker reports whether a service has run with the broker of a place, or that broker is unknown.
+func (r *record) mayHaveBroker(p place) bool {
+	return len(p.brokers) == 0 || slices.ContainsFunc(r.Services, func(a addresses) bool { return a.mayHaveBroker(p) })
 }
 
 func (r *record) indexOf(service string) int {
@@ -126,23 +130,28 @@ func (r *record) encode() string {
 // recordRow continues a statement. The leases of relays have positive IDs.
 const recordRow = " WHERE id = -1"
 
-// readRecord returns the record and its stored form, which is empty if there is none.
-func readRecord(ctx context.Context, db *sqldb.DB) (r record, stored string, err error) {
-	err = db.ReadAlone(ctx, func(q *sqldb.Tx) { r, stored = selectRecord(q, "") })
-	return r, stored, err
-}
-
+// selectRecord returns the record and its stored form, which is empty if there is none.
 func selectRecord(q *sqldb.Tx, lock string) (r record, stored string) {
 	found := q.One([]any{&stored}, "SELECT holder FROM sekali_outbox_relay"+recordRow+lock)
 	if !found || q.Err != nil {
 		return r, ""
 	}
 
-	if err := json.Unmarshal([]byte(stored), &r); err != nil {
-		q.Err = fmt.Errorf("row -1 of sekali_outbox_relay is damaged; delete it unless the database is a copy: %w", err)
-	}
+	r, q.Err = decodeRecord(stored)
 
 	return r, stored
+}
+
+// decodeRecord returns the zero record for an empty text.
+func decodeRecord(stored string) (r record, err error) {
+	if stored == "" {
+		return r, nil
+	}
+	if err := json.Unmarshal([]byte(stored), &r); err != nil {
+		return r, fmt.Errorf("row -1 of sekali_outbox_relay is damaged; delete it unless the database is a copy: %w", err)
+	}
+
+	return r, nil
 }
 
 // replaceRecord follows a selectRecord that has locked the row. Of two first inserts, one fails, and DB.Write repeats it.

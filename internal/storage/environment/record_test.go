@@ -38,13 +38,17 @@ func TestWhatShowsACopy(t *testing.T) {
 		"other addresses of the same two servers": {
 			changes: []func(*place){moveBroker, func(p *place) { p.server = "127.0.0.1:5432" }},
 		},
-		"a failover with an unknown broker":     {changes: []func(*place){failOver, func(p *place) { p.brokers = nil }}},
-		"a moved broker with an unknown server": {changes: []func(*place){failOver, moveBroker, func(p *place) { p.server = "" }}},
-		"a role that may not read the cluster":  {changes: []func(*place){func(p *place) { p.cluster = "" }}},
+		"a failover with an unknown broker":      {changes: []func(*place){failOver, func(p *place) { p.brokers = nil }}},
+		"a moved broker with an unknown address": {changes: []func(*place){moveBroker, func(p *place) { p.server = "" }}},
+		"a restart and a moved broker":           {changes: []func(*place){moveBroker, func(p *place) { p.started = "200" }}},
+		"a role that may not read the cluster":   {changes: []func(*place){func(p *place) { p.cluster = "" }}},
 
-		"another cluster":               {changes: []func(*place){func(p *place) { p.cluster = "7002" }}, isCopy: true},
-		"another database":              {changes: []func(*place){func(p *place) { p.database = "16385" }}, isCopy: true},
-		"a snapshot":                    {changes: []func(*place){failOver, moveBroker}, isCopy: true},
+		"another cluster":  {changes: []func(*place){func(p *place) { p.cluster = "7002" }}, isCopy: true},
+		"another database": {changes: []func(*place){func(p *place) { p.database = "16385" }}, isCopy: true},
+		"a snapshot":       {changes: []func(*place){failOver, moveBroker}, isCopy: true},
+		"a snapshot with an unknown address": {
+			changes: []func(*place){failOver, moveBroker, func(p *place) { p.server = "" }}, isCopy: true,
+		},
 		"a snapshot under another name": {changes: []func(*place){failOver, moveBroker, rename}, isCopy: true},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -62,6 +66,28 @@ func TestWhatShowsACopy(t *testing.T) {
 				t.Errorf("without a record, the reason is %q", reason)
 			}
 		})
+	}
+}
+
+func TestAnAddressThatEveryHostHasProvesNothing(t *testing.T) {
+	for address, provesServer := range map[string]bool{
+		"": false, "127.0.0.1:5432": false, "::1:5432": false, "::ffff:127.0.0.1:5432": false, "169.254.0.7:5432": false,
+		"localhost:3306": false, "localhost.localdomain:3306": false,
+		"10.0.0.1:5432": true, "fd00::1:5432": true, "db-1:3306": true,
+	} {
+		var r record
+		p := production()
+		p.server = address
+		r.learn(p)
+
+		p.started = "200"
+		if reason := r.whyCopy(p); reason != "" {
+			t.Errorf("%q: a restart shows a copy: %s", address, reason)
+		}
+		moveBroker(&p)
+		if reason := r.whyCopy(p); (reason == "") != provesServer {
+			t.Errorf("%q: with another process and another broker, the reason is %q", address, reason)
+		}
 	}
 }
 

@@ -2,8 +2,10 @@ package environment
 
 import (
 	"database/sql"
+	"errors"
 	"log/slog"
 	"net/url"
+	"slices"
 	"sync"
 	"testing"
 	"time"
@@ -13,6 +15,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
 // newOutbox has the columns that this package uses, and one event.
@@ -21,7 +24,8 @@ func newOutbox(t *testing.T, driver, dsn string) *sql.DB {
 	testkit.Exec(t, pool,
 		"CREATE TABLE sekali_outbox (id BIGINT PRIMARY KEY, topic TEXT)",
 		"CREATE TABLE sekali_outbox_later (id BIGINT PRIMARY KEY)",
-		"CREATE TABLE sekali_outbox_relay (id INTEGER PRIMARY KEY, holder TEXT, target TEXT, until TIMESTAMP)",
+		"CREATE TABLE sekali_outbox_aside (id BIGINT PRIMARY KEY)",
+		"CREATE TABLE sekali_outbox_relay (id INTEGER PRIMARY KEY, holder TEXT, target TEXT, until TIMESTAMP, environment TEXT)",
 		"INSERT INTO sekali_outbox VALUES (1, 'charges')")
 
 	return pool
@@ -34,11 +38,16 @@ func newWatch(t *testing.T, pool *sql.DB) *Watch {
 	return NewWatch(db, slog.New(slog.DiscardHandler))
 }
 
+func arrive(t *testing.T, pool *sql.DB, broker string) *Watch {
+	w := newWatch(t, pool)
+	testkit.Must(t, w.Arrive(t.Context(), Service{Name: "billing", Environment: "any", Brokers: []string{broker}}))
+
+	return w
+}
+
 // start returns the last event that a new instance withholds.
 func start(t *testing.T, pool *sql.DB, broker string) int64 {
-	w := newWatch(t, pool)
-	testkit.Must(t, w.Arrive(t.Context(), "billing", []string{broker}))
-	state, err := w.State(t.Context())
+	state, err := arrive(t, pool, broker).State(t.Context())
 	testkit.Must(t, err)
 
 	return state.LastEvent
@@ -103,16 +112,93 @@ func TestACopyWithoutWaitingWorkNeedsNoDecision(t *testing.T) {
 	})
 }
 
-func TestAFailoverUnderARunningServiceIsRecorded(t *testing.T) {
+func TestACopyWithOnlyFailedWorkNeedsADecision(t *testing.T) {
 	onServers(t, func(t *testing.T, pool *sql.DB) {
-		running := newWatch(t, pool)
-		testkit.Must(t, running.Arrive(t.Context(), "billing", []string{"old broker"}))
+		db := arrive(t, pool, "production").db
+		testkit.Exec(t, pool, "DELETE FROM sekali_outbox", "INSERT INTO sekali_outbox_aside VALUES (1)")
+		testkit.Must(t, CheckDecided(t.Context(), db))
+
 		changeServer(t, pool)
-		running.refreshAt = time.Now()
-		running.Refresh(t.Context())
+		start(t, pool, "staging")
+		if err := CheckDecided(t.Context(), db); !errors.Is(err, ErrUndecided) {
+			t.Errorf("the error is %v", err)
+		}
+
+		found, err := Inspect(t.Context(), db)
+		testkit.Must(t, err)
+		testkit.Must(t, Decide(t.Context(), db, found, Discard, inbox.Note{}))
+		testkit.Must(t, CheckDecided(t.Context(), db))
+	})
+}
+
+// takeEvents returns the events that a running process may send. It skips the pauses of a settling.
+func takeEvents(t *testing.T, w *Watch) (ids []int64, settled bool) {
+	for {
+		err := w.Take(t.Context(), func(state State) error {
+			ids = nil
+			guard := state.Guard(Events)
+			return w.db.Read(t.Context(), func(q *sqldb.Tx) {
+				q.Each(func(scan func(...any)) {
+					var id int64
+					scan(&id, guard.Check())
+					ids = append(ids, id)
+				}, "SELECT id, "+guard.Column()+" FROM sekali_outbox WHERE id > ?", state.LastEvent)
+			})
+		})
+		if !errors.Is(err, ErrSettling) {
+			testkit.Must(t, err)
+			return ids, settled
+		}
+		settled = true
+		w.settling.nextAt = time.Time{}
+	}
+}
+
+// changeDatabase makes the record say that it was written in another database.
+const changeDatabase = `UPDATE sekali_outbox_relay SET holder = replace(holder, '"database":"', '"database":"1')`
+
+func TestARunningProcessNoticesAnotherRecordBeforeItTakesWork(t *testing.T) {
+	onServers(t, func(t *testing.T, pool *sql.DB) {
+		running := arrive(t, pool, "staging")
+		arrive(t, pool, "another spelling of staging")
+		if ids, settled := takeEvents(t, running); len(ids) != 1 || settled {
+			t.Fatalf("after another instance's start, it takes %v, and has waited: %t", ids, settled)
+		}
+
+		testkit.Exec(t, pool, changeDatabase)
+		if ids, settled := takeEvents(t, running); len(ids) != 0 || !settled {
+			t.Errorf("on the copy, it takes %v, and has waited: %t", ids, settled)
+		}
+		testkit.Exec(t, pool, "INSERT INTO sekali_outbox VALUES (2, 'mails')")
+		if ids, _ := takeEvents(t, running); !slices.Equal(ids, []int64{2}) {
+			t.Errorf("of the copy's own events, it takes %v", ids)
+		}
+	})
+}
+
+func TestARunningProcessRecordsTheServerToWhichItsRecordHasMoved(t *testing.T) {
+	onServers(t, func(t *testing.T, pool *sql.DB) {
+		running := arrive(t, pool, "old broker")
+
+		// The record and the process remember another server and database.
+		changeServer(t, pool)
+		testkit.Exec(t, pool, changeDatabase)
+		before, err := look(t.Context(), running.db, running.service)
+		testkit.Must(t, err)
+		before.server = "elsewhere"
+		running.views = []view{before}
+
+		isSame := "1 = 1" + newState(running.db, running.views).AndSameServer()
+		if running.db.Confirms(t.Context(), isSame) {
+			t.Error("a periodic statement would not notice the new server")
+		}
+		testkit.Must(t, running.Compare(t.Context()))
+		if !running.db.Confirms(t.Context(), "1 = 1"+running.state.AndSameServer()) {
+			t.Error("each periodic statement would compare again")
+		}
 
 		if start(t, pool, "new broker") != 0 {
-			t.Error("a failover and a later move of the broker look like a copy")
+			t.Error("an upgrade and a later move of the broker look like a copy")
 		}
 	})
 }
@@ -139,7 +225,7 @@ func TestARoleGoesWithoutTheFactsThatItMayNotRead(t *testing.T) {
 		}
 	}
 
-	testkit.Exec(t, owner, `UPDATE sekali_outbox_relay SET holder = replace(holder, '"database":"', '"database":"1')`)
+	testkit.Exec(t, owner, changeDatabase)
 	if start(t, limited, "production") != 1 {
 		t.Error("the OID alone does not show a copy")
 	}

@@ -12,7 +12,7 @@ import (
 
 // Withheld is the work that was waiting when a database turned out to be a copy. Its zero value withholds nothing.
 //
-// A call needs no entry. It is made only for a message, and that waits as an event, a timer or a retry.
+// Failed work needs no entry: while a record has any Withheld, operators cannot send it again.
 type Withheld struct {
 	// Reason says what shows that the database is a copy.
 	Reason string `json:"reason"`
@@ -35,7 +35,7 @@ const isMessage = "instr(metadata, '" + wire.HeaderReason + "=') = 0"
 
 // workTables are the tables in which work can wait. Each except outbox is nil if the database lacks it.
 type workTables struct {
-	outbox, queued, held, runs *sqldb.DB
+	outbox, queued, held, runs, calls *sqldb.DB
 }
 
 func openWorkTables(ctx context.Context, db *sqldb.DB) (t workTables, err error) {
@@ -46,6 +46,9 @@ func openWorkTables(ctx context.Context, db *sqldb.DB) (t workTables, err error)
 	}
 	if err == nil {
 		t.runs, err = openOptional(ctx, db, "dlq", "sekali_runs")
+	}
+	if err == nil {
+		t.calls, err = openOptional(ctx, db, "calls", "sekali_calls")
 	}
 
 	return t, err
@@ -77,7 +80,7 @@ func (t workTables) rows(w *Withheld, n *Waiting) []workRows {
 	return rows
 }
 
-// withholdAll describes all work that waits now. It returns nil if none does.
+// withholdAll describes all work that waits now. It returns nil if none does, and none has failed.
 func (t workTables) withholdAll(q *sqldb.Tx, reason string) *Withheld {
 	w := &Withheld{Reason: reason}
 	var lastIDs selection
@@ -89,7 +92,7 @@ func (t workTables) withholdAll(q *sqldb.Tx, reason string) *Withheld {
 	if t.runs != nil {
 		w.Redrives = sqldb.Column[string](q, "SELECT DISTINCT run_id FROM "+t.runs.Schema+"sekali_run_leases WHERE "+redriverow.IsDelegated)
 	}
-	if w.isEmpty() {
+	if w.isEmpty() && t.countFailed(q) == (Failed{}) {
 		return nil
 	}
 

@@ -32,13 +32,13 @@ func (p place) following(q *sqldb.Tx) (condition string, args []any) {
 }
 
 // readDue locks up to limit due rows. from continues a SELECT of them, and its only argument is the list of excluded IDs.
-func (c *Cursor) readDue(q *sqldb.Tx, from string, excluded []int64, limit int) []Page {
+func (c *Cursor) readDue(q *sqldb.Tx, guard sqldb.Guard, from string, excluded []int64, limit int) []Page {
 	const first = " ORDER BY due_at, id LIMIT ? FOR UPDATE SKIP LOCKED"
 
 	if time.Now().Before(c.until) {
 		condition, bounds := c.last.following(q)
 		args := append([]any{excluded}, bounds...)
-		pages := readFronts(q, from+condition+first, append(args, limit)...)
+		pages := readFronts(q, guard, from+condition+first, append(args, limit)...)
 		if len(pages) == limit {
 			c.last = pages[limit-1].place
 			return pages
@@ -46,7 +46,7 @@ func (c *Cursor) readDue(q *sqldb.Tx, from string, excluded []int64, limit int) 
 	}
 
 	*c = Cursor{}
-	pages := readFronts(q, from+first, excluded, limit)
+	pages := readFronts(q, guard, from+first, excluded, limit)
 	if len(pages) == limit {
 		*c = Cursor{last: pages[limit-1].place, until: time.Now().Add(cursorLasts)}
 	}

@@ -40,6 +40,8 @@ type Demand struct {
 	ReplayedOnly bool
 	// LastWithheld leaves the rows up to this ID in the table, on a copy of the database.
 	LastWithheld int64
+	// Guard must hold for rows to be taken.
+	Guard sqldb.Guard
 	// Cursor is read and advanced, unless it is nil.
 	Cursor *Cursor
 	// Memory counts the payload of each front row that is taken, and the caller releases it. Rows that do not fit stay in
@@ -61,13 +63,13 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 
 	if len(d.Probes) > 0 && d.Pages > 0 { // it waits for locks: arrivals mostly hold the front row of a busy lane
 		from := " FROM " + h.table(byID) + " WHERE id IN ? AND holder = '' AND behind = 0" + wanted
-		pages = readFronts(q, from+" LIMIT ? FOR UPDATE", d.Probes, held, d.Pages)
+		pages = readFronts(q, d.Guard, from+" LIMIT ? FOR UPDATE", d.Probes, held, d.Pages)
 		held = append(held, d.Probes...)
 	}
 	if room := d.Pages - len(pages); room > 0 {
 		from := h.rows(byDue) + " AND due_at <= now()" + wanted
 		cursor := cmp.Or(d.Cursor, new(Cursor))
-		pages = append(pages, cursor.readDue(q, from, held, room)...)
+		pages = append(pages, cursor.readDue(q, d.Guard, from, held, room)...)
 	}
 
 	if !d.ReplayedOnly {
@@ -107,14 +109,14 @@ func (d Demand) readLarge(q *sqldb.Tx, pages []Page) []Page {
 }
 
 // readFronts returns pages that lack their payload if it is large.
-func readFronts(q *sqldb.Tx, from string, args ...any) (pages []Page) {
+func readFronts(q *sqldb.Tx, guard sqldb.Guard, from string, args ...any) (pages []Page) {
 	q.Each(func(scan func(...any)) {
 		var p Page
 		var lane, holder, eventID, uuid, metadata string
 		var payload []byte
 		var due, now time.Time
 		scan(&p.ID, &lane, &holder, &eventID, &uuid, &metadata, &payload, &p.Size, &p.inParts,
-			sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now})
+			sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now}, guard.Check())
 
 		if p.inParts {
 			p.Size = max(p.Size, splitOf(metadata).size)
@@ -128,7 +130,7 @@ func readFronts(q *sqldb.Tx, from string, args ...any) (pages []Page) {
 		}
 		pages = append(pages, p)
 	}, "SELECT id, lane_name, holder, event_id, uuid, metadata, CASE WHEN "+isSmall+" THEN payload END, length(payload), "+
-		isSplit+", "+q.Time("due_at")+", "+q.Now()+from, args...)
+		isSplit+", "+q.Time("due_at")+", "+q.Now()+", "+guard.Column()+from, args...)
 
 	return pages
 }

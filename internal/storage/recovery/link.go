@@ -47,13 +47,13 @@ type Link struct {
 // On reports whether the setting is on. l may be nil.
 func (l *Link) On() bool { return l != nil && l.Keep > 0 }
 
-// WithheldOnCopy is environment.Watch.State. l may be nil.
-func (l *Link) WithheldOnCopy(ctx context.Context) (environment.State, error) {
+// CopyWatch returns Environment. l may be nil.
+func (l *Link) CopyWatch() *environment.Watch {
 	if l == nil {
-		return environment.State{}, nil
+		return nil
 	}
 
-	return l.Environment.State(ctx)
+	return l.Environment
 }
 
 // ShowJobsIn shows the failures of the outbox's background jobs in the heartbeat of an instance. l may be nil.

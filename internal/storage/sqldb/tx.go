@@ -103,7 +103,7 @@ func (db *DB) transaction(ctx context.Context, writes bool, fn func(q *Tx) error
 	q := &Tx{Dialect: db.Dialect, ctx: t.ctx, sql: t.Tx, literals: db.literals}
 	err = fn(q)
 	switch {
-	case errors.Is(q.Err, ErrRepeated):
+	case errors.Is(q.Err, ErrRepeated), errors.Is(q.Err, ErrGuard):
 		return false, q.Err
 	case q.Err != nil:
 		return true, ExplainPooler(q.Err)

@@ -137,8 +137,8 @@ type Consumer struct {
 	FormerNames []string
 	// Recovering reports that only replayed messages may run. It may be nil.
 	Recovering func(ctx context.Context) bool
-	// Withheld says which rows must not run, on a copy of the database. It may be nil.
-	Withheld func(ctx context.Context) (environment.State, error)
+	// Environment says which rows must not run, on a copy of the database. It may be nil.
+	Environment *environment.Watch
 	// CheckCommits fails if the database may have lost the effects of finished messages. It may be nil.
 	CheckCommits func(ctx context.Context) error
 	// Key is the consumer's rule. Defaults to inbox.DefaultKey.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
 	"github.com/sekali-mq/sekali/internal/base/memory"
+	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/offsets"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -256,15 +257,12 @@ func (r *reader) work(ctx context.Context) error {
 	}
 
 	demand := r.demand(ctx)
-	if withheld := r.queue.consumer.Load().Withheld; withheld != nil {
-		state, err := withheld(ctx)
-		if err != nil {
-			return err
-		}
+	err := r.queue.consumer.Load().Environment.Take(ctx, func(state environment.State) error {
 		demand.LastWithheld = state.LastQueued
-	}
-
-	if err := r.exchange(ctx, demand); err != nil {
+		demand.Guard = state.Guard(environment.Queued)
+		return r.exchange(ctx, demand)
+	})
+	if err != nil {
 		return err
 	}
 

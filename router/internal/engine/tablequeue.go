@@ -38,8 +38,8 @@ func (e *Engine) prepareTable(ctx context.Context, c *consumer, o stack.Options)
 
 	return table.Prepare(ctx, c.queue, tablequeue.Consumer{
 		Numbered: o.Order != nil, FormerNames: row.FormerNames, Key: o.Key, CheckCommits: e.link.CheckCommits,
-		Batches:  c.Batch != nil,
-		Withheld: e.link.WithheldOnCopy,
+		Batches:     c.Batch != nil,
+		Environment: e.link.CopyWatch(),
 		Recovering: func(ctx context.Context) bool {
 			restore, err := e.link.Restore(ctx)
 			return err == nil && restore.Phase != recovery.Done // the consumer asks again before each run

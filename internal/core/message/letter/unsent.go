@@ -19,6 +19,8 @@ type Unsent struct {
 	LastError string `json:"last_error,omitempty"`
 	// Aside is its id if it was set aside.
 	Aside int64 `json:"aside,omitempty"`
+	// Withheld: it waits for an operator's decision about a copy of the database.
+	Withheld bool `json:"withheld,omitempty"`
 	// Key of a message that waits for a retry, in stored form.
 	Key string `json:"key,omitempty"`
 	// Causes are the claims that led to it, the earliest first: consumer=key&consumer=key, percent-encoded.
