@@ -300,7 +300,8 @@ test-mysql: ## Run the whole contract on MySQL 8.4, and compare the joining pool
 
 .PHONY: test-cluster
 test-cluster: ## Measure failovers of RabbitMQ, PostgreSQL and Galera clusters, which it installs and starts one at a time
-	SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local scripts/services run -- \
+	newer=$$(scripts/conda postgresql=18.6) && SEKALI_NEWER_POSTGRES=$$newer \
+		SEKALI_SERVICES=required SEKALI_SERVICES_VIA=local scripts/services run -- \
 		go -C internal/testing/inttest test -tags cluster -count 1 -v -timeout 2h ./recovery/failover $(TESTFLAGS)
 
 # Compilers and linters spend much of their time collecting garbage.

@@ -1,5 +1,6 @@
 // Package failover runs two instances of a service on clusters of RabbitMQ, PostgreSQL and Galera, and makes nodes
-// fail. It measures how long work stalls, and checks that no effect is lost or doubled.
+// fail. It measures how long work stalls, and checks that no effect is lost or doubled. It also replaces
+// PostgreSQL by base backups and by pg_upgrade, under a running service and a stopped one.
 //
 // It needs Linux and the build tag "cluster": run "make test-cluster". Each test starts its own cluster, so none of
 // them may be parallel.

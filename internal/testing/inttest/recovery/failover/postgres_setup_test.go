@@ -51,6 +51,15 @@ func postgresPort(from int) string {
 
 func startPostgres(t *testing.T) *postgresPair {
 	t.Helper()
+	p := startPrimary(t)
+	p.newStandby()
+
+	return p
+}
+
+// startPrimary returns a pair whose standby does not run.
+func startPrimary(t *testing.T) *postgresPair {
+	t.Helper()
 	testkit.Program(t, "pgbouncer")
 	found, _ := filepath.Glob("/usr/lib/postgresql/*/bin/initdb")
 	if len(found) == 0 {
@@ -75,13 +84,17 @@ func startPostgres(t *testing.T) *postgresPair {
 		testkit.Must(t, os.Chown(root, uid, gid))
 	}
 
-	p.run("initdb", "-D", p.primary.dir, "-U", "shop", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync")
+	p.initialize(p.primary.dir)
 	p.launch(p.primary)
-	p.newStandby()
 	p.pooler.member = spawn(t, "pgbouncer", p.command("pgbouncer", p.configurePooler()))
 	p.await(&p.pooler, "SELECT 1")
 
 	return p
+}
+
+// initialize switches checksums on, because pg_upgrade needs the same setting in versions whose defaults differ.
+func (p *postgresPair) initialize(dir string) {
+	p.run("initdb", "-D", dir, "-U", "shop", "-A", "trust", "-E", "UTF8", "--locale=C", "--data-checksums", "--no-sync")
 }
 
 func (p *postgresPair) command(program string, args ...string) *exec.Cmd {
