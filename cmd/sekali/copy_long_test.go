@@ -14,9 +14,13 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/ThreeDotsLabs/watermill"
+	"github.com/ThreeDotsLabs/watermill/message"
+	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
+	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/router/service"
 )
 
@@ -195,7 +199,7 @@ func TestAServiceOnStagingNeverRunsTheWorkInADumpOfProduction(t *testing.T) {
 
 func TestARunningRelayOnStagingNeverSendsTheEventsInADumpOfProduction(t *testing.T) {
 	t.Parallel()
-	programs := map[string]func(m *movable) (publish func(topic string)){"sekali outbox relay": runRelayCommand}
+	programs := map[string]func(m *movable) (publish func(topic string)){"sekali outbox relay": runRelayCommand, "Attach": runAttached}
 	for name, instance := range relays {
 		programs[name] = func(m *movable) func(string) { return instance(m, true) }
 	}
@@ -241,4 +245,32 @@ func runRelayCommand(m *movable) (publish func(topic string)) {
 	m.awaitRows("sekali_outbox_relay WHERE id > 0", 1)
 
 	return publish
+}
+
+// runAttached runs a Watermill router with one idle handler.
+func runAttached(m *movable) (publish func(topic string)) {
+	router, err := message.NewRouter(message.RouterConfig{}, watermill.NopLogger{})
+	testkit.Must(m.t, err)
+	app, err := middleware.Attach(m.t.Context(), router, m.database(), m.config)
+	testkit.Must(m.t, err)
+	router.AddMiddleware(app.Middleware)
+	events := app.Publisher("events", effectPublisher{m})
+	subscriber := gochannel.NewGoChannel(gochannel.Config{}, watermill.NopLogger{})
+	router.AddConsumerHandler("idle", "idle", subscriber, func(*message.Message) error { return nil })
+
+	ended := make(chan error, 1)
+	go func() { ended <- router.Run(m.t.Context()) }()
+	select {
+	case <-router.Running():
+	case err := <-ended:
+		m.t.Fatalf("the router has ended: %v", err)
+	}
+	m.t.Cleanup(func() { <-ended; app.Close() })
+	m.awaitRows("sekali_outbox_relay WHERE id > 0", 1)
+
+	return func(topic string) {
+		testkit.Must(m.t, app.InTx(m.t.Context(), func(ctx context.Context) error {
+			return events.Publish(topic, message.NewMessageWithContext(ctx, topic, nil))
+		}))
+	}
 }

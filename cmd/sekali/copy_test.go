@@ -103,12 +103,16 @@ func (m *movable) copyDatabase() {
 	m.use(dsn)
 }
 
-func (m *movable) open() *service.App {
-	db := pginbox.Database(m.db, pginbox.Config{})
+func (m *movable) database() inbox.Database {
 	if m.driver == "mysql" {
-		db = mysqlinbox.Database(m.db, mysqlinbox.Config{})
+		return mysqlinbox.Database(m.db, mysqlinbox.Config{})
 	}
-	app, err := service.Open(m.t.Context(), db, m.broker, m.config)
+
+	return pginbox.Database(m.db, pginbox.Config{})
+}
+
+func (m *movable) open() *service.App {
+	app, err := service.Open(m.t.Context(), m.database(), m.broker, m.config)
 	testkit.Must(m.t, err)
 	m.t.Cleanup(func() { app.Close() })
 

@@ -60,11 +60,12 @@ var reminders = service.Topic[string]{Name: "reminders"}
 
 // reminding is a service whose timers have their names as effects.
 type reminding struct {
-	t      *testing.T
-	db     *sql.DB
-	broker string
-	app    *service.App
-	fired  chan string
+	t           *testing.T
+	db          *sql.DB
+	broker      string
+	environment string
+	app         *service.App
+	fired       chan string
 }
 
 func newReminding(p *postgresPair, broker string) *reminding {
@@ -72,7 +73,7 @@ func newReminding(p *postgresPair, broker string) *reminding {
 }
 
 func (r *reminding) open() {
-	c := service.Config{Name: "shop", Migrate: true, Logger: slog.New(slog.DiscardHandler)}
+	c := service.Config{Name: "shop", Environment: r.environment, Migrate: true, Logger: slog.New(slog.DiscardHandler)}
 	app, err := service.Open(r.t.Context(), pginbox.Database(r.db, pginbox.Config{}), r.broker, c)
 	testkit.Must(r.t, err)
 	r.t.Cleanup(func() { app.Close() })
@@ -103,6 +104,16 @@ func (r *reminding) schedule(name string) {
 
 func (r *reminding) makeDue() {
 	testkit.Exec(r.t, r.db, "UPDATE sekali_outbox_later SET send_at = created_at")
+}
+
+// leaveTimer leaves a stopped service with a timer that is due.
+func (r *reminding) leaveTimer() {
+	r.start()
+	r.stop()
+	r.open()
+	r.schedule("production's")
+	r.makeDue()
+	testkit.Must(r.t, r.app.Close())
 }
 
 // wantFired makes all timers due. They fire in the order in which they were set, so an older one would come first.
@@ -144,12 +155,7 @@ func TestABaseBackupBehindPgBouncerWithholdsTheTimersOfProduction(t *testing.T) 
 	p := startPrimary(t)
 	original := p.primary.dir
 	production := newReminding(p, testkit.NewVirtualHost(t))
-	production.start()
-	production.stop()
-	production.open()
-	production.schedule("production's")
-	production.makeDue()
-	testkit.Must(t, production.app.Close())
+	production.leaveTimer()
 	first, second := p.backUp("first"), p.backUp("second")
 
 	t.Log("staging starts on a backup")
@@ -176,6 +182,26 @@ func TestABaseBackupBehindPgBouncerWithholdsTheTimersOfProduction(t *testing.T) 
 	p.switchTo(original)
 	production.start()
 	production.wantFired("production's")
+}
+
+func TestARunningServiceWithholdsABaseBackupThatOnlyItsEnvironmentShows(t *testing.T) {
+	p := startPrimary(t)
+	production := newReminding(p, testkit.NewVirtualHost(t))
+	production.environment = "production"
+	production.leaveTimer()
+	backup := p.backUp("backup")
+
+	staging := newReminding(p, production.broker)
+	staging.environment = "staging"
+	testkit.Exec(t, staging.db, "DELETE FROM sekali_outbox_later", "UPDATE sekali_outbox_relay SET environment = 'staging' WHERE id = 0")
+	staging.start()
+
+	p.shutDown()
+	p.switchTo(backup)
+	staging.awaitRecord(`holder LIKE '%"withheld"%'`)
+	staging.schedule("staging's")
+	staging.wantFired("staging's")
+	staging.decide(environment.Discard)
 }
 
 func TestAnUpgradeUnderARunningServiceWithholdsNothing(t *testing.T) {
