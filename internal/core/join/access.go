@@ -15,28 +15,33 @@ type Access struct {
 	Changes []Change
 	// Locks reports FOR UPDATE, FOR SHARE, LOCK TABLE or an advisory lock.
 	Locks bool
-	// Names has all names and keywords, and Filter those from the first WHERE on.
-	Names, Filter []string
-	// AllColumns reports a * among the selected columns.
-	AllColumns bool
 	// Shape is the same for statements that differ only in their values, or in the number of them.
 	Shape uint64
+
+	// lockedReads has the Reads that a locking clause of the statement covers.
+	lockedReads []string
+	// equalities are conditions that each row fulfils which a statement on one table finds.
+	equalities []equality
 }
 
 // Change is a write to one table. An upsert both inserts and searches.
 type Change struct {
+	// Table is anyTable for a call of a procedure.
 	Table string
 	// Inserts reports that it can add rows.
 	Inserts bool
 	// Searches reports that it finds existing rows, and locks them.
 	Searches bool
-	// Columns are those that an UPDATE sets. It is empty if whole rows can come or go.
-	Columns []string
-	// Replaced are the columns whose new value does not depend on the old one, unlike n in "n = n - 1".
-	Replaced []string
-	// Compared are the columns that it sets only if they still have an expected value, such as a version.
-	Compared []string
+
+	// ignoresDuplicates reports an INSERT that succeeds if its key exists.
+	ignoresDuplicates bool
+	// relative reports an UPDATE that only adds to columns or subtracts from them, and guarded one that checks its own
+	// premise. See tokens.updateForm.
+	relative, guarded bool
 }
+
+// anyTable stands for the tables that the text of a statement, or the catalog, does not show.
+const anyTable = "*"
 
 // Touches reports whether the statement reads or writes a table.
 func (a *Access) Touches(table string) bool {
@@ -59,7 +64,7 @@ func (j *Join) observe(query string) {
 }
 
 // Accesses returns the statements that the user has sent so far, each once, in their order. It lacks statements
-// sent through inbox.SQLTx. A nil Join has none.
+// sent through inbox.UncheckedTx. A nil Join has none.
 func (j *Join) Accesses() []*Access {
 	if j == nil {
 		return nil

@@ -11,18 +11,11 @@ import (
 
 // access reads one statement.
 func (w *Words) access(ts tokens) *Access {
-	a := &Access{Text: w.withoutValues(ts), Names: ts.names(), Reads: ts.sources()}
-	if where := slices.IndexFunc(ts, func(t token) bool { return t.kind == word && t.text == "where" }); where >= 0 {
-		a.Filter = ts[where:].names()
-	}
-
+	a := &Access{Text: w.withoutValues(ts), Reads: ts.sources()}
 	for i, t := range ts {
 		switch {
-		case ts.is(i, "*"):
-			a.AllColumns = a.AllColumns || ts.is(i-1, "select") || ts.is(i-1, "distinct") || ts.is(i-1, ".") || ts.is(i-1, ",")
 		case t.kind != word:
-		case ts.is(i, "for", "update"), ts.is(i, "for", "no", "key"), ts.is(i, "for", "share"), ts.is(i, "in", "share", "mode"),
-			i == 0 && t.text == "lock", ts.is(i+1, "(") && w.takesLock(t.text):
+		case ts.isLockingClause(i), i == 0 && t.text == "lock", ts.is(i+1, "(") && w.takesLock(t.text):
 			a.Locks = true
 		default:
 			if c, ok := ts.changeAt(i); ok {
@@ -31,10 +24,52 @@ func (w *Words) access(ts tokens) *Access {
 		}
 	}
 
-	facts := *a
-	facts.Text = ""
-	a.Shape = maphash.Bytes(shapes, fmt.Append(nil, facts))
+	switch {
+	case len(a.Changes) == 0 && w.hidesWrites(ts):
+		a.Changes = []Change{{Table: anyTable, Searches: true}}
+	case w.Dialect == sqldb.MySQL && ts.writesJoin():
+		a.addJoinedChanges(ts)
+	case ts.isOnOneTable():
+		a.equalities = ts.equalities()
+		if ts.is(0, "update") && len(a.Changes) == 1 {
+			a.Changes[0].relative, a.Changes[0].guarded = ts.updateForm()
+		}
+	}
+	if a.Locks {
+		a.lockedReads = slices.DeleteFunc(slices.Clone(a.Reads), func(table string) bool { return !ts.locksRowsOf(table) })
+	}
+
+	a.Shape = maphash.Bytes(shapes, fmt.Append(nil, ts.names(), a.Reads, a.Changes, a.Locks))
 	return a
+}
+
+// hidesWrites reports whether a statement runs code that the server has stored, or that is quoted.
+func (w *Words) hidesWrites(ts tokens) bool {
+	return ts.is(0, "call") || ts.is(0, "execute") || ts.is(0, "do") && w.Dialect == sqldb.Postgres
+}
+
+// writesJoin reports whether an UPDATE or DELETE of MySQL names several tables before its assignments or its condition.
+func (ts tokens) writesJoin() bool {
+	if !ts.is(0, "update") && !ts.is(0, "delete") {
+		return false
+	}
+	return ts.outer(0, ",", "join", "straight_join", "using") < ts.outer(0, "set", "where", "order", "returning")
+}
+
+// addJoinedChanges is for writesJoin. Such a statement may write each of the joined tables, so none counts as only read.
+func (a *Access) addJoinedChanges(ts tokens) {
+	relations := ts.relationsAt()
+	for i, end := 1, ts.outer(0, "set", "where"); i < end; i++ {
+		if !slices.Contains(relations, i) && !ts.is(i-1, ",") && !ts.is(i-1, "straight_join") {
+			continue
+		}
+
+		joined := Change{Table: strings.Clone(ts.at(ts.lastOfPath(i)).text), Searches: true}
+		if !slices.Contains(a.Changes, joined) {
+			a.Changes = append(a.Changes, joined)
+		}
+		a.Reads = slices.DeleteFunc(a.Reads, func(table string) bool { return table == joined.Table })
+	}
 }
 
 var shapes = maphash.MakeSeed()
@@ -43,19 +78,14 @@ func (w *Words) takesLock(function string) bool {
 	return lockFunctions[w.Dialect][function].use == takesLock || strings.Contains(function, "_advisory_xact_lock")
 }
 
-// names returns the names and keywords of ts, sorted. They are copies, so that they keep no large statement in memory.
+// names returns the names and keywords of ts, sorted.
 func (ts tokens) names() (all []string) {
 	for _, t := range ts {
 		if t.isKeywordOrName() {
 			all = append(all, t.text)
 		}
 	}
-	slices.Sort(all)
-	all = slices.Clone(slices.Compact(all))
-	for i, name := range all {
-		all[i] = strings.Clone(name)
-	}
-	return all
+	return distinct(all)
 }
 
 // sources returns the tables that ts reads or locks.
@@ -66,7 +96,7 @@ func (ts tokens) sources() (tables []string) {
 			i--
 		}
 		isTarget := ts.is(i-1, "into") || ts.is(i-1, "update") || ts.is(i-2, "delete", "from") || ts.is(0, "truncate")
-		if name := ts.at(last).text; !isTarget && !ts.is(last+1, "(") && !slices.Contains(tables, name) {
+		if name := ts.at(last).text; name != "" && !isTarget && !ts.is(last+1, "(") && !slices.Contains(tables, name) {
 			tables = append(tables, strings.Clone(name))
 		}
 	}
@@ -93,6 +123,7 @@ func (ts tokens) changeAt(i int) (c Change, ok bool) {
 	if ts.is(i-1, "(") {
 		rest = ts[i+1 : ts.closing(i-1)]
 	}
+	ignores := rest.is(0, "ignore") || rest.is(1, "ignore")
 	for len(rest) > 0 && rest[0].kind == word && (modifiers[rest[0].text] || rest[0].text == "into" || rest[0].text == "from") {
 		rest = rest[1:]
 	}
@@ -101,84 +132,11 @@ func (ts tokens) changeAt(i int) (c Change, ok bool) {
 		return c, false
 	}
 
-	alias := rest.lastOfPath(0) + 1 // without an alias, this is a keyword or a symbol, which qualifies no column
-	if rest.is(alias, "as") {
-		alias++
-	}
-	target := []string{table.text, rest.at(alias).text}
-
-	for at, depth := 0, 0; at < len(rest); at++ {
-		switch {
-		case rest.is(at, "("):
-			depth++
-		case rest.is(at, ")"):
-			depth--
-		case depth == 0 && (rest.is(at, "set") && (verb == "update" || rest.is(at-1, "update")) || rest.is(at-1, "key", "update")):
-			c.Searches = true
-			c.assign(rest[at+1:], target)
-		}
-	}
 	if c.Inserts {
-		c.Columns = nil
+		c.Searches = c.Searches || rest.has("do", "update") || rest.has("duplicate", "key", "update")
+		c.ignoresDuplicates = c.Searches || rest.has("on", "conflict") || ignores
 	}
 	return c, true
-}
-
-// assign reads the assignments of an UPDATE or an upsert, and the condition after them. target has the names of
-// the table that is written.
-func (c *Change) assign(ts tokens, target []string) {
-	var relative []string
-	end, begin := 0, 0
-	for ; end <= len(ts); end++ {
-		last := end == len(ts) || ts.is(end, "where") || ts.is(end, "from") || ts.is(end, "returning")
-		if ts.is(end, "(") {
-			end = min(ts.closing(end), len(ts)-1)
-		} else if last || ts.is(end, ",") {
-			columns, own := ts[begin:end].assignment(target)
-			c.Columns, relative, begin = append(c.Columns, columns...), append(relative, own...), end+1
-		}
-		if last {
-			break
-		}
-	}
-	c.Replaced = slices.DeleteFunc(slices.Clone(c.Columns), func(name string) bool { return slices.Contains(relative, name) })
-
-	for ; end < len(ts) && !ts.is(end, "where"); end++ { // the FROM clause compares nothing
-		if ts.is(end, "(") {
-			end = ts.closing(end)
-		}
-	}
-	for i := end; i < len(ts) && !ts.is(i, "returning"); i++ {
-		name := ts[i].text
-		expects := ts.is(i+1, "=") && (slices.Contains(c.Columns, name) || name == "xmin")
-		if ts[i].isName() && (expects || slices.Contains(relative, name) && ts.isColumnOf(i, target)) {
-			c.Compared = append(c.Compared, strings.Clone(name))
-		}
-	}
-}
-
-// assignment returns the columns that "a = ..." or "(a, b) = ..." sets, and those among them whose old value it uses.
-func (ts tokens) assignment(target []string) (columns, relative []string) {
-	equals := slices.IndexFunc(ts, func(t token) bool { return t.kind == symbol && t.text == "=" })
-	for i := range equals {
-		if ts[i].isName() && !ts.is(i+1, ".") {
-			columns = append(columns, strings.Clone(ts[i].text))
-		}
-	}
-
-	for i := equals + 1; i < len(ts); i++ {
-		if at := slices.Index(columns, ts[i].text); at >= 0 && ts.isColumnOf(i, target) {
-			relative = append(relative, columns[at])
-		}
-	}
-	return columns, relative
-}
-
-// isColumnOf reports whether the name at i can be a stored column of a table with these names. A parameter, a column of
-// a joined table and the new value of an upsert are not.
-func (ts tokens) isColumnOf(i int, table []string) bool {
-	isNew := ts.is(i-2, "values", "(") || ts.is(i-2, "value", "(") || ts.is(i-1, "@") || ts.is(i-1, ":")
-	return ts[i].isName() && !isNew && (!ts.is(i-1, ".") || slices.Contains(table, ts.at(i-2).text))
 }
 
 // withoutValues spells a statement with ? for each literal: some libraries write customers' data into the text.

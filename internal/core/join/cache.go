@@ -10,6 +10,7 @@ import (
 type parsedText struct {
 	statement statement // without arguments, and without the Verdict
 	accesses  []*Access
+	tokens    []tokens // of each access
 }
 
 type cacheKey struct {
@@ -42,6 +43,7 @@ func (w *Words) parsed(query string) *parsedText {
 	for _, p := range text.statement.parts {
 		if a := w.access(p.tokens); a.Locks || len(a.Reads)+len(a.Changes) > 0 {
 			text.accesses = append(text.accesses, a)
+			text.tokens = append(text.tokens, p.tokens)
 		}
 	}
 	if len(query) > LongestKept {

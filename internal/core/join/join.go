@@ -26,7 +26,9 @@ type Rules struct {
 	State     func(err error) string
 	Isolation Isolation
 
-	methods methods
+	tables  memo[string, *tableFacts] // by the name as it is spelled
+	effects memo[string, bool]        // whether a function may have one
+	offers  memo[offerKey, bool]      // whether the server has accepted a statement of ours
 	lessons lessons
 	locking atomic.Pointer[lockingObjects]
 	emptied sync.Map // the temporary tables with ON COMMIT DELETE ROWS: their spelling, by their name
@@ -61,7 +63,7 @@ type Conn interface {
 
 // Join runs the statements and transactions of repositories in the transaction of one run. The caller of its methods
 // holds the lock that Init got. They release it while they wait for another goroutine. The methods of txn.Joined, and
-// Accesses, CheckSnapshot, Follow, Precautions and Rules, are called without the lock.
+// Accesses, CheckReads, CheckSnapshot, Follow, Precautions, Rules and Unlock, are called without the lock.
 type Join struct {
 	tx    *txn.Tx
 	conn  Conn
@@ -88,7 +90,8 @@ type Join struct {
 	accesses []*Access       // see observe
 	accessMu sync.Mutex      // also guards accesses, so that reading them waits for no statement
 
-	protection protection // against lost updates
+	mustUnlock atomic.Bool // see Unlock
+	protection protection  // against lost updates
 }
 
 // Init prepares j for the session that ctx began. wait limits how long a goroutine waits for another.
@@ -215,10 +218,16 @@ func (j *Join) Send(ctx context.Context, by *Sender, batch []Statement, send fun
 		for _, one := range batch {
 			j.NoteSavepoint(one.SQL)
 		}
+		step := j.protection.step
 		if err := j.Protect(ctx, batch); err != nil {
 			return err
 		}
-		return j.run(by.Pool, t, &s, send)
+
+		err := j.run(by.Pool, t, &s, send)
+		if err != nil {
+			j.protection.forgetFailedAfter(step)
+		}
+		return err
 	})
 	switch {
 	case err == nil:

@@ -3,6 +3,7 @@ package join
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -39,13 +40,16 @@ var sessionNeutral = map[*sqldb.Dialect]map[string]bool{
 	sqldb.MySQL: setOf(`index instr timestampadd timestampdiff utc_timestamp`),
 }
 
-// inspects reports whether a query is one with which a Join only reads the catalog or the server's counters.
+// ownMark begins the queries with which a Join reads the catalog or takes advisory locks. They change no setting.
+const ownMark = "/* sekali */ "
+
+// inspects reports whether a query is one of a Join's own, which do not change what later statements mean.
 func (w *Words) inspects(query string) bool {
 	switch query {
 	case replacedTables, lockedTables, findLocking, rowsWritten, hiding[w.Dialect]:
 		return true
 	}
-	return false
+	return strings.HasPrefix(query, ownMark)
 }
 
 // isReadOnce reports whether a prepared statement could give a token another value than a new statement.

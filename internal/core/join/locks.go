@@ -74,7 +74,6 @@ type sessionLocks struct {
 	held  int
 	taken []*Nested // the transactions in which one was taken
 	lost  error     // a rollback has released one
-	used  bool
 }
 
 var errLockLost = errors.New("a Rollback released the session lock that was taken in its transaction: " +
@@ -87,7 +86,7 @@ func (j *Join) awaitLocks(ctx context.Context, t *Nested, s *statement) error {
 		l.held--
 		if l.held == 0 || s.tokens.has("pg_advisory_unlock_all") || s.tokens.has("release_all_locks") {
 			close(l.done)
-			*l = sessionLocks{used: true}
+			*l = sessionLocks{}
 		}
 		return nil
 	}
@@ -107,7 +106,8 @@ func (j *Join) awaitLocks(ctx context.Context, t *Nested, s *statement) error {
 	if t != nil && j.postgres() {
 		l.taken = append(l.taken, t)
 	}
-	l.held, l.used = l.held+1, true
+	l.held++
+	j.mustUnlock.Store(true)
 	return nil
 }
 
@@ -120,7 +120,7 @@ func (l *sessionLocks) undone(t *Nested) {
 
 // Unlock returns the statement that releases the run's session locks after its end, or "".
 func (j *Join) Unlock() string {
-	if j.locks.used && j.rules.Words.Dialect == sqldb.MySQL {
+	if j.mustUnlock.Load() && j.rules.Words.Dialect == sqldb.MySQL {
 		return "DO RELEASE_ALL_LOCKS()"
 	}
 	return ""

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // Nested is the transaction of a repository: a savepoint. Savepoints that the repository sets itself are statements
@@ -151,13 +152,16 @@ func (t *Nested) end(fn func() error) (err error) {
 	return err
 }
 
+func (t *Nested) savepointName() string { return strings.TrimPrefix(t.savepoint, "SAVEPOINT ") }
+
 // others counts what others have written since t began.
 func (t *Nested) others() int { return t.join.writes - t.before - t.writes }
 
 func (t *Nested) undo() error {
 	j := t.join
 	failure := j.conn.Failure()
-	if failure == nil && t.others() > 0 {
+	wouldUndoOthers := t.others() > 0 || j.protection.hasLockedSince(t.savepointName())
+	if failure == nil && wouldUndoOthers {
 		if err := j.resolveCalls(); err != nil {
 			return j.Fail(err)
 		}
@@ -171,7 +175,7 @@ func (t *Nested) undo() error {
 			_ = j.Fail(fmt.Errorf("%w: %w", errOverlap, failure))
 		}
 		return nil
-	case failure == nil && t.others() > 0 && (t.writes == t.brief || t.options.ReadOnly):
+	case failure == nil && wouldUndoOthers && (t.writes == t.brief || t.options.ReadOnly):
 		return t.finish()
 	case t.others() > 0:
 		return j.Fail(errOverlap)

@@ -1,6 +1,9 @@
 package join
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // afterFrom has reserved words of PostgreSQL that end a list of tables, or begin a subquery in it.
 var afterFrom = setOf(`select where group having window order limit offset fetch for union intersect except
@@ -87,4 +90,56 @@ func (ts tokens) path(i int) string {
 		path.WriteString(ts.at(i).spelling)
 	}
 	return path.String()
+}
+
+// mentions returns where the relations begin whose last name is table.
+func (ts tokens) mentions(table string) []int {
+	return slices.DeleteFunc(ts.relationsAt(), func(i int) bool { return ts.at(ts.lastOfPath(i)).text != table })
+}
+
+// spellingOf returns a name of ts in its own case, without quotes.
+func (ts tokens) spellingOf(name string) string {
+	for _, t := range ts {
+		if t.isName() && t.text == name {
+			return strings.Trim(t.spelling, "`\"")
+		}
+	}
+	return name
+}
+
+// afterTable has the keywords that can follow a table in a FROM clause, besides afterFrom.
+var afterTable = setOf(`join inner left right full cross natural straight_join on using tablesample use force ignore
+	partition lock`)
+
+// aliasOf returns the alias of the relation that begins at i, or else its last name.
+func (ts tokens) aliasOf(i int) token {
+	i = ts.lastOfPath(i)
+	next := ts.at(i + 1)
+	switch {
+	case ts.is(i+1, "as"):
+		return ts.at(i + 2)
+	case next.kind == quoted, next.kind == word && !afterFrom[next.text] && !afterTable[next.text]:
+		return next
+	}
+	return ts.at(i)
+}
+
+// fromBefore returns the index of the FROM whose clause has the relation at i, or -1.
+func (ts tokens) fromBefore(i int) int {
+	for depth := 0; i >= 0; i-- {
+		switch {
+		case ts.is(i, ")"):
+			depth++
+		case ts.is(i, "("): // at depth 0 it encloses a join
+			depth = max(0, depth-1)
+		case depth == 0 && ts.is(i, "from") && !ts.is(i-1, "distinct"):
+			return i
+		}
+	}
+	return -1
+}
+
+// isQualified reports whether the name of a relation follows the name of a schema.
+func (ts tokens) isQualified(table string) bool {
+	return slices.ContainsFunc(ts.mentions(table), func(i int) bool { return ts.lastOfPath(i) > i })
 }

@@ -108,7 +108,7 @@ func FuzzRead(f *testing.F) {
 func TestTheValuesOfABulkInsertAreNotKept(t *testing.T) {
 	query := "INSERT INTO t VALUES " + strings.Repeat("(1, 'a', NULL, $2), ", 20_000) + "(f(1)); DELETE FROM u"
 	s := postgres.read(Statement{SQL: query})
-	if got := fmt.Sprint(s.calls, s.changed); got != "[f] [t u]" || len(s.parts[0].tokens) > manyTokens+2 {
+	if got := fmt.Sprint(s.calls, s.changed); got != "[f] [t u]" || len(s.parts[0].tokens) > manyTokens+10 {
 		t.Errorf("calls and tables %s in %d tokens", got, len(s.parts[0].tokens))
 	}
 }

@@ -2,6 +2,7 @@ package join
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -78,6 +79,31 @@ func (ts tokens) closing(i int) int {
 	return i
 }
 
+// outer returns the index of the first of these keywords or symbols from i on that no parentheses enclose, or len(ts).
+func (ts tokens) outer(i int, texts ...string) int {
+	for ; i < len(ts); i++ {
+		isColumn := ts.is(i-1, ".")
+		isOperator := ts.is(i-1, "distinct", "from")
+		switch {
+		case ts.is(i, "("):
+			i = ts.closing(i)
+		case ts[i].kind <= word && slices.Contains(texts, ts[i].text) && !isColumn && !isOperator:
+			return i
+		}
+	}
+	return len(ts)
+}
+
+// split returns the parts between the outer occurrences of a keyword or symbol.
+func (ts tokens) split(separator string) (parts []tokens) {
+	for i := 0; i < len(ts); {
+		end := ts.outer(i, separator)
+		parts = append(parts, ts[i:end])
+		i = end + 1
+	}
+	return parts
+}
+
 // lower changes only ASCII letters, so that all offsets stay.
 func lower(s string) string {
 	b := []byte(s)
@@ -95,7 +121,7 @@ func inWord(c byte) bool {
 
 var dollarQuote = regexp.MustCompile(`^\$([a-zA-Z_\x{80}-\x{10FFFF}][\w\x{80}-\x{10FFFF}]*)?\$`)
 
-// manyTokens is the number from which on values are left out: a bulk INSERT has millions.
+// manyTokens is the number from which on lists of values are shortened: a bulk INSERT has millions.
 const manyTokens = 4096
 
 // tokens splits a text, and drops blanks and comments.
@@ -107,12 +133,28 @@ func (w *Words) tokens(query string) tokens {
 		n, k, margin := w.measure(rest, before.kind == word && before.text == "e" && inWord(query[at-1]))
 		t := token{text: low[at+margin : max(at+margin, at+n-margin)], spelling: rest[:n], at: at, kind: k}
 
-		if len(all) < manyTokens || t.isKeywordOrName() || t.text == ";" || t.text == "(" && before.isKeywordOrName() {
-			all = append(all, t)
-		}
+		all = append(all, t).shortened()
 		before, rest = t, rest[n:]
 	}
 	return all
+}
+
+// shortened drops the end of "1, 2" and of "(1), (2)" after manyTokens. So a long statement keeps its structure.
+func (ts tokens) shortened() tokens {
+	n := len(ts)
+	isValue := func(i int) bool {
+		return ts[i].kind == literal || ts.is(i, "?") || ts[i].kind == word && !ts[i].isKeywordOrName()
+	}
+
+	switch {
+	case n < manyTokens+4:
+		return ts
+	case isValue(n-1) && ts.is(n-2, ",") && isValue(n-3):
+		return ts[:n-2]
+	case ts.is(n-5, ")", ",", "(") && isValue(n-2) && ts.is(n-1, ")"):
+		return ts[:n-4]
+	}
+	return ts
 }
 
 func (t token) isKeywordOrName() bool {

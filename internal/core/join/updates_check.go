@@ -4,161 +4,248 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"slices"
 
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// secure gives a read what a write needs of it, and checks that its result is still true.
-func (j *Join) secure(ctx context.Context, r *unlockedRead, n need) error {
-	if !n.any() {
-		return nil
-	}
-	j.protection.use(r.table).relied = true
-
+// secure gives a read what the write w needs of it, and checks that its result is still true.
+func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need) error {
 	switch {
+	case !n.rows && !n.turn:
+		return nil
 	case j.postgres() && j.level == sql.LevelRepeatableRead:
-		return j.secureSnapshot(n)
+		return j.secureSnapshot(n.turn, "a repository inserts into a table that it has read")
 	case j.level == sql.LevelSerializable && n.turn: // InnoDB has locked the read, but runs at lower levels count too
-		return j.requireTurn(r)
+		return j.requireTurn(r, n.table)
 	case j.level == sql.LevelSerializable:
 		return nil
 	}
 
-	how, err := j.methodFor(r)
-	if err != nil {
-		return j.Refuse(err)
-	}
-	n = j.attainable(r, n, how)
 	if n.rows && !r.needsRows {
 		r.needsRows = true
-		lockedFirst := r.lockStep != 0
-		if lockedFirst && (!j.tx.Repeatable || !r.isComparable(how)) {
-			j.learn(r.lockFirst(), longMemory) // without it, the next run could fail, or would be repeated
-		}
+		j.renewLockFirst(r)
 	}
-
-	lacks := need{rows: n.rows && r.lockStep == 0, turn: n.turn && r.turnStep == 0}
 	if n.turn {
-		if err := j.requireTurn(r); err != nil {
+		if err := j.requireTurn(r, n.table); err != nil {
 			return err
 		}
 	}
-	if !lacks.any() {
+	if j.level == sql.LevelRepeatableRead {
+		return j.secureInnoDBSnapshot(ctx, r, n)
+	}
+
+	// InTx also locks the rows before an INSERT, which would spoil the comparison at a later UPDATE.
+	if (n.rows || !j.tx.Repeatable) && r.lockStep == 0 && !r.foundNothing() {
+		if err := j.lockAndCheck(ctx, r, w, n); err != nil {
+			return err
+		}
+	}
+
+	lockedSince := 0
+	if n.rows && (!r.locksOwnResult || r.foundNothing()) {
+		// What the handler has concluded can depend on rows that no lock covers, as a count does.
+		n.turn = n.turn || !r.underLock
+		if n.turn {
+			if err := j.requireTurn(r, n.table); err != nil {
+				return err
+			}
+		}
+
+		var err error
+		if lockedSince, err = j.lockIndirectly(ctx, r, w, n.table); err != nil {
+			return err
+		}
+	}
+	if n.turn {
+		lockedSince = max(lockedSince, j.protection.tableLocks[turnAt(n.table)])
+	}
+
+	if lockedSince <= r.trueAt {
 		return nil
 	}
-	return j.check(ctx, r, how, lacks)
+	return j.check(ctx, r, n)
 }
 
-// secureSnapshot is secure at PostgreSQL's REPEATABLE READ, which a run gets from the pool's default. The server refuses
-// a write to a row that has changed. But no turn can protect an INSERT, because the snapshot would be older than the turn.
-func (j *Join) secureSnapshot(n need) error {
-	if !n.turn || !j.tx.Repeatable {
+// secureSnapshot is for PostgreSQL's REPEATABLE READ, which a run gets from the pool's default. The server refuses a
+// write to a row that has changed. But no advisory lock can protect a read, because the snapshot would be older.
+func (j *Join) secureSnapshot(needsLock bool, reason string) error {
+	if !needsLock || !j.tx.Repeatable {
 		return nil
 	}
-	return j.Refuse(j.tx.Owner.Raise(sql.LevelSerializable, "a repository inserts into a table that it has read"))
+	return j.Refuse(j.tx.Owner.Raise(sql.LevelSerializable, reason))
 }
 
-// attainable replaces row locks by the table's turn if the read has no rows that can be locked.
-func (j *Join) attainable(r *unlockedRead, n need, how method) need {
-	lockable := how.locks && !r.foundNothing()
-	if n.rows && !lockable {
-		n = need{turn: true}
+// secureInnoDBSnapshot is for REPEATABLE READ on MySQL and MariaDB. There, only a locking read sees past the snapshot.
+func (j *Join) secureInnoDBSnapshot(ctx context.Context, r *unlockedRead, n need) error {
+	if r.lockStep != 0 {
+		return nil
 	}
-	if j.level == sql.LevelRepeatableRead && how.locks { // only a locking read looks past InnoDB's snapshot
-		n.rows = true
+
+	// Before an INSERT the lock is shared, which needs no privilege to update.
+	now, accepted, err := j.lockResult(ctx, r, n.table, lockMode{shared: !n.rows})
+	switch {
+	case err != nil:
+		return err
+	case accepted && r.confirm(now, &j.protection):
+		return nil
+	case accepted && j.isComparable(r):
+		return j.repeatAfterStale(r, n.table)
+	case n.rows:
+		return j.raiseToSerializable(r)
+	case j.protection.tableLocks[turnAt(n.table)] < r.trueAt:
+		return nil
 	}
-	return n
+	return j.repeat(r, "no lock has protected the result of")
 }
 
-// isComparable reports whether a second execution shows what other transactions have changed, and nothing else.
-func (r *unlockedRead) isComparable(how method) bool {
-	return how.repeats && r.statement.Result.get().complete && !r.overwritten
-}
-
-// check executes a read again, and fails the run unless the result is the same. The run has the turn if it lacked it.
-func (j *Join) check(ctx context.Context, r *unlockedRead, how method, lacks need) error {
-	p := &j.protection
-	before := r.statement.Result.get()
-
-	same := false
-	mayChangeRows := r.isWrite && r.overwritten
-	if how.repeats && before.complete && !mayChangeRows {
-		after, err := j.readAgain(ctx, r, how, lacks.rows)
-		if err != nil {
-			return err
-		}
-		same = after.rows == before.rows && after.sum == before.sum
-		if !same && !r.overwritten {
-			return j.repeatAfterStale(r)
-		}
-	}
-	if !same {
-		if err := j.repeatUnchecked(r); err != nil {
-			return err
-		}
-	}
-
-	if lacks.rows {
-		r.lockStep = p.nextStep()
-	}
-	if lacks.turn {
-		r.turnStep = p.turns[r.table]
-	}
-	return nil
-}
-
-// readAgain returns the present result of a read, and with lock also locks its rows.
-func (j *Join) readAgain(ctx context.Context, r *unlockedRead, how method, lock bool) (digest, error) {
-	if lock {
-		locked, err := j.lockRows(ctx, r, how)
-		if err != nil || !how.rowSecurity {
-			return locked, err
-		}
-	}
-
-	result, err := j.execute(ctx, r, r.statement.SQL)
+// check executes a read again, and fails the run unless the result is the same. The run has the locks that n asks for.
+func (j *Join) check(ctx context.Context, r *unlockedRead, n need) error {
+	now, err := j.readAgain(ctx, r)
 	if err != nil {
-		return digest{}, j.Refuse(fmt.Errorf("read %q again: %w", r.access.Text, err))
+		return j.Refuse(fmt.Errorf("read %q again: %w", r.access.Text, err))
 	}
-	return result, nil
+	return j.judge(ctx, r, n, now)
 }
 
-// execute sends a text with the arguments of a read, in the way in which that was sent.
+// judge fails the run unless a read still has the result now.
+func (j *Join) judge(ctx context.Context, r *unlockedRead, n need, now digest) error {
+	switch {
+	case r.confirm(now, &j.protection):
+		return nil
+	case j.isComparable(r):
+		return j.repeatAfterStale(r, n.table)
+	}
+	return j.repeatUnchecked(ctx, r, n)
+}
+
+// confirm reports whether now is the result that the handler has seen. If so, all locks of the run protect it from here on.
+func (e *execution) confirm(now digest, p *protection) bool {
+	before := e.result()
+	if !before.complete || !now.complete || now.rows != before.rows || now.sum != before.sum {
+		return false
+	}
+	e.trueAt = p.nextStep()
+	return true
+}
+
+// readAgain returns the present result of a read. It is incomplete if the read cannot be executed again.
+func (j *Join) readAgain(ctx context.Context, r *unlockedRead) (digest, error) {
+	if !j.canRepeat(r) {
+		return digest{}, nil
+	}
+	return j.execute(ctx, r, r.statement.SQL)
+}
+
+// execute sends a text with the arguments of a read, in the way in which the read was sent.
 func (j *Join) execute(ctx context.Context, r *unlockedRead, text string) (digest, error) {
 	s := Statement{SQL: text, Args: r.statement.Args, Result: new(Result)}
-	err := j.conn.Record(ctx, s, r.isWrite || r.statement.Result.get().counted)
+	err := j.conn.Record(ctx, s, r.result().counted)
 	return s.Result.get(), err
 }
 
-// repeatAfterStale ends a run whose read another transaction has changed.
-func (j *Join) repeatAfterStale(r *unlockedRead) error {
+// repeatAfterStale ends a run whose read another transaction has changed. The next run takes the table's turn. If this run
+// had it, the other writer takes no turn, so the next run also locks rows before it reads them.
+func (j *Join) repeatAfterStale(r *unlockedRead, table string) error {
 	p := &j.protection
-	hadTurn := r.turnStep != 0
-	for _, read := range p.reads {
-		switch {
-		case !read.needsRows:
-		case !j.tx.Repeatable: // its caller gets an error for each stale read, so later calls must not risk one
-			j.learn(read.lockFirst(), longMemory)
-		case hadTurn: // the other writer takes no turn
-			p.precautions.add(read.lockFirst())
-		}
+	taken := p.tableLocks[turnAt(table)]
+	hadTurn := taken != 0 && taken < r.step
+
+	keepsOrder := p.isSavedNext(r)
+	switch {
+	case keepsOrder && !j.tx.Repeatable: // its caller gets an error for each stale read, so later calls must not risk one
+		j.learn(r.lockFirst(), longMemory)
+	case keepsOrder && hadTurn:
+		j.learn(r.lockFirst(), conflictMemory)
+	case hadTurn && r.needsRows:
+		j.lockWritesFirst(r)
 	}
-	if j.tx.Repeatable {
-		j.learnTurns(r.table)
+	if j.tx.Repeatable || !keepsOrder {
+		j.learnTurns(table)
 	}
 	return j.repeat(r, "another transaction has changed the result of")
 }
 
-// repeatUnchecked ends a run whose read cannot be checked, so that the next runs take their locks before that read.
-// InTx goes on, because it would otherwise fail without any conflict at its first call in each process.
-func (j *Join) repeatUnchecked(r *unlockedRead) error {
-	if r.needsRows {
+// isSavedNext reports whether a read has found one row, and its save is the next statement that locks rows. A lock before
+// such a read keeps the order of the handler's locks, and so adds no deadlock.
+func (p *protection) isSavedNext(r *unlockedRead) bool {
+	later := 0
+	for _, search := range p.searches {
+		if search.step > r.step {
+			later++
+		}
+	}
+	return r.needsRows && r.locksOwnResult && r.result().rows == 1 && later <= 1 && p.isOnlyUnsavedRead(r)
+}
+
+// isOnlyUnsavedRead reports whether the run's next write to the table of a read can rely on no other read.
+func (p *protection) isOnlyUnsavedRead(r *unlockedRead) bool {
+	return !slices.ContainsFunc(p.reads, func(other *unlockedRead) bool {
+		return other != r && other.table == r.table && !other.isWrite && !other.isDone()
+	})
+}
+
+// repeatUnchecked ends a run whose read cannot be compared, so that the next runs take their locks before that read.
+func (j *Join) repeatUnchecked(ctx context.Context, r *unlockedRead, n need) error {
+	if n.rows {
+		if r.lockStep == 0 { // a run that could not get such a lock must not wait for the next one to find that out
+			if err := j.lockAllRows(ctx, r, n.table); err != nil {
+				return err
+			}
+		}
 		j.learn(r.lockFirst(), longMemory)
 	}
-	if !j.tx.Repeatable {
+	return j.repeat(r, "no lock has protected the result of")
+}
+
+// renewLockFirst keeps a precaution alive without which the next run would be repeated, or the next InTx could fail.
+func (j *Join) renewLockFirst(r *unlockedRead) {
+	if j.protection.precautions.has(r.lockFirst()) && (!j.tx.Repeatable || !j.isComparable(r)) {
+		j.learn(r.lockFirst(), longMemory)
+	}
+}
+
+// CheckReads comes after the handler. It returns an error that overrules the handler's result, or nil. succeeded says
+// whether that result asks for a commit. j may be nil.
+func (j *Join) CheckReads(ctx context.Context, succeeded bool) (overruling error) {
+	if j == nil || !j.protection.needsFinalCheck.Load() {
 		return nil
 	}
-	return j.repeat(r, "no lock has protected the result of")
+
+	_ = j.conn.Locked(func() error { // if the session cannot be locked, its commit fails, too
+		j.Expire()
+		if j.failed == nil {
+			overruling = j.checkInserts(succeeded)
+		}
+		if succeeded && j.Verdict() == nil && j.conn.Failure() == nil {
+			overruling = j.checkLateReads(ctx, j.protection.reads, lockMode{shared: true})
+		}
+		return nil
+	})
+	return overruling
+}
+
+// checkInserts repeats a run that has looked for a unique key in vain, and then failed to insert it.
+func (j *Join) checkInserts(succeeded bool) error {
+	failure := j.conn.Failure()
+	hasOtherCause := failure != nil && !sqldb.HasCode(failure, "23505", "1062")
+	if hasOtherCause || succeeded && !j.tx.Repeatable {
+		return nil
+	}
+
+	for _, r := range j.protection.reads {
+		if r.insert == nil || r.isSettled() {
+			continue
+		}
+
+		turn := turnAt(r.facts.tables[0])
+		j.learn(precaution{lock: turn}, shortMemory)
+		if taken := j.protection.tableLocks[turn]; taken == 0 || taken > r.trueAt {
+			return j.repeat(r, "another transaction may have inserted the result of")
+		}
+	}
+	return nil
 }
 
 // mostRepeats limits the runs of an attempt. Two repeats are enough for one table: one with its turn, and one with locks.

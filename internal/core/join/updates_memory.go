@@ -1,21 +1,38 @@
 package join
 
 import (
+	"database/sql"
 	"maps"
-	"slices"
 	"sync"
 )
 
-// A precaution is a lock that a run takes before it knows that it needs it.
+// A precaution is something that a run does before it knows that it must. It has either a lock or a read.
 type precaution struct {
-	table string
-	// read is the Shape of the statement before which the rows are locked. It is 0 for the table's turn.
-	read uint64
+	// lock is taken before the first statement.
+	lock tableLock
+
+	// read is the Shape of a statement. Its rows in table are locked before it is sent, unless its flags are postponed.
+	read           uint64
+	table          string
+	postponesFlags bool
+}
+
+// lockFirst returns the precaution of locking the rows before this statement reads them.
+func (r *unlockedRead) lockFirst() precaution {
+	return precaution{read: r.access.Shape, table: r.table}
+}
+
+// postponement returns the precaution of sending this statement without its flags.
+func (r *unlockedRead) postponement() precaution {
+	return precaution{read: r.access.Shape, postponesFlags: true}
 }
 
 // Precautions are what a run passes on to the next run of its attempt. The zero value has none.
 type Precautions struct {
-	locks   map[precaution]bool
+	locks map[precaution]bool
+	// writes has the locks to take before a read, by its Shape. They have the arguments of one message, so they are
+	// never learned for another.
+	writes  map[uint64][]rowLock
 	repeats int
 }
 
@@ -66,17 +83,15 @@ func (j *Join) Precautions() (next Precautions) {
 	_ = j.conn.Locked(func() error {
 		next = j.protection.precautions
 		next.locks = maps.Clone(next.locks)
+		next.writes = maps.Clone(next.writes)
 		return nil
 	})
 	return next
 }
 
-// takePrecautions takes the known turns of the handler before its first statement, when it holds no other lock.
-func (j *Join) takePrecautions(first *Access) error {
+// recallLessons comes before the handler's first statement.
+func (j *Join) recallLessons(first *Access) {
 	p := &j.protection
-	if p.begun {
-		return nil
-	}
 	p.begun = true
 	p.handler = handlerID{j.tx.Origin, j.tx.Handler, first.Shape}
 
@@ -86,26 +101,44 @@ func (j *Join) takePrecautions(first *Access) error {
 		p.precautions.add(one)
 	}
 	known.mu.Unlock()
-	if len(p.precautions.locks) == 0 {
+
+	if len(p.precautions.locks) > 0 {
+		handler := p.handler
+		j.tx.AfterCommit(func() { known.countCommit(handler) })
+	}
+}
+
+// takePrecautions takes the known turns and flags of the handler before its first statement, when it holds no other lock.
+func (j *Join) takePrecautions(next *Access) error {
+	p := &j.protection
+	if !p.begun {
+		j.recallLessons(next)
+	}
+	if p.precautionStep != 0 {
+		return nil
+	}
+	p.precautionStep = p.nextStep()
+
+	var locks, flags []tableLock
+	for one := range p.precautions.locks {
+		locks = append(locks, one.lock)
+	}
+	for _, l := range sortedLocks(locks) {
+		switch l.kind {
+		case turn:
+			if err := j.awaitTableTurn(l.table); err != nil {
+				return err
+			}
+		case writerFlag, readerFlag:
+			flags = append(flags, l)
+		}
+	}
+	if len(flags) == 0 || j.level > sql.LevelReadCommitted {
 		return nil
 	}
 
-	handler := p.handler
-	j.tx.AfterCommit(func() { known.countCommit(handler) })
-
-	var tables []string
-	for one := range p.precautions.locks {
-		if one.read == 0 {
-			tables = append(tables, one.table)
-		}
-	}
-	slices.Sort(tables)
-	for _, table := range tables {
-		if err := j.awaitTableTurn(table); err != nil {
-			return err
-		}
-	}
-	return nil
+	taken, err := j.awaitFlags(flags, j.factsOf(nil, flags[0].table), false)
+	return j.afterWait(flags[0].table, taken, err)
 }
 
 // learn makes the next runs of the handler take a precaution, for at least so many commits.
@@ -130,9 +163,9 @@ func (j *Join) learn(one precaution, commits int) {
 // learnTurns follows a conflict at a table. The next runs take its turn, and the turns of all tables in which this run
 // has locked rows, so that two handlers that use them in opposite orders do not meet halfway.
 func (j *Join) learnTurns(table string) {
-	j.learn(precaution{table: table}, conflictMemory)
+	j.learn(precaution{lock: turnAt(table)}, conflictMemory)
 	for _, checked := range j.protection.checked {
-		j.learn(precaution{table: checked}, conflictMemory)
+		j.learn(precaution{lock: turnAt(checked)}, conflictMemory)
 	}
 }
 

@@ -4,41 +4,50 @@ import (
 	"database/sql"
 	"reflect"
 	"slices"
+	"strings"
+
+	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// unlockedRead is one table of a statement whose result the run may rely on, although no lock protects it.
-type unlockedRead struct {
+// execution is one statement of the user with its arguments. The reads of its tables share it.
+type execution struct {
+	// sent is the sender's statement, while Protect looks at it. statement is a copy, which record makes.
+	sent      *Statement
 	statement Statement
-	text      *parsedText
-	access    *Access
-	table     string
 
-	// isWrite reports that the statement is an UPDATE or DELETE, and its result the number of rows that it has found.
-	isWrite bool
-	// underLock reports that the handler had locked something else, or had updated the table.
-	underLock bool
-	// sawOwnWrites reports that the run had written the table before, and overwritten that it has done so since. The
-	// result of a second execution can then differ without any other transaction.
-	sawOwnWrites, overwritten bool
-	// needsRows reports that a write has relied on the rows that it has found.
-	needsRows bool
+	text   *parsedText
+	access *Access
+	tokens tokens
 
-	// step is that of the read. turnStep and lockStep are those of the turn and the row locks that keep it true, or 0.
-	step, turnStep, lockStep int
+	// step is when it was sent, and trueAt the last step at which it is known to have had the same result.
+	step, trueAt int
+	// overwritten reports that the run has written one of its tables since. The result of a second execution can then
+	// differ without any other transaction.
+	overwritten bool
 }
 
-// newRead also asks the sender of s to record the result.
-func newRead(s *Statement, text *parsedText, a *Access, table string) *unlockedRead {
-	if s.Result == nil {
-		s.Result = new(Result)
+// record asks the sender to record the result, and keeps the arguments for a second execution.
+func (e *execution) record() {
+	if e.statement.Result != nil {
+		return
+	}
+	if e.sent.Result == nil {
+		e.sent.Result = new(Result)
 	}
 
-	r := &unlockedRead{statement: *s, text: text, access: a, table: table}
-	r.statement.Args = make([]any, len(s.Args))
-	for i, arg := range s.Args {
-		r.statement.Args[i] = copyOf(arg)
+	e.statement = *e.sent
+	e.statement.Args = make([]any, len(e.sent.Args))
+	for i, arg := range e.sent.Args {
+		e.statement.Args[i] = copyOf(arg)
 	}
-	return r
+}
+
+func (e *execution) result() digest { return e.statement.Result.get() }
+
+// foundNothing reports whether the statement has no row that could be locked.
+func (e *execution) foundNothing() bool {
+	d := e.result()
+	return d.complete && d.rows == 0
 }
 
 // copyOf returns a shallow copy of an argument, because the handler may reuse a variable, a slice or a map for its next
@@ -66,64 +75,127 @@ func copyOf(arg any) any {
 	return arg
 }
 
-// need is what must keep the result of a read true until the commit.
-type need struct {
-	rows bool // locks on the rows that it has found
-	turn bool // the table's turn, against rows that it has not found
+// unlockedRead is one table of a statement whose result the run may rely on, although no lock may protect it.
+type unlockedRead struct {
+	*execution
+
+	table string
+	facts *tableFacts // see factsOfRead
+
+	// isWrite reports that the statement is an UPDATE or DELETE, and its result the number of rows that it has found.
+	isWrite bool
+	// underLock reports that the handler had taken a lock of its own.
+	underLock bool
+	// earlierTables is how many of protection.written the run had written before. Above 0, this is a late read.
+	earlierTables int
+	// ownWriteStep is the step of the last write to its table before it, or 0.
+	ownWriteStep int
+	// firstStep is the step of the first execution of its statement, as in a loop.
+	firstStep int
+
+	// needsRows reports that a write has relied on the rows that it has found.
+	needsRows bool
+	// lockStep is the step of a lock that covers all rows from which it has read, or 0. locksOwnResult reports that these
+	// are just the rows of its result, and not those under an aggregate, or the whole table.
+	lockStep       int
+	locksOwnResult bool
+	// savedAlone reports that one write has relied on it, which relied on no other execution of its statement.
+	savedAlone bool
+	// insert is the result of the INSERT of the unique key that it has looked for in vain, or nil.
+	insert *Result
+	// flagsPostponed reports that a late read was sent without an attempt to take its flags.
+	flagsPostponed bool
 }
 
-func (n need) any() bool { return n.rows || n.turn }
-
-// needFor returns what a write needs of an earlier read. A lock on something else is trusted to keep other runs away, as
-// in "lock the account, then sum its entries", unless the write replaces a column that was read.
-func (r *unlockedRead) needFor(c Change) need {
-	switch {
-	case c.Table != r.table, r.isSettledBy(c):
-		return need{}
-	case r.isWrite:
-		return need{turn: c.Inserts && !c.Searches}
-	case !r.sees(c), r.underLock && !r.selects(c.Replaced):
-		return need{}
+func (j *Join) factsOfRead(r *unlockedRead) *tableFacts {
+	if r.facts == nil {
+		r.facts = j.factsOf(r.tokens, r.table)
 	}
-	return need{rows: c.Searches, turn: c.Inserts}
+	return r.facts
 }
 
-// isSettledBy reports whether the read needs no protection from a write to its table on. An UPDATE that has found rows
-// holds their locks. A write that compares a version fails by itself if the read is stale; a column by which the read
-// has found its row is only a key.
-func (r *unlockedRead) isSettledBy(c Change) bool {
-	if r.isWrite {
-		return r.statement.Result.get().rows > 0
+func (r *unlockedRead) noteLockedRows(step int) {
+	r.lockStep = step
+	r.locksOwnResult = true
+}
+
+func (r *unlockedRead) hasSameStatement(other *unlockedRead) bool {
+	return other.table == r.table && other.access.Shape == r.access.Shape && other.isWrite == r.isWrite
+}
+
+// standFor makes r represent a later execution of its statement, too. Its result then cannot be compared.
+func (r *unlockedRead) standFor(later *unlockedRead) {
+	unknown := *r.execution
+	unknown.statement.Result = nil
+	r.execution = &unknown
+
+	r.earlierTables = max(r.earlierTables, later.earlierTables)
+	r.underLock = r.underLock && later.underLock
+	if later.lockStep == 0 {
+		r.lockStep = 0
 	}
-	return slices.ContainsFunc(c.Compared, func(column string) bool { return !slices.Contains(r.access.Filter, column) })
+}
+
+// isSettled reports whether the read needs no further protection. An UPDATE that has found rows holds their locks, and
+// an INSERT that has succeeded shows that its key was free.
+func (r *unlockedRead) isSettled() bool {
+	return r.isWrite && r.result().rows > 0 || r.insert.get().complete
 }
 
 // isDone reports whether the run holds the rows that the statement has found, and has written them.
 func (r *unlockedRead) isDone() bool {
-	if r.isWrite {
-		return r.statement.Result.get().rows > 0
+	return r.isSettled() || r.overwritten && (r.lockStep != 0 || r.savedAlone)
+}
+
+// clocks has the built-in functions that give another value at each execution, also within a transaction.
+var clocks = map[*sqldb.Dialect]map[string]bool{
+	sqldb.Postgres: setOf(`clock_timestamp statement_timestamp timeofday random gen_random_uuid uuidv4 uuidv7`),
+	sqldb.MySQL: setOf(`now sysdate curtime current_time current_timestamp localtime localtimestamp unix_timestamp utc_time
+		utc_timestamp rand uuid uuid_short`),
+}
+
+// isComparable reports whether a second execution shows what other transactions have changed, and nothing else.
+func (j *Join) isComparable(r *unlockedRead) bool {
+	readsClock := r.text.statement.names(clocks[j.rules.Words.Dialect])
+	return !r.overwritten && !readsClock && j.canRepeat(r)
+}
+
+// canRepeat reports whether a read has a known result, and can be executed a second time. So can an UPDATE that has
+// found no row: if it finds one then, the run is rolled back.
+func (j *Join) canRepeat(r *unlockedRead) bool {
+	return r.result().complete && j.isHarmless(r)
+}
+
+// isHarmless reports whether a further execution of a statement leaves nothing behind.
+func (j *Join) isHarmless(r *unlockedRead) bool {
+	s := &r.text.statement
+	ts := r.tokens
+	switch {
+	case len(s.parts) != 1 || s.opaque || s.locks != 0:
+		return false
+	case !j.postgres() && (ts.has("@") || ts.has("into")): // it may set a variable
+		return false
+	case r.isWrite:
+		showsRows := r.result().counted || ts.has("returning")
+		if !showsRows || !ts.is(0, "update") && !ts.is(0, "delete") {
+			return false
+		}
+	case s.effect != reads && (s.effect != changesState || !s.locksRows):
+		return false
 	}
-	return r.lockStep != 0 && r.overwritten
+	return !slices.ContainsFunc(s.calls, j.mayHaveEffect)
 }
 
-// sees reports whether a write can change the result of the read.
-func (r *unlockedRead) sees(c Change) bool {
-	return r.access.Touches(c.Table) && (len(c.Columns) == 0 || r.selects(c.Columns))
-}
+// mayHaveEffect asks the catalog about a function, once a minute. An error fails the run.
+func (j *Join) mayHaveEffect(function string) bool {
+	if has, known := j.rules.effects.get(function); known {
+		return has
+	}
 
-func (r *unlockedRead) selects(columns []string) bool {
-	return slices.ContainsFunc(columns, func(column string) bool {
-		return r.access.AllColumns || slices.Contains(r.access.Names, column)
-	})
-}
-
-// foundNothing reports whether the read has no row that could be locked.
-func (r *unlockedRead) foundNothing() bool {
-	d := r.statement.Result.get()
-	return d.complete && d.rows == 0
-}
-
-// lockFirst returns the precaution of locking the rows before this statement reads them.
-func (r *unlockedRead) lockFirst() precaution {
-	return precaution{table: r.table, read: r.access.Shape}
+	e, err := j.effectOf([]string{function})
+	if j.Refuse(err) != nil {
+		return true
+	}
+	j.rules.effects.set(strings.Clone(function), e != reads)
+	return e != reads
 }

@@ -53,12 +53,16 @@ func (c *claimer) shortcuts(ctx context.Context, db *sql.DB, t sqlstore.Table) *
 			} else if c.prepares(sc) {
 				text = c.prepared.end(sc)
 			}
+			if unlock := sc.Unlock(); unlock != "" {
+				text = block + text + "; " + unlock + "; END"
+			}
 			_, err := conn.ExecContext(context.WithoutCancel(ctx), text, nil) // as with the driver's Commit
 			if number(err) == noSuchSavepoint {
 				return fmt.Errorf("%w: %w", driver.ErrEnded, err)
 			}
 			return err
 		},
+		CommitUnlocks: true,
 
 		Keep: min(keep, sqlstore.MostKept), Skips: true,
 		Stale:   func(err error) bool { return number(err) == unknownStatement || number(err) == needsPrepare },

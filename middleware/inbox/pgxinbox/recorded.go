@@ -71,8 +71,13 @@ func (r recordedRows) Next() bool {
 		r.result.AddRaw(r.RawValues())
 		return true
 	}
-	if r.Err() == nil {
-		r.result.Finish()
+	if r.Err() != nil {
+		return false
+	}
+
+	r.result.Finish()
+	if tag := r.CommandTag(); tag.Update() || tag.Delete() { // without RETURNING, only the tag shows what it has found
+		r.result.Count(tag.RowsAffected())
 	}
 	return false
 }

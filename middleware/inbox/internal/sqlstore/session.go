@@ -31,6 +31,7 @@ type session struct {
 
 	stalePlan bool // a prepared statement may be older than its table
 	committed bool
+	unlocked  bool // its session locks were released
 	handle    handle
 	replies   replies // complete only on a shortcut with ProvesApart
 }
@@ -189,7 +190,10 @@ func (s *session) done(err error) error {
 // end rolls back what is open, and returns the connection or hands it on.
 func (s *session) end() {
 	defer s.leave()
-	if s.handOn() {
+	if s.committed {
+		s.unlock()
+	}
+	if !s.broken && s.handOn() {
 		return
 	}
 
@@ -227,13 +231,27 @@ func (s *session) end() {
 func (s *session) resetSession() {
 	j := &s.handle.joined
 	j.mu.Lock()
-	defer j.mu.Unlock()
-
 	s.broken = s.broken || !s.committed && j.join.Altered()
-	if unlock := j.join.Unlock(); unlock != "" && !s.broken {
+	j.mu.Unlock()
+
+	s.unlock()
+}
+
+// unlock releases the session locks of a transaction that has ended.
+func (s *session) unlock() {
+	if unlock := s.unlockText(); unlock != "" && !s.broken {
 		_, err := s.conn.ExecContext(s.ctx, unlock)
 		s.broken = err != nil
+		s.unlocked = true
 	}
+}
+
+// unlockText returns "" if the session holds no lock.
+func (s *session) unlockText() string {
+	if s.unlocked {
+		return ""
+	}
+	return s.handle.Join().Unlock()
 }
 
 func (s *session) begin(isolation sql.IsolationLevel) (err error) {

@@ -97,6 +97,9 @@ func (sc *Shortcut) close() (usable bool) {
 // Plain reports whether no statement so far can have changed the session or ended the transaction.
 func (sc *Shortcut) Plain() bool { return sc.plain }
 
+// Unlock returns the statement that releases the session locks of the transaction after its end, or "".
+func (sc *Shortcut) Unlock() string { return sc.session.unlockText() }
+
 // Tx returns the transaction and its context.
 func (sc *Shortcut) Tx() (context.Context, *sql.Tx) { return sc.session.ctx, sc.session.tx }
 
@@ -179,6 +182,7 @@ func (c *shortcutConn) Commit() error {
 	err := sc.shortcuts.Commit(ctx, sc, c.raw, guards, s.proved)
 	switch {
 	case err == nil:
+		s.unlocked = sc.shortcuts.CommitUnlocks
 		return nil
 	case !errors.Is(err, driver.ErrEnded) && !s.store.d.Uncommitted(err):
 		sc.broken = true

@@ -26,6 +26,8 @@ type Shortcuts struct {
 	IgnoresClaimWait bool
 	// Commit sends guards, the proof if there was none, and COMMIT. It fails unless it has committed.
 	Commit func(ctx context.Context, sc *Shortcut, conn DriverConn, guards string, proved bool) error
+	// CommitUnlocks: Commit also sends Shortcut.Unlock.
+	CommitUnlocks bool
 	// Rollback returns a text that rolls back, and then runs guards.
 	Rollback func(guards string) string
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -23,8 +24,9 @@ import (
 // route is a way from a handler to its transaction.
 type route struct {
 	name, driver string
-	// onTx says that the handler uses the Tx function of its store, and not a joining pool.
-	onTx, pgBouncer bool
+	// onTx says that the handler uses the Tx function of its store, and not a joining pool. onSQLTx is for inbox.SQLTx.
+	onTx, onSQLTx, pgBouncer bool
+	lockWait                 time.Duration
 }
 
 var (
@@ -40,6 +42,8 @@ var (
 		{name: "mysql-Tx", driver: mariaDB, onTx: true},
 		{name: "pgx", driver: stdlib},
 		{name: "pgbouncer", driver: pq, pgBouncer: true},
+		{name: "pq-SQLTx", driver: pq, onSQLTx: true},
+		{name: "mysql-SQLTx", driver: mariaDB, onSQLTx: true},
 	}
 )
 
@@ -72,7 +76,7 @@ func (d database) openClerk(t *testing.T, r route, level sql.IsolationLevel) *cl
 	const connections = "6"
 
 	c := &clerk{instance: &instance{world: &world{t: t, store: d.driver, admin: d.admin}}, route: r, database: d}
-	config := quiet(inbox.Config{})
+	config := quiet(inbox.Config{LockWait: r.lockWait})
 	switch d.driver {
 	case native:
 		pool := must(pgxpool.New(t.Context(), d.dsn+"&pool_max_conns="+connections))
@@ -95,7 +99,9 @@ func (d database) openClerk(t *testing.T, r route, level sql.IsolationLevel) *cl
 	case r.onTx && d.driver == native:
 		c.onPgx(ownPgxTx{})
 	case r.onTx:
-		c.onSQL(ownTx{})
+		c.onSQL(ownTx{inbox.Tx})
+	case r.onSQLTx:
+		c.onSQL(ownTx{func(ctx context.Context) (driver.DBTX, error) { return inbox.SQLTx(ctx) }})
 	case d.driver != native:
 		joined := must(c.box.DB(inbox.DBConfig{Strict: true}))
 		t.Cleanup(func() { joined.Close() })
@@ -110,6 +116,13 @@ func (d database) openClerk(t *testing.T, r route, level sql.IsolationLevel) *cl
 
 // rival returns a second instance.
 func (c *clerk) rival() *clerk { return c.database.openClerk(c.t, c.route, sql.LevelDefault) }
+
+// newConsumer returns a consumer that has learned no precaution, and has the default isolation level.
+func (c *clerk) newConsumer() string {
+	name := "consumer-" + newClaim().Key
+	testkit.Must(c.t, c.box.Register(c.t.Context(), inbox.Consumer{Name: name}))
+	return name
+}
 
 // try handles a new message of a consumer.
 func (c *clerk) try(consumer string, handler func(ctx context.Context) error) error {
@@ -158,15 +171,17 @@ func (c *clerk) want(query string, want int) {
 
 func isTransient(err error) bool { return err != nil && inbox.ClassOf(err) == driver.Transient }
 
-// ownTx sends each statement through inbox.Tx.
-type ownTx struct{}
-
-func (ownTx) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
-	return must(inbox.Tx(ctx)).ExecContext(ctx, query, args...)
+// ownTx sends each statement through the transaction that a function of package inbox returns.
+type ownTx struct {
+	of func(context.Context) (driver.DBTX, error)
 }
 
-func (ownTx) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
-	return must(inbox.Tx(ctx)).QueryRowContext(ctx, query, args...)
+func (tx ownTx) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
+	return must(tx.of(ctx)).ExecContext(ctx, query, args...)
+}
+
+func (tx ownTx) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
+	return must(tx.of(ctx)).QueryRowContext(ctx, query, args...)
 }
 
 // ownPgxTx sends each statement through pgxinbox.Tx.

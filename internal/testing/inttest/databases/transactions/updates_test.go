@@ -240,8 +240,8 @@ func TestASlowHandlerBesideABusyWriterFinishes(t *testing.T) {
 		first := c.process(c.addOne(readStock, busyWriter))
 		second := c.process(c.addOne(readStock, busyWriter))
 		c.want(readStock, written+2)
-		if first != 3 || second != 2 {
-			t.Errorf("%d and %d runs, want 3 and 2", first, second)
+		if first != 3 || second != 1 {
+			t.Errorf("%d and %d runs, want 3 and 1", first, second)
 		}
 	}, mainRoutes...)
 }
@@ -442,10 +442,14 @@ func TestOnlyAnUnprotectedReadCostsARoundTrip(t *testing.T) {
 		{[]string{atomic, readStock}, 0, 0},
 		{[]string{readStock + " FOR UPDATE", save}, 0, 0},
 		{[]string{readStock + " FOR UPDATE", "SELECT count(*) FROM sales", sell}, 0, 0},
-		{[]string{readStock, save + " AND n = 5"}, 0, 0},
+		{[]string{readStock, atomic + " AND n = 5"}, 0, 0},
+		{[]string{readStock, atomic + " AND n < 5"}, 0, 0},
+		{[]string{"SELECT n FROM stock WHERE id = 7", "INSERT INTO stock VALUES (7, 0)", "DELETE FROM stock WHERE id = 7"}, 0, 0},
 		{[]string{"SELECT count(*) FROM sales", atomic}, 0, 0},
 		{[]string{readStock, save}, 1, 1},
-		{[]string{"SELECT count(*) FROM sales", sell}, 1, 3}, // a named lock must be released, and MySQL proves the commit
+		{[]string{"SELECT count(*) FROM sales", sell}, 1, 2}, // MySQL releases a named lock after the commit
+		{[]string{sell, readStock}, 1, 2},
+		{[]string{"INSERT INTO stock VALUES (8, 0)", "SELECT n FROM stock WHERE id = 8", "DELETE FROM stock WHERE id = 8"}, 1, 1},
 	}
 
 	t.Parallel()
@@ -470,7 +474,7 @@ func TestOnlyAnUnprotectedReadCostsARoundTrip(t *testing.T) {
 				for _, c := range cases {
 					more := trips(protected, c.statements) - trips(declared, c.statements)
 					want := c.more
-					if d.driver == mariaDB {
+					if d.isMySQL {
 						want = c.moreOnMySQL
 					}
 					if more > want {
