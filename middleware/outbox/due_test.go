@@ -7,7 +7,6 @@ import (
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
-	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware"
@@ -32,8 +31,6 @@ func TestFutureTimersAreNotRead(t *testing.T) {
 			testkit.Must(t, out.In(pool.DB).PublishAt(time.Now().Add(time.Hour), "later", "events", timers...))
 			testkit.Must(t, out.In(pool.DB).Publish("events", message.NewMessage("", nil)))
 			testkit.Exec(t, pool.DB, analyze+"sekali_outbox_later")
-			_, err = outboxlink.Of(out).Recovery.Environment.State(t.Context()) // its first call reads the server's catalog
-			testkit.Must(t, err)
 
 			for _, reads := range pool.Reads(t, func() {
 				got := make(picky, 1)

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"net/url"
 	"slices"
 	"strings"
 	"sync"
@@ -255,20 +256,18 @@ func TestWaitingRelay(t *testing.T) {
 	}
 	write("first")
 	r.receive("events", 1)
-	var err error
-	r.outbox, err = outbox.Open(t.Context(), r.db, outbox.Config{})
+	source, err := url.Parse(testkit.Postgres(t))
+	testkit.Must(t, err)
+	testkit.Must(t, r.db.QueryRow("SELECT '/' || current_database()").Scan(&source.Path))
+	waiting := testkit.Record(t, "pgx", source.String())
+	r.outbox, err = outbox.Open(t.Context(), waiting.DB, outbox.Config{})
 	testkit.Must(t, err)
 	r.relay(r.target)
 	for i := range 300 {
 		write(fmt.Sprint(i))
 	}
-	scans := func(table string) (n int) {
-		testkit.Must(t, r.db.QueryRow("SELECT coalesce(seq_scan, 0) + coalesce(idx_scan, 0) + n_tup_ins FROM pg_stat_user_tables WHERE relname = $1", table).Scan(&n))
-		return n
-	}
-	r.eventually("the statistics of PostgreSQL", func() bool { return scans("sekali_outbox") > 300 })
-	// Both relays also ask on a timer, so a slow machine sees more questions.
-	if n := scans("sekali_outbox_relay"); n > max(30, 4*int(time.Since(began).Seconds())) {
+	// It also asks on a timer, so a slow machine sees more questions.
+	if n := waiting.Count("sekali_outbox_relay"); n == 0 || n > max(30, 4*int(time.Since(began).Seconds())) {
 		t.Errorf("%d questions about the turn while 300 messages were written", n)
 	}
 }

@@ -2,6 +2,7 @@ package testkit
 
 import (
 	"encoding/json"
+	"strings"
 	"testing"
 )
 
@@ -66,6 +67,11 @@ func (s planStep) number(name string) float64 {
 }
 
 func (s planStep) reads() Reads {
+	relation, _ := s["Relation Name"].(string)
+	if strings.HasPrefix(relation, "pg_") { // the catalog's size depends on the other tests of the server
+		return Reads{}
+	}
+
 	var n float64
 	switch {
 	case s["Relation Name"] != nil, s["Index Name"] != nil: // PostgreSQL

@@ -21,6 +21,7 @@ type Recorded struct {
 
 	mu       sync.Mutex
 	queries  []recordedQuery
+	executed []string // the statements without rows
 	timeouts []time.Duration
 }
 
@@ -64,6 +65,25 @@ func (r *Recorded) selects(fn func()) (queries []recordedQuery) {
 	}
 
 	return queries
+}
+
+// Count returns how many statements with a text were sent since its last call.
+func (r *Recorded) Count(text string) (n int) {
+	r.mu.Lock()
+	statements := r.executed
+	r.executed = nil
+	r.mu.Unlock()
+
+	for _, q := range r.take() {
+		statements = append(statements, q.text)
+	}
+	for _, statement := range statements {
+		if strings.Contains(statement, text) {
+			n++
+		}
+	}
+
+	return n
 }
 
 // Timeouts returns the time limit of each transaction that began since its last call, in whole minutes.
@@ -121,6 +141,15 @@ func (c *recordingConn) BeginTx(ctx context.Context, o driver.TxOptions) (driver
 	c.pool.mu.Unlock()
 
 	return c.contextConn.BeginTx(ctx, o)
+}
+
+// ExecContext implements driver.ExecerContext.
+func (c *recordingConn) ExecContext(ctx context.Context, text string, args []driver.NamedValue) (driver.Result, error) {
+	c.pool.mu.Lock()
+	c.pool.executed = append(c.pool.executed, text)
+	c.pool.mu.Unlock()
+
+	return c.contextConn.ExecContext(ctx, text, args)
 }
 
 // QueryContext implements driver.QueryerContext.
