@@ -97,7 +97,7 @@ func bench(ctx context.Context, t *tool) {
 	t.flags.StringVar(&files.CPU, "cpuprofile", "", "`file` for a CPU profile of one row's turns, in the checkout")
 	t.flags.StringVar(&files.Memory, "memprofile", "", "`file` for an allocation profile of the same; it distorts the times")
 	t.parse()
-	names, err := regexp.Compile(cmp.Or(*only, tableRows()+"|^"+operationsRow+"$"))
+	names, err := regexp.Compile(cmp.Or(*only, tableRows()+"|^"+shapePrefix+"|^"+operationsRow+"$"))
 	t.must(err)
 
 	rows := slices.DeleteFunc(chooseRows(names), func(s system) bool { return *local && s.trip > 0 })
@@ -144,6 +144,7 @@ func bench(ctx context.Context, t *tool) {
 		s.run(ctx, t, *rounds, *messages)
 	}
 	t.addPeerTable()
+	t.addShapeTable()
 	t.addOperationTable()
 	t.addCommitTable(rows, *against)
 }

@@ -152,7 +152,7 @@ const (
 
 // systems are all rows and their peers. Other files add those that not every commit can build.
 var systems = slices.Concat(
-	withDistant(pathsWithPeers...), concurrentCopies(readmeRow, eventRow), furtherRows, writeBackRows(), guardedRows(),
+	withDistant(pathsWithPeers...), concurrentCopies(readmeRow, eventRow), furtherRows, writeBackRows(), shapeRows(),
 )
 
 // pathsWithPeers are measured without latency and at 1 ms. The rows of package service have the README's settings.
