@@ -56,22 +56,28 @@
 //
 // Unless the store's Config has an Isolation, a transaction on PostgreSQL, MySQL or MariaDB does not overwrite a change that
 // it has not seen. Before it writes a table that it has read without a lock, it reads again under a lock, and is rolled back
-// if the result differs. [Inbox.Do] then runs the handler again, and [Inbox.InTx] returns an error of class Transient. A read
-// needs that check if the transaction then updates a column that it has read, or deletes or inserts rows. So does an UPDATE or
-// DELETE that finds no row before an INSERT, and a read after an INSERT. A read needs no check if:
+// if the result differs. [Inbox.Do] then runs the handler again, and [Inbox.InTx] returns an error of class Transient. A view
+// stands for its tables, and CALL may write any table. An UPDATE or DELETE that finds no row counts as a read. Only these
+// forms are exempt, each on one table and without OR:
 //
-//   - the transaction has locked rows of that table with FOR UPDATE or FOR SHARE, even if that found no row;
-//   - it has taken another lock, or has only updated the table, and does not replace a column that it has read;
-//   - it writes only if a column that it sets is unchanged, as with a version.
+//   - a read with FOR UPDATE or FOR SHARE, or by the unique key of a row that the transaction has locked or updated;
+//   - an UPDATE that checks a version, as in "SET n = ?, v = v + 1 WHERE id = ? AND v = ?";
+//   - an UPDATE that only adds or subtracts, and tests such a column, as in "SET n = n - ? WHERE id = ? AND n >= ?";
+//   - a read by a unique key before a plain INSERT of that key. If the INSERT meets a duplicate, the handler runs again.
 //
-// Transactions that search a table and insert into it take turns at that table, so a slow one delays the others. The turn
-// is also the only protection of a read whose rows cannot be locked: a subquery, a union, a read that calls a function
-// which may write, and on PostgreSQL an aggregate or the nullable side of an outer join. It holds off only the transactions
-// that take it, too. On MySQL and MariaDB, it is a named lock (GET_LOCK).
+// Transactions take turns at a table if they search it and insert into it, or if their read has no rows of its own to lock, as
+// with an aggregate, a subquery, a union or a view. A lock of the handler's own spares it the turn. The turn holds off only the
+// transactions that take it, too. On MySQL and MariaDB, it is a named lock (GET_LOCK).
 //
-// Some reads cannot be compared with a second execution, such as those in a batch of pgxinbox.Tx, or a join whose other
-// table the handler has written. A handler is then run again with locks before such reads. InTx goes on without that check,
-// and its later calls in the process take the locks.
+// Such a read is protected by the rows that its save locks, or else by the rows under the read. If the text shows neither,
+// the transaction locks the table on PostgreSQL. On MySQL and MariaDB, a handler runs again at SERIALIZABLE, and InTx fails.
+//
+// Some reads cannot be compared with a second execution, such as a read of the clock, or a join whose other table the handler
+// has written. The first such transaction of a process is rolled back even without a conflict. The next ones lock the rows
+// before that read.
+//
+// A handler's read after one of its writes stays true until the commit, as far as other handlers that write and then read
+// could change it. On a plain pool, their writes would have been visible. InTx has no such check.
 //
 // The [limits] have the conflicts that the text of a statement does not show.
 //
