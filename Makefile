@@ -288,8 +288,9 @@ test-mysql-store: SERVERS := mariadb
 test-mysql-store: ## Run the store's conformance suite on MySQL 8.4, which it installs with micromamba
 	@$(ON_VERSIONS) go test -count 1 -vet=off -shuffle=on -parallel 8 -run '^TestInbox$$' $(TESTFLAGS) ./middleware/inbox/mysqlinbox
 
-test-mysql-quick: ## Run the store's other tests and the quick contract on MySQL 8.4
+test-mysql-quick: ## Run the store's other tests, the checks of reads and the quick contract on MySQL 8.4
 	@$(ON_VERSIONS) bash -c 'go test -skip "^TestInbox$$" "$$@" ./middleware/inbox/mysqlinbox && \
+		go -C internal/testing/inttest test -run "(Drawn|TakeTurns|SameOrder|SideBySide|RepeatableRead)/^mysql$$" "$$@" ./databases/transactions && \
 		go -C internal/testing/inttest test -v -run QuickScenarios/mysql "$$@" ./contract' \
 		$@ -count 1 -vet=off -shuffle=on -parallel 8 $(TESTFLAGS)
 

@@ -239,7 +239,8 @@ func (j *Join) beforeWrites(ctx context.Context, w *execution, batchStep int) er
 
 	var overwritten []*unlockedRead
 	for _, r := range p.reads {
-		if r.execution == w {
+		isSaved := r.overwritten && r.locksOwnResult && !r.foundNothing()
+		if r.execution == w || isSaved && !slices.ContainsFunc(w.access.Changes, func(c Change) bool { return c.Inserts }) {
 			continue
 		}
 		for _, c := range w.access.Changes {
@@ -311,7 +312,9 @@ func (p *protection) forget(which func(*unlockedRead) bool) {
 
 // forgetFailedAfter drops the statements after a step that have given the handler an error in place of a result.
 func (p *protection) forgetFailedAfter(step int) {
-	p.forget(func(r *unlockedRead) bool { return r.step > step && r.statement.Result != nil && r.result() == digest{} })
+	p.forget(func(r *unlockedRead) bool {
+		return r.step > step && r.statement.Result != nil && r.result() == digest{}
+	})
 }
 
 // NoteSavepoint comes before a statement that may set a savepoint or roll back to one. It ignores other statements.

@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
-	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
 // tableFacts is what the catalog says about a name in a statement. Runs share it, so it must not be changed.
@@ -94,7 +93,7 @@ func (j *Join) factsAtDepth(ts tokens, table string, depth int) *tableFacts {
 		args = []any{name, name, name}
 	}
 	var rows []string
-	answered, err := j.try(func() (err error) {
+	answered, err := j.try(isRefusal, func() (err error) {
 		rows, err = j.conn.Strings(describeTable[j.rules.Words.Dialect], args...)
 		return err
 	})
@@ -165,47 +164,4 @@ func (f *tableFacts) sharedTable(other *tableFacts) string {
 		}
 	}
 	return ""
-}
-
-// offerKey identifies a statement that the Join has derived from one of the user's.
-type offerKey struct {
-	purpose, table, text string
-	shape                uint64
-}
-
-// offer sends a statement of ours that the server may refuse, because of its form or for lack of a privilege. Once a
-// minute it does so in a savepoint, and remembers the answer.
-func (j *Join) offer(key offerKey, send func() error) (accepted bool, err error) {
-	accepted, known := j.rules.offers.get(key)
-	switch {
-	case known && accepted:
-		return true, send()
-	case known:
-		return false, nil
-	}
-
-	var cause error
-	accepted, err = j.try(func() error {
-		cause = send()
-		return cause
-	})
-	isDueToArguments := cause != nil && j.rules.Class(cause) == driver.Permanent
-	if err == nil && !isDueToArguments {
-		j.rules.offers.set(key, accepted)
-	}
-	return accepted, err
-}
-
-// try calls send in a savepoint. A refusal is undone, and is no error. A conflict or an outage is.
-func (j *Join) try(send func() error) (accepted bool, err error) {
-	undone := false
-	err = j.guard(send, func(err error) bool {
-		class := j.rules.Class(err)
-		undone = class != driver.Transient && class != driver.Down && class != driver.Cancelled && !sqldb.IsLocked(err)
-		return undone
-	})
-	if undone && j.failed == nil {
-		return false, nil
-	}
-	return err == nil, err
 }

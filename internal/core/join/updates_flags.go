@@ -16,7 +16,7 @@ import (
 
 // tryFlags takes flags in the quick way, and never waits. facts are those of any table.
 func (j *Join) tryFlags(flags []tableLock, facts *tableFacts) (taken bool, err error) {
-	return j.offerFlags(flags, func() (bool, error) {
+	return j.takeTableLocks(flags, func() (bool, error) {
 		if j.postgres() {
 			return j.tryFlagsOnPostgres(flags)
 		}
@@ -39,7 +39,7 @@ func (j *Join) takeFlagsBriefly(flags []tableLock, facts *tableFacts) (taken boo
 
 // awaitFlags takes flags in the slow way. They are sorted.
 func (j *Join) awaitFlags(flags []tableLock, facts *tableFacts, briefly bool) (taken bool, err error) {
-	return j.offerFlags(flags, func() (bool, error) {
+	return j.takeTableLocks(flags, func() (bool, error) {
 		if j.postgres() {
 			return j.allHold(waitsOnPostgres(flags, briefly)...)
 		}
@@ -50,25 +50,6 @@ func (j *Join) awaitFlags(flags []tableLock, facts *tableFacts, briefly bool) (t
 		}
 		return j.allHold(waitsOnMySQL(flags, facts.database, seconds)...)
 	})
-}
-
-// offerFlags calls take. A server without advisory locks, such as some releases of Galera, can have no flags.
-func (j *Join) offerFlags(flags []tableLock, take func() (bool, error)) (taken bool, err error) {
-	j.mustUnlock.Store(true)
-	accepted, err := j.offer(offerKey{purpose: "flags"}, func() (err error) {
-		taken, err = take()
-		return err
-	})
-	if err == nil && !accepted {
-		j.tx.Owner.Warn("the database refuses advisory locks, so handlers that write and then read can miss each other's " +
-			"writes: set Isolation to SERIALIZABLE in the store's Config")
-		taken = true
-	}
-
-	if taken && err == nil {
-		j.protection.noteTableLocks(flags...)
-	}
-	return taken && err == nil, err
 }
 
 // key returns the arguments of a flag's advisory lock on PostgreSQL. A run raises the flag by sharing that lock.
@@ -162,7 +143,8 @@ func (j *Join) tryFlagsOnMySQL(flags []tableLock, database string) (bool, error)
 	var raises, looks, lowerings []string
 	for _, flag := range flags {
 		raises = append(raises, strings.Join(flag.onOwnSlots(database, "GET_LOCK(%s, 0)"), " OR "))
-		looks = append(looks, "COALESCE("+strings.Join(flag.opposite().onAllSlots(database, "IS_USED_LOCK(%s)"), ", ")+") IS NULL")
+		// MySQL would evaluate "IS_USED_LOCK(name) IS NULL" while it prepares the statement, and so before the raise.
+		looks = append(looks, strings.Join(flag.opposite().onAllSlots(database, "IS_FREE_LOCK(%s)"), " AND "))
 	}
 	if taken, err := j.allHold(slices.Concat(raises, looks)...); taken || err != nil {
 		return taken, err
@@ -171,7 +153,7 @@ func (j *Join) tryFlagsOnMySQL(flags []tableLock, database string) (bool, error)
 	for _, flag := range flags {
 		lowerings = append(lowerings, flag.onOwnSlots(database, "RELEASE_LOCK(%s)")...)
 	}
-	_, err := j.allHold("CONCAT_WS(''," + strings.Join(lowerings, ", ") + ") IS NOT NULL")
+	_, err := j.allHold("CONCAT_WS(''," + strings.Join(lowerings, ", ") + ") <> ''")
 	return false, err
 }
 

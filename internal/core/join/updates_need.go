@@ -63,6 +63,14 @@ func (j *Join) hasFoundItsRow(r *unlockedRead) bool { return r.result().rows == 
 
 // keyOf returns the conditions with which a read names a whole unique key of its table, or nil.
 func (j *Join) keyOf(r *unlockedRead) []equality {
+	if !r.knowsKey {
+		r.key = j.findKey(r)
+		r.knowsKey = true
+	}
+	return r.key
+}
+
+func (j *Join) findKey(r *unlockedRead) []equality {
 	if len(r.access.equalities) == 0 || !j.postgres() && r.tokens.isQualified(r.table) { // it may be in another database
 		return nil
 	}
@@ -145,19 +153,12 @@ func (e *execution) hasValues(key []equality) bool {
 
 // ownerOfRow returns the earlier statement that has locked the row which a read names by its key, or nil.
 func (j *Join) ownerOfRow(r *unlockedRead) *unlockedRead {
-	var key []equality
 	for _, search := range slices.Backward(j.protection.searches) {
 		showsNewestRow := search.isWrite || j.level <= sql.LevelReadCommitted // else the read sees an older snapshot
 		if search.table != r.table || search.result().rows == 0 || !showsNewestRow {
 			continue
 		}
-		if key == nil {
-			key = j.keyOf(r)
-		}
-
-		conditions := search.resolved(search.access.equalities)
-		differs := func(column equality) bool { return !slices.Contains(conditions, column) }
-		if key != nil && !slices.ContainsFunc(key, differs) {
+		if key := j.keyOf(r); key != nil && slices.Equal(key, j.keyOf(search)) {
 			return search
 		}
 	}

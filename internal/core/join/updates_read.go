@@ -81,6 +81,9 @@ type unlockedRead struct {
 
 	table string
 	facts *tableFacts // see factsOfRead
+	// key is valid with knowsKey, see keyOf.
+	key      []equality
+	knowsKey bool
 
 	// isWrite reports that the statement is an UPDATE or DELETE, and its result the number of rows that it has found.
 	isWrite bool

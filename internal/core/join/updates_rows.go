@@ -88,10 +88,6 @@ func (j *Join) mayAcceptClause(r *unlockedRead) bool {
 	return accepted || !known
 }
 
-func (e *execution) offerKey(purpose, table string) offerKey {
-	return offerKey{purpose: purpose, table: table, text: e.access.Text, shape: e.access.Shape}
-}
-
 // lockResult takes lock 1, and returns the present result of the read.
 func (j *Join) lockResult(ctx context.Context, r *unlockedRead, table string, mode lockMode) (now digest, accepted bool, err error) {
 	if !j.mayAcceptClause(r) {
@@ -115,7 +111,7 @@ func (j *Join) sendWithClause(ctx context.Context, r *unlockedRead, mode lockMod
 	if mode.shared && !j.postgres() { // it needs fewer privileges
 		key.purpose = "shared clause"
 	}
-	accepted, err = j.offer(key, func() (err error) {
+	accepted, err = j.offer(key, j.isDueToStatement, func() (err error) {
 		now, err = j.execute(ctx, r, j.lockingText(r, mode))
 		return err
 	})
@@ -195,7 +191,7 @@ func (j *Join) takeRows(ctx context.Context, r *unlockedRead, l rowLock, table s
 		s.SQL += " NOWAIT"
 	}
 
-	accepted, err := j.offer(l.key, func() error { return j.conn.Record(ctx, s, false) })
+	accepted, err := j.offer(l.key, j.isDueToStatement, func() error { return j.conn.Record(ctx, s, false) })
 	if err != nil {
 		return 0, j.lockFailed(r, table, err, mode.noWait)
 	}
@@ -234,7 +230,7 @@ func (j *Join) lockAllRows(ctx context.Context, r *unlockedRead, table string) e
 	// Without the privilege for this lock, the turn and the comparison are all that can protect the read.
 	impatient := j.tx.Repeatable && j.protection.precautions.repeats < 2
 	err := j.waitBriefly(impatient, func() error {
-		_, err := j.offer(r.offerKey("table", r.table), func() error {
+		_, err := j.offer(r.offerKey("table", r.table), isRefusal, func() error {
 			return j.conn.Control("LOCK TABLE " + name + " IN SHARE ROW EXCLUSIVE MODE")
 		})
 		return err

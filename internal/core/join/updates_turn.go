@@ -40,7 +40,28 @@ const turnClass = 0x53454b41
 // turnNumber ignores the table's schema. Tables that share a number only wait for each other.
 func turnNumber(table string) uint32 { return crc32.ChecksumIEEE([]byte(table)) >> 1 }
 
-func (p *protection) noteTableLocks(locks ...tableLock) {
+// takeTableLocks calls take, which reports whether it has got the locks. Some clusters of MySQL refuse named locks. A run is
+// then repeated at SERIALIZABLE, where InnoDB's own locks do their job.
+func (j *Join) takeTableLocks(locks []tableLock, take func() (bool, error)) (taken bool, err error) {
+	isForbidden := func(err error) bool { return isRefusal(err) || sqldb.ForbidsNamedLocks(err) }
+	accepted, err := j.offer(offerKey{purpose: "advisory locks"}, isForbidden, func() (err error) {
+		taken, err = take()
+		return err
+	})
+	switch {
+	case err != nil || accepted:
+		j.mustUnlock.Store(true)
+	case j.level == sql.LevelSerializable:
+		taken = true
+	default:
+		err = j.tx.Owner.Raise(sql.LevelSerializable, "a repository reads and writes, and the database refuses advisory locks")
+		taken = true
+	}
+	if !taken || err != nil {
+		return false, err
+	}
+
+	p := &j.protection
 	if p.tableLocks == nil {
 		p.tableLocks = map[tableLock]int{}
 	}
@@ -48,6 +69,7 @@ func (p *protection) noteTableLocks(locks ...tableLock) {
 		p.tableLocks[l] = p.nextStep()
 	}
 	p.holdsLocks = true
+	return true, nil
 }
 
 // requireTurn takes a turn for the sake of a read, and lets the handler's next runs take it before their first statement.
@@ -120,15 +142,10 @@ func (j *Join) takeTableTurn(table string, wait bool) (taken bool, err error) {
 		if wait {
 			seconds = math.Ceil(j.wait.Seconds())
 		}
-		j.mustUnlock.Store(true)
 		condition = fmt.Sprintf("GET_LOCK(CONCAT_WS('.', 'sekali', CRC32(DATABASE()), %d), %.0f) = 1", number, seconds)
 	}
 
-	taken, err = j.allHold(condition)
-	if taken {
-		j.protection.noteTableLocks(turnAt(table))
-	}
-	return taken, err
+	return j.takeTableLocks([]tableLock{turnAt(table)}, func() (bool, error) { return j.allHold(condition) })
 }
 
 // allHold has the server evaluate conditions in their order, until one is not true.

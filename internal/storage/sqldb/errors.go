@@ -103,8 +103,12 @@ func IsReadOnly(err error) bool { return HasCode(err, "25006", "1047", "1290", "
 // IsDenied reports a missing privilege.
 func IsDenied(err error) bool { return HasCode(err, "42501", "1044", "1142", "1143") }
 
-// IsLocked reports that a statement did not get its lock: it could not wait longer, or lost a deadlock.
-func IsLocked(err error) bool { return HasCode(err, "55P03", "40P01", "1205", "1213", "3572") }
+// IsLocked reports that a statement did not get its lock: it could not wait longer, or lost a deadlock. 3058 is
+// MySQL's deadlock between named locks.
+func IsLocked(err error) bool { return HasCode(err, "55P03", "40P01", "1205", "1213", "3058", "3572") }
+
+// ForbidsNamedLocks reports the answer to GET_LOCK of Percona XtraDB Cluster in strict mode, and of MariaDB with Galera.
+func ForbidsNamedLocks(err error) bool { return HasCode(err, "1105", "1235") }
 
 // IsConflict reports that the database rolled a transaction back for the sake of a concurrent one: a serialization
 // failure or a deadlock.

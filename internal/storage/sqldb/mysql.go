@@ -75,7 +75,7 @@ func lockMySQL(ctx context.Context, conn *sql.Conn, wait time.Duration) error {
 
 	var got sql.NullBool
 	switch err := conn.QueryRowContext(ctx, "SELECT GET_LOCK("+mysqlLock+", 60)").Scan(&got); {
-	case HasCode(err, "1105", "1235"): // forbidden in Percona's strict mode, or unsupported with Galera
+	case ForbidsNamedLocks(err):
 		return nil
 	case err != nil:
 		return err

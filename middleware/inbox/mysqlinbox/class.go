@@ -45,6 +45,7 @@ var classes = map[driver.Class][]uint16{
 		1412, // the table's definition changed
 		1637, // too many transactions
 		1689, // DDL waits for the lock
+		3058, // MySQL: a deadlock between named locks
 		3100, // group replication refused the commit
 	},
 	driver.Down: {

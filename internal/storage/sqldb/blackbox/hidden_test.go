@@ -18,6 +18,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/internal/testing/testkit/testinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox"
+	"github.com/sekali-mq/sekali/middleware/inbox/mysqlinbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/pginbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 )
@@ -133,5 +134,41 @@ func TestMigrateWorksOnAClusterThatForbidsNamedLocks(t *testing.T) {
 
 		_, err := outbox.Open(t.Context(), db, outbox.Config{Logger: slog.New(slog.DiscardHandler)})
 		testkit.Must(t, err)
+	}
+}
+
+func TestAHandlerIsRaisedOnAClusterThatForbidsNamedLocks(t *testing.T) {
+	t.Parallel()
+	dsn := testkit.NewMariaDBDatabase(t)
+	db := hide(t, "mysql", dsn, func(query string) error {
+		if strings.Contains(query, "_LOCK(") || strings.Contains(query, "RELEASE_ALL_LOCKS") {
+			return &mysql.MySQLError{Number: 1105, Message: "Percona-XtraDB-Cluster prohibits use of GET_LOCK"}
+		}
+		return nil
+	})
+	testkit.Exec(t, db, "CREATE TABLE seats (n int)", "CREATE TABLE prices (n int)")
+
+	var log testkit.Log
+	config := mysqlinbox.Config{Config: inbox.Config{Service: "shop", Logger: log.Logger()}, AllowLossOnCrash: true}
+	testkit.Must(t, mysqlinbox.Migrate(t.Context(), db, config))
+	box, err := mysqlinbox.Open(t.Context(), db, config)
+	testkit.Must(t, err)
+
+	const book = "INSERT INTO seats VALUES (1)"
+	for consumer, statements := range map[string][]string{"turn": {"SELECT 1 FROM seats", book}, "flags": {book, "SELECT 1 FROM prices"}} {
+		testkit.Must(t, box.Register(t.Context(), inbox.Consumer{Name: consumer}))
+		_, err := box.Do(t.Context(), inbox.Claim{Consumer: consumer, Key: "1"}, func(ctx context.Context) error {
+			tx, err := inbox.Tx(ctx)
+			for i := 0; i < len(statements) && err == nil; i++ {
+				_, err = tx.ExecContext(ctx, statements[i])
+			}
+			return err
+		})
+		testkit.Must(t, err)
+	}
+
+	raised := strings.Count(log.String(), "now runs at Serializable")
+	if seats := testkit.Count(t, db, "SELECT count(*) FROM seats"); seats != 2 || raised != 2 {
+		t.Errorf("%d seats and %d raised consumers, want 2 of each:\n%s", seats, raised, &log)
 	}
 }

@@ -162,7 +162,7 @@ func (c *clerk) announce(clerks []*clerk, all []announcer, id int) (saw [][]int)
 		}
 		handlers.Go(func() {
 			if err := by.try(consumer, handler); err != nil {
-				c.t.Errorf("handler %d of %+v: %v", i, all, err)
+				c.t.Errorf("handler %d: %v\n%+v", i, err, all)
 			}
 		})
 	}
@@ -178,7 +178,7 @@ func TestDrawnHandlersThatWriteAndThenReadSeeWhatAPoolCouldShow(t *testing.T) {
 
 		for id := range drawnPrograms() / 3 {
 			all := drawAnnouncers(random)
-			if saw := c.announce(clerks, all, id+1); !t.Failed() && !isPossibleOnAPool(all, saw) {
+			if saw := c.announce(clerks, all, id+1); !isPossibleOnAPool(all, saw) {
 				t.Errorf("no pool shows %v to %+v", saw, all)
 			}
 		}
