@@ -197,7 +197,7 @@ func TestRetentionIsExplicitAndSparesOtherServices(t *testing.T) {
 
 func TestMistakesAreRefusedWithTheirFix(t *testing.T) {
 	_, err := service.Open(t.Context(), inbox.Database{}, service.InProcess, service.Config{Keep: 30})
-	mentions(t, err, "pginbox.Database", "Name is empty", "service.Day")
+	mentions(t, err, "pginbox.Connect", "Name is empty", "service.Day")
 
 	app := open(t, sqlite(t), service.InProcess, service.Config{Name: "shop", DB: inbox.DBConfig{MaxBuffer: 1 << 20}})
 	mentions(t, placed.Publish(t.Context(), app, Order{}), "app.InTx")

@@ -35,11 +35,11 @@ type tableFacts struct {
 var describeTable = map[*sqldb.Dialect]string{
 	sqldb.Postgres: ownMark + `WITH RECURSIVE named AS (
 		SELECT oid, relkind, relrowsecurity, relhassubclass, relpersistence FROM pg_catalog.pg_class
-		WHERE lower(relname) = lower($1) AND relkind IN ('r', 'p', 'v', 'm', 'f')
+		WHERE relname IN ($1, $2) AND relkind IN ('r', 'p', 'v', 'm', 'f')
 	), behind AS (
 		SELECT oid FROM named UNION SELECT unnest(ARRAY(
 			SELECT d.refobjid FROM pg_catalog.pg_rewrite w JOIN pg_catalog.pg_depend d ON d.objid = w.oid
-			WHERE w.ev_class = b.oid AND w.ev_type = '1'
+			WHERE w.ev_class = b.oid AND (SELECT relkind FROM pg_catalog.pg_class WHERE oid = b.oid) = 'v' AND w.ev_type = '1'
 				AND d.classid = 'pg_catalog.pg_rewrite'::regclass AND d.refclassid = 'pg_catalog.pg_class'::regclass
 			UNION ALL SELECT inhparent FROM pg_catalog.pg_inherits WHERE inhrelid = b.oid)) FROM behind b
 	), keys AS (
@@ -80,15 +80,12 @@ func (j *Join) factsAtDepth(ts tokens, table string, depth int) *tableFacts {
 		return &tableFacts{tables: []string{anyTable}, exists: true}
 	}
 
-	name := table
-	if !j.postgres() { // MySQL tells upper from lower case in the names of tables
-		name = ts.spellingOf(table)
-	}
+	name := ts.spellingOf(table)
 	if facts, known := j.rules.tables.get(name); known {
 		return facts
 	}
 
-	args := []any{name}
+	args := []any{name, table} // with quotes or without
 	if !j.postgres() {
 		args = []any{name, name, name}
 	}

@@ -10,6 +10,9 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
+// mostEarlyLocks is the number of rows that InTx locks although no write has needed them yet.
+const mostEarlyLocks = 64
+
 // secure gives a read what the write w needs of it, and checks that its result is still true.
 func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need) error {
 	switch {
@@ -36,8 +39,9 @@ func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need
 		return j.secureInnoDBSnapshot(ctx, r, n)
 	}
 
-	// InTx also locks the rows before an INSERT, which would spoil the comparison at a later UPDATE.
-	if (n.rows || !j.tx.Repeatable) && r.lockStep == 0 && !r.foundNothing() {
+	// An INSERT spoils the comparison at a later UPDATE, and InTx could then only fail. So it locks a few rows already now.
+	locksEarly := !j.tx.Repeatable && r.result().rows <= mostEarlyLocks && len(r.access.Reads) == 1
+	if (n.rows || locksEarly) && r.lockStep == 0 && !r.foundNothing() {
 		if err := j.lockAndCheck(ctx, r, w, n); err != nil {
 			return err
 		}

@@ -120,6 +120,38 @@ func TestASignUpInInTxDoesNotWaitForAnImportOfOtherNames(t *testing.T) {
 	}, mainRoutes...)
 }
 
+func TestInTxCanListInsertAndUpdateAtItsFirstCall(t *testing.T) {
+	eachRoute(t, func(t *testing.T, c *clerk) {
+		testkit.Must(t, c.box.InTx(t.Context(), c.script("SELECT n FROM stock", "INSERT INTO stock VALUES (2, 1)", restock)))
+		c.want("SELECT sum(n) FROM stock", 101)
+	}, mainRoutes...)
+}
+
+// The catalog is asked for a name in all schemas, so its answer must hold for each search_path.
+func TestAKeyOrViewOfAnotherSchemaExemptsNothing(t *testing.T) {
+	eachRoute(t, func(t *testing.T, c *clerk) {
+		testkit.Exec(t, c.admin, "CREATE SCHEMA tenant", "CREATE TABLE tenant.stock (id int, n int)",
+			`CREATE TABLE "Offers" (n int)`, `CREATE VIEW tenant."Offers" AS SELECT * FROM tenant.stock`)
+		asTenant := func(handler func(context.Context) error) func(context.Context) error {
+			return func(ctx context.Context) error {
+				return errors.Join(c.exec(ctx, "SET LOCAL search_path = tenant"), handler(ctx))
+			}
+		}
+		c.process(c.script("SELECT n FROM stock WHERE id = 2", "INSERT INTO stock VALUES (2, 0)", `SELECT n FROM "Offers"`))
+
+		interfere := c.once("INSERT INTO tenant.stock VALUES (1, 1)")
+		c.process(asTenant(func(ctx context.Context) error {
+			n, err := c.number(ctx, readStock)
+			if interfere(); n > 0 {
+				return err
+			}
+			return c.exec(ctx, "INSERT INTO stock VALUES (1, 1)")
+		}))
+		c.process(asTenant(c.addOne(`SELECT n FROM "Offers"`, c.once("UPDATE tenant.stock SET n = n + 100"))))
+		c.want("SELECT sum(n) FROM tenant.stock", 102)
+	}, pqTx, nativeTx)
+}
+
 func TestARunThatLosesTheRaceForAKeyIsRepeated(t *testing.T) {
 	eachRoute(t, func(t *testing.T, c *clerk) {
 		getOrCreate := func(id int) func(context.Context) error {
