@@ -4,6 +4,7 @@ import (
 	"reflect"
 	"runtime"
 	"strings"
+	"sync"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 )
@@ -43,25 +44,46 @@ var stockFiles = map[string]stock{
 // callers returns what led to the function that calls it, and its direct caller. Inside a claim, it stops there.
 func callers() (all, direct stock) {
 	var pcs [128]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(3, pcs[:])])
-
-	for first := true; ; first = false {
-		frame, more := frames.Next()
-		for file, s := range stockFiles {
-			if strings.HasSuffix(frame.File, file) {
-				all |= s
-			}
-		}
-		if strings.HasSuffix(frame.Function, stockMiddleware+".poisonQueue.publishPoisonMessage") {
-			all |= stockPoisoning
-		}
-		if first {
+	for i, pc := range pcs[:runtime.Callers(3, pcs[:])] {
+		site := callSiteAt(pc)
+		all |= site.stock
+		if i == 0 {
 			direct = all
 		}
-		if !more || strings.HasSuffix(frame.Function, "/stack.(*delivery).handle") {
-			return all, direct
+		if site.beginsClaim {
+			break
 		}
 	}
+	return all, direct
+}
+
+// callSite is what one frame of a stack shows.
+type callSite struct {
+	stock       stock
+	beginsClaim bool
+}
+
+// callSites has each callSite by its program counter. Each statement of a probed run asks for its stack several times.
+var callSites sync.Map
+
+func callSiteAt(pc uintptr) (site callSite) {
+	if known, ok := callSites.Load(pc); ok {
+		return known.(callSite) //nolint:forcetypeassert // the map has no other values
+	}
+
+	frame, _ := runtime.CallersFrames([]uintptr{pc}).Next()
+	for file, s := range stockFiles {
+		if strings.HasSuffix(frame.File, file) {
+			site.stock |= s
+		}
+	}
+	if strings.HasSuffix(frame.Function, stockMiddleware+".poisonQueue.publishPoisonMessage") {
+		site.stock |= stockPoisoning
+	}
+	site.beginsClaim = strings.HasSuffix(frame.Function, "/stack.(*delivery).handle")
+
+	callSites.Store(pc, site)
+	return site
 }
 
 // DropsKnownIDs reports whether p, or a publisher that it decorates, is watermill-nats with TrackMsgId. It is false for
