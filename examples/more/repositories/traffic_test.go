@@ -96,6 +96,14 @@ var usualCalls = map[string]usualCall{
 		refill(bins)
 		return l.gorm.WithContext(ctx).Save(&bins).Error
 	}},
+	"GORM gets or creates": {10, 2, func(ctx context.Context, l libraries, d delivery) error {
+		var s gormStock
+		if err := l.gorm.WithContext(ctx).FirstOrCreate(&s, gormStock{Item: fmt.Sprint("new ", d.pair())}).Error; err != nil {
+			return err
+		}
+		s.N++
+		return l.gorm.WithContext(ctx).Save(&s).Error
+	}},
 	"GORM ships when both rows exist": {10, 1, func(ctx context.Context, l libraries, d delivery) error {
 		db := l.gorm.WithContext(ctx)
 		var own, other any = &gormSale{OrderID: d.pair()}, &gormGift{OrderID: d.pair()}

@@ -162,7 +162,7 @@ func (j *Join) checkIsolation(t *Nested, s *statement) error {
 		return j.tx.Owner.Raise(levels.Pool, "a repository expects the default level of the pool, "+levels.Pool.String())
 	case expected == sql.LevelRepeatableRead:
 		// MySQL. At REPEATABLE READ, the run's snapshot would be older than the repository's.
-		reason := t.reliesOnRepeatableRead(s)
+		reason := j.reliesOnRepeatableRead(t, s)
 		if reason == "" {
 			if locks, err := j.locksInside(s); err != nil {
 				return err
@@ -184,7 +184,7 @@ type snapshot struct {
 }
 
 // reliesOnRepeatableRead says why a statement needs gap locks or a snapshot, or returns "". t may be nil.
-func (t *Nested) reliesOnRepeatableRead(s *statement) string {
+func (j *Join) reliesOnRepeatableRead(t *Nested, s *statement) string {
 	switch {
 	case s.locksRows:
 		return "a repository sent a locking read"
@@ -194,7 +194,7 @@ func (t *Nested) reliesOnRepeatableRead(s *statement) string {
 		return "a repository called a procedure"
 	case t == nil:
 	case s.effect == reads && s.tokens.has("from"):
-		if t.read {
+		if t.read && !j.readsOwnRow(s) { // an ORM reloads what it has saved
 			return "a repository read twice in one transaction"
 		}
 		t.read = true

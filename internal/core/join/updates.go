@@ -24,6 +24,8 @@ import (
 //     that only such runs take (updates_turn.go).
 //  4. If the digests differ, the run is repeated with precautions, which take those locks earlier (updates_memory.go).
 //
+// The handler's own writes change what it has read, too. See updates_overwrite.go.
+//
 // A read after a write. On a plain pool, the write would be visible by then, and a run's transaction hides it. See
 // updates_late.go.
 //
@@ -260,7 +262,7 @@ func (j *Join) beforeWrites(ctx context.Context, w *execution, batchStep int) er
 		}
 	}
 
-	if err := j.beforeOverwrite(ctx, overwritten, batchStep); err != nil {
+	if err := j.beforeOverwrite(ctx, w, overwritten, batchStep); err != nil {
 		return err
 	}
 	for _, r := range overwritten {

@@ -10,9 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
 
-// mostEarlyLocks is the number of rows that InTx locks although no write has needed them yet.
-const mostEarlyLocks = 64
-
 // secure gives a read what the write w needs of it, and checks that its result is still true.
 func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need) error {
 	switch {
@@ -39,9 +36,7 @@ func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need
 		return j.secureInnoDBSnapshot(ctx, r, n)
 	}
 
-	// An INSERT spoils the comparison at a later UPDATE, and InTx could then only fail. So it locks a few rows already now.
-	locksEarly := !j.tx.Repeatable && r.result().rows <= mostEarlyLocks && len(r.access.Reads) == 1
-	if (n.rows || locksEarly) && r.lockStep == 0 && !r.foundNothing() {
+	if n.rows && r.lockStep == 0 && !r.foundNothing() {
 		if err := j.lockAndCheck(ctx, r, w, n); err != nil {
 			return err
 		}
@@ -66,7 +61,8 @@ func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need
 		lockedSince = max(lockedSince, j.protection.tableLocks[turnAt(n.table)])
 	}
 
-	if lockedSince <= r.trueAt {
+	mayHaveGotRow := n.rows && r.foundNothing() && j.isComparable(r) // no lock keeps a plain pool from inserting it
+	if lockedSince <= r.trueAt && !mayHaveGotRow {
 		return nil
 	}
 	return j.check(ctx, r, n)
@@ -120,6 +116,8 @@ func (j *Join) judge(ctx context.Context, r *unlockedRead, n need, now digest) e
 		return nil
 	case j.isComparable(r):
 		return j.repeatAfterStale(r, n.table)
+	case j.confirmWitness(ctx, r):
+		return nil
 	}
 	return j.repeatUnchecked(ctx, r, n)
 }
@@ -190,7 +188,8 @@ func (p *protection) isOnlyUnsavedRead(r *unlockedRead) bool {
 	})
 }
 
-// repeatUnchecked ends a run whose read cannot be compared, so that the next runs take their locks before that read.
+// repeatUnchecked ends a run whose read cannot be compared. The next runs lock its rows before the write that spoils the
+// comparison, or else before the read.
 func (j *Join) repeatUnchecked(ctx context.Context, r *unlockedRead, n need) error {
 	if n.rows {
 		if r.lockStep == 0 { // a run that could not get such a lock must not wait for the next one to find that out
@@ -198,7 +197,12 @@ func (j *Join) repeatUnchecked(ctx context.Context, r *unlockedRead, n need) err
 				return err
 			}
 		}
-		j.learn(r.lockFirst(), longMemory)
+
+		lesson := r.lockFirst()
+		if r.overwritten && !j.readsClock(r) && j.canRepeat(r) && !j.protection.precautions.has(r.lockEarly()) {
+			lesson = r.lockEarly()
+		}
+		j.learn(lesson, longMemory)
 	}
 	return j.repeat(r, "no lock has protected the result of")
 }
@@ -230,24 +234,26 @@ func (j *Join) CheckReads(ctx context.Context, succeeded bool) (overruling error
 	return overruling
 }
 
-// checkInserts repeats a run that has looked for a unique key in vain, and then failed to insert it.
+// checkInserts repeats a run that has looked for a unique key in vain, and then failed to insert it. The next run finds the
+// row. If it fails at the same key again, the INSERT has another fault, such as a duplicate in another column.
 func (j *Join) checkInserts(succeeded bool) error {
+	p := &j.protection
 	failure := j.conn.Failure()
 	hasOtherCause := failure != nil && !sqldb.HasCode(failure, "23505", "1062")
 	if hasOtherCause || succeeded && !j.tx.Repeatable {
 		return nil
 	}
 
-	for _, r := range j.protection.reads {
-		if r.insert == nil || r.isSettled() {
+	for _, r := range p.reads {
+		if r.insert == nil || r.isSettled() || p.precautions.has(r.failedInsert()) {
 			continue
 		}
 
-		turn := turnAt(r.facts.tables[0])
-		j.learn(precaution{lock: turn}, shortMemory)
-		if taken := j.protection.tableLocks[turn]; taken == 0 || taken > r.trueAt {
-			return j.repeat(r, "another transaction may have inserted the result of")
+		p.precautions.add(r.failedInsert())
+		if !j.tx.Repeatable {
+			j.learn(r.failedInsert(), conflictMemory)
 		}
+		return j.repeat(r, "another transaction may have inserted the result of")
 	}
 	return nil
 }

@@ -130,19 +130,6 @@ func (j *Join) mayMissWrites(r *unlockedRead) bool {
 	})
 }
 
-// beforeOverwrite checks late reads at the last moment at which their results can be compared.
-func (j *Join) beforeOverwrite(ctx context.Context, overwritten []*unlockedRead, batchStep int) error {
-	var due []*unlockedRead
-	for _, r := range j.protection.reads {
-		sharesStatement := func(other *unlockedRead) bool { return other.execution == r.execution }
-		isDue := r.earlierTables > 0 && !r.overwritten && r.step < batchStep && r.insert == nil
-		if isDue && slices.ContainsFunc(overwritten, sharesStatement) {
-			due = append(due, r)
-		}
-	}
-	return j.checkLateReads(ctx, due, lockMode{})
-}
-
 // checkLateReads makes sure that reads have missed no write of another run, and will miss none. mode is for row locks.
 func (j *Join) checkLateReads(ctx context.Context, reads []*unlockedRead, mode lockMode) error {
 	var doubted []*unlockedRead

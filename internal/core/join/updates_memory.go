@@ -2,29 +2,42 @@ package join
 
 import (
 	"database/sql"
+	"fmt"
 	"maps"
 	"sync"
 )
 
-// A precaution is something that a run does before it knows that it must. It has either a lock or a read.
+// A precaution is something that a run does before it knows that it must. It has either a lock, or a measure for a read.
 type precaution struct {
 	// lock is taken before the first statement.
 	lock tableLock
 
-	// read is the Shape of a statement. Its rows in table are locked before it is sent, unless its flags are postponed.
-	read           uint64
-	table          string
-	postponesFlags bool
+	measure measure
+	read    uint64 // a Shape
+	subject string // a table of that statement, or the values of a key
 }
 
-// lockFirst returns the precaution of locking the rows before this statement reads them.
-func (r *unlockedRead) lockFirst() precaution {
-	return precaution{read: r.access.Shape, table: r.table}
+type measure uint8
+
+const (
+	// lockFirst locks the rows before the read, and lockEarly before the first write that can change its result.
+	lockFirst measure = iota + 1
+	lockEarly
+	// postponement sends a late read without its flags.
+	postponement
+	// failedInsert lets an INSERT fail, because a repeat has not helped it before.
+	failedInsert
+)
+
+func (r *unlockedRead) lockFirst() precaution    { return r.precaution(lockFirst, r.table) }
+func (r *unlockedRead) lockEarly() precaution    { return r.precaution(lockEarly, r.table) }
+func (r *unlockedRead) postponement() precaution { return r.precaution(postponement, r.table) }
+func (r *unlockedRead) failedInsert() precaution {
+	return r.precaution(failedInsert, fmt.Sprint(r.key))
 }
 
-// postponement returns the precaution of sending this statement without its flags.
-func (r *unlockedRead) postponement() precaution {
-	return precaution{read: r.access.Shape, postponesFlags: true}
+func (r *unlockedRead) precaution(m measure, subject string) precaution {
+	return precaution{measure: m, read: r.access.Shape, subject: subject}
 }
 
 // Precautions are what a run passes on to the next run of its attempt. The zero value has none.
@@ -68,8 +81,11 @@ type lessons struct {
 	byHandler map[handlerID]map[precaution]int
 }
 
-// mostHandlers bounds the memory for a service whose statements keep changing.
-const mostHandlers = 1024
+// These bound the memory for a service whose statements keep changing.
+const (
+	mostHandlers = 1024
+	mostLessons  = 256 // of one handler
+)
 
 // Follow comes before the handler. It takes the Precautions of the attempt's previous run, and the name of the table of
 // claims.
@@ -153,7 +169,7 @@ func (j *Join) learn(one precaution, commits int) {
 		known.byHandler = map[handlerID]map[precaution]int{}
 	}
 	left := known.byHandler[p.handler]
-	if left == nil {
+	if left == nil || len(left) >= mostLessons {
 		left = map[precaution]int{}
 		known.byHandler[p.handler] = left
 	}

@@ -38,6 +38,10 @@ func (j *Join) needFor(r *unlockedRead, w *execution, c Change, table string) ne
 	case c.relative && feedsOnlyItsWrite: // the handler has seen no value, and replaces none
 		return need{}
 	}
+
+	if c.Searches && r.foundNothing() && r.overwritten { // as after "find, or else create": no value was read
+		return need{table: table, turn: !r.underLock}
+	}
 	return need{table: table, rows: c.Searches, turn: c.Inserts && !r.underLock && !j.leaveToKey(r, w, c)}
 }
 
@@ -163,4 +167,16 @@ func (j *Join) ownerOfRow(r *unlockedRead) *unlockedRead {
 		}
 	}
 	return nil
+}
+
+// readsOwnRow reports whether a statement reads a row by its key that the run has written.
+func (j *Join) readsOwnRow(s *statement) bool {
+	a := j.rules.Words.access(s.tokens)
+	if len(s.parts) != 1 || len(a.Reads) != 1 {
+		return false
+	}
+
+	e := &execution{statement: Statement{Args: s.parts[0].args}, access: a, tokens: s.tokens}
+	owner := j.ownerOfRow(&unlockedRead{execution: e, table: a.Reads[0]})
+	return owner != nil && owner.isWrite
 }

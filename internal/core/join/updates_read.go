@@ -106,6 +106,8 @@ type unlockedRead struct {
 	savedAlone bool
 	// insert is the result of the INSERT of the unique key that it has looked for in vain, or nil.
 	insert *Result
+	// witness is set by takeWitness, or nil.
+	witness *Statement
 	// flagsPostponed reports that a late read was sent without an attempt to take its flags.
 	flagsPostponed bool
 }
@@ -159,8 +161,11 @@ var clocks = map[*sqldb.Dialect]map[string]bool{
 
 // isComparable reports whether a second execution shows what other transactions have changed, and nothing else.
 func (j *Join) isComparable(r *unlockedRead) bool {
-	readsClock := r.text.statement.names(clocks[j.rules.Words.Dialect])
-	return !r.overwritten && !readsClock && j.canRepeat(r)
+	return !r.overwritten && !j.readsClock(r) && j.canRepeat(r)
+}
+
+func (j *Join) readsClock(r *unlockedRead) bool {
+	return r.text.statement.names(clocks[j.rules.Words.Dialect])
 }
 
 // canRepeat reports whether a read has a known result, and can be executed a second time. So can an UPDATE that has

@@ -50,21 +50,32 @@ func (p *protection) noteRowLocks(table string) int {
 	return p.nextStep()
 }
 
-// lockAndCheck takes lock 1 and compares. It does nothing if the read accepts no locking clause.
+// lockAndCheck locks just the rows of a read's result, and compares. It does nothing if it finds no such lock.
 func (j *Join) lockAndCheck(ctx context.Context, r *unlockedRead, w *execution, n need) error {
+	if err := j.lockByClause(ctx, r, w, n); err != nil || r.lockStep != 0 || !r.tokens.listsRows() {
+		return err
+	}
+
+	if err := j.lockWrittenAndSourceRows(ctx, r, w, n.table); err != nil || r.lockStep == 0 {
+		return err
+	}
+	return j.check(ctx, r, n)
+}
+
+// lockByClause takes lock 1 and compares. It does nothing if the read accepts no locking clause.
+func (j *Join) lockByClause(ctx context.Context, r *unlockedRead, w *execution, n need) error {
 	if !j.mayAcceptClause(r) {
 		return nil
 	}
 
 	// One row that was read is taken to be the one that is saved. Among several, the saved one is locked first.
 	var mode lockMode
-	locksJoinedRows := r.facts.isMariaDB && len(r.access.Reads) > 1 // its clause cannot name a table
-	if n.rows && (r.result().rows > 1 || !j.protection.isOnlyUnsavedRead(r) || locksJoinedRows) {
+	if r.result().rows > 1 || !j.protection.isOnlyUnsavedRead(r) || r.locksJoinedRows() {
 		step, err := j.lockWrittenRows(ctx, r, w, n.table)
 		if err != nil {
 			return err
 		}
-		mode.shared = locksJoinedRows && step != 0
+		mode.shared = step != 0 && r.locksJoinedRows()
 	}
 
 	now, accepted, err := j.lockResult(ctx, r, n.table, mode)
@@ -132,23 +143,23 @@ func (j *Join) lockIndirectly(ctx context.Context, r *unlockedRead, w *execution
 	if r.lockStep != 0 {
 		return r.lockStep, nil
 	}
-	if step := j.protection.stepOf(j.writeLock(w)); step != 0 && step < r.trueAt {
+	needsAllRows := j.protection.precautions.has(r.lockEarly())
+	if step := j.protection.stepOf(j.writeLock(w)); step != 0 && step < r.trueAt && !needsAllRows {
 		return step, nil
+	}
+	if r.foundNothing() {
+		return j.lockWrittenRows(ctx, r, w, table)
 	}
 
 	// After its own write, the run could no longer compare the result.
-	expectsMoreWrites := r.result().rows > 1 || r.overwritten || !j.tx.Repeatable
-	if expectsMoreWrites && !r.foundNothing() {
-		if _, err := j.lockWrittenRows(ctx, r, w, table); err != nil {
-			return 0, err
-		}
-		if err := j.lockSourceRows(ctx, r, table); err != nil || r.lockStep != 0 {
+	if needsAllRows || r.result().rows > 1 || r.overwritten || !j.tx.Repeatable {
+		if err := j.lockWrittenAndSourceRows(ctx, r, w, table); err != nil || r.lockStep != 0 {
 			return r.lockStep, err
 		}
 	}
 
 	step, err = j.lockWrittenRows(ctx, r, w, table)
-	if err != nil || step != 0 || r.foundNothing() {
+	if err != nil || step != 0 && !needsAllRows {
 		r.savedAlone = !r.overwritten && r.result().rows <= 1 && j.protection.isOnlyUnsavedRead(r)
 		return step, err
 	}
@@ -201,22 +212,36 @@ func (j *Join) takeRows(ctx context.Context, r *unlockedRead, l rowLock, table s
 	return j.protection.noteRowLocks(table), nil
 }
 
+// lockWrittenAndSourceRows takes lock 3 after lock 2, so that the run waits only for the rows that it writes.
+func (j *Join) lockWrittenAndSourceRows(ctx context.Context, r *unlockedRead, w *execution, table string) error {
+	step, err := j.lockWrittenRows(ctx, r, w, table)
+	if err != nil {
+		return err
+	}
+	return j.lockSourceRows(ctx, r, table, step != 0 && r.locksJoinedRows())
+}
+
+// locksJoinedRows reports whether a lock of a read also covers its other tables, because MariaDB's clause cannot name one.
+// Such a lock is shared if the write has its own, so that runs which join the same price do not wait for each other.
+func (r *unlockedRead) locksJoinedRows() bool { return r.facts.isMariaDB && len(r.access.Reads) > 1 }
+
 // lockSourceRows takes lock 3, and then sets r.lockStep.
-func (j *Join) lockSourceRows(ctx context.Context, r *unlockedRead, table string) error {
+func (j *Join) lockSourceRows(ctx context.Context, r *unlockedRead, table string, shared bool) error {
 	step := 0
-	for _, l := range j.sourceLocks(r) {
+	for _, l := range j.sourceLocks(r, shared) {
 		var err error
 		if step, err = j.takeRows(ctx, r, l, table, lockMode{noWait: !j.mayWait(table)}); step == 0 {
 			return err
 		}
 	}
 	r.lockStep = step
+	r.locksOwnResult = step != 0 && r.tokens.listsRows()
 	return nil
 }
 
 // lockAllRows takes lock 3 or 4, which protect a read against all writes that follow.
 func (j *Join) lockAllRows(ctx context.Context, r *unlockedRead, table string) error {
-	if err := j.lockSourceRows(ctx, r, table); err != nil || r.lockStep != 0 {
+	if err := j.lockSourceRows(ctx, r, table, false); err != nil || r.lockStep != 0 {
 		return err
 	}
 	if !j.postgres() {

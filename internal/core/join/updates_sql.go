@@ -9,7 +9,7 @@ import (
 // This file spells the locking reads of updates_rows.go. Each is made of parts of one of the user's statements, and the
 // server may refuse it, see offer.
 
-// rowLock is a SELECT that locks rows. Its text is "" if a statement has no form from which to make it.
+// rowLock is a SELECT that locks rows, or for sourceRows reads them. Its text is "" if a statement has no form from which to make it.
 type rowLock struct {
 	text string
 	args []any
@@ -67,15 +67,31 @@ func (ts tokens) isInOutermostFrom(table string) bool {
 // aggregates reports whether a row of the result can stand for any number of stored rows, also for none.
 func (ts tokens) aggregates() bool {
 	for i := 0; i < len(ts); i++ {
-		isCall := ts.is(i+1, "(") && slices.Contains([]string{"count", "sum", "min", "max", "avg"}, ts[i].text)
 		switch {
 		case ts.is(i, "(", "select"):
 			i = ts.closing(i)
-		case isCall, ts.is(i, "group", "by"), ts.is(i, "select", "distinct"):
+		case ts.is(i+1, "(") && aggregateFunctions[ts[i].text], ts.is(i, "group", "by"), ts.is(i, "select", "distinct"):
 			return true
 		}
 	}
 	return false
+}
+
+var (
+	aggregateFunctions = setOf(`count sum min max avg`)
+	// beforeList has the keywords before a parenthesis that is no call, and no test for missing rows.
+	beforeList = setOf(`select from join on using where and or in as`)
+)
+
+// listsRows reports whether the result of a query has the rows under it and no others, as with joins and DISTINCT.
+func (ts tokens) listsRows() bool {
+	for i, t := range ts {
+		isCall := t.isName() && ts.is(i+1, "(") && !beforeList[t.text]
+		if isCall || ts.is(i, "not", "in") || t.kind == word && slices.Contains([]string{"group", "limit", "fetch", "except"}, t.text) {
+			return false
+		}
+	}
+	return ts.is(0, "select") || ts.is(0, "with")
 }
 
 // writeLock accepts "UPDATE table SET ... WHERE ...", "DELETE FROM table WHERE ..." and "SELECT ... FROM table WHERE ...
@@ -112,30 +128,13 @@ func (j *Join) writeLock(w *execution) rowLock {
 	if isUnclear || isView || target[0] >= target[1] {
 		return rowLock{}
 	}
-	return j.spellLock(w, w.offerKey("write", table), j.forUpdate(), target, [2]int{where, end})
+	return j.spell(w, w.offerKey("write", table), "1", j.forUpdate(), target, [2]int{where, end})
 }
 
-// sourceLocks returns a lock for each place at which a read names its table: that SELECT without its columns, and
-// without all that follows its condition. It returns none unless it has one for each place.
-func (j *Join) sourceLocks(r *unlockedRead) (locks []rowLock) {
-	ts := r.tokens
-	if j.factsOfRead(r).isView || len(ts) >= manyTokens {
-		return nil
-	}
-
-	for n, relation := range ts.mentions(r.table) {
-		from := ts.fromBefore(relation)
-		end := ts.outer(from+1, "group", "having", "window", "order", "limit", "offset", "fetch", "union", "intersect",
-			"except", "for", "lock", "into", "returning", "conflict", "duplicate", ")")
-		if ts.is(end-1, "on") { // of an INSERT
-			end--
-		}
-		if from < 0 || end <= relation {
-			return nil
-		}
-
-		key := r.offerKey("source "+strconv.Itoa(n), r.table)
-		l := j.spellLock(r.execution, key, j.lockingClause(r, relation, false), [2]int{from + 1, end})
+// sourceLocks returns a lock for each place at which a read names its table. It returns none unless it has one for each.
+func (j *Join) sourceLocks(r *unlockedRead, shared bool) (locks []rowLock) {
+	for n, relation := range r.tokens.mentions(r.table) {
+		l := j.spellSource(r, relation, "source "+strconv.Itoa(n), "1", j.lockingClause(r, relation, shared))
 		if l.text == "" {
 			return nil
 		}
@@ -144,15 +143,49 @@ func (j *Join) sourceLocks(r *unlockedRead) (locks []rowLock) {
 	return locks
 }
 
-// spellLock returns "SELECT 1 FROM", the tokens within some bounds, and a clause. It numbers their parameters anew.
-func (j *Join) spellLock(e *execution, key offerKey, clause string, parts ...[2]int) rowLock {
+// sourceRows returns a query without a lock for the whole rows that sourceLocks would lock, if a read names its table once.
+func (j *Join) sourceRows(r *unlockedRead) rowLock {
+	mentions := r.tokens.mentions(r.table)
+	if len(mentions) != 1 {
+		return rowLock{}
+	}
+	return j.spellSource(r, mentions[0], "rows", r.tokens.aliasOf(mentions[0]).spelling+".*", "")
+}
+
+// spellSource returns the SELECT in which a relation begins at an index, with other columns, and without all that follows
+// its condition.
+func (j *Join) spellSource(r *unlockedRead, relation int, purpose, columns, clause string) rowLock {
+	ts := r.tokens
+	from := ts.fromBefore(relation)
+	end := ts.outer(from+1, "group", "having", "window", "order", "limit", "offset", "fetch", "union", "intersect",
+		"except", "for", "lock", "into", "returning", "conflict", "duplicate", ")")
+	if ts.is(end-1, "on") { // of an INSERT
+		end--
+	}
+	if from < 0 || end <= relation || j.factsOfRead(r).isView || len(ts) >= manyTokens {
+		return rowLock{}
+	}
+
+	// PostgreSQL locks no table on the right of LEFT JOIN. An inner join finds the same rows of it.
+	parts := [][2]int{{from + 1, end}}
+	switch {
+	case ts.is(relation-2, "left", "join"):
+		parts = [][2]int{{from + 1, relation - 2}, {relation - 1, end}}
+	case ts.is(relation-3, "left", "outer", "join"):
+		parts = [][2]int{{from + 1, relation - 3}, {relation - 1, end}}
+	}
+	return j.spell(r.execution, r.offerKey(purpose, r.table), columns, clause, parts...)
+}
+
+// spell returns a SELECT of columns from the tokens within some bounds, with a clause. It numbers their parameters anew.
+func (j *Join) spell(e *execution, key offerKey, columns, clause string, parts ...[2]int) rowLock {
 	ts := e.tokens
 	if !e.hasPlainArguments() || e.text.statement.opaque {
 		return rowLock{}
 	}
 
 	var text strings.Builder
-	text.WriteString("SELECT 1 FROM")
+	text.WriteString("SELECT " + columns + " FROM")
 	var used []int // the indexes of the arguments
 	for _, bounds := range parts {
 		for i := bounds[0]; i < bounds[1]; i++ {

@@ -70,6 +70,7 @@ func TestAReadIsLockedWhereItNamesItsTable(t *testing.T) {
 		`SELECT coalesce(sum(n), 0) FROM stock WHERE x GROUP BY y`:    {false, []string{`stock WHERE x FOR NO KEY UPDATE OF stock`}},
 		`SELECT EXISTS (SELECT 1 FROM stock WHERE (x)) FROM b`:        {false, []string{`stock WHERE (x) FOR NO KEY UPDATE OF stock`}},
 		`INSERT INTO b SELECT n FROM stock ON CONFLICT DO NOTHING`:    {false, []string{`stock FOR NO KEY UPDATE OF stock`}},
+		`SELECT max(n) FROM b LEFT OUTER JOIN stock USING (id)`:       {false, []string{`b JOIN stock USING (id) FOR NO KEY UPDATE OF stock`}},
 		`SELECT visit(n) FROM stock`:                                  {false, []string{`stock FOR NO KEY UPDATE OF stock`}},
 		`SELECT n FROM stock WHERE visit(n)`:                          {false, nil},
 		`SELECT n FROM stock a WHERE x UNION SELECT n FROM stock b`: {false, []string{
@@ -78,7 +79,7 @@ func TestAReadIsLockedWhereItNamesItsTable(t *testing.T) {
 	} {
 		j, r := sentOn(sqldb.Postgres, query)
 		var sources []string
-		for _, l := range j.sourceLocks(r) {
+		for _, l := range j.sourceLocks(r, false) {
 			sources = append(sources, strings.TrimPrefix(l.text, "SELECT 1 FROM "))
 		}
 		if accepts := j.mayAcceptClause(r); accepts != want.acceptsClause || !slices.Equal(sources, want.sources) {
@@ -111,7 +112,7 @@ func FuzzLocksCanBeSpelledForAnyText(f *testing.F) {
 
 				locks := []rowLock{j.writeLock(r.execution)}
 				for _, table := range r.access.Reads {
-					locks = append(locks, j.sourceLocks(&unlockedRead{execution: r.execution, table: table})...)
+					locks = append(locks, j.sourceLocks(&unlockedRead{execution: r.execution, table: table}, false)...)
 				}
 				for _, l := range locks {
 					if l.text != "" && !strings.HasPrefix(l.text, "SELECT 1 FROM ") {

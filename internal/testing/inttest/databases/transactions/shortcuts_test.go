@@ -3,6 +3,7 @@ package transactions
 import (
 	"context"
 	"database/sql"
+	sqldriver "database/sql/driver"
 	"errors"
 	"testing"
 
@@ -115,11 +116,12 @@ func TestAShortcutCommitsOnlyWhatIsWhole(t *testing.T) {
 			if d.driver == mariaDB { // as after a deadlock, the savepoint of the claim is gone
 				fails = "CALL lose_savepoint()"
 			}
-			if d.isMySQL { // it cannot prepare that
-				must(must(inbox.Tx(ctx)).ExecContext(ctx, fails))
-				return
-			}
-			_, _ = must(must(inbox.Tx(ctx)).PrepareContext(ctx, fails)).ExecContext(ctx)
+			conn := must(s.joined.Conn(ctx))
+			defer conn.Close()
+			testkit.Must(t, inbox.Raw(ctx, conn, func(raw any) error {
+				_, _ = raw.(sqldriver.ExecerContext).ExecContext(ctx, fails, nil)
+				return nil
+			}))
 		})
 		commit := "; COMMIT"
 		if d.isMySQL {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -83,6 +84,7 @@ func TestHandlersOfDifferentRowsDoNotTakeTurns(t *testing.T) {
 			{note, read, insert, price},
 			{note, neighbor, save, price, neighbor},
 			{price, note, insert, price, read},
+			{"SELECT DISTINCT s.n FROM prices LEFT JOIN stock s ON s.id = {id}", save},
 		} {
 			consumer := c.newConsumer()
 			handle := func(meanwhile func()) {
@@ -120,11 +122,116 @@ func TestASignUpInInTxDoesNotWaitForAnImportOfOtherNames(t *testing.T) {
 	}, mainRoutes...)
 }
 
-func TestInTxCanListInsertAndUpdateAtItsFirstCall(t *testing.T) {
+// overwriters save a row of goods that they have read, after a write that has changed the result of that read.
+var overwriters = [][]string{
+	{"SELECT n FROM goods WHERE id >= {id} ORDER BY id", "INSERT INTO goods (id, n) VALUES ({id} + 2, 1)"},
+	{"SELECT g.n + 1000 * t.n FROM tills t JOIN goods g ON g.id = {id}", "UPDATE tills SET n = n + 1"},
+	{"SELECT g.n + 1000 * t.n FROM tills t LEFT JOIN goods g ON g.id = {id} LIMIT 1", "UPDATE tills SET n = n + 1"},
+	{"SELECT DISTINCT g.n + 1000 * t.n FROM tills t JOIN (SELECT n FROM goods WHERE id = {id}) g ON true", "UPDATE tills SET n = n + 1"},
+}
+
+func TestInTxFailsOnlyBesideARivalAfterItHasOverwrittenARead(t *testing.T) {
 	eachRoute(t, func(t *testing.T, c *clerk) {
-		testkit.Must(t, c.box.InTx(t.Context(), c.script("SELECT n FROM stock", "INSERT INTO stock VALUES (2, 1)", restock)))
-		c.want("SELECT sum(n) FROM stock", 101)
+		c.createGoods()
+		id := 0
+		for _, statements := range overwriters {
+			p := program{statements: append(slices.Clone(statements), "UPDATE goods SET n = {n} WHERE id = {id}")}
+			for moment := range 3 { // 0 is without a rival
+				id += 10
+				c.addGoods(id)
+				fresh := c.rival()
+				want := 101
+				job := fresh.handler(p, id, func(statement int) {
+					if statement != moment || moment == 0 || want > 101 {
+						return
+					}
+					if tx := c.addTen(id); tx != nil {
+						want += 10
+						testkit.Must(t, tx.Commit())
+					}
+				})
+
+				err := fresh.box.InTx(t.Context(), job)
+				if want > 101 && isTransient(err) {
+					err = fresh.box.InTx(t.Context(), job)
+				}
+				if got := testkit.Count(t, c.admin, fmt.Sprint("SELECT n FROM goods WHERE id = ", id)); err != nil || got != want {
+					t.Errorf("%s, rival before statement %d: got %d and %v, want %d", p, moment, got, err, want)
+				}
+			}
+		}
+
+		findOrCreate := c.script("SELECT n FROM stock WHERE n = 7", "INSERT INTO stock VALUES (2, 7)", restock)
+		testkit.Must(t, c.box.InTx(t.Context(), findOrCreate))
 	}, mainRoutes...)
+}
+
+// The handler learns to lock the goods early, but not before the till, which it writes first.
+func TestAnOverwrittenReadIsLockedAtTheFirstWrite(t *testing.T) {
+	eachRoute(t, func(t *testing.T, c *clerk) {
+		c.createGoods()
+		id := 0
+		for _, statements := range overwriters {
+			p := program{statements: append(slices.Clone(statements), "UPDATE goods SET n = {n} WHERE id = {id}")}
+			consumer := c.newConsumer()
+			c.handled.Store(0)
+			for range 2 {
+				id += 10
+				c.addGoods(id)
+				testkit.Must(t, c.try(consumer, c.handler(p, id, func(statement int) {
+					if statement != 1 {
+						return
+					}
+					tx := c.addTen(id)
+					if tx == nil {
+						t.Errorf("%s: the row is locked right after the read", p)
+						return
+					}
+					testkit.Must(t, tx.Rollback())
+				})))
+			}
+			if runs := c.handled.Load(); runs > 3 {
+				t.Errorf("%s: %d runs for 2 messages", p, runs)
+			}
+		}
+	}, mainRoutes...)
+}
+
+// From the second message on, the handler has the table's turn before its read. That does not hold off a plain pool.
+func TestAnUpsertKeepsARowThatAppearedAfterTheRead(t *testing.T) {
+	eachRoute(t, func(t *testing.T, c *clerk) {
+		upsert := "INSERT INTO stock VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET n = excluded.n"
+		if c.store == mariaDB {
+			upsert = "REPLACE INTO stock VALUES (?, ?)"
+		}
+		for _, id := range []int{2, 3} {
+			interfere := c.once(fmt.Sprintf("INSERT INTO stock VALUES (%d, 100)", id))
+			c.process(func(ctx context.Context) error {
+				n, err := c.number(ctx, "SELECT n FROM stock WHERE id = ?", id)
+				interfere()
+				return errors.Join(err, c.exec(ctx, upsert, id, n+1))
+			})
+		}
+		c.want("SELECT sum(n) FROM stock", 202)
+	}, mainRoutes...)
+}
+
+func TestARepositoryThatReloadsItsRowIsNotRaisedOnMySQL(t *testing.T) {
+	eachDriver(t, func(t *testing.T, d database) {
+		s := d.open(t, inbox.Config{})
+		runs := 0
+		_, err := s.do(newClaim(), func(ctx context.Context) error {
+			runs++
+			tx := must(s.joined.BeginTx(ctx, nil))
+			var n int
+			testkit.Must(t, tx.QueryRowContext(ctx, readStock).Scan(&n))
+			must(tx.ExecContext(ctx, "UPDATE stock SET n = ? WHERE id = ?", n+1, 1))
+			return errors.Join(tx.QueryRowContext(ctx, readStock).Scan(&n), tx.Commit())
+		})
+		if err != nil || runs != 1 {
+			t.Errorf("%d runs, and %v", runs, err)
+		}
+	}, mariaDB)
 }
 
 // The catalog is asked for a name in all schemas, so its answer must hold for each search_path.
@@ -137,7 +244,7 @@ func TestAKeyOrViewOfAnotherSchemaExemptsNothing(t *testing.T) {
 				return errors.Join(c.exec(ctx, "SET LOCAL search_path = tenant"), handler(ctx))
 			}
 		}
-		c.process(c.script("SELECT n FROM stock WHERE id = 2", "INSERT INTO stock VALUES (2, 0)", `SELECT n FROM "Offers"`))
+		testkit.Must(t, c.try("returns", c.script("SELECT n FROM stock WHERE id = 2", "INSERT INTO stock VALUES (2, 0)", `SELECT n FROM "Offers"`)))
 
 		interfere := c.once("INSERT INTO tenant.stock VALUES (1, 1)")
 		c.process(asTenant(func(ctx context.Context) error {
@@ -169,15 +276,26 @@ func TestARunThatLosesTheRaceForAKeyIsRepeated(t *testing.T) {
 			}
 		}
 
-		if runs := c.process(getOrCreate(2)); runs != 2 {
-			t.Errorf("%d runs, want 2", runs)
+		for _, id := range []int{2, 4} {
+			if runs := c.process(getOrCreate(id)); runs != 2 {
+				t.Errorf("%d runs, want 2", runs)
+			}
 		}
 		job := getOrCreate(3)
 		if err := c.box.InTx(t.Context(), job); !isTransient(err) {
 			t.Errorf("got %v from InTx, want an error of class Transient", err)
 		}
 		testkit.Must(t, c.box.InTx(t.Context(), job))
-		c.want("SELECT sum(n) FROM stock", 202)
+		c.want("SELECT sum(n) FROM stock", 303)
+
+		// A duplicate that no repeat can find is the handler's own error.
+		collide := c.script("SELECT n FROM stock WHERE id = 9", "INSERT INTO stock VALUES (1, 9)")
+		_ = c.box.InTx(t.Context(), collide)
+		for _, err := range []error{c.try("shop", collide), c.box.InTx(t.Context(), collide)} {
+			if err == nil || isTransient(err) {
+				t.Errorf("got %v, want the duplicate", err)
+			}
+		}
 	}, allRoutes...)
 }
 
