@@ -36,7 +36,8 @@ func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need
 		return j.secureInnoDBSnapshot(ctx, r, n)
 	}
 
-	if n.rows && r.lockStep == 0 && !r.foundNothing() {
+	sparesJoin := j.sparesJoinedRows(r)
+	if n.rows && r.lockStep == 0 && !r.foundNothing() && !sparesJoin {
 		if err := j.lockAndCheck(ctx, r, w, n); err != nil {
 			return err
 		}
@@ -45,7 +46,7 @@ func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need
 	lockedSince := 0
 	if n.rows && (!r.locksOwnResult || r.foundNothing()) {
 		// What the handler has concluded can depend on rows that no lock covers, as a count does.
-		n.turn = n.turn || !r.underLock
+		n.turn = n.turn || !r.underLock && !sparesJoin
 		if n.turn {
 			if err := j.requireTurn(r, n.table); err != nil {
 				return err
@@ -83,8 +84,10 @@ func (j *Join) secureInnoDBSnapshot(ctx context.Context, r *unlockedRead, n need
 		return nil
 	}
 
-	// Before an INSERT the lock is shared, which needs no privilege to update.
-	now, accepted, err := j.lockResult(ctx, r, n.table, lockMode{shared: !n.rows})
+	now, accepted, err := j.lockResult(ctx, r, n.table, lockMode{})
+	if err == nil && !accepted && !n.rows { // a shared lock needs no privilege to update
+		now, accepted, err = j.lockResult(ctx, r, n.table, lockMode{shared: true})
+	}
 	switch {
 	case err != nil:
 		return err

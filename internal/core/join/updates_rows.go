@@ -69,16 +69,13 @@ func (j *Join) lockByClause(ctx context.Context, r *unlockedRead, w *execution, 
 	}
 
 	// One row that was read is taken to be the one that is saved. Among several, the saved one is locked first.
-	var mode lockMode
-	if r.result().rows > 1 || !j.protection.isOnlyUnsavedRead(r) || r.locksJoinedRows() {
-		step, err := j.lockWrittenRows(ctx, r, w, n.table)
-		if err != nil {
+	if r.result().rows > 1 || !j.protection.isOnlyUnsavedRead(r) {
+		if _, err := j.lockWrittenRows(ctx, r, w, n.table); err != nil {
 			return err
 		}
-		mode.shared = step != 0 && r.locksJoinedRows()
 	}
 
-	now, accepted, err := j.lockResult(ctx, r, n.table, mode)
+	now, accepted, err := j.lockResult(ctx, r, n.table, lockMode{})
 	if err != nil || !accepted {
 		return err
 	}
@@ -91,12 +88,7 @@ func (j *Join) mayAcceptClause(r *unlockedRead) bool {
 	if r.isWrite || j.factsOfRead(r).isView || !r.tokens.isInOutermostFrom(r.table) || !j.isHarmless(r) {
 		return false
 	}
-	if r.tokens.aggregates() && j.level < sql.LevelRepeatableRead { // MySQL accepts it, but locks no gaps at this level
-		return false
-	}
-
-	accepted, known := j.rules.offers.get(r.offerKey("clause", r.table))
-	return accepted || !known
+	return !r.tokens.aggregates() || j.level >= sql.LevelRepeatableRead // below that, InnoDB locks no gaps
 }
 
 // lockResult takes lock 1, and returns the present result of the read.
@@ -214,21 +206,26 @@ func (j *Join) takeRows(ctx context.Context, r *unlockedRead, l rowLock, table s
 
 // lockWrittenAndSourceRows takes lock 3 after lock 2, so that the run waits only for the rows that it writes.
 func (j *Join) lockWrittenAndSourceRows(ctx context.Context, r *unlockedRead, w *execution, table string) error {
-	step, err := j.lockWrittenRows(ctx, r, w, table)
-	if err != nil {
+	if _, err := j.lockWrittenRows(ctx, r, w, table); err != nil {
 		return err
 	}
-	return j.lockSourceRows(ctx, r, table, step != 0 && r.locksJoinedRows())
+	return j.lockSourceRows(ctx, r, table)
 }
 
-// locksJoinedRows reports whether a lock of a read also covers its other tables, because MariaDB's clause cannot name one.
-// Such a lock is shared if the write has its own, so that runs which join the same price do not wait for each other.
-func (r *unlockedRead) locksJoinedRows() bool { return r.facts.isMariaDB && len(r.access.Reads) > 1 }
+// sparesJoinedRows reports whether lock 2 stands in for lock 1. MariaDB's locking clause cannot name a table, so runs that
+// join the same price would wait for each other. A shared lock would not do: a later write of its row can deadlock.
+func (j *Join) sparesJoinedRows(r *unlockedRead) bool {
+	joinsOneRow := r.facts.isMariaDB && len(r.access.Reads) > 1 && r.result().rows == 1
+	if !joinsOneRow || !j.tx.Repeatable || j.protection.precautions.has(r.lockEarly()) {
+		return false
+	}
+	return j.mayAcceptClause(r) || r.tokens.listsRows()
+}
 
 // lockSourceRows takes lock 3, and then sets r.lockStep.
-func (j *Join) lockSourceRows(ctx context.Context, r *unlockedRead, table string, shared bool) error {
+func (j *Join) lockSourceRows(ctx context.Context, r *unlockedRead, table string) error {
 	step := 0
-	for _, l := range j.sourceLocks(r, shared) {
+	for _, l := range j.sourceLocks(r) {
 		var err error
 		if step, err = j.takeRows(ctx, r, l, table, lockMode{noWait: !j.mayWait(table)}); step == 0 {
 			return err
@@ -241,7 +238,7 @@ func (j *Join) lockSourceRows(ctx context.Context, r *unlockedRead, table string
 
 // lockAllRows takes lock 3 or 4, which protect a read against all writes that follow.
 func (j *Join) lockAllRows(ctx context.Context, r *unlockedRead, table string) error {
-	if err := j.lockSourceRows(ctx, r, table, false); err != nil || r.lockStep != 0 {
+	if err := j.lockSourceRows(ctx, r, table); err != nil || r.lockStep != 0 {
 		return err
 	}
 	if !j.postgres() {

@@ -132,9 +132,9 @@ func (j *Join) writeLock(w *execution) rowLock {
 }
 
 // sourceLocks returns a lock for each place at which a read names its table. It returns none unless it has one for each.
-func (j *Join) sourceLocks(r *unlockedRead, shared bool) (locks []rowLock) {
+func (j *Join) sourceLocks(r *unlockedRead) (locks []rowLock) {
 	for n, relation := range r.tokens.mentions(r.table) {
-		l := j.spellSource(r, relation, "source "+strconv.Itoa(n), "1", j.lockingClause(r, relation, shared))
+		l := j.spellSource(r, relation, "source "+strconv.Itoa(n), "1", j.lockingClause(r, relation, false))
 		if l.text == "" {
 			return nil
 		}

@@ -79,7 +79,7 @@ func TestAReadIsLockedWhereItNamesItsTable(t *testing.T) {
 	} {
 		j, r := sentOn(sqldb.Postgres, query)
 		var sources []string
-		for _, l := range j.sourceLocks(r, false) {
+		for _, l := range j.sourceLocks(r) {
 			sources = append(sources, strings.TrimPrefix(l.text, "SELECT 1 FROM "))
 		}
 		if accepts := j.mayAcceptClause(r); accepts != want.acceptsClause || !slices.Equal(sources, want.sources) {
@@ -112,7 +112,7 @@ func FuzzLocksCanBeSpelledForAnyText(f *testing.F) {
 
 				locks := []rowLock{j.writeLock(r.execution)}
 				for _, table := range r.access.Reads {
-					locks = append(locks, j.sourceLocks(&unlockedRead{execution: r.execution, table: table}, false)...)
+					locks = append(locks, j.sourceLocks(&unlockedRead{execution: r.execution, table: table})...)
 				}
 				for _, l := range locks {
 					if l.text != "" && !strings.HasPrefix(l.text, "SELECT 1 FROM ") {

@@ -31,6 +31,7 @@ var readForms = []form{
 	both("SELECT sum(n) FROM goods WHERE id IN ({id}, {id} + 1) GROUP BY id ORDER BY id"),
 	both("SELECT coalesce(max(n), 0) FROM goods WHERE id = {id}"),
 	both("SELECT DISTINCT n FROM goods WHERE id = {id}"),
+	both("SELECT DISTINCT g.id * 1000 + g.n AS n FROM goods g JOIN (SELECT id * {id} AS id FROM prices) p ON g.shelf = p.id ORDER BY 1"),
 	both("WITH one AS (SELECT n FROM goods WHERE id = {id}) SELECT n FROM one"),
 	both("SELECT (SELECT n FROM goods WHERE id = {id})"),
 	both("SELECT n FROM (SELECT id, n FROM goods WHERE id = {id}) one"),
@@ -99,8 +100,9 @@ const undone = "undo: "
 
 func (c *clerk) createGoods() {
 	testkit.Exec(c.t, c.admin,
-		`CREATE TABLE goods (id int PRIMARY KEY, tenant int DEFAULT 1, n int, visits int DEFAULT 0,
+		`CREATE TABLE goods (id int PRIMARY KEY, tenant int DEFAULT 1, n int, visits int DEFAULT 0, shelf int,
 			twice int GENERATED ALWAYS AS (n + 1000) STORED)`,
+		"CREATE INDEX goods_shelf ON goods (shelf)",
 		"CREATE VIEW offers AS SELECT id, n FROM goods",
 		"CREATE VIEW totals AS SELECT id, max(n) AS n FROM offers GROUP BY id",
 		"CREATE TABLE prices (id int PRIMARY KEY, cents int)", "INSERT INTO prices VALUES (1, 5)",
@@ -203,7 +205,7 @@ func (c *clerk) handler(p program, id int, before func(statement int)) func(ctx 
 
 // addGoods inserts a row with 100, and its neighbour.
 func (c *clerk) addGoods(id int) {
-	testkit.Exec(c.t, c.admin, fmt.Sprintf("INSERT INTO goods (id, n) VALUES (%d, 100), (%d, 100)", id, id+1))
+	testkit.Exec(c.t, c.admin, fmt.Sprintf("INSERT INTO goods (id, shelf, n) VALUES (%[1]d, %[1]d, 100), (%[1]d + 1, %[1]d, 100)", id))
 }
 
 // addTen adds 10 on the plain pool, and leaves the transaction open. It returns nil if it would have to wait for a lock.
@@ -319,4 +321,57 @@ func TestWithoutARivalADrawnProgramIsRarelyRepeated(t *testing.T) {
 			}
 		}
 	}, allRoutes...)
+}
+
+// Nothing steers the moments here, so a rival can also commit between two statements of a check.
+func TestDrawnProgramsKeepTheSumUnderFreeTraffic(t *testing.T) {
+	testkit.FullOnly(t)
+	eachRoute(t, func(t *testing.T, c *clerk) {
+		const workers, messages = 4, 5
+		c.createGoods()
+		clerks := []*clerk{c, c.rival()}
+		random := rand.New(rand.NewPCG(4, uint64(len(t.Name()))))
+
+		for i := range testkit.Size(12, 150) {
+			id := 10 * (i + 1)
+			c.addGoods(id)
+			p := c.drawProgram(random)
+			consumer := c.newConsumer()
+			testkit.Must(t, clerks[1].box.Register(t.Context(), inbox.Consumer{Name: consumer}))
+
+			var handlers sync.WaitGroup
+			for worker := range workers {
+				by := clerks[worker%2]
+				handlers.Go(func() {
+					for done := 0; done < messages; {
+						err := by.try(consumer, by.handler(p, id, func(int) {}))
+						if !isTransient(err) { // a drawn program can write its rows in an order that deadlocks
+							done++
+						}
+						if err != nil && !isTransient(err) {
+							t.Errorf("%v\n%s", err, p)
+						}
+					}
+				})
+			}
+
+			want := 100 + workers*messages
+			ended := make(chan struct{})
+			var rival sync.WaitGroup
+			rival.Go(func() {
+				for !isClosed(ended) && want < 900 { // the handler takes n modulo 1000
+					if _, err := c.admin.Exec(fmt.Sprint("UPDATE goods SET n = n + 1 WHERE id = ", id)); err == nil {
+						want++
+					}
+				}
+			})
+			handlers.Wait()
+			close(ended)
+			rival.Wait()
+
+			if got := testkit.Count(t, c.admin, fmt.Sprint("SELECT n FROM goods WHERE id = ", id)); got != want {
+				t.Errorf("got %d, want %d\n%s", got, want, p)
+			}
+		}
+	}, mainRoutes...)
 }

@@ -216,6 +216,30 @@ func TestAnUpsertKeepsARowThatAppearedAfterTheRead(t *testing.T) {
 	}, mainRoutes...)
 }
 
+// A shared lock would cover only the index on MariaDB, and the rival could change the second row.
+func TestTheFirstSaveLocksAllRowsThatAJoinHasFoundByAnIndex(t *testing.T) {
+	eachRoute(t, func(t *testing.T, c *clerk) {
+		c.createGoods()
+		for id := 10; id <= 200; id += 10 {
+			c.addGoods(id)
+		}
+		p := program{statements: []string{
+			"SELECT DISTINCT g.id * 1000 + g.n AS n FROM goods g JOIN (SELECT id * {id} AS id FROM prices) p ON g.shelf = p.id ORDER BY 1",
+			"UPDATE goods SET n = 7 WHERE id = {id} + 1",
+			"UPDATE goods SET n = {n} WHERE id = {id}",
+		}}
+		c.process(c.handler(p, 10, func(statement int) {
+			if statement < 2 {
+				return
+			}
+			if tx := c.addTen(10); tx != nil {
+				t.Error("the row is not locked")
+				testkit.Must(t, tx.Rollback())
+			}
+		}))
+	}, mainRoutes...)
+}
+
 func TestARepositoryThatReloadsItsRowIsNotRaisedOnMySQL(t *testing.T) {
 	eachDriver(t, func(t *testing.T, d database) {
 		s := d.open(t, inbox.Config{})
