@@ -29,6 +29,7 @@ type Rules struct {
 	tables  memo[string, *tableFacts] // by the name as it is spelled
 	effects memo[string, bool]        // whether a function may have one
 	offers  memo[offerKey, bool]      // whether the server has accepted a statement of ours
+	flags   memo[string, *flagQueries]
 	lessons lessons
 	locking atomic.Pointer[lockingObjects]
 	emptied sync.Map // the temporary tables with ON COMMIT DELETE ROWS: their spelling, by their name

@@ -71,7 +71,7 @@ func (s *statement) unsettles() bool {
 
 // Unsettles is Reuse.Unsettles without the cost of the other fields. It is true for a long text, which it does not read.
 func (w *Words) Unsettles(query string) bool {
-	return len(query) > LongestKept || !w.inspects(query) && w.parsed(query).statement.unsettles()
+	return !w.inspects(query) && (len(query) > LongestKept || w.parsed(query).statement.unsettles())
 }
 
 // Reuse reads a statement.

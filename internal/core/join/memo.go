@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// memo keeps answers of the server that only a migration or a grant changes. Its zero value is empty.
+// memo keeps what is costly to find out, such as answers of the server that only a migration changes. Its zero value is empty.
 type memo[K comparable, V any] struct {
 	mu      sync.Mutex
 	answers map[K]datedAnswer[V]

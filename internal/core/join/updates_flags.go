@@ -14,13 +14,44 @@ import (
 // the slow way, it raises its flag and waits until the opposite one is gone. Newcomers of the other side fail meanwhile,
 // so it cannot starve. Runs that take a flag in the slow way commit one after the other.
 
-// tryFlags takes flags in the quick way, and never waits. facts are those of any table.
+// flagQueries are the queries that take some flags. On MySQL they are long, so all runs share them.
+type flagQueries struct {
+	// try is the quick way. afterTry follows if that fails, and may still get the flags.
+	try, afterTry string
+	// These two are the slow way.
+	waitBriefly, wait string
+}
+
+// queriesFor takes sorted flags, and the facts of any table.
+func (j *Join) queriesFor(flags []tableLock, facts *tableFacts) *flagQueries {
+	key := fmt.Sprint(flags, facts.database, j.wait)
+	if known, found := j.rules.flags.get(key); found {
+		return known
+	}
+
+	q := new(flagQueries)
+	if j.postgres() {
+		q.try, q.afterTry = triesOnPostgres(flags)
+		q.waitBriefly = allOf(waitsOnPostgres(flags, true)...)
+		q.wait = allOf(waitsOnPostgres(flags, false)...)
+	} else {
+		const briefly = 0.5 // MySQL rounds it to one second
+		q.try, q.afterTry = triesOnMySQL(flags, facts.database)
+		q.waitBriefly = allOf(waitsOnMySQL(flags, facts.database, briefly)...)
+		q.wait = allOf(waitsOnMySQL(flags, facts.database, math.Ceil(j.wait.Seconds()))...)
+	}
+	j.rules.flags.set(key, q)
+	return q
+}
+
+// tryFlags takes flags in the quick way, and never waits.
 func (j *Join) tryFlags(flags []tableLock, facts *tableFacts) (taken bool, err error) {
+	q := j.queriesFor(flags, facts)
 	return j.takeTableLocks(flags, func() (bool, error) {
-		if j.postgres() {
-			return j.tryFlagsOnPostgres(flags)
+		if taken, err := j.holds(q.try); taken || err != nil {
+			return taken, err
 		}
-		return j.tryFlagsOnMySQL(flags, facts.database)
+		return j.holds(q.afterTry)
 	})
 }
 
@@ -37,19 +68,14 @@ func (j *Join) takeFlagsBriefly(flags []tableLock, facts *tableFacts) (taken boo
 	return j.awaitFlags(flags, facts, true)
 }
 
-// awaitFlags takes flags in the slow way. They are sorted.
+// awaitFlags takes flags in the slow way.
 func (j *Join) awaitFlags(flags []tableLock, facts *tableFacts, briefly bool) (taken bool, err error) {
-	return j.takeTableLocks(flags, func() (bool, error) {
-		if j.postgres() {
-			return j.allHold(waitsOnPostgres(flags, briefly)...)
-		}
-
-		seconds := math.Ceil(j.wait.Seconds())
-		if briefly {
-			seconds = 0.5 // MySQL rounds it to 1
-		}
-		return j.allHold(waitsOnMySQL(flags, facts.database, seconds)...)
-	})
+	q := j.queriesFor(flags, facts)
+	query := q.wait
+	if briefly {
+		query = q.waitBriefly
+	}
+	return j.takeTableLocks(flags, func() (bool, error) { return j.holds(query) })
 }
 
 // key returns the arguments of a flag's advisory lock on PostgreSQL. A run raises the flag by sharing that lock.
@@ -57,9 +83,9 @@ func (l tableLock) key() string { return fmt.Sprintf("%d, %d", l.class(), turnNu
 
 func (l tableLock) class() int { return turnClass + int(l.kind-turn) }
 
-// tryFlagsOnPostgres looks for the opposite flags by taking their locks for an instant. That also fails while another run
+// triesOnPostgres looks for the opposite flags by taking their locks for an instant. That also fails while another run
 // looks, or has taken its flag in the slow way, so pg_locks then has the last word. It is too costly to ask every time.
-func (j *Join) tryFlagsOnPostgres(flags []tableLock) (bool, error) {
+func triesOnPostgres(flags []tableLock) (try, afterTry string) {
 	const isNotRaised = `NOT EXISTS (SELECT FROM pg_catalog.pg_locks WHERE locktype = 'advisory' AND classid = %d
 		AND objid = %d AND objsubid = 2 AND mode = 'ShareLock' AND granted
 		AND database = (SELECT oid FROM pg_catalog.pg_database WHERE datname = current_database()))`
@@ -73,10 +99,7 @@ func (j *Join) tryFlagsOnPostgres(flags []tableLock) (bool, error) {
 	}
 
 	// A flag cannot be lowered. So a run also looks before it raises its own, and only a race leaves one raised in vain.
-	if taken, err := j.allHold(slices.Concat(glances, raises, glances)...); taken || err != nil {
-		return taken, err
-	}
-	return j.allHold(slices.Concat(looks, raises, looks)...)
+	return allOf(slices.Concat(glances, raises, glances)...), allOf(slices.Concat(looks, raises, looks)...)
 }
 
 // blocksOthers finds a transaction that waits for the run's rows. The server could fail it for a deadlock even within a
@@ -139,22 +162,16 @@ func (l tableLock) onAllSlots(database, format string) (calls []string) {
 	return calls
 }
 
-func (j *Join) tryFlagsOnMySQL(flags []tableLock, database string) (bool, error) {
+// triesOnMySQL lowers the flags again after a try that has failed.
+func triesOnMySQL(flags []tableLock, database string) (try, afterTry string) {
 	var raises, looks, lowerings []string
 	for _, flag := range flags {
 		raises = append(raises, strings.Join(flag.onOwnSlots(database, "GET_LOCK(%s, 0)"), " OR "))
 		// MySQL would evaluate "IS_USED_LOCK(name) IS NULL" while it prepares the statement, and so before the raise.
 		looks = append(looks, strings.Join(flag.opposite().onAllSlots(database, "IS_FREE_LOCK(%s)"), " AND "))
-	}
-	if taken, err := j.allHold(slices.Concat(raises, looks)...); taken || err != nil {
-		return taken, err
-	}
-
-	for _, flag := range flags {
 		lowerings = append(lowerings, flag.onOwnSlots(database, "RELEASE_LOCK(%s)")...)
 	}
-	_, err := j.allHold("CONCAT_WS(''," + strings.Join(lowerings, ", ") + ") <> ''")
-	return false, err
+	return allOf(slices.Concat(raises, looks)...), allOf("CONCAT_WS('', " + strings.Join(lowerings, ", ") + ") = 'never'")
 }
 
 // waitsOnMySQL first takes a gate for each table. Two runs with opposite flags would otherwise wait for each other.

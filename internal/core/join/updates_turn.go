@@ -145,18 +145,22 @@ func (j *Join) takeTableTurn(table string, wait bool) (taken bool, err error) {
 		condition = fmt.Sprintf("GET_LOCK(CONCAT_WS('.', 'sekali', CRC32(DATABASE()), %d), %.0f) = 1", number, seconds)
 	}
 
-	return j.takeTableLocks([]tableLock{turnAt(table)}, func() (bool, error) { return j.allHold(condition) })
+	return j.takeTableLocks([]tableLock{turnAt(table)}, func() (bool, error) { return j.holds(allOf(condition)) })
 }
 
-// allHold has the server evaluate conditions in their order, until one is not true.
-func (j *Join) allHold(conditions ...string) (bool, error) {
+// allOf returns a query that evaluates conditions in their order, until one is not true.
+func allOf(conditions ...string) string {
 	var query strings.Builder
 	query.WriteString(ownMark + "SELECT CASE")
 	for _, condition := range conditions {
 		query.WriteString(" WHEN (" + condition + ") IS NOT TRUE THEN 'no'")
 	}
 	query.WriteString(" ELSE 'yes' END")
+	return query.String()
+}
 
-	answer, err := j.conn.Strings(query.String())
+// holds sends a query of allOf.
+func (j *Join) holds(query string) (bool, error) {
+	answer, err := j.conn.Strings(query)
 	return err == nil && slices.Equal(answer, []string{"yes"}), err
 }
