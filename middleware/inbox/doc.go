@@ -66,15 +66,15 @@
 //   - a read by a unique key before a plain INSERT of that key. If the INSERT meets a duplicate, the handler runs again.
 //
 // Transactions take turns at a table if they search it and insert into it, or if their read has no rows of its own to lock, as
-// with an aggregate, a subquery, a union or a view. A lock of the handler's own spares it the turn. The turn holds off only the
+// with an aggregate, EXISTS or a view. A lock of the handler's own spares it the turn. The turn holds off only the
 // transactions that take it, too. On MySQL and MariaDB, it is a named lock (GET_LOCK).
 //
 // Such a read is protected by the rows that its save locks, or else by the rows under the read. If the text shows neither,
 // the transaction locks the table on PostgreSQL. On MySQL and MariaDB, a handler runs again at SERIALIZABLE, and InTx fails.
 //
-// Some reads cannot be compared with a second execution, such as a read of the clock, or a join whose other table the handler
-// has written. The first such transaction of a process is rolled back even without a conflict. The next ones lock the rows
-// before that read.
+// Some reads cannot be compared with a second execution, such as a read of the clock, or a count that the transaction's own
+// INSERT has changed. The first such transaction of a process is rolled back even without a conflict. The next ones lock the
+// rows earlier.
 //
 // A handler's read after one of its writes stays true until the commit, as far as other handlers that write and then read
 // could change it. On a plain pool, their writes would have been visible. InTx has no such check.
