@@ -44,9 +44,9 @@ type shelf struct {
 }
 
 type bin struct {
-	ID      int64 `bun:",pk"`
+	ID      int64 `bun:",pk"     db:"id"`
 	ShelfID int64 `db:"shelf_id"`
-	N       int64
+	N       int64 `db:"n"`
 }
 
 func refill(bins []bin) {
@@ -56,7 +56,9 @@ func refill(bins []bin) {
 }
 
 // delivery is a message. Those with even and odd numbers have a queue each, and neighbours share a row and a pair.
-type delivery struct{ Number int64 }
+type delivery struct {
+	Number int64 `json:"number"`
+}
 
 func (d delivery) pair() int64 { return d.Number / 2 }
 func (d delivery) row() int64  { return d.pair()%2 + 1 }

@@ -33,7 +33,7 @@ var (
 func Connect(driverName, url string, c Config) inbox.Database {
 	const (
 		op      = "pginbox.Connect"
-		form    = "postgres://user:password@host:5432/database, with the password in percent-encoding"
+		form    = "postgres://user:password@host:5432/database, with the password in percent-encoding" // #nosec G101 -- a pattern
 		imports = `_ "github.com/lib/pq" for "postgres", or _ "github.com/jackc/pgx/v5/stdlib" for "pgx"`
 	)
 	db, err := sqlstore.OpenPool(driverName, url, form, imports)

@@ -73,7 +73,7 @@ var saveForms = []form{
 	},
 	{
 		"MERGE INTO goods g USING prices p ON g.id = p.id * {id} WHEN MATCHED THEN UPDATE SET n = {n}",
-		"REPLACE INTO goods (id, n) VALUES ({id}, {n})",
+		"REPLACE INTO goods (id, shelf, n) VALUES ({id}, {id}, {n})",
 	},
 	{ // as bun saves many rows
 		postgres: `WITH "_data" ("id", "n") AS (VALUES ` + strings.Repeat("(-1::INT, 0::INT), ", 500) + `({id}::INT, {n}::INT)) ` +
@@ -315,9 +315,9 @@ func TestWithoutARivalADrawnProgramIsRarelyRepeated(t *testing.T) {
 					t.Fatalf("%v\n%s", err, p)
 				}
 			}
-			c.want("SELECT sum(n) FROM goods WHERE id % 10 = 0", 101*messages)
-			if runs := c.handled.Load(); runs > mostRuns {
-				t.Errorf("%d runs for %d messages\n%s", runs, messages, p)
+			sum := testkit.Count(t, c.admin, "SELECT sum(n) FROM goods WHERE id % 10 = 0")
+			if runs := c.handled.Load(); runs > mostRuns || sum != 101*messages {
+				t.Errorf("%d runs and the sum %d for %d messages\n%s", runs, sum, messages, p)
 			}
 		}
 	}, allRoutes...)

@@ -106,7 +106,7 @@ func TestThePoolsOracleRefusesOnlyRingsOfMisses(t *testing.T) {
 func (c *clerk) createSteps() {
 	for _, table := range stepTables {
 		testkit.Exec(c.t, c.admin, "CREATE TABLE "+table+" (id int, step int, done int, PRIMARY KEY (id, step))",
-			"CREATE VIEW "+table+"_view AS SELECT * FROM "+table)
+			"CREATE VIEW "+table+"_view AS SELECT id, step, done FROM "+table)
 	}
 	clock := "CREATE FUNCTION clock() RETURNS int AS 'SELECT 1' LANGUAGE sql"
 	if c.store == mariaDB {

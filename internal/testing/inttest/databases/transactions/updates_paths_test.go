@@ -188,7 +188,7 @@ func TestSQLTxIsTheTransactionOfTheClaim(t *testing.T) {
 		s.warm(take, 1)
 		want := warmUp
 		add := func(tx *sql.Tx) error {
-			_, err := tx.Exec(restock) //nolint:noctx // it needs none
+			_, err := tx.Exec(restock)
 			return err
 		}
 

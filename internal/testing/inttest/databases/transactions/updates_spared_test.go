@@ -199,7 +199,7 @@ func TestAnOverwrittenReadIsLockedAtTheFirstWrite(t *testing.T) {
 
 // From the second message on, the handler has the table's turn before its read. That does not hold off a plain pool.
 func TestAnUpsertKeepsARowThatAppearedAfterTheRead(t *testing.T) {
-	eachRoute(t, func(t *testing.T, c *clerk) {
+	eachRoute(t, func(_ *testing.T, c *clerk) {
 		upsert := "INSERT INTO stock VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET n = excluded.n"
 		if c.store == mariaDB {
 			upsert = "REPLACE INTO stock VALUES (?, ?)"
@@ -262,7 +262,7 @@ func TestARepositoryThatReloadsItsRowIsNotRaisedOnMySQL(t *testing.T) {
 func TestAKeyOrViewOfAnotherSchemaExemptsNothing(t *testing.T) {
 	eachRoute(t, func(t *testing.T, c *clerk) {
 		testkit.Exec(t, c.admin, "CREATE SCHEMA tenant", "CREATE TABLE tenant.stock (id int, n int)",
-			`CREATE TABLE "Offers" (n int)`, `CREATE VIEW tenant."Offers" AS SELECT * FROM tenant.stock`)
+			`CREATE TABLE "Offers" (n int)`, `CREATE VIEW tenant."Offers" AS SELECT id, n FROM tenant.stock`)
 		asTenant := func(handler func(context.Context) error) func(context.Context) error {
 			return func(ctx context.Context) error {
 				return errors.Join(c.exec(ctx, "SET LOCAL search_path = tenant"), handler(ctx))
