@@ -224,7 +224,7 @@ func (call usualCall) serve(t *testing.T, url, broker string, runs *atomic.Int64
 		sekali.Handle(app, sekali.Topic[delivery]{Name: queue}, func(ctx context.Context, d delivery) error {
 			runs.Add(1)
 			return call.handle(ctx, l, d)
-		}, sekali.Options{Key: "json:/Number"})
+		}, sekali.Options{Key: "json:/number"})
 	}
 	testkit.Serve(t, app)
 }
