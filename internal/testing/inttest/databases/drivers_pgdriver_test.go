@@ -70,6 +70,11 @@ func TestPgdriverFailsARunThatIgnoredAnError(t *testing.T) {
 			testkit.Must(t, err)
 			_, _ = stmt.ExecContext(ctx)
 		},
+		"unchecked": func(ctx context.Context, _ driver.DBTX) {
+			tx, err := inbox.UncheckedTx(ctx)
+			testkit.Must(t, err)
+			_, _ = tx.ExecContext(ctx, fails)
+		},
 	} {
 		handler := func(ctx context.Context) error {
 			testkit.Must(t, execInClaim(ctx, "INSERT INTO orders VALUES (1)"))
@@ -78,10 +83,10 @@ func TestPgdriverFailsARunThatIgnoredAnError(t *testing.T) {
 			return err
 		}
 
-		// The transaction sees the error of a query, and so knows its class. It does not see that of a prepared statement.
-		want, class := "a statement failed and its error was not returned", driver.Plain
-		if name == "Scan" {
-			want, class = "the handler ignored an error of its transaction", driver.Permanent
+		// The store knows the class of an error only if it has seen the statement.
+		want, class := "the handler ignored an error of its transaction", driver.Permanent
+		if name == "unchecked" {
+			want, class = "25P02", driver.Plain
 		}
 
 		out, err := box.Do(t.Context(), stockClaim, handler)
