@@ -74,7 +74,7 @@
 //
 // Some reads cannot be compared with a second execution, such as a read of the clock, or a count that the transaction's own
 // INSERT has changed. The first such transaction of a process is rolled back even without a conflict. The next ones lock the
-// rows earlier.
+// rows earlier. If a rollback to a savepoint releases those locks, a handler runs again at SERIALIZABLE, and InTx fails.
 //
 // A handler's read after one of its writes stays true until the commit, as far as other handlers that write and then read
 // could change it. On a plain pool, their writes would have been visible. InTx has no such check.

@@ -375,6 +375,7 @@ func (p *protection) undoAfter(step int) {
 			r.earlierTables = 0
 		}
 		if r.lockStep > step {
+			r.lostLockFirst = r.lostLockFirst || r.lockStep < r.step
 			r.lockStep = 0
 			r.locksOwnResult = false
 		}

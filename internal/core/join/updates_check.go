@@ -194,6 +194,10 @@ func (p *protection) isOnlyUnsavedRead(r *unlockedRead) bool {
 // repeatUnchecked ends a run whose read cannot be compared. The next runs lock its rows before the write that spoils the
 // comparison, or else before the read.
 func (j *Join) repeatUnchecked(ctx context.Context, r *unlockedRead, n need) error {
+	if n.rows && r.lostLockFirst { // the next run would lose it again
+		return j.raiseToSerializable(r)
+	}
+
 	if n.rows {
 		if r.lockStep == 0 { // a run that could not get such a lock must not wait for the next one to find that out
 			if err := j.lockAllRows(ctx, r, n.table); err != nil {

@@ -102,6 +102,8 @@ type unlockedRead struct {
 	// are just the rows of its result, and not those under an aggregate, or the whole table.
 	lockStep       int
 	locksOwnResult bool
+	// lostLockFirst reports that a rollback to a savepoint has released a lock which was taken before the read.
+	lostLockFirst bool
 	// savedAlone reports that one write has relied on it, which relied on no other execution of its statement.
 	savedAlone bool
 	// insert is the result of the INSERT of the unique key that it has looked for in vain, or nil.

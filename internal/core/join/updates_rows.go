@@ -264,7 +264,7 @@ func (j *Join) lockAllRows(ctx context.Context, r *unlockedRead, table string) e
 	return nil
 }
 
-// raiseToSerializable is lock 4 on MySQL and MariaDB.
+// raiseToSerializable is lock 4 on MySQL and MariaDB, and the last resort of a read that no lock can protect.
 func (j *Join) raiseToSerializable(r *unlockedRead) error {
 	if !j.tx.Repeatable {
 		return j.Refuse(driver.ConfigErrorf("InTx", "a write relies on %q, whose rows Sekali cannot lock: "+

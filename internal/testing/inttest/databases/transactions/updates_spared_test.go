@@ -240,6 +240,31 @@ func TestTheFirstSaveLocksAllRowsThatAJoinHasFoundByAnIndex(t *testing.T) {
 	}, mainRoutes...)
 }
 
+// The rollback releases each lock that a run could take before the read, and the read cannot be executed twice.
+func TestAReadInASavepointThatIsRolledBackLosesNoUpdate(t *testing.T) {
+	eachRoute(t, func(t *testing.T, c *clerk) {
+		testkit.Exec(t, c.admin, "CREATE FUNCTION same(v int) RETURNS int AS 'SELECT v' LANGUAGE sql")
+		handler := func(meanwhile func()) func(context.Context) error {
+			return func(ctx context.Context) error {
+				var n int
+				_ = inbox.Savepoint(ctx, func(ctx context.Context) (err error) {
+					n, err = c.number(ctx, "SELECT same(n) FROM stock WHERE id = 1")
+					return errors.Join(err, errUndo)
+				})
+				meanwhile()
+				return c.exec(ctx, "UPDATE stock SET n = ? WHERE id = 1", n+1)
+			}
+		}
+
+		c.process(handler(c.once(restock)))
+		disturbed := handler(c.once(restock))
+		if err := c.try("shop", disturbed); isTransient(err) { // a serialization failure
+			c.process(disturbed)
+		}
+		c.want(readStock, 202)
+	}, pqPool, nativeTx)
+}
+
 func TestARepositoryThatReloadsItsRowIsNotRaisedOnMySQL(t *testing.T) {
 	eachDriver(t, func(t *testing.T, d database) {
 		s := d.open(t, inbox.Config{})
