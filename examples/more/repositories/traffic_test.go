@@ -135,7 +135,7 @@ var usualCalls = map[string]usualCall{
 	}},
 	"sqlx saves 1,200 rows one by one": {1, 2400, func(ctx context.Context, l libraries, _ delivery) error {
 		var bins []bin
-		if err := l.sqlx.SelectContext(ctx, &bins, "SELECT * FROM bins WHERE shelf_id = $1", longShelf); err != nil {
+		if err := l.sqlx.SelectContext(ctx, &bins, "SELECT id, shelf_id, n FROM bins WHERE shelf_id = $1", longShelf); err != nil {
 			return err
 		}
 		refill(bins)
