@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
@@ -20,17 +19,12 @@ type Failed struct {
 
 // Summary names the kinds of failed work. It is empty if there is none.
 func (f Failed) Summary() string {
-	var parts []string
-	add := func(n int64, noun string) {
-		if n > 0 {
-			parts = append(parts, advice.Plural(n, noun))
-		}
-	}
-	add(f.Letters, "dead letter")
-	add(f.Calls, "unfinished call")
-	add(f.SetAside, "set-aside event")
+	var parts countList
+	parts.add(f.Letters, "dead letter")
+	parts.add(f.Calls, "unfinished call")
+	parts.add(f.SetAside, "set-aside event")
 
-	return strings.Join(parts, ", ")
+	return parts.String()
 }
 
 func (t workTables) countFailed(q *sqldb.Tx) (f Failed) {
