@@ -30,7 +30,7 @@ const (
 
 // Serve sends the redrives that the CLI records because it has no connection to b. The CLI records one run for each
 // queue. Serve takes those of these queues of b, and looks for them once a second until ctx ends.
-// Any number of instances may call it: if one stops or dies, another continues its runs. watch is that of the outbox
+// Any number of instances may call it: if one stops or dies, another continues its runs. watch belongs to the outbox
 // in the same database, and may be nil.
 func (l privateLetters) Serve(ctx context.Context, b broker.Broker, watch *environment.Watch, queues ...string) {
 	if len(queues) == 0 {

@@ -12,14 +12,12 @@ import (
 
 // secure gives a read what the write w needs of it, and checks that its result is still true.
 func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need) error {
+	// At these levels the server protects the rows of a read. The turn is still needed: runs at lower levels count, too.
+	serverProtectsRows := j.level == sql.LevelSerializable || j.postgres() && j.level == sql.LevelRepeatableRead
 	switch {
-	case !n.rows && !n.turn:
-		return nil
-	case j.postgres() && j.level == sql.LevelRepeatableRead:
-		return j.secureSnapshot(n.turn, "a repository inserts into a table that it has read")
-	case j.level == sql.LevelSerializable && n.turn: // InnoDB has locked the read, but runs at lower levels count too
+	case serverProtectsRows && n.turn:
 		return j.requireTurn(r, n.table)
-	case j.level == sql.LevelSerializable:
+	case serverProtectsRows, !n.rows && !n.turn:
 		return nil
 	}
 
@@ -71,8 +69,8 @@ func (j *Join) secure(ctx context.Context, r *unlockedRead, w *execution, n need
 
 // secureSnapshot is for PostgreSQL's REPEATABLE READ, which a run gets from the pool's default. The server refuses a
 // write to a row that has changed. But no advisory lock can protect a read, because the snapshot would be older.
-func (j *Join) secureSnapshot(needsLock bool, reason string) error {
-	if !needsLock || !j.tx.Repeatable {
+func (j *Join) secureSnapshot(reason string) error {
+	if !j.tx.Repeatable {
 		return nil
 	}
 	return j.Refuse(j.tx.Owner.Raise(sql.LevelSerializable, reason))

@@ -91,7 +91,7 @@ func (j *Join) flagEarly(reads []*unlockedRead) error {
 		return nil
 	}
 	if j.level == sql.LevelRepeatableRead {
-		return j.secureSnapshot(true, "a repository reads after another one has written")
+		return j.secureSnapshot("a repository reads after another one has written")
 	}
 
 	first := reads[0]

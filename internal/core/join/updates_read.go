@@ -104,7 +104,7 @@ type unlockedRead struct {
 	locksOwnResult bool
 	// lostLockFirst reports that a rollback to a savepoint has released a lock which was taken before the read.
 	lostLockFirst bool
-	// savedAlone reports that one write has relied on it, which relied on no other execution of its statement.
+	// savedAlone reports that a write has saved the row of this read, while no other read of the table was pending.
 	savedAlone bool
 	// insert is the result of the INSERT of the unique key that it has looked for in vain, or nil.
 	insert *Result

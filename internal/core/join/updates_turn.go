@@ -76,7 +76,7 @@ func (j *Join) takeTableLocks(locks []tableLock, take func() (bool, error)) (tak
 func (j *Join) requireTurn(r *unlockedRead, table string) error {
 	p := &j.protection
 	if j.postgres() && j.level == sql.LevelRepeatableRead {
-		return j.secureSnapshot(true, "a repository inserts into a table that it has read")
+		return j.secureSnapshot("a repository inserts into a table that it has read")
 	}
 
 	j.learn(precaution{lock: turnAt(table)}, shortMemory)
