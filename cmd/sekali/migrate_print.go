@@ -15,11 +15,15 @@ import (
 )
 
 // fileFormat is what a migration tool expects of its files.
-type fileFormat struct{ head, extension string }
+type fileFormat struct {
+	head, extension string
+	// noTransaction begins a file whose only statement must run outside a transaction.
+	noTransaction string
+}
 
 // No format has a down migration: it would drop claims, and the previous release runs on the new tables.
 var fileFormats = map[string]fileFormat{
-	"goose":          {head: "-- +goose Up\n", extension: ".sql"},
+	"goose":          {head: "-- +goose Up\n", extension: ".sql", noTransaction: "-- +goose NO TRANSACTION\n"},
 	"golang-migrate": {extension: ".up.sql"},
 }
 
@@ -42,6 +46,14 @@ func (a *app) printMigrations(ctx context.Context, m migration) error {
 	a.out.Object(r, func() {
 		a.out.Linef("-- Sekali's schema, version %d to %d, in %q\n%s", r.Version, r.Latest, r.Database, advice.Read(r.SQL))
 	})
+
+	if r.Version > 0 {
+		for _, script := range scripts {
+			for _, statement := range script.Online {
+				a.stderr.Linef("sekali: the script builds no index on a table above 1 MiB. After it, run outside a transaction: %s", statement)
+			}
+		}
+	}
 
 	if scripts[0].Partial {
 		return leftf("SQL cannot express all steps: after the script, run: %s", advice.Migrate.Flags("--apply"))
@@ -96,6 +108,10 @@ func (a *app) scriptTarget() (openInbox, error) {
 	return targets[0], nil
 }
 
+// onlineNote explains a statement of Script.Online, which cannot have a condition.
+const onlineNote = "-- This builds an index without blocking writers, so it must run outside a transaction.\n" +
+	"-- If you made the table yourself, and it lacks these columns, replace the statement with SELECT 1.\n"
+
 // numberedFile matches the files of both tools, whether their numbers count up or are timestamps.
 var numberedFile = regexp.MustCompile(`^(\d+)_(.*?)(\.up|\.down)?\.(sql|go)$`)
 
@@ -113,6 +129,16 @@ func (a *app) writeMigrations(m migration, r schemaReport, scripts []sqldb.Scrip
 		return failf("--dir: %s", err)
 	}
 
+	add := func(title, text string) error {
+		folder.last++
+		path := filepath.Join(m.dir, fmt.Sprintf("%0*d_%s%s", folder.width, folder.last, title, format.extension))
+		if err := os.WriteFile(path, []byte(text), 0o644); err != nil { //nolint:gosec // source code
+			return failf("--dir: %s", err)
+		}
+		r.Files = append(r.Files, path)
+		return nil
+	}
+
 	for _, script := range scripts {
 		title := fmt.Sprintf("sekali_v%d", script.Version)
 		if m.from == sqldb.SchemaVersion {
@@ -124,12 +150,14 @@ func (a *app) writeMigrations(m migration, r schemaReport, scripts []sqldb.Scrip
 			continue
 		}
 
-		folder.last++
-		path := filepath.Join(m.dir, fmt.Sprintf("%0*d_%s%s", folder.width, folder.last, title, format.extension))
-		if err := os.WriteFile(path, []byte(format.head+script.SQL), 0o644); err != nil { //nolint:gosec // source code
-			return failf("--dir: %s", err)
+		if err := add(title, format.head+script.SQL); err != nil {
+			return err
 		}
-		r.Files = append(r.Files, path)
+		for _, statement := range script.Online {
+			if err := add(title+"_index", format.noTransaction+format.head+onlineNote+statement+";\n"); err != nil {
+				return err
+			}
+		}
 	}
 
 	a.out.Object(r, func() {

@@ -39,9 +39,9 @@ func TestMigrateShowsPrintsAndAppliesWhatIsDue(t *testing.T) {
 	}
 
 	execute("CREATE TABLE stock (n INT)")
-	migrate("", exitLeft, "version 0 of 9")
+	migrate("", exitLeft, "version 0 of 10")
 	execute(migrate("--print --from 0", exitDone, "processed_messages"))
-	migrate("", exitDone, "version 9, up to date")
+	migrate("", exitDone, "version 10, up to date")
 
 	execute("DROP INDEX sekali_outbox_later_at")
 	migrate("--json", exitLeft, `"due":["create index sekali_outbox_later_at"]`)
@@ -49,13 +49,13 @@ func TestMigrateShowsPrintsAndAppliesWhatIsDue(t *testing.T) {
 	migrate("", exitDone, "up to date")
 
 	execute("DROP TABLE sekali_turns; DROP TABLE sekali_sent")
-	migrate("", exitLeft, "version 7 of 9, due:\n  create the replay tables\n  create table sekali_turns\n")
+	migrate("", exitLeft, "version 7 of 10, due:\n  create the replay tables\n  create table sekali_turns\n")
 	migrate("--apply", exitDone, "up to date")
 	migrate("", exitDone, "up to date")
 
 	migrate("--apply --print", exitUsage, "only one")
 	migrate("--apply --from 1", exitUsage, "--print")
-	migrate("--print --from 99", exitUsage, "versions 0 to 9")
+	migrate("--print --from 99", exitUsage, "versions 0 to 10")
 	migrate("inbox", exitUsage, "no arguments")
 }
 
@@ -68,11 +68,11 @@ func TestMigrateAddsNumberedFilesOnce(t *testing.T) {
 		return caller{t: t}.call(append(args, more...)...)
 	}
 
-	write().wants(exitDone, "042_sekali_v8.up.sql", "043_sekali_v9.up.sql")
+	write().wants(exitDone, "042_sekali_v8.up.sql", "043_sekali_v9.up.sql", "044_sekali_v10.up.sql")
 	write().wants(exitDone, "Wrote nothing")
-	write("--from", "9", "--grant", "a`b@10.%").wants(exitDone, "044_sekali_grants.up.sql")
+	write("--from", "10", "--grant", "a`b@10.%").wants(exitDone, "045_sekali_grants.up.sql")
 
-	text, err := os.ReadFile(filepath.Join(dir, "044_sekali_grants.up.sql"))
+	text, err := os.ReadFile(filepath.Join(dir, "045_sekali_grants.up.sql"))
 	testkit.Must(t, err)
 	testkit.Says(t, string(text), "DELETE ON sekali_lane_locks TO `a``b`@`10.%`;", "GRANT SELECT ON sekali_schema TO")
 }

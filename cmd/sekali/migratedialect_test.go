@@ -69,7 +69,7 @@ func TestMigratePrintsAnUpgradeForADialect(t *testing.T) {
 func TestTheScriptFromEachVersionUpgradesItsRecording(t *testing.T) {
 	testkit.FullOnly(t)
 	t.Parallel()
-	for i, release := range strings.Fields("e3ebfa9 dcf7982 41204895 39ef692b bc2cf063 37dab8ea b0b24ad7") {
+	for i, release := range strings.Fields("e3ebfa9 dcf7982 41204895 39ef692b bc2cf063 37dab8ea b0b24ad7 44de440e/service") {
 		dump, err := os.ReadFile("../../internal/testing/inttest/upgrade/formats/testdata/" + release + "/sqlite.sql")
 		testkit.Must(t, err)
 		file := filepath.Join(t.TempDir(), "shop.db")
@@ -91,7 +91,7 @@ func TestTheScriptFromVersion8LocksNoTableThatItLeavesAlone(t *testing.T) {
 	handler, err := db.BeginTx(t.Context(), nil)
 	testkit.Must(t, err)
 	defer handler.Rollback()
-	_, err = handler.Exec("LOCK processed_messages, sekali_outbox_later, sekali_dead_letter_events IN ROW EXCLUSIVE MODE")
+	_, err = handler.Exec("LOCK sekali_consumers, sekali_outbox_later, sekali_dead_letter_events IN ROW EXCLUSIVE MODE")
 	testkit.Must(t, err)
 
 	script := migrateWithoutDatabase(t, "migrate --print --from 8 --dialect postgres", exitDone)

@@ -60,11 +60,11 @@ func TestADatabaseForLettersGetsOnlyTheirTables(t *testing.T) {
 
 	both.call("migrate", "--print", "--from", "0").wants(exitDone, "a.db", "give no inbox").lacks("b.db")
 	both.call("migrate", "--apply").wants(exitDone, "a.db", "b.db")
-	letters.call("migrate").wants(exitDone, "version 9, up to date")
+	letters.call("migrate").wants(exitDone, "version 10, up to date")
 
 	// As an inbox, it lacks everything else. With any other part, it belongs to a service.
 	asInbox := caller{t: t, env: []string{"SEKALI_INBOX=sqlite:" + dir + "/b.db"}}
-	asInbox.call("migrate").wants(exitLeft, "version 8 of 9", "create the inbox tables").lacks("dlq")
+	asInbox.call("migrate").wants(exitLeft, "version 8 of 10", "create the inbox tables").lacks("dlq")
 	asInbox.create("outbox")
 	letters.call("migrate").wants(exitLeft, "create the replay tables")
 }

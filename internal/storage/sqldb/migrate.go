@@ -25,7 +25,10 @@ func (s Migrations) Run(ctx context.Context, db *sql.DB) error {
 		return nil
 	}
 
-	err := s.Apply(ctx, db)
+	before, err := s.applyInTransactions(ctx, db)
+	if err == nil {
+		return s.buildForStart(ctx, db, before)
+	}
 	if IsDenied(err) || IsLocked(err) {
 		if state, failed := s.inspect(ctx, db, true); failed == nil && state.complete() {
 			return nil
@@ -37,24 +40,38 @@ func (s Migrations) Run(ctx context.Context, db *sql.DB) error {
 // Apply takes the steps that are due. Without any, and without Grants and a Home, it takes no lock. It is safe to call
 // from several processes at once, and again after a crash.
 func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
+	before, err := s.applyInTransactions(ctx, db)
+	if err != nil {
+		return err
+	}
+	return s.buildOrWait(ctx, db, before)
+}
+
+// applyInTransactions takes all steps but the online builds. It returns the state that it found.
+func (s Migrations) applyInTransactions(ctx context.Context, db *sql.DB) (SchemaState, error) {
 	state, err := s.Inspect(ctx, db)
 	idle := len(state.Due) == 0 && len(s.Grants) == 0 && s.Home == ""
 	if err != nil || idle {
-		return err
+		return state, err
 	}
 	defer forgetReads(db)
 
 	s.Home = state.home
 	// Without the privilege, the steps are denied, and Run accepts complete tables.
 	if state.Shadowed > 0 && (s.Home != "" || s.mayCreate(ctx, db)) {
-		return s.ShadowError()
+		return state, s.ShadowError()
 	}
 	if s.Dialect == SQLite {
 		if err := makeNewFilePrivate(ctx, db); err != nil {
-			return err
+			return state, err
 		}
 	}
 
+	return state, retryLocked(ctx, func(wait time.Duration) error { return s.race(ctx, db, wait) })
+}
+
+// retryLocked repeats an attempt with each of lockWaits, for as long as it gets no lock on a table.
+func retryLocked(ctx context.Context, attempt func(wait time.Duration) error) (err error) {
 	for _, wait := range lockWaits {
 		if err != nil {
 			select { // the writers that waited catch up
@@ -64,9 +81,16 @@ func (s Migrations) Apply(ctx context.Context, db *sql.DB) error {
 			}
 		}
 
-		if err = s.race(ctx, db, wait); !IsLocked(err) {
+		if err = attempt(wait); !IsLocked(err) {
 			return err
 		}
+	}
+	return explainLocked(err)
+}
+
+func explainLocked(err error) error {
+	if !IsLocked(err) {
+		return err
 	}
 	return fmt.Errorf("%w: long transactions use the table; try again after them, or pause the consumers", err)
 }
@@ -131,7 +155,7 @@ func (s Migrations) attempt(ctx context.Context, db *sql.DB, wait time.Duration)
 // part's user. Grants commit with their tables. MySQL cannot do that, but there a user does not see a table before its
 // grant, and only the record would tell a running program that the table exists.
 func (s Migrations) transactions() [][]Step {
-	tables := slices.Concat(s.Upgrade, s.steps(), []Step{s.grantStep(s.steps())})
+	tables := slices.Concat(s.Upgrade, s.inTransaction(s.steps()), []Step{s.grantStep(s.steps())})
 	record := append(s.recordSteps(), s.grantStep(s.recordSteps()))
 
 	if s.Home != "" {

@@ -25,8 +25,10 @@ func (c Catalog) Table(table string) bool { return c.objects[object{table: table
 // Column reports whether the table has the column.
 func (c Catalog) Column(table, name string) bool { return c.objects[object{table, "column", name}] }
 
-// Index reports whether the table has the index.
-func (c Catalog) Index(table, name string) bool { return c.objects[object{table, "index", name}] }
+// Index reports whether the table has the index, valid or not.
+func (c Catalog) Index(table, name string) bool {
+	return c.objects[object{table, "index", name}] || c.objects[object{table, "invalid index", name}]
+}
 
 // transaction is a *sql.Tx, or a *sql.Conn after BEGIN.
 type transaction interface {

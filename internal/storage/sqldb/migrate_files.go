@@ -18,14 +18,15 @@ import (
 // part's version and the oldest reader that it allows: a release refuses tables that are too
 // new for it.
 //
-// To change a table, raise SchemaVersion, and add a file with that version in its name, such as 0019_v10_what.sql,
+// To change a table, raise SchemaVersion, and add a file with that version in its name, such as 0021_v11_what.sql,
 // for each dialect. Its statements have these forms, each ending in a semicolon at the end of a line:
 //
 //	CREATE TABLE IF NOT EXISTS name (...);
 //	CREATE [UNIQUE] INDEX [IF NOT EXISTS] name ON table (...);
 //	ALTER TABLE name ADD COLUMN column type;
 //
-// Code can rely on such an addition, because Check refuses tables without it. The previous release must work with it.
+// Code can rely on such an addition, because Check refuses tables without it. The exception is an index on an Adoptable
+// table, see migrate_online.go. The previous release must work with each addition.
 type Migrations struct {
 	// Component is its name in sekali_schema.
 	Component string
@@ -45,7 +46,7 @@ type Migrations struct {
 	Schema string
 	// Table is the user's name for the main table, not quoted. Defaults to the name in Files.
 	Table string
-	// Rename puts Schema and Table into a statement. Defaults to nil.
+	// Rename puts Schema and Table into a statement. It may append to the name of an online index. Defaults to nil.
 	Rename func(text string) string
 	// Home is PostgreSQL's schema for the tables of all parts, not quoted, unless Schema is set. Apply creates it.
 	// Defaults to the Home of an earlier migration, and otherwise to the first schema of the search path.
@@ -73,6 +74,7 @@ type Step struct {
 	version int
 	creates string // the table that SQL creates, if any
 	adds    object // the column that SQL adds, if any
+	online  object // the index that SQL adds, if it is built online
 	records bool   // it is one of recordSteps
 	seeds   string // the table into which SQL inserts row 0, if any
 }

@@ -46,14 +46,19 @@ func (s Migrations) fold(steps []Step) (folded []Step) {
 	return folded
 }
 
-// repeatable returns a statement with the user's names, in a form that skips an existing addition. SQLite has no such form.
+// repeatable returns a statement with the user's names, in a form that skips an existing addition, and a table that the
+// user made. SQLite has no such form.
 func (s Migrations) repeatable(statement string) string {
 	a, adds := s.additionOf(statement)
 	switch {
 	case !adds:
 		return s.qualify(statement)
 	case s.Dialect == Postgres:
-		return s.qualify(strings.Replace(statement, " ADD COLUMN ", " ADD COLUMN IF NOT EXISTS ", 1))
+		statement = s.qualify(strings.Replace(statement, " ADD COLUMN ", " ADD COLUMN IF NOT EXISTS ", 1))
+		if s.Adoptable[a.table] != nil {
+			return doIf(s.isOwn(a.table), statement)
+		}
+		return statement
 	case s.Dialect == MySQL:
 		return s.unlessInCatalog(a, s.rename(statement))
 	default:
@@ -64,23 +69,32 @@ func (s Migrations) repeatable(statement string) string {
 
 // unlessInCatalog is for MySQL, which lacks MariaDB's IF NOT EXISTS for columns and indexes.
 func (s Migrations) unlessInCatalog(a addition, statement string) string {
-	schema := "DATABASE()"
-	if s.Schema != "" {
-		schema = literal(s.Schema)
-	}
-	table := a.table
-	if table == s.main() && s.Table != "" {
-		table = s.Table
-	}
 	view := "columns"
 	if a.kind == "index" {
 		view = "statistics"
 	}
 
-	return fmt.Sprintf(`SET @sekali_step = IF(EXISTS (SELECT 1 FROM information_schema.%s
-    WHERE table_schema = %s AND table_name = %s AND %s_name = %s),
+	skips := fmt.Sprintf("EXISTS (SELECT 1 FROM information_schema.%s\n    WHERE %s AND %s_name = %s)",
+		view, s.inMySQLCatalog(a.table), a.kind, literal(a.name))
+	if s.Adoptable[a.table] != nil {
+		skips += "\n    OR NOT " + s.isOwn(a.table)
+	}
+
+	return fmt.Sprintf(`SET @sekali_step = IF(%s,
     'DO 0', %s);
 PREPARE sekali_step FROM @sekali_step;
 EXECUTE sekali_step;
-DEALLOCATE PREPARE sekali_step`, view, schema, literal(table), a.kind, literal(a.name), literal(statement))
+DEALLOCATE PREPARE sekali_step`, skips, literal(statement))
+}
+
+// inMySQLCatalog is the condition that a row of information_schema describes a table.
+func (s Migrations) inMySQLCatalog(table string) string {
+	schema := "DATABASE()"
+	if s.Schema != "" {
+		schema = literal(s.Schema)
+	}
+	if table == s.main() && s.Table != "" {
+		table = s.Table
+	}
+	return "table_schema = " + schema + " AND table_name = " + literal(table)
 }

@@ -9,22 +9,26 @@ import (
 // Text returns the statements that create the tables. Programs run it at every start, so additions
 // that cannot be repeated on every database become part of their CREATE TABLE.
 func (s Migrations) Text() string {
-	var text string
+	var text, renamed string
 	for _, f := range s.Files {
 		if !versionInName.MatchString(f.name) { // it has no additions
 			text += "\n-- " + f.name + "\n" + f.text
 			continue
 		}
 
-		for _, one := range statements(f.text) {
-			if a, adds := s.additionOf(one); adds {
+		for _, step := range f.steps {
+			a, adds := s.additionOf(step.SQL)
+			switch {
+			case adds:
 				text = define(text, a.table, a.definition)
-			} else {
-				text += "\n-- " + f.name + "\n" + one + ";\n"
+			case !s.spare(step).isOnline():
+				text += "\n-- " + f.name + "\n" + step.SQL + ";\n"
+			case s.Dialect == Postgres: // SQLite could not skip a table that the user made
+				renamed += "\n-- " + f.name + "\n" + s.ifSmall(s.spare(step)) + ";\n"
 			}
 		}
 	}
-	return s.rename(text[1:])
+	return s.rename(text[1:]) + renamed
 }
 
 var endOfColumns = regexp.MustCompile(`,\n +(PRIMARY KEY|UNIQUE|KEY|INDEX|CHECK|CONSTRAINT) |\n\)`)
@@ -60,6 +64,12 @@ func (s Migrations) Script(steps []Step) (text string, complete bool) {
 		if step.Run != nil {
 			b.WriteString("-- SQL cannot do this. For it and the remaining steps, run: sekali migrate --apply\n")
 			return b.String(), false
+		}
+
+		if step.isOnline() && s.Dialect == Postgres {
+			b.WriteString("-- This leaves out a table above 1 MiB, whose writers would have to wait. For that, run outside a transaction:\n" +
+				"-- " + s.concurrently(step) + "\n" + s.ifSmall(step) + ";\n")
+			continue
 		}
 
 		for _, one := range statements(step.SQL) {

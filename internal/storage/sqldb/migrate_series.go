@@ -14,6 +14,9 @@ type Script struct {
 	SQL     string
 	// Partial reports that the script ends before a step that SQL cannot express.
 	Partial bool
+	// Online has the statements that build the indexes which SQL leaves out if their table is large. Each must run
+	// after SQL, alone and outside a transaction.
+	Online []string
 }
 
 // From returns the scripts for a database of a version, in their order. Version 0 has no tables, and gets one script.
@@ -90,6 +93,11 @@ func (s Series) script(version int, stepsOf func(part int) (steps, granted []Ste
 		if !complete {
 			script.Partial = true
 			continue
+		}
+		for _, step := range steps {
+			if step.isOnline() && part.Dialect == Postgres {
+				script.Online = append(script.Online, part.concurrently(step))
+			}
 		}
 		write(part.schemaGrants()...)
 		write(part.grantsOn(granted)...)

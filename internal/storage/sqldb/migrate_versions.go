@@ -9,7 +9,7 @@ import (
 
 const (
 	// SchemaVersion is the version of the schema that this release needs. It is the number of the storage format.
-	SchemaVersion = 9
+	SchemaVersion = 10
 	// LastPartialVersion is the last version in which a service could lack parts that it did not use.
 	LastPartialVersion = 8
 	// BaseVersion is the first version that files create. It is also the oldest reader that sekali_schema records.

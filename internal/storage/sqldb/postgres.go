@@ -44,7 +44,8 @@ var Postgres = &Dialect{
 					(SELECT relnamespace FROM pg_class WHERE $3::boolean AND oid = to_regclass(quote_ident($2::text))),
 					(SELECT oid FROM pg_namespace WHERE nspname = coalesce(nullif($1::text, '')::name, current_schema()))))
 			SELECT name, 'column', attname::text FROM t JOIN pg_attribute ON attrelid = t.oid WHERE attnum > 0 AND NOT attisdropped
-			UNION ALL SELECT name, 'index', i.relname::text FROM t JOIN pg_index ON indrelid = t.oid JOIN pg_class i ON i.oid = indexrelid
+			UNION ALL SELECT name, CASE WHEN indisvalid THEN 'index' ELSE 'invalid index' END, i.relname::text
+				FROM t JOIN pg_index ON indrelid = t.oid JOIN pg_class i ON i.oid = indexrelid
 			UNION ALL SELECT name, 'denied', '' FROM t WHERE NOT has_table_privilege(oid, 'SELECT')`), nil
 	},
 	afterRecordTable: ";\nGRANT SELECT ON " + recordTable + " TO PUBLIC",

@@ -47,7 +47,7 @@ func withReleases(t *testing.T, test func(r releases)) {
 
 			r := releases{T: t, db: db, old: sqldb.Migrations{Component: "things", Dialect: d, Files: sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first})}}
 			r.later = r.old
-			r.later.Files = sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first, "2_v9_b.sql": second})
+			r.later.Files = sqldb.ParseFiles(fstest.MapFS{"1_a.sql": first, "2_v10_b.sql": second})
 			r.must(db.Ping())
 			test(r)
 		})
@@ -89,7 +89,7 @@ func TestManyInstancesUpgradeAndOneRollsBack(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.want(r.later, 0, 5)
 		r.must(r.old.Apply(r.Context(), r.db))
-		r.want(r.later, 8, 2)
+		r.want(r.later, 9, 2)
 
 		var all sync.WaitGroup
 		for range 6 {
@@ -100,10 +100,10 @@ func TestManyInstancesUpgradeAndOneRollsBack(t *testing.T) {
 			})
 		}
 		all.Wait()
-		r.want(r.later, 9, 0)
+		r.want(r.later, 10, 0)
 
 		r.must(r.old.Apply(r.Context(), r.db))
-		r.want(r.old, 9, 0)
+		r.want(r.old, 10, 0)
 	})
 }
 
@@ -127,11 +127,11 @@ func TestAMigrationThatALongTransactionPreventsFails(t *testing.T) {
 		if err := r.later.Run(r.Context(), r.db); !sqldb.IsLocked(err) {
 			r.Fatalf("got %v", err)
 		}
-		r.want(r.later, 8, 2)
+		r.want(r.later, 9, 2)
 
 		r.must(tx.Commit())
 		r.must(r.later.Run(r.Context(), r.db))
-		r.want(r.later, 9, 0)
+		r.want(r.later, 10, 0)
 	})
 }
 
@@ -140,11 +140,11 @@ func TestTablesOfAMigrationToolAreRecognised(t *testing.T) {
 		r.exec(r.old.Text())
 
 		_, err := r.later.Check(r.Context(), r.db, "things")
-		testkit.Says(r, fmt.Sprint(err), "version 8", "sekali_things.size", "sekali_things_size", "sekali migrate --apply")
+		testkit.Says(r, fmt.Sprint(err), "version 9", "sekali_things.size", "sekali_things_size", "sekali migrate --apply")
 
 		script, _ := r.later.Script(r.later.Since(2))
 		r.exec(script)
-		r.want(r.later, 9, 0)
+		r.want(r.later, 10, 0)
 	})
 }
 
@@ -156,7 +156,7 @@ func TestScriptsCanBeRepeated(t *testing.T) {
 			upgrade, _ := r.later.Script(r.later.Since(2))
 			r.exec(upgrade)
 		}
-		r.want(r.later, 9, 0)
+		r.want(r.later, 10, 0)
 	})
 }
 
@@ -172,14 +172,14 @@ func TestAScriptForNewTablesHidesNoUpgradeOfOldTables(t *testing.T) {
 
 		r.must(r.later.Run(r.Context(), r.db))
 		r.exec("INSERT INTO sekali_things (id, size) VALUES (1, 2)")
-		r.want(r.later, 9, 0)
+		r.want(r.later, 10, 0)
 	})
 }
 
 func TestTextHasAdditionsAndCanBeRepeated(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.exec(r.later.Text() + r.later.Text())
-		r.want(r.later, 9, 2)
+		r.want(r.later, 10, 2)
 	})
 }
 
@@ -189,19 +189,19 @@ func TestDroppedTableIsCreatedDespiteItsRecord(t *testing.T) {
 		r.exec("DROP TABLE sekali_things")
 		r.want(r.later, 0, 3)
 		r.must(r.later.Apply(r.Context(), r.db))
-		r.want(r.later, 9, 0)
+		r.want(r.later, 10, 0)
 	})
 }
 
 func TestTablesThatNeedALaterReleaseAreRefused(t *testing.T) {
 	withReleases(t, func(r releases) {
 		r.must(r.later.Apply(r.Context(), r.db))
-		r.exec("UPDATE sekali_schema SET version = 10")
-		r.want(r.later, 10, 0)
+		r.exec("UPDATE sekali_schema SET version = 11")
+		r.want(r.later, 11, 0)
 		_, err := r.later.Check(r.Context(), r.db, "things")
 		r.must(err)
 
-		r.exec("UPDATE sekali_schema SET oldest_reader = 10")
+		r.exec("UPDATE sekali_schema SET oldest_reader = 11")
 		_, opened := r.old.Check(r.Context(), r.db, "things")
 		for _, err := range []error{opened, r.old.Run(r.Context(), r.db)} {
 			if err == nil || !strings.Contains(err.Error(), "upgrade Sekali") {

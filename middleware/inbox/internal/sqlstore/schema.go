@@ -1,7 +1,9 @@
 package sqlstore
 
 import (
+	"crypto/sha256"
 	"embed"
+	"fmt"
 	"regexp"
 	"strings"
 
@@ -13,6 +15,20 @@ var names = regexp.MustCompile(`\b(` + DefaultTable + `|sekali_[a-z_]+)\b`)
 
 // actionIndexes begins the name of each index of the audit log.
 const actionIndexes = ActionTable + "_"
+
+// laneIndex finds the claims of a lane.
+const laneIndex = "sekali_claims_lane"
+
+// laneIndexName differs for each table, because one schema can have several tables of claims. On PostgreSQL and SQLite,
+// their indexes cannot share a name.
+func (t Table) laneIndexName(d *sqldb.Dialect) string {
+	if t.Name == DefaultTable || d.MySQL() {
+		return laneIndex
+	}
+
+	sum := sha256.Sum256([]byte(t.Name))
+	return fmt.Sprintf("%s_%x", laneIndex, sum[:4])
+}
 
 // Migrations are a store's files, in its folder schema, for the names of t.
 func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
@@ -29,6 +45,10 @@ func (t Table) Migrations(d *sqldb.Dialect, schema embed.FS) sqldb.Migrations {
 			switch {
 			case name == DefaultTable:
 				return t.Claims
+			case name == laneIndex:
+				return t.laneIndexName(d)
+			case name == "sekali_lane", name == "sekali_type": // columns
+				return name
 			case t.Schema == "", strings.HasPrefix(name, actionIndexes): // an index is always in the schema of its table
 				return quote(name)
 			}

@@ -45,8 +45,7 @@ type Database struct {
 	cli string
 }
 
-// previousSchema is the last release whose schema is older than the checkout's. It is not always release.Previous: the
-// files would have nothing to upgrade in a database that is up to date.
+// previousSchema is the release of sqldb.LastPartialVersion, with which the printed files begin.
 const previousSchema = "b0b24ad7"
 
 // optional lists the tables that a service of that release could lack.

@@ -21,10 +21,13 @@ func (r recording) checkRefusals(t *testing.T, d shop.Database) {
 
 	refusals := make(map[string]error)
 	_, refusals["inbox"] = d.OpenInbox(ctx)
-	_, refusals["dlq"] = dlq.Open(ctx, d.DB, dlq.Config{})
 	_, refusals["service"] = service.Open(ctx, d.ForService(), service.Watermill, service.Config{
 		Name: "shop", Logger: new(testkit.Log).Logger(),
 	})
+
+	if format < 9 { // its tables have not changed since
+		_, refusals["dlq"] = dlq.Open(ctx, d.DB, dlq.Config{})
+	}
 
 	// Format 1 had neither of these parts. Their tables have not changed since the formats 8 and 3.
 	if format >= 2 && format < 8 {
