@@ -81,6 +81,7 @@ func (c Config) bind(r *route, h *handler, hasOwnType bool) error {
 	}
 
 	h.binding = binding
+	h.isPattern = binding.IsPattern()
 	h.Type = binding.String()
 	if binding.Exchange == c.Exchange {
 		h.Type = binding.Key
@@ -94,28 +95,61 @@ func (c Config) bind(r *route, h *handler, hasOwnType bool) error {
 	return nil
 }
 
-// typeByRoute returns the Type of the handler for a message of the shared queue, or else its routing key. A whole key wins
-// over the patterns, of which the first one counts.
-//
-// A message can come from an exchange that no handler names, as when that exchange is bound to ours. A whole key then still
-// finds its handler. A pattern does not, or "#" would take the events that a newer release has bound.
-func (q *queue) typeByRoute(m inbox.Message) string {
-	arrived := wire.Route{Key: headerText(m, wire.MetadataRoutingKey), Exchange: headerText(m, wire.MetadataExchange)}
-	matches := [...]func(binding wire.Route) bool{
-		func(b wire.Route) bool { return b == arrived },
-		func(b wire.Route) bool { return b.Exchange == arrived.Exchange && wire.Matches(b.Key, arrived.Key) },
-		func(b wire.Route) bool { return b.Key == arrived.Key },
+// typeByRoute returns the Type of the handler that leads for a message of the shared queue. For a message without handlers,
+// it returns a text that is no handler's Type: usually the routing key.
+func (q *queue) typeByRoute(m inbox.Message) (string, error) {
+	handlers, err := q.handlersByRoute(m)
+	if len(handlers) > 0 {
+		return leadOf(handlers).Type, nil
 	}
 
-	for _, match := range matches {
-		for _, h := range q.handlers {
-			if match(h.binding) {
-				return h.Type
-			}
+	arrived := arrivalRoute(m)
+	if q.find(arrived.Key) != nil {
+		return arrived.String(), err
+	}
+
+	return arrived.Key, err
+}
+
+func arrivalRoute(m inbox.Message) wire.Route {
+	return wire.Route{Key: headerText(m, wire.MetadataRoutingKey), Exchange: headerText(m, wire.MetadataExchange)}
+}
+
+// handlersByRoute returns the handlers that run for a message of the shared queue.
+//
+// A delivery names the exchange to which the message was published, and not the exchanges that have passed it on. So if no
+// binding of that exchange explains the delivery, it has come through another exchange whose bindings match its key.
+func (q *queue) handlersByRoute(m inbox.Message) ([]*handler, error) {
+	arrived := arrivalRoute(m)
+	if handlers := q.handlersAt(arrived); len(handlers) > 0 {
+		return handlers, nil
+	}
+
+	exchanges := q.exchangesWhere(func(b wire.Route) bool { return b.Key == arrived.Key })
+	if len(exchanges) == 0 && arrived.Exchange != "" { // the default exchange passes nothing on
+		exchanges = q.exchangesWhere(func(b wire.Route) bool { return wire.Matches(b.Key, arrived.Key) })
+	}
+
+	switch len(exchanges) {
+	case 0:
+		return nil, nil
+	case 1:
+		return q.handlersAt(wire.Route{Key: arrived.Key, Exchange: exchanges[0]}), nil
+	}
+
+	return nil, unfit(fmt.Errorf("the message was published as %.200q, and RabbitMQ does not say which of the exchanges %q "+
+		"has passed it on: add a handler whose topic names the exchange %.200q", arrived, exchanges, arrived.Exchange))
+}
+
+// exchangesWhere returns the exchanges of some of the handlers' bindings, each once.
+func (q *queue) exchangesWhere(chosen func(binding wire.Route) bool) (exchanges []string) {
+	for _, h := range q.handlers {
+		if chosen(h.binding) && !slices.Contains(exchanges, h.binding.Exchange) {
+			exchanges = append(exchanges, h.binding.Exchange)
 		}
 	}
 
-	return arrived.Key
+	return exchanges
 }
 
 func headerText(m inbox.Message, name string) string {

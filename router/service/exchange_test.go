@@ -100,6 +100,7 @@ func TestTheRouteOfAnEventChoosesItsHandler(t *testing.T) {
 			if on == service.InProcess {
 				s.broker = on
 			}
+			s.options.Match = service.MatchRest
 			app := s.handling("order.*", "#", "order.paid", "order.*@legacy", "card.refused@payments")
 			service.Handle(app, service.Topic[orderEvent]{Name: "invoices@"}, s.bookAs("plain"), service.Options{})
 			start(t, app)
@@ -292,11 +293,12 @@ func TestExchangeRefusesWhatCannotWork(t *testing.T) {
 
 	service.Handle(app, service.Topic[Order]{Name: "a", Type: "t"}, ignore, service.Options{})
 	service.Handle(app, service.Topic[Order]{Name: "b"}, ignore, service.Options{})
-	service.Handle(app, service.Topic[Order]{Name: "b@events"}, ignore, service.Options{})
+	service.Handle(app, service.Topic[Order]{Name: "d@"}, ignore, service.Options{Match: service.MatchAll})
+	service.Handle(app, service.Topic[Order]{Name: "e"}, ignore, service.Options{Match: 3})
 	service.Handle(app, service.Topic[Order]{Name: "c"}, ignore, service.Options{Lane: "json:/id"})
 	service.Handle(app, service.Topic[Order]{Name: "shop@"}, ignore, service.Options{})
 	failsWith(t, app.Start(t.Context()),
-		"remove Type and TypeFrom", "routing key already has a handler", "the same Lane", "another Config.Queue")
+		"remove Type and TypeFrom", "Match is for the routing keys", "Match is 3", "the same Lane", "another Config.Queue")
 }
 
 func TestATopicThatIsNamedAfterItsQueueDoesNotPublish(t *testing.T) {

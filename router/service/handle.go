@@ -27,6 +27,9 @@ type Options struct {
 	Fingerprint *Fingerprint
 	// Middleware runs inside that of the Config. [Chain] joins several. Defaults to none.
 	Middleware Middleware
+	// Match is [MatchAll] or [MatchRest], for a handler whose routing key or pattern overlaps with another on the queue of
+	// Config.Exchange. Defaults to none: Run refuses an overlap of two such handlers.
+	Match Match
 	// IgnoreOtherTypes acknowledges a message whose type has no handler. A message without a type is never ignored.
 	// In a rolling deploy, the message waits for a release that has its handler. Deploy that before a producer in another
 	// program. Other readers of the queue lose an ignored message, so a shared queue needs a Selector. Defaults to
@@ -91,8 +94,8 @@ type route struct {
 // After an error, that is rolled back and retried. A body that cannot be decoded becomes a dead letter.
 //
 // With [Config.Exchange], all handlers of Handle share a queue. Without it, Topics with one Name and different Types do.
-// Such handlers also share their claims and their ordering, so their Options must agree, except for Middleware, Fingerprint
-// and the func of KeyBy.
+// Such handlers also share their claims and their ordering, so their Options must agree, except for Match, Middleware,
+// Fingerprint and the func of KeyBy.
 //
 // [App.Run] reports wrong arguments. Handle panics if Run was called already.
 func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) error, o Options) {
@@ -237,6 +240,7 @@ func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, r
 	h, typeErr := topic.newHandler()
 	h.Run = run
 	h.fingerprint = o.Fingerprint
+	h.match = o.Match
 	h.empty = topic.isEmpty()
 	h.shape = topic.shape()
 	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)
@@ -245,6 +249,9 @@ func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, r
 	routeErr := a.checkRoute(r, o, isNil)
 	if routeErr == nil && a.config.Exchange != "" {
 		routeErr = a.config.bind(&r, h, topic.Type != "" || topic.TypeFrom != "")
+	}
+	if routeErr == nil && o.Match != 0 && !r.queue.shared {
+		routeErr = errors.New("Match is for the routing keys of Handle with Config.Exchange, which share a queue: remove it")
 	}
 
 	var keyErr error
@@ -273,6 +280,8 @@ func (a *App) checkRoute(r route, o Options, isNil bool) error {
 		return errors.New("the topic has no Name: set it")
 	case isNil:
 		return errors.New("the handler is nil")
+	case o.Match < 0 || o.Match > MatchRest:
+		return fmt.Errorf("Match is %d: must be MatchAll or MatchRest", o.Match)
 	case o.Tombstones && r.Call != nil:
 		return errors.New("a call cannot take Tombstones: use Handle, and publish a request from there")
 	case o.Order != nil && r.Single == nil:
@@ -303,7 +312,7 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 	a.releases.Set(a.broker.Queue(r.Topic), a.withReading(r.queue.handlersOfRelease(), r.queue.options))
 
 	r.Handlers = append(r.Handlers, &h.Handler)
-	if a.config.Exchange != "" {
+	if a.config.Exchange != "" && !slices.Contains(r.Bound, h.binding.String()) {
 		r.Bound = append(r.Bound, h.binding.String())
 	}
 	r.Config.Tombstones = r.queue.tombstones != nil

@@ -158,7 +158,7 @@ func (k keyByType) KeyFor(m inbox.Message) (inbox.Key, error) {
 	h, err := k.queue.handlerFor(m)
 	switch {
 	case err == nil && h.key != nil:
-		return h.key, nil
+		return h.key, k.queue.checkSameKey(h, m)
 	case err == nil:
 		return k.Key, nil
 	case errors.Is(err, inbox.Skip):

@@ -58,6 +58,9 @@ type handler struct {
 	typeFrom inbox.Key  // nil for the default
 	envelope typeReader // nil unless the codec has the type
 
+	match     Match // only on the shared queue
+	isPattern bool  // its binding to the shared queue has a wildcard
+
 	key         inbox.Key // nil for the default
 	fingerprint *Fingerprint
 	middleware  chain
@@ -81,9 +84,7 @@ func (q *queue) add(h *handler, o Options) error {
 	sameOrder := o.Order == shared.Order || o.Order != nil && shared.Order != nil && *o.Order == *shared.Order
 	isTaken := slices.ContainsFunc(q.handlers, func(other *handler) bool { return other.Type == h.Type })
 	switch {
-	case isTaken && q.shared:
-		return errors.New("the routing key already has a handler: call both functions from one")
-	case isTaken:
+	case isTaken && !q.shared: // see checkOverlaps
 		return errors.New("the topic already has a handler: call both functions from one, or give each Topic its own Type")
 	case ruleText(h.typeFrom) != ruleText(first.typeFrom):
 		return errors.New("its handlers share a queue: give their Topics the same TypeFrom")
@@ -121,7 +122,7 @@ func (q *queue) typed() bool { return len(q.handlers) > 1 || q.handlers[0].Type 
 // typeOf returns "" for a message without a type.
 func (q *queue) typeOf(m inbox.Message) (string, error) {
 	if q.shared {
-		return q.typeByRoute(m), nil
+		return q.typeByRoute(m)
 	}
 
 	return q.declaredTypeOf(m)
@@ -243,7 +244,7 @@ func (q *queue) accept(msg *message.Message) (*handler, error) {
 	return h, err
 }
 
-// handle runs the handler of one message, in the transaction of its claim.
+// handle runs the handlers of one message, in the transaction of its claim.
 func (q *queue) handle(msg *message.Message) ([]*message.Message, error) {
 	h, err := q.accept(msg)
 	if err != nil {
@@ -251,6 +252,12 @@ func (q *queue) handle(msg *message.Message) ([]*message.Message, error) {
 	}
 
 	ctx := msg.Context() // the handler may replace it
+	if q.shared && !letter.IsTombstone(viewOf(msg)) {
+		if handlers, _ := q.handlersByRoute(viewOf(msg)); len(handlers) > 1 {
+			return nil, q.runEach(ctx, handlers, msg)
+		}
+	}
+
 	run := q.enter(ctx, h)
 	if err := run(ctx, []*message.Message{msg}); err != nil {
 		return nil, err

@@ -58,7 +58,7 @@ func (q *queue) handlersOfRelease() releases.Handlers {
 		return all
 	}
 	for _, h := range q.handlers {
-		all[releases.Type(h.Type)] = h.shape
+		all[releases.Type(h.Type)] += h.shape // a routing key can have several handlers
 	}
 	if q.shared {
 		q.addBindings(all)
@@ -74,7 +74,8 @@ func (q *queue) handlersOfRelease() releases.Handlers {
 // key of a message, so it finds a pattern only as a handler that may take any type.
 func (q *queue) addBindings(all releases.Handlers) {
 	for _, h := range q.handlers {
-		if h.binding.IsPattern() {
+		all[releases.Exchange(h.binding.Exchange)] += h.binding.Key + " "
+		if h.isPattern {
 			all[releases.AnyType] += h.Type + " "
 			continue
 		}
@@ -113,8 +114,11 @@ func (d *dispatcher) Lacks(ctx context.Context, m inbox.Message) (settle.Lack, b
 	}
 
 	kind, err := d.typeOf(m)
-	if err != nil || d.find(kind) != nil {
+	if err != nil {
 		return settle.Lack{}, false
+	}
+	if d.find(kind) != nil {
+		return d.lacksCloserHandler(m)
 	}
 
 	lack := settle.Lack{Subjects: []releases.Subject{releases.Type(kind), releases.AnyType}, Fallback: settle.Refuses}
@@ -123,6 +127,27 @@ func (d *dispatcher) Lacks(ctx context.Context, m inbox.Message) (settle.Lack, b
 	}
 
 	return lack, true
+}
+
+// lacksCloserHandler is for a message that has a handler here. On the shared queue, it may still be meant for a handler
+// that only another release has.
+func (d *dispatcher) lacksCloserHandler(m inbox.Message) (settle.Lack, bool) {
+	if !d.shared {
+		return settle.Lack{}, false
+	}
+
+	arrived := arrivalRoute(m)
+	matches := func(h *handler) bool { return h.matches(arrived) }
+	if !slices.ContainsFunc(d.handlers, matches) { // another exchange has passed it on, or another release has bound this one
+		return settle.Lack{Subjects: []releases.Subject{releases.Exchange(arrived.Exchange)}, Fallback: settle.Substitutes}, true
+	}
+
+	isMeantFor := func(h *handler) bool { return h.match == 0 && h.matches(arrived) || h.binding.Key == arrived.Key }
+	if slices.ContainsFunc(d.handlers, isMeantFor) {
+		return settle.Lack{}, false
+	}
+
+	return settle.Lack{Subjects: []releases.Subject{releases.Type(arrived.Key)}, Fallback: settle.Substitutes}, true
 }
 
 // lacksForTombstone also covers an event without data, which looks like a tombstone until its type has a handler.
@@ -167,7 +192,15 @@ func (d *dispatcher) Misread(m inbox.Message, err error) []releases.Subject {
 	}
 
 	kind, _ := d.typeOf(m)
-	return []releases.Subject{releases.Type(kind), releases.AnyType}
+	subjects := []releases.Subject{releases.Type(kind), releases.AnyType}
+	if d.shared {
+		handlers, _ := d.handlersByRoute(m)
+		for _, h := range handlers {
+			subjects = append(subjects, releases.Type(h.Type))
+		}
+	}
+
+	return subjects
 }
 
 // Find implements settle.Dispatcher.

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,7 +21,7 @@ import (
 
 // run does the work of the service until ctx ends.
 func (a *App) run(ctx context.Context, l *lifetime) error {
-	if err := errors.Join(a.refused...); err != nil {
+	if err := cmp.Or(errors.Join(a.refused...), a.checkOverlaps()); err != nil {
 		return err
 	}
 	work := jobs.NewRunner(ctx)

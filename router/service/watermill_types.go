@@ -26,7 +26,10 @@ type TypeMarshaler interface {
 }
 
 // DeclareTypes says which types a Watermill handler takes, such as a CQRS event group, whose types Sekali cannot
-// see. types are its CQRS handlers, or one value of each type.
+// see. types are its CQRS handlers, or for each of them a value of its type.
+//
+// All handlers of a group that take an event run in its one transaction. If there are several, inbox.Skip from one of them
+// makes a dead letter, because it would drop the event for the others: return nil instead.
 //
 // In a rolling deploy, an instance then leaves a message to another release that has declared its type, or that decodes it
 // into other fields. Both releases need the declaration, so deploy it before you add a type, see
@@ -102,12 +105,18 @@ func (a *App) declareTypes(handler string, marshaler TypeMarshaler, values []any
 	consumer := cmp.Or(a.config.Handlers[handler].Consumer, handler)
 	declared := a.declared[consumer]
 	if declared == nil {
-		declared = &declaredTypes{marshaler: marshaler, types: make(map[string]reflect.Type)}
+		declared = &declaredTypes{marshaler: marshaler, types: make(map[string]reflect.Type), several: make(map[string]bool)}
 		a.declared[consumer] = declared
 	}
+	var names []string
 	for _, v := range values {
 		t := elem(reflect.TypeOf(v))
-		declared.types[marshaler.Name(reflect.New(t).Interface())] = t
+		name := marshaler.Name(reflect.New(t).Interface())
+		declared.types[name] = t
+		if slices.Contains(names, name) {
+			declared.several[name] = true
+		}
+		names = append(names, name)
 	}
 	a.releases.Set(a.broker.Queue(consumer), declared.handlersOfRelease())
 
@@ -133,6 +142,22 @@ func (a *App) checkEventGroups(c *mill.Consumer) error {
 type declaredTypes struct {
 	marshaler TypeMarshaler
 	types     map[string]reflect.Type // by name
+	several   map[string]bool         // the names of the types that have more than one handler in their group
+}
+
+// checkSkip replaces the inbox.Skip of one of several handlers. A group stops at that result, and the rollback would also
+// undo the handlers before it.
+func (d *declaredTypes) checkSkip(msg *message.Message, err error) error {
+	if d == nil || !errors.Is(err, inbox.Skip) {
+		return err
+	}
+	name := d.marshaler.NameFromMessage(msg)
+	if !d.several[name] {
+		return err
+	}
+
+	return inbox.Permanent(fmt.Errorf("one of the group's handlers of %q returned inbox.Skip, which would drop the event for "+
+		"the others, too: return nil instead", name))
 }
 
 func (d *declaredTypes) handlersOfRelease() releases.Handlers {

@@ -25,8 +25,11 @@ func Type(name string) Subject { return Subject("type " + name) }
 // Topic is the subject of a Watermill handler, whose consumer may have other handlers on other topics.
 func Topic(name string) Subject { return Subject("topic " + name) }
 
+// Exchange is the subject of the bindings that a queue has on an exchange of RabbitMQ.
+func Exchange(name string) Subject { return Subject("exchange " + name) }
+
 // Handlers has the handlers of one queue. Each value is a digest of the Go type that the handler decodes into, or
-// NoShape.
+// NoShape, or a list of bindings.
 type Handlers map[Subject]string
 
 // NoShape stands for a handler that decodes nothing.

@@ -2,6 +2,7 @@ package format9
 
 import (
 	"context"
+	"reflect"
 	"testing"
 
 	amqp "github.com/rabbitmq/amqp091-go"
@@ -36,6 +37,10 @@ func OpenOnExchange(t testing.TB, base *shop.Shop) *Service {
 
 	options := service.Options{Key: "json:/id, message-id"}
 	service.Handle(s.App, service.Topic[Job]{Name: Placed}, s.place, options)
+	if match := reflect.ValueOf(&options).Elem().FieldByName("Match"); match.IsValid() { // the writer's release lacks it
+		const matchRest = 2
+		match.SetInt(matchRest)
+	}
 	service.Handle(s.App, service.Topic[Job]{Name: "order.*"}, s.apply, options)
 
 	return s
