@@ -82,6 +82,13 @@
 // If a message with another ID comes in between ("remind-7", "check-7", "remind-7"), the ID stays, and the consumer skips
 // the second reminder. Both cases log a warning. To avoid them, number the events: "remind-7-1", "remind-7-2".
 //
+// # Messages that return with the handled key
+//
+// In a service, a publish fails the run permanently if the handler's own consumer would get the message, and find the key
+// of the running claim in it. Ignoring the error does not help. The check does not see bindings that the service has not
+// declared. In a Watermill application, it compares topic names, and spares two likely bridges: a publisher of another kind
+// of Pub/Sub, and an undelayed message to the publisher and topic that AddHandler was given.
+//
 // # Scheduled messages
 //
 // [Tx.PublishAt] schedules a named message, and [Tx.Cancel] removes it. In a handler, get the Tx from [Outbox.Tx]. A

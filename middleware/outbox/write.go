@@ -65,6 +65,9 @@ func (t *Tx) write(later *timer, topic string, msgs []*message.Message) error {
 
 	rows, err := p.rows(later, msgs)
 	if err == nil {
+		err = p.checkEchoes(rows)
+	}
+	if err == nil {
 		err = p.checkPhase(rows, msgs)
 	}
 	if err == nil {

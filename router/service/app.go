@@ -20,6 +20,7 @@ import (
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/internal/storage/releases"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
+	"github.com/sekali-mq/sekali/internal/transport/inprocess"
 	"github.com/sekali-mq/sekali/middleware/broker"
 	"github.com/sekali-mq/sekali/middleware/calls"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -59,6 +60,8 @@ type App struct {
 
 	// routesByName is false if the user's Topics or broker choose the routing keys.
 	routesByName bool
+	// bindings say which topics reach which queues. They are from Router.Topics, which the transport removes from config.
+	bindings *inprocess.Routes
 
 	// Run finds what earlier releases of the service did not have.
 	addedRoutes   []route
@@ -125,6 +128,7 @@ func OpenOn(ctx context.Context, db inbox.Database, b broker.Broker, c Config) (
 func open(ctx context.Context, db inbox.Database, chosen choice, c Config) (*App, error) {
 	a := &App{config: c.withDefaults(), pool: db.Pool, declared: make(map[string]*declaredTypes)}
 	a.routesByName = len(chosen.addresses) > 0 && c.Router.Topics.RoutingKey == nil
+	a.bindings = a.config.bindings()
 	a.once.first = make(chan struct{}, 1)
 	if db.OwnsPool {
 		a.closers = append(a.closers, db.Pool)

@@ -128,6 +128,7 @@ func (a *App) consumerOf(r route, known registry) engine.Consumer {
 	if a.hostsRouter() {
 		a.completeHosted(&c, known)
 	}
+	a.checkEchoesOf(r)
 
 	return c
 }

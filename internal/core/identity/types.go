@@ -119,6 +119,11 @@ func Dispatched(content []byte) []byte {
 	return origin.Stamp(slices.Concat(content, mark[:]))
 }
 
+// HasOtherType reports whether the type of a message differs from the type in a content print.
+func HasOtherType(content []byte, m Headers) bool {
+	return typesDiffer(parse(content).types, AppendTypes(nil, m), false)
+}
+
 // ErrOtherType is the cause of a conflict between two types.
 var ErrOtherType = errors.New(errortext.OtherType)
 

@@ -38,6 +38,8 @@ type Parts struct {
 	PublishAsIs func(topic string, msg *message.Message) error
 	// Refusals has the refused writes of the outbox's pool.
 	Refusals *join.Refusals
+	// Readers gets each consumer of a service before it subscribes.
+	Readers Readers
 
 	// The last parts serve the operators' tools.
 

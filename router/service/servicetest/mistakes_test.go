@@ -148,3 +148,15 @@ func TestARefusalIsAnAnswerUnlessTheRequestIsWrong(t *testing.T) {
 
 	mentions(t, reported(t, shop, servicetest.Request(nil, httptest.NewRequest(http.MethodPost, "/", http.NoBody))), "status 400")
 }
+
+func TestATimerThatItsOwnClaimWouldSkipIsFound(t *testing.T) {
+	t.Parallel()
+	shop := on(t, "sqlite", func(app *service.App, _ *sql.DB) http.Handler {
+		service.Handle(app, placed, func(ctx context.Context, o Order) error {
+			return placed.PublishAt(ctx, app, time.Now().Add(time.Minute), "", o)
+		}, service.Options{Key: "json:/id"})
+		return nil
+	})
+
+	mentions(t, reported(t, shop, twoOrders()[0]), "fails in an undisturbed run", "service.NotYet")
+}
