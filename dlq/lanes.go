@@ -60,9 +60,7 @@ func sortLanes(items []*item, messages map[int64]*Message) {
 // its keys. where ends before the LIMIT.
 func (l *Letters) readBatch(ctx context.Context, p part, where string, args []any, size, extra int) ([]*Letter, bool, error) {
 	page, err := l.page(ctx, p, where+" LIMIT "+strconv.Itoa(size), args)
-
-	mayHaveKeys := slices.ContainsFunc(page, func(one *Letter) bool { return !one.amqp })
-	if err == nil && len(page) == size && extra > 0 && mayHaveKeys {
+	if err == nil && len(page) == size && extra > 0 {
 		page, err = l.page(ctx, withHeaders, where+" LIMIT "+strconv.Itoa(size+extra), args)
 		size = sizeInOrder(page, size)
 		page = page[:min(size, len(page))]

@@ -3,6 +3,7 @@ package queued
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -139,31 +140,36 @@ func (h Holder) Renew(ctx context.Context, ids []int64) error {
 	}
 
 	return h.db.Write(ctx, func(q *sqldb.Tx) error {
-		q.Exec("UPDATE "+Table+" SET due_at = ? WHERE id IN ? AND holder = ?", Lease, ids, h.Name)
+		q.Exec("UPDATE "+Table+" SET due_at = "+leaseEnd(q)+" WHERE id IN ? AND holder = ?", Lease, ids, h.Name)
 		return nil
 	})
 }
 
-// Release makes unfinished pages due again. A probe goes on with its backoff.
+// leaseEnd returns the due_at of leased rows, whose argument is Lease. All rows of a statement get the same time, so after
+// a kill they come again in the order of their IDs.
+func leaseEnd(q *sqldb.Tx) string { return indexBound(q, "?") }
+
+// Release gives unfinished pages the due times that they had before their lease. So they keep their places in the queue, in
+// whatever order they are released, and a probe goes on with its backoff. An abandoned page stays abandoned.
 func (h Holder) Release(ctx context.Context, pages []Page) error {
 	if len(pages) == 0 {
 		return nil
 	}
 
-	const release = "UPDATE " + Table + " SET holder = '', due_at = ? WHERE id IN ? AND holder = ?"
+	var holders, dueTimes []any
+	for _, p := range pages {
+		holder := ""
+		if p.Abandoned {
+			holder = noOne
+		}
+		holders = append(holders, p.ID, holder)
+		dueTimes = append(dueTimes, p.ID, p.place.due)
+	}
+	byPage := "CASE id" + strings.Repeat(" WHEN ? THEN ?", len(pages)) + " END"
+	args := slices.Concat(holders, dueTimes, []any{frontIDs(pages), h.Name})
 
 	return h.db.Write(ctx, func(q *sqldb.Tx) error {
-		var abandoned []Page
-		for _, p := range pages {
-			if p.Abandoned {
-				abandoned = append(abandoned, p)
-			} else if !p.Due.IsZero() {
-				q.Exec(release, time.Until(p.Due), []int64{p.ID}, h.Name)
-			}
-		}
-		h.releaseAbandoned(q, abandoned)
-		q.Exec(release, time.Duration(0), frontIDs(pages), h.Name)
-
+		q.Exec("UPDATE "+h.table(byID)+" SET holder = "+byPage+", due_at = "+byPage+" WHERE id IN ? AND holder = ?", args...)
 		return nil
 	})
 }

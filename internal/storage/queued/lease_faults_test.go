@@ -46,9 +46,14 @@ func TestAnExchangeFinishesAndLeasesTogetherOrNotAtAll(t *testing.T) {
 func TestAReleaseReturnsAllPagesOrAnError(t *testing.T) {
 	t.Parallel()
 	eachFault(t, func(t *testing.T, u *faultyQueue) {
-		u.add("a1", "a2", "b1")
-		ada, pages := u.lease("ada")
-		pages[1].Due = time.Now().Add(time.Hour) // b1 was a probe, and goes on with its backoff
+		u.add("a1", "a2")
+		testkit.Must(t, u.Put(t.Context(), time.Hour, rows("b1")...)) // it runs as a probe, and goes on with its backoff
+		withProbe := demand
+		withProbe.Probes = []int64{int64(testkit.Count(t, u.pool.DB, "SELECT id FROM sekali_queued WHERE uuid = 'b1'"))}
+		ada := queued.Holder{Queue: u.Queue, Name: "ada"}
+		pages, err := ada.Exchange(t.Context(), nil, withProbe)
+		testkit.Must(t, err)
+		u.wantState("a1@ada (a2) b1@ada")
 
 		u.wantAllOrNothing("a1 (a2) b1", func() error { return ada.Release(t.Context(), pages) })
 		u.lease("bob")

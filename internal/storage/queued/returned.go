@@ -78,13 +78,3 @@ func (u Queue) CheckRoom(ctx context.Context) (hasAbandoned bool, err error) {
 
 	return false, err
 }
-
-// releaseAbandoned is Release for abandoned pages. They stay abandoned, and stay ahead of the rows that became due later.
-func (h Holder) releaseAbandoned(q *sqldb.Tx, pages []Page) {
-	if len(pages) == 0 {
-		return
-	}
-
-	first := slices.MinFunc(pages, func(a, b Page) int { return a.place.due.Compare(b.place.due) })
-	q.Exec("UPDATE "+Table+" SET holder = ?, due_at = ? WHERE id IN ? AND holder = ?", noOne, first.place.due, frontIDs(pages), h.Name)
-}

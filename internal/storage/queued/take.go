@@ -81,7 +81,7 @@ func (h Holder) take(q *sqldb.Tx, d Demand) (pages []Page) {
 		h.markBlocking(q, pages)
 	}
 	if len(pages) > 0 {
-		q.Exec("UPDATE "+h.table(byID)+" SET holder = ?, due_at = ? WHERE id IN ?", h.Name, Lease, frontIDs(pages))
+		q.Exec("UPDATE "+h.table(byID)+" SET holder = ?, due_at = "+leaseEnd(q)+" WHERE id IN ?", h.Name, Lease, frontIDs(pages))
 	}
 
 	return pages
