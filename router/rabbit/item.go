@@ -92,8 +92,8 @@ func protect(f func() error) (err error) {
 func (s *subscription) settle(it *item, ack bool) {
 	it.cancel()
 	it.releaseMemory()
-	if !ack && (s.keepForTable(it) || s.returnsByClosing(it.session)) {
-		it.session.needed.Done() // closing the channel returns it to its place, which a nack may not
+	if !ack && (s.leaveToStop(it) || s.returnsByClosing(it.session)) {
+		it.session.needed.Done() // the stop hands it over, or closing the channel returns it to its place, which a nack may not
 		return
 	}
 	it.session.settle(s.answer(it, ack), &s.owner.stats.late)

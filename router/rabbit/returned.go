@@ -45,7 +45,8 @@ type wayOut struct {
 	sawFresh bool
 
 	mu        sync.Mutex
-	givenBack []*amqp.Delivery // returned messages that were taken, and did not finish before the stop
+	givenBack []*item       // taken, and not finished before the stop
+	news      chan struct{} // has a signal after givenBack has grown
 }
 
 // countedReturns returns how often a quorum queue has taken a delivery back, for whatever reason. A classic queue counts
@@ -122,16 +123,22 @@ func awaitAck(until context.Context, it *item) bool {
 	return false
 }
 
-// keepForTable notes an item that a stop would return, and reports whether it has.
-func (s *subscription) keepForTable(it *item) bool {
-	if it.returned == nil || s.stopping.Err() == nil {
+// leaveToStop notes an unfinished item that storeAtStop will hand over, and reports whether it has. An ordered subscription
+// hands over only returned messages, because its other messages must go back together, when the channel closes.
+func (s *subscription) leaveToStop(it *item) bool {
+	isHandedOver := it.returned != nil || s.hasTable && !s.ordered
+	if !isHandedOver || s.stopping.Err() == nil {
 		return false
 	}
 
 	w := &it.session.wayOut
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.givenBack = append(w.givenBack, it.returned)
+	w.givenBack = append(w.givenBack, it)
+	select {
+	case w.news <- struct{}{}:
+	default:
+	}
 
 	return true
 }
@@ -141,6 +148,7 @@ func (s *subscription) storeAtStop(ses *session) {
 	ses.wayOut.pending.Wait()
 	if !s.ordered { // other instances should get the remaining messages while the handlers finish here
 		s.storePrefetched(ses)
+		s.handOverWhileHandlersRun(ses)
 	}
 
 	s.workers.started.Wait()
@@ -149,7 +157,7 @@ func (s *subscription) storeAtStop(ses *session) {
 		return
 	}
 
-	s.storeGivenBack(ses)
+	s.handOverGivenBack(ses)
 	if s.ordered {
 		s.storePrefetched(ses)
 	}
@@ -163,18 +171,42 @@ func awaitAnswers(ses *session) bool {
 	return bounded(ctx, func() error { ses.needed.Wait(); return nil }, nil) == nil
 }
 
-// storeGivenBack stores the messages that keepForTable has noted, in the order of the queue.
-func (s *subscription) storeGivenBack(ses *session) {
+// handOverWhileHandlersRun keeps a slow handler from holding up the messages that have not started, such as the one that waits
+// for a worker. The consumer must be cancelled, or it would get them again.
+func (s *subscription) handOverWhileHandlersRun(ses *session) {
+	ended := make(chan struct{})
+	go func() {
+		s.workers.started.Wait()
+		close(ended)
+	}()
+
+	for {
+		select {
+		case <-ses.wayOut.news:
+			s.handOverGivenBack(ses)
+		case <-ended:
+			return
+		}
+	}
+}
+
+// handOverGivenBack takes the items that leaveToStop has noted, in the order of the queue. It stores the returned messages,
+// and gives the others back to the broker.
+func (s *subscription) handOverGivenBack(ses *session) {
 	w := &ses.wayOut
 	w.mu.Lock()
 	givenBack := w.givenBack
+	w.givenBack = nil
 	w.mu.Unlock()
-	slices.SortFunc(givenBack, func(a, b *amqp.Delivery) int { return cmp.Compare(a.DeliveryTag, b.DeliveryTag) })
+	slices.SortFunc(givenBack, func(a, b *item) int { return cmp.Compare(a.tag, b.tag) })
 
 	until, cancel := context.WithTimeout(context.Background(), port.StoreGrace)
 	defer cancel()
-	for _, d := range givenBack {
-		s.storeIfReturned(until, ses, d)
+	for _, it := range givenBack {
+		stored := it.returned != nil && s.storeIfReturned(until, ses, it.returned)
+		if !stored && !s.ordered {
+			_ = ses.ch.Nack(it.tag, false, true) // a closed channel has returned it already
+		}
 	}
 	w.pending.Wait()
 }

@@ -56,6 +56,7 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	}
 	s.pace.shift(usual)
 	ses, prefetch := &session{conn: conn, since: time.Now()}, s.window()
+	ses.wayOut.news = make(chan struct{}, 1)
 	ses.guard = s.owner.conn.firstGuard(conn, s.queue)
 
 	wait, accepted, release := linger.Liftable(s.stopping, ctx)
