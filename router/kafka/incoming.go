@@ -65,5 +65,5 @@ func (b *transport) laneOf(r *kgo.Record) string {
 		return ""
 	}
 
-	return string(r.Key)
+	return wire.Bounded(string(r.Key))
 }

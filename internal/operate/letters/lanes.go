@@ -114,7 +114,8 @@ func hasLane(ctx context.Context, s *system.System, f dlq.Filter, held bool) (bo
 	err := private.Of(s.Letters).ReadMessages(ctx, sample, func(l *dlq.Letter, m inbox.Message) {
 		for _, name := range []string{wire.HeaderLane, wire.RecordKey, wire.JMSGroup} {
 			if value, ok := m.Header(name); ok {
-				lanes[l], _ = letter.Text(value)
+				lane, _ := letter.Text(value)
+				lanes[l] = wire.Bounded(lane)
 				return
 			}
 		}

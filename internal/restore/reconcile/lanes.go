@@ -3,6 +3,7 @@ package reconcile
 import (
 	"context"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/recovery"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -23,7 +24,7 @@ func (c *Comparison) KeyLaneOf(m *Kept) string {
 	}
 	found, _ := inbox.ReadKey(c.laneRule, c.view(m))
 
-	return found.Key
+	return wire.Bounded(found.Key)
 }
 
 // IsStored reports whether a message was in table sekali_queued when the consumer's queue was last read.

@@ -26,7 +26,7 @@ func (b *Broker) withLane(received *message.Message, laneOf func(*message.Messag
 	var lane string
 	if laneOf != nil {
 		msg.SetContext(recorder)
-		lane = pump.LaneOf(msg, laneOf, b.host.logger)
+		lane = wire.Bounded(pump.LaneOf(msg, laneOf, b.host.logger))
 	}
 	msg.SetContext(received.Context())
 

@@ -25,7 +25,20 @@ func (b *Broker) ToQueues() broker.Publisher { return publisher{b} }
 type publisher struct{ broker *Broker }
 
 // PublishEach implements broker.Publisher.
-func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) (errs []error) {
+func (p publisher) PublishEach(ctx context.Context, name string, msgs ...*message.Message) []error {
+	errs := p.publishEach(ctx, name, msgs...)
+
+	isRefusedLetter := len(msgs) == 1 && broker.ResultOf(errs[0]) == broker.Refused && isDead(msgs[0])
+	if isRefusedLetter {
+		if short, changed := shortened(msgs[0]); changed {
+			return p.publishEach(ctx, name, short)
+		}
+	}
+
+	return errs
+}
+
+func (p publisher) publishEach(ctx context.Context, name string, msgs ...*message.Message) (errs []error) {
 	if len(msgs) == 1 { // as each dead letter is
 		if holder := p.broker.holderOf(name, msgs[0]); holder != nil {
 			return []error{p.broker.putAndHold(ctx, holder, msgs[0])}
@@ -134,6 +147,7 @@ func (s *sender) laneOf(ctx context.Context, msg *message.Message) string {
 	if replay { // the event has not passed the transport, which would have made a key of these
 		key = cmp.Or(key, msg.Metadata[wire.RecordKey], msg.Metadata[wire.HeaderGroup])
 	}
+	key = wire.Bounded(key)
 
 	switch recovering := s.queue.consumer.Load().Recovering; {
 	case key == "":

@@ -24,7 +24,7 @@ const JMSGroup = "JMSXGroupID"
 func LaneOf(headers map[string]any) string {
 	for _, name := range [...]string{HeaderLane, RecordKey, JMSGroup} {
 		if lane, ok := headers[name].(string); ok {
-			return lane
+			return Bounded(lane)
 		}
 	}
 
