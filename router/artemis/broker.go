@@ -56,6 +56,7 @@ type transport struct {
 
 	leftovers history.Leftovers
 	risks     port.LaneRisks
+	exclusive port.SoleReaders
 	selected  port.SelectorNotes
 }
 
@@ -93,7 +94,7 @@ func (b *transport) Name() string { return b.name }
 // As lets [broker.As] find the features that only Sekali uses. Programs do not call it.
 func (b *transport) As(target any) bool {
 	own := traits.Set{Addresses: true, Scheme: scheme}
-	return port.Provide(target, own, unreadProbe{b}, &b.leftovers, &b.risks, &b.selected)
+	return port.Provide(target, own, unreadProbe{b}, &b.leftovers, &b.risks, &b.exclusive, &b.selected)
 }
 
 // Capabilities implements broker.Capable.

@@ -24,6 +24,9 @@ func TestOnlyASharedQueueHasTheWarningAboutGroups(t *testing.T) {
 			if warning := port.LaneWarnerOf(b).TakeLaneRisk(b.Queue(queue)); (warning != "") != want {
 				t.Errorf("the %s queue %s has the warning %q", age, queue, warning)
 			}
+			if finder, ok := broker.As[port.SoleReaderFinder](b); !ok || finder.HasSoleReader(b.Queue(queue)) == want {
+				t.Errorf("the transport does not know whether the %s queue %s is exclusive", age, queue)
+			}
 		}
 	}
 }

@@ -81,12 +81,14 @@ func (s *subscription) open(ctx context.Context) (*session, error) {
 	return n, nil
 }
 
-// noteGroupRisk records a warning for a queue that is not exclusive. There, Artemis passes on the groups of a consumer
-// that has ended without waiting until the consumer's messages are back in the queue.
+// noteGroupRisk records whether the queue is exclusive, and a warning if it is not. There, Artemis passes on the groups of a
+// consumer that has ended without waiting until the consumer's messages are back in the queue.
 func (n *session) noteGroupRisk() {
 	if n.info.Name == "" {
 		return // the broker has not answered, so its last answer stands
 	}
+
+	n.broker.exclusive.Set(n.name, n.info.Exclusive)
 
 	risk := ""
 	if n.broker.groups && !n.info.Exclusive {

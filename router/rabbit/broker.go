@@ -30,10 +30,11 @@ var (
 	_ broker.Counter   = (*transport)(nil)
 	_ broker.Capable   = (*transport)(nil)
 
-	_ port.ConsumerSetter = (*transport)(nil)
-	_ port.Binder         = (*transport)(nil)
-	_ port.KeyLaner       = (*transport)(nil)
-	_ port.WireFormer     = (*transport)(nil)
+	_ port.ConsumerSetter   = (*transport)(nil)
+	_ port.Binder           = (*transport)(nil)
+	_ port.KeyLaner         = (*transport)(nil)
+	_ port.SoleReaderFinder = (*transport)(nil)
+	_ port.WireFormer       = (*transport)(nil)
 )
 
 // NewBroker returns RabbitMQ as a broker, for service.OpenOn and a [broker.Wrapper]. [broker.As] finds all optional interfaces

@@ -46,6 +46,9 @@ func (s *queueSet) has(queue string) bool {
 // SetKeyLanes implements port.KeyLaner.
 func (b *transport) SetKeyLanes(queue string, lanes port.KeyLanes) { b.lanes.Store(queue, lanes) }
 
+// HasSoleReader implements port.SoleReaderFinder.
+func (b *transport) HasSoleReader(queue string) bool { return b.soleReaders.HasSoleReader(queue) }
+
 func (c *Connection) lanesOf(queue string) (lanes port.KeyLanes, has bool) {
 	found, _ := c.lanes.Load(queue)
 	lanes, has = found.(port.KeyLanes)

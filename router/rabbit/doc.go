@@ -131,7 +131,7 @@
 //
 // A service moves returned messages to its database, where they keep the order of their lane or loop. That also holds when
 // it takes over from a consumer with a larger prefetch. A loop on a queue with a single active consumer keeps its order across
-// instances, too, if the service has the configure permission.
+// instances, too, and no instance runs a retry beside it, if the service has the configure permission.
 //
 // See the guides for [RabbitMQ], for [a Watermill router] and for [a plain AMQP loop].
 //

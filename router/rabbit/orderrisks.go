@@ -26,10 +26,7 @@ func (s *subscription) warnOfOrderRisks(ctx context.Context) {
 	singleActive, _ := args[amqp.SingleActiveConsumerArg].(bool)
 	if s.keyLanes == nil {
 		s.soleConsumer = singleActive
-		if singleActive {
-			s.log.WarnContext(ctx, "the queue has a single active consumer, but every instance runs stored retries: "+
-				"if a retry must not run beside other messages, set Options.Lane, to a rule or to service.WholeQueue")
-		}
+		s.owner.conn.soleReaders.Set(s.queue, singleActive)
 		return
 	}
 

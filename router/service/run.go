@@ -136,7 +136,6 @@ func (a *App) consumerOf(r route, known registry) engine.Consumer {
 // reportRisks names what this release can lose or strand, although it runs.
 func (a *App) reportRisks(ctx context.Context) {
 	a.reportStranded(ctx)
-	a.reportStandbyRetries(ctx)
 	a.reportEarlyEvents(ctx)
 	a.reportSplitLanes(ctx)
 	a.reportForeignLetters(ctx)

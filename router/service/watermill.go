@@ -104,8 +104,8 @@ var errNoHost = errors.New("the service has a broker of its own: pass service.Wa
 // Config.Lane has read, if the value is a string, []byte, bool, int, int32, int64, uint64 or time.Time, and its context key
 // is a number, a string or an empty struct. The replay of a disaster recovery has none of these values.
 //
-// Every instance runs stored retries, also the standby of a single active or exclusive consumer. With [NoLane], two
-// messages of such a queue can therefore run at once. To prevent that, set Config.Lane to [OneLane].
+// With a single active or exclusive consumer and a Concurrency of 1, one message runs at a time across all instances,
+// retries and redrives included. The instances share a lease in the database, so after a kill, the next one waits up to 10 s.
 //
 // # CQRS bodies that cannot be decoded
 //

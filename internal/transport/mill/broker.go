@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/internal/transport/portable"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
@@ -21,6 +22,7 @@ type Broker struct {
 	lane func(msg *message.Message) string
 
 	subscribers connections
+	soleReaders port.SoleReaders
 	own         *ownQueues
 	ended       atomic.Pointer[Handler] // a handler whose subscriber has closed its channel
 }

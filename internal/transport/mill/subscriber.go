@@ -38,6 +38,7 @@ func (b *Broker) Subscriber(c broker.SubscriberConfig) (message.Subscriber, erro
 			}
 		}
 		b.own.add(name, handlers)
+		b.soleReaders.Set(name, readsAlone(handlers))
 
 		return func() {
 			running, stop := context.WithCancel(feed.Stopping)

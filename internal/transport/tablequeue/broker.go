@@ -23,7 +23,8 @@
 //
 // The redrives of a key have a second lane, which never runs beside the live one. Live messages leave no trace in the table,
 // so on Kafka only the owner of the partition takes a redrive. Artemis and Watermill's subscribers do not name a lane's
-// owner, so there each transaction locks its lane (lock.go). A batch locks its whole queue.
+// owner, so there each transaction locks its lane (lock.go). A batch locks its whole queue. If the broker gives a whole queue to
+// one instance, a lease keeps the rows that other instances run apart from its messages (solereader.go).
 //
 // # Holds
 //
@@ -88,9 +89,10 @@ type Broker struct {
 	recorder atomic.Pointer[history.Recorder]
 	letters  atomic.Pointer[sqldb.DB] // of the dead letters; nil before the first Hold
 
-	positions *offsets.Link // nil unless the transport has partitions
-	risks     port.LaneWarner
-	wireForm  port.WireFormer // nil unless rows keep their AMQP delivery
+	positions   *offsets.Link // nil unless the transport has partitions
+	risks       port.LaneWarner
+	wireForm    port.WireFormer       // nil unless rows keep their AMQP delivery
+	soleReaders port.SoleReaderFinder // may be nil
 
 	triedLocks, locksLanes atomic.Bool // see StartLaneLocks
 
@@ -104,6 +106,7 @@ func New(transport broker.Broker, db *sqldb.DB, logger *slog.Logger) *Broker {
 	b.lifetime, b.end = context.WithCancel(context.Background())
 	b.risks = port.LaneWarnerOf(transport)
 	b.wireForm, _ = broker.As[port.WireFormer](transport)
+	b.soleReaders, _ = broker.As[port.SoleReaderFinder](transport)
 	b.positions = offsets.LinkOf(transport)
 	if b.positions != nil {
 		b.positions.SetDB(db)

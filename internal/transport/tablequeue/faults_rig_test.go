@@ -146,7 +146,12 @@ type partition struct {
 	uuids  []string
 	window int // pump.Item.Window
 	acked  uuidList
+
+	soleReader  bool
+	lanePadding string // makes each lane longer
 }
+
+func (p *partition) HasSoleReader(string) bool { return p.soleReader }
 
 func (p *partition) Unwrap() broker.Broker { return p.Broker }
 
@@ -154,7 +159,7 @@ func (p *partition) Subscriber(c broker.SubscriberConfig) (message.Subscriber, e
 	source := func(_ context.Context, _ string, feed *pump.Feed) (func(), error) {
 		return func() {
 			for _, uuid := range p.uuids {
-				d := broker.Delivery{Broker: memorybroker.Name, Queue: queue, Route: topic, Lane: uuid[:1], Stopping: feed.Stopping}
+				d := broker.Delivery{Broker: memorybroker.Name, Queue: queue, Route: topic, Lane: uuid[:1] + p.lanePadding, Stopping: feed.Stopping}
 				feed.Push(pump.Item{Message: message.NewMessage(uuid, nil), Delivery: d, Window: p.window, Done: func(acked bool) {
 					if acked {
 						p.acked.add(uuid)

@@ -21,6 +21,7 @@ type merger struct {
 	handler pump.Handler
 	slots   chan struct{} // has one entry for each unsettled message
 
+	lease      *runLease    // nil if the queue can have several messages running, see solereader.go
 	room       *waitingRoom // nil if arrivals are stored without a wait
 	storeLimit int          // of the messages that are stored together
 	byOrder    laneLocks    // for the lanes of OrderBy
@@ -37,6 +38,9 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 	}
 
 	m.lanes = s.broker.queue(s.broker.Queue(name))
+	if s.config.Concurrency <= 1 && s.broker.soleReaders != nil {
+		m.lease = s.newRunLease(m.lanes)
+	}
 	if _, unwrapped := s.live.(pump.Direct); unwrapped { // a wrapper must see each message, and may await each ack
 		m.storeLimit = storeRows
 		m.room = newWaitingRoom(m.lanes.Queue)
@@ -47,6 +51,7 @@ func (s *subscriber) newMerger(name string, h pump.Handler) *merger {
 
 // passLive stores a message of the transport if it must wait in the table, or else passes it on.
 func (m *merger) passLive(msg *message.Message) {
+	boundLane(msg)
 	returned := letter.ReturnsOf(msg.Context()).NeedsStoring
 	if !returned && m.keepsQueueOrder(msg) {
 		m.awaitReturned(msg)
@@ -109,6 +114,11 @@ func (m *merger) pass(msg *message.Message) {
 	case <-d.Stopping.Done():
 	}
 
+	if d.Stopping.Err() == nil && m.lease != nil && m.broker.soleReaders.HasSoleReader(m.lanes.name) {
+		if leave, err := m.lease.enter(d.Stopping, msg.Context()); err == nil {
+			defer leave()
+		}
+	}
 	if d.Stopping.Err() != nil {
 		msg.Nack()
 		return

@@ -43,6 +43,8 @@ type subscriber struct {
 	live    message.Subscriber
 	table   *pump.Subscriber
 	running sync.RWMutex // each subscription has a read lock until its channel is closed
+
+	leaseKeepers sync.WaitGroup // see runLease
 }
 
 // directSubscriber is a subscriber whose transport can call handlers.
@@ -156,6 +158,7 @@ func (s *subscriber) Close() error {
 
 	s.running.Lock()
 	defer s.running.Unlock()
+	s.leaseKeepers.Wait()
 
 	return err
 }
