@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/sekali-mq/sekali/internal/core/message/inbound"
+	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -62,6 +63,8 @@ func (r *run) rollBackHandler(err error) (Outcome, error) {
 		class = driver.Permanent
 	case inbound.ShutsDown(r.caller):
 		class = driver.Cancelled
+	case errors.Is(err, txn.ErrNotYet):
+		return Later, r.errorAfterClaim("handle", driver.Plain, err)
 	case asksForDelay:
 		class = driver.Plain
 	case r.deadlinePassed():

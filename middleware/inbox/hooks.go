@@ -120,6 +120,7 @@ type Event struct {
 //	split           the handler ended the transaction of its claim
 //	uncertain_call  it is not known whether a call took effect
 //	busy            another copy of the message was running
+//	not_yet         the handler returned service.NotYet
 //	undone          the database rolled the transaction back, as after a deadlock
 //	lost_commit     the answer to a commit was lost; the next run finds out whether it succeeded
 //	database        the database is unavailable, or is being recovered after a restore
@@ -140,6 +141,8 @@ func (e Event) Cause() string {
 		return "would_be_" + e.WouldBe.String()
 	case e.Err == nil:
 		return ""
+	case e.Outcome == Later && ClassOf(e.Err) == driver.Plain:
+		return "not_yet"
 	}
 	for _, known := range [...]struct {
 		err  error
@@ -163,7 +166,7 @@ func (o Outcome) Causes() []string {
 	case Conflict:
 		return []string{"conflict", "split", "uncertain_call"}
 	case Later:
-		return []string{"busy", "undone"}
+		return []string{"busy", "undone", "not_yet"}
 	case Failed:
 		return []string{"handler", "rejected", "no_key", "split", "undone", "lost_commit", "database", "configuration", "operator", "shutdown"}
 	case Processed:

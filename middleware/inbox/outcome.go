@@ -16,8 +16,8 @@ const (
 	// Conflict: the key was claimed before with other content, or its claim is marked
 	// split, or its call is uncertain. A Conflict must never be acknowledged silently.
 	Conflict
-	// Later: another transaction holds the claim and did not end in time. It does not
-	// count as an attempt.
+	// Later: another transaction holds the claim and did not end in time, or the handler has returned
+	// service.NotYet. It does not count as an attempt.
 	Later
 	// Unclaimed: handled without a claim, or a key or handler returned Skip.
 	Unclaimed

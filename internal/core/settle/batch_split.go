@@ -81,6 +81,9 @@ func noteWaits[M Message](batch []*member[M], failures inbox.Failures, e *inbox.
 		if errors.Is(err, txn.ErrCodecUnavailable) { // it runs alone, and pauses the consumer
 			continue
 		}
+		if errors.Is(err, txn.ErrNotYet) { // only a run of its own shows that this message is the early one
+			continue
+		}
 
 		if _, wanted := inbox.RetryDelay(err); wanted && inbox.ClassOf(err) == driver.Plain {
 			w.retryAfter = &inbox.Error{Op: e.Op, Claim: w.claim, Class: driver.Plain, Claimed: true, Err: err}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/errortext"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/inbox/driver"
 )
@@ -68,6 +70,7 @@ type decision struct {
 	reason   error         // of everything but ack
 	mayProbe bool          // the delayed retry may run early
 	unspent  time.Duration // wire.Facts.Unspent after this attempt
+	pending  wire.Pending  // zero unless the handler has returned service.NotYet
 
 	bypassesBreaker bool // it says nothing about the handler, so it neither opens nor closes the circuit breaker
 	tripsBreaker    bool // the message leaves, but the consumer pauses
@@ -91,6 +94,7 @@ type runResult struct {
 	trial    bool          // an operator waits for the result
 	givenUp  bool          // by the middleware outside the claim
 	noCodec  bool          // see Delivery.awaitsCodec
+	blocks   bool          // later messages of its lane wait behind it
 	alone    bool          // other messages succeeded since this one met a configuration error
 
 	// Of a run that failed for lack of a resource:
@@ -166,7 +170,11 @@ func (p Policy) afterFailure(r runResult, class driver.Class) decision {
 	case r.trial && class == driver.Plain:
 		return decision{action: deadLetter, attempt: true, reason: r.err}
 	case r.attempts >= limit && !hasTimeLeft:
-		reason := fmt.Errorf("gave up after %s: %w", attempts(r.attempts), r.err)
+		after := attempts(r.attempts)
+		if r.blocks && class == driver.Plain {
+			after += errortext.BlockedLane
+		}
+		reason := fmt.Errorf("gave up after %s: %w", after, r.err)
 		return decision{action: deadLetter, attempt: true, reason: reason}
 	}
 	return p.retryWithDelay(r, class)

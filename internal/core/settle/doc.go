@@ -3,6 +3,7 @@
 //
 //   - settle.go has the five steps of one delivery, run.go one run of its handler, and decide.go the retry policy.
 //   - pause.go says how a delivery waits while its consumer is paused.
+//   - pending.go decides about a message that is early, and failure.go runs a failure handler in place of a dead letter.
 //   - publish.go sends delayed retries and dead letters.
 //   - breaker.go has the circuit breaker that pauses a consumer, and call.go its rules for calls to other services.
 //   - batch.go forms batches, and batch_split.go finds the messages that made one fail.

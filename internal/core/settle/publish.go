@@ -26,7 +26,7 @@ const (
 
 // delay stores the message for a later run.
 func (d *Delivery) delay(next decision) bool {
-	facts := d.facts
+	facts := d.factsFor(next)
 	facts.LastError = next.reason
 	return d.publish("delayed retry", next.reason, publishTries, func(ctx context.Context) error {
 		err := d.message.Delay(letter.Resend{Key: d.claim.Key, MayProbe: next.mayProbe}.In(ctx), facts, next.wait)
@@ -34,6 +34,10 @@ func (d *Delivery) delay(next decision) bool {
 			return err
 		}
 		d.receipt.RetryAt = time.Now().Add(next.wait)
+		if next.pending.Waits() { // its receipt lets a recovery go on, which may be about to send what it waits for
+			d.notePending(ctx, next)
+			return nil
+		}
 		if !next.attempt && d.inReplay() { // a recovery takes a receipt for a failure
 			d.receipt.RetryAt = time.Time{}
 		}
@@ -50,7 +54,7 @@ func (d *Delivery) delay(next decision) bool {
 // deadLetter makes the message a dead letter. If the dead letter queue accepts none, the message becomes a delayed retry, so
 // that it does not take the place of others. If that fails, too, it stays here until the dead letter is confirmed.
 func (d *Delivery) deadLetter(next decision) bool {
-	facts := d.facts
+	facts := d.factsFor(next)
 	facts.Reason, facts.Consumer, facts.Fingerprint = next.reason, d.claim.Consumer, d.claim.Fingerprint
 	if d.claim.Key != "" {
 		facts.Key = inbox.StoredKey(d.claim.Key)

@@ -123,6 +123,9 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	if !final && d.interrupted(err) {
 		return decision{action: pause}
 	}
+	if isPending(out, err) {
+		return d.decidePending(err)
+	}
 	if err != nil && d.retries == nil {
 		d.retries = backoff.New(retryFirst, retryLimit)
 	}
@@ -135,6 +138,7 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	r.trial = d.facts.Trial
 	r.givenUp = d.givenUp
 	r.unspent = d.facts.Unspent
+	r.blocks = d.in.Settlement != nil && d.in.Settlement.BlocksAll != nil
 	r.alone = d.successesBefore > 0 && d.failsAlone(err)
 	d.noteShortage(&r)
 	next := d.config.Policy.decide(r)

@@ -66,7 +66,7 @@ func (s *Settler) Delivery(ctx context.Context, consumer string, in *inbound.Del
 		tally: s.history.Tally(consumer),
 	}
 	d.tally.Settled.Store(true)
-	if d.facts.Attempts+d.facts.Waits > 0 {
+	if d.facts.Attempts+d.facts.Waits > 0 || d.facts.Pending.Waits() {
 		last, _ := m.Header(wire.HeaderLastError)
 		d.lastError, _ = last.(string)
 	}

@@ -50,6 +50,9 @@ func CallOf(err error) Call {
 // ErrNotDue means that a message asks to run later. That says nothing about the provider of a call.
 var ErrNotDue = errors.New("not due")
 
+// ErrNotYet is in the chain of the errors of service.NotYet.
+var ErrNotYet = errors.New("not yet")
+
 // ErrCodecUnavailable means that a codec lacks something outside the message, such as its schema registry. That says
 // nothing about the message, or about the provider of a call.
 var ErrCodecUnavailable = errors.New("the codec is unavailable")

@@ -63,6 +63,7 @@ func readTableQueues(q *sqldb.Tx, d system.Database, limit int) (tables []tableQ
 // addStored gives a queue its rows.
 func (h Health) addStored(q *queues.Queue, t tableQueue) {
 	q.Retries.Behind = t.Behind
+	q.Retries.Pending = t.Pending
 	q.Retries.Groups = t.groups
 	q.Stored.Age = max(t.Blocked, t.Overdue)
 

@@ -34,7 +34,7 @@ func (h *Health) dropRetired() {
 
 // abandoned counts the messages of a retired consumer that no other reader of its queue will take.
 func (h Health) abandoned(q queues.Queue) int64 {
-	n := q.Retries.Count + q.Retries.Behind + q.Stored.Ready
+	n := q.Retries.Count + q.Retries.Pending + q.Retries.Behind + q.Stored.Ready
 	switch {
 	case q.Broker == nil:
 	case h.hasSuccessor(q):

@@ -53,6 +53,7 @@ func ReadUnfinished(ctx context.Context, s *system.System, database, consumer st
 
 	add(waiting, complete, "message", "in its queue")
 	add(q.Retries.Count, q.Retries.Known, "message", "waiting for a retry")
+	add(q.Retries.Pending, true, "message", "pending")
 	add(held, !h.Lacks(system.PartOrdering, database), "message", "held for ordering")
 	add(int64(q.Uncollected()), true, "dead letter", "in the broker")
 

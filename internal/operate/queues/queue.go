@@ -243,6 +243,8 @@ type Retries struct {
 	Partial bool `json:"partial,omitempty"`
 	// Behind counts the later messages of their groups, which wait for them.
 	Behind int64 `json:"behind,omitempty"`
+	// Pending counts the messages whose handlers have returned service.NotYet. They have not failed, and Count lacks them.
+	Pending int64 `json:"pending,omitempty"`
 	// Groups are the few groups with the most messages behind.
 	Groups []queued.Blocked `json:"groups,omitempty"`
 	// Since is when the oldest retry first failed. For RabbitMQ, it is estimated from the history. It can be zero.

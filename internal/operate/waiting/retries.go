@@ -110,6 +110,7 @@ func (query RetryQuery) addQueue(q *sqldb.Tx, m *merge, t table, l queued.Listin
 		if fronts := l.LaneFronts(q, lane); len(fronts) > 0 {
 			m.addAll(t, fronts)
 			m.addBehind(t, func(afterID int64, limit int) []outboxrow.Entry { return l.LaneBehind(q, lane, afterID, limit) })
+			m.addBehind(t, func(afterID int64, limit int) []outboxrow.Entry { return l.LaneAside(q, lane, afterID, limit) })
 		}
 	}
 }

@@ -58,8 +58,8 @@ func (u Queue) MostBlocked(q *sqldb.Tx, limit int, sharesName bool) []Blocked {
 func (u Queue) MostBlockedAmong(q *sqldb.Tx, limit, oldest int) []Blocked {
 	q.PreferIndexes()
 
-	return mostBlocked(q, limit, fmt.Sprintf(" FROM (SELECT id, broker, lane FROM %s WHERE topic = '%s' AND %s "+
-		"LIMIT %d) AS found WHERE %s", hinted(q, byDue), u.topic, behindByAge(q), oldest, u.ofBroker(q.Dialect)))
+	return mostBlocked(q, limit, fmt.Sprintf(" FROM (SELECT id, broker, lane, behind FROM %s WHERE topic = '%s' AND %s "+
+		"LIMIT %d) AS found WHERE behind = 1 AND %s", hinted(q, byDue), u.topic, behindByAge(q), oldest, u.ofBroker(q.Dialect)))
 }
 
 func mostBlocked(q *sqldb.Tx, limit int, rows string) (blocked []Blocked) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -27,10 +28,13 @@ func (u Queue) inLane(behind, lane string) string {
 func (u Queue) behind(lane string) string { return u.inLane("1", lane) }
 
 // hasBehind is the condition that rows wait in a lane. lane is a column of an outer query.
-func (u Queue) hasBehind(lane string) string {
-	from := u.rows(byLane) + " AND behind = 1 AND lane = " + lane
+func (u Queue) hasBehind(lane string) string { return u.hasRow("1", lane) }
+
+// hasRow is the condition that one side of a lane has a row. behind can continue with further conditions.
+func (u Queue) hasRow(behind, lane string) string {
+	from := u.rows(byLane) + " AND behind = " + behind + " AND lane = " + lane
 	if u.db.Dialect == sqldb.Postgres {
-		from = u.behind(lane)
+		from = u.inLane(behind, lane)
 	}
 
 	return "(SELECT id" + from + " LIMIT 1) IS NOT NULL"
@@ -93,6 +97,8 @@ type Head struct {
 	Front int64
 	// Due reports that the front row waits for a holder, and Running that it has one.
 	Due, Running bool
+	// Pending reports that the front row is pending, so the next row may be due as soon as it is stored.
+	Pending bool
 	// Next has the IDs of the first rows behind a running front row that the caller did not know.
 	Next []int64
 }
@@ -105,8 +111,8 @@ func (u Queue) Head(ctx context.Context, lane LaneID, knownFront int64, limit in
 
 	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
 		var held bool
-		q.One([]any{&h.Front, &h.Due, &held},
-			"SELECT id, due_at <= now(), holder <> ''"+u.inLane("0", lane.literal())+" LIMIT 1")
+		q.One([]any{&h.Front, &h.Due, &held, &h.Pending},
+			"SELECT id, due_at <= now(), holder <> '', "+isPending+u.inLane("0", lane.literal())+" LIMIT 1")
 
 		h.Running = held && !h.Due
 		if h.Running && h.Front != knownFront {
@@ -145,7 +151,7 @@ func (u Queue) IsHeld(ctx context.Context, id int64) bool {
 // the row that replaces a deleted one, and would lock nothing on other nodes of a Galera cluster.
 func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) int64 {
 	for id := int64(0); q.One([]any{&id}, u.front(lane)); {
-		if q.Affected("UPDATE "+Table+" SET version = version + 1 WHERE id = ?", id) == 1 {
+		if q.Affected("UPDATE "+Table+" SET version = version + 1 WHERE id = ? AND behind = 0", id) == 1 {
 			return id
 		}
 	}
@@ -153,46 +159,68 @@ func (u Queue) lockFront(q *sqldb.Tx, lane LaneID) int64 {
 	return 0
 }
 
-// advance gives a lane a front row, unless it has one or is empty.
-func (u Queue) advance(q *sqldb.Tx, lane LaneID) {
-	next := "SELECT id" + u.behind(lane.literal()) + " LIMIT 1"
-	for id := int64(0); q.One([]any{&id}, next) && u.lockFront(q, lane) == 0; {
-		if u.promote(q, id) {
+// advance gives a lane a front row, unless it has one or is empty. Its pending rows run again.
+func (u Queue) advance(q *sqldb.Tx, lane LaneID) { u.advanceRound(q, lane, newRound) }
+
+// advanceRound is advance for a lane whose pending rows have run up to round.
+func (u Queue) advanceRound(q *sqldb.Tx, lane LaneID, round time.Time) {
+	for q.Err == nil {
+		if front := u.lockFront(q, lane); front != 0 {
+			if !u.stepAside(q, front) {
+				return
+			}
+			continue
+		}
+
+		var waiting int64
+		q.One([]any{&waiting}, "SELECT id"+u.behind(lane.literal())+" LIMIT 1")
+		id, wait := nextFront(u.standingAside(q, lane), waiting, round, time.Now())
+
+		const wake = " SET behind = 0, due_at = ? WHERE id = ? AND behind = 2"
+		switch {
+		case id == 0:
+			return
+		case id == waiting && u.promote(q, id):
+			return
+		case id != waiting && q.Affected("UPDATE "+u.table(byID)+wake, wait, id) == 1:
 			return
 		}
 	}
 }
 
-// advanceAll is advance for several lanes. In the usual case, it takes two statements.
-func (u Queue) advanceAll(q *sqldb.Tx, lanes []LaneID) {
+// advanceAll advances the lanes of finished pages. In the usual case, it takes two statements.
+func (u Queue) advanceAll(q *sqldb.Tx, lanes []LaneID, rounds map[LaneID]time.Time) {
 	selects := make([]string, len(lanes))
 	for i, lane := range lanes {
 		next := "SELECT id" + u.behind(lane.literal()) + " LIMIT 1"
-		selects[i] = fmt.Sprintf("SELECT %d, coalesce((%s), 0), (%s) IS NOT NULL", i, next, u.front(lane))
+		selects[i] = fmt.Sprintf("SELECT %d, coalesce((%s), 0), (%s) IS NOT NULL, %s",
+			i, next, u.front(lane), u.hasPending(lane.literal()))
 	}
 
 	var promoted []int64
-	var contested []LaneID
+	var oneByOne []LaneID
 	q.Each(func(scan func(...any)) {
 		var index int
 		var next int64
-		var hasFront bool
-		scan(&index, &next, &hasFront)
+		var hasFront, hasPending bool
+		scan(&index, &next, &hasFront, &hasPending)
 
 		switch {
+		case hasPending:
+			oneByOne = append(oneByOne, lanes[index])
 		case next == 0:
 		case hasFront: // another transaction may be deleting that row
-			contested = append(contested, lanes[index])
+			oneByOne = append(oneByOne, lanes[index])
 		default:
 			promoted = append(promoted, next)
 		}
 	}, strings.Join(selects, " UNION ALL "))
 
 	if !u.promote(q, promoted...) {
-		contested = lanes
+		oneByOne = lanes
 	}
-	for _, lane := range contested {
-		u.advance(q, lane)
+	for _, lane := range oneByOne {
+		u.advanceRound(q, lane, rounds[lane])
 	}
 }
 

@@ -39,12 +39,16 @@ type Page struct {
 	Next []Row
 	// Blocks reports that rows waited behind the front row when it was taken, whether or not Next has them.
 	Blocks bool
+	// HasPending reports that its lane had pending rows when it was taken.
+	HasPending bool
 	// Abandoned reports that the lease of an earlier holder has run out, or that the row has a returned message.
 	Abandoned bool
 	// Due is the end of a probe's backoff, by the clock of this process. It is zero if the row was due.
 	Due time.Time
 	// Size is the length of the front row's payload, which Demand.Memory has counted.
 	Size int
+	// Round is set by the holder before Exchange: to the result of RoundAfter if the last row is pending, or else to zero.
+	Round time.Time
 
 	place   place
 	inParts bool
@@ -59,6 +63,9 @@ func (p Page) WithoutPayload() Page {
 
 	return p
 }
+
+// hasOthers reports whether the lane had further rows when the page was taken.
+func (p Page) hasOthers() bool { return p.Blocks || p.HasPending }
 
 func frontIDs(pages []Page) []int64 {
 	ids := make([]int64, len(pages))
@@ -106,10 +113,10 @@ func (h Holder) Exchange(ctx context.Context, finished []Page, d Demand) (taken 
 // finish leaves a page that another holder has taken: after a failover, that can be a new row with the same ID.
 func (h Holder) finish(q *sqldb.Tx, pages []Page) {
 	// Each new row behind a front row raises its version. So these lanes are empty, unless a row is left.
-	alone := frontIDs(slices.DeleteFunc(slices.Clone(pages), func(p Page) bool { return p.Blocks }))
+	alone := frontIDs(slices.DeleteFunc(slices.Clone(pages), Page.hasOthers))
 	deleteUnchanged := q.DeleteByID(Table) + "id IN ? AND holder = ? AND version = 0"
 	if len(alone) > 0 && q.Affected(deleteUnchanged, alone, h.Name) == int64(len(alone)) {
-		pages = slices.DeleteFunc(slices.Clone(pages), func(p Page) bool { return !p.Blocks })
+		pages = slices.DeleteFunc(slices.Clone(pages), func(p Page) bool { return !p.hasOthers() })
 	}
 	if len(pages) == 0 {
 		return
@@ -118,8 +125,10 @@ func (h Holder) finish(q *sqldb.Tx, pages []Page) {
 	held := sqldb.Column[int64](q, "SELECT id FROM "+h.table(byID)+" WHERE id IN ? AND holder = ? FOR UPDATE", frontIDs(pages), h.Name)
 	ids := slices.Clone(held)
 	var fronts []Row
+	rounds := make(map[LaneID]time.Time)
 	for _, p := range pages {
 		fronts = append(fronts, p.Row)
+		rounds[p.LaneID()] = p.Round
 		if slices.Contains(held, p.ID) {
 			ids = append(ids, idsOf(p.Next)...)
 		}
@@ -129,7 +138,7 @@ func (h Holder) finish(q *sqldb.Tx, pages []Page) {
 		q.Exec(q.DeleteByID(Table)+"id IN ?", some)
 	}
 	for some := range slices.Chunk(lanesOf(fronts), advanceLanes) {
-		h.advanceAll(q, some)
+		h.advanceAll(q, some, rounds)
 	}
 }
 

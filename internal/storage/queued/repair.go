@@ -24,7 +24,7 @@ func Repair(db *sqldb.DB, q *sqldb.Tx) {
 		o := orphan{queue: Queue{db: db}}
 		scan(&o.queue.broker, &o.queue.topic, &o.lane)
 		all = append(all, o)
-	}, "SELECT "+broker+", topic, lane FROM "+Table+" GROUP BY 1, 2, 3 HAVING min(behind) = 1")
+	}, "SELECT "+broker+", topic, lane FROM "+Table+" GROUP BY 1, 2, 3 HAVING min(behind) > 0")
 
 	for _, o := range all {
 		if isLiteral(o.queue.broker + o.queue.topic + string(o.lane)) {
@@ -42,12 +42,15 @@ func (u Queue) RepairNext(ctx context.Context, after LaneID) (next LaneID, err e
 	var orphans []LaneID
 	err = u.db.Poll(ctx, func(q *sqldb.Tx) {
 		q.PreferIndexes()
-		blocked := u.blockedAfter(q, after)
-		if len(blocked) == 0 {
-			return
+		var blocked []LaneID
+		for _, behind := range []string{"1", "2"} {
+			lanes := u.lanesAfter(q, behind, after)
+			if len(lanes) > 0 && (next == "" || lanes[len(lanes)-1] < next) {
+				next = lanes[len(lanes)-1]
+			}
+			blocked = append(blocked, lanes...)
 		}
 
-		next = blocked[len(blocked)-1]
 		occupied := u.occupied(q, blocked)
 		orphans = slices.DeleteFunc(blocked, func(lane LaneID) bool { return slices.Contains(occupied, lane) })
 	})

@@ -17,6 +17,7 @@ const isReread = " AND " + hasRereadMark
 func (u Queue) Append(q *sqldb.Tx, r Row) {
 	if r.Lane != "" && u.lockFront(q, r.LaneID()) != 0 {
 		u.insert(q, []Row{r}, behindFront)
+		u.advanceRound(q, r.LaneID(), endRound)
 	} else {
 		u.insert(q, []Row{r}, inFrontNow)
 	}
@@ -31,7 +32,7 @@ type Front struct {
 	Key string
 	// Wait is the time until the row is due. It is 0 while a process holds the row.
 	Wait time.Duration
-	// Failed says that an attempt has failed. A call's wait is no failure.
+	// Failed says that an attempt has failed, or that the record is pending. A call's wait is no failure.
 	Failed bool
 	Stored time.Time
 }
@@ -49,7 +50,8 @@ func (u Queue) RereadFronts(ctx context.Context) (all []Front, err error) {
 
 			stored, _ := url.ParseQuery(metadata)
 			f.Key = cmp.Or(stored.Get(outboxrow.RetryKey), outboxrow.Decode(cmp.Or(eventID, uuid)))
-			if f.Failed = cmp.Or(stored.Get(wire.HeaderAttempt), "0") != "0"; holder == "" {
+			f.Failed = cmp.Or(stored.Get(wire.HeaderAttempt), "0") != "0" || wire.PendingOf(stored.Get).Waits()
+			if holder == "" {
 				f.Wait = max(0, due.Sub(now))
 			}
 			all = append(all, f)

@@ -32,7 +32,7 @@ func (u Queue) PutReturned(ctx context.Context, rows ...Row) error {
 	return u.db.Write(ctx, func(q *sqldb.Tx) error {
 		if lane := rows[0].LaneID(); lane != "" {
 			if front := u.lockFront(q, lane); front != 0 {
-				u.insert(q, u.withoutCopiesOf(q, front, rows), behindFront)
+				u.putBehind(q, front, rows)
 				return nil
 			}
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 // IsRetry is the condition for a row whose message has failed. It also fits the tables of an outbox.
-const IsRetry = "instr(metadata, '" + wire.HeaderAttempt + "=') > 0"
+const IsRetry = "instr(metadata, '" + wire.HeaderAttempt + "=') > 0 AND NOT (" + isPending + ")"
 
 // Summary describes the rows of one queue.
 type Summary struct {
@@ -23,6 +23,8 @@ type Summary struct {
 	Ready int64
 	// Retries counts the front rows whose messages have failed.
 	Retries int64
+	// Pending counts the rows whose handlers have returned service.NotYet. They are neither Retries nor Behind.
+	Pending int64
 	// Holds counts the front rows that stand for dead letters.
 	Holds int64
 	// Blocked is the age of the oldest row that waits for its lane.
@@ -31,6 +33,8 @@ type Summary struct {
 	Overdue time.Duration
 	// Partial says that the counts are lower bounds. A queue of the same name on another broker may then be missing.
 	Partial bool
+
+	aside int64 // the Pending rows that are not in front
 }
 
 // Summarize describes all queues, by name. It reads the front rows, and counts the rows behind them in the index.
@@ -49,7 +53,9 @@ func Summarize(q *sqldb.Tx) (all []Summary) {
 			"SELECT t.n, "+q.Time("r.created_at")+", "+q.Now()+" FROM (SELECT count(*) AS n, min(id) AS oldest FROM "+
 				rows+" AND behind = 1) t LEFT JOIN "+Table+" r ON r.id = t.oldest", topic)
 		s.Blocked = now.Sub(cmp.Or(stored, now))
-		s.Rows += s.Behind
+		q.One([]any{&s.aside}, "SELECT count(*) FROM "+rows+" AND behind = 2", topic)
+		s.Pending += s.aside
+		s.Rows += s.Behind + s.aside
 		all = append(all, s)
 	}
 
@@ -72,8 +78,8 @@ func SummarizeFirst(q *sqldb.Tx, limit int) (all []Summary) {
 
 		var fronts, behind int64
 		for _, s := range found {
-			fronts += s.Rows - s.Behind
-			behind += s.Behind
+			fronts += s.Rows - s.Behind - s.aside
+			behind += s.Behind + s.aside
 		}
 		for _, s := range found {
 			s.Partial = max(fronts, behind) >= int64(limit)
@@ -111,7 +117,7 @@ func summarizeRows(q *sqldb.Tx, rows string, args ...any) (all []Summary) {
 	q.Each(func(scan func(...any)) {
 		var s Summary
 		var stored, due, now time.Time
-		scan(&s.Broker, &s.Queue, &s.Rows, &s.Behind, &s.Ready, &s.Retries, &s.Holds,
+		scan(&s.Broker, &s.Queue, &s.Rows, &s.Behind, &s.aside, &s.Ready, &s.Retries, &s.Pending, &s.Holds,
 			sqldb.Micros{Into: &stored}, sqldb.Micros{Into: &due}, sqldb.Micros{Into: &now})
 
 		s.Broker = outboxrow.Decode(s.Broker)
@@ -119,9 +125,11 @@ func summarizeRows(q *sqldb.Tx, rows string, args ...any) (all []Summary) {
 		s.Blocked = now.Sub(cmp.Or(stored, now))
 		s.Overdue = max(0, now.Sub(cmp.Or(due, now)))
 		all = append(all, s)
-	}, "SELECT "+withoutMark("broker")+", topic, count(*), count(*) - count(due_at), "+
+	}, "SELECT "+withoutMark("broker")+", topic, count(*), count(CASE WHEN behind = 1 THEN 1 END), "+
+		"count(CASE WHEN behind = 2 THEN 1 END), "+
 		"count(CASE WHEN behind = 0 AND (due_at <= now() OR holder <> '') THEN 1 END), "+
 		"count(CASE WHEN behind = 0 AND "+IsRetry+" THEN 1 END), "+
+		"count(CASE WHEN behind <> 1 AND "+isPending+" THEN 1 END), "+
 		"count(CASE WHEN "+IsHold(q.Dialect)+" THEN 1 END), "+
 		q.Time("min(CASE WHEN behind = 1 THEN created_at END)")+
 		", "+q.Time("min(due_at)")+", "+q.Now()+" FROM "+rows+" GROUP BY 1, 2 ORDER BY 1", args...)

@@ -135,27 +135,35 @@ func readFronts(q *sqldb.Tx, guard sqldb.Guard, from string, args ...any) (pages
 	return pages
 }
 
-// markBlocking sets Page.Blocks.
+// markBlocking sets Page.Blocks and Page.HasPending.
 func (u Queue) markBlocking(q *sqldb.Tx, pages []Page) {
 	if !slices.ContainsFunc(pages, func(p Page) bool { return p.Lane != "" }) {
 		return
 	}
 
-	blocking := sqldb.Column[int64](q, "SELECT f.id FROM "+Table+" f WHERE f.id IN ? AND "+u.hasBehind("f.lane"), frontIDs(pages))
+	ids := frontIDs(pages)
+	q.Each(func(scan func(...any)) {
+		var id int64
+		var blocks, hasPending bool
+		scan(&id, &blocks, &hasPending)
 
-	for i := range pages {
-		pages[i].Blocks = slices.Contains(blocking, pages[i].ID)
-	}
+		if i := slices.Index(ids, id); i >= 0 {
+			pages[i].Blocks = blocks
+			pages[i].HasPending = hasPending
+		}
+	}, "SELECT f.id, "+u.hasBehind("f.lane")+", CASE WHEN f.lane = '' THEN 1 = 0 ELSE "+u.hasPending("f.lane")+" END"+
+		" FROM "+Table+" f WHERE f.id IN ?", ids)
 }
 
-// fill sets Page.Blocks and Page.Next. A probe gets no further rows, because most probes fail.
+// fill sets Page.Blocks and Page.Next. A probe gets no further rows, because most probes fail. Nor does a lane
+// with pending rows, which run next.
 func (u Queue) fill(q *sqldb.Tx, pages []Page, d Demand) {
 	u.markBlocking(q, pages)
 
 	share := max(leastRows, heldRows/max(1, len(pages)+len(d.Held)))
 	room := d.NextBytes
 	for i, p := range pages {
-		frontOnly := !p.Due.IsZero() || p.Abandoned && d.OneLoop
+		frontOnly := !p.Due.IsZero() || p.HasPending || p.Abandoned && d.OneLoop
 		if p.Blocks && !frontOnly && room > 0 {
 			pages[i].Next = u.readNext(q, p.Row, min(share, d.NextRows), room)
 			room -= SizeOf(pages[i].Next...)

@@ -58,6 +58,11 @@ func (l Listing) LaneFronts(q *sqldb.Tx, lane LaneID) []outboxrow.Entry {
 	return l.walk(q, byLane, " AND behind = 0"+inLaneAfter(q, lane, 0))
 }
 
+// LaneAside reads the pending rows of a lane that are not in front.
+func (l Listing) LaneAside(q *sqldb.Tx, lane LaneID, afterID int64, limit int) []outboxrow.Entry {
+	return l.walk(q, byLane, " AND behind = 2"+inLaneAfter(q, lane, afterID)+" LIMIT ?", limit)
+}
+
 // LaneBehind reads the next rows behind the front of a lane, the oldest first.
 func (l Listing) LaneBehind(q *sqldb.Tx, lane LaneID, afterID int64, limit int) []outboxrow.Entry {
 	return l.walk(q, byLane, " AND behind = 1"+inLaneAfter(q, lane, afterID)+" LIMIT ?", limit)
@@ -93,7 +98,7 @@ func Load(q *sqldb.Tx, ids []int64, bodyBytes int, visit func(outboxrow.Waiting)
 		default:
 			visit(w)
 		}
-	}, "SELECT "+outboxrow.WaitingColumns(q, "due_at", bodyBytes)+", broker, lane_name, lane, behind, holder <> '', "+
+	}, "SELECT "+outboxrow.WaitingColumns(q, "due_at", bodyBytes)+", broker, lane_name, lane, behind > 0, holder <> '', "+
 		"("+IsHold(q.Dialect)+") IS TRUE FROM "+hinted(q, byID)+" WHERE id IN ?", ids)
 
 	for _, w := range inParts {

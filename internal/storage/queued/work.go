@@ -93,5 +93,5 @@ func (u Queue) hasDue() string {
 
 // hasBlocked is the condition for Work.Blocked.
 func (u Queue) hasBlocked() string {
-	return "(SELECT id" + u.rows(byLane) + " AND behind = 1 ORDER BY lane LIMIT 1) IS NOT NULL"
+	return "(SELECT id" + u.rows(byLane) + " AND behind > 0 ORDER BY behind, lane LIMIT 1) IS NOT NULL"
 }

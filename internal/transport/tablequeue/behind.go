@@ -84,6 +84,9 @@ func (u *queue) storeBehind(ctx context.Context, msg *message.Message, d broker.
 		return false, err
 	}
 
+	if pace.passes {
+		u.signal()
+	}
 	followers.Settle(len(rows) - 1)
 	pace.spend(len(rows))
 	u.paces.put(lane, pace)

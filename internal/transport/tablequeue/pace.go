@@ -32,6 +32,7 @@ type pace struct {
 	next    []int64 // the rows that were then behind it
 	credit  float64
 	spareAt time.Time // when a page last ended with credit left
+	passes  bool      // the front row was last seen pending, so an arrival may be due as soon as it is stored
 	slow    bool      // the page has outlasted one wait, so no further arrival waits for it
 }
 
@@ -50,7 +51,7 @@ func (p *pace) observe(head queued.Head) {
 		share = overloadShare
 	}
 
-	*p = pace{front: head.Front, next: head.Next, credit: p.credit + share*float64(finished), spareAt: p.spareAt}
+	*p = pace{front: head.Front, next: head.Next, credit: p.credit + share*float64(finished), spareAt: p.spareAt, passes: head.Pending}
 	if left := len(head.Next); left < storeRows {
 		p.credit = min(p.credit, float64(left))
 	}
@@ -69,6 +70,7 @@ func (u *queue) awaitRoom(ctx context.Context, lane queued.LaneID, p *pace) (int
 		if head.Due { // readers skip a row while an arrival has locked it
 			u.signal()
 		}
+		p.passes = head.Pending
 		if !head.Running {
 			return storeRows, nil
 		}

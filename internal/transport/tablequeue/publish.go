@@ -179,7 +179,8 @@ func (b *Broker) put(ctx context.Context, u *queue, wait time.Duration, write fu
 	return err
 }
 
-// Delay implements broker.Delayer. If msg has the Delivery of a lane, the lane's later messages wait behind the retry.
+// Delay implements broker.Delayer. If msg has the Delivery of a lane, the lane's later messages wait behind the retry,
+// unless it is pending.
 func (b *Broker) Delay(ctx context.Context, name string, msg *message.Message, d time.Duration) error {
 	u := b.queue(name)
 	row, err := b.copyFor(name, msg)
@@ -191,11 +192,19 @@ func (b *Broker) Delay(ctx context.Context, name string, msg *message.Message, d
 	row.Lane = u.laneOf(msg)
 	row.Key = resend.Key
 	row.MayProbe = resend.MayProbe
+
+	write := func() error { return u.Put(ctx, d, row) }
+	if wire.PendingOf(msg.Metadata.Get).Waits() {
+		if msg.Metadata[wire.HeaderReplay] == "" { // a pending redrive waits for live messages, so its letter must hold none
+			row.Lane = row.LiveLane()
+		}
+		write = func() error { return u.PutPending(ctx, d, row) }
+	}
 	if row.Lane != "" {
 		defer u.lanes.add(row.LaneID()) // also after an error, because the commit may have succeeded
 	}
 
-	return b.put(ctx, u, d, func() error { return u.Put(ctx, d, row) })
+	return b.put(ctx, u, d, write)
 }
 
 // KeepsLanes reports whether the later messages of a lane wait behind a retry of the queue.

@@ -47,6 +47,7 @@ type reader struct {
 	running  map[int64]*pageRun // by the ID of the front row
 	finished []queued.Page      // not deleted yet
 	returned []queued.Page      // not released yet
+	sleeps   []time.Duration    // of the finished pages that are pending
 	lately   []time.Time        // when pages were finished within aheadTime
 	nextRows int                // the length of the next pages
 	largest  int                // the largest payload among the pages that were taken last
@@ -184,9 +185,14 @@ func (r *reader) note(run *pageRun) {
 		r.nextRows = min(pageRows, 4*run.acked)
 	}
 	page.Next = page.Next[:run.acked-1]
+	if run.pendingFor > 0 {
+		page.Round = queued.RoundAfter(run.lastRow())
+		r.sleeps = append(r.sleeps, run.pendingFor)
+	}
 	r.finished = append(r.finished, page)
 
-	if !run.claimed { // until its row is deleted, a crash would run the message again
+	// Without a claim, a crash would run the message again until its row is deleted. And pending rows wait for the front.
+	if !run.claimed || page.HasPending {
 		r.exchangeWithin(0)
 		return
 	}
@@ -312,6 +318,7 @@ func (r *reader) exchange(ctx context.Context, d queued.Demand) error {
 	if err != nil {
 		return err
 	}
+	r.wakeSleepers()
 	r.queue.writes.Add(int64(len(r.finished)))
 	r.finished = nil
 	r.exchangeAt = time.Time{}
@@ -336,4 +343,14 @@ func (r *reader) exchange(ctx context.Context, d queued.Demand) error {
 	}
 
 	return nil
+}
+
+// wakeSleepers follows an exchange that may have put pending rows to sleep. It does for them what Broker.put does for a retry.
+func (r *reader) wakeSleepers() {
+	for _, wait := range r.sleeps {
+		if wait <= pollEvery {
+			time.AfterFunc(wait, r.queue.signal)
+		}
+	}
+	r.sleeps = nil
 }

@@ -25,6 +25,8 @@ type Settlement struct {
 	Accounted atomic.Bool
 	// Claimed is true if a committed claim would skip another delivery, so that a lost ack costs nothing else.
 	Claimed atomic.Bool
+	// PendingFor is the time.Duration for which the message was stored if its handler has returned service.NotYet, or 0.
+	PendingFor atomic.Int64
 	// Batched is true if a batch has processed the message. Its other messages are acknowledged at the same moment.
 	Batched atomic.Bool
 }

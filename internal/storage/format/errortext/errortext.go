@@ -60,6 +60,9 @@ var handled = regexp.MustCompile(`^(gave up after [^:]+: )?handle [^ "]+/"(?:[^"
 // WithoutClaim returns the failure without the consumer and the key, which the middleware puts before an error.
 func (f Failure) WithoutClaim() string { return handled.ReplaceAllString(string(f), "$1") }
 
+// BlockedLane follows the number of attempts of a message that later ones have waited for. It has no colon.
+const BlockedLane = ", while later messages of its lane waited (if it needs one of them, return service.NotYet)"
+
 var gaveUp = regexp.MustCompile(`^gave up after [^:]+: `)
 
 // OfHandler returns the failure as the handler has returned it: WithoutClaim, and without "gave up after".

@@ -27,6 +27,8 @@ type Facts struct {
 	// AwaitsRelease is when the message first waited for another release of its service. Zero if it never has. A dead
 	// letter does not keep it.
 	AwaitsRelease time.Time
+	// Pending is the wait that the handler has asked for. A dead letter keeps only its beginning.
+	Pending Pending
 	// Queue, Exchange and RoutingKey that the message first came by, see inbound.AMQP.Origin.
 	Queue, Exchange, RoutingKey string
 
@@ -57,7 +59,7 @@ type Facts struct {
 func (f Facts) Write(headers map[string]string) {
 	for _, name := range []string{
 		HeaderAttempt, HeaderWaits, HeaderFirstFailure, HeaderLastError, HeaderReason, HeaderConsumer, HeaderLetterKey, HeaderFingerprint, HeaderClaimedAt, HeaderDiedAt,
-		HeaderNotBefore, HeaderAwaitsRelease, HeaderUnspent, HeaderFirstError,
+		HeaderNotBefore, HeaderAwaitsRelease, HeaderUnspent, HeaderFirstError, HeaderPendingSince, HeaderPendingUntil, HeaderPendingDue,
 	} {
 		delete(headers, name)
 	}
@@ -78,12 +80,16 @@ func (f Facts) Write(headers map[string]string) {
 	headers[HeaderQueue], headers[HeaderExchange], headers[HeaderRoutingKey] = f.Queue, f.Exchange, f.RoutingKey
 	if f.Reason == nil {
 		setTime(headers, HeaderAwaitsRelease, f.AwaitsRelease)
+		f.Pending.Write(headers)
 		if f.Unspent > 0 {
 			headers[HeaderUnspent] = f.Unspent.String()
 		}
 		return
 	}
 	headers[HeaderReason] = Reason(f.Reason)
+	if f.Pending.Waits() {
+		setTime(headers, HeaderPendingSince, f.Pending.Since)
+	}
 	setTime(headers, HeaderDiedAt, time.Now())
 	set(headers, HeaderConsumer, f.Consumer)
 	set(headers, HeaderLetterKey, f.Key)
@@ -119,7 +125,7 @@ type HeaderReader interface {
 }
 
 // Before reads what earlier deliveries of a message left in its headers: Attempts, Waits,
-// Unspent, FirstFailure, FirstError, ClaimedAt, AwaitsRelease and Redriven. A message with a reason is a dead letter that
+// Unspent, FirstFailure, FirstError, ClaimedAt, AwaitsRelease, Pending and Redriven. A message with a reason is a dead letter that
 // someone has requeued by other means. It starts again with no attempts, or its old ones would make it a
 // dead letter at once.
 func Before(m HeaderReader) (f Facts) {
@@ -137,6 +143,7 @@ func Before(m HeaderReader) (f Facts) {
 	f.ClaimedAt, _ = time.Parse(time.RFC3339Nano, header(m, HeaderClaimedAt))
 	f.AwaitsRelease, _ = time.Parse(time.RFC3339Nano, header(m, HeaderAwaitsRelease))
 	f.Unspent, _ = time.ParseDuration(header(m, HeaderUnspent))
+	f.Pending = PendingOf(func(name string) string { return header(m, name) })
 	return f
 }
 
