@@ -76,6 +76,7 @@ func (r *run) search(ctx context.Context) (inbox.Outcome, error) {
 // leaveUncertain ends a search that has decided nothing.
 func (r *run) leaveUncertain(ctx context.Context, reason error) (inbox.Outcome, error) {
 	r.open = false
+	r.result.Uncertain = true
 	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, true) })
 
 	return inbox.Conflict, r.failure(driver.Permanent, r.withCause(reason))
@@ -103,8 +104,44 @@ func (r *run) conclude(ctx context.Context, reason error) error {
 	if r.config.MayRepeat {
 		return reason
 	}
+	r.result.Uncertain = true
 	r.repeat(ctx, r.claim, func(ctx context.Context) error { return r.giveUp(ctx, r.row, false) })
 	return fmt.Errorf("%w; %w", uncertain(r.row), reason)
+}
+
+// Instead implements txn.Call. The row is done from then on, so a copy of the message makes no request.
+func (r *run) Instead(fn func(ctx context.Context) error) (committed bool, err error) {
+	txn.ScopeOf(r.ctx).Around.ExpectHandler()
+	out, err := r.box.Do(r.ctx, r.claim, func(ctx context.Context) error {
+		if err := r.endUnanswered(ctx); err != nil {
+			return err
+		}
+		return fn(ctx)
+	})
+
+	return out == inbox.Processed || out == inbox.Duplicate, err
+}
+
+// endUnanswered fails unless the row still shows that the call has had no effect, or that its effect does no harm.
+func (r *run) endUnanswered(ctx context.Context) error {
+	condition := "id = ? AND requests = ? AND state = 'open'"
+	if !r.config.MayRepeat {
+		condition += " AND first_at IS NULL"
+	}
+	db := r.ledger.db
+	text, args := db.Compose("UPDATE "+db.Schema+"sekali_calls SET state = 'done', "+noAnswer+", until_at = now() WHERE "+condition,
+		r.row.id, r.row.requests)
+
+	result, err := txn.From(ctx).Exec(ctx, text, args...)
+	if err != nil {
+		return err
+	}
+	ended, err := result.RowsAffected()
+	if err == nil && ended == 0 {
+		return errors.New("the call may have been made meanwhile, as by a copy of the message: redrive the letter to find out")
+	}
+
+	return err
 }
 
 // uncertain is the error of a call that needs an operator.

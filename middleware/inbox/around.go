@@ -39,6 +39,9 @@ func doCall(a *attempt, fn handler) (Outcome, error) {
 // Consumer implements txn.Around.
 func (a *attempt) Consumer() string { return a.claim.Consumer }
 
+// ExpectHandler implements txn.Around.
+func (a *attempt) ExpectHandler() { a.expectsHandler = true }
+
 // startCall passes the message to the Around func, which runs the handler outside any transaction.
 func (a *attempt) startCall(fn handler) (out Outcome, err error) {
 	b := a.inbox
@@ -87,7 +90,9 @@ func (a *attempt) commitAnswer(call *attempt, fn handler) (Outcome, error) {
 		return a.failBeforeHandler(err)
 	}
 	a.mode = Enforce
-	a.isolation = sql.LevelReadCommitted // the answer touches only Sekali's tables
+	if !call.expectsHandler {
+		a.isolation = sql.LevelReadCommitted // the answer touches only Sekali's tables
+	}
 	return a.process(fn)
 }
 

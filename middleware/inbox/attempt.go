@@ -31,6 +31,8 @@ type attempt struct {
 	mode Mode
 	// isolation is the level of each run, unless the consumer's level was raised.
 	isolation sql.IsolationLevel
+	// expectsHandler is set by ExpectHandler, in the attempt that has started a call.
+	expectsHandler bool
 	// hide is what a run that may have found its own claim asks of the next run.
 	hide hideRequest
 	// precautions are the locks that a run whose read was stale asks the next run to take earlier.

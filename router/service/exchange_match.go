@@ -117,7 +117,7 @@ func (q *queue) runEach(ctx context.Context, handlers []*handler, msg *message.M
 		if err == nil {
 			result = nil
 		} else if !errors.Is(err, inbox.Skip) {
-			return fmt.Errorf("the handler of %q: %w", h.topic, err)
+			return &handlerError{handler: h, err: err}
 		}
 	}
 

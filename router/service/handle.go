@@ -37,6 +37,8 @@ type Options struct {
 	IgnoreOtherTypes bool
 	// MaxAttempts before a message becomes a dead letter. Defaults to 12.
 	MaxAttempts int
+	// OnFailure runs in place of making a dead letter, see [Topic.OnFailure]. Defaults to none.
+	OnFailure *FailureHandler
 	// Concurrency is the number of messages that one instance handles at once. A batch handler cannot have one.
 	// On RabbitMQ, 1 also means a prefetch of 1, unless service.Config sets Concurrency: 1. A requeued message then keeps
 	// its place, but each message waits for the broker, which can cost a fast handler a third of its rate. To prefetch
@@ -95,7 +97,7 @@ type route struct {
 //
 // With [Config.Exchange], all handlers of Handle share a queue. Without it, Topics with one Name and different Types do.
 // Such handlers also share their claims and their ordering, so their Options must agree, except for Match, Middleware,
-// Fingerprint and the func of KeyBy.
+// OnFailure, Fingerprint and the func of KeyBy.
 //
 // [App.Run] reports wrong arguments. Handle panics if Run was called already.
 func Handle[T any](app *App, topic Topic[T], fn func(ctx context.Context, v T) error, o Options) {
@@ -241,6 +243,7 @@ func addHandler[T any](a *App, topic Topic[T], o Options, isNil bool, r route, r
 	h.Run = run
 	h.fingerprint = o.Fingerprint
 	h.match = o.Match
+	h.onFailure = o.OnFailure
 	h.empty = topic.isEmpty()
 	h.shape = topic.shape()
 	h.middleware, _ = Chain(Chain(a.config.Middleware...), o.Middleware).(chain)
@@ -319,6 +322,9 @@ func (a *App) addRoute(added route, h *handler, o Options) error {
 	r.Config.IgnoreTombstones = r.Config.IgnoreTombstones || o.IgnoreTombstones
 	r.Config.MaxDelay, r.Config.Selector = o.MaxDelay, o.Selector
 	r.Config.MaxAttempts, r.Config.Concurrency, r.Config.Key = o.MaxAttempts, o.Concurrency, h.key
+	if h.onFailure != nil {
+		r.FailureHandlers = r.queue.failureHandler
+	}
 	if o.Order != nil {
 		r.Config.Order = a.order.By(*o.Order)
 	}

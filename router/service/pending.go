@@ -18,7 +18,7 @@ import (
 // oldest. But they wait, as the whole lane does, while another message of the lane is retried or is a dead letter.
 //
 // The message is given up when the time of its retry schedule has passed since its first run, by default after 3 h 25 min.
-// [Options.MaxAttempts] changes that time. It then goes to its failure handler, see [HandleFailure], or becomes a dead letter
+// [Options.MaxAttempts] changes that time. It then goes to its failure handler, see [Topic.OnFailure], or becomes a dead letter
 // that holds no lane. A run that is more than a minute late, as after an outage, gets another minute.
 //
 // In a [HandleCall], the call's Config still decides whether the request may be repeated. So wrap calls.NotMade if the

@@ -63,6 +63,7 @@ type handler struct {
 
 	key         inbox.Key // nil for the default
 	fingerprint *Fingerprint
+	onFailure   *FailureHandler
 	middleware  chain
 }
 
@@ -252,10 +253,8 @@ func (q *queue) handle(msg *message.Message) ([]*message.Message, error) {
 	}
 
 	ctx := msg.Context() // the handler may replace it
-	if q.shared && !letter.IsTombstone(viewOf(msg)) {
-		if handlers, _ := q.handlersByRoute(viewOf(msg)); len(handlers) > 1 {
-			return nil, q.runEach(ctx, handlers, msg)
-		}
+	if handlers := q.severalHandlers(msg); handlers != nil {
+		return nil, q.runEach(ctx, handlers, msg)
 	}
 
 	run := q.enter(ctx, h)
@@ -264,6 +263,18 @@ func (q *queue) handle(msg *message.Message) ([]*message.Message, error) {
 	}
 
 	return nil, settle.SkipIfIgnored(txn.From(ctx))
+}
+
+// severalHandlers returns nil unless more than one handler runs for a message.
+func (q *queue) severalHandlers(msg *message.Message) []*handler {
+	if !q.shared || letter.IsTombstone(viewOf(msg)) {
+		return nil
+	}
+	if handlers, _ := q.handlersByRoute(viewOf(msg)); len(handlers) > 1 {
+		return handlers
+	}
+
+	return nil
 }
 
 // handleCall runs the handler of a call.

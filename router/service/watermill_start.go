@@ -203,6 +203,11 @@ func (a *App) addConsumer(c *mill.Consumer) error {
 		return err
 	}
 
+	config.OnFailure, err = config.OnFailure.inRouter(c)
+	if err != nil {
+		return err
+	}
+
 	r := a.singleRoute(c.Name)
 	if config.Call != nil {
 		r = a.callRoute(c.Name, *config.Call)

@@ -32,6 +32,7 @@ func (d *Delivery) countCall(err error, probe bool) {
 		return
 	}
 
+	d.failure.mayRun = true // also after a search, which does not call the handler
 	result := d.call.Result()
 	d.lastError, d.started = result.LastError, d.started.Add(result.Throttled)
 	d.breaker.countCall(result, err, d.facts.Attempts > 0, probe)

@@ -2,6 +2,7 @@ package settle
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"testing"
 	"testing/synctest"
@@ -20,6 +21,8 @@ func (c failedCall) Result() txn.CallResult {
 }
 func (failedCall) ClaimedAt() time.Time        { return time.Time{} }
 func (failedCall) Conclude(reason error) error { return reason }
+
+func (failedCall) Instead(Handler) (bool, error) { return false, errors.ErrUnsupported }
 
 // The ledger stores no error texts, so only the next run can pass the cause on to a dead letter.
 func TestARunInPlaceGetsTheErrorOfTheLastRequest(t *testing.T) {

@@ -244,6 +244,8 @@ func (openCall) Result() txn.CallResult { return txn.CallResult{} }
 func (openCall) ClaimedAt() time.Time   { return time.Time{} }
 func (c openCall) Conclude(error) error { return c.conclusion }
 
+func (openCall) Instead(Handler) (bool, error) { return false, errors.ErrUnsupported }
+
 func TestAnOpenCallIsConcludedBeforeItsMessageBecomesADeadLetter(t *testing.T) {
 	uncertain := errors.New("the call may have taken effect")
 	for name, c := range map[string]struct {

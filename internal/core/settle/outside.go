@@ -20,8 +20,9 @@ import (
 // Wrapped is a Message that may have middleware outside its claim.
 type Wrapped interface {
 	// Around passes the message through that middleware, and returns the result of the run. It calls try any number of times,
-	// on any goroutine, but one call at a time, and not after it has returned.
-	Around(ctx context.Context, try func(ctx context.Context) Try) Try
+	// on any goroutine, but one call at a time, and not after it has returned. If the middleware is about to give up the
+	// last try's error, a try with givesUp runs the failure handler instead.
+	Around(ctx context.Context, try func(ctx context.Context, givesUp bool) Try) Try
 }
 
 // Try is the result of one transaction.
@@ -59,14 +60,24 @@ func (d *Delivery) runThrough(ctx context.Context, wrapped Wrapped, handle Handl
 		return out, err
 	}
 
-	result := wrapped.Around(ctx, func(ctx context.Context) Try {
-		out, err := d.recovering(ctx, try)
-		d.noteFailure(err)
-
-		return Try{
-			Outcome: out, Err: err, Claim: d.claim, ClaimedAt: d.facts.ClaimedAt, MayBlameHandler: d.mayBlameHandler(out, err),
+	var last Try
+	result := wrapped.Around(ctx, func(ctx context.Context, givesUp bool) Try {
+		if !givesUp {
+			out, err := d.recovering(ctx, try)
+			d.noteFailure(err)
+			last = Try{Outcome: out, Err: err, MayBlameHandler: d.mayBlameHandler(out, err)}
+		} else if handle := d.failureHandler(last.Err); handle != nil {
+			last = d.handleFailure(ctx, last.Err, handle)
 		}
+
+		last.Claim = d.claim
+		last.ClaimedAt = d.facts.ClaimedAt
+
+		return last
 	})
+	if d.failure.cause != nil {
+		return d.decideAfterFailureHandler(last.Outcome)
+	}
 	if result.GivenUpAfter > 0 {
 		d.givenUp = true
 		d.facts.Attempts += result.GivenUpAfter - 1 // the policy counts the last one

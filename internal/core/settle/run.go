@@ -22,17 +22,23 @@ func (d *Delivery) run(probe bool) (next decision) {
 		}
 	}
 	d.call, d.suspect = nil, nil
+	d.failure = failureRun{}
 	began := time.Now()
 	entered := d.runs.enter(d.ctx)
 	if entered {
 		defer func() { d.unmarkRun(next); d.runs.leave() }()
 	}
 	defer func() {
+		if probe {
+			d.breaker.endProbe(next.closesBreaker())
+		}
+	}()
+	defer func() {
 		if v := recover(); v != nil { // nil for a Goexit, which propagates
 			next = d.decide(inbox.Failed, d.panicError(v), false)
 		}
-		if probe {
-			d.breaker.endProbe(next.closesBreaker())
+		if next.action == deadLetter {
+			next = d.insteadOfLetter(next)
 		}
 	}()
 
@@ -63,6 +69,7 @@ func (d *Delivery) run(probe bool) (next decision) {
 				return errCrashes
 			}
 		}
+		d.failure.mayRun = true
 		return d.handle(ctx)
 	}
 	if wrapped, ok := d.withOutside(); ok {
@@ -159,16 +166,11 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 	d.count(out, err, next)
 	switch {
 	case next.action == ack:
-		d.receipt.Skipped = out == inbox.Unclaimed
-		claimed := out != inbox.Unclaimed && !private.Of(d.config.Inbox).Observes(d.claim.Consumer)
-		if s := d.in.Settlement; s != nil {
-			s.Claimed.Store(claimed)
-		}
 		d.breaker.countSuccess(out != inbox.Duplicate)
 		if out == inbox.Processed {
 			d.breaker.shortages.noteCommit(d.shortagesBefore)
 		}
-		return next
+		return d.acknowledge(out)
 	case next.action == pause:
 		if d.successesBefore == 0 {
 			d.successesBefore = d.breaker.successCount()
@@ -189,6 +191,17 @@ func (d *Delivery) decide(out inbox.Outcome, err error, final bool) decision {
 		d.log().Warn("handler failed, it runs again at once", "attempt", d.facts.Attempts, "wait", next.wait, "err", err)
 	}
 	return next
+}
+
+// acknowledge is the decision after a run that has ended the message.
+func (d *Delivery) acknowledge(out inbox.Outcome) decision {
+	d.receipt.Skipped = out == inbox.Unclaimed
+	claimed := out != inbox.Unclaimed && !private.Of(d.config.Inbox).Observes(d.claim.Consumer)
+	if s := d.in.Settlement; s != nil {
+		s.Claimed.Store(claimed)
+	}
+
+	return decision{action: ack}
 }
 
 // countsForBreaker reports whether a dead letter may be a sign that the handler is broken. These are not:

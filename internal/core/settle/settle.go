@@ -48,7 +48,8 @@ type Delivery struct {
 	lastError string   // of the last failed run, see txn.Attempt
 	position  Turn     // in its group; nil unless it is ordered
 
-	givenUp bool // see Try.GivenUpAfter
+	givenUp bool       // see Try.GivenUpAfter
+	failure failureRun // of the last run
 
 	suspect *suspectRun // of the last run; nil for most
 

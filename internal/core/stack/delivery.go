@@ -251,10 +251,8 @@ func (c Config) queue(ctx context.Context, fallback string) string {
 // handle calls the handler with a copy of the message. It may run more than once; the
 // last run counts. Package watermillcheck looks for the name of this method in stack traces.
 func (d *delivery) handle(ctx context.Context) error {
-	if lock := d.in.LockLane; lock != nil {
-		if err := lock(ctx); err != nil {
-			return err
-		}
+	if err := d.lockLane(ctx); err != nil {
+		return err
 	}
 
 	msg := d.forHandler(ctx)
@@ -277,6 +275,14 @@ func (d *delivery) handle(ctx context.Context) error {
 	}
 	d.copy = msg
 	return nil
+}
+
+func (d *delivery) lockLane(ctx context.Context) error {
+	if d.in.LockLane == nil {
+		return nil
+	}
+
+	return d.in.LockLane(ctx)
 }
 
 // forHandler returns a copy of the message. A second run must not see changes of the first one.

@@ -13,13 +13,13 @@ import (
 
 // Outside passes a copy of a message through the application's middleware outside the claim, as settle.Wrapped describes.
 // try gets the message as that middleware has left it.
-type Outside func(msg *message.Message, try func(passed *message.Message) settle.Try) settle.Try
+type Outside func(msg *message.Message, try func(passed *message.Message, givesUp bool) settle.Try) settle.Try
 
 var _ settle.Wrapped = (*delivery)(nil)
 
 // Around implements settle.Wrapped. The key, the fingerprint and the handler get the message that reaches the claim. Retries and
 // dead letters keep the message that has arrived, because they pass through the middleware again.
-func (d *delivery) Around(ctx context.Context, try func(ctx context.Context) settle.Try) settle.Try {
+func (d *delivery) Around(ctx context.Context, try func(ctx context.Context, givesUp bool) settle.Try) settle.Try {
 	if err := d.Register(ctx); err != nil { // before the context has the names of the application's handler
 		return settle.Try{Outcome: inbox.Failed, Err: err}
 	}
@@ -29,11 +29,11 @@ func (d *delivery) Around(ctx context.Context, try func(ctx context.Context) set
 	msg.Payload = bytes.Clone(arrived.Payload)
 	msg.SetContext(ctx)
 
-	return d.stack.config.Outside(msg, func(passed *message.Message) settle.Try {
+	return d.stack.config.Outside(msg, func(passed *message.Message, givesUp bool) settle.Try {
 		d.replaceMessage(passed)
 		defer d.replaceMessage(arrived)
 
-		return try(passed.Context())
+		return try(passed.Context(), givesUp)
 	})
 }
 

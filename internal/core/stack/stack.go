@@ -47,6 +47,8 @@ type Options struct {
 	Guarded bool
 	// Outside runs the middleware that is outside the claim. Defaults to nil: there is none.
 	Outside Outside
+	// FailureHandlers run in place of making a dead letter. Defaults to nil: there are none.
+	FailureHandlers FailureHandlers
 	// AfterDuplicate is settle.Config.AfterDuplicate.
 	AfterDuplicate func(ctx context.Context, c inbox.Claim) error
 	// StoredTopic is inboxlink.QueueInfo.StoredTopic.

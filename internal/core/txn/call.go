@@ -1,6 +1,7 @@
 package txn
 
 import (
+	"context"
 	"errors"
 	"time"
 
@@ -17,6 +18,9 @@ type Call interface {
 	// Conclude ends a call that is still open before its message becomes a dead letter. It returns the reason for the
 	// letter, or nil if it has found and committed the answer.
 	Conclude(reason error) error
+	// Instead ends a concluded call that is not uncertain: fn runs in the transaction of the claim, in place of an answer.
+	// committed is false if fn has skipped the message.
+	Instead(fn func(ctx context.Context) error) (committed bool, err error)
 }
 
 // CallResult is what the circuit breaker and the retry policy need to know of a Call.
@@ -24,6 +28,7 @@ type CallResult struct {
 	Answered  bool          // the provider answered
 	Failed    bool          // it was asked, and failed
 	Costly    bool          // the failure will need an operator
+	Uncertain bool          // Conclude has left the call to an operator
 	Throttled time.Duration // spent waiting for the rate limit
 	LastError string        // of the message's last failed request, in this run or an earlier one
 }

@@ -37,7 +37,11 @@ type Scope struct {
 }
 
 // Around is a message that an inbox has admitted, and whose transaction is yet to begin.
-type Around interface{ Consumer() string }
+type Around interface {
+	Consumer() string
+	// ExpectHandler says that the user's code will run in that transaction, which then has the inbox's isolation level.
+	ExpectHandler()
+}
 
 // Later calls fn in the transaction that writes the answer of a call. It returns an error if the call's handler has
 // returned already.

@@ -13,6 +13,8 @@ import (
 type Layout struct {
 	// Marks counts the handler's marks.
 	Marks int
+	// LacksFailureMark says that a PoisonQueue is not directly followed by service.App.FailureMiddleware.
+	LacksFailureMark bool
 
 	outside, inside []source
 	poisonQueues    []reflect.Value // the router's fields that have them
@@ -21,17 +23,25 @@ type Layout struct {
 // LayoutOf returns the layout of a router's handler.
 func LayoutOf(r *message.Router, handler string) Layout {
 	var l Layout
+	var afterPoisonQueue bool
 	for _, m := range listOf(r, "middlewares") {
 		s := sourceOf(at(m, "Handler"))
 		applies := isTrue(at(m, "IsRouterLevel")) || text(at(m, "HandlerName")) == handler
+		if !applies || strings.HasPrefix(s.name, sekaliPath+"internal/transport/mill.") {
+			continue
+		}
+
+		isFailureMark := s.name == sekaliPath+"router/service.(*App).FailureMiddleware-fm"
+		l.LacksFailureMark = l.LacksFailureMark || afterPoisonQueue && !isFailureMark
+		afterPoisonQueue = strings.HasSuffix(s.name, stockMiddleware+".poisonQueue.Middleware-fm")
 
 		switch {
-		case !applies, strings.HasPrefix(s.name, sekaliPath+"internal/transport/mill."):
+		case isFailureMark:
 		case s.name == sekaliPath+"router/service.(*App).Middleware-fm":
 			l.Marks++
 			l.outside = append(l.outside, l.inside...)
 			l.inside = nil
-		case strings.HasSuffix(s.name, stockMiddleware+".poisonQueue.Middleware-fm"):
+		case afterPoisonQueue:
 			l.poisonQueues = append(l.poisonQueues, at(m, "Handler"))
 			l.inside = append(l.inside, s)
 		default:

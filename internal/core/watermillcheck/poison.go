@@ -27,12 +27,34 @@ func (a Application) poisonsAll(h Handler) bool {
 	return a.NewPoisonQueue != nil && a.NewPoisonQueue.isReadable() && slices.ContainsFunc(h.Layout.poisonQueues, lacksFilter)
 }
 
-// lacksFilter takes the field in which a router keeps the middleware.
-func lacksFilter(field reflect.Value) bool {
-	middleware := *(*message.HandlerMiddleware)(field.Addr().UnsafePointer())
-	filter := closureOf[poisonReceiver[func(error) bool]](middleware).first.filter
+// PoisonFilter returns whether any PoisonQueue of the handler takes an error, or nil if it has none. known is false if
+// Watermill works differently than it assumes.
+func (l Layout) PoisonFilter(newPoisonQueue PoisonQueueMaker) (takes func(error) bool, known bool) {
+	if len(l.poisonQueues) == 0 {
+		return nil, true
+	}
+	if !newPoisonQueue.isReadable() {
+		return nil, false
+	}
 
-	return strings.HasSuffix(sourceOf(reflect.ValueOf(filter)).file, stockMiddleware+"/"+poisonQueue.file)
+	var filters []func(error) bool
+	for _, field := range l.poisonQueues {
+		filters = append(filters, filterOf(field))
+	}
+
+	return func(err error) bool {
+		return slices.ContainsFunc(filters, func(filter func(error) bool) bool { return filter(err) })
+	}, true
+}
+
+// filterOf takes the field in which a router keeps the middleware.
+func filterOf(field reflect.Value) func(error) bool {
+	middleware := *(*message.HandlerMiddleware)(field.Addr().UnsafePointer())
+	return closureOf[poisonReceiver[func(error) bool]](middleware).first.filter
+}
+
+func lacksFilter(field reflect.Value) bool {
+	return strings.HasSuffix(sourceOf(reflect.ValueOf(filterOf(field))).file, stockMiddleware+"/"+poisonQueue.file)
 }
 
 // isReadable looks for a known filter in its middleware. It compares addresses, and so follows no unknown pointer.

@@ -18,6 +18,11 @@ import (
 // Handle runs a handler with the middleware that is inside its claim, and writes what they return to the outbox.
 // began reports whether the message reached the handler.
 func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool, err error) {
+	return c.handle(ctx, msg, nil)
+}
+
+// handle calls instead in place of the handler, unless it is nil.
+func (c *Consumer) handle(ctx context.Context, msg *message.Message, instead message.HandlerFunc) (began bool, err error) {
 	from, err := c.arrivalOf(ctx)
 	if err != nil {
 		return false, err
@@ -31,13 +36,16 @@ func (c *Consumer) Handle(ctx context.Context, msg *message.Message) (began bool
 	delete(msg.Metadata, wire.HeaderLaneValues) // the handler may copy the metadata to a publisher without the outbox
 	isRetry := from.ran.Load() || inbox.Attempt(ctx) > 1 || msg.Metadata[wire.HeaderRedrive] != ""
 
-	a := &attempt{handler: h, logger: c.logger}
+	a := &attempt{handler: h, instead: instead, logger: c.logger}
 	running, cancel := context.WithCancelCause(context.WithValue(ctx, attemptKey{}, a))
 	defer cancel(nil)
 	a.cancel = cancel
 
 	chain := h.chain
 	inner, hasOutside := ctx.Value(innerChainKey{}).(*innerChain)
+	if hasOutside && instead != nil {
+		inner = inner.again()
+	}
 	if hasOutside {
 		chain = inner.call
 	}
@@ -83,6 +91,7 @@ var (
 // messages as it does without Sekali. But it can neither repeat the handler, nor turn its error into a commit.
 type attempt struct {
 	handler *Handler
+	instead message.HandlerFunc // the failure handler; nil in an ordinary run
 	logger  *slog.Logger
 	cancel  context.CancelCauseFunc
 	failure atomic.Pointer[error] // the first one
@@ -106,6 +115,8 @@ func guard(number int) message.HandlerMiddleware {
 			case !ok:
 				join.NoteRefusal() // fails the run, even if a middleware hides this error
 				return nil, errLostContext
+			case a.instead != nil:
+				return a.call(a.instead, msg)
 			case a.handler.isProcessor:
 				return a.callProcessor(fn, msg)
 			}

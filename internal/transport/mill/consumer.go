@@ -78,7 +78,8 @@ type Handler struct {
 	drops      drops
 
 	layout       watermillcheck.Layout
-	guard        int // the number of its innermost middleware
+	poisons      func(error) bool // whether a PoisonQueue takes an error; nil without one, or without a failure handler
+	guard        int              // the number of its innermost middleware
 	isProcessor  bool
 	isLifeline   bool
 	withoutClaim bool        // every instance runs it, and it has subscribed

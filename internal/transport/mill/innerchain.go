@@ -39,6 +39,11 @@ func newInnerChain(outer context.Context, run message.HandlerFunc) *innerChain {
 	return c
 }
 
+// again returns the chain for a run after its try, whose context a middleware may have cancelled by now.
+func (c *innerChain) again() *innerChain {
+	return &innerChain{run: c.run, standsIn: c.standsIn, timeout: c.timeout, hasTimeout: c.hasTimeout}
+}
+
 // call implements message.HandlerFunc.
 func (c *innerChain) call(msg *message.Message) (produced []*message.Message, err error) {
 	ctx := msg.Context()

@@ -41,7 +41,7 @@ type pass struct {
 	handler  *Handler
 	consumer *Consumer
 	engine   context.Context //nolint:containedctx // of the run; it ends at a stop
-	try      func(*message.Message) settle.Try
+	try      func(msg *message.Message, givesUp bool) settle.Try
 	// earlierReason is the wire.PoisonReason with which the message has arrived, if any.
 	earlierReason string
 
@@ -50,6 +50,9 @@ type pass struct {
 	tries int
 	last  settle.Try
 	shown error // what the Mark has returned for the last try
+
+	lastMessage *message.Message // as it has reached the Mark
+	lastChain   *innerChain
 }
 
 // The context keys under which a pass reaches the Mark, and the count of the marks before it. Middleware has no other argument.
@@ -83,11 +86,11 @@ func (c *Consumer) HasOutside() bool {
 }
 
 // Outside implements stack.Outside.
-func (c *Consumer) Outside(msg *message.Message, try func(*message.Message) settle.Try) settle.Try {
+func (c *Consumer) Outside(msg *message.Message, try func(msg *message.Message, givesUp bool) settle.Try) settle.Try {
 	engine := msg.Context()
 	from, err := c.arrivalOf(engine)
 	if err != nil || !from.handler.layout.HasOutside() || msg.Metadata[wire.HeaderUnreadable] != "" {
-		return try(msg) // Handle deals with the first and the last case
+		return try(msg, false) // Handle deals with the first and the last case
 	}
 
 	p := &pass{handler: from.handler, consumer: c, engine: engine, try: try, earlierReason: msg.Metadata[wire.PoisonReason]}
@@ -172,7 +175,9 @@ func (p *pass) reach(msg *message.Message, next message.HandlerFunc) error {
 	p.shown = nil
 
 	inner := newInnerChain(msg.Context(), next)
-	p.last = p.try(p.forTry(msg, inner))
+	p.lastMessage = msg
+	p.lastChain = inner
+	p.last = p.try(p.forTry(msg, inner), false)
 
 	switch {
 	case p.last.Outcome == inbox.Processed && inner.got != nil:
@@ -266,7 +271,7 @@ func (p *pass) tryInstead(msg *message.Message, result error) settle.Try {
 		standsIn: true,
 	}
 
-	return p.try(p.forTry(msg, inner))
+	return p.try(p.forTry(msg, inner), false)
 }
 
 // drop settles a message that a middleware has filtered. It leaves no claim, so it needs no key of its own.

@@ -45,10 +45,11 @@ type Consumer struct {
 	Processor bool
 	// Guarded says that the handler keeps its own middleware from repeating it, or hiding its error.
 	Guarded bool
-	// These three are the fields of stack.Options.
-	Outside        stack.Outside
-	AfterDuplicate func(ctx context.Context, c inbox.Claim) error
-	StoredTopic    string
+	// These four are the fields of stack.Options.
+	FailureHandlers stack.FailureHandlers
+	Outside         stack.Outside
+	AfterDuplicate  func(ctx context.Context, c inbox.Claim) error
+	StoredTopic     string
 	// IsStopping reports whether the application has stopped the handler, so that the end of its subscription is no fault.
 	// Defaults to nil: it cannot.
 	IsStopping func() bool

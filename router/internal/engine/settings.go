@@ -103,6 +103,7 @@ func (e *Engine) stackOptions(c *consumer) stack.Options {
 	o := stack.Options{
 		Settings: e.config.Stack, Recovery: e.link, Crashes: e.ledger, Dispatcher: c.Dispatcher, Guarded: c.Guarded,
 		FingerprintSetting: c.FingerprintSetting, Outside: c.Outside, AfterDuplicate: c.AfterDuplicate, StoredTopic: c.StoredTopic,
+		FailureHandlers: c.FailureHandlers,
 	}
 	if c.Name != cmp.Or(o.Consumer, c.queue) {
 		o.Consumer = c.Name
