@@ -66,11 +66,12 @@ func TestAStoppingInstanceHandsOverAllThatItHasNotStarted(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		entryPoint
-		returned bool // the queue has taken the messages back before, so they are handed over through the table
+		returned bool // the queue has taken the messages back before, so they leave through the table
 	}{
-		"typed":          {typedHandler, false},
-		"typed/returned": {typedHandler, true},
-		"watermill":      {ownSubscriber, false},
+		"typed":              {typedHandler, false},
+		"typed/returned":     {typedHandler, true},
+		"watermill":          {ownSubscriber, false},
+		"watermill/returned": {ownSubscriber, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -101,7 +102,7 @@ func TestAStoppingInstanceHandsOverAllThatItHasNotStarted(t *testing.T) {
 			stopping.Go(stop)
 			s.await(messages-workers, "processed_messages")
 			if n := s.log.Count("CloseTimeout"); n > 0 {
-				t.Error("the messages were handed over only after the running handlers were abandoned")
+				t.Error("the messages have left only after the running handlers were abandoned")
 			}
 		})
 	}

@@ -1,7 +1,7 @@
 package tablequeue
 
 // A payload of any size can be stored in parts, but the rest of a row must fit into one statement. A message that can become
-// neither a retry nor a dead letter would occupy its worker for ever. This file keeps that rest small enough.
+// neither a retry nor a dead letter would occupy its worker forever. This file keeps that rest small enough.
 
 import (
 	"fmt"

@@ -5,8 +5,8 @@ package tablequeue
 // the messages of such a queue run only in the instance that has a lease.
 //
 // A lease for each message would cost more than most handlers. So one lease covers a term, in which any number of messages
-// may begin. A busy instance would then take the next term at once, and starve the others. So whoever wants a term first takes
-// a second lease, which makes it the next in line.
+// may begin. A busy instance would then take the next term at once, and starve the others. So an instance that wants a term
+// first takes a second lease, which makes it the next in line.
 //
 // A lock in the handler's transaction would not do: a call has no transaction, and the wait would cost a message its deadline.
 
