@@ -37,6 +37,12 @@ func (p *program) routes() []route {
 	}
 }
 
+// handles reports whether this service has the route's handler.
+func (p *program) handles(r route) bool {
+	isJobs := r.topic == p.Prefix+jobs.Name
+	return !p.Split || isJobs == (p.Service == "bank")
+}
+
 func (r route) handleMessage(msg *message.Message) error {
 	var j job
 	if err := json.Unmarshal(msg.Payload, &j); err != nil {
@@ -49,6 +55,9 @@ func (r route) handleMessage(msg *message.Message) error {
 // bank adds the routes to package service.
 func (p *program) bank() {
 	for _, r := range p.routes() {
+		if !p.handles(r) {
+			continue
+		}
 		if p.hasTypes(r) {
 			p.handleTypes(r)
 			continue
@@ -66,7 +75,7 @@ func (p *program) optionsOf(r route) (o service.Options) {
 	}
 	o.Lane = p.laneRule
 
-	return p.withPassing(o)
+	return p.withPassing(p.withGivingUp(o))
 }
 
 // withPassing applies the setting PassDeadLetters. A release without that option passes dead letters anyway.

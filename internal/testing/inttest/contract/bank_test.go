@@ -177,13 +177,18 @@ func (b *bank) finish(promised sequence) {
 	b.t.Helper()
 	b.awaitAll(jobs.Name, b.want...)
 
-	var last []job
-	for _, account := range slices.Sorted(maps.Keys(b.numbers)) {
-		last = append(last, b.job(account, 0))
-	}
-	b.submit(last...)
+	b.submit(b.lastJobs()...)
 	b.awaitAll(done.Name, b.want...)
 
 	b.stopAll()
 	b.checkBooks(b.want, promised)
+}
+
+// lastJobs returns a job of each account that changes no balance.
+func (b *bank) lastJobs() (last []job) {
+	for _, account := range slices.Sorted(maps.Keys(b.numbers)) {
+		last = append(last, b.job(account, 0))
+	}
+
+	return last
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
@@ -38,7 +39,14 @@ func (l ledger) apply(j job) (balance int) {
 // each has left the model's balance.
 func (r *rig) checkBooks(want []job, promised sequence) {
 	r.t.Helper()
-	r.checkOnce(map[string][]job{jobs.Name: want, done.Name: want})
+	r.checkOnce(map[string][]job{done.Name: want})
+	r.checkAccounts(want, promised)
+}
+
+// checkAccounts is checkBooks without the events.
+func (r *rig) checkAccounts(want []job, promised sequence) {
+	r.t.Helper()
+	r.checkOnce(map[string][]job{jobs.Name: want})
 
 	position := map[string]int{}
 	for i, j := range want {
@@ -97,6 +105,18 @@ func (r *rig) checkOnce(byHandler map[string][]job) (lost, doubled int) {
 	}
 
 	return lost, doubled
+}
+
+// checkExactly fails the test unless the jobs and no others have one effect in a handler.
+func (r *rig) checkExactly(handler string, want []job) {
+	r.t.Helper()
+	r.checkOnce(map[string][]job{handler: want})
+
+	others := r.effects(handler)
+	for _, j := range want {
+		delete(others, j.ID)
+	}
+	r.none("jobs that must have no effect in "+handler, slices.Sorted(maps.Keys(others)))
 }
 
 // effects counts the effects of a handler by the ID of the job.

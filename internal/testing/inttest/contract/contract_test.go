@@ -13,6 +13,8 @@ type promise struct {
 	name        string // of its subtests
 	title, text string // in the manual
 	scenarios   []scenario
+	// recent says that older releases lack the feature, so the flag -against skips the scenarios.
+	recent bool
 }
 
 // scenario checks a promise on a bank that has no instance yet.
@@ -23,8 +25,10 @@ type scenario struct {
 	onePartition bool
 	// silent says that the scenario cuts an instance off, and mostly waits. It needs the tag long, and path.inSilence.
 	silent bool
-	// needsPoisonQueue leaves the scenario out on a path without one.
-	needsPoisonQueue bool
+	// long says that the scenario needs the tag long.
+	long bool
+	// only, if set, chooses the paths that have the scenario.
+	only func(path) bool
 }
 
 var promises = []promise{
@@ -70,6 +74,34 @@ var promises = []promise{
 		},
 	},
 	{
+		name: "early", title: "early messages wait", recent: true,
+		text: "After `service.NotYet`, a message runs again on time, and is no failure. In a lane, later messages pass it, and " +
+			"it runs right after the one that it needs, also through crashes and a restore.",
+		scenarios: []scenario{
+			{name: "orders", play: ordersInDrawnOrder},
+			{name: "polls", play: pendingPayment},
+			{name: "restore", play: earlyJobsInReplay, long: true, only: path.hasRestoreDrill},
+		},
+	},
+	{
+		name: "given-up", title: "a failure handler runs once", recent: true,
+		text: "It takes the place of the dead letter, through duplicates, crashes and a restore.",
+		scenarios: []scenario{
+			{name: "copies", play: cancellationsWithCopies},
+			{name: "kills", play: cancellationsWithKills, long: true},
+			{name: "restore", play: cancellationsInReplay, long: true, only: path.hasRestoreDrill},
+		},
+	},
+	{
+		name: "overlap", title: "each handler runs once", recent: true,
+		text: "If several match a message, with `Options.Match` or in a CQRS event group, they commit together.",
+		scenarios: []scenario{
+			{name: "copies", play: overlapping(copiesAndFailures), only: path.hasOverlaps},
+			{name: "kills", play: overlapping(killsAndDeploys), long: true, only: path.hasOverlaps},
+			{name: "kills-without-lane", play: overlappingWithoutLane, long: true, only: path.hasExchange},
+		},
+	},
+	{
 		name: "settled", title: "settled stays settled",
 		text: "After a graceful stop, no skipped message and no discarded letter runs again.",
 		scenarios: []scenario{
@@ -101,8 +133,8 @@ var promises = []promise{
 			"With a plain `PoisonQueue`, that is also the end of a message whose handler fails for longer than `Retry` tries, " +
 			"so it needs a redrive. `PoisonQueueWithFilter` leaves the other errors to stored retries.",
 		scenarios: []scenario{
-			{name: "pause", play: pausePoisonsNothing, needsPoisonQueue: true},
-			{name: "stop", play: stopPoisonsNothing, needsPoisonQueue: true},
+			{name: "pause", play: pausePoisonsNothing, only: path.hasPoisonTopic},
+			{name: "stop", play: stopPoisonsNothing, only: path.hasPoisonTopic},
 		},
 	},
 	{
@@ -161,7 +193,7 @@ func playAll(t *testing.T, all []path) {
 	}
 }
 
-func (s scenario) appliesTo(p path) bool { return !s.needsPoisonQueue || p.wiring.hasPoisonTopic() }
+func (s scenario) appliesTo(p path) bool { return s.only == nil || s.only(p) }
 
 func (p path) play(t *testing.T, promise promise, s scenario) {
 	for _, g := range p.gaps {
@@ -172,14 +204,16 @@ func (p path) play(t *testing.T, promise promise, s scenario) {
 	}
 
 	switch {
-	case !s.silent:
-		testkit.Heavy(t)
-	case p.inSilence == untested:
+	case promise.recent && *against != "":
+		t.Skip("the program of -against is built without this feature")
+	case s.silent && p.inSilence == untested:
 		t.Skip("silent faults run on a few paths only")
-	case testkit.Size(true, false):
+	case (s.silent || s.long) && testkit.Size(true, false):
 		t.Skip("it needs the tag long")
-	default:
+	case s.silent:
 		t.Parallel()
+	default:
+		testkit.Heavy(t)
 	}
 
 	b := newBank(t, p, s)
@@ -195,6 +229,17 @@ func TestAShortSilence(t *testing.T) {
 	testkit.FullOnly(t)
 	testkit.Heavy(t)
 	progressInShortSilence(newBank(t, watermillLanePath, scenario{}))
+}
+
+// TestOverlappingHandlersThroughKills stands for Options.Match without the tag long, because no other test has its path.
+func TestOverlappingHandlersThroughKills(t *testing.T) {
+	testkit.FullOnly(t)
+	if testkit.Size(false, true) || *against != "" {
+		t.Skip("TestContract has this scenario")
+	}
+
+	testkit.Heavy(t)
+	overlapping(killsAndDeploys)(newBank(t, pathNamed("exchange"), scenario{}))
 }
 
 // TestQuickScenarios runs two scenarios on one bank, because its database and queues cost more than they do.

@@ -58,14 +58,16 @@ func (p *program) bindBank(doneSuffix string) {
 	options.IgnoreOtherTypes = p.IgnoreOtherTypes
 	key := func(word string) service.Topic[job] { return service.Topic[job]{Name: work.topic + "." + word} }
 
-	switch p.Release {
-	case untyped:
+	switch {
+	case p.Overlaps:
+		p.bindOverlapping(key, work, options)
+	case p.Release == untyped:
 		service.Handle(p.app, key("*"), work.handle, options)
-	case oldRelease:
+	case p.Release == oldRelease:
 		service.Handle(p.app, key(paymentType), work.handle, options)
 		fees := service.Topic[oldFee]{Name: key(feeType).Name}
 		service.Handle(p.app, fees, func(context.Context, oldFee) error { return errOldFee }, options)
-	case newRelease:
+	case p.Release == newRelease:
 		for _, kind := range []string{paymentType, feeType, refundType} {
 			service.Handle(p.app, key(kind), work.handle, options)
 		}

@@ -66,7 +66,9 @@ func (p *program) openOn(ctx context.Context, b broker.Broker) (application, err
 	return p.asService(app), nil
 }
 
-func (p *program) serviceConfig() service.Config {
+func (p *program) serviceConfig() service.Config { return p.withKeepSent(p.usualConfig()) }
+
+func (p *program) usualConfig() service.Config {
 	if p.Bare {
 		return p.bareConfig()
 	}

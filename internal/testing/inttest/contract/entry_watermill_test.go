@@ -138,8 +138,8 @@ func (p *program) watermillConfig(s stock) service.Config {
 
 	c.Handlers = map[string]service.HandlerConfig{}
 	passesLetters := p.PassDeadLetters && s.lane != nil
-	if p.Numbered || passesLetters || p.laneRule != "" {
-		booking := p.routes()[0]
+	hasOptions := p.Numbered || passesLetters || p.laneRule != "" || p.GivesUpAt > 0 || p.MaxDelay > 0
+	if booking := p.routes()[0]; hasOptions && p.handles(booking) {
 		c.Handlers[booking.topic] = service.HandlerConfig{Options: p.optionsOf(booking)}
 	}
 	if p.Provider != "" {
@@ -188,7 +188,11 @@ func (p *program) addMiddleware(router *message.Router, publisher message.Publis
 	if err != nil {
 		return err
 	}
-	router.AddMiddleware(poison, retry.Middleware, p.app.Middleware)
+	router.AddMiddleware(poison)
+	if p.GivesUpAt > 0 {
+		router.AddMiddleware(p.app.FailureMiddleware)
+	}
+	router.AddMiddleware(retry.Middleware, p.app.Middleware)
 
 	return nil
 }
@@ -203,6 +207,10 @@ func (p *program) watchRetry(wmmiddleware.RetryParams) bool {
 
 func (p *program) addHandlers(router *message.Router, s stock) error {
 	for _, r := range p.routes() {
+		if !p.handles(r) {
+			continue
+		}
+
 		subscriber, err := s.subscriber(p.Address, r.topic)
 		if err != nil {
 			return err
@@ -222,9 +230,14 @@ func (p *program) addEventGroup(router *message.Router, subscriber message.Subsc
 	type refund job
 	marshaler := cqrs.JSONMarshaler{GenerateName: cqrs.StructName}
 
-	handlers := []cqrs.GroupEventHandler{
-		cqrs.NewGroupEventHandler(func(ctx context.Context, j *payment) error { return r.handle(ctx, job(*j)) }),
+	var handlers []cqrs.GroupEventHandler
+	onPayment := func(handle func(context.Context, job) error) {
+		handlers = append(handlers, cqrs.NewGroupEventHandler(func(ctx context.Context, j *payment) error { return handle(ctx, job(*j)) }))
 	}
+	if p.Overlaps {
+		onPayment(p.audit)
+	}
+	onPayment(r.handle)
 	if p.Release == oldRelease {
 		type fee oldFee
 		handlers = append(handlers, cqrs.NewGroupEventHandler(func(context.Context, *fee) error { return errOldFee }))

@@ -29,6 +29,9 @@ type job struct {
 	Postponed bool `json:"postponed,omitempty"`
 	// Slow lets a trap hold this job alone.
 	Slow bool `json:"slow,omitempty"`
+	// After is the ID of another job. Until that has taken effect, this job is early, and asks for a run after Poll.
+	After string        `json:"after,omitempty"`
+	Poll  time.Duration `json:"poll,omitempty"`
 
 	// Amount is paid into the account of the Group. A negative one is a withdrawal, which is refused without funds.
 	Amount int `json:"amount,omitempty"`
@@ -53,6 +56,8 @@ var (
 	charges = service.Topic[job]{Name: "charges"}
 	charged = service.Topic[job]{Name: "charges.done"}
 	lines   = service.Topic[job]{Name: "lines"}
+	audits  = service.Topic[job]{Name: "audits"}   // only the name of a handler
+	credits = service.Topic[job]{Name: "deposits"} // only the name of a handler
 	paid    = service.Topic[job]{Name: "orders", Type: "paid"}
 	voided  = service.Topic[job]{Name: "orders", Type: "voided"}
 )
@@ -60,6 +65,7 @@ var (
 // handlersOf adds the handlers of a service.
 var handlersOf = map[string]func(p *program){
 	"bank":  (*program).bank,
+	"till":  (*program).bank, // see settings.Split
 	"storm": (*program).pipelines,
 	"shop": func(p *program) {
 		p.pipelines()
@@ -105,6 +111,9 @@ func (p *program) work(topic, next service.Topic[job]) func(context.Context, job
 }
 
 func (p *program) failure(ctx context.Context, j job) error {
+	if j.After != "" {
+		return p.notYetIfEarly(ctx, j)
+	}
 	if j.broken() {
 		var fixed bool
 		if err := p.db.QueryRowContext(ctx, "SELECT EXISTS (SELECT 1 FROM fixed)").Scan(&fixed); err != nil || fixed {
@@ -122,6 +131,37 @@ func (p *program) failure(ctx context.Context, j job) error {
 	}
 
 	return nil
+}
+
+// polled is what an instance prints for each run of an early job, before the time in microseconds.
+const polled = "polled"
+
+// notYetIfEarly returns nil if the job's predecessor has taken effect.
+func (p *program) notYetIfEarly(ctx context.Context, j job) error {
+	var found int
+	query := p.Store.bind("SELECT count(*) FROM effects WHERE handler = $1 AND id = $2")
+	if err := p.db.QueryRowContext(ctx, query, jobs.Name, j.After).Scan(&found); err != nil {
+		return err
+	}
+	if found > 0 {
+		p.reach(afterWait)
+		return nil
+	}
+
+	fmt.Println(polled, time.Now().UnixMicro())
+	p.reach(whileEarly)
+
+	return notYet(fmt.Errorf("%s has not come", j.After), j.Poll)
+}
+
+// cancellation is what the failure handler books in place of a job. It pays a fee, so the balance shows a second one.
+func cancellation(j job) job {
+	return job{ID: "no-" + j.ID, Group: j.Group, Amount: 1, Slow: true}
+}
+
+// cancel is the failure handler of the jobs.
+func (p *program) cancel(ctx context.Context, j job, _ error) error {
+	return p.work(jobs, done)(ctx, cancellation(j))
 }
 
 // attempt returns the number of a job's run. Behind a plain PoisonQueue, only Retry repeats a failed run, and all its tries

@@ -285,6 +285,19 @@ func pathNamed(name string) path {
 	return paths[slices.IndexFunc(paths, func(p path) bool { return p.name == name })]
 }
 
+func (p path) hasPoisonTopic() bool { return p.wiring.hasPoisonTopic() }
+func (p path) hasExchange() bool    { return p.name == "exchange" }
+
+// hasOverlaps reports whether several handlers can match one message.
+func (p path) hasOverlaps() bool { return p.hasExchange() || strings.HasPrefix(p.name, "mill-") }
+
+// hasRestoreDrill chooses paths on which a second service can send jobs, and whose books are in PostgreSQL.
+func (p path) hasRestoreDrill() bool {
+	return slices.Contains([]string{
+		"rabbitmq", "lanes", "artemis", "kafka", "mill-readme", "mill-pair-lanes", "mill-pair-poison", "mill-kafka",
+	}, p.name)
+}
+
 // entryOf returns the entry of a path. A storm's broker need not be one.
 func entryOf(name string) entry {
 	for _, p := range slices.Concat(paths, portPaths) {

@@ -62,6 +62,14 @@ type settings struct {
 	Release release `json:"release"`
 	// IgnoreOtherTypes acknowledges the jobs of a type that the Release does not know.
 	IgnoreOtherTypes bool `json:"ignore_other_types"`
+	// GivesUpAt is the jobs' Options.MaxAttempts, unless it is zero. It gives them a failure handler, see cancellation.
+	GivesUpAt int `json:"gives_up_at"`
+	// MaxDelay is the jobs' Options.MaxDelay.
+	MaxDelay time.Duration `json:"max_delay"`
+	// Overlaps gives the jobs of newRelease further handlers, see bindOverlapping and addEventGroup.
+	Overlaps bool `json:"overlaps"`
+	// Split leaves the jobs to the service bank, and their events to the service till. Both have KeepSent.
+	Split bool `json:"split"`
 	// Task makes the instance start, publish this job as done, and stop.
 	Task *job `json:"task"`
 
@@ -101,6 +109,8 @@ const (
 	nowhere         point = ""
 	beforeCommit    point = "before the commit"
 	inSlowJob       point = "in a slow job"
+	whileEarly      point = "in a job that is early"
+	afterWait       point = "in a job that is no longer early"
 	afterCommit     point = "after the commit"
 	afterRetry      point = "before a retry" // it is stored, or Retry is about to wait
 	afterDeadLetter point = "after the dead letter is sent"

@@ -63,13 +63,10 @@ func (b *bank) catchUp(accounts string) {
 
 // startForProgress starts an instance whose repository relies on lanes if the transport has them, and returns their order.
 func (b *bank) startForProgress() sequence {
-	b.settings.Locks = !b.server.lanes
+	promised := b.relyOnLanes()
 	b.start()
-	if b.server.lanes {
-		return keyOrder
-	}
 
-	return anyOrder
+	return promised
 }
 
 func progressAfterFailure(b *bank) {

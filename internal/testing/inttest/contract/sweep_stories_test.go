@@ -23,6 +23,8 @@ type story struct {
 	play func(*sweptBank)
 	// needsPoisonQueue leaves the story out on a path without a plain PoisonQueue.
 	needsPoisonQueue bool
+	// long leaves the story out of the sample, unless that has the tag long.
+	long bool
 }
 
 var stories = []story{
@@ -32,7 +34,11 @@ var stories = []story{
 	{name: "held-lane", play: laneBehindLetter},
 	{name: "own-events", play: eventsOutsideHandler},
 	{name: "first-start", play: firstStart},
+	{name: "early", play: paymentBeforeOrder, long: true},
+	{name: "given-up", play: paymentThatNeverSettles, long: true},
 }
+
+const unretried = "sekali_dead_letters WHERE error_text LIKE 'its retry could not be stored%'"
 
 // retryWithEvent has a message that fails once, and then commits with an event.
 func retryWithEvent(b *sweptBank) {
@@ -43,7 +49,6 @@ func retryWithEvent(b *sweptBank) {
 	b.submit(deposit)
 
 	// If the retry cannot be stored for some time, the message becomes a dead letter.
-	const unretried = "sekali_dead_letters WHERE error_text LIKE 'its retry could not be stored%'"
 	isLetter := func() bool { return b.saboteur.fault.lasts && b.count(unretried) > 0 }
 	b.until("an effect or a dead letter", func() bool { return b.open(jobs.Name, b.want) == 0 || isLetter() })
 	if isLetter() {
@@ -110,6 +115,40 @@ func eventsOutsideHandler(b *sweptBank) {
 func firstStart(b *sweptBank) {
 	b.saboteur.arm()
 	b.deploy()
+}
+
+// paymentBeforeOrder has a message that is pending until the next one of its account has committed.
+func paymentBeforeOrder(b *sweptBank) {
+	b.begin()
+
+	placed := b.job("a", 50)
+	payment := b.after(placed, b.job("a", -30))
+	b.want = append(b.want, placed, payment)
+	b.offer(payment)
+	b.until("the payment is stored", func() bool { return b.count("sekali_queued")+b.count(unretried) > 0 })
+	if b.saboteur.fault.lasts && b.count(unretried) > 0 {
+		b.until("the fault is over", b.saboteur.disarm)
+		b.redriveLetter(b.letterOf(payment, 1))
+	}
+
+	b.offer(placed)
+}
+
+// paymentThatNeverSettles has a message that is pending once, and whose failure handler then commits with an event.
+func paymentThatNeverSettles(b *sweptBank) {
+	b.settings.GivesUpAt = 2
+	b.begin()
+
+	payment := b.unsettled("a")
+	b.submitInVain(payment)
+
+	// A fault that lasts can make the failure handler fail, too.
+	isLetter := func() bool { return b.saboteur.fault.lasts && b.count("sekali_dead_letters") > 0 }
+	b.until("a cancellation or a dead letter", func() bool { return b.open(jobs.Name, b.want) == 0 || isLetter() })
+	if isLetter() {
+		b.until("the fault is over", b.saboteur.disarm)
+		b.redriveLetter(b.letterOf(payment, 1))
+	}
 }
 
 // redriveLetter redrives a letter until it is sent or resolved.

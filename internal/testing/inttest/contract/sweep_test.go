@@ -132,6 +132,9 @@ func sweep(t *testing.T, p path, counts *sweepCounts) {
 		if s.needsPoisonQueue && p.wiring != withPoisonQueue {
 			continue
 		}
+		if isQuick := testkit.Size(true, false) && !*wholeSweep; s.long && (isQuick || *against != "") {
+			continue
+		}
 
 		clean := &saboteur{}
 		s.run(t, p, clean)
