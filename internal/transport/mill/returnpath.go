@@ -3,12 +3,12 @@ package mill
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/core/outboxlink"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/transport/scheme"
 )
 
 // ReturnPath says which events of a consumer's handlers come back to it. Watermill does not tell whether a publisher and a
@@ -35,14 +35,14 @@ func (r ReturnPath) Reads(topic string) bool {
 // Arrival returns the message of an event, or nil if it likely goes to another broker.
 func (r ReturnPath) Arrival(e outboxlink.OwnEvent) *message.Message {
 	publisher := e.Message.Metadata[wire.HeaderSendPublisher]
-	sendsTo := pubSubOf(fmt.Sprintf("%T", r.publishers.targetNamed(publisher)))
+	sendsTo := scheme.PubSubOf(fmt.Sprintf("%T", r.publishers.targetNamed(publisher)))
 
 	for _, h := range r.consumer.Handlers {
 		if h.Topic != e.Topic {
 			continue
 		}
 
-		readsFrom := pubSubOf(message.SubscriberNameFromCtx(h.names))
+		readsFrom := scheme.PubSubOf(message.SubscriberNameFromCtx(h.names))
 		isOtherKind := sendsTo != "" && readsFrom != "" && sendsTo != readsFrom
 		forwards := h.publishes() && h.outboxed.name == publisher && message.PublishTopicFromCtx(h.names) == e.Topic
 		if !isOtherKind && (!forwards || e.Delayed) {
@@ -73,18 +73,4 @@ func (p *Publishers) targetNamed(name string) message.Publisher {
 	}
 
 	return nil
-}
-
-// pubSubs has the kind of Pub/Sub for each package name of Watermill and Sekali.
-var pubSubs = map[string]string{
-	"amqp": "RabbitMQ", "rabbit": "RabbitMQ", "sekaliamqp": "RabbitMQ",
-	"nats": "NATS", "jetstream": "NATS",
-	"sns": "AWS", "sqs": "AWS",
-	"gochannel": "GoChannel", "googlecloud": "Google Cloud", "http": "HTTP", "kafka": "Kafka", "redisstream": "Redis", "sql": "SQL",
-}
-
-// pubSubOf takes the name of a type, such as "*amqp.Publisher". It returns "" for any other package, as for a decorator.
-func pubSubOf(typeName string) string {
-	pkg, _, _ := strings.Cut(strings.TrimPrefix(typeName, "*"), ".")
-	return pubSubs[pkg]
 }
