@@ -52,7 +52,7 @@ takes it and its service has named the topic in outbox.Config.OptionalTopics.`,
 	c.Flags().BoolVar(&pubSub, "pubsub", false, "a topic is a fanout exchange, a virtual topic or a multicast address, as with PubSub")
 	c.Flags().StringVar(&serviceExchange, "exchange", "", "a topic is a routing key of this `exchange`, or KEY@OTHER, as with Config.Exchange")
 	c.Flags().StringVar(&exchange, "topic-exchange", "", "a topic is a routing key of this `exchange`, as with rabbit.TopicExchange")
-	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long to retry a message that no queue takes, before it is set aside")
+	c.Flags().DurationVar(&wait, "unroutable-wait", 10*time.Minute, "how long a message that no queue takes counts as waiting, before it counts as set aside")
 	c.Flags().StringVar(&owner, "owner", "", "send the messages of the service with this `name` in outbox.Config.Owner")
 	c.Flags().StringVar(&environmentName, "environment", "", "store this `name`, and refuse a database of another environment, as Config.Environment does")
 	c.RunE = func(c *cobra.Command, _ []string) error {

@@ -258,7 +258,10 @@ func (a *app) outboxStatus(out health.OutboxHealth) {
 		if out.Withheld > 0 {
 			text = advice.Textf("%s; %d are withheld by a recovery from a backup", text, out.Withheld)
 		}
-		if n := out.Aside - out.Withheld; n > 0 {
+		if out.Parked > 0 {
+			text = advice.Textf("%s; %d are set aside until a queue takes them", text, out.Parked)
+		}
+		if n := out.CountRefused(); n > 0 {
 			text = advice.Textf("%s; %d were refused by the broker: %s", text, n, advice.OutboxList)
 		}
 		a.out.Wrap(system.Named("Outbox", out.Database)+": ", text)

@@ -74,12 +74,11 @@ func TestStatusLeadsToTheEventsThatNoQueueTook(t *testing.T) {
 	_, err := ch.QueueDelete("orders_mail", false, false, false)
 	testkit.Must(t, err)
 	a.send(events, "orders", "a1 a2 a3")
-	problem := c.call("status").wants(exitLeft, "the broker refused 3 messages")
+	c.call("status").wants(exitLeft, "no queue has taken 3 messages", "without a retry")
 
 	testkit.Must(t, reader.SubscribeInitialize("orders"))
-	c.call(problem.pasted("sekali outbox retry --topic orders")...).wants(exitDone, "3 messages retried")
 	awaitDepth("orders_mail", 3)
-	a.awaitRows("sekali_outbox", 0)
+	a.awaitRows("sekali_outbox_aside", 0)
 	if out := c.call("status").wants(exitDone, "Healthy").both; strings.Contains(out, "notice") {
 		t.Errorf("a notice is left:\n%s", out)
 	}

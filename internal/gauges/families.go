@@ -28,7 +28,7 @@ var (
 
 	OutboxWaiting = &Family{"sekali.system.outbox.waiting", "", "Messages that are not sent yet.", ofService}
 	OutboxAge     = &Family{"sekali.system.outbox.age", seconds, "Age of the oldest unsent message.", ofService}
-	OutboxAside   = &Family{"sekali.system.outbox.aside", "", "Messages that the broker refused or a recovery withholds.", ofService}
+	OutboxAside   = &Family{"sekali.system.outbox.aside", "", "Messages that were refused, have long had no queue, or await a recovery.", ofService}
 	Uncertain     = &Family{"sekali.system.uncertain_calls", "", "Calls that an operator has to resolve.", ofConsumer}
 	OrderGroups   = &Family{"sekali.system.order.waiting_groups", "", "Groups that wait for a number.", ofConsumer}
 	OrderHeld     = &Family{"sekali.system.order.held", "", "Messages that are held until their turn.", ofConsumer}

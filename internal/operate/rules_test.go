@@ -177,6 +177,7 @@ func TestOnlyWhatNeedsAnOperatorIsAProblem(t *testing.T) {
 		"stuck relay":      {outbox(health.OutboxHealth{Waiting: 1, Relay: "r", Oldest: time.Now().Add(-time.Hour)}), "relay's log"},
 		"no relay":         {outbox(health.OutboxHealth{Waiting: 1, Oldest: time.Now()}), "no relay runs"},
 		"withheld":         {outbox(health.OutboxHealth{Aside: 2, Withheld: 2}), "a recovery withholds 2 repeated events"},
+		"parked":           {outbox(health.OutboxHealth{Aside: 2, Parked: 2}), "no queue has taken 2 messages"},
 		"refused":          {outbox(health.OutboxHealth{Aside: 2}), "the broker refused 2 messages"},
 		"uncertain":        {health.Health{Uncertain: []ledgers.UncertainCalls{{Consumer: "c", Count: 1}}}, "c: 1 uncertain call"},
 	} {

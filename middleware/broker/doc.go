@@ -23,7 +23,7 @@
 //	return               meaning                             the outbox
 //	nil                  the message can no longer be lost   deletes its row
 //	Refused.Errorf(...)  the broker does not take it         sets it aside
-//	wraps ErrNoRoute     no queue takes it yet               retries it for UnroutableWait
+//	wraps ErrNoRoute     no queue takes it yet               keeps it until a queue does
 //	wraps ErrFull        a queue is full for now             retries it
 //	NotSent.Errorf(...)  the broker is unavailable           waits for the broker
 //	any other error      it may be in its queues             sends it again, and the inbox skips the copy

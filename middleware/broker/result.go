@@ -26,7 +26,7 @@ var (
 	// message.
 	ErrFull = Refused.Errorf("a queue is full or unavailable")
 	// ErrNoRoute is a refusal because no queue takes the message yet, or its topic does not exist. A consumer that
-	// starts later may change that, so the outbox keeps trying for a while. The message must be in no queue.
+	// starts later may change that, so the outbox keeps trying. The message must be in no queue.
 	ErrNoRoute = Refused.Errorf("no queue takes the message")
 	// ErrClosed says that trying again is of no use. Wrap it in an error that is NotSent, or Unknown.
 	ErrClosed = errors.New("closed")

@@ -18,8 +18,8 @@ import (
 	"github.com/sekali-mq/sekali/middleware/inbox"
 )
 
-// Aside is a message that was set aside, because the broker refused it, because no queue took it in time, or because
-// a recovery withholds it.
+// Aside is a message that was set aside, because the broker refused it, or because a recovery withholds it. So is one that
+// no queue has taken for Config.UnroutableWait, which still leaves by itself once a queue takes it.
 type Aside struct {
 	// ID for Retry and Discard.
 	ID int64
@@ -47,7 +47,7 @@ func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, er
 			a.Reason = secret.Mask(decode(a.Reason))
 			all = append(all, a)
 		}, "SELECT id, "+columns+", "+q.Time("created_at")+", "+q.Time("refused_at")+", reason FROM sekali_outbox_aside WHERE "+
-			o.owner.visible()+fmt.Sprintf(" AND id > %d ORDER BY id LIMIT %d", after, limit))
+			outboxrow.IsSetAside+" AND "+o.owner.visible()+fmt.Sprintf(" AND id > %d ORDER BY id LIMIT %d", after, limit))
 	})
 	if err != nil {
 		return nil, fmt.Errorf("read the messages that were set aside: %w", err)
@@ -55,10 +55,10 @@ func (o *Outbox) Aside(ctx context.Context, after int64, limit int) ([]Aside, er
 	return all, nil
 }
 
-// CountAside returns how many messages are set aside and need an operator.
+// CountAside returns how many messages are set aside.
 func (o *Outbox) CountAside(ctx context.Context) (n int64, err error) {
 	err = o.db.Read(ctx, func(q *sqldb.Tx) {
-		q.One([]any{&n}, "SELECT count(*) FROM sekali_outbox_aside WHERE "+o.owner.visible())
+		q.One([]any{&n}, "SELECT count(*) FROM sekali_outbox_aside WHERE "+outboxrow.IsSetAside+" AND "+o.owner.visible())
 	})
 	return n, err
 }
@@ -132,7 +132,7 @@ func (o *Outbox) change(ctx context.Context, action string, n inbox.Note, ids []
 	})
 }
 
-// Waiting returns how many messages are not sent yet, and when the oldest one was written. A scheduled
+// Waiting returns how many messages are neither sent nor set aside, and when the oldest one was written. A scheduled
 // message counts from the time at which it is due.
 func (o *Outbox) Waiting(ctx context.Context) (n int64, oldest time.Time, err error) {
 	return o.waitingUpTo(ctx, 0)
@@ -143,7 +143,9 @@ func (o *Outbox) waitingUpTo(ctx context.Context, limit int) (n int64, oldest ti
 	events := "SELECT created_at FROM sekali_outbox WHERE " + o.owner.visible()
 	timers := "SELECT CASE WHEN send_at > created_at THEN send_at ELSE created_at END AS created_at" +
 		" FROM sekali_outbox_later WHERE send_at <= now() AND " + o.owner.visible()
+	parked := "SELECT created_at FROM sekali_outbox_aside WHERE " + outboxrow.IsWaiting + " AND " + o.owner.visible()
 	if limit > 0 {
+		parked = fmt.Sprintf("SELECT created_at FROM (%s ORDER BY refused_at LIMIT %d) AS parked", parked, limit)
 		events = fmt.Sprintf("SELECT created_at FROM (%s ORDER BY id LIMIT %d) AS written", events, limit)
 		timers = fmt.Sprintf("SELECT created_at FROM (%s ORDER BY send_at LIMIT %d) AS due", timers, limit)
 	}
@@ -153,7 +155,7 @@ func (o *Outbox) waitingUpTo(ctx context.Context, limit int) (n int64, oldest ti
 			q.PreferIndexes()
 		}
 		q.One([]any{&n, sqldb.Micros{Into: &oldest}},
-			"SELECT count(*), "+q.Time("min(created_at)")+" FROM ("+events+" UNION ALL "+timers+") AS waiting")
+			"SELECT count(*), "+q.Time("min(created_at)")+" FROM ("+events+" UNION ALL "+timers+" UNION ALL "+parked+") AS waiting")
 	})
 	return n, oldest, err
 }

@@ -15,8 +15,8 @@ func (o *Outbox) refusedTopic(ctx context.Context) (string, error) {
 			var topic string
 			scan(&topic)
 			topics = append(topics, topic)
-		}, "SELECT DISTINCT topic FROM sekali_outbox_aside WHERE reason <> ? AND "+o.owner.visible()+" LIMIT 2",
-			outboxrow.WithheldReason)
+		}, "SELECT DISTINCT topic FROM sekali_outbox_aside WHERE (parked_for = 0 OR parked_for IS NULL) AND reason <> ? AND "+
+			o.owner.visible()+" LIMIT 2", outboxrow.WithheldReason)
 	})
 	if err != nil || len(topics) != 1 {
 		return "", err

@@ -28,6 +28,7 @@ type backlog struct {
 
 	hasRows    bool
 	hasTimers  bool
+	hasParked  bool // that count as waiting
 	lease      leaseRow
 	handedOver bool  // another relay has written the lease since the stop, and after this relay did
 	err        error // of the last read
@@ -42,7 +43,7 @@ type leaseRow struct {
 
 // settled reports whether the messages have left, or another relay answers for them.
 func (b *backlog) settled() bool {
-	empty := !b.hasRows && !b.hasTimers
+	empty := !b.hasRows && !b.hasTimers && !b.hasParked
 	return b.err == nil && (empty || b.handedOver)
 }
 
@@ -58,16 +59,16 @@ func (b *backlog) extend(ctx context.Context) {
 	b.refresh(ctx)
 }
 
-// refresh reads what is left. One statement reads both tables, so that it cannot miss a timer that moves between them.
+// refresh reads what is left. One statement reads all tables, so that it cannot miss a row that moves between them.
 func (b *backlog) refresh(ctx context.Context) {
 	var firstID, lastID int64
 	var now, firstTimer time.Time
 	var lease leaseRow
 	b.err = b.read(ctx, func(q *sqldb.Tx) {
 		ids := "SELECT id" + b.events() + " ORDER BY id"
-		q.One([]any{&firstID, &lastID, sqldb.Micros{Into: &now}, sqldb.Micros{Into: &firstTimer}},
+		q.One([]any{&firstID, &lastID, sqldb.Micros{Into: &now}, sqldb.Micros{Into: &firstTimer}, &b.hasParked},
 			"SELECT COALESCE(("+ids+" LIMIT 1), 0), COALESCE(("+ids+" DESC LIMIT 1), 0), "+q.Time("now()")+
-				", (SELECT "+q.Time("send_at")+b.dueTimers()+" ORDER BY sekali_outbox_later.send_at LIMIT 1)")
+				", (SELECT "+q.Time("send_at")+b.dueTimers()+" ORDER BY sekali_outbox_later.send_at LIMIT 1), EXISTS (SELECT 1"+b.parked()+")")
 		lease = b.readLease(q)
 	})
 	if b.err != nil {
@@ -86,12 +87,16 @@ func (b *backlog) refresh(ctx context.Context) {
 	b.lease = lease
 }
 
-// events and dueTimers continue a SELECT of the rows that this relay may send.
+// events, dueTimers and parked continue a SELECT of the rows that this relay may send.
 func (b *backlog) events() string {
 	return " FROM sekali_outbox WHERE id > 0" + b.table.owner.own() + b.table.notWithheld.events
 }
 
 func (b *backlog) dueTimers() string { return " FROM sekali_outbox_later WHERE " + b.table.isDue() }
+
+func (b *backlog) parked() string {
+	return " FROM sekali_outbox_aside WHERE " + outboxrow.IsWaiting + b.table.owner.own() + b.table.notWithheld.parked
+}
 
 func (b *backlog) readLease(q *sqldb.Tx) (lease leaseRow) {
 	var holder string
@@ -111,7 +116,8 @@ func (b *backlog) count(ctx context.Context) (n int64, err error) {
 	}
 
 	err = b.read(ctx, func(q *sqldb.Tx) {
-		q.One([]any{&n}, "SELECT (SELECT count(*)"+b.events()+") + (SELECT count(*)"+b.dueTimers()+")")
+		q.One([]any{&n}, "SELECT (SELECT count(*)"+b.events()+") + (SELECT count(*)"+b.dueTimers()+") + "+
+			"(SELECT count(*)"+b.parked()+")")
 	})
 	return n, err
 }

@@ -14,6 +14,9 @@ import (
 type notWithheld struct {
 	events string // for sekali_outbox
 	timers string // for sekali_outbox_later
+	parked string // for sekali_outbox_aside
+
+	isUndecided bool // no row may be adopted
 }
 
 func notWithheldIn(state environment.State) (n notWithheld) {
@@ -23,6 +26,10 @@ func notWithheldIn(state environment.State) (n notWithheld) {
 	if state.LastTimer > 0 {
 		n.timers = fmt.Sprintf(" AND id > %d", state.LastTimer)
 	}
+	if state.LastParked > 0 {
+		n.parked = fmt.Sprintf(" AND id > %d", state.LastParked)
+	}
+	n.isUndecided = state.Reason != ""
 
 	topics := slices.DeleteFunc(slices.Clone(state.Topics), func(topic string) bool { return !encoded(topic) })
 	if len(topics) > 0 {
@@ -35,7 +42,7 @@ func notWithheldIn(state environment.State) (n notWithheld) {
 // nextPage returns the messages to send now, except for those that a copy of the database withholds.
 func (r *relay) nextPage(ctx context.Context) (page []*row, err error) {
 	err = r.environment.Take(ctx, func(state environment.State) (err error) {
-		r.table.follow(state)
+		r.follow(state)
 		page, err = r.table.page(ctx, r.phase)
 		return err
 	})
@@ -45,10 +52,15 @@ func (r *relay) nextPage(ctx context.Context) (page []*row, err error) {
 
 // follow keeps the relay away from withheld rows. After a change, it reads from the oldest row again, or new events would
 // overtake the released ones.
-func (t *table) follow(state environment.State) {
-	t.state = state
-	if now := notWithheldIn(state); now != t.notWithheld {
+func (r *relay) follow(state environment.State) {
+	now := notWithheldIn(state)
+	hasChanged := now != r.table.notWithheld
+	for _, t := range []*table{&r.table, &r.parked} {
+		t.state = state
 		t.notWithheld = now
-		t.restart()
+	}
+
+	if hasChanged {
+		r.restart()
 	}
 }

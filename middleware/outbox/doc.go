@@ -16,7 +16,7 @@
 // connection. Overlapping transactions have no order. Kafka has no order between topics, so there the relay sends each page
 // of messages topic by topic. Newer messages can overtake a message in these cases:
 //
-//   - The broker did not accept it at first, as when its queue is created in the middle of an attempt to send.
+//   - The broker has refused it, or its queue is deleted and created again while the relay sends one page.
 //   - It is sent through package pubsub or middleware.Trust, and meets an error that is not recognisable as an outage.
 //   - It waits for an instance that has its publisher, and the newer messages use another publisher.
 //   - The service has SendLane, and the newer messages are in another lane.
@@ -172,10 +172,18 @@
 //
 // # Topics without a reader
 //
-// An event that no queue takes waits for [Config.UnroutableWait], and is then set aside for an operator. Only the events of
-// [Config.OptionalTopics] are dropped, at their first attempt. Each row records whether its writer has named its topic, so
-// "sekali outbox relay" and the relay of another service drop the same events. Retries and replayed messages are never
-// dropped, and neither is an event whose transport may not look up the queues.
+// An event that no queue takes waits in the table sekali_outbox_aside, with the later events of its topic. The relay tries the
+// oldest one every few seconds. When a reader has started, it gets the events of all its topics in the order of publishing.
+// For that, RabbitMQ's readers and relays take turns through the exclusive queue "sekali.bindings". The order has limits:
+//
+//   - If a script binds the queue, or a service may not declare "sekali.bindings", the first event of a topic can come early.
+//     More events can if the bindings take over a second.
+//   - The events of a topic that has another reader, or is optional, do not wait for the late reader.
+//   - It holds for 1,000 topics, of which 100 may lack a queue.
+//
+// Only the events of [Config.OptionalTopics] are dropped, at their first attempt. Each row records whether its writer has
+// named its topic, so "sekali outbox relay" and the relay of another service drop the same events. Retries and replayed
+// messages are never dropped, and neither is an event whose transport may not look up the queues.
 //
 // # Databases copied from a template
 //
@@ -202,14 +210,14 @@
 //
 //	the broker is unavailable           messages wait in the table, and handlers keep working
 //	a topic fails                       it is retried every few seconds, and the other topics are sent
-//	no queue takes a message yet        its topic is retried for Config.UnroutableWait, then the message is set aside
+//	no queue takes a message yet        its topic waits for a queue, and the other topics are sent
 //	the broker refuses a message        it is set aside with the reason, and the others are sent
 //	the relay dies                      another one takes over, and may send the last messages again
 //	the outbox is in another database   the first publish returns an error that says so
 //	the outbox's table is truncated     its messages are lost
 //
 // Alert on [Outbox.Waiting] and [Outbox.CountAside], and add [Outbox.Ready] to your readiness probe. A message that was
-// set aside stays until [Outbox.Retry] or [Outbox.Discard]. Operators use "sekali outbox".
+// refused stays until [Outbox.Retry] or [Outbox.Discard]. Operators use "sekali outbox".
 //
 // See the [guide].
 //

@@ -95,6 +95,8 @@ func (d *drain) watch(ctx context.Context, while func() bool) {
 func (d *drain) send(ctx context.Context, more func() bool) {
 	r := d.relay
 	r.table.endPauses()
+	r.parked.endPauses()
+	r.routes.probeAt = time.Time{}
 	for {
 		d.watch(ctx, func() bool { return d.backlog.lease.foreign })
 		if !d.goesOn(ctx) {
@@ -119,6 +121,7 @@ func (d *drain) step(ctx context.Context) (idle bool) {
 	sent := r.outbox.Sent()
 	renewed := r.renewed
 
+	_ = backoff.Sleep(ctx, time.Until(r.routes.pausedUntil))
 	r.table.lookEverywhere()
 	wait, err := r.limitedStep(ctx)
 	d.failure = err
@@ -132,7 +135,7 @@ func (d *drain) step(ctx context.Context) (idle bool) {
 		return false
 	}
 	d.backlog.refresh(ctx)
-	return wait > 0
+	return wait > 0 && !time.Now().Before(r.routes.pausedUntil)
 }
 
 // report warns of the messages that no relay is known to send.

@@ -3,6 +3,7 @@ package outbox
 import (
 	"context"
 	"net/url"
+	"strconv"
 	"time"
 
 	"github.com/ThreeDotsLabs/watermill/message"
@@ -20,6 +21,11 @@ func (o *Outbox) TakeWake() bool {
 	default:
 		return false
 	}
+}
+
+// TimeInSQL returns a time as a value for the outbox's database.
+func (o *Outbox) TimeInSQL(t time.Time) string {
+	return o.db.TimeOf(strconv.FormatInt(t.UnixMicro(), 10))
 }
 
 // StoreOldRetry writes a retry among the timers, as a hand-wired consumer of an earlier release did. It is for the queue

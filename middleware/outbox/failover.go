@@ -23,6 +23,7 @@ func (r *relay) limitedStep(ctx context.Context) (idle time.Duration, err error)
 	limit, began := max(r.failover.limit, firstLimit), time.Now()
 	r.db = r.outbox.db.WithTimeout(limit)
 	r.table.db = r.db
+	r.parked.db = r.db
 	if err = r.deleteSent(ctx); err == nil {
 		idle, err = r.step(ctx)
 	}

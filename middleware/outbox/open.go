@@ -54,15 +54,14 @@ type Config struct {
 	SharesWith []string
 	// OptionalTopics names the topics that may lack a reader. Their events are dropped if no queue takes them, even if a
 	// reader is only late. A name that ends in "*" covers all topics with that prefix. Defaults to none: each event
-	// waits for a queue, see UnroutableWait.
+	// waits for a queue.
 	OptionalTopics []string
 	// AllowUnread names topics or queues whose messages may wait without a consumer, as for a nightly job. Services
 	// that share a relay need the same list. Defaults to none: sekali status reports such a queue after a minute.
 	AllowUnread []string
-	// UnroutableWait is how long the relay retries a message that no queue takes, as before the first start of its
-	// consumer. The message is set aside when it is that old, and one relay has tried its topic for as long. It is set
-	// aside at once if this is negative, if the broker takes later messages of its topic (as a headers exchange may), or if
-	// 1,000 other topics wait already. Defaults to 10 min.
+	// UnroutableWait is how long a message that no queue takes counts as waiting. After that it counts as set aside, so that
+	// operators can list and discard it. Either way, it leaves by itself once a queue takes it. If this is negative, it
+	// counts as set aside at once. Defaults to 10 min.
 	UnroutableWait time.Duration
 	// KeepSent keeps sent messages for so long, so that they can be replayed after a restore or the loss of a broker. It
 	// also derives default event IDs and call keys from the claim, so a handler's second message of one topic and type
@@ -186,7 +185,7 @@ func Open(ctx context.Context, db *sql.DB, c Config) (*Outbox, error) {
 		Bounded: &outboxlink.Bounded{Waiting: o.waitingUpTo, Timers: o.timersUpTo, Unsent: o.unsentAmong},
 		Later:   laterRows{o}, Optional: o.optional, RefusedTopic: o.refusedTopic,
 		Unrouted: o.unroutedTopics, Refused: o.listRefused, EraseCaused: o.eraseCaused,
-		PublishAsIs: o.publishAsIs,
+		PublishAsIs: o.publishAsIs, CountParked: o.countParked,
 	})
 	return o, nil
 }

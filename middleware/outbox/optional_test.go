@@ -117,10 +117,9 @@ func TestOptionalTopicsRefusesAPatternThatItCannotMatch(t *testing.T) {
 
 func TestNoFailureLosesAnEventWithoutAQueue(t *testing.T) {
 	t.Parallel()
-	eachFault(t, outbox.Config{UnroutableWait: time.Second, OptionalTopics: []string{"clicks"}}, func(t *testing.T, r *faultyRig) {
+	eachFault(t, outbox.Config{UnroutableWait: -1, OptionalTopics: []string{"clicks"}}, func(t *testing.T, r *faultyRig) {
 		r.write("orders", "needed")
 		r.write("clicks", "optional")
-		testkit.Exec(t, r.db, "UPDATE sekali_outbox SET created_at = created_at - 2000000") // SQLite has the real clock
 		r.fault.Arm()
 		stop := r.relay(answering{broker.ErrNoRoute})
 		time.Sleep(2 * time.Second)

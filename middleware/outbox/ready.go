@@ -41,7 +41,7 @@ func (s *setback) penalty(took time.Duration, sent int64) time.Duration {
 // watchedStep is step, and records the result for Ready.
 func (r *relay) watchedStep(ctx context.Context) (idle time.Duration, err error) {
 	began := time.Now()
-	retries := began.After(r.table.retryAt)
+	retries := began.After(r.table.retryAt) && began.After(r.parked.retryAt)
 
 	r.outbox.progress.Begin()
 	idle, err = r.limitedStep(ctx)

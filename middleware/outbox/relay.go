@@ -84,12 +84,16 @@ func (o *Outbox) Relay(ctx context.Context, target broker.Publisher) error {
 		return errors.New("relay: target is nil: pass a publisher that waits for its broker")
 	}
 	service := port.ServiceOf(ctx)
-	r := &relay{outbox: o, lease: o.newLease(service, target), table: table{db: o.db, owner: o.owner}, target: target, waits: backoff.New(failFirst, failLimit)}
-	r.unrouted = func() []string { return r.table.throttles.unrouted() }
+	r := &relay{
+		outbox: o, lease: o.newLease(service, target), target: target, waits: backoff.New(failFirst, failLimit),
+		table:  table{name: outboxTable.Name, db: o.db, owner: o.owner},
+		parked: table{name: asideTable.Name, db: o.db, owner: o.owner},
+	}
+	r.unrouted = r.routes.unroutedNames
 	r.blockers = make(blockers)
 	r.sender = o.newSender(service, target)
 	o.sender.Store(r.sender)
-	r.table.restart()
+	r.restart()
 	_, direct := target.(broker.VirtualHoster)
 	r.wrapped = !direct
 	r.keeping.inUse = o.link.On()
@@ -164,7 +168,9 @@ type relay struct {
 	lease
 
 	outbox *Outbox
-	table  table
+	table  table // sekali_outbox
+	parked table // the parked rows of sekali_outbox_aside
+	routes routes
 	target broker.Publisher
 	sender *sender
 	waits  *backoff.Backoff // for the target
@@ -177,7 +183,16 @@ type relay struct {
 	expiry   expiry
 	unkept   unkeptTopics
 	dropped  once.Set[string] // the optional topics that the log has named
-	withheld bool             // it has set messages aside for a recovery
+
+	hasLeftRows bool // the last publish has left rows that later rows must not overtake
+	withheld    bool // it has set messages aside for a recovery
+}
+
+// restart forgets all about the tables, because another relay has sent messages.
+func (r *relay) restart() {
+	r.table.restart()
+	r.parked.restart()
+	r.routes = newRoutes()
 }
 
 // step sends the next messages. It returns how long to wait before the next step.
@@ -193,21 +208,35 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	if err != nil {
 		return 0, err
 	}
-	r.table.follow(state) // a relay that stands by needs it for its drain
+	r.follow(state) // a relay that stands by needs it for its drain
 	leads, err := r.renew(begun, state.AndSameServer())
 	if err != nil || !leads {
-		r.table.restart()
+		r.restart()
 		return standbyPoll, err
+	}
+	if r.isNewTerm {
+		r.isNewTerm = false
+		r.restart()
 	}
 	if err := r.lookForKeeping(begun); err != nil {
 		return 0, err
 	}
+	hasMoreParked, err := r.sendParked(ctx)
+	if err != nil {
+		return 0, err
+	}
+
 	began := time.Now()
 	page, err := r.nextPage(begun)
-	r.turn.caughtUp = len(page) < r.table.limit
+	r.turn.caughtUp = len(page) < r.table.limit && !hasMoreParked
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("read messages: %w", err)
+	case r.routes.findAt.IsZero(): // after a restart, the page might overtake parked rows
+		r.table.lookEverywhere()
+		return 0, nil
+	case len(page) == 0 && hasMoreParked:
+		return 0, nil
 	case len(page) == 0:
 		took := time.Since(began) // a slow database gets fewer questions
 		least := max(poll, 10*took)
@@ -218,10 +247,7 @@ func (r *relay) step(ctx context.Context) (idle time.Duration, err error) {
 	}
 
 	defer func() { r.table.busyAt = time.Now() }()
-	if page, err = r.withhold(begun, page); err != nil {
-		return 0, err
-	}
-	return 0, r.dispatch(ctx, page)
+	return 0, r.sendRows(ctx, page)
 }
 
 // dispatch sends a page, except for the messages that their writer would send elsewhere.
@@ -253,7 +279,7 @@ func (r *relay) setAside(ctx context.Context, rows []*row, reasons []error, why 
 		return nil
 	}
 
-	if err := r.table.setAside(ctx, rows, reasons); err != nil {
+	if err := rows[0].source.setAside(ctx, rows, reasons); err != nil {
 		return fmt.Errorf("set messages aside: %w", err)
 	}
 	if reasons = slices.DeleteFunc(reasons, func(err error) bool { return errors.Is(err, letter.ErrNoHandler) }); len(reasons) == 0 {
@@ -266,7 +292,7 @@ func (r *relay) setAside(ctx context.Context, rows []*row, reasons []error, why 
 
 // send publishes the messages of rows, and removes the rows that need nothing more.
 func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*message.Message) error {
-	began := time.Now()
+	source, began := page[0].source, time.Now()
 	publishing, cancel := confirming(ctx)
 	var done func(errs []error)
 	if hook := r.outbox.config.Hooks.Publish; hook != nil {
@@ -283,20 +309,21 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 	}
 	cancel()
 	took := time.Since(began)
-	if r.table.limit = min(2*r.table.limit, pageRows); took > leaseTime/3 {
-		r.table.limit = max(1, r.table.limit/4) // or another relay takes over, and sends the same
+	if took > leaseTime/3 {
+		source.limit = max(1, source.limit/4) // or another relay takes over, and sends the same
 	}
 	if needsRows { // a slow rejection shrinks the page to one row
-		r.table.limit = max(r.table.limit, firstRows)
+		source.limit = max(source.limit, firstRows)
 	}
 	// The table gets its own time: if a slow target has used up all of it, what was sent must still be deleted.
 	ctx, cancel = lasting(ctx)
 	defer cancel()
 	var sent, nacked, unrouted, refused, left []*row
 	taken := make(map[string]int64) // the last id by topic
-	var reasons, noRoutes []error
+	var reasons []error
 	var failed, full error
 	for i, err := range errs {
+		r.routes.note(page[i].topic, err)
 		switch {
 		case err == nil:
 			sent = append(sent, page[i])
@@ -310,8 +337,8 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 			left = append(left, page[i])
 			r.causes.note(topics[i], err)
 			r.noteNoPublisher(ctx, page[i], err)
-		case r.mayWait(err):
-			unrouted, noRoutes = append(unrouted, page[i]), append(noRoutes, err)
+		case lacksQueue(err):
+			unrouted = append(unrouted, page[i])
 		case broker.ResultOf(err) == broker.Refused, inbox.ClassOf(err) == driver.Permanent:
 			refused, reasons = append(refused, page[i]), append(reasons, err)
 			taken[page[i].topic] = page[i].id
@@ -322,21 +349,22 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 			r.setback.at = time.Now()
 		}
 	}
-	r.table.throttles.update(sent, nacked, time.Now())
+	r.hasLeftRows = len(sent)+len(refused)+len(unrouted) < len(page)
+	source.throttles.update(sent, nacked, time.Now())
 	if full != nil {
 		r.outbox.config.Logger.WarnContext(ctx,
 			"outbox: a topic waits for a full queue: start its consumers, or raise its length limit", "err", full)
 	}
 	r.noteSent(sent)
 	if err := r.remove(ctx, sent); err != nil {
-		r.table.restart()
+		source.restart()
 		r.failover.undeleted = sent
 		return fmt.Errorf("messages were sent and cannot be deleted, so they may be sent again: %w", err)
 	}
 	if err := r.setAside(ctx, refused, reasons, "the broker refused messages"); err != nil {
 		return err
 	}
-	if err := r.awaitRoute(ctx, unrouted, noRoutes); err != nil {
+	if err := r.awaitQueue(ctx, unrouted); err != nil {
 		return err
 	}
 	switch {
@@ -345,11 +373,11 @@ func (r *relay) send(ctx context.Context, page []*row, topics []string, msgs []*
 		if broker.ResultOf(failed) == broker.Unknown {
 			wait = max(wait, r.setback.penalty(took, r.outbox.Sent()))
 		}
-		r.table.skip(left, withoutHeld(taken, page, errs), wait)
+		source.skip(left, withoutHeld(taken, page, errs), wait)
 		r.outbox.config.Logger.ErrorContext(ctx, "outbox: messages wait, and will be sent later", "sent", len(sent), "of", len(page), "next_try", wait.Round(time.Millisecond), "err", failed)
 	case len(left) > 0: // they wait for another instance
-		r.table.skip(left, taken, longestTurn)
-	case len(r.table.skipped)+len(r.table.late) == 0:
+		source.skip(left, taken, longestTurn)
+	case !r.table.hasFailures() && !r.parked.hasFailures():
 		r.waits.Reset()
 	}
 	return nil

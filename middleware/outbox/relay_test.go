@@ -205,9 +205,9 @@ func TestSetAsideFails(t *testing.T) {
 	t.Parallel()
 	everywhere(t, func(r *rig) {
 		r.queue("events")
-		_, err := r.db.Exec("ALTER TABLE sekali_outbox_aside RENAME TO gone")
+		_, err := r.db.Exec("ALTER TABLE sekali_outbox_aside RENAME COLUMN uuid TO gone")
 		testkit.Must(t, err)
-		r.write("nowhere", "refused")
+		r.write(strings.Repeat("x", 300), "refused")
 		r.write("events", "a")
 		r.relay(r.target)
 		r.receive("events", 1)
@@ -219,7 +219,7 @@ func TestSetAsideFails(t *testing.T) {
 		if again := r.rest("events"); len(again) > 0 {
 			r.Errorf("%q was sent again", bodies(again))
 		}
-		_, err = r.db.Exec("ALTER TABLE gone RENAME TO sekali_outbox_aside")
+		_, err = r.db.Exec("ALTER TABLE sekali_outbox_aside RENAME COLUMN gone TO uuid")
 		testkit.Must(r, err)
 		r.empty()
 	})

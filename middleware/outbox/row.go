@@ -22,6 +22,7 @@ type row struct {
 	eventID, topic, uuid, metadata string
 	payload                        []byte
 	size                           int64
+	source                         *table              // from which the relay has read it
 	writer                         outboxrow.Signature // set by message
 	keep                           int64               // seconds, likewise
 	keepable                       bool                // set by message, see outboxrow.Keepable

@@ -5,14 +5,12 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/url"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/backoff"
-	"github.com/sekali-mq/sekali/internal/secret"
 	"github.com/sekali-mq/sekali/internal/storage/environment"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
@@ -37,13 +35,15 @@ const (
 	idleAfter = 10 * poll
 )
 
-// table reads the outbox in the order of ids.
+// table reads the outbox in the order of ids. A relay has a second one for the parked rows, see parked_table.go, which
+// shares all but the method page.
 //
 // Ids are given out in the order of writes, but transactions commit in another order. So a page does not
 // begin after the last message that was read, but well before it: what a transaction wrote after another
 // one's commit never comes first. It does not begin at the first row, because the database reads deleted
 // rows, too, while an old snapshot needs them.
 type table struct {
+	name      string
 	db        *sqldb.DB
 	owner     owner
 	limit     int   // of rows in a page, smaller for a slow target
@@ -68,13 +68,13 @@ type table struct {
 // restart forgets everything, because another relay has sent messages.
 func (t *table) restart() {
 	*t = table{
-		db: t.db, owner: t.owner, state: t.state, notWithheld: t.notWithheld, limit: cmp.Or(t.limit, firstRows),
+		name: t.name, db: t.db, owner: t.owner, state: t.state, notWithheld: t.notWithheld, limit: cmp.Or(t.limit, firstRows),
 		skipped: make(map[string]bool), late: make(map[int64]bool),
 	}
 	t.throttles, t.busyAt = make(throttles), time.Now()
 }
 
-// rewind makes the next page begin at the oldest row. Full and missing queues keep their waits.
+// rewind makes the next page begin at the oldest row. Full queues keep their waits.
 func (t *table) rewind() {
 	t.retryAt = time.Time{}
 	t.lookEverywhere()
@@ -96,13 +96,27 @@ func (t *table) endPauses() {
 	}
 }
 
-// page returns the messages to send now.
-func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err error) {
-	now := time.Now()
+// endSkips ends the wait of the topics that have failed, if it is over.
+func (t *table) endSkips(now time.Time) {
 	if now.After(t.retryAt) && len(t.skipped) > 0 {
 		clear(t.skipped)
 		t.sweepAt = time.Time{} // after a long wait, the first rows of these topics lie before t.from
 	}
+}
+
+// isPaused reports whether a topic waits after a failure, or for a full queue.
+func (t *table) isPaused(topic string, now time.Time) bool {
+	throttle := t.throttles[topic]
+	return t.skipped[topic] || throttle != nil && now.Before(throttle.retryAt)
+}
+
+// hasFailures reports whether messages wait after a failure.
+func (t *table) hasFailures() bool { return len(t.skipped)+len(t.late) > 0 }
+
+// page returns the messages to send now, without their large payloads.
+func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err error) {
+	now := time.Now()
+	t.endSkips(now)
 	if now.After(t.moveAt) || t.last-t.next > openRows {
 		t.from, t.next, t.moveAt = t.next, t.last, now.Add(openTime)
 	}
@@ -120,7 +134,7 @@ func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err err
 			return nil, fmt.Errorf("move those whose time has come: %w", err)
 		}
 		began = time.Now()
-		if page, err = t.read(ctx, where); err != nil {
+		if page, err = t.read(ctx, where, t.limit); err != nil {
 			return nil, err
 		}
 	}
@@ -134,21 +148,33 @@ func (t *table) page(ctx context.Context, phase phaseFunc) (page []*row, err err
 		t.from = page[0].id - openRows
 		t.next = t.from
 	}
+	t.last = max(t.last, page[len(page)-1].id)
+	return page, nil
+}
+
+// loaded returns as many of the first rows as fit into memory, with their payloads.
+func (t *table) loaded(ctx context.Context, page []*row) ([]*row, error) {
 	var size int64
 	for i, r := range page {
 		if size += r.size; i > 0 && size > pageBytes {
-			if r.id <= t.from { // the sweep is not complete
-				t.sweepAt = time.Time{}
-			}
+			t.leave(r)
 			page, t.limit = page[:i], i // MySQL reads whole payloads to find their lengths
 			break
 		}
 	}
 	if err := t.load(ctx, page); err != nil {
+		t.leave(page[0])
 		return nil, err
 	}
-	t.last = max(t.last, page[len(page)-1].id)
+
 	return slices.DeleteFunc(page, func(r *row) bool { return r.size > 0 && r.payload == nil }), nil // another relay has sent it
+}
+
+// leave notes that the rest of a page, which begins with a row, is left for the next page.
+func (t *table) leave(first *row) {
+	if first.id <= t.from { // the sweep is not complete
+		t.sweepAt = time.Time{}
+	}
 }
 
 // sendable is a condition: the rows with larger ids than from, except those that wait.
@@ -157,10 +183,16 @@ func (t *table) sendable(from int64, now time.Time) string {
 	if paused := slices.AppendSeq(t.throttles.paused(now), maps.Keys(t.skipped)); len(paused) > 0 {
 		where += " AND topic NOT IN ('" + strings.Join(slices.Sorted(slices.Values(paused)), "', '") + "')"
 	}
-	if len(t.late) > 0 && now.Before(t.retryAt) {
-		where += " AND id NOT IN (" + numbers(slices.Sorted(maps.Keys(t.late))) + ")"
+	return where + t.notLate(now)
+}
+
+// notLate continues a condition: the rows that do not wait by themselves after a failure.
+func (t *table) notLate(now time.Time) string {
+	if len(t.late) == 0 || !now.Before(t.retryAt) {
+		return ""
 	}
-	return where
+
+	return " AND id NOT IN (" + numbers(slices.Sorted(maps.Keys(t.late))) + ")"
 }
 
 // staysIdle reports whether an idle relay still has neither a row to send nor a timer that is due. ORDER BY makes the
@@ -186,15 +218,15 @@ func (t *table) staysIdle(ctx context.Context, where string) (bool, error) {
 }
 
 // read returns the first rows that meet a condition.
-func (t *table) read(ctx context.Context, where string) (page []*row, err error) {
+func (t *table) read(ctx context.Context, where string, limit int) (page []*row, err error) {
 	guard := t.state.Guard(environment.Events)
 	err = t.db.PollAlone(ctx, func(q *sqldb.Tx) {
 		q.Each(func(scan func(into ...any)) {
-			r := new(row)
+			r := &row{source: t}
 			scan(&r.id, &r.eventID, &r.topic, &r.uuid, &r.metadata, &r.size, &r.payload, guard.Check())
 			page = append(page, r)
 		}, fmt.Sprintf("SELECT id, event_id, topic, uuid, metadata, length(payload), CASE WHEN length(payload) <= %d THEN payload END, %s "+
-			"FROM %ssekali_outbox WHERE %s ORDER BY id LIMIT %d", smallPayload, guard.Column(), t.db.Schema, where, t.limit))
+			"FROM %s WHERE %s ORDER BY id LIMIT %d", smallPayload, guard.Column(), t.db.Schema+t.name, where, limit))
 	})
 	return page, err
 }
@@ -219,7 +251,7 @@ func (t *table) load(ctx context.Context, page []*row) error {
 			if r := large[found.id]; r != nil && r.eventID == found.eventID { // an id can be used again after a TRUNCATE
 				r.payload = found.payload
 			}
-		}, "SELECT id, event_id, payload FROM "+t.db.Schema+"sekali_outbox WHERE id IN ("+ids+")")
+		}, "SELECT id, event_id, payload FROM "+t.db.Schema+t.name+" WHERE id IN ("+ids+")")
 	})
 }
 
@@ -274,7 +306,7 @@ func (t *table) delete(q *sqldb.Tx, rows []*row) {
 const oneRow = "id = ? AND event_id = ?"
 
 func (t *table) deletion(condition string) string {
-	return t.db.DeleteByID(t.db.Schema+"sekali_outbox") + condition
+	return t.db.DeleteByID(t.db.Schema+t.name) + condition
 }
 
 // matching forgets rows, and returns a condition without arguments for them, except for others, which need arguments.
@@ -293,12 +325,13 @@ func (t *table) matching(rows []*row) (condition string, others []*row) {
 	return "id IN (" + numbers(ids) + ") AND event_id IN (" + strings.Join(events, ", ") + ")", others
 }
 
-// setAside moves rows to the messages that were set aside.
+// setAside moves rows to the messages that need an operator.
 func (t *table) setAside(ctx context.Context, rows []*row, reasons []error) error {
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		for i, r := range rows {
-			q.Exec("INSERT INTO sekali_outbox_aside ("+movedColumns+", created_at, refused_at, reason) SELECT "+movedColumns+", created_at, ?, ? FROM sekali_outbox WHERE id = ? AND event_id = ?",
-				time.Duration(0), url.QueryEscape(secret.Mask(reasons[i].Error())), r.id, r.eventID)
+			q.Exec("INSERT INTO sekali_outbox_aside ("+movedColumns+", created_at, refused_at, reason, parked_for) "+
+				"SELECT "+movedColumns+", created_at, ?, ?, 0 FROM "+t.name+" WHERE "+oneRow,
+				time.Duration(0), storedReason(reasons[i].Error()), r.id, r.eventID)
 		}
 		t.delete(q, rows)
 		return nil

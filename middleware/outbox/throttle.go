@@ -8,17 +8,13 @@ import (
 	"github.com/sekali-mq/sekali/internal/base/backoff"
 )
 
-// throttle is the backpressure on a topic that has a full queue, or none yet. With a full one, each attempt leaves a
-// copy in the topic's other queues. So only the oldest messages are retried, and the window doubles while the broker
-// confirms.
+// throttle is the backpressure on a topic that has a full queue. Each attempt leaves a copy in the topic's other queues.
+// So only the oldest messages are retried, and the window doubles while the broker confirms.
 type throttle struct {
 	window  int   // rows in a page
 	after   int64 // the rows that wait have larger ids
 	retryAt time.Time
 	waits   *backoff.Backoff
-
-	unrouted time.Time // since when no queue takes the topic; zero if one does
-	warned   bool      // of that
 }
 
 // pass notes that a row has left the outbox.
@@ -33,7 +29,6 @@ func (ts throttles) update(sent, nacked []*row, now time.Time) {
 		if t := ts[r.topic]; t != nil {
 			t.pass(r)
 			t.waits.Reset()
-			t.unrouted = time.Time{}
 		}
 	}
 
@@ -41,35 +36,23 @@ func (ts throttles) update(sent, nacked []*row, now time.Time) {
 	for _, r := range nacked {
 		if !seen[r.topic] {
 			seen[r.topic] = true
-			ts.pause(r, 1, now).unrouted = time.Time{}
+			ts.pause(r, now)
 		}
 	}
 }
 
-// pause lets a topic wait, and then go on with a window that begins at first. The more topics wait, the longer the
+// pause lets a topic wait, and then go on with its row first. The more topics wait, the longer the
 // pause, so that their retries leave time for the others.
-func (ts throttles) pause(first *row, window int, now time.Time) *throttle {
+func (ts throttles) pause(first *row, now time.Time) {
 	t := ts[first.topic]
 	if t == nil {
 		t = &throttle{waits: backoff.New(failFirst, failLimit)}
 		ts[first.topic] = t
 	}
 
-	t.window, t.after = window, first.id-1
+	t.window = 1
+	t.after = first.id - 1
 	t.retryAt = now.Add(t.waits.Next() + time.Duration(len(ts)-1)*20*time.Millisecond)
-	return t
-}
-
-// unrouted returns the first few topics that no queue takes.
-func (ts throttles) unrouted() (topics []string) {
-	for topic, t := range ts {
-		if !t.unrouted.IsZero() {
-			topics = append(topics, decode(topic))
-		}
-	}
-
-	slices.Sort(topics)
-	return topics[:min(len(topics), 10)]
 }
 
 // paused returns the topics that a query can leave out.

@@ -43,7 +43,7 @@ func (o *Outbox) unsentAmong(ctx context.Context, key string, newest int) (all [
 	tables := map[string]string{
 		"sekali_outbox":       "0, NULL, 0, 0",
 		"sekali_outbox_later": "0, " + o.db.Time("send_at") + ", 0, name = '" + retryName + "'",
-		"sekali_outbox_aside": "id, NULL, 0, 0",
+		"sekali_outbox_aside": "CASE WHEN " + outboxrow.IsSetAside + " THEN id ELSE 0 END, NULL, 0, 0",
 	}
 	if exists, err := queued.Beside(ctx, o.db); err != nil {
 		return nil, false, fmt.Errorf("look for messages that are not sent: %w", err)

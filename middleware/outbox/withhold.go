@@ -41,7 +41,7 @@ func (r *relay) withhold(ctx context.Context, page []*row) (rest []*row, err err
 	}
 
 	r.withheld = true
-	return rest, r.table.withhold(ctx, withheld)
+	return rest, withheld[0].source.withhold(ctx, withheld)
 }
 
 // withhold marks the rows as it moves them, so that the relay sends them when they return.
@@ -53,7 +53,7 @@ func (t *table) withhold(ctx context.Context, rows []*row) error {
 	return t.db.Write(ctx, func(q *sqldb.Tx) error {
 		q.Exec("INSERT INTO sekali_outbox_aside (" + names + ", refused_at, reason) SELECT " +
 			strings.Replace(names, "metadata", marked, 1) + ", now(), '" + outboxrow.WithheldReason +
-			"' FROM sekali_outbox WHERE " + condition + " ORDER BY id")
+			"' FROM " + t.name + " WHERE " + condition + " ORDER BY id")
 		q.Exec(t.deletion(condition))
 		return nil
 	})

@@ -17,7 +17,7 @@ import (
 var (
 	outboxTable = sqldb.TableSpec{Name: "sekali_outbox", Inserted: columns, Defaulted: "id, created_at"}
 	laterTable  = sqldb.TableSpec{Name: "sekali_outbox_later", Inserted: "send_at, name, " + columns, Defaulted: "id, created_at"}
-	asideTable  = sqldb.TableSpec{Name: "sekali_outbox_aside", Inserted: columns + ", created_at, refused_at, reason", Defaulted: "id"}
+	asideTable  = sqldb.TableSpec{Name: "sekali_outbox_aside", Inserted: columns + ", created_at, refused_at, reason, parked_for", Defaulted: "id"}
 	relayTable  = sqldb.TableSpec{Name: "sekali_outbox_relay", Inserted: "id, holder, target, until"}
 
 	numbersTable = sqldb.TableSpec{Name: numbering.Table, Inserted: "counter, last_number"}

@@ -58,4 +58,5 @@ func (r *relay) yield(ctx context.Context) {
 	r.expire(ctx)
 	_ = backoff.Sleep(ctx, offerTime)
 	r.table.rewind()
+	r.parked.rewind()
 }

@@ -119,7 +119,7 @@ func (t *Telemetry) Outbox(o interface {
 	errs[1] = err
 	age, err := t.meter.Float64ObservableGauge("sekali.outbox.age", metric.WithUnit("s"), metric.WithDescription("Age of the oldest message that is not sent yet."))
 	errs[2] = err
-	aside, err := t.meter.Int64ObservableGauge("sekali.outbox.aside", metric.WithDescription("Messages that the broker refused or a recovery withholds."))
+	aside, err := t.meter.Int64ObservableGauge("sekali.outbox.aside", metric.WithDescription("Messages that were refused, have long had no queue, or await a recovery."))
 	errs[3] = err
 	_, errs[4] = t.meter.RegisterCallback(isolated("the outbox", func(ctx context.Context, to metric.Observer) error {
 		to.ObserveInt64(sent, o.Sent())

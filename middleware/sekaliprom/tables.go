@@ -21,7 +21,7 @@ func Outbox(o interface {
 ) prometheus.Collector {
 	waiting := describe("sekali_outbox_waiting", "Messages in the outbox that are not sent yet.")
 	age := describe("sekali_outbox_age_seconds", "Age of the oldest message that is not sent yet.")
-	aside := describe("sekali_outbox_aside", "Messages that the broker refused or a recovery withholds.")
+	aside := describe("sekali_outbox_aside", "Messages that were refused, have long had no queue, or await a recovery.")
 	sent := describe("sekali_outbox_sent_total", "Messages that the relay of this process sent.")
 	return reader{o, []*prometheus.Desc{waiting, age, aside, sent}, func(ctx context.Context, set func(d *prometheus.Desc, t prometheus.ValueType, v float64)) {
 		set(sent, prometheus.CounterValue, float64(o.Sent()))

@@ -52,7 +52,7 @@
 //
 // An event waits in the outbox while its address is full. It also waits while the address has the policy DROP, with which
 // the broker would confirm events that it discards. If the address has no queue of the event's routing type, the event
-// waits, and is then set aside. An event with a body over 32 MiB, or headers over 96 KiB, is set aside. A reply waits for
+// waits for one. An event with a body over 32 MiB, or headers over 96 KiB, is set aside. A reply waits for
 // a missing queue or topic, unless that destination is temporary.
 //
 // # Messages
@@ -96,7 +96,7 @@
 // Without the rights on activemq.management.#, queues, groups, retries, dead letters and replies to queues still work. But:
 //
 //   - Reading a topic needs an existing queue and NoDeclare.
-//   - An event for a topic waits and is then set aside, because no queue is known to take it.
+//   - An event for a topic waits, because no queue is known to take it.
 //   - Depths, unread queues and unread nodes are unknown.
 //   - An address with the policy DROP is not noticed, and loses events when it is full.
 //   - The broker creates a missing queue if the user has createDurableQueue, even with NoDeclare or for a reply.

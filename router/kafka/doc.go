@@ -56,7 +56,7 @@
 // binary values. If Kafka does not take an event, the outbox acts by the reason:
 //
 //   - If its partition has no leader or too few replicas, the event waits, and so do the later events of its topic.
-//   - If its topic is missing, the event waits for UnroutableWait, and is then set aside. A topic stays missing with
+//   - If its topic is missing, the event waits until the topic exists. A topic stays missing with
 //     NoDeclare or ConsumerDeclares, or without the right to create it.
 //   - If the event is too large, is forbidden, or lacks the key that a compacted topic needs, it is set aside, and later
 //     events overtake it.

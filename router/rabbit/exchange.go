@@ -47,7 +47,7 @@ func (l *link) declareExchange(ctx context.Context, topics Topics, topic string,
 		return key, err
 	}
 
-	err = l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
+	err = l.onIdleChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
 		return ch.ExchangeDeclare(name, topics.ExchangeKind, true, false, false, false, nil)
 	})
 	if err == nil {

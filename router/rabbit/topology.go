@@ -146,16 +146,7 @@ func (t *Topology) declare(ctx context.Context, l *link, topics Topics, topic st
 		return err
 	}
 
-	for _, b := range bindings {
-		err := l.onChannel(ctx, func(_ *amqp.Connection, ch *amqp.Channel) error {
-			return ch.QueueBind(name, b.Key, b.Exchange, false, nil)
-		})
-		if err != nil {
-			return fmt.Errorf("bind queue %q to exchange %q: %w", name, b.Exchange, explainDenied(err))
-		}
-	}
-
-	return nil
+	return l.bind(ctx, name, bindings)
 }
 
 // declareQueues declares a queue with its dead letter queue.

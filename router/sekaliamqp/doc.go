@@ -38,7 +38,7 @@
 // # Events without a queue
 //
 // watermill-amqp silently drops an event for which no queue is bound. Here, every message is mandatory. In a service, such
-// an event waits in the outbox, and is then set aside for an operator. A direct Publish returns an error that wraps
+// an event waits in the outbox until a queue takes it. A direct Publish returns an error that wraps
 // rabbit.ErrUnroutable.
 //
 // Name the topics that may lack a reader in Outbox.OptionalTopics of service.Config. Their events are dropped if no queue

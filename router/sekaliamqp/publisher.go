@@ -121,6 +121,11 @@ func (p *Publisher) Close() error {
 // pipeline is a Publisher as the relay of an outbox uses it.
 type pipeline struct{ publisher *Publisher }
 
+// TryLockBindings implements port.BindingLocker.
+func (p pipeline) TryLockBindings(ctx context.Context) (unlock func(), ok bool) {
+	return p.publisher.sender.TryLockBindings(ctx)
+}
+
 // PublishEach implements broker.Publisher.
 func (p pipeline) PublishEach(ctx context.Context, topic string, msgs ...*message.Message) []error {
 	return p.PublishTopics(ctx, slices.Repeat([]string{topic}, len(msgs)), msgs)

@@ -10,7 +10,6 @@ import (
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware"
 	"github.com/sekali-mq/sekali/middleware/broker"
-	"github.com/sekali-mq/sekali/middleware/inbox"
 	"github.com/sekali-mq/sekali/middleware/outbox"
 	"github.com/sekali-mq/sekali/router/sekaliamqp"
 	"github.com/sekali-mq/sekali/router/service"
@@ -37,15 +36,6 @@ func TestALateReaderGetsEveryEvent(t *testing.T) {
 	}
 
 	s.declare("late")
-	for s.rows("sekali_outbox_aside") > 0 {
-		aside, err := app.Outbox().Aside(t.Context(), 0, 1000)
-		s.must(err)
-		var ids []int64
-		for _, a := range aside {
-			ids = append(ids, a.ID)
-		}
-		s.must(app.Outbox().Retry(t.Context(), inbox.Note{Who: "ada", Why: "the reader runs"}, ids...))
-	}
 	s.awaitDepth("late", sent)
 }
 

@@ -53,7 +53,7 @@ type Topic[T any] struct {
 	// message is set aside, so send a deadline that the handler checks. Defaults to none.
 	Metadata map[string]string
 	// ConsumerDeclares leaves the topic's queue or exchange to its consumer, such as a Spring or Celery application.
-	// Publishing declares nothing, and events wait in the outbox, see outbox.Config.UnroutableWait. It applies to
+	// Publishing declares nothing, and events wait in the outbox until a queue takes them. It applies to
 	// RabbitMQ, Kafka, and Artemis with the right "manage"; ActiveMQ's queues have no settings that could differ.
 	// For Spring's JSON converter, also name the class with Type and TypeFrom; Spring's default converter returns a byte[].
 	// Defaults to false: publishing declares what is missing.

@@ -47,6 +47,8 @@ type Parts struct {
 	Later   Later
 	// Unrouted names the topics that wait for a queue.
 	Unrouted func(ctx context.Context) ([]string, error)
+	// CountParked counts the set-aside messages that leave by themselves once a queue takes them.
+	CountParked func(ctx context.Context) (int64, error)
 	// Refused lists the messages that the broker refused.
 	Refused func(ctx context.Context, after int64, limit int) ([]letter.Refused, error)
 	// EraseCaused deletes the unsent and kept messages that have a key, or that its message caused.

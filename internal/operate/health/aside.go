@@ -12,8 +12,17 @@ import (
 func (h Health) addAside(p *problem.List, o OutboxHealth) {
 	name := system.Named("outbox", o.Database)
 	aside := problem.Problem{Area: problem.InOutbox, Kind: problem.KindOutboxRefused, Database: o.Database}
-	if n := o.Aside - o.Withheld; n > 0 {
+	if n := o.CountRefused(); n > 0 {
 		p.Addf(aside, "%s: the broker refused %s%s", name, advice.Plural(n, "message"), h.nextAfterRefusal(o))
+	}
+	if o.Parked > 0 && o.Copy == nil {
+		cause := o.Cause()
+		if o.Relay == "" {
+			cause = "no relay runs: start its service"
+		}
+		p.Addf(aside, "%s: no queue has taken %s, which will leave without a retry once one does; %s%s",
+			name, advice.Plural(o.Parked, "message"), advice.Read(cmp.Or(cause, "the relay is trying again")),
+			next("to see or discard them: %s", advice.OutboxList))
 	}
 	if o.Withheld > 0 {
 		p.Addf(aside, "%s: a recovery withholds %s, which may take effect twice; this command compares them "+

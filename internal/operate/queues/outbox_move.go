@@ -41,7 +41,9 @@ func (p Pending) String() string {
 func PendingIn(ctx context.Context, link *recovery.Link) (map[string]Pending, error) {
 	all := make(map[string]Pending)
 	err := link.Outbox.Read(ctx, func(q *sqldb.Tx) {
-		for i, table := range unsentTables {
+		waiting := outboxrow.WaitingRows("", "topic, metadata") + " AS waiting"
+		aside := "(SELECT topic, metadata FROM sekali_outbox_aside WHERE " + outboxrow.IsSetAside + ") AS aside"
+		for i, table := range []string{"sekali_outbox_later", waiting, aside} {
 			q.Each(func(scan func(...any)) {
 				var topic string
 				var n int64
@@ -112,8 +114,11 @@ func readdress(
 	err = link.Outbox.Write(ctx, func(q *sqldb.Tx) error {
 		moved = 0
 		for _, table := range unsentTables {
-			result := q.Exec("UPDATE "+table+" SET topic = ?, metadata = replace(metadata, ?, ?) WHERE topic = ? AND "+which,
-				args...)
+			set := " SET topic = ?, metadata = replace(metadata, ?, ?)"
+			if table == "sekali_outbox_aside" {
+				set += outboxrow.Unpark
+			}
+			result := q.Exec("UPDATE "+table+set+" WHERE topic = ? AND "+which, args...)
 			if q.Err != nil {
 				return nil //nolint:nilerr // Write reports it, or tries again
 			}

@@ -36,7 +36,7 @@ func (t workTables) countFailed(q *sqldb.Tx) (f Failed) {
 	if t.calls != nil {
 		counts.add(&f.Calls, "(SELECT count(*) FROM "+t.calls.Schema+"sekali_calls WHERE state <> 'done')")
 	}
-	counts.add(&f.SetAside, "(SELECT count(*) FROM "+t.outbox.Schema+"sekali_outbox_aside)")
+	counts.add(&f.SetAside, "(SELECT count(*) FROM "+t.outbox.Schema+"sekali_outbox_aside WHERE parked_for = 0 OR parked_for IS NULL)")
 	counts.read(q)
 
 	return f
@@ -78,12 +78,15 @@ func CheckDecided(ctx context.Context, db *sqldb.DB) error {
 	return advice.Errorf("%w: %s. %s", ErrUndecided, f.Reason, Choices(""))
 }
 
-// Withholds reports whether a row of Events, Timers or Queued is withheld.
+// Withholds reports whether a row of Events, Timers or Queued, or a parked row, is withheld.
 func (f Finding) Withholds(table string, id int64) bool {
 	if f.withheld == nil {
 		return false
 	}
 
-	lastIDs := map[string]int64{Events: f.withheld.LastEvent, Timers: f.withheld.LastTimer, Queued: f.withheld.LastQueued}
+	lastIDs := map[string]int64{
+		Events: f.withheld.LastEvent, Timers: f.withheld.LastTimer, Queued: f.withheld.LastQueued,
+		"sekali_outbox_aside": f.withheld.LastParked,
+	}
 	return id <= lastIDs[table]
 }

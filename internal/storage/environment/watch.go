@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/advice"
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
@@ -303,7 +304,9 @@ func (w *Watch) poll(ctx context.Context) error {
 		guard := w.state.Guard(Events)
 		var topics []string
 		err := w.db.Read(ctx, func(q *sqldb.Tx) {
-			topics = sqldb.Column[string](q, "SELECT DISTINCT topic FROM sekali_outbox WHERE id <= ? ORDER BY topic", w.state.LastEvent)
+			topics = sqldb.Column[string](q, "SELECT topic FROM sekali_outbox WHERE id <= ? UNION "+
+				"SELECT topic FROM sekali_outbox_aside WHERE id <= ? AND "+outboxrow.IsParked+" ORDER BY topic",
+				w.state.LastEvent, w.state.LastParked)
 			q.One([]any{guard.Check()}, "SELECT "+guard.Column())
 		})
 		if err == nil {

@@ -24,7 +24,7 @@ func newOutbox(t *testing.T, driver, dsn string) *sql.DB {
 	testkit.Exec(t, pool,
 		"CREATE TABLE sekali_outbox (id BIGINT PRIMARY KEY, topic TEXT)",
 		"CREATE TABLE sekali_outbox_later (id BIGINT PRIMARY KEY)",
-		"CREATE TABLE sekali_outbox_aside (id BIGINT PRIMARY KEY)",
+		"CREATE TABLE sekali_outbox_aside (id BIGINT PRIMARY KEY, topic TEXT, reason TEXT, parked_for BIGINT)",
 		"CREATE TABLE sekali_outbox_relay (id INTEGER PRIMARY KEY, holder TEXT, target TEXT, until TIMESTAMP, environment TEXT)",
 		"INSERT INTO sekali_outbox VALUES (1, 'charges')")
 
@@ -115,7 +115,7 @@ func TestACopyWithoutWaitingWorkNeedsNoDecision(t *testing.T) {
 func TestACopyWithOnlyFailedWorkNeedsADecision(t *testing.T) {
 	onServers(t, func(t *testing.T, pool *sql.DB) {
 		db := arrive(t, pool, "production").db
-		testkit.Exec(t, pool, "DELETE FROM sekali_outbox", "INSERT INTO sekali_outbox_aside VALUES (1)")
+		testkit.Exec(t, pool, "DELETE FROM sekali_outbox", "INSERT INTO sekali_outbox_aside (id) VALUES (1)")
 		testkit.Must(t, CheckDecided(t.Context(), db))
 
 		changeServer(t, pool)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/sekali-mq/sekali/internal/storage/format/outboxrow"
 	"github.com/sekali-mq/sekali/internal/storage/format/redriverow"
 	"github.com/sekali-mq/sekali/internal/storage/format/wire"
 	"github.com/sekali-mq/sekali/internal/storage/queued"
@@ -22,12 +23,14 @@ type Withheld struct {
 	LastTimer  int64 `json:"last_timer,omitempty"`
 	LastQueued int64 `json:"last_queued,omitempty"`
 	LastHeld   int64 `json:"last_held,omitempty"`
+	// LastParked does the same for the rows of sekali_outbox_aside that leave by themselves.
+	LastParked int64 `json:"last_parked,omitempty"`
 	// Redrives has the IDs of the runs that a service would continue by itself.
 	Redrives []string `json:"redrives,omitempty"`
 }
 
 func (w *Withheld) isEmpty() bool {
-	return max(w.LastEvent, w.LastTimer, w.LastQueued, w.LastHeld) == 0 && len(w.Redrives) == 0
+	return max(w.LastEvent, w.LastParked, w.LastTimer, w.LastQueued, w.LastHeld) == 0 && len(w.Redrives) == 0
 }
 
 // isMessage leaves out the rows of sekali_queued that never run: uncollected dead letters, and the holds of lanes.
@@ -68,6 +71,7 @@ func (t workTables) rows(w *Withheld, n *Waiting) []workRows {
 
 	rows := []workRows{
 		{t.outbox.Schema + "sekali_outbox", all, &w.LastEvent, &n.Events},
+		{t.outbox.Schema + "sekali_outbox_aside", outboxrow.IsParked, &w.LastParked, &n.Events},
 		{t.outbox.Schema + "sekali_outbox_later", all, &w.LastTimer, &n.Timers},
 	}
 	if t.queued != nil {
@@ -102,10 +106,15 @@ func (t workTables) withholdAll(q *sqldb.Tx, reason string) *Withheld {
 // count counts the withheld work that is left. Handlers and operators may have cancelled some.
 func (t workTables) count(q *sqldb.Tx, w *Withheld) (n Waiting) {
 	var counts selection
-	for _, r := range t.rows(w, &n) {
-		counts.add(r.count, "(SELECT count(*) FROM "+r.table+" WHERE "+r.withheld()+")")
+	tables := t.rows(w, &n)
+	found := make([]int64, len(tables))
+	for i, r := range tables {
+		counts.add(&found[i], "(SELECT count(*) FROM "+r.table+" WHERE "+r.withheld()+")")
 	}
 	counts.read(q)
+	for i, r := range tables {
+		*r.count += found[i]
+	}
 
 	if t.runs != nil && len(w.Redrives) > 0 {
 		q.One([]any{&n.Redrives},
@@ -120,6 +129,8 @@ func (t workTables) discard(q *sqldb.Tx, w *Withheld) {
 	for _, r := range t.rows(w, new(Waiting)) {
 		q.Exec(q.DeleteByID(r.table) + r.withheld())
 	}
+	// Otherwise a relay would park and send the failed work that an older release has set aside.
+	q.Exec("UPDATE " + t.outbox.Schema + "sekali_outbox_aside SET parked_for = 0 WHERE " + outboxrow.NeedsParking())
 	if t.queued != nil && w.LastQueued > 0 {
 		queued.Repair(t.queued, q)
 	}

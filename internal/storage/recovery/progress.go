@@ -38,7 +38,8 @@ func (s *Store) Unsent(ctx context.Context, topics wire.Subscribed, until time.T
 			if topics.MayRead(outboxrow.Decode(topic)) {
 				total += n
 			}
-		}, "SELECT topic, count(*) FROM sekali_outbox WHERE created_at <= ? GROUP BY topic", until)
+		}, "SELECT topic, count(*) FROM "+outboxrow.WaitingRows("", "topic, created_at")+
+			" AS waiting WHERE created_at <= ? GROUP BY topic", until)
 	})
 
 	return total, err
@@ -48,7 +49,8 @@ func (s *Store) Unsent(ctx context.Context, topics wire.Subscribed, until time.T
 func (s *Store) Deferred(ctx context.Context) (int64, error) {
 	const deferred = " WHERE " + isDeferred + ")"
 
-	return s.count(ctx, "SELECT (SELECT count(*) FROM sekali_outbox_later"+deferred+" + (SELECT count(*) FROM sekali_outbox"+deferred)
+	return s.count(ctx, "SELECT (SELECT count(*) FROM sekali_outbox_later"+deferred+
+		" + (SELECT count(*) FROM "+outboxrow.WaitingRows("", "metadata")+" AS waiting"+deferred)
 }
 
 // Period returns how long the latest sent message is kept, or 0 if there is none.

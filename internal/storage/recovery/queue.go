@@ -180,7 +180,9 @@ func (q Queued) Waiting() int64 { return q.Replayed + q.ReplayedLater + q.Others
 // Queued counts in one statement, so it misses no row that moves. queue is as in Sent.Replayed.
 func (s *Store) Queued(ctx context.Context, queue string) (n Queued, err error) {
 	var parts []string
-	for i, table := range []string{"sekali_outbox", "sekali_outbox_later", "sekali_outbox_aside"} {
+	waiting := outboxrow.WaitingRows("", "topic, metadata") + " AS waiting"
+	aside := "(SELECT topic, metadata FROM sekali_outbox_aside WHERE " + outboxrow.IsSetAside + ") AS aside"
+	for i, table := range []string{waiting, "sekali_outbox_later", aside} {
 		parts = append(parts, fmt.Sprintf("SELECT %d, count(*), count(CASE WHEN %s THEN 1 END) FROM %s "+
 			"WHERE topic = ? AND instr(metadata, '%s=') > 0", i, IsReplayed, table, wire.HeaderQueue))
 	}

@@ -1,6 +1,7 @@
 package mill
 
 import (
+	"context"
 	"maps"
 	"slices"
 	"sync/atomic"
@@ -46,6 +47,22 @@ func (*Broker) DeadLetterQueues(queue string) []string { return []string{queue +
 
 // ToTopics implements broker.Broker.
 func (b *Broker) ToTopics() broker.Publisher { return b.host.Publishers }
+
+// TryLockBindings implements port.BindingLocker. It uses the first publisher that has a lock, because two publishers to one
+// broker would wait for each other.
+func (b *Broker) TryLockBindings(ctx context.Context) (unlock func(), ok bool) {
+	publishers := b.host.Publishers.named()
+	for _, name := range slices.Sorted(maps.Keys(publishers)) {
+		if publishers[name].outlet == nil {
+			continue
+		}
+		if locker, has := publishers[name].outlet.BindingLocker(); has {
+			return locker.TryLockBindings(ctx)
+		}
+	}
+
+	return func() {}, true
+}
 
 // PublisherNames implements port.PublisherNamer. The name "" stands for the messages that name no publisher.
 func (b *Broker) PublisherNames() []string {

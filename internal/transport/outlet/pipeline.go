@@ -8,6 +8,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message"
 
 	"github.com/sekali-mq/sekali/internal/base/linger"
+	"github.com/sekali-mq/sekali/internal/transport/port"
 	"github.com/sekali-mq/sekali/middleware/broker"
 )
 
@@ -40,6 +41,12 @@ func pipelineOf(p message.Publisher) broker.TopicsPublisher {
 
 // Pipelines reports whether SendAll may be called.
 func (o *Outlet) Pipelines() bool { return o.pipeline != nil }
+
+// BindingLocker returns the lock of the publisher's broker, if it has one.
+func (o *Outlet) BindingLocker() (port.BindingLocker, bool) {
+	locker, ok := o.pipeline.(port.BindingLocker)
+	return locker, ok
+}
 
 // SendAll sends messages in order through the publisher's pipeline, and returns one result for each.
 func (o *Outlet) SendAll(ctx context.Context, topics []string, msgs []*message.Message) []error {

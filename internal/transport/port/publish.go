@@ -49,7 +49,8 @@ func Topics(b broker.Broker, registry *inbox.Inbox) broker.Publisher {
 		return own
 	}
 	if name := b.Name(); name != "" {
-		return Named{Publisher: target, Name: name, Publishers: publishersOf(b)}
+		locker, _ := broker.As[BindingLocker](b)
+		return Named{Publisher: target, Name: name, Publishers: publishersOf(b), locker: locker}
 	}
 
 	return target
@@ -168,6 +169,13 @@ type Named struct {
 
 	Name       string
 	Publishers relaylease.Publishers
+
+	locker BindingLocker // may be nil
+}
+
+// TryLockBindings implements BindingLocker.
+func (n Named) TryLockBindings(ctx context.Context) (unlock func(), ok bool) {
+	return TryLockBindings(ctx, n.locker)
 }
 
 // VirtualHost implements broker.VirtualHoster: the broker's name is stored in the place of a virtual host.

@@ -5,6 +5,9 @@ import (
 	"fmt"
 )
 
+// BindingLock names the exclusive RabbitMQ queue that is the lock on the bindings of a virtual host.
+const BindingLock = "sekali.bindings"
+
 // RedriveExchange names the RabbitMQ exchange through which a redrive reaches a queue, and no other, under the message's
 // first routing key. It begins with the queue's name, because permissions are usually given by prefix.
 func RedriveExchange(queue string) string {
