@@ -74,6 +74,9 @@ func TestAStoppingInstanceHandsOverAllThatItHasNotStarted(t *testing.T) {
 		"watermill/returned": {ownSubscriber, true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			if name == "watermill/returned" { // its busy workers delay the move to the table by some seconds
+				testkit.FullOnly(t)
+			}
 			t.Parallel()
 			const workers, messages = 2, 4
 			s := newStoredShop(t)
