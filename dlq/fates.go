@@ -11,7 +11,7 @@ type Fates struct {
 	Back int64 `json:"back"`
 	// Open: there is no result yet, or nothing proves one.
 	Open int64 `json:"open"`
-	// Held is the part of Open that waits for its turn at an ordered consumer.
+	// Held is the part of Open that waits for its turn at an ordered consumer, or is pending after service.NotYet.
 	Held int64 `json:"held,omitempty"`
 	// Other: they were parked, discarded, deleted or sent by another run since.
 	Other int64 `json:"other"`

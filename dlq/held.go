@@ -3,20 +3,35 @@ package dlq
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/sekali-mq/sekali/internal/base/private"
+	"github.com/sekali-mq/sekali/internal/storage/format/wire"
+	"github.com/sekali-mq/sekali/internal/storage/queued"
 	"github.com/sekali-mq/sekali/internal/storage/sqldb"
 )
 
-// countHeld counts the sent letters that their consumers hold until their turn.
+// countHeld counts the sent letters that their consumers hold until their turn, or that are pending. Either may wait for a
+// letter that is yet to be sent.
 func (l *Letters) countHeld(ctx context.Context, all []registered, sent []*Letter) (n int64, err error) {
 	type holder struct{ inbox, consumer string }
 	keys := make(map[holder][]string)
+	byQueue := make(map[string][]int64)
 	for _, s := range sent {
 		if c, err := consumerOf(all, s.Consumer, s.queueAmong(all), poisoning{}, s.amqp); err == nil && s.Key != "" {
 			h := holder{c.name, c.Name}
 			keys[h] = append(keys[h], s.Key)
+			_, queue := wire.SplitQueueName(c.Queue)
+			byQueue[queue] = append(byQueue[queue], s.ID)
 		}
+	}
+
+	for queue, ids := range byQueue {
+		pending, err := queued.PendingRedrives(ctx, l.db, queue)
+		if err != nil && !sqldb.IsDenied(err) { // an operator's role may have only the table of letters
+			return 0, err
+		}
+		n += int64(len(slices.DeleteFunc(ids, func(id int64) bool { return !slices.Contains(pending, id) })))
 	}
 
 	for h, keys := range keys {

@@ -250,7 +250,7 @@ func resultTotals(run dlq.Run, unprovable []letters.Unprovable) []total {
 		{run.Processed, "processed", advice.Prose("their work is done")},
 		{run.Back, "came back", advice.Textf("Next: %s; fix the cause, then %s",
 			advice.DLQKinds, advice.DLQRedrive.Flag("--run", run.ID).Why())},
-		{run.Held, "held", advice.Textf("Next: %s", advice.OrderList)},
+		{run.Held, "held", advice.Textf("Next: %s, or if they are pending, %s", advice.OrderList, advice.RetriesList)},
 	}
 	open := run.Open - run.Held
 	for _, u := range unprovable {

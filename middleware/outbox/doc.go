@@ -87,7 +87,8 @@
 // In a service, a publish fails the run permanently if the handler's own consumer would get the message, and find the key
 // of the running claim in it. Ignoring the error does not help. The check does not see bindings that the service has not
 // declared. In a Watermill application, it compares topic names, and spares two likely bridges: a publisher of another kind
-// of Pub/Sub, and an undelayed message to the publisher and topic that AddHandler was given.
+// of Pub/Sub, and an undelayed message to the publisher and topic that AddHandler was given. If such a message does return,
+// it becomes a dead letter.
 //
 // # Scheduled messages
 //

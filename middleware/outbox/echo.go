@@ -27,7 +27,7 @@ func (p publication) checkEchoes(rows []*row) error {
 
 	for _, r := range rows {
 		if err := reader.CheckEcho(p.ownEvent(r, running)); err != nil {
-			return p.failRun(inbox.Permanent(err))
+			return p.failRun(inbox.Permanent(txn.EchoError{Err: err}))
 		}
 	}
 

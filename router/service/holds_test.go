@@ -144,11 +144,16 @@ func (p *projection) redrive(key string) {
 
 func (p *projection) redriveAll(f dlq.Filter) dlq.Run {
 	p.t.Helper()
+	return p.redriveWith(dlq.RedriveConfig{Filter: f})
+}
+
+func (p *projection) redriveWith(c dlq.RedriveConfig) dlq.Run {
+	p.t.Helper()
 	transport := mill.NewBroker(mill.NewHost(nil, slog.New(slog.DiscardHandler)), nil)
 	b, err := sqlqueue.Open(p.t.Context(), p.pool, transport, sqlqueue.Config{})
 	testkit.Must(p.t, err)
 
-	run, err := p.Letters().Redrive(p.t.Context(), b.ToQueues(), dlq.RedriveConfig{Filter: f})
+	run, err := p.Letters().Redrive(p.t.Context(), b.ToQueues(), c)
 	testkit.Must(p.t, err)
 
 	return run

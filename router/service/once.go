@@ -78,7 +78,7 @@ func (a *App) commitOnce(ctx context.Context, claim inbox.Claim, fn func(ctx con
 		})
 
 		wait, again := time.Duration(0), false
-		if outcome == inbox.Later { // another call runs
+		if outcome == inbox.Later && inbox.ClassOf(err) == driver.Transient { // another call runs
 			wait, again = waits.Next(), true
 		} else if inbox.ClassOf(err) == driver.Transient {
 			if attempt == 1 { // the wait for another call does not count

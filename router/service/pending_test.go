@@ -15,6 +15,7 @@ import (
 	"github.com/ThreeDotsLabs/watermill/message/router/middleware"
 	"github.com/ThreeDotsLabs/watermill/pubsub/gochannel"
 
+	"github.com/sekali-mq/sekali/dlq"
 	"github.com/sekali-mq/sekali/internal/core/txn"
 	"github.com/sekali-mq/sekali/internal/testing/testkit"
 	"github.com/sekali-mq/sekali/middleware/inbox"
@@ -233,4 +234,67 @@ func TestOnlyTheEarlyMessageOfABatchIsPending(t *testing.T) {
 
 	const pending = "sekali_queued WHERE metadata LIKE '%sekali-attempt=0%sekali-pending-due=%'"
 	until(t, "the others have committed", func() bool { return count(t, db.Pool, "effects") == 21 && count(t, db.Pool, pending) == 1 })
+}
+
+func TestARampGoesOnPastPendingRedrives(t *testing.T) {
+	t.Parallel()
+	passing := patient
+	passing.PassDeadLetters = true
+	s := newSteps(t, sqlite(t), passing)
+	notYet := s.early.Swap(new(service.Permanent(errors.New("no rows"))))
+	start(t, s.App)
+
+	want := "a0!"
+	for i := 1; i <= 12; i++ { // more than the first step
+		s.change(fmt.Sprintf("a%d<a0!", i))
+		want += fmt.Sprint(" a", i)
+	}
+	s.change("a0!")
+	until(t, "all are letters", func() bool { return count(t, s.pool, "sekali_dead_letters") == 13 })
+
+	s.early.Store(notYet)
+	s.treatBadAs(nil)
+	if run := s.redriveWith(dlq.RedriveConfig{Filter: dlq.Filter{Queue: "steps"}, Ramp: true}); run.Sent != 13 {
+		t.Fatalf("%d letters are sent", run.Sent)
+	}
+	s.await(want)
+}
+
+func TestAPendingMessageThatAMiddlewareDropsBecomesALetter(t *testing.T) {
+	t.Parallel()
+	a := newApplication(t, sqlite(t), service.Config{Handlers: map[string]service.HandlerConfig{"pay": {Options: patient}}})
+	var seen atomic.Bool
+	a.router.AddMiddleware(func(next message.HandlerFunc) message.HandlerFunc {
+		return func(msg *message.Message) ([]*message.Message, error) {
+			if seen.Swap(true) {
+				return nil, nil
+			}
+			return next(msg)
+		}
+	})
+	a.router.AddConsumerHandler("pay", "payments", a.pubSub, func(*message.Message) error { return service.NotYet(nil, 0) })
+	start(t, a.App)
+
+	a.send("payments", "p1")
+	until(t, "it is a letter", func() bool { return count(t, a.pool, "sekali_dead_letters") == 1 })
+}
+
+// The outbox takes this handler for a bridge to another broker.
+func TestAMessageThatReturnsToItsPublisherUnderTheSameKeyBecomesALetter(t *testing.T) {
+	t.Parallel()
+	byID := service.Options{Key: "json:/id", OnFailure: service.Topic[[]byte]{}.OnFailure(func(context.Context, []byte, error) error {
+		t.Error("the failure handler has run")
+		return nil
+	})}
+	a := newApplication(t, sqlite(t), service.Config{Handlers: map[string]service.HandlerConfig{"poll": {Options: byID}}})
+	a.router.AddHandler("poll", "payments", a.pubSub, "payments", a.pubSub, func(msg *message.Message) ([]*message.Message, error) {
+		return []*message.Message{message.NewMessage("again", msg.Payload)}, a.write(msg)
+	})
+	start(t, a.App)
+
+	a.send("payments", `{"id":"p1"}`)
+	until(t, "it is a letter", func() bool { return count(t, a.pool, "sekali_dead_letters WHERE error_text LIKE '%NotYet%'") == 1 })
+	if n := a.effects("poll"); n != 1 {
+		t.Errorf("%d effects", n)
+	}
 }

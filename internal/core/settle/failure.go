@@ -39,7 +39,8 @@ func (d *Delivery) failureHandler(reason error) Handler {
 		return nil
 	}
 
-	needsOperator := errors.Is(reason, inbox.ErrConflict) || errors.Is(reason, inbox.ErrSplit) || d.isUnfit(reason)
+	_, isEcho := errors.AsType[txn.EchoError](reason)
+	needsOperator := isEcho || errors.Is(reason, inbox.ErrConflict) || errors.Is(reason, inbox.ErrSplit) || d.isUnfit(reason)
 	hadOneAttempt := d.facts.Trial && inbox.ClassOf(reason) != driver.Permanent && !errors.Is(reason, txn.ErrNotYet)
 	if needsOperator || hadOneAttempt {
 		return nil

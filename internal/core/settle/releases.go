@@ -76,8 +76,8 @@ func (p Policy) judgeLack(fallback Fallback, other releases.Presence, facts wire
 
 	// A message that was meant for a handler is never skipped, even if that handler is gone by now.
 	hasWaited := !facts.AwaitsRelease.IsZero()
-	failedInHandler := facts.Attempts > 0 && !facts.ClaimedAt.IsZero()
-	if other != releases.Absent || hasWaited && fallback != Substitutes || failedInHandler && fallback == Skips {
+	ranInHandler := facts.Attempts > 0 && !facts.ClaimedAt.IsZero() || !facts.Pending.Since.IsZero()
+	if other != releases.Absent || hasWaited && fallback != Substitutes || ranInHandler && fallback == Skips {
 		return giveUpAtOnce
 	}
 

@@ -58,6 +58,13 @@ var ErrNotDue = errors.New("not due")
 // ErrNotYet is in the chain of the errors of service.NotYet.
 var ErrNotYet = errors.New("not yet")
 
+// EchoError is the refusal of a message that its own publisher would skip as a duplicate. That is a mistake in the program,
+// and says nothing about the handled message.
+type EchoError struct{ Err error }
+
+func (e EchoError) Error() string { return e.Err.Error() }
+func (e EchoError) Unwrap() error { return e.Err }
+
 // ErrCodecUnavailable means that a codec lacks something outside the message, such as its schema registry. That says
 // nothing about the message, or about the provider of a call.
 var ErrCodecUnavailable = errors.New("the codec is unavailable")

@@ -52,6 +52,8 @@ type Page struct {
 
 	place   place
 	inParts bool
+	// wakesLive says that it has redrives, and that its key's live lane had rows. Pending ones may wait for the redrives.
+	wakesLive bool
 }
 
 // WithoutPayload returns a page that is enough for Exchange and Release, and does not keep a large payload in memory.
@@ -64,8 +66,8 @@ func (p Page) WithoutPayload() Page {
 	return p
 }
 
-// hasOthers reports whether the lane had further rows when the page was taken.
-func (p Page) hasOthers() bool { return p.Blocks || p.HasPending }
+// hasOthers reports whether further rows may have to move when the page is finished.
+func (p Page) hasOthers() bool { return p.Blocks || p.HasPending || p.wakesLive }
 
 func frontIDs(pages []Page) []int64 {
 	ids := make([]int64, len(pages))
@@ -129,6 +131,9 @@ func (h Holder) finish(q *sqldb.Tx, pages []Page) {
 	for _, p := range pages {
 		fronts = append(fronts, p.Row)
 		rounds[p.LaneID()] = p.Round
+		if p.wakesLive && p.Round.IsZero() {
+			fronts = append(fronts, Row{Message: new(message.Message), Lane: p.LiveLane()})
+		}
 		if slices.Contains(held, p.ID) {
 			ids = append(ids, idsOf(p.Next)...)
 		}

@@ -14,8 +14,10 @@ package queued
 
 import (
 	"context"
+	"errors"
 	"net/url"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/sekali-mq/sekali/internal/base/times"
@@ -141,4 +143,32 @@ func (u Queue) PutPending(ctx context.Context, wait time.Duration, row Row) erro
 	}
 
 	return u.write(ctx, []Row{row}, func(q *sqldb.Tx) { u.putPending(q, row, wait) })
+}
+
+// PendingRedrives returns the IDs of the dead letters whose redrives are pending in the queues of one name. db may be that of
+// another component, and may lack the table.
+func PendingRedrives(ctx context.Context, db *sqldb.DB, queue string) (letters []int64, err error) {
+	beside, err := db.Beside(ctx, Table)
+	if errors.Is(err, sqldb.ErrNoTable) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	err = db.Read(ctx, func(q *sqldb.Tx) {
+		letters = nil
+		q.Each(func(scan func(...any)) {
+			var metadata string
+			scan(&metadata)
+
+			stored, _ := url.ParseQuery(metadata)
+			if id, err := strconv.ParseInt(stored.Get(wire.HeaderRedrive), 10, 64); err == nil {
+				letters = append(letters, id)
+			}
+		}, "SELECT metadata FROM "+beside.Schema+Table+" WHERE topic = ? AND behind IN (0, 2) AND "+isPending+
+			" AND instr(metadata, '"+wire.HeaderRedrive+"=') > 0", url.QueryEscape(queue))
+	})
+
+	return letters, err
 }

@@ -34,7 +34,8 @@ func (c *Consumer) handle(ctx context.Context, msg *message.Message, instead mes
 
 	ctx = c.handlerContext(ctx, from, msg)
 	delete(msg.Metadata, wire.HeaderLaneValues) // the handler may copy the metadata to a publisher without the outbox
-	isRetry := from.ran.Load() || inbox.Attempt(ctx) > 1 || msg.Metadata[wire.HeaderRedrive] != ""
+	isRetry := from.ran.Load() || inbox.Attempt(ctx) > 1 || msg.Metadata[wire.HeaderRedrive] != "" ||
+		msg.Metadata[wire.HeaderPendingSince] != ""
 
 	a := &attempt{handler: h, instead: instead, logger: c.logger}
 	running, cancel := context.WithCancelCause(context.WithValue(ctx, attemptKey{}, a))
